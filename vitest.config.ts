@@ -11,5 +11,10 @@ const PATIENCE_MS = 30_000;
 export default defineConfig({
   resolve: { conditions: ["@quorate/source"] },
   ssr: { resolve: { conditions: ["@quorate/source", "node", "import"] } },
-  test: { include: ["src/**/*.test.ts", "*.test.ts"], testTimeout: 4 * PATIENCE_MS, hookTimeout: 8 * PATIENCE_MS, expect: { poll: { timeout: PATIENCE_MS } } },
+  test: {
+    include: ["src/**/*.test.ts", "*.test.ts"],
+    testTimeout: 4 * PATIENCE_MS,
+    hookTimeout: 8 * PATIENCE_MS,
+    expect: { poll: { timeout: PATIENCE_MS } },
+  },
 });

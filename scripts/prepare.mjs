@@ -5,8 +5,13 @@
 import { join } from "node:path";
 import { installDependencies, linkNode, nodeBinary, projectDir, run } from "./setup.mjs";
 
-const { npm_command: command = "", npm_config_global: global, npm_config_local_prefix: prefix } = process.env;
-const packs = command === "pack" || command === "publish" || global === "true" || prefix !== projectDir;
+const {
+  npm_command: command = "",
+  npm_config_global: global,
+  npm_config_local_prefix: prefix,
+} = process.env;
+const packs =
+  command === "pack" || command === "publish" || global === "true" || prefix !== projectDir;
 if (packs) {
   installDependencies();
   run("buf", ["generate"], { quiet: true });

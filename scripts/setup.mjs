@@ -17,12 +17,24 @@ const nodeOfUnits = join(projectDir, "node_modules", "node", "bin", "node");
 /** The environment of the project's programs: its own tools first, no telemetry. */
 export function environment() {
   const cache = process.env.NODE_COMPILE_CACHE ?? join(projectDir, ".cache", "compile");
-  return { ...process.env, PATH: `${bin}:${process.env.PATH}`, NODE_COMPILE_CACHE: cache, TURBO_TELEMETRY_DISABLED: "1", DO_NOT_TRACK: "1", NO_UPDATE_NOTIFIER: "1" };
+  return {
+    ...process.env,
+    PATH: `${bin}:${process.env.PATH}`,
+    NODE_COMPILE_CACHE: cache,
+    TURBO_TELEMETRY_DISABLED: "1",
+    DO_NOT_TRACK: "1",
+    NO_UPDATE_NOTIFIER: "1",
+  };
 }
 
 /** Runs a program in the foreground, in the project's folder or another; ends this process when it fails. */
 export function run(command, args, options = {}) {
-  const done = spawnSync(command, args, { cwd: options.cwd ?? projectDir, stdio: options.quiet ? ["ignore", "pipe", "pipe"] : "inherit", encoding: "utf8", env: options.env ?? environment() });
+  const done = spawnSync(command, args, {
+    cwd: options.cwd ?? projectDir,
+    stdio: options.quiet ? ["ignore", "pipe", "pipe"] : "inherit",
+    encoding: "utf8",
+    env: options.env ?? environment(),
+  });
   if (done.error) fail(`${command} cannot be run: ${done.error.message}`);
   if (done.status === 0) return;
   if (options.quiet) process.stderr.write(`${done.stdout ?? ""}${done.stderr ?? ""}`);
@@ -37,9 +49,16 @@ export function fail(message) {
 /** Locked dependencies, once per lock file. */
 export function installDependencies() {
   const [major] = process.versions.node.split(".").map(Number);
-  if (major < 18) fail(`this machine's Node is ${process.versions.node}; 18 or later is needed to install the project's own`);
+  if (major < 18)
+    fail(
+      `this machine's Node is ${process.versions.node}; 18 or later is needed to install the project's own`,
+    );
   const lock = join(projectDir, "package-lock.json");
-  if (!existsSync(nodeBinary) || !existsSync(installed) || statSync(installed).mtimeMs < statSync(lock).mtimeMs) {
+  if (
+    !existsSync(nodeBinary) ||
+    !existsSync(installed) ||
+    statSync(installed).mtimeMs < statSync(lock).mtimeMs
+  ) {
     process.stderr.write("Installing locked dependencies (npm ci) ...\n");
     npm(["ci"]);
   }
@@ -54,7 +73,10 @@ export function installDependencies() {
  */
 export function npm(args, options = {}) {
   const path = (process.env.PATH ?? "").split(":").filter((place) => place !== bin);
-  run("npm", [...args, "--no-audit", "--no-fund"], { ...options, env: { ...environment(), PATH: path.join(":"), npm_config_global: "false" } });
+  run("npm", [...args, "--no-audit", "--no-fund"], {
+    ...options,
+    env: { ...environment(), PATH: path.join(":"), npm_config_global: "false" },
+  });
 }
 
 /**
@@ -64,8 +86,15 @@ export function npm(args, options = {}) {
  */
 function skippedPackages(lock) {
   const { packages } = JSON.parse(readFileSync(lock, "utf8"));
-  const fits = ({ optional, engines, os, cpu, libc = ["glibc"] }) => optional && engines?.node && os?.includes(process.platform) && cpu?.includes(process.arch) && libc.includes("glibc");
-  const missing = Object.entries(packages).filter(([path, entry]) => fits(entry) && !existsSync(join(projectDir, path)));
+  const fits = ({ optional, engines, os, cpu, libc = ["glibc"] }) =>
+    optional &&
+    engines?.node &&
+    os?.includes(process.platform) &&
+    cpu?.includes(process.arch) &&
+    libc.includes("glibc");
+  const missing = Object.entries(packages).filter(
+    ([path, entry]) => fits(entry) && !existsSync(join(projectDir, path)),
+  );
   return missing.map(([path, { version }]) => `${path.replace("node_modules/", "")}@${version}`);
 }
 
@@ -75,7 +104,10 @@ function skippedPackages(lock) {
 export function linkNode() {
   const links = [nodeBinary, nodeOfUnits].filter((link) => !existsSync(link));
   const target = join(projectDir, "node_modules", `node-linux-${process.arch}`, "bin", "node");
-  if (links.length > 0 && !existsSync(target)) fail(`Node 24 for ${process.platform} on ${process.arch} was not installed; the project runs on Linux, on x64 and arm64`);
+  if (links.length > 0 && !existsSync(target))
+    fail(
+      `Node 24 for ${process.platform} on ${process.arch} was not installed; the project runs on Linux, on x64 and arm64`,
+    );
   for (const link of links) {
     mkdirSync(dirname(link), { recursive: true });
     rmSync(link, { force: true }); // its target has gone
@@ -86,5 +118,7 @@ export function linkNode() {
 /** Compiles what changed. */
 export function build({ quiet = true } = {}) {
   process.stderr.write("Building ...\n");
-  run("turbo", ["run", "build", "--output-logs=errors-only", "--ui=stream", "--concurrency=2"], { quiet });
+  run("turbo", ["run", "build", "--output-logs=errors-only", "--ui=stream", "--concurrency=2"], {
+    quiet,
+  });
 }

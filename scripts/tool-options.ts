@@ -8,7 +8,9 @@ import { type ParseArgsOptionsConfig, parseArgs } from "node:util";
 /** EX_USAGE of sysexits(3), as the command `quorate` has it. */
 const USAGE_EXIT_CODE = 64;
 
-export function readToolOptions<const T extends ParseArgsOptionsConfig>(options: T): ReturnType<typeof parseArgs<{ options: T }>>["values"] {
+export function readToolOptions<const T extends ParseArgsOptionsConfig>(
+  options: T,
+): ReturnType<typeof parseArgs<{ options: T }>>["values"] {
   return orUsage(() => parseArgs({ options }).values);
 }
 
@@ -23,19 +25,31 @@ export function orUsage<T>(read: () => T): T {
 
 export function whole(option: string, text: string, least: number): number {
   const number = Number(text);
-  if (text.trim() === "" || !Number.isSafeInteger(number) || number < least) return usage(`${option} is a whole number, at least ${least}; not "${text}"`);
+  if (text.trim() === "" || !Number.isSafeInteger(number) || number < least)
+    return usage(`${option} is a whole number, at least ${least}; not "${text}"`);
   return number;
 }
 
-export function oneOf<T extends string>(option: string, text: string | undefined, names: readonly T[]): T | null {
+export function oneOf<T extends string>(
+  option: string,
+  text: string | undefined,
+  names: readonly T[],
+): T | null {
   const name = names.find((candidate) => candidate === text);
-  if (text !== undefined && name === undefined) return usage(`${option} is one of ${[...new Set(names)].join(", ")}; not "${text}"`);
+  if (text !== undefined && name === undefined)
+    return usage(`${option} is one of ${[...new Set(names)].join(", ")}; not "${text}"`);
   return name ?? null;
 }
 
 /** Names of the files of a folder that end so, sorted. There is at least one. */
-export function filesIn(option: string, dir: string, ...endings: readonly string[]): readonly string[] {
-  const names = orUsage(() => readdirSync(dir)).filter((name) => endings.some((ending) => name.endsWith(ending))).toSorted();
+export function filesIn(
+  option: string,
+  dir: string,
+  ...endings: readonly string[]
+): readonly string[] {
+  const names = orUsage(() => readdirSync(dir))
+    .filter((name) => endings.some((ending) => name.endsWith(ending)))
+    .toSorted();
   return names.length > 0 ? names : usage(`${option} ${dir} holds no ${endings.join(" or ")} file`);
 }
 

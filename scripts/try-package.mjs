@@ -4,7 +4,18 @@
 // Plain JavaScript for any Node >= 18, and on its own: it may be copied to another machine.
 import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { accessSync, chmodSync, constants, existsSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import {
+  accessSync,
+  chmodSync,
+  constants,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 
@@ -12,10 +23,28 @@ const INSTALL_MS = 15 * 60_000;
 const DEMO_MS = 10 * 60_000;
 const COMMAND_MS = 60_000;
 const NOBODY = "65534";
-const FILES = ["LICENSE", "NOTICE", "README.md", "dist/LICENCES.txt", "dist/man/quorate.1", "dist/man/ocf_quorate_PVFS2.7", "deploy/README.md", "deploy/quorate.yaml", "deploy/nats-server.conf", "deploy/examples/pvfs2-ha.xml", "deploy/systemd/quorate-node.service", "proto/quorate/policy/v1/policy_service.proto"];
+const FILES = [
+  "LICENSE",
+  "NOTICE",
+  "README.md",
+  "dist/LICENCES.txt",
+  "dist/man/quorate.1",
+  "dist/man/ocf_quorate_PVFS2.7",
+  "deploy/README.md",
+  "deploy/quorate.yaml",
+  "deploy/nats-server.conf",
+  "deploy/examples/pvfs2-ha.xml",
+  "deploy/systemd/quorate-node.service",
+  "proto/quorate/policy/v1/policy_service.proto",
+];
 const AGENTS = [
-  "quorate/PVFS2", "quorate/DemoAddress", "quorate/DemoFilesystem", "standin/pvfs2-standin-server",
-  "helpers/send_arp", "helpers/send_ua", "lib/working-helper",
+  "quorate/PVFS2",
+  "quorate/DemoAddress",
+  "quorate/DemoFilesystem",
+  "standin/pvfs2-standin-server",
+  "helpers/send_arp",
+  "helpers/send_ua",
+  "lib/working-helper",
 ];
 
 const args = process.argv.slice(2);
@@ -52,8 +81,12 @@ try {
   await step('import { connectClient } from "quorate" in JavaScript', useClient);
   await step('import { connectClient } from "quorate" in TypeScript', compileClient);
   await step("quorate install puts it in place", installOnMachine);
-  if (demo) await step("npx quorate demo", () => runDemo([], { ...process.env, XDG_CACHE_HOME: join(home, "cache") }));
-  if (demo && process.getuid?.() === 0) await step("npx quorate demo as an ordinary user", runDemoAsNobody);
+  if (demo)
+    await step("npx quorate demo", () =>
+      runDemo([], { ...process.env, XDG_CACHE_HOME: join(home, "cache") }),
+    );
+  if (demo && process.getuid?.() === 0)
+    await step("npx quorate demo as an ordinary user", runDemoAsNobody);
 } catch (error) {
   failed = true;
   process.stderr.write(`FAILED: ${error instanceof Error ? error.message : String(error)}\n`);
@@ -78,7 +111,11 @@ async function install() {
 async function npmOptions() {
   const [major] = (await run("npm", ["--version"])).split(".").map(Number);
   // npm 12 installs from git only when it is told to
-  return ["--no-audit", "--no-fund", ...(major >= 12 ? ["--allow-git=all", "--allow-remote=all"] : [])];
+  return [
+    "--no-audit",
+    "--no-fund",
+    ...(major >= 12 ? ["--allow-git=all", "--allow-remote=all"] : []),
+  ];
 }
 
 async function checkFiles() {
@@ -98,19 +135,30 @@ async function checkVersion() {
 /** A cluster of one node, without a bus: enough to become the DC and to answer. */
 async function startNode() {
   writeFileSync(join(home, "cluster.key"), randomBytes(32).toString("hex"), { mode: 0o600 });
-  writeFileSync(join(home, "quorate.yaml"), `cluster: try
+  writeFileSync(
+    join(home, "quorate.yaml"),
+    `cluster: try
 node: node1
 nodes: [{ name: node1, address: 127.0.0.1 }]
 paths: { data: ${home}/data, run: ${home}/run, keyFile: ${home}/cluster.key }
 nats: { servers: [ "nats://127.0.0.1:1" ] }
-`);
+`,
+  );
   let log = "";
-  const child = spawn("npx", ["--no", "--", "quorate-node"], { cwd: folder, env: { ...process.env, QUORATE_CONFIG: join(home, "quorate.yaml") }, detached: true });
+  const child = spawn("npx", ["--no", "--", "quorate-node"], {
+    cwd: folder,
+    env: { ...process.env, QUORATE_CONFIG: join(home, "quorate.yaml") },
+    detached: true,
+  });
   node = child;
-  for (const stream of [child.stdout, child.stderr]) stream.setEncoding("utf8").on("data", (text) => (log += text));
+  for (const stream of [child.stdout, child.stderr])
+    stream.setEncoding("utf8").on("data", (text) => (log += text));
   const untilMs = performance.now() + COMMAND_MS;
   while (!log.includes("node1 is the DC")) {
-    expect(child.exitCode === null && performance.now() < untilMs, `quorate-node does not start:\n${log}`);
+    expect(
+      child.exitCode === null && performance.now() < untilMs,
+      `quorate-node does not start:\n${log}`,
+    );
     await new Promise((next) => setTimeout(next, 100));
   }
   const status = await run("npx", ["--no", "--", "quorate", "--connect", socket(), "status", "-1"]);
@@ -118,13 +166,16 @@ nats: { servers: [ "nats://127.0.0.1:1" ] }
 }
 
 async function useClient() {
-  writeFileSync(join(folder, "client.mjs"), `import { connectClient, isQuorateError } from "quorate";
+  writeFileSync(
+    join(folder, "client.mjs"),
+    `import { connectClient, isQuorateError } from "quorate";
 const client = connectClient({ address: ${JSON.stringify(socket())} });
 const { dc, haveQuorum } = await client.status();
 const error = await client.getDecision(999999).catch((reason) => reason);
 client.close();
 console.log(dc, haveQuorum, isQuorateError(error) && error.code);
-`);
+`,
+  );
   const said = await run(process.execPath, ["client.mjs"]);
   expect(said === "node1 true QUORATE_NOT_FOUND\n", `the client says: ${said}`);
 }
@@ -133,24 +184,47 @@ console.log(dc, haveQuorum, isQuorateError(error) && error.code);
 async function compileClient() {
   const compiler = join(home, "compiler");
   mkdirSync(compiler);
-  await run("npm", ["install", "--no-audit", "--no-fund", "typescript@5"], { cwd: compiler, limitMs: INSTALL_MS });
-  writeFileSync(join(folder, "client.mts"), `import { type ClusterStatus, type QuorateClient, connectClient } from "quorate";
+  await run("npm", ["install", "--no-audit", "--no-fund", "typescript@5"], {
+    cwd: compiler,
+    limitMs: INSTALL_MS,
+  });
+  writeFileSync(
+    join(folder, "client.mts"),
+    `import { type ClusterStatus, type QuorateClient, connectClient } from "quorate";
 const client: QuorateClient = connectClient({ address: "unix:/run/quorate/policy-engine.sock" });
 export const status: ClusterStatus = await client.status();
 export const names: string[] = status.nodes.map(({ name }) => name);
 // @ts-expect-error -- the types are real ones
 export const wrong: number = status.cluster;
-`);
-  const options = ["--noEmit", "--strict", "--module", "nodenext", "--moduleResolution", "nodenext", "--skipLibCheck", "false"];
-  await run(process.execPath, [join(compiler, "node_modules", "typescript", "bin", "tsc"), ...options, "client.mts"]);
+`,
+  );
+  const options = [
+    "--noEmit",
+    "--strict",
+    "--module",
+    "nodenext",
+    "--moduleResolution",
+    "nodenext",
+    "--skipLibCheck",
+    "false",
+  ];
+  await run(process.execPath, [
+    join(compiler, "node_modules", "typescript", "bin", "tsc"),
+    ...options,
+    "client.mts",
+  ]);
 }
 
 /** As deploy/README.md says, but into the image of a machine. */
 async function installOnMachine() {
   const image = join(home, "image");
   const unpacked = join(image, "usr", "lib", "quorate-versions", "new");
-  await run("npm", ["install", "-g", "--prefix", unpacked, ...(await npmOptions()), source], { limitMs: INSTALL_MS });
-  await run(join(unpacked, "bin", "quorate"), ["install", "--root", image], { limitMs: INSTALL_MS });
+  await run("npm", ["install", "-g", "--prefix", unpacked, ...(await npmOptions()), source], {
+    limitMs: INSTALL_MS,
+  });
+  await run(join(unpacked, "bin", "quorate"), ["install", "--root", image], {
+    limitMs: INSTALL_MS,
+  });
   const { version } = JSON.parse(readFileSync(join(installed, "package.json"), "utf8"));
   const said = await run(join(image, "usr", "lib", "quorate", "bin", "quorate"), ["--version"]);
   expect(said.trim() === version, `what was installed says: ${said}`);
@@ -169,7 +243,11 @@ async function runDemoAsNobody() {
   const own = join(home, "nobody");
   mkdirSync(own);
   await run("chown", [`${NOBODY}:${NOBODY}`, own]);
-  await runDemo(["setpriv", `--reuid=${NOBODY}`, `--regid=${NOBODY}`, "--clear-groups"], { PATH: process.env.PATH, HOME: own, TMPDIR: own });
+  await runDemo(["setpriv", `--reuid=${NOBODY}`, `--regid=${NOBODY}`, "--clear-groups"], {
+    PATH: process.env.PATH,
+    HOME: own,
+    TMPDIR: own,
+  });
 }
 
 function socket() {
@@ -195,14 +273,17 @@ function run(command, words, { cwd = folder, env = process.env, limitMs = COMMAN
     child.on("close", (code, signal) => {
       clearTimeout(limit);
       if (code === 0) done(stdout);
-      else reject(new Error(`${[command, ...words].join(" ")} ended with ${signal ?? code}:\n${all}`));
+      else
+        reject(new Error(`${[command, ...words].join(" ")} ended with ${signal ?? code}:\n${all}`));
     });
   });
 }
 
 /** @param {string} dir @returns {string[]} */
 function filesBelow(dir) {
-  return readdirSync(dir, { withFileTypes: true }).flatMap((entry) => (entry.isDirectory() ? filesBelow(join(dir, entry.name)) : [join(dir, entry.name)]));
+  return readdirSync(dir, { withFileTypes: true }).flatMap((entry) =>
+    entry.isDirectory() ? filesBelow(join(dir, entry.name)) : [join(dir, entry.name)],
+  );
 }
 
 /** @param {boolean} holds @param {string} message */

@@ -19,7 +19,11 @@ export interface ReceivedMail {
 }
 
 /** `noTls`: STARTTLS is offered, and refused with 454. `repeats`: a refused login is repeated. `busy`: 451 after the data. `filter`: 554 after the data of mails with that text. `reject`: 550, or `code`, to the recipients named, or all. `hang`: no greeting. `late`: the greeting comes after `afterMs`. `slow`: mail is kept, and said to be so after `afterMs`. */
-export type MailFault = { readonly kind: "none" | "busy" | "hang" | "noTls" | "repeats" } | { readonly kind: "filter"; readonly text: string } | { readonly kind: "late" | "slow"; readonly afterMs: number } | { readonly kind: "reject"; readonly recipients?: readonly string[]; readonly code?: number };
+export type MailFault =
+  | { readonly kind: "none" | "busy" | "hang" | "noTls" | "repeats" }
+  | { readonly kind: "filter"; readonly text: string }
+  | { readonly kind: "late" | "slow"; readonly afterMs: number }
+  | { readonly kind: "reject"; readonly recipients?: readonly string[]; readonly code?: number };
 
 export interface MailSink {
   readonly address: string;
@@ -58,7 +62,14 @@ interface Sink {
 }
 
 export async function startMailSink(options: MailSinkOptions = {}): Promise<MailSink> {
-  const sink: Sink = { mails: [], passwords: [], refused: [], greetings: [], options, fault: { kind: "none" } };
+  const sink: Sink = {
+    mails: [],
+    passwords: [],
+    refused: [],
+    greetings: [],
+    options,
+    fault: { kind: "none" },
+  };
   const sockets = new Set<Socket>();
   const server: Server = createServer((socket) => {
     sockets.add(socket);
@@ -66,7 +77,9 @@ export async function startMailSink(options: MailSinkOptions = {}): Promise<Mail
     if (sink.fault.kind === "late") setTimeout(() => converse(socket, sink), sink.fault.afterMs);
     else if (sink.fault.kind !== "hang") converse(socket, sink);
   });
-  await new Promise<void>((resolve, reject) => server.once("error", reject).listen(options.port ?? 0, options.address ?? "127.0.0.1", resolve));
+  await new Promise<void>((resolve, reject) =>
+    server.once("error", reject).listen(options.port ?? 0, options.address ?? "127.0.0.1", resolve),
+  );
   const { address, port } = server.address() as AddressInfo;
   return {
     address,
@@ -99,7 +112,14 @@ interface Session {
 function converse(socket: Socket, sink: Sink, isSecured = false): void {
   const { certificate, password } = sink.options;
   const offersTls = certificate !== undefined && !isSecured;
-  const session: Session = { from: null, to: [], data: null, authenticated: password === undefined, offersTls, awaits: null };
+  const session: Session = {
+    from: null,
+    to: [],
+    data: null,
+    authenticated: password === undefined,
+    offersTls,
+    awaits: null,
+  };
   const say = (line: string): void => void socket.write(`${line}\r\n`);
   let rest = "";
   if (!isSecured) say("220 mail-sink ESMTP");
@@ -121,7 +141,8 @@ function converse(socket: Socket, sink: Sink, isSecured = false): void {
       }
       const isContent = session.data !== null;
       const answer = isContent ? content(session, sink, line) : command(session, sink, line);
-      if (answer !== null && isContent && sink.fault.kind === "slow") setTimeout(() => say(answer), sink.fault.afterMs);
+      if (answer !== null && isContent && sink.fault.kind === "slow")
+        setTimeout(() => say(answer), sink.fault.afterMs);
       else if (answer !== null) say(answer);
       if (answer?.startsWith("221") === true) socket.end();
     }
@@ -164,14 +185,16 @@ function command(session: Session, sink: Sink, line: string): string | null {
 function recipient(session: Session, sink: Sink, address: string): string {
   if (session.from === null) return "503 5.5.1 MAIL first";
   const { fault } = sink;
-  if (fault.kind === "reject" && (fault.recipients?.includes(address) ?? true)) return fault.code === undefined ? "550 5.1.1 no such mailbox" : `${fault.code} not taken`;
+  if (fault.kind === "reject" && (fault.recipients?.includes(address) ?? true))
+    return fault.code === undefined ? "550 5.1.1 no such mailbox" : `${fault.code} not taken`;
   session.to.push(address);
   return "250 OK";
 }
 
 function authenticate(session: Session, sink: Sink, line: string): string {
   const [, mechanism = "", initial] = line.split(" ");
-  if (mechanism.toUpperCase() === "PLAIN" && initial !== undefined) return check(session, sink, fromBase64(initial).split("\0")[2] ?? "");
+  if (mechanism.toUpperCase() === "PLAIN" && initial !== undefined)
+    return check(session, sink, fromBase64(initial).split("\0")[2] ?? "");
   session.awaits = "user";
   return "334 VXNlcm5hbWU6";
 }
@@ -203,7 +226,12 @@ function content(session: Session, sink: Sink, line: string): string | null {
   const lines = session.data ?? [];
   session.data = null;
   if (sink.fault.kind === "busy") return "451 4.3.2 busy, try later";
-  const mail = { from: session.from ?? "", to: [...session.to], ...parseMessage(lines), atMs: Date.now() };
+  const mail = {
+    from: session.from ?? "",
+    to: [...session.to],
+    ...parseMessage(lines),
+    atMs: Date.now(),
+  };
   if (sink.fault.kind === "filter" && mail.text.includes(sink.fault.text)) {
     sink.refused.push(mail.headers["subject"] ?? "");
     return "554 5.7.1 the content is not wanted here";
@@ -215,11 +243,14 @@ function content(session: Session, sink: Sink, line: string): string | null {
 
 function parseMessage(lines: readonly string[]): { headers: Record<string, string>; text: string } {
   const blank = lines.indexOf("");
-  const head = (blank === -1 ? lines : lines.slice(0, blank)).join("\n").replaceAll(/\n[ \t]+/g, " ");
+  const head = (blank === -1 ? lines : lines.slice(0, blank))
+    .join("\n")
+    .replaceAll(/\n[ \t]+/g, " ");
   const headers: Record<string, string> = {};
   for (const line of head.split("\n")) {
     const colon = line.indexOf(":");
-    if (colon > 0) headers[line.slice(0, colon).toLowerCase()] = decodeWords(line.slice(colon + 1).trim());
+    if (colon > 0)
+      headers[line.slice(0, colon).toLowerCase()] = decodeWords(line.slice(colon + 1).trim());
   }
   const body = blank === -1 ? [] : lines.slice(blank + 1);
   const [, boundary] = /boundary="?([^";]+)/.exec(headers["content-type"] ?? "") ?? [];
@@ -228,7 +259,10 @@ function parseMessage(lines: readonly string[]): { headers: Record<string, strin
     const [start, end] = body.flatMap((line, at) => (line.startsWith(`--${boundary}`) ? [at] : []));
     return { headers, text: parseMessage(body.slice((start ?? -1) + 1, end)).text };
   }
-  return { headers, text: decodeBody(body, (headers["content-transfer-encoding"] ?? "7bit").toLowerCase()) };
+  return {
+    headers,
+    text: decodeBody(body, (headers["content-transfer-encoding"] ?? "7bit").toLowerCase()),
+  };
 }
 
 function decodeBody(lines: readonly string[], encoding: string): string {
@@ -240,11 +274,15 @@ function decodeBody(lines: readonly string[], encoding: string): string {
 /** RFC 2047: `=?utf-8?Q?...?=` and `=?utf-8?B?...?=`. */
 function decodeWords(text: string): string {
   const joined = text.replaceAll(/\?=\s+=\?/g, "?==?");
-  return joined.replaceAll(/=\?utf-8\?([bq])\?([^?]*)\?=/gi, (_, kind: string, word: string) => (kind.toLowerCase() === "b" ? fromBase64(word) : utf8(unquote(word.replaceAll("_", " ")))));
+  return joined.replaceAll(/=\?utf-8\?([bq])\?([^?]*)\?=/gi, (_, kind: string, word: string) =>
+    kind.toLowerCase() === "b" ? fromBase64(word) : utf8(unquote(word.replaceAll("_", " "))),
+  );
 }
 
 function unquote(text: string): string {
-  return text.replaceAll(/=([0-9A-F]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
+  return text.replaceAll(/=([0-9A-F]{2})/gi, (_, hex: string) =>
+    String.fromCharCode(Number.parseInt(hex, 16)),
+  );
 }
 
 function fromBase64(text: string): string {
@@ -260,11 +298,20 @@ function bracketed(line: string): string {
 }
 
 async function main(): Promise<void> {
-  const { values } = parseArgs({ options: { listen: { type: "string", default: "127.0.0.1:2525" } } });
+  const { values } = parseArgs({
+    options: { listen: { type: "string", default: "127.0.0.1:2525" } },
+  });
   const [address = "127.0.0.1", port = "2525"] = values.listen.split(":");
-  const sink = await startMailSink({ address, port: Number(port), onMail: (mail) => process.stdout.write(`${JSON.stringify(mail)}\n`) });
-  for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => void sink.close().then(() => process.exit(0)));
-  process.stdout.write(`${JSON.stringify({ ready: true, address: sink.address, port: sink.port })}\n`);
+  const sink = await startMailSink({
+    address,
+    port: Number(port),
+    onMail: (mail) => process.stdout.write(`${JSON.stringify(mail)}\n`),
+  });
+  for (const signal of ["SIGINT", "SIGTERM"] as const)
+    process.once(signal, () => void sink.close().then(() => process.exit(0)));
+  process.stdout.write(
+    `${JSON.stringify({ ready: true, address: sink.address, port: sink.port })}\n`,
+  );
 }
 
 if (import.meta.main) await main();

@@ -21,7 +21,10 @@ export interface PduEmulatorOptions {
   /** Default 0: any free port. */
   readonly port?: number;
   readonly outlets: readonly PduOutlet[];
-  readonly onSwitch?: (change: { readonly outlet: PduOutlet; readonly powered: boolean }) => Promise<void> | void;
+  readonly onSwitch?: (change: {
+    readonly outlet: PduOutlet;
+    readonly powered: boolean;
+  }) => Promise<void> | void;
   /** Default `public` to read, `private` to write; null: none. */
   readonly communities?: { readonly read: string | null; readonly write: string | null };
   readonly users?: readonly PduUser[];
@@ -43,7 +46,14 @@ export async function startPduEmulator(options: PduEmulatorOptions): Promise<Pdu
     communities: options.communities ?? { read: "public", write: "private" },
     users: options.users ?? [],
   });
-  return { address: agent.address, port: agent.port, state: () => outlets.state(), setFault: (...fault) => outlets.setFault(...fault), command: (...order) => outlets.command(...order), close: () => agent.close() };
+  return {
+    address: agent.address,
+    port: agent.port,
+    state: () => outlets.state(),
+    setFault: (...fault) => outlets.setFault(...fault),
+    command: (...order) => outlets.command(...order),
+    close: () => agent.close(),
+  };
 }
 
 async function main(): Promise<void> {
@@ -68,32 +78,49 @@ async function main(): Promise<void> {
     onSwitch: async ({ outlet, powered }) => {
       const startedMs = performance.now();
       await runHook(powered ? values["on-command"] : values["off-command"], outlet);
-      process.stdout.write(`${JSON.stringify({ outlet: outlet.number, name: outlet.name, powered, hookMs: Math.round(performance.now() - startedMs) })}\n`);
+      process.stdout.write(
+        `${JSON.stringify({ outlet: outlet.number, name: outlet.name, powered, hookMs: Math.round(performance.now() - startedMs) })}\n`,
+      );
     },
   });
-  for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => void pdu.close().then(() => process.exit(0)));
-  process.stdout.write(`${JSON.stringify({ ready: true, address: pdu.address, port: pdu.port, outlets: values.outlet })}\n`);
+  for (const signal of ["SIGINT", "SIGTERM"] as const)
+    process.once(signal, () => void pdu.close().then(() => process.exit(0)));
+  process.stdout.write(
+    `${JSON.stringify({ ready: true, address: pdu.address, port: pdu.port, outlets: values.outlet })}\n`,
+  );
 }
 
 function parseOutlet(text: string): PduOutlet {
   const [number = "", name = ""] = text.split("=");
-  if (!/^\d+$/.test(number) || name === "") throw new Error(`--outlet ${text}: expected NUMBER=NAME`);
+  if (!/^\d+$/.test(number) || name === "")
+    throw new Error(`--outlet ${text}: expected NUMBER=NAME`);
   return { number: Number(number), name };
 }
 
 function parseUser(text: string): PduUser {
   const [name = "", authProtocol, authKey, privProtocol, privKey] = text.split(":");
-  const auth = authKey === undefined ? {} : { authProtocol: authProtocol as NonNullable<PduUser["authProtocol"]>, authKey };
-  const priv = privKey === undefined ? {} : { privProtocol: privProtocol as NonNullable<PduUser["privProtocol"]>, privKey };
+  const auth =
+    authKey === undefined
+      ? {}
+      : { authProtocol: authProtocol as NonNullable<PduUser["authProtocol"]>, authKey };
+  const priv =
+    privKey === undefined
+      ? {}
+      : { privProtocol: privProtocol as NonNullable<PduUser["privProtocol"]>, privKey };
   return { name, ...auth, ...priv };
 }
 
 function runHook(command: string, outlet: PduOutlet): Promise<void> {
   if (command === "") return Promise.resolve();
   return new Promise((resolve, reject) => {
-    const child = spawn("/bin/sh", ["-c", command], { stdio: ["ignore", "inherit", "inherit"], env: { ...process.env, PDU_OUTLET: String(outlet.number), PDU_NAME: outlet.name } });
+    const child = spawn("/bin/sh", ["-c", command], {
+      stdio: ["ignore", "inherit", "inherit"],
+      env: { ...process.env, PDU_OUTLET: String(outlet.number), PDU_NAME: outlet.name },
+    });
     child.on("error", reject);
-    child.on("exit", (code) => (code === 0 ? resolve() : reject(new Error(`${command}: exit ${code}`))));
+    child.on("exit", (code) =>
+      code === 0 ? resolve() : reject(new Error(`${command}: exit ${code}`)),
+    );
   });
 }
 

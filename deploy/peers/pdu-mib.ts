@@ -39,11 +39,18 @@ interface MibRequest {
 }
 
 interface SnmpAgent {
-  getMib(): { registerProvider(provider: object): void; setScalarValue(name: string, value: unknown): void; addTableRow(table: string, row: readonly unknown[]): void };
+  getMib(): {
+    registerProvider(provider: object): void;
+    setScalarValue(name: string, value: unknown): void;
+    addTableRow(table: string, row: readonly unknown[]): void;
+  };
   getAuthorizer(): {
     addCommunity(community: string): void;
     addUser(user: object): void;
-    getAccessControlModel(): { setCommunityAccess(community: string, level: number): void; setUserAccess(user: string, level: number): void };
+    getAccessControlModel(): {
+      setCommunityAccess(community: string, level: number): void;
+      setUserAccess(user: string, level: number): void;
+    };
   };
   close(done: () => void): void;
 }
@@ -83,14 +90,25 @@ export async function serveRackPdu(options: {
 }): Promise<PduAgent> {
   const socket = await boundSocket(options.address, options.port);
   const agent = snmp.createAgent(
-    { dgramModule: { createSocket: () => socket }, accessControlModelType: snmp.AccessControlModelType.Simple },
+    {
+      dgramModule: { createSocket: () => socket },
+      accessControlModelType: snmp.AccessControlModelType.Simple,
+    },
     () => {}, // packets that are not for us or not genuine: a PDU says nothing to them
   );
   allow(agent, options.communities, options.users);
   const mib = agent.getMib();
   addScalars(mib, options.board.outlets.length);
-  addOutletTable(mib, options.board, { name: "rPDUOutletControlTable", oid: `${RACK_PDU}.3.3.1.1`, writable: true });
-  addOutletTable(mib, options.board, { name: "rPDUOutletStatusTable", oid: `${RACK_PDU}.3.5.1.1`, writable: false });
+  addOutletTable(mib, options.board, {
+    name: "rPDUOutletControlTable",
+    oid: `${RACK_PDU}.3.3.1.1`,
+    writable: true,
+  });
+  addOutletTable(mib, options.board, {
+    name: "rPDUOutletStatusTable",
+    oid: `${RACK_PDU}.3.5.1.1`,
+    writable: false,
+  });
   return {
     address: options.address,
     port: (socket.address() as AddressInfo).port,
@@ -102,7 +120,10 @@ export async function serveRackPdu(options: {
 }
 
 /** net-snmp's agent cannot be asked for a free port, nor whether it could bind; so it gets a socket that is bound already. */
-async function boundSocket(address: string, port: number): Promise<ReturnType<typeof createSocket>> {
+async function boundSocket(
+  address: string,
+  port: number,
+): Promise<ReturnType<typeof createSocket>> {
   const socket = createSocket("udp4");
   await new Promise<void>((resolve, reject) => {
     socket.once("error", reject);
@@ -112,18 +133,36 @@ async function boundSocket(address: string, port: number): Promise<ReturnType<ty
   return socket;
 }
 
-function allow(agent: SnmpAgent, communities: { readonly read: string | null; readonly write: string | null }, users: readonly PduUser[]): void {
+function allow(
+  agent: SnmpAgent,
+  communities: { readonly read: string | null; readonly write: string | null },
+  users: readonly PduUser[],
+): void {
   const authorizer = agent.getAuthorizer();
   const access = authorizer.getAccessControlModel();
-  for (const [community, level] of [[communities.read, snmp.AccessLevel.ReadOnly], [communities.write, snmp.AccessLevel.ReadWrite]] as const) {
+  for (const [community, level] of [
+    [communities.read, snmp.AccessLevel.ReadOnly],
+    [communities.write, snmp.AccessLevel.ReadWrite],
+  ] as const) {
     if (community === null) continue;
     authorizer.addCommunity(community);
     access.setCommunityAccess(community, level);
   }
   for (const { name, authProtocol, authKey, privProtocol, privKey } of users) {
-    const level = authKey === undefined ? snmp.SecurityLevel.noAuthNoPriv : privKey === undefined ? snmp.SecurityLevel.authNoPriv : snmp.SecurityLevel.authPriv;
-    const auth = authKey === undefined ? {} : { authProtocol: snmp.AuthProtocols[authProtocol ?? "md5"], authKey };
-    const priv = privKey === undefined ? {} : { privProtocol: snmp.PrivProtocols[privProtocol ?? "aes"], privKey };
+    const level =
+      authKey === undefined
+        ? snmp.SecurityLevel.noAuthNoPriv
+        : privKey === undefined
+          ? snmp.SecurityLevel.authNoPriv
+          : snmp.SecurityLevel.authPriv;
+    const auth =
+      authKey === undefined
+        ? {}
+        : { authProtocol: snmp.AuthProtocols[authProtocol ?? "md5"], authKey };
+    const priv =
+      privKey === undefined
+        ? {}
+        : { privProtocol: snmp.PrivProtocols[privProtocol ?? "aes"], privKey };
     authorizer.addUser({ name, level, ...auth, ...priv });
     access.setUserAccess(name, snmp.AccessLevel.ReadWrite);
   }
@@ -132,40 +171,78 @@ function allow(agent: SnmpAgent, communities: { readonly read: string | null; re
 function addScalars(mib: ReturnType<SnmpAgent["getMib"]>, outlets: number): void {
   const startedMs = performance.now();
   const scalars = [
-    { name: "sysDescr", oid: `${SYSTEM}.1`, scalarType: snmp.ObjectType.OctetString, value: "Emulated switched rack PDU" },
+    {
+      name: "sysDescr",
+      oid: `${SYSTEM}.1`,
+      scalarType: snmp.ObjectType.OctetString,
+      value: "Emulated switched rack PDU",
+    },
     { name: "sysObjectID", oid: `${SYSTEM}.2`, scalarType: snmp.ObjectType.OID, value: MODEL },
-    { name: "sysUpTime", oid: `${SYSTEM}.3`, scalarType: snmp.ObjectType.TimeTicks, value: 0, read: () => Math.floor((performance.now() - startedMs) / 10) },
+    {
+      name: "sysUpTime",
+      oid: `${SYSTEM}.3`,
+      scalarType: snmp.ObjectType.TimeTicks,
+      value: 0,
+      read: () => Math.floor((performance.now() - startedMs) / 10),
+    },
     { name: "sysName", oid: `${SYSTEM}.5`, scalarType: snmp.ObjectType.OctetString, value: "pdu" },
-    { name: "rPDUIdentDeviceNumOutlets", oid: `${RACK_PDU}.1.8`, scalarType: snmp.ObjectType.Integer, value: outlets },
+    {
+      name: "rPDUIdentDeviceNumOutlets",
+      oid: `${RACK_PDU}.1.8`,
+      scalarType: snmp.ObjectType.Integer,
+      value: outlets,
+    },
   ];
   for (const { value, read, ...scalar } of scalars) {
     const handler = (request: MibRequest): void => {
       if (read !== undefined) request.instanceNode.value = read();
       request.done();
     };
-    mib.registerProvider({ ...scalar, type: snmp.MibProviderType.Scalar, maxAccess: snmp.MaxAccess["read-only"], handler });
+    mib.registerProvider({
+      ...scalar,
+      type: snmp.MibProviderType.Scalar,
+      maxAccess: snmp.MaxAccess["read-only"],
+      handler,
+    });
     mib.setScalarValue(scalar.name, value);
   }
 }
 
 /** Columns 1 index, 2 name, 3 phase, 4 command or state, 6 bank; the control table answers to writes of column 4. */
-function addOutletTable(mib: ReturnType<SnmpAgent["getMib"]>, board: OutletBoard, table: { readonly name: string; readonly oid: string; readonly writable: boolean }): void {
-  const column = (number: number, name: string, type: number, writable = false): object => ({ number, name, type, maxAccess: snmp.MaxAccess[writable ? "read-write" : "read-only"] });
+function addOutletTable(
+  mib: ReturnType<SnmpAgent["getMib"]>,
+  board: OutletBoard,
+  table: { readonly name: string; readonly oid: string; readonly writable: boolean },
+): void {
+  const column = (number: number, name: string, type: number, writable = false): object => ({
+    number,
+    name,
+    type,
+    maxAccess: snmp.MaxAccess[writable ? "read-write" : "read-only"],
+  });
   const { Integer, OctetString } = snmp.ObjectType;
   mib.registerProvider({
     name: table.name,
     type: snmp.MibProviderType.Table,
     oid: table.oid,
-    tableColumns: [column(1, "index", Integer), column(2, "name", OctetString), column(3, "phase", Integer), column(STATE_COLUMN, "state", Integer, table.writable), column(6, "bank", Integer)],
+    tableColumns: [
+      column(1, "index", Integer),
+      column(2, "name", OctetString),
+      column(3, "phase", Integer),
+      column(STATE_COLUMN, "state", Integer, table.writable),
+      column(6, "bank", Integer),
+    ],
     tableIndex: [{ columnName: "index" }],
     handler: (request: MibRequest) => void handle(board, request),
   });
-  for (const { number, name } of board.outlets) mib.addTableRow(table.name, [number, name, 1, ON, 1]);
+  for (const { number, name } of board.outlets)
+    mib.addTableRow(table.name, [number, name, 1, ON, 1]);
 }
 
 async function handle(board: OutletBoard, request: MibRequest): Promise<void> {
   const [column, outlet] = request.instanceNode.oid.split(".").slice(-2).map(Number);
-  const refuse = (errorStatus: number): void => request.done({ errorStatus, type: snmp.ObjectType.Null, value: null });
+  const refuse = (errorStatus: number): void =>
+    request.done({ errorStatus, type: snmp.ObjectType.Null, value: null });
   if (column !== STATE_COLUMN || outlet === undefined) return request.done();
   if (request.operation !== snmp.PduType.SetRequest) {
     const powered = await board.read(outlet);

@@ -29,13 +29,33 @@ interface Socket {
   /** The switch in progress; commands of one outlet are carried out one after the other. */
   last: Promise<unknown>;
   /** A repeated command joins the one in progress, as a repeated packet means the same. */
-  current: { readonly command: number; readonly outcome: Promise<"done" | "refused" | null> } | null;
+  current: {
+    readonly command: number;
+    readonly outcome: Promise<"done" | "refused" | null>;
+  } | null;
 }
 
 /** `onSwitch` runs when power really changes; when it fails, the outlet keeps its state and the command is refused. */
-export function createOutlets(outlets: readonly PduOutlet[], onSwitch: (change: { readonly outlet: PduOutlet; readonly powered: boolean }) => Promise<void> | void): Outlets {
+export function createOutlets(
+  outlets: readonly PduOutlet[],
+  onSwitch: (change: {
+    readonly outlet: PduOutlet;
+    readonly powered: boolean;
+  }) => Promise<void> | void,
+): Outlets {
   const sockets = new Map<number, Socket>(
-    outlets.map((outlet) => [outlet.number, { outlet, powered: true, claimed: null, fault: "none", delayMs: 0, last: Promise.resolve(), current: null }]),
+    outlets.map((outlet) => [
+      outlet.number,
+      {
+        outlet,
+        powered: true,
+        claimed: null,
+        fault: "none",
+        delayMs: 0,
+        last: Promise.resolve(),
+        current: null,
+      },
+    ]),
   );
 
   async function turn(socket: Socket, powered: boolean): Promise<void> {
@@ -62,9 +82,12 @@ export function createOutlets(outlets: readonly PduOutlet[], onSwitch: (change: 
 
   return {
     outlets,
-    state: () => Object.fromEntries([...sockets].map(([number, socket]) => [number, socket.powered])),
+    state: () =>
+      Object.fromEntries([...sockets].map(([number, socket]) => [number, socket.powered])),
     setFault(number, fault, delayMs = 0) {
-      for (const socket of sockets.values()) if (number === "all" || socket.outlet.number === number) Object.assign(socket, { fault, delayMs, claimed: null });
+      for (const socket of sockets.values())
+        if (number === "all" || socket.outlet.number === number)
+          Object.assign(socket, { fault, delayMs, claimed: null });
     },
     async read(number) {
       const socket = sockets.get(number);

@@ -21,7 +21,16 @@ export interface ReceivedEvent {
 }
 
 /** `status`: answered with it (and `location`, `retryAfter`), nothing kept; with `text` only requests that have it. `hang`: no answer. */
-export type WebhookFault = { readonly kind: "none" | "hang" } | { readonly kind: "status"; readonly status: number; readonly location?: string; readonly retryAfter?: string; readonly text?: string; readonly says?: string };
+export type WebhookFault =
+  | { readonly kind: "none" | "hang" }
+  | {
+      readonly kind: "status";
+      readonly status: number;
+      readonly location?: string;
+      readonly retryAfter?: string;
+      readonly text?: string;
+      readonly says?: string;
+    };
 
 export interface WebhookSink {
   readonly url: string;
@@ -54,9 +63,14 @@ export async function startWebhookSink(options: WebhookSinkOptions = {}): Promis
     const body = await readBody(request);
     requests += 1;
     if (fault.kind === "hang") return;
-    if (fault.kind === "status" && body.includes(fault.text ?? "")) return void response.writeHead(fault.status, headersOf(fault)).end(fault.says);
-    const headers = Object.fromEntries(Object.entries(request.headers).map(([name, value]) => [name, String(value)]));
-    const verified = options.secret !== undefined && signatureFits(body, headers["quorate-signature"] ?? "", options.secret);
+    if (fault.kind === "status" && body.includes(fault.text ?? ""))
+      return void response.writeHead(fault.status, headersOf(fault)).end(fault.says);
+    const headers = Object.fromEntries(
+      Object.entries(request.headers).map(([name, value]) => [name, String(value)]),
+    );
+    const verified =
+      options.secret !== undefined &&
+      signatureFits(body, headers["quorate-signature"] ?? "", options.secret);
     if (options.secret !== undefined && !verified) return void response.writeHead(401).end();
     const event = { verified, headers, event: parseObject(body), atMs: Date.now() };
     kept.push(event);
@@ -67,7 +81,9 @@ export async function startWebhookSink(options: WebhookSinkOptions = {}): Promis
   const server = createServer((request, response) => {
     answer(request, response).catch(() => response.destroy());
   });
-  await new Promise<void>((resolve, reject) => server.once("error", reject).listen(options.port ?? 0, options.address ?? "127.0.0.1", resolve));
+  await new Promise<void>((resolve, reject) =>
+    server.once("error", reject).listen(options.port ?? 0, options.address ?? "127.0.0.1", resolve),
+  );
   const { address, port } = server.address() as AddressInfo;
   return {
     url: `http://${address}:${port}/`,
@@ -82,8 +98,14 @@ export async function startWebhookSink(options: WebhookSinkOptions = {}): Promis
   };
 }
 
-function headersOf({ location, retryAfter }: Extract<WebhookFault, { kind: "status" }>): Record<string, string> {
-  return { ...(location === undefined ? {} : { location }), ...(retryAfter === undefined ? {} : { "retry-after": retryAfter }) };
+function headersOf({
+  location,
+  retryAfter,
+}: Extract<WebhookFault, { kind: "status" }>): Record<string, string> {
+  return {
+    ...(location === undefined ? {} : { location }),
+    ...(retryAfter === undefined ? {} : { "retry-after": retryAfter }),
+  };
 }
 
 /** Compares in constant time. */
@@ -114,12 +136,24 @@ function parseObject(body: Buffer): Record<string, unknown> | null {
 }
 
 async function main(): Promise<void> {
-  const { values } = parseArgs({ options: { listen: { type: "string", default: "127.0.0.1:8080" }, "secret-file": { type: "string" } } });
+  const { values } = parseArgs({
+    options: {
+      listen: { type: "string", default: "127.0.0.1:8080" },
+      "secret-file": { type: "string" },
+    },
+  });
   const [address = "127.0.0.1", port = "8080"] = values.listen.split(":");
   const file = values["secret-file"];
-  const secret = file === undefined ? {} : { secret: readFileSync(file, "utf8").replace(/\r?\n$/, "") };
-  const sink = await startWebhookSink({ address, port: Number(port), ...secret, onEvent: (event) => process.stdout.write(`${JSON.stringify(event)}\n`) });
-  for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => void sink.close().then(() => process.exit(0)));
+  const secret =
+    file === undefined ? {} : { secret: readFileSync(file, "utf8").replace(/\r?\n$/, "") };
+  const sink = await startWebhookSink({
+    address,
+    port: Number(port),
+    ...secret,
+    onEvent: (event) => process.stdout.write(`${JSON.stringify(event)}\n`),
+  });
+  for (const signal of ["SIGINT", "SIGTERM"] as const)
+    process.once(signal, () => void sink.close().then(() => process.exit(0)));
   process.stdout.write(`${JSON.stringify({ ready: true, url: sink.url })}\n`);
 }
 

@@ -2,7 +2,12 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type TestCluster, measured, startTestCluster, testAgents } from "./testbed/test-cluster.ts";
+import {
+  type TestCluster,
+  measured,
+  startTestCluster,
+  testAgents,
+} from "./testbed/test-cluster.ts";
 
 const RESOURCES = 50;
 const PARAMETER_LENGTH = 30_000;
@@ -40,33 +45,50 @@ function primitive(number: number): string {
 async function places(): Promise<ReadonlySet<string> | null> {
   const { resources } = await cluster.status();
   const plain = resources.filter(({ id }) => /^r\d+$/.test(id));
-  const run = plain.filter(({ role, failed, nodes }) => role === "Started" && !failed && nodes.length === 1);
+  const run = plain.filter(
+    ({ role, failed, nodes }) => role === "Started" && !failed && nodes.length === 1,
+  );
   return run.length === RESOURCES ? new Set(run.flatMap(({ nodes }) => nodes)) : null;
 }
 
-test("when the DC is lost, it alone is fenced, and all that it ran runs elsewhere", async () => {
-  const client = cluster.client("node1");
-  for (let first = 0; first < RESOURCES; first += PER_CHANGE) {
-    const some = Array.from({ length: Math.min(PER_CHANGE, RESOURCES - first) }, (_, index) => primitive(first + index));
-    const xml = `<resources>${some.join("")}</resources>`;
-    await client.cibApply({ kind: "modify", section: "resources", xml, allowCreate: true }, "test");
-  }
-  const startedMs = Date.now();
-  expect((await cluster.until("all resources to run", places, PATIENCE_MS)).size).toBe(3);
-  measured(`until ${RESOURCES} resources run`, Date.now() - startedMs);
+test(
+  "when the DC is lost, it alone is fenced, and all that it ran runs elsewhere",
+  async () => {
+    const client = cluster.client("node1");
+    for (let first = 0; first < RESOURCES; first += PER_CHANGE) {
+      const some = Array.from({ length: Math.min(PER_CHANGE, RESOURCES - first) }, (_, index) =>
+        primitive(first + index),
+      );
+      const xml = `<resources>${some.join("")}</resources>`;
+      await client.cibApply(
+        { kind: "modify", section: "resources", xml, allowCreate: true },
+        "test",
+      );
+    }
+    const startedMs = Date.now();
+    expect((await cluster.until("all resources to run", places, PATIENCE_MS)).size).toBe(3);
+    measured(`until ${RESOURCES} resources run`, Date.now() - startedMs);
 
-  const mark = cluster.events.mark();
-  const dc = (await cluster.status()).dc!;
-  const lostMs = Date.now();
-  await cluster.crash(dc);
-  const left = [...cluster.machines.keys()].filter((node) => node !== dc);
-  const recovered = await cluster.until("all resources to run on the others", async () => {
-    const now = await places();
-    return now !== null && !now.has(dc) ? now : null;
-  }, PATIENCE_MS);
-  measured("since the loss of the DC: all resources run", Date.now() - lostMs);
-  expect([...recovered].toSorted()).toEqual(left);
-  const lost = cluster.events.find({ type: "node.lost", after: mark }).map(({ node }) => node);
-  const fenced = cluster.events.find({ type: "fencing.succeeded", after: mark }).map(({ node }) => node);
-  expect({ lost, fenced }).toEqual({ lost: [dc], fenced: [dc] });
-}, 3 * PATIENCE_MS);
+    const mark = cluster.events.mark();
+    const dc = (await cluster.status()).dc!;
+    const lostMs = Date.now();
+    await cluster.crash(dc);
+    const left = [...cluster.machines.keys()].filter((node) => node !== dc);
+    const recovered = await cluster.until(
+      "all resources to run on the others",
+      async () => {
+        const now = await places();
+        return now !== null && !now.has(dc) ? now : null;
+      },
+      PATIENCE_MS,
+    );
+    measured("since the loss of the DC: all resources run", Date.now() - lostMs);
+    expect([...recovered].toSorted()).toEqual(left);
+    const lost = cluster.events.find({ type: "node.lost", after: mark }).map(({ node }) => node);
+    const fenced = cluster.events
+      .find({ type: "fencing.succeeded", after: mark })
+      .map(({ node }) => node);
+    expect({ lost, fenced }).toEqual({ lost: [dc], fenced: [dc] });
+  },
+  3 * PATIENCE_MS,
+);

@@ -13,7 +13,12 @@ import { KIND, type TestCluster, measured, startTestCluster } from "./testbed/te
 let cluster: TestCluster;
 beforeAll(async () => {
   // Debian's agents, unmodified: the other tests run ours
-  cluster = await startTestCluster({ nodes: 3, groups: 2, serverMonitorSeconds: 1, agents: "heartbeat" });
+  cluster = await startTestCluster({
+    nodes: 3,
+    groups: 2,
+    serverMonitorSeconds: 1,
+    agents: "heartbeat",
+  });
 });
 afterAll(() => cluster?.close());
 afterEach(() => expect([...cluster.owners.conflicts(), ...cluster.events.problems()]).toEqual([]));
@@ -26,15 +31,21 @@ function serverOf(group: number): Server {
 
 test("a CIB with stray end tags is refused by line and column, and changes nothing on any node", async () => {
   const nodes = [...cluster.machines.keys()];
-  const configurations = async (): Promise<unknown[]> => Promise.all(nodes.map(async (node) => {
-    const { version, xml } = await cluster.client(node).cibQuery("configuration");
-    return { adminEpoch: version.adminEpoch, epoch: version.epoch, xml }; // the status section, counted by num_updates, goes on living
-  }));
+  const configurations = async (): Promise<unknown[]> =>
+    Promise.all(
+      nodes.map(async (node) => {
+        const { version, xml } = await cluster.client(node).cibQuery("configuration");
+        return { adminEpoch: version.adminEpoch, epoch: version.epoch, xml }; // the status section, counted by num_updates, goes on living
+      }),
+    );
   const before = await configurations();
   const lines = readFileSync(join(cluster.layout.dir, "cib.xml"), "utf8").split("\n");
   const at = lines.findIndex((line) => line.includes("</primitive>"));
   lines.splice(at + 1, 0, "        </primitive>");
-  const refusal = await cluster.client("node2").cibApply({ kind: "replace", section: "all", xml: lines.join("\n"), force: true }, "test").catch((error: unknown) => error);
+  const refusal = await cluster
+    .client("node2")
+    .cibApply({ kind: "replace", section: "all", xml: lines.join("\n"), force: true }, "test")
+    .catch((error: unknown) => error);
   expect(refusal).toBeInstanceOf(QuorateError);
   expect((refusal as QuorateError).code).toBe("QUORATE_CIB_INVALID");
   expect((refusal as QuorateError).message).toContain(`${at + 2}:9 `); // line and column
@@ -42,23 +53,59 @@ test("a CIB with stray end tags is refused by line and column, and changes nothi
 });
 
 test.each([
-  { args: ["cib", "create", "--section", "resources", "--xml-text", `<primitive id="x" class="ocf" provider="heartbeat" type="Dummy" colour="red"/>`], code: 65, name: "QUORATE_CIB_INVALID" },
-  { args: ["cib", "create", "--section", "resources", "--xml-text", `<group id="server0"/>`], code: 108, name: "QUORATE_EXISTS" },
-  { args: ["cib", "replace", "--xml-text", `<cib admin_epoch="0" epoch="0" num_updates="0" validate-with="pacemaker-3.0"><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>`], code: 1, name: "QUORATE_CIB_STALE" },
+  {
+    args: [
+      "cib",
+      "create",
+      "--section",
+      "resources",
+      "--xml-text",
+      `<primitive id="x" class="ocf" provider="heartbeat" type="Dummy" colour="red"/>`,
+    ],
+    code: 65,
+    name: "QUORATE_CIB_INVALID",
+  },
+  {
+    args: ["cib", "create", "--section", "resources", "--xml-text", `<group id="server0"/>`],
+    code: 108,
+    name: "QUORATE_EXISTS",
+  },
+  {
+    args: [
+      "cib",
+      "replace",
+      "--xml-text",
+      `<cib admin_epoch="0" epoch="0" num_updates="0" validate-with="pacemaker-3.0"><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>`,
+    ],
+    code: 1,
+    name: "QUORATE_CIB_STALE",
+  },
   { args: ["cib", "query", "--section", "alerts"], code: 105, name: "QUORATE_NOT_FOUND" },
   { args: ["resource", "cleanup", "nosuch"], code: 105, name: "QUORATE_NOT_FOUND" },
-])("the administrator is told in words what a running cluster refuses: $args.0 $args.1, $name", async ({ args, code, name }) => {
-  const refused = await cluster.cli("node2", ...args);
-  expect(refused.stderr).toMatch(new RegExp(`^quorate: [^]+\\n.{20,}\\n\\(${name}\\)\\n$`));
-  expect(refused.stderr).not.toMatch(/^ +at /m);
-  expect(refused).toMatchObject({ code, stdout: "" });
-});
+])(
+  "the administrator is told in words what a running cluster refuses: $args.0 $args.1, $name",
+  async ({ args, code, name }) => {
+    const refused = await cluster.cli("node2", ...args);
+    expect(refused.stderr).toMatch(new RegExp(`^quorate: [^]+\\n.{20,}\\n\\(${name}\\)\\n$`));
+    expect(refused.stderr).not.toMatch(/^ +at /m);
+    expect(refused).toMatchObject({ code, stdout: "" });
+  },
+);
 
 test("a part of a CIB in the grammar of Heartbeat 2.0 is taken, and goes again", async () => {
   const xml = `<cluster_property_set id="old"><attributes><nvpair id="old-1" name="startup_fencing" value="true"/></attributes></cluster_property_set>`;
-  expect(await cluster.cli("node1", "cib", "create", "--section", "crm_config", "--xml-text", xml)).toMatchObject({ code: 0, stderr: expect.stringContaining("startup_fencing is startup-fencing today") });
-  expect((await cluster.client("node1").cibQuery("crm_config")).xml).toContain(`name="startup-fencing"`);
-  expect(await cluster.cli("node1", "cib", "delete", "--section", "crm_config", "--xml-text", xml)).toMatchObject({ code: 0 });
+  expect(
+    await cluster.cli("node1", "cib", "create", "--section", "crm_config", "--xml-text", xml),
+  ).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining("startup_fencing is startup-fencing today"),
+  });
+  expect((await cluster.client("node1").cibQuery("crm_config")).xml).toContain(
+    `name="startup-fencing"`,
+  );
+  expect(
+    await cluster.cli("node1", "cib", "delete", "--section", "crm_config", "--xml-text", xml),
+  ).toMatchObject({ code: 0 });
 });
 
 test("a server that dies is found by its monitor and started again on the same node", async () => {
@@ -66,25 +113,43 @@ test("a server that dies is found by its monitor and started again on the same n
   const mark = cluster.events.mark();
   const killedMs = Date.now();
   process.kill(before.pid, "SIGKILL");
-  const [failed] = await cluster.until("the failure to be noticed", async () => nonEmpty(cluster.events.find({ type: "resource.failed", resource: "server1_daemon", after: mark })));
-  measured("from the death of a server to its notice (monitored each second)", failed!.atMs - killedMs);
+  const [failed] = await cluster.until("the failure to be noticed", async () =>
+    nonEmpty(
+      cluster.events.find({ type: "resource.failed", resource: "server1_daemon", after: mark }),
+    ),
+  );
+  measured(
+    "from the death of a server to its notice (monitored each second)",
+    failed!.atMs - killedMs,
+  );
   expect(failed).toMatchObject({ node: before.node, data: { task: "monitor", rc: "7" } });
   await cluster.settled();
   measured("... and until it runs again", Date.now() - killedMs);
   const after = serverOf(1);
   expect(after.node).toBe(before.node);
   expect(after.pid).not.toBe(before.pid);
-  expect(cluster.events.find({ type: "resource.stopped", after: mark }).filter(({ resource }) => resource !== "server1_daemon"), "only what failed is stopped").toEqual([]);
+  expect(
+    cluster.events
+      .find({ type: "resource.stopped", after: mark })
+      .filter(({ resource }) => resource !== "server1_daemon"),
+    "only what failed is stopped",
+  ).toEqual([]);
 });
 
 test("a server that hangs has failed, though its process is there", async () => {
   const before = serverOf(0);
   const mark = cluster.events.mark();
   process.kill(before.pid, "SIGUSR1"); // takes connections, answers none
-  const [failed] = await cluster.until("the failure to be noticed", async () => nonEmpty(cluster.events.find({ type: "resource.failed", resource: "server0_daemon", after: mark })));
+  const [failed] = await cluster.until("the failure to be noticed", async () =>
+    nonEmpty(
+      cluster.events.find({ type: "resource.failed", resource: "server0_daemon", after: mark }),
+    ),
+  );
   expect(failed!.data).toMatchObject({ task: "monitor", rc: "1" });
   expect(failed!.message).toContain("does not answer");
-  await cluster.until("another server in its place", async () => serversOf(cluster).some(({ group, pid }) => group === 0 && pid !== before.pid));
+  await cluster.until("another server in its place", async () =>
+    serversOf(cluster).some(({ group, pid }) => group === 0 && pid !== before.pid),
+  );
   await cluster.settled();
   expect(serverOf(0).node).toBe(before.node);
 });
@@ -94,45 +159,76 @@ test("standby moves a group away in good order, and online lets it stay where st
   const mark = cluster.events.mark();
   const startedMs = Date.now();
   expect(await cluster.cli("node1", "node", "standby", "node2")).toMatchObject({ code: 0 });
-  await cluster.until("server1 to leave node2", async () => !["node2", null].includes(await cluster.nodeOf(1)));
+  await cluster.until(
+    "server1 to leave node2",
+    async () => !["node2", null].includes(await cluster.nodeOf(1)),
+  );
   measured("from standby to the group running elsewhere", Date.now() - startedMs);
   const target = await cluster.nodeOf(1);
-  const moves = cluster.events.find({ resource: "server1_*", after: mark }).filter(({ type }) => ["resource.started", "resource.stopped"].includes(type));
+  const moves = cluster.events
+    .find({ resource: "server1_*", after: mark })
+    .filter(({ type }) => ["resource.started", "resource.stopped"].includes(type));
   expect(moves.map(({ type, resource, node }) => `${type} ${resource} ${node}`)).toEqual([
-    "resource.stopped server1_daemon node2", "resource.stopped server1_fs node2", "resource.stopped server1_address node2",
-    `resource.started server1_address ${target}`, `resource.started server1_fs ${target}`, `resource.started server1_daemon ${target}`,
+    "resource.stopped server1_daemon node2",
+    "resource.stopped server1_fs node2",
+    "resource.stopped server1_address node2",
+    `resource.started server1_address ${target}`,
+    `resource.started server1_fs ${target}`,
+    `resource.started server1_daemon ${target}`,
   ]);
   expect(cluster.events.find({ type: "fencing.started", after: mark })).toEqual([]);
-  expect((await cluster.status()).nodes.find(({ name }) => name === "node2")).toMatchObject({ standby: true, online: true, resourceCount: 0 });
+  expect((await cluster.status()).nodes.find(({ name }) => name === "node2")).toMatchObject({
+    standby: true,
+    online: true,
+    resourceCount: 0,
+  });
   expect(await cluster.cli("node1", "node", "online", "node2")).toMatchObject({ code: 0 });
   await cluster.settled();
-  expect(await cluster.nodeOf(1), "stickiness 200 outweighs the preference of 100 for node2").toBe(target);
+  expect(await cluster.nodeOf(1), "stickiness 200 outweighs the preference of 100 for node2").toBe(
+    target,
+  );
 });
 
 test("cleanup makes the failures of a group forgotten and nothing more: it runs on, where it is", async () => {
   const failures = async (): Promise<unknown[]> => {
     const { failCounts, failedOperations } = await cluster.status();
-    return [...failCounts, ...failedOperations].filter(({ resource }) => resource.startsWith("server1_"));
+    return [...failCounts, ...failedOperations].filter(({ resource }) =>
+      resource.startsWith("server1_"),
+    );
   };
   expect(await failures()).not.toEqual([]);
   const before = serverOf(1);
-  expect(before.node, "not the node that it would be placed on if it ran nowhere").not.toBe("node2");
+  expect(before.node, "not the node that it would be placed on if it ran nowhere").not.toBe(
+    "node2",
+  );
   const mark = cluster.events.mark();
   const done = await cluster.cli("node3", "resource", "cleanup", "server1");
   expect(done, done.stderr).toMatchObject({ code: 0 });
-  const [cleaned] = await cluster.until("the clean-up", async () => nonEmpty(cluster.events.find({ type: "resource.cleaned-up", after: mark })));
-  await cluster.until("the probes after it, and what follows from them", async () => cluster.events.find({ type: "transition.completed", after: cleaned! }).length > 0);
+  const [cleaned] = await cluster.until("the clean-up", async () =>
+    nonEmpty(cluster.events.find({ type: "resource.cleaned-up", after: mark })),
+  );
+  await cluster.until(
+    "the probes after it, and what follows from them",
+    async () => cluster.events.find({ type: "transition.completed", after: cleaned! }).length > 0,
+  );
   await cluster.settled();
   expect(await failures()).toEqual([]);
   expect(serverOf(1)).toEqual(before);
-  const changes = cluster.events.find({ resource: "server1_*", after: mark }).filter(({ type }) => ["resource.started", "resource.stopped"].includes(type));
+  const changes = cluster.events
+    .find({ resource: "server1_*", after: mark })
+    .filter(({ type }) => ["resource.started", "resource.stopped"].includes(type));
   expect(changes.map(({ type, resource, node }) => `${type} ${resource} ${node}`)).toEqual([]);
 });
 
 test("a group goes back to the node it prefers when it is not sticky", async () => {
   const xml = `<meta_attributes id="rsc-defaults"><nvpair id="rsc-defaults-stickiness" name="resource-stickiness" value="0"/></meta_attributes>`;
-  await cluster.client("node1").cibApply({ kind: "modify", section: "rsc_defaults", xml, allowCreate: false }, "test");
-  await cluster.until("server1 to be back on node2", async () => (await cluster.nodeOf(1)) === "node2");
+  await cluster
+    .client("node1")
+    .cibApply({ kind: "modify", section: "rsc_defaults", xml, allowCreate: false }, "test");
+  await cluster.until(
+    "server1 to be back on node2",
+    async () => (await cluster.nodeOf(1)) === "node2",
+  );
 });
 
 const withNetwork = test.runIf(KIND === "namespaces");
@@ -176,16 +272,37 @@ test("a resource that should run and cannot is told by every node, by one event,
   const mark = cluster.events.mark();
   // Without an address it can run nowhere
   const xml = `<primitive id="broken" class="ocf" provider="heartbeat" type="IPaddr2"/>`;
-  expect(await cluster.cli("node1", "cib", "create", "--section", "resources", "--xml-text", xml)).toMatchObject({ code: 0 });
+  expect(
+    await cluster.cli("node1", "cib", "create", "--section", "resources", "--xml-text", xml),
+  ).toMatchObject({ code: 0 });
   const nodes = [...cluster.machines.keys()];
   await cluster.until("every node to say so", async () => {
     const all = await Promise.all(nodes.map((node) => cluster.status(node)));
-    return all.every(({ warnings }) => warnings.some((text) => text.startsWith("broken is stopped though it should run: ")));
+    return all.every(({ warnings }) =>
+      warnings.some((text) => text.startsWith("broken is stopped though it should run: ")),
+    );
   });
   const nagios = await Promise.all(nodes.map((node) => cluster.cli(node, "crm", "crm_mon", "-s")));
-  for (const told of nagios) expect(told).toMatchObject({ code: 2, stdout: expect.stringMatching(/^CLUSTER CRIT: broken is stopped /) });
-  expect(await cluster.cli("node1", "cib", "delete", "--section", "resources", "--xml-text", `<primitive id="broken"/>`)).toMatchObject({ code: 0 });
-  const told = (): string[] => cluster.events.find({ resource: "broken", after: mark }).flatMap(({ type }) => (type.startsWith("cluster.") ? [type] : []));
+  for (const told of nagios)
+    expect(told).toMatchObject({
+      code: 2,
+      stdout: expect.stringMatching(/^CLUSTER CRIT: broken is stopped /),
+    });
+  expect(
+    await cluster.cli(
+      "node1",
+      "cib",
+      "delete",
+      "--section",
+      "resources",
+      "--xml-text",
+      `<primitive id="broken"/>`,
+    ),
+  ).toMatchObject({ code: 0 });
+  const told = (): string[] =>
+    cluster.events
+      .find({ resource: "broken", after: mark })
+      .flatMap(({ type }) => (type.startsWith("cluster.") ? [type] : []));
   await cluster.until("the end to be told", async () => told().length > 1);
   expect(told()).toEqual(["cluster.problem", "cluster.problem-ended"]);
 });
@@ -201,8 +318,14 @@ test("every decision is kept by the DC, with its input, and is the same when it 
   for (const { id, atMs, transition, trigger } of decisions) {
     expect(trigger).not.toBe("");
     const { document } = await client.getDecision(id);
-    const { cib, outline } = JSON.parse(inflateSync(document).toString()) as { cib: string; outline: unknown };
+    const { cib, outline } = JSON.parse(inflateSync(document).toString()) as {
+      cib: string;
+      outline: unknown;
+    };
     const loaded = parseCib(cib);
-    expect(loaded.ok && outlineOf(schedule(loaded.value.cib, atMs)), `decision ${id}, transition ${transition ?? "none"}`).toStrictEqual(outline);
+    expect(
+      loaded.ok && outlineOf(schedule(loaded.value.cib, atMs)),
+      `decision ${id}, transition ${transition ?? "none"}`,
+    ).toStrictEqual(outline);
   }
 });

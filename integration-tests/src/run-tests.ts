@@ -23,7 +23,15 @@ import { findPythonGrpc } from "./testbed/python-grpc.ts";
 import { findResourceAgents } from "./testbed/resource-agents.ts";
 
 /** The last one is for Debian's Filesystem agent. */
-const NEEDED_FOR_NAMESPACES = ["unshare", "nsenter", "ip", "losetup", "mkfs.ext4", "mount", "fuser"];
+const NEEDED_FOR_NAMESPACES = [
+  "unshare",
+  "nsenter",
+  "ip",
+  "losetup",
+  "mkfs.ext4",
+  "mount",
+  "fuser",
+];
 /** Over this something hangs that no time-out of the tests has caught. A busy machine takes half an hour. */
 const LIMIT_MS = Number(process.env["QUORATE_TEST_LIMIT_MS"] ?? 60 * 60_000);
 const GRACE_MS = 20_000;
@@ -33,7 +41,12 @@ const words = process.argv.slice(2);
 const optionsAt = words.findIndex((word) => word.startsWith("-"));
 const filters = optionsAt < 0 ? words : words.slice(0, optionsAt);
 const vitestOptions = words.slice(filters.length);
-const kind = process.getuid?.() === 0 && process.env["QUORATE_TEST_KIND"] !== "loopback" && NEEDED_FOR_NAMESPACES.every(isInstalled) ? "namespaces" : "loopback";
+const kind =
+  process.getuid?.() === 0 &&
+  process.env["QUORATE_TEST_KIND"] !== "loopback" &&
+  NEEDED_FOR_NAMESPACES.every(isInstalled)
+    ? "namespaces"
+    : "loopback";
 // From inside the tests' private network nothing can be downloaded.
 await Promise.all([
   findNatsServer(installation.cacheDir),

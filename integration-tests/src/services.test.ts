@@ -11,7 +11,12 @@ import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest
 import { NATS_PORT } from "./testbed/layout.ts";
 import type { ProgramName } from "./testbed/machine.ts";
 import { type Server, serversOf } from "./testbed/ownership.ts";
-import { PATIENCE_MS, type TestCluster, measured, startTestCluster } from "./testbed/test-cluster.ts";
+import {
+  PATIENCE_MS,
+  type TestCluster,
+  measured,
+  startTestCluster,
+} from "./testbed/test-cluster.ts";
 
 /** Longer than a node may be silent before it counts as lost. */
 const DEAD_MS = 1_000;
@@ -22,7 +27,12 @@ let cluster: TestCluster;
 /** Before anything was killed. */
 let calm: EventPosition;
 beforeAll(async () => {
-  cluster = await startTestCluster({ nodes: 3, groups: 2, programs: "services", serverMonitorSeconds: 1 });
+  cluster = await startTestCluster({
+    nodes: 3,
+    groups: 2,
+    programs: "services",
+    serverMonitorSeconds: 1,
+  });
   calm = cluster.events.mark();
 });
 afterAll(() => cluster?.close());
@@ -33,7 +43,14 @@ const servers = (): Server[] => serversOf(cluster).sort((a, b) => a.group - b.gr
 
 /** Nobody was lost or fenced, nothing stopped, and the servers are the same processes. */
 function expectUntouched(mark: EventPosition, before: readonly Server[]): void {
-  const harm = cluster.events.find({ after: mark }).filter(({ type }) => type === "node.lost" || type.startsWith("fencing.") || ["resource.stopped", "resource.failed"].includes(type));
+  const harm = cluster.events
+    .find({ after: mark })
+    .filter(
+      ({ type }) =>
+        type === "node.lost" ||
+        type.startsWith("fencing.") ||
+        ["resource.stopped", "resource.failed"].includes(type),
+    );
   expect(harm.map(({ message }) => message)).toEqual([]);
   expect(servers()).toEqual(before);
 }
@@ -43,15 +60,22 @@ async function killAndRestart(node: string, program: ProgramName): Promise<void>
   cluster.machine(node).startProgram(program);
 }
 
-test.each<ProgramName>(["notifier", "fencing-gateway", "executor", "policy-engine", "membership"])("kill -9 of %s stops no resource and costs its node nothing", async (program) => {
-  const before = servers();
-  const mark = cluster.events.mark();
-  await killAndRestart("node2", program);
-  await sleep(DEAD_MS);
-  await cluster.until("node2 to know the cluster", async () => (await cluster.status("node2")).haveQuorum, PATIENCE_MS);
-  await cluster.settled();
-  expectUntouched(mark, before);
-});
+test.each<ProgramName>(["notifier", "fencing-gateway", "executor", "policy-engine", "membership"])(
+  "kill -9 of %s stops no resource and costs its node nothing",
+  async (program) => {
+    const before = servers();
+    const mark = cluster.events.mark();
+    await killAndRestart("node2", program);
+    await sleep(DEAD_MS);
+    await cluster.until(
+      "node2 to know the cluster",
+      async () => (await cluster.status("node2")).haveQuorum,
+      PATIENCE_MS,
+    );
+    await cluster.settled();
+    expectUntouched(mark, before);
+  },
+);
 
 test("a membership process that hangs for 3 s costs its node nothing", async () => {
   const before = servers();
@@ -68,10 +92,20 @@ test("all services of a node are restarted at once, as for an upgrade, and no re
   const before = servers();
   const mark = cluster.events.mark();
   const machine = cluster.machine("node2");
-  const programs: readonly ProgramName[] = ["membership", "executor", "fencing-gateway", "policy-engine", "notifier"];
+  const programs: readonly ProgramName[] = [
+    "membership",
+    "executor",
+    "fencing-gateway",
+    "policy-engine",
+    "notifier",
+  ];
   await Promise.all(programs.map((program) => machine.stopProgram(program)));
   for (const program of programs) machine.startProgram(program);
-  await cluster.until("node2 to know the cluster", async () => (await cluster.status("node2")).haveQuorum, PATIENCE_MS);
+  await cluster.until(
+    "node2 to know the cluster",
+    async () => (await cluster.status("node2")).haveQuorum,
+    PATIENCE_MS,
+  );
   await cluster.settled();
   expectUntouched(mark, before);
 });
@@ -82,20 +116,39 @@ test("all services of a node are restarted with a misspelt key: they go on as be
   const machine = cluster.machine("node2");
   const file = join(machine.place.dir, "quorate.yaml");
   const text = readFileSync(file, "utf8");
-  const programs: readonly ProgramName[] = ["membership", "executor", "fencing-gateway", "policy-engine", "notifier"];
+  const programs: readonly ProgramName[] = [
+    "membership",
+    "executor",
+    "fencing-gateway",
+    "policy-engine",
+    "notifier",
+  ];
   const restartWith = async (content: string): Promise<void> => {
     writeFileSync(file, content);
     await Promise.all(programs.map((program) => machine.stopProgram(program)));
     for (const program of programs) machine.startProgram(program);
-    await cluster.until("node2 to know the cluster", async () => (await cluster.status("node2")).haveQuorum, PATIENCE_MS);
+    await cluster.until(
+      "node2 to know the cluster",
+      async () => (await cluster.status("node2")).haveQuorum,
+      PATIENCE_MS,
+    );
   };
   const warnings = async (): Promise<string> => (await cluster.status("node2")).warnings.join("\n");
   await restartWith(text.replace('"links"', '"lnks"'));
-  const known = /CONFIGURATION of node2 CANNOT BE USED: executor, fencing-gateway, membership, .*lnks: unknown key; did you mean "links"\?/;
-  await cluster.until("all services to name the key", async () => known.test(await warnings()), PATIENCE_MS);
+  const known =
+    /CONFIGURATION of node2 CANNOT BE USED: executor, fencing-gateway, membership, .*lnks: unknown key; did you mean "links"\?/;
+  await cluster.until(
+    "all services to name the key",
+    async () => known.test(await warnings()),
+    PATIENCE_MS,
+  );
   await sleep(DEAD_MS);
   await restartWith(text);
-  await cluster.until("the warning to end", async () => !(await warnings()).includes("CONFIGURATION"), PATIENCE_MS);
+  await cluster.until(
+    "the warning to end",
+    async () => !(await warnings()).includes("CONFIGURATION"),
+    PATIENCE_MS,
+  );
   await cluster.settled();
   expectUntouched(mark, before);
 });
@@ -108,9 +161,20 @@ test("SIGHUP: services take what has changed, and no resource or node notices", 
   const config = JSON.parse(readFileSync(file, "utf8")) as { membership: object };
   const changed = { ...config, membership: { ...config.membership, deadTimeMs: 700 } };
   writeFileSync(file, JSON.stringify(changed));
-  for (const program of ["membership", "executor", "fencing-gateway", "policy-engine", "notifier"] as const) machine.signalProgram(program, "SIGHUP");
+  for (const program of [
+    "membership",
+    "executor",
+    "fencing-gateway",
+    "policy-engine",
+    "notifier",
+  ] as const)
+    machine.signalProgram(program, "SIGHUP");
   const log = join(machine.place.dir, "log", "membership.log");
-  await cluster.until("membership to take it", async () => readFileSync(log, "utf8").includes("taken: membership.deadTimeMs"), PATIENCE_MS);
+  await cluster.until(
+    "membership to take it",
+    async () => readFileSync(log, "utf8").includes("taken: membership.deadTimeMs"),
+    PATIENCE_MS,
+  );
   await sleep(DEAD_MS);
   await cluster.settled();
   expectUntouched(mark, before);
@@ -122,10 +186,16 @@ test("kill -9 of the policy-engine of the DC stops no resource and fences nobody
   const mark = cluster.events.mark();
   const killedMs = Date.now();
   await killAndRestart(dc!, "policy-engine");
-  await cluster.until("a DC", async () => {
-    const seen = await Promise.all([...cluster.machines.keys()].map(async (node) => (await cluster.status(node)).dc));
-    return seen[0] !== null && seen.every((name) => name === seen[0]);
-  }, PATIENCE_MS);
+  await cluster.until(
+    "a DC",
+    async () => {
+      const seen = await Promise.all(
+        [...cluster.machines.keys()].map(async (node) => (await cluster.status(node)).dc),
+      );
+      return seen[0] !== null && seen.every((name) => name === seen[0]);
+    },
+    PATIENCE_MS,
+  );
   measured("from the death of the DC's policy-engine to a DC that all know", Date.now() - killedMs);
   await cluster.settled();
   expectUntouched(mark, before);
@@ -138,14 +208,23 @@ test("all that was killed and restarted costs nothing later either, and an execu
   expectUntouched(calm, before);
   const server = before.find(({ node }) => node === "node2")!;
   process.kill(server.pid, "SIGKILL");
-  await cluster.until("the failure to be noticed", async () => cluster.events.find({ type: "resource.failed", node: "node2", after: mark }).length > 0, PATIENCE_MS);
+  await cluster.until(
+    "the failure to be noticed",
+    async () =>
+      cluster.events.find({ type: "resource.failed", node: "node2", after: mark }).length > 0,
+    PATIENCE_MS,
+  );
   await cluster.settled();
 });
 
 test("a node that loses its nats-server is degraded, not dead", async () => {
   const before = servers();
   const mark = cluster.events.mark();
-  const linksOf = async (): Promise<string> => (await cluster.status("node1")).nodes.find(({ name }) => name === "node2")!.links.map(({ name, up }) => `${name} ${up ? "up" : "down"}`).join(", ");
+  const linksOf = async (): Promise<string> =>
+    (await cluster.status("node1")).nodes
+      .find(({ name }) => name === "node2")!
+      .links.map(({ name, up }) => `${name} ${up ? "up" : "down"}`)
+      .join(", ");
   expect(await linksOf()).toBe("udp:lan up, nats up");
   await cluster.machine("node2").killProgram("nats-server");
   const seen = new Set<string>();
@@ -154,27 +233,67 @@ test("a node that loses its nats-server is degraded, not dead", async () => {
     seen.add(await linksOf());
     await sleep(20);
   }
-  process.stdout.write(`                links of node2 meanwhile, as node1 sees them: ${[...seen].join("; ")}\n`);
-  expect([...seen].filter((links) => !links.includes("udp:lan up")), "the other link never fails").toEqual([]);
+  process.stdout.write(
+    `                links of node2 meanwhile, as node1 sees them: ${[...seen].join("; ")}\n`,
+  );
+  expect(
+    [...seen].filter((links) => !links.includes("udp:lan up")),
+    "the other link never fails",
+  ).toEqual([]);
   expectUntouched(mark, before);
   // What only works over the bus works: the node takes commands through the servers of the others.
   expect(await cluster.cli("node2", "node", "standby", "node2")).toMatchObject({ code: 0 });
-  await cluster.until("server1 to leave node2", async () => !["node2", null].includes(await cluster.nodeOf(1)), PATIENCE_MS);
+  await cluster.until(
+    "server1 to leave node2",
+    async () => !["node2", null].includes(await cluster.nodeOf(1)),
+    PATIENCE_MS,
+  );
   expect(await cluster.cli("node2", "node", "online", "node2")).toMatchObject({ code: 0 });
   // Everybody says so, whichever node is asked
   const told = (node: string): Promise<boolean> =>
-    cluster.status(node).then(({ warnings }) => warnings.some((text) => /^node2: its nats-server .* does not answer$/.test(text)));
-  await cluster.until("the others to know", async () => (await told("node1")) && (await told("node3")), PATIENCE_MS);
+    cluster
+      .status(node)
+      .then(({ warnings }) =>
+        warnings.some((text) => /^node2: its nats-server .* does not answer$/.test(text)),
+      );
+  await cluster.until(
+    "the others to know",
+    async () => (await told("node1")) && (await told("node3")),
+    PATIENCE_MS,
+  );
   const nagios = await cluster.cli("node3", "crm", "crm_mon", "-s");
-  expect(nagios).toMatchObject({ code: 1, stdout: expect.stringMatching(/^CLUSTER WARN: node2: its nats-server /) });
+  expect(nagios).toMatchObject({
+    code: 1,
+    stdout: expect.stringMatching(/^CLUSTER WARN: node2: its nats-server /),
+  });
   cluster.machine("node2").startProgram("nats-server");
-  await cluster.until("both links to be up", async () => (await linksOf()) === "udp:lan up, nats up", PATIENCE_MS);
-  const changes = (): string[] => cluster.events.find({ node: "node2", after: mark }).flatMap(({ type, data }) => (type.startsWith("cluster.") && data["problem"] === "bus" ? [type] : []));
-  await cluster.until("the end of the problem to be told", async () => changes().length === 2, PATIENCE_MS);
+  await cluster.until(
+    "both links to be up",
+    async () => (await linksOf()) === "udp:lan up, nats up",
+    PATIENCE_MS,
+  );
+  const changes = (): string[] =>
+    cluster.events
+      .find({ node: "node2", after: mark })
+      .flatMap(({ type, data }) =>
+        type.startsWith("cluster.") && data["problem"] === "bus" ? [type] : [],
+      );
+  await cluster.until(
+    "the end of the problem to be told",
+    async () => changes().length === 2,
+    PATIENCE_MS,
+  );
   expect(changes()).toEqual(["cluster.problem", "cluster.problem-ended"]);
-  expect(await cluster.cli("node3", "crm", "crm_mon", "-s")).toMatchObject({ code: 0, stdout: expect.stringMatching(/^CLUSTER OK: 3 nodes online/) });
+  expect(await cluster.cli("node3", "crm", "crm_mon", "-s")).toMatchObject({
+    code: 0,
+    stdout: expect.stringMatching(/^CLUSTER OK: 3 nodes online/),
+  });
   await cluster.settled();
-  expect(cluster.events.find({ after: mark }).filter(({ type }) => type === "node.lost" || type.startsWith("fencing."))).toEqual([]);
+  expect(
+    cluster.events
+      .find({ after: mark })
+      .filter(({ type }) => type === "node.lost" || type.startsWith("fencing.")),
+  ).toEqual([]);
 });
 
 const keyFileOf = (node: string): string => join(cluster.machine(node).place.dir, "cluster.key");
@@ -189,66 +308,127 @@ test("a new cluster key on one node by hand costs nothing, and `keys rotate` giv
     await machine.stopProgram(program);
     machine.startProgram(program);
   }
-  await cluster.until("node2 to know the cluster", async () => (await cluster.status("node2")).haveQuorum, PATIENCE_MS);
+  await cluster.until(
+    "node2 to know the cluster",
+    async () => (await cluster.status("node2")).haveQuorum,
+    PATIENCE_MS,
+  );
   await sleep(COMMAND_DEAD_MS);
   const rotated = await cluster.cli("node1", "keys", "rotate");
-  expect(rotated, rotated.stderr).toMatchObject({ code: 0, stdout: expect.stringContaining("the former key is not valid any more") });
+  expect(rotated, rotated.stderr).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining("the former key is not valid any more"),
+  });
   const nodes = [...cluster.machines.keys()];
-  expect(nodes.map((node) => readFileSync(keyFileOf(node), "utf8").trim())).toEqual(nodes.map(() => key));
+  expect(nodes.map((node) => readFileSync(keyFileOf(node), "utf8").trim())).toEqual(
+    nodes.map(() => key),
+  );
   expectUntouched(mark, before);
   // In no log, store or event. What belongs to the last good configuration is kept as it was
-  const holders = spawnSync("grep", ["-rlF", key, cluster.layout.dir], { encoding: "utf8" }).stdout.trim().split("\n");
-  expect(holders.filter((file) => !/\/cluster\.key(?:\.common)?$|\.last-good\//.test(file))).toEqual([]);
+  const holders = spawnSync("grep", ["-rlF", key, cluster.layout.dir], { encoding: "utf8" })
+    .stdout.trim()
+    .split("\n");
+  expect(
+    holders.filter((file) => !/\/cluster\.key(?:\.common)?$|\.last-good\//.test(file)),
+  ).toEqual([]);
 });
 
 test("a node with another cluster key is named as that, and joins when it has the right one", async () => {
   const key = readFileSync(keyFileOf("node3"), "utf8");
   const mark = cluster.events.mark();
   await cluster.crash("node3");
-  await cluster.until("its fencing", async () => cluster.events.find({ type: "fencing.succeeded", node: "node3", after: mark }).length > 0, PATIENCE_MS);
+  await cluster.until(
+    "its fencing",
+    async () =>
+      cluster.events.find({ type: "fencing.succeeded", node: "node3", after: mark }).length > 0,
+    PATIENCE_MS,
+  );
   writeFileSync(keyFileOf("node3"), "a key that no other node has\n");
   rmSync(join(cluster.machine("node3").place.dir, "data", "cluster.key.common"));
   await cluster.powerOn("node3");
-  await cluster.until("node1 to name it", async () => {
-    const { warnings } = await cluster.status("node1");
-    return warnings.some((text) => text.startsWith("node3 uses another cluster key"));
-  }, PATIENCE_MS);
+  await cluster.until(
+    "node1 to name it",
+    async () => {
+      const { warnings } = await cluster.status("node1");
+      return warnings.some((text) => text.startsWith("node3 uses another cluster key"));
+    },
+    PATIENCE_MS,
+  );
   writeFileSync(keyFileOf("node3"), key);
   await cluster.settled(["node1", "node2", "node3"]);
 });
 
 test("a command that was delayed past a view change is refused, and nothing of it is run", async () => {
-  const bus = await connectBus({ servers: cluster.layout.nodes.map(({ address }) => `nats://${address}:${NATS_PORT}`), name: "test", log: createLogger({ service: "test", node: "test", level: "fatal" }) });
+  const bus = await connectBus({
+    servers: cluster.layout.nodes.map(({ address }) => `nats://${address}:${NATS_PORT}`),
+    name: "test",
+    log: createLogger({ service: "test", node: "test", level: "fatal" }),
+  });
   try {
     await cluster.until("the bus", async () => bus.connected());
     const { node, payload } = await captureStart(bus);
     // The group goes away from there again, and the world goes on: the DC is lost, another one claims everybody.
     expect(await cluster.cli(node, "node", "standby", node)).toMatchObject({ code: 0 });
-    await cluster.until(`server1 to leave ${node}`, async () => ![node, null].includes(await cluster.nodeOf(1)), PATIENCE_MS);
+    await cluster.until(
+      `server1 to leave ${node}`,
+      async () => ![node, null].includes(await cluster.nodeOf(1)),
+      PATIENCE_MS,
+    );
     expect(await cluster.cli(node, "node", "online", node)).toMatchObject({ code: 0 });
     const mark = cluster.events.mark();
     const victim = [...cluster.machines.keys()].find((name) => name !== node)!;
     await cluster.crash(victim);
-    await cluster.until(`${victim} to be fenced`, async () => cluster.events.find({ type: "fencing.succeeded", node: victim, after: mark }).length > 0, PATIENCE_MS);
+    await cluster.until(
+      `${victim} to be fenced`,
+      async () =>
+        cluster.events.find({ type: "fencing.succeeded", node: victim, after: mark }).length > 0,
+      PATIENCE_MS,
+    );
     await cluster.powerOn(victim);
     await cluster.settled();
 
-    const ask = async (request: Uint8Array): Promise<ReturnType<typeof decodeExecutorReply>> => decodeExecutorReply(await bus.request(`quorate.test.executor.${node}`, request, 5_000));
+    const ask = async (request: Uint8Array): Promise<ReturnType<typeof decodeExecutorReply>> =>
+      decodeExecutorReply(await bus.request(`quorate.test.executor.${node}`, request, 5_000));
     const late = decodeExecutorRequest(payload);
     if (late.kind !== "execute") throw new Error("not a command");
     const refused = await ask(payload);
     expect(refused).toMatchObject({ kind: "refused", reason: "stale-authority" });
     if (refused.kind !== "refused") return;
     const { authority, session, expected } = refused;
-    expect(await ask(encodeExecutorRequest({ ...late, authority, session: "0123456789abcdef" }))).toMatchObject({ kind: "refused", reason: "wrong-session" });
-    expect(await ask(encodeExecutorRequest({ ...late, authority, session, sequence: expected + 1 }))).toMatchObject({ kind: "refused", reason: "out-of-order" });
-    expect(await ask(encodeExecutorRequest({ ...late, authority: { ...authority, view: authority.view + 1 }, session, sequence: 1 }))).toMatchObject({ kind: "refused", reason: "not-claimed" });
+    expect(
+      await ask(encodeExecutorRequest({ ...late, authority, session: "0123456789abcdef" })),
+    ).toMatchObject({ kind: "refused", reason: "wrong-session" });
+    expect(
+      await ask(encodeExecutorRequest({ ...late, authority, session, sequence: expected + 1 })),
+    ).toMatchObject({ kind: "refused", reason: "out-of-order" });
+    expect(
+      await ask(
+        encodeExecutorRequest({
+          ...late,
+          authority: { ...authority, view: authority.view + 1 },
+          session,
+          sequence: 1,
+        }),
+      ),
+    ).toMatchObject({ kind: "refused", reason: "not-claimed" });
     await sleep(2_000);
     expect(await cluster.nodeOf(1)).not.toBe(node);
-    expect(cluster.machine(node).holdings().addresses, "the address was not brought up there").not.toContain(cluster.layout.virtualAddresses[1]);
+    expect(
+      cluster.machine(node).holdings().addresses,
+      "the address was not brought up there",
+    ).not.toContain(cluster.layout.virtualAddresses[1]);
     // The same words from the one who may: they are taken. (A probe, so that no harm is done; the DC is not expected to like it.)
-    const probe = { ...late, authority, session, sequence: expected, operation: { ...late.operation, task: "monitor", targetRc: 7 } };
-    expect(await ask(encodeExecutorRequest(probe))).toEqual({ kind: "accepted", sequence: expected });
+    const probe = {
+      ...late,
+      authority,
+      session,
+      sequence: expected,
+      operation: { ...late.operation, task: "monitor", targetRc: 7 },
+    };
+    expect(await ask(encodeExecutorRequest(probe))).toEqual({
+      kind: "accepted",
+      sequence: expected,
+    });
   } finally {
     await bus.close();
   }
@@ -257,16 +437,26 @@ test("a command that was delayed past a view change is refused, and nothing of i
 /** Moves server1 and listens in: the DC's own command to start its address, as it went over the bus. */
 async function captureStart(bus: Bus): Promise<{ node: string; payload: Uint8Array }> {
   const heard: { node: string; payload: Uint8Array }[] = [];
-  const ears = [...cluster.machines.keys()].map((node) => bus.subscribe(`quorate.test.executor.${node}`, (payload) => void heard.push({ node, payload })));
+  const ears = [...cluster.machines.keys()].map((node) =>
+    bus.subscribe(`quorate.test.executor.${node}`, (payload) => void heard.push({ node, payload })),
+  );
   await bus.flush();
   const from = (await cluster.nodeOf(1))!;
   expect(await cluster.cli(from, "node", "standby", from)).toMatchObject({ code: 0 });
-  await cluster.until(`server1 to leave ${from}`, async () => ![from, null].includes(await cluster.nodeOf(1)), PATIENCE_MS);
+  await cluster.until(
+    `server1 to leave ${from}`,
+    async () => ![from, null].includes(await cluster.nodeOf(1)),
+    PATIENCE_MS,
+  );
   for (const ear of ears) ear.unsubscribe();
   expect(await cluster.cli(from, "node", "online", from)).toMatchObject({ code: 0 });
   const start = heard.find(({ payload }) => {
     const request = decodeExecutorRequest(payload);
-    return request.kind === "execute" && request.operation.task === "start" && request.operation.resource === "server1_address";
+    return (
+      request.kind === "execute" &&
+      request.operation.task === "start" &&
+      request.operation.resource === "server1_address"
+    );
   });
   if (start === undefined) throw new Error("the command was not overheard");
   return start;

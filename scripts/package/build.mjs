@@ -44,15 +44,26 @@ const bundle = await rolldown({
   transform: { define: { "import.meta.main": "false" } }, // the demo's peers are programs only in a checkout
 });
 rmSync(dist, { recursive: true, force: true });
-const { output } = await bundle.write({ dir: dist, entryFileNames: "[name].js", chunkFileNames: ({ moduleIds }) => `lib-${packageOf(moduleIds.at(-1) ?? "")}.js` });
+const { output } = await bundle.write({
+  dir: dist,
+  entryFileNames: "[name].js",
+  chunkFileNames: ({ moduleIds }) => `lib-${packageOf(moduleIds.at(-1) ?? "")}.js`,
+});
 await bundle.close();
 
 const modules = output.flatMap((file) => (file.type === "chunk" ? file.moduleIds : []));
 writeFileSync(join(dist, "LICENCES.txt"), licenceTexts(modules));
-writeFileSync(join(dist, "client.d.ts"), bundleDeclarations({ entry: join(projectDir, CLIENT), projectDir }));
+writeFileSync(
+  join(dist, "client.d.ts"),
+  bundleDeclarations({ entry: join(projectDir, CLIENT), projectDir }),
+);
 if (process.argv[2] === undefined) writeManPages({ projectDir, dist });
 
 /** The folder of a module's package: its shared file is found again by that name in a stack trace. @param {string} module */
 function packageOf(module) {
-  return /\/(?:libs|services|node_modules\/@[^/]+|node_modules)\/([^/@]+)\/(?!.*node_modules)/.exec(module)?.[1] ?? "shared";
+  return (
+    /\/(?:libs|services|node_modules\/@[^/]+|node_modules)\/([^/@]+)\/(?!.*node_modules)/.exec(
+      module,
+    )?.[1] ?? "shared"
+  );
 }

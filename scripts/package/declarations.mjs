@@ -39,14 +39,18 @@ export function bundleDeclarations({ entry, projectDir }) {
   /** @param {Origin} origin */
   function write({ file, name }) {
     const known = written.get(name);
-    if (known !== undefined && known.file !== file) throw new Error(`two types are called ${name}: in ${known.file} and ${file}`);
+    if (known !== undefined && known.file !== file)
+      throw new Error(`two types are called ${name}: in ${known.file} and ${file}`);
     if (known !== undefined) return;
     const { text, names } = /** @type {Declaration} */ (read(file).declarations.get(name));
     written.set(name, { file, name, text });
     for (const used of names) {
       const origin = findDeclaration(file, used);
       if (origin === null) continue;
-      if (origin.name !== used) throw new Error(`${file}: ${origin.name} is renamed to ${used}; declarations must keep their names`);
+      if (origin.name !== used)
+        throw new Error(
+          `${file}: ${origin.name} is renamed to ${used}; declarations must keep their names`,
+        );
       write(origin);
     }
   }
@@ -69,18 +73,34 @@ function readModule(file, projectDir) {
     if (node.type === "ImportDeclaration") {
       const source = resolve(file, node.source.value, projectDir);
       if (source === null) continue;
-      for (const { local, imported } of node.specifiers) module.imports.set(local.name, { file: source, name: imported?.name ?? "default" });
+      for (const { local, imported } of node.specifiers)
+        module.imports.set(local.name, { file: source, name: imported?.name ?? "default" });
     } else if (node.type === "ExportNamedDeclaration" && node.source) {
       const source = resolve(file, node.source.value, projectDir);
       if (source === null) throw new Error(`${file} exports names of ${node.source.value}`);
-      for (const { local, exported } of node.specifiers) module.exports.set(exported.name, { file: source, name: local.name, typeOnly: node.exportKind === "type" });
+      for (const { local, exported } of node.specifiers)
+        module.exports.set(exported.name, {
+          file: source,
+          name: local.name,
+          typeOnly: node.exportKind === "type",
+        });
     } else if (node.type === "ExportNamedDeclaration" && node.declaration === null) {
       // `export {}` stands where a module has declarations of its own: it names nothing new
     } else if ("declaration" in node || "id" in node) {
       const declaration = node.declaration ?? node;
       const name = declaration.id?.name ?? declaration.declarations[0].id.name;
-      const bare = code.slice(declaration.start, node.end).replace(/^(declare )?/, declaration.type.startsWith("TSI") || declaration.type.startsWith("TSTypeA") ? "" : "declare ");
-      module.declarations.set(name, { text: `${commentBefore(node.start, comments, code)}${bare}`, names: namesIn(declaration) });
+      const bare = code
+        .slice(declaration.start, node.end)
+        .replace(
+          /^(declare )?/,
+          declaration.type.startsWith("TSI") || declaration.type.startsWith("TSTypeA")
+            ? ""
+            : "declare ",
+        );
+      module.declarations.set(name, {
+        text: `${commentBefore(node.start, comments, code)}${bare}`,
+        names: namesIn(declaration),
+      });
     }
   }
   return module;
@@ -95,7 +115,9 @@ function resolve(from, source, projectDir) {
 
 /** @param {number} start @param {{ end: number, start: number }[]} comments @param {string} code */
 function commentBefore(start, comments, code) {
-  const comment = comments.findLast(({ end }) => end <= start && code.slice(end, start).trim() === "");
+  const comment = comments.findLast(
+    ({ end }) => end <= start && code.slice(end, start).trim() === "",
+  );
   return comment === undefined ? "" : `${code.slice(comment.start, comment.end)}\n`;
 }
 
@@ -105,7 +127,8 @@ function namesIn(node) {
   const names = new Set();
   const visit = (/** @type {unknown} */ value) => {
     if (typeof value !== "object" || value === null) return;
-    if ("type" in value && value.type === "Identifier" && "name" in value) names.add(String(value.name));
+    if ("type" in value && value.type === "Identifier" && "name" in value)
+      names.add(String(value.name));
     for (const part of Object.values(value)) visit(part);
   };
   visit(node);

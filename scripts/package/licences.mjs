@@ -10,7 +10,9 @@ const RULE = "=".repeat(80);
 export function licenceTexts(modules) {
   const packages = Map.groupBy(modules, (module) => PACKAGE_FOLDER.exec(module)?.[0] ?? "");
   packages.delete(""); // our own
-  const sections = [...packages].map(([folder, files]) => licenceOf(folder, files)).toSorted((a, b) => (a.title < b.title ? -1 : 1));
+  const sections = [...packages]
+    .map(([folder, files]) => licenceOf(folder, files))
+    .toSorted((a, b) => (a.title < b.title ? -1 : 1));
   const list = sections.map(({ title }) => `  ${title}\n`).join("");
   const texts = sections.map(({ title, text }) => `${RULE}\n${title}\n\n${text}\n`).join("\n");
   return `The files in this folder contain code of these packages, each under its own licence. The text of Apache-2.0 is also in ../LICENSE.\n\n${list}\n${texts}`;
@@ -22,12 +24,19 @@ function licenceOf(folder, modules) {
   const files = readdirSync(folder).filter((file) => LICENCE_FILE.test(file));
   const texts = files.map((file) => readFileSync(join(folder, file), "utf8").trim());
   if (texts.length === 0) texts.push(...copyrightComments(modules));
-  if (texts.length === 0) throw new Error(`${name} ${version} contains no licence text; it cannot be part of the npm package`);
+  if (texts.length === 0)
+    throw new Error(
+      `${name} ${version} contains no licence text; it cannot be part of the npm package`,
+    );
   return { title: `${name} ${version}, ${license}`, text: texts.join("\n\n") };
 }
 
 /** What stands at the head of source files, each text once. @param {readonly string[]} modules */
 function copyrightComments(modules) {
-  const heads = modules.map((module) => /^(\/\/.*\n)+/.exec(readFileSync(module, "utf8"))?.[0] ?? "");
-  return [...new Set(heads)].filter((head) => head.includes("Copyright")).map((head) => head.replaceAll(/^\/\/ ?/gm, "").trim());
+  const heads = modules.map(
+    (module) => /^(\/\/.*\n)+/.exec(readFileSync(module, "utf8"))?.[0] ?? "",
+  );
+  return [...new Set(heads)]
+    .filter((head) => head.includes("Copyright"))
+    .map((head) => head.replaceAll(/^\/\/ ?/gm, "").trim());
 }

@@ -24,17 +24,24 @@ export function writeManPages({ projectDir, dist }) {
 
 /** @param {string} command @param {string[]} args */
 function output(command, args) {
-  const { status, stdout, stderr, error } = spawnSync(command, args, { encoding: "utf8", timeout: 60_000 });
+  const { status, stdout, stderr, error } = spawnSync(command, args, {
+    encoding: "utf8",
+    timeout: 60_000,
+  });
   if (status === 0) return stdout;
   throw new Error(`${command} ${args.join(" ")}: ${error?.message ?? stderr}`);
 }
 
 /** @param {string} name @param {XmlElement} agent @param {string} version */
 function agentPage(name, agent, version) {
-  const parameters = inside(agent, "parameters").filter(({ name: element }) => element === "parameter");
+  const parameters = inside(agent, "parameters").filter(
+    ({ name: element }) => element === "parameter",
+  );
   const actions = inside(agent, "actions").filter(({ name: element }) => element === "action");
   const names = [...new Set(actions.map(({ attributes }) => attributes["name"] ?? ""))];
-  const example = parameters.filter(isRequired).map(({ attributes }) => `    ${attributes["name"]}=... \\\\`);
+  const example = parameters
+    .filter(isRequired)
+    .map(({ attributes }) => `    ${attributes["name"]}=... \\\\`);
   return page([
     `.TH OCF_QUORATE_${escaped(name.toUpperCase())} 7 "" "Quorate ${version}" "OCF resource agents"`,
     ".SH NAME",
@@ -61,15 +68,28 @@ function agentPage(name, agent, version) {
 /** @param {XmlElement} parameter */
 function parameterLines(parameter) {
   const content = inside(parameter).find(({ name }) => name === "content")?.attributes ?? {};
-  const usual = content["default"] === undefined || content["default"] === "" ? "" : `, default \\fI${escaped(content["default"])}\\fR`;
+  const usual =
+    content["default"] === undefined || content["default"] === ""
+      ? ""
+      : `, default \\fI${escaped(content["default"])}\\fR`;
   const what = `${isRequired(parameter) ? "required, " : ""}${escaped(content["type"] ?? "string")}${usual}`;
-  return [".TP", `\\fB${escaped(parameter.attributes["name"] ?? "")}\\fR (${what})`, escaped(textOf(parameter, "longdesc"))];
+  return [
+    ".TP",
+    `\\fB${escaped(parameter.attributes["name"] ?? "")}\\fR (${what})`,
+    escaped(textOf(parameter, "longdesc")),
+  ];
 }
 
 /** @param {XmlElement} action */
 function actionLines({ attributes }) {
-  const advice = ["role", "interval", "timeout", "depth"].flatMap((name) => (attributes[name] === undefined ? [] : [`${name} ${attributes[name]}`]));
-  return [".TP", `\\fB${escaped(attributes["name"] ?? "")}\\fR`, escaped(advice.length === 0 ? "No advice." : `Advised: ${advice.join(", ")}.`)];
+  const advice = ["role", "interval", "timeout", "depth"].flatMap((name) =>
+    attributes[name] === undefined ? [] : [`${name} ${attributes[name]}`],
+  );
+  return [
+    ".TP",
+    `\\fB${escaped(attributes["name"] ?? "")}\\fR`,
+    escaped(advice.length === 0 ? "No advice." : `Advised: ${advice.join(", ")}.`),
+  ];
 }
 
 /** @param {string} help @param {string} version */
@@ -89,7 +109,9 @@ function commandPage(help, version) {
 
 /** @param {XmlElement} element @param {string} [within] */
 function inside(element, within) {
-  const children = /** @type {XmlElement[]} */ (element.children.filter(({ type }) => type === "element"));
+  const children = /** @type {XmlElement[]} */ (
+    element.children.filter(({ type }) => type === "element")
+  );
   if (within === undefined) return children;
   return children.filter(({ name }) => name === within).flatMap((child) => inside(child));
 }
@@ -107,7 +129,10 @@ function isRequired({ attributes }) {
 
 /** As text of troff: nothing in it is a request. @param {string} text */
 function escaped(text) {
-  return text.replaceAll("\\", "\\e").replaceAll("-", "\\-").replace(/^(?=[.'])/, "\\&");
+  return text
+    .replaceAll("\\", "\\e")
+    .replaceAll("-", "\\-")
+    .replace(/^(?=[.'])/, "\\&");
 }
 
 /** @param {string[]} lines */

@@ -27,6 +27,14 @@ export const CASES: readonly Case[] = [
   { name: "demo as root, with iproute2", user: "root", command: `${cloneOnce} && ${demo}` },
   { name: "npm pack", user: "user", command: pack },
   { name: "no checkout is left", user: "root", command: "rm -r quorate ~user/quorate" },
-  { name: "package from its tarball", user: "root", command: "node /tmp/try-package.mjs /tmp/quorate-*.tgz --demo" },
-  { name: "package from a git URL", user: "user", command: `node /tmp/try-package.mjs git+file://${REPOSITORY}` },
+  {
+    name: "package from its tarball",
+    user: "root",
+    command: "node /tmp/try-package.mjs /tmp/quorate-*.tgz --demo",
+  },
+  {
+    name: "package from a git URL",
+    user: "user",
+    command: `node /tmp/try-package.mjs git+file://${REPOSITORY}`,
+  },
 ];

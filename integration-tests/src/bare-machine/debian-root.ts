@@ -31,7 +31,9 @@ export async function debianRoot(): Promise<string> {
     // debootstrap does not understand every dependency of npm's; apt does.
     const profile = shareNetwork(root);
     const install = `apt-get -q update && apt-get -qy install --no-install-recommends ${PACKAGES.join(" ")} && apt-get clean`;
-    command("chroot", [root, "sh", "-c", `. ${profile}; ${install}`], { DEBIAN_FRONTEND: "noninteractive" });
+    command("chroot", [root, "sh", "-c", `. ${profile}; ${install}`], {
+      DEBIAN_FRONTEND: "noninteractive",
+    });
     const unfinished = `${archive}.${process.pid}`;
     const content = ["--exclude=./proc/*", "--exclude=./sys/*", "--directory", root, "."];
     command("tar", ["--create", "--file", unfinished, ...content]);
@@ -52,7 +54,11 @@ async function debootstrap(root: string, home: string): Promise<void> {
   command(script, options, { DEBOOTSTRAP_DIR: join(home, "usr", "share", "debootstrap") });
 }
 
-function command(name: string, args: readonly string[], env: Readonly<Record<string, string>> = {}): void {
+function command(
+  name: string,
+  args: readonly string[],
+  env: Readonly<Record<string, string>> = {},
+): void {
   const done = spawnSync(name, args, {
     encoding: "utf8",
     env: { ...process.env, ...env },

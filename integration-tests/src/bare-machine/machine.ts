@@ -28,7 +28,15 @@ export function makeBareMachine(archive: string, root: string): BareMachine {
   must("chroot", root, "useradd", "--create-home", "--shell", "/bin/bash", "user");
   return {
     run(user, command, limitMs) {
-      const login = [...ENTER, root, "runuser", "--login", user, "--command", `. ${profile}\n${command}`];
+      const login = [
+        ...ENTER,
+        root,
+        "runuser",
+        "--login",
+        user,
+        "--command",
+        `. ${profile}\n${command}`,
+      ];
       return exitCodeOf(login, limitMs);
     },
   };
@@ -37,7 +45,11 @@ export function makeBareMachine(archive: string, root: string): BareMachine {
 function exitCodeOf([command = "", ...args]: readonly string[], limitMs: number): Promise<number> {
   return new Promise((resolve) => {
     const env = { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", LANG: "C.UTF-8" };
-    const child = spawn(command, args, { env, stdio: ["ignore", "inherit", "inherit"], timeout: limitMs });
+    const child = spawn(command, args, {
+      env,
+      stdio: ["ignore", "inherit", "inherit"],
+      timeout: limitMs,
+    });
     child.once("error", () => resolve(127));
     child.once("exit", (code) => resolve(code ?? 1));
   });
@@ -45,5 +57,6 @@ function exitCodeOf([command = "", ...args]: readonly string[], limitMs: number)
 
 function must(command: string, ...args: readonly string[]): void {
   const done = spawnSync(command, args, { encoding: "utf8" });
-  if (done.status !== 0) throw new Error(`${command} ${args.join(" ")}: ${done.error?.message ?? done.stderr.trim()}`);
+  if (done.status !== 0)
+    throw new Error(`${command} ${args.join(" ")}: ${done.error?.message ?? done.stderr.trim()}`);
 }

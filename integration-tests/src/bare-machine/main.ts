@@ -34,11 +34,20 @@ async function enter(): Promise<number> {
   const archive = await debianRoot();
   const dir = mkdtempSync(join(tmpdir(), "quorate-bare-"));
   try {
-    const namespaces = ["--mount", "--propagation", "private", "--pid", "--fork", "--kill-child=SIGKILL", "--mount-proc"];
+    const namespaces = [
+      "--mount",
+      "--propagation",
+      "private",
+      "--pid",
+      "--fork",
+      "--kill-child=SIGKILL",
+      "--mount-proc",
+    ];
     const again = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
     const env = { ...process.env, [INSIDE]: JSON.stringify({ archive, dir }) };
     const child = spawn("unshare", [...namespaces, "--", ...again], { stdio: "inherit", env });
-    for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(signal, () => child.kill("SIGKILL"));
+    for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const)
+      process.on(signal, () => child.kill("SIGKILL"));
     return await new Promise((resolve, reject) => {
       child.once("error", reject);
       child.once("exit", (code) => resolve(code ?? 1));
@@ -72,7 +81,15 @@ async function tryEverything(place: string): Promise<number> {
 /** The commit alone, as the branch that a clone checks out. */
 function copyRepository(target: string): void {
   git("init", "--quiet", "--bare", "--initial-branch=main", target);
-  git("-C", target, "fetch", "--quiet", "--depth=1", `file://${projectDir}`, `${revision()}:refs/heads/main`);
+  git(
+    "-C",
+    target,
+    "fetch",
+    "--quiet",
+    "--depth=1",
+    `file://${projectDir}`,
+    `${revision()}:refs/heads/main`,
+  );
 }
 
 function revision(): string {
@@ -81,6 +98,7 @@ function revision(): string {
 
 function git(...args: readonly string[]): string {
   const done = spawnSync("git", args, { encoding: "utf8" });
-  if (done.status !== 0) throw new Error(`git ${args.join(" ")}: ${done.error?.message ?? done.stderr.trim()}`);
+  if (done.status !== 0)
+    throw new Error(`git ${args.join(" ")}: ${done.error?.message ?? done.stderr.trim()}`);
   return done.stdout;
 }

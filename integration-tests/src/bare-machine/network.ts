@@ -20,6 +20,9 @@ export function shareNetwork(root: string): string {
     copyFileSync(certificates, join(root, CERTIFICATES));
     settings.push(["NODE_EXTRA_CA_CERTS", CERTIFICATES]);
   }
-  writeFileSync(join(root, PROFILE), settings.map(([name, value]) => `export ${name}='${value}'\n`).join(""));
+  writeFileSync(
+    join(root, PROFILE),
+    settings.map(([name, value]) => `export ${name}='${value}'\n`).join(""),
+  );
   return PROFILE;
 }

@@ -18,7 +18,8 @@ let cib: Cib = loaded.value.cib;
 
 let onAnswer: (actions: number) => void = () => {};
 const desk = createSchedulerDesk({
-  log: silentLogger, timeoutMs: TIMEOUT_MS,
+  log: silentLogger,
+  timeoutMs: TIMEOUT_MS,
   post: (input) => {
     if (input.kind !== "scheduled") throw new Error("the scheduler failed");
     onAnswer(input.decision.graph.actions.length);
@@ -39,19 +40,27 @@ for (let round = 0; round < Number(rounds); round++) {
   cpuMs.push((user + system) / 1_000);
 }
 await desk.close();
-process.stdout.write(`${JSON.stringify({ actions, cpuMs, peakKb: process.resourceUsage().maxRSS })}\n`);
+process.stdout.write(
+  `${JSON.stringify({ actions, cpuMs, peakKb: process.resourceUsage().maxRSS })}\n`,
+);
 
 /** The same CIB with a new entry in one history: everything else is shared. */
 function withNewResult(before: Cib, round: number): Cib {
   return updateStatus(before, (status) => {
     const at = round % status.children.length;
-    return { ...status, children: status.children.with(at, changeFirst(status.children[at]!, round)) };
+    return {
+      ...status,
+      children: status.children.with(at, changeFirst(status.children[at]!, round)),
+    };
   });
 }
 
 function changeFirst(element: XmlElement, round: number): XmlElement {
-  const inner = element.children.at(element.name === "lrm_resources" ? round % Math.max(1, element.children.length) : 0);
-  if (inner === undefined) return { ...element, attributes: { ...element.attributes, "exec-time": String(round) } };
+  const inner = element.children.at(
+    element.name === "lrm_resources" ? round % Math.max(1, element.children.length) : 0,
+  );
+  if (inner === undefined)
+    return { ...element, attributes: { ...element.attributes, "exec-time": String(round) } };
   const at = element.children.indexOf(inner);
   return { ...element, children: element.children.with(at, changeFirst(inner, round)) };
 }

@@ -26,32 +26,73 @@ export interface Step {
 export function failoverSteps(facts: FailoverFacts): Step[] {
   const { victim, group, crashedMs, events } = facts;
   const after = events.filter(({ seenMs }) => seenMs >= crashedMs);
-  const first = (type: string, node: string | null): SeenEvent | undefined => after.find(({ event }) => event.type === type && (node === null || event.node === node));
+  const first = (type: string, node: string | null): SeenEvent | undefined =>
+    after.find(({ event }) => event.type === type && (node === null || event.node === node));
   const lost = first("node.lost", victim);
-  const view = after.find(({ event }) => event.type === "quorum.view" && event.index === lost?.event.index);
+  const view = after.find(
+    ({ event }) => event.type === "quorum.view" && event.index === lost?.event.index,
+  );
   const started = first("fencing.started", victim);
   const fenced = first("fencing.succeeded", victim);
-  const starts = after.filter(({ event }) => event.type === "resource.started" && (event.resource ?? "").startsWith(`${group}_`));
+  const starts = after.filter(
+    ({ event }) =>
+      event.type === "resource.started" && (event.resource ?? "").startsWith(`${group}_`),
+  );
   const last = starts.at(-1);
   const target = last?.event.node ?? "?";
-  const since = (ms: number | null | undefined): number | null => (ms === null || ms === undefined ? null : Math.round(ms - crashedMs));
+  const since = (ms: number | null | undefined): number | null =>
+    ms === null || ms === undefined ? null : Math.round(ms - crashedMs);
   const gateway = started?.event.data["gateway"] ?? "?";
   return [
     { number: 1, text: `${victim} (which runs the server of ${group}) fails`, atMs: 0 },
-    { number: 2, text: "the client gets no answer and begins to try again", atMs: since(facts.clientFailedMs) },
-    { number: 3, text: `the others notice: ${lost?.event.data["reason"] ?? "?"}`, atMs: since(lost?.event.atMs) },
-    { number: 4, text: `they have quorum and agree: ${view?.event.message ?? "?"}`, atMs: since(view?.seenMs) },
-    { number: 5, text: `${gateway} orders the power switch to fence ${victim}`, atMs: since(started?.seenMs) },
+    {
+      number: 2,
+      text: "the client gets no answer and begins to try again",
+      atMs: since(facts.clientFailedMs),
+    },
+    {
+      number: 3,
+      text: `the others notice: ${lost?.event.data["reason"] ?? "?"}`,
+      atMs: since(lost?.event.atMs),
+    },
+    {
+      number: 4,
+      text: `they have quorum and agree: ${view?.event.message ?? "?"}`,
+      atMs: since(view?.seenMs),
+    },
+    {
+      number: 5,
+      text: `${gateway} orders the power switch to fence ${victim}`,
+      atMs: since(started?.seenMs),
+    },
     { number: 6, text: `the outlet of ${victim} is off`, atMs: since(facts.poweredOffMs) },
-    { number: 7, text: `fencing is confirmed; ${target} is selected to replace ${victim}`, atMs: since(fenced?.seenMs) },
-    ...starts.map(({ event, seenMs }): Step => ({ number: 8, text: `${event.resource} runs on ${event.node}`, atMs: since(seenMs) })),
-    { number: 9, text: `the client gets answers again, now from ${target}`, atMs: since(facts.clientRecoveredMs) },
+    {
+      number: 7,
+      text: `fencing is confirmed; ${target} is selected to replace ${victim}`,
+      atMs: since(fenced?.seenMs),
+    },
+    ...starts.map(({ event, seenMs }): Step => ({
+      number: 8,
+      text: `${event.resource} runs on ${event.node}`,
+      atMs: since(seenMs),
+    })),
+    {
+      number: 9,
+      text: `the client gets answers again, now from ${target}`,
+      atMs: since(facts.clientRecoveredMs),
+    },
   ];
 }
 
 /** 80 columns: number, milliseconds since the crash, words. */
 export function renderSteps(steps: readonly Step[]): string {
-  const lines = steps.flatMap(({ number, text, atMs }) => wrap(text, 64).map((part, index) => (index === 0 ? `${String(number).padStart(3)}. ${atMs === null ? "      ?" : String(atMs).padStart(7)} ms  ${part}` : `${" ".repeat(17)}${part}`)));
+  const lines = steps.flatMap(({ number, text, atMs }) =>
+    wrap(text, 64).map((part, index) =>
+      index === 0
+        ? `${String(number).padStart(3)}. ${atMs === null ? "      ?" : String(atMs).padStart(7)} ms  ${part}`
+        : `${" ".repeat(17)}${part}`,
+    ),
+  );
   return lines.join("\n");
 }
 

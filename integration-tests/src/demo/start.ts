@@ -13,8 +13,16 @@ const NEEDED_FOR_NAMESPACES = ["unshare", "nsenter", "ip", "losetup", "mkfs.ext4
 const args = process.argv.slice(2);
 bundlePrograms();
 const namespaces = await prepare(process.getuid?.() === 0 && !args.includes("--no-root"));
-const program = [process.execPath, ...process.execArgv, join(import.meta.dirname, isCheckout ? "main.ts" : "demo-main.js")];
-const options = [...args.filter((arg) => arg !== "--no-root"), "--kind", namespaces ? "namespaces" : "loopback"];
+const program = [
+  process.execPath,
+  ...process.execArgv,
+  join(import.meta.dirname, isCheckout ? "main.ts" : "demo-main.js"),
+];
+const options = [
+  ...args.filter((arg) => arg !== "--no-root"),
+  "--kind",
+  namespaces ? "namespaces" : "loopback",
+];
 // In a private network and mount namespace the demo's switch, cards and mounts vanish with the last of its processes
 const wrapper = namespaces ? ["unshare", "--net", "--mount", "--propagation", "private", "--"] : [];
 process.execve?.("/usr/bin/env", ["env", ...wrapper, ...program, ...options], process.env);
@@ -28,7 +36,10 @@ async function prepare(root: boolean): Promise<boolean> {
     process.exit(1);
   }
   if (!root) return false;
-  const missing = NEEDED_FOR_NAMESPACES.filter((name) => spawnSync("sh", ["-c", `command -v ${name}`]).status !== 0);
-  if (missing.length > 0) process.stderr.write(`Not found: ${missing.join(", ")}. The demo runs without namespaces.\n`);
+  const missing = NEEDED_FOR_NAMESPACES.filter(
+    (name) => spawnSync("sh", ["-c", `command -v ${name}`]).status !== 0,
+  );
+  if (missing.length > 0)
+    process.stderr.write(`Not found: ${missing.join(", ")}. The demo runs without namespaces.\n`);
   return missing.length === 0;
 }

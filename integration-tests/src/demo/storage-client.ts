@@ -28,14 +28,19 @@ export function startStorageClient(address: string, port: number): StorageClient
       socket.destroy();
       next();
     };
-    socket.once("connect", () => finish(true)).once("timeout", () => finish(false)).once("error", () => finish(false));
+    socket
+      .once("connect", () => finish(true))
+      .once("timeout", () => finish(false))
+      .once("error", () => finish(false));
   };
   attempt();
   return {
     firstFailureAfter: (sinceMs) => failures.find((at) => at >= sinceMs) ?? null,
     recoveredAfter: (sinceMs, notBeforeMs = 0) => {
       const lastFailure = failures.findLast((at) => at >= sinceMs);
-      return lastFailure === undefined ? null : (successes.find((at) => at > lastFailure && at >= notBeforeMs) ?? null);
+      return lastFailure === undefined
+        ? null
+        : (successes.find((at) => at > lastFailure && at >= notBeforeMs) ?? null);
     },
     stop: () => void (stopped = true),
   };

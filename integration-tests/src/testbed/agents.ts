@@ -60,33 +60,88 @@ export function makeDirectoryDisks(layout: Layout): Disks {
 }
 
 /** Writes the servers' configuration and names the agents. */
-export function groupAgents(layout: Layout, options: { kind: "loopback" | "namespaces"; disks: Disks; provider?: AgentProvider }): GroupAgents {
+export function groupAgents(
+  layout: Layout,
+  options: { kind: "loopback" | "namespaces"; disks: Disks; provider?: AgentProvider },
+): GroupAgents {
   const { kind, disks, provider = "quorate" } = options;
   const mountOf = (group: number): string => mountPoint(layout, group);
   const addressOf = (group: number): string => layout.virtualAddresses[group]!;
   const fsconfig = join(layout.dir, "pvfs2-fs.conf");
-  if (kind === "namespaces") for (const group of layout.virtualAddresses.keys()) mkdirSync(mountOf(group), { recursive: true });
+  if (kind === "namespaces")
+    for (const group of layout.virtualAddresses.keys())
+      mkdirSync(mountOf(group), { recursive: true });
   else mkdirSync(join(layout.dir, "mnt"), { recursive: true });
   writeFileSync(fsconfig, fsConfig(layout, mountOf));
-  const standin = (name: string): string => join(installation.root, "deploy", "ocf", "standin", name);
-  const ocf = (provider: string, type: string, parameters: Record<string, string>, monitorSeconds: number): ReturnType<GroupAgents["address"]> => ({ class: "ocf", provider, type, parameters, monitorSeconds });
+  const standin = (name: string): string =>
+    join(installation.root, "deploy", "ocf", "standin", name);
+  const ocf = (
+    provider: string,
+    type: string,
+    parameters: Record<string, string>,
+    monitorSeconds: number,
+  ): ReturnType<GroupAgents["address"]> => ({
+    class: "ocf",
+    provider,
+    type,
+    parameters,
+    monitorSeconds,
+  });
   return {
     address: (group) =>
       kind === "namespaces"
-        ? ocf(provider, "IPaddr2", { ip: addressOf(group), cidr_netmask: String(layout.networkBits), nic: "eth0" }, 10)
-        : ocf("quorate", "DemoAddress", { ip: addressOf(group), statedir: addressBook(layout) }, 10),
+        ? ocf(
+            provider,
+            "IPaddr2",
+            { ip: addressOf(group), cidr_netmask: String(layout.networkBits), nic: "eth0" },
+            10,
+          )
+        : ocf(
+            "quorate",
+            "DemoAddress",
+            { ip: addressOf(group), statedir: addressBook(layout) },
+            10,
+          ),
     filesystem: (group) =>
       kind === "namespaces"
-        ? ocf(provider, "Filesystem", { device: disks.devices[group]!, directory: mountOf(group), fstype: "ext4" }, 20)
-        : ocf("quorate", "DemoFilesystem", { device: disks.devices[group]!, directory: mountOf(group), fstype: "demo" }, 20),
+        ? ocf(
+            provider,
+            "Filesystem",
+            { device: disks.devices[group]!, directory: mountOf(group), fstype: "ext4" },
+            20,
+          )
+        : ocf(
+            "quorate",
+            "DemoFilesystem",
+            { device: disks.devices[group]!, directory: mountOf(group), fstype: "demo" },
+            20,
+          ),
     daemon: (group) =>
-      ocf("quorate", "PVFS2", { fsconfig, alias: `server${group}`, ip: addressOf(group), port: String(PVFS2_PORT), fsname: "pvfs2-fs", daemon: standin("pvfs2-standin-server"), checkutil: standin("pvfs2-standin-check") }, 10),
+      ocf(
+        "quorate",
+        "PVFS2",
+        {
+          fsconfig,
+          alias: `server${group}`,
+          ip: addressOf(group),
+          port: String(PVFS2_PORT),
+          fsname: "pvfs2-fs",
+          daemon: standin("pvfs2-standin-server"),
+          checkutil: standin("pvfs2-standin-check"),
+        },
+        10,
+      ),
   };
 }
 
 function fsConfig(layout: Layout, mountOf: (group: number) => string): string {
   const groups = [...layout.virtualAddresses.keys()];
-  const aliases = groups.map((group) => `\tAlias server${group} tcp://${layout.virtualAddresses[group]}:${PVFS2_PORT}`);
-  const options = groups.map((group) => `<ServerOptions>\n\tServer server${group}\n\tDataStorageSpace ${mountOf(group)}/storage\n\tMetadataStorageSpace ${mountOf(group)}/storage\n</ServerOptions>`);
+  const aliases = groups.map(
+    (group) => `\tAlias server${group} tcp://${layout.virtualAddresses[group]}:${PVFS2_PORT}`,
+  );
+  const options = groups.map(
+    (group) =>
+      `<ServerOptions>\n\tServer server${group}\n\tDataStorageSpace ${mountOf(group)}/storage\n\tMetadataStorageSpace ${mountOf(group)}/storage\n</ServerOptions>`,
+  );
   return `<Aliases>\n${aliases.join("\n")}\n</Aliases>\n${options.join("\n")}\n<Filesystem>\n\tName pvfs2-fs\n</Filesystem>\n`;
 }

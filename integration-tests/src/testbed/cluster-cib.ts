@@ -26,8 +26,15 @@ export interface ClusterCib {
 /** Same constraints as the 2007 document: `run_serverN` prefers node N+1, disk and address stand before the daemon. */
 export function clusterCib({ layout, groups, agents, pdu, properties }: ClusterCib): string {
   const numbers = Array.from({ length: groups }, (_, group) => group);
-  const options = { "stonith-enabled": "true", "stonith-action": "off", "no-quorum-policy": "stop", "placement-strategy": "balanced", ...properties };
-  const property = ([name, value]: [string, string]): string => `        <nvpair id="option-${name}" name="${name}" value="${value}"/>`;
+  const options = {
+    "stonith-enabled": "true",
+    "stonith-action": "off",
+    "no-quorum-policy": "stop",
+    "placement-strategy": "balanced",
+    ...properties,
+  };
+  const property = ([name, value]: [string, string]): string =>
+    `        <nvpair id="option-${name}" name="${name}" value="${value}"/>`;
   return `<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9">
   <configuration>
     <crm_config>
@@ -53,12 +60,21 @@ ${numbers.map((group) => constraintsXml(group, layout)).join("\n")}
 
 function groupXml(group: number, agents: GroupAgents): string {
   const id = `server${group}`;
-  const parts = [["address", agents.address(group)], ["fs", agents.filesystem(group)], ["daemon", agents.daemon(group)]] as const;
+  const parts = [
+    ["address", agents.address(group)],
+    ["fs", agents.filesystem(group)],
+    ["daemon", agents.daemon(group)],
+  ] as const;
   return `      <group id="${id}">\n${parts.map(([name, primitive]) => primitiveXml(`${id}_${name}`, primitive)).join("\n")}\n      </group>`;
 }
 
-function primitiveXml(id: string, { class: agentClass, provider, type, parameters, monitorSeconds }: Primitive): string {
-  const nvpairs = Object.entries(parameters).map(([name, value]) => `<nvpair id="${id}-${name}" name="${name}" value="${escapeXml(value)}"/>`);
+function primitiveXml(
+  id: string,
+  { class: agentClass, provider, type, parameters, monitorSeconds }: Primitive,
+): string {
+  const nvpairs = Object.entries(parameters).map(
+    ([name, value]) => `<nvpair id="${id}-${name}" name="${name}" value="${escapeXml(value)}"/>`,
+  );
   const providerText = provider === null ? "" : ` provider="${provider}"`;
   return `        <primitive id="${id}" class="${agentClass}"${providerText} type="${type}">
           <instance_attributes id="${id}-parameters">${nvpairs.join("")}</instance_attributes>
@@ -68,8 +84,20 @@ function primitiveXml(id: string, { class: agentClass, provider, type, parameter
 
 function fencingXml(layout: Layout, { address, port }: { address: string; port: number }): string {
   const map = layout.nodes.map(({ name }, index) => `${name}:${index + 1}`).join(";");
-  const parameters = { ip: address, udpport: String(port), snmp_version: "2c", community: "private", pcmk_host_map: map };
-  const primitive = primitiveXml("pdu", { class: "stonith", provider: null, type: "apc-pdu-snmp", parameters, monitorSeconds: 60 });
+  const parameters = {
+    ip: address,
+    udpport: String(port),
+    snmp_version: "2c",
+    community: "private",
+    pcmk_host_map: map,
+  };
+  const primitive = primitiveXml("pdu", {
+    class: "stonith",
+    provider: null,
+    type: "apc-pdu-snmp",
+    parameters,
+    monitorSeconds: 60,
+  });
   const meta = `<meta_attributes id="fencing-meta"><nvpair id="fencing-max" name="clone-max" value="${layout.nodes.length}"/><nvpair id="fencing-node-max" name="clone-node-max" value="1"/></meta_attributes>`;
   return `      <clone id="fencing">\n        ${meta}\n${primitive}\n      </clone>`;
 }

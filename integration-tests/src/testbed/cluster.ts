@@ -44,7 +44,11 @@ export interface Cluster {
   setPower(node: string, powered: boolean): Promise<void>;
   client(node: string): QuorateClient;
   /** Polls until `condition` gives a value; the error says what was waited for. */
-  until<T>(what: string, condition: () => Promise<T | null | false>, timeoutMs?: number): Promise<T>;
+  until<T>(
+    what: string,
+    condition: () => Promise<T | null | false>,
+    timeoutMs?: number,
+  ): Promise<T>;
   stop(): Promise<void>;
 }
 
@@ -60,7 +64,10 @@ export async function removeNetwork(kind: ClusterOptions["kind"]): Promise<void>
   if (kind === "namespaces") await removeBridge();
 }
 
-export async function startCluster(options: ClusterOptions, writeCib: (text: string) => string): Promise<Cluster> {
+export async function startCluster(
+  options: ClusterOptions,
+  writeCib: (text: string) => string,
+): Promise<Cluster> {
   const { layout, kind, programs } = options;
   mkdirSync(layout.sharedDir, { recursive: true });
   const machines = new Map<string, Machine>();
@@ -81,7 +88,12 @@ export async function startCluster(options: ClusterOptions, writeCib: (text: str
     onSwitch: ({ outlet, powered }) => setPower(outlet.name, powered),
   });
   const cib = options.initialCib({ address: pdu.address, port: pdu.port });
-  const settings: NodeSettings = { ...options.settings, layout, clusterKey: randomBytes(32).toString("hex"), initialCib: cib === null ? null : writeCib(cib) };
+  const settings: NodeSettings = {
+    ...options.settings,
+    layout,
+    clusterKey: randomBytes(32).toString("hex"),
+    initialCib: cib === null ? null : writeCib(cib),
+  };
   for (const place of layout.nodes) await writeNodeFiles(place, settings);
   layout.nodes.forEach((place, index) => {
     const socket = { layout, programs, hasPower: () => !cut.has(place.name) };
@@ -98,7 +110,9 @@ export async function startCluster(options: ClusterOptions, writeCib: (text: str
   return handle({ layout, machines, pdu, switchings, setPower });
 }
 
-function handle(parts: Pick<Cluster, "layout" | "machines" | "pdu" | "switchings" | "setPower">): Cluster {
+function handle(
+  parts: Pick<Cluster, "layout" | "machines" | "pdu" | "switchings" | "setPower">,
+): Cluster {
   const { machines, pdu } = parts;
   const clients = new Map<string, QuorateClient>();
   const machine = (node: string): Machine => {
@@ -112,7 +126,9 @@ function handle(parts: Pick<Cluster, "layout" | "machines" | "pdu" | "switchings
     client(node) {
       const known = clients.get(node);
       if (known !== undefined) return known;
-      const made = connectClient({ address: `unix:${join(machine(node).place.dir, "run", "policy-engine.sock")}` });
+      const made = connectClient({
+        address: `unix:${join(machine(node).place.dir, "run", "policy-engine.sock")}`,
+      });
       clients.set(node, made);
       return made;
     },
@@ -120,12 +136,18 @@ function handle(parts: Pick<Cluster, "layout" | "machines" | "pdu" | "switchings
     async stop() {
       for (const client of clients.values()) client.close();
       await pdu.close();
-      await Promise.all([...machines.values()].filter((one) => one.isOn()).map((one) => one.powerOff()));
+      await Promise.all(
+        [...machines.values()].filter((one) => one.isOn()).map((one) => one.powerOff()),
+      );
     },
   };
 }
 
-async function until<T>(what: string, condition: () => Promise<T | null | false>, timeoutMs = 30_000): Promise<T> {
+async function until<T>(
+  what: string,
+  condition: () => Promise<T | null | false>,
+  timeoutMs = 30_000,
+): Promise<T> {
   const limit = performance.now() + timeoutMs;
   let last = "";
   while (performance.now() < limit) {

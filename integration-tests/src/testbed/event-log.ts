@@ -36,7 +36,10 @@ export function followCluster(cluster: EventSource): EventLog {
         const id = eventId(event);
         const before = known.get(id);
         if (before === undefined) known.set(id, event);
-        else if (JSON.stringify(before) !== JSON.stringify(event)) problems.push(`event ${id} is ${JSON.stringify(before)}, but on ${node} ${JSON.stringify(event)}`);
+        else if (JSON.stringify(before) !== JSON.stringify(event))
+          problems.push(
+            `event ${id} is ${JSON.stringify(before)}, but on ${node} ${JSON.stringify(event)}`,
+          );
       },
       onError(error, willRetry) {
         if (!willRetry) problems.push(`the event stream of ${node} ended: ${error.message}`);
@@ -58,9 +61,15 @@ export function followCluster(cluster: EventSource): EventLog {
 }
 
 function fits(event: ClusterEvent, { type, node, resource, after }: EventFilter): boolean {
-  if (after !== undefined && (event.index < after.index || (event.index === after.index && event.ordinal <= after.ordinal))) return false;
+  if (
+    after !== undefined &&
+    (event.index < after.index || (event.index === after.index && event.ordinal <= after.ordinal))
+  )
+    return false;
   if (type !== undefined && event.type !== type) return false;
   if (node !== undefined && event.node !== node) return false;
   if (resource === undefined) return true;
-  return resource.endsWith("*") ? (event.resource ?? "").startsWith(resource.slice(0, -1)) : event.resource === resource;
+  return resource.endsWith("*")
+    ? (event.resource ?? "").startsWith(resource.slice(0, -1))
+    : event.resource === resource;
 }

@@ -4,7 +4,14 @@ import { copyFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 
-export type OwnProgram = "quorate" | "node" | "membership" | "policy-engine" | "executor" | "fencing-gateway" | "notifier";
+export type OwnProgram =
+  | "quorate"
+  | "node"
+  | "membership"
+  | "policy-engine"
+  | "executor"
+  | "fencing-gateway"
+  | "notifier";
 
 export interface Installation {
   /** The folder that holds `deploy`. */

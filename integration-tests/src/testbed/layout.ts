@@ -30,14 +30,24 @@ export const BEAT_PORT = 7694;
 export const CONTROL_PORT = 7421;
 
 /** `network`: the first three octets, for example `127.80.3` or `10.77.0`. */
-export function makeLayout(options: { cluster: string; dir: string; network: string; nodes: number; groups: number }): Layout {
+export function makeLayout(options: {
+  cluster: string;
+  dir: string;
+  network: string;
+  nodes: number;
+  groups: number;
+}): Layout {
   const { cluster, dir, network } = options;
   const count = (length: number): number[] => Array.from({ length }, (_, index) => index + 1);
   return {
     cluster,
     dir,
     sharedDir: join(dir, "shared"),
-    nodes: count(options.nodes).map((i) => ({ name: `node${i}`, address: `${network}.${i}`, dir: join(dir, `node${i}`) })),
+    nodes: count(options.nodes).map((i) => ({
+      name: `node${i}`,
+      address: `${network}.${i}`,
+      dir: join(dir, `node${i}`),
+    })),
     hostAddress: `${network}.254`,
     virtualAddresses: count(options.groups).map((i) => `${network}.${100 + i}`),
     networkBits: 24,

@@ -12,8 +12,11 @@ export function loopbackMachine(place: Place, options: Socket): Machine {
   const daemons = new Map<ProgramName, Daemon>();
   let on = false;
   const start = (name: ProgramName): void => {
-    const program = programsOf(place, options.programs).find((candidate) => candidate.name === name);
-    if (program === undefined) throw new Error(`${place.name} has no program ${name} in this layout`);
+    const program = programsOf(place, options.programs).find(
+      (candidate) => candidate.name === name,
+    );
+    if (program === undefined)
+      throw new Error(`${place.name} has no program ${name} in this layout`);
     daemons.set(name, startDaemon(program));
   };
   return {
@@ -46,15 +49,26 @@ export function loopbackMachine(place: Place, options: Socket): Machine {
     isRunning: (name) => daemons.get(name)?.isRunning() ?? false,
     startProgram: start,
     signalProgram: (name, signal) => daemons.get(name)?.signal(signal),
-    disconnect: () => Promise.reject(new Error("machines on the loopback network cannot be disconnected")),
-    reconnect: () => Promise.reject(new Error("machines on the loopback network cannot be disconnected")),
-    setPacketLoss: () => Promise.reject(new Error("machines on the loopback network have no cable")),
-    run: () => Promise.reject(new Error("machines on the loopback network have no shell of their own")),
+    disconnect: () =>
+      Promise.reject(new Error("machines on the loopback network cannot be disconnected")),
+    reconnect: () =>
+      Promise.reject(new Error("machines on the loopback network cannot be disconnected")),
+    setPacketLoss: () =>
+      Promise.reject(new Error("machines on the loopback network have no cable")),
+    run: () =>
+      Promise.reject(new Error("machines on the loopback network have no shell of their own")),
     holdings() {
       const { virtualAddresses } = options.layout;
       return {
-        addresses: virtualAddresses.filter((address) => lockOwner(join(addressBook(options.layout), `address-${address}`)) === place.name),
-        mounts: virtualAddresses.flatMap((_, group) => (lockOwner(`${directoryDisk(options.layout, group)}.mounted`) === place.name ? [mountPoint(options.layout, group)] : [])),
+        addresses: virtualAddresses.filter(
+          (address) =>
+            lockOwner(join(addressBook(options.layout), `address-${address}`)) === place.name,
+        ),
+        mounts: virtualAddresses.flatMap((_, group) =>
+          lockOwner(`${directoryDisk(options.layout, group)}.mounted`) === place.name
+            ? [mountPoint(options.layout, group)]
+            : [],
+        ),
       };
     },
   };
@@ -64,7 +78,9 @@ export function loopbackMachine(place: Place, options: Socket): Machine {
 function lockOwner(file: string): string | null {
   try {
     const [owner = "", pid = ""] = readFileSync(file, "latin1").trim().split(" ");
-    return readFileSync(`/proc/${pid}/cmdline`, "latin1").startsWith("sleep") ? (owner.split("/")[0] ?? null) : null;
+    return readFileSync(`/proc/${pid}/cmdline`, "latin1").startsWith("sleep")
+      ? (owner.split("/")[0] ?? null)
+      : null;
   } catch {
     return null;
   }

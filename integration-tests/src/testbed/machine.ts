@@ -5,7 +5,14 @@ import { installation } from "./installation.ts";
 import type { Layout, Place } from "./layout.ts";
 
 /** A program of a node: one of our services, `node` (all in one), or its nats-server. */
-export type ProgramName = "node" | "membership" | "policy-engine" | "executor" | "fencing-gateway" | "notifier" | "nats-server";
+export type ProgramName =
+  | "node"
+  | "membership"
+  | "policy-engine"
+  | "executor"
+  | "fencing-gateway"
+  | "notifier"
+  | "nats-server";
 
 export interface Machine {
   readonly place: Place;
@@ -85,7 +92,13 @@ export interface ProgramCommand {
 }
 
 /** As in deploy/systemd, where membership is real-time; without privileges they run at 0, and `nice` says so in their log. */
-const NICE: Partial<Record<ProgramName, number>> = { membership: -20, "nats-server": -10, "policy-engine": -10, "fencing-gateway": -10, node: -10 };
+const NICE: Partial<Record<ProgramName, number>> = {
+  membership: -20,
+  "nats-server": -10,
+  "policy-engine": -10,
+  "fencing-gateway": -10,
+  node: -10,
+};
 /**
  * What our services do for themselves (`honourNice`), for a program that does not, or that has to hurry from its first moment; then it
  * takes the place of the shell.
@@ -101,15 +114,36 @@ function natsServer({ dir }: Place, { natsServer: program }: ProgramSettings): s
 
 export function programsOf(place: Place, settings: ProgramSettings): ProgramCommand[] {
   if (settings.layout === "none") return [];
-  const services: Exclude<ProgramName, "nats-server">[] = settings.layout === "node" ? ["node"] : ["membership", "executor", "fencing-gateway", "policy-engine", "notifier"];
+  const services: Exclude<ProgramName, "nats-server">[] =
+    settings.layout === "node"
+      ? ["node"]
+      : ["membership", "executor", "fencing-gateway", "policy-engine", "notifier"];
   const release: Release = settings.releaseOf?.(place.name) ?? installation;
-  const env = { PATH: process.env["PATH"] ?? "/usr/sbin:/usr/bin:/sbin:/bin", HOME: place.dir, QUORATE_CONFIG: `${place.dir}/quorate.yaml`, NODE_OPTIONS: process.env["QUORATE_TEST_NODE_OPTIONS"] ?? "", NODE_COMPILE_CACHE: `${installation.cacheDir}/compile`, ...release.env };
+  const env = {
+    PATH: process.env["PATH"] ?? "/usr/sbin:/usr/bin:/sbin:/bin",
+    HOME: place.dir,
+    QUORATE_CONFIG: `${place.dir}/quorate.yaml`,
+    NODE_OPTIONS: process.env["QUORATE_TEST_NODE_OPTIONS"] ?? "",
+    NODE_COMPILE_CACHE: `${installation.cacheDir}/compile`,
+    ...release.env,
+  };
   const program = (name: ProgramName, ...words: readonly string[]): ProgramCommand => ({
-    name, command: "nice", args: ["-n", String(NICE[name] ?? 0), ...words], env, logFile: `${place.dir}/log/${name}.log`,
+    name,
+    command: "nice",
+    args: ["-n", String(NICE[name] ?? 0), ...words],
+    env,
+    logFile: `${place.dir}/log/${name}.log`,
   });
   const inHaste = ["/bin/sh", "-c", HONOUR_NICE];
   return [
     program("nats-server", ...inHaste, ...natsServer(place, settings)),
-    ...services.map((name) => program(name, ...(name === "membership" ? inHaste : []), settings.nodeBinary, release.program(name))),
+    ...services.map((name) =>
+      program(
+        name,
+        ...(name === "membership" ? inHaste : []),
+        settings.nodeBinary,
+        release.program(name),
+      ),
+    ),
   ];
 }

@@ -8,7 +8,14 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { runProcess } from "@quorate/runtime";
 import type { Layout, Place } from "./layout.ts";
-import { type Machine, NO_HOLDINGS, type PacketLoss, type ProgramName, type Socket, programsOf } from "./machine.ts";
+import {
+  type Machine,
+  NO_HOLDINGS,
+  type PacketLoss,
+  type ProgramName,
+  type Socket,
+  programsOf,
+} from "./machine.ts";
 import { writeBootId } from "./node-files.ts";
 import type { OwnDisks } from "./own-disks.ts";
 import { packetFilter } from "./packet-filter.ts";
@@ -58,7 +65,8 @@ export function namespaceMachine(place: Place, options: NamespaceOptions): Machi
 
   const start = (name: ProgramName): void => {
     const program = programsOf(place, programs).find((candidate) => candidate.name === name);
-    if (program === undefined) throw new Error(`${place.name} has no program ${name} in this layout`);
+    if (program === undefined)
+      throw new Error(`${place.name} has no program ${name} in this layout`);
     const inside = [...namespacesOf(init), "setsid", program.command, ...program.args];
     daemons.set(name, startDaemon({ ...program, command: "nsenter", args: inside }));
   };
@@ -69,9 +77,34 @@ export function namespaceMachine(place: Place, options: NamespaceOptions): Machi
     const script = `${place.dir}/init.sh`;
     writeFileSync(script, initScript(place, options), { mode: 0o755 });
     const log = openSync(`${place.dir}/log/init.log`, "a");
-    holder = spawn("unshare", ["--net", "--mount", "--pid", "--uts", "--fork", "--kill-child=SIGKILL", "--mount-proc", "sh", script], { stdio: ["ignore", log, log], detached: true });
+    holder = spawn(
+      "unshare",
+      [
+        "--net",
+        "--mount",
+        "--pid",
+        "--uts",
+        "--fork",
+        "--kill-child=SIGKILL",
+        "--mount-proc",
+        "sh",
+        script,
+      ],
+      { stdio: ["ignore", log, log], detached: true },
+    );
     init = await childOf(holder.pid!);
-    await run("ip", ["link", "add", port, "type", "veth", "peer", "name", "eth0", "netns", String(init)]);
+    await run("ip", [
+      "link",
+      "add",
+      port,
+      "type",
+      "veth",
+      "peer",
+      "name",
+      "eth0",
+      "netns",
+      String(init),
+    ]);
     await run("ip", ["link", "set", port, "master", BRIDGE, "up"]);
     if (losses.length > 0) await losePackets(port, losses);
   }
@@ -84,7 +117,10 @@ export function namespaceMachine(place: Place, options: NamespaceOptions): Machi
       life = holder;
     });
     if (life === null) return;
-    await waitFor(() => holder !== life || exists(`${place.dir}/run/booted`), `${place.name} to boot`);
+    await waitFor(
+      () => holder !== life || exists(`${place.dir}/run/booted`),
+      `${place.name} to boot`,
+    );
     if (holder === life) for (const { name } of programsOf(place, programs)) start(name);
   }
 
@@ -126,7 +162,10 @@ export function namespaceMachine(place: Place, options: NamespaceOptions): Machi
     disconnect: async () => void (await run("ip", ["link", "set", port, "nomaster"])),
     reconnect: async () => void (await run("ip", ["link", "set", port, "master", BRIDGE])),
     run(script) {
-      const env = { PATH: "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", HOME: "/root" };
+      const env = {
+        PATH: "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+        HOME: "/root",
+      };
       const args = [...namespacesOf(init), "sh", "-c", `cd /root && ${script}`];
       return runProcess({ command: "nsenter", args, env, timeoutMs: RUN_MS }).result;
     },
@@ -136,13 +175,24 @@ export function namespaceMachine(place: Place, options: NamespaceOptions): Machi
         if (holder !== null) await losePackets(port, losses);
       });
     },
-    holdings: () => (holder === null ? NO_HOLDINGS : { addresses: localAddresses(read(`/proc/${init}/net/fib_trie`)), mounts: mountPoints(read(`/proc/${init}/mountinfo`)) }),
+    holdings: () =>
+      holder === null
+        ? NO_HOLDINGS
+        : {
+            addresses: localAddresses(read(`/proc/${init}/net/fib_trie`)),
+            mounts: mountPoints(read(`/proc/${init}/mountinfo`)),
+          },
   };
 }
 
 /** At the machine's port of the switch: what comes in there is what the machine sent. Both directions change at once. */
 async function losePackets(port: string, losses: readonly PacketLoss[]): Promise<void> {
-  const filters = ([["ingress", "out"], ["egress", "in"]] as const).map(([hook, direction]) => {
+  const filters = (
+    [
+      ["ingress", "out"],
+      ["egress", "in"],
+    ] as const
+  ).map(([hook, direction]) => {
     const program = packetFilter(losses.filter((loss) => loss.direction === direction));
     return `filter replace dev ${port} ${hook} handle 1 prio 1 protocol all bpf da bytecode "${program}"`;
   });
@@ -157,7 +207,11 @@ function namespacesOf(pid: number): readonly string[] {
 
 /** The routing table of a network namespace names each address of its own as `/32 host LOCAL`, twice. */
 function localAddresses(fibTrie: string): string[] {
-  return [...new Set([...fibTrie.matchAll(/\|-- ([0-9.]+)\n\s+\/32 host LOCAL/g)].map(([, address]) => address!))];
+  return [
+    ...new Set(
+      [...fibTrie.matchAll(/\|-- ([0-9.]+)\n\s+\/32 host LOCAL/g)].map(([, address]) => address!),
+    ),
+  ];
 }
 
 /** The fifth field of each line. */

@@ -5,7 +5,14 @@ import { join } from "node:path";
 import { type ClusterNetwork } from "@quorate/core";
 import { writeBusFiles, writeNetwork } from "@quorate/runtime";
 import { natsServerConfig } from "@quorate/setup";
-import { BEAT_PORT, CONTROL_PORT, type Layout, NATS_PORT, type Place, ROUTE_PORT } from "./layout.ts";
+import {
+  BEAT_PORT,
+  CONTROL_PORT,
+  type Layout,
+  NATS_PORT,
+  type Place,
+  ROUTE_PORT,
+} from "./layout.ts";
 
 export interface NodeSettings {
   readonly layout: Layout;
@@ -34,22 +41,46 @@ export interface NodeSettings {
 }
 
 export async function writeNodeFiles(place: Place, settings: NodeSettings): Promise<void> {
-  for (const folder of ["data", "run", "nats", "log"]) mkdirSync(join(place.dir, folder), { recursive: true });
+  for (const folder of ["data", "run", "nats", "log"])
+    mkdirSync(join(place.dir, folder), { recursive: true });
   writeFileSync(join(place.dir, "cluster.key"), settings.clusterKey, { mode: 0o600 });
-  writeFileSync(join(place.dir, "quorate.yaml"), `${JSON.stringify(nodeConfig(place, settings), null, 2)}\n`);
-  if (settings.secure !== true) return writeFileSync(join(place.dir, "nats.conf"), natsConfig(place, settings), { mode: 0o600 });
+  writeFileSync(
+    join(place.dir, "quorate.yaml"),
+    `${JSON.stringify(nodeConfig(place, settings), null, 2)}\n`,
+  );
+  if (settings.secure !== true)
+    return writeFileSync(join(place.dir, "nats.conf"), natsConfig(place, settings), {
+      mode: 0o600,
+    });
   const { layout, clusterKey } = settings;
   const paths = { data: join(place.dir, "data") };
   const network = networkOf(place, settings);
   await writeNetwork(paths, network);
-  await writeBusFiles({ paths, cluster: layout.cluster, node: place.name, network, ring: { key: clusterKey, former: null }, now: new Date() });
+  await writeBusFiles({
+    paths,
+    cluster: layout.cluster,
+    node: place.name,
+    network,
+    ring: { key: clusterKey, former: null },
+    now: new Date(),
+  });
 }
 
 function networkOf(place: Place, settings: NodeSettings): ClusterNetwork {
   const nodes = knownNodes(place, settings);
   return {
-    nodes: nodes.map(({ name, address }) => ({ name, address, witness: settings.witnesses?.includes(name) === true })),
-    links: [{ name: "udp:lan", port: BEAT_PORT, addresses: Object.fromEntries(nodes.map(({ name, address }) => [name, address])) }],
+    nodes: nodes.map(({ name, address }) => ({
+      name,
+      address,
+      witness: settings.witnesses?.includes(name) === true,
+    })),
+    links: [
+      {
+        name: "udp:lan",
+        port: BEAT_PORT,
+        addresses: Object.fromEntries(nodes.map(({ name, address }) => [name, address])),
+      },
+    ],
     ports: { nats: NATS_PORT, routes: ROUTE_PORT, control: CONTROL_PORT },
   };
 }
@@ -62,7 +93,10 @@ export function writeBootId(place: Place): string {
 }
 
 /** Those that come later know all. */
-function knownNodes(place: Place, { layout: { nodes }, founders = nodes.length }: NodeSettings): readonly Place[] {
+function knownNodes(
+  place: Place,
+  { layout: { nodes }, founders = nodes.length }: NodeSettings,
+): readonly Place[] {
   const made = nodes.slice(0, founders);
   return made.includes(place) ? made : nodes;
 }
@@ -73,20 +107,39 @@ function nodeConfig(place: Place, settings: NodeSettings): object {
   const nodes = knownNodes(place, settings);
   const others = nodes.filter(({ name }) => name !== place.name);
   const places = {
-    nodes: nodes.map(({ name, address }) => ({ name, address, ...(settings.witnesses?.includes(name) === true ? { witness: true } : {}) })),
+    nodes: nodes.map(({ name, address }) => ({
+      name,
+      address,
+      ...(settings.witnesses?.includes(name) === true ? { witness: true } : {}),
+    })),
     nats: { servers: [place, ...others].map(({ address }) => `nats://${address}:${NATS_PORT}`) },
   };
-  const links = [{ name: "udp:lan", port: BEAT_PORT, addresses: Object.fromEntries(nodes.map(({ name, address }) => [name, address])) }];
+  const links = [
+    {
+      name: "udp:lan",
+      port: BEAT_PORT,
+      addresses: Object.fromEntries(nodes.map(({ name, address }) => [name, address])),
+    },
+  ];
   return {
     cluster: layout.cluster,
     node: place.name,
     ...(settings.secure === true ? { secure: true } : places),
     paths: {
-      data: join(place.dir, "data"), run: join(place.dir, "run"), bootId: join(place.dir, "boot-id"), keyFile: join(place.dir, "cluster.key"),
-      ocfRoot: settings.ocfRoot, ocfAgents: [...settings.ocfAgents], fenceAgents: [...settings.fenceAgents],
+      data: join(place.dir, "data"),
+      run: join(place.dir, "run"),
+      bootId: join(place.dir, "boot-id"),
+      keyFile: join(place.dir, "cluster.key"),
+      ocfRoot: settings.ocfRoot,
+      ocfAgents: [...settings.ocfAgents],
+      fenceAgents: [...settings.fenceAgents],
     },
     membership: { ...pace(settings), ...(settings.secure === true ? {} : { links }) },
-    policyEngine: { initialCib: settings.initialCib, initialDeadTimeMs: settings.initialDeadTimeMs, electionTicks: settings.firstLeader === place.name ? 8 : 20 },
+    policyEngine: {
+      initialCib: settings.initialCib,
+      initialDeadTimeMs: settings.initialDeadTimeMs,
+      electionTicks: settings.firstLeader === place.name ? 8 : 20,
+    },
     notifier: { sinks: [...settings.sinks] },
     log: { level: settings.logLevel },
   };

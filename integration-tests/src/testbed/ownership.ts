@@ -63,11 +63,15 @@ export function serversOf(cluster: Cluster): Server[] {
   for (const name of readdirSync("/proc")) {
     if (!/^\d+$/.test(name)) continue;
     const words = read(`/proc/${name}/cmdline`).split("\0");
-    if (!words.some((word) => word.endsWith("pvfs2-standin-server")) || words.includes("-f")) continue;
-    const group = Number(/^server(\d+)$/.exec(words[words.indexOf("-a") + 1] ?? "")?.[1] ?? Number.NaN);
+    if (!words.some((word) => word.endsWith("pvfs2-standin-server")) || words.includes("-f"))
+      continue;
+    const group = Number(
+      /^server(\d+)$/.exec(words[words.indexOf("-a") + 1] ?? "")?.[1] ?? Number.NaN,
+    );
     const environment = read(`/proc/${name}/environ`);
     const node = cluster.layout.nodes.find(({ dir }) => environment.includes(`${dir}/`))?.name;
-    if (node !== undefined && !Number.isNaN(group)) servers.push({ pid: Number(name), group, node });
+    if (node !== undefined && !Number.isNaN(group))
+      servers.push({ pid: Number(name), group, node });
   }
   return servers;
 }
@@ -80,7 +84,10 @@ export function watchOwnership(cluster: Cluster): OwnershipWatch {
   const note = (group: number, what: string, nodes: readonly string[]): void => {
     const atMs = Date.now();
     for (const node of nodes) heldMs[group]!.set(node, atMs);
-    if (new Set(nodes).size > 1 && conflicts.length < CONFLICTS_MAX) conflicts.push(`${new Date(atMs).toISOString()}: the ${what} of server${group} is held by ${nodes.join(" and ")}`);
+    if (new Set(nodes).size > 1 && conflicts.length < CONFLICTS_MAX)
+      conflicts.push(
+        `${new Date(atMs).toISOString()}: the ${what} of server${group} is held by ${nodes.join(" and ")}`,
+      );
   };
   const sample = (): void => {
     samples += 1;
@@ -92,13 +99,19 @@ export function watchOwnership(cluster: Cluster): OwnershipWatch {
     }
     if (samples % SERVERS_EVERY_SAMPLES !== 0) return;
     const servers = serversOf(cluster);
-    for (const group of cluster.layout.virtualAddresses.keys()) note(group, "server", servers.filter((server) => server.group === group).map(({ node }) => node));
+    for (const group of cluster.layout.virtualAddresses.keys())
+      note(
+        group,
+        "server",
+        servers.filter((server) => server.group === group).map(({ node }) => node),
+      );
   };
   const timer = setInterval(sample, ADDRESSES_EVERY_MS);
   return {
     conflicts: () => conflicts,
     samples: () => samples,
-    heldSince: (group, sinceMs) => new Set([...heldMs[group]!].filter(([, atMs]) => atMs >= sinceMs).map(([node]) => node)),
+    heldSince: (group, sinceMs) =>
+      new Set([...heldMs[group]!].filter(([, atMs]) => atMs >= sinceMs).map(([node]) => node)),
     lastHeldMs: (group, node) => heldMs[group]!.get(node) ?? null,
     stop: () => clearInterval(timer),
   };
@@ -112,10 +125,19 @@ function holdingsOf(cluster: Cluster): NodeHoldings[] {
   return [...cluster.machines].map(([node, machine]) => ({ node, ...machine.holdings() }));
 }
 
-function holders(cluster: Cluster, group: number, holdings: readonly NodeHoldings[]): Omit<Owners, "server"> {
-  const [address, mount] = [cluster.layout.virtualAddresses[group]!, mountPoint(cluster.layout, group)];
+function holders(
+  cluster: Cluster,
+  group: number,
+  holdings: readonly NodeHoldings[],
+): Omit<Owners, "server"> {
+  const [address, mount] = [
+    cluster.layout.virtualAddresses[group]!,
+    mountPoint(cluster.layout, group),
+  ];
   return {
-    address: holdings.filter(({ addresses }) => addresses.includes(address)).map(({ node }) => node),
+    address: holdings
+      .filter(({ addresses }) => addresses.includes(address))
+      .map(({ node }) => node),
     disk: holdings.filter(({ mounts }) => mounts.includes(mount)).map(({ node }) => node),
   };
 }

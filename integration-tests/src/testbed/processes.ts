@@ -22,7 +22,11 @@ export interface DaemonOptions {
 /** Starts a program in a session of its own; its output is appended to `logFile`. */
 export function startDaemon({ name, command, args, env, logFile }: DaemonOptions): Daemon {
   const log = openSync(logFile, "a");
-  const child: ChildProcess = spawn(command, [...args], { env: { ...env }, detached: true, stdio: ["ignore", log, log] });
+  const child: ChildProcess = spawn(command, [...args], {
+    env: { ...env },
+    detached: true,
+    stdio: ["ignore", log, log],
+  });
   closeSync(log);
   const exited = new Promise<string>((resolve) => {
     child.once("error", (error) => resolve(error.message));
@@ -31,7 +35,8 @@ export function startDaemon({ name, command, args, env, logFile }: DaemonOptions
       resolve(signal ?? `exit code ${code}`);
     });
   });
-  const isRunning = (): boolean => child.exitCode === null && child.signalCode === null && child.pid !== undefined;
+  const isRunning = (): boolean =>
+    child.exitCode === null && child.signalCode === null && child.pid !== undefined;
   return {
     name,
     pid: child.pid ?? -1,
@@ -54,7 +59,8 @@ export function processesOf(marker: string): number[] {
   const found: number[] = [];
   for (const name of readdirSync("/proc")) {
     if (!/^\d+$/.test(name) || Number(name) === process.pid) continue;
-    if (readProc(name, "cmdline").includes(marker) || readProc(name, "environ").includes(marker)) found.push(Number(name));
+    if (readProc(name, "cmdline").includes(marker) || readProc(name, "environ").includes(marker))
+      found.push(Number(name));
   }
   return found;
 }

@@ -7,7 +7,9 @@ import { unpackDebianPackage } from "../../../deploy/peers/debian-package.ts";
 export async function findResourceAgents(cacheDir: string): Promise<string | null> {
   const home = join(cacheDir, "resource-agents");
   const roots = ["/usr/lib/ocf", join(home, "usr", "lib", "ocf")];
-  const found = (): string | undefined => roots.find((root) => existsSync(join(root, "resource.d", "heartbeat", "IPaddr2")));
-  if (found() === undefined) await unpackDebianPackage("resource-agents", home).catch(() => undefined);
+  const found = (): string | undefined =>
+    roots.find((root) => existsSync(join(root, "resource.d", "heartbeat", "IPaddr2")));
+  if (found() === undefined)
+    await unpackDebianPackage("resource-agents", home).catch(() => undefined);
   return found() ?? null;
 }

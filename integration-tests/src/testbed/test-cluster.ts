@@ -6,7 +6,13 @@ import { reasonOf } from "@quorate/core";
 import { type ClusterStatus, type ResourceStatus } from "@quorate/wire";
 import { type RunResult, runProcess } from "@quorate/runtime";
 import { findNatsServer } from "../../../deploy/peers/nats-server.ts";
-import { type AgentProvider, type Disks, groupAgents, makeDirectoryDisks, makeLoopDisks } from "./agents.ts";
+import {
+  type AgentProvider,
+  type Disks,
+  groupAgents,
+  makeDirectoryDisks,
+  makeLoopDisks,
+} from "./agents.ts";
 import { type GroupAgents, clusterCib } from "./cluster-cib.ts";
 import { type Cluster, makeNetwork, removeNetwork, startCluster } from "./cluster.ts";
 import { mountDataDisks, removeDataDisks } from "./data-disks.ts";
@@ -70,7 +76,8 @@ export interface TestCluster extends Cluster {
 }
 
 /** Namespaces where the runner made a private one for us, else processes on the loopback network. */
-export const KIND: "loopback" | "namespaces" = process.env["QUORATE_TEST_KIND"] === "namespaces" ? "namespaces" : "loopback";
+export const KIND: "loopback" | "namespaces" =
+  process.env["QUORATE_TEST_KIND"] === "namespaces" ? "namespaces" : "loopback";
 /** Time a step of a scenario may take on a busy machine. */
 export const PATIENCE_MS = 60_000;
 const CLI_TIMEOUT_MS = 30_000;
@@ -84,7 +91,9 @@ export function testAgents(dir: string): string {
 export async function startTestCluster(options: TestClusterOptions): Promise<TestCluster> {
   clusters += 1;
   const dir = mkdtempSync(join(process.env["QUORATE_TEST_DIR"] ?? tmpdir(), "cluster-"));
-  const cleanups: (() => Promise<void> | void)[] = [() => (isKept() ? undefined : rmSync(dir, { recursive: true, force: true }))];
+  const cleanups: (() => Promise<void> | void)[] = [
+    () => (isKept() ? undefined : rmSync(dir, { recursive: true, force: true })),
+  ];
   try {
     return await bringUp(dir, options, cleanups);
   } catch (error) {
@@ -97,11 +106,27 @@ function isKept(): boolean {
   return process.env["QUORATE_TEST_KEEP"] === "1";
 }
 
-async function bringUp(dir: string, options: TestClusterOptions, cleanups: (() => Promise<void> | void)[]): Promise<TestCluster> {
+async function bringUp(
+  dir: string,
+  options: TestClusterOptions,
+  cleanups: (() => Promise<void> | void)[],
+): Promise<TestCluster> {
   const { cacheDir } = installation;
-  const [natsServer, ocfRoot] = await Promise.all([findNatsServer(cacheDir), findResourceAgents(cacheDir)]);
-  const network = KIND === "namespaces" ? "10.77.0" : `127.${64 + (process.pid % 128)}.${(process.pid + clusters) % 250}`;
-  const layout = makeLayout({ cluster: "test", dir, network, nodes: options.nodes, groups: options.groups });
+  const [natsServer, ocfRoot] = await Promise.all([
+    findNatsServer(cacheDir),
+    findResourceAgents(cacheDir),
+  ]);
+  const network =
+    KIND === "namespaces"
+      ? "10.77.0"
+      : `127.${64 + (process.pid % 128)}.${(process.pid + clusters) % 250}`;
+  const layout = makeLayout({
+    cluster: "test",
+    dir,
+    network,
+    nodes: options.nodes,
+    groups: options.groups,
+  });
   await makeNetwork(layout, KIND);
   cleanups.push(() => removeNetwork(KIND));
   const disks = KIND === "namespaces" ? await makeLoopDisks(layout) : makeDirectoryDisks(layout);
@@ -114,14 +139,40 @@ async function bringUp(dir: string, options: TestClusterOptions, cleanups: (() =
   const agents = agentsOf(layout, disks, options);
   const cluster = await startCluster(
     {
-      layout, kind: KIND,
-      programs: { nodeBinary: process.execPath, natsServer, layout: options.programs ?? "node", ...(options.releaseOf === undefined ? {} : { releaseOf: options.releaseOf }) },
+      layout,
+      kind: KIND,
+      programs: {
+        nodeBinary: process.execPath,
+        natsServer,
+        layout: options.programs ?? "node",
+        ...(options.releaseOf === undefined ? {} : { releaseOf: options.releaseOf }),
+      },
       settings: {
-        ocfRoot: ocfRoot ?? "/usr/lib/ocf", ocfAgents: [join(installation.root, "deploy", "ocf"), join(ocfRoot ?? "/usr/lib/ocf", "resource.d"), testAgents(dir)], fenceAgents: ["/usr/sbin"],
-        initialDeadTimeMs: 60_000, logLevel: options.logLevel ?? "debug", firstLeader: "node1", sinks, founders: options.founders ?? options.nodes, witnesses: options.witnesses ?? [], routes: options.routes ?? true, secure: options.secure ?? false,
+        ocfRoot: ocfRoot ?? "/usr/lib/ocf",
+        ocfAgents: [
+          join(installation.root, "deploy", "ocf"),
+          join(ocfRoot ?? "/usr/lib/ocf", "resource.d"),
+          testAgents(dir),
+        ],
+        fenceAgents: ["/usr/sbin"],
+        initialDeadTimeMs: 60_000,
+        logLevel: options.logLevel ?? "debug",
+        firstLeader: "node1",
+        sinks,
+        founders: options.founders ?? options.nodes,
+        witnesses: options.witnesses ?? [],
+        routes: options.routes ?? true,
+        secure: options.secure ?? false,
         ...(options.deadTimeMs === undefined ? {} : { deadTimeMs: options.deadTimeMs }),
       },
-      initialCib: (pdu) => clusterCib({ layout, groups: options.groups, agents, pdu, properties: options.properties ?? {} }),
+      initialCib: (pdu) =>
+        clusterCib({
+          layout,
+          groups: options.groups,
+          agents,
+          pdu,
+          properties: options.properties ?? {},
+        }),
     },
     (text) => {
       writeFileSync(join(dir, "cib.xml"), text);
@@ -134,27 +185,52 @@ async function bringUp(dir: string, options: TestClusterOptions, cleanups: (() =
   await Promise.all(founders.map((machine) => machine.powerOn()));
   const events = followCluster(cluster);
   const owners = watchOwnership(cluster);
-  cleanups.push(() => events.close(), () => owners.stop());
-  const made: TestCluster = { ...cluster, events, owners, ...questions(cluster, options), ...deeds(cluster), close: () => cleanUp(cleanups) };
+  cleanups.push(
+    () => events.close(),
+    () => owners.stop(),
+  );
+  const made: TestCluster = {
+    ...cluster,
+    events,
+    owners,
+    ...questions(cluster, options),
+    ...deeds(cluster),
+    close: () => cleanUp(cleanups),
+  };
   await made.settled();
   measured("from power on to all groups running", performance.now() - startedMs);
   return made;
 }
 
-function agentsOf(layout: Layout, disks: Disks, { serverMonitorSeconds, agents: provider }: TestClusterOptions): GroupAgents {
+function agentsOf(
+  layout: Layout,
+  disks: Disks,
+  { serverMonitorSeconds, agents: provider }: TestClusterOptions,
+): GroupAgents {
   mkdirSync(layout.dir, { recursive: true });
-  const agents = groupAgents(layout, { kind: KIND, disks, ...(provider === undefined ? {} : { provider }) });
+  const agents = groupAgents(layout, {
+    kind: KIND,
+    disks,
+    ...(provider === undefined ? {} : { provider }),
+  });
   if (serverMonitorSeconds === undefined) return agents;
   return {
     ...agents,
     daemon: (group) => {
       const daemon = agents.daemon(group);
-      return { ...daemon, monitorSeconds: serverMonitorSeconds, parameters: { ...daemon.parameters, check_timeout: "2" } };
+      return {
+        ...daemon,
+        monitorSeconds: serverMonitorSeconds,
+        parameters: { ...daemon.parameters, check_timeout: "2" },
+      };
     },
   };
 }
 
-function questions(cluster: Cluster, { witnesses = [], settledMs = 2 * PATIENCE_MS }: TestClusterOptions): Pick<TestCluster, "status" | "nodeOf" | "settled" | "cli" | "outletOf"> {
+function questions(
+  cluster: Cluster,
+  { witnesses = [], settledMs = 2 * PATIENCE_MS }: TestClusterOptions,
+): Pick<TestCluster, "status" | "nodeOf" | "settled" | "cli" | "outletOf"> {
   const someNode = (): string => {
     const on = [...cluster.machines].find(([, machine]) => machine.isOn());
     if (on === undefined) throw new Error("no machine is on");
@@ -164,22 +240,39 @@ function questions(cluster: Cluster, { witnesses = [], settledMs = 2 * PATIENCE_
   return {
     status,
     nodeOf: async (group) => placeOf(await status(), group),
-    async settled(nodes = [...cluster.machines].filter(([node, machine]) => machine.isOn() && !witnesses.includes(node)).map(([node]) => node)) {
+    async settled(
+      nodes = [...cluster.machines]
+        .filter(([node, machine]) => machine.isOn() && !witnesses.includes(node))
+        .map(([node]) => node),
+    ) {
       const groups = [...cluster.layout.virtualAddresses.keys()];
-      return cluster.until(`all groups to run and ${nodes.join(", ")} to be online`, async () => {
-        const now = await status(nodes[0]);
-        const online = nodes.every((name) => now.nodes.some((node) => node.name === name && node.online && !node.pending && !node.unclean));
-        if (!now.haveQuorum || !online || !devicesRun(now)) return null;
-        const places = groups.map((group) => placeOf(now, group));
-        if (places.includes(null)) return null;
-        const owners = ownersNow(cluster);
-        return places.every((node, group) => isHeldBy(node, owners(group))) ? now : null;
-      }, settledMs);
+      return cluster.until(
+        `all groups to run and ${nodes.join(", ")} to be online`,
+        async () => {
+          const now = await status(nodes[0]);
+          const online = nodes.every((name) =>
+            now.nodes.some(
+              (node) => node.name === name && node.online && !node.pending && !node.unclean,
+            ),
+          );
+          if (!now.haveQuorum || !online || !devicesRun(now)) return null;
+          const places = groups.map((group) => placeOf(now, group));
+          if (places.includes(null)) return null;
+          const owners = ownersNow(cluster);
+          return places.every((node, group) => isHeldBy(node, owners(group))) ? now : null;
+        },
+        settledMs,
+      );
     },
     cli: async (node, ...args) => {
       const socket = `unix:${join(cluster.machine(node).place.dir, "run", "policy-engine.sock")}`;
       const main = installation.program("quorate");
-      return runProcess({ command: process.execPath, args: [main, "--connect", socket, ...args], env: { PATH: process.env["PATH"] ?? "", HOME: cluster.layout.dir }, timeoutMs: CLI_TIMEOUT_MS }).result;
+      return runProcess({
+        command: process.execPath,
+        args: [main, "--connect", socket, ...args],
+        env: { PATH: process.env["PATH"] ?? "", HOME: cluster.layout.dir },
+        timeoutMs: CLI_TIMEOUT_MS,
+      }).result;
     },
     outletOf: (node) => cluster.layout.nodes.findIndex(({ name }) => name === node) + 1,
   };
@@ -191,12 +284,14 @@ function deeds(cluster: Cluster): Pick<TestCluster, "crash" | "powerOn"> {
       await Promise.all(nodes.map((node) => cluster.machine(node).powerOff()));
     },
     async powerOn(...nodes) {
-      await Promise.all(nodes.map(async (node) => {
-        const outlet = cluster.layout.nodes.findIndex(({ name }) => name === node) + 1;
-        await cluster.pdu.command(outlet, 1);
-        if (!cluster.pdu.state()[outlet]) throw new Error(`the power switch keeps ${node} off`);
-        await cluster.machine(node).powerOn();
-      }));
+      await Promise.all(
+        nodes.map(async (node) => {
+          const outlet = cluster.layout.nodes.findIndex(({ name }) => name === node) + 1;
+          await cluster.pdu.command(outlet, 1);
+          if (!cluster.pdu.state()[outlet]) throw new Error(`the power switch keeps ${node} off`);
+          await cluster.machine(node).powerOn();
+        }),
+      );
     },
   };
 }
@@ -210,13 +305,23 @@ function placeOf({ resources }: ClusterStatus, group: number): string | null {
 
 /** A status can be old; it counts when the kernels say the same. */
 function isHeldBy(node: string | null, owners: Owners): boolean {
-  return node !== null && [owners.address, owners.disk, owners.server].every((nodes) => nodes.length === 1 && nodes[0] === node);
+  return (
+    node !== null &&
+    [owners.address, owners.disk, owners.server].every(
+      (nodes) => nodes.length === 1 && nodes[0] === node,
+    )
+  );
 }
 
 /** An instance of each fence device runs wherever it may. */
 function devicesRun({ resources, nodes }: ClusterStatus): boolean {
-  const instances = resources.filter(({ kind }) => kind === "clone").flatMap(({ children }) => children);
-  return instances.filter(isStarted).length === nodes.filter(({ online, standby }) => online && !standby).length;
+  const instances = resources
+    .filter(({ kind }) => kind === "clone")
+    .flatMap(({ children }) => children);
+  return (
+    instances.filter(isStarted).length ===
+    nodes.filter(({ online, standby }) => online && !standby).length
+  );
 }
 
 function isStarted({ role, failed }: ResourceStatus): boolean {

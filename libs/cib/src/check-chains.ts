@@ -7,24 +7,36 @@ import { parseBoolean } from "./values.ts";
 const CHAIN_MAX = 500;
 
 /** By constraint: the attributes that name the two resources. */
-const ENDS: Readonly<Record<string, readonly [string, string]>> = { rsc_colocation: ["rsc", "with-rsc"], rsc_order: ["first", "then"] };
+const ENDS: Readonly<Record<string, readonly [string, string]>> = {
+  rsc_colocation: ["rsc", "with-rsc"],
+  rsc_order: ["first", "then"],
+};
 
 /** `position`: the section of the constraints. */
 export function checkChains(position: Position, issues: IssueList): void {
   for (const [name, ends] of Object.entries(ENDS)) {
     const constraints = children(position.element, name);
     const { length, from } = longestChain(readTies(constraints, ends));
-    if (length > CHAIN_MAX) issues.add("error", position, `<${name}> ties ${length} resources in one chain, from ${from} on; at most ${CHAIN_MAX} are accepted`);
+    if (length > CHAIN_MAX)
+      issues.add(
+        "error",
+        position,
+        `<${name}> ties ${length} resources in one chain, from ${from} on; at most ${CHAIN_MAX} are accepted`,
+      );
   }
 }
 
 type Ties = ReadonlyMap<string, readonly string[]>;
 
-function readTies(constraints: readonly XmlElement[], [one, other]: readonly [string, string]): Ties {
+function readTies(
+  constraints: readonly XmlElement[],
+  [one, other]: readonly [string, string],
+): Ties {
   const ties = new Map<string, string[]>();
   for (const constraint of constraints) {
     const listed = children(constraint, "resource_set").flatMap(readRow);
-    const row = listed.length > 0 ? listed : [attribute(constraint, one), attribute(constraint, other)];
+    const row =
+      listed.length > 0 ? listed : [attribute(constraint, one), attribute(constraint, other)];
     for (const [at, from] of row.slice(0, -1).entries()) {
       const to = row[at + 1] ?? null;
       if (from === null || to === null) continue;

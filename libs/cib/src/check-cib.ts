@@ -34,13 +34,19 @@ export function checkCib(root: XmlElement, options: CheckOptions = {}): Issue[] 
   checkStructure(top, CONFIGURATION_SCHEMA, { issues, lenient: false, stopAt: "status" });
   for (const section of root.children) {
     const position = { element: section, above: top };
-    if (section.name === "configuration") checkConfiguration(position, issues, options.unknownNames ?? "warning");
-    else if (section.name === "status" && options.status !== false) checkStructure(position, STATUS_SCHEMA, { issues, lenient: true });
+    if (section.name === "configuration")
+      checkConfiguration(position, issues, options.unknownNames ?? "warning");
+    else if (section.name === "status" && options.status !== false)
+      checkStructure(position, STATUS_SCHEMA, { issues, lenient: true });
   }
   return issues.list();
 }
 
-function checkConfiguration(position: Position, issues: IssueList, unknownNames: "warning" | "error"): void {
+function checkConfiguration(
+  position: Position,
+  issues: IssueList,
+  unknownNames: "warning" | "error",
+): void {
   const positions: Position[] = [];
   walk(position, (found) => positions.push(found));
   const known = collect(positions, issues);

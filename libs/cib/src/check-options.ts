@@ -3,7 +3,13 @@ import { editDistance } from "@quorate/core";
 import { attribute } from "./element.ts";
 import type { IssueList, Position } from "./issue-list.ts";
 import {
-  ALERT_OPTIONS, CLUSTER_OPTIONS, LEGACY_CLUSTER_OPTIONS, LEGACY_META_ATTRIBUTES, LEGACY_OPERATION_OPTIONS, META_ATTRIBUTES, OPERATION_OPTIONS,
+  ALERT_OPTIONS,
+  CLUSTER_OPTIONS,
+  LEGACY_CLUSTER_OPTIONS,
+  LEGACY_META_ATTRIBUTES,
+  LEGACY_OPERATION_OPTIONS,
+  META_ATTRIBUTES,
+  OPERATION_OPTIONS,
   OPTIONS_WITHOUT_EFFECT,
 } from "./option-names.ts";
 import type { OptionKind, OptionTable } from "./option-names.ts";
@@ -17,17 +23,39 @@ interface Names {
 }
 
 const NONE: ReadonlySet<string> = new Set();
-const CLUSTER: Names = { what: "cluster option", known: CLUSTER_OPTIONS, legacy: LEGACY_CLUSTER_OPTIONS };
-const RESOURCE: Names = { what: "meta-attribute", known: META_ATTRIBUTES, legacy: LEGACY_META_ATTRIBUTES };
-const OPERATION: Names = { what: "operation option", known: OPERATION_OPTIONS, legacy: LEGACY_OPERATION_OPTIONS };
+const CLUSTER: Names = {
+  what: "cluster option",
+  known: CLUSTER_OPTIONS,
+  legacy: LEGACY_CLUSTER_OPTIONS,
+};
+const RESOURCE: Names = {
+  what: "meta-attribute",
+  known: META_ATTRIBUTES,
+  legacy: LEGACY_META_ATTRIBUTES,
+};
+const OPERATION: Names = {
+  what: "operation option",
+  known: OPERATION_OPTIONS,
+  legacy: LEGACY_OPERATION_OPTIONS,
+};
 const ALERT: Names = { what: "alert option", known: ALERT_OPTIONS, legacy: NONE };
 
 /** Kinds of meta-attributes of which an unreadable value is 0, whatever the default is. */
 const COUNTS_AS_ZERO: ReadonlySet<OptionKind> = new Set(["integer", "score", "time"]);
 
 const PARENTS: Readonly<Record<string, Names>> = {
-  crm_config: CLUSTER, rsc_defaults: RESOURCE, op_defaults: OPERATION, op: OPERATION, alert: ALERT, recipient: ALERT, primitive: RESOURCE,
-  template: RESOURCE, group: RESOURCE, clone: RESOURCE, master: RESOURCE, bundle: RESOURCE,
+  crm_config: CLUSTER,
+  rsc_defaults: RESOURCE,
+  op_defaults: OPERATION,
+  op: OPERATION,
+  alert: ALERT,
+  recipient: ALERT,
+  primitive: RESOURCE,
+  template: RESOURCE,
+  group: RESOURCE,
+  clone: RESOURCE,
+  master: RESOURCE,
+  bundle: RESOURCE,
 };
 
 /** Agents and administrators may keep names of their own there, so by default an unknown one is a warning. */
@@ -39,7 +67,11 @@ export interface OptionCheck {
 /** Checks one set of options; elements that are none are passed over. */
 export function checkOptionSet(position: Position, check: OptionCheck): void {
   const { element, above } = position;
-  if (above === null || (element.name !== "cluster_property_set" && element.name !== "meta_attributes")) return;
+  if (
+    above === null ||
+    (element.name !== "cluster_property_set" && element.name !== "meta_attributes")
+  )
+    return;
   const names = PARENTS[above.element.name];
   if (names === undefined) return;
   for (const pair of element.children) {
@@ -59,10 +91,21 @@ function checkOption(position: Position, names: Names, check: OptionCheck): void
   const value = attribute(position.element, "value");
   if (value === null || value.toLowerCase() === "#default") return;
   const expected = expectation(kind, value);
-  const instead = names === RESOURCE && COUNTS_AS_ZERO.has(kind) ? "it counts as 0" : "the default is used";
-  if (expected !== null) check.issues.add("warning", position, `${name}=${JSON.stringify(value.slice(0, 60))}: expected ${expected}; ${instead}`);
+  const instead =
+    names === RESOURCE && COUNTS_AS_ZERO.has(kind) ? "it counts as 0" : "the default is used";
+  if (expected !== null)
+    check.issues.add(
+      "warning",
+      position,
+      `${name}=${JSON.stringify(value.slice(0, 60))}: expected ${expected}; ${instead}`,
+    );
   const replacement = names === CLUSTER ? OPTIONS_WITHOUT_EFFECT.get(name) : undefined;
-  if (replacement !== undefined) check.issues.add("warning", position, `cluster option ${name} has no effect${replacement === "" ? "" : `: ${replacement}`}`);
+  if (replacement !== undefined)
+    check.issues.add(
+      "warning",
+      position,
+      `cluster option ${name} has no effect${replacement === "" ? "" : `: ${replacement}`}`,
+    );
 }
 
 function unknownName(name: string, names: Names): string {
@@ -86,7 +129,9 @@ function expectation(kind: OptionKind, value: string): string | null {
     case "number":
       return isNumber(value) ? null : "an integer, INFINITY or -INFINITY";
     case "positive":
-      return /^\+?INFINITY$/.test(value) || (leadingInteger(value) ?? 0) > 0 ? null : "an integer from 1, or INFINITY";
+      return /^\+?INFINITY$/.test(value) || (leadingInteger(value) ?? 0) > 0
+        ? null
+        : "an integer from 1, or INFINITY";
     case "percentage":
       return /^\s*\+?\d+%/.test(value) ? null : "a percentage such as 80%";
     case "score":
@@ -94,16 +139,27 @@ function expectation(kind: OptionKind, value: string): string | null {
     case "time":
       return readIntervalMs(value) === null ? "a time such as 10s" : null;
     case "delay":
-      return readIntervalMs(value) === null && !/^\s*-\d/.test(value) ? "a time such as 10s, or a negative number" : null;
+      return readIntervalMs(value) === null && !/^\s*-\d/.test(value)
+        ? "a time such as 10s, or a negative number"
+        : null;
   }
 }
 
 function isScore(value: string): boolean {
-  return /^[+-]?INFINITY$/.test(value) || /^(?:red|yellow|green|default)$/i.test(value) || leadingInteger(value) !== null;
+  return (
+    /^[+-]?INFINITY$/.test(value) ||
+    /^(?:red|yellow|green|default)$/i.test(value) ||
+    leadingInteger(value) !== null
+  );
 }
 
 /** A misspelling: `_` for `-`, another case, or one or two letters wrong, missing or too many. */
 function isSimilar(known: string, given: string): boolean {
   const plain = given.toLowerCase().replaceAll("_", "-");
-  return known === plain || (known.length > 5 && Math.abs(known.length - plain.length) <= 2 && editDistance(known, plain) <= 2);
+  return (
+    known === plain ||
+    (known.length > 5 &&
+      Math.abs(known.length - plain.length) <= 2 &&
+      editDistance(known, plain) <= 2)
+  );
 }

@@ -15,7 +15,11 @@ export interface StructureOptions {
 }
 
 /** Checks the element and everything below it. */
-export function checkStructure(position: Position, schema: Schema, options: StructureOptions): void {
+export function checkStructure(
+  position: Position,
+  schema: Schema,
+  options: StructureOptions,
+): void {
   const { element } = position;
   const rule = schema.get(element.name);
   if (rule === undefined) return;
@@ -33,13 +37,22 @@ export function checkStructure(position: Position, schema: Schema, options: Stru
   }
 }
 
-function checkDemands(position: Position, { exactlyOne, atMostOne, counted }: ElementRule, options: StructureOptions): void {
+function checkDemands(
+  position: Position,
+  { exactlyOne, atMostOne, counted }: ElementRule,
+  options: StructureOptions,
+): void {
   for (const alternatives of exactlyOne) checkExactlyOne(position, alternatives, options);
   for (const alternatives of atMostOne) checkAtMostOne(position, alternatives, options);
   for (const [name, range] of counted) checkCount(position, name, range, options);
 }
 
-function tell({ issues, lenient }: StructureOptions, position: Position, severity: "error" | "warning", message: string): void {
+function tell(
+  { issues, lenient }: StructureOptions,
+  position: Position,
+  severity: "error" | "warning",
+  message: string,
+): void {
   issues.add(lenient ? "warning" : severity, position, message);
 }
 
@@ -48,39 +61,83 @@ function checkAttributes(position: Position, rule: ElementRule, options: Structu
   for (const name in attributes) {
     const expected = rule.attributes.get(name);
     if (expected === undefined) {
-      if (!rule.open) tell(options, position, "error", `unknown attribute ${name} in <${owner}>; ${allowed([...rule.attributes.keys()])}`);
+      if (!rule.open)
+        tell(
+          options,
+          position,
+          "error",
+          `unknown attribute ${name} in <${owner}>; ${allowed([...rule.attributes.keys()])}`,
+        );
       continue;
     }
     if (expected.kind === "text") continue;
     const value = attributes[name] ?? "";
     const problem = checkValue(expected.kind, value);
-    if (problem !== null) tell(options, position, problem.severity, `${name}=${quote(value)} in <${owner}>: expected ${problem.expected}`);
+    if (problem !== null)
+      tell(
+        options,
+        position,
+        problem.severity,
+        `${name}=${quote(value)} in <${owner}>: expected ${problem.expected}`,
+      );
   }
-  for (const name of rule.required) if (!Object.hasOwn(attributes, name)) tell(options, position, "error", `<${owner}> lacks the attribute ${name}`);
+  for (const name of rule.required)
+    if (!Object.hasOwn(attributes, name))
+      tell(options, position, "error", `<${owner}> lacks the attribute ${name}`);
 }
 
-function checkCount(position: Position, name: string, { least, most }: ChildRule, options: StructureOptions): void {
+function checkCount(
+  position: Position,
+  name: string,
+  { least, most }: ChildRule,
+  options: StructureOptions,
+): void {
   const { element } = position;
   let count = 0;
   for (const inner of element.children) if (inner.name === name) count += 1;
   if (count < least) tell(options, position, "error", `<${element.name}> lacks <${name}>`);
-  if (count > most) tell(options, position, "error", `<${element.name}> has ${count} <${name}>; at most ${most} allowed`);
+  if (count > most)
+    tell(
+      options,
+      position,
+      "error",
+      `<${element.name}> has ${count} <${name}>; at most ${most} allowed`,
+    );
 }
 
-function checkExactlyOne(position: Position, alternatives: readonly Alternative[], options: StructureOptions): void {
+function checkExactlyOne(
+  position: Position,
+  alternatives: readonly Alternative[],
+  options: StructureOptions,
+): void {
   const { element } = position;
-  const begun = alternatives.filter((alternative) => alternative.some((member) => has(element, member)));
-  const complete = begun.filter((alternative) => alternative.every((member) => has(element, member)));
+  const begun = alternatives.filter((alternative) =>
+    alternative.some((member) => has(element, member)),
+  );
+  const complete = begun.filter((alternative) =>
+    alternative.every((member) => has(element, member)),
+  );
   if (begun.length === 1 && complete.length === 1) return;
   const choice = alternatives.map((alternative) => alternative.join(" and ")).join(", or ");
-  if (begun.length > 1) tell(options, position, "error", `<${element.name}> has more than one of: ${choice}`);
+  if (begun.length > 1)
+    tell(options, position, "error", `<${element.name}> has more than one of: ${choice}`);
   else tell(options, position, "error", `<${element.name}> needs ${choice}`);
 }
 
-function checkAtMostOne(position: Position, alternatives: readonly Alternative[], options: StructureOptions): void {
+function checkAtMostOne(
+  position: Position,
+  alternatives: readonly Alternative[],
+  options: StructureOptions,
+): void {
   const { element } = position;
   const given = alternatives.flat().filter((member) => has(element, member));
-  if (given.length > 1) tell(options, position, "error", `<${element.name}> has ${given.join(" and ")}; only one of them is allowed`);
+  if (given.length > 1)
+    tell(
+      options,
+      position,
+      "error",
+      `<${element.name}> has ${given.join(" and ")}; only one of them is allowed`,
+    );
 }
 
 /** `<name>` asks for a child, a bare name for an attribute. */

@@ -30,7 +30,8 @@ export function loadCib(root: XmlElement): Result<LoadedCib, CibError> {
   const upgraded = upgradeCib(root);
   const complete = withStandardSections(upgraded.root);
   const issues = [...upgraded.issues, ...checkCib(complete)];
-  if (issues.some((issue) => issue.severity === "error")) return err({ code: "QUORATE_CIB_INVALID", issues });
+  if (issues.some((issue) => issue.severity === "error"))
+    return err({ code: "QUORATE_CIB_INVALID", issues });
   return ok({ cib: makeCib(complete), issues });
 }
 
@@ -45,7 +46,9 @@ export const FEATURE_SET = "3.16.1";
 /** A valid document without content, version 0.0.0. */
 export function emptyCib(): Cib {
   const version = { admin_epoch: "0", epoch: "0", num_updates: "0" };
-  return makeCib(makeElement("cib", { "validate-with": SCHEMA_NAME, crm_feature_set: FEATURE_SET, ...version }));
+  return makeCib(
+    makeElement("cib", { "validate-with": SCHEMA_NAME, crm_feature_set: FEATURE_SET, ...version }),
+  );
 }
 
 /** The whole document as text, one element per line. */
@@ -55,13 +58,18 @@ export function serializeCib(cib: Cib): string {
 
 /** Missing or unreadable parts count as 0. */
 export function readVersion(root: XmlElement): CibVersion {
-  const part = (name: string): number => Math.max(0, leadingInteger(attribute(root, name) ?? "") ?? 0);
+  const part = (name: string): number =>
+    Math.max(0, leadingInteger(attribute(root, name) ?? "") ?? 0);
   return { adminEpoch: part("admin_epoch"), epoch: part("epoch"), numUpdates: part("num_updates") };
 }
 
 /** The document with this version, in the tree too. */
 export function withVersion(root: XmlElement, version: CibVersion): Cib {
-  const attributes = { admin_epoch: `${version.adminEpoch}`, epoch: `${version.epoch}`, num_updates: `${version.numUpdates}` };
+  const attributes = {
+    admin_epoch: `${version.adminEpoch}`,
+    epoch: `${version.epoch}`,
+    num_updates: `${version.numUpdates}`,
+  };
   return { root: withAttributes(root, attributes), version };
 }
 
@@ -77,23 +85,40 @@ export function formatVersion(version: CibVersion): string {
 
 function rootIssues(root: XmlElement): Issue[] {
   if (root.name === "cib") return [];
-  return [{ severity: "error", path: `/${root.name}`, place: root.place, message: `the document element is <${root.name}>; expected <cib>` }];
+  return [
+    {
+      severity: "error",
+      path: `/${root.name}`,
+      place: root.place,
+      message: `the document element is <${root.name}>; expected <cib>`,
+    },
+  ];
 }
 
 /** Adds what every document has: `configuration` with its standard children, and `status`. */
 export function withStandardSections(root: XmlElement): XmlElement {
   let configuration = child(root, "configuration") ?? makeElement("configuration");
   for (const name of CONFIGURATION_SECTIONS) {
-    if (child(configuration, name) === null) configuration = withStandardSection(configuration, name);
+    if (child(configuration, name) === null)
+      configuration = withStandardSection(configuration, name);
   }
-  const configured = child(root, "configuration") === configuration ? root : withConfiguration(root, configuration);
-  return child(root, "status") === null ? withSection(configured, makeElement("status")) : configured;
+  const configured =
+    child(root, "configuration") === configuration ? root : withConfiguration(root, configuration);
+  return child(root, "status") === null
+    ? withSection(configured, makeElement("status"))
+    : configured;
 }
 
 /** The new section stands where the schema's order wants it, before the first section that comes after it. */
-function withStandardSection(configuration: XmlElement, name: (typeof CONFIGURATION_SECTIONS)[number]): XmlElement {
+function withStandardSection(
+  configuration: XmlElement,
+  name: (typeof CONFIGURATION_SECTIONS)[number],
+): XmlElement {
   const before = CONFIGURATION_SECTIONS.slice(0, CONFIGURATION_SECTIONS.indexOf(name));
-  const at = configuration.children.findLastIndex((section) => (before as readonly string[]).includes(section.name)) + 1;
+  const at =
+    configuration.children.findLastIndex((section) =>
+      (before as readonly string[]).includes(section.name),
+    ) + 1;
   return { ...configuration, children: configuration.children.toSpliced(at, 0, makeElement(name)) };
 }
 

@@ -20,9 +20,19 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 /** Name and text of each document of an archive. */
 function unpack(archive: URL, name: string): [name: string, text: string][] {
-  execFileSync("sh", ["-c", `mkdir "$1" && tar -xJf "$2" -C "$1"`, "sh", join(folder, name), archive.pathname]);
-  const files = readdirSync(join(folder, name), { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".xml"));
-  return files.toSorted().map((file) => [file.replace(/^.*\//, ""), readFileSync(join(folder, name, file), "utf8")]);
+  execFileSync("sh", [
+    "-c",
+    `mkdir "$1" && tar -xJf "$2" -C "$1"`,
+    "sh",
+    join(folder, name),
+    archive.pathname,
+  ]);
+  const files = readdirSync(join(folder, name), { recursive: true, encoding: "utf8" }).filter(
+    (file) => file.endsWith(".xml"),
+  );
+  return files
+    .toSorted()
+    .map((file) => [file.replace(/^.*\//, ""), readFileSync(join(folder, name, file), "utf8")]);
 }
 
 describe.runIf(existsSync(MODERN))("the 799 documents of Pacemaker's regression suite", () => {
@@ -30,10 +40,15 @@ describe.runIf(existsSync(MODERN))("the 799 documents of Pacemaker's regression 
     const documents = unpack(MODERN, "modern");
     const refused = documents.flatMap(([name, text], at) => {
       const loaded = parseCib(text);
-      if (!loaded.ok) return [`${name}: ${loaded.error.issues.find(({ severity }) => severity === "error")?.message}`];
+      if (!loaded.ok)
+        return [
+          `${name}: ${loaded.error.issues.find(({ severity }) => severity === "error")?.message}`,
+        ];
       if (at % 3 !== 0) return [];
       const again = parseXml(serializeCib(loaded.value.cib));
-      return again.ok && equalElements(again.value, loaded.value.cib.root) ? [] : [`${name}: written and read it differs`];
+      return again.ok && equalElements(again.value, loaded.value.cib.root)
+        ? []
+        : [`${name}: written and read it differs`];
     });
     expect(documents).toHaveLength(799);
     expect(refused).toEqual([]);
@@ -52,14 +67,18 @@ describe.runIf(existsSync(HEARTBEAT))("the 157 documents of Heartbeat 2.0.8", ()
     const refused: Record<string, string> = {};
     for (const [name, text] of documents) {
       const loaded = parseCib(text);
-      if (!loaded.ok) refused[name] = loaded.error.issues.find(({ severity }) => severity === "error")?.message ?? "";
+      if (!loaded.ok)
+        refused[name] =
+          loaded.error.issues.find(({ severity }) => severity === "error")?.message ?? "";
       else expect(settled(loaded.value.cib), name).toBe(true);
     }
     expect(documents).toHaveLength(157);
-    const operation = (word: string): string => `operation="${word}" in <expression>: expected one of lt, gt, lte, gte, eq, ne, defined, not_defined`;
+    const operation = (word: string): string =>
+      `operation="${word}" in <expression>: expected one of lt, gt, lte, gte, eq, ne, defined, not_defined`;
     expect(refused).toEqual({
       "attrs8.xml": `expected </node_state> because <node_state id="uuid1"> at 27:5 is open, found </node>, which has no start tag`,
-      "bad2.xml": "unknown attribute op in <expression>; allowed: id, attribute, operation, value, type, value-source",
+      "bad2.xml":
+        "unknown attribute op in <expression>; allowed: id, attribute, operation, value, type, value-source",
       "bad3.xml": "<primitive> needs class and type, or template",
       "bad4.xml": "<primitive> needs class and type, or template",
       "group11.xml": `id="1" in <group>: expected an id: a letter or _, then letters, digits, . - _`,

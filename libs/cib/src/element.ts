@@ -5,7 +5,11 @@
 import type { XmlElement } from "./types.ts";
 
 /** An element made by the program (its `place` is null). */
-export function makeElement(name: string, attributes: Readonly<Record<string, string>> = {}, childElements: readonly XmlElement[] = []): XmlElement {
+export function makeElement(
+  name: string,
+  attributes: Readonly<Record<string, string>> = {},
+  childElements: readonly XmlElement[] = [],
+): XmlElement {
   return { name, attributes, children: childElements, place: null };
 }
 
@@ -17,7 +21,9 @@ export function child(element: XmlElement, name: string): XmlElement | null {
 
 /** The children of that name in document order; all of them without a name. */
 export function children(element: XmlElement, name?: string): readonly XmlElement[] {
-  return name === undefined ? element.children : element.children.filter((candidate) => candidate.name === name);
+  return name === undefined
+    ? element.children
+    : element.children.filter((candidate) => candidate.name === name);
 }
 
 /** The value of an attribute, or null when it is absent. An empty value is a value. */
@@ -30,7 +36,8 @@ export function* descendants(element: XmlElement): Generator<XmlElement> {
   const open: XmlElement[] = [element];
   for (let next = open.pop(); next !== undefined; next = open.pop()) {
     yield next;
-    for (let at = next.children.length - 1; at >= 0; at -= 1) open.push(next.children[at] as XmlElement);
+    for (let at = next.children.length - 1; at >= 0; at -= 1)
+      open.push(next.children[at] as XmlElement);
   }
 }
 
@@ -43,22 +50,31 @@ export function findById(root: XmlElement, id: string): XmlElement | null {
 /** The tree with one attribute set (in its old position, or as the last), or removed when `value` is null. */
 export function withAttribute(element: XmlElement, name: string, value: string | null): XmlElement {
   if (attribute(element, name) === value) return element;
-  const entries = Object.entries(element.attributes).filter(([key]) => value !== null || key !== name);
+  const entries = Object.entries(element.attributes).filter(
+    ([key]) => value !== null || key !== name,
+  );
   const attributes: Record<string, string> = {};
-  for (const [key, old] of entries) setAttribute(attributes, key, key === name ? (value ?? "") : old);
+  for (const [key, old] of entries)
+    setAttribute(attributes, key, key === name ? (value ?? "") : old);
   if (value !== null && !Object.hasOwn(attributes, name)) setAttribute(attributes, name, value);
   return { ...element, attributes };
 }
 
 /** The tree with these attributes set, one after the other. */
-export function withAttributes(element: XmlElement, values: Readonly<Record<string, string | null>>): XmlElement {
+export function withAttributes(
+  element: XmlElement,
+  values: Readonly<Record<string, string | null>>,
+): XmlElement {
   let result = element;
   for (const [name, value] of Object.entries(values)) result = withAttribute(result, name, value);
   return result;
 }
 
 /** The element with other children. */
-export function withChildren(element: XmlElement, childElements: readonly XmlElement[]): XmlElement {
+export function withChildren(
+  element: XmlElement,
+  childElements: readonly XmlElement[],
+): XmlElement {
   return { ...element, children: childElements };
 }
 
@@ -74,7 +90,9 @@ export function withChild(element: XmlElement, replacement: XmlElement): XmlElem
 export function withSection(element: XmlElement, section: XmlElement): XmlElement {
   const at = element.children.findIndex((old) => old.name === section.name);
   if (at < 0) return { ...element, children: [...element.children, section] };
-  return element.children[at] === section ? element : { ...element, children: element.children.with(at, section) };
+  return element.children[at] === section
+    ? element
+    : { ...element, children: element.children.with(at, section) };
 }
 
 /** The element without the child of that name and id (null: a child without id). */
@@ -104,7 +122,17 @@ export function equalElements(a: XmlElement, b: XmlElement): boolean {
 }
 
 /** Plain assignment would lose an attribute that is called `__proto__`. */
-export function setAttribute(attributes: Record<string, string>, name: string, value: string): void {
-  if (name === "__proto__") Object.defineProperty(attributes, name, { value, enumerable: true, configurable: true, writable: true });
+export function setAttribute(
+  attributes: Record<string, string>,
+  name: string,
+  value: string,
+): void {
+  if (name === "__proto__")
+    Object.defineProperty(attributes, name, {
+      value,
+      enumerable: true,
+      configurable: true,
+      writable: true,
+    });
   else attributes[name] = value;
 }

@@ -35,7 +35,10 @@ export class IssueList {
   list(): Issue[] {
     if (this.#left === 0) return [...this.#issues];
     const message = `${this.#left} further problems are not listed`;
-    return [...this.#issues, { severity: this.#leftErrors > 0 ? "error" : "warning", path: "", place: null, message }];
+    return [
+      ...this.#issues,
+      { severity: this.#leftErrors > 0 ? "error" : "warning", path: "", place: null, message },
+    ];
   }
 }
 

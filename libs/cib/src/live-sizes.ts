@@ -63,18 +63,25 @@ function primitiveSizes(
       return [{ primitive: element, bytes }];
     }
     if (!["group", "clone", "master"].includes(element.name)) return [];
-    return primitiveSizes(element, { ...from, inherited: from.inherited + setBytes(element.children) });
+    return primitiveSizes(element, {
+      ...from,
+      inherited: from.inherited + setBytes(element.children),
+    });
   });
 }
 
 function templatesOf(resources: XmlElement): ReadonlyMap<string, number> {
   const templates = children(resources, "template");
-  return new Map(templates.map((one) => [attribute(one, "id") ?? "", setBytes([...descendants(one)])]));
+  return new Map(
+    templates.map((one) => [attribute(one, "id") ?? "", setBytes([...descendants(one)])]),
+  );
 }
 
 function setBytes(elements: readonly XmlElement[]): number {
   const pairs = elements.filter(isAttributeSet).flatMap((set) => children(set, "nvpair"));
-  const bytes = pairs.map((pair) => byteLength(`${attribute(pair, "name")}${attribute(pair, "value")}`));
+  const bytes = pairs.map((pair) =>
+    byteLength(`${attribute(pair, "name")}${attribute(pair, "value")}`),
+  );
   return bytes.reduce((sum, each) => sum + each, 0);
 }
 
@@ -86,7 +93,13 @@ function historyError(resources: XmlElement, sizes: readonly PrimitiveSize[]): I
   }, 0);
   if (bytes <= HISTORY_BYTES_MAX) return [];
   const problem = "the parameters of all resources are more than nodes can tell each other";
-  return [liveIssue("error", resources, `${problem} (${HISTORY_BYTES_MAX} bytes with each result). ${ADVICE}`)];
+  return [
+    liveIssue(
+      "error",
+      resources,
+      `${problem} (${HISTORY_BYTES_MAX} bytes with each result). ${ADVICE}`,
+    ),
+  ];
 }
 
 /** Of the text in UTF-8, without an encoder: this package knows no platform. */

@@ -21,8 +21,13 @@ interface Given {
 }
 
 /** `LINE: first words`. Options stand in line 3, resources begin in line 5, other sections in line 7. */
-function warningsOf({ option = ["cluster-name", "x"], resources = "", more = "" }: Given): string[] {
-  const parsed = parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9">
+function warningsOf({
+  option = ["cluster-name", "x"],
+  resources = "",
+  more = "",
+}: Given): string[] {
+  const parsed =
+    parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9">
     <configuration><crm_config><cluster_property_set id="o">
       <nvpair id="o1" name="${option[0]}" value="${option[1]}"/>
     </cluster_property_set></crm_config><nodes/>
@@ -71,10 +76,18 @@ test.each<Given & { readonly name: string; readonly want: readonly string[] }>([
     resources: `<primitive id="u" class="upstart" type="x"/>`,
     want: ["5: resources of class upstart cannot be run"],
   },
-  { name: "a unit of systemd", resources: `<primitive id="u" class="systemd" type="x"/>`, want: [] },
+  {
+    name: "a unit of systemd",
+    resources: `<primitive id="u" class="systemd" type="x"/>`,
+    want: [],
+  },
   { name: "a promotable clone", resources: clone("true"), want: [] },
   { name: "a plain clone", resources: clone("false"), want: [] },
-  { name: "a watchdog", option: ["have-watchdog", "true"], want: ["3: have-watchdog is not needed"] },
+  {
+    name: "a watchdog",
+    option: ["have-watchdog", "true"],
+    want: ["3: have-watchdog is not needed"],
+  },
   { name: "its timeout", option: ["stonith-watchdog-timeout", "10s"], want: [] },
   { name: "no timeout", option: ["stonith-watchdog-timeout", "0"], want: [] },
   { name: "self-fencing", option: ["no-quorum-policy", "suicide"], want: [] },

@@ -9,7 +9,13 @@ import { parseScore } from "./values.ts";
  */
 export function readNvpairs(set: XmlElement): ReadonlyMap<string, string> {
   const values = new Map<string, string>();
-  const pairs = set.children.flatMap((inner) => (inner.name === "attributes" ? children(inner, "nvpair") : inner.name === "nvpair" ? [inner] : []));
+  const pairs = set.children.flatMap((inner) =>
+    inner.name === "attributes"
+      ? children(inner, "nvpair")
+      : inner.name === "nvpair"
+        ? [inner]
+        : [],
+  );
   for (const pair of pairs) {
     const name = attribute(pair, "name");
     const value = attribute(pair, "value");
@@ -34,7 +40,9 @@ export function clusterOption(cib: Cib, name: string): string | null {
   const configuration = cib.root.children.find((section) => section.name === "configuration");
   const config = configuration?.children.find((section) => section.name === "crm_config");
   if (config === undefined) return null;
-  const sets = setsByPrecedence(config, "cluster_property_set").filter((set) => children(set, "rule").length === 0);
+  const sets = setsByPrecedence(config, "cluster_property_set").filter(
+    (set) => children(set, "rule").length === 0,
+  );
   const bootstrap = sets.filter((set) => attribute(set, "id") === "cib-bootstrap-options");
   for (const set of [...bootstrap, ...sets]) {
     const value = readNvpairs(set).get(name);

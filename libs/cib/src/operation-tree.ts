@@ -24,15 +24,34 @@ export function modifyIn(section: XmlElement, xml: XmlElement, allowCreate: bool
  * Adds the element (or, given the section itself, its children) below the parent, by default the section. An id of its own must
  * be new in `scope`; anything else must be new among its siblings.
  */
-export function createIn(section: XmlElement, xml: XmlElement, where: { readonly parentId: string | null; readonly scope: XmlElement }): TreeChange {
+export function createIn(
+  section: XmlElement,
+  xml: XmlElement,
+  where: { readonly parentId: string | null; readonly scope: XmlElement },
+): TreeChange {
   const { parentId, scope } = where;
   const parent = parentId === null ? section : findById(section, parentId);
-  if (parent === null) return failure("QUORATE_NOT_FOUND", section, `no element with id ${parentId} in <${section.name}>`);
+  if (parent === null)
+    return failure(
+      "QUORATE_NOT_FOUND",
+      section,
+      `no element with id ${parentId} in <${section.name}>`,
+    );
   const added = parentId === null && xml.name === section.name ? xml.children : [xml];
   for (const element of added) {
-    if (parent.children.some((old) => sameIdentity(old, element))) return failure("QUORATE_EXISTS", element, `${describe(element)} exists already in <${section.name}>`);
+    if (parent.children.some((old) => sameIdentity(old, element)))
+      return failure(
+        "QUORATE_EXISTS",
+        element,
+        `${describe(element)} exists already in <${section.name}>`,
+      );
     const owner = section.name === "status" ? null : ownerOfId(scope, element);
-    if (owner !== null) return failure("QUORATE_EXISTS", element, `${describe(element)}: the id belongs to an element <${owner.name}>`);
+    if (owner !== null)
+      return failure(
+        "QUORATE_EXISTS",
+        element,
+        `${describe(element)}: the id belongs to an element <${owner.name}>`,
+      );
   }
   const grown: XmlElement = { ...parent, children: [...parent.children, ...added] };
   return ok(replaceElement(section, parent, grown));
@@ -42,17 +61,28 @@ export function createIn(section: XmlElement, xml: XmlElement, where: { readonly
 function ownerOfId(scope: XmlElement, element: XmlElement): XmlElement | null {
   const id = attribute(element, "id");
   if (id === null || !definesId(element.name)) return null;
-  for (const old of descendants(scope)) if (attribute(old, "id") === id && definesId(old.name)) return old;
+  for (const old of descendants(scope))
+    if (attribute(old, "id") === id && definesId(old.name)) return old;
   return null;
 }
 
 /** Removes what matches (given the section itself, what matches its children): by name and id, without id by name and attributes. */
 export function deleteIn(section: XmlElement, xml: XmlElement): TreeChange {
   const patterns = xml.name === section.name ? xml.children : [xml];
-  if (patterns.length === 0) return failure("QUORATE_CIB_INVALID", xml, `<${section.name}> itself cannot be deleted: name what is to go`);
+  if (patterns.length === 0)
+    return failure(
+      "QUORATE_CIB_INVALID",
+      xml,
+      `<${section.name}> itself cannot be deleted: name what is to go`,
+    );
   let result = section;
   for (const pattern of patterns) {
-    if (Object.keys(pattern.attributes).length === 0) return failure("QUORATE_CIB_INVALID", pattern, `<${pattern.name}> without id or attributes would match everything`);
+    if (Object.keys(pattern.attributes).length === 0)
+      return failure(
+        "QUORATE_CIB_INVALID",
+        pattern,
+        `<${pattern.name}> without id or attributes would match everything`,
+      );
     const remaining = removeMatches(result, pattern);
     if (remaining === result) return notFound(section, pattern);
     result = remaining;
@@ -78,12 +108,21 @@ function matches(element: XmlElement, pattern: XmlElement): boolean {
 }
 
 /** Changes the one element with the name and id of `xml`. Of several levels that have one, the nearest to the section counts. */
-function changeMatch(section: XmlElement, xml: XmlElement, change: (element: XmlElement) => XmlElement): TreeChange {
+function changeMatch(
+  section: XmlElement,
+  xml: XmlElement,
+  change: (element: XmlElement) => XmlElement,
+): TreeChange {
   let level: readonly XmlElement[] = section.children;
   while (level.length > 0) {
     const found = level.filter((element) => sameIdentity(element, xml));
     const [match] = found;
-    if (found.length > 1) return failure("QUORATE_CIB_INVALID", xml, `${describe(xml)} matches ${found.length} elements: give the one around it too`);
+    if (found.length > 1)
+      return failure(
+        "QUORATE_CIB_INVALID",
+        xml,
+        `${describe(xml)} matches ${found.length} elements: give the one around it too`,
+      );
     if (match !== undefined) return ok(replaceElement(section, match, change(match)));
     level = level.flatMap((element) => element.children);
   }
@@ -94,7 +133,12 @@ function changeMatch(section: XmlElement, xml: XmlElement, change: (element: Xml
 function replaceElement(tree: XmlElement, old: XmlElement, replacement: XmlElement): XmlElement {
   if (tree === old) return replacement;
   for (const [at, inner] of tree.children.entries()) {
-    const changed = inner === old ? replacement : inner.children.length === 0 ? inner : replaceElement(inner, old, replacement);
+    const changed =
+      inner === old
+        ? replacement
+        : inner.children.length === 0
+          ? inner
+          : replaceElement(inner, old, replacement);
     if (changed !== inner) return { ...tree, children: tree.children.with(at, changed) };
   }
   return tree;
@@ -115,9 +159,12 @@ function merge(target: XmlElement, update: XmlElement): XmlElement {
     const at = children.findIndex((old) => sameIdentity(old, inner));
     const old = children[at];
     const merged = old === undefined ? inner : merge(old, inner);
-    if (merged !== old) children = old === undefined ? [...children, inner] : children.with(at, merged);
+    if (merged !== old)
+      children = old === undefined ? [...children, inner] : children.with(at, merged);
   }
-  return attributes === target.attributes && children === target.children ? target : { ...target, attributes, children };
+  return attributes === target.attributes && children === target.children
+    ? target
+    : { ...target, attributes, children };
 }
 
 function notFound(section: XmlElement, xml: XmlElement): TreeChange {
@@ -129,7 +176,16 @@ function describe(element: XmlElement): string {
   return id === null ? `<${element.name}>` : `<${element.name} id="${id}">`;
 }
 
-function failure(code: CibError["code"], element: XmlElement, message: string): Result<never, CibError> {
-  const issue: Issue = { severity: "error", path: `/${element.name}`, place: element.place, message };
+function failure(
+  code: CibError["code"],
+  element: XmlElement,
+  message: string,
+): Result<never, CibError> {
+  const issue: Issue = {
+    severity: "error",
+    path: `/${element.name}`,
+    place: element.place,
+    message,
+  };
   return err({ code, issues: [issue] });
 }

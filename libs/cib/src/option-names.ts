@@ -6,7 +6,16 @@ import { CLUSTER_WORDS } from "./words.ts";
  * `positive`: the same from 1. `delay`: a time, or any negative number for "as the watchdog has it".
  */
 export type OptionKind =
-  | "text" | "boolean" | "time" | "score" | "integer" | "number" | "positive" | "percentage" | "delay" | readonly string[];
+  | "text"
+  | "boolean"
+  | "time"
+  | "score"
+  | "integer"
+  | "number"
+  | "positive"
+  | "percentage"
+  | "delay"
+  | readonly string[];
 
 export type OptionTable = Readonly<Record<string, OptionKind>>;
 
@@ -77,7 +86,10 @@ export const CLUSTER_OPTIONS: OptionTable = {
 export const OPTIONS_WITHOUT_EFFECT: ReadonlyMap<string, string> = new Map([
   ["cluster-delay", ""],
   ["cluster-ipc-limit", ""],
-  ["cluster-recheck-interval", "the cluster decides anew whenever a rule or a failure-timeout changes something"],
+  [
+    "cluster-recheck-interval",
+    "the cluster decides anew whenever a rule or a failure-timeout changes something",
+  ],
   ["dc-deadtime", ""],
   ["election-timeout", ""],
   ["fence-reaction", ""],
@@ -100,13 +112,44 @@ export const OPTIONS_WITHOUT_EFFECT: ReadonlyMap<string, string> = new Map([
 
 /** Names of Heartbeat and of early Pacemaker. They mean nothing any more, or the upgrade has given them another name. */
 export const LEGACY_CLUSTER_OPTIONS: ReadonlySet<string> = new Set([
-  "cluster_recheck_interval", "crmd-finalization-timeout", "crmd-integration-timeout", "crmd-transition-delay", "dc_deadtime", "default-action-timeout",
-  "default-migration-threshold", "default-resource-failure-stickiness", "default-resource-stickiness", "default_action_timeout",
-  "default_migration_threshold", "default_resource_failure_stickiness", "default_resource_stickiness", "election_timeout", "expected-quorum-votes",
-  "is-managed-default", "is_managed_default", "network-delay", "no_quorum-policy", "no_quorum_policy", "notification-agent", "notification-recipient",
-  "probe_complete", "remove_after_stop", "require_quorum", "short_resource_names", "shutdown_escalation", "startup_fencing", "stonith_action",
-  "stonith_enabled", "stop_orphan_actions", "stop_orphan_resources", "suppress_cib_writes", "symetric_cluster", "symmetric_cluster",
-  "transition-idle-timeout", "transition_idle_timeout", "transition_timeout",
+  "cluster_recheck_interval",
+  "crmd-finalization-timeout",
+  "crmd-integration-timeout",
+  "crmd-transition-delay",
+  "dc_deadtime",
+  "default-action-timeout",
+  "default-migration-threshold",
+  "default-resource-failure-stickiness",
+  "default-resource-stickiness",
+  "default_action_timeout",
+  "default_migration_threshold",
+  "default_resource_failure_stickiness",
+  "default_resource_stickiness",
+  "election_timeout",
+  "expected-quorum-votes",
+  "is-managed-default",
+  "is_managed_default",
+  "network-delay",
+  "no_quorum-policy",
+  "no_quorum_policy",
+  "notification-agent",
+  "notification-recipient",
+  "probe_complete",
+  "remove_after_stop",
+  "require_quorum",
+  "short_resource_names",
+  "shutdown_escalation",
+  "startup_fencing",
+  "stonith_action",
+  "stonith_enabled",
+  "stop_orphan_actions",
+  "stop_orphan_resources",
+  "suppress_cib_writes",
+  "symetric_cluster",
+  "symmetric_cluster",
+  "transition-idle-timeout",
+  "transition_idle_timeout",
+  "transition_timeout",
 ]);
 
 export const META_ATTRIBUTES: OptionTable = {
@@ -146,9 +189,22 @@ export const META_ATTRIBUTES: OptionTable = {
 };
 
 export const LEGACY_META_ATTRIBUTES: ReadonlySet<string> = new Set([
-  "clone_max", "clone_node_max", "globally_unique", "internal_rsc", "isolation", "isolation-host", "isolation-instance", "isolation-wrapper",
-  "master_max", "master_node_max", "resource-failure-stickiness", "resource_failure_stickiness", "resource_stickiness", "restart-type",
-  "restart_type", "target_role",
+  "clone_max",
+  "clone_node_max",
+  "globally_unique",
+  "internal_rsc",
+  "isolation",
+  "isolation-host",
+  "isolation-instance",
+  "isolation-wrapper",
+  "master_max",
+  "master_node_max",
+  "resource-failure-stickiness",
+  "resource_failure_stickiness",
+  "resource_stickiness",
+  "restart-type",
+  "restart_type",
+  "target_role",
 ]);
 
 export const OPERATION_OPTIONS: OptionTable = {
@@ -157,13 +213,31 @@ export const OPERATION_OPTIONS: OptionTable = {
   interval: "time",
   "interval-origin": "text",
   name: "text",
-  "on-fail": ["ignore", "block", "demote", "stop", "restart", "standby", "fence", "restart-container"],
+  "on-fail": [
+    "ignore",
+    "block",
+    "demote",
+    "stop",
+    "restart",
+    "standby",
+    "fence",
+    "restart-container",
+  ],
   "record-pending": "boolean",
   role: ["Stopped", "Started", "Promoted", "Unpromoted", "Master", "Slave"],
   "start-delay": "time",
   timeout: "time",
 };
 
-export const LEGACY_OPERATION_OPTIONS: ReadonlySet<string> = new Set(["requires", "prereq", "on_fail", "start_delay"]);
+export const LEGACY_OPERATION_OPTIONS: ReadonlySet<string> = new Set([
+  "requires",
+  "prereq",
+  "on_fail",
+  "start_delay",
+]);
 
-export const ALERT_OPTIONS: OptionTable = { enabled: "boolean", timeout: "time", "timestamp-format": "text" };
+export const ALERT_OPTIONS: OptionTable = {
+  enabled: "boolean",
+  timeout: "time",
+  "timestamp-format": "text",
+};

@@ -4,7 +4,12 @@
  * between elements is an error, because nothing in a CIB has any. Size, depth and number of nodes are bounded before parsing.
  * Documents that need none of this (see plain-xml.ts) are read without that parser, several times as fast.
  */
-import { XmlElement as ParsedElement, XmlError, XmlText, parseXml as parseDocument } from "@rgrove/parse-xml";
+import {
+  XmlElement as ParsedElement,
+  XmlError,
+  XmlText,
+  parseXml as parseDocument,
+} from "@rgrove/parse-xml";
 import type { Issue, Place, Result } from "@quorate/core";
 import { err, ok } from "@quorate/core";
 import { setAttribute } from "./element.ts";
@@ -23,17 +28,36 @@ export interface XmlLimits {
   readonly sizeMax: number;
 }
 
-export const XML_LIMITS: XmlLimits = { lengthMax: 64 * 1024 * 1024, depthMax: 256, sizeMax: 4_000_000 };
+export const XML_LIMITS: XmlLimits = {
+  lengthMax: 64 * 1024 * 1024,
+  depthMax: 256,
+  sizeMax: 4_000_000,
+};
 
 /** The document element, or what is wrong with the text (never empty, each with line and column, in document order). */
-export function parseXml(text: string, limits: Partial<XmlLimits> = {}): Result<XmlElement, Issue[]> {
+export function parseXml(
+  text: string,
+  limits: Partial<XmlLimits> = {},
+): Result<XmlElement, Issue[]> {
   const bounds = { ...XML_LIMITS, ...limits };
-  if (text.length > bounds.lengthMax) return refuse(text, 0, `the text has ${text.length} characters; at most ${bounds.lengthMax} are accepted`);
+  if (text.length > bounds.lengthMax)
+    return refuse(
+      text,
+      0,
+      `the text has ${text.length} characters; at most ${bounds.lengthMax} are accepted`,
+    );
   const start = text.search(/\S/);
   if (start < 0) return refuse(text, 0, "the text is empty: expected an XML document");
-  if (!text.startsWith("<", start)) return refuse(text, start, `expected an XML document, found ${quote(text.slice(start, start + 100))}`);
+  if (!text.startsWith("<", start))
+    return refuse(
+      text,
+      start,
+      `expected an XML document, found ${quote(text.slice(start, start + 100))}`,
+    );
   // A tree that is too large is not begun: it would fill the memory first
-  const excess = mayExceed(text, bounds.sizeMax) ? exceeded(text, scanTags(text, bounds), bounds) : null;
+  const excess = mayExceed(text, bounds.sizeMax)
+    ? exceeded(text, scanTags(text, bounds), bounds)
+    : null;
   if (excess !== null) return excess;
   const plain = readPlainXml(text, bounds);
   return plain === null ? parseStrictly(text, bounds) : ok(plain);
@@ -43,7 +67,8 @@ export function parseXml(text: string, limits: Partial<XmlLimits> = {}): Result<
 function mayExceed(text: string, sizeMax: number): boolean {
   let count = 0;
   for (const mark of ["<", "="]) {
-    for (let at = text.indexOf(mark); at >= 0; at = text.indexOf(mark, at + 1)) if ((count += 1) > sizeMax) return true;
+    for (let at = text.indexOf(mark); at >= 0; at = text.indexOf(mark, at + 1))
+      if ((count += 1) > sizeMax) return true;
   }
   return false;
 }
@@ -63,9 +88,16 @@ export function parseStrictly(text: string, bounds: XmlLimits): Result<XmlElemen
   }
 }
 
-function exceeded(text: string, scan: TagScan, bounds: XmlLimits): Result<XmlElement, Issue[]> | null {
-  if (scan.depth > bounds.depthMax) return refuse(text, scan.last, `elements are nested deeper than ${bounds.depthMax} levels`);
-  return scan.size > bounds.sizeMax ? refuse(text, scan.last, `the text has more than ${bounds.sizeMax} elements and attributes`) : null;
+function exceeded(
+  text: string,
+  scan: TagScan,
+  bounds: XmlLimits,
+): Result<XmlElement, Issue[]> | null {
+  if (scan.depth > bounds.depthMax)
+    return refuse(text, scan.last, `elements are nested deeper than ${bounds.depthMax} levels`);
+  return scan.size > bounds.sizeMax
+    ? refuse(text, scan.last, `the text has more than ${bounds.sizeMax} elements and attributes`)
+    : null;
 }
 
 function refuse(text: string, at: number, message: string): Result<XmlElement, Issue[]> {
@@ -77,10 +109,21 @@ function explain(text: string, error: XmlError, scan: TagScan): Issue[] {
   const first = scan.findings[0];
   const at = unitIndex(text, error);
   // The parser stops before text that runs up to the end; the finding there is the same one.
-  if (first !== undefined && !/[<>&]/.test(text.slice(at, first.at))) return tagIssues(text, scan.findings);
-  const hint = text.includes("<!DOCTYPE") && text.startsWith("&", at) ? "; entities of a document type declaration are not read" : "";
+  if (first !== undefined && !/[<>&]/.test(text.slice(at, first.at)))
+    return tagIssues(text, scan.findings);
+  const hint =
+    text.includes("<!DOCTYPE") && text.startsWith("&", at)
+      ? "; entities of a document type declaration are not read"
+      : "";
   const problem = describeProblem(text, at, errorText(error));
-  return [{ severity: "error", path: "", place: placeAt(text, problem.at), message: `not well-formed: ${problem.message}${hint}` }];
+  return [
+    {
+      severity: "error",
+      path: "",
+      place: placeAt(text, problem.at),
+      message: `not well-formed: ${problem.message}${hint}`,
+    },
+  ];
 }
 
 /** The parser counts characters, we count UTF-16 units. */
@@ -130,17 +173,32 @@ function convert(root: ParsedElement, text: string): Result<XmlElement, Issue[]>
 const TEXT_ISSUES_MAX = 20;
 
 /** Recursion is as deep as the document, which `depthMax` bounds. */
-function convertElement(parsed: ParsedElement, places: PlaceReader, issues: Issue[], above: string): XmlElement {
+function convertElement(
+  parsed: ParsedElement,
+  places: PlaceReader,
+  issues: Issue[],
+  above: string,
+): XmlElement {
   const place = places.at(parsed.start);
   const attributes: Record<string, string> = {};
-  for (const name of Object.keys(parsed.attributes)) setAttribute(attributes, name, parsed.attributes[name] ?? "");
+  for (const name of Object.keys(parsed.attributes))
+    setAttribute(attributes, name, parsed.attributes[name] ?? "");
   const path = `${above}/${parsed.name}`;
   const children: XmlElement[] = [];
   for (const node of parsed.children) {
     if (node instanceof ParsedElement) children.push(convertElement(node, places, issues, path));
-    else if (node instanceof XmlText && /[^ \t\r\n]/.test(node.text) && issues.length < TEXT_ISSUES_MAX) {
+    else if (
+      node instanceof XmlText &&
+      /[^ \t\r\n]/.test(node.text) &&
+      issues.length < TEXT_ISSUES_MAX
+    ) {
       const lead = node.text.search(/[^ \t\r\n]/);
-      issues.push({ severity: "error", path, place: places.at(node.start + lead), message: `text is not allowed in <${parsed.name}>: ${quote(node.text)}` });
+      issues.push({
+        severity: "error",
+        path,
+        place: places.at(node.start + lead),
+        message: `text is not allowed in <${parsed.name}>: ${quote(node.text)}`,
+      });
     }
   }
   return { name: parsed.name, attributes, children, place };

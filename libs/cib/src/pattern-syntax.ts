@@ -19,17 +19,36 @@ const LENGTH_MAX = 5_000;
 const DEPTH_MAX = 50;
 
 const CLASSES: Readonly<Record<string, RegExp>> = {
-  alpha: /^\p{L}$/u, digit: /^[0-9]$/, alnum: /^[\p{L}\p{Nd}]$/u, lower: /^\p{Ll}$/u, upper: /^\p{Lu}$/u, space: /^\s$/, blank: /^[ \t]$/,
-  punct: /^[!-/:-@[-`{-~]$/, xdigit: /^[0-9A-Fa-f]$/, print: /^[^\p{Cc}]$/u, graph: /^[^\p{Cc}\s]$/u, cntrl: /^\p{Cc}$/u,
+  alpha: /^\p{L}$/u,
+  digit: /^[0-9]$/,
+  alnum: /^[\p{L}\p{Nd}]$/u,
+  lower: /^\p{Ll}$/u,
+  upper: /^\p{Lu}$/u,
+  space: /^\s$/,
+  blank: /^[ \t]$/,
+  punct: /^[!-/:-@[-`{-~]$/,
+  xdigit: /^[0-9A-Fa-f]$/,
+  print: /^[^\p{Cc}]$/u,
+  graph: /^[^\p{Cc}\s]$/u,
+  cntrl: /^\p{Cc}$/u,
 };
-const ESCAPES: Readonly<Record<string, RegExp>> = { w: /^[\p{L}\p{Nd}_]$/u, W: /^[^\p{L}\p{Nd}_]$/u, s: /^\s$/, S: /^\S$/ };
+const ESCAPES: Readonly<Record<string, RegExp>> = {
+  w: /^[\p{L}\p{Nd}_]$/u,
+  W: /^[^\p{L}\p{Nd}_]$/u,
+  s: /^\s$/,
+  S: /^\S$/,
+};
 
 class NoPattern extends Error {}
 
 /** Null when the text is no pattern. `groups`: pairs of parentheses. */
-export function readPattern(text: string, ignoreCase: boolean): { readonly instructions: readonly Instruction[]; readonly groups: number } | null {
+export function readPattern(
+  text: string,
+  ignoreCase: boolean,
+): { readonly instructions: readonly Instruction[]; readonly groups: number } | null {
   try {
-    const reader = new Reader(text, ignoreCase), instructions: Instruction[] = [];
+    const reader = new Reader(text, ignoreCase),
+      instructions: Instruction[] = [];
     reader.readWhole()(instructions);
     return { instructions, groups: reader.groups };
   } catch (error) {
@@ -64,7 +83,12 @@ class Reader {
 
   #readBranch(): Part {
     const parts: Part[] = [];
-    for (let next = this.#text[this.#at]; next !== undefined && next !== "|" && !(next === ")" && this.#depth > 0); next = this.#text[this.#at]) parts.push(this.#readPiece());
+    for (
+      let next = this.#text[this.#at];
+      next !== undefined && next !== "|" && !(next === ")" && this.#depth > 0);
+      next = this.#text[this.#at]
+    )
+      parts.push(this.#readPiece());
     return (out) => parts.forEach((part) => part(out));
   }
 
@@ -72,7 +96,12 @@ class Reader {
     const isEdge = /[$^]/.test(this.#text[this.#at] ?? "");
     let part = this.#readAtom();
     if (isEdge && /[*+?{]/.test(this.#text[this.#at] ?? "")) throw new NoPattern();
-    for (let [least, most] = this.#readRepeat(); most > 0 || least === 0; [least, most] = this.#readRepeat()) part = repeated(part, least, most);
+    for (
+      let [least, most] = this.#readRepeat();
+      most > 0 || least === 0;
+      [least, most] = this.#readRepeat()
+    )
+      part = repeated(part, least, most);
     return part;
   }
 
@@ -82,36 +111,52 @@ class Reader {
     if (this.#take("+")) return [1, Infinity];
     if (this.#take("?")) return [0, 1];
     if (!this.#take("{")) return [1, 0];
-    const [, first = "", comma, last = ""] = /^(\d*)(,?)(\d*)\}/.exec(this.#text.slice(this.#at, this.#at + 10).join("")) ?? [];
+    const [, first = "", comma, last = ""] =
+      /^(\d*)(,?)(\d*)\}/.exec(this.#text.slice(this.#at, this.#at + 10).join("")) ?? [];
     if (comma === undefined || first + comma === "") throw new NoPattern();
     this.#at += first.length + comma.length + last.length + 1;
-    const least = Number(first), most = comma === "" ? least : last === "" ? Infinity : Number(last);
-    if (least > REPEAT_MAX || (most !== Infinity && most > REPEAT_MAX) || most < least) throw new NoPattern();
+    const least = Number(first),
+      most = comma === "" ? least : last === "" ? Infinity : Number(last);
+    if (least > REPEAT_MAX || (most !== Infinity && most > REPEAT_MAX) || most < least)
+      throw new NoPattern();
     return [least, most];
   }
 
   #readAtom(): Part {
     const character = this.#text[this.#at++]!;
     switch (character) {
-      case "(": return this.#readGroup();
-      case "[": return this.#accept(this.#readBracket());
-      case ".": return this.#accept((one) => one !== "");
-      case "^": return (out) => void out.push({ kind: "start" });
-      case "$": return (out) => void out.push({ kind: "end" });
-      case "*": case "+": case "?": case "{": throw new NoPattern();
+      case "(":
+        return this.#readGroup();
+      case "[":
+        return this.#accept(this.#readBracket());
+      case ".":
+        return this.#accept((one) => one !== "");
+      case "^":
+        return (out) => void out.push({ kind: "start" });
+      case "$":
+        return (out) => void out.push({ kind: "end" });
+      case "*":
+      case "+":
+      case "?":
+      case "{":
+        throw new NoPattern();
       case "\\": {
         const escaped = this.#text[this.#at++];
         if (escaped === undefined || /[<>bB`']/.test(escaped)) throw new NoPattern();
         const known = Object.hasOwn(ESCAPES, escaped) ? ESCAPES[escaped] : undefined;
-        return this.#accept(known === undefined ? (one) => one === escaped : (one) => known.test(one));
+        return this.#accept(
+          known === undefined ? (one) => one === escaped : (one) => known.test(one),
+        );
       }
-      default: return this.#accept((one) => one === character);
+      default:
+        return this.#accept((one) => one === character);
     }
   }
 
   #readGroup(): Part {
     if (++this.#depth > DEPTH_MAX) throw new NoPattern();
-    const group = ++this.groups, inner = this.readWhole();
+    const group = ++this.groups,
+      inner = this.readWhole();
     if (!this.#take(")")) throw new NoPattern();
     this.#depth--;
     return (out) => {
@@ -122,7 +167,8 @@ class Reader {
   }
 
   #accept(accepts: (character: string) => boolean): Part {
-    const either = (one: string): boolean => accepts(one.toLowerCase()) || accepts(one.toUpperCase());
+    const either = (one: string): boolean =>
+      accepts(one.toLowerCase()) || accepts(one.toUpperCase());
     return (out) => {
       if (out.length >= LENGTH_MAX) throw new NoPattern();
       out.push({ kind: "character", accepts: this.#ignoreCase ? either : accepts });
@@ -131,10 +177,12 @@ class Reader {
 
   /** Behind `[`. A `]` in the first place stands for itself, and so does a backslash. */
   #readBracket(): (character: string) => boolean {
-    const negated = this.#take("^"), tests: ((character: string) => boolean)[] = [];
+    const negated = this.#take("^"),
+      tests: ((character: string) => boolean)[] = [];
     for (let first = true; first || this.#text[this.#at] !== "]"; first = false) {
       const from = this.#text[this.#at++];
-      if (from === undefined || (from === "[" && /[.=]/.test(this.#text[this.#at] ?? ""))) throw new NoPattern();
+      if (from === undefined || (from === "[" && /[.=]/.test(this.#text[this.#at] ?? "")))
+        throw new NoPattern();
       if (from === "[" && this.#take(":")) {
         tests.push(this.#readClass());
         continue;
@@ -150,7 +198,8 @@ class Reader {
   }
 
   #readClass(): (character: string) => boolean {
-    const end = this.#text.indexOf(":", this.#at), name = this.#text.slice(this.#at, end).join("");
+    const end = this.#text.indexOf(":", this.#at),
+      name = this.#text.slice(this.#at, end).join("");
     const known = Object.hasOwn(CLASSES, name) ? CLASSES[name] : undefined;
     if (end < 0 || known === undefined || this.#text[end + 1] !== "]") throw new NoPattern();
     this.#at = end + 2;
@@ -160,7 +209,9 @@ class Reader {
 
 function either(one: Part, other: Part): Part {
   return (out) => {
-    const fork: Instruction = { kind: "fork", to: [] }, leave: Instruction = { kind: "fork", to: [] }, begin = out.push(fork);
+    const fork: Instruction = { kind: "fork", to: [] },
+      leave: Instruction = { kind: "fork", to: [] },
+      begin = out.push(fork);
     one(out);
     fork.to = [begin, out.push(leave)];
     other(out);
@@ -171,7 +222,8 @@ function either(one: Part, other: Part): Part {
 function repeated(part: Part, least: number, most: number): Part {
   return (out) => {
     for (let time = 0; time < least; time++) part(out);
-    const again = out.length, forks: Extract<Instruction, { kind: "fork" }>[] = [];
+    const again = out.length,
+      forks: Extract<Instruction, { kind: "fork" }>[] = [];
     for (let time = least; time < (most === Infinity ? least + 1 : most); time++) {
       if (out.length >= LENGTH_MAX) throw new NoPattern();
       const fork: Instruction = { kind: "fork", to: [] };

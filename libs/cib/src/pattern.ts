@@ -12,9 +12,14 @@ export interface Pattern {
 }
 
 /** Null when the text is no pattern. */
-export function compilePattern(text: string, options: { readonly ignoreCase?: boolean } = {}): Pattern | null {
+export function compilePattern(
+  text: string,
+  options: { readonly ignoreCase?: boolean } = {},
+): Pattern | null {
   const program = readPattern(text, options.ignoreCase ?? false);
-  return program === null ? null : { match: (subject) => run(program.instructions, program.groups, Array.from(subject)) };
+  return program === null
+    ? null
+    : { match: (subject) => run(program.instructions, program.groups, Array.from(subject)) };
 }
 
 /** One way through the pattern. `marks`: where the match and each group begin and end, by twos; -1 when they do not. */
@@ -23,23 +28,32 @@ interface Way {
   readonly marks: readonly number[];
 }
 
-function run(instructions: readonly Instruction[], groups: number, text: readonly string[]): readonly string[] | null {
-  let ways: Way[] = [], best: readonly number[] | null = null;
+function run(
+  instructions: readonly Instruction[],
+  groups: number,
+  text: readonly string[],
+): readonly string[] | null {
+  let ways: Way[] = [],
+    best: readonly number[] | null = null;
   for (let place = 0; place <= text.length; place++) {
     const here = new Reach(instructions, place, text.length);
     for (const way of ways) here.add(way);
-    if (best === null) here.add({ at: 0, marks: [place, ...Array.from({ length: groups * 2 + 1 }, () => -1)] });
+    if (best === null)
+      here.add({ at: 0, marks: [place, ...Array.from({ length: groups * 2 + 1 }, () => -1)] });
     ways = [];
     for (const { at, marks } of here.ways) {
       const instruction = instructions[at];
       if (instruction === undefined) best = better(best, marks.with(1, place));
-      else if (instruction.kind === "character" && instruction.accepts(text[place] ?? "")) ways.push({ at: at + 1, marks });
+      else if (instruction.kind === "character" && instruction.accepts(text[place] ?? ""))
+        ways.push({ at: at + 1, marks });
     }
     if (ways.length === 0 && best !== null) break;
   }
   if (best === null) return null;
   const marks = best;
-  return Array.from({ length: groups + 1 }, (_, group) => text.slice(marks[group * 2], Math.max(0, marks[group * 2 + 1] ?? 0)).join(""));
+  return Array.from({ length: groups + 1 }, (_, group) =>
+    text.slice(marks[group * 2], Math.max(0, marks[group * 2 + 1] ?? 0)).join(""),
+  );
 }
 
 function better(old: readonly number[] | null, found: readonly number[]): readonly number[] {
@@ -69,9 +83,12 @@ class Reach {
       this.#seen.add(at);
       const instruction = this.#instructions[at];
       if (instruction === undefined || instruction.kind === "character") this.ways.push(way);
-      else if (instruction.kind === "fork") open.push(...instruction.to.toReversed().map((to) => ({ at: to, marks })));
-      else if (instruction.kind === "mark") open.push({ at: at + 1, marks: marks.with(instruction.index, this.#place) });
-      else if (this.#place === (instruction.kind === "start" ? 0 : this.#end)) open.push({ at: at + 1, marks });
+      else if (instruction.kind === "fork")
+        open.push(...instruction.to.toReversed().map((to) => ({ at: to, marks })));
+      else if (instruction.kind === "mark")
+        open.push({ at: at + 1, marks: marks.with(instruction.index, this.#place) });
+      else if (this.#place === (instruction.kind === "start" ? 0 : this.#end))
+        open.push({ at: at + 1, marks });
     }
   }
 }

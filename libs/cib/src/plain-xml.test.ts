@@ -15,7 +15,10 @@ function strict(text: string): ReturnType<typeof readPlainXml> {
 
 test.each([
   { name: "an empty element", text: "<cib/>" },
-  { name: "attributes, spaces and line ends", text: `<?xml version="1.0" encoding="UTF-8"?>\r\n<cib  a="1"\n\tb="x y" >\n <x.y-z _q=""/>\n</cib >\n\n` },
+  {
+    name: "attributes, spaces and line ends",
+    text: `<?xml version="1.0" encoding="UTF-8"?>\r\n<cib  a="1"\n\tb="x y" >\n <x.y-z _q=""/>\n</cib >\n\n`,
+  },
   { name: "names of objects' own", text: `<cib a="constructor"><toString/></cib>` },
   { name: "letters beyond ASCII in values", text: `<cib a="Grüße, 節点"/>` },
   { name: "a > and ' in a value", text: `<cib a="1 > 0 isn't"/>` },
@@ -42,8 +45,24 @@ test.each([
 });
 
 test.each([
-  "", "cib", "<cib>", "</cib>", "<cib></cib2>", "<cib/><cib/>", "<cib a=\"1\" a=\"2\"/>", "<cib a=\"1\"b=\"2\"/>", "<cib a/>", "<cib a=\"<\"/>", "<cib a=\"1/>", "<cib>text</cib>", "<1/>", "<cib/ >",
-  "<a><b></a></b>", "<cib a=\"\u0001\"/>", "< cib/>", "<cib/></cib>",
+  "",
+  "cib",
+  "<cib>",
+  "</cib>",
+  "<cib></cib2>",
+  "<cib/><cib/>",
+  '<cib a="1" a="2"/>',
+  '<cib a="1"b="2"/>',
+  "<cib a/>",
+  '<cib a="<"/>',
+  '<cib a="1/>',
+  "<cib>text</cib>",
+  "<1/>",
+  "<cib/ >",
+  "<a><b></a></b>",
+  '<cib a="\u0001"/>',
+  "< cib/>",
+  "<cib/></cib>",
 ])("not read: %j", (text) => {
   expect(plain(text)).toBeNull();
   expect(strict(text)).toBeNull();
@@ -55,16 +74,38 @@ test("limits are the parser's", () => {
   expect(readPlainXml(`<a><b x="1"/></a>`, { depthMax: 2, sizeMax: 3 })).not.toBeNull();
 });
 
-const PIECES = ["<a", "<b", "/>", ">", "</a>", "</b>", " ", "\n", ` x="1"`, ` y=""`, ` x='2'`, "=", '"', "&amp;", "<!-- c -->", "é", "a", "<?xml version=\"1.0\"?>"];
+const PIECES = [
+  "<a",
+  "<b",
+  "/>",
+  ">",
+  "</a>",
+  "</b>",
+  " ",
+  "\n",
+  ` x="1"`,
+  ` y=""`,
+  ` x='2'`,
+  "=",
+  '"',
+  "&amp;",
+  "<!-- c -->",
+  "é",
+  "a",
+  '<?xml version="1.0"?>',
+];
 
-test.each(Array.from({ length: 40 }, (_, seed) => seed))("whatever it reads, the parser reads alike: seed %i", (seed) => {
-  const prng = new Prng(seed);
-  for (let round = 0; round < 200; round++) {
-    const text = `<a>${Array.from({ length: 1 + prng.below(8) }, () => PIECES[prng.below(PIECES.length)]).join("")}</a>`;
-    const element = plain(text);
-    if (element !== null) expect(element, text).toEqual(strict(text));
-  }
-});
+test.each(Array.from({ length: 40 }, (_, seed) => seed))(
+  "whatever it reads, the parser reads alike: seed %i",
+  (seed) => {
+    const prng = new Prng(seed);
+    for (let round = 0; round < 200; round++) {
+      const text = `<a>${Array.from({ length: 1 + prng.below(8) }, () => PIECES[prng.below(PIECES.length)]).join("")}</a>`;
+      const element = plain(text);
+      if (element !== null) expect(element, text).toEqual(strict(text));
+    }
+  },
+);
 
 const DOCUMENTS = join(import.meta.dirname, "../../../../shared/reference/cib");
 test.runIf(existsSync(DOCUMENTS))("the documents of the reference are read alike", () => {

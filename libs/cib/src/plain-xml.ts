@@ -27,14 +27,23 @@ interface Open {
   readonly place: Place;
 }
 
-const DECLARATION = /^<\?xml version="1\.0"(?: encoding="[Uu][Tt][Ff]-8")?(?: standalone="(?:yes|no)")? ?\?>/;
-const [TAB, FEED, RETURN, BLANK, QUOTE, SLASH, LESS, EQUALS, GREATER] = [0x09, 0x0a, 0x0d, 0x20, 0x22, 0x2f, 0x3c, 0x3d, 0x3e] as const;
+const DECLARATION =
+  /^<\?xml version="1\.0"(?: encoding="[Uu][Tt][Ff]-8")?(?: standalone="(?:yes|no)")? ?\?>/;
+const [TAB, FEED, RETURN, BLANK, QUOTE, SLASH, LESS, EQUALS, GREATER] = [
+  0x09, 0x0a, 0x0d, 0x20, 0x22, 0x2f, 0x3c, 0x3d, 0x3e,
+] as const;
 
 /** What a character below 128 may be: bits of `NAME_START`, `NAME`, `VALUE`. */
-const NAME_START = 1, NAME = 2, VALUE = 4;
+const NAME_START = 1,
+  NAME = 2,
+  VALUE = 4;
 const KIND = Uint8Array.from({ length: 128 }, (_, code) => {
   const char = String.fromCharCode(code);
-  return (/[A-Za-z_]/.test(char) ? NAME_START : 0) | (/[\w.-]/.test(char) ? NAME : 0) | (code >= BLANK && code < 127 && !`"&<`.includes(char) ? VALUE : 0);
+  return (
+    (/[A-Za-z_]/.test(char) ? NAME_START : 0) |
+    (/[\w.-]/.test(char) ? NAME : 0) |
+    (code >= BLANK && code < 127 && !`"&<`.includes(char) ? VALUE : 0)
+  );
 });
 
 /** The document element; null when the text is not plain, exceeds a limit or is not well-formed. */
@@ -71,7 +80,8 @@ class PlainReader {
     while (this.#root === null) {
       this.#passSpace();
       if (this.#code() !== LESS) return null;
-      const going = this.#text.charCodeAt(this.#at + 1) === SLASH ? this.#readEnd() : this.#readStart();
+      const going =
+        this.#text.charCodeAt(this.#at + 1) === SLASH ? this.#readEnd() : this.#readStart();
       if (!going) return null;
     }
     this.#passSpace();
@@ -84,7 +94,12 @@ class PlainReader {
 
   #passSpace(): boolean {
     const from = this.#at;
-    for (let code = this.#code(); code === BLANK || code === FEED || code === TAB || code === RETURN; code = this.#code()) this.#at += 1;
+    for (
+      let code = this.#code();
+      code === BLANK || code === FEED || code === TAB || code === RETURN;
+      code = this.#code()
+    )
+      this.#at += 1;
     return this.#at > from;
   }
 
@@ -102,7 +117,8 @@ class PlainReader {
     }
     this.#at = to;
     const known = this.#names.get(hash);
-    if (known !== undefined && known.length === to - from && text.startsWith(known, from)) return known;
+    if (known !== undefined && known.length === to - from && text.startsWith(known, from))
+      return known;
     const name = text.slice(from, to);
     this.#names.set(hash, name);
     return name;
@@ -140,7 +156,12 @@ class PlainReader {
     const isExpected = opening !== undefined && text.startsWith(opening, this.#at);
     const key = isExpected ? shape!.keys[this.#count]! : this.#readName();
     if (isExpected) this.#at += opening.length;
-    else if (key === "" || text.charCodeAt(this.#at) !== EQUALS || text.charCodeAt(this.#at + 1) !== QUOTE) return false;
+    else if (
+      key === "" ||
+      text.charCodeAt(this.#at) !== EQUALS ||
+      text.charCodeAt(this.#at + 1) !== QUOTE
+    )
+      return false;
     else this.#at += 2;
     const from = this.#at;
     let to = from;
@@ -156,15 +177,25 @@ class PlainReader {
 
   /** What was read last, for an element of that name; null when a name was given twice, or is one that every object has. */
   #attributesOf(element: string, shape: Shape | undefined): Record<string, string> | null {
-    const keys = this.#keys, values = this.#values, count = this.#count;
-    const isAlike = shape !== undefined && shape.keys.length === count && shape.keys.every((key, at) => key === keys[at]);
+    const keys = this.#keys,
+      values = this.#values,
+      count = this.#count;
+    const isAlike =
+      shape !== undefined &&
+      shape.keys.length === count &&
+      shape.keys.every((key, at) => key === keys[at]);
     const attributes: Record<string, string> = isAlike ? { ...shape.attributes } : {};
     for (let at = 0; at < count; at += 1) {
       const key = keys[at]!;
       if (!isAlike && key in attributes) return null;
       attributes[key] = values[at]!;
     }
-    if (!isAlike) this.#shapes.set(element, { keys: Object.keys(attributes), openings: Object.keys(attributes).map((key) => `${key}="`), attributes });
+    if (!isAlike)
+      this.#shapes.set(element, {
+        keys: Object.keys(attributes),
+        openings: Object.keys(attributes).map((key) => `${key}="`),
+        attributes,
+      });
     return attributes;
   }
 

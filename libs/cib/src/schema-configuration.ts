@@ -3,12 +3,17 @@ import { readSchema } from "./schema-notation.ts";
 import type { ElementNotation, Schema } from "./schema-notation.ts";
 
 /** A set of nvpairs: either a reference to another set, or an id of its own with pairs and at most one rule. */
-const NVSET: ElementNotation = { attributes: "id:id id-ref:reference score:score", children: "nvpair rule?", exactlyOne: ["id | id-ref"] };
+const NVSET: ElementNotation = {
+  attributes: "id:id id-ref:reference score:score",
+  children: "nvpair rule?",
+  exactlyOne: ["id | id-ref"],
+};
 
 const RESOURCE_SETS = "meta_attributes instance_attributes";
 
 const PRIMITIVE: ElementNotation = {
-  attributes: "id:id! class:resourceClass provider:text type:text template:reference description:text",
+  attributes:
+    "id:id! class:resourceClass provider:text type:text template:reference description:text",
   children: `${RESOURCE_SETS} operations? utilization`,
 };
 
@@ -39,7 +44,10 @@ const ROOT: Readonly<Record<string, ElementNotation>> = {
   instance_attributes: NVSET,
   meta_attributes: NVSET,
   utilization: NVSET,
-  nvpair: { attributes: "id:id id-ref:reference name:text value:text", exactlyOne: ["id | id-ref"] },
+  nvpair: {
+    attributes: "id:id id-ref:reference name:text value:text",
+    exactlyOne: ["id | id-ref"],
+  },
   rsc_defaults: { children: "meta_attributes" },
   op_defaults: { children: "meta_attributes" },
   nodes: { children: "node" },
@@ -52,7 +60,10 @@ const ROOT: Readonly<Record<string, ElementNotation>> = {
 const RESOURCES: Readonly<Record<string, ElementNotation>> = {
   resources: { children: "primitive template group clone master bundle" },
   primitive: { ...PRIMITIVE, exactlyOne: ["class + type | template"] },
-  template: { ...PRIMITIVE, attributes: "id:id! class:resourceClass! provider:text type:text! description:text" },
+  template: {
+    ...PRIMITIVE,
+    attributes: "id:id! class:resourceClass! provider:text type:text! description:text",
+  },
   group: { attributes: "id:id! description:text", children: `${RESOURCE_SETS} primitive+` },
   clone: CLONE,
   master: CLONE,
@@ -72,10 +83,14 @@ const RESOURCES: Readonly<Record<string, ElementNotation>> = {
   podman: CONTAINER,
   rkt: CONTAINER,
   network: {
-    attributes: "ip-range-start:text control-port:integer host-interface:text host-netmask:integer add-host:boolean",
+    attributes:
+      "ip-range-start:text control-port:integer host-interface:text host-netmask:integer add-host:boolean",
     children: "port-mapping",
   },
-  "port-mapping": { attributes: "id:id! port:integer internal-port:integer range:range", exactlyOne: ["port | range"] },
+  "port-mapping": {
+    attributes: "id:id! port:integer internal-port:integer range:range",
+    exactlyOne: ["port | range"],
+  },
   storage: { children: "storage-mapping" },
   "storage-mapping": {
     attributes: "id:id! source-dir:text source-dir-root:text target-dir:text! options:text",
@@ -86,12 +101,14 @@ const RESOURCES: Readonly<Record<string, ElementNotation>> = {
 const CONSTRAINTS: Readonly<Record<string, ElementNotation>> = {
   constraints: { children: "rsc_location rsc_colocation rsc_order rsc_ticket" },
   rsc_location: {
-    attributes: "id:id! rsc:reference rsc-pattern:pattern role:role node:text score:score resource-discovery:discovery",
+    attributes:
+      "id:id! rsc:reference rsc-pattern:pattern role:role node:text score:score resource-discovery:discovery",
     children: "resource_set rule lifetime?",
     exactlyOne: ["rsc | rsc-pattern | <resource_set>", "node + score | <rule>"],
   },
   rsc_colocation: {
-    attributes: "id:id! rsc:reference with-rsc:reference rsc-role:role with-rsc-role:role node-attribute:text score:score influence:text",
+    attributes:
+      "id:id! rsc:reference with-rsc:reference rsc-role:role with-rsc-role:role node-attribute:text score:score influence:text",
     children: "resource_set lifetime?",
     exactlyOne: ["rsc + with-rsc | <resource_set>"],
   },
@@ -117,15 +134,20 @@ const CONSTRAINTS: Readonly<Record<string, ElementNotation>> = {
   resource_ref: { attributes: "id:reference!" },
   lifetime: { children: "rule+" },
   rule: {
-    attributes: "id:id id-ref:reference boolean-op:booleanOperator role:text score:score score-attribute:text",
+    attributes:
+      "id:id id-ref:reference boolean-op:booleanOperator role:text score:score score-attribute:text",
     children: "expression date_expression rule rsc_expression op_expression",
     exactlyOne: ["id | id-ref"],
     atMostOne: ["score | score-attribute"],
   },
   expression: {
-    attributes: "id:id! attribute:text! operation:comparison! value:text type:comparisonType value-source:valueSource",
+    attributes:
+      "id:id! attribute:text! operation:comparison! value:text type:comparisonType value-source:valueSource",
   },
-  date_expression: { attributes: "id:id! operation:dateOperation! start:text end:text", children: "duration? date_spec?" },
+  date_expression: {
+    attributes: "id:id! operation:dateOperation! start:text end:text",
+    children: "duration? date_spec?",
+  },
   rsc_expression: { attributes: "id:id! class:text provider:text type:text" },
   op_expression: { attributes: "id:id! name:text! interval:interval" },
   duration: {
@@ -141,7 +163,8 @@ const CONSTRAINTS: Readonly<Record<string, ElementNotation>> = {
 const OTHERS: Readonly<Record<string, ElementNotation>> = {
   "fencing-topology": { children: "fencing-level" },
   "fencing-level": {
-    attributes: "id:id! target:text target-pattern:pattern target-attribute:text target-value:text index:positive! devices:devices!",
+    attributes:
+      "id:id! target:text target-pattern:pattern target-attribute:text target-value:text index:positive! devices:devices!",
     exactlyOne: ["target | target-pattern | target-attribute + target-value"],
   },
   tags: { children: "tag" },
@@ -153,11 +176,15 @@ const OTHERS: Readonly<Record<string, ElementNotation>> = {
   role: { attributes: "id:reference!" },
   acl_role: { attributes: "id:id! description:text", children: "acl_permission" },
   acl_permission: {
-    attributes: "id:id! kind:permission! xpath:text reference:reference object-type:text attribute:text description:text",
+    attributes:
+      "id:id! kind:permission! xpath:text reference:reference object-type:text attribute:text description:text",
     exactlyOne: ["xpath | reference | object-type"],
   },
   alerts: { children: "alert" },
-  alert: { attributes: "id:id! description:text path:text!", children: `${RESOURCE_SETS} select? recipient` },
+  alert: {
+    attributes: "id:id! description:text path:text!",
+    children: `${RESOURCE_SETS} select? recipient`,
+  },
   select: { children: "select_attributes? select_fencing? select_nodes? select_resources?" },
   select_attributes: { children: "attribute" },
   select_fencing: {},
@@ -167,7 +194,12 @@ const OTHERS: Readonly<Record<string, ElementNotation>> = {
   recipient: { attributes: "id:id! description:text value:text!", children: RESOURCE_SETS },
 };
 
-export const CONFIGURATION_SCHEMA: Schema = readSchema({ ...ROOT, ...RESOURCES, ...CONSTRAINTS, ...OTHERS });
+export const CONFIGURATION_SCHEMA: Schema = readSchema({
+  ...ROOT,
+  ...RESOURCES,
+  ...CONSTRAINTS,
+  ...OTHERS,
+});
 
 /** True when the id of such an element is its own, unique in the document; false when it names something else. */
 export function definesId(elementName: string): boolean {

@@ -7,8 +7,21 @@
  */
 
 export type WordKind =
-  | "action" | "booleanOperator" | "comparison" | "comparisonType" | "dateOperation" | "discovery" | "lossPolicy" | "nodeType" | "onFail"
-  | "orderKind" | "permission" | "resourceClass" | "role" | "setOrdering" | "valueSource";
+  | "action"
+  | "booleanOperator"
+  | "comparison"
+  | "comparisonType"
+  | "dateOperation"
+  | "discovery"
+  | "lossPolicy"
+  | "nodeType"
+  | "onFail"
+  | "orderKind"
+  | "permission"
+  | "resourceClass"
+  | "role"
+  | "setOrdering"
+  | "valueSource";
 
 /** Allowed words of the enumerated kinds; every other kind is a rule in check-values.ts. */
 export const WORDS: Readonly<Record<WordKind, readonly string[]>> = {
@@ -39,7 +52,20 @@ export function isWordKind(kind: string): kind is WordKind {
  * Pacemaker then takes a default.
  */
 export type ValueKind =
-  | "text" | "id" | "name" | "reference" | "boolean" | "score" | "integer" | "count" | "positive" | "interval" | "time" | "devices" | "range" | "pattern"
+  | "text"
+  | "id"
+  | "name"
+  | "reference"
+  | "boolean"
+  | "score"
+  | "integer"
+  | "count"
+  | "positive"
+  | "interval"
+  | "time"
+  | "devices"
+  | "range"
+  | "pattern"
   | WordKind;
 
 export interface AttributeRule {
@@ -85,12 +111,19 @@ export function readSchema(table: Readonly<Record<string, ElementNotation>>): Sc
 }
 
 function readElement(notation: ElementNotation): ElementRule {
-  const attributes = new Map(words(notation.attributes).map(readAttribute)), children = new Map(words(notation.children).map(readChild));
+  const attributes = new Map(words(notation.attributes).map(readAttribute)),
+    children = new Map(words(notation.children).map(readChild));
   const counted = [...children].filter(([, { least, most }]) => least > 0 || most < Infinity);
-  const exactlyOne = (notation.exactlyOne ?? []).map(readAlternatives), atMostOne = (notation.atMostOne ?? []).map(readAlternatives);
+  const exactlyOne = (notation.exactlyOne ?? []).map(readAlternatives),
+    atMostOne = (notation.atMostOne ?? []).map(readAlternatives);
   return {
-    attributes, required: [...attributes].flatMap(([name, { required }]) => (required ? [name] : [])),
-    children, counted, exactlyOne, atMostOne, demanding: counted.length + exactlyOne.length + atMostOne.length > 0,
+    attributes,
+    required: [...attributes].flatMap(([name, { required }]) => (required ? [name] : [])),
+    children,
+    counted,
+    exactlyOne,
+    atMostOne,
+    demanding: counted.length + exactlyOne.length + atMostOne.length > 0,
     open: notation.open === true,
   };
 }
@@ -105,7 +138,11 @@ function readAttribute(word: string): [string, AttributeRule] {
   return [name, { kind: kind as ValueKind, required }];
 }
 
-const COUNTS: Readonly<Record<string, ChildRule>> = { "?": { least: 0, most: 1 }, "!": { least: 1, most: 1 }, "+": { least: 1, most: Infinity } };
+const COUNTS: Readonly<Record<string, ChildRule>> = {
+  "?": { least: 0, most: 1 },
+  "!": { least: 1, most: 1 },
+  "+": { least: 1, most: Infinity },
+};
 
 function readChild(word: string): [string, ChildRule] {
   const rule = COUNTS[word.slice(-1)];

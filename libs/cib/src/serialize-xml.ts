@@ -14,7 +14,8 @@ export function serializeXml(element: XmlElement, options: SerializeOptions = {}
 /** `lead` is what stands before tags inside this element but for their indentation: nothing, or a line feed with blanks. */
 function write(element: XmlElement, lead: string): string {
   let text = `<${element.name}`;
-  for (const name of Object.keys(element.attributes)) text += ` ${name}="${escapeAttribute(element.attributes[name] ?? "")}"`;
+  for (const name of Object.keys(element.attributes))
+    text += ` ${name}="${escapeAttribute(element.attributes[name] ?? "")}"`;
   if (element.children.length === 0) return `${text}/>`;
   text += ">";
   const below = lead === "" ? "" : `${lead}  `;

@@ -48,23 +48,34 @@ export function contextAt(text: string, index: number): TagContext | null {
   }
   const inside = attribute !== null && attribute.value !== "complete";
   if (!inside && text.slice(at, index).includes(">")) return null;
-  return { element: id === "" || id.length > ID_MAX ? `<${name}>` : `<${name} id="${id}">`, attribute };
+  return {
+    element: id === "" || id.length > ID_MAX ? `<${name}>` : `<${name} id="${id}">`,
+    attribute,
+  };
 }
 
-function readAttribute(text: string, at: number): { readonly attribute: AttributeContext; readonly text: string } | null {
+function readAttribute(
+  text: string,
+  at: number,
+): { readonly attribute: AttributeContext; readonly text: string } | null {
   const name = take(NAME, text, at);
   if (name === "") return null;
   const equals = at + name.length + take(SPACE, text, at + name.length).length;
-  if (text[equals] !== "=") return { attribute: { name, at, end: equals, value: "none" }, text: "" };
+  if (text[equals] !== "=")
+    return { attribute: { name, at, end: equals, value: "none" }, text: "" };
   const open = equals + 1 + take(SPACE, text, equals + 1).length;
   const quote = text[open];
-  if (quote !== '"' && quote !== "'") return { attribute: { name, at, end: open, value: "unquoted" }, text: "" };
+  if (quote !== '"' && quote !== "'")
+    return { attribute: { name, at, end: open, value: "unquoted" }, text: "" };
   const close = text.indexOf(quote, open + 1);
   const inside = text.slice(open + 1, close < 0 ? text.length : close);
   // No value holds a `<`: its own closing quote is missing, and the one that was found is the next
   const isComplete = close >= 0 && !inside.includes("<");
   const end = close < 0 ? text.length : close + 1;
-  return { attribute: { name, at, end, value: isComplete ? "complete" : "unclosed" }, text: inside };
+  return {
+    attribute: { name, at, end, value: isComplete ? "complete" : "unclosed" },
+    text: inside,
+  };
 }
 
 function take(pattern: RegExp, text: string, at: number): string {
@@ -77,10 +88,13 @@ export function describeProblem(text: string, index: number, said: string): XmlP
   const context = contextAt(text, index);
   if (context === null) return { at: index, message: said };
   const { element, attribute } = context;
-  const found = index < text.length ? JSON.stringify(text.charAt(index)) : "the end of the document";
+  const found =
+    index < text.length ? JSON.stringify(text.charAt(index)) : "the end of the document";
   const isUnfinished = said.startsWith("Unclosed start tag");
   if (attribute === null) {
-    const message = isUnfinished ? `expected an attribute, "/" or ">" in ${element}, found ${found}` : `${said} in ${element}`;
+    const message = isUnfinished
+      ? `expected an attribute, "/" or ">" in ${element}, found ${found}`
+      : `${said} in ${element}`;
     return { at: index, message };
   }
   const named = `attribute ${attribute.name} of ${element}`;
@@ -97,15 +111,21 @@ interface AttributeProblem {
 }
 
 /** The usual slips, in plain words and with the place of the attribute. */
-function attributeProblem(text: string, index: number, { attribute, named, said }: AttributeProblem): XmlProblem | null {
+function attributeProblem(
+  text: string,
+  index: number,
+  { attribute, named, said }: AttributeProblem,
+): XmlProblem | null {
   const { name, at, value } = attribute;
   if (value === "none") return { at, message: `${named} has no value: expected ${name}="..."` };
-  if (value === "unquoted") return { at, message: `${named} has a value without quotes: expected ${name}="..."` };
+  if (value === "unquoted")
+    return { at, message: `${named} has a value without quotes: expected ${name}="..."` };
   if (said.startsWith("Duplicate attribute")) return { at, message: `${named} is given twice` };
   if (value === "complete") return null;
   // Behind the end of a tag the `<` is most likely that of the next one
   const isStray = text[index] === "<" && !text.slice(at, index).includes(">");
-  if (isStray) return { at: index, message: `"<" is not allowed in the value of ${named}: write &lt;` };
+  if (isStray)
+    return { at: index, message: `"<" is not allowed in the value of ${named}: write &lt;` };
   const isOpen = text[index] === "<" || /^(?:Unclosed attribute|Missing end quote)/.test(said);
   return isOpen ? { at, message: `the value of ${named} has no closing quote` } : null;
 }

@@ -50,7 +50,12 @@ interface Scan {
 export function scanTags(text: string, limits: TagScanLimits): TagScan {
   const scan: Scan = { text, open: [], findings: [], depth: 0, size: 0, last: 0 };
   let at = text.indexOf("<");
-  while (at >= 0 && scan.depth <= limits.depthMax && scan.size <= limits.sizeMax && scan.findings.length < FINDINGS_MAX) {
+  while (
+    at >= 0 &&
+    scan.depth <= limits.depthMax &&
+    scan.size <= limits.sizeMax &&
+    scan.findings.length < FINDINGS_MAX
+  ) {
     scan.last = at;
     const next = passMarkup(scan, at);
     if (next < 0) return scan;
@@ -72,7 +77,12 @@ export function placeAt(text: string, index: number): Place {
 }
 
 export function tagIssues(text: string, findings: readonly TagFinding[]): Issue[] {
-  return findings.map(({ at, path, message }) => ({ severity: "error", path, place: placeAt(text, at), message }));
+  return findings.map(({ at, path, message }) => ({
+    severity: "error",
+    path,
+    place: placeAt(text, at),
+    message,
+  }));
 }
 
 /** Handles what begins at `at` with `<`; the index behind it, or -1 when it never ends (the parser names that). */
@@ -150,7 +160,8 @@ function passEndTag(scan: Scan, at: number): number {
 }
 
 function strayMessage(scan: Scan, name: string): string {
-  if (scan.open.length === 0) return `found </${name}> without an open element: expected the end of the document`;
+  if (scan.open.length === 0)
+    return `found </${name}> without an open element: expected the end of the document`;
   return `${expectation(scan)}, found </${name}>, which has no start tag`;
 }
 
@@ -162,7 +173,11 @@ function expectation(scan: Scan): string {
 
 function reportUnclosed(scan: Scan): void {
   if (scan.open.length === 0) return;
-  scan.findings.push({ at: scan.text.length, path: pathOf(scan), message: `${expectation(scan)}, found the end of the document` });
+  scan.findings.push({
+    at: scan.text.length,
+    path: pathOf(scan),
+    message: `${expectation(scan)}, found the end of the document`,
+  });
 }
 
 /** `<group id="server0">`, or `<group>` for a tag without a short id. */
@@ -172,12 +187,16 @@ function describe(scan: Scan, tag: OpenTag): string {
 }
 
 function idOf(scan: Scan, tag: OpenTag): string | null {
-  const found = /\sid\s*=\s*(?:"([^"<]{1,100})"|'([^'<]{1,100})')/.exec(scan.text.slice(tag.at, Math.min(tag.end, tag.at + 1000)));
+  const found = /\sid\s*=\s*(?:"([^"<]{1,100})"|'([^'<]{1,100})')/.exec(
+    scan.text.slice(tag.at, Math.min(tag.end, tag.at + 1000)),
+  );
   return found?.[1] ?? found?.[2] ?? null;
 }
 
 function pathOf(scan: Scan): string {
-  return scan.open.map((tag) => `/${tag.name}${idOf(scan, tag) === null ? "" : `[@id="${idOf(scan, tag)}"]`}`).join("");
+  return scan.open
+    .map((tag) => `/${tag.name}${idOf(scan, tag) === null ? "" : `[@id="${idOf(scan, tag)}"]`}`)
+    .join("");
 }
 
 function tagName(text: string, from: number): string {

@@ -31,21 +31,51 @@ export interface LoadedCib {
 
 /** Sections that can be named in a change; `configuration` and `all` hold others. */
 export type CibSection =
-  | "all" | "configuration" | "crm_config" | "nodes" | "resources" | "constraints" | "fencing-topology" | "acls" | "tags" | "alerts"
-  | "rsc_defaults" | "op_defaults" | "status";
+  | "all"
+  | "configuration"
+  | "crm_config"
+  | "nodes"
+  | "resources"
+  | "constraints"
+  | "fencing-topology"
+  | "acls"
+  | "tags"
+  | "alerts"
+  | "rsc_defaults"
+  | "op_defaults"
+  | "status";
 
 /** One change, applied by every replica alike. XML is text so that it can travel in a log entry. */
 export type CibOperation =
   /** `section` is replaced by the given element (for `all`: the document; refused when its version is older unless `force`). */
-  | { readonly kind: "replace"; readonly section: CibSection; readonly xml: string; readonly force: boolean }
+  | {
+      readonly kind: "replace";
+      readonly section: CibSection;
+      readonly xml: string;
+      readonly force: boolean;
+    }
   /** Elements are merged by name and id (as `cibadmin --modify`); an element that does not exist is an error unless `allowCreate`. */
-  | { readonly kind: "modify"; readonly section: CibSection; readonly xml: string; readonly allowCreate: boolean }
+  | {
+      readonly kind: "modify";
+      readonly section: CibSection;
+      readonly xml: string;
+      readonly allowCreate: boolean;
+    }
   /** Added below the section, or below the parent named by `parentId`; an existing id is QUORATE_EXISTS. */
-  | { readonly kind: "create"; readonly section: CibSection; readonly xml: string; readonly parentId: string | null }
+  | {
+      readonly kind: "create";
+      readonly section: CibSection;
+      readonly xml: string;
+      readonly parentId: string | null;
+    }
   /** Elements that match name and id of `xml` are removed; none is QUORATE_NOT_FOUND. */
   | { readonly kind: "delete"; readonly section: CibSection; readonly xml: string };
 
 export interface CibError {
-  readonly code: "QUORATE_CIB_INVALID" | "QUORATE_CIB_STALE" | "QUORATE_NOT_FOUND" | "QUORATE_EXISTS";
+  readonly code:
+    | "QUORATE_CIB_INVALID"
+    | "QUORATE_CIB_STALE"
+    | "QUORATE_NOT_FOUND"
+    | "QUORATE_EXISTS";
   readonly issues: readonly Issue[];
 }

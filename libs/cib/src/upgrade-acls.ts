@@ -28,7 +28,10 @@ function upgradeEntry(position: Position, notes: UpgradeNotes): readonly XmlElem
   if (!inner.some((sub) => sub.name === "acl_permission")) return [{ ...target, children: inner }];
   // A user with rights of its own gets a role that holds them.
   const role = `auto-${attribute(entry, "id") ?? ""}`;
-  return [{ ...target, children: [makeElement("role", { id: role })] }, makeElement("acl_role", { id: role }, inner)];
+  return [
+    { ...target, children: [makeElement("role", { id: role })] },
+    makeElement("acl_role", { id: role }, inner),
+  ];
 }
 
 function permission({ element, above }: Position, notes: UpgradeNotes): XmlElement {
@@ -36,10 +39,23 @@ function permission({ element, above }: Position, notes: UpgradeNotes): XmlEleme
   const xpath = attribute(element, "xpath");
   const reference = attribute(element, "ref");
   const tag = attribute(element, "tag");
-  let result = makeElement("acl_permission", { id: attribute(element, "id") ?? "", kind: element.name });
+  let result = makeElement("acl_permission", {
+    id: attribute(element, "id") ?? "",
+    kind: element.name,
+  });
   if (reference !== null) result = withAttribute(result, "reference", reference);
-  else if (tag !== null) result = withAttribute(withAttribute(result, "object-type", tag), "attribute", limited);
-  else result = withAttribute(result, "xpath", limited === null ? xpath : `${xpath ?? ""}[@${limited}]`);
-  if (reference !== null && limited !== null) notes.add({ element, above }, `attribute="${limited}" beside ref was dropped: the right holds for the whole element`);
+  else if (tag !== null)
+    result = withAttribute(withAttribute(result, "object-type", tag), "attribute", limited);
+  else
+    result = withAttribute(
+      result,
+      "xpath",
+      limited === null ? xpath : `${xpath ?? ""}[@${limited}]`,
+    );
+  if (reference !== null && limited !== null)
+    notes.add(
+      { element, above },
+      `attribute="${limited}" beside ref was dropped: the right holds for the whole element`,
+    );
   return { ...result, place: element.place };
 }

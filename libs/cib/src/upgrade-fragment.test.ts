@@ -65,14 +65,20 @@ test.each<Case>([
   const { xml, issues } = upgradeFragment(read(given), { kind, section });
   const sent = serializeXml(xml);
   expect(kind === "delete" ? sent.slice(0, want.length) : sent.trim()).toBe(want);
-  expect(issues[0]).toMatchObject({ severity: "warning", message: "grammar of Heartbeat 2.0: upgraded to that of today" });
+  expect(issues[0]).toMatchObject({
+    severity: "warning",
+    message: "grammar of Heartbeat 2.0: upgraded to that of today",
+  });
   expect(issues.filter(({ severity }) => severity === "error")).toEqual([]);
 });
 
 test("an option that has another name today is named", () => {
   const given = `<cluster_property_set id="s"><attributes>\n<nvpair id="s1" name="startup_fencing" value="no"/></attributes></cluster_property_set>`;
   const { issues } = upgradeFragment(read(given), { kind: "create", section: "crm_config" });
-  expect(issues[1]).toMatchObject({ message: "startup_fencing is startup-fencing today", place: { line: 2 } });
+  expect(issues[1]).toMatchObject({
+    message: "startup_fencing is startup-fencing today",
+    place: { line: 2 },
+  });
 });
 
 test.each<Omit<Case, "want"> & { readonly want: RegExp }>([
@@ -93,7 +99,9 @@ test.each<Omit<Case, "want"> & { readonly want: RegExp }>([
   const fragment = read(given);
   const { xml, issues } = upgradeFragment(fragment, { kind, section });
   expect(xml).toBe(fragment);
-  expect(issues.filter(({ severity }) => severity === "error")).toMatchObject([{ message: expect.stringMatching(want) }]);
+  expect(issues.filter(({ severity }) => severity === "error")).toMatchObject([
+    { message: expect.stringMatching(want) },
+  ]);
 });
 
 test.each([
@@ -102,16 +110,25 @@ test.each([
   `<rsc_order id="o" first="a" then="b"/>`,
 ])("what is of today stays as it is: %s", (given) => {
   const fragment = read(given);
-  expect(upgradeFragment(fragment, { kind: "create", section: "resources" })).toEqual({ xml: fragment, issues: [] });
+  expect(upgradeFragment(fragment, { kind: "create", section: "resources" })).toEqual({
+    xml: fragment,
+    issues: [],
+  });
 });
 
 test("a running CIB takes the upgraded part, and refuses it as it was", () => {
-  const loaded = parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9"><configuration>
+  const loaded =
+    parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9"><configuration>
     <crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>`);
   if (!loaded.ok) throw new Error("the fixture is not valid");
   const old = `<group id="g" restart_type="ignore"><primitive id="p" class="ocf" type="Dummy"/></group>`;
   const create = (xml: string): boolean =>
-    applyOperation(makeCib(loaded.value.cib.root), { kind: "create", section: "resources", xml, parentId: null }).ok;
+    applyOperation(makeCib(loaded.value.cib.root), {
+      kind: "create",
+      section: "resources",
+      xml,
+      parentId: null,
+    }).ok;
   expect(create(old)).toBe(false);
   const { xml } = upgradeFragment(read(old), { kind: "create", section: "resources" });
   expect(create(serializeXml(xml))).toBe(true);

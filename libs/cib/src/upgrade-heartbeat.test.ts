@@ -32,7 +32,12 @@ function valueOf(parent: XmlElement, setName: string, name: string): string | un
 }
 
 /** A set in the old grammar. */
-function set(name: string, id: string, [option, value]: readonly [string, string], score = ""): string {
+function set(
+  name: string,
+  id: string,
+  [option, value]: readonly [string, string],
+  score = "",
+): string {
   const scored = score === "" ? "" : ` score="${score}"`;
   const pair = `<nvpair id="${id}-1" name="${option}" value="${value}"/>`;
   return `<${name} id="${id}"${scored}><attributes>${pair}</attributes></${name}>`;
@@ -60,15 +65,18 @@ describe("of several sets of Heartbeat 2 the same one wins as then", () => {
     { xml: `resource_stickiness="3"`, meta: true, want: "3" },
     { xml: `resource_stickiness="3"`, meta: false, want: "3" },
     { xml: "", meta: false, want: "1" },
-  ])("stickiness as a parameter, as a meta-attribute ($meta) and as $xml", ({ xml, meta, want }) => {
-    const parameter = set("instance_attributes", "p", ["resource_stickiness", "1"]);
-    const own = meta ? set("meta_attributes", "m", ["resource_stickiness", "2"]) : "";
-    for (const sets of [parameter + own, own + parameter]) {
-      const resources = `<primitive id="disk" class="lsb" type="disk" ${xml}>${sets}</primitive>`;
-      const disk = find(load({ resources }), "disk");
-      expect(valueOf(disk, "meta_attributes", "resource-stickiness")).toBe(want);
-    }
-  });
+  ])(
+    "stickiness as a parameter, as a meta-attribute ($meta) and as $xml",
+    ({ xml, meta, want }) => {
+      const parameter = set("instance_attributes", "p", ["resource_stickiness", "1"]);
+      const own = meta ? set("meta_attributes", "m", ["resource_stickiness", "2"]) : "";
+      for (const sets of [parameter + own, own + parameter]) {
+        const resources = `<primitive id="disk" class="lsb" type="disk" ${xml}>${sets}</primitive>`;
+        const disk = find(load({ resources }), "disk");
+        expect(valueOf(disk, "meta_attributes", "resource-stickiness")).toBe(want);
+      }
+    },
+  );
 
   test("an XML attribute beats a set with a score", () => {
     const scored = set("meta_attributes", "m", ["is_managed", "true"], "7");

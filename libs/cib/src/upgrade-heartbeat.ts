@@ -7,23 +7,49 @@ import type { Position } from "./issue-list.ts";
 import type { XmlElement } from "./types.ts";
 import { upgradeHeartbeatConstraint, upgradeRule } from "./upgrade-heartbeat-constraints.ts";
 import { upgradeHeartbeatResource, withProvider } from "./upgrade-heartbeat-resources.ts";
-import { below, makeNvpair, mapChild, mapChildren, pairs, renameAttributes } from "./upgrade-notes.ts";
+import {
+  below,
+  makeNvpair,
+  mapChild,
+  mapChildren,
+  pairs,
+  renameAttributes,
+} from "./upgrade-notes.ts";
 import type { UpgradeNotes } from "./upgrade-notes.ts";
 
 const ROOT_NAMES: ReadonlyMap<string, string | null> = new Map([
-  ["have_quorum", "have-quorum"], ["dc_uuid", "dc-uuid"], ["cib_last_written", "cib-last-written"], ["remote_access_port", "remote-tls-port"],
-  ["generated", null], ["num_peers", null], ["cib_feature_revision", null], ["ccm_transition", null], ["ignore_dtd", null],
-  ["crm-debug-origin", null], ["cib_feature_revision_max", null],
+  ["have_quorum", "have-quorum"],
+  ["dc_uuid", "dc-uuid"],
+  ["cib_last_written", "cib-last-written"],
+  ["remote_access_port", "remote-tls-port"],
+  ["generated", null],
+  ["num_peers", null],
+  ["cib_feature_revision", null],
+  ["ccm_transition", null],
+  ["ignore_dtd", null],
+  ["crm-debug-origin", null],
+  ["cib_feature_revision_max", null],
 ]);
 
 const STATUS_NAMES: ReadonlyMap<string, string | null> = new Map(
-  ["op_status", "rc_code", "call_id", "op_digest", "op_restart_digest", "op_force_restart", "transition_magic", "transition_key"].map((name) => [
-    name,
-    name.replaceAll("_", "-"),
-  ]),
+  [
+    "op_status",
+    "rc_code",
+    "call_id",
+    "op_digest",
+    "op_restart_digest",
+    "op_force_restart",
+    "transition_magic",
+    "transition_key",
+  ].map((name) => [name, name.replaceAll("_", "-")]),
 );
 
-const SET_NAMES = new Set(["cluster_property_set", "instance_attributes", "meta_attributes", "utilization"]);
+const SET_NAMES = new Set([
+  "cluster_property_set",
+  "instance_attributes",
+  "meta_attributes",
+  "utilization",
+]);
 
 /** True for a document in the old grammar: it names no schema, or one of those, and shows at least one of the old forms. */
 export function isHeartbeat(root: XmlElement): boolean {
@@ -43,11 +69,16 @@ export function hasOldForms(element: XmlElement): boolean {
 
 export function upgradeHeartbeat(root: XmlElement, notes: UpgradeNotes): XmlElement {
   const top: Position = { element: root, above: null };
-  notes.add(top, "Heartbeat 2.0 document: upgraded to the schema of today; the notes below say what was changed in meaning");
+  notes.add(
+    top,
+    "Heartbeat 2.0 document: upgraded to the schema of today; the notes below say what was changed in meaning",
+  );
   const plain = mapSets(renameAttributes(root, ROOT_NAMES));
   const configured = mapChild(plain, "configuration", (configuration) => {
     const here = below(top, configuration);
-    const complete = mapChild(configuration, "crm_config", (config) => upgradeOptions(below(here, config), notes));
+    const complete = mapChild(configuration, "crm_config", (config) =>
+      upgradeOptions(below(here, config), notes),
+    );
     return upgradeConfiguration(complete, here, notes);
   });
   return mapChild(configured, "status", upgradeStatus);
@@ -73,11 +104,21 @@ function unwrap(set: XmlElement): XmlElement {
   });
 }
 
-function upgradeConfiguration(configuration: XmlElement, position: Position, notes: UpgradeNotes): XmlElement {
+function upgradeConfiguration(
+  configuration: XmlElement,
+  position: Position,
+  notes: UpgradeNotes,
+): XmlElement {
   return mapChildren(configuration, (section) => {
     const here = below(position, section);
-    if (section.name === "resources") return [mapChildren(section, (resource) => [upgradeHeartbeatResource(below(here, resource), notes)])];
-    if (section.name === "constraints") return [mapChildren(section, (constraint) => [upgradeHeartbeatConstraint(constraint)])];
+    if (section.name === "resources")
+      return [
+        mapChildren(section, (resource) => [
+          upgradeHeartbeatResource(below(here, resource), notes),
+        ]),
+      ];
+    if (section.name === "constraints")
+      return [mapChildren(section, (constraint) => [upgradeHeartbeatConstraint(constraint)])];
     return [section];
   });
 }
@@ -86,19 +127,41 @@ function upgradeConfiguration(configuration: XmlElement, position: Position, not
 function upgradeOptions(position: Position, notes: UpgradeNotes): XmlElement {
   const config = position.element;
   const sets = children(config, "cluster_property_set");
-  const defined = new Set(sets.flatMap((set) => pairs(set).map((pair) => (attribute(pair, "name") ?? "").replaceAll("_", "-"))));
+  const defined = new Set(
+    sets.flatMap((set) =>
+      pairs(set).map((pair) => (attribute(pair, "name") ?? "").replaceAll("_", "-")),
+    ),
+  );
   const added: XmlElement[] = [];
   const add = (name: string, value: string, why: string): void => {
     if (defined.has(name)) return;
     added.push(makeNvpair("", name, value));
     notes.add(position, `${name} was not set: set to ${value} ${why}`);
   };
-  add("stonith-enabled", "false", "because that was Heartbeat's default; without fencing a lost node's resources are not safe to start elsewhere");
-  add("placement-strategy", "balanced", "so that idle spare nodes are chosen first, as Heartbeat's users expect");
+  add(
+    "stonith-enabled",
+    "false",
+    "because that was Heartbeat's default; without fencing a lost node's resources are not safe to start elsewhere",
+  );
+  add(
+    "placement-strategy",
+    "balanced",
+    "so that idle spare nodes are chosen first, as Heartbeat's users expect",
+  );
   if (added.length === 0) return config;
-  const target = sets.find((set) => attribute(set, "id") === "cib-bootstrap-options") ?? sets.find((set) => child(set, "rule") === null);
-  if (target !== undefined) return mapChildren(config, (set) => [set === target ? withChildren(set, [...set.children, ...added]) : set]);
-  const set: XmlElement = { name: "cluster_property_set", attributes: { id: "cib-bootstrap-options" }, children: added, place: null };
+  const target =
+    sets.find((set) => attribute(set, "id") === "cib-bootstrap-options") ??
+    sets.find((set) => child(set, "rule") === null);
+  if (target !== undefined)
+    return mapChildren(config, (set) => [
+      set === target ? withChildren(set, [...set.children, ...added]) : set,
+    ]);
+  const set: XmlElement = {
+    name: "cluster_property_set",
+    attributes: { id: "cib-bootstrap-options" },
+    children: added,
+    place: null,
+  };
   return withChildren(config, [...config.children, set]);
 }
 

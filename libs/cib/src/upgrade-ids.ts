@@ -35,14 +35,20 @@ function isValid(id: string): boolean {
 }
 
 function complete(element: XmlElement, parentId: string, ids: Ids): XmlElement {
-  const withId = definesId(element.name) && attribute(element, "id-ref") === null && element.name !== "operations" ? ownId(element, parentId, ids) : element;
+  const withId =
+    definesId(element.name) &&
+    attribute(element, "id-ref") === null &&
+    element.name !== "operations"
+      ? ownId(element, parentId, ids)
+      : element;
   const id = attribute(withId, "id") ?? parentId;
   return mapChildren(withId, (inner) => [complete(inner, id, ids)]);
 }
 
 function ownId(element: XmlElement, parentId: string, ids: Ids): XmlElement {
   const id = attribute(element, "id") ?? "";
-  const kept = KEPT.has(element.name) || (id !== "" && (!ids.repair || (isValid(id) && !ids.seen.has(id))));
+  const kept =
+    KEPT.has(element.name) || (id !== "" && (!ids.repair || (isValid(id) && !ids.seen.has(id))));
   if (kept) {
     ids.seen.add(id);
     return element;
@@ -52,17 +58,24 @@ function ownId(element: XmlElement, parentId: string, ids: Ids): XmlElement {
   ids.seen.add(made);
   const attributes: Record<string, string> = {};
   setAttribute(attributes, "id", made);
-  for (const name of Object.keys(element.attributes)) if (name !== "id") setAttribute(attributes, name, element.attributes[name] ?? "");
+  for (const name of Object.keys(element.attributes))
+    if (name !== "id") setAttribute(attributes, name, element.attributes[name] ?? "");
   return { ...element, attributes };
 }
 
 function proposal(element: XmlElement, id: string, parentId: string): string {
-  const own = id !== "" ? id : `${parentId}-${attribute(element, "name") ?? SHORT_NAMES.get(element.name) ?? element.name}`;
+  const own =
+    id !== ""
+      ? id
+      : `${parentId}-${attribute(element, "name") ?? SHORT_NAMES.get(element.name) ?? element.name}`;
   const valid = own.replace(/[^A-Za-z0-9._-]/g, "-");
   return isValid(valid) ? valid : `_${valid}`;
 }
 
-const SHORT_NAMES: ReadonlyMap<string, string> = new Map([["meta_attributes", "meta"], ["instance_attributes", "params"]]);
+const SHORT_NAMES: ReadonlyMap<string, string> = new Map([
+  ["meta_attributes", "meta"],
+  ["instance_attributes", "params"],
+]);
 
 function freeId(wanted: string, used: ReadonlySet<string>): string {
   let id = wanted;

@@ -20,7 +20,11 @@ const FAILURE_STICKINESS: OptionChange = {
   newValue: "1",
   why: "failures no longer lower scores; migration-threshold in rsc_defaults says after how many a resource moves",
 };
-const THRESHOLD: OptionChange = { name: null, to: "crm_config", why: "it had no effect; migration-threshold in rsc_defaults does this" };
+const THRESHOLD: OptionChange = {
+  name: null,
+  to: "crm_config",
+  why: "it had no effect; migration-threshold in rsc_defaults does this",
+};
 const NOTIFICATION: OptionChange = { name: null, to: "crm_config", why: "alerts do this" };
 
 function renamed(name: string): OptionChange {
@@ -40,7 +44,11 @@ export const CLUSTER_OPTION_CHANGES: ReadonlyMap<string, OptionChange> = new Map
     "default-resource-stickiness": STICKINESS,
     default_resource_stickiness: STICKINESS,
     election_timeout: renamed("election-timeout"),
-    "expected-quorum-votes": { name: null, to: "crm_config", why: "quorum follows from the nodes of the configuration" },
+    "expected-quorum-votes": {
+      name: null,
+      to: "crm_config",
+      why: "quorum follows from the nodes of the configuration",
+    },
     "is-managed-default": MANAGED,
     is_managed_default: MANAGED,
     no_quorum_policy: renamed("no-quorum-policy"),
@@ -70,7 +78,13 @@ export const PARAMETER_NAMES: ReadonlyMap<string, string> = new Map([
 
 /** Options of an operation that stood among its parameters. */
 export const OPERATION_PARAMETERS: ReadonlySet<string> = new Set([
-  "interval-origin", "start-delay", "enabled", "on-fail", "record-pending", "role", "timeout",
+  "interval-origin",
+  "start-delay",
+  "enabled",
+  "on-fail",
+  "record-pending",
+  "role",
+  "timeout",
 ]);
 
 /** Heartbeat 2.0: meta-attributes that stood among the parameters, by their old names. */
@@ -91,4 +105,10 @@ export const HEARTBEAT_META_NAMES: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** The same, with names that an agent might use too: among the parameters of a primitive they stay and are copied. */
-export const HEARTBEAT_SHARED_META_NAMES: ReadonlySet<string> = new Set(["priority", "notify", "ordered", "interleave", "collocated"]);
+export const HEARTBEAT_SHARED_META_NAMES: ReadonlySet<string> = new Set([
+  "priority",
+  "notify",
+  "ordered",
+  "interleave",
+  "collocated",
+]);

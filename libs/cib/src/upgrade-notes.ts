@@ -23,13 +23,17 @@ export function below(position: Position, element: XmlElement): Position {
 }
 
 /** Renames and drops attributes, keeping their order: null drops, an absent name stays. */
-export function renameAttributes(element: XmlElement, names: ReadonlyMap<string, string | null>): XmlElement {
+export function renameAttributes(
+  element: XmlElement,
+  names: ReadonlyMap<string, string | null>,
+): XmlElement {
   if (!Object.keys(element.attributes).some((name) => names.has(name))) return element;
   const attributes: Record<string, string> = {};
   for (const name of Object.keys(element.attributes)) {
     const target = names.has(name) ? names.get(name) : name;
     // A document that has both names keeps the first.
-    if (target !== null && target !== undefined && !Object.hasOwn(attributes, target)) setAttribute(attributes, target, element.attributes[name] ?? "");
+    if (target !== null && target !== undefined && !Object.hasOwn(attributes, target))
+      setAttribute(attributes, target, element.attributes[name] ?? "");
   }
   return { ...element, attributes };
 }
@@ -40,14 +44,23 @@ export function makeNvpair(id: string, name: string, value: string): XmlElement 
 }
 
 /** Changes the child of that name, when there is one. */
-export function mapChild(element: XmlElement, name: string, change: (child: XmlElement) => XmlElement): XmlElement {
+export function mapChild(
+  element: XmlElement,
+  name: string,
+  change: (child: XmlElement) => XmlElement,
+): XmlElement {
   return mapChildren(element, (inner) => (inner.name === name ? [change(inner)] : [inner]));
 }
 
 /** Every child becomes what `change` makes of it; the element itself is returned when nothing changed. */
-export function mapChildren(element: XmlElement, change: (child: XmlElement) => readonly XmlElement[]): XmlElement {
+export function mapChildren(
+  element: XmlElement,
+  change: (child: XmlElement) => readonly XmlElement[],
+): XmlElement {
   const children = element.children.flatMap(change);
-  const same = children.length === element.children.length && children.every((inner, at) => inner === element.children[at]);
+  const same =
+    children.length === element.children.length &&
+    children.every((inner, at) => inner === element.children[at]);
   return same ? element : { ...element, children };
 }
 
@@ -58,5 +71,7 @@ export function pairs(set: XmlElement): readonly XmlElement[] {
 
 /** True when some set of this kind below the element gives this name. */
 export function definesName(element: XmlElement, setName: string, name: string): boolean {
-  return element.children.some((set) => set.name === setName && pairs(set).some((pair) => attribute(pair, "name") === name));
+  return element.children.some(
+    (set) => set.name === setName && pairs(set).some((pair) => attribute(pair, "name") === name),
+  );
 }

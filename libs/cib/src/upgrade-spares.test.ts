@@ -23,7 +23,9 @@ function priorityOf({ cib }: LoadedCib, id: string): string | undefined {
 }
 
 const notes = ({ issues }: LoadedCib): string[] =>
-  issues.filter(({ message }) => message.startsWith("priority=")).map(({ path, message }) => `${path} ${message.replace(/:.*/, "")}`);
+  issues
+    .filter(({ message }) => message.startsWith("priority="))
+    .map(({ path, message }) => `${path} ${message.replace(/:.*/, "")}`);
 
 describe("fence devices of a Heartbeat 2 document are placed last", () => {
   test("by a priority below all others, and it is said", () => {
@@ -52,14 +54,25 @@ describe("fence devices of a Heartbeat 2 document are placed last", () => {
   });
 
   test("many devices are not all named", () => {
-    const rest = Array.from({ length: 7 }, (_, at) => `<primitive id="g${at}" class="stonith" type="external/ssh"/>`).join("");
+    const rest = Array.from(
+      { length: 7 },
+      (_, at) => `<primitive id="g${at}" class="stonith" type="external/ssh"/>`,
+    ).join("");
     expect(notes(load({ rest }))[0]).toMatch(/f1, f2, g0, g1, g2 and 4 more$/);
   });
 });
 
 test.each([
-  { what: "whose administrator chose another strategy", options: `<attributes><nvpair id="s" name="placement-strategy" value="default"/></attributes>`, schema: `have_quorum="true"` },
-  { what: "that is no Heartbeat 2 document", options: `<nvpair id="s" name="placement-strategy" value="balanced"/>`, schema: `validate-with="pacemaker-1.2"` },
+  {
+    what: "whose administrator chose another strategy",
+    options: `<attributes><nvpair id="s" name="placement-strategy" value="default"/></attributes>`,
+    schema: `have_quorum="true"`,
+  },
+  {
+    what: "that is no Heartbeat 2 document",
+    options: `<nvpair id="s" name="placement-strategy" value="balanced"/>`,
+    schema: `validate-with="pacemaker-1.2"`,
+  },
 ])("fence devices of a document $what keep their place", (given) => {
   const loaded = load(given);
   expect(attribute(loaded.cib.root, "validate-with")).toBe("pacemaker-3.9");

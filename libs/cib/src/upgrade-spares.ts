@@ -17,19 +17,27 @@ const NAMED_MAX = 5;
  * `upgraded`: what has become of the old document so far. A placement strategy of the administrator's own stays as it is,
  * and so do priorities of fence devices.
  */
-export function placeFenceDevicesLast(old: XmlElement, upgraded: XmlElement, notes: UpgradeNotes): XmlElement {
+export function placeFenceDevicesLast(
+  old: XmlElement,
+  upgraded: XmlElement,
+  notes: UpgradeNotes,
+): XmlElement {
   return mapChild(upgraded, "configuration", (configuration) => {
     if (!isBalanced(configuration)) return configuration;
     return mapChild(configuration, "resources", (resources) => {
-      const devices = resources.children.filter((resource) => isFencing(resource) && !hasPriority(resource));
+      const devices = resources.children.filter(
+        (resource) => isFencing(resource) && !hasPriority(resource),
+      );
       if (devices.length === 0) return resources;
       const priority = String(Math.min(0, ...priorities(resources)) - 1);
       notes.add(
         placeOf(old),
-        `priority=${priority} was set for ${namesOf(devices)}: fence devices get their place after everything else, so that a`
-          + " node with nothing but fence devices counts as an idle spare",
+        `priority=${priority} was set for ${namesOf(devices)}: fence devices get their place after everything else, so that a` +
+          " node with nothing but fence devices counts as an idle spare",
       );
-      return mapChildren(resources, (resource) => [devices.includes(resource) ? withPriority(resource, priority) : resource]);
+      return mapChildren(resources, (resource) => [
+        devices.includes(resource) ? withPriority(resource, priority) : resource,
+      ]);
     });
   });
 }
@@ -39,7 +47,9 @@ function placeOf(old: XmlElement): Position {
   const top: Position = { element: old, above: null };
   const configuration = child(old, "configuration");
   const resources = configuration === null ? null : child(configuration, "resources");
-  return configuration === null || resources === null ? top : below(below(top, configuration), resources);
+  return configuration === null || resources === null
+    ? top
+    : below(below(top, configuration), resources);
 }
 
 function withPriority(resource: XmlElement, priority: string): XmlElement {
@@ -49,8 +59,12 @@ function withPriority(resource: XmlElement, priority: string): XmlElement {
 
 function isBalanced(configuration: XmlElement): boolean {
   const sets = child(configuration, "crm_config")?.children ?? [];
-  const strategies = sets.flatMap(pairs).filter((pair) => attribute(pair, "name") === "placement-strategy");
-  return strategies.length > 0 && strategies.every((pair) => attribute(pair, "value") === "balanced");
+  const strategies = sets
+    .flatMap(pairs)
+    .filter((pair) => attribute(pair, "name") === "placement-strategy");
+  return (
+    strategies.length > 0 && strategies.every((pair) => attribute(pair, "value") === "balanced")
+  );
 }
 
 /** A fence device, or a clone or group of nothing else. */

@@ -29,12 +29,16 @@ export function upgradeCib(root: XmlElement): Upgraded {
   const heartbeat = isHeartbeat(root);
   const age = heartbeat ? 0 : schemaAge(schema);
   if (age === null) return { root, issues: unknownSchema(root, schema ?? "") };
-  if (schema === null && !heartbeat) notes.add({ element: root, above: null }, `no validate-with: read as ${SCHEMA_NAME}`);
+  if (schema === null && !heartbeat)
+    notes.add({ element: root, above: null }, `no validate-with: read as ${SCHEMA_NAME}`);
   let result = heartbeat ? upgradeHeartbeat(root, notes) : root;
   if (age < 2) result = upgradeAcls(result, notes);
   if (age < 3) result = upgradeOptionNames(result, notes);
   if (heartbeat) result = placeFenceDevicesLast(root, result, notes);
-  if (age < 3) result = mapChild(result, "configuration", (configuration) => completeIds(configuration, heartbeat));
+  if (age < 3)
+    result = mapChild(result, "configuration", (configuration) =>
+      completeIds(configuration, heartbeat),
+    );
   return { root: withAttribute(result, "validate-with", SCHEMA_NAME), issues: notes.issues() };
 }
 
@@ -52,6 +56,10 @@ const NEWEST_MINOR: Readonly<Record<number, number>> = { 0: 7, 1: 3, 2: 10, 3: 1
 
 function unknownSchema(root: XmlElement, schema: string): Issue[] {
   const issues = new IssueList();
-  issues.add("error", { element: root, above: null }, `validate-with="${schema}" is no schema of Heartbeat or Pacemaker up to ${SCHEMA_NAME}`);
+  issues.add(
+    "error",
+    { element: root, above: null },
+    `validate-with="${schema}" is no schema of Heartbeat or Pacemaker up to ${SCHEMA_NAME}`,
+  );
   return issues.list();
 }

@@ -165,7 +165,11 @@ function readDurationMs(text: string): number | null {
 }
 
 /** False when the part is none. */
-function addDurationPart(sums: { years: number; months: number; days: number; seconds: number }, part: string, inTime: boolean): boolean {
+function addDurationPart(
+  sums: { years: number; months: number; days: number; seconds: number },
+  part: string,
+  inTime: boolean,
+): boolean {
   const amount = Number(part.slice(0, -1));
   if (part.length < 2 || amount > INT32_MAX) return false;
   const unit = part.slice(-1);
@@ -182,5 +186,7 @@ function addDurationPart(sums: { years: number; months: number; days: number; se
 function daysOfYearsBefore(year: number): number {
   if (year < 1) return 0;
   const before = year - 1;
-  return before * 365 + Math.floor(before / 4) - Math.floor(before / 100) + Math.floor(before / 400);
+  return (
+    before * 365 + Math.floor(before / 4) - Math.floor(before / 100) + Math.floor(before / 400)
+  );
 }

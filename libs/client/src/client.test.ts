@@ -3,28 +3,85 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
-  Metadata, Server, ServerCredentials, status, type ServiceDefinition, type UntypedServiceImplementation,
+  Metadata,
+  Server,
+  ServerCredentials,
+  status,
+  type ServiceDefinition,
+  type UntypedServiceImplementation,
 } from "@grpc/grpc-js";
 import { type QuorateError, isQuorateError } from "@quorate/core";
 import {
-  CibServiceService, EventServiceService, PolicyServiceService, cibOperationFromProto, clusterEventToProto, clusterStatusToProto, decisionRecordToProto, fenceRecordToProto,
-  type CibServiceServer, type ClusterStatus, type EventServiceServer, type FenceRecord, type KeptDecision, type PolicyServiceServer,
+  CibServiceService,
+  EventServiceService,
+  PolicyServiceService,
+  cibOperationFromProto,
+  clusterEventToProto,
+  clusterStatusToProto,
+  decisionRecordToProto,
+  fenceRecordToProto,
+  type CibServiceServer,
+  type ClusterStatus,
+  type EventServiceServer,
+  type FenceRecord,
+  type KeptDecision,
+  type PolicyServiceServer,
 } from "@quorate/wire";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { connectClient, type QuorateClient } from "./index.ts";
 
 const clusterStatus: ClusterStatus = {
-  cluster: "c", stack: "NATS", node: "node1", atMs: 5, dc: "node1", haveQuorum: true, votes: { present: 2, expected: 3, needed: 2 },
-  featureLevel: 1, cibVersion: { adminEpoch: 0, epoch: 4, numUpdates: 2 }, lastChange: null,
-  options: { stonithEnabled: true, maintenanceMode: false, symmetricCluster: true, noQuorumPolicy: "stop" }, view: { id: 9, members: ["node1"] },
-  nodes: [], resources: [], failedOperations: [], failCounts: [], fencingHistory: [], pendingFencing: [], warnings: [], notes: [], pendingNodes: [], problems: [],
+  cluster: "c",
+  stack: "NATS",
+  node: "node1",
+  atMs: 5,
+  dc: "node1",
+  haveQuorum: true,
+  votes: { present: 2, expected: 3, needed: 2 },
+  featureLevel: 1,
+  cibVersion: { adminEpoch: 0, epoch: 4, numUpdates: 2 },
+  lastChange: null,
+  options: {
+    stonithEnabled: true,
+    maintenanceMode: false,
+    symmetricCluster: true,
+    noQuorumPolicy: "stop",
+  },
+  view: { id: 9, members: ["node1"] },
+  nodes: [],
+  resources: [],
+  failedOperations: [],
+  failCounts: [],
+  fencingHistory: [],
+  pendingFencing: [],
+  warnings: [],
+  notes: [],
+  pendingNodes: [],
+  problems: [],
 };
 const record: FenceRecord = {
-  fenceId: "f1", target: "node2", action: "off", gateway: "node1", device: "pdu", outcome: "succeeded", reason: "lost", detail: "", startedAtMs: 1,
+  fenceId: "f1",
+  target: "node2",
+  action: "off",
+  gateway: "node1",
+  device: "pdu",
+  outcome: "succeeded",
+  reason: "lost",
+  detail: "",
+  startedAtMs: 1,
   endedAtMs: 2,
 };
 
-const decision: KeptDecision = { id: 7, atMs: 5, trigger: "node2 was lost", transition: 3, actions: 4, fencing: ["node2"], digest: "ab", bytes: 99 };
+const decision: KeptDecision = {
+  id: 7,
+  atMs: 5,
+  trigger: "node2 was lost",
+  transition: 3,
+  actions: 4,
+  fencing: ["node2"],
+  digest: "ab",
+  bytes: 99,
+};
 
 /** Requests as the server got them. */
 const seen: unknown[] = [];
@@ -43,14 +100,25 @@ const policy: PolicyServiceServer = {
   confirmFence: (_, answer) => {
     const metadata = new Metadata();
     metadata.set("quorate-code", "QUORATE_UNSAFE");
-    metadata.set("quorate-details-bin", Buffer.from(JSON.stringify({ node: "node2", heardMs: 12, more: {} })));
+    metadata.set(
+      "quorate-details-bin",
+      Buffer.from(JSON.stringify({ node: "node2", heardMs: 12, more: {} })),
+    );
     answer({ code: status.FAILED_PRECONDITION, details: "node2 is heard", metadata });
   },
   fenceHistory: (_, answer) => answer(null, { records: [fenceRecordToProto(record)] }),
   rehearseFencing: (call, answer) => {
     seen.push(call.request);
-    const proof = { node: "node2", device: "pdu", gateway: "node1", isProven: true, detail: "power on" };
-    answer(null, { proofs: [proof, { node: "node3", isProven: false, detail: "no fence device" }] } as never);
+    const proof = {
+      node: "node2",
+      device: "pdu",
+      gateway: "node1",
+      isProven: true,
+      detail: "power on",
+    };
+    answer(null, {
+      proofs: [proof, { node: "node3", isProven: false, detail: "no fence device" }],
+    } as never);
   },
   cleanup: () => {}, // never answers
   setAttribute: (call, answer) => {
@@ -67,20 +135,32 @@ const policy: PolicyServiceServer = {
   },
   getDecision: (call, answer) => {
     seen.push(call.request);
-    answer(null, { decision: decisionRecordToProto({ ...decision, transition: null }), document: Buffer.from([1, 2]) });
+    answer(null, {
+      decision: decisionRecordToProto({ ...decision, transition: null }),
+      document: Buffer.from([1, 2]),
+    });
   },
 };
 const cib: CibServiceServer = {
   query: (call, answer) => {
     seen.push(call.request);
-    answer(null, { xml: "<cib/>", version: { adminEpoch: 1, epoch: 2, numUpdates: 3 }, haveQuorum: true, dc: null });
+    answer(null, {
+      xml: "<cib/>",
+      version: { adminEpoch: 1, epoch: 2, numUpdates: 3 },
+      haveQuorum: true,
+      dc: null,
+    });
   },
   apply: (call, answer) => {
     seen.push({ operation: cibOperationFromProto(call.request.operation), by: call.request.by });
     answer(null, { version: { adminEpoch: 1, epoch: 3, numUpdates: 0 } });
   },
   verify: (_, answer) =>
-    answer(null, { issues: [{ severity: 1, path: "/cib", place: { line: 2, column: 5 }, message: "expected </cib>" }] }),
+    answer(null, {
+      issues: [
+        { severity: 1, path: "/cib", place: { line: 2, column: 5 }, message: "expected </cib>" },
+      ],
+    }),
 };
 
 let folder: string;
@@ -91,7 +171,10 @@ beforeEach(async () => {
   seen.length = 0;
   folder = mkdtempSync(join(tmpdir(), "quorate-client-"));
   const address = `unix:${join(folder, "policy.sock")}`;
-  server = await serve(address, [[PolicyServiceService, policy], [CibServiceService, cib]]);
+  server = await serve(address, [
+    [PolicyServiceService, policy],
+    [CibServiceService, cib],
+  ]);
   client = connectClient({ address, limitsMs: { change: 1_000 } });
 });
 
@@ -105,15 +188,22 @@ describe("calls", () => {
   test("a policy-engine of an older version keeps no documents", async () => {
     expect(await client.getDocument("network")).toBeNull();
   });
-  test("status comes as it was given", async () => expect(await client.status()).toStrictEqual(clusterStatus));
+  test("status comes as it was given", async () =>
+    expect(await client.status()).toStrictEqual(clusterStatus));
 
   test("why: an absent node and an absent JSON form are null", async () => {
-    expect(await client.why({ resource: "server1" })).toStrictEqual({ lines: ["node2 was lost"], json: null });
+    expect(await client.why({ resource: "server1" })).toStrictEqual({
+      lines: ["node2 was lost"],
+      json: null,
+    });
     expect(seen).toStrictEqual([{ resource: "server1", node: null }]);
   });
 
   test("an outcome of fencing that this client does not know is unknown", async () => {
-    expect(await client.fenceNode({ node: "node2", action: "off", by: "root" })).toStrictEqual({ outcome: "unknown", detail: "d" });
+    expect(await client.fenceNode({ node: "node2", action: "off", by: "root" })).toStrictEqual({
+      outcome: "unknown",
+      detail: "d",
+    });
     expect(seen).toStrictEqual([{ node: "node2", action: 1, by: "root", unlessFenced: null }]);
   });
 
@@ -122,18 +212,37 @@ describe("calls", () => {
   test("an attribute is removed by null, and set to an empty text by an empty text", async () => {
     await client.setAttribute({ node: "node1", name: "a", value: null });
     await client.setAttribute({ node: "node1", name: "a", value: "" });
-    expect(seen).toStrictEqual([{ node: "node1", name: "a", value: null }, { node: "node1", name: "a", value: "" }]);
+    expect(seen).toStrictEqual([
+      { node: "node1", name: "a", value: null },
+      { node: "node1", name: "a", value: "" },
+    ]);
   });
 
   test("an alarm", async () => {
-    await client.raiseAlarm({ type: "resource.alarm", severity: "critical", message: "m", data: { ce: "node2" } });
+    await client.raiseAlarm({
+      type: "resource.alarm",
+      severity: "critical",
+      message: "m",
+      data: { ce: "node2" },
+    });
     expect(seen).toStrictEqual([
-      { type: "resource.alarm", severity: 4, node: null, resource: null, message: "m", data: new Map([["ce", "node2"]]) },
+      {
+        type: "resource.alarm",
+        severity: 4,
+        node: null,
+        resource: null,
+        message: "m",
+        data: new Map([["ce", "node2"]]),
+      },
     ]);
   });
 
   test("decisions: all of them, some, and one with its document", async () => {
-    expect(await client.listDecisions()).toStrictEqual({ decisions: [decision], node: "node1", dc: null });
+    expect(await client.listDecisions()).toStrictEqual({
+      decisions: [decision],
+      node: "node1",
+      dc: null,
+    });
     await client.listDecisions({ limit: 2 });
     const { decision: one, document } = await client.getDecision(7);
     expect(one).toStrictEqual({ ...decision, transition: null });
@@ -142,14 +251,30 @@ describe("calls", () => {
   });
 
   test("CIB: query, apply, verify", async () => {
-    const answer = { xml: "<cib/>", version: { adminEpoch: 1, epoch: 2, numUpdates: 3 }, dc: null, haveQuorum: true };
+    const answer = {
+      xml: "<cib/>",
+      version: { adminEpoch: 1, epoch: 2, numUpdates: 3 },
+      dc: null,
+      haveQuorum: true,
+    };
     expect(await client.cibQuery()).toStrictEqual(answer);
     await client.cibQuery("fencing-topology");
     const operation = { kind: "delete", section: "resources", xml: "<primitive id='a'/>" } as const;
-    expect(await client.cibApply(operation, "root@node1")).toStrictEqual({ version: { adminEpoch: 1, epoch: 3, numUpdates: 0 } });
-    expect(seen).toStrictEqual([{ section: 1, latest: false }, { section: 7, latest: false }, { operation, by: "root@node1" }]);
+    expect(await client.cibApply(operation, "root@node1")).toStrictEqual({
+      version: { adminEpoch: 1, epoch: 3, numUpdates: 0 },
+    });
+    expect(seen).toStrictEqual([
+      { section: 1, latest: false },
+      { section: 7, latest: false },
+      { operation, by: "root@node1" },
+    ]);
     expect(await client.cibVerify("<cib>")).toStrictEqual([
-      { severity: "error", path: "/cib", place: { line: 2, column: 5 }, message: "expected </cib>" },
+      {
+        severity: "error",
+        path: "/cib",
+        place: { line: 2, column: 5 },
+        message: "expected </cib>",
+      },
     ]);
   });
 });
@@ -157,11 +282,17 @@ describe("calls", () => {
 describe("failures", () => {
   test("the server's own code, text and details come through", async () => {
     const error = await errorOf(client.confirmFence({ node: "node2", by: "root" }));
-    expect([error.code, error.message, error.details]).toStrictEqual(["QUORATE_UNSAFE", "node2 is heard", { node: "node2", heardMs: 12 }]);
+    expect([error.code, error.message, error.details]).toStrictEqual([
+      "QUORATE_UNSAFE",
+      "node2 is heard",
+      { node: "node2", heardMs: 12 },
+    ]);
   });
 
   test("no answer within the time limit: QUORATE_TIMEOUT", async () => {
-    expect((await errorOf(client.cleanup({ resource: "a", by: "root" }))).code).toBe("QUORATE_TIMEOUT");
+    expect((await errorOf(client.cleanup({ resource: "a", by: "root" }))).code).toBe(
+      "QUORATE_TIMEOUT",
+    );
   });
 
   test("a server that goes away: QUORATE_DISCONNECTED", async () => {
@@ -179,7 +310,13 @@ describe("failures", () => {
   });
 
   test("a service that the server does not have: QUORATE_WIRE_INVALID", async () => {
-    const codes = new Promise<string>((resolve) => client.followEvents({ live: false, onEvent: () => {}, onError: (error) => resolve(error.code) }));
+    const codes = new Promise<string>((resolve) =>
+      client.followEvents({
+        live: false,
+        onEvent: () => {},
+        onError: (error) => resolve(error.code),
+      }),
+    );
     expect(await codes).toBe("QUORATE_WIRE_INVALID");
   });
 });
@@ -215,7 +352,15 @@ async function serveEvents(address: string, ids: readonly string[]): Promise<Ser
   const events: Pick<EventServiceServer, "follow"> = {
     follow(call) {
       for (const [index = 0, ordinal = 0] of ids.map((id) => id.split(".").map(Number))) {
-        const event = { type: "node.lost", severity: "info", atMs: 1, node: null, resource: null, message: "", data: {} } as const;
+        const event = {
+          type: "node.lost",
+          severity: "info",
+          atMs: 1,
+          node: null,
+          resource: null,
+          message: "",
+          data: {},
+        } as const;
         call.write({ event: clusterEventToProto({ ...event, index, ordinal }) });
       }
     },
@@ -223,11 +368,17 @@ async function serveEvents(address: string, ids: readonly string[]): Promise<Ser
   return serve(address, [[EventServiceService, events]]);
 }
 
-async function serve(address: string, services: readonly [ServiceDefinition, UntypedServiceImplementation][]): Promise<Server> {
+async function serve(
+  address: string,
+  services: readonly [ServiceDefinition, UntypedServiceImplementation][],
+): Promise<Server> {
   const started = new Server();
-  for (const [definition, implementation] of services) started.addService(definition, implementation);
+  for (const [definition, implementation] of services)
+    started.addService(definition, implementation);
   await new Promise<void>((resolve, reject) => {
-    started.bindAsync(address, ServerCredentials.createInsecure(), (error) => (error === null ? resolve() : reject(error)));
+    started.bindAsync(address, ServerCredentials.createInsecure(), (error) =>
+      error === null ? resolve() : reject(error),
+    );
   });
   return started;
 }

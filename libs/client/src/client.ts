@@ -6,10 +6,39 @@
 import type { ClusterEvent, EventSeverity, Issue, NodeName, ResourceId } from "@quorate/core";
 import { type RpcClientConstructor, createRpcClient, unaryCall } from "@quorate/runtime/rpc";
 import {
-  CibServiceClient, DocumentServiceClient, EventServiceClient, KeyServiceClient, type KeyProgress, LoginServiceClient, NotifyServiceClient, OperateServiceClient, PolicyServiceClient, type PreflightReport, PreflightServiceClient, RecoveryServiceClient, cibOperationToProto, cibSectionToProto, cibVersionFromProto,
-  clusterStatusFromProto, decisionRecordFromProto, eventSeverityToProto, fenceActionFromProto,
-  fenceActionToProto, fenceOutcomeFromProto, fenceRecordFromProto, issueFromProto, keyProgressFromProto, preflightReportFromProto,
-  type CibOperation, type CibSection, type CibVersion, type ClusterStatus, type FenceAction, type FenceOutcome, type FenceRecord, type KeptDecision,
+  CibServiceClient,
+  DocumentServiceClient,
+  EventServiceClient,
+  KeyServiceClient,
+  type KeyProgress,
+  LoginServiceClient,
+  NotifyServiceClient,
+  OperateServiceClient,
+  PolicyServiceClient,
+  type PreflightReport,
+  PreflightServiceClient,
+  RecoveryServiceClient,
+  cibOperationToProto,
+  cibSectionToProto,
+  cibVersionFromProto,
+  clusterStatusFromProto,
+  decisionRecordFromProto,
+  eventSeverityToProto,
+  fenceActionFromProto,
+  fenceActionToProto,
+  fenceOutcomeFromProto,
+  fenceRecordFromProto,
+  issueFromProto,
+  keyProgressFromProto,
+  preflightReportFromProto,
+  type CibOperation,
+  type CibSection,
+  type CibVersion,
+  type ClusterStatus,
+  type FenceAction,
+  type FenceOutcome,
+  type FenceRecord,
+  type KeptDecision,
   memberChangeToProto,
 } from "@quorate/wire";
 import { type DocumentCalls, documentCalls } from "./document-calls.ts";
@@ -87,12 +116,18 @@ export interface FencingProof {
 export interface QuorateClient extends DocumentCalls, LoginCalls, NotifyCalls, OperateCalls {
   status(): Promise<ClusterStatus>;
   /** Text for people, nearest cause first, and the same as JSON when the server gives it. */
-  why(request: { resource: ResourceId; node?: NodeName }): Promise<{ lines: readonly string[]; json: string | null }>;
+  why(request: {
+    resource: ResourceId;
+    node?: NodeName;
+  }): Promise<{ lines: readonly string[]; json: string | null }>;
   /**
    * What the node has now. With `latest` every change that was acknowledged before the call, on whichever
    * node, is in it: without a majority that is an error.
    */
-  cibQuery(section?: CibSection, options?: { readonly latest?: boolean }): Promise<{ xml: string; version: CibVersion; dc: NodeName | null; haveQuorum: boolean }>;
+  cibQuery(
+    section?: CibSection,
+    options?: { readonly latest?: boolean },
+  ): Promise<{ xml: string; version: CibVersion; dc: NodeName | null; haveQuorum: boolean }>;
   /** `by` names who asks, for the log and the events. */
   cibApply(operation: CibOperation, by: string): Promise<{ version: CibVersion }>;
   cibVerify(xml: string): Promise<readonly Issue[]>;
@@ -100,7 +135,11 @@ export interface QuorateClient extends DocumentCalls, LoginCalls, NotifyCalls, O
   fenceNode(request: FenceRequest): Promise<FenceAnswer>;
   confirmFence(request: { node: NodeName; by: string }): Promise<void>;
   /** Resolves when the change is in the log; a new node votes later, when it has all data. */
-  changeNode(request: { change: "add" | "remove" | "replace"; node: NodeName; by: string }): Promise<void>;
+  changeNode(request: {
+    change: "add" | "remove" | "replace";
+    node: NodeName;
+    by: string;
+  }): Promise<void>;
   /** Ends an upgrade; gives the feature level of the cluster. No node can go back to the old version. */
   finishUpgrade(request: { by: string }): Promise<number>;
   /** What `recover` would do on the node that is asked, and why it cannot now. By its unix socket only. */
@@ -124,7 +163,9 @@ export interface QuorateClient extends DocumentCalls, LoginCalls, NotifyCalls, O
   setAttribute(request: { node: NodeName; name: string; value: string | null }): Promise<void>;
   raiseAlarm(alarm: Alarm): Promise<void>;
   /** Decisions that the node kept while it was the DC, newest first. Without `limit`: all. */
-  listDecisions(request?: { limit?: number }): Promise<{ decisions: readonly KeptDecision[]; node: NodeName; dc: NodeName | null }>;
+  listDecisions(request?: {
+    limit?: number;
+  }): Promise<{ decisions: readonly KeptDecision[]; node: NodeName; dc: NodeName | null }>;
   /** `document`: zlib of JSON, `{ cib, outline }`; the CIB holds its secrets. */
   getDecision(id: number): Promise<{ decision: KeptDecision; document: Uint8Array }>;
   followEvents(options: FollowOptions): EventStream;
@@ -157,7 +198,8 @@ export interface Alarm {
 export function connectClient(options: ClientOptions): QuorateClient {
   const limits = { ...DEFAULT_LIMITS_MS, ...options.limitsMs };
   const { address, tls, proof } = options;
-  const open = <C>(Client: RpcClientConstructor<C>): C => createRpcClient(Client, address, tls, proof);
+  const open = <C>(Client: RpcClientConstructor<C>): C =>
+    createRpcClient(Client, address, tls, proof);
   const policy = open(PolicyServiceClient);
   const recovery = open(RecoveryServiceClient);
   const keys = open(KeyServiceClient);
@@ -196,7 +238,21 @@ export function connectClient(options: ClientOptions): QuorateClient {
 }
 
 type RecoveryCalls = Pick<QuorateClient, "planRecovery" | "recover">;
-type PolicyCalls = Omit<QuorateClient, "cibQuery" | "cibApply" | "cibVerify" | "followEvents" | "close" | "preflight" | "rotateKeys" | keyof RecoveryCalls | keyof DocumentCalls | keyof LoginCalls | keyof NotifyCalls | keyof OperateCalls>;
+type PolicyCalls = Omit<
+  QuorateClient,
+  | "cibQuery"
+  | "cibApply"
+  | "cibVerify"
+  | "followEvents"
+  | "close"
+  | "preflight"
+  | "rotateKeys"
+  | keyof RecoveryCalls
+  | keyof DocumentCalls
+  | keyof LoginCalls
+  | keyof NotifyCalls
+  | keyof OperateCalls
+>;
 
 function policyCalls(client: PolicyServiceClient, limits: CallLimits): PolicyCalls {
   return {
@@ -216,7 +272,12 @@ function policyCalls(client: PolicyServiceClient, limits: CallLimits): PolicyCal
       return { ...said, action: fenceActionFromProto(done) };
     },
     async changeNode({ change, node, by }) {
-      await unaryCall(client, "changeNode", { change: memberChangeToProto(change), node, by }, limits.change);
+      await unaryCall(
+        client,
+        "changeNode",
+        { change: memberChangeToProto(change), node, by },
+        limits.change,
+      );
     },
     async finishUpgrade({ by }) {
       return (await unaryCall(client, "finishUpgrade", { by }, limits.change)).featureLevel;
@@ -226,10 +287,16 @@ function policyCalls(client: PolicyServiceClient, limits: CallLimits): PolicyCal
     },
     async rehearseFencing({ device = null } = {}) {
       const { proofs } = await unaryCall(client, "rehearseFencing", { device }, limits.fence);
-      return proofs.map(({ device: id, gateway, ...proof }) => ({ ...proof, device: id ?? null, gateway: gateway ?? null }));
+      return proofs.map(({ device: id, gateway, ...proof }) => ({
+        ...proof,
+        device: id ?? null,
+        gateway: gateway ?? null,
+      }));
     },
     async fenceHistory({ node = null } = {}) {
-      return (await unaryCall(client, "fenceHistory", { node }, limits.read)).records.map(fenceRecordFromProto);
+      return (await unaryCall(client, "fenceHistory", { node }, limits.read)).records.map(
+        fenceRecordFromProto,
+      );
     },
     async cleanup({ resource, node = null, by }) {
       await unaryCall(client, "cleanup", { resource, node, by }, limits.change);
@@ -238,11 +305,23 @@ function policyCalls(client: PolicyServiceClient, limits: CallLimits): PolicyCal
       await unaryCall(client, "setAttribute", { node, name, value }, limits.change);
     },
     async raiseAlarm({ type, severity, node = null, resource = null, message, data }) {
-      const request = { type, severity: eventSeverityToProto(severity), node, resource, message, data: new Map(Object.entries(data)) };
+      const request = {
+        type,
+        severity: eventSeverityToProto(severity),
+        node,
+        resource,
+        message,
+        data: new Map(Object.entries(data)),
+      };
       await unaryCall(client, "raiseAlarm", request, limits.change);
     },
     async listDecisions({ limit = 0 } = {}) {
-      const { decisions, node, dc } = await unaryCall(client, "listDecisions", { limit }, limits.read);
+      const { decisions, node, dc } = await unaryCall(
+        client,
+        "listDecisions",
+        { limit },
+        limits.read,
+      );
       return { decisions: decisions.map(decisionRecordFromProto), node, dc: dc ?? null };
     },
     async getDecision(id) {
@@ -273,20 +352,35 @@ function keyCalls(client: KeyServiceClient, limits: CallLimits): Pick<QuorateCli
   };
 }
 
-function cibCalls(client: CibServiceClient, limits: CallLimits): Pick<QuorateClient, "cibQuery" | "cibApply" | "cibVerify"> {
+function cibCalls(
+  client: CibServiceClient,
+  limits: CallLimits,
+): Pick<QuorateClient, "cibQuery" | "cibApply" | "cibVerify"> {
   return {
     async cibQuery(section = "all", { latest = false } = {}) {
       const request = { section: cibSectionToProto(section), latest };
       const limit = latest ? limits.change : limits.read;
-      const { xml, version, dc, haveQuorum } = await unaryCall(client, "query", request, limit, "cibQuery");
+      const { xml, version, dc, haveQuorum } = await unaryCall(
+        client,
+        "query",
+        request,
+        limit,
+        "cibQuery",
+      );
       return { xml, version: cibVersionFromProto(version), dc: dc ?? null, haveQuorum };
     },
     async cibApply(operation, by) {
       const request = { operation: cibOperationToProto(operation), by };
-      return { version: cibVersionFromProto((await unaryCall(client, "apply", request, limits.change, "cibApply")).version) };
+      return {
+        version: cibVersionFromProto(
+          (await unaryCall(client, "apply", request, limits.change, "cibApply")).version,
+        ),
+      };
     },
     async cibVerify(xml) {
-      return (await unaryCall(client, "verify", { xml }, limits.read, "cibVerify")).issues.map(issueFromProto);
+      return (await unaryCall(client, "verify", { xml }, limits.read, "cibVerify")).issues.map(
+        issueFromProto,
+      );
     },
   };
 }

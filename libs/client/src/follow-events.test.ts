@@ -2,7 +2,11 @@
 import { EventEmitter } from "node:events";
 import type { ClientReadableStream } from "@grpc/grpc-js";
 import { QuorateError, type ClusterEvent } from "@quorate/core";
-import { clusterEventToProto, type FollowRequestProto, type FollowResponseProto } from "@quorate/wire";
+import {
+  clusterEventToProto,
+  type FollowRequestProto,
+  type FollowResponseProto,
+} from "@quorate/wire";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { followEvents, type EventStream } from "./follow-events.ts";
 
@@ -40,7 +44,10 @@ beforeEach(() => {
 });
 afterEach(() => void vi.useRealTimers());
 
-function follow(options: { live: boolean; from?: { index: number; ordinal: number } }): EventStream {
+function follow(options: {
+  live: boolean;
+  from?: { index: number; ordinal: number };
+}): EventStream {
   const open = (request: FollowRequestProto): ClientReadableStream<FollowResponseProto> => {
     wires.push(new Wire(request));
     return wires.at(-1) as unknown as ClientReadableStream<FollowResponseProto>;
@@ -48,7 +55,8 @@ function follow(options: { live: boolean; from?: { index: number; ordinal: numbe
   return followEvents(open, {
     ...options,
     onEvent: (event) => void seen.push(`${event.index}.${event.ordinal}`),
-    onError: (error, willRetry) => void errors.push(`${error.code} ${willRetry ? "retry" : "over"}`),
+    onError: (error, willRetry) =>
+      void errors.push(`${error.code} ${willRetry ? "retry" : "over"}`),
   });
 }
 
@@ -116,7 +124,12 @@ test("an event that cannot be read ends the stream: it must not be passed over",
   wire(0).send("9.0");
   await stream.ended;
   vi.advanceTimersByTime(60_000);
-  expect([seen, errors, wires.length, wire(0).cancelled]).toStrictEqual([[], ["QUORATE_WIRE_INVALID over"], 1, true]);
+  expect([seen, errors, wires.length, wire(0).cancelled]).toStrictEqual([
+    [],
+    ["QUORATE_WIRE_INVALID over"],
+    1,
+    true,
+  ]);
 });
 
 test("an error and the end that follows it count once", () => {
@@ -140,7 +153,17 @@ test.each(["open", "waiting"])("after close nothing comes any more (%s)", async 
 
 function eventOf(id: string): ClusterEvent {
   const [index = 0, ordinal = 0] = id.split(".").map(Number);
-  return { index, ordinal, type: "node.lost", severity: "info", atMs: 1, node: null, resource: null, message: "", data: {} };
+  return {
+    index,
+    ordinal,
+    type: "node.lost",
+    severity: "info",
+    atMs: 1,
+    node: null,
+    resource: null,
+    message: "",
+    data: {},
+  };
 }
 
 test("a reader is told once that events before one may be gone", () => {

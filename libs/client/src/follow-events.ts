@@ -3,9 +3,21 @@
  * Events come in order; a repeat (the server may send one twice) is dropped, so `onEvent` sees each once in the life of this object.
  */
 import type { ClientReadableStream } from "@grpc/grpc-js";
-import { QUORATE_ERRORS, QuorateError, err, ok, type ClusterEvent, type LogIndex, type Result } from "@quorate/core";
+import {
+  QUORATE_ERRORS,
+  QuorateError,
+  err,
+  ok,
+  type ClusterEvent,
+  type LogIndex,
+  type Result,
+} from "@quorate/core";
 import { quorateErrorOf } from "@quorate/runtime/rpc";
-import { clusterEventFromProto, type FollowRequestProto, type FollowResponseProto } from "@quorate/wire";
+import {
+  clusterEventFromProto,
+  type FollowRequestProto,
+  type FollowResponseProto,
+} from "@quorate/wire";
 
 /** The last event that somebody has; `{ index: 0, ordinal: 0 }`: none. */
 export interface EventPosition {
@@ -69,7 +81,10 @@ export function followEvents(open: OpenStream, options: FollowOptions): EventStr
         options.onEvent(event);
       },
       end() {
-        if (options.live) broken(new QuorateError("QUORATE_DISCONNECTED", "follow events: the server ended the stream"));
+        if (options.live)
+          broken(
+            new QuorateError("QUORATE_DISCONNECTED", "follow events: the server ended the stream"),
+          );
         else finish();
       },
       broken,
@@ -92,7 +107,10 @@ interface EventReader {
 }
 
 /** Calls `end` or `broken` once, whichever comes first, and nothing after the returned function was called. */
-function readEvents(stream: ClientReadableStream<FollowResponseProto>, reader: EventReader): () => void {
+function readEvents(
+  stream: ClientReadableStream<FollowResponseProto>,
+  reader: EventReader,
+): () => void {
   let over = false;
   const broken = (cause: unknown): void => {
     if (over) return;
@@ -128,5 +146,8 @@ function readEvent(message: FollowResponseProto): Result<ClusterEvent, unknown> 
 }
 
 function isAfter(event: ClusterEvent, position: EventPosition): boolean {
-  return event.index > position.index || (event.index === position.index && event.ordinal > position.ordinal);
+  return (
+    event.index > position.index ||
+    (event.index === position.index && event.ordinal > position.ordinal)
+  );
 }

@@ -32,7 +32,8 @@ function newestOperation(history: XmlElement): XmlElement | undefined {
 export function activeOn(replica: Replica, resource: ResourceId): NodeName[] {
   return [...replica.nodes.keys()].filter((node) => {
     const state = nodeState(replica.cib, node);
-    const history = state === null ? undefined : historyOf(state).find((e) => attribute(e, "id") === resource);
+    const history =
+      state === null ? undefined : historyOf(state).find((e) => attribute(e, "id") === resource);
     return history !== undefined && isActive(history);
   });
 }

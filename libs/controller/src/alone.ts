@@ -75,17 +75,38 @@ export class Alone {
     const due = this.#hadQuorum || time.nowMs - this.#startedAtMs > this.#config.graceMs;
     this.#repeat(time);
     if (due) this.#endItself(cib, isThisLife, time);
-    if (!due || this.#settled || this.#token !== null || this.#walk !== null || time.nowMs < this.#notBeforeMs) return false;
+    if (
+      !due ||
+      this.#settled ||
+      this.#token !== null ||
+      this.#walk !== null ||
+      time.nowMs < this.#notBeforeMs
+    )
+      return false;
     if (FREEZING.has(clusterWord(cib, "no-quorum-policy"))) {
       this.#settled = true;
-      this.#effects.push({ kind: "log", level: "warn", message: "no connected quorum: this node's resources stay as they are (no-quorum-policy)", fields: {} });
+      this.#effects.push({
+        kind: "log",
+        level: "warn",
+        message: "no connected quorum: this node's resources stay as they are (no-quorum-policy)",
+        fields: {},
+      });
       return false;
     }
     this.#token = token;
     this.#lookAgain = false;
-    const known = withResults(withoutPrivateAttributes(cib), this.#config.node, this.#activated.values());
+    const known = withResults(
+      withoutPrivateAttributes(cib),
+      this.#config.node,
+      this.#activated.values(),
+    );
     const root = { ...known.root, attributes: { ...known.root.attributes, "have-quorum": "0" } };
-    this.#effects.push({ kind: "log", level: "warn", message: "no connected quorum: acting alone on this node's resources", fields: {} });
+    this.#effects.push({
+      kind: "log",
+      level: "warn",
+      message: "no connected quorum: acting alone on this node's resources",
+      fields: {},
+    });
     this.#effects.push({ kind: "schedule", token, cib: { ...known, root }, wallMs: time.wallMs });
     return true;
   }
@@ -109,7 +130,12 @@ export class Alone {
     if (token !== this.#token) return;
     this.#token = null;
     this.#notBeforeMs = time.nowMs + this.#config.retryMs;
-    this.#effects.push({ kind: "log", level: "error", message: "the scheduler gave no decision for this node alone", fields: { why } });
+    this.#effects.push({
+      kind: "log",
+      level: "error",
+      message: "the scheduler gave no decision for this node alone",
+      fields: { why },
+    });
   }
 
   /** Every result of this node's executor, with quorum and without. */
@@ -127,7 +153,12 @@ export class Alone {
     // Nothing runs here for a fence device
     const isLeft = result.status !== "cancelled" && isFailure(result) && agent.class !== "stonith";
     if (isLeft) this.#selfFencing.failed(`the ${task} of ${resource} failed`);
-    this.#perform(result.status === "cancelled" || isFailure(result) ? walk.failed(id, `${result.status}, rc ${result.rc}`) : walk.succeeded(id), time);
+    this.#perform(
+      result.status === "cancelled" || isFailure(result)
+        ? walk.failed(id, `${result.status}, rc ${result.rc}`)
+        : walk.succeeded(id),
+      time,
+    );
   }
 
   /** An operation that the executor has already is not run twice by this: it knows it by its transition key, and answers again. */
@@ -139,7 +170,8 @@ export class Alone {
   #perform(effects: readonly WalkEffect[], time: Time): void {
     for (const effect of effects) {
       if (effect.kind === "ended") this.#finish(effect.outcome, time);
-      else if (effect.action.task === "cancel") this.#perform(this.#walk?.succeeded(effect.action.id) ?? [], time); // the stop ends recurring operations itself
+      else if (effect.action.task === "cancel")
+        this.#perform(this.#walk?.succeeded(effect.action.id) ?? [], time); // the stop ends recurring operations itself
       else this.#ask(effect.action, time);
     }
   }

@@ -18,47 +18,105 @@ import { dropRecurring, isStateless, recordResult } from "./history.ts";
 import type { Applied, Displaced, EventDraft, Replica } from "./replica.ts";
 import { configuredId, resourceIndex } from "./resource-index.ts";
 import { forgetFailures, noteResult } from "./restart-pause.ts";
-import { changeNodeState, changeResourceHistory, historyOf, nodeState, transientAttributes, withHistory, withTransientAttributes } from "./status-section.ts";
+import {
+  changeNodeState,
+  changeResourceHistory,
+  historyOf,
+  nodeState,
+  transientAttributes,
+  withHistory,
+  withTransientAttributes,
+} from "./status-section.ts";
 
-export function applyResults(replica: Replica, command: Extract<Command, { kind: "results" }>): Applied {
+export function applyResults(
+  replica: Replica,
+  command: Extract<Command, { kind: "results" }>,
+): Applied {
   const record = replica.nodes.get(command.node);
   if (record === undefined || record.session !== command.session) {
-    return { events: [], error: { code: "QUORATE_UNSAFE", message: `results of ${command.node} are of a session that was replaced` } };
+    return {
+      events: [],
+      error: {
+        code: "QUORATE_UNSAFE",
+        message: `results of ${command.node} are of a session that was replaced`,
+      },
+    };
   }
   if (command.reportSequence <= record.reportSequence) return { events: [], error: null };
-  const fresh = command.results.slice(-Math.min(command.results.length, command.reportSequence - record.reportSequence));
+  const fresh = command.results.slice(
+    -Math.min(command.results.length, command.reportSequence - record.reportSequence),
+  );
   replica.nodes.set(command.node, { ...record, reportSequence: command.reportSequence });
-  const events = fresh.flatMap((result) => applyResult(replica, command.node, result, command.atMs));
+  const events = fresh.flatMap((result) =>
+    applyResult(replica, command.node, result, command.atMs),
+  );
   return { events, error: null };
 }
 
-function applyResult(replica: Replica, node: NodeName, result: OperationResult, atMs: WallMs): EventDraft[] {
+function applyResult(
+  replica: Replica,
+  node: NodeName,
+  result: OperationResult,
+  atMs: WallMs,
+): EventDraft[] {
   const { resource, task, intervalMs } = result.operation;
   if (result.status === "cancelled") {
-    if (intervalMs > 0) replica.cib = changeNodeState(replica.cib, node, (state) => changeResourceHistory(state, resource, (history) => (history === null ? null : dropRecurring(history, task, intervalMs))));
+    if (intervalMs > 0)
+      replica.cib = changeNodeState(replica.cib, node, (state) =>
+        changeResourceHistory(state, resource, (history) =>
+          history === null ? null : dropRecurring(history, task, intervalMs),
+        ),
+      );
     return [];
   }
   if (isStateless(result)) {
-    return isFailure(result) ? [failureEvent(replica, node, result, { severity: "warning", atMs })] : [];
+    return isFailure(result)
+      ? [failureEvent(replica, node, result, { severity: "warning", atMs })]
+      : [];
   }
-  replica.cib = changeNodeState(replica.cib, node, (state) => changeResourceHistory(state, resource, (history) => recordResult(history, result)));
+  replica.cib = changeNodeState(replica.cib, node, (state) =>
+    changeResourceHistory(state, resource, (history) => recordResult(history, result)),
+  );
   noteResult(replica, result, { node, atMs, failed: isFailure(result) });
   if (isFailure(result)) return [countFailure(replica, node, result, atMs)];
   const events: EventDraft[] = [];
-  const past: Readonly<Record<string, "started" | "stopped" | "promoted" | "demoted" | "migrated">> = { start: "started", stop: "stopped", promote: "promoted", demote: "demoted", migrate_from: "migrated" };
+  const past: Readonly<
+    Record<string, "started" | "stopped" | "promoted" | "demoted" | "migrated">
+  > = {
+    start: "started",
+    stop: "stopped",
+    promote: "promoted",
+    demote: "demoted",
+    migrate_from: "migrated",
+  };
   const word = past[task];
-  if (word !== undefined) events.push(draft(`resource.${word}`, "info", atMs, `${resource} ${word} on ${node}`, { node, resource, data: { execMs: String(result.execMs) } }));
+  if (word !== undefined)
+    events.push(
+      draft(`resource.${word}`, "info", atMs, `${resource} ${word} on ${node}`, {
+        node,
+        resource,
+        data: { execMs: String(result.execMs) },
+      }),
+    );
   if (task === "start") events.push(...completeFailover(replica, resource, { node, atMs }));
   return events;
 }
 
 /** Fail counts live in transient attributes, as Pacemaker keeps them (`fail-count-RSC#TASK_INTERVAL`); an instance that is unique has its own. */
-function countFailure(replica: Replica, node: NodeName, result: OperationResult, atMs: WallMs): EventDraft {
+function countFailure(
+  replica: Replica,
+  node: NodeName,
+  result: OperationResult,
+  atMs: WallMs,
+): EventDraft {
   const { resource, task, intervalMs } = result.operation;
   const key = `${resource}#${task}_${intervalMs}`;
   replica.cib = changeNodeState(replica.cib, node, (state) => {
     const values = new Map(transientAttributes(state));
-    values.set(`fail-count-${key}`, failCountAfter(replica.cib, task, values.get(`fail-count-${key}`) ?? null));
+    values.set(
+      `fail-count-${key}`,
+      failCountAfter(replica.cib, task, values.get(`fail-count-${key}`) ?? null),
+    );
     values.set(`last-failure-${key}`, String(Math.floor(atMs / 1000)));
     return withTransientAttributes(state, values);
   });
@@ -87,7 +145,11 @@ function wordsFor({ status, execMs, rc, exitReason }: OperationResult): string {
 }
 
 /** When everything of a group that lost its node runs again on one node, the failover is over. */
-function completeFailover(replica: Replica, resource: ResourceId, { node, atMs }: { node: NodeName; atMs: WallMs }): EventDraft[] {
+function completeFailover(
+  replica: Replica,
+  resource: ResourceId,
+  { node, atMs }: { node: NodeName; atMs: WallMs },
+): EventDraft[] {
   const index = resourceIndex(replica);
   const top = index.topOf.get(configuredId(resource));
   const displaced = top === undefined ? undefined : replica.displaced.get(top);
@@ -99,7 +161,18 @@ function completeFailover(replica: Replica, resource: ResourceId, { node, atMs }
   replica.displaced.delete(top);
   const elapsedMs = atMs - displaced.sinceMs;
   const message = `${top} runs on ${node} again, ${elapsedMs} ms after ${displaced.from} was declared lost`;
-  return [draft("group.failover-completed", "warning", atMs, message, { node, resource: top, data: { from: displaced.from, to: node, elapsedMs: String(elapsedMs), ...phasesOf(replica, displaced, atMs) } })];
+  return [
+    draft("group.failover-completed", "warning", atMs, message, {
+      node,
+      resource: top,
+      data: {
+        from: displaced.from,
+        to: node,
+        elapsedMs: String(elapsedMs),
+        ...phasesOf(replica, displaced, atMs),
+      },
+    }),
+  ];
 }
 
 type Phases = Pick<
@@ -111,8 +184,7 @@ type Phases = Pick<
 function phasesOf({ fences, nodes }: Replica, displaced: Displaced, atMs: WallMs): Phases {
   const { from, sinceMs, silentMs } = displaced;
   const done = fences.findLast(
-    ({ target, outcome, action }) =>
-      target === from && outcome === "succeeded" && action !== "on",
+    ({ target, outcome, action }) => target === from && outcome === "succeeded" && action !== "on",
   );
   const offAtMs = Math.max(sinceMs, done?.endedAtMs ?? sinceMs);
   const isOfThisLoss = offAtMs > sinceMs;
@@ -125,24 +197,48 @@ function phasesOf({ fences, nodes }: Replica, displaced: Displaced, atMs: WallMs
 }
 
 /** History and fail counts are forgotten; the scheduler then probes again. Instances of a clone go by the name of what is cloned. */
-export function applyCleanup(replica: Replica, command: Extract<Command, { kind: "cleanup" }>): Applied {
+export function applyCleanup(
+  replica: Replica,
+  command: Extract<Command, { kind: "cleanup" }>,
+): Applied {
   const { resource, node, by, atMs } = command;
   const configured = resourceIndex(replica).primitivesOf.get(resource);
-  const isMeant = (id: ResourceId): boolean => id === resource || (configured?.includes(configuredId(id)) ?? false);
+  const isMeant = (id: ResourceId): boolean =>
+    id === resource || (configured?.includes(configuredId(id)) ?? false);
   const nodes = node === null ? [...replica.nodes.keys()] : [node];
-  if (nodes.some((name) => !replica.nodes.has(name))) return { events: [], error: { code: "QUORATE_NOT_FOUND", message: `no node ${node}` } };
-  const known = configured !== undefined || [...replica.nodes.keys()].some((name) => historyIds(replica, name).includes(resource));
-  if (!known) return { events: [], error: { code: "QUORATE_NOT_FOUND", message: `no resource ${resource}` } };
+  if (nodes.some((name) => !replica.nodes.has(name)))
+    return { events: [], error: { code: "QUORATE_NOT_FOUND", message: `no node ${node}` } };
+  const known =
+    configured !== undefined ||
+    [...replica.nodes.keys()].some((name) => historyIds(replica, name).includes(resource));
+  if (!known)
+    return { events: [], error: { code: "QUORATE_NOT_FOUND", message: `no resource ${resource}` } };
   forgetFailures(replica, isMeant, node);
   for (const name of nodes) {
     if (nodeState(replica.cib, name) === null) continue;
     replica.cib = changeNodeState(replica.cib, name, (state) => {
       const after = withoutHistory(state, isMeant);
-      return withTransientAttributes(after, new Map([...transientAttributes(after)].filter(([attributeName]) => !isMeant(failedResource(attributeName) ?? ""))));
+      return withTransientAttributes(
+        after,
+        new Map(
+          [...transientAttributes(after)].filter(
+            ([attributeName]) => !isMeant(failedResource(attributeName) ?? ""),
+          ),
+        ),
+      );
     });
   }
   const where = node === null ? "all nodes" : node;
-  return { events: [draft("resource.cleaned-up", "info", atMs, `${by} cleaned up ${resource} on ${where}`, { resource, ...(node === null ? {} : { node }), data: {} })], error: null };
+  return {
+    events: [
+      draft("resource.cleaned-up", "info", atMs, `${by} cleaned up ${resource} on ${where}`, {
+        resource,
+        ...(node === null ? {} : { node }),
+        data: {},
+      }),
+    ],
+    error: null,
+  };
 }
 
 function historyIds(replica: Replica, node: NodeName): ResourceId[] {
@@ -161,10 +257,18 @@ function failedResource(attributeName: string): ResourceId | null {
   return /^(?:fail-count|last-failure)-(.+)#[^#]*$/.exec(attributeName)?.[1] ?? null;
 }
 
-export function setTransientAttribute(replica: Replica, command: Extract<Command, { kind: "attribute" }>): Applied {
-  if (!replica.nodes.has(command.node)) return { events: [], error: { code: "QUORATE_NOT_FOUND", message: `no node ${command.node}` } };
+export function setTransientAttribute(
+  replica: Replica,
+  command: Extract<Command, { kind: "attribute" }>,
+): Applied {
+  if (!replica.nodes.has(command.node))
+    return { events: [], error: { code: "QUORATE_NOT_FOUND", message: `no node ${command.node}` } };
   const state = nodeState(replica.cib, command.node);
-  if (state === null || attribute(state, "in_ccm") === null) return { events: [], error: { code: "QUORATE_NOT_FOUND", message: `${command.node} was never seen` } };
+  if (state === null || attribute(state, "in_ccm") === null)
+    return {
+      events: [],
+      error: { code: "QUORATE_NOT_FOUND", message: `${command.node} was never seen` },
+    };
   const former = transientAttributes(state).get(command.name) ?? null;
   replica.cib = changeNodeState(replica.cib, command.node, (before) => {
     const values = new Map(transientAttributes(before));

@@ -23,10 +23,12 @@ import { type Applied, type EventDraft, REQUESTS_REMEMBERED_MAX, type Replica } 
 export function applyCommand(replica: Replica, index: LogIndex, command: Command): CommandOutcome {
   replica.applied = index;
   const requestId = "requestId" in command ? command.requestId : null;
-  if (requestId !== null && replica.requests.has(requestId)) return { index, error: replica.requests.get(requestId)!, events: [] };
+  if (requestId !== null && replica.requests.has(requestId))
+    return { index, error: replica.requests.get(requestId)!, events: [] };
   const { events: drafts, error } = dispatch(replica, index, command);
   // A refused initial document may be mended and proposed again; for all others the first outcome stands.
-  if (requestId !== null && (requestId !== INITIAL_CIB_REQUEST || error === null)) remember(replica, requestId, error);
+  if (requestId !== null && (requestId !== INITIAL_CIB_REQUEST || error === null))
+    remember(replica, requestId, error);
   const placed = (draft: EventDraft, ordinal: number): ClusterEvent =>
     withIncident(replica, withGroup(replica, { index, ordinal, ...draft }));
   const events = drafts.map(placed);
@@ -62,7 +64,10 @@ function dispatch(replica: Replica, index: LogIndex, command: Command): Applied 
       return setTransientAttribute(replica, command);
     case "alarm":
       noteReach(replica, command);
-      return { events: keepDeadLetter(replica, index, command) ? [] : [eventOf(command)], error: null };
+      return {
+        events: keepDeadLetter(replica, index, command) ? [] : [eventOf(command)],
+        error: null,
+      };
     case "members":
       return applyMembers(replica, index, command);
     case "featureLevel":
@@ -84,7 +89,11 @@ function eventOf(alarm: Extract<Command, { kind: "alarm" }>): EventDraft {
 /** A cursor only moves forward. */
 function applyCursor(replica: Replica, command: Extract<Command, { kind: "cursor" }>): Applied {
   const before = replica.cursors.get(command.recipient);
-  if (before === undefined || before.index < command.index || (before.index === command.index && before.ordinal < command.ordinal)) {
+  if (
+    before === undefined ||
+    before.index < command.index ||
+    (before.index === command.index && before.ordinal < command.ordinal)
+  ) {
     replica.cursors.set(command.recipient, { index: command.index, ordinal: command.ordinal });
   }
   return { events: [], error: null };
@@ -92,5 +101,6 @@ function applyCursor(replica: Replica, command: Extract<Command, { kind: "cursor
 
 function remember(replica: Replica, requestId: string, error: CommandOutcome["error"]): void {
   replica.requests.set(requestId, error);
-  if (replica.requests.size > REQUESTS_REMEMBERED_MAX) replica.requests.delete(replica.requests.keys().next().value!);
+  if (replica.requests.size > REQUESTS_REMEMBERED_MAX)
+    replica.requests.delete(replica.requests.keys().next().value!);
 }

@@ -73,7 +73,13 @@ export class Bootstrap {
   readonly #heard = new Map<NodeName, Hello>();
 
   /** `hash`: any stable digest; names the cluster after its roster. */
-  constructor(options: { node: NodeName; voters: readonly NodeName[]; configHash: string; identity: StoredIdentity; hash: (text: string) => string }) {
+  constructor(options: {
+    node: NodeName;
+    voters: readonly NodeName[];
+    configHash: string;
+    identity: StoredIdentity;
+    hash: (text: string) => string;
+  }) {
     this.#node = options.node;
     this.#voters = [...options.voters].sort();
     this.#configHash = options.configHash;
@@ -91,7 +97,8 @@ export class Bootstrap {
   }
 
   hello(): Hello {
-    const { storeId, clusterUuid, roster, foundingLevel, learners, changedAt, founders } = this.#identity;
+    const { storeId, clusterUuid, roster, foundingLevel, learners, changedAt, founders } =
+      this.#identity;
     return {
       node: this.#node,
       storeId,
@@ -128,17 +135,28 @@ export class Bootstrap {
     const [found] = running;
     if (found !== undefined) return this.#join(running.find((hello) => this.#isIn(hello)) ?? found);
     const missing = this.#voters.filter((node) => node !== this.#node && !this.#heard.has(node));
-    if (missing.length > 0) return { kind: "waiting", why: `first start: not heard yet: ${missing.join(", ")}` };
-    const other = [...this.#heard.values()].filter(({ configHash }) => configHash !== this.#configHash).map(({ node }) => node);
-    if (other.length > 0) return { kind: "waiting", why: `first start: another node list or cluster name on ${other.sort().join(", ")}; make the configurations equal` };
+    if (missing.length > 0)
+      return { kind: "waiting", why: `first start: not heard yet: ${missing.join(", ")}` };
+    const other = [...this.#heard.values()]
+      .filter(({ configHash }) => configHash !== this.#configHash)
+      .map(({ node }) => node);
+    if (other.length > 0)
+      return {
+        kind: "waiting",
+        why: `first start: another node list or cluster name on ${other.sort().join(", ")}; make the configurations equal`,
+      };
     // An empty store and a shortened list would make a second cluster beside the real one
     if (strangers.length > 0) return { kind: "waiting", why: unlisted(strangers) };
     if (!listened) return { kind: "waiting", why: "first start: listening for other nodes" };
     const roster: Record<NodeName, string> = {};
-    for (const node of this.#voters) roster[node] = node === this.#node ? this.#identity.storeId : this.#heard.get(node)!.storeId;
+    for (const node of this.#voters)
+      roster[node] = node === this.#node ? this.#identity.storeId : this.#heard.get(node)!.storeId;
     const levels = [...this.#heard.values()].map((hello) => hello.featureLevel ?? FIRST_LEVEL);
     const foundingLevel = Math.min(FEATURE_LEVEL, ...levels);
-    return { kind: "initialise", identity: { ...this.#withRoster(roster), foundingLevel, founders: this.#voters } };
+    return {
+      kind: "initialise",
+      identity: { ...this.#withRoster(roster), foundingLevel, founders: this.#voters },
+    };
   }
 
   #isIn({ roster, learners }: Hello): boolean {
@@ -154,14 +172,26 @@ export class Bootstrap {
       const founded = foundingLevel === undefined ? {} : { foundingLevel };
       const changed = changedAt === undefined ? {} : { learners: learners ?? {}, changedAt };
       const first = founders === undefined ? {} : { founders };
-      return { kind: "initialise", identity: { ...made, clusterUuid: clusterUuid ?? made.clusterUuid, ...founded, ...changed, ...first } };
+      return {
+        kind: "initialise",
+        identity: {
+          ...made,
+          clusterUuid: clusterUuid ?? made.clusterUuid,
+          ...founded,
+          ...changed,
+          ...first,
+        },
+      };
     }
     const isKnown = roster === null || { ...roster, ...learners }[this.#node] !== undefined;
     return { kind: "refused", why: isKnown ? refusal(this.#node) : unknown(this.#node), roster };
   }
 
   #withRoster(roster: Readonly<Record<NodeName, string>>): StoredIdentity {
-    const text = [this.#configHash, ...this.#voters.map((node) => `${node}=${roster[node] ?? ""}`)].join("\n");
+    const text = [
+      this.#configHash,
+      ...this.#voters.map((node) => `${node}=${roster[node] ?? ""}`),
+    ].join("\n");
     return { storeId: this.#identity.storeId, clusterUuid: this.#hash(text), roster };
   }
 }

@@ -3,7 +3,16 @@
  * (replica.ts); nothing else changes the CIB, the view, the fencing ledger, the outbox or the cursors.
  * Wall times are put in by the proposer, so that replicas stay equal.
  */
-import type { BootId, ClusterEvent, EventSeverity, LogIndex, NodeName, ResourceId, SessionId, WallMs } from "@quorate/core";
+import type {
+  BootId,
+  ClusterEvent,
+  EventSeverity,
+  LogIndex,
+  NodeName,
+  ResourceId,
+  SessionId,
+  WallMs,
+} from "@quorate/core";
 import type { CibOperation } from "@quorate/cib";
 import type { FenceAction } from "@quorate/fencing";
 import type { OperationResult } from "@quorate/execution";
@@ -46,13 +55,56 @@ export type MemberChange = "add" | "remove" | "replace" | "promote";
 
 export type Command =
   /** A new view; its id is the index of this entry. */
-  | { readonly kind: "view"; readonly atMs: WallMs; readonly dc: NodeName; readonly members: readonly ViewMember[]; readonly gone: readonly LostNode[] }
+  | {
+      readonly kind: "view";
+      readonly atMs: WallMs;
+      readonly dc: NodeName;
+      readonly members: readonly ViewMember[];
+      readonly gone: readonly LostNode[];
+    }
   /** An executor answered the claim: its history replaces what the CIB says of the node, and the node may run resources. */
-  | { readonly kind: "joined"; readonly atMs: WallMs; readonly node: NodeName; readonly bootId: BootId; readonly session: SessionId; readonly history: readonly OperationResult[] }
-  | { readonly kind: "results"; readonly atMs: WallMs; readonly node: NodeName; readonly session: SessionId; /** last report sequence included */ readonly reportSequence: number; readonly results: readonly OperationResult[] }
-  | { readonly kind: "cib"; readonly atMs: WallMs; readonly requestId: string; readonly by: string; readonly operation: CibOperation }
-  | { readonly kind: "fenceStarted"; readonly atMs: WallMs; readonly fenceId: string; readonly target: NodeName; readonly bootId: BootId | null; readonly action: FenceAction; readonly gateway: NodeName; readonly devices: readonly string[]; readonly reason: string }
-  | { readonly kind: "fenceEnded"; readonly atMs: WallMs; readonly fenceId: string; readonly outcome: "succeeded" | "failed" | "unknown"; readonly device: string | null; readonly detail: string }
+  | {
+      readonly kind: "joined";
+      readonly atMs: WallMs;
+      readonly node: NodeName;
+      readonly bootId: BootId;
+      readonly session: SessionId;
+      readonly history: readonly OperationResult[];
+    }
+  | {
+      readonly kind: "results";
+      readonly atMs: WallMs;
+      readonly node: NodeName;
+      readonly session: SessionId;
+      /** last report sequence included */ readonly reportSequence: number;
+      readonly results: readonly OperationResult[];
+    }
+  | {
+      readonly kind: "cib";
+      readonly atMs: WallMs;
+      readonly requestId: string;
+      readonly by: string;
+      readonly operation: CibOperation;
+    }
+  | {
+      readonly kind: "fenceStarted";
+      readonly atMs: WallMs;
+      readonly fenceId: string;
+      readonly target: NodeName;
+      readonly bootId: BootId | null;
+      readonly action: FenceAction;
+      readonly gateway: NodeName;
+      readonly devices: readonly string[];
+      readonly reason: string;
+    }
+  | {
+      readonly kind: "fenceEnded";
+      readonly atMs: WallMs;
+      readonly fenceId: string;
+      readonly outcome: "succeeded" | "failed" | "unknown";
+      readonly device: string | null;
+      readonly detail: string;
+    }
   /** An administrator vouches that the node is off. Refused on apply when the node is a member. */
   | {
       readonly kind: "fenceConfirmed";
@@ -63,10 +115,29 @@ export type Command =
       /** Why the leader refuses this, or another request: see refusal.ts. */
       readonly refused?: string;
     }
-  | { readonly kind: "transitionStarted"; readonly atMs: WallMs; readonly transition: number; readonly trigger: string; readonly reasons: readonly ResourceReason[] }
-  | { readonly kind: "transitionEnded"; readonly atMs: WallMs; readonly transition: number; readonly outcome: "complete" | "aborted" | "failed"; readonly detail: string }
+  | {
+      readonly kind: "transitionStarted";
+      readonly atMs: WallMs;
+      readonly transition: number;
+      readonly trigger: string;
+      readonly reasons: readonly ResourceReason[];
+    }
+  | {
+      readonly kind: "transitionEnded";
+      readonly atMs: WallMs;
+      readonly transition: number;
+      readonly outcome: "complete" | "aborted" | "failed";
+      readonly detail: string;
+    }
   /** Operation history and fail counts of a resource are forgotten; node null: everywhere. */
-  | { readonly kind: "cleanup"; readonly atMs: WallMs; readonly requestId: string; readonly resource: ResourceId; readonly node: NodeName | null; readonly by: string }
+  | {
+      readonly kind: "cleanup";
+      readonly atMs: WallMs;
+      readonly requestId: string;
+      readonly resource: ResourceId;
+      readonly node: NodeName | null;
+      readonly by: string;
+    }
   /** Transient node attribute; value null removes it. `order` goes with `terminate` only. `dampenMs`: see dampening.ts. */
   | {
       readonly kind: "attribute";
@@ -79,7 +150,17 @@ export type Command =
       readonly dampenMs?: number;
     }
   /** An event from outside, for example of `fs-instance-alarm.pl`. */
-  | { readonly kind: "alarm"; readonly atMs: WallMs; readonly requestId: string; readonly type: string; readonly severity: EventSeverity; readonly node: NodeName | null; readonly resource: ResourceId | null; readonly message: string; readonly data: Readonly<Record<string, string>> }
+  | {
+      readonly kind: "alarm";
+      readonly atMs: WallMs;
+      readonly requestId: string;
+      readonly type: string;
+      readonly severity: EventSeverity;
+      readonly node: NodeName | null;
+      readonly resource: ResourceId | null;
+      readonly message: string;
+      readonly data: Readonly<Record<string, string>>;
+    }
   /** Who belongs to the cluster from here on. Somebody asks for the change; the leader adds `members`. */
   | {
       readonly kind: "members";
@@ -119,7 +200,12 @@ export type Command =
       readonly by: string;
     }
   /** A recipient has everything up to and including this event. */
-  | { readonly kind: "cursor"; readonly recipient: string; readonly index: LogIndex; readonly ordinal: number };
+  | {
+      readonly kind: "cursor";
+      readonly recipient: string;
+      readonly index: LogIndex;
+      readonly ordinal: number;
+    };
 
 /** Answer to a request that became an entry. */
 export interface CommandOutcome {

@@ -137,7 +137,11 @@ export class DcFencing {
   }
 
   /** Sentences what is due and times out what was not answered. */
-  advance(context: DcFencingContext, time: Time, transition: number): { readonly effects: readonly DcEffect[]; readonly news: readonly FenceNews[] } {
+  advance(
+    context: DcFencingContext,
+    time: Time,
+    transition: number,
+  ): { readonly effects: readonly DcEffect[]; readonly news: readonly FenceNews[] } {
     const effects: DcEffect[] = [];
     const news: FenceNews[] = [];
     for (const attempt of this.#attempts) {
@@ -150,7 +154,12 @@ export class DcFencing {
       const sentence = this.#sentence(context, waiting, time, transition);
       if (typeof sentence === "string") {
         this.#pauses.failed(waiting.target, time.nowMs);
-        effects.push({ kind: "log", level: "error", message: "cannot fence", fields: { node: waiting.target, why: sentence } });
+        effects.push({
+          kind: "log",
+          level: "error",
+          message: "cannot fence",
+          fields: { node: waiting.target, why: sentence },
+        });
         const { target, actionId } = waiting;
         news.push({ target, actionId, succeeded: false, detail: sentence });
       } else {
@@ -213,7 +222,11 @@ export class DcFencing {
     const outcome = reply.outcome === "refused" ? "failed" : reply.outcome;
     const isBack = attempt.isChecking && outcome === "succeeded" && reply.powered !== false;
     const detail = isBack ? `${reply.device ?? "a device"} has power again` : reply.detail;
-    return this.#goOn(attempt, { outcome: isBack ? "failed" : outcome, device: reply.device, detail }, time);
+    return this.#goOn(
+      attempt,
+      { outcome: isBack ? "failed" : outcome, device: reply.device, detail },
+      time,
+    );
   }
 
   /** Goes on where no answer came in time, or where the gateway that was asked is lost. */
@@ -230,7 +243,12 @@ export class DcFencing {
   /** The gateway is lost, and its answer with it. Where no other is left the time decides. */
   #askAnother(attempt: Attempt, context: DcFencingContext, time: Time): readonly DcEffect[] {
     const devices = attempt.plan[attempt.level]![attempt.part]!;
-    const gateway = this.#gateways.choose({ ...context, target: attempt.target, devices, busy: [] });
+    const gateway = this.#gateways.choose({
+      ...context,
+      target: attempt.target,
+      devices,
+      busy: [],
+    });
     if (gateway === null) return [];
     attempt.details.push(`${gatewayOf(attempt)}, which was asked, is lost`);
     attempt.gateways[attempt.level]![attempt.part] = gateway;
@@ -238,7 +256,15 @@ export class DcFencing {
   }
 
   /** A level counts when all of its parts are done; when one is not, the next level is tried from its beginning. */
-  #goOn(attempt: Attempt, { outcome, device, detail }: { outcome: "succeeded" | "failed" | "unknown"; device: string | null; detail: string }, time: Time): readonly DcEffect[] {
+  #goOn(
+    attempt: Attempt,
+    {
+      outcome,
+      device,
+      detail,
+    }: { outcome: "succeeded" | "failed" | "unknown"; device: string | null; detail: string },
+    time: Time,
+  ): readonly DcEffect[] {
     attempt.details.push(detail);
     attempt.unknown ||= outcome === "unknown";
     const done = outcome === "succeeded";
@@ -246,9 +272,22 @@ export class DcFencing {
     if (!done) this.#gateways.failed(attempt.target, level[attempt.part]!, gatewayOf(attempt));
     if (done && device !== null && !attempt.isChecking) attempt.devices.push(device);
     const next = done ? nextPart(attempt, level) : null;
-    if (done && next === null) return [...this.#powerOn(attempt, level), this.#record(attempt, "succeeded", attempt.devices.length === 0 ? null : attempt.devices.join(","), time)];
+    if (done && next === null)
+      return [
+        ...this.#powerOn(attempt, level),
+        this.#record(
+          attempt,
+          "succeeded",
+          attempt.devices.length === 0 ? null : attempt.devices.join(","),
+          time,
+        ),
+      ];
     const restored = attempt.isOutlived ? this.#restore(attempt, level) : [];
-    if (!done && attempt.level + 1 === attempt.plan.length) return [...restored, this.#record(attempt, attempt.unknown ? "unknown" : "failed", device, time)];
+    if (!done && attempt.level + 1 === attempt.plan.length)
+      return [
+        ...restored,
+        this.#record(attempt, attempt.unknown ? "unknown" : "failed", device, time),
+      ];
     if (attempt.isOutlived) return [...restored, this.#giveUp(attempt, time)];
     if (!done) attempt.devices.length = 0;
     attempt.part = next?.part ?? 0;
@@ -281,7 +320,8 @@ export class DcFencing {
   #powerOn(attempt: Attempt, level: FenceLevel): readonly DcEffect[] {
     if (attempt.action !== "reboot" || level.length === 1) return [];
     // What lets a node in only when the cluster says so is left as it is
-    const isRevived = (device: FenceDevice): boolean => readActionOptions(device, "reboot").name !== "off";
+    const isRevived = (device: FenceDevice): boolean =>
+      readActionOptions(device, "reboot").name !== "off";
     const gateways = attempt.gateways[attempt.level]!;
     const parts = level.map((devices, part) => ({ devices, gateway: gateways[part]! }));
     return parts
@@ -293,7 +333,10 @@ export class DcFencing {
   }
 
   /** The outcome is in the log: now the walk may rest on it. */
-  onFenceEnded(command: Extract<Command, { kind: "fenceEnded" }>, time: Time): readonly FenceNews[] {
+  onFenceEnded(
+    command: Extract<Command, { kind: "fenceEnded" }>,
+    time: Time,
+  ): readonly FenceNews[] {
     const attempt = this.#attempts.find(({ fenceId }) => fenceId === command.fenceId);
     if (attempt === undefined) return [];
     this.#attempts = this.#attempts.filter((other) => other !== attempt);
@@ -306,17 +349,28 @@ export class DcFencing {
     return [{ target, actionId, succeeded, detail: command.detail }];
   }
 
-  #sentence(context: DcFencingContext, waiting: Waiting, time: Time, transition: number): Command | string {
+  #sentence(
+    context: DcFencingContext,
+    waiting: Waiting,
+    time: Time,
+    transition: number,
+  ): Command | string {
     const { replica } = context;
     const liars = disprovedDevices(replica, waiting.target);
     const devices = fenceDevices(replica.cib.root).filter(({ id }) => !liars.has(id));
     const known = fencePlan({ cib: replica.cib, target: waiting.target, devices });
     const plan = withWatchdog(known, replica, { ...waiting, distrusted: liars });
     const candidates = [...new Set(plan.flat(2))];
-    if (candidates.length === 0) return liars.size === 0 ? `no fence device can switch ${waiting.target}${watchdogGap(replica, waiting)}` : `${[...liars].join(", ")} confirmed that ${waiting.target} is off, which it is not; no other fence device can switch it`;
+    if (candidates.length === 0)
+      return liars.size === 0
+        ? `no fence device can switch ${waiting.target}${watchdogGap(replica, waiting)}`
+        : `${[...liars].join(", ")} confirmed that ${waiting.target} is off, which it is not; no other fence device can switch it`;
     const busy = this.#attempts.map(gatewayOf);
     const gateways = plan.map((level) =>
-      level.flatMap((part) => this.#gateways.choose({ ...context, target: waiting.target, devices: part, busy }) ?? []),
+      level.flatMap(
+        (part) =>
+          this.#gateways.choose({ ...context, target: waiting.target, devices: part, busy }) ?? [],
+      ),
     );
     const [gateway] = gateways[0]!;
     if (gateway === undefined) return "no node is left to act as fencing-gateway";
@@ -325,21 +379,60 @@ export class DcFencing {
     const fenceId = `${transition}.${this.#counter}.${waiting.target}.${time.wallMs}`;
     const bootId = replica.nodes.get(waiting.target)?.bootId ?? null;
     this.#attempts.push({
-      fenceId, target: waiting.target, bootId, isOutlived: false, actionId: waiting.actionId, gateways, plan, action,
+      fenceId,
+      target: waiting.target,
+      bootId,
+      isOutlived: false,
+      actionId: waiting.actionId,
+      gateways,
+      plan,
+      action,
       deviceTimeoutMs: waiting.timeoutMs,
       deadlineMs: Number.POSITIVE_INFINITY,
       able: context.members.filter((member) => member !== waiting.target).length,
-      stage: "sentencing", level: 0, part: 0, isChecking: false, requests: 0, authority: null, targetBootId: null, devices: [], details: [], unknown: false, watchdog: null,
+      stage: "sentencing",
+      level: 0,
+      part: 0,
+      isChecking: false,
+      requests: 0,
+      authority: null,
+      targetBootId: null,
+      devices: [],
+      details: [],
+      unknown: false,
+      watchdog: null,
     });
     return {
-      kind: "fenceStarted", atMs: time.wallMs, fenceId, target: waiting.target, bootId, action,
-      gateway, devices: candidates.map(({ id }) => id), reason: waiting.reason,
+      kind: "fenceStarted",
+      atMs: time.wallMs,
+      fenceId,
+      target: waiting.target,
+      bootId,
+      action,
+      gateway,
+      devices: candidates.map(({ id }) => id),
+      reason: waiting.reason,
     };
   }
 
-  #record(attempt: Attempt, outcome: "succeeded" | "failed" | "unknown", device: string | null, time: Time): DcEffect {
+  #record(
+    attempt: Attempt,
+    outcome: "succeeded" | "failed" | "unknown",
+    device: string | null,
+    time: Time,
+  ): DcEffect {
     attempt.stage = "recording";
-    return { kind: "propose", command: { kind: "fenceEnded", atMs: time.wallMs, fenceId: attempt.fenceId, outcome, device, detail: attempt.details.join(" + ") } };
+    return {
+      kind: "propose",
+      command: {
+        kind: "fenceEnded",
+        atMs: time.wallMs,
+        fenceId: attempt.fenceId,
+        outcome,
+        device,
+        detail: attempt.details.join(" + "),
+      },
+    };
   }
 }
 
@@ -357,10 +450,15 @@ function gatewayOf({ gateways, level, part }: Attempt): NodeName {
  * What follows when a part is done; null: nothing. Somebody may have switched the first supply on again
  * while the last one went off. Who cannot tell whether there is power is not asked.
  */
-function nextPart({ part, isChecking, action }: Attempt, level: FenceLevel): { readonly part: number; readonly isChecking: boolean } | null {
+function nextPart(
+  { part, isChecking, action }: Attempt,
+  level: FenceLevel,
+): { readonly part: number; readonly isChecking: boolean } | null {
   if (!isChecking && part + 1 < level.length) return { part: part + 1, isChecking };
   const first = isChecking ? part + 1 : 0;
-  const next = level.findIndex((devices, at) => at >= first && at + 1 < level.length && devices.every(canConfirm));
+  const next = level.findIndex(
+    (devices, at) => at >= first && at + 1 < level.length && devices.every(canConfirm),
+  );
   return next === -1 || action === "on" ? null : { part: next, isChecking: true };
 }
 
@@ -378,6 +476,8 @@ function request(
 /** Devices that said of the target's present life that it is off, when it was not (decision D5): they switch something else. */
 function disprovedDevices(replica: Replica, target: NodeName): ReadonlySet<string> {
   const bootId = replica.nodes.get(target)?.bootId ?? null;
-  const wrong = replica.fences.filter((fence) => fence.target === target && fence.bootId === bootId && fence.contradicted === true);
+  const wrong = replica.fences.filter(
+    (fence) => fence.target === target && fence.bootId === bootId && fence.contradicted === true,
+  );
   return new Set(wrong.flatMap(({ device }) => device?.split(",") ?? []));
 }

@@ -29,13 +29,24 @@ export type DcEffect =
   | ({ readonly kind: "executorRequest" } & OutgoingRequest)
   | { readonly kind: "fenceRequest"; readonly gateway: NodeName; readonly request: FenceRequest }
   /** Run the scheduler off the event loop; the answer comes back as `scheduled` or `scheduleFailed` with the same token. */
-  | { readonly kind: "schedule"; readonly token: number; readonly cib: Cib; readonly wallMs: WallMs; readonly about?: DecisionAbout }
+  | {
+      readonly kind: "schedule";
+      readonly token: number;
+      readonly cib: Cib;
+      readonly wallMs: WallMs;
+      readonly about?: DecisionAbout;
+    }
   /** Without quorum: this node's executor is told directly. */
   | { readonly kind: "executeLocal"; readonly operation: Operation }
   /** This node ends itself: what runs there cannot be stopped otherwise. */
   | { readonly kind: "rebootMachine"; readonly why: string }
   | { readonly kind: "transferLeadership"; readonly to: NodeName }
-  | { readonly kind: "log"; readonly level: "info" | "warn" | "error"; readonly message: string; readonly fields: Readonly<Record<string, string | number>> };
+  | {
+      readonly kind: "log";
+      readonly level: "info" | "warn" | "error";
+      readonly message: string;
+      readonly fields: Readonly<Record<string, string | number>>;
+    };
 
 /** Answer to a client's request, by its id. */
 export interface Answer {

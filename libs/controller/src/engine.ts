@@ -4,10 +4,31 @@
  * (a `persist` is durable before anything after it is done) before it steps again; `pending` says that it should at once.
  */
 import { type Cib, serializeCib } from "@quorate/cib";
-import { DOCUMENTS_LEVEL, DOUBT_LEVEL, FEATURE_LEVEL, type LogIndex, type NodeName, SNAPSHOTS_LEVEL, assert, isQuorateError } from "@quorate/core";
+import {
+  DOCUMENTS_LEVEL,
+  DOUBT_LEVEL,
+  FEATURE_LEVEL,
+  type LogIndex,
+  type NodeName,
+  SNAPSHOTS_LEVEL,
+  assert,
+  isQuorateError,
+} from "@quorate/core";
 import type { OperationResult } from "@quorate/execution";
 import type { MembershipReport } from "@quorate/membership";
-import { type Entry, type HardState, type Input as RaftInput, type Message, type Raft, type RaftStatus, type Ready, type Snapshot, type StoredState, crc32, createRaft } from "@quorate/raft";
+import {
+  type Entry,
+  type HardState,
+  type Input as RaftInput,
+  type Message,
+  type Raft,
+  type RaftStatus,
+  type Ready,
+  type Snapshot,
+  type StoredState,
+  crc32,
+  createRaft,
+} from "@quorate/raft";
 import { Alone } from "./alone.ts";
 import { INITIAL_CIB_REQUEST } from "./apply-cib.ts";
 import { applyCommand } from "./apply.ts";
@@ -17,7 +38,14 @@ import { COMPARED_EVERY, Comparison } from "./comparison.ts";
 import { Dc } from "./dc.ts";
 import { DeviceWatch } from "./device-watch.ts";
 import type { Time } from "./effects.ts";
-import type { CommandCodec, EngineConfig, EngineEffect, EngineInput, EngineStored, PersistEffect } from "./engine-io.ts";
+import type {
+  CommandCodec,
+  EngineConfig,
+  EngineEffect,
+  EngineInput,
+  EngineStored,
+  PersistEffect,
+} from "./engine-io.ts";
 import { FIRST_LEVEL_REQUEST, KnownLevels } from "./feature-level.ts";
 import { isAskedToLeave } from "./leaving.ts";
 import { documentsRefusal } from "./documents.ts";
@@ -49,7 +77,13 @@ const REQUEST_BYTES_MAX = 768 * 1024;
 /** Text of `initialCib`: the rest of its change takes much less than is left here. */
 export const INITIAL_CIB_BYTES_MAX: number = REQUEST_BYTES_MAX - 4 * 1024;
 
-const NOTHING_TO_STORE = { hardState: null, install: null, append: [], forget: null, identity: null } as const;
+const NOTHING_TO_STORE = {
+  hardState: null,
+  install: null,
+  append: [],
+  forget: null,
+  identity: null,
+} as const;
 const EMPTY_STORE: StoredState = { hardState: { term: 0, votedFor: null, commit: 0 }, entries: [] };
 
 export interface ListedNodes extends Required<Pick<EngineConfig, "voters" | "witnesses">> {
@@ -108,24 +142,69 @@ export class Engine {
   /** Events up to this entry were told: a state that came anew makes some of them again. */
   #toldUpTo: LogIndex = 0;
 
-  constructor(options: { config: EngineConfig; codec: CommandCodec; stored: EngineStored; emptyCib: Cib; seed: number; hash: (text: string) => string; time: Time }) {
+  constructor(options: {
+    config: EngineConfig;
+    codec: CommandCodec;
+    stored: EngineStored;
+    emptyCib: Cib;
+    seed: number;
+    hash: (text: string) => string;
+    time: Time;
+  }) {
     const { codec, stored, emptyCib, seed, hash, time } = options;
     const config = { ...options.config };
     this.#config = config;
     this.#codec = codec;
     checkOwnName(config.node, stored.identity);
-    this.electorate = new Electorate({ node: config.node, listed: config.voters, known: stored.identity });
+    this.electorate = new Electorate({
+      node: config.node,
+      listed: config.voters,
+      known: stored.identity,
+    });
     this.replica = createReplica(stored.identity.founders ?? this.electorate.voters, emptyCib);
-    if (stored.snapshot !== undefined) restoreReplica(this.replica, codec.decodeState(stored.snapshot.data));
+    if (stored.snapshot !== undefined)
+      restoreReplica(this.replica, codec.decodeState(stored.snapshot.data));
     this.#snapshots = new SnapshotPlan(config.snapshots ?? SNAPSHOT_LIMITS, this.replica.applied);
     const { node, electionTicks, heartbeatTicks } = config;
-    this.#startRaft = (state) => createRaft({ node, voters: this.electorate.voters, learners: this.electorate.learners, electionTicks, heartbeatTicks, appendBytesMax: APPEND_BYTES_MAX, inFlightMax: IN_FLIGHT_MAX }, state, seed);
-    this.#bootstrap = new Bootstrap({ node, voters: config.voters, configHash: config.configHash, identity: stored.identity, hash });
+    this.#startRaft = (state) =>
+      createRaft(
+        {
+          node,
+          voters: this.electorate.voters,
+          learners: this.electorate.learners,
+          electionTicks,
+          heartbeatTicks,
+          appendBytesMax: APPEND_BYTES_MAX,
+          inFlightMax: IN_FLIGHT_MAX,
+        },
+        state,
+        seed,
+      );
+    this.#bootstrap = new Bootstrap({
+      node,
+      voters: config.voters,
+      configHash: config.configHash,
+      identity: stored.identity,
+      hash,
+    });
     this.#raft = this.#startRaft(stored);
     this.#status = this.#raft.status();
     this.#saved = stored.hardState;
-    this.#dc = new Dc({ config, replica: this.replica, stores: this.#stores, startedAtMs: time.nowMs });
-    this.#alone = new Alone({ node: config.node, session: config.session, graceMs: config.aloneGraceMs, retryMs: config.commandDeadTimeMs }, time.nowMs);
+    this.#dc = new Dc({
+      config,
+      replica: this.replica,
+      stores: this.#stores,
+      startedAtMs: time.nowMs,
+    });
+    this.#alone = new Alone(
+      {
+        node: config.node,
+        session: config.session,
+        graceMs: config.aloneGraceMs,
+        retryMs: config.commandDeadTimeMs,
+      },
+      time.nowMs,
+    );
     this.#requests = new RequestDesk(config.requestTimeoutMs);
     this.#readers = new ReadDesk(config.requestTimeoutMs, seed);
     this.#comparison = new Comparison(config.node, config.comparedEvery ?? COMPARED_EVERY);
@@ -200,32 +279,53 @@ export class Engine {
   get storeless(): readonly NodeName[] {
     const members = membersOf(this.#bootstrap.identity) ?? {};
     // A founder was heard without a cluster a moment ago, and has the store that is known
-    const applicants = [...this.#members.applicants(this.#tickedAtMs)].filter(([node, { storeId }]) => members[node]?.storeId !== storeId);
+    const applicants = [...this.#members.applicants(this.#tickedAtMs)].filter(
+      ([node, { storeId }]) => members[node]?.storeId !== storeId,
+    );
     return applicants.map(([node]) => node);
   }
 
   /** Nodes of this recovered cluster that speak for another one: two were made of one. */
   get elsewhere(): readonly NodeName[] {
     if (this.#bootstrap.identity.former === undefined || !this.#hasPart) return [];
-    return [...this.replica.nodes.keys()].filter((name) => this.#foreignSigns.isSpeaking(name, this.#tickedAtMs));
+    return [...this.replica.nodes.keys()].filter((name) =>
+      this.#foreignSigns.isSpeaking(name, this.#tickedAtMs),
+    );
   }
 
   /** Nodes whose name another machine may have taken, while their own may still run resources. */
   get doubtful(): readonly NodeName[] {
     const heard = (this.#report?.peers ?? []).filter(({ state }) => state === "alive");
-    const unproven = heard.filter((peer) => peer.bootId !== null && mayStillRun(this.replica, peer));
-    return unproven.map(({ node }) => node).filter((node) => this.#stores.of(node, this.#tickedAtMs) === "other");
+    const unproven = heard.filter(
+      (peer) => peer.bootId !== null && mayStillRun(this.replica, peer),
+    );
+    return unproven
+      .map(({ node }) => node)
+      .filter((node) => this.#stores.of(node, this.#tickedAtMs) === "other");
   }
 
   /** What `recover` would do, and why it cannot be done now. */
   recoveryPlan(nowMs: number): RecoveryPlan {
     const { replica, bootstrapWhy, storeless } = this;
     const { cluster, node } = this.#config;
-    const speaking = [...replica.nodes.keys()].filter((name) => this.#signs.isSpeaking(name, nowMs));
+    const speaking = [...replica.nodes.keys()].filter((name) =>
+      this.#signs.isSpeaking(name, nowMs),
+    );
     const { leader } = this.#status;
     const listenedMs = nowMs - (this.#listeningSinceMs ?? nowMs);
     const { isWitness } = this.#witness;
-    return planRecovery({ cluster, node, isWitness, replica, bootstrapWhy, leader, report: this.#report, listenedMs, speaking, storeless });
+    return planRecovery({
+      cluster,
+      node,
+      isWitness,
+      replica,
+      bootstrapWhy,
+      leader,
+      report: this.#report,
+      listenedMs,
+      speaking,
+      storeless,
+    });
   }
 
   step(inputs: readonly EngineInput[], time: Time): readonly EngineEffect[] {
@@ -233,7 +333,8 @@ export class Engine {
     if (!this.#isOver) {
       const raftInputs = this.#raftInputs;
       this.#raftInputs = [];
-      if (this.clusterUuid !== null && raftInputs.length > 0) this.#perform(this.#raft.step(raftInputs), time);
+      if (this.clusterUuid !== null && raftInputs.length > 0)
+        this.#perform(this.#raft.step(raftInputs), time);
       this.#collect();
     }
     const effects = this.#effects; // the first ones are of the start
@@ -277,8 +378,13 @@ export class Engine {
         return;
       case "request":
         if (this.#refuse(input.requestId, input.command, time)) return;
-        if (input.command.kind === "cursor") return this.#forwardCursor(input.requestId, input.command, time);
-        if (this.#isOutside) return this.#answerError(input.requestId, { code: "QUORATE_UNSAFE", message: this.bootstrapWhy });
+        if (input.command.kind === "cursor")
+          return this.#forwardCursor(input.requestId, input.command, time);
+        if (this.#isOutside)
+          return this.#answerError(input.requestId, {
+            code: "QUORATE_UNSAFE",
+            message: this.bootstrapWhy,
+          });
         this.#requests.add(input.requestId, input.command, time.nowMs);
         this.#forward(this.#requests.due(time.nowMs, this.#status.leader), time);
         return;
@@ -287,7 +393,10 @@ export class Engine {
       case "recover":
         return this.#recover(input, time);
       case "snapshotDone":
-        this.#raftInputs.push({ kind: "compact", index: this.#snapshots.end(input.index, input.isStored) });
+        this.#raftInputs.push({
+          kind: "compact",
+          index: this.#snapshots.end(input.index, input.isStored),
+        });
         return;
       case "resign":
         return this.#resign();
@@ -296,7 +405,9 @@ export class Engine {
 
   #resign(): void {
     if (this.#status.role !== "leader") return;
-    const others = this.electorate.voters.filter((node) => node !== this.#config.node && !this.#witness.has(node));
+    const others = this.electorate.voters.filter(
+      (node) => node !== this.#config.node && !this.#witness.has(node),
+    );
     const next = others.find((node) => this.#raft.isUpToDate(node));
     if (next !== undefined) this.#raftInputs.push({ kind: "transfer", to: next });
   }
@@ -305,25 +416,47 @@ export class Engine {
    * Entries that the store holds beyond what it knows to be committed are kept: the lost majority may
    * have acknowledged them, and of all others nobody was told that they would not be applied.
    */
-  #recover({ requestId, cluster, clusterUuid, by }: Extract<EngineInput, { kind: "recover" }>, { nowMs, wallMs }: Time): void {
+  #recover(
+    { requestId, cluster, clusterUuid, by }: Extract<EngineInput, { kind: "recover" }>,
+    { nowMs, wallMs }: Time,
+  ): void {
     const { replica } = this;
     const { node } = this.#config;
     const isMeant = cluster === this.#config.cluster;
-    const refused = isMeant ? this.recoveryPlan(nowMs).refused : `the cluster of ${node} is ${this.#config.cluster}, not ${cluster}`;
+    const refused = isMeant
+      ? this.recoveryPlan(nowMs).refused
+      : `the cluster of ${node} is ${this.#config.cluster}, not ${cluster}`;
     if (refused !== null) {
       return this.#answerError(requestId, { code: "QUORATE_UNSAFE", message: refused });
     }
-    for (let next = this.#raft.entry(replica.applied + 1); next !== null; next = this.#raft.entry(replica.applied + 1)) {
+    for (
+      let next = this.#raft.entry(replica.applied + 1);
+      next !== null;
+      next = this.#raft.entry(replica.applied + 1)
+    ) {
       replica.applied = next.index;
       if (next.data.length > 0) applyCommand(replica, next.index, this.#codec.decode(next.data));
     }
-    const identity = recoverState(replica, this.#bootstrap.identity, { node, clusterUuid, by, atMs: wallMs });
+    const identity = recoverState(replica, this.#bootstrap.identity, {
+      node,
+      clusterUuid,
+      by,
+      atMs: wallMs,
+    });
     const term = this.#raft.status().term + LEAP;
     const { index, data } = this.#makeSnapshot();
     const hardState = { term, votedFor: null, commit: index };
     this.#persist({ hardState, install: { index, term, data }, identity });
-    this.#effects.push({ kind: "log", level: "warn", message: replica.outbox.at(-1)!.message, fields: { term } });
-    this.#effects.push({ kind: "answer", answer: { requestId, outcome: { index, error: null, events: [] } } });
+    this.#effects.push({
+      kind: "log",
+      level: "warn",
+      message: replica.outbox.at(-1)!.message,
+      fields: { term },
+    });
+    this.#effects.push({
+      kind: "answer",
+      answer: { requestId, outcome: { index, error: null, events: [] } },
+    });
     this.#end();
   }
 
@@ -365,17 +498,23 @@ export class Engine {
     }
     this.#warnOfList();
     const mayCampaign = this.#whyNotCampaign(time.nowMs) === null;
-    if (this.#hasPart) this.#raftInputs.push({ kind: "tick", ...(mayCampaign ? {} : { isPassive: true }) });
+    if (this.#hasPart)
+      this.#raftInputs.push({ kind: "tick", ...(mayCampaign ? {} : { isPassive: true }) });
     this.#tellDoubt(time);
     // The DC made them once and waits for them to be applied: a transfer that came to nothing must not lose them.
-    if (this.#rejected.length > 0 && this.#status.role === "leader") this.#raftInputs.push({ kind: "propose", data: this.#rejected });
+    if (this.#rejected.length > 0 && this.#status.role === "leader")
+      this.#raftInputs.push({ kind: "propose", data: this.#rejected });
     this.#rejected = [];
     if (this.#campaignAtMs !== null && time.nowMs >= this.#campaignAtMs) {
       this.#campaignAtMs = null;
       if (mayCampaign) this.#raftInputs.push({ kind: "campaign" });
     }
     if (this.#promises.isDue(time.nowMs)) {
-      this.#effects.push({ kind: "persist", ...NOTHING_TO_STORE, promises: this.#promises.toStore() });
+      this.#effects.push({
+        kind: "persist",
+        ...NOTHING_TO_STORE,
+        promises: this.#promises.toStore(),
+      });
     }
     this.#forward(this.#requests.due(time.nowMs, this.#status.leader), time);
     for (const requestId of this.#requests.expire(time.nowMs)) {
@@ -388,7 +527,8 @@ export class Engine {
     }
     this.#askToRead(time.nowMs);
     if (this.#status.role === "leader") this.#mendReplicas(time);
-    const successor = this.#status.role === "leader" ? this.#witness.successor(this.#report, time.nowMs) : null;
+    const successor =
+      this.#status.role === "leader" ? this.#witness.successor(this.#report, time.nowMs) : null;
     if (successor !== null) this.#raftInputs.push({ kind: "transfer", to: successor });
     this.#promoteLearners(time);
     this.#dc.tick(time);
@@ -429,7 +569,12 @@ export class Engine {
     if (step.kind === "refused") this.#learn({ roster: step.roster });
     if (step.why !== this.#bootstrapWhy) {
       this.#bootstrapWhy = step.why;
-      this.#effects.push({ kind: "log", level: step.kind === "refused" ? "error" : "info", message: step.why, fields: {} });
+      this.#effects.push({
+        kind: "log",
+        level: step.kind === "refused" ? "error" : "info",
+        message: step.why,
+        fields: {},
+      });
     }
   }
 
@@ -456,7 +601,14 @@ export class Engine {
     const node = this.electorate.learners.find((name) => this.#raft.isUpToDate(name));
     if (node === undefined || this.#members.isChanging) return;
     const requestId = `promote-${node}-${this.replica.applied}`;
-    const command = { kind: "members", atMs: time.wallMs, requestId, change: "promote", node, by: "the cluster" } as const;
+    const command = {
+      kind: "members",
+      atMs: time.wallMs,
+      requestId,
+      change: "promote",
+      node,
+      by: "the cluster",
+    } as const;
     this.#forward([command], time);
   }
 
@@ -478,20 +630,28 @@ export class Engine {
     // What a leader knows of the log in an old store must not count for the new one
     const isSame = (name: NodeName): boolean => !hasNewStore(name, identity, next);
     const kept = { voters: voters.filter(isSame), learners: learners.filter(isSame) };
-    for (const members of [kept, { voters, learners }]) this.#raftInputs.push({ kind: "members", members });
-    if (this.bootstrapWhy !== "") this.#effects.push({ kind: "log", level: "warn", message: this.bootstrapWhy, fields: {} });
+    for (const members of [kept, { voters, learners }])
+      this.#raftInputs.push({ kind: "members", members });
+    if (this.bootstrapWhy !== "")
+      this.#effects.push({ kind: "log", level: "warn", message: this.bootstrapWhy, fields: {} });
   }
 
   /** A store of an older version does not say with whom its log begins: until the first change that are the voters. */
   #identityWith(roster: Roster): StoredIdentity {
     const { identity } = this.#bootstrap;
-    return withRoster({ ...identity, founders: identity.founders ?? this.electorate.voters }, roster);
+    return withRoster(
+      { ...identity, founders: identity.founders ?? this.electorate.voters },
+      roster,
+    );
   }
 
   #surroundings({ nowMs }: Time): Surroundings {
     const { foundingListenMs = 0 } = this.#config;
     const listenedMs = this.#listeningSinceMs === null ? -1 : nowMs - this.#listeningSinceMs;
-    return { strangers: unlistedNodes(this.#report, this.#config.voters), listened: foundingListenMs === 0 || listenedMs >= foundingListenMs };
+    return {
+      strangers: unlistedNodes(this.#report, this.#config.voters),
+      listened: foundingListenMs === 0 || listenedMs >= foundingListenMs,
+    };
   }
 
   #head(clusterId: string, to: NodeName): Head {
@@ -511,7 +671,11 @@ export class Engine {
 
   #sendHello(to: NodeName, more: Partial<Hello> = {}): void {
     const hello = { ...this.#bootstrap.hello(), ...more };
-    this.#effects.push({ kind: "send", to, packet: { ...this.#head(this.#config.cluster, to), kind: "hello", hello } });
+    this.#effects.push({
+      kind: "send",
+      to,
+      packet: { ...this.#head(this.#config.cluster, to), kind: "hello", hello },
+    });
   }
 
   #onPacket(packet: Packet, time: Time): void {
@@ -521,8 +685,10 @@ export class Engine {
     const isOurs = packet.clusterId === this.clusterUuid;
     const speaker = this.#speakerOf(packet);
     if (speaker !== "known") this.#stores.note(senderOf(packet), speaker, time.nowMs);
-    if (packet.kind !== "hello" && !(isOurs && this.#isFromMember(packet))) return this.#answerStranger(packet);
-    if (packet.kind !== "hello" && !this.#hearPromises(packet, time)) return this.#answerStranger(packet);
+    if (packet.kind !== "hello" && !(isOurs && this.#isFromMember(packet)))
+      return this.#answerStranger(packet);
+    if (packet.kind !== "hello" && !this.#hearPromises(packet, time))
+      return this.#answerStranger(packet);
     if (speaker === "known") this.#stores.note(senderOf(packet), speaker, time.nowMs);
     if (packet.kind === "raft") this.#members.forget(packet.message.from);
     switch (packet.kind) {
@@ -532,7 +698,8 @@ export class Engine {
         if (!packet.hello.initialised) this.#members.note(packet.hello, time.nowMs);
         if (packet.hello.isOld === true) this.#oldStores.note(packet.hello.node, time.nowMs);
         // Somebody who starts needs the word of a member; two running nodes have nothing to say to each other here.
-        if (!packet.hello.initialised && this.#hasPart && packet.hello.node !== this.#config.node) this.#sendHello(packet.hello.node);
+        if (!packet.hello.initialised && this.#hasPart && packet.hello.node !== this.#config.node)
+          this.#sendHello(packet.hello.node);
         return;
       case "raft":
         this.#raftInputs.push({ kind: "message", message: packet.message });
@@ -553,7 +720,8 @@ export class Engine {
     const known = membersOf(this.#bootstrap.identity)?.[senderOf(packet)]?.storeId;
     const { storeId = known } = packet.kind === "hello" ? packet.hello : packet;
     if (storeId !== known) return "other";
-    const isInDoubt = packet.kind === "raft" && "doubt" in packet.message && packet.message.doubt !== undefined;
+    const isInDoubt =
+      packet.kind === "raft" && "doubt" in packet.message && packet.message.doubt !== undefined;
     return isInDoubt || (packet.kind === "hello" && packet.hello.isOld === true) ? "copy" : "known";
   }
 
@@ -594,14 +762,20 @@ export class Engine {
     const { voters, learners } = this.electorate;
     const { listened: hasListened } = this.#surroundings({ nowMs, wallMs: 0 });
     const { voters: listed } = this.#config;
-    return whyNotCampaign({ members: [...voters, ...learners], listed, report: this.#report, hasListened });
+    return whyNotCampaign({
+      members: [...voters, ...learners],
+      listed,
+      report: this.#report,
+      hasListened,
+    });
   }
 
   #tellDoubt(time: Time): void {
     const { node } = this.#config;
     const isOld = this.#oldStores.isToTell(time.nowMs);
     if (isOld || (this.#hasPart && this.#oldStores.isToRemind(time.nowMs))) {
-      for (const to of this.electorate.voters) if (to !== node) this.#sendHello(to, isOld ? { isOld } : {});
+      for (const to of this.electorate.voters)
+        if (to !== node) this.#sendHello(to, isOld ? { isOld } : {});
     }
     const alarms = this.#status.leader === null ? [] : this.#oldStores.takeAlarms(time);
     for (const alarm of alarms) this.#requests.add(alarm.requestId, alarm, time.nowMs);
@@ -637,7 +811,13 @@ export class Engine {
     const { changedAt = 0 } = hello;
     const members = membersOf(hello);
     const isNewer = changedAt > (identity.changedAt ?? 0);
-    if (!this.#hasPart || members === null || hello.clusterUuid !== identity.clusterUuid || !isNewer) return;
+    if (
+      !this.#hasPart ||
+      members === null ||
+      hello.clusterUuid !== identity.clusterUuid ||
+      !isNewer
+    )
+      return;
     if (members[this.#config.node]?.storeId === identity.storeId) return;
     const next = this.#identityWith({ changedAt, members });
     this.#bootstrap.initialised(next);
@@ -662,7 +842,10 @@ export class Engine {
     const peer = report.peers.find(({ node }) => node === leader);
     if (peer === undefined || !peer.majoritySuspects || this.#campaignAtMs !== null) return;
     const heard = report.peers.filter(({ state }) => state === "alive").map(({ node }) => node);
-    const alive = byRank([report.node, ...heard], { replica: this.replica, witnesses: this.#config.witnesses ?? [] });
+    const alive = byRank([report.node, ...heard], {
+      replica: this.replica,
+      witnesses: this.#config.witnesses ?? [],
+    });
     this.#campaignAtMs = time.nowMs + alive.indexOf(report.node) * this.#config.campaignStaggerMs;
     this.#raftInputs.push({ kind: "peerDead", node: leader });
     if (this.#campaignAtMs <= time.nowMs) {
@@ -674,7 +857,10 @@ export class Engine {
   /** What clients write is checked here: an entry that cannot be written, or sent, would end this process and then every leader that has it. */
   #refuse(requestId: string, command: RequestCommand, time: Time): boolean {
     const flaw = this.#flawOf(command);
-    const danger = flaw === null ? this.#dangerOf(command, this.#config.node, time) ?? this.#unknownToLeader(command) : null;
+    const danger =
+      flaw === null
+        ? (this.#dangerOf(command, this.#config.node, time) ?? this.#unknownToLeader(command))
+        : null;
     const error = danger === null ? flaw : { code: "QUORATE_UNSAFE", message: danger };
     if (error === null) return false;
     this.#answerError(requestId, error);
@@ -706,7 +892,8 @@ export class Engine {
       const { byteLength } = this.#codec.encode(command);
       return byteLength > REQUEST_BYTES_MAX ? tooLarge(command, byteLength) : null;
     } catch (error) {
-      if (isQuorateError(error) && error.code === "QUORATE_WIRE_INVALID") return { code: error.code, message: error.message };
+      if (isQuorateError(error) && error.code === "QUORATE_WIRE_INVALID")
+        return { code: error.code, message: error.message };
       throw error;
     }
   }
@@ -714,9 +901,15 @@ export class Engine {
   /** Cursors are sent once and not waited for: a lost one costs a repeated delivery, never a lost event. */
   #forwardCursor(requestId: string, command: Command, time: Time): void {
     const { leader } = this.#status;
-    const error = leader === null ? { code: "QUORATE_NO_QUORUM", message: "there is no leader to take the cursor" } : null;
+    const error =
+      leader === null
+        ? { code: "QUORATE_NO_QUORUM", message: "there is no leader to take the cursor" }
+        : null;
     this.#forward(leader === null ? [] : [command], time);
-    this.#effects.push({ kind: "answer", answer: { requestId, outcome: { index: 0, error, events: [] } } });
+    this.#effects.push({
+      kind: "answer",
+      answer: { requestId, outcome: { index: 0, error, events: [] } },
+    });
   }
 
   #forward(commands: readonly Command[], time: Time): void {
@@ -725,13 +918,20 @@ export class Engine {
     const { role, leader } = this.#status;
     if (role === "leader") {
       const checked = commands.map((command) => this.#checked(command, node, time));
-      const data = checked.flatMap((command) => (command === null ? [] : [this.#codec.encode(command)]));
+      const data = checked.flatMap((command) =>
+        command === null ? [] : [this.#codec.encode(command)],
+      );
       if (data.length > 0) this.#raftInputs.push({ kind: "propose", data });
       return;
     }
     if (leader === null) return;
     for (const data of inMessages(commands.map((command) => this.#codec.encode(command)))) {
-      const packet = { ...this.#head(this.clusterUuid, leader), kind: "propose", from: node, data } as const;
+      const packet = {
+        ...this.#head(this.clusterUuid, leader),
+        kind: "propose",
+        from: node,
+        data,
+      } as const;
       this.#effects.push({ kind: "send", to: leader, packet });
     }
   }
@@ -754,7 +954,10 @@ export class Engine {
   #checked(command: Command, askedOn: NodeName, time: Time): Command | null {
     if (command.kind === "members") return this.#decideMembers(command, time);
     if (command.kind === "featureLevel") {
-      const refused = this.#levels.against(command.level, this.electorate.voters.filter((name) => name !== this.#config.node));
+      const refused = this.#levels.against(
+        command.level,
+        this.electorate.voters.filter((name) => name !== this.#config.node),
+      );
       return refused === null ? command : refusalOf(command, refused);
     }
     if (command.kind === "document" || command.kind === "letters") {
@@ -776,7 +979,11 @@ export class Engine {
     const isAnswering = command.node === this.#config.node || this.#raft.isUpToDate(command.node);
     const { node } = command;
     const bootId = this.#report?.peers.find((peer) => peer.node === node)?.bootId ?? null;
-    const known = { members, isAnswering, mayStillRun: mayStillRun(this.replica, { node, bootId }) };
+    const known = {
+      members,
+      isAnswering,
+      mayStillRun: mayStillRun(this.replica, { node, bootId }),
+    };
     return this.#members.decide(command, { ...known, replica: this.replica }, nowMs);
   }
 
@@ -784,7 +991,12 @@ export class Engine {
     const { hardState, install, append, forget } = ready;
     if (hardState !== null) this.#oldStores.own = hardState.doubt ?? null;
     // A commit index alone need not be durable (see @quorate/raft): it is written with the next thing that must be.
-    if (install !== null || append.length > 0 || forget !== null || (hardState !== null && hasPromised(this.#saved, hardState))) {
+    if (
+      install !== null ||
+      append.length > 0 ||
+      forget !== null ||
+      (hardState !== null && hasPromised(this.#saved, hardState))
+    ) {
       this.#saved = hardState ?? this.#unsaved ?? this.#saved;
       this.#unsaved = null;
       this.#persist({ hardState: this.#saved, install, append, forget });
@@ -793,7 +1005,11 @@ export class Engine {
     }
     for (const message of ready.messages) {
       if (!this.#isUnderstood(message)) continue;
-      const packet = { ...this.#head(this.clusterUuid!, message.to), kind: "raft", message } as const;
+      const packet = {
+        ...this.#head(this.clusterUuid!, message.to),
+        kind: "raft",
+        message,
+      } as const;
       this.#effects.push({ kind: "send", to: message.to, packet });
     }
     if (ready.status !== null) this.#onStatus(ready.status);
@@ -802,7 +1018,10 @@ export class Engine {
     this.#rejected.push(...ready.rejected);
     for (const read of ready.reads) this.#readers.answered(read);
     for (const requestId of this.#readers.ready(this.replica.applied)) {
-      this.#effects.push({ kind: "answer", answer: { requestId, outcome: { index: this.replica.applied, error: null, events: [] } } });
+      this.#effects.push({
+        kind: "answer",
+        answer: { requestId, outcome: { index: this.replica.applied, error: null, events: [] } },
+      });
     }
     if (ready.snapshotWanted) this.#raftInputs.push({ kind: "snapshot", ...this.#makeSnapshot() });
     else this.#keepSnapshot();
@@ -845,7 +1064,12 @@ export class Engine {
     const { node } = this.#config;
     const { own } = this.#comparison;
     if (own === null || leader === null || leader === node) return;
-    const packet = { ...this.#head(this.clusterUuid!, leader), kind: "digest", from: node, ...own } as const;
+    const packet = {
+      ...this.#head(this.clusterUuid!, leader),
+      kind: "digest",
+      from: node,
+      ...own,
+    } as const;
     this.#effects.push({ kind: "send", to: leader, packet });
   }
 
@@ -866,7 +1090,21 @@ export class Engine {
     this.#effects.push({ kind: "log", level: "error", message, fields: { index } });
     if (isWrong) return; // the next leader finds it too, and tells
     const requestId = `differs-${names}-${index}`;
-    this.#forward([{ kind: "alarm", atMs: wallMs, requestId, ...ownAlarm("quorum.replica-differed", { index: String(index) }), severity: "error", node: nodes[0]!, resource: null, message }], { nowMs: this.#tickedAtMs, wallMs });
+    this.#forward(
+      [
+        {
+          kind: "alarm",
+          atMs: wallMs,
+          requestId,
+          ...ownAlarm("quorum.replica-differed", { index: String(index) }),
+          severity: "error",
+          node: nodes[0]!,
+          resource: null,
+          message,
+        },
+      ],
+      { nowMs: this.#tickedAtMs, wallMs },
+    );
   }
 
   /** What was missed is told as if its entries had come: events, answers, members. */
@@ -875,7 +1113,10 @@ export class Engine {
     this.#toldUpTo = Math.max(this.#toldUpTo, before);
     this.#comparison.replaced();
     restoreReplica(this.replica, this.#codec.decodeState(data));
-    assert(this.replica.applied === index, `the snapshot of entry ${index} is one of ${this.replica.applied}`);
+    assert(
+      this.replica.applied === index,
+      `the snapshot of entry ${index} is one of ${this.replica.applied}`,
+    );
     this.#snapshots.installed(index);
     const events = this.replica.outbox.filter((event) => event.index > this.#toldUpTo);
     if (events.length > 0) this.#effects.push({ kind: "events", events });
@@ -902,7 +1143,10 @@ export class Engine {
   }
 
   #apply(entry: Entry, time: Time): void {
-    assert(entry.index === this.replica.applied + 1, `entry ${entry.index} follows ${this.replica.applied}`);
+    assert(
+      entry.index === this.replica.applied + 1,
+      `entry ${entry.index} follows ${this.replica.applied}`,
+    );
     if (entry.data.length === 0) {
       this.replica.applied = entry.index;
     } else {
@@ -913,13 +1157,21 @@ export class Engine {
         this.#members.settled();
         this.#takeRoster();
       }
-      if (outcome.events.length > 0 && entry.index > this.#toldUpTo) this.#effects.push({ kind: "events", events: outcome.events });
-      if ("requestId" in command && this.#requests.done(command.requestId)) this.#effects.push({ kind: "answer", answer: { requestId: command.requestId, outcome } });
+      if (outcome.events.length > 0 && entry.index > this.#toldUpTo)
+        this.#effects.push({ kind: "events", events: outcome.events });
+      if ("requestId" in command && this.#requests.done(command.requestId))
+        this.#effects.push({ kind: "answer", answer: { requestId: command.requestId, outcome } });
       if (this.#dc.leading) this.#dc.onApplied(entry.index, command, outcome, time);
       if (command.kind === "view") this.#seed();
     }
     this.#compare();
-    if (this.#status.role === "leader" && entry.term === this.#status.term && !this.#dc.leading && !this.#witness.isWitness) this.#takeOver(entry.term, time);
+    if (
+      this.#status.role === "leader" &&
+      entry.term === this.#status.term &&
+      !this.#dc.leading &&
+      !this.#witness.isWitness
+    )
+      this.#takeOver(entry.term, time);
   }
 
   #takeOver(term: number, time: Time): void {
@@ -927,8 +1179,23 @@ export class Engine {
     this.#beginWithLevel(time);
     if (this.replica.lastChange.atMs > 0) return;
     const { node } = this.#config;
-    const operation = { kind: "replace", section: "all", xml: this.#config.initialCib ?? serializeCib(this.replica.cib), force: true } as const;
-    this.#requests.add(INITIAL_CIB_REQUEST, { kind: "cib", atMs: time.wallMs, requestId: INITIAL_CIB_REQUEST, by: `the initial CIB of ${node}`, operation }, time.nowMs);
+    const operation = {
+      kind: "replace",
+      section: "all",
+      xml: this.#config.initialCib ?? serializeCib(this.replica.cib),
+      force: true,
+    } as const;
+    this.#requests.add(
+      INITIAL_CIB_REQUEST,
+      {
+        kind: "cib",
+        atMs: time.wallMs,
+        requestId: INITIAL_CIB_REQUEST,
+        by: `the initial CIB of ${node}`,
+        operation,
+      },
+      time.nowMs,
+    );
     this.#forward(this.#requests.due(time.nowMs, node), time);
   }
 
@@ -936,12 +1203,19 @@ export class Engine {
   #beginWithLevel({ wallMs }: Time): void {
     const level = this.#bootstrap.foundingLevel;
     if (level <= this.replica.featureLevel) return;
-    const command = { kind: "featureLevel", atMs: wallMs, requestId: FIRST_LEVEL_REQUEST, level, by: "a new cluster" } as const;
+    const command = {
+      kind: "featureLevel",
+      atMs: wallMs,
+      requestId: FIRST_LEVEL_REQUEST,
+      level,
+      by: "a new cluster",
+    } as const;
     this.#raftInputs.push({ kind: "propose", data: [this.#codec.encode(command)] });
   }
 
   #seed(): void {
-    const members = this.#status.leader === null ? [] : this.replica.view.members.map(({ node }) => node);
+    const members =
+      this.#status.leader === null ? [] : this.replica.view.members.map(({ node }) => node);
     const text = members.join(" ");
     if (members.length === 0 || text === this.#seeded) return;
     this.#seeded = text;
@@ -951,7 +1225,8 @@ export class Engine {
   /** Proposals become inputs of the next step; everything else goes out now. */
   #collect(): void {
     for (const effect of [...this.#dc.drain(), ...this.#alone.drain()]) {
-      if (effect.kind === "transferLeadership") this.#raftInputs.push({ kind: "transfer", to: effect.to });
+      if (effect.kind === "transferLeadership")
+        this.#raftInputs.push({ kind: "transfer", to: effect.to });
       else if (effect.kind !== "propose") this.#effects.push(effect);
       else if (this.#rejected.length > 0) this.#rejected.push(this.#codec.encode(effect.command)); // not before what waits: reports of one executor are a sequence
       else this.#raftInputs.push({ kind: "propose", data: [this.#codec.encode(effect.command)] });
@@ -959,7 +1234,10 @@ export class Engine {
   }
 }
 
-type Head = Pick<Packet, "clusterId" | "featureLevel" | "storeId" | "changedAt" | "promises" | "remembered">;
+type Head = Pick<
+  Packet,
+  "clusterId" | "featureLevel" | "storeId" | "changedAt" | "promises" | "remembered"
+>;
 
 /** Something in it was or will be told to others, and must be durable first. */
 function hasPromised(before: HardState, now: HardState): boolean {
@@ -967,8 +1245,13 @@ function hasPromised(before: HardState, now: HardState): boolean {
 }
 
 /** A witness, and who has left or is to leave, campaigns last: it would have to let another one lead. */
-function byRank(nodes: readonly NodeName[], { replica, witnesses }: { replica: Replica; witnesses: readonly NodeName[] }): readonly NodeName[] {
-  const last = new Set(nodes.filter((node) => witnesses.includes(node) || isAskedToLeave(replica.cib, node)));
+function byRank(
+  nodes: readonly NodeName[],
+  { replica, witnesses }: { replica: Replica; witnesses: readonly NodeName[] },
+): readonly NodeName[] {
+  const last = new Set(
+    nodes.filter((node) => witnesses.includes(node) || isAskedToLeave(replica.cib, node)),
+  );
   return nodes.toSorted((a, b) => Number(last.has(a)) - Number(last.has(b)) || (a < b ? -1 : 1));
 }
 

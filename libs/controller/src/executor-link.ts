@@ -2,7 +2,13 @@
  * The DC's end of the conversation with one executor: claim, then numbered commands, each repeated until it is taken.
  * Go-back-N: the executor takes commands in order only, and says which one it wants next. Source: decision D4.
  */
-import { type Authority, type MonotonicMs, type NodeName, type SessionId, compareAuthority } from "@quorate/core";
+import {
+  type Authority,
+  type MonotonicMs,
+  type NodeName,
+  type SessionId,
+  compareAuthority,
+} from "@quorate/core";
 import type { ExecutorReply, ExecutorRequest, Operation } from "@quorate/execution";
 
 /** A request on its way; `token` comes back with the reply. Tokens of a DC grow and are never used again. */
@@ -15,7 +21,11 @@ export interface OutgoingRequest {
 
 export type LinkNews =
   /** `restarted`: it is another session than before, so that what was under way may be lost. */
-  | { readonly kind: "claimed"; readonly reply: Extract<ExecutorReply, { kind: "claimed" }>; readonly restarted: boolean }
+  | {
+      readonly kind: "claimed";
+      readonly reply: Extract<ExecutorReply, { kind: "claimed" }>;
+      readonly restarted: boolean;
+    }
   /** The commands with these tags were taken. */
   | { readonly kind: "taken"; readonly tags: readonly string[] }
   /** The executor restarted: it must be claimed again; what was under way may be lost. */
@@ -29,7 +39,12 @@ export type LinkNews =
 
 export type CommandBody =
   | { readonly kind: "execute"; readonly budgetMs: number; readonly operation: Operation }
-  | { readonly kind: "cancel"; readonly resource: string; readonly task: string; readonly intervalMs: number }
+  | {
+      readonly kind: "cancel";
+      readonly resource: string;
+      readonly task: string;
+      readonly intervalMs: number;
+    }
   | { readonly kind: "forget"; readonly resource: string };
 
 const REQUEST_TIMEOUT_MS = 1_000;
@@ -64,7 +79,14 @@ export class ExecutorLink {
   /** Requests to close under the present authority: the answer to any of them will do. */
   #closeTokens: readonly number[] = [];
 
-  constructor({ node, authority, nextToken }: { node: NodeName; authority: Authority; nextToken: () => number }, nowMs: MonotonicMs) {
+  constructor(
+    {
+      node,
+      authority,
+      nextToken,
+    }: { node: NodeName; authority: Authority; nextToken: () => number },
+    nowMs: MonotonicMs,
+  ) {
     this.node = node;
     this.#authority = authority;
     this.#nextToken = nextToken;
@@ -139,7 +161,11 @@ export class ExecutorLink {
 
   #closing(): OutgoingRequest[] {
     if (!this.#isClosing || this.#session === null) return [];
-    const request = this.#out({ kind: "close", authority: this.#authority, session: this.#session });
+    const request = this.#out({
+      kind: "close",
+      authority: this.#authority,
+      session: this.#session,
+    });
     this.#closeTokens = [...this.#closeTokens, request.token].slice(-CLOSE_REQUESTS_KEPT);
     return [request];
   }
@@ -148,7 +174,14 @@ export class ExecutorLink {
   acknowledge(reportSequence: number): OutgoingRequest[] {
     this.#reportSequence = Math.max(this.#reportSequence, reportSequence);
     if (this.#session === null) return [];
-    return [this.#out({ kind: "acknowledge", authority: this.#authority, session: this.#session, reportSequence: this.#reportSequence })];
+    return [
+      this.#out({
+        kind: "acknowledge",
+        authority: this.#authority,
+        session: this.#session,
+        reportSequence: this.#reportSequence,
+      }),
+    ];
   }
 
   /** Repeats what was not answered; asks for a sign of life when there is nothing else to say. */
@@ -172,14 +205,20 @@ export class ExecutorLink {
   }
 
   /** A reply to the request with this token. Late ones prove that the executor lives, and nothing more. */
-  receive(token: number, reply: ExecutorReply, nowMs: MonotonicMs): { readonly news: readonly LinkNews[]; readonly send: readonly OutgoingRequest[] } {
+  receive(
+    token: number,
+    reply: ExecutorReply,
+    nowMs: MonotonicMs,
+  ): { readonly news: readonly LinkNews[]; readonly send: readonly OutgoingRequest[] } {
     this.#heardAtMs = nowMs;
     if (token < this.#firstToken) return { news: [], send: [] };
     switch (reply.kind) {
       case "claimed":
         return this.#onClaimed(reply, nowMs);
       case "accepted": {
-        const tags = this.#pending.filter(({ sequence }) => sequence <= reply.sequence).map(({ tag }) => tag);
+        const tags = this.#pending
+          .filter(({ sequence }) => sequence <= reply.sequence)
+          .map(({ tag }) => tag);
         this.#pending = this.#pending.filter(({ sequence }) => sequence > reply.sequence);
         const taken: LinkNews[] = tags.length > 0 ? [{ kind: "taken", tags }] : [];
         const closed: LinkNews[] = this.#closeTokens.includes(token) ? [{ kind: "closed" }] : [];
@@ -190,8 +229,12 @@ export class ExecutorLink {
     }
   }
 
-  #onClaimed(reply: Extract<ExecutorReply, { kind: "claimed" }>, nowMs: MonotonicMs): ReturnType<ExecutorLink["receive"]> {
-    if (this.#session !== null || compareAuthority(reply.authority, this.#authority) !== 0) return { news: [], send: [] };
+  #onClaimed(
+    reply: Extract<ExecutorReply, { kind: "claimed" }>,
+    nowMs: MonotonicMs,
+  ): ReturnType<ExecutorLink["receive"]> {
+    if (this.#session !== null || compareAuthority(reply.authority, this.#authority) !== 0)
+      return { news: [], send: [] };
     const restarted = this.#lastSession !== null && this.#lastSession !== reply.session;
     if (restarted) this.#pending = [];
     if (this.#lastSession !== reply.session) this.#reportSequence = 0; // reports are numbered anew in every session
@@ -202,17 +245,24 @@ export class ExecutorLink {
     this.#nextSequence = this.#pending.length + 1;
     this.#wentBack = null;
     this.#sentAtMs = nowMs;
-    return { news: [{ kind: "claimed", reply, restarted }], send: [...this.#pending.map((pending) => this.#command(pending)), ...this.#closing()] };
+    return {
+      news: [{ kind: "claimed", reply, restarted }],
+      send: [...this.#pending.map((pending) => this.#command(pending)), ...this.#closing()],
+    };
   }
 
-  #onRefused(reply: Extract<ExecutorReply, { kind: "refused" }>, nowMs: MonotonicMs): ReturnType<ExecutorLink["receive"]> {
+  #onRefused(
+    reply: Extract<ExecutorReply, { kind: "refused" }>,
+    nowMs: MonotonicMs,
+  ): ReturnType<ExecutorLink["receive"]> {
     switch (reply.reason) {
       case "stale-authority":
         if (compareAuthority(reply.authority, this.#authority) <= 0) return { news: [], send: [] };
         return { news: [{ kind: "deposed", authority: reply.authority }], send: [] };
       case "wrong-session":
       case "not-claimed":
-        if (this.#session === null || this.#session === reply.session) return { news: [], send: [] };
+        if (this.#session === null || this.#session === reply.session)
+          return { news: [], send: [] };
         return { news: [{ kind: "restarted" }], send: [] };
       case "out-of-order":
         return { news: [], send: this.#goBack(reply.expected, nowMs) };
@@ -223,17 +273,29 @@ export class ExecutorLink {
       case "closed":
       case "fenced":
       case "invalid": {
-        const tags = this.#pending.filter(({ sequence }) => sequence === reply.expected).map(({ tag }) => tag);
-        return { news: tags.length > 0 ? [{ kind: "refused", tags, message: reply.message }] : [], send: [] };
+        const tags = this.#pending
+          .filter(({ sequence }) => sequence === reply.expected)
+          .map(({ tag }) => tag);
+        return {
+          news: tags.length > 0 ? [{ kind: "refused", tags, message: reply.message }] : [],
+          send: [],
+        };
       }
     }
   }
 
   #goBack(expected: number, nowMs: MonotonicMs): OutgoingRequest[] {
-    if (this.#wentBack !== null && expected <= this.#wentBack.to && nowMs - this.#wentBack.atMs < RESEND_MS) return [];
+    if (
+      this.#wentBack !== null &&
+      expected <= this.#wentBack.to &&
+      nowMs - this.#wentBack.atMs < RESEND_MS
+    )
+      return [];
     this.#wentBack = { to: expected, atMs: nowMs };
     this.#sentAtMs = nowMs;
-    return this.#pending.filter(({ sequence }) => sequence >= expected).map((pending) => this.#command(pending));
+    return this.#pending
+      .filter(({ sequence }) => sequence >= expected)
+      .map((pending) => this.#command(pending));
   }
 
   #command({ sequence, body }: Pending): OutgoingRequest {

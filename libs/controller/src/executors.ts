@@ -2,12 +2,7 @@
  * The executors of the view, as one leadership talks with them: each is claimed, its history goes
  * into the log, commands go out, results come in. Source: decision D4.
  */
-import {
-  type Authority,
-  type LogIndex,
-  type NodeName,
-  type SessionId,
-} from "@quorate/core";
+import { type Authority, type LogIndex, type NodeName, type SessionId } from "@quorate/core";
 import type { ExecutorReply, ExecutorReport } from "@quorate/execution";
 import type { ViewMember } from "./command.ts";
 import type { DcEffect, Time } from "./effects.ts";
@@ -26,10 +21,7 @@ export interface ExecutorsPorts {
   /** The scheduler must run. */
   readonly want: (why: string) => void;
   /** Whose commands they are. */
-  readonly runs: Pick<
-    Runs,
-    "isFencing" | "onFound" | "onNodeGone" | "onRefused" | "onTaken"
-  >;
+  readonly runs: Pick<Runs, "isFencing" | "onFound" | "onNodeGone" | "onRefused" | "onTaken">;
   /** Never the same twice, over all leaderships of this process. */
   readonly nextToken: () => number;
 }

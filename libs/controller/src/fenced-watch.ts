@@ -23,8 +23,14 @@ export class FencedWatch {
   /** `nowMs`: when the report came. */
   onReport(report: MembershipReport, replica: Replica, nowMs: MonotonicMs): void {
     for (const { node, bootId, state, links } of report.peers) {
-      const heardAtMs = nowMs - Math.min(...links.map(({ silentMs }) => silentMs ?? Number.POSITIVE_INFINITY));
-      const lives = replica.nodes.get(node)?.condition === "fenced" && bootId !== null && isSentenced(replica, { node, bootId }) && state === "alive" && Number.isFinite(heardAtMs);
+      const heardAtMs =
+        nowMs - Math.min(...links.map(({ silentMs }) => silentMs ?? Number.POSITIVE_INFINITY));
+      const lives =
+        replica.nodes.get(node)?.condition === "fenced" &&
+        bootId !== null &&
+        isSentenced(replica, { node, bootId }) &&
+        state === "alive" &&
+        Number.isFinite(heardAtMs);
       if (!lives) {
         this.#firstHeardMs.delete(node);
         this.#contradicted.delete(node);

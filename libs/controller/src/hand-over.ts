@@ -15,13 +15,7 @@ import type { MembershipReport } from "@quorate/membership";
 import type { DcEffect, Time } from "./effects.ts";
 import { isAskedToLeave } from "./leaving.ts";
 import type { Replica } from "./replica.ts";
-import {
-  isStarting,
-  mayBeReached,
-  reachedNote,
-  unreachedNote,
-  witnessesOf,
-} from "./unreached.ts";
+import { isStarting, mayBeReached, reachedNote, unreachedNote, witnessesOf } from "./unreached.ts";
 
 /** Time for the next leader to take over, and for a record to be applied. */
 const PATIENCE_MS = 3_000;

@@ -32,7 +32,12 @@ export function operationStatus(result: OperationResult): number {
 
 /** A probe that found something other than it was sent to confirm: above all a resource that runs where nobody knew of it. */
 export function isSurprise({ status, rc, operation }: OperationResult): boolean {
-  return status === "done" && operation.task === "monitor" && operation.intervalMs === 0 && rc !== operation.targetRc;
+  return (
+    status === "done" &&
+    operation.task === "monitor" &&
+    operation.intervalMs === 0 &&
+    rc !== operation.targetRc
+  );
 }
 
 /**
@@ -42,21 +47,33 @@ export function isSurprise({ status, rc, operation }: OperationResult): boolean 
  */
 export function recordResult(resource: XmlElement | null, result: OperationResult): XmlElement {
   const { operation } = result;
-  const base = resource ?? makeElement("lrm_resource", {
-    id: operation.resource, class: operation.agent.class, ...(operation.agent.provider === null ? {} : { provider: operation.agent.provider }), type: operation.agent.type,
-  });
+  const base =
+    resource ??
+    makeElement("lrm_resource", {
+      id: operation.resource,
+      class: operation.agent.class,
+      ...(operation.agent.provider === null ? {} : { provider: operation.agent.provider }),
+      type: operation.agent.type,
+    });
   if (result.status === "cancelled" || isStateless(result)) return base;
   const entries = new Map(children(base).map((op) => [attribute(op, "id") ?? "", op]));
-  const id = operation.intervalMs > 0 ? `${operation.resource}_${operation.task}_${operation.intervalMs}` : `${operation.resource}_last_0`;
+  const id =
+    operation.intervalMs > 0
+      ? `${operation.resource}_${operation.task}_${operation.intervalMs}`
+      : `${operation.resource}_last_0`;
   const failureId = `${operation.resource}_last_failure_0`;
   const failed = isFailure(result);
   if (!failed || !isMigration(result)) entries.set(id, operationElement(result, id));
   if (failed) {
     entries.set(failureId, operationElement(result, failureId));
-  } else if (isMigration(result) && attribute(entries.get(failureId) ?? base, "operation") === operation.task) {
+  } else if (
+    isMigration(result) &&
+    attribute(entries.get(failureId) ?? base, "operation") === operation.task
+  ) {
     entries.delete(failureId);
   } else if (operation.task === "stop") {
-    for (const [key, op] of entries) if (Number(attribute(op, "interval") ?? "0") > 0) entries.delete(key);
+    for (const [key, op] of entries)
+      if (Number(attribute(op, "interval") ?? "0") > 0) entries.delete(key);
   }
   return { ...base, children: [...entries.values()] };
 }
@@ -98,10 +115,14 @@ function operationElement(result: OperationResult, id: string): XmlElement {
 /** Where a migration goes from and to, without which its entry tells nothing. */
 function migrationEnds(result: OperationResult): Record<string, string> {
   const { migrate_source: source, migrate_target: target } = result.operation.meta;
-  return !isMigration(result) || source === undefined || target === undefined ? {} : { migrate_source: source, migrate_target: target };
+  return !isMigration(result) || source === undefined || target === undefined
+    ? {}
+    : { migrate_source: source, migrate_target: target };
 }
 
 /** Digest over the parameters as they were given; a recurring operation counts its time-out too. */
 function digestOf({ operation }: OperationResult): string {
-  return operationDigest(operation.parameters, { recurringTimeoutMs: operation.intervalMs > 0 ? operation.timeoutMs : null });
+  return operationDigest(operation.parameters, {
+    recurringTimeoutMs: operation.intervalMs > 0 ? operation.timeoutMs : null,
+  });
 }

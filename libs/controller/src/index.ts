@@ -8,7 +8,14 @@ export type { DcConfig } from "./dc.ts";
 export type { Answer, DcEffect, DecisionAbout, DecisionInBrief, Time } from "./effects.ts";
 export { Engine, INITIAL_CIB_BYTES_MAX } from "./engine.ts";
 export type { ListedNodes } from "./engine.ts";
-export type { CommandCodec, EngineConfig, EngineEffect, EngineInput, EngineStored, PersistEffect } from "./engine-io.ts";
+export type {
+  CommandCodec,
+  EngineConfig,
+  EngineEffect,
+  EngineInput,
+  EngineStored,
+  PersistEffect,
+} from "./engine-io.ts";
 export type { DeadLetter } from "./dead-letters.ts";
 export { documentsRefusal } from "./documents.ts";
 export type { KeptDocument } from "./documents.ts";
@@ -17,7 +24,13 @@ export type { MemberList } from "./members.ts";
 export { nodesOff, planEntry } from "./plan-entry.ts";
 export type { Entrant } from "./plan-entry.ts";
 export { failoverBudget } from "./failover-budget.ts";
-export type { BudgetSource, FailoverBudget, GroupBudget, NoticeSettings, StartStep } from "./failover-budget.ts";
+export type {
+  BudgetSource,
+  FailoverBudget,
+  GroupBudget,
+  NoticeSettings,
+  StartStep,
+} from "./failover-budget.ts";
 export { fencingBudgets } from "./fence-budget.ts";
 export type { BudgetWarning, FenceBudget, FenceStep } from "./fence-budget.ts";
 export { fenceRequest, orderedAction, whyNotFenced } from "./fence-order.ts";
@@ -48,7 +61,15 @@ export { ProofWatch, proofOf } from "./proof-watch.ts";
 export type { ProofChange } from "./proof-watch.ts";
 export { hasGapAfter } from "./outbox-trim.ts";
 export { createReplica, replicaDigest } from "./replica.ts";
-export type { DecisionRecord, Displaced, FenceRecord, NodeCondition, NodeRecord, Replica, View } from "./replica.ts";
+export type {
+  DecisionRecord,
+  Displaced,
+  FenceRecord,
+  NodeCondition,
+  NodeRecord,
+  Replica,
+  View,
+} from "./replica.ts";
 export { restoreReplica, stateOf } from "./replica-state.ts";
 export type { ReplicaState } from "./replica-state.ts";
 export type { RecoveryPlan } from "./recovery.ts";

@@ -15,13 +15,23 @@ function resultOf(resource: string, task: string, callId: number): OperationResu
   const operation = { transitionKey: `${callId}:1:0:s`, resource, agent: AGENT, task };
   const rest = { intervalMs: 0, timeoutMs: 1_000, targetRc: 0, parameters: {}, meta: {} };
   const times = { startedAtMs: 0, rcChangedAtMs: 0, execMs: 1, queueMs: 0 };
-  return { operation: { ...operation, ...rest }, callId, status: "done", rc: 0, exitReason: "", ...times };
+  return {
+    operation: { ...operation, ...rest },
+    callId,
+    status: "done",
+    rc: 0,
+    exitReason: "",
+    ...times,
+  };
 }
 
 /** r2 ran on n2 and r3 on n3; both nodes are lost, n2 first. `free` was never started. */
 function lostTwo({ option = "", meta = "" } = {}): Replica {
   const primitive = (id: string): string =>
-    `<primitive id="${id}" class="ocf" provider="test" type="Dummy">${meta}</primitive>`.replaceAll("ID", id);
+    `<primitive id="${id}" class="ocf" provider="test" type="Dummy">${meta}</primitive>`.replaceAll(
+      "ID",
+      id,
+    );
   const device = `<primitive id="pdu" class="stonith" type="fence_x"><instance_attributes id="i"><nvpair id="h" name="pcmk_host_list" value="${NODES.join(" ")}"/></instance_attributes></primitive>`;
   const parsed = parseCib(
     `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config><cluster_property_set id="p">` +
@@ -30,9 +40,15 @@ function lostTwo({ option = "", meta = "" } = {}): Replica {
   );
   if (!parsed.ok) throw new Error(parsed.error.issues.map(({ message }) => message).join("\n"));
   const replica = createReplica(NODES, parsed.value.cib);
-  const member = (node: string): { node: string; bootId: string } => ({ node, bootId: `boot-${node}` });
+  const member = (node: string): { node: string; bootId: string } => ({
+    node,
+    bootId: `boot-${node}`,
+  });
   const view = (members: readonly string[], gone: readonly string[]): Command => ({
-    kind: "view", atMs: 0, dc: "n1", members: members.map(member),
+    kind: "view",
+    atMs: 0,
+    dc: "n1",
+    members: members.map(member),
     gone: gone.map((node) => ({ node, reason: "silent", how: "lost" })),
   });
   const joined = (node: string): Command => {
@@ -40,7 +56,12 @@ function lostTwo({ option = "", meta = "" } = {}): Replica {
     const history = runs === undefined ? [] : [resultOf(runs, "start", 1)];
     return { kind: "joined", atMs: 0, node, bootId: `boot-${node}`, session: "x", history };
   };
-  const log = [view(NODES, []), ...NODES.map(joined), view(["n1", "n3", "n4", "n5"], ["n2"]), view(["n1", "n4", "n5"], ["n3"])];
+  const log = [
+    view(NODES, []),
+    ...NODES.map(joined),
+    view(["n1", "n3", "n4", "n5"], ["n2"]),
+    view(["n1", "n4", "n5"], ["n3"]),
+  ];
   log.forEach((command, at) => applyCommand(replica, at + 1, command));
   return replica;
 }
@@ -76,12 +97,35 @@ test("a stop that is in the log ends the certainty: a start may have been ordere
   const replica = lostTwo();
   expect(replica.nodes.get("n2")?.absent).toEqual(["r3"]);
   const stopped = createReplica(NODES, replica.cib);
-  const member = (node: string): { node: string; bootId: string } => ({ node, bootId: `boot-${node}` });
+  const member = (node: string): { node: string; bootId: string } => ({
+    node,
+    bootId: `boot-${node}`,
+  });
   const entries: Command[] = [
     { kind: "view", atMs: 0, dc: "n1", members: NODES.map(member), gone: [] },
-    { kind: "joined", atMs: 0, node: "n3", bootId: "boot-n3", session: "x", history: [resultOf("r3", "start", 1)] },
-    { kind: "results", atMs: 0, node: "n3", session: "x", reportSequence: 1, results: [resultOf("r3", "stop", 2)] },
-    { kind: "view", atMs: 0, dc: "n1", members: ["n1", "n3"].map(member), gone: [{ node: "n2", reason: "silent", how: "lost" }] },
+    {
+      kind: "joined",
+      atMs: 0,
+      node: "n3",
+      bootId: "boot-n3",
+      session: "x",
+      history: [resultOf("r3", "start", 1)],
+    },
+    {
+      kind: "results",
+      atMs: 0,
+      node: "n3",
+      session: "x",
+      reportSequence: 1,
+      results: [resultOf("r3", "stop", 2)],
+    },
+    {
+      kind: "view",
+      atMs: 0,
+      dc: "n1",
+      members: ["n1", "n3"].map(member),
+      gone: [{ node: "n2", reason: "silent", how: "lost" }],
+    },
   ];
   entries.forEach((command, at) => applyCommand(stopped, at + 1, command));
   expect(stopped.nodes.get("n2")?.absent).toEqual([]);

@@ -36,11 +36,7 @@ export function withPending(cib: Cib, open: readonly OpenOperation[], nowMs: Wal
     );
 }
 
-function pendingStart(
-  history: XmlElement | null,
-  operation: Operation,
-  nowMs: WallMs,
-): XmlElement {
+function pendingStart(history: XmlElement | null, operation: Operation, nowMs: WallMs): XmlElement {
   const times = { startedAtMs: nowMs, rcChangedAtMs: nowMs, execMs: 0, queueMs: 0 };
   const result = { operation, callId: 0, status: "done", rc: 0, exitReason: "", ...times } as const;
   const recorded = recordResult(history, result);

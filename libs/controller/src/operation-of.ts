@@ -7,8 +7,14 @@ import type { Action } from "@quorate/transition";
 const TIMEOUT_DEFAULT_MS = 20_000;
 
 /** `session` names the DC's life; with it no result of another walk is ever taken for one of this. */
-export function operationOf(action: Action, { transition, session }: { transition: number; session: string }): Operation {
-  assert(action.resource !== null && action.agent !== null, `action ${action.key} has no resource or agent`);
+export function operationOf(
+  action: Action,
+  { transition, session }: { transition: number; session: string },
+): Operation {
+  assert(
+    action.resource !== null && action.agent !== null,
+    `action ${action.key} has no resource or agent`,
+  );
   return {
     transitionKey: transitionKey(action, { transition, session }),
     resource: action.resource,
@@ -23,12 +29,18 @@ export function operationOf(action: Action, { transition, session }: { transitio
 }
 
 /** `<action>:<transition>:<target rc>:<session>`: the form old tools and the scheduler's reader expect. */
-export function transitionKey(action: Action, { transition, session }: { transition: number; session: string }): string {
+export function transitionKey(
+  action: Action,
+  { transition, session }: { transition: number; session: string },
+): string {
   return `${action.id}:${transition}:${action.targetRc}:${session}`;
 }
 
 /** The action id in a key of this transition and session; null for any other. */
-export function actionIdOf(key: string, { transition, session }: { transition: number; session: string }): number | null {
+export function actionIdOf(
+  key: string,
+  { transition, session }: { transition: number; session: string },
+): number | null {
   const [id, number, , uuid] = key.split(":");
   return uuid === session && Number(number) === transition ? Number(id) : null;
 }

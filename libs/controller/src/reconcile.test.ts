@@ -65,7 +65,9 @@ function trace(graph: string, open: string, constraints = ""): string {
     const mark = result.adopted.has(id) ? "*" : "";
     return `${mark}${task}.${resource}@${node}${after.length === 0 ? "" : `<${after.join()}`}`;
   });
-  return [...shown, ...result.left.map(({ operation }) => `left(${operation.transitionKey})`)].join(" ");
+  return [...shown, ...result.left.map(({ operation }) => `left(${operation.transitionKey})`)].join(
+    " ",
+  );
 }
 
 const ORDER = `<rsc_order id="o" first="a" then="b"/>`;

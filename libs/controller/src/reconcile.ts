@@ -44,10 +44,7 @@ export function reconcile(
   return { graph: rest, held, ...(rest === graph ? all : adopt(rest, open)) };
 }
 
-function adopt(
-  graph: Graph,
-  open: readonly OpenOperation[],
-): Pick<Reconciled, "adopted" | "left"> {
+function adopt(graph: Graph, open: readonly OpenOperation[]): Pick<Reconciled, "adopted" | "left"> {
   const adopted = new Map<ActionId, OpenOperation>();
   const left: OpenOperation[] = [];
   for (const one of open) {

@@ -3,7 +3,16 @@
  * Only `applyCommand` (apply.ts) changes it; replicas that applied the same entries are equal (invariant 1).
  */
 import { type Cib, digestCib } from "@quorate/cib";
-import { FIRST_LEVEL, type BootId, type ClusterEvent, type LogIndex, type NodeName, type ResourceId, type SessionId, type WallMs } from "@quorate/core";
+import {
+  FIRST_LEVEL,
+  type BootId,
+  type ClusterEvent,
+  type LogIndex,
+  type NodeName,
+  type ResourceId,
+  type SessionId,
+  type WallMs,
+} from "@quorate/core";
 import type { FenceAction } from "@quorate/fencing";
 import type { CommandOutcome, FenceOrder, ResourceReason, ViewMember } from "./command.ts";
 import type { DeadLetter } from "./dead-letters.ts";
@@ -163,7 +172,14 @@ export function resetNodes(replica: Replica, nodes: readonly NodeName[]): void {
 }
 
 export function newNodeRecord(): NodeRecord {
-  return { condition: "pending", bootId: null, session: null, reportSequence: 0, reason: "", sinceMs: 0 };
+  return {
+    condition: "pending",
+    bootId: null,
+    session: null,
+    reportSequence: 0,
+    reason: "",
+    sinceMs: 0,
+  };
 }
 
 /** An event before it has its place in the log. */
@@ -179,4 +195,3 @@ export interface Applied {
 export function replicaDigest(replica: Replica): string {
   return `${replica.applied}:${replica.view.id}:${replica.transition}:${replica.fences.length}:${replica.outbox.at(-1)?.index ?? 0}:${digestCib(replica.cib)}`;
 }
-

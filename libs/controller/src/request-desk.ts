@@ -41,13 +41,20 @@ export class RequestDesk {
   }
 
   add(requestId: string, command: Command, nowMs: MonotonicMs): void {
-    this.#waiting.set(requestId, { command, untilMs: nowMs + this.#timeoutMs, sentAtMs: Number.NEGATIVE_INFINITY, sentTo: null });
+    this.#waiting.set(requestId, {
+      command,
+      untilMs: nowMs + this.#timeoutMs,
+      sentAtMs: Number.NEGATIVE_INFINITY,
+      sentTo: null,
+    });
   }
 
   /** Commands to hand to the leader now: new ones, and those that were not applied after a while or went to another leader. */
   due(nowMs: MonotonicMs, leader: NodeName | null): readonly Command[] {
     if (leader === null) return [];
-    const due = [...this.#waiting.values()].filter(({ sentAtMs, sentTo }) => sentTo !== leader || nowMs - sentAtMs >= RESEND_MS);
+    const due = [...this.#waiting.values()].filter(
+      ({ sentAtMs, sentTo }) => sentTo !== leader || nowMs - sentAtMs >= RESEND_MS,
+    );
     for (const waiting of due) {
       waiting.sentAtMs = nowMs;
       waiting.sentTo = leader;
@@ -62,12 +69,16 @@ export class RequestDesk {
 
   /** Those waiting whose outcome is known, although their entry was not seen here; they wait no more. */
   settled(outcomes: ReadonlyMap<string, unknown>): readonly string[] {
-    return [...this.#waiting.keys()].filter((requestId) => outcomes.has(requestId) && this.done(requestId));
+    return [...this.#waiting.keys()].filter(
+      (requestId) => outcomes.has(requestId) && this.done(requestId),
+    );
   }
 
   /** Gives up what waited too long. */
   expire(nowMs: MonotonicMs): readonly string[] {
-    const late = [...this.#waiting].filter(([, { untilMs }]) => nowMs > untilMs).map(([requestId]) => requestId);
+    const late = [...this.#waiting]
+      .filter(([, { untilMs }]) => nowMs > untilMs)
+      .map(([requestId]) => requestId);
     for (const requestId of late) this.#waiting.delete(requestId);
     return late;
   }

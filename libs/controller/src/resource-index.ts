@@ -39,11 +39,15 @@ function readIndex(source: XmlElement): ResourceIndex {
     const id = attribute(element, "id") ?? "";
     topOf.set(id, top);
     elementOf.set(id, element);
-    const primitives = element.name === "primitive" ? [id] : element.children.filter(isResource).flatMap((inner) => visit(inner, top));
+    const primitives =
+      element.name === "primitive"
+        ? [id]
+        : element.children.filter(isResource).flatMap((inner) => visit(inner, top));
     primitivesOf.set(id, primitives);
     return primitives;
   };
-  for (const element of source.children.filter(isResource)) visit(element, attribute(element, "id") ?? "");
+  for (const element of source.children.filter(isResource))
+    visit(element, attribute(element, "id") ?? "");
   return { source, topOf, primitivesOf, elementOf };
 }
 

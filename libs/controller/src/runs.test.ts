@@ -17,14 +17,38 @@ test("a monitor that the executor put off is ordered anew by the next decision",
     session: "s",
     nodeActionLimit: 9,
     replica: createReplica(["a"], parsed.value.cib),
-    ports: { emit: () => {}, want: () => {}, command: (_node, tag) => void tags.push(tag), leave: () => {} },
+    ports: {
+      emit: () => {},
+      want: () => {},
+      command: (_node, tag) => void tags.push(tag),
+      leave: () => {},
+    },
   });
   const monitor = {
-    id: 0, kind: "rsc", task: "monitor", key: "r_monitor_1000", node: "a", resource: "r", intervalMs: 1_000, timeoutMs: 1, targetRc: 0, canFail: false, priority: 0,
-    parameters: {}, meta: { start_delay: "60000" }, agent: { class: "ocf", provider: "p", type: "t" }, after: [], reason: "",
+    id: 0,
+    kind: "rsc",
+    task: "monitor",
+    key: "r_monitor_1000",
+    node: "a",
+    resource: "r",
+    intervalMs: 1_000,
+    timeoutMs: 1,
+    targetRc: 0,
+    canFail: false,
+    priority: 0,
+    parameters: {},
+    meta: { start_delay: "60000" },
+    agent: { class: "ocf", provider: "p", type: "t" },
+    after: [],
+    reason: "",
   };
   const graph = { actions: [monitor], batchLimit: 0, recheckAtMs: null };
-  const decision = { graph, assignments: [], actions: [], warnings: [] } as unknown as DecisionInBrief;
+  const decision = {
+    graph,
+    assignments: [],
+    actions: [],
+    warnings: [],
+  } as unknown as DecisionInBrief;
   runs.start({ decision, trigger: "", term: 1 }, TIME);
   runs.abort("something changed", TIME);
   runs.onTaken(tags[0]!, TIME);

@@ -19,7 +19,7 @@ export function tiedTo(replica: Replica, ids: Iterable<ResourceId>): ReadonlySet
   const tied = new Set(Array.from(ids, (id) => topOf(replica, id)));
   if (tied.size === 0) return tied;
   const ties = readTies(replica);
-  for (let before = -1; tied.size > before; ) {
+  for (let before = -1; tied.size > before;) {
     before = tied.size;
     for (const tie of ties) {
       if (tie.some((id) => tied.has(id))) for (const id of tie) tied.add(id);

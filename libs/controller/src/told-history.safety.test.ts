@@ -16,12 +16,31 @@ function someResults(prng: Prng): OperationResult[] {
   for (let callId = 1; callId <= 25; callId += 1) {
     const resource = `r${prng.below(3)}`;
     const task = TASKS[prng.below(TASKS.length)]!;
-    const meta: Record<string, string> = task.startsWith("migrate") ? { migrate_source: "a", migrate_target: "b" } : {};
+    const meta: Record<string, string> = task.startsWith("migrate")
+      ? { migrate_source: "a", migrate_target: "b" }
+      : {};
     const agent = { class: "ocf", provider: "test", type: "Dummy" };
-    const operation = { transitionKey: `1:${callId}:0:x`, resource, agent, task, intervalMs: 0, timeoutMs: 9, targetRc: 0, parameters: {}, meta };
+    const operation = {
+      transitionKey: `1:${callId}:0:x`,
+      resource,
+      agent,
+      task,
+      intervalMs: 0,
+      timeoutMs: 9,
+      targetRc: 0,
+      parameters: {},
+      meta,
+    };
     const rc = prng.below(4) === 0 ? 1 : 0;
     const times = { startedAtMs: 0, rcChangedAtMs: 0, execMs: 0, queueMs: 0 };
-    results.set(`${resource}/${task}/0`, { operation, callId, status: "done", rc, exitReason: "", ...times });
+    results.set(`${resource}/${task}/0`, {
+      operation,
+      callId,
+      status: "done",
+      rc,
+      exitReason: "",
+      ...times,
+    });
   }
   return [...results.values()];
 }
@@ -29,9 +48,18 @@ function someResults(prng: Prng): OperationResult[] {
 function told(results: readonly OperationResult[]): readonly OperationResult[] {
   const stored: StoredRecord[] = [
     { key: "life", value: JSON.stringify({ format: 1, bootId: "boot" }) },
-    ...results.map((result) => ({ key: `history/${result.operation.resource}/${result.operation.task}/0`, value: JSON.stringify(result) })),
+    ...results.map((result) => ({
+      key: `history/${result.operation.resource}/${result.operation.task}/0`,
+      value: JSON.stringify(result),
+    })),
   ];
-  const core = createExecutorCore({ node: "a", bootId: "boot", session: "s", config: { parallelMax: 4, membershipLossMs: 9 }, stored });
+  const core = createExecutorCore({
+    node: "a",
+    bootId: "boot",
+    session: "s",
+    config: { parallelMax: 4, membershipLossMs: 9 },
+    stored,
+  });
   const request = { kind: "claim", authority: { term: 1, view: 1 }, dc: "a" } as const;
   const effects = core.step({ kind: "request", token: 1, from: "bus", request }, TIME);
   const reply = effects.flatMap((effect) => (effect.kind === "reply" ? [effect.reply] : []))[0];
@@ -49,7 +77,9 @@ function believed(history: readonly OperationResult[]): string[] {
 
 function entriesOf(cib: Cib): string[] {
   const entries = historyOf(nodeState(cib, "a")!).flatMap(({ children }) => children);
-  return entries.map((entry) => `${attribute(entry, "id")} ${JSON.stringify(entry.attributes)}`).toSorted();
+  return entries
+    .map((entry) => `${attribute(entry, "id")} ${JSON.stringify(entry.attributes)}`)
+    .toSorted();
 }
 
 test("whatever a node has done, what is left out changes nothing", () => {

@@ -88,8 +88,12 @@ export class TransitionRun {
     return this.#walk.inFlight().flatMap((action) => {
       const adopted = this.#adopted.get(action.id);
       if (adopted !== undefined) return [adopted];
-      if (action.kind !== "rsc" || action.node === null || WITHOUT_RESULT.has(action.task)) return [];
-      const operation = operationOf(action, { transition: this.transition, session: this.#session });
+      if (action.kind !== "rsc" || action.node === null || WITHOUT_RESULT.has(action.task))
+        return [];
+      const operation = operationOf(action, {
+        transition: this.transition,
+        session: this.#session,
+      });
       return [{ node: action.node, operation, tag: this.#tagOf(action) }];
     });
   }
@@ -112,7 +116,8 @@ export class TransitionRun {
   onResult(result: OperationResult, time: Time): boolean {
     const id = this.#actionOfResult(result);
     if (id === null || !this.#walk.inFlight().some((action) => action.id === id)) return false;
-    if (result.status === "cancelled" || isFailure(result)) this.actionFailed(id, `${result.status}, rc ${result.rc}`, time);
+    if (result.status === "cancelled" || isFailure(result))
+      this.actionFailed(id, `${result.status}, rc ${result.rc}`, time);
     else this.actionSucceeded(id, time);
     return true;
   }
@@ -209,12 +214,16 @@ export class TransitionRun {
     const command = (body: CommandBody): void => this.#ports.command(node, tag, body, time);
     if (action.task === "cancel") {
       const task = action.meta["operation"] ?? "monitor";
-      const intervalMs = action.intervalMs > 0 ? action.intervalMs : Number(action.meta["interval"] ?? "0");
+      const intervalMs =
+        action.intervalMs > 0 ? action.intervalMs : Number(action.meta["interval"] ?? "0");
       command({ kind: "cancel", resource, task, intervalMs });
     } else if (action.task === "delete") {
       command({ kind: "forget", resource });
     } else {
-      const operation = operationOf(action, { transition: this.transition, session: this.#session });
+      const operation = operationOf(action, {
+        transition: this.transition,
+        session: this.#session,
+      });
       command({ kind: "execute", budgetMs: Math.max(action.timeoutMs, 1_000), operation });
     }
   }
@@ -224,26 +233,46 @@ export class TransitionRun {
       this.actionSucceeded(action.id, time);
       return;
     }
-    this.#propose(action, { kind: "cleanup", atMs: time.wallMs, requestId: `${this.#session}/${this.transition}/${action.id}`, resource: action.resource!, node: action.node, by: "the DC" });
+    this.#propose(action, {
+      kind: "cleanup",
+      atMs: time.wallMs,
+      requestId: `${this.#session}/${this.transition}/${action.id}`,
+      resource: action.resource!,
+      node: action.node,
+      by: "the DC",
+    });
   }
 
   /** Actions the DC does itself. Clearing a fail count removes its transient attributes; others need nothing here. */
   #startClusterAction(action: Action, time: Time): void {
     if (action.task === LEAVE && action.node !== null) return this.#ports.leave(action.node, time);
-    const names = action.task === "clear_failcount" && action.node !== null && action.resource !== null ? this.#failureAttributes(action.node, action.resource) : [];
+    const names =
+      action.task === "clear_failcount" && action.node !== null && action.resource !== null
+        ? this.#failureAttributes(action.node, action.resource)
+        : [];
     if (names.length === 0) {
       this.actionSucceeded(action.id, time);
       return;
     }
     names.forEach((name, ordinal) => {
-      this.#propose(action, { kind: "attribute", atMs: time.wallMs, requestId: `${this.#session}/${this.transition}/${action.id}/${ordinal}`, node: action.node!, name, value: null });
+      this.#propose(action, {
+        kind: "attribute",
+        atMs: time.wallMs,
+        requestId: `${this.#session}/${this.transition}/${action.id}/${ordinal}`,
+        node: action.node!,
+        name,
+        value: null,
+      });
     });
   }
 
   #failureAttributes(node: NodeName, resource: string): string[] {
     const state = nodeState(this.#replica.cib, node);
     if (state === null || attribute(state, "uname") === null) return [];
-    return [...transientAttributes(state).keys()].filter((name) => name.startsWith(`fail-count-${resource}#`) || name.startsWith(`last-failure-${resource}#`));
+    return [...transientAttributes(state).keys()].filter(
+      (name) =>
+        name.startsWith(`fail-count-${resource}#`) || name.startsWith(`last-failure-${resource}#`),
+    );
   }
 
   #propose(action: Action, command: Command & { readonly requestId: string }): void {

@@ -85,8 +85,14 @@ export function proposeView(input: ViewInput): ViewProposal {
 /** Whether the proposal differs from the committed view. */
 export function viewDiffers(proposal: ViewProposal, replica: Replica, dc: NodeName): boolean {
   const now = replica.view.members;
-  return replica.view.dc !== dc || proposal.gone.length > 0 || now.length !== proposal.members.length
-    || proposal.members.some(({ node, bootId }, index) => now[index]?.node !== node || now[index]?.bootId !== bootId);
+  return (
+    replica.view.dc !== dc ||
+    proposal.gone.length > 0 ||
+    now.length !== proposal.members.length ||
+    proposal.members.some(
+      ({ node, bootId }, index) => now[index]?.node !== node || now[index]?.bootId !== bootId,
+    )
+  );
 }
 
 function judge(input: ViewInput, node: NodeName, peer: PeerReport | undefined): Verdict {
@@ -94,12 +100,16 @@ function judge(input: ViewInput, node: NodeName, peer: PeerReport | undefined): 
   const { condition, bootId, isCutOff } = replica.nodes.get(node)!;
   // Only what never was a member runs nothing for sure, whatever the configuration of this DC calls it
   if (bootId === null && isCutOff !== true && rules.witnesses?.includes(node) === true) {
-    return condition === "left" ? { kind: "out" } : { kind: "gone", gone: { node, reason: "it is a witness, and runs nothing", how: "left" } };
+    return condition === "left"
+      ? { kind: "out" }
+      : { kind: "gone", gone: { node, reason: "it is a witness, and runs nothing", how: "left" } };
   }
   const inView = replica.view.members.find((member) => member.node === node);
-  if (inView !== undefined && input.closed?.has(node) === true) return { kind: "gone", gone: { node, reason: "it was stopped", how: "left" } };
+  if (inView !== undefined && input.closed?.has(node) === true)
+    return { kind: "gone", gone: { node, reason: "it was stopped", how: "left" } };
   if (peer === undefined || peer.state === "pending" || peer.bootId === null) {
-    const isKnown = inView !== undefined && (input.ownView || isVouchedFor(input, peer) || isNew(input, node));
+    const isKnown =
+      inView !== undefined && (input.ownView || isVouchedFor(input, peer) || isNew(input, node));
     return isKnown ? judgeUnheardMember(input, inView, peer) : judgeUnseen(input, node, inView);
   }
   if (mayBeAnother(replica.nodes.get(node)!, peer.bootId)) return { kind: "out" };
@@ -107,17 +117,24 @@ function judge(input: ViewInput, node: NodeName, peer: PeerReport | undefined): 
     if (inView?.bootId === peer.bootId) return lost(node, "it is being fenced");
     // The last DC took it in again since, and this one has not heard that life yet
     if (inView !== undefined) return judgeUnheardMember(input, inView, peer);
-    return condition === "fenced" && (input.contradicted?.has(node) ?? false) ? lost(node, "it is still heard although it was confirmed to be off") : { kind: "out" };
+    return condition === "fenced" && (input.contradicted?.has(node) ?? false)
+      ? lost(node, "it is still heard although it was confirmed to be off")
+      : { kind: "out" };
   }
-  if (condition === "left" && peer.bootId === bootId && isAskedToLeave(replica.cib, node)) return { kind: "out" };
-  if (inView === undefined) return condition === "member" && peer.majoritySuspects ? silent(input, peer) : judgeCandidate(input, peer);
+  if (condition === "left" && peer.bootId === bootId && isAskedToLeave(replica.cib, node))
+    return { kind: "out" };
+  if (inView === undefined)
+    return condition === "member" && peer.majoritySuspects
+      ? silent(input, peer)
+      : judgeCandidate(input, peer);
   if (peer.majoritySuspects) return silent(input, peer);
   const unanswered = uncommandable.get(node);
   if (unanswered !== undefined) return lost(node, unanswered);
   if (peer.state === "leaving") return { kind: "member", member: inView };
   if (peer.bootId !== inView.bootId) return judgeCandidate(input, peer);
   const age = peer.progress?.executorAgeMs ?? null;
-  if (peer.state === "alive" && age !== null && age > input.rules.commandDeadTimeMs) return lost(node, `its executor shows no progress for ${age} ms`);
+  if (peer.state === "alive" && age !== null && age > input.rules.commandDeadTimeMs)
+    return lost(node, `its executor shows no progress for ${age} ms`);
   return { kind: "member", member: inView };
 }
 
@@ -129,8 +146,17 @@ function judge(input: ViewInput, node: NodeName, peer: PeerReport | undefined): 
  * A member in a new life stays as the old one meanwhile, but at a cold start, when all are in new lives, it is waited for.
  */
 function judgeCandidate(input: ViewInput, peer: PeerReport): Verdict {
-  const { rules, replica, nowMs, startedAtMs, ownView, leadingSinceMs = Number.NEGATIVE_INFINITY, storeOf = () => "known" } = input;
-  const ready = (age: number | null | undefined): boolean => age !== null && age !== undefined && age <= rules.admitProgressMs;
+  const {
+    rules,
+    replica,
+    nowMs,
+    startedAtMs,
+    ownView,
+    leadingSinceMs = Number.NEGATIVE_INFINITY,
+    storeOf = () => "known",
+  } = input;
+  const ready = (age: number | null | undefined): boolean =>
+    age !== null && age !== undefined && age <= rules.admitProgressMs;
   const isReady = ready(peer.progress?.executorAgeMs) && ready(peer.progress?.policyEngineAgeMs);
   // Whom most of the others do not hear would be lost again at the next step
   const isOver = !mayStillRun(replica, peer) || storeOf(peer.node) === "known";
@@ -145,7 +171,12 @@ function judgeCandidate(input: ViewInput, peer: PeerReport): Verdict {
   if (condition !== "pending" && condition !== "member") return { kind: "out" };
   const heardSinceMs = input.heardSinceMs?.(peer.node) ?? Number.NEGATIVE_INFINITY;
   const isLate = nowMs - Math.min(heardSinceMs, leadingSinceMs) < limitMs;
-  return isStarting || isLate ? { kind: "awaited" } : lost(peer.node, `it was heard, but could not be commanded within ${limitMs} ms of the start (initial-dead-time and command-dead-time)`);
+  return isStarting || isLate
+    ? { kind: "awaited" }
+    : lost(
+        peer.node,
+        `it was heard, but could not be commanded within ${limitMs} ms of the start (initial-dead-time and command-dead-time)`,
+      );
 }
 
 /**
@@ -155,7 +186,9 @@ function judgeCandidate(input: ViewInput, peer: PeerReport): Verdict {
 function isVouchedFor({ replica, report }: ViewInput, peer: PeerReport | undefined): boolean {
   const lives = new Map(report.peers.map(({ node, bootId }) => [node, bootId]));
   const witnesses = peer?.heardBy ?? [];
-  return replica.view.members.some(({ node, bootId }) => witnesses.includes(node) && lives.get(node) === bootId);
+  return replica.view.members.some(
+    ({ node, bootId }) => witnesses.includes(node) && lives.get(node) === bootId,
+  );
 }
 
 /**
@@ -164,24 +197,38 @@ function isVouchedFor({ replica, report }: ViewInput, peer: PeerReport | undefin
  */
 function isNew({ addedAtMs, nowMs, startedAtMs, rules }: ViewInput, node: NodeName): boolean {
   const sinceMs = addedAtMs?.(node) ?? Number.NEGATIVE_INFINITY;
-  return nowMs - sinceMs < rules.initialDeadTimeMs && nowMs - startedAtMs >= rules.initialDeadTimeMs;
+  return (
+    nowMs - sinceMs < rules.initialDeadTimeMs && nowMs - startedAtMs >= rules.initialDeadTimeMs
+  );
 }
 
 /** This node's membership process restarted: that it has not heard a member yet says nothing; only a majority can. */
 function judgeUnheardMember(
-  input: ViewInput, inView: ViewMember, peer: PeerReport | undefined,
+  input: ViewInput,
+  inView: ViewMember,
+  peer: PeerReport | undefined,
 ): Verdict {
   if (peer !== undefined && peer.majoritySuspects) return silent(input, peer);
   const unanswered = input.uncommandable.get(inView.node);
-  return unanswered === undefined ? { kind: "member", member: inView } : lost(inView.node, unanswered);
+  return unanswered === undefined
+    ? { kind: "member", member: inView }
+    : lost(inView.node, unanswered);
 }
 
 /** Not heard since this process started: awaited at a cold start, lost when the time for that is over. */
-function judgeUnseen({ replica, nowMs, startedAtMs, rules }: ViewInput, node: NodeName, inView: ViewMember | undefined): Verdict {
+function judgeUnseen(
+  { replica, nowMs, startedAtMs, rules }: ViewInput,
+  node: NodeName,
+  inView: ViewMember | undefined,
+): Verdict {
   const condition = replica.nodes.get(node)!.condition;
-  if (condition !== "pending" && condition !== "member" && inView === undefined) return { kind: "out" };
+  if (condition !== "pending" && condition !== "member" && inView === undefined)
+    return { kind: "out" };
   if (nowMs - startedAtMs < rules.initialDeadTimeMs) return { kind: "awaited" };
-  return lost(node, `not seen within ${rules.initialDeadTimeMs} ms of the start (initial-dead-time)`);
+  return lost(
+    node,
+    `not seen within ${rules.initialDeadTimeMs} ms of the start (initial-dead-time)`,
+  );
 }
 
 function lost(node: NodeName, reason: string): Verdict {

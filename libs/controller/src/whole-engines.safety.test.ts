@@ -18,15 +18,25 @@ const TICK_MS = 50;
 const RESOURCES = Array.from({ length: 40 }, (_, index) => `r${index + 1}`);
 const DEVICE = `<primitive id="pdu" class="stonith" type="fence_x"><instance_attributes id="pdu-i"><nvpair id="pdu-h" name="pcmk_host_list" value="n1 n2 n3"/></instance_attributes></primitive>`;
 const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/><resources>${RESOURCES.map((id) => `<primitive id="${id}" class="ocf" provider="heartbeat" type="Dummy"/>`).join("")}${DEVICE}</resources><constraints/></configuration><status/></cib>`;
-const NOTHING: Decision = { graph: { actions: [], batchLimit: 0, recheckAtMs: null }, warnings: [] } as unknown as Decision;
+const NOTHING: Decision = {
+  graph: { actions: [], batchLimit: 0, recheckAtMs: null },
+  warnings: [],
+} as unknown as Decision;
 const utf8 = {
   encode: (command: Command): Uint8Array => new TextEncoder().encode(JSON.stringify(command)),
   decode: (data: Uint8Array): Command => JSON.parse(new TextDecoder().decode(data)) as Command,
   encodeState: (state: ReplicaState): Uint8Array => new TextEncoder().encode(JSON.stringify(state)),
-  decodeState: (data: Uint8Array): ReplicaState => JSON.parse(new TextDecoder().decode(data)) as ReplicaState,
+  decodeState: (data: Uint8Array): ReplicaState =>
+    JSON.parse(new TextDecoder().decode(data)) as ReplicaState,
 };
 
-const NEVER_HEARD = { state: "pending", bootId: null, session: null, mutual: false, progress: null } as const;
+const NEVER_HEARD = {
+  state: "pending",
+  bootId: null,
+  session: null,
+  mutual: false,
+  progress: null,
+} as const;
 
 class Cluster {
   nowMs = 0;
@@ -74,13 +84,40 @@ class Cluster {
     const parsed = parseCib(CIB);
     if (!parsed.ok) throw new Error("the document is valid");
     const config = {
-      cluster: "c", voters: NAMES, configHash: "h", electionTicks: 20, heartbeatTicks: 2, campaignStaggerMs: 60, helloIntervalMs: 200, requestTimeoutMs: 10_000, aloneGraceMs: 10_000,
-      initialCib: CIB, commandDeadTimeMs: 5_000, admitProgressMs: 2_000, initialDeadTimeMs: 8_000, claimTimeoutMs: 5_000, nodeActionLimit: 4,
+      cluster: "c",
+      voters: NAMES,
+      configHash: "h",
+      electionTicks: 20,
+      heartbeatTicks: 2,
+      campaignStaggerMs: 60,
+      helloIntervalMs: 200,
+      requestTimeoutMs: 10_000,
+      aloneGraceMs: 10_000,
+      initialCib: CIB,
+      commandDeadTimeMs: 5_000,
+      admitProgressMs: 2_000,
+      initialDeadTimeMs: 8_000,
+      claimTimeoutMs: 5_000,
+      nodeActionLimit: 4,
     };
-    this.engines = new Map(NAMES.map((node, index) => [node, new Engine({
-      config: { ...config, node, session: `s${node}` }, codec: utf8, emptyCib: parsed.value.cib, seed: index, hash: (text) => text.slice(0, 8), time: { nowMs: 0, wallMs: 1_000 },
-      stored: { hardState: { term: 0, votedFor: null, commit: 0 }, entries: [], identity: { storeId: node, clusterUuid: null, roster: null } },
-    })]));
+    this.engines = new Map(
+      NAMES.map((node, index) => [
+        node,
+        new Engine({
+          config: { ...config, node, session: `s${node}` },
+          codec: utf8,
+          emptyCib: parsed.value.cib,
+          seed: index,
+          hash: (text) => text.slice(0, 8),
+          time: { nowMs: 0, wallMs: 1_000 },
+          stored: {
+            hardState: { term: 0, votedFor: null, commit: 0 },
+            entries: [],
+            identity: { storeId: node, clusterUuid: null, roster: null },
+          },
+        }),
+      ]),
+    );
   }
 
   get leader(): string {
@@ -91,7 +128,8 @@ class Cluster {
   give(node: string, ...inputs: readonly EngineInput[]): void {
     const engine = this.engines.get(node)!;
     const time = { nowMs: this.nowMs, wallMs: 1_000 + this.nowMs };
-    for (const input of inputs) for (const effect of engine.step([input], time)) this.#perform(node, effect);
+    for (const input of inputs)
+      for (const effect of engine.step([input], time)) this.#perform(node, effect);
     while (engine.pending) for (const effect of engine.step([], time)) this.#perform(node, effect);
   }
 
@@ -102,11 +140,34 @@ class Cluster {
     for (const node of NAMES) {
       this.#sequence += 1;
       const peers = NAMES.filter((name) => name !== node).map((name) => ({
-        node: name, state: this.silent.has(name) || !this.hears(node, name) ? ("suspected" as const) : ("alive" as const), bootId: `boot-${name}`, session: name, suspectedBy: this.silent.has(name) ? NAMES.filter((one) => one !== name) : [], majoritySuspects: this.silent.has(name), mutual: !this.silent.has(name), progress: { policyEngineAgeMs: 1, executorAgeMs: this.starting.has(name) ? null : 1 }, links: [],
+        node: name,
+        state:
+          this.silent.has(name) || !this.hears(node, name)
+            ? ("suspected" as const)
+            : ("alive" as const),
+        bootId: `boot-${name}`,
+        session: name,
+        suspectedBy: this.silent.has(name) ? NAMES.filter((one) => one !== name) : [],
+        majoritySuspects: this.silent.has(name),
+        mutual: !this.silent.has(name),
+        progress: { policyEngineAgeMs: 1, executorAgeMs: this.starting.has(name) ? null : 1 },
+        links: [],
         ...(this.saysWhoHears ? {} : { heardBy: [] }),
-        ...(this.unknown.has(`${node}>${name}`) ? { ...NEVER_HEARD, heardBy: NAMES.filter((one) => one !== node && one !== name) } : {}),
+        ...(this.unknown.has(`${node}>${name}`)
+          ? { ...NEVER_HEARD, heardBy: NAMES.filter((one) => one !== node && one !== name) }
+          : {}),
       }));
-      this.give(node, { kind: "membership", report: { node, bootId: `boot-${node}`, session: node, sequence: this.#sequence, connectedQuorum: true, peers } });
+      this.give(node, {
+        kind: "membership",
+        report: {
+          node,
+          bootId: `boot-${node}`,
+          session: node,
+          sequence: this.#sequence,
+          connectedQuorum: true,
+          peers,
+        },
+      });
       this.give(node, ...(node === leader ? before : []), { kind: "tick" });
     }
     this.drain();
@@ -124,43 +185,101 @@ class Cluster {
 
   #perform(node: string, effect: EngineEffect): void {
     if (effect.kind === "send") {
-      const handsOver = effect.packet.kind === "raft" && effect.packet.message.kind === "timeoutNow";
+      const handsOver =
+        effect.packet.kind === "raft" && effect.packet.message.kind === "timeoutNow";
       if (handsOver) this.transfers.push(effect.to);
-      const lost = this.cut.has(node) || this.cut.has(effect.to) || (handsOver && this.transfersFail);
-      if (!lost) this.#queue.push(() => this.give(effect.to, { kind: "packet", packet: effect.packet }));
+      const lost =
+        this.cut.has(node) || this.cut.has(effect.to) || (handsOver && this.transfersFail);
+      if (!lost)
+        this.#queue.push(() => this.give(effect.to, { kind: "packet", packet: effect.packet }));
     }
-    if (effect.kind === "executorRequest" && effect.request.kind === "execute") this.ordered.push(effect.request.operation.transitionKey);
-    if (effect.kind === "executorRequest" && !this.mute.has(effect.node) && !this.broken.has(`${node}>${effect.node}`) && (effect.node === node || !this.confined.has(node))) {
-      this.#queue.push(() => this.give(node, { kind: "executorReply", node: effect.node, token: effect.token, reply: answer(effect.node, effect.request) }));
+    if (effect.kind === "executorRequest" && effect.request.kind === "execute")
+      this.ordered.push(effect.request.operation.transitionKey);
+    if (
+      effect.kind === "executorRequest" &&
+      !this.mute.has(effect.node) &&
+      !this.broken.has(`${node}>${effect.node}`) &&
+      (effect.node === node || !this.confined.has(node))
+    ) {
+      this.#queue.push(() =>
+        this.give(node, {
+          kind: "executorReply",
+          node: effect.node,
+          token: effect.token,
+          reply: answer(effect.node, effect.request),
+        }),
+      );
     }
     if (effect.kind === "answer") {
       const { requestId, outcome } = effect.answer;
-      this.answers.set(requestId, outcome.error === null ? "ok" : `${outcome.error.code}: ${outcome.error.message}`);
+      this.answers.set(
+        requestId,
+        outcome.error === null ? "ok" : `${outcome.error.code}: ${outcome.error.message}`,
+      );
     }
-    if (effect.kind === "events" && node === NAMES[0]) this.told.push(...effect.events.map(({ type }) => type));
+    if (effect.kind === "events" && node === NAMES[0])
+      this.told.push(...effect.events.map(({ type }) => type));
     if (effect.kind === "fenceRequest") this.gateways.push(effect.gateway);
     if (effect.kind !== "schedule") return;
     const { failing, decision } = this;
     this.askedAtMs.push(this.nowMs);
-    this.#queue.push(() => this.give(node, failing === null ? { kind: "scheduled", token: effect.token, decision } : { kind: "scheduleFailed", token: effect.token, why: failing }));
+    this.#queue.push(() =>
+      this.give(
+        node,
+        failing === null
+          ? { kind: "scheduled", token: effect.token, decision }
+          : { kind: "scheduleFailed", token: effect.token, why: failing },
+      ),
+    );
   }
 }
 
 function answer(node: string, request: ExecutorRequest): ExecutorReply {
-  if (request.kind === "claim") return { kind: "claimed", node, bootId: `boot-${node}`, session: `x-${node}`, authority: request.authority, history: [], inFlight: [] };
+  if (request.kind === "claim")
+    return {
+      kind: "claimed",
+      node,
+      bootId: `boot-${node}`,
+      session: `x-${node}`,
+      authority: request.authority,
+      history: [],
+      inFlight: [],
+    };
   return { kind: "accepted", sequence: 0 };
 }
 
 function startOf(resource: string, callId: number): OperationResult {
   return {
-    operation: { transitionKey: "9:9:0:x", resource, agent: { class: "ocf", provider: "heartbeat", type: "Dummy" }, task: "start", intervalMs: 0, timeoutMs: 20_000, targetRc: 0, parameters: {}, meta: {} },
-    callId, status: "done", rc: 0, exitReason: "", startedAtMs: 0, rcChangedAtMs: 0, execMs: 5, queueMs: 0,
+    operation: {
+      transitionKey: "9:9:0:x",
+      resource,
+      agent: { class: "ocf", provider: "heartbeat", type: "Dummy" },
+      task: "start",
+      intervalMs: 0,
+      timeoutMs: 20_000,
+      targetRc: 0,
+      parameters: {},
+      meta: {},
+    },
+    callId,
+    status: "done",
+    rc: 0,
+    exitReason: "",
+    startedAtMs: 0,
+    rcChangedAtMs: 0,
+    execMs: 5,
+    queueMs: 0,
   };
 }
 
 /** A cluster whose DC has the histories of all nodes. */
 function ready(cluster: Cluster = new Cluster()): Cluster {
-  cluster.runUntil(() => cluster.leader !== "" && cluster.engines.get(cluster.leader)!.replica.nodes.get("n3")!.session !== null && cluster.engines.get(cluster.leader)!.replica.nodes.get("n2")!.session !== null);
+  cluster.runUntil(
+    () =>
+      cluster.leader !== "" &&
+      cluster.engines.get(cluster.leader)!.replica.nodes.get("n3")!.session !== null &&
+      cluster.engines.get(cluster.leader)!.replica.nodes.get("n2")!.session !== null,
+  );
   for (let ticks = 0; ticks < 20; ticks++) cluster.tick();
   return cluster;
 }
@@ -186,8 +305,20 @@ test("reports that came while a hand-over came to nothing reach the log in their
   cluster.mute.add(leader);
   const report = (sequence: number): EngineInput => {
     const known = engine.replica.nodes.get(other)!;
-    const results = RESOURCES.slice(known.reportSequence, sequence).map((resource, index) => startOf(resource, known.reportSequence + index + 1));
-    return { kind: "executorReport", report: { node: other, bootId: `boot-${other}`, session: `x-${other}`, authority: { term: 1, view: 1 }, sequence, results: results.slice(-32) } };
+    const results = RESOURCES.slice(known.reportSequence, sequence).map((resource, index) =>
+      startOf(resource, known.reportSequence + index + 1),
+    );
+    return {
+      kind: "executorReport",
+      report: {
+        node: other,
+        bootId: `boot-${other}`,
+        session: `x-${other}`,
+        authority: { term: 1, view: 1 },
+        sequence,
+        results: results.slice(-32),
+      },
+    };
   };
   let sequence = 0;
   cluster.runUntil(() => cluster.transfers.length > 0, 300);
@@ -202,8 +333,30 @@ test("reports that came while a hand-over came to nothing reach the log in their
 });
 
 test("a DC that leads again never gives an operation the name of one that it ordered before", () => {
-  const action = { id: 0, kind: "rsc", task: "start", key: "r1_start_0", resource: "r1", intervalMs: 0, timeoutMs: 20_000, targetRc: 0, canFail: false, priority: 0, parameters: {}, meta: {}, agent: { class: "ocf", provider: "heartbeat", type: "Dummy" }, after: [], reason: "" };
-  const decided = (actions: readonly unknown[], recheckAtMs: number | null): Decision => ({ graph: { actions, batchLimit: 0, recheckAtMs }, assignments: [], actions: [], warnings: [] }) as unknown as Decision;
+  const action = {
+    id: 0,
+    kind: "rsc",
+    task: "start",
+    key: "r1_start_0",
+    resource: "r1",
+    intervalMs: 0,
+    timeoutMs: 20_000,
+    targetRc: 0,
+    canFail: false,
+    priority: 0,
+    parameters: {},
+    meta: {},
+    agent: { class: "ocf", provider: "heartbeat", type: "Dummy" },
+    after: [],
+    reason: "",
+  };
+  const decided = (actions: readonly unknown[], recheckAtMs: number | null): Decision =>
+    ({
+      graph: { actions, batchLimit: 0, recheckAtMs },
+      assignments: [],
+      actions: [],
+      warnings: [],
+    }) as unknown as Decision;
   const cluster = ready(new Cluster(decided([], 30_000)));
   const { leader } = cluster;
   const starting = decided([{ ...action, node: leader }], null);
@@ -235,7 +388,10 @@ test("a DC that was held up itself holds it against nobody that it heard nothing
   const { leader } = cluster;
   cluster.nowMs += 8_000; // stopped, swapped out or starved: answers of that time are still to be read
   for (let ticks = 0; ticks < 100; ticks++) cluster.tick();
-  expect([cluster.leader, cluster.told.filter((type) => type === "node.lost")]).toEqual([leader, []]);
+  expect([cluster.leader, cluster.told.filter((type) => type === "node.lost")]).toEqual([
+    leader,
+    [],
+  ]);
   const silent = NAMES.find((name) => name !== leader)!;
   cluster.mute.add(silent);
   cluster.runUntil(() => cluster.told.includes("node.lost"), 300);
@@ -247,7 +403,10 @@ test("a DC that gets through to no other executor takes nobody for lost, and let
   cluster.confined.add(leader);
   cluster.runUntil(() => cluster.leader !== "" && cluster.leader !== leader, 300);
   for (let ticks = 0; ticks < 300; ticks++) cluster.tick();
-  expect([cluster.leader === leader, cluster.told.filter((type) => type === "node.lost")]).toEqual([false, []]);
+  expect([cluster.leader === leader, cluster.told.filter((type) => type === "node.lost")]).toEqual([
+    false,
+    [],
+  ]);
 });
 
 test("that their executors fell silent one after the other makes no difference", () => {
@@ -273,7 +432,11 @@ test("a DC whose way to the others is open again before anybody took over goes o
   cluster.runUntil(() => cluster.nowMs > 30_000, 600);
   const asked = cluster.transfers.length;
   for (let ticks = 0; ticks < 300; ticks++) cluster.tick();
-  expect([cluster.leader, cluster.transfers.length - asked, cluster.told.filter((type) => type === "node.lost")]).toEqual([leader, 0, []]);
+  expect([
+    cluster.leader,
+    cluster.transfers.length - asked,
+    cluster.told.filter((type) => type === "node.lost"),
+  ]).toEqual([leader, 0, []]);
 });
 
 test("a scheduler that fails is asked again after a pause, nothing is done meanwhile, and administrators are told once", () => {
@@ -281,8 +444,13 @@ test("a scheduler that fails is asked again after a pause, nothing is done meanw
   cluster.failing = "out of order";
   cluster.runUntil(() => cluster.askedAtMs.length >= 3, 2_000);
   const [first = 0, second = 0, third = 0] = cluster.askedAtMs.slice(-3);
-  expect([second - first, third - second].every((pause) => pause >= 10_000 && pause <= 10_200)).toBe(true);
-  expect([cluster.ordered, cluster.told.filter((type) => type === "policy.undecided")]).toEqual([[], ["policy.undecided"]]);
+  expect(
+    [second - first, third - second].every((pause) => pause >= 10_000 && pause <= 10_200),
+  ).toBe(true);
+  expect([cluster.ordered, cluster.told.filter((type) => type === "policy.undecided")]).toEqual([
+    [],
+    ["policy.undecided"],
+  ]);
   cluster.failing = null;
   const asked = cluster.askedAtMs.length;
   cluster.runUntil(() => cluster.nowMs > third + 30_000, 1_000);
@@ -336,7 +504,10 @@ test("a node whose services are being restarted is waited for, and another DC wo
   cluster.mute.add(other);
   cluster.starting.add(other);
   for (let ticks = 0; ticks < 240; ticks++) cluster.tick();
-  expect([cluster.transfers, cluster.told.filter((type) => type === "node.lost")]).toEqual([[], []]);
+  expect([cluster.transfers, cluster.told.filter((type) => type === "node.lost")]).toEqual([
+    [],
+    [],
+  ]);
   cluster.runUntil(() => cluster.told.includes("node.lost"), 400);
 });
 
@@ -350,7 +521,10 @@ test("an executor that answers a moment after its membership knows of it costs n
   for (let ticks = 0; ticks < 20; ticks++) cluster.tick();
   cluster.mute.clear();
   for (let ticks = 0; ticks < 200; ticks++) cluster.tick();
-  expect([cluster.transfers, cluster.told.filter((type) => /node.lost|unreached/.test(type))]).toEqual([[], []]);
+  expect([
+    cluster.transfers,
+    cluster.told.filter((type) => /node.lost|unreached/.test(type)),
+  ]).toEqual([[], []]);
 });
 
 test("when nobody takes over, the node that is not reached is lost in the end", () => {
@@ -361,9 +535,31 @@ test("when nobody takes over, the node that is not reached is lost in the end", 
 });
 
 test("a node is fenced through one of the view, whether or not its executor has answered the new claim", () => {
-  const fence = { id: 0, kind: "fence", task: "off", key: "stonith-n3-off", node: "n3", resource: null, intervalMs: 0, timeoutMs: 5_000, targetRc: 0, canFail: false, priority: 0, parameters: {}, meta: {}, agent: null, after: [], reason: "lost" };
+  const fence = {
+    id: 0,
+    kind: "fence",
+    task: "off",
+    key: "stonith-n3-off",
+    node: "n3",
+    resource: null,
+    intervalMs: 0,
+    timeoutMs: 5_000,
+    targetRc: 0,
+    canFail: false,
+    priority: 0,
+    parameters: {},
+    meta: {},
+    agent: null,
+    after: [],
+    reason: "lost",
+  };
   const cluster = ready();
-  cluster.decision = { graph: { actions: [fence], batchLimit: 0, recheckAtMs: null }, assignments: [], actions: [], warnings: [] } as unknown as Decision;
+  cluster.decision = {
+    graph: { actions: [fence], batchLimit: 0, recheckAtMs: null },
+    assignments: [],
+    actions: [],
+    warnings: [],
+  } as unknown as Decision;
   if (cluster.leader === "n3") throw new Error("another node leads with these seeds");
   cluster.silent.add("n3");
   for (const name of NAMES) cluster.mute.add(name);
@@ -459,7 +655,13 @@ describe("to vouch that a node is off", () => {
 test("a program that does not know why a confirmation is refused refuses it all the same", () => {
   const parsed = parseCib(CIB);
   if (!parsed.ok) throw new Error("the document is valid");
-  const command = { kind: "fenceConfirmed", atMs: 1, requestId: "q", target: "n3", by: "root" } as const;
+  const command = {
+    kind: "fenceConfirmed",
+    atMs: 1,
+    requestId: "q",
+    target: "n3",
+    by: "root",
+  } as const;
   const { refused: _unknown, ...old } = refusedConfirmation(command, "n3 is heard by n1");
   expect(applyCommand(createReplica(NAMES, parsed.value.cib), 1, old).error).toEqual({
     code: "QUORATE_NOT_FOUND",

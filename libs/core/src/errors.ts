@@ -31,7 +31,11 @@ export class QuorateError extends Error {
   readonly code: QuorateErrorCode;
   readonly details: Readonly<Record<string, string | number>>;
 
-  constructor(code: QuorateErrorCode, message: string, options: { details?: Record<string, string | number>; cause?: unknown } = {}) {
+  constructor(
+    code: QuorateErrorCode,
+    message: string,
+    options: { details?: Record<string, string | number>; cause?: unknown } = {},
+  ) {
     super(message, { cause: options.cause });
     this.code = code;
     this.details = options.details ?? {};
@@ -40,7 +44,8 @@ export class QuorateError extends Error {
 
 /** By what it carries, not by its class. */
 export function isQuorateError(error: unknown): error is QuorateError {
-  if (!(error instanceof Error) || !("code" in error) || typeof error.code !== "string") return false;
+  if (!(error instanceof Error) || !("code" in error) || typeof error.code !== "string")
+    return false;
   return Object.hasOwn(QUORATE_ERRORS, error.code);
 }
 

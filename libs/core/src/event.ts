@@ -1,7 +1,17 @@
 /** What the cluster tells people and programs. Derived from committed log entries only (decision D9). */
 import type { LogIndex, NodeName, ResourceId, WallMs } from "./ids.ts";
 
-export const EVENT_FAMILIES = ["node", "quorum", "dc", "fencing", "resource", "group", "transition", "cib", "notifier"] as const;
+export const EVENT_FAMILIES = [
+  "node",
+  "quorum",
+  "dc",
+  "fencing",
+  "resource",
+  "group",
+  "transition",
+  "cib",
+  "notifier",
+] as const;
 export type EventFamily = (typeof EVENT_FAMILIES)[number];
 export const EVENT_SEVERITIES = ["info", "warning", "error", "critical"] as const;
 export type EventSeverity = (typeof EVENT_SEVERITIES)[number];

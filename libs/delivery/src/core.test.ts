@@ -1,6 +1,12 @@
 import { type ClusterEvent, Prng, eventId } from "@quorate/core";
 import { expect, test } from "vitest";
-import { DELIVERY_DEFAULTS, type DeliveryCore, type DeliveryEffect, type DeliveryInput, createDeliveryCore } from "./core.ts";
+import {
+  DELIVERY_DEFAULTS,
+  type DeliveryCore,
+  type DeliveryEffect,
+  type DeliveryInput,
+  createDeliveryCore,
+} from "./core.ts";
 import { BEGINNING, type Position, comparePositions, positionOf } from "./position.ts";
 import type { DeliveryLimits } from "./recipient.ts";
 import { type Route, wants } from "./routing.ts";
@@ -8,9 +14,25 @@ import type { DeliveryOutcome } from "./sink.ts";
 
 const MAIL: Route = { name: "mail", match: ["node.*", "notifier.*"], severityMin: "info" };
 const HOOK: Route = { name: "hook", match: ["*"], severityMin: "warning" };
-const LIMITS: DeliveryLimits = { ...DELIVERY_DEFAULTS, retryMs: { first: 100, max: 800 }, failingAfterMs: 1_500, queueMax: 4, commitIntervalMs: 50 };
+const LIMITS: DeliveryLimits = {
+  ...DELIVERY_DEFAULTS,
+  retryMs: { first: 100, max: 800 },
+  failingAfterMs: 1_500,
+  queueMax: 4,
+  commitIntervalMs: 50,
+};
 
-const event = (index: number, type = "node.lost", ordinal = 0): ClusterEvent => ({ index, ordinal, type, severity: "error", atMs: 0, node: null, resource: null, message: "", data: {} });
+const event = (index: number, type = "node.lost", ordinal = 0): ClusterEvent => ({
+  index,
+  ordinal,
+  type,
+  severity: "error",
+  atMs: 0,
+  node: null,
+  resource: null,
+  message: "",
+  data: {},
+});
 const at = (index: number, ordinal = 0): Position => ({ index, ordinal });
 
 function describe(effect: DeliveryEffect): string {
@@ -37,10 +59,23 @@ const ANSWERS: Readonly<Record<string, DeliveryOutcome>> = {
   gone: { kind: "gone", reason: "410" },
 };
 
-type Word = DeliveryInput | "kept" | "not kept" | "ok" | "no" | "busy" | "never" | "refused" | "gone" | "saved";
+type Word =
+  | DeliveryInput
+  | "kept"
+  | "not kept"
+  | "ok"
+  | "no"
+  | "busy"
+  | "never"
+  | "refused"
+  | "gone"
+  | "saved";
 
 /** A core with one mail recipient; `say` answers in the notation above and remembers the last delivery. */
-function desk(limits = LIMITS): { core: DeliveryCore; say: (input: Word, nowMs: number) => string } {
+function desk(limits = LIMITS): {
+  core: DeliveryCore;
+  say: (input: Word, nowMs: number) => string;
+} {
   const core = createDeliveryCore({ routes: [MAIL], limits });
   let deliveryId = 0;
   let followId = 0;
@@ -51,7 +86,8 @@ function desk(limits = LIMITS): { core: DeliveryCore; say: (input: Word, nowMs: 
     if (word === "kept" || word === "not kept") {
       return { kind: "recorded", recipient: "mail", letterId, ok: word === "kept" };
     }
-    if (typeof word === "string") return { kind: "answered", recipient: "mail", deliveryId, outcome: ANSWERS[word]! };
+    if (typeof word === "string")
+      return { kind: "answered", recipient: "mail", deliveryId, outcome: ANSWERS[word]! };
     if (word.kind === "event" && word.followId === 0) return { ...word, followId };
     if (word.kind === "answered" && word.deliveryId === 0) return { ...word, deliveryId };
     return word;
@@ -72,8 +108,16 @@ function desk(limits = LIMITS): { core: DeliveryCore; say: (input: Word, nowMs: 
 }
 
 /** Follow id 0 stands for the newest. */
-const news = (one: ClusterEvent, followId = 0): DeliveryInput => ({ kind: "event", recipient: "mail", followId, event: one });
-const activate = (position = BEGINNING): DeliveryInput => ({ kind: "activate", cursors: [{ recipient: "mail", position }] });
+const news = (one: ClusterEvent, followId = 0): DeliveryInput => ({
+  kind: "event",
+  recipient: "mail",
+  followId,
+  event: one,
+});
+const activate = (position = BEGINNING): DeliveryInput => ({
+  kind: "activate",
+  cursors: [{ recipient: "mail", position }],
+});
 
 /** To the newest delivery: for outcomes that the notation has no word for. */
 const answer = (outcome: DeliveryOutcome): DeliveryInput => {
@@ -128,9 +172,15 @@ test("failing is said once, when an event has waited for long, and so is recover
   say(news(event(1)), 0);
   expect(say("no", 1)).toBe("");
   expect([say({ kind: "tick" }, 1_000), say("no", 1_000)]).toEqual(["deliver:1.0", ""]);
-  expect([say({ kind: "tick" }, 2_000), say("no", 2_000)]).toEqual(["deliver:1.0", "notifier.delivery-failing"]);
+  expect([say({ kind: "tick" }, 2_000), say("no", 2_000)]).toEqual([
+    "deliver:1.0",
+    "notifier.delivery-failing",
+  ]);
   expect([say({ kind: "tick" }, 9_000), say("no", 9_000)]).toEqual(["deliver:1.0", ""]);
-  expect([say({ kind: "tick" }, 19_000), say("ok", 19_000)]).toEqual(["deliver:1.0", "notifier.delivery-recovered commit:1.0"]);
+  expect([say({ kind: "tick" }, 19_000), say("ok", 19_000)]).toEqual([
+    "deliver:1.0",
+    "notifier.delivery-recovered commit:1.0",
+  ]);
 });
 
 test("others are told of a recipient that does not answer for long, while it is still waited for", () => {
@@ -138,7 +188,10 @@ test("others are told of a recipient that does not answer for long, while it is 
   say(activate(), 0);
   say(news(event(1)), 0);
   expect(core.nextWakeMs()).toBe(1_500);
-  expect([say({ kind: "tick" }, 1_499), say({ kind: "tick" }, 1_500)]).toEqual(["", "notifier.delivery-failing"]);
+  expect([say({ kind: "tick" }, 1_499), say({ kind: "tick" }, 1_500)]).toEqual([
+    "",
+    "notifier.delivery-failing",
+  ]);
   expect(core.nextWakeMs()).toBeNull();
   expect(say("ok", 9_000)).toBe("notifier.delivery-recovered commit:1.0");
 });
@@ -153,7 +206,9 @@ test("an event that is refused is given up at once, and the next one goes out", 
   const outcome = { kind: "refused", reason: "y".repeat(700_000) } as const;
   const effects = core.step({ kind: "answered", recipient: "mail", deliveryId: 2, outcome }, 1);
   expect(effects.map(describe)).toEqual(["notifier.dead-letter", "deliver:2.0"]);
-  expect(JSON.stringify(effects[0]).length, "the alarm can be delivered itself").toBeLessThan(2_000);
+  expect(JSON.stringify(effects[0]).length, "the alarm can be delivered itself").toBeLessThan(
+    2_000,
+  );
   expect(core.status()[0]).toMatchObject({ deadLetters: 1, waiting: 1 });
 });
 
@@ -217,12 +272,17 @@ test("an event that comes again goes to its recipient only, and is given up by i
   const again = { ...event(50, "notifier.redelivery"), data: { recipient: "mail" }, original };
   expect([MAIL, HOOK].map((route) => wants(route, again))).toEqual([true, false]);
   const named = { ...MAIL, name: "mail/ada" };
-  expect([{ sink: "mail" }, { alias: "mail" }, {}].map((of) => wants({ ...named, ...of }, again))).toEqual([true, true, false]);
+  expect(
+    [{ sink: "mail" }, { alias: "mail" }, {}].map((of) => wants({ ...named, ...of }, again)),
+  ).toEqual([true, true, false]);
   expect(wants({ ...HOOK, isCopy: true }, again)).toBe(true);
   const { core, say } = desk();
   say(activate(), 0);
   expect(say(news(again), 0)).toBe("deliver:7.0");
-  const [alarm] = core.step({ kind: "answered", recipient: "mail", deliveryId: 2, outcome: ANSWERS["refused"]! }, 1);
+  const [alarm] = core.step(
+    { kind: "answered", recipient: "mail", deliveryId: 2, outcome: ANSWERS["refused"]! },
+    1,
+  );
   expect(alarm).toMatchObject({ alarm: { data: { event: "7.0", type: "cib.changed" } } });
 });
 
@@ -325,16 +385,40 @@ test("draining: nothing new is begun, what was under way still counts and is com
 
 test("a recipient that hangs holds up no other", () => {
   const core = createDeliveryCore({ routes: [MAIL, HOOK], limits: LIMITS });
-  const follows = core.step({ kind: "activate", cursors: [] }, 0).filter((effect) => effect.kind === "follow");
-  const delivers = follows.flatMap(({ recipient, followId }) => core.step({ kind: "event", recipient, followId, event: event(1) }, 0)).filter((effect) => effect.kind === "deliver");
-  const second = core.step({ kind: "answered", recipient: "hook", deliveryId: delivers[1]?.deliveryId ?? 0, outcome: { kind: "delivered" } }, 1);
+  const follows = core
+    .step({ kind: "activate", cursors: [] }, 0)
+    .filter((effect) => effect.kind === "follow");
+  const delivers = follows
+    .flatMap(({ recipient, followId }) =>
+      core.step({ kind: "event", recipient, followId, event: event(1) }, 0),
+    )
+    .filter((effect) => effect.kind === "deliver");
+  const second = core.step(
+    {
+      kind: "answered",
+      recipient: "hook",
+      deliveryId: delivers[1]?.deliveryId ?? 0,
+      outcome: { kind: "delivered" },
+    },
+    1,
+  );
   expect(second.map(describe)).toEqual(["commit:1.0"]);
 });
 
 test("addresses of one sink are each told by themselves; their common cursor is where the last one is", () => {
-  const [ada, bob] = ["ops/ada@x", "ops/bob@x"].map((name): Route => ({ ...MAIL, name, sink: "ops" }));
-  const core = createDeliveryCore({ routes: [ada!, bob!], limits: { ...LIMITS, commitIntervalMs: 0 } });
-  const cursors = [{ recipient: "ops", position: at(1) }, ...[ada!, bob!].map(({ name }) => ({ recipient: name, position: at(1) }))];
+  const [ada, bob] = ["ops/ada@x", "ops/bob@x"].map((name): Route => ({
+    ...MAIL,
+    name,
+    sink: "ops",
+  }));
+  const core = createDeliveryCore({
+    routes: [ada!, bob!],
+    limits: { ...LIMITS, commitIntervalMs: 0 },
+  });
+  const cursors = [
+    { recipient: "ops", position: at(1) },
+    ...[ada!, bob!].map(({ name }) => ({ recipient: name, position: at(1) })),
+  ];
   const seen: string[] = [];
   const step = (input: DeliveryInput): readonly DeliveryEffect[] => {
     const effects = core.step(input, 10);
@@ -346,21 +430,41 @@ test("addresses of one sink are each told by themselves; their common cursor is 
   const follows = step({ kind: "activate", cursors }).filter(({ kind }) => kind === "follow");
   const ids = follows.flatMap((follow) => {
     const { recipient, followId } = follow as Extract<DeliveryEffect, { kind: "follow" }>;
-    return step({ kind: "event", recipient, followId, event: event(2) }).flatMap((effect) => (effect.kind === "deliver" ? [effect] : []));
+    return step({ kind: "event", recipient, followId, event: event(2) }).flatMap((effect) =>
+      effect.kind === "deliver" ? [effect] : [],
+    );
   });
-  step({ kind: "answered", recipient: ids[0]!.recipient, deliveryId: ids[0]!.deliveryId, outcome: { kind: "delivered" } });
+  step({
+    kind: "answered",
+    recipient: ids[0]!.recipient,
+    deliveryId: ids[0]!.deliveryId,
+    outcome: { kind: "delivered" },
+  });
   expect(seen).toEqual(["ops/ada@x 2"]);
-  step({ kind: "answered", recipient: ids[1]!.recipient, deliveryId: ids[1]!.deliveryId, outcome: { kind: "delivered" } });
+  step({
+    kind: "answered",
+    recipient: ids[1]!.recipient,
+    deliveryId: ids[1]!.deliveryId,
+    outcome: { kind: "delivered" },
+  });
   expect(seen).toEqual(["ops/ada@x 2", "ops/bob@x 2", "ops 2"]);
   step({ kind: "committed", recipient: "ops", position: at(2), ok: false });
   expect(seen.slice(3)).toEqual(["ops 2"]);
 });
 
 test("the cursor of a recipient that was removed goes along after ten minutes, that of another name with its own", () => {
-  const routes: Route[] = [{ ...MAIL, name: "ops", alias: "ops/ada@x" }, { ...MAIL, name: "hook" }];
+  const routes: Route[] = [
+    { ...MAIL, name: "ops", alias: "ops/ada@x" },
+    { ...MAIL, name: "hook" },
+  ];
   const core = createDeliveryCore({ routes, limits: { ...LIMITS, failingAfterMs: 1e9 } });
   const names = ["ops", "ops/ada@x", "hook", "removed"];
-  const effects = [...core.step({ kind: "activate", cursors: names.map((recipient) => ({ recipient, position: at(1) })) }, 0)];
+  const effects = [
+    ...core.step(
+      { kind: "activate", cursors: names.map((recipient) => ({ recipient, position: at(1) })) },
+      0,
+    ),
+  ];
   for (const follow of effects.filter(({ kind }) => kind === "follow")) {
     const { recipient, followId } = follow as Extract<DeliveryEffect, { kind: "follow" }>;
     const type = recipient === "hook" ? "cib.changed" : "node.lost";
@@ -368,7 +472,15 @@ test("the cursor of a recipient that was removed goes along after ten minutes, t
   }
   expect(core.nextWakeMs()).toBe(600_000);
   expect(core.step({ kind: "tick" }, 599_999)).toEqual([]);
-  expect(core.step({ kind: "tick" }, 600_000).map((effect) => (effect.kind === "commitCursor" ? `${effect.recipient} ${effect.position.index}` : effect.kind))).toEqual(["removed 2"]);
+  expect(
+    core
+      .step({ kind: "tick" }, 600_000)
+      .map((effect) =>
+        effect.kind === "commitCursor"
+          ? `${effect.recipient} ${effect.position.index}`
+          : effect.kind,
+      ),
+  ).toEqual(["removed 2"]);
 });
 
 test("deactivation forgets everything; results of before change nothing afterwards", () => {
@@ -381,7 +493,9 @@ test("deactivation forgets everything; results of before change nothing afterwar
   expect(say(activate(at(0)), 2)).toBe("follow");
   expect(say("ok", 3)).toBe("");
   expect(say(news(event(1)), 4)).toBe("deliver:1.0");
-  expect(say({ kind: "answered", recipient: "mail", deliveryId: 1, outcome: { kind: "delivered" } }, 5)).toBe("");
+  expect(
+    say({ kind: "answered", recipient: "mail", deliveryId: 1, outcome: { kind: "delivered" } }, 5),
+  ).toBe("");
   expect(core.status()[0]?.waiting).toBe(1);
 });
 
@@ -417,95 +531,142 @@ test("who yields begins nothing more, and commits what still arrives", () => {
 
 // Goal: whatever fails and wherever the instance dies, every wanted event reaches its recipient at least once or is given up, and the
 // committed cursor never passes another one. Where recipients only are away, all arrive, and for the first time in order.
-test.each(Array.from({ length: 300 }, (_, seed) => seed))("random failures, crashes and takeovers, seed %i", (seed) => {
-  const prng = new Prng(seed);
-  /** They answer, and do not like some of the events. */
-  const arePicky = seed % 3 === 0;
-  const givenUp = new Set<string>();
-  const sinks = [MAIL, HOOK];
-  const outbox = Array.from({ length: 30 }, (_, index) => event(1 + (index >> 1), ["node.lost", "cib.changed", arePicky ? "node.up" : "notifier.test"][prng.below(3)], index & 1));
-  const cursors = new Map<string, Position>();
-  const got = new Map<string, string[]>(sinks.map((sink) => [sink.name, []]));
-  let published = prng.below(10);
-  let nowMs = 0;
-  // With nothing else at hand, nobody can tell whether it is the event that is not liked
-  const limits = { ...LIMITS, queueMax: (arePicky ? 6 : 1) + prng.below(5) };
+test.each(Array.from({ length: 300 }, (_, seed) => seed))(
+  "random failures, crashes and takeovers, seed %i",
+  (seed) => {
+    const prng = new Prng(seed);
+    /** They answer, and do not like some of the events. */
+    const arePicky = seed % 3 === 0;
+    const givenUp = new Set<string>();
+    const sinks = [MAIL, HOOK];
+    const outbox = Array.from({ length: 30 }, (_, index) =>
+      event(
+        1 + (index >> 1),
+        ["node.lost", "cib.changed", arePicky ? "node.up" : "notifier.test"][prng.below(3)],
+        index & 1,
+      ),
+    );
+    const cursors = new Map<string, Position>();
+    const got = new Map<string, string[]>(sinks.map((sink) => [sink.name, []]));
+    let published = prng.below(10);
+    let nowMs = 0;
+    // With nothing else at hand, nobody can tell whether it is the event that is not liked
+    const limits = { ...LIMITS, queueMax: (arePicky ? 6 : 1) + prng.below(5) };
 
-  for (let life = 0; life < 200; life += 1) {
-    const core = createDeliveryCore({ routes: sinks, limits });
-    /** Readings of the outbox, and what they have sent that has not arrived; that also arrives after the reading was ended. */
-    const readings = new Map<string, { followId: number; after: Position }>();
-    const sent: Extract<DeliveryInput, { kind: "event" }>[] = [];
-    const due: { atMs: number; input: DeliveryInput }[] = [];
-    const perform = (effect: DeliveryEffect): void => {
-      if (effect.kind === "follow") readings.set(effect.recipient, { followId: effect.followId, after: core.position(effect.recipient) });
-      if (effect.kind === "unfollow") readings.delete(effect.recipient);
-      if (effect.kind === "keepLetter") {
-        const { recipient, letterId, alarm } = effect;
-        const isKept = prng.below(3) > 0;
-        if (isKept) givenUp.add(`${recipient} ${alarm.data["event"]}`);
-        // What is kept may still be answered by a failure, too
-        const ok = isKept && prng.below(4) > 0;
-        due.push({ atMs: nowMs + prng.below(100), input: { kind: "recorded", recipient, letterId, ok } });
-      }
-      if (effect.kind === "deliver") {
-        const { recipient, deliveryId } = effect;
-        const isDisliked = arePicky && effect.event.index === 4;
-        const arrives = !isDisliked && prng.below(3) > 0;
-        if (arrives) got.get(recipient)?.push(eventId(effect.event));
-        // What arrived may still be answered by a failure: the acknowledgement got lost.
-        const ok = arrives && prng.below(4) > 0;
-        const answers = [ANSWERS["busy"]!, ANSWERS["never"]!, ANSWERS["refused"]!];
-        const failure = isDisliked ? answers[(seed / 3) % 3]! : ANSWERS["no"]!;
-        const outcome = ok ? ANSWERS["ok"]! : failure;
-        const input: DeliveryInput = { kind: "answered", recipient, deliveryId, outcome };
-        due.push({ atMs: nowMs + prng.below(200), input });
-      }
-      if (effect.kind === "commitCursor") {
-        const { recipient, position } = effect;
-        const sink = sinks.find(({ name }) => name === recipient) ?? MAIL;
-        const passed = outbox.filter((one) => wants(sink, one) && comparePositions(positionOf(one), position) <= 0).map(eventId);
-        const missing = passed.filter((id) => got.get(recipient)?.includes(id) !== true && !givenUp.has(`${recipient} ${id}`));
-        if (missing.length > 0) throw new Error(`the cursor passed ${missing.join(" ")}`);
-        const ok = prng.below(4) > 0;
-        if (ok) cursors.set(recipient, position);
-        due.push({ atMs: nowMs + prng.below(100), input: { kind: "committed", recipient, position, ok: ok && prng.below(5) > 0 } });
-      }
-    };
-    const step = (input: DeliveryInput): void => core.step(input, nowMs).forEach(perform);
-    step({ kind: "activate", cursors: [...cursors].map(([recipient, position]) => ({ recipient, position })) });
-    const lifetime = life < 6 ? prng.below(40) : 100_000;
-    for (let steps = 0; steps < lifetime; steps += 1) {
-      published = Math.min(outbox.length, published + prng.below(3));
-      for (const [recipient, reading] of readings) {
-        // A stream that broke is opened again from where the core is now, and so repeats some.
-        if (prng.below(20) === 0) reading.after = core.position(recipient);
-        for (const next of outbox.slice(0, published).filter((one) => comparePositions(positionOf(one), reading.after) > 0).slice(0, prng.below(4))) {
-          sent.push({ kind: "event", recipient, followId: reading.followId, event: next });
-          reading.after = positionOf(next);
+    for (let life = 0; life < 200; life += 1) {
+      const core = createDeliveryCore({ routes: sinks, limits });
+      /** Readings of the outbox, and what they have sent that has not arrived; that also arrives after the reading was ended. */
+      const readings = new Map<string, { followId: number; after: Position }>();
+      const sent: Extract<DeliveryInput, { kind: "event" }>[] = [];
+      const due: { atMs: number; input: DeliveryInput }[] = [];
+      const perform = (effect: DeliveryEffect): void => {
+        if (effect.kind === "follow")
+          readings.set(effect.recipient, {
+            followId: effect.followId,
+            after: core.position(effect.recipient),
+          });
+        if (effect.kind === "unfollow") readings.delete(effect.recipient);
+        if (effect.kind === "keepLetter") {
+          const { recipient, letterId, alarm } = effect;
+          const isKept = prng.below(3) > 0;
+          if (isKept) givenUp.add(`${recipient} ${alarm.data["event"]}`);
+          // What is kept may still be answered by a failure, too
+          const ok = isKept && prng.below(4) > 0;
+          due.push({
+            atMs: nowMs + prng.below(100),
+            input: { kind: "recorded", recipient, letterId, ok },
+          });
         }
+        if (effect.kind === "deliver") {
+          const { recipient, deliveryId } = effect;
+          const isDisliked = arePicky && effect.event.index === 4;
+          const arrives = !isDisliked && prng.below(3) > 0;
+          if (arrives) got.get(recipient)?.push(eventId(effect.event));
+          // What arrived may still be answered by a failure: the acknowledgement got lost.
+          const ok = arrives && prng.below(4) > 0;
+          const answers = [ANSWERS["busy"]!, ANSWERS["never"]!, ANSWERS["refused"]!];
+          const failure = isDisliked ? answers[(seed / 3) % 3]! : ANSWERS["no"]!;
+          const outcome = ok ? ANSWERS["ok"]! : failure;
+          const input: DeliveryInput = { kind: "answered", recipient, deliveryId, outcome };
+          due.push({ atMs: nowMs + prng.below(200), input });
+        }
+        if (effect.kind === "commitCursor") {
+          const { recipient, position } = effect;
+          const sink = sinks.find(({ name }) => name === recipient) ?? MAIL;
+          const passed = outbox
+            .filter((one) => wants(sink, one) && comparePositions(positionOf(one), position) <= 0)
+            .map(eventId);
+          const missing = passed.filter(
+            (id) => got.get(recipient)?.includes(id) !== true && !givenUp.has(`${recipient} ${id}`),
+          );
+          if (missing.length > 0) throw new Error(`the cursor passed ${missing.join(" ")}`);
+          const ok = prng.below(4) > 0;
+          if (ok) cursors.set(recipient, position);
+          due.push({
+            atMs: nowMs + prng.below(100),
+            input: { kind: "committed", recipient, position, ok: ok && prng.below(5) > 0 },
+          });
+        }
+      };
+      const step = (input: DeliveryInput): void => core.step(input, nowMs).forEach(perform);
+      step({
+        kind: "activate",
+        cursors: [...cursors].map(([recipient, position]) => ({ recipient, position })),
+      });
+      const lifetime = life < 6 ? prng.below(40) : 100_000;
+      for (let steps = 0; steps < lifetime; steps += 1) {
+        published = Math.min(outbox.length, published + prng.below(3));
+        for (const [recipient, reading] of readings) {
+          // A stream that broke is opened again from where the core is now, and so repeats some.
+          if (prng.below(20) === 0) reading.after = core.position(recipient);
+          for (const next of outbox
+            .slice(0, published)
+            .filter((one) => comparePositions(positionOf(one), reading.after) > 0)
+            .slice(0, prng.below(4))) {
+            sent.push({ kind: "event", recipient, followId: reading.followId, event: next });
+            reading.after = positionOf(next);
+          }
+        }
+        for (const input of sent.splice(0, prng.below(4))) step(input);
+        due.sort((a, b) => a.atMs - b.atMs);
+        const isOver = published === outbox.length && sent.length === 0;
+        const times = [due[0]?.atMs, core.nextWakeMs(), isOver ? null : nowMs + 50].flatMap(
+          (time) => time ?? [],
+        );
+        nowMs = Math.max(nowMs, times.length === 0 ? nowMs + 50 : Math.min(...times));
+        step(
+          due[0] !== undefined && due[0].atMs <= nowMs
+            ? (due.shift()?.input ?? { kind: "tick" })
+            : { kind: "tick" },
+        );
+        if (core.status().some((one) => one.waiting > limits.queueMax))
+          throw new Error("more is held than allowed");
+        const end = outbox.at(-1);
+        if (life >= 6 && steps > 5_000)
+          throw new Error(`does not come to rest: ${JSON.stringify(core.status())}`);
+        if (
+          published === outbox.length &&
+          end !== undefined &&
+          core.status().every((one) => comparePositions(one.done, positionOf(end)) === 0) &&
+          due.length === 0 &&
+          sent.length === 0
+        )
+          break;
       }
-      for (const input of sent.splice(0, prng.below(4))) step(input);
-      due.sort((a, b) => a.atMs - b.atMs);
-      const isOver = published === outbox.length && sent.length === 0;
-      const times = [due[0]?.atMs, core.nextWakeMs(), isOver ? null : nowMs + 50].flatMap((time) => time ?? []);
-      nowMs = Math.max(nowMs, times.length === 0 ? nowMs + 50 : Math.min(...times));
-      step(due[0] !== undefined && due[0].atMs <= nowMs ? (due.shift()?.input ?? { kind: "tick" }) : { kind: "tick" });
-      if (core.status().some((one) => one.waiting > limits.queueMax)) throw new Error("more is held than allowed");
-      const end = outbox.at(-1);
-      if (life >= 6 && steps > 5_000) throw new Error(`does not come to rest: ${JSON.stringify(core.status())}`);
-      if (published === outbox.length && end !== undefined && core.status().every((one) => comparePositions(one.done, positionOf(end)) === 0) && due.length === 0 && sent.length === 0) break;
+      if (life >= 6) break;
     }
-    if (life >= 6) break;
-  }
 
-  for (const sink of sinks) {
-    const wanted = outbox.filter((one) => wants(sink, one)).map(eventId);
-    const arrived = [...new Set(got.get(sink.name))];
-    if (arePicky) expect(wanted.filter((id) => !arrived.includes(id) && !givenUp.has(`${sink.name} ${id}`))).toEqual([]);
-    else expect(arrived).toEqual(wanted);
-  }
-});
+    for (const sink of sinks) {
+      const wanted = outbox.filter((one) => wants(sink, one)).map(eventId);
+      const arrived = [...new Set(got.get(sink.name))];
+      if (arePicky)
+        expect(
+          wanted.filter((id) => !arrived.includes(id) && !givenUp.has(`${sink.name} ${id}`)),
+        ).toEqual([]);
+      else expect(arrived).toEqual(wanted);
+    }
+  },
+);
 
 test("recipients come and go while others go on, and nobody gets anything twice", () => {
   const core = createDeliveryCore({ routes: [MAIL], limits: LIMITS });
@@ -579,7 +740,10 @@ test("one that says so again and again, and takes nothing, counts as failing", (
   expect(say(answer({ kind: "behind", after: at(2) }), 2)).toBe("follow");
   expect(say(news(event(3)), 3)).toBe("deliver:3.0");
   expect(say(answer({ kind: "behind", after: at(1) }), 4)).toBe("");
-  expect(core.status()[0]).toMatchObject({ failures: 1, lastError: expect.stringContaining("lacks") });
+  expect(core.status()[0]).toMatchObject({
+    failures: 1,
+    lastError: expect.stringContaining("lacks"),
+  });
   expect(core.nextWakeMs()).toBe(104);
 });
 
@@ -593,7 +757,11 @@ test("events pass a recipient that is switched off, and nobody is told", () => {
 
 test.each([
   { name: "people that get no events are an error", route: HOOK, severity: "error" },
-  { name: "a late copy is a warning", route: { ...HOOK, isCopy: true } as const, severity: "warning" },
+  {
+    name: "a late copy is a warning",
+    route: { ...HOOK, isCopy: true } as const,
+    severity: "warning",
+  },
 ])("$name", ({ route, severity }) => {
   const core = createDeliveryCore({ routes: [route], limits: LIMITS });
   const inputs: DeliveryInput[] = [

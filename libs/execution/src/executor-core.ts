@@ -11,7 +11,16 @@ import { type Job, Lanes, type Run } from "./lanes.ts";
 import { Recurring } from "./recurring.ts";
 import { ReportWindow } from "./report-window.ts";
 import { isPutOff, remainingDelayMs } from "./start-delay.ts";
-import { type FlightRecord, type Stored, flightRecord, gateRecord, landedRecord, lifeRecord, operationKey, readStored } from "./stored.ts";
+import {
+  type FlightRecord,
+  type Stored,
+  flightRecord,
+  gateRecord,
+  landedRecord,
+  lifeRecord,
+  operationKey,
+  readStored,
+} from "./stored.ts";
 import type { ExecutorReply, ExecutorRequest, Operation, OperationResult } from "./types.ts";
 
 export interface ExecutorConfig {
@@ -73,10 +82,17 @@ class Core implements ExecutorCore {
     this.#life = session;
     this.#stored = readStored(stored);
     const sameBoot = this.#stored.bootId === bootId;
-    this.#gate = new Gate({ record: this.#stored.gate, life: session, membershipLossMs: config.membershipLossMs });
+    this.#gate = new Gate({
+      record: this.#stored.gate,
+      life: session,
+      membershipLossMs: config.membershipLossMs,
+    });
     this.#history = new History(sameBoot ? this.#stored.history : []);
     this.#lanes = new Lanes(config.parallelMax);
-    this.#lastCallId = Math.max(0, ...[...this.#stored.history, ...this.#stored.flights].map(({ callId }) => callId));
+    this.#lastCallId = Math.max(
+      0,
+      ...[...this.#stored.history, ...this.#stored.flights].map(({ callId }) => callId),
+    );
   }
 
   step(input: ExecutorInput, time: Time): ExecutorEffect[] {
@@ -121,7 +137,10 @@ class Core implements ExecutorCore {
   /** After a reboot nothing runs, so what was known is void; the authority is not. Else what ran goes on, and is watched again. */
   #restore(time: Time): void {
     if (this.#stored.bootId !== this.#bootId) {
-      this.#persist([lifeRecord(this.#bootId), ...this.#stored.volatileKeys.map((key) => ({ key, value: null }))]);
+      this.#persist([
+        lifeRecord(this.#bootId),
+        ...this.#stored.volatileKeys.map((key) => ({ key, value: null })),
+      ]);
       return;
     }
     this.#restoredAtMs = time.nowMs;
@@ -131,16 +150,24 @@ class Core implements ExecutorCore {
       const { callId, session, operation, pid, startTime } = flight;
       this.#effects.push({ kind: "reap", callId, session, operation, pid, startTime });
     }
-    for (const { operation } of this.#history.all()) if (operation.intervalMs > 0) this.#recurring.set(operation, time.nowMs);
+    for (const { operation } of this.#history.all())
+      if (operation.intervalMs > 0) this.#recurring.set(operation, time.nowMs);
   }
 
-  #request({ token, from, request }: Extract<ExecutorInput, { kind: "request" }>, time: Time): void {
+  #request(
+    { token, from, request }: Extract<ExecutorInput, { kind: "request" }>,
+    time: Time,
+  ): void {
     const reply = this.#answer(request, { token, from }, time);
     if (reply !== null) this.#effects.push({ kind: "reply", token, reply });
   }
 
   /** Null when the answer comes later. */
-  #answer(request: ExecutorRequest, { token, from }: { token: number; from: "bus" | "local" }, time: Time): ExecutorReply | null {
+  #answer(
+    request: ExecutorRequest,
+    { token, from }: { token: number; from: "bus" | "local" },
+    time: Time,
+  ): ExecutorReply | null {
     switch (request.kind) {
       case "claim":
         return this.#claim(request);
@@ -165,11 +192,17 @@ class Core implements ExecutorCore {
     const { record, session } = this.#gate;
     const refusal = this.#gate.claim(authority, dc);
     if (refusal !== null) return this.#refused(refusal);
-    if (JSON.stringify(record) !== JSON.stringify(this.#gate.record)) this.#persist([gateRecord(this.#gate.record)]);
+    if (JSON.stringify(record) !== JSON.stringify(this.#gate.record))
+      this.#persist([gateRecord(this.#gate.record)]);
     this.#reports.restart(session !== this.#gate.session);
     if (record.closed) this.#dismissClosers();
-    const running = this.#lanes.runs().filter((run) => !run.repeat && !run.cancelled).map(({ operation }) => operation);
-    const leftover = [...this.#leftovers.values()].map(({ operation }) => operation).filter(({ intervalMs }) => intervalMs === 0);
+    const running = this.#lanes
+      .runs()
+      .filter((run) => !run.repeat && !run.cancelled)
+      .map(({ operation }) => operation);
+    const leftover = [...this.#leftovers.values()]
+      .map(({ operation }) => operation)
+      .filter(({ intervalMs }) => intervalMs === 0);
     return {
       kind: "claimed",
       node: this.#node,
@@ -187,21 +220,39 @@ class Core implements ExecutorCore {
     const place = this.#gate.order(request.sequence);
     if (place === "taken") return this.#accepted();
     if (place !== "next") return this.#refused(place);
-    if (this.#gate.record.closed) return this.#refused({ reason: "closed", message: "this node is leaving" });
-    if (!this.#gate.hasQuorum(time.nowMs)) return this.#refused({ reason: "no-quorum", message: "this node has no connected quorum" });
-    if (request.kind === "execute" && this.#lanes.isFull(request.operation.resource)) return this.#refused(overload(request.operation));
+    if (this.#gate.record.closed)
+      return this.#refused({ reason: "closed", message: "this node is leaving" });
+    if (!this.#gate.hasQuorum(time.nowMs))
+      return this.#refused({ reason: "no-quorum", message: "this node has no connected quorum" });
+    if (request.kind === "execute" && this.#lanes.isFull(request.operation.resource))
+      return this.#refused(overload(request.operation));
     this.#gate.take();
-    if (request.kind === "execute") this.#submit(request.operation, time.nowMs + request.budgetMs, time);
-    if (request.kind === "cancel") this.#cancel((operation) => operationKey(operation) === operationKey(request), time);
+    if (request.kind === "execute")
+      this.#submit(request.operation, time.nowMs + request.budgetMs, time);
+    if (request.kind === "cancel")
+      this.#cancel((operation) => operationKey(operation) === operationKey(request), time);
     if (request.kind === "forget") this.#forget(request.resource, time);
     return this.#accepted();
   }
 
   #executeLocal(operation: Operation, from: "bus" | "local", time: Time): ExecutorReply {
-    if (from !== "local") return this.#refused({ reason: "invalid", message: "local operations come over the node's own socket only" });
-    if (this.#gate.record.closed) return this.#refused({ reason: "closed", message: "this node is leaving" });
-    if (this.#gate.hasQuorum(time.nowMs)) return this.#refused({ reason: "invalid", message: "with connected quorum only the DC commands" });
-    if (!ALONE.has(operation.task)) return this.#refused({ reason: "no-quorum", message: `${operation.task} needs connected quorum` });
+    if (from !== "local")
+      return this.#refused({
+        reason: "invalid",
+        message: "local operations come over the node's own socket only",
+      });
+    if (this.#gate.record.closed)
+      return this.#refused({ reason: "closed", message: "this node is leaving" });
+    if (this.#gate.hasQuorum(time.nowMs))
+      return this.#refused({
+        reason: "invalid",
+        message: "with connected quorum only the DC commands",
+      });
+    if (!ALONE.has(operation.task))
+      return this.#refused({
+        reason: "no-quorum",
+        message: `${operation.task} needs connected quorum`,
+      });
     if (this.#lanes.isFull(operation.resource)) return this.#refused(overload(operation));
     this.#submit(operation, null, time);
     return this.#accepted();
@@ -210,8 +261,14 @@ class Core implements ExecutorCore {
   /** An operation that is known by its transition key is never run twice: a DC that starts over may send it again. */
   #submit(operation: Operation, expiresAtMs: number | null, time: Time): void {
     const same = ({ transitionKey, resource, task }: Operation): boolean =>
-      transitionKey === operation.transitionKey && resource === operation.resource && task === operation.task;
-    if (this.#lanes.waiting().some(same) || this.#lanes.runs().some((run) => same(run.operation) && !run.cancelled)) return;
+      transitionKey === operation.transitionKey &&
+      resource === operation.resource &&
+      task === operation.task;
+    if (
+      this.#lanes.waiting().some(same) ||
+      this.#lanes.runs().some((run) => same(run.operation) && !run.cancelled)
+    )
+      return;
     if ([...this.#leftovers.values()].some((flight) => same(flight.operation))) return;
     const last = this.#history.last(operation);
     if (last !== null && same(last.operation)) return this.#tellAgain(last);
@@ -220,7 +277,11 @@ class Core implements ExecutorCore {
     const dueAtMs = this.#firstDueAtMs(operation, time);
     this.#recurring.remove((other) => operationKey(other) === operationKey(operation));
     if (changesState(operation.task)) this.#killMonitor(operation.resource, () => true);
-    else if (operation.intervalMs > 0) this.#killMonitor(operation.resource, (other) => operationKey(other) === operationKey(operation));
+    else if (operation.intervalMs > 0)
+      this.#killMonitor(
+        operation.resource,
+        (other) => operationKey(other) === operationKey(operation),
+      );
     if (dueAtMs > time.nowMs) return this.#putOff(operation, dueAtMs);
     this.#lanes.add({ operation, acceptedAtMs: time.nowMs, expiresAtMs });
   }
@@ -229,8 +290,12 @@ class Core implements ExecutorCore {
   #firstDueAtMs(operation: Operation, { nowMs, wallMs }: Time): MonotonicMs {
     if (!isPutOff(operation)) return nowMs;
     const changedAtMs = this.#history.lastChangeAtMs(operation.resource);
-    const waiting = this.#history.last(operation) === null ? this.#recurring.dueAtMs(operation) : null;
-    return Math.min(waiting ?? Number.POSITIVE_INFINITY, nowMs + remainingDelayMs(operation, { changedAtMs, wallMs }));
+    const waiting =
+      this.#history.last(operation) === null ? this.#recurring.dueAtMs(operation) : null;
+    return Math.min(
+      waiting ?? Number.POSITIVE_INFINITY,
+      nowMs + remainingDelayMs(operation, { changedAtMs, wallMs }),
+    );
   }
 
   /** The DC does not wait for it. What was known of it goes, so that its first result is news and is reported. */
@@ -242,7 +307,14 @@ class Core implements ExecutorCore {
   /** What can never be run ends as an error: its command was taken, for one that is refused for good would keep all later ones waiting. */
   #decline(operation: Operation, flaw: string, time: Time): void {
     const times = { startedAtMs: time.wallMs, rcChangedAtMs: time.wallMs, execMs: 0, queueMs: 0 };
-    const result: OperationResult = { operation, callId: this.#nextCallId(), status: "error", rc: 1, exitReason: flaw, ...times };
+    const result: OperationResult = {
+      operation,
+      callId: this.#nextCallId(),
+      status: "error",
+      rc: 1,
+      exitReason: flaw,
+      ...times,
+    };
     if (operation.intervalMs === 0) this.#persist(this.#history.put(result)); // what recurs in the history is begun again after a restart
     this.#reports.add(result);
     this.#effects.push({ kind: "result", result });
@@ -258,7 +330,8 @@ class Core implements ExecutorCore {
   #cancel(which: (operation: Operation) => boolean, time: Time): void {
     const recurs = (operation: Operation): boolean => operation.intervalMs > 0 && which(operation);
     this.#recurring.remove(recurs);
-    for (const job of this.#lanes.remove(({ operation }) => recurs(operation))) this.#drop(job, "cancelled before it began", time);
+    for (const job of this.#lanes.remove(({ operation }) => recurs(operation)))
+      this.#drop(job, "cancelled before it began", time);
     for (const run of this.#lanes.runs()) if (recurs(run.operation)) this.#kill(run);
     this.#persist(this.#history.forget(recurs));
   }
@@ -281,19 +354,24 @@ class Core implements ExecutorCore {
 
   #answerClosers(): void {
     if (!this.#lanes.isEmpty()) return;
-    for (const token of this.#closers) this.#effects.push({ kind: "reply", token, reply: this.#accepted() });
+    for (const token of this.#closers)
+      this.#effects.push({ kind: "reply", token, reply: this.#accepted() });
     this.#closers = [];
   }
 
   #dismissClosers(): void {
-    const reply = this.#refused({ reason: "stale-authority", message: "a newer authority opened the gate again" });
+    const reply = this.#refused({
+      reason: "stale-authority",
+      message: "a newer authority opened the gate again",
+    });
     for (const token of this.#closers) this.#effects.push({ kind: "reply", token, reply });
     this.#closers = [];
   }
 
   #spawned({ callId, pid, startTime }: Extract<ExecutorInput, { kind: "spawned" }>): void {
     const run = this.#lanes.run(callId);
-    if (run !== null && !run.repeat) this.#persist([flightRecord({ ...this.#flight(run), pid, startTime })]);
+    if (run !== null && !run.repeat)
+      this.#persist([flightRecord({ ...this.#flight(run), pid, startTime })]);
   }
 
   #withheld(callId: number, time: Time): void {
@@ -304,7 +382,10 @@ class Core implements ExecutorCore {
     this.#ended({ kind: "ended", callId, outcome, lingering: false }, time);
   }
 
-  #ended({ callId, outcome, lingering }: Extract<ExecutorInput, { kind: "ended" }>, time: Time): void {
+  #ended(
+    { callId, outcome, lingering }: Extract<ExecutorInput, { kind: "ended" }>,
+    time: Time,
+  ): void {
     const run = this.#lanes.run(callId);
     if (run === null) return;
     this.#lanes.end(run, lingering);
@@ -314,7 +395,8 @@ class Core implements ExecutorCore {
     this.#persist([...this.#history.put(result), ...landed]);
     this.#reports.add(result);
     this.#effects.push({ kind: "result", result });
-    if (run.operation.intervalMs > 0 && !run.cancelled) this.#recurring.set(run.operation, time.nowMs + run.operation.intervalMs);
+    if (run.operation.intervalMs > 0 && !run.cancelled)
+      this.#recurring.set(run.operation, time.nowMs + run.operation.intervalMs);
   }
 
   /** A monitor that came again: only news is kept and reported. */
@@ -365,14 +447,23 @@ class Core implements ExecutorCore {
     // What looked only, changed nothing, and can simply be asked again; what acted left the resource in an unknown state.
     const status = changesState(operation.task) ? "lost" : "cancelled";
     const times = { startedAtMs, rcChangedAtMs: startedAtMs, execMs: 0, queueMs };
-    const result: OperationResult = { operation, callId, status, rc: 1, exitReason: "the executor ended while it ran", ...times };
+    const result: OperationResult = {
+      operation,
+      callId,
+      status,
+      rc: 1,
+      exitReason: "the executor ended while it ran",
+      ...times,
+    };
     this.#reports.add(result);
     this.#effects.push({ kind: "result", result });
     return this.#history.put(result);
   }
 
   #expire(time: Time): void {
-    const late = this.#lanes.remove(({ expiresAtMs }) => expiresAtMs !== null && expiresAtMs <= time.nowMs);
+    const late = this.#lanes.remove(
+      ({ expiresAtMs }) => expiresAtMs !== null && expiresAtMs <= time.nowMs,
+    );
     for (const job of late) this.#drop(job, "its time was over before it could begin", time);
     // Nobody waits for ever for what hangs on a dead disk: its resource stays blocked, but the DC may go on, to the fencing of this node.
     for (const flight of this.#leftovers.values()) {
@@ -385,26 +476,55 @@ class Core implements ExecutorCore {
   #startWhatMay(time: Time): void {
     for (let job = this.#lanes.takeNext(); job !== null; job = this.#lanes.takeNext()) {
       const { operation } = job;
-      if (job.expiresAtMs !== null && job.expiresAtMs <= time.nowMs) this.#drop(job, "its time was over before it could begin", time);
+      if (job.expiresAtMs !== null && job.expiresAtMs <= time.nowMs)
+        this.#drop(job, "its time was over before it could begin", time);
       else if (!this.mayBegin(operation, time.nowMs)) this.#drop(job, QUORUM_LOST, time);
-      else this.#begin(operation, { repeat: false, queueMs: Math.max(0, Math.round(time.nowMs - job.acceptedAtMs)) }, time);
+      else
+        this.#begin(
+          operation,
+          { repeat: false, queueMs: Math.max(0, Math.round(time.nowMs - job.acceptedAtMs)) },
+          time,
+        );
     }
     for (const operation of this.#recurring.due(time.nowMs)) {
       if (!this.#lanes.hasPlace(true)) return;
-      if (this.#lanes.isIdle(operation.resource)) this.#begin(operation, { repeat: true, queueMs: 0 }, time);
+      if (this.#lanes.isIdle(operation.resource))
+        this.#begin(operation, { repeat: true, queueMs: 0 }, time);
     }
   }
 
   /** Written down first, so that a run is never forgotten, then begun. */
-  #begin(operation: Operation, { repeat, queueMs }: { repeat: boolean; queueMs: number }, time: Time): void {
+  #begin(
+    operation: Operation,
+    { repeat, queueMs }: { repeat: boolean; queueMs: number },
+    time: Time,
+  ): void {
     const callId = this.#nextCallId();
-    const run: Run = { callId, operation, repeat, startedAtMs: time.wallMs, startedNowMs: time.nowMs, queueMs, cancelled: false };
+    const run: Run = {
+      callId,
+      operation,
+      repeat,
+      startedAtMs: time.wallMs,
+      startedNowMs: time.nowMs,
+      queueMs,
+      cancelled: false,
+    };
     const active = this.#history.isStarted(operation.resource);
-    const ended = changesState(operation.task) ? this.#history.forgetRecurring(operation.resource) : [];
-    if (changesState(operation.task)) this.#recurring.remove((other) => other.resource === operation.resource);
+    const ended = changesState(operation.task)
+      ? this.#history.forgetRecurring(operation.resource)
+      : [];
+    if (changesState(operation.task))
+      this.#recurring.remove((other) => other.resource === operation.resource);
     this.#lanes.begin(run);
     this.#persist([flightRecord(this.#flight(run)), ...ended]);
-    this.#effects.push({ kind: "spawn", callId, session: this.#life, authority: this.#gate.record.authority, operation, active });
+    this.#effects.push({
+      kind: "spawn",
+      callId,
+      session: this.#life,
+      authority: this.#gate.record.authority,
+      operation,
+      active,
+    });
   }
 
   /**
@@ -415,8 +535,19 @@ class Core implements ExecutorCore {
     const queueMs = Math.max(0, Math.round(time.nowMs - acceptedAtMs));
     const times = { startedAtMs: time.wallMs, rcChangedAtMs: time.wallMs, execMs: 0, queueMs };
     const hung = changesState(operation.task) && this.#lanes.isBlocked(operation.resource);
-    const outcome = hung ? { status: "timeout", exitReason: "processes of a former run of this resource do not end" } as const : { status: "cancelled", exitReason: why } as const;
-    const result: OperationResult = { operation, callId: this.#nextCallId(), rc: 1, ...outcome, ...times };
+    const outcome = hung
+      ? ({
+          status: "timeout",
+          exitReason: "processes of a former run of this resource do not end",
+        } as const)
+      : ({ status: "cancelled", exitReason: why } as const);
+    const result: OperationResult = {
+      operation,
+      callId: this.#nextCallId(),
+      rc: 1,
+      ...outcome,
+      ...times,
+    };
     this.#persist(this.#history.put(result));
     this.#reports.add(result);
     this.#effects.push({ kind: "result", result });
@@ -439,11 +570,29 @@ class Core implements ExecutorCore {
     const batch = dc === null ? null : this.#reports.due(nowMs);
     if (dc === null || batch === null) return;
     const { session, record } = this.#gate;
-    this.#effects.push({ kind: "report", to: dc, report: { node: this.#node, bootId: this.#bootId, session, authority: record.authority, ...batch } });
+    this.#effects.push({
+      kind: "report",
+      to: dc,
+      report: {
+        node: this.#node,
+        bootId: this.#bootId,
+        session,
+        authority: record.authority,
+        ...batch,
+      },
+    });
   }
 
   #flight({ callId, operation, startedAtMs, queueMs }: Run): FlightRecord {
-    return { callId, session: this.#life, operation, pid: null, startTime: null, startedAtMs, queueMs };
+    return {
+      callId,
+      session: this.#life,
+      operation,
+      pid: null,
+      startTime: null,
+      startedAtMs,
+      queueMs,
+    };
   }
 
   #nextCallId(): number {
@@ -461,7 +610,14 @@ class Core implements ExecutorCore {
 
   #refused({ reason, message }: Refusal): ExecutorReply {
     const { record, session, taken } = this.#gate;
-    return { kind: "refused", reason, authority: record.authority, session, expected: taken + 1, message };
+    return {
+      kind: "refused",
+      reason,
+      authority: record.authority,
+      session,
+      expected: taken + 1,
+      message,
+    };
   }
 }
 

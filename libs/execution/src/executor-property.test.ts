@@ -46,14 +46,21 @@ class World {
   restart(): void {
     this.life += 1;
     const stored: StoredRecord[] = [...this.disk].map(([key, value]) => ({ key, value }));
-    this.core = createExecutorCore({ node: "n", bootId: "boot", session: `life${this.life}`, config: { parallelMax: 2, membershipLossMs: 5_000 }, stored });
+    this.core = createExecutorCore({
+      node: "n",
+      bootId: "boot",
+      session: `life${this.life}`,
+      config: { parallelMax: 2, membershipLossMs: 5_000 },
+      stored,
+    });
     this.step({ kind: "restored" });
     this.step({ kind: "quorum", connected: true });
   }
 
   step(input: ExecutorInput): void {
     const effects = this.core.step(input, { nowMs: this.nowMs, wallMs: this.nowMs });
-    const survives = this.prng.below(200) > 0 ? effects.length : this.prng.below(effects.length + 1);
+    const survives =
+      this.prng.below(200) > 0 ? effects.length : this.prng.below(effects.length + 1);
     for (const effect of effects.slice(0, survives)) this.perform(effect);
     if (survives < effects.length) this.restart();
   }
@@ -68,15 +75,27 @@ class World {
     }
     if (effect.kind === "reply") this.heard(effect.reply);
     if (effect.kind === "reap" && !this.processes.some(({ callId }) => callId === effect.callId)) {
-      this.processes.push({ callId: effect.callId, resource: effect.operation.resource, ended: true }); // died with the write of it, or soon after
+      this.processes.push({
+        callId: effect.callId,
+        resource: effect.operation.resource,
+        ended: true,
+      }); // died with the write of it, or soon after
     }
     if (effect.kind === "spawn") {
-      expect(effect.authority, "runs for an authority that a crash would forget").toEqual(this.durable);
+      expect(effect.authority, "runs for an authority that a crash would forget").toEqual(
+        this.durable,
+      );
       this.spawn(effect.callId, effect.operation);
     }
     if (effect.kind === "report") {
       expect(compareAuthority(effect.report.authority, this.newestObeyed)).toBe(0);
-      if (this.prng.below(3) > 0) this.bus.push({ kind: "acknowledge", authority: effect.report.authority, session: effect.report.session, reportSequence: effect.report.sequence });
+      if (this.prng.below(3) > 0)
+        this.bus.push({
+          kind: "acknowledge",
+          authority: effect.report.authority,
+          session: effect.report.session,
+          reportSequence: effect.report.sequence,
+        });
     }
   }
 
@@ -97,7 +116,10 @@ class World {
     const request = this.request!;
     if (reply.kind === "refused") this.refused(request, reply);
     if (reply.kind === "refused" || !("authority" in request)) return;
-    expect(compareAuthority(request.authority, this.newestObeyed), "obeys an older authority").toBeGreaterThanOrEqual(0);
+    expect(
+      compareAuthority(request.authority, this.newestObeyed),
+      "obeys an older authority",
+    ).toBeGreaterThanOrEqual(0);
     this.newestObeyed = request.authority;
     if (reply.kind === "claimed" && compareAuthority(reply.authority, this.authority) === 0) {
       this.session = reply.session;
@@ -113,8 +135,13 @@ class World {
 
   /** Goes back where the executor says; claims again when it does not know this DC. */
   refused(request: ExecutorRequest, { reason }: Extract<ExecutorReply, { kind: "refused" }>): void {
-    if (reason === "out-of-order" || reason === "no-quorum" || reason === "overloaded") this.bus.push(request);
-    if ((reason === "wrong-session" || reason === "not-claimed") && "session" in request && request.session === this.session) {
+    if (reason === "out-of-order" || reason === "no-quorum" || reason === "overloaded")
+      this.bus.push(request);
+    if (
+      (reason === "wrong-session" || reason === "not-claimed") &&
+      "session" in request &&
+      request.session === this.session
+    ) {
       this.session = null;
       this.bus.push({ kind: "claim", authority: this.authority, dc: "dc" });
     }
@@ -132,10 +159,21 @@ class World {
     const task = TASKS[prng.below(TASKS.length)]!;
     const intervalMs = task === "monitor" ? prng.below(2) * 700 : 0;
     const kind = prng.below(10);
-    if (kind === 0) this.bus.push({ kind: "cancel", ...head, resource, task: "monitor", intervalMs: 700 });
+    if (kind === 0)
+      this.bus.push({ kind: "cancel", ...head, resource, task: "monitor", intervalMs: 700 });
     else if (kind === 1) this.bus.push({ kind: "forget", ...head, resource });
     else {
-      const operation: Operation = { transitionKey: `${authority.term}.${authority.view}/${session}/${head.sequence}`, resource, agent: { class: "ocf", provider: "p", type: "t" }, task, intervalMs, timeoutMs: 1_000, targetRc: 0, parameters: {}, meta: {} };
+      const operation: Operation = {
+        transitionKey: `${authority.term}.${authority.view}/${session}/${head.sequence}`,
+        resource,
+        agent: { class: "ocf", provider: "p", type: "t" },
+        task,
+        intervalMs,
+        timeoutMs: 1_000,
+        targetRc: 0,
+        parameters: {},
+        meta: {},
+      };
       this.bus.push({ kind: "execute", ...head, budgetMs: 3_000, operation });
     }
   }
@@ -172,7 +210,12 @@ class World {
     else if (kind < 94) this.step({ kind: "tick" });
     else if (kind < 98) this.step({ kind: "quorum", connected: this.prng.below(8) > 0 });
     else if (kind < 99) this.restart();
-    else this.bus.push({ kind: "claim", authority: this.prng.below(4) === 0 ? this.authority : this.newAuthority(), dc: "dc" });
+    else
+      this.bus.push({
+        kind: "claim",
+        authority: this.prng.below(4) === 0 ? this.authority : this.newAuthority(),
+        dc: "dc",
+      });
   }
 
   newAuthority(): Authority {
@@ -184,11 +227,14 @@ class World {
 }
 
 describe("whatever is repeated, reordered, lost or crashed", () => {
-  test.each(Array.from({ length: 60 }, (_, seed) => seed))("one run per resource, no older authority, order in each session: seed %i", (seed) => {
-    const world = new World(seed);
-    world.bus.push({ kind: "claim", authority: world.authority, dc: "dc" });
-    for (let i = 0; i < 1_500; i++) world.turn();
-    expect(world.spawned).toBeGreaterThan(20);
-    expect([...world.started.values()].filter((times) => times > 1)).toEqual([]);
-  });
+  test.each(Array.from({ length: 60 }, (_, seed) => seed))(
+    "one run per resource, no older authority, order in each session: seed %i",
+    (seed) => {
+      const world = new World(seed);
+      world.bus.push({ kind: "claim", authority: world.authority, dc: "dc" });
+      for (let i = 0; i < 1_500; i++) world.turn();
+      expect(world.spawned).toBeGreaterThan(20);
+      expect([...world.started.values()].filter((times) => times > 1)).toEqual([]);
+    },
+  );
 });

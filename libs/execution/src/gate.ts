@@ -3,7 +3,13 @@
  * Invariants: the authority never goes back, also across restarts; commands of one session are taken in order, each once;
  * nothing is taken before a claim in this life of the executor.
  */
-import { type Authority, type MonotonicMs, type NodeName, type SessionId, compareAuthority } from "@quorate/core";
+import {
+  type Authority,
+  type MonotonicMs,
+  type NodeName,
+  type SessionId,
+  compareAuthority,
+} from "@quorate/core";
 import { md5Hex } from "@quorate/ocf";
 import type { GateRecord } from "./stored.ts";
 import type { RefusalReason } from "./types.ts";
@@ -65,9 +71,15 @@ export class Gate {
    */
   claim(authority: Authority, dc: NodeName): Refusal | null {
     const order = compareAuthority(authority, this.#record.authority);
-    if (order < 0) return { reason: "stale-authority", message: `a newer authority was seen: term ${this.#record.authority.term}, view ${this.#record.authority.view}` };
-    if (order === 0 && this.#record.dc !== null && this.#record.dc !== dc) return { reason: "invalid", message: `this authority is ${this.#record.dc}'s` };
-    if (order === 0 && this.#record.closed) return { reason: "closed", message: "the gate is closed; only a newer authority opens it" };
+    if (order < 0)
+      return {
+        reason: "stale-authority",
+        message: `a newer authority was seen: term ${this.#record.authority.term}, view ${this.#record.authority.view}`,
+      };
+    if (order === 0 && this.#record.dc !== null && this.#record.dc !== dc)
+      return { reason: "invalid", message: `this authority is ${this.#record.dc}'s` };
+    if (order === 0 && this.#record.closed)
+      return { reason: "closed", message: "the gate is closed; only a newer authority opens it" };
     if (order === 0 && this.#claimed && this.#taken > 0) {
       this.#claims += 1;
       this.#session = md5Hex(`${this.#life}/${this.#claims}`).slice(0, 16);
@@ -81,9 +93,15 @@ export class Gate {
   /** Whether a request in this name is heard at all. */
   check(request: { readonly authority: Authority; readonly session: SessionId }): Refusal | null {
     const order = compareAuthority(request.authority, this.#record.authority);
-    if (order < 0) return { reason: "stale-authority", message: `a newer authority was seen: term ${this.#record.authority.term}, view ${this.#record.authority.view}` };
-    if (order > 0 || !this.#claimed) return { reason: "not-claimed", message: "this authority has not claimed the executor" };
-    if (request.session !== this.#session) return { reason: "wrong-session", message: "the session has changed" };
+    if (order < 0)
+      return {
+        reason: "stale-authority",
+        message: `a newer authority was seen: term ${this.#record.authority.term}, view ${this.#record.authority.view}`,
+      };
+    if (order > 0 || !this.#claimed)
+      return { reason: "not-claimed", message: "this authority has not claimed the executor" };
+    if (request.session !== this.#session)
+      return { reason: "wrong-session", message: "the session has changed" };
     return null;
   }
 
@@ -91,7 +109,10 @@ export class Gate {
   order(sequence: number): "next" | "taken" | Refusal {
     if (sequence <= this.#taken) return "taken";
     if (sequence === this.#taken + 1) return "next";
-    return { reason: "out-of-order", message: `sequence ${sequence} came before ${this.#taken + 1}` };
+    return {
+      reason: "out-of-order",
+      message: `sequence ${sequence} came before ${this.#taken + 1}`,
+    };
   }
 
   take(): void {

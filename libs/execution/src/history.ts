@@ -6,7 +6,16 @@ import { forgottenRecord, historyRecord, operationKey } from "./stored.ts";
 import type { Operation, OperationResult } from "./types.ts";
 
 /** Tasks after which monitors begin anew, as in Pacemaker: they change what the monitors were looking at. */
-const STATE_CHANGES: ReadonlySet<string> = new Set(["start", "stop", "promote", "demote", "migrate_to", "migrate_from", "reload", "reload-agent"]);
+const STATE_CHANGES: ReadonlySet<string> = new Set([
+  "start",
+  "stop",
+  "promote",
+  "demote",
+  "migrate_to",
+  "migrate_from",
+  "reload",
+  "reload-agent",
+]);
 /** Tasks that say nothing about the state of a resource. */
 const STATELESS: ReadonlySet<string> = new Set(["notify", "meta-data", "validate-all"]);
 const MIGRATIONS: ReadonlySet<string> = new Set(["migrate_to", "migrate_from"]);
@@ -23,7 +32,9 @@ export class History {
   readonly #results: Map<string, OperationResult>;
 
   constructor(results: Iterable<OperationResult>) {
-    this.#results = new Map(Array.from(results, (result) => [operationKey(result.operation), result]));
+    this.#results = new Map(
+      Array.from(results, (result) => [operationKey(result.operation), result]),
+    );
   }
 
   last(operation: Pick<Operation, "resource" | "task" | "intervalMs">): OperationResult | null {
@@ -41,13 +52,15 @@ export class History {
    */
   relevant(): OperationResult[] {
     const passed = new Set<ResourceId>();
-    const kept = this.all().toReversed().filter((result) => {
-      const { resource, task, intervalMs } = result.operation;
-      if (intervalMs > 0 || MIGRATIONS.has(task) || isFailure(result)) return true;
-      if (passed.has(resource)) return false;
-      passed.add(resource);
-      return true;
-    });
+    const kept = this.all()
+      .toReversed()
+      .filter((result) => {
+        const { resource, task, intervalMs } = result.operation;
+        if (intervalMs > 0 || MIGRATIONS.has(task) || isFailure(result)) return true;
+        if (passed.has(resource)) return false;
+        passed.add(resource);
+        return true;
+      });
     return kept.toReversed();
   }
 
@@ -55,12 +68,19 @@ export class History {
   isStarted(resource: ResourceId): boolean {
     const start = this.last({ resource, task: "start", intervalMs: 0 });
     const stop = this.last({ resource, task: "stop", intervalMs: 0 });
-    return start !== null && start.status === "done" && start.rc === 0 && start.callId > (stop?.callId ?? 0);
+    return (
+      start !== null &&
+      start.status === "done" &&
+      start.rc === 0 &&
+      start.callId > (stop?.callId ?? 0)
+    );
   }
 
   /** When the last operation that changed the state of a resource ended; null when none is known. */
   lastChangeAtMs(resource: ResourceId): WallMs | null {
-    const ends = this.all().filter(({ operation }) => operation.resource === resource && changesState(operation.task)).map(({ startedAtMs, execMs }) => startedAtMs + execMs);
+    const ends = this.all()
+      .filter(({ operation }) => operation.resource === resource && changesState(operation.task))
+      .map(({ startedAtMs, execMs }) => startedAtMs + execMs);
     return ends.length === 0 ? null : Math.max(...ends);
   }
 
@@ -72,7 +92,9 @@ export class History {
   }
 
   forget(which: (operation: Operation) => boolean): StoredRecord[] {
-    const keys = [...this.#results].filter(([, { operation }]) => which(operation)).map(([key]) => key);
+    const keys = [...this.#results]
+      .filter(([, { operation }]) => which(operation))
+      .map(([key]) => key);
     for (const key of keys) this.#results.delete(key);
     return keys.map(forgottenRecord);
   }

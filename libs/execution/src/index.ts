@@ -5,4 +5,12 @@ export { isDefinite, isFailure } from "./failure.ts";
 export { changesState } from "./history.ts";
 export { isPutOff, startDelayMs } from "./start-delay.ts";
 export { recordedAuthority } from "./stored.ts";
-export type { AgentName, ExecutorReply, ExecutorReport, ExecutorRequest, Operation, OperationResult, RefusalReason } from "./types.ts";
+export type {
+  AgentName,
+  ExecutorReply,
+  ExecutorReport,
+  ExecutorRequest,
+  Operation,
+  OperationResult,
+  RefusalReason,
+} from "./types.ts";

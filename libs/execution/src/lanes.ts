@@ -46,7 +46,10 @@ export class Lanes {
   }
 
   isFull(resource: ResourceId): boolean {
-    return (this.#lanes.get(resource)?.waiting.length ?? 0) >= WAITING_MAX || this.waiting().length >= WAITING_TOTAL_MAX;
+    return (
+      (this.#lanes.get(resource)?.waiting.length ?? 0) >= WAITING_MAX ||
+      this.waiting().length >= WAITING_TOTAL_MAX
+    );
   }
 
   /** Nothing runs, waits or lingers, anywhere. */
@@ -149,12 +152,19 @@ export class Lanes {
 
   #lane(resource: ResourceId): Lane {
     let lane = this.#lanes.get(resource);
-    if (lane === undefined) this.#lanes.set(resource, (lane = { waiting: [], run: null, blockedBy: null }));
+    if (lane === undefined)
+      this.#lanes.set(resource, (lane = { waiting: [], run: null, blockedBy: null }));
     return lane;
   }
 
   #tidy(resource: ResourceId): void {
     const lane = this.#lanes.get(resource);
-    if (lane !== undefined && lane.run === null && lane.blockedBy === null && lane.waiting.length === 0) this.#lanes.delete(resource);
+    if (
+      lane !== undefined &&
+      lane.run === null &&
+      lane.blockedBy === null &&
+      lane.waiting.length === 0
+    )
+      this.#lanes.delete(resource);
   }
 }

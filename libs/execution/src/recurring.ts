@@ -27,11 +27,15 @@ export class Recurring {
 
   /** The same registration, not just one of the same name. */
   has(operation: Operation): boolean {
-    return this.#entries.get(operationKey(operation))?.operation.transitionKey === operation.transitionKey;
+    return (
+      this.#entries.get(operationKey(operation))?.operation.transitionKey ===
+      operation.transitionKey
+    );
   }
 
   remove(which: (operation: Operation) => boolean): void {
-    for (const [key, { operation }] of this.#entries) if (which(operation)) this.#entries.delete(key);
+    for (const [key, { operation }] of this.#entries)
+      if (which(operation)) this.#entries.delete(key);
   }
 
   /** Those due, longest due first. */

@@ -38,7 +38,10 @@ export class ReportWindow {
   }
 
   has(transitionKey: string, resource: string): boolean {
-    return this.#pending.some(({ result: { operation } }) => operation.transitionKey === transitionKey && operation.resource === resource);
+    return this.#pending.some(
+      ({ result: { operation } }) =>
+        operation.transitionKey === transitionKey && operation.resource === resource,
+    );
   }
 
   /** Everything up to this sequence is safe in the log. What was never sent in this numbering cannot be: such a word is of another session. */
@@ -88,6 +91,8 @@ export class ReportWindow {
 }
 
 function lengthOf({ operation }: OperationResult): number {
-  const texts = [operation.parameters, operation.meta].flatMap((each) => Object.entries(each).flat());
+  const texts = [operation.parameters, operation.meta].flatMap((each) =>
+    Object.entries(each).flat(),
+  );
   return texts.reduce((sum, text) => sum + text.length, 0);
 }

@@ -46,7 +46,11 @@ const HISTORY_PREFIX = "history/";
 const FLIGHT_PREFIX = "flight/";
 
 /** Names the kind of an operation: results with the same key follow each other. */
-export function operationKey({ resource, task, intervalMs }: Pick<Operation, "resource" | "task" | "intervalMs">): string {
+export function operationKey({
+  resource,
+  task,
+  intervalMs,
+}: Pick<Operation, "resource" | "task" | "intervalMs">): string {
   return `${resource}/${task}/${intervalMs}`;
 }
 

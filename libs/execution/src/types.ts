@@ -50,19 +50,54 @@ export type ExecutorRequest =
   /** Take this authority; refuse all older ones for ever (durably). */
   | { readonly kind: "claim"; readonly authority: Authority; readonly dc: NodeName }
   /** Commands of one session are numbered from 1 after each claim, without a gap. */
-  | { readonly kind: "execute"; readonly authority: Authority; readonly session: SessionId; readonly sequence: number; /** from receipt; over that the command is dropped unstarted and its result is `cancelled` */ readonly budgetMs: number; readonly operation: Operation }
+  | {
+      readonly kind: "execute";
+      readonly authority: Authority;
+      readonly session: SessionId;
+      readonly sequence: number;
+      /** from receipt; over that the command is dropped unstarted and its result is `cancelled` */ readonly budgetMs: number;
+      readonly operation: Operation;
+    }
   /** Stop a recurring operation. */
-  | { readonly kind: "cancel"; readonly authority: Authority; readonly session: SessionId; readonly sequence: number; readonly resource: ResourceId; readonly task: string; readonly intervalMs: number }
+  | {
+      readonly kind: "cancel";
+      readonly authority: Authority;
+      readonly session: SessionId;
+      readonly sequence: number;
+      readonly resource: ResourceId;
+      readonly task: string;
+      readonly intervalMs: number;
+    }
   /** Forget the history of a resource (after `delete` or cleanup). */
-  | { readonly kind: "forget"; readonly authority: Authority; readonly session: SessionId; readonly sequence: number; readonly resource: ResourceId }
+  | {
+      readonly kind: "forget";
+      readonly authority: Authority;
+      readonly session: SessionId;
+      readonly sequence: number;
+      readonly resource: ResourceId;
+    }
   /** Reports up to this sequence are safe in the log. */
-  | { readonly kind: "acknowledge"; readonly authority: Authority; readonly session: SessionId; readonly reportSequence: number }
+  | {
+      readonly kind: "acknowledge";
+      readonly authority: Authority;
+      readonly session: SessionId;
+      readonly reportSequence: number;
+    }
   /** From this node's own policy-engine only, while there is no connected quorum: stop, demote and monitor of local resources. */
   | { readonly kind: "executeLocal"; readonly operation: Operation }
   /** Close the gate for a clean leave: nothing starts any more; answered once it is durable. */
   | { readonly kind: "close"; readonly authority: Authority; readonly session: SessionId };
 
-export type RefusalReason = "stale-authority" | "wrong-session" | "out-of-order" | "no-quorum" | "not-claimed" | "closed" | "overloaded" | "fenced" | "invalid";
+export type RefusalReason =
+  | "stale-authority"
+  | "wrong-session"
+  | "out-of-order"
+  | "no-quorum"
+  | "not-claimed"
+  | "closed"
+  | "overloaded"
+  | "fenced"
+  | "invalid";
 
 export type ExecutorReply =
   | {
@@ -79,7 +114,14 @@ export type ExecutorReply =
   /** Taken (or taken before: a repeat is answered alike). `sequence`: the highest one taken. */
   | { readonly kind: "accepted"; readonly sequence: number }
   /** `authority`: the newest the executor obeys; `expected`: the sequence it wants next. */
-  | { readonly kind: "refused"; readonly reason: RefusalReason; readonly authority: Authority; readonly session: SessionId; readonly expected: number; readonly message: string };
+  | {
+      readonly kind: "refused";
+      readonly reason: RefusalReason;
+      readonly authority: Authority;
+      readonly session: SessionId;
+      readonly expected: number;
+      readonly message: string;
+    };
 
 /** Results on their way to the DC on `policy.<dc>`; repeated every 500 ms until acknowledged. */
 export interface ExecutorReport {

@@ -15,7 +15,12 @@ import {
   RETRY_UNTIL_SHARE,
   VERIFY_WINDOW_MS,
 } from "./attempt-times.ts";
-import { type ActionOptions, fencingDelayMs, readActionOptions, readDeviceOptions } from "./device-options.ts";
+import {
+  type ActionOptions,
+  fencingDelayMs,
+  readActionOptions,
+  readDeviceOptions,
+} from "./device-options.ts";
 import type { DeviceResult, DeviceRun } from "./device-run.ts";
 import { deviceTimes, totalMs } from "./device-times.ts";
 import { deviceCommand, wantedPower } from "./power-command.ts";
@@ -51,7 +56,14 @@ const OVERDUE_MS = 2_000;
 const DETAIL_MAX = 1_000;
 
 /** `receivedMs`: when the request came, from which its budget counts. `chance` in [0, 1) is for `pcmk_delay_max`. */
-export function beginAttempt(request: FenceRequest, options: { readonly receivedMs: MonotonicMs; readonly nowMs: MonotonicMs; readonly chance: number }): Attempt {
+export function beginAttempt(
+  request: FenceRequest,
+  options: {
+    readonly receivedMs: MonotonicMs;
+    readonly nowMs: MonotonicMs;
+    readonly chance: number;
+  },
+): Attempt {
   const attempt: Attempt = {
     request,
     chance: options.chance,
@@ -71,12 +83,18 @@ export function resumeAttempt(attempt: Attempt, nowMs: MonotonicMs): Attempt {
   switch (phase.kind) {
     case "pausing":
       if (nowMs >= attempt.deadlineMs) return end(attempt, nowMs);
-      return nowMs < phase.untilMs ? attempt : { ...attempt, phase: { kind: "ready", next: phase.next } };
+      return nowMs < phase.untilMs
+        ? attempt
+        : { ...attempt, phase: { kind: "ready", next: phase.next } };
     case "ready":
       return nowMs >= attempt.deadlineMs ? end(attempt, nowMs) : attempt;
     case "running":
       if (nowMs < phase.overdueMs) return attempt;
-      return finishRun(attempt, { kind: "unknown", detail: "the device adapter did not answer" }, nowMs);
+      return finishRun(
+        attempt,
+        { kind: "unknown", detail: "the device adapter did not answer" },
+        nowMs,
+      );
     case "ended":
       return attempt;
   }
@@ -97,14 +115,26 @@ export function attemptWakeMs(attempt: Attempt): MonotonicMs | null {
 }
 
 /** Starts the run that a ready attempt wants. */
-export function startRun(attempt: Attempt, nowMs: MonotonicMs): { readonly attempt: Attempt; readonly run: DeviceRun } | null {
+export function startRun(
+  attempt: Attempt,
+  nowMs: MonotonicMs,
+): { readonly attempt: Attempt; readonly run: DeviceRun } | null {
   const { phase, request } = attempt;
   if (phase.kind !== "ready" || attempt.trial === null) return null;
-  const trial = phase.next === "command" ? withCommandTime(attempt, attempt.trial, nowMs) : attempt.trial;
+  const trial =
+    phase.next === "command" ? withCommandTime(attempt, attempt.trial, nowMs) : attempt.trial;
   const asked = wantedRun(trial, phase.next);
-  const timeoutMs = Math.max(1, Math.ceil(runEndMs(attempt, trial, { question: phase.next, ownMs: asked.timeoutMs, nowMs }) - nowMs));
+  const timeoutMs = Math.max(
+    1,
+    Math.ceil(
+      runEndMs(attempt, trial, { question: phase.next, ownMs: asked.timeoutMs, nowMs }) - nowMs,
+    ),
+  );
   const isList = asked.action === "list";
-  const plug = phase.next === "identify" && !isList && request.target !== null ? nameAt(trial.device, request.target) : trial.plug;
+  const plug =
+    phase.next === "identify" && !isList && request.target !== null
+      ? nameAt(trial.device, request.target)
+      : trial.plug;
   const mustKnow = phase.next === "identify" && trial.hasNoList;
   const run: DeviceRun = {
     device: trial.device,
@@ -116,7 +146,14 @@ export function startRun(attempt: Attempt, nowMs: MonotonicMs): { readonly attem
     ...(isList && request.target !== null ? { sought: nameAt(trial.device, request.target) } : {}),
     timeoutMs,
   };
-  return { attempt: { ...attempt, trial, phase: { kind: "running", question: phase.next, overdueMs: nowMs + timeoutMs + OVERDUE_MS } }, run };
+  return {
+    attempt: {
+      ...attempt,
+      trial,
+      phase: { kind: "running", question: phase.next, overdueMs: nowMs + timeoutMs + OVERDUE_MS },
+    },
+    run,
+  };
 }
 
 /** The time of the command begins with its first try. Where time was lost before, something is left for the status. */
@@ -134,13 +171,21 @@ function withCommandTime({ deadlineMs }: Attempt, trial: Trial, nowMs: Monotonic
 function runEndMs(
   { deadlineMs }: Attempt,
   { identifyEndMs, endMs, commandTime, times }: Trial,
-  { question, ownMs, nowMs }: { readonly question: Question; readonly ownMs: number | null; readonly nowMs: MonotonicMs },
+  {
+    question,
+    ownMs,
+    nowMs,
+  }: { readonly question: Question; readonly ownMs: number | null; readonly nowMs: MonotonicMs },
 ): MonotonicMs {
   const lastMs = Math.min(endMs, deadlineMs);
   const ownEndMs = ownMs === null ? lastMs : nowMs + ownMs;
   switch (question) {
     case "identify":
-      return Math.min(ownMs === null && times !== null ? nowMs + QUESTION_MS : ownEndMs, identifyEndMs, lastMs);
+      return Math.min(
+        ownMs === null && times !== null ? nowMs + QUESTION_MS : ownEndMs,
+        identifyEndMs,
+        lastMs,
+      );
     case "command":
       return Math.min(commandTime!.startMs + commandTime!.lengthMs, lastMs);
     case "verify":
@@ -148,7 +193,10 @@ function runEndMs(
   }
 }
 
-function wantedRun(trial: Trial, question: Question): ActionOptions & { readonly action: FenceAction } {
+function wantedRun(
+  trial: Trial,
+  question: Question,
+): ActionOptions & { readonly action: FenceAction } {
   if (question === "command") return trial.command;
   const action = question === "identify" ? hostQuestion(trial) : "status";
   return { ...readActionOptions(trial.device, action), action };
@@ -173,15 +221,27 @@ export function finishRun(attempt: Attempt, result: DeviceResult, nowMs: Monoton
 }
 
 /** Nothing was switched yet: a device that does not know the target, or does not say so, is passed over. */
-function finishIdentify(attempt: Attempt, before: Trial, result: DeviceResult, nowMs: MonotonicMs): Attempt {
+function finishIdentify(
+  attempt: Attempt,
+  before: Trial,
+  result: DeviceResult,
+  nowMs: MonotonicMs,
+): Attempt {
   const target = attempt.request.target!;
   const question = hostQuestion(before);
   const plug = plugByAnswer(target, before.device, { question, answer: result });
   const { tries, action } = wantedRun(before, "identify");
   const asks = (before.asks ?? 0) + 1;
-  const said = result.kind === "done" ? `does not know ${nameAt(before.device, target)}` : result.detail;
-  const trial: Trial = { ...before, plug, asks, hostNote: withFirst(before.hostNote, `${action}: ${said}`, result) };
-  if (plug !== null) return goOn(attempt, trial, { next: "command", pauseMs: delayOf(attempt, trial), nowMs });
+  const said =
+    result.kind === "done" ? `does not know ${nameAt(before.device, target)}` : result.detail;
+  const trial: Trial = {
+    ...before,
+    plug,
+    asks,
+    hostNote: withFirst(before.hostNote, `${action}: ${said}`, result),
+  };
+  if (plug !== null)
+    return goOn(attempt, trial, { next: "command", pauseMs: delayOf(attempt, trial), nowMs });
   const answered = result.kind === "failed" || result.kind === "unverified";
   if (question === "list" && answered && hasStatusForList(before.device)) {
     const next = { ...trial, asks: 0, hasNoList: true };
@@ -207,7 +267,12 @@ function delayOf({ request, past, chance }: Attempt, { device }: Trial): number 
   return delays ? fencingDelayMs(device, request.target, chance) : 0;
 }
 
-function finishCommand(attempt: Attempt, before: Trial, result: DeviceResult, nowMs: MonotonicMs): Attempt {
+function finishCommand(
+  attempt: Attempt,
+  before: Trial,
+  result: DeviceResult,
+  nowMs: MonotonicMs,
+): Attempt {
   const asksPower = before.command.action === "status";
   const trial: Trial = {
     ...before,
@@ -226,7 +291,12 @@ function finishCommand(attempt: Attempt, before: Trial, result: DeviceResult, no
   return answered ? confirmed(attempt, trial, nowMs) : tryAgain(attempt, trial, nowMs);
 }
 
-function finishVerify(attempt: Attempt, before: Trial, result: DeviceResult, nowMs: MonotonicMs): Attempt {
+function finishVerify(
+  attempt: Attempt,
+  before: Trial,
+  result: DeviceResult,
+  nowMs: MonotonicMs,
+): Attempt {
   const powered = result.kind === "done" ? result.powered : null;
   const trial: Trial = { ...before, powered, polls: before.polls + 1, statusNote: result.detail };
   if (powered !== null && powered === wantedPower(attempt.request.action)) {
@@ -235,7 +305,8 @@ function finishVerify(attempt: Attempt, before: Trial, result: DeviceResult, now
     const again = { ...trial, commandTime: null };
     return goOn(attempt, again, { next: "command", pauseMs: RETRY_PAUSE_MS, nowMs });
   }
-  const pauseMs = POLL_PAUSES_MS[Math.min(before.polls, POLL_PAUSES_MS.length - 1)] ?? RETRY_PAUSE_MS;
+  const pauseMs =
+    POLL_PAUSES_MS[Math.min(before.polls, POLL_PAUSES_MS.length - 1)] ?? RETRY_PAUSE_MS;
   if (nowMs + pauseMs >= trial.windowEndMs) return tryAgain(attempt, trial, nowMs);
   return goOn(attempt, trial, { next: "verify", pauseMs, nowMs });
 }
@@ -256,15 +327,24 @@ function mayRepeat({ tries, command, commandTime }: Trial, nowMs: MonotonicMs): 
 }
 
 function tryAgain(attempt: Attempt, trial: Trial, nowMs: MonotonicMs): Attempt {
-  if (mayRepeat(trial, nowMs)) return goOn(attempt, trial, { next: "command", pauseMs: RETRY_PAUSE_MS, nowMs });
+  if (mayRepeat(trial, nowMs))
+    return goOn(attempt, trial, { next: "command", pauseMs: RETRY_PAUSE_MS, nowMs });
   return nextDevice(setAside(attempt, trial), nowMs);
 }
 
 /** Asks the same device again after a pause, or gives it up when its time would be over by then. */
-function goOn(attempt: Attempt, trial: Trial, then: { readonly next: Question; readonly pauseMs: number; readonly nowMs: MonotonicMs }): Attempt {
+function goOn(
+  attempt: Attempt,
+  trial: Trial,
+  then: { readonly next: Question; readonly pauseMs: number; readonly nowMs: MonotonicMs },
+): Attempt {
   const untilMs = then.nowMs + then.pauseMs;
-  if (untilMs >= Math.min(trial.endMs, attempt.deadlineMs)) return nextDevice(setAside(attempt, trial), then.nowMs);
-  const phase: Phase = then.pauseMs === 0 ? { kind: "ready", next: then.next } : { kind: "pausing", untilMs, next: then.next };
+  if (untilMs >= Math.min(trial.endMs, attempt.deadlineMs))
+    return nextDevice(setAside(attempt, trial), then.nowMs);
+  const phase: Phase =
+    then.pauseMs === 0
+      ? { kind: "ready", next: then.next }
+      : { kind: "pausing", untilMs, next: then.next };
   return { ...attempt, trial, phase };
 }
 
@@ -274,11 +354,14 @@ function setAside(attempt: Attempt, trial: Trial): Attempt {
 
 function nextDevice(attempt: Attempt, nowMs: MonotonicMs): Attempt {
   const { action, target } = attempt.request;
-  const usable = attempt.rest.filter((device) => target === null || isAsked(device) || plugFor(target, device) !== null);
+  const usable = attempt.rest.filter(
+    (device) => target === null || isAsked(device) || plugFor(target, device) !== null,
+  );
   const [device, ...rest] = usable;
   if (device === undefined || nowMs >= attempt.deadlineMs) return end(attempt, nowMs);
   const { deviceTimeoutMs } = attempt.request;
-  const times = deviceTimeoutMs === undefined ? null : deviceTimes(device, { action, target, deviceTimeoutMs });
+  const times =
+    deviceTimeoutMs === undefined ? null : deviceTimes(device, { action, target, deviceTimeoutMs });
   const shareMs = Math.floor((attempt.deadlineMs - nowMs) / usable.length);
   const trial = beginTrial({
     device,
@@ -306,17 +389,28 @@ function end(attempt: Attempt, nowMs: MonotonicMs): Attempt {
   return finish(now, failed ? "failed" : "unknown", nowMs);
 }
 
-function finish(attempt: Attempt, outcome: "succeeded" | "failed" | "unknown", nowMs: MonotonicMs): Attempt {
+function finish(
+  attempt: Attempt,
+  outcome: "succeeded" | "failed" | "unknown",
+  nowMs: MonotonicMs,
+): Attempt {
   const { request, past } = attempt;
   const last = past.at(-1);
   const late = nowMs >= attempt.deadlineMs ? "; the time budget is over" : "";
-  const tried = past.length === 0 ? `no device was tried for ${request.target ?? "the request"}: none of ${request.devices.length} is known to feed it` : past.map(describeTrial).join(" | ");
+  const tried =
+    past.length === 0
+      ? `no device was tried for ${request.target ?? "the request"}: none of ${request.devices.length} is known to feed it`
+      : past.map(describeTrial).join(" | ");
   const reply: FenceReply = {
     fenceId: request.fenceId,
     outcome,
     device: last?.device.id ?? null,
-    detail: (past.length === 0 && late !== "" ? "the time budget was over before a device was tried" : tried + late).slice(0, DETAIL_MAX),
-    powered: request.action === "status" && outcome === "succeeded" ? (last?.powered ?? null) : null,
+    detail: (past.length === 0 && late !== ""
+      ? "the time budget was over before a device was tried"
+      : tried + late
+    ).slice(0, DETAIL_MAX),
+    powered:
+      request.action === "status" && outcome === "succeeded" ? (last?.powered ?? null) : null,
     targets: request.action === "list" && outcome === "succeeded" ? (last?.targets ?? []) : [],
     elapsedMs: nowMs - attempt.startedMs,
   };

@@ -8,7 +8,14 @@
  * per token; `succeeded` is only said of what a device confirmed.
  */
 import { type Authority, type MonotonicMs, type NodeName, compareAuthority } from "@quorate/core";
-import { type Attempt, attemptWakeMs, beginAttempt, finishRun, resumeAttempt, startRun } from "./attempt.ts";
+import {
+  type Attempt,
+  attemptWakeMs,
+  beginAttempt,
+  finishRun,
+  resumeAttempt,
+  startRun,
+} from "./attempt.ts";
 import { DeviceSlots } from "./device-slots.ts";
 import type { DeviceResult, DeviceRun } from "./device-run.ts";
 import { requestTimes } from "./device-times.ts";
@@ -23,7 +30,12 @@ export type FencingInput =
   /** Once, first: what the former life left open is closed. */
   | { readonly kind: "start" }
   /** `chance` in [0, 1), fresh for each request. */
-  | { readonly kind: "request"; readonly token: ReplyToken; readonly request: FenceRequest; readonly chance: number }
+  | {
+      readonly kind: "request";
+      readonly token: ReplyToken;
+      readonly request: FenceRequest;
+      readonly chance: number;
+    }
   | { readonly kind: "deviceResult"; readonly runId: number; readonly result: DeviceResult }
   /** Time has passed; see `nextWakeMs`. */
   | { readonly kind: "tick" };
@@ -81,9 +93,16 @@ interface Job {
   readonly follows: string | null;
 }
 
-export function createFencingCore(options: { readonly node: NodeName; readonly stored: StoredFencing }): FencingCore {
+export function createFencingCore(options: {
+  readonly node: NodeName;
+  readonly stored: StoredFencing;
+}): FencingCore {
   const core = new Core(options.node, options.stored);
-  return { step: (input, nowMs) => core.step(input, nowMs), nextWakeMs: () => core.nextWakeMs(), ledger: () => core.ledger() };
+  return {
+    step: (input, nowMs) => core.step(input, nowMs),
+    nextWakeMs: () => core.nextWakeMs(),
+    ledger: () => core.ledger(),
+  };
 }
 
 class Core {
@@ -124,7 +143,9 @@ class Core {
   }
 
   nextWakeMs(): MonotonicMs | null {
-    const wakes = this.#jobs.map((job) => (job.attempt === null ? job.receivedMs + job.request.timeoutMs : attemptWakeMs(job.attempt)));
+    const wakes = this.#jobs.map((job) =>
+      job.attempt === null ? job.receivedMs + job.request.timeoutMs : attemptWakeMs(job.attempt),
+    );
     const known = wakes.filter((wake) => wake !== null);
     return known.length === 0 ? null : Math.min(...known);
   }
@@ -134,15 +155,22 @@ class Core {
   }
 
   #closeInterrupted(): void {
-    const closed = this.ledger().filter((entry) => entry.reply === null).map(interrupted);
+    const closed = this.ledger()
+      .filter((entry) => entry.reply === null)
+      .map(interrupted);
     if (closed.length > 0) this.#record(closed);
   }
 
-  #receive(input: { token: ReplyToken; request: FenceRequest; chance: number }, nowMs: MonotonicMs): void {
+  #receive(
+    input: { token: ReplyToken; request: FenceRequest; chance: number },
+    nowMs: MonotonicMs,
+  ): void {
     const { token, request } = input;
     const known = this.#ledger.get(request.fenceId)?.reply ?? null;
     if (known !== null) return this.#reply([token], known);
-    const running = this.#jobs.find((job) => job.request.fenceId === request.fenceId && job.follows === null);
+    const running = this.#jobs.find(
+      (job) => job.request.fenceId === request.fenceId && job.follows === null,
+    );
     if (running !== undefined) {
       running.tokens = [...running.tokens, token].slice(-TOKENS_MAX);
       return;
@@ -150,12 +178,24 @@ class Core {
     if (this.#joinHeirs(request, token)) return;
     const refusal = this.#refusal(request);
     if (refusal !== null) return this.#reply([token], refuse(request, refusal));
-    if (isPower(request) && (this.#authority === null || compareAuthority(request.authority, this.#authority) > 0)) {
+    if (
+      isPower(request) &&
+      (this.#authority === null || compareAuthority(request.authority, this.#authority) > 0)
+    ) {
       this.#authority = request.authority;
       this.#persist({ authority: request.authority, put: [], remove: [] });
     }
     if (this.#inherit(request, token)) return;
-    this.#jobs.push({ request, receivedMs: nowMs, chance: input.chance, tokens: [token], heirs: [], attempt: null, runId: null, follows: null });
+    this.#jobs.push({
+      request,
+      receivedMs: nowMs,
+      chance: input.chance,
+      tokens: [token],
+      heirs: [],
+      attempt: null,
+      runId: null,
+      follows: null,
+    });
   }
 
   /** A repeat of a newer order that was joined with an older one. */
@@ -201,15 +241,21 @@ class Core {
   }
 
   #refusal(request: FenceRequest): string | null {
-    if (this.#isStale(request)) return `authority ${name(request.authority)} is older than ${name(this.#authority)}`;
-    if (request.target === null && request.action !== "list" && request.action !== "monitor") return `${request.action} needs a target`;
+    if (this.#isStale(request))
+      return `authority ${name(request.authority)} is older than ${name(this.#authority)}`;
+    if (request.target === null && request.action !== "list" && request.action !== "monitor")
+      return `${request.action} needs a target`;
     if (this.#jobs.length >= JOBS_MAX) return `${JOBS_MAX} requests are being worked on`;
     return null;
   }
 
   /** Questions change nothing: a recurring monitor must not fail because a new DC has spoken since it was ordered. */
   #isStale(request: FenceRequest): boolean {
-    return isPower(request) && this.#authority !== null && compareAuthority(request.authority, this.#authority) < 0;
+    return (
+      isPower(request) &&
+      this.#authority !== null &&
+      compareAuthority(request.authority, this.#authority) < 0
+    );
   }
 
   #finishRun(runId: number, result: DeviceResult, nowMs: MonotonicMs): void {
@@ -223,7 +269,8 @@ class Core {
 
   /** Does all that can be done now: begins what has its turn, ends what is over, starts runs for which a device is free. */
   #advance(nowMs: MonotonicMs): void {
-    for (let job = this.#nextEnded(nowMs); job !== null; job = this.#nextEnded(nowMs)) this.#end(job, nowMs);
+    for (let job = this.#nextEnded(nowMs); job !== null; job = this.#nextEnded(nowMs))
+      this.#end(job, nowMs);
     for (const job of this.#jobs) this.#startRun(job, nowMs);
   }
 
@@ -261,7 +308,14 @@ class Core {
   #end(job: Job, nowMs: MonotonicMs): void {
     this.#jobs = this.#jobs.filter((one) => one !== job);
     // It waited for its turn, and a newer DC has spoken meanwhile.
-    if (job.attempt === null) return this.#reply(job.tokens, refuse(job.request, `authority ${name(job.request.authority)} is older than ${name(this.#authority)}`));
+    if (job.attempt === null)
+      return this.#reply(
+        job.tokens,
+        refuse(
+          job.request,
+          `authority ${name(job.request.authority)} is older than ${name(this.#authority)}`,
+        ),
+      );
     if (job.attempt.phase.kind !== "ended") return;
     if (job.follows !== null) return this.#endPowerOn(job, job.follows, job.attempt.phase.reply);
     const reply = this.#judge(job.request, job.attempt.phase.reply);
@@ -270,13 +324,23 @@ class Core {
     if (entries.length > 0)
       this.#record(entries.map((one) => ({ ...one, reply: { ...reply, fenceId: one.fenceId } })));
     for (const { fenceId, tokens } of answers) this.#reply(tokens, { ...reply, fenceId });
-    if (job.request.action === "reboot" && reply.outcome === "succeeded") this.#followWithPowerOn(job.request, reply, nowMs);
+    if (job.request.action === "reboot" && reply.outcome === "succeeded")
+      this.#followWithPowerOn(job.request, reply, nowMs);
   }
 
   /** A node that still runs was not switched off, whatever its device says: some other machine may have been. */
   #judge(request: FenceRequest, reply: FenceReply): FenceReply {
-    if (request.target !== this.#node || wantedPower(request.action) !== false || reply.outcome !== "succeeded") return reply;
-    return { ...reply, outcome: "unknown", detail: `this node is the target and still runs | ${reply.detail}` };
+    if (
+      request.target !== this.#node ||
+      wantedPower(request.action) !== false ||
+      reply.outcome !== "succeeded"
+    )
+      return reply;
+    return {
+      ...reply,
+      outcome: "unknown",
+      detail: `this node is the target and still runs | ${reply.detail}`,
+    };
   }
 
   /** The power-on takes the target's turn before anything that waits for the same target. */
@@ -285,22 +349,44 @@ class Core {
     if (device === undefined || !needsPowerOn(device)) return;
     const { deviceTimeoutMs = POWER_ON_MS } = request;
     const asked = { action: "on", target: request.target, deviceTimeoutMs } as const;
-    const follow: FenceRequest = { ...request, action: "on", devices: [device], ...requestTimes([device], asked) };
-    this.#jobs = [{ request: follow, receivedMs: nowMs, chance: 0, tokens: [], heirs: [], attempt: null, runId: null, follows: request.fenceId }, ...this.#jobs];
+    const follow: FenceRequest = {
+      ...request,
+      action: "on",
+      devices: [device],
+      ...requestTimes([device], asked),
+    };
+    this.#jobs = [
+      {
+        request: follow,
+        receivedMs: nowMs,
+        chance: 0,
+        tokens: [],
+        heirs: [],
+        attempt: null,
+        runId: null,
+        follows: request.fenceId,
+      },
+      ...this.#jobs,
+    ];
   }
 
   #endPowerOn(job: Job, fenceId: string, reply: FenceReply): void {
     const entry = this.#ledger.get(fenceId);
     const powerOn = reply.outcome === "refused" ? "failed" : reply.outcome;
     if (entry !== undefined) this.#record([{ ...entry, powerOn }]);
-    if (job.request.target !== null) this.#effects.push({ kind: "poweredOn", reply, target: job.request.target });
+    if (job.request.target !== null)
+      this.#effects.push({ kind: "poweredOn", reply, target: job.request.target });
   }
 
   #startRun(job: Job, nowMs: MonotonicMs): void {
     if (job.attempt === null || job.attempt.phase.kind !== "ready") return;
     const started = startRun(job.attempt, nowMs);
     const urgency = isPower(job.request) ? "power" : "question";
-    if (started === null || !this.#slots.take({ runId: this.#lastRun + 1, device: started.run.device, urgency })) return;
+    if (
+      started === null ||
+      !this.#slots.take({ runId: this.#lastRun + 1, device: started.run.device, urgency })
+    )
+      return;
     this.#lastRun += 1;
     job.attempt = started.attempt;
     job.runId = this.#lastRun;
@@ -318,8 +404,16 @@ class Core {
   #persist(change: Omit<PersistEffect, "kind">): void {
     const last = this.#effects.at(-1);
     if (last?.kind !== "persist") return void this.#effects.push({ kind: "persist", ...change });
-    const put = [...last.put.filter((entry) => !change.put.some((newer) => newer.fenceId === entry.fenceId)), ...change.put];
-    const joined: PersistEffect = { kind: "persist", authority: change.authority ?? last.authority, put, remove: [...last.remove, ...change.remove] };
+    const put = [
+      ...last.put.filter((entry) => !change.put.some((newer) => newer.fenceId === entry.fenceId)),
+      ...change.put,
+    ];
+    const joined: PersistEffect = {
+      kind: "persist",
+      authority: change.authority ?? last.authority,
+      put,
+      remove: [...last.remove, ...change.remove],
+    };
     this.#effects = [...this.#effects.slice(0, -1), joined];
   }
 
@@ -346,7 +440,10 @@ function isReordered(one: FenceRequest, other: FenceRequest): boolean {
  * That life is over, and the node may be starting. Of an off this is not said: it may have been one of two
  * supplies, and that one may have power again.
  */
-function isRebooted(entry: LedgerEntry, { action, target, targetBootId, devices }: FenceRequest): boolean {
+function isRebooted(
+  entry: LedgerEntry,
+  { action, target, targetBootId, devices }: FenceRequest,
+): boolean {
   const { reply } = entry;
   return (
     action === "reboot" &&
@@ -364,7 +461,15 @@ function isPower(request: FenceRequest): boolean {
 }
 
 function refuse(request: FenceRequest, detail: string): FenceReply {
-  return { fenceId: request.fenceId, outcome: "refused", device: null, detail, powered: null, targets: [], elapsedMs: 0 };
+  return {
+    fenceId: request.fenceId,
+    outcome: "refused",
+    device: null,
+    detail,
+    powered: null,
+    targets: [],
+    elapsedMs: 0,
+  };
 }
 
 function name(authority: Authority | null): string {

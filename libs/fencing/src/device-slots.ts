@@ -12,9 +12,20 @@ export class DeviceSlots {
    * Takes a slot for a run; false when the device has none free. What switches power only waits for what switches power, so that
    * no hanging monitor or list ever delays a fencing; questions wait for all.
    */
-  take({ runId, device, urgency }: { readonly runId: number; readonly device: FenceDevice; readonly urgency: Urgency }): boolean {
+  take({
+    runId,
+    device,
+    urgency,
+  }: {
+    readonly runId: number;
+    readonly device: FenceDevice;
+    readonly urgency: Urgency;
+  }): boolean {
     const limit = readDeviceOptions(device).actionLimit;
-    const rivals = [...this.#runs.values()].filter((other) => other.device === device.id && (urgency === "question" || other.urgency === "power"));
+    const rivals = [...this.#runs.values()].filter(
+      (other) =>
+        other.device === device.id && (urgency === "question" || other.urgency === "power"),
+    );
     if (limit > 0 && rivals.length >= limit) return false;
     this.#runs.set(runId, { device: device.id, urgency });
     return true;

@@ -10,9 +10,15 @@ export function parseDurationMs(text: string): number | null {
 }
 
 const UNIT_MS: ReadonlyMap<string, number> = new Map([
-  ["", 1_000], ["s", 1_000], ["sec", 1_000],
-  ["ms", 1], ["msec", 1],
-  ["us", 0.001], ["usec", 0.001],
-  ["m", 60_000], ["min", 60_000],
-  ["h", 3_600_000], ["hr", 3_600_000],
+  ["", 1_000],
+  ["s", 1_000],
+  ["sec", 1_000],
+  ["ms", 1],
+  ["msec", 1],
+  ["us", 0.001],
+  ["usec", 0.001],
+  ["m", 60_000],
+  ["min", 60_000],
+  ["h", 3_600_000],
+  ["hr", 3_600_000],
 ]);

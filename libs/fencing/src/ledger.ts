@@ -34,7 +34,9 @@ export const LEDGER_LIMIT = 128;
 
 /** Entries to forget so that at most LEDGER_LIMIT ended ones remain; entries of running attempts always stay. */
 export function expiredEntries(entries: Iterable<LedgerEntry>): readonly LedgerEntry[] {
-  const ended = [...entries].filter((entry) => entry.reply !== null).sort((a, b) => a.sequence - b.sequence);
+  const ended = [...entries]
+    .filter((entry) => entry.reply !== null)
+    .sort((a, b) => a.sequence - b.sequence);
   return ended.slice(0, Math.max(0, ended.length - LEDGER_LIMIT));
 }
 

@@ -14,7 +14,10 @@ export interface DeviceTarget {
  * The devices that certainly switch `target`, in the order given: those that must be asked first are
  * not among them (`isAsked`).
  */
-export function devicesFor(target: NodeName, devices: readonly FenceDevice[]): readonly DeviceTarget[] {
+export function devicesFor(
+  target: NodeName,
+  devices: readonly FenceDevice[],
+): readonly DeviceTarget[] {
   return devices.flatMap((device) => {
     const plug = plugFor(target, device);
     return plug === null ? [] : [{ device, plug }];

@@ -46,7 +46,22 @@ export interface Trial {
 type Start = "device" | "plug" | "asks" | "command" | "times" | "identifyEndMs" | "endMs";
 
 export function beginTrial(start: Pick<Trial, Start>): Trial {
-  return { ...start, commandTime: null, hasNoList: false, hostNote: null, tries: 0, polls: 0, windowEndMs: 0, isTaken: false, inDoubt: false, refused: true, powered: null, targets: [], commandNote: null, statusNote: null };
+  return {
+    ...start,
+    commandTime: null,
+    hasNoList: false,
+    hostNote: null,
+    tries: 0,
+    polls: 0,
+    windowEndMs: 0,
+    isTaken: false,
+    inDoubt: false,
+    refused: true,
+    powered: null,
+    targets: [],
+    commandNote: null,
+    statusNote: null,
+  };
 }
 
 /**
@@ -61,9 +76,12 @@ export function unconfirmedOutcome(trial: Trial, wanted: boolean | null): "faile
 
 export function describeTrial(trial: Trial): string {
   const times = trial.tries > 1 ? ` (${trial.tries} times)` : "";
-  if (trial.plug === null && trial.hostNote !== null) return `${trial.device.id}: ${trial.hostNote}`;
+  if (trial.plug === null && trial.hostNote !== null)
+    return `${trial.device.id}: ${trial.hostNote}`;
   const notes = [
-    trial.commandNote === null ? "no time left to ask" : `${trial.command.action}${times}: ${trial.commandNote}`,
+    trial.commandNote === null
+      ? "no time left to ask"
+      : `${trial.command.action}${times}: ${trial.commandNote}`,
     ...(trial.statusNote === null ? [] : [`status: ${trial.statusNote}`]),
   ];
   const plug = trial.plug === null ? "" : ` plug ${trial.plug}`;

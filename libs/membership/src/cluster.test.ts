@@ -57,7 +57,15 @@ class Cluster {
     const boot = (this.#boots.get(name) ?? 0) + 1;
     this.#boots.set(name, boot);
     const self = { bootId: `boot-${name}`, session: `${name}-${boot}` };
-    const config = { node: name, voters: this.names, clusterId: "t", links: LINKS, beatIntervalMs: BEAT_MS, deadTimeMs: DEAD_MS, tickMs: TICK_MS };
+    const config = {
+      node: name,
+      voters: this.names,
+      clusterId: "t",
+      links: LINKS,
+      beatIntervalMs: BEAT_MS,
+      deadTimeMs: DEAD_MS,
+      tickMs: TICK_MS,
+    };
     const life: Life = { membership: createMembership(config, self, this.nowMs) };
     this.#lives.set(name, life);
     const tick = (): void => {
@@ -82,17 +90,26 @@ class Cluster {
 
   /** What each living node says of `peer`. */
   views(peer: string): (PeerReport & { readonly observer: string })[] {
-    return [...this.#lives].filter(([name]) => name !== peer).flatMap(([observer, { membership }]) =>
-      membership.report(this.nowMs).peers.filter(({ node }) => node === peer).map((report) => ({ ...report, observer })));
+    return [...this.#lives]
+      .filter(([name]) => name !== peer)
+      .flatMap(([observer, { membership }]) =>
+        membership
+          .report(this.nowMs)
+          .peers.filter(({ node }) => node === peer)
+          .map((report) => ({ ...report, observer })),
+      );
   }
 
   quorums(): boolean[] {
-    return [...this.#lives.values()].map((life) => life.membership.report(this.nowMs).connectedQuorum);
+    return [...this.#lives.values()].map(
+      (life) => life.membership.report(this.nowMs).connectedQuorum,
+    );
   }
 
   #perform(from: string, effects: ReturnType<Membership["step"]>): void {
     for (const effect of effects) {
-      if (effect.kind === "sendBeat") this.#send(from, { to: effect.to, link: effect.link, beat: effect.beat });
+      if (effect.kind === "sendBeat")
+        this.#send(from, { to: effect.to, link: effect.link, beat: effect.beat });
       else this.onReport(from, effect.report);
     }
   }
@@ -103,13 +120,15 @@ class Cluster {
     const due = this.nowMs - (this.#passedAt.get(pair) ?? 0) >= 300;
     if (!due && this.below(100) < (this.#faults.lossPercent ?? 0)) return;
     this.#passedAt.set(pair, this.nowMs);
-    this.#recorded[this.#recorded.length < 5_000 ? this.#recorded.length : this.below(5_000)] = packet;
+    this.#recorded[this.#recorded.length < 5_000 ? this.#recorded.length : this.below(5_000)] =
+      packet;
     this.#after(1 + this.below(this.#faults.delayMsMax ?? 5), () => this.#deliver(packet));
   }
 
   #deliver({ to, link, beat }: Packet): void {
     const life = this.#lives.get(to);
-    if (life !== undefined) this.#perform(to, life.membership.step({ kind: "beat", nowMs: this.nowMs, link, beat }));
+    if (life !== undefined)
+      this.#perform(to, life.membership.step({ kind: "beat", nowMs: this.nowMs, link, beat }));
   }
 
   #replay(): void {
@@ -128,7 +147,8 @@ class Cluster {
 /** Settled: every node hears every other both ways. */
 function expectWhole(cluster: Cluster): void {
   for (const name of cluster.names) {
-    for (const view of cluster.views(name)) expect(view).toMatchObject({ state: "alive", mutual: true, suspectedBy: [] });
+    for (const view of cluster.views(name))
+      expect(view).toMatchObject({ state: "alive", mutual: true, suspectedBy: [] });
   }
   expect(cluster.quorums()).toEqual(cluster.names.map(() => true));
 }
@@ -138,7 +158,12 @@ describe("no false suspicion while one beat per dead time gets through on any li
     const cluster = new Cluster(3 + (seed % 4), seed, { lossPercent: 60, delayMsMax: 90 });
     cluster.run(3_000);
     const suspicions: string[] = [];
-    cluster.onReport = (node, { peers }) => suspicions.push(...peers.filter(({ suspectedBy }) => suspectedBy.length > 0).map((peer) => `${node}: ${peer.node}`));
+    cluster.onReport = (node, { peers }) =>
+      suspicions.push(
+        ...peers
+          .filter(({ suspectedBy }) => suspectedBy.length > 0)
+          .map((peer) => `${node}: ${peer.node}`),
+      );
     cluster.run(5_000);
     expect(suspicions).toEqual([]);
     expectWhole(cluster);
@@ -148,25 +173,39 @@ describe("no false suspicion while one beat per dead time gets through on any li
 describe("a crash is noticed by all within dead time, two ticks and one delay, and by a majority one passed beat later", () => {
   test.each(SEEDS)("seed %i", (seed) => {
     const delayMsMax = 1 + (seed % 40);
-    const cluster = new Cluster(3 + (seed % 5), seed, { lossPercent: seed % 50, delayMsMax, replays: seed % 2 === 0 });
+    const cluster = new Cluster(3 + (seed % 5), seed, {
+      lossPercent: seed % 50,
+      delayMsMax,
+      replays: seed % 2 === 0,
+    });
     cluster.run(3_000 + cluster.below(500));
-    const dead = cluster.names.slice(0, 1 + cluster.below(Math.floor((cluster.names.length - 1) / 2)));
+    const dead = cluster.names.slice(
+      0,
+      1 + cluster.below(Math.floor((cluster.names.length - 1) / 2)),
+    );
     for (const name of dead) cluster.crash(name);
     cluster.run(DEAD_MS + 2 * TICK_MS + delayMsMax);
-    for (const name of dead) for (const view of cluster.views(name)) expect(view.state).toBe("suspected");
+    for (const name of dead)
+      for (const view of cluster.views(name)) expect(view.state).toBe("suspected");
     cluster.run(delayMsMax + (seed % 50 === 0 ? 0 : 300 + BEAT_MS)); // with loss the word may need further beats
     for (const name of dead) {
-      for (const view of cluster.views(name)) expect(view).toMatchObject({ state: "suspected", majoritySuspects: true });
+      for (const view of cluster.views(name))
+        expect(view).toMatchObject({ state: "suspected", majoritySuspects: true });
     }
     expect(cluster.quorums()).toEqual(cluster.quorums().map(() => true));
     cluster.run(5_000);
-    for (const name of dead) for (const view of cluster.views(name)) expect(view.majoritySuspects).toBe(true);
+    for (const name of dead)
+      for (const view of cluster.views(name)) expect(view.majoritySuspects).toBe(true);
   });
 });
 
 describe("after a partition the sides suspect each other, only the majority has quorum, and healing ends it", () => {
   test.each(SEEDS)("seed %i", (seed) => {
-    const cluster = new Cluster(3 + (seed % 4), seed, { lossPercent: 20, delayMsMax: 30, replays: seed % 3 === 0 });
+    const cluster = new Cluster(3 + (seed % 4), seed, {
+      lossPercent: 20,
+      delayMsMax: 30,
+      replays: seed % 3 === 0,
+    });
     cluster.run(3_000);
     const oneWay = seed % 2 === 1;
     const side = new Set(cluster.names.slice(0, 1 + cluster.below(cluster.names.length - 1)));
@@ -177,15 +216,23 @@ describe("after a partition the sides suspect each other, only the majority has 
       for (const { observer, state, majoritySuspects } of cluster.views(peer)) {
         const unheard = side.has(peer) ? !side.has(observer) : side.has(observer) && !oneWay;
         expect([peer, observer, state]).toEqual([peer, observer, unheard ? "suspected" : "alive"]);
-        if (unheard) expect(majoritySuspects).toBe((side.has(observer) ? side.size : others.length) > cluster.names.length / 2);
+        if (unheard)
+          expect(majoritySuspects).toBe(
+            (side.has(observer) ? side.size : others.length) > cluster.names.length / 2,
+          );
       }
     }
     // Nobody is mutual across the cut, in either kind of it, so quorum is where the majority is.
-    expect(cluster.quorums()).toEqual(cluster.names.map((name) => (side.has(name) ? side.size : others.length) > cluster.names.length / 2));
+    expect(cluster.quorums()).toEqual(
+      cluster.names.map(
+        (name) => (side.has(name) ? side.size : others.length) > cluster.names.length / 2,
+      ),
+    );
     cluster.cut = () => false;
     cluster.run(DEAD_MS + 500);
     expectWhole(cluster);
-    for (const name of cluster.names) for (const view of cluster.views(name)) expect(view.majoritySuspects).toBe(false);
+    for (const name of cluster.names)
+      for (const view of cluster.views(name)) expect(view.majoritySuspects).toBe(false);
   });
 });
 
@@ -196,7 +243,11 @@ describe("a membership process that is back in 300 ms is never suspected, and cl
     const wrong: string[] = [];
     cluster.onReport = (node, { peers, connectedQuorum }) => {
       if (!connectedQuorum) wrong.push(`${node} lost quorum`);
-      wrong.push(...peers.filter(({ suspectedBy, state }) => suspectedBy.length > 0 || state === "pending").map((peer) => `${node}: ${peer.node} ${peer.state}`));
+      wrong.push(
+        ...peers
+          .filter(({ suspectedBy, state }) => suspectedBy.length > 0 || state === "pending")
+          .map((peer) => `${node}: ${peer.node} ${peer.state}`),
+      );
     };
     for (let round = 0; round < 4; round += 1) {
       cluster.crash("n2");
@@ -214,7 +265,15 @@ test("one way out of three: it hears the others, they do not hear it: they suspe
   cluster.run(1_000);
   cluster.cut = (from) => from === "n1";
   cluster.run(1_000);
-  expect(cluster.views("n1").map(({ state, majoritySuspects }) => [state, majoritySuspects])).toEqual([["suspected", true], ["suspected", true]]);
-  expect(cluster.views("n2").map(({ state, mutual }) => [state, mutual])).toEqual([["alive", false], ["alive", true]]);
+  expect(
+    cluster.views("n1").map(({ state, majoritySuspects }) => [state, majoritySuspects]),
+  ).toEqual([
+    ["suspected", true],
+    ["suspected", true],
+  ]);
+  expect(cluster.views("n2").map(({ state, mutual }) => [state, mutual])).toEqual([
+    ["alive", false],
+    ["alive", true],
+  ]);
   expect(cluster.quorums()).toEqual([false, true, true]);
 });

@@ -19,8 +19,30 @@ export interface DaemonDownOptions {
  * being suspected for `DAEMON_DOWN_MS_MAX` after its last own beat, and is worth nothing to a peer that restarted meanwhile, that
  * suspects this node already or knows it under another boot id. It says nothing of other nodes: nobody here hears them.
  */
-export function daemonDownBeat({ clusterId, report, link, session, sequence, progress }: DaemonDownOptions): Beat {
-  const echoes = Object.fromEntries(report.peers.flatMap((peer) => (peer.session === null ? [] : [[peer.node, peer.session]])));
+export function daemonDownBeat({
+  clusterId,
+  report,
+  link,
+  session,
+  sequence,
+  progress,
+}: DaemonDownOptions): Beat {
+  const echoes = Object.fromEntries(
+    report.peers.flatMap((peer) => (peer.session === null ? [] : [[peer.node, peer.session]])),
+  );
   const { node, bootId } = report;
-  return { clusterId, from: node, bootId, session, sequence, link, echoes, hears: [], suspects: [], suspectedLives: {}, progress, state: "daemon-down" };
+  return {
+    clusterId,
+    from: node,
+    bootId,
+    session,
+    sequence,
+    link,
+    echoes,
+    hears: [],
+    suspects: [],
+    suspectedLives: {},
+    progress,
+    state: "daemon-down",
+  };
 }

@@ -3,6 +3,17 @@ export type { DaemonDownOptions } from "./daemon-down.ts";
 export { createMembership } from "./membership.ts";
 export type { Membership, MembershipSelf } from "./membership.ts";
 export { DAEMON_DOWN_MS_MAX } from "./peer.ts";
-export type { Beat, KeyReport, LinkName, LinkReport, MembershipConfig, MembershipEffect, MembershipInput, MembershipReport, PeerReport, Progress } from "./types.ts";
+export type {
+  Beat,
+  KeyReport,
+  LinkName,
+  LinkReport,
+  MembershipConfig,
+  MembershipEffect,
+  MembershipInput,
+  MembershipReport,
+  PeerReport,
+  Progress,
+} from "./types.ts";
 export { KeySpread } from "./key-spread.ts";
 export type { KeySpreadReport } from "./key-spread.ts";

@@ -10,12 +10,26 @@
  *   for `CONNECT_MS` it neither misses a member of the view nor says that there is no quorum.
  * Source: decision D3.
  */
-import { type BootId, type MonotonicMs, type NodeName, type SessionId, assert } from "@quorate/core";
+import {
+  type BootId,
+  type MonotonicMs,
+  type NodeName,
+  type SessionId,
+  assert,
+} from "@quorate/core";
 import { DAEMON_DOWN_MS_MAX, Peer, RESTART_MS_MAX } from "./peer.ts";
 import { hasConnectedQuorum, isMutual, reportPeers } from "./report.ts";
 import { SelfHealth } from "./self-health.ts";
 import { Strangers } from "./strangers.ts";
-import type { Beat, LinkName, MembershipConfig, MembershipEffect, MembershipInput, MembershipReport, Progress } from "./types.ts";
+import type {
+  Beat,
+  LinkName,
+  MembershipConfig,
+  MembershipEffect,
+  MembershipInput,
+  MembershipReport,
+  Progress,
+} from "./types.ts";
 
 export interface Membership {
   step(input: MembershipInput): readonly MembershipEffect[];
@@ -37,8 +51,15 @@ const CONNECT_MS = DAEMON_DOWN_MS_MAX;
 /** Ages of progress are reported with every report; by this much they change one. */
 const PROGRESS_STEP_MS = 1_000;
 
-export function createMembership(config: MembershipConfig, self: MembershipSelf, nowMs: MonotonicMs): Membership {
-  assert(config.deadTimeMs >= 3 * config.beatIntervalMs, `dead time ${config.deadTimeMs} ms for beats of ${config.beatIntervalMs} ms`);
+export function createMembership(
+  config: MembershipConfig,
+  self: MembershipSelf,
+  nowMs: MonotonicMs,
+): Membership {
+  assert(
+    config.deadTimeMs >= 3 * config.beatIntervalMs,
+    `dead time ${config.deadTimeMs} ms for beats of ${config.beatIntervalMs} ms`,
+  );
   return new FailureDetector(config, self, nowMs);
 }
 
@@ -54,7 +75,10 @@ class FailureDetector implements Membership {
   #founded: boolean;
   readonly #strangers: Strangers = new Strangers();
   readonly #health: SelfHealth;
-  readonly #progressAtMs: { policyEngine: MonotonicMs | null; executor: MonotonicMs | null } = { policyEngine: null, executor: null };
+  readonly #progressAtMs: { policyEngine: MonotonicMs | null; executor: MonotonicMs | null } = {
+    policyEngine: null,
+    executor: null,
+  };
   #effects: MembershipEffect[] = [];
   #beatSequence = 0;
   #nextBeatMs: MonotonicMs;
@@ -75,7 +99,11 @@ class FailureDetector implements Membership {
     this.#startedAtMs = nowMs;
     this.#nextBeatMs = nowMs;
     this.#nextReportMs = nowMs;
-    this.#health = new SelfHealth({ tickMs: config.tickMs ?? beatIntervalMs / 4, beatIntervalMs, deadTimeMs });
+    this.#health = new SelfHealth({
+      tickMs: config.tickMs ?? beatIntervalMs / 4,
+      beatIntervalMs,
+      deadTimeMs,
+    });
     this.#links = config.links;
     this.#voters = config.voters;
     this.#founded = config.founded ?? true;
@@ -130,10 +158,20 @@ class FailureDetector implements Membership {
     const { node } = this.#config;
     const { wordsCountFromMs } = this.#health;
     this.#reportSequence += 1;
-    const { connectedQuorum, peers } = reportPeers({ node, voters: this.#voters, peers: [...this.#peers.values()], nowMs, wordsCountFromMs });
+    const { connectedQuorum, peers } = reportPeers({
+      node,
+      voters: this.#voters,
+      peers: [...this.#peers.values()],
+      nowMs,
+      wordsCountFromMs,
+    });
     const strangers = this.#strangers.present(nowMs);
     return {
-      node, ...this.#self, sequence: this.#reportSequence, connectedQuorum: connectedQuorum && this.#founded, peers,
+      node,
+      ...this.#self,
+      sequence: this.#reportSequence,
+      connectedQuorum: connectedQuorum && this.#founded,
+      peers,
       ...(strangers.length === 0 ? {} : { strangers }),
     };
   }
@@ -144,7 +182,12 @@ class FailureDetector implements Membership {
     const links = this.#links;
     const self = { node, session: this.#self.session };
     const others = members.filter((member) => member !== node).sort();
-    return new Map(others.map((peer) => [peer, this.#peers.get(peer) ?? new Peer({ node: peer, self, links, beatIntervalMs, deadTimeMs })]));
+    return new Map(
+      others.map((peer) => [
+        peer,
+        this.#peers.get(peer) ?? new Peer({ node: peer, self, links, beatIntervalMs, deadTimeMs }),
+      ]),
+    );
   }
 
   /** Of a new peer nothing is known yet, as after a start. */
@@ -190,7 +233,12 @@ class FailureDetector implements Membership {
   }
 
   #onBeat(beat: Beat, link: LinkName, nowMs: MonotonicMs): void {
-    if (beat.clusterId !== this.#config.clusterId || beat.link !== link || beat.from === this.#config.node) return;
+    if (
+      beat.clusterId !== this.#config.clusterId ||
+      beat.link !== link ||
+      beat.from === this.#config.node
+    )
+      return;
     const peer = this.#peers.get(beat.from);
     if (peer === undefined) {
       this.#reportDue ||= this.#strangers.hear(beat.from, nowMs);
@@ -198,11 +246,14 @@ class FailureDetector implements Membership {
     }
     const { heard, echo, latest, latestAtMs, upLinks } = peer;
     const reception = peer.receive(beat, link, nowMs);
-    if (reception === "learned" || peer.heard !== heard || peer.echo !== echo) this.#sendAtOnce(nowMs);
+    if (reception === "learned" || peer.heard !== heard || peer.echo !== echo)
+      this.#sendAtOnce(nowMs);
     if (peer.heard !== heard || peer.upLinks !== upLinks) this.#reportDue = true;
-    if (peer.latest !== null && peer.latest !== latest && saysNews(latest, peer.latest)) this.#reportDue = true;
+    if (peer.latest !== null && peer.latest !== latest && saysNews(latest, peer.latest))
+      this.#reportDue = true;
     const { wordsCountFromMs } = this.#health;
-    if (latestAtMs < wordsCountFromMs && peer.latestAtMs >= wordsCountFromMs) this.#reportDue = true;
+    if (latestAtMs < wordsCountFromMs && peer.latestAtMs >= wordsCountFromMs)
+      this.#reportDue = true;
   }
 
   #sendAtOnce(nowMs: MonotonicMs): void {
@@ -221,7 +272,9 @@ class FailureDetector implements Membership {
       from: this.#config.node,
       ...this.#self,
       sequence: this.#beatSequence,
-      echoes: Object.fromEntries(peers.flatMap(({ node, echo }) => (echo === null ? [] : [[node, echo]]))),
+      echoes: Object.fromEntries(
+        peers.flatMap(({ node, echo }) => (echo === null ? [] : [[node, echo]])),
+      ),
       hears: peers.filter(({ heard }) => heard).map(({ node }) => node),
       suspects: suspects.map(({ node }) => node),
       suspectedLives: Object.fromEntries(
@@ -239,7 +292,10 @@ class FailureDetector implements Membership {
 
   #progress(nowMs: MonotonicMs): Progress {
     const age = (atMs: MonotonicMs | null): number | null => (atMs === null ? null : nowMs - atMs);
-    return { policyEngineAgeMs: age(this.#progressAtMs.policyEngine), executorAgeMs: age(this.#progressAtMs.executor) };
+    return {
+      policyEngineAgeMs: age(this.#progressAtMs.policyEngine),
+      executorAgeMs: age(this.#progressAtMs.executor),
+    };
   }
 
   /** Quorum can be told after the dead time; that there is none only when the links had the time to open. */
@@ -266,11 +322,17 @@ class FailureDetector implements Membership {
 
 /** Whether a report would say something else: its session and boot, whom it hears and suspects, its state, how its parts get on. */
 function saysNews(before: Beat | null, now: Beat): boolean {
-  return before === null || before.session !== now.session || before.bootId !== now.bootId || before.state !== now.state
-    || !sameNames(before.hears, now.hears) || !sameNames(before.suspects, now.suspects)
-    || now.suspects.some((node) => before.suspectedLives[node] !== now.suspectedLives[node])
-    || coarse(before.progress.policyEngineAgeMs) !== coarse(now.progress.policyEngineAgeMs)
-    || coarse(before.progress.executorAgeMs) !== coarse(now.progress.executorAgeMs);
+  return (
+    before === null ||
+    before.session !== now.session ||
+    before.bootId !== now.bootId ||
+    before.state !== now.state ||
+    !sameNames(before.hears, now.hears) ||
+    !sameNames(before.suspects, now.suspects) ||
+    now.suspects.some((node) => before.suspectedLives[node] !== now.suspectedLives[node]) ||
+    coarse(before.progress.policyEngineAgeMs) !== coarse(now.progress.policyEngineAgeMs) ||
+    coarse(before.progress.executorAgeMs) !== coarse(now.progress.executorAgeMs)
+  );
 }
 
 function sameNames(a: readonly NodeName[], b: readonly NodeName[]): boolean {

@@ -70,7 +70,8 @@ export class Peer {
     for (const known of this.#ways.keys()) if (!links.includes(known)) this.#ways.delete(known);
     const sequence = this.#latest?.sequence ?? -1;
     for (const link of links) {
-      if (!this.#ways.has(link)) this.#ways.set(link, { heardAtMs: null, sequence, lost: 0, up: false });
+      if (!this.#ways.has(link))
+        this.#ways.set(link, { heardAtMs: null, sequence, lost: 0, up: false });
     }
   }
 
@@ -132,7 +133,8 @@ export class Peer {
     if (way === undefined || this.#retired.has(beat.session)) return "ignored";
     const { self } = this.#config;
     const echoed = beat.echoes[self.node] === self.session;
-    if (beat.state === "daemon-down") return echoed && this.#standsIn(beat, nowMs) ? "counted" : "ignored";
+    if (beat.state === "daemon-down")
+      return echoed && this.#standsIn(beat, nowMs) ? "counted" : "ignored";
     if (!echoed) return this.#learn(beat.session, nowMs);
     if (beat.session !== this.#session) this.#adopt(beat, nowMs);
     if (beat.sequence <= way.sequence) return "ignored";
@@ -158,7 +160,8 @@ export class Peer {
 
   /** Time in which nobody listened, up to now, is taken out of every silence. */
   excludePause(pausedMs: number, nowMs: MonotonicMs): void {
-    const later = (atMs: MonotonicMs | null): MonotonicMs | null => (atMs === null ? null : Math.max(atMs, Math.min(atMs + pausedMs, nowMs)));
+    const later = (atMs: MonotonicMs | null): MonotonicMs | null =>
+      atMs === null ? null : Math.max(atMs, Math.min(atMs + pausedMs, nowMs));
     this.#heardAtMs = later(this.#heardAtMs);
     this.#silentSinceMs = later(this.#silentSinceMs);
     this.#newLifeSinceMs = later(this.#newLifeSinceMs);
@@ -170,14 +173,18 @@ export class Peer {
   }
 
   /** Suspects the peer after `limitMs` of silence. Tells what changed. */
-  checkSilence(nowMs: MonotonicMs, limitMs: number): { readonly suspicion: boolean; readonly links: boolean } {
+  checkSilence(
+    nowMs: MonotonicMs,
+    limitMs: number,
+  ): { readonly suspicion: boolean; readonly links: boolean } {
     let links = false;
     for (const way of this.#ways.values()) {
       if (!way.up || nowMs - (way.heardAtMs ?? nowMs) < limitMs) continue;
       way.up = false;
       links = true;
     }
-    if (this.#suspected || this.#silentSinceMs === null || nowMs - this.#silentSinceMs < limitMs) return { suspicion: false, links };
+    if (this.#suspected || this.#silentSinceMs === null || nowMs - this.#silentSinceMs < limitMs)
+      return { suspicion: false, links };
     this.#suspected = true;
     return { suspicion: true, links };
   }
@@ -203,7 +210,8 @@ export class Peer {
   #learn(session: SessionId, nowMs: MonotonicMs): Reception {
     if (session === this.#session) return "ignored"; // it has still to hear of us
     const trustedMs = TRUSTED_INTERVALS * this.#config.beatIntervalMs;
-    const trusted = this.#session !== null && this.#heardAtMs !== null && nowMs - this.#heardAtMs < trustedMs;
+    const trusted =
+      this.#session !== null && this.#heardAtMs !== null && nowMs - this.#heardAtMs < trustedMs;
     const first = session !== this.#unknown;
     this.#unknown = session;
     if (trusted || session === this.#echo) return first ? "learned" : "ignored";

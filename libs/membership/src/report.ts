@@ -20,12 +20,16 @@ export function isMutual(peer: Peer, self: NodeName): boolean {
 
 export function hasConnectedQuorum(input: Pick<ReportInput, "node" | "voters" | "peers">): boolean {
   const { voters, node } = input;
-  const mutual = input.peers.filter((peer) => voters.includes(peer.node) && isMutual(peer, node)).length;
+  const mutual = input.peers.filter(
+    (peer) => voters.includes(peer.node) && isMutual(peer, node),
+  ).length;
   const own = voters.includes(node) ? 1 : 0;
   return isMajority(own + mutual, input);
 }
 
-export function reportPeers(input: ReportInput): Pick<MembershipReport, "connectedQuorum" | "peers"> {
+export function reportPeers(
+  input: ReportInput,
+): Pick<MembershipReport, "connectedQuorum" | "peers"> {
   const listeners = listenersOf(input);
   const peers = input.peers.map((peer) => ({
     ...reportPeer(peer, input),
@@ -68,8 +72,7 @@ function reportPeer(peer: Peer, input: ReportInput): PeerReport {
 function witnesses(suspect: Peer, input: ReportInput): NodeName[] {
   const { node, voters, peers, wordsCountFromMs } = input;
   const witnesses = peers.filter(
-    (peer) =>
-      peer !== suspect && voters.includes(peer.node) && peer.latestAtMs >= wordsCountFromMs,
+    (peer) => peer !== suspect && voters.includes(peer.node) && peer.latestAtMs >= wordsCountFromMs,
   );
   const found = witnesses.filter((peer) => accuses(peer, suspect)).map((peer) => peer.node);
   if (suspect.suspected && voters.includes(node)) found.push(node);

@@ -60,9 +60,10 @@ export class SelfHealth {
       if (this.#longGaps <= LONG_GAPS_MAX) this.#wordsCountFromMs = nowMs + beatIntervalMs;
     } else if (nowMs >= this.#wordsCountFromMs) this.#longGaps = 0;
     this.#lastTickMs = nowMs;
-    this.#graceMs = gapMs > LATE_TICKS * tickMs
-      ? Math.min(this.#graceMs + gapMs - tickMs, deadTimeMs)
-      : Math.max(this.#graceMs - GRACE_DECAY * gapMs, 0);
+    this.#graceMs =
+      gapMs > LATE_TICKS * tickMs
+        ? Math.min(this.#graceMs + gapMs - tickMs, deadTimeMs)
+        : Math.max(this.#graceMs - GRACE_DECAY * gapMs, 0);
     return Math.max(gapMs - tickMs - beatIntervalMs, 0);
   }
 }

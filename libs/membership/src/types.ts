@@ -123,15 +123,33 @@ export interface MembershipConfig {
 
 export type MembershipInput =
   | { readonly kind: "tick"; readonly nowMs: MonotonicMs }
-  | { readonly kind: "beat"; readonly nowMs: MonotonicMs; readonly link: LinkName; readonly beat: Beat }
+  | {
+      readonly kind: "beat";
+      readonly nowMs: MonotonicMs;
+      readonly link: LinkName;
+      readonly beat: Beat;
+    }
   /** A part of this node showed progress. */
-  | { readonly kind: "progress"; readonly nowMs: MonotonicMs; readonly part: "policyEngine" | "executor" }
+  | {
+      readonly kind: "progress";
+      readonly nowMs: MonotonicMs;
+      readonly part: "policyEngine" | "executor";
+    }
   /** The process of a part has ended: whoever restarts services starts it again. */
-  | { readonly kind: "partEnded"; readonly nowMs: MonotonicMs; readonly part: "policyEngine" | "executor" }
+  | {
+      readonly kind: "partEnded";
+      readonly nowMs: MonotonicMs;
+      readonly part: "policyEngine" | "executor";
+    }
   /** Members of the live view: peers expected to be heard, so that their silence counts after a restart of this process. */
   | { readonly kind: "seed"; readonly nowMs: MonotonicMs; readonly members: readonly NodeName[] }
   /** The roster is known, or has changed. */
-  | { readonly kind: "roster"; readonly nowMs: MonotonicMs; readonly voters: readonly NodeName[]; readonly learners?: readonly NodeName[] }
+  | {
+      readonly kind: "roster";
+      readonly nowMs: MonotonicMs;
+      readonly voters: readonly NodeName[];
+      readonly learners?: readonly NodeName[];
+    }
   /** Beats travel on these from now on. */
   | { readonly kind: "links"; readonly nowMs: MonotonicMs; readonly links: readonly LinkName[] }
   | { readonly kind: "leave"; readonly nowMs: MonotonicMs }
@@ -139,5 +157,10 @@ export type MembershipInput =
   | { readonly kind: "pause"; readonly nowMs: MonotonicMs };
 
 export type MembershipEffect =
-  | { readonly kind: "sendBeat"; readonly to: NodeName; readonly link: LinkName; readonly beat: Beat }
+  | {
+      readonly kind: "sendBeat";
+      readonly to: NodeName;
+      readonly link: LinkName;
+      readonly beat: Beat;
+    }
   | { readonly kind: "report"; readonly report: MembershipReport };

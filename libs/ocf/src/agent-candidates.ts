@@ -14,7 +14,10 @@ const STAND_INS: ReadonlyMap<string, CandidateName> = new Map([
 ]);
 
 /** The name as configured, then what stands in for it. */
-export function agentCandidates(agent: { readonly provider: string | null; readonly type: string }): readonly CandidateName[] {
+export function agentCandidates(agent: {
+  readonly provider: string | null;
+  readonly type: string;
+}): readonly CandidateName[] {
   const provider = agent.provider ?? "heartbeat";
   const own = { provider, type: agent.type };
   const standIn = provider === "external" ? STAND_INS.get(agent.type) : undefined;

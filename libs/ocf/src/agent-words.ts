@@ -11,7 +11,10 @@ const UNPRINTABLE = /(?!\n)[\p{Cc}\p{Zl}\p{Zp}\u202A-\u202E\u2066-\u2069]/gu;
 
 /** The text without anything that a terminal or an editor would obey. Lines stay lines. */
 export function printable(text: string): string {
-  return text.replaceAll("\r\n", "\n").replaceAll(TERMINAL_COMMAND, "").replaceAll(UNPRINTABLE, " ");
+  return text
+    .replaceAll("\r\n", "\n")
+    .replaceAll(TERMINAL_COMMAND, "")
+    .replaceAll(UNPRINTABLE, " ");
 }
 
 /**
@@ -27,6 +30,8 @@ export function exitReason(stderr: string, lengthMax = 512): string {
 export function lastWords(stderr: string, lengthMax = 512): string {
   const reason = exitReason(stderr, lengthMax);
   if (reason !== "") return reason;
-  const line = stderr.split("\n").findLast((text) => text.trim() !== "" && !text.startsWith(EXIT_REASON_PREFIX));
+  const line = stderr
+    .split("\n")
+    .findLast((text) => text.trim() !== "" && !text.startsWith(EXIT_REASON_PREFIX));
   return (line?.trim().replace(LOG_TIME, "") ?? "").slice(0, lengthMax);
 }

@@ -12,14 +12,26 @@ export interface DigestOptions {
 }
 
 /** Written beside the parameters by the scheduler, and no parameters of the agent. */
-const NOT_PARAMETERS: ReadonlySet<string> = new Set(["id", "crm_feature_set", "op-digest", "on_node", "on_node_uuid", "pcmk_external_ip"]);
+const NOT_PARAMETERS: ReadonlySet<string> = new Set([
+  "id",
+  "crm_feature_set",
+  "op-digest",
+  "on_node",
+  "on_node_uuid",
+  "pcmk_external_ip",
+]);
 
 /**
  * MD5 of ` <parameters name="value" …/>` and a newline, names in byte order, 32 hexadecimal digits.
  * `CRM_meta_*` and the scheduler's own attributes do not count.
  */
-export function operationDigest(parameters: Readonly<Record<string, string>>, options: DigestOptions = {}): string {
-  const counted = Object.entries(parameters).filter(([name]) => !name.startsWith("CRM_meta_") && !NOT_PARAMETERS.has(name));
+export function operationDigest(
+  parameters: Readonly<Record<string, string>>,
+  options: DigestOptions = {},
+): string {
+  const counted = Object.entries(parameters).filter(
+    ([name]) => !name.startsWith("CRM_meta_") && !NOT_PARAMETERS.has(name),
+  );
   const timeoutMs = options.recurringTimeoutMs ?? null;
   if (timeoutMs !== null) counted.push(["CRM_meta_timeout", String(timeoutMs)]);
   const attributes = counted
@@ -44,7 +56,14 @@ function digestOf(text: string): string {
 }
 
 const ENTITIES: Readonly<Record<string, string>> = {
-  "<": "&lt;", ">": "&gt;", "&": "&amp;", '"': "&quot;", "'": "&apos;", "\t": "    ", "\n": "\\n", "\r": "\\r",
+  "<": "&lt;",
+  ">": "&gt;",
+  "&": "&amp;",
+  '"': "&quot;",
+  "'": "&apos;",
+  "\t": "    ",
+  "\n": "\\n",
+  "\r": "\\r",
 };
 
 /** Nothing to escape: what nearly all values are. */
@@ -60,5 +79,8 @@ function escapeValue(value: string): string {
 
 function escapeCharacter(character: string): string {
   const code = character.charCodeAt(0);
-  return ENTITIES[character] ?? (code < 32 || code === 127 ? `\\${code.toString(8).padStart(3, "0")}` : character);
+  return (
+    ENTITIES[character] ??
+    (code < 32 || code === 127 ? `\\${code.toString(8).padStart(3, "0")}` : character)
+  );
 }

@@ -39,14 +39,28 @@ test("is exactly what the standard and the field's shell functions read", () => 
 
 test("the check level of the operation, a feature set and a place for tools are passed on; no provider, no variable", () => {
   const environment = operationEnvironment(
-    { ...call, agent: { provider: null, type: "x" }, parameters: { OCF_CHECK_LEVEL: "10", crm_feature_set: "3.19.0" } },
+    {
+      ...call,
+      agent: { provider: null, type: "x" },
+      parameters: { OCF_CHECK_LEVEL: "10", crm_feature_set: "3.19.0" },
+    },
     { ...host, sbinDirectory: "/opt/quorate/sbin" },
   );
-  expect(environment).toMatchObject({ OCF_CHECK_LEVEL: "10", OCF_RESKEY_OCF_CHECK_LEVEL: "10", OCF_RESKEY_crm_feature_set: "3.19.0", HA_SBIN_DIR: "/opt/quorate/sbin" });
+  expect(environment).toMatchObject({
+    OCF_CHECK_LEVEL: "10",
+    OCF_RESKEY_OCF_CHECK_LEVEL: "10",
+    OCF_RESKEY_crm_feature_set: "3.19.0",
+    HA_SBIN_DIR: "/opt/quorate/sbin",
+  });
   expect(environment).not.toHaveProperty("OCF_RESOURCE_PROVIDER");
 });
 
 test("a name or value that no environment can hold is left out", () => {
-  const environment = operationEnvironment({ ...call, parameters: { "a=b": "1", "c\0": "2", d: "3\0", "e-f": "4" } }, host);
-  expect(Object.keys(environment).filter((name) => /RESKEY_[acde]($|\W)/.test(name))).toEqual(["OCF_RESKEY_e-f"]);
+  const environment = operationEnvironment(
+    { ...call, parameters: { "a=b": "1", "c\0": "2", d: "3\0", "e-f": "4" } },
+    host,
+  );
+  expect(Object.keys(environment).filter((name) => /RESKEY_[acde]($|\W)/.test(name))).toEqual([
+    "OCF_RESKEY_e-f",
+  ]);
 });

@@ -55,9 +55,17 @@ export function operationEnvironment(call: AgentCall, host: AgentHost): Record<s
   };
   if (call.agent.provider !== null) environment["OCF_RESOURCE_PROVIDER"] = call.agent.provider;
   if (host.sbinDirectory !== undefined) environment["HA_SBIN_DIR"] = host.sbinDirectory;
-  const meta = { ...call.meta, name: call.task, interval: String(call.intervalMs), timeout: String(call.timeoutMs), on_node: host.node };
-  for (const [name, value] of Object.entries(meta)) put(environment, `OCF_RESKEY_CRM_meta_${name.replaceAll("-", "_")}`, value);
-  for (const [name, value] of Object.entries(call.parameters)) put(environment, `OCF_RESKEY_${name}`, value);
+  const meta = {
+    ...call.meta,
+    name: call.task,
+    interval: String(call.intervalMs),
+    timeout: String(call.timeoutMs),
+    on_node: host.node,
+  };
+  for (const [name, value] of Object.entries(meta))
+    put(environment, `OCF_RESKEY_CRM_meta_${name.replaceAll("-", "_")}`, value);
+  for (const [name, value] of Object.entries(call.parameters))
+    put(environment, `OCF_RESKEY_${name}`, value);
   return environment;
 }
 

@@ -40,7 +40,12 @@ export function ocfExitName(rc: number): string {
 
 /** Codes by which a monitor says that the resource is active, in whatever health. */
 export function meansActive(rc: number): boolean {
-  return rc === OCF_EXIT.ok || rc === OCF_EXIT.promoted || rc === OCF_EXIT.degraded || rc === OCF_EXIT.promotedDegraded;
+  return (
+    rc === OCF_EXIT.ok ||
+    rc === OCF_EXIT.promoted ||
+    rc === OCF_EXIT.degraded ||
+    rc === OCF_EXIT.promotedDegraded
+  );
 }
 
 /** 150 and 151 are Pacemaker's own, from the range that the standard leaves to applications. */
@@ -53,8 +58,13 @@ const LSB_STATUS: Readonly<Record<number, number>> = {
   151: OCF_EXIT.insufficientPrivileges,
 };
 const LSB_ACTION: Readonly<Record<number, number>> = {
-  0: OCF_EXIT.ok, 2: OCF_EXIT.invalidParameter, 3: OCF_EXIT.unimplemented, 4: OCF_EXIT.insufficientPrivileges,
-  5: OCF_EXIT.notInstalled, 6: OCF_EXIT.notConfigured, 7: OCF_EXIT.notRunning,
+  0: OCF_EXIT.ok,
+  2: OCF_EXIT.invalidParameter,
+  3: OCF_EXIT.unimplemented,
+  4: OCF_EXIT.insufficientPrivileges,
+  5: OCF_EXIT.notInstalled,
+  6: OCF_EXIT.notConfigured,
+  7: OCF_EXIT.notRunning,
 };
 
 /**

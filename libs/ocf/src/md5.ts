@@ -4,7 +4,10 @@
  */
 
 const SHIFTS = [7, 12, 17, 22, 5, 9, 14, 20, 4, 11, 16, 23, 6, 10, 15, 21] as const;
-const SINES = Int32Array.from({ length: 64 }, (_, i) => Math.floor(Math.abs(Math.sin(i + 1)) * 2 ** 32) | 0);
+const SINES = Int32Array.from(
+  { length: 64 },
+  (_, i) => Math.floor(Math.abs(Math.sin(i + 1)) * 2 ** 32) | 0,
+);
 
 /** Digest of the UTF-8 bytes of a text (or of the bytes given), 32 lower-case hexadecimal digits. */
 export function md5Hex(input: string | Uint8Array): string {
@@ -14,7 +17,9 @@ export function md5Hex(input: string | Uint8Array): string {
   for (let at = 0; at < bytes.length; at += 64) mixBlock(state, words, at);
   const out = new DataView(new ArrayBuffer(16));
   state.forEach((word, i) => out.setInt32(i * 4, word, true));
-  return Array.from(new Uint8Array(out.buffer), (byte) => byte.toString(16).padStart(2, "0")).join("");
+  return Array.from(new Uint8Array(out.buffer), (byte) => byte.toString(16).padStart(2, "0")).join(
+    "",
+  );
 }
 
 /** The message, the bit 1, zeros, and the length in bits as 64 bits little-endian: a multiple of 64 bytes. */
@@ -44,7 +49,13 @@ function mixBlock(state: Int32Array, words: DataView, at: number): void {
 }
 
 /** The auxiliary function of the round, and which word of the block the step takes. */
-function roundFunction(round: number, i: number, b: number, c: number, d: number): [mixed: number, word: number] {
+function roundFunction(
+  round: number,
+  i: number,
+  b: number,
+  c: number,
+  d: number,
+): [mixed: number, word: number] {
   if (round === 0) return [(b & c) | (~b & d), i];
   if (round === 1) return [(d & b) | (~d & c), (5 * i + 1) & 15];
   if (round === 2) return [b ^ c ^ d, (3 * i + 5) & 15];
@@ -59,8 +70,15 @@ export function utf8(text: string): Uint8Array {
     if (code >= 0xd800 && code <= 0xdfff) code = 0xfffd;
     if (code < 0x80) bytes.push(code);
     else if (code < 0x800) bytes.push(0xc0 | (code >> 6), 0x80 | (code & 63));
-    else if (code < 0x10000) bytes.push(0xe0 | (code >> 12), 0x80 | ((code >> 6) & 63), 0x80 | (code & 63));
-    else bytes.push(0xf0 | (code >> 18), 0x80 | ((code >> 12) & 63), 0x80 | ((code >> 6) & 63), 0x80 | (code & 63));
+    else if (code < 0x10000)
+      bytes.push(0xe0 | (code >> 12), 0x80 | ((code >> 6) & 63), 0x80 | (code & 63));
+    else
+      bytes.push(
+        0xf0 | (code >> 18),
+        0x80 | ((code >> 12) & 63),
+        0x80 | ((code >> 6) & 63),
+        0x80 | (code & 63),
+      );
   }
   return Uint8Array.from(bytes);
 }

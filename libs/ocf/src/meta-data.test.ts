@@ -30,14 +30,71 @@ test("reads parameters and actions in the agent's order", () => {
       shortDescription: "Mounts",
       longDescription: "Mounts a disk & more.",
       parameters: [
-        { name: "device", required: true, uniqueGroup: "device", type: "string", options: [], default: null, deprecated: false, obsoletes: null, reloadable: false, shortDescription: "What", longDescription: "" },
-        { name: "mode", required: false, uniqueGroup: "where", type: "select", options: ["ro", "rw"], default: "rw", deprecated: false, obsoletes: null, reloadable: false, shortDescription: "", longDescription: "" },
-        { name: "old", required: false, uniqueGroup: null, type: "integer", options: [], default: "", deprecated: true, obsoletes: null, reloadable: true, shortDescription: "", longDescription: "" },
+        {
+          name: "device",
+          required: true,
+          uniqueGroup: "device",
+          type: "string",
+          options: [],
+          default: null,
+          deprecated: false,
+          obsoletes: null,
+          reloadable: false,
+          shortDescription: "What",
+          longDescription: "",
+        },
+        {
+          name: "mode",
+          required: false,
+          uniqueGroup: "where",
+          type: "select",
+          options: ["ro", "rw"],
+          default: "rw",
+          deprecated: false,
+          obsoletes: null,
+          reloadable: false,
+          shortDescription: "",
+          longDescription: "",
+        },
+        {
+          name: "old",
+          required: false,
+          uniqueGroup: null,
+          type: "integer",
+          options: [],
+          default: "",
+          deprecated: true,
+          obsoletes: null,
+          reloadable: true,
+          shortDescription: "",
+          longDescription: "",
+        },
       ],
       actions: [
-        { name: "start", timeoutMs: 60_000, intervalMs: null, startDelayMs: null, depth: 0, role: null },
-        { name: "monitor", timeoutMs: 40_000, intervalMs: 60_000, startDelayMs: 500, depth: 10, role: "Promoted" },
-        { name: "meta-data", timeoutMs: null, intervalMs: null, startDelayMs: null, depth: 0, role: null },
+        {
+          name: "start",
+          timeoutMs: 60_000,
+          intervalMs: null,
+          startDelayMs: null,
+          depth: 0,
+          role: null,
+        },
+        {
+          name: "monitor",
+          timeoutMs: 40_000,
+          intervalMs: 60_000,
+          startDelayMs: 500,
+          depth: 10,
+          role: "Promoted",
+        },
+        {
+          name: "meta-data",
+          timeoutMs: null,
+          intervalMs: null,
+          startDelayMs: null,
+          depth: 0,
+          role: null,
+        },
       ],
     },
   });
@@ -45,7 +102,9 @@ test("reads parameters and actions in the agent's order", () => {
 
 test("of a fence agent: which name took the place of which", () => {
   const parameters = `<parameter name="ip" required="1" obsoletes="ipaddr"/><parameter name="ipaddr" required="1" deprecated="1"/>`;
-  const read = parseMetaData(`<resource-agent name="fence_x" shortdesc="Fences x"><parameters>${parameters}</parameters></resource-agent>`);
+  const read = parseMetaData(
+    `<resource-agent name="fence_x" shortdesc="Fences x"><parameters>${parameters}</parameters></resource-agent>`,
+  );
   expect(read.ok && read.value.shortDescription).toBe("Fences x");
   expect(read.ok && read.value.parameters).toMatchObject([
     { name: "ip", obsoletes: "ipaddr", deprecated: false },
@@ -56,10 +115,25 @@ test("of a fence agent: which name took the place of which", () => {
 describe("refuses", () => {
   test.each([
     { name: "nothing", xml: "", message: /root element/i, line: 1 },
-    { name: "a wrong end tag, with its place", xml: "<resource-agent name='a'>\n <parameters></parameter></resource-agent>", message: /end tag/i, line: 2 },
-    { name: "another document", xml: "<cib/>", message: /expected <resource-agent>, found <cib>/, line: null },
+    {
+      name: "a wrong end tag, with its place",
+      xml: "<resource-agent name='a'>\n <parameters></parameter></resource-agent>",
+      message: /end tag/i,
+      line: 2,
+    },
+    {
+      name: "another document",
+      xml: "<cib/>",
+      message: /expected <resource-agent>, found <cib>/,
+      line: null,
+    },
     { name: "an agent without a name", xml: "<resource-agent/>", message: /no name/, line: null },
-    { name: "more than it could need", xml: `<resource-agent name="${"x".repeat(1_048_576)}"/>`, message: /longer than/, line: null },
+    {
+      name: "more than it could need",
+      xml: `<resource-agent name="${"x".repeat(1_048_576)}"/>`,
+      message: /longer than/,
+      line: null,
+    },
   ])("$name", ({ xml, message, line }) => {
     const result = parseMetaData(xml);
     expect(result.ok).toBe(false);
@@ -70,11 +144,22 @@ describe("refuses", () => {
 });
 
 test("an entity of the document's own type declaration is never expanded", () => {
-  const result = parseMetaData(`<!DOCTYPE resource-agent [<!ENTITY e SYSTEM "file:///etc/passwd">]><resource-agent name="a"><shortdesc>&e;</shortdesc></resource-agent>`);
+  const result = parseMetaData(
+    `<!DOCTYPE resource-agent [<!ENTITY e SYSTEM "file:///etc/passwd">]><resource-agent name="a"><shortdesc>&e;</shortdesc></resource-agent>`,
+  );
   expect(result.ok && result.value.shortDescription).toBe("&e;");
 });
 
-test.each([["20", 20_000], ["20s", 20_000], ["20 sec", 20_000], ["150ms", 150], ["1500us", 1], ["2m", 120_000], ["1min", 60_000], ["1h", 3_600_000], ["", null], ["-1", null], ["5parsecs", null]])(
-  "time %j is %s ms",
-  (text, ms) => expect(timeToMs(text)).toBe(ms),
-);
+test.each([
+  ["20", 20_000],
+  ["20s", 20_000],
+  ["20 sec", 20_000],
+  ["150ms", 150],
+  ["1500us", 1],
+  ["2m", 120_000],
+  ["1min", 60_000],
+  ["1h", 3_600_000],
+  ["", null],
+  ["-1", null],
+  ["5parsecs", null],
+])("time %j is %s ms", (text, ms) => expect(timeToMs(text)).toBe(ms));

@@ -55,7 +55,8 @@ export function parseMetaData(xml: string): Result<AgentMetaData, Issue> {
     if (!(error instanceof XmlError)) throw error;
     return failed(error.message.split("\n")[0]!, { line: error.line, column: error.column });
   }
-  if (root?.name !== "resource-agent") return failed(`expected <resource-agent>, found <${root?.name ?? ""}>`);
+  if (root?.name !== "resource-agent")
+    return failed(`expected <resource-agent>, found <${root?.name ?? ""}>`);
   const name = root.attributes["name"];
   if (name === undefined) return failed("<resource-agent> has no name");
   return ok({
@@ -80,7 +81,17 @@ export function timeToMs(text: string): number | null {
 }
 
 const UNIT_MS: Readonly<Record<string, number>> = {
-  "": 1_000, s: 1_000, sec: 1_000, ms: 1, msec: 1, us: 0.001, usec: 0.001, m: 60_000, min: 60_000, h: 3_600_000, hr: 3_600_000,
+  "": 1_000,
+  s: 1_000,
+  sec: 1_000,
+  ms: 1,
+  msec: 1,
+  us: 0.001,
+  usec: 0.001,
+  m: 60_000,
+  min: 60_000,
+  h: 3_600_000,
+  hr: 3_600_000,
 };
 
 function readParameter(element: XmlElement): AgentParameter {
@@ -91,13 +102,16 @@ function readParameter(element: XmlElement): AgentParameter {
   return {
     name: attributes["name"]!,
     required: isTrue(attributes["required"]),
-    uniqueGroup: attributes["unique-group"] ?? (isTrue(attributes["unique"]) ? attributes["name"]! : null),
+    uniqueGroup:
+      attributes["unique-group"] ?? (isTrue(attributes["unique"]) ? attributes["name"]! : null),
     type: content["type"] ?? "string",
     options: options.flatMap(({ name, attributes: { value } }) =>
       name === "option" && value !== undefined ? [value] : [],
     ),
     default: content["default"] ?? null,
-    deprecated: isTrue(attributes["deprecated"]) || childElements(element).some((child) => child.name === "deprecated"),
+    deprecated:
+      isTrue(attributes["deprecated"]) ||
+      childElements(element).some((child) => child.name === "deprecated"),
     obsoletes: attributes["obsoletes"] ?? null,
     reloadable: isTrue(attributes["reloadable"]),
     shortDescription: textOf(element, "shortdesc"),
@@ -124,11 +138,17 @@ function childElements(element: XmlElement): XmlElement[] {
 /** Elements `item` with a name below the list `list`. */
 function named(root: XmlElement, list: string, item: string): XmlElement[] {
   const parents = childElements(root).filter((child) => child.name === list);
-  return parents.flatMap(childElements).filter((child) => child.name === item && child.attributes["name"] !== undefined);
+  return parents
+    .flatMap(childElements)
+    .filter((child) => child.name === item && child.attributes["name"] !== undefined);
 }
 
 function textOf(element: XmlElement, name: string): string {
-  return childElements(element).find((child) => child.name === name)?.text.trim() ?? "";
+  return (
+    childElements(element)
+      .find((child) => child.name === name)
+      ?.text.trim() ?? ""
+  );
 }
 
 function isTrue(value: string | undefined): boolean {

@@ -14,12 +14,32 @@ import type { Entry, HardState, Input, Message } from "./types.ts";
 
 describe("elections", () => {
   test.each([
-    { name: "the node that campaigns leads", script: "campaign a", want: "a L t1 1/1 | b >a t1 1/1 | c >a t1 1/1" },
+    {
+      name: "the node that campaigns leads",
+      script: "campaign a",
+      want: "a L t1 1/1 | b >a t1 1/1 | c >a t1 1/1",
+    },
     { name: "without a leader one comes up by time-out", script: "tick 40", leaders: 1 },
-    { name: "a leader stays while nobody fails", script: "campaign b; tick 200", want: "a >b t1 1/1 | b L t1 1/1 | c >b t1 1/1" },
-    { name: "a minority elects nobody, and its term stays", script: "campaign a; cut c; tick 200; campaign c", want: "a L t1 1/1 | b >a t1 1/1 | c P t1 1/1" },
-    { name: "a leader that is cut off steps down, the others elect one", script: "campaign a; cut a; tick a 10", want: "a - t1 1/1 | b >a t1 1/1 | c >a t1 1/1" },
-    { name: "a node with an old log cannot win, and disturbs nobody", script: "campaign a; cut c; propose a x; heal; campaign c", want: "a L t1 2/2 | b >a t1 2/2 | c P t1 1/1" },
+    {
+      name: "a leader stays while nobody fails",
+      script: "campaign b; tick 200",
+      want: "a >b t1 1/1 | b L t1 1/1 | c >b t1 1/1",
+    },
+    {
+      name: "a minority elects nobody, and its term stays",
+      script: "campaign a; cut c; tick 200; campaign c",
+      want: "a L t1 1/1 | b >a t1 1/1 | c P t1 1/1",
+    },
+    {
+      name: "a leader that is cut off steps down, the others elect one",
+      script: "campaign a; cut a; tick a 10",
+      want: "a - t1 1/1 | b >a t1 1/1 | c >a t1 1/1",
+    },
+    {
+      name: "a node with an old log cannot win, and disturbs nobody",
+      script: "campaign a; cut c; propose a x; heal; campaign c",
+      want: "a L t1 2/2 | b >a t1 2/2 | c P t1 1/1",
+    },
   ])("$name", ({ script, want, leaders }) => {
     const cluster = startCluster("abc");
     cluster.run(script);
@@ -63,7 +83,9 @@ describe("elections", () => {
 
   test("peerDead by error: the old leader finds its place as soon as it hears the new one", () => {
     const cluster = startCluster("abc");
-    cluster.run("campaign a; cut a; dead b a; dead c a; campaign c; propose a lost; heal; tick 2; propose c x");
+    cluster.run(
+      "campaign a; cut a; dead b a; dead c a; campaign c; propose a lost; heal; tick 2; propose c x",
+    );
     expect(cluster.state()).toBe("a >c t2 3/3 | b >c t2 3/3 | c L t2 3/3");
   });
 
@@ -78,8 +100,18 @@ describe("elections", () => {
 
 describe("replication", () => {
   test("Raft paper figure 7: every follower's log becomes the leader's, whatever it held", () => {
-    const logs = { a: "1 1 1 4 4 5 5 6 6", b: "1 1 1 4", c: "1 1 1 4 4 5 5 6 6 6 6", d: "1 1 1 4 4 5 5 6 6 6 7 7", e: "1 1 1 4 4 4 4", f: "1 1 1 2 2 2 3 3 3 3 3" };
-    const cluster = startCluster("labcdef", { l: { log: "1 1 1 4 4 5 5 6 6 6", term: 7 }, ...mapValues(logs, (log) => ({ log })) });
+    const logs = {
+      a: "1 1 1 4 4 5 5 6 6",
+      b: "1 1 1 4",
+      c: "1 1 1 4 4 5 5 6 6 6 6",
+      d: "1 1 1 4 4 5 5 6 6 6 7 7",
+      e: "1 1 1 4 4 4 4",
+      f: "1 1 1 2 2 2 3 3 3 3 3",
+    };
+    const cluster = startCluster("labcdef", {
+      l: { log: "1 1 1 4 4 5 5 6 6 6", term: 7 },
+      ...mapValues(logs, (log) => ({ log })),
+    });
     cluster.run("campaign l");
     expect(cluster.state()).toMatch(/^l L t8 11\/11 /);
     for (const node of "labcdef") expect(cluster.log(node)).toBe("1 1 1 4 4 5 5 6 6 6 8");
@@ -99,16 +131,32 @@ describe("replication", () => {
   });
 
   test("Raft paper figure 8 (c, d): an old entry on a majority is not committed, and may be replaced", () => {
-    const stored = { a: { log: "1 2", term: 3 }, b: { log: "1 2" }, c: { log: "1" }, d: { log: "1" }, e: { log: "1 3" } };
+    const stored = {
+      a: { log: "1 2", term: 3 },
+      b: { log: "1 2" },
+      c: { log: "1" },
+      d: { log: "1" },
+      e: { log: "1 3" },
+    };
     const cluster = startCluster("abcde", stored, 1);
     cluster.run("cut d; cut e; lose 4; campaign a; tick 2");
-    expect(cluster.state()).toMatch(/^a L t4 0\/3 \| b >a t4 0\/2 \| c >a t4 0\/2 \| d .* 0\/1 \| e .* 0\/2$/);
-    cluster.run("crash a; heal; dead b a; dead c a; campaign e; campaign e; tick 4; start a; tick 4");
+    expect(cluster.state()).toMatch(
+      /^a L t4 0\/3 \| b >a t4 0\/2 \| c >a t4 0\/2 \| d .* 0\/1 \| e .* 0\/2$/,
+    );
+    cluster.run(
+      "crash a; heal; dead b a; dead c a; campaign e; campaign e; tick 4; start a; tick 4",
+    );
     for (const node of "abcde") expect(cluster.log(node)).toBe("1 3 5");
   });
 
   test("Raft paper figure 8 (e): once an entry of the leader's term is on a majority, no other log can win", () => {
-    const cluster = startCluster("abcde", { a: { log: "1 2", term: 3 }, b: { log: "1 2" }, c: { log: "1" }, d: { log: "1" }, e: { log: "1 3" } });
+    const cluster = startCluster("abcde", {
+      a: { log: "1 2", term: 3 },
+      b: { log: "1 2" },
+      c: { log: "1" },
+      d: { log: "1" },
+      e: { log: "1 3" },
+    });
     cluster.run("cut e; cut d; campaign a");
     expect(cluster.state()).toMatch(/^a L t4 3\/3 \| b >a t4 3\/3 \| c >a t4 3\/3 /);
     cluster.run("crash a; heal; dead b a; dead c a; campaign e; campaign d");
@@ -119,7 +167,9 @@ describe("replication", () => {
 
   test("what a leader took alone is replaced by what the majority committed", () => {
     const cluster = startCluster("abc");
-    cluster.run("campaign a; cut a; propose a lost; propose a lost; dead b a; dead c a; campaign b; propose b x; heal; tick 10");
+    cluster.run(
+      "campaign a; cut a; propose a lost; propose a lost; dead b a; dead c a; campaign b; propose b x; heal; tick 10",
+    );
     expect(cluster.state()).toBe("a >b t2 3/3 | b L t2 3/3 | c >b t2 3/3");
     expect(cluster.log("a")).toBe("1 2 2");
   });
@@ -134,7 +184,9 @@ describe("replication", () => {
 
   test("the whole cluster restarts from disk with everything that was committed", () => {
     const cluster = startCluster("abc");
-    cluster.run("campaign a; propose a x; propose a y; crash a; crash b; crash c; start a; start b; start c; campaign c");
+    cluster.run(
+      "campaign a; propose a x; propose a y; crash a; crash b; crash c; start a; start b; start c; campaign c",
+    );
     for (const node of "abc") expect(cluster.applied(node)).toEqual(["", "x", "y", ""]);
   });
 });
@@ -175,7 +227,9 @@ describe("a store that is older than what it promised", () => {
   test("all are from a backup: all must agree, and who has the newest log wins", () => {
     const cluster = startCluster("abc");
     cluster.run("campaign a; save a; propose a x; save b; propose a y; save c; propose a z");
-    cluster.run("crash a; crash b; crash c; restore a; restore b; restore c; start a; start b; tick 60");
+    cluster.run(
+      "crash a; crash b; crash c; restore a; restore b; restore c; start a; start b; tick 60",
+    );
     expect(cluster.state()).not.toContain(" L ");
     cluster.run("start c; tick 60");
     expect(cluster.inDoubt()).toBe("");
@@ -193,7 +247,9 @@ describe("a store that is older than what it promised", () => {
 
   test("may come back a second time", () => {
     const cluster = startCluster("abc");
-    cluster.run("campaign a; save b; propose a x; crash b; restore b; start b; tick 6; propose a y");
+    cluster.run(
+      "campaign a; save b; propose a x; crash b; restore b; start b; tick 6; propose a y",
+    );
     cluster.run("crash b; restore b; start b; tick a 1");
     expect(cluster.inDoubt()).toBe("b");
     cluster.run("tick 6");
@@ -204,10 +260,26 @@ describe("a store that is older than what it promised", () => {
 
 describe("leader transfer", () => {
   test.each([
-    { name: "to a node that is up to date", script: "transfer a c", want: "a >c t2 2/2 | b >c t2 2/2 | c L t2 2/2" },
-    { name: "to a node that lags: it catches up first", script: "cut c; propose a x; propose a y; transfer a c; heal; tick 2", want: "a >c t2 4/4 | b >c t2 4/4 | c L t2 4/4" },
-    { name: "to a node that is down: given up, and proposals are taken again", script: "crash c; transfer a c; propose a no; tick 10; propose a x", want: "a L t1 2/2 | b >a t1 2/2 | c down" },
-    { name: "changed on the way: the last word counts", script: "crash c; transfer a c; transfer a b", want: "a >b t2 2/2 | b L t2 2/2 | c down" },
+    {
+      name: "to a node that is up to date",
+      script: "transfer a c",
+      want: "a >c t2 2/2 | b >c t2 2/2 | c L t2 2/2",
+    },
+    {
+      name: "to a node that lags: it catches up first",
+      script: "cut c; propose a x; propose a y; transfer a c; heal; tick 2",
+      want: "a >c t2 4/4 | b >c t2 4/4 | c L t2 4/4",
+    },
+    {
+      name: "to a node that is down: given up, and proposals are taken again",
+      script: "crash c; transfer a c; propose a no; tick 10; propose a x",
+      want: "a L t1 2/2 | b >a t1 2/2 | c down",
+    },
+    {
+      name: "changed on the way: the last word counts",
+      script: "crash c; transfer a c; transfer a b",
+      want: "a >b t2 2/2 | b L t2 2/2 | c down",
+    },
   ])("$name", ({ script, want }) => {
     const cluster = startCluster("abc");
     cluster.run(`campaign a; ${script}`);
@@ -234,7 +306,11 @@ interface Disk {
 }
 
 /** `stored` gives terms of the log and the term, which is the log's last if not said; 0 and empty for others. */
-function startCluster(names: string, stored: Record<string, { log?: string; term?: number }> = {}, inFlightMax = 200): Cluster {
+function startCluster(
+  names: string,
+  stored: Record<string, { log?: string; term?: number }> = {},
+  inFlightMax = 200,
+): Cluster {
   const voters = names.split("");
   const disks = new Map<string, Disk>();
   const copies = new Map<string, Disk>();
@@ -248,14 +324,31 @@ function startCluster(names: string, stored: Record<string, { log?: string; term
 
   for (const node of voters) {
     const { log = "", term } = stored[node] ?? {};
-    const terms = log.split(" ").filter((word) => word !== "").map(Number);
-    const entries = terms.map((one, offset) => ({ index: offset + 1, term: one, data: Uint8Array.of(64 + one) }));
-    disks.set(node, { hardState: { term: term ?? terms.at(-1) ?? 0, votedFor: null, commit: 0 }, entries });
+    const terms = log
+      .split(" ")
+      .filter((word) => word !== "")
+      .map(Number);
+    const entries = terms.map((one, offset) => ({
+      index: offset + 1,
+      term: one,
+      data: Uint8Array.of(64 + one),
+    }));
+    disks.set(node, {
+      hardState: { term: term ?? terms.at(-1) ?? 0, votedFor: null, commit: 0 },
+      entries,
+    });
     start(node);
   }
 
   function start(node: string): void {
-    const config = { node, voters, electionTicks: 10, heartbeatTicks: 2, appendBytesMax: 1_000, inFlightMax };
+    const config = {
+      node,
+      voters,
+      electionTicks: 10,
+      heartbeatTicks: 2,
+      appendBytesMax: 1_000,
+      inFlightMax,
+    };
     rafts.set(node, createRaft(config, disks.get(node)!, (starts += 1)));
     applied.set(node, []);
     const { isCopy = false } = disks.get(node)!;
@@ -269,25 +362,32 @@ function startCluster(names: string, stored: Record<string, { log?: string; term
     const disk = disks.get(node)!;
     if (ready.hardState !== null) disk.hardState = ready.hardState;
     const first = ready.append[0];
-    if (first !== undefined) disk.entries = [...disk.entries.slice(0, first.index - 1), ...ready.append];
+    if (first !== undefined)
+      disk.entries = [...disk.entries.slice(0, first.index - 1), ...ready.append];
     network.push(...ready.messages);
-    for (const entry of ready.committed) applied.get(node)!.push(new TextDecoder().decode(entry.data));
-    refusals += ready.messages.filter((message) => message.kind === "appendReply" && !message.accepted).length;
+    for (const entry of ready.committed)
+      applied.get(node)!.push(new TextDecoder().decode(entry.data));
+    refusals += ready.messages.filter(
+      (message) => message.kind === "appendReply" && !message.accepted,
+    ).length;
   }
 
   function deliverAll(): void {
     for (let count = 0; network.length > 0; count += 1) {
       assert(count < 100_000, "messages never end");
       const message = network.shift()!;
-      const lost = message.kind === "append" && message.entries.some((entry) => entry.term === lostTerm);
-      if (!lost && !cuts.has(message.from + message.to)) step(message.to, [{ kind: "message", message }]);
+      const lost =
+        message.kind === "append" && message.entries.some((entry) => entry.term === lostTerm);
+      if (!lost && !cuts.has(message.from + message.to))
+        step(message.to, [{ kind: "message", message }]);
     }
   }
 
   function command(text: string): void {
     const [word, node = "", other = ""] = text.split(" ");
     if (word === "campaign") step(node, [{ kind: "campaign" }]);
-    else if (word === "propose") step(node, [{ kind: "propose", data: [new TextEncoder().encode(other)] }]);
+    else if (word === "propose")
+      step(node, [{ kind: "propose", data: [new TextEncoder().encode(other)] }]);
     else if (word === "dead") step(node, [{ kind: "peerDead", node: other }]);
     else if (word === "transfer") step(node, [{ kind: "transfer", to: other }]);
     else if (word === "mute") cuts.add(node.replace("-", ""));
@@ -297,7 +397,8 @@ function startCluster(names: string, stored: Record<string, { log?: string; term
     else if (word === "start") start(node);
     else if (word === "save") copies.set(node, { ...disks.get(node)! });
     else if (word === "restore") disks.set(node, { ...copies.get(node)!, isCopy: true });
-    else if (word === "tick") tick(other === "" ? voters : [node], Number(other === "" ? node : other));
+    else if (word === "tick")
+      tick(other === "" ? voters : [node], Number(other === "" ? node : other));
     else if (word === "cut") cut(node);
     else throw new Error(`unknown command ${text}`);
     deliverAll();
@@ -326,14 +427,23 @@ function startCluster(names: string, stored: Record<string, { log?: string; term
     const raft = rafts.get(node);
     if (raft === undefined) return `${node} down`;
     const { role, term, leader, commit } = raft.status();
-    const sign = { leader: "L", candidate: "C", preCandidate: "P", follower: leader === null ? "-" : `>${leader}` }[role];
+    const sign = {
+      leader: "L",
+      candidate: "C",
+      preCandidate: "P",
+      follower: leader === null ? "-" : `>${leader}`,
+    }[role];
     return `${node} ${sign} t${term} ${commit}/${raft.lastIndex()}`;
   }
 
   return {
     run: (script) => script.split("; ").forEach(command),
     state: () => voters.map(stateOf).join(" | "),
-    log: (node) => disks.get(node)!.entries.map((entry) => entry.term).join(" "),
+    log: (node) =>
+      disks
+        .get(node)!
+        .entries.map((entry) => entry.term)
+        .join(" "),
     applied: (node) => applied.get(node)!,
     inDoubt: () => voters.filter((node) => rafts.get(node)?.status().isInDoubt).join(" "),
     refusals: () => refusals,

@@ -74,7 +74,10 @@ export function distrust(state: RaftState, node: NodeName): void {
  * as its answer may have been lost; but not for one in doubt, which may have led this term and
  * forgotten it. A refusal carries this node's term, a grant that of the request.
  */
-export function receiveVote(state: RaftState, message: Extract<Message, { kind: "preVote" | "vote" }>): void {
+export function receiveVote(
+  state: RaftState,
+  message: Extract<Message, { kind: "preVote" | "vote" }>,
+): void {
   const { kind, from, term, doubt } = message;
   const free =
     (state.votedFor === from && doubt === undefined) ||

@@ -7,7 +7,10 @@ import { type RaftState, follow } from "./state.ts";
 import type { Message } from "./types.ts";
 
 /** An append of this node's term: its sender is the leader of the term, whatever this node was up to. */
-export function receiveAppend(state: RaftState, message: Extract<Message, { kind: "append" }>): void {
+export function receiveAppend(
+  state: RaftState,
+  message: Extract<Message, { kind: "append" }>,
+): void {
   const { log } = state;
   const { from, prevIndex, prevTerm, entries, commit } = message;
   followSender(state, from);

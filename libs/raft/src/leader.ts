@@ -18,7 +18,15 @@ import type { Entry, Message } from "./types.ts";
 export function lead(state: RaftState): Leading {
   const { log } = state;
   const followers = new Map(peersOf(state).map((peer) => [peer, newProgress(state, 0)]));
-  const standing: Leading = { role: "leader", ticks: 0, heartbeatDue: false, followers, transfer: null, snapshot: null, reads: new Map() };
+  const standing: Leading = {
+    role: "leader",
+    ticks: 0,
+    heartbeatDue: false,
+    followers,
+    transfer: null,
+    snapshot: null,
+    reads: new Map(),
+  };
   state.standing = standing;
   log.append(state.term, new Uint8Array(0));
   return standing;
@@ -41,7 +49,13 @@ export function propose(state: RaftState, data: readonly Uint8Array[]): void {
 export function beginTransfer(state: RaftState, to: NodeName): void {
   const { standing, config } = state;
   const isUseless = to === config.node || !isVoter(state, to);
-  if (standing.role !== "leader" || isUseless || standing.followers.get(to)?.doubt !== null || standing.transfer?.to === to) return;
+  if (
+    standing.role !== "leader" ||
+    isUseless ||
+    standing.followers.get(to)?.doubt !== null ||
+    standing.transfer?.to === to
+  )
+    return;
   standing.transfer = { to, endTick: standing.ticks + config.electionTicks, told: false };
 }
 
@@ -50,8 +64,10 @@ export function tickLeader(state: RaftState, standing: Leading): void {
   const { electionTicks, heartbeatTicks } = state.config;
   standing.ticks += 1;
   if (standing.ticks % heartbeatTicks === 0) standing.heartbeatDue = true;
-  if (standing.transfer !== null && standing.ticks >= standing.transfer.endTick) standing.transfer = null;
-  if (standing.ticks >= electionTicks && !leaseHeld(state, standing)) follow(state, state.term, null);
+  if (standing.transfer !== null && standing.ticks >= standing.transfer.endTick)
+    standing.transfer = null;
+  if (standing.ticks >= electionTicks && !leaseHeld(state, standing))
+    follow(state, state.term, null);
 }
 
 /** Whether a majority answered something that was sent less than `electionTicks` ago. */
@@ -79,7 +95,12 @@ export function receiveAppendReply(
   message: Extract<Message, { kind: "appendReply" }>,
 ): void {
   const progress = standing.followers.get(message.from);
-  if (progress === undefined || message.index > state.log.lastIndex || message.round > standing.ticks) return;
+  if (
+    progress === undefined ||
+    message.index > state.log.lastIndex ||
+    message.round > standing.ticks
+  )
+    return;
   if (!heed(state, progress, message)) return;
   progress.answeredTick = Math.max(progress.answeredTick, message.round);
   if (message.accepted) accepted(progress, message.index);
@@ -112,7 +133,8 @@ export function replicate(state: RaftState, standing: Leading): void {
     else progress.transfer = null;
     const toldByEntries = sendEntries(state, standing, to, progress);
     const commitNews = progress.state === "replicate" && progress.commitTold < state.log.commit;
-    if (!toldByEntries && (standing.heartbeatDue || commitNews)) sendAppend(state, standing, to, progress, []);
+    if (!toldByEntries && (standing.heartbeatDue || commitNews))
+      sendAppend(state, standing, to, progress, []);
   }
   dropSnapshot(state, standing);
   answerReads(state, standing, answeredByMajority(state, standing));
@@ -131,13 +153,24 @@ function advanceCommit(state: RaftState, standing: Leading): void {
 }
 
 /** Sends until the window is full or nothing is left. True when anything was sent. */
-function sendEntries(state: RaftState, standing: Leading, to: NodeName, progress: Progress): boolean {
+function sendEntries(
+  state: RaftState,
+  standing: Leading,
+  to: NodeName,
+  progress: Progress,
+): boolean {
   const { log, config } = state;
   let any = false;
   for (;;) {
     const countMax = sendable(progress, config.inFlightMax);
     if (countMax === 0 || progress.next > log.lastIndex) return any;
-    sendAppend(state, standing, to, progress, log.read(progress.next, { countMax, bytesMax: config.appendBytesMax }));
+    sendAppend(
+      state,
+      standing,
+      to,
+      progress,
+      log.read(progress.next, { countMax, bytesMax: config.appendBytesMax }),
+    );
     any = true;
   }
 }
@@ -166,7 +199,12 @@ function sendTimeoutNow(state: RaftState, { transfer, followers, heartbeatDue }:
   if (transfer === null || (transfer.told && !heartbeatDue)) return;
   if (followers.get(transfer.to)?.match !== state.log.lastIndex) return;
   transfer.told = true;
-  state.messages.push({ kind: "timeoutNow", from: state.config.node, to: transfer.to, term: state.term });
+  state.messages.push({
+    kind: "timeoutNow",
+    from: state.config.node,
+    to: transfer.to,
+    term: state.term,
+  });
 }
 
 /** The greatest value that more than half of the voters reach; `own` is that of this node. Who is in doubt reaches none. */

@@ -9,7 +9,11 @@ function entriesOf(terms: string, first = 1): Entry[] {
   return terms
     .split(" ")
     .filter((term) => term !== "")
-    .map((term, offset) => ({ index: first + offset, term: Number(term), data: Uint8Array.of(first + offset) }));
+    .map((term, offset) => ({
+      index: first + offset,
+      term: Number(term),
+      data: Uint8Array.of(first + offset),
+    }));
 }
 
 function termsOf(entries: readonly Entry[]): string {
@@ -17,14 +21,78 @@ function termsOf(entries: readonly Entry[]): string {
 }
 
 test.each([
-  { name: "an entry after the end is refused", log: "1 1", prev: "3/1", entries: "2", want: "refused", left: "1 1", store: "" },
-  { name: "an entry after a different term is refused", log: "1 1", prev: "2/2", entries: "2", want: "refused", left: "1 1", store: "" },
-  { name: "the first entry needs no entry before it", log: "", prev: "0/0", entries: "1 1", want: "taken", left: "1 1", store: "1 1" },
-  { name: "the end is extended", log: "1 1", prev: "2/1", entries: "2 2", want: "taken", left: "1 1 2 2", store: "2 2" },
-  { name: "a repeated message changes nothing", log: "1 1 2", prev: "1/1", entries: "1 2", want: "taken", left: "1 1 2", store: "" },
-  { name: "an old, shorter message does not shorten the log", log: "1 1 2 2", prev: "1/1", entries: "1", want: "taken", left: "1 1 2 2", store: "" },
-  { name: "from the first conflict on the rest is replaced", log: "1 1 2 2 2", prev: "1/1", entries: "1 3", want: "taken", left: "1 1 3", store: "3" },
-  { name: "a conflict at the start replaces all", log: "2 2 2", prev: "0/0", entries: "3", want: "taken", left: "3", store: "3" },
+  {
+    name: "an entry after the end is refused",
+    log: "1 1",
+    prev: "3/1",
+    entries: "2",
+    want: "refused",
+    left: "1 1",
+    store: "",
+  },
+  {
+    name: "an entry after a different term is refused",
+    log: "1 1",
+    prev: "2/2",
+    entries: "2",
+    want: "refused",
+    left: "1 1",
+    store: "",
+  },
+  {
+    name: "the first entry needs no entry before it",
+    log: "",
+    prev: "0/0",
+    entries: "1 1",
+    want: "taken",
+    left: "1 1",
+    store: "1 1",
+  },
+  {
+    name: "the end is extended",
+    log: "1 1",
+    prev: "2/1",
+    entries: "2 2",
+    want: "taken",
+    left: "1 1 2 2",
+    store: "2 2",
+  },
+  {
+    name: "a repeated message changes nothing",
+    log: "1 1 2",
+    prev: "1/1",
+    entries: "1 2",
+    want: "taken",
+    left: "1 1 2",
+    store: "",
+  },
+  {
+    name: "an old, shorter message does not shorten the log",
+    log: "1 1 2 2",
+    prev: "1/1",
+    entries: "1",
+    want: "taken",
+    left: "1 1 2 2",
+    store: "",
+  },
+  {
+    name: "from the first conflict on the rest is replaced",
+    log: "1 1 2 2 2",
+    prev: "1/1",
+    entries: "1 3",
+    want: "taken",
+    left: "1 1 3",
+    store: "3",
+  },
+  {
+    name: "a conflict at the start replaces all",
+    log: "2 2 2",
+    prev: "0/0",
+    entries: "3",
+    want: "taken",
+    left: "3",
+    store: "3",
+  },
 ])("accept: $name", ({ log: terms, prev, entries, want, left, store }) => {
   const log = new RaftLog(entriesOf(terms), 0);
   const [index = 0, term = 0] = prev.split("/").map(Number);
@@ -46,7 +114,13 @@ test("what replaced entries that were not stored yet is stored from the earliest
 test.each([
   { name: "a short log is asked from its end", log: "1 1", commit: 0, prev: "9/1", want: 2 },
   { name: "a whole newer term is passed over", log: "1 1 4 4 4", commit: 0, prev: "5/3", want: 2 },
-  { name: "terms up to the leader's may be shared", log: "1 2 3 4", commit: 0, prev: "4/3", want: 3 },
+  {
+    name: "terms up to the leader's may be shared",
+    log: "1 2 3 4",
+    commit: 0,
+    prev: "4/3",
+    want: 3,
+  },
   { name: "never at or above what was refused", log: "1 1 1 1", commit: 0, prev: "3/2", want: 2 },
   { name: "never below the commit", log: "3 3 3 3", commit: 2, prev: "4/2", want: 2 },
 ])("hintBelow: $name", ({ log: terms, commit, prev, want }) => {
@@ -67,7 +141,11 @@ test.each([
 
 test("read is limited by count and by bytes, but gives one entry that is too large", () => {
   const log = new RaftLog(
-    [30, 10, 10, 10].map((size, offset) => ({ index: offset + 1, term: 1, data: new Uint8Array(size) })),
+    [30, 10, 10, 10].map((size, offset) => ({
+      index: offset + 1,
+      term: 1,
+      data: new Uint8Array(size),
+    })),
     0,
   );
   const indexes = (from: number, countMax: number, bytesMax: number): number[] =>

@@ -44,7 +44,10 @@ export class RaftLog {
     }
     const fits = this.termAt(snapshot.index) === snapshot.term;
     assert(fits, `stored snapshot of index ${snapshot.index} is not of the stored log`);
-    assert(this.#commit <= index, `stored commit ${this.#commit} is beyond the stored log (${index})`);
+    assert(
+      this.#commit <= index,
+      `stored commit ${this.#commit} is beyond the stored log (${index})`,
+    );
   }
 
   /** The last entry that is forgotten; index 0 while none is. */
@@ -85,7 +88,10 @@ export class RaftLog {
 
   /** Whether a log that ends at (`lastIndex`, `lastTerm`) holds at least what this one does (Raft paper 5.4.1). */
   isCoveredBy(last: { readonly lastIndex: LogIndex; readonly lastTerm: number }): boolean {
-    return last.lastTerm > this.lastTerm || (last.lastTerm === this.lastTerm && last.lastIndex >= this.lastIndex);
+    return (
+      last.lastTerm > this.lastTerm ||
+      (last.lastTerm === this.lastTerm && last.lastIndex >= this.lastIndex)
+    );
   }
 
   /** A leader's own entry. */
@@ -128,7 +134,10 @@ export class RaftLog {
   }
 
   /** Entries from `from` on: at most `countMax`, at most `bytesMax` of data, but one at least if there is any. */
-  read(from: LogIndex, limits: { readonly countMax: number; readonly bytesMax: number }): readonly Entry[] {
+  read(
+    from: LogIndex,
+    limits: { readonly countMax: number; readonly bytesMax: number },
+  ): readonly Entry[] {
     const end = Math.min(this.lastIndex, from - 1 + limits.countMax);
     const read: Entry[] = [];
     let bytes = 0;
@@ -161,7 +170,10 @@ export class RaftLog {
   forget(index: LogIndex): boolean {
     if (index <= this.#start.index) return false;
     const term = this.termAt(index);
-    assert(index <= this.#applied && term !== null, `entry ${index} is not applied, and is to be forgotten`);
+    assert(
+      index <= this.#applied && term !== null,
+      `entry ${index} is not applied, and is to be forgotten`,
+    );
     this.#entries = this.#entries.slice(index - this.#start.index);
     this.#start = { index, term };
     return true;
@@ -172,7 +184,10 @@ export class RaftLog {
    * to be stored again, and if it was applied, to be applied again. Else nothing here follows it.
    */
   restart(at: LogPosition): void {
-    assert(at.index >= this.#start.index, `the log has forgotten entry ${at.index}, and is to begin there`);
+    assert(
+      at.index >= this.#start.index,
+      `the log has forgotten entry ${at.index}, and is to begin there`,
+    );
     this.#entries = this.holds(at) ? this.#entries.slice(at.index - this.#start.index) : [];
     this.#start = { index: at.index, term: at.term };
     this.#commit = Math.max(this.#commit, at.index);
@@ -181,7 +196,10 @@ export class RaftLog {
   }
 
   #truncateFrom(index: LogIndex): void {
-    assert(index > this.#commit, `entry ${index} is committed (${this.#commit}) and would be replaced`);
+    assert(
+      index > this.#commit,
+      `entry ${index} is committed (${this.#commit}) and would be replaced`,
+    );
     this.#entries.length = index - 1 - this.#start.index;
     this.#stored = Math.min(this.#stored, index - 1);
   }

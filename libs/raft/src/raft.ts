@@ -30,7 +30,15 @@ import { askToRead } from "./read-index.ts";
 import { receive } from "./receive.ts";
 import { forgettable, offerSnapshot, replaceState } from "./send-snapshot.ts";
 import { type RaftState, currentLeader, follow } from "./state.ts";
-import type { Entry, HardState, Input, RaftConfig, RaftStatus, Ready, StoredState } from "./types.ts";
+import type {
+  Entry,
+  HardState,
+  Input,
+  RaftConfig,
+  RaftStatus,
+  Ready,
+  StoredState,
+} from "./types.ts";
 
 export interface Raft {
   /** Takes the inputs in order and gives the effects of all of them together. Cost: O(inputs + peers + entries moved). */
@@ -61,7 +69,11 @@ export function createRaft(config: RaftConfig, stored: StoredState, seed: number
     const changed = !isSame(hardState, present);
     if (changed) hardState = present;
     const status = statusOf(state);
-    const news = status.role !== reported.role || status.leader !== reported.leader || status.term !== reported.term || status.isInDoubt !== reported.isInDoubt;
+    const news =
+      status.role !== reported.role ||
+      status.leader !== reported.leader ||
+      status.term !== reported.term ||
+      status.isInDoubt !== reported.isInDoubt;
     if (news) reported = status;
     const { install, hasForgotten, snapshotWanted } = state;
     Object.assign(state, noEffects());
@@ -168,9 +180,16 @@ function statusOf(state: RaftState): RaftStatus {
   };
 }
 
-function startState(config: RaftConfig, { hardState, entries, snapshot }: StoredState, seed: number): RaftState {
+function startState(
+  config: RaftConfig,
+  { hardState, entries, snapshot }: StoredState,
+  seed: number,
+): RaftState {
   const log = new RaftLog(entries, hardState.commit, snapshot);
-  assert(log.lastTerm <= hardState.term, `stored term ${hardState.term} is older than the log (${log.lastTerm})`);
+  assert(
+    log.lastTerm <= hardState.term,
+    `stored term ${hardState.term} is older than the log (${log.lastTerm})`,
+  );
   const state: RaftState = {
     config,
     members: { voters: config.voters, learners: config.learners ?? [] },
@@ -190,9 +209,22 @@ function startState(config: RaftConfig, { hardState, entries, snapshot }: Stored
 }
 
 function checkConfig(config: RaftConfig): void {
-  const { voters, learners = [], electionTicks, heartbeatTicks, appendBytesMax, inFlightMax } = config;
+  const {
+    voters,
+    learners = [],
+    electionTicks,
+    heartbeatTicks,
+    appendBytesMax,
+    inFlightMax,
+  } = config;
   const names = [...voters, ...learners];
   assert(new Set(names).size === names.length, "a member is named twice");
-  assert(heartbeatTicks >= 1 && heartbeatTicks < electionTicks / 2, "heartbeatTicks must be in [1, electionTicks / 2)");
-  assert(appendBytesMax >= 1 && inFlightMax >= 1, "appendBytesMax and inFlightMax must be at least 1");
+  assert(
+    heartbeatTicks >= 1 && heartbeatTicks < electionTicks / 2,
+    "heartbeatTicks must be in [1, electionTicks / 2)",
+  );
+  assert(
+    appendBytesMax >= 1 && inFlightMax >= 1,
+    "appendBytesMax and inFlightMax must be at least 1",
+  );
 }

@@ -29,7 +29,8 @@ export function receive(state: RaftState, message: Message): void {
 function meetNewer(state: RaftState, message: Message): boolean {
   const asksVote = message.kind === "preVote" || message.kind === "vote";
   if (asksVote && !message.force && inLease(state)) return false;
-  if (message.kind === "preVote" || (message.kind === "preVoteReply" && message.granted)) return true;
+  if (message.kind === "preVote" || (message.kind === "preVoteReply" && message.granted))
+    return true;
   const isLeaders = message.kind === "append" || message.kind === "snapshot";
   follow(state, message.term, isLeaders ? message.from : null);
   return true;

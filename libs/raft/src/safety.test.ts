@@ -10,7 +10,16 @@
 import { type NodeName, Prng, assert } from "@quorate/core";
 import { expect, test } from "vitest";
 import { type Raft, createRaft } from "./raft.ts";
-import type { Entry, HardState, Input, Members, Message, RaftConfig, Ready, Snapshot } from "./types.ts";
+import type {
+  Entry,
+  HardState,
+  Input,
+  Members,
+  Message,
+  RaftConfig,
+  Ready,
+  Snapshot,
+} from "./types.ts";
 
 const ELECTION_TICKS = 6;
 const IN_FLIGHT_NETWORK_MAX = 120;
@@ -18,11 +27,14 @@ const IN_FLIGHT_NETWORK_MAX = 120;
 const SIZES = [3, 5, 3, 5, 3, 5, 2, 4, 1];
 const seeds = Array.from({ length: 400 }, (_, seed) => seed);
 
-test.each(seeds)("whatever fails, figure 3 holds, and the cluster goes on when it heals: seed %i", (seed) => {
-  const world = new World(seed);
-  for (let event = 0; event < 4_000; event += 1) world.disturb();
-  world.healAndConverge();
-});
+test.each(seeds)(
+  "whatever fails, figure 3 holds, and the cluster goes on when it heals: seed %i",
+  (seed) => {
+    const world = new World(seed);
+    for (let event = 0; event < 4_000; event += 1) world.disturb();
+    world.healAndConverge();
+  },
+);
 
 // With clocks that run equally fast and without restarts, a leader that holds its lease is the only one.
 test.each(seeds.slice(0, 150))("a held lease excludes another leader: seed %i", (seed) => {
@@ -135,8 +147,20 @@ class World {
     // With one entry in flight, entries of older terms reach a majority before those of the leader's own (figure 8).
     const limits = { appendBytesMax: 12, inFlightMax: this.#any([1, 1, 2, 5]) };
     this.#members = this.#names.map((node) => ({
-      config: { node, ...this.#founders, electionTicks: ELECTION_TICKS, heartbeatTicks: 2, ...limits },
-      disk: { hardState: { term: 0, votedFor: null, commit: 0 }, entries: [], snapshot: NO_SNAPSHOT, changedAt: 0, isOld: false },
+      config: {
+        node,
+        ...this.#founders,
+        electionTicks: ELECTION_TICKS,
+        heartbeatTicks: 2,
+        ...limits,
+      },
+      disk: {
+        hardState: { term: 0, votedFor: null, commit: 0 },
+        entries: [],
+        snapshot: NO_SNAPSHOT,
+        changedAt: 0,
+        isOld: false,
+      },
       copy: null,
       raft: null,
       inbox: [],
@@ -151,7 +175,8 @@ class World {
     this.#faulty = true;
     if (this.#prng.below(this.#contestOneIn) === 0) this.#contest();
     if (this.#prng.below(20) === 0) this.#makeSnapshot(this.#any(this.#members));
-    if (this.#changes && this.#prng.below(20) === 0) this.#changeMembers(this.#any(this.#proposers()));
+    if (this.#changes && this.#prng.below(20) === 0)
+      this.#changeMembers(this.#any(this.#proposers()));
     if (this.#restores && this.#prng.below(60) === 0) this.#copyOrRestore(this.#any(this.#members));
     const member = this.#any(this.#members);
     const dice = this.#prng.below(1_000);
@@ -188,9 +213,14 @@ class World {
 
   checkLease(): void {
     const statuses = this.#members.flatMap(({ raft }) => (raft === null ? [] : [raft.status()]));
-    const newest = Math.max(...statuses.filter(({ role }) => role === "leader").map(({ term }) => term));
+    const newest = Math.max(
+      ...statuses.filter(({ role }) => role === "leader").map(({ term }) => term),
+    );
     for (const { leaseHeld, term } of statuses) {
-      assert(!leaseHeld || term >= newest, `the lease of term ${term} is held beside a leader of ${newest}`);
+      assert(
+        !leaseHeld || term >= newest,
+        `the lease of term ${term} is held beside a leader of ${newest}`,
+      );
     }
   }
 
@@ -219,7 +249,8 @@ class World {
       assert(count < 10_000, "messages never end");
       const message = this.#network.shift();
       const member = this.#members.find(({ config }) => config.node === message?.to);
-      if (message !== undefined && member !== undefined) this.#giveAndFinish(member, { kind: "message", message });
+      if (message !== undefined && member !== undefined)
+        this.#giveAndFinish(member, { kind: "message", message });
     }
   }
 
@@ -233,8 +264,18 @@ class World {
       member.copy = { ...disk, entries: [...disk.entries] };
       return;
     }
-    const isInDoubt = this.#members.some((other) => other !== member && (other.disk.isOld || other.disk.hardState.doubt !== undefined));
-    if (isInDoubt || copy.changedAt !== this.#members.reduce((most, other) => Math.max(most, other.disk.changedAt, this.#lastChangeIn(other.disk)), 0)) return;
+    const isInDoubt = this.#members.some(
+      (other) => other !== member && (other.disk.isOld || other.disk.hardState.doubt !== undefined),
+    );
+    if (
+      isInDoubt ||
+      copy.changedAt !==
+        this.#members.reduce(
+          (most, other) => Math.max(most, other.disk.changedAt, this.#lastChangeIn(other.disk)),
+          0,
+        )
+    )
+      return;
     this.restored += 1;
     member.copy = null;
     this.#crash(member);
@@ -250,16 +291,27 @@ class World {
     const { config, disk } = member;
     this.#starts += 1;
     disk.changedAt = Math.max(disk.changedAt, this.#lastChange(disk.snapshot.index));
-    member.raft = createRaft({ ...config, ...this.#membersAt(disk.changedAt) }, { ...disk, entries: [...disk.entries] }, this.#prng.below(2 ** 31) + this.#starts);
+    member.raft = createRaft(
+      { ...config, ...this.#membersAt(disk.changedAt) },
+      { ...disk, entries: [...disk.entries] },
+      this.#prng.below(2 ** 31) + this.#starts,
+    );
     member.applied = disk.snapshot.index;
-    member.pending = { ready: member.raft.step(disk.isOld ? [{ kind: "doubt" }] : []), done: "nothing" };
+    member.pending = {
+      ready: member.raft.step(disk.isOld ? [{ kind: "doubt" }] : []),
+      done: "nothing",
+    };
   }
 
   /** Between two steps: of what was applied. Some entries stay for who lags behind a little. */
   #makeSnapshot(member: Member): void {
     const { raft, pending, applied, disk } = member;
     if (raft === null || pending !== null || applied <= disk.snapshot.index) return;
-    disk.snapshot = { index: applied, term: this.committed[applied - 1]!.term, data: this.#stateAt(applied) };
+    disk.snapshot = {
+      index: applied,
+      term: this.committed[applied - 1]!.term,
+      data: this.#stateAt(applied),
+    };
     this.#give(member, { kind: "compact", index: Math.max(0, applied - this.#prng.below(4)) });
   }
 
@@ -270,16 +322,25 @@ class World {
   #membersAt(index: number): Members {
     const change = this.committed.slice(0, index).findLast(isChange);
     if (change === undefined) return this.#founders;
-    const [voters, learners] = [...change.data].map((bits) => this.#names.filter((_, at) => (bits >> at) & 1));
+    const [voters, learners] = [...change.data].map((bits) =>
+      this.#names.filter((_, at) => (bits >> at) & 1),
+    );
     return { voters: voters!, learners: learners! };
   }
 
   /** One voter comes or goes. A leader does that when the first entry of its term and the last change are applied. */
   #changeMembers(member: Member): void {
     const { raft, applied, pending, inbox } = member;
-    if (raft === null || pending !== null || inbox.some(({ kind }) => kind === "members" || kind === "propose")) return;
+    if (
+      raft === null ||
+      pending !== null ||
+      inbox.some(({ kind }) => kind === "members" || kind === "propose")
+    )
+      return;
     const { role, term } = raft.status();
-    const later = Array.from({ length: raft.lastIndex() - applied }, (_, at) => raft.entry(applied + 1 + at)!);
+    const later = Array.from({ length: raft.lastIndex() - applied }, (_, at) =>
+      raft.entry(applied + 1 + at)!,
+    );
     if (role !== "leader" || raft.termAt(applied) !== term || later.some(isChange)) return;
     const { voters, learners } = this.#membersAt(applied);
     const one = this.#any(this.#names);
@@ -291,8 +352,12 @@ class World {
       { voters: without(voters), learners: without(learners) },
     ]);
     if (next.voters.length === 0) return;
-    const bits = (list: readonly NodeName[]): number => list.reduce((sum, name) => sum | (1 << this.#names.indexOf(name)), 0);
-    this.#give(member, { kind: "propose", data: [Uint8Array.of(bits(next.voters), bits(next.learners))] });
+    const bits = (list: readonly NodeName[]): number =>
+      list.reduce((sum, name) => sum | (1 << this.#names.indexOf(name)), 0);
+    this.#give(member, {
+      kind: "propose",
+      data: [Uint8Array.of(bits(next.voters), bits(next.learners))],
+    });
   }
 
   /** Told before anything else is taken. */
@@ -305,7 +370,9 @@ class World {
 
   /** What the first entries make: longer than a part, and different for each index. */
   #stateAt(index: number): Uint8Array {
-    const proposals = this.committed.slice(0, index).flatMap(({ data }) => [...data.subarray(0, 2)]);
+    const proposals = this.committed
+      .slice(0, index)
+      .flatMap(({ data }) => [...data.subarray(0, 2)]);
     return Uint8Array.of(index >> 8, index & 255, ...proposals.slice(-30));
   }
 
@@ -319,7 +386,8 @@ class World {
     for (const member of this.#members) {
       for (const node of this.#names) this.#give(member, { kind: "peerDead", node });
     }
-    for (let count = this.#prng.below(2); count >= 0; count -= 1) this.#give(this.#any(this.#members), { kind: "campaign" });
+    for (let count = this.#prng.below(2); count >= 0; count -= 1)
+      this.#give(this.#any(this.#members), { kind: "campaign" });
   }
 
   /** What was said must be remembered: right after it was said is the worst moment to lose memory. */
@@ -344,7 +412,8 @@ class World {
   }
 
   #finish(member: Member): void {
-    while (member.raft !== null && (member.pending !== null || member.inbox.length > 0)) this.#work(member);
+    while (member.raft !== null && (member.pending !== null || member.inbox.length > 0))
+      this.#work(member);
   }
 
   /** Does the next part of a Ready, or takes the next step with all that came in meanwhile. */
@@ -369,8 +438,10 @@ class World {
       if (pending.ready.install !== null) this.#install(member, pending.ready.install);
       for (const entry of pending.ready.committed) this.#apply(member, entry);
       const { applied } = member;
-      if (pending.ready.install !== null || pending.ready.committed.some(isChange)) this.#tellMembers(member);
-      if (pending.ready.snapshotWanted) this.#give(member, { kind: "snapshot", index: applied, data: this.#stateAt(applied) });
+      if (pending.ready.install !== null || pending.ready.committed.some(isChange))
+        this.#tellMembers(member);
+      if (pending.ready.snapshotWanted)
+        this.#give(member, { kind: "snapshot", index: applied, data: this.#stateAt(applied) });
       member.pending = null;
     }
   }
@@ -378,8 +449,14 @@ class World {
   /** State machine safety: a snapshot is what the committed entries made. */
   #install(member: Member, { index, data }: Snapshot): void {
     this.installed += 1;
-    assert(index > member.applied, `${member.config.node} goes back from ${member.applied} to ${index}`);
-    assert(data.join() === this.#stateAt(index).join(), `a snapshot is not the state after entry ${index}`);
+    assert(
+      index > member.applied,
+      `${member.config.node} goes back from ${member.applied} to ${index}`,
+    );
+    assert(
+      data.join() === this.#stateAt(index).join(),
+      `a snapshot is not the state after entry ${index}`,
+    );
     member.applied = index;
   }
 
@@ -396,7 +473,10 @@ class World {
       for (const entry of append) this.#checkEntry(disk, entry);
     }
     if (hardState !== null) {
-      assert(hardState.term >= disk.hardState.term && hardState.commit >= disk.hardState.commit, "hard state goes back");
+      assert(
+        hardState.term >= disk.hardState.term && hardState.commit >= disk.hardState.commit,
+        "hard state goes back",
+      );
       disk.hardState = hardState;
       if (hardState.doubt !== undefined) disk.isOld = false;
     }
@@ -407,43 +487,66 @@ class World {
     const { role, term } = raft.status();
     if (role !== "leader") return;
     const known = this.leaders.get(term);
-    assert(known === undefined || known === config.node, `${known} and ${config.node} lead term ${term}`);
+    assert(
+      known === undefined || known === config.node,
+      `${known} and ${config.node} lead term ${term}`,
+    );
     if (known !== undefined) return;
     this.leaders.set(term, config.node);
     for (const [offset, entry] of this.committed.entries()) {
       if ((this.#committedIn[offset] ?? 0) >= term || entry.index <= disk.snapshot.index) continue;
-      assert(raft.entry(entry.index)?.term === entry.term, `leader of term ${term} lacks committed entry ${entry.index}`);
+      assert(
+        raft.entry(entry.index)?.term === entry.term,
+        `leader of term ${term} lacks committed entry ${entry.index}`,
+      );
     }
   }
 
   /** Log matching: an entry of one index and term has the same data and the same entry before it in every log. */
   #checkEntry(disk: Disk, entry: Entry): void {
     const { snapshot } = disk;
-    const before = entry.index === snapshot.index + 1 ? snapshot.term : entryAt(disk, entry.index - 1)?.term;
-    assert(before !== undefined && entryAt(disk, entry.index) === entry, `stored log has a gap at ${entry.index}`);
+    const before =
+      entry.index === snapshot.index + 1 ? snapshot.term : entryAt(disk, entry.index - 1)?.term;
+    assert(
+      before !== undefined && entryAt(disk, entry.index) === entry,
+      `stored log has a gap at ${entry.index}`,
+    );
     const key = `${entry.index}/${entry.term}`;
     const value = `${before} ${entry.data.join(",")}`;
     const known = this.#entries.get(key);
-    assert((known ?? value) === value, `entry ${key} is "${known}" in one log and "${value}" in another`);
+    assert(
+      (known ?? value) === value,
+      `entry ${key} is "${known}" in one log and "${value}" in another`,
+    );
     this.#entries.set(key, value);
   }
 
   /** State machine safety, in order and without gap; and what is applied for the first time is on a majority of disks. */
   #apply(member: Member, entry: Entry): void {
     const { node } = member.config;
-    assert(entry.index === member.applied + 1, `${node} applies ${entry.index} after ${member.applied}`);
+    assert(
+      entry.index === member.applied + 1,
+      `${node} applies ${entry.index} after ${member.applied}`,
+    );
     member.applied = entry.index;
     const known = this.committed[entry.index - 1];
     if (known === undefined) this.#commit(member, entry);
-    const same = known === undefined || (entry.term === known.term && entry.data.join() === known.data.join());
+    const same =
+      known === undefined || (entry.term === known.term && entry.data.join() === known.data.join());
     assert(same, `${node} applies another entry ${entry.index} than was applied before`);
   }
 
   /** Applied for the first time. With members that change, who they were is the leader's to know. */
   #commit(member: Member, entry: Entry): void {
     const { node } = member.config;
-    const holders = this.#members.filter(({ disk }) => disk.snapshot.index >= entry.index || entryAt(disk, entry.index)?.term === entry.term).length;
-    assert(this.#changes || this.#restores || 2 * holders > this.#members.length, `${node} applies ${entry.index}, stored by ${holders} only`);
+    const holders = this.#members.filter(
+      ({ disk }) =>
+        disk.snapshot.index >= entry.index || entryAt(disk, entry.index)?.term === entry.term,
+    ).length;
+    assert(
+      this.#changes || this.#restores || 2 * holders > this.#members.length,
+      `${node} applies ${entry.index}, stored by ${holders} only`,
+    );
     this.committed.push(entry);
     this.#committedIn.push(member.raft?.status().term ?? 0);
   }
@@ -481,7 +584,9 @@ class World {
   /** Mostly in order of sending, sometimes any. */
   #takeMessage(): Message | null {
     if (this.#network.length === 0) return null;
-    const at = this.#prng.below(this.#prng.below(4) === 0 ? this.#network.length : Math.min(3, this.#network.length));
+    const at = this.#prng.below(
+      this.#prng.below(4) === 0 ? this.#network.length : Math.min(3, this.#network.length),
+    );
     return this.#network.splice(at, 1)[0] ?? null;
   }
 

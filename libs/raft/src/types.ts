@@ -40,15 +40,35 @@ export interface HardState {
 }
 
 export type Message = { readonly from: NodeName; readonly to: NodeName; readonly term: number } & (
-  | { readonly kind: "preVote" | "vote"; readonly lastIndex: LogIndex; readonly lastTerm: number; /** leader transfer: ignore the lease */ readonly force: boolean; readonly doubt?: number }
+  | {
+      readonly kind: "preVote" | "vote";
+      readonly lastIndex: LogIndex;
+      readonly lastTerm: number;
+      /** leader transfer: ignore the lease */ readonly force: boolean;
+      readonly doubt?: number;
+    }
   | {
       readonly kind: "preVoteReply" | "voteReply";
       readonly granted: boolean;
       /** Of the sender, here and in other messages: its word does not count. */
       readonly doubt?: number;
     }
-  | { readonly kind: "append"; readonly prevIndex: LogIndex; readonly prevTerm: number; readonly entries: readonly Entry[]; readonly commit: LogIndex; /** tick of the leader's term at which it was sent, echoed: proves the lease */ readonly round: number; /** the receiver's word counts again */ readonly endsDoubt?: number }
-  | { readonly kind: "appendReply"; readonly accepted: boolean; /** last index known equal, or a hint where to go on */ readonly index: LogIndex; readonly round: number; readonly doubt?: number }
+  | {
+      readonly kind: "append";
+      readonly prevIndex: LogIndex;
+      readonly prevTerm: number;
+      readonly entries: readonly Entry[];
+      readonly commit: LogIndex;
+      /** tick of the leader's term at which it was sent, echoed: proves the lease */ readonly round: number;
+      /** the receiver's word counts again */ readonly endsDoubt?: number;
+    }
+  | {
+      readonly kind: "appendReply";
+      readonly accepted: boolean;
+      /** last index known equal, or a hint where to go on */ readonly index: LogIndex;
+      readonly round: number;
+      readonly doubt?: number;
+    }
   | { readonly kind: "timeoutNow" }
   /** A part of the leader's snapshot, for a follower that needs entries which the log has forgotten. */
   | {

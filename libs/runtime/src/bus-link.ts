@@ -1,12 +1,7 @@
 /** One connection to one nats-server: opening it, and noticing that it is dead. Which server is used is decided in bus.ts. */
 import { connect as dialTcp } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import {
-  type NatsConnection,
-  connect,
-  credsAuthenticator,
-  errors,
-} from "@nats-io/transport-node";
+import { type NatsConnection, connect, credsAuthenticator, errors } from "@nats-io/transport-node";
 import { QuorateError, reasonOf } from "@quorate/core";
 import { deferred } from "./deferred.ts";
 
@@ -103,7 +98,8 @@ export function openFirst(servers: readonly string[], options: LinkOptions): Pro
         clearTimeout(stagger);
         reasons.push(`${server}: ${reasonOf(error)}`);
         failed += 1;
-        if (failed === servers.length) reject(new QuorateError("QUORATE_DISCONNECTED", reasons.join("; ")));
+        if (failed === servers.length)
+          reject(new QuorateError("QUORATE_DISCONNECTED", reasons.join("; ")));
         else tryNext();
       },
     );
@@ -118,8 +114,19 @@ export async function openLink(server: string, index: number, common: LinkOption
   const options = { ...common, ...common.forServer?.(index) };
   const logins = options.logins?.() ?? [options];
   const { connection, user } = await logIn(server, options, logins);
-  const link: Link = { server, index, connection, user, options, lost: Promise.resolve(""), unconfirmedBytes: 0, pendingRequests: 0 };
-  const closed = connection.closed().then((error) => (error === undefined ? "closed by the server" : reasonOf(error)));
+  const link: Link = {
+    server,
+    index,
+    connection,
+    user,
+    options,
+    lost: Promise.resolve(""),
+    unconfirmedBytes: 0,
+    pendingRequests: 0,
+  };
+  const closed = connection
+    .closed()
+    .then((error) => (error === undefined ? "closed by the server" : reasonOf(error)));
   return Object.assign(link, { lost: Promise.race([closed, pingUntilSilent(link)]) });
 }
 

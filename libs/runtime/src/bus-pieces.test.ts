@@ -9,7 +9,11 @@ import { type Bus, connectBus } from "./bus.ts";
 import { PIECE_BYTES, PieceJoiner, cutIntoPieces, decodePiece } from "./bus-pieces.ts";
 import { freePorts } from "../../../deploy/peers/free-ports.ts";
 import { silentLogger } from "./logger.ts";
-import { type NatsServerHandle, findNatsServer, startNatsServer } from "../../../deploy/peers/nats-server.ts";
+import {
+  type NatsServerHandle,
+  findNatsServer,
+  startNatsServer,
+} from "../../../deploy/peers/nats-server.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "quorate-pieces-"));
 const MIB = 1_048_576;
@@ -25,11 +29,25 @@ beforeAll(async () => {
     { name: "ex", password: "b", role: "executor" },
   ] as const;
   server = await startNatsServer({
-    binary, dir, name: "s", cluster: "t", listen: `127.0.0.1:${port}`, clusterListen: null, routes: [],
-    storeDir: dir, jetStream: false, users,
+    binary,
+    dir,
+    name: "s",
+    cluster: "t",
+    listen: `127.0.0.1:${port}`,
+    clusterListen: null,
+    routes: [],
+    storeDir: dir,
+    jetStream: false,
+    users,
   });
   const connect = async (user: string, password: string): Promise<Bus> => {
-    const bus = await connectBus({ servers: [server.url], name: user, user, password, log: silentLogger });
+    const bus = await connectBus({
+      servers: [server.url],
+      name: user,
+      user,
+      password,
+      log: silentLogger,
+    });
     while (!bus.connected()) await sleep(20);
     return bus;
   };
@@ -47,7 +65,9 @@ test.each([1, MIB, MIB + 1, 7.5 * MIB])("an answer of %i bytes arrives whole", a
   const answer = randomBytes(length);
   const ear = executor.subscribe("quorate.t.executor.n1", (_, { reply }) => reply?.(answer));
   await executor.flush();
-  const [one, other] = await Promise.all([1, 2].map(() => dc.request("quorate.t.executor.n1", Buffer.from("?"), 10_000)));
+  const [one, other] = await Promise.all(
+    [1, 2].map(() => dc.request("quorate.t.executor.n1", Buffer.from("?"), 10_000)),
+  );
   ear.unsubscribe();
   expect([answer.equals(one!), answer.equals(other!)]).toEqual([true, true]);
 });
@@ -59,7 +79,12 @@ test("what is published arrives whole and in order, with small messages between 
   await dc.flush();
   for (const payload of sent) dc.publish("quorate.t.raft.n1", payload);
   await expect.poll(() => heard.length, { timeout: 10_000 }).toBe(sent.length);
-  expect(sent.map((payload, index) => payload.equals(heard[index]!))).toEqual([true, true, true, true]);
+  expect(sent.map((payload, index) => payload.equals(heard[index]!))).toEqual([
+    true,
+    true,
+    true,
+    true,
+  ]);
 });
 
 test("a message that lacks a piece is never delivered, and costs no other one", () => {
@@ -69,5 +94,12 @@ test("a message that lacks a piece is never delivered, and costs no other one", 
   const [first, , third] = pieces();
   const whole = pieces();
   const order = [first!, whole[0]!, third!, whole[1]!, whole[2]!, third!];
-  expect(order.map((piece) => joiner.add(piece)?.byteLength ?? null)).toEqual([null, null, null, null, 3 * PIECE_BYTES, null]);
+  expect(order.map((piece) => joiner.add(piece)?.byteLength ?? null)).toEqual([
+    null,
+    null,
+    null,
+    null,
+    3 * PIECE_BYTES,
+    null,
+  ]);
 });

@@ -44,7 +44,13 @@ export function decodePiece(payload: Uint8Array): Piece | null {
   const [number, total] = [bytes.readUInt16BE(10), bytes.readUInt16BE(12)];
   const kind = bytes.readUInt8(8) === 1 ? "part" : "ask";
   if (total > PIECES_MAX || number >= total) return null;
-  return { kind, id: bytes.toString("hex", 16, HEAD_BYTES), number, total, data: bytes.subarray(HEAD_BYTES) };
+  return {
+    kind,
+    id: bytes.toString("hex", 16, HEAD_BYTES),
+    number,
+    total,
+    data: bytes.subarray(HEAD_BYTES),
+  };
 }
 
 /** Encoded pieces of one message, in order. */

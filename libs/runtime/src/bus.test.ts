@@ -7,7 +7,11 @@ import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { type Bus, type BusStatus, connectBus } from "./bus.ts";
 import { freePorts } from "../../../deploy/peers/free-ports.ts";
 import { silentLogger } from "./logger.ts";
-import { type NatsServerHandle, findNatsServer, startNatsServer } from "../../../deploy/peers/nats-server.ts";
+import {
+  type NatsServerHandle,
+  findNatsServer,
+  startNatsServer,
+} from "../../../deploy/peers/nats-server.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "quorate-bus-"));
 const text = (payload: Uint8Array): string => Buffer.from(payload).toString();
@@ -22,8 +26,15 @@ let addresses: string[] = [];
 async function startServer(index: number): Promise<NatsServerHandle> {
   const name = `s${index}`;
   const handle = await startNatsServer({
-    binary, dir: join(dir, name), name, cluster: "t", listen: `127.0.0.1:${ports[index]}`, clusterListen: `127.0.0.1:${ports[index + 3]}`,
-    routes: ports.slice(3, 6).map((port) => `127.0.0.1:${port}`), storeDir: join(dir, name), jetStream: false,
+    binary,
+    dir: join(dir, name),
+    name,
+    cluster: "t",
+    listen: `127.0.0.1:${ports[index]}`,
+    clusterListen: `127.0.0.1:${ports[index + 3]}`,
+    routes: ports.slice(3, 6).map((port) => `127.0.0.1:${port}`),
+    storeDir: join(dir, name),
+    jetStream: false,
   });
   servers.set(name, handle);
   return handle;
@@ -38,7 +49,9 @@ async function bus(list: readonly string[], name = "test"): Promise<Bus> {
 /** Resolves with the status that fits, and how long it took. */
 function statusOf(on: Bus, fits: (status: BusStatus) => boolean): Promise<number> {
   const startedAt = performance.now();
-  return new Promise((resolve) => on.onStatus((status) => fits(status) && resolve(performance.now() - startedAt)));
+  return new Promise((resolve) =>
+    on.onStatus((status) => fits(status) && resolve(performance.now() - startedAt)),
+  );
 }
 
 async function connectedBus(list: readonly string[], name?: string): Promise<Bus> {
@@ -65,7 +78,10 @@ afterAll(async () => {
 });
 
 test("publish reaches every subscriber on the mesh, with its subject, and wildcards work", async () => {
-  const [a, b] = [await connectedBus([addresses[0] ?? ""]), await connectedBus([addresses[1] ?? ""])];
+  const [a, b] = [
+    await connectedBus([addresses[0] ?? ""]),
+    await connectedBus([addresses[1] ?? ""]),
+  ];
   const seen: string[] = [];
   const both = new Promise<void>((resolve) => {
     b.subscribe("quorate.t.raft.*", (payload, { subject, reply }) => {
@@ -90,10 +106,16 @@ test("request: answered, nobody listens, nobody answers; and an unsubscribed han
   const echo = on.subscribe("echo", (payload, { reply }) => reply?.(bytes(`${text(payload)}!`)));
   on.subscribe("mute", () => {});
   expect(text(await on.request("echo", bytes("hi"), 1_000))).toBe("hi!");
-  await expect(on.request("nobody", bytes(""), 1_000)).rejects.toMatchObject({ code: "QUORATE_DISCONNECTED" });
-  await expect(on.request("mute", bytes(""), 50)).rejects.toMatchObject({ code: "QUORATE_TIMEOUT" });
+  await expect(on.request("nobody", bytes(""), 1_000)).rejects.toMatchObject({
+    code: "QUORATE_DISCONNECTED",
+  });
+  await expect(on.request("mute", bytes(""), 50)).rejects.toMatchObject({
+    code: "QUORATE_TIMEOUT",
+  });
   echo.unsubscribe();
-  await expect(on.request("echo", bytes("hi"), 1_000)).rejects.toMatchObject({ code: "QUORATE_DISCONNECTED" });
+  await expect(on.request("echo", bytes("hi"), 1_000)).rejects.toMatchObject({
+    code: "QUORATE_DISCONNECTED",
+  });
 });
 
 test("a handler that throws is logged and goes on hearing", async () => {
@@ -114,15 +136,26 @@ test("a handler that throws is logged and goes on hearing", async () => {
 test("before any server is up: resolves, drops and counts, refuses requests, then connects and subscribes by itself", async () => {
   const port = ports[6] ?? 0;
   const on = await bus([`nats://127.0.0.1:${port}`]); // or else it would wait for ever
-  const heard = new Promise<string>((resolve) => on.subscribe("late", (payload) => resolve(text(payload))));
+  const heard = new Promise<string>((resolve) =>
+    on.subscribe("late", (payload) => resolve(text(payload))),
+  );
   on.publish("late", bytes("lost"));
   expect([on.connected(), on.dropped()]).toEqual([false, 1]);
-  await expect(on.request("late", bytes(""), 1_000)).rejects.toMatchObject({ code: "QUORATE_DISCONNECTED" });
+  await expect(on.request("late", bytes(""), 1_000)).rejects.toMatchObject({
+    code: "QUORATE_DISCONNECTED",
+  });
   await expect(on.flush()).rejects.toMatchObject({ code: "QUORATE_DISCONNECTED" });
   const connected = statusOf(on, (status) => status.connected);
   const late = await startNatsServer({
-    binary, dir: join(dir, "late"), name: "late", cluster: "t", listen: `127.0.0.1:${port}`, clusterListen: null, routes: [],
-    storeDir: join(dir, "late"), jetStream: false,
+    binary,
+    dir: join(dir, "late"),
+    name: "late",
+    cluster: "t",
+    listen: `127.0.0.1:${port}`,
+    clusterListen: null,
+    routes: [],
+    storeDir: join(dir, "late"),
+    jetStream: false,
   });
   open.push({ close: () => late.kill() });
   await connected;
@@ -132,8 +165,13 @@ test("before any server is up: resolves, drops and counts, refuses requests, the
 });
 
 test("close delivers what was published", async () => {
-  const [from, to] = [await connectedBus([addresses[0] ?? ""]), await connectedBus([addresses[0] ?? ""])];
-  const heard = new Promise<string>((resolve) => to.subscribe("last", (payload) => resolve(text(payload))));
+  const [from, to] = [
+    await connectedBus([addresses[0] ?? ""]),
+    await connectedBus([addresses[0] ?? ""]),
+  ];
+  const heard = new Promise<string>((resolve) =>
+    to.subscribe("last", (payload) => resolve(text(payload))),
+  );
   await to.flush();
   from.publish("last", bytes("word"));
   await from.close();
@@ -146,50 +184,78 @@ test("a server that accepts and says nothing does not keep the bus from the next
   const { port } = mute.address() as { port: number };
   open.push({ close: () => void mute.close() });
   const on = await bus([`nats://127.0.0.1:${port}`, addresses[1] ?? ""]);
-  process.stdout.write(`bus: connected ${(await statusOf(on, (status) => status.connected)).toFixed(0)} ms beside a server that says nothing\n`);
+  process.stdout.write(
+    `bus: connected ${(await statusOf(on, (status) => status.connected)).toFixed(0)} ms beside a server that says nothing\n`,
+  );
   expect(on.connected()).toBe(true);
 });
 
 // How many words get lost on the way home depends on how late a busy machine lets each side run
-test("loss of the local server: the next takes over; when the local one is back the bus goes home and loses no answer", { retry: 3 }, async () => {
-  const on = await connectedBus(addresses, "mover");
-  const other = await connectedBus([addresses[2] ?? ""]);
-  other.subscribe("slow", (payload, { reply }) => void setTimeout(() => reply?.(payload), 1_000));
-  let heard = 0;
-  on.subscribe("moved", () => void (heard += 1));
-  const lost = statusOf(on, (status) => !status.connected);
-  const next = statusOf(on, (status) => status.server === addresses[1]);
-  await servers.get("s0")?.kill();
-  await lost;
-  const tookMs = await next;
-  await expect.poll(() => { other.publish("moved", bytes("")); return heard; }, { interval: 20 }).toBeGreaterThan(0);
+test(
+  "loss of the local server: the next takes over; when the local one is back the bus goes home and loses no answer",
+  { retry: 3 },
+  async () => {
+    const on = await connectedBus(addresses, "mover");
+    const other = await connectedBus([addresses[2] ?? ""]);
+    other.subscribe("slow", (payload, { reply }) => void setTimeout(() => reply?.(payload), 1_000));
+    let heard = 0;
+    on.subscribe("moved", () => void (heard += 1));
+    const lost = statusOf(on, (status) => !status.connected);
+    const next = statusOf(on, (status) => status.server === addresses[1]);
+    await servers.get("s0")?.kill();
+    await lost;
+    const tookMs = await next;
+    await expect
+      .poll(
+        () => {
+          other.publish("moved", bytes(""));
+          return heard;
+        },
+        { interval: 20 },
+      )
+      .toBeGreaterThan(0);
 
-  const home = statusOf(on, (status) => status.server === addresses[0]);
-  await startServer(0);
-  const counted = new Map<number, number>();
-  on.subscribe("count", (payload) => void counted.set(Number(text(payload)), (counted.get(Number(text(payload))) ?? 0) + 1));
-  let sent = 0;
-  const counting = setInterval(() => other.publish("count", bytes(String((sent += 1)))), 5);
-  const answers: Promise<Uint8Array>[] = [];
-  const ask = (): void => {
-    const answer = on.request("slow", bytes("x"), 4_000);
-    answer.catch(() => {}); // a failure is seen below
-    answers.push(answer);
-  };
-  const asking = setInterval(ask, 100);
-  const homeMs = await home;
-  clearInterval(asking);
-  await sleep(200);
-  clearInterval(counting);
-  await other.flush();
-  const repeated = [...counted.values()].filter((times) => times > 1).length;
-  const missing = sent - counted.size;
-  expect([sent > 100, repeated <= 2, missing <= 4]).toEqual([true, true, true]);
-  expect((await Promise.all(answers)).map(text).every((answer) => answer === "x")).toBe(true);
-  heard = 0;
-  await expect.poll(() => { other.publish("moved", bytes("")); return heard; }, { interval: 20 }).toBeGreaterThan(0);
-  process.stdout.write(`bus: next server after ${tookMs.toFixed(0)} ms, home after ${homeMs.toFixed(0)} ms, ${answers.length} requests on the way, ${missing} of ${sent} messages lost, ${repeated} seen twice\n`);
-});
+    const home = statusOf(on, (status) => status.server === addresses[0]);
+    await startServer(0);
+    const counted = new Map<number, number>();
+    on.subscribe(
+      "count",
+      (payload) =>
+        void counted.set(Number(text(payload)), (counted.get(Number(text(payload))) ?? 0) + 1),
+    );
+    let sent = 0;
+    const counting = setInterval(() => other.publish("count", bytes(String((sent += 1)))), 5);
+    const answers: Promise<Uint8Array>[] = [];
+    const ask = (): void => {
+      const answer = on.request("slow", bytes("x"), 4_000);
+      answer.catch(() => {}); // a failure is seen below
+      answers.push(answer);
+    };
+    const asking = setInterval(ask, 100);
+    const homeMs = await home;
+    clearInterval(asking);
+    await sleep(200);
+    clearInterval(counting);
+    await other.flush();
+    const repeated = [...counted.values()].filter((times) => times > 1).length;
+    const missing = sent - counted.size;
+    expect([sent > 100, repeated <= 2, missing <= 4]).toEqual([true, true, true]);
+    expect((await Promise.all(answers)).map(text).every((answer) => answer === "x")).toBe(true);
+    heard = 0;
+    await expect
+      .poll(
+        () => {
+          other.publish("moved", bytes(""));
+          return heard;
+        },
+        { interval: 20 },
+      )
+      .toBeGreaterThan(0);
+    process.stdout.write(
+      `bus: next server after ${tookMs.toFixed(0)} ms, home after ${homeMs.toFixed(0)} ms, ${answers.length} requests on the way, ${missing} of ${sent} messages lost, ${repeated} seen twice\n`,
+    );
+  },
+);
 
 test("another list of servers: whoever answers and whoever asks moves, and no request is lost or seen twice", async () => {
   const [first = "", second = "", third = ""] = addresses;
@@ -207,14 +273,21 @@ test("another list of servers: whoever answers and whoever asks moves, and no re
     answers.push(answer);
   }, 2);
   await sleep(100);
-  const moved = [statusOf(answering, ({ server }) => server === third), statusOf(asking, ({ server }) => server === second)];
+  const moved = [
+    statusOf(answering, ({ server }) => server === third),
+    statusOf(asking, ({ server }) => server === second),
+  ];
   answering.useServers([third, first]); // one leaves a server that stays in the list, the other one that does not
   asking.useServers([second]);
   await Promise.all(moved);
   await sleep(600);
   clearInterval(ticker);
   expect(await Promise.all(answers)).toEqual(answers.map((_, index) => String(index)));
-  expect([answers.length > 20, heard.size, Math.max(...heard.values())]).toEqual([true, answers.length, 1]);
+  expect([answers.length > 20, heard.size, Math.max(...heard.values())]).toEqual([
+    true,
+    answers.length,
+    1,
+  ]);
 });
 
 test("a server that left the list is kept while no other one answers", async () => {

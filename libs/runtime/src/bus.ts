@@ -4,10 +4,23 @@
  * message may be lost or, rarely, seen twice. Nothing is stored: what is published while no server is reachable is dropped and counted.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Msg, type NatsConnection, type Subscription, createInbox, errors } from "@nats-io/transport-node";
+import {
+  type Msg,
+  type NatsConnection,
+  type Subscription,
+  createInbox,
+  errors,
+} from "@nats-io/transport-node";
 import { QuorateError, assert, reasonOf } from "@quorate/core";
 import { type Link, type LinkOptions, inboxPrefix, openFirst, openLink } from "./bus-link.ts";
-import { KeptAnswers, type Piece, PieceJoiner, cutIntoPieces, decodePiece, fetchPieces } from "./bus-pieces.ts";
+import {
+  KeptAnswers,
+  type Piece,
+  PieceJoiner,
+  cutIntoPieces,
+  decodePiece,
+  fetchPieces,
+} from "./bus-pieces.ts";
 import { deferred } from "./deferred.ts";
 import type { Logger } from "./logger.ts";
 
@@ -145,18 +158,26 @@ class NatsBus implements Bus {
 
   publish(subject: string, payload: Uint8Array): void {
     const link = this.#active;
-    const messages = payload.byteLength > BUS_PAYLOAD_BYTES_MAX ? cutIntoPieces(payload) : [payload];
+    const messages =
+      payload.byteLength > BUS_PAYLOAD_BYTES_MAX ? cutIntoPieces(payload) : [payload];
     for (const message of messages) this.#send(link, subject, message);
   }
 
   subscribe(subject: string, handler: BusHandler): { unsubscribe(): void } {
-    const subscription: BusSubscription = { subject, handler, made: new Map(), joiner: new PieceJoiner(), seen: new Set() };
+    const subscription: BusSubscription = {
+      subject,
+      handler,
+      made: new Map(),
+      joiner: new PieceJoiner(),
+      seen: new Set(),
+    };
     this.#subscriptions.add(subscription);
     if (this.#active !== null) this.#make(subscription, this.#active);
     return {
       unsubscribe: () => {
         this.#subscriptions.delete(subscription);
-        for (const [link, made] of subscription.made) if (!link.connection.isClosed()) made.unsubscribe();
+        for (const [link, made] of subscription.made)
+          if (!link.connection.isClosed()) made.unsubscribe();
         subscription.made.clear();
       },
     };
@@ -167,18 +188,32 @@ class NatsBus implements Bus {
     const first = decodePiece(answer);
     if (first === null) return answer;
     const whole = await fetchPieces(first, (ask) => this.#ask(subject, ask, timeoutMs));
-    if (whole === null) throw new QuorateError("QUORATE_DISCONNECTED", `request on ${subject}: the rest of a large answer is gone`);
+    if (whole === null)
+      throw new QuorateError(
+        "QUORATE_DISCONNECTED",
+        `request on ${subject}: the rest of a large answer is gone`,
+      );
     return whole;
   }
 
   async #ask(subject: string, payload: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
     const link = this.#active;
-    if (link === null) throw new QuorateError("QUORATE_DISCONNECTED", `request on ${subject}: no server is reachable`);
+    if (link === null)
+      throw new QuorateError(
+        "QUORATE_DISCONNECTED",
+        `request on ${subject}: no server is reachable`,
+      );
     link.pendingRequests += 1;
     try {
-      return (await link.connection.request(subject, payload, { timeout: Math.max(1, timeoutMs) })).data;
+      return (await link.connection.request(subject, payload, { timeout: Math.max(1, timeoutMs) }))
+        .data;
     } catch (cause) {
-      if (cause instanceof errors.TimeoutError) throw new QuorateError("QUORATE_TIMEOUT", `request on ${subject}: no answer within ${timeoutMs} ms`, { cause });
+      if (cause instanceof errors.TimeoutError)
+        throw new QuorateError(
+          "QUORATE_TIMEOUT",
+          `request on ${subject}: no answer within ${timeoutMs} ms`,
+          { cause },
+        );
       const reason = cause instanceof errors.NoRespondersError ? "nobody listens" : reasonOf(cause);
       throw new QuorateError("QUORATE_DISCONNECTED", `request on ${subject}: ${reason}`, { cause });
     } finally {
@@ -200,14 +235,17 @@ class NatsBus implements Bus {
 
   async flush(): Promise<void> {
     const link = this.#active;
-    if (link === null) throw new QuorateError("QUORATE_DISCONNECTED", "flush: no server is reachable");
+    if (link === null)
+      throw new QuorateError("QUORATE_DISCONNECTED", "flush: no server is reachable");
     const outcome = await Promise.race([
       link.connection.flush().then(() => "flushed" as const),
       link.lost.then(() => "lost" as const),
       sleep(CLOSE_MS, "late" as const, { ref: false }),
     ]);
-    if (outcome === "lost") throw new QuorateError("QUORATE_DISCONNECTED", "flush: the connection broke");
-    if (outcome === "late") throw new QuorateError("QUORATE_TIMEOUT", `flush: no answer within ${CLOSE_MS} ms`);
+    if (outcome === "lost")
+      throw new QuorateError("QUORATE_DISCONNECTED", "flush: the connection broke");
+    if (outcome === "late")
+      throw new QuorateError("QUORATE_TIMEOUT", `flush: no answer within ${CLOSE_MS} ms`);
   }
 
   async close(): Promise<void> {
@@ -216,7 +254,10 @@ class NatsBus implements Bus {
     if (this.#homeTimer !== null) clearInterval(this.#homeTimer);
     const link = this.#active;
     if (link === null) return;
-    await Promise.race([link.connection.drain().catch(() => undefined), sleep(CLOSE_MS, undefined, { ref: false })]);
+    await Promise.race([
+      link.connection.drain().catch(() => undefined),
+      sleep(CLOSE_MS, undefined, { ref: false }),
+    ]);
     this.#active = null;
     void link.connection.close();
   }
@@ -228,7 +269,8 @@ class NatsBus implements Bus {
     try {
       while (this.#active === null && !this.#stop.signal.aborted) {
         try {
-          const link = (await this.#beginAtHome()) ?? (await openFirst(this.#servers, this.#linkOptions));
+          const link =
+            (await this.#beginAtHome()) ?? (await openFirst(this.#servers, this.#linkOptions));
           if (this.#stop.signal.aborted || this.#active !== null) void link.connection.close();
           else this.#use(link);
         } catch (error) {
@@ -259,7 +301,8 @@ class NatsBus implements Bus {
   }
 
   #use(link: Link): void {
-    for (const subscription of this.#subscriptions) if (!subscription.made.has(link)) this.#make(subscription, link);
+    for (const subscription of this.#subscriptions)
+      if (!subscription.made.has(link)) this.#make(subscription, link);
     this.#active = link;
     this.#warnedAt = -REPEATED_WARNING_MS;
     this.#log.info({ server: link.server, local: this.#isHome(link) }, "bus connected");
@@ -298,7 +341,12 @@ class NatsBus implements Bus {
       if (link.server === away.server && link.user === away.user) return; // it does not know the new login yet
       for (const subscription of this.#subscriptions) this.#make(subscription, link);
       const joined = await this.#joined(link, away);
-      if (joined && this.#active === away && !link.connection.isClosed() && !this.#stop.signal.aborted) {
+      if (
+        joined &&
+        this.#active === away &&
+        !link.connection.isClosed() &&
+        !this.#stop.signal.aborted
+      ) {
         this.#retiring.add(away);
         this.#use(link);
         link = null;
@@ -325,7 +373,11 @@ class NatsBus implements Bus {
     const publisher = setInterval(() => this.#send(home, subject, new Uint8Array()), 50);
     try {
       const gone = Promise.race([home.lost, away.lost]).then(() => false);
-      const joined = await Promise.race([promise, gone, sleep(HOME_PROBE_MS, false, { ref: false })]);
+      const joined = await Promise.race([
+        promise,
+        gone,
+        sleep(HOME_PROBE_MS, false, { ref: false }),
+      ]);
       if (joined) await sleep(HOME_SETTLE_MS);
       return joined;
     } finally {
@@ -359,8 +411,10 @@ class NatsBus implements Bus {
 
   #make(subscription: BusSubscription, link: Link): void {
     const callback = (error: Error | null, message: Msg): void => {
-      if (error !== null) this.#log.error({ error, subject: subscription.subject }, "bus subscription refused");
-      else if (this.#counts(subscription, link, message)) this.#deliver(subscription, link, message);
+      if (error !== null)
+        this.#log.error({ error, subject: subscription.subject }, "bus subscription refused");
+      else if (this.#counts(subscription, link, message))
+        this.#deliver(subscription, link, message);
     };
     subscription.made.set(link, link.connection.subscribe(subscription.subject, { callback }));
   }
@@ -376,7 +430,10 @@ class NatsBus implements Bus {
 
   #deliver(subscription: BusSubscription, link: Link, message: Msg): void {
     const answerTo = message.reply;
-    const reply = answerTo === undefined || answerTo === "" ? null : (payload: Uint8Array): void => this.#answer(link, answerTo, payload);
+    const reply =
+      answerTo === undefined || answerTo === ""
+        ? null
+        : (payload: Uint8Array): void => this.#answer(link, answerTo, payload);
     try {
       const piece = decodePiece(message.data);
       if (piece?.kind === "ask") return this.#answerPiece(piece, reply);
@@ -400,7 +457,11 @@ class NatsBus implements Bus {
   }
 
   #send(link: Link | null, subject: string, payload: Uint8Array): void {
-    if (link === null || link.connection.isClosed() || link.unconfirmedBytes > UNCONFIRMED_BYTES_MAX) {
+    if (
+      link === null ||
+      link.connection.isClosed() ||
+      link.unconfirmedBytes > UNCONFIRMED_BYTES_MAX
+    ) {
       this.#dropped += 1;
       return;
     }

@@ -1,5 +1,14 @@
 /** Where a configuration value came from: a line of the YAML file, or an environment variable. */
-import { type Document, LineCounter, type Pair, type YAMLMap, isMap, isScalar, isSeq, parseDocument } from "yaml";
+import {
+  type Document,
+  LineCounter,
+  type Pair,
+  type YAMLMap,
+  isMap,
+  isScalar,
+  isSeq,
+  parseDocument,
+} from "yaml";
 import { z } from "zod";
 import type { ConfigPath } from "./config-path.ts";
 import type { EnvKind } from "./config-leaves.ts";
@@ -25,12 +34,24 @@ const HARMLESS: ReadonlySet<string> = new Set(["DUPLICATE_KEY", "MULTIPLE_DOCS"]
 export function parseConfigText(source: string, schema: YamlSchema = "core"): ConfigText {
   const text = source.includes("\n") ? source : source.replaceAll("\r", "\n");
   const lines = new LineCounter();
-  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, schema, logLevel: "error" });
-  const problems = [...document.errors, ...document.warnings].map((error) => `${lines.linePos(error.pos[0]).line}: ${error.message}`);
+  const document = parseDocument(text, {
+    lineCounter: lines,
+    prettyErrors: false,
+    schema,
+    logLevel: "error",
+  });
+  const problems = [...document.errors, ...document.warnings].map(
+    (error) => `${lines.linePos(error.pos[0]).line}: ${error.message}`,
+  );
   if (document.errors.length > 0) problems.unshift(...strangeSpaces(text));
   const isYaml = document.errors.every(({ code }) => HARMLESS.has(code));
   const guess = isYaml ? valueOf(document) : guessOf(document);
-  return { value: isYaml ? guess : {}, guess, problems, lineOf: (path) => lineOf(document, lines, path) };
+  return {
+    value: isYaml ? guess : {},
+    guess,
+    problems,
+    lineOf: (path) => lineOf(document, lines, path),
+  };
 }
 
 function valueOf(document: Document): unknown {
@@ -60,7 +81,8 @@ function lineOf(document: Document, lines: LineCounter, path: ConfigPath): numbe
   let offset: number | null = null;
   for (const key of path) {
     if (isMap(node)) {
-      const named = (isKey: (name: string) => boolean): Pair | undefined => (node as YAMLMap).items.find((item) => isScalar(item.key) && isKey(String(item.key.value)));
+      const named = (isKey: (name: string) => boolean): Pair | undefined =>
+        (node as YAMLMap).items.find((item) => isScalar(item.key) && isKey(String(item.key.value)));
       const small = String(key).toLowerCase();
       const pair = named((name) => name === key) ?? named((name) => name.toLowerCase() === small);
       if (pair === undefined || !isScalar(pair.key)) break;
@@ -88,13 +110,22 @@ export function envKeys(schema: z.ZodType): ReadonlyMap<string, EnvKey> {
   return keys;
 }
 
-function collect(schema: z.core.$ZodType, path: readonly string[], keys: Map<string, EnvKey>): void {
+function collect(
+  schema: z.core.$ZodType,
+  path: readonly string[],
+  keys: Map<string, EnvKey>,
+): void {
   const env = z.globalRegistry.get(schema)?.["env"] as EnvKind | undefined;
   if (env !== undefined) {
     keys.set(envName(path), { path, kind: env });
   } else if (schema instanceof z.ZodObject) {
-    for (const [key, child] of Object.entries(schema.shape as Record<string, z.core.$ZodType>)) collect(child, [...path, key], keys);
-  } else if (schema instanceof z.ZodDefault || schema instanceof z.ZodPrefault || schema instanceof z.ZodOptional) {
+    for (const [key, child] of Object.entries(schema.shape as Record<string, z.core.$ZodType>))
+      collect(child, [...path, key], keys);
+  } else if (
+    schema instanceof z.ZodDefault ||
+    schema instanceof z.ZodPrefault ||
+    schema instanceof z.ZodOptional
+  ) {
     collect(schema.def.innerType, path, keys);
   }
 }
@@ -107,7 +138,8 @@ function envName(path: readonly string[]): string {
 export function withValue(root: unknown, path: readonly string[], value: unknown): unknown {
   const [key, ...rest] = path;
   if (key === undefined) return value;
-  if (root !== undefined && root !== null && (typeof root !== "object" || Array.isArray(root))) return root;
+  if (root !== undefined && root !== null && (typeof root !== "object" || Array.isArray(root)))
+    return root;
   const copy: Record<string, unknown> = { ...(root as Record<string, unknown> | null | undefined) };
   copy[key] = withValue(copy[key], rest, value);
   return copy;

@@ -1,4 +1,12 @@
-import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
@@ -11,7 +19,11 @@ test("writeDurable replaces the whole content, sets the mode and leaves nothing 
   const path = join(dir, "state");
   await writeDurable(path, "a long first content\n");
   await writeDurable(path, "second", 0o600);
-  expect([readFileSync(path, "utf8"), statSync(path).mode & 0o777, readdirSync(dir)]).toEqual(["second", 0o600, ["state"]]);
+  expect([readFileSync(path, "utf8"), statSync(path).mode & 0o777, readdirSync(dir)]).toEqual([
+    "second",
+    0o600,
+    ["state"],
+  ]);
 });
 
 test("a write that fails keeps the old content and leaves nothing beside it", async () => {
@@ -25,7 +37,9 @@ test("a write that fails keeps the old content and leaves nothing beside it", as
 
 test("many writers at once leave one of their contents, whole", async () => {
   const path = join(dir, "race");
-  await Promise.all(Array.from({ length: 20 }, (_, i) => writeDurable(path, String(i).repeat(10_000))));
+  await Promise.all(
+    Array.from({ length: 20 }, (_, i) => writeDurable(path, String(i).repeat(10_000))),
+  );
   expect(readFileSync(path, "utf8")).toMatch(/^(\d+?)\1*$/);
   expect(readdirSync(dir).toSorted()).toEqual(["race", "state"]);
 });

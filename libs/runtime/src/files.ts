@@ -14,7 +14,8 @@ export async function readText(path: string): Promise<string> {
   try {
     return await readFile(path, "utf8");
   } catch (error) {
-    if (isErrno(error, "ENOENT")) throw new QuorateError("QUORATE_NOT_FOUND", `${path}: no such file`, { cause: error });
+    if (isErrno(error, "ENOENT"))
+      throw new QuorateError("QUORATE_NOT_FOUND", `${path}: no such file`, { cause: error });
     throw error;
   }
 }
@@ -23,7 +24,11 @@ export async function readText(path: string): Promise<string> {
  * Replaces a file so that after a power cut either the old or the new content is there, whole: written beside it, fsynced,
  * renamed, directory fsynced. `mode` is that of the new file.
  */
-export async function writeDurable(path: string, text: string | Uint8Array, mode = 0o640): Promise<void> {
+export async function writeDurable(
+  path: string,
+  text: string | Uint8Array,
+  mode = 0o640,
+): Promise<void> {
   const temporary = `${path}.${randomBytes(6).toString("hex")}.tmp`;
   try {
     const file = await open(temporary, "wx", mode);

@@ -5,17 +5,42 @@ import { QuorateError } from "@quorate/core";
 import { afterAll, expect, test } from "vitest";
 import { SECRET_KEYS, createLogger } from "./logger.ts";
 
-function logged(level?: string): { lines: () => Record<string, unknown>[]; log: ReturnType<typeof createLogger> } {
+function logged(level?: string): {
+  lines: () => Record<string, unknown>[];
+  log: ReturnType<typeof createLogger>;
+} {
   let text = "";
-  const log = createLogger({ service: "executor", node: "node1", ...(level === undefined ? {} : { level }), destination: { write: (line) => void (text += line) } });
-  return { log, lines: () => text.trim().split("\n").filter(Boolean).map((line) => JSON.parse(line) as Record<string, unknown>) };
+  const log = createLogger({
+    service: "executor",
+    node: "node1",
+    ...(level === undefined ? {} : { level }),
+    destination: { write: (line) => void (text += line) },
+  });
+  return {
+    log,
+    lines: () =>
+      text
+        .trim()
+        .split("\n")
+        .filter(Boolean)
+        .map((line) => JSON.parse(line) as Record<string, unknown>),
+  };
 }
 
 test("a line carries service, node, level and message; children add fields; the level holds back", () => {
   const { log, lines } = logged();
   log.child({ resource: "fs1" }).info({ rc: 7 }, "monitored");
   log.debug({}, "hidden");
-  expect(lines()).toEqual([expect.objectContaining({ level: "info", service: "executor", node: "node1", resource: "fs1", rc: 7, message: "monitored" })]);
+  expect(lines()).toEqual([
+    expect.objectContaining({
+      level: "info",
+      service: "executor",
+      node: "node1",
+      resource: "fs1",
+      rc: 7,
+      message: "monitored",
+    }),
+  ]);
 });
 
 /** JSON.parse takes the last of two keys in silence, so the text is looked at. */
@@ -42,13 +67,29 @@ test("no line has a name twice: a binding keeps it, a field is about something e
 
 test("errors are written with code, details and cause", () => {
   const { log, lines } = logged();
-  log.error({ error: new QuorateError("QUORATE_TIMEOUT", "slow", { details: { ms: 5 }, cause: new Error("socket") }) }, "failed");
-  expect(lines()[0]?.["error"]).toMatchObject({ code: "QUORATE_TIMEOUT", message: "slow", details: { ms: 5 }, cause: { message: "socket" } });
+  log.error(
+    {
+      error: new QuorateError("QUORATE_TIMEOUT", "slow", {
+        details: { ms: 5 },
+        cause: new Error("socket"),
+      }),
+    },
+    "failed",
+  );
+  expect(lines()[0]?.["error"]).toMatchObject({
+    code: "QUORATE_TIMEOUT",
+    message: "slow",
+    details: { ms: 5 },
+    cause: { message: "socket" },
+  });
 });
 
 test.each(SECRET_KEYS)("%s is redacted at every depth", (key) => {
   const { log, lines } = logged();
-  log.info({ [key]: "geheim", a: { [key]: "geheim", b: { [key]: "geheim", c: { [key]: "geheim" } } } }, "x");
+  log.info(
+    { [key]: "geheim", a: { [key]: "geheim", b: { [key]: "geheim", c: { [key]: "geheim" } } } },
+    "x",
+  );
   log.child({ [key]: "geheim" }).info({}, "y");
   expect(JSON.stringify(lines())).not.toContain("geheim");
   expect(lines()).toHaveLength(2);
@@ -62,7 +103,11 @@ afterAll(() => {
 function program(script: string): ChildProcessByStdio<null, Readable, Readable> {
   const text = `import { createLogger } from ${JSON.stringify(new URL("logger.ts", import.meta.url).href)};
     const log = createLogger({ service: "t", node: "n" }); ${script}`;
-  const child = spawn(process.execPath, ["--conditions=@quorate/source", "--input-type=module", "-e", text], { cwd: import.meta.dirname, stdio: ["ignore", "pipe", "pipe"] });
+  const child = spawn(
+    process.execPath,
+    ["--conditions=@quorate/source", "--input-type=module", "-e", text],
+    { cwd: import.meta.dirname, stdio: ["ignore", "pipe", "pipe"] },
+  );
   children.push(child);
   return child;
 }
@@ -76,8 +121,13 @@ test.each([
   let out = "";
   child.stdout.on("data", (chunk: Buffer) => void (out += chunk.toString()));
   await once(child, "close");
-  const lines = out.trim().split("\n").map((line) => (JSON.parse(line) as { message: string }).message);
-  expect(lines).toEqual(Array.from({ length: end.includes("fatal") ? 2_001 : 2_000 }, (_, i) => `line ${i}`));
+  const lines = out
+    .trim()
+    .split("\n")
+    .map((line) => (JSON.parse(line) as { message: string }).message);
+  expect(lines).toEqual(
+    Array.from({ length: end.includes("fatal") ? 2_001 : 2_000 }, (_, i) => `line ${i}`),
+  );
 });
 
 test("a reader that stalls stops neither the event loop nor fills memory", async () => {

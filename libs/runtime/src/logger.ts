@@ -24,18 +24,46 @@ export interface LogDestination {
 
 /** Key names whose values never reach a log, at any depth down to three levels. */
 export const SECRET_KEYS: readonly string[] = [
-  "password", "passwd", "passwd_script", "passwordFile", "pass", "pwd", "secret", "secretFile", "key", "keyFile", "token",
-  "community", "privKey", "authKey", "priv_key", "auth_key", "authorization", "hmac", "snmp_priv_passwd", "snmp_auth_passwd",
+  "password",
+  "passwd",
+  "passwd_script",
+  "passwordFile",
+  "pass",
+  "pwd",
+  "secret",
+  "secretFile",
+  "key",
+  "keyFile",
+  "token",
+  "community",
+  "privKey",
+  "authKey",
+  "priv_key",
+  "auth_key",
+  "authorization",
+  "hmac",
+  "snmp_priv_passwd",
+  "snmp_auth_passwd",
 ];
 
 const WAITING_BYTES_MAX = 4 * 1_048_576;
-const REDACTED_PATHS = SECRET_KEYS.flatMap((key) => [key, `*.${key}`, `*.*.${key}`, `*.*.*.${key}`]);
+const REDACTED_PATHS = SECRET_KEYS.flatMap((key) => [
+  key,
+  `*.${key}`,
+  `*.*.${key}`,
+  `*.*.*.${key}`,
+]);
 
 /**
  * A logger whose every line carries `service` and `node`, and no name twice. Errors are given under `error` (or `err`) and are written with
  * stack, code and cause. `level` defaults to "info".
  */
-export function createLogger(options: { service: string; node: string; level?: string; destination?: LogDestination }): ServiceLogger {
+export function createLogger(options: {
+  service: string;
+  node: string;
+  level?: string;
+  destination?: LogDestination;
+}): ServiceLogger {
   const threshold = { level: options.level ?? "info" };
   const settings = {
     level: "trace", // what is written is decided below, for all children at once

@@ -4,7 +4,9 @@ import { runProcess } from "./spawn.ts";
 const TIMEOUT_MS = 500;
 
 /** Where there is no systemd, or no answer in time: false. `path`: where `systemctl` is looked for. */
-export async function isMachineStopping(path: string | undefined = process.env["PATH"]): Promise<boolean> {
+export async function isMachineStopping(
+  path: string | undefined = process.env["PATH"],
+): Promise<boolean> {
   const { result } = runProcess({
     command: "systemctl",
     args: ["is-system-running"],

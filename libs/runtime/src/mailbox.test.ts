@@ -33,19 +33,31 @@ test("a full box refuses, and takes again when there is room", async () => {
 
 test.each([
   { name: "rejects", fail: () => Promise.reject(new Error("broken")) },
-  { name: "throws", fail: (): Promise<void> => { throw new Error("broken"); } },
-])("a handler that $name stops the box, is reported once, and later messages are dropped", async ({ fail }) => {
-  const crashes: unknown[] = [];
-  const handled: string[] = [];
-  const box = new Mailbox<string>(async (message) => {
-    handled.push(message);
-    if (message === "bad") await fail();
-  }, 10, (error) => crashes.push(error));
-  for (const message of ["good", "bad", "never"]) box.post(message);
-  await box.idle();
-  box.post("late");
-  await box.idle();
-  expect(handled).toEqual(["good", "bad"]);
-  expect(crashes).toEqual([new Error("broken")]);
-  expect(box.size).toBe(0);
-});
+  {
+    name: "throws",
+    fail: (): Promise<void> => {
+      throw new Error("broken");
+    },
+  },
+])(
+  "a handler that $name stops the box, is reported once, and later messages are dropped",
+  async ({ fail }) => {
+    const crashes: unknown[] = [];
+    const handled: string[] = [];
+    const box = new Mailbox<string>(
+      async (message) => {
+        handled.push(message);
+        if (message === "bad") await fail();
+      },
+      10,
+      (error) => crashes.push(error),
+    );
+    for (const message of ["good", "bad", "never"]) box.post(message);
+    await box.idle();
+    box.post("late");
+    await box.idle();
+    expect(handled).toEqual(["good", "bad"]);
+    expect(crashes).toEqual([new Error("broken")]);
+    expect(box.size).toBe(0);
+  },
+);

@@ -19,7 +19,11 @@ export class Mailbox<M> {
   #dead = false;
   #tail: Promise<void> = Promise.resolve();
 
-  constructor(handle: (message: M) => Promise<void> | void, limit: number, onCrash: (error: unknown) => void = crash) {
+  constructor(
+    handle: (message: M) => Promise<void> | void,
+    limit: number,
+    onCrash: (error: unknown) => void = crash,
+  ) {
     assert(Number.isInteger(limit) && limit > 0, `mailbox limit ${limit}`);
     this.#handle = handle;
     this.#limit = limit;
@@ -37,7 +41,8 @@ export class Mailbox<M> {
    */
   post(message: M): void {
     if (this.#dead) return;
-    if (this.#waiting >= this.#limit) throw new QuorateError("QUORATE_OVERLOADED", `${this.#waiting} messages wait`);
+    if (this.#waiting >= this.#limit)
+      throw new QuorateError("QUORATE_OVERLOADED", `${this.#waiting} messages wait`);
     this.#waiting += 1;
     this.#tail = this.#tail.then(() => this.#deliver(message));
   }

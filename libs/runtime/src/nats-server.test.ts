@@ -7,10 +7,22 @@ import { type Bus, connectBus } from "./bus.ts";
 import { freePorts } from "../../../deploy/peers/free-ports.ts";
 import { type Logger, silentLogger } from "./logger.ts";
 import { type NatsRole, type NatsServerOptions, natsServerConfig } from "@quorate/setup";
-import { type NatsServerHandle, findNatsServer, startNatsServer } from "../../../deploy/peers/nats-server.ts";
+import {
+  type NatsServerHandle,
+  findNatsServer,
+  startNatsServer,
+} from "../../../deploy/peers/nats-server.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "quorate-nats-"));
-const ROLES: readonly NatsRole[] = ["membership", "policy-engine", "executor", "fencing-gateway", "notifier", "node", "observer"];
+const ROLES: readonly NatsRole[] = [
+  "membership",
+  "policy-engine",
+  "executor",
+  "fencing-gateway",
+  "notifier",
+  "node",
+  "observer",
+];
 const users = ROLES.map((role) => ({ name: role, password: `pw "of" ${role}`, role }));
 let binary = "";
 let port = 0;
@@ -19,13 +31,23 @@ const open: Bus[] = [];
 const empty = new Uint8Array();
 
 const options = (more: Partial<NatsServerOptions> = {}): NatsServerOptions => ({
-  name: "node1", cluster: "t", listen: "127.0.0.1:4222", clusterListen: "127.0.0.1:6222", routes: ["127.0.0.1:6222", "127.0.0.1:6223"], storeDir: join(dir, "js"), ...more,
+  name: "node1",
+  cluster: "t",
+  listen: "127.0.0.1:4222",
+  clusterListen: "127.0.0.1:6222",
+  routes: ["127.0.0.1:6222", "127.0.0.1:6223"],
+  storeDir: join(dir, "js"),
+  ...more,
 });
 
 beforeAll(async () => {
   binary = await findNatsServer(join(dir, "cache"));
   [port = 0] = await freePorts(1);
-  server = await startNatsServer({ ...options({ listen: `127.0.0.1:${port}`, clusterListen: null, users }), binary, dir: join(dir, "run") });
+  server = await startNatsServer({
+    ...options({ listen: `127.0.0.1:${port}`, clusterListen: null, users }),
+    binary,
+    dir: join(dir, "run"),
+  });
 });
 afterEach(async () => {
   for (const bus of open.splice(0)) await bus.close();
@@ -38,7 +60,11 @@ afterAll(async () => {
 test("nats-server accepts the text with every block, and our own route is left out", () => {
   const routeUser = { user: "route", password: "p@ss/w:ord" };
   const text = natsServerConfig(options({ users, routeUser }));
-  expect([text.includes("6222\"\n  authorization"), text.includes("p%40ss%2Fw%3Aord@127.0.0.1:6223"), text.includes("@127.0.0.1:6222")]).toEqual([true, true, false]);
+  expect([
+    text.includes('6222"\n  authorization'),
+    text.includes("p%40ss%2Fw%3Aord@127.0.0.1:6223"),
+    text.includes("@127.0.0.1:6222"),
+  ]).toEqual([true, true, false]);
   const file = join(dir, "check.conf");
   writeFileSync(file, text);
   expect(() => execFileSync(binary, ["-t", "-c", file], { stdio: "pipe" })).not.toThrow();
@@ -48,7 +74,11 @@ test("the file with the passwords is for its owner alone", () => {
   expect(statSync(join(dir, "run", "nats-server.conf")).mode & 0o777).toBe(0o600);
 });
 
-async function login(role: NatsRole, password = `pw "of" ${role}`, log: Logger = silentLogger): Promise<Bus> {
+async function login(
+  role: NatsRole,
+  password = `pw "of" ${role}`,
+  log: Logger = silentLogger,
+): Promise<Bus> {
   const bus = await connectBus({ servers: [server.url], name: role, user: role, password, log });
   open.push(bus);
   return bus;
@@ -78,7 +108,12 @@ test.each<{ from: NatsRole; to: NatsRole; subject: string; want: boolean }>([
   { from: "executor", to: "membership", subject: "quorate.t.beat", want: false },
   { from: "policy-engine", to: "policy-engine", subject: "quorate.t.raft.node2", want: true },
   { from: "notifier", to: "policy-engine", subject: "quorate.t.raft.node2", want: false },
-  { from: "policy-engine", to: "executor", subject: "quorate.t.executor.node.with.dots", want: true },
+  {
+    from: "policy-engine",
+    to: "executor",
+    subject: "quorate.t.executor.node.with.dots",
+    want: true,
+  },
   { from: "executor", to: "policy-engine", subject: "quorate.t.policy.node1", want: true },
   { from: "executor", to: "fencing-gateway", subject: "quorate.t.fencing.node1", want: false },
   { from: "notifier", to: "observer", subject: "quorate.t.events.node.lost", want: true },
@@ -92,28 +127,47 @@ test.each<{ from: NatsRole; to: NatsRole; subject: string; want: boolean }>([
 });
 
 test("requests work within the permissions, and one user cannot hear another's replies", async () => {
-  const [engine, executor, notifier] = [await connected("policy-engine"), await connected("executor"), await connected("notifier")];
+  const [engine, executor, notifier] = [
+    await connected("policy-engine"),
+    await connected("executor"),
+    await connected("notifier"),
+  ];
   executor.subscribe("quorate.t.executor.node1", (payload, { reply }) => reply?.(payload));
   let overheard = 0;
   notifier.subscribe("_INBOX.>", () => void (overheard += 1));
   await executor.flush();
-  expect(Buffer.from(await engine.request("quorate.t.executor.node1", Buffer.from("run"), 1_000)).toString()).toBe("run");
+  expect(
+    Buffer.from(
+      await engine.request("quorate.t.executor.node1", Buffer.from("run"), 1_000),
+    ).toString(),
+  ).toBe("run");
   await notifier.flush();
   expect(overheard).toBe(0);
 });
 
 test("a wrong password never connects, keeps trying, and the log says why without the password", async () => {
   const warnings: string[] = [];
-  const log: Logger = { ...silentLogger, warn: (fields, message) => void warnings.push(JSON.stringify([fields, message])), info: () => {}, error: () => {}, debug: () => {} };
+  const log: Logger = {
+    ...silentLogger,
+    warn: (fields, message) => void warnings.push(JSON.stringify([fields, message])),
+    info: () => {},
+    error: () => {},
+    debug: () => {},
+  };
   const bus = await login("executor", "wrong-geheim", log);
   await expect.poll(() => warnings.length).toBe(1);
-  expect([bus.connected(), /authorization violation/i.test(warnings.join()), warnings.join().includes("geheim")]).toEqual([false, true, false]);
+  expect([
+    bus.connected(),
+    /authorization violation/i.test(warnings.join()),
+    warnings.join().includes("geheim"),
+  ]).toEqual([false, true, false]);
 });
 
 test("a server that cannot start, even where another one answers, is reported with the end of its log", async () => {
   const taken = options({ listen: `127.0.0.1:${port}`, clusterListen: null, jetStream: false });
   await expect(startNatsServer({ ...taken, binary, dir: join(dir, "bad") })).rejects.toMatchObject({
-    code: "QUORATE_SPAWN_FAILED", message: expect.stringContaining("address already in use"),
+    code: "QUORATE_SPAWN_FAILED",
+    message: expect.stringContaining("address already in use"),
   });
 });
 
@@ -124,13 +178,22 @@ test("an old or broken nats-server is passed over, a good one taken; what cannot
     writeFileSync(join(made, "nats-server"), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
     return made;
   };
-  const [old, broken, good] = [place("old", "echo nats-server: v2.8.4"), place("broken", "exit 1"), place("good", "echo nats-server: v3.0.0")];
-  expect(await findNatsServer(join(dir, "nowhere"), [dir, old, broken, good])).toBe(join(good, "nats-server"));
+  const [old, broken, good] = [
+    place("old", "echo nats-server: v2.8.4"),
+    place("broken", "exit 1"),
+    place("good", "echo nats-server: v3.0.0"),
+  ];
+  expect(await findNatsServer(join(dir, "nowhere"), [dir, old, broken, good])).toBe(
+    join(good, "nats-server"),
+  );
   const path = process.env["PATH"];
   process.env["PATH"] = old; // no apt-get there
   try {
     await expect(findNatsServer(join(dir, "nowhere"), [old, broken])).rejects.toMatchObject({
-      code: "QUORATE_NOT_FOUND", message: expect.stringMatching(/^nats-server 2\.9 or later is not on PATH .*apt-get ENOENT.*apt install/),
+      code: "QUORATE_NOT_FOUND",
+      message: expect.stringMatching(
+        /^nats-server 2\.9 or later is not on PATH .*apt-get ENOENT.*apt install/,
+      ),
     });
   } finally {
     process.env["PATH"] = path;

@@ -20,7 +20,13 @@ function readStat(pid: number | string): ProcessStat | null {
   const fields = text.slice(text.lastIndexOf(")") + 2).split(" ");
   const [state, , group, session] = fields;
   const startTime = fields[19];
-  if (state === undefined || group === undefined || session === undefined || startTime === undefined) return null;
+  if (
+    state === undefined ||
+    group === undefined ||
+    session === undefined ||
+    startTime === undefined
+  )
+    return null;
   return { state, group: Number(group), session: Number(session), startTime };
 }
 
@@ -55,6 +61,10 @@ export function killGroup(pgid: number): void {
   try {
     process.kill(-pgid, "SIGKILL");
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== "ESRCH" && (error as NodeJS.ErrnoException).code !== "EPERM") throw error;
+    if (
+      (error as NodeJS.ErrnoException).code !== "ESRCH" &&
+      (error as NodeJS.ErrnoException).code !== "EPERM"
+    )
+      throw error;
   }
 }

@@ -3,8 +3,17 @@ import { chmodSync, readFileSync, rmSync } from "node:fs";
 import { connect as dial } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import {
-  Metadata, Server, ServerCredentials, type ServerUnaryCall, type ServerWritableStream, type ServiceDefinition,
-  type UntypedServiceImplementation, type handleServerStreamingCall, type handleUnaryCall, logVerbosity, setLogVerbosity,
+  Metadata,
+  Server,
+  ServerCredentials,
+  type ServerUnaryCall,
+  type ServerWritableStream,
+  type ServiceDefinition,
+  type UntypedServiceImplementation,
+  type handleServerStreamingCall,
+  type handleUnaryCall,
+  logVerbosity,
+  setLogVerbosity,
 } from "@grpc/grpc-js";
 import { AssertionError, QuorateError, isQuorateError } from "@quorate/core";
 import type { TlsFiles } from "./bus-link.ts";
@@ -56,7 +65,8 @@ export async function serveRpc(options: RpcServerOptions): Promise<RpcServer> {
   const { guard, mode = SOCKET_MODE } = options;
   const guarded = guard === undefined ? null : guardServices(options.services, guard);
   const { services } = guarded ?? options;
-  for (const { definition, implementation } of services) server.addService(definition, implementation);
+  for (const { definition, implementation } of services)
+    server.addService(definition, implementation);
   const bound: string[] = [];
   const close = async (deadlineMs: number): Promise<void> => {
     const stop = new AbortController();
@@ -64,10 +74,12 @@ export async function serveRpc(options: RpcServerOptions): Promise<RpcServer> {
     await Promise.race([graceful, sleep(deadlineMs, undefined, { signal: stop.signal })]);
     stop.abort();
     server.forceShutdown();
-    for (const address of bound) if (address.startsWith("unix:")) rmSync(socketPath(address), { force: true });
+    for (const address of bound)
+      if (address.startsWith("unix:")) rmSync(socketPath(address), { force: true });
   };
   try {
-    for (const address of options.addresses) bound.push(await bind(server, address, { tls: options.tls, mode }));
+    for (const address of options.addresses)
+      bound.push(await bind(server, address, { tls: options.tls, mode }));
   } catch (error) {
     await close(0);
     throw error;
@@ -80,10 +92,15 @@ function socketPath(address: string): string {
   return address.slice("unix:".length);
 }
 
-async function bind(server: Server, address: string, { tls, mode }: { tls: TlsFiles | undefined; mode: number }): Promise<string> {
+async function bind(
+  server: Server,
+  address: string,
+  { tls, mode }: { tls: TlsFiles | undefined; mode: number },
+): Promise<string> {
   const unix = address.startsWith("unix:");
   if (unix) await removeStaleSocket(socketPath(address));
-  const credentials = unix || tls === undefined ? ServerCredentials.createInsecure() : mutualTls(tls);
+  const credentials =
+    unix || tls === undefined ? ServerCredentials.createInsecure() : mutualTls(tls);
   const { promise, resolve, reject } = deferred<number>();
   server.bindAsync(address, credentials, (error, port) => {
     if (error === null) resolve(port);
@@ -96,18 +113,27 @@ async function bind(server: Server, address: string, { tls, mode }: { tls: TlsFi
 
 function bindError(address: string, cause: Error): QuorateError {
   if (!cause.message.includes("EADDRINUSE")) {
-    return new QuorateError("QUORATE_CONFIG_INVALID", `rpc ${address}: ${cause.message}`, { cause });
+    return new QuorateError("QUORATE_CONFIG_INVALID", `rpc ${address}: ${cause.message}`, {
+      cause,
+    });
   }
   const message = `rpc ${address}: another process listens on this address`;
   return new QuorateError("QUORATE_EXISTS", message, { cause, details: { address } });
 }
 
 function mutualTls(tls: TlsFiles): ServerCredentials {
-  return ServerCredentials.createSsl(readFileSync(tls.caFile), [{ cert_chain: readFileSync(tls.certFile), private_key: readFileSync(tls.keyFile) }], true);
+  return ServerCredentials.createSsl(
+    readFileSync(tls.caFile),
+    [{ cert_chain: readFileSync(tls.certFile), private_key: readFileSync(tls.keyFile) }],
+    true,
+  );
 }
 
 export async function removeStaleSocket(path: string): Promise<void> {
-  if (await socketAnswers(path)) throw new QuorateError("QUORATE_EXISTS", `${path}: another process serves this socket`, { details: { path } });
+  if (await socketAnswers(path))
+    throw new QuorateError("QUORATE_EXISTS", `${path}: another process serves this socket`, {
+      details: { path },
+    });
   rmSync(path, { force: true });
 }
 
@@ -128,7 +154,10 @@ export async function socketAnswers(path: string): Promise<boolean> {
  * A unary implementation from an async function. QuorateErrors reach the client as they are; other errors are logged and become INTERNAL;
  * a failed assertion ends the process.
  */
-export function rpcHandler<Req, Res>(handle: (request: Req, call: ServerUnaryCall<Req, Res>) => Promise<Res> | Res, log?: Logger): handleUnaryCall<Req, Res> {
+export function rpcHandler<Req, Res>(
+  handle: (request: Req, call: ServerUnaryCall<Req, Res>) => Promise<Res> | Res,
+  log?: Logger,
+): handleUnaryCall<Req, Res> {
   return (call, callback) => {
     const answer = async (): Promise<void> => {
       let response: Res;
@@ -162,7 +191,11 @@ export interface RpcStream<Res> {
 
 /** A server-streaming implementation. `open` runs once per reader; an error it throws ends the stream. */
 export function rpcStreamHandler<Req, Res>(
-  open: (request: Req, stream: RpcStream<Res>, call: ServerWritableStream<Req, Res>) => Promise<void> | void,
+  open: (
+    request: Req,
+    stream: RpcStream<Res>,
+    call: ServerWritableStream<Req, Res>,
+  ) => Promise<void> | void,
   options: { log?: Logger; backlogMax?: number } = {},
 ): handleServerStreamingCall<Req, Res> {
   return (call) => {
@@ -176,7 +209,10 @@ export function rpcStreamHandler<Req, Res>(
   };
 }
 
-function openSendingEnd<Req, Res>(call: ServerWritableStream<Req, Res>, backlogMax: number): RpcStream<Res> & { fail(error: unknown): void } {
+function openSendingEnd<Req, Res>(
+  call: ServerWritableStream<Req, Res>,
+  backlogMax: number,
+): RpcStream<Res> & { fail(error: unknown): void } {
   let over = false;
   const handlers: (() => void)[] = [];
   const finish = (): void => {

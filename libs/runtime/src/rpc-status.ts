@@ -24,7 +24,11 @@ export function statusOf(error: unknown): Partial<StatusObject> {
   const metadata = new Metadata();
   metadata.set(CODE_KEY, error.code);
   metadata.set(DETAILS_KEY, Buffer.from(JSON.stringify(error.details)));
-  return { code: status[QUORATE_ERRORS[error.code].grpc], details: fitting(error.message), metadata };
+  return {
+    code: status[QUORATE_ERRORS[error.code].grpc],
+    details: fitting(error.message),
+    metadata,
+  };
 }
 
 /** gRPC sends what is not printable ASCII as three characters a byte. */
@@ -35,7 +39,9 @@ function fitting(text: string): string {
     sent += byte >= 0x20 && byte <= 0x7e && byte !== 0x25 ? 1 : 3;
     return sent > TEXT_BYTES_MAX;
   });
-  return end < 0 ? text : `${bytes.toString("utf8", 0, end).replace(/\uFFFD$/, "")} … (cut: it has ${bytes.length} bytes)`;
+  return end < 0
+    ? text
+    : `${bytes.toString("utf8", 0, end).replace(/\uFFFD$/, "")} … (cut: it has ${bytes.length} bytes)`;
 }
 
 /**
@@ -45,9 +51,14 @@ function fitting(text: string): string {
  */
 export function quorateErrorOf(error: unknown, name: string): QuorateError {
   if (isQuorateError(error)) return error;
-  if (!isServiceError(error)) return new QuorateError("QUORATE_WIRE_INVALID", `${name}: ${String(error)}`, { cause: error });
+  if (!isServiceError(error))
+    return new QuorateError("QUORATE_WIRE_INVALID", `${name}: ${String(error)}`, { cause: error });
   const [code] = error.metadata?.get(CODE_KEY) ?? [];
-  if (typeof code === "string" && isCode(code)) return new QuorateError(code, error.details, { details: detailsOf(error.metadata), cause: error });
+  if (typeof code === "string" && isCode(code))
+    return new QuorateError(code, error.details, {
+      details: detailsOf(error.metadata),
+      cause: error,
+    });
   const mapped = isCutOff(error)
     ? "QUORATE_DISCONNECTED"
     : (CODE_OF_STATUS[error.code] ?? "QUORATE_WIRE_INVALID");
@@ -57,7 +68,8 @@ export function quorateErrorOf(error: unknown, name: string): QuorateError {
 /** gRPC adds to a time-out where the time went, and to a lost connection several frames of its own. */
 function reasonOf({ code, details }: ServiceError): string {
   const seconds = /^Deadline exceeded after ([\d.]+)s/.exec(details)?.[1];
-  if (code === status.DEADLINE_EXCEEDED) return `no answer${seconds === undefined ? " in time" : ` within ${Number(Number(seconds).toFixed(1))} s`}`;
+  if (code === status.DEADLINE_EXCEEDED)
+    return `no answer${seconds === undefined ? " in time" : ` within ${Number(Number(seconds).toFixed(1))} s`}`;
   const [, connecting] = /Last error: (?:Error: )?(.*?)\.? Resolution note:/s.exec(details) ?? [];
   if (connecting !== undefined) return `no connection: ${connecting}`;
   return `${status[code] ?? code}: ${details}`;
@@ -69,7 +81,12 @@ function isCutOff({ code, details }: ServiceError): boolean {
 }
 
 function isServiceError(error: unknown): error is ServiceError {
-  return error instanceof Error && "code" in error && typeof error.code === "number" && "details" in error;
+  return (
+    error instanceof Error &&
+    "code" in error &&
+    typeof error.code === "number" &&
+    "details" in error
+  );
 }
 
 function isCode(text: string): text is QuorateErrorCode {
@@ -81,7 +98,11 @@ function detailsOf(metadata: Metadata): Record<string, string | number> {
   try {
     const parsed: unknown = JSON.parse(String(raw));
     if (typeof parsed !== "object" || parsed === null) return {};
-    return Object.fromEntries(Object.entries(parsed).filter(([, value]) => typeof value === "string" || typeof value === "number"));
+    return Object.fromEntries(
+      Object.entries(parsed).filter(
+        ([, value]) => typeof value === "string" || typeof value === "number",
+      ),
+    );
   } catch {
     return {}; // details are only for people
   }

@@ -15,8 +15,14 @@ test("a packet opens with the key it was sealed with, and gives the body", () =>
 });
 
 test.each([
-  { name: "another key", spoil: (packet: Uint8Array) => createPacketSeal("fedcba9876543210").seal(packet.subarray(32)) },
-  { name: "a changed body", spoil: (packet: Uint8Array) => packet.with(40 % packet.length, packet[40 % packet.length]! ^ 1) },
+  {
+    name: "another key",
+    spoil: (packet: Uint8Array) => createPacketSeal("fedcba9876543210").seal(packet.subarray(32)),
+  },
+  {
+    name: "a changed body",
+    spoil: (packet: Uint8Array) => packet.with(40 % packet.length, packet[40 % packet.length]! ^ 1),
+  },
   { name: "a changed seal", spoil: (packet: Uint8Array) => packet.with(0, packet[0]! ^ 1) },
   { name: "a packet that is too short", spoil: (packet: Uint8Array) => packet.subarray(0, 31) },
   { name: "nothing", spoil: () => new Uint8Array() },
@@ -27,14 +33,21 @@ test.each([
 
 test.each([
   { name: "15 bytes", text: "fifteen bytes!!\n", want: /keyFile .*at least 16 bytes, it has 15/ },
-  { name: "not text", text: Buffer.from([0xff, 0xfe, 0x00, 0x80, ...Buffer.alloc(32, 7)]), want: /must be text/ },
+  {
+    name: "not text",
+    text: Buffer.from([0xff, 0xfe, 0x00, 0x80, ...Buffer.alloc(32, 7)]),
+    want: /must be text/,
+  },
   { name: "no file", text: null, want: /keyFile .*cannot be read/ },
 ])("the key file is refused in words: $name", async ({ text, want }) => {
   const path = join(dir, "key");
   rmSync(path, { force: true });
   if (text !== null) writeFileSync(path, text);
   const error = await readKey(path).catch((each: unknown) => each);
-  expect(error).toMatchObject({ code: "QUORATE_CONFIG_INVALID", message: expect.stringMatching(want) });
+  expect(error).toMatchObject({
+    code: "QUORATE_CONFIG_INVALID",
+    message: expect.stringMatching(want),
+  });
   if (typeof text === "string") expect(String(error)).not.toContain(text.trim());
 });
 

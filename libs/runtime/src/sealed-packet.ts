@@ -15,10 +15,17 @@ export interface PacketSeal {
 
 /** @throws QuorateError QUORATE_CONFIG_INVALID when the key is not text or shorter than 16 bytes. Never shows the key. */
 export function createPacketSeal(key: string): PacketSeal {
-  if (key.includes("\uFFFD")) throw new QuorateError("QUORATE_CONFIG_INVALID", "the cluster key must be text (for example hexadecimal). Make one with: openssl rand -hex 32");
+  if (key.includes("\uFFFD"))
+    throw new QuorateError(
+      "QUORATE_CONFIG_INVALID",
+      "the cluster key must be text (for example hexadecimal). Make one with: openssl rand -hex 32",
+    );
   const bytes = Buffer.byteLength(key);
   if (bytes < KEY_BYTES_MIN) {
-    throw new QuorateError("QUORATE_CONFIG_INVALID", `the cluster key must have at least ${KEY_BYTES_MIN} bytes, it has ${bytes}. Make one with: openssl rand -hex 32`);
+    throw new QuorateError(
+      "QUORATE_CONFIG_INVALID",
+      `the cluster key must have at least ${KEY_BYTES_MIN} bytes, it has ${bytes}. Make one with: openssl rand -hex 32`,
+    );
   }
   const sealOf = (body: Uint8Array): Buffer => createHmac("sha256", key).update(body).digest();
   return {
@@ -38,7 +45,8 @@ export function createPacketSeal(key: string): PacketSeal {
 
 /** Reads the cluster key. @throws QuorateError QUORATE_CONFIG_INVALID, naming the file, when it cannot be read or is no good key. */
 export async function readKey(keyFile: string): Promise<string> {
-  const invalid = (problem: string, cause: unknown): QuorateError => new QuorateError("QUORATE_CONFIG_INVALID", `paths.keyFile ${keyFile}: ${problem}`, { cause });
+  const invalid = (problem: string, cause: unknown): QuorateError =>
+    new QuorateError("QUORATE_CONFIG_INVALID", `paths.keyFile ${keyFile}: ${problem}`, { cause });
   let key: string;
   try {
     key = await readSecret(keyFile);

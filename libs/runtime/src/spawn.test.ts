@@ -12,27 +12,79 @@ import type { RunOptions } from "./supervise-process.ts";
 const env = { PATH: process.env["PATH"] ?? "/usr/bin:/bin" };
 const starter = createProcessStarter(silentLogger);
 afterAll(() => starter.close());
-const shell = (script: string, more: Partial<RunOptions> = {}, run = runProcess) => run({ command: "sh", args: ["-c", script], env, timeoutMs: 30_000, ...more });
+const shell = (script: string, more: Partial<RunOptions> = {}, run = runProcess) =>
+  run({ command: "sh", args: ["-c", script], env, timeoutMs: 30_000, ...more });
 
 test.each([
-  { name: "input", script: "cat", more: { stdin: "action=off\nport=2\n" }, want: { code: 0, stdout: "action=off\nport=2\n" } },
-  { name: "input that nobody reads", script: "exit 0", more: { stdin: "x".repeat(1_000_000) }, want: { code: 0, spawnError: null } },
+  {
+    name: "input",
+    script: "cat",
+    more: { stdin: "action=off\nport=2\n" },
+    want: { code: 0, stdout: "action=off\nport=2\n" },
+  },
+  {
+    name: "input that nobody reads",
+    script: "exit 0",
+    more: { stdin: "x".repeat(1_000_000) },
+    want: { code: 0, spawnError: null },
+  },
 ])("result carries $name", async ({ script, more, want }) => {
   expect(await shell(script, more).result).toMatchObject(want);
 });
 
-describe.each([{ by: "Node.js", run: runProcess }, { by: "a starter", run: starter.run }])("started by $by", ({ run }) => {
-  const shell = (script: string, more: Partial<RunOptions> = {}) => run({ command: "sh", args: ["-c", script], env, timeoutMs: 30_000, ...more });
+describe.each([
+  { by: "Node.js", run: runProcess },
+  { by: "a starter", run: starter.run },
+])("started by $by", ({ run }) => {
+  const shell = (script: string, more: Partial<RunOptions> = {}) =>
+    run({ command: "sh", args: ["-c", script], env, timeoutMs: 30_000, ...more });
 
   test.each([
-    { name: "exit code 0 and both streams", script: "echo out; echo err >&2", want: { code: 0, signal: null, stdout: "out\n", stderr: "err\n", timedOut: false, spawnError: null } },
-    { name: "another exit code", script: "exit 7", want: { code: 7, signal: null, timedOut: false } },
-    { name: "a signal", script: "kill -TERM $$", want: { code: null, signal: "SIGTERM", timedOut: false } },
-    { name: "only the given environment", script: "echo [$A][$HOME]", more: { env: { ...env, A: "1" } }, want: { stdout: "[1][]\n" } },
+    {
+      name: "exit code 0 and both streams",
+      script: "echo out; echo err >&2",
+      want: {
+        code: 0,
+        signal: null,
+        stdout: "out\n",
+        stderr: "err\n",
+        timedOut: false,
+        spawnError: null,
+      },
+    },
+    {
+      name: "another exit code",
+      script: "exit 7",
+      want: { code: 7, signal: null, timedOut: false },
+    },
+    {
+      name: "a signal",
+      script: "kill -TERM $$",
+      want: { code: null, signal: "SIGTERM", timedOut: false },
+    },
+    {
+      name: "only the given environment",
+      script: "echo [$A][$HOME]",
+      more: { env: { ...env, A: "1" } },
+      want: { stdout: "[1][]\n" },
+    },
     { name: "working directory", script: "pwd", more: { cwd: "/" }, want: { stdout: "/\n" } },
-    { name: "the tail of long output", script: "seq 1 100000; echo end", more: { outputLimit: 20 }, want: { code: 0, stdout: "98\n99999\n100000\nend\n".slice(-20) } },
-    { name: "all of output that fits", script: "seq 1 10000", want: { stdout: Array.from({ length: 10_000 }, (_, i) => `${i + 1}\n`).join("") } },
-    { name: "UTF-8 cut by a read", script: "printf 'gr\\303'; sleep 0.05; printf '\\266\\303\\237e'", want: { stdout: "größe" } },
+    {
+      name: "the tail of long output",
+      script: "seq 1 100000; echo end",
+      more: { outputLimit: 20 },
+      want: { code: 0, stdout: "98\n99999\n100000\nend\n".slice(-20) },
+    },
+    {
+      name: "all of output that fits",
+      script: "seq 1 10000",
+      want: { stdout: Array.from({ length: 10_000 }, (_, i) => `${i + 1}\n`).join("") },
+    },
+    {
+      name: "UTF-8 cut by a read",
+      script: "printf 'gr\\303'; sleep 0.05; printf '\\266\\303\\237e'",
+      want: { stdout: "größe" },
+    },
   ])("result carries $name", async ({ script, more, want }) => {
     expect(await shell(script, more).result).toMatchObject(want);
   });
@@ -40,18 +92,36 @@ describe.each([{ by: "Node.js", run: runProcess }, { by: "a starter", run: start
   test.each([
     { name: "a command that does not exist", command: "/nonexistent/agent", error: /ENOENT/ },
     { name: "a file that is not executable", command: "/etc/passwd", error: /EACCES/ },
-    { name: "a working directory that does not exist", command: "true", more: { cwd: "/nonexistent" }, error: /ENOENT/ },
-    { name: "an argument that no command can have", command: "true", more: { args: ["a\0b"] }, error: /null bytes/ },
+    {
+      name: "a working directory that does not exist",
+      command: "true",
+      more: { cwd: "/nonexistent" },
+      error: /ENOENT/,
+    },
+    {
+      name: "an argument that no command can have",
+      command: "true",
+      more: { args: ["a\0b"] },
+      error: /null bytes/,
+    },
   ])("$name is a result, not an exception", async ({ command, more, error }) => {
     const process = run({ command, args: [], env, timeoutMs: 1_000, ...more });
-    expect(await process.result).toMatchObject({ code: null, signal: null, timedOut: false, spawnError: expect.stringMatching(error) });
+    expect(await process.result).toMatchObject({
+      code: null,
+      signal: null,
+      timedOut: false,
+      spawnError: expect.stringMatching(error),
+    });
     expect(process.pid).toBe(0);
     process.kill();
   });
 
   test("a daemon that holds stdout open does not hold the result, is not killed, and may go on writing", async () => {
     const dir = mkdtempSync(join(tmpdir(), "quorate-spawn-"));
-    const agent = shell("(until [ -e go ]; do sleep 0.02; done; echo late && echo later >&2 && touch wrote; sleep 60) & echo hi", { cwd: dir });
+    const agent = shell(
+      "(until [ -e go ]; do sleep 0.02; done; echo late && echo later >&2 && touch wrote; sleep 60) & echo hi",
+      { cwd: dir },
+    );
     const result = await agent.result;
     expect(result).toMatchObject({ code: 0, stdout: "hi\n", timedOut: false });
     writeFileSync(join(dir, "go"), "");
@@ -85,15 +155,25 @@ describe.each([{ by: "Node.js", run: runProcess }, { by: "a starter", run: start
 
   test("the result of a killed group waits for a member that takes time to die", async () => {
     // Giving back this much memory takes the kernel a while after SIGKILL; the leader is gone at once.
-    const agent = shell("head -c 150000000 /dev/zero | tail -c 150000000 | sleep 60 & wait", { timeoutMs: 700 });
+    const agent = shell("head -c 150000000 /dev/zero | tail -c 150000000 | sleep 60 & wait", {
+      timeoutMs: 700,
+    });
     const alive = agent.result.then(() => groupAlive(agent.pid));
     expect(await alive).toBe(false);
   });
 
   test("timeout kills the whole group, children that ignore TERM included, and the result waits until it is gone", async () => {
-    const agent = shell("trap '' TERM; (trap '' TERM; sleep 60) & (sleep 61 & sleep 62) & echo started; sleep 63", { timeoutMs: 1_000 });
+    const agent = shell(
+      "trap '' TERM; (trap '' TERM; sleep 60) & (sleep 61 & sleep 62) & echo started; sleep 63",
+      { timeoutMs: 1_000 },
+    );
     const result = await agent.result;
-    expect(result).toMatchObject({ code: null, signal: "SIGKILL", timedOut: true, stdout: "started\n" });
+    expect(result).toMatchObject({
+      code: null,
+      signal: "SIGKILL",
+      timedOut: true,
+      stdout: "started\n",
+    });
     expect(groupAlive(agent.pid)).toBe(false);
     expect(result.elapsedMs).toBeGreaterThanOrEqual(990);
   });
@@ -109,7 +189,8 @@ describe.each([{ by: "Node.js", run: runProcess }, { by: "a starter", run: start
   test("the group of a process is its own, not ours", async () => {
     const agent = shell("sleep 60");
     const pid = String(await agent.started);
-    const fields = (): string[] | undefined => readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1]?.split(" ");
+    const fields = (): string[] | undefined =>
+      readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1]?.split(" ");
     await expect.poll(() => fields()?.slice(2, 4)).toEqual([pid, pid]); // group and session
     agent.kill();
     await agent.result;
@@ -129,9 +210,19 @@ test("start time: the same while the process lives, different for another, null 
 
 test("a group of zombies only is not alive", async () => {
   // Nobody waits for the child: `sleep` took the place of the shell that started it.
-  const holder = runProcess({ command: "sh", args: ["-c", "setsid sh -c 'echo $$; exit 0' & exec sleep 60"], env, timeoutMs: 30_000 });
-  const child = (): number => Number(readFileSync(`/proc/${holder.pid}/task/${holder.pid}/children`, "utf8").trim().split(" ")[0]);
-  await expect.poll(() => (child() > 0 ? readFileSync(`/proc/${child()}/stat`, "utf8") : "")).toContain(") Z ");
+  const holder = runProcess({
+    command: "sh",
+    args: ["-c", "setsid sh -c 'echo $$; exit 0' & exec sleep 60"],
+    env,
+    timeoutMs: 30_000,
+  });
+  const child = (): number =>
+    Number(
+      readFileSync(`/proc/${holder.pid}/task/${holder.pid}/children`, "utf8").trim().split(" ")[0],
+    );
+  await expect
+    .poll(() => (child() > 0 ? readFileSync(`/proc/${child()}/stat`, "utf8") : ""))
+    .toContain(") Z ");
   const zombie = child();
   expect(groupAlive(zombie)).toBe(false);
   holder.kill();

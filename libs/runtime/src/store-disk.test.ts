@@ -133,15 +133,21 @@ test.runIf(canMount)("on a full disk a store with a reserve takes what must be w
   expect(onDisk("20m", script(0)).lines[0]).not.toBe("200 written, 201 stored");
 });
 
-test.runIf(canMount)("when the reserve is used up, writes are refused, and go on when there is space", () => {
-  const first = `${keep} "$disk/store" 1048576 1 >"$disk/said"; fill a; fill b`;
-  const { lines } = onDisk("20m", `${first}; ${keep} "$disk/store" 1048576 9999; rm "$disk/a"; ${keep} "$disk/store" 1048576 300`);
-  expect(lines[0]).toBe("QUORATE_STORE_FAILED");
-  const [written, stored] = lines[1]!.split(", ").map((words) => Number.parseInt(words, 10));
-  expect(written).toBeGreaterThan(100);
-  expect(stored).toBe(written! + 1);
-  expect(lines[2]).toMatch(/^300 written/);
-});
+test.runIf(canMount)(
+  "when the reserve is used up, writes are refused, and go on when there is space",
+  () => {
+    const first = `${keep} "$disk/store" 1048576 1 >"$disk/said"; fill a; fill b`;
+    const { lines } = onDisk(
+      "20m",
+      `${first}; ${keep} "$disk/store" 1048576 9999; rm "$disk/a"; ${keep} "$disk/store" 1048576 300`,
+    );
+    expect(lines[0]).toBe("QUORATE_STORE_FAILED");
+    const [written, stored] = lines[1]!.split(", ").map((words) => Number.parseInt(words, 10));
+    expect(written).toBeGreaterThan(100);
+    expect(stored).toBe(written! + 1);
+    expect(lines[2]).toMatch(/^300 written/);
+  },
+);
 
 test("a file that may not grow: what was confirmed is there", () => {
   expectNothingLost(shell("sh", "-c", `ulimit -f 300; ${write} ${quote(join(root, "s"))}`).lines);

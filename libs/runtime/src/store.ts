@@ -16,7 +16,8 @@ import { checkDataFile, reserveLockFile } from "./store-file.ts";
 import { type StoreReserve, keepReserve } from "./store-reserve.ts";
 
 export type StoreChange =
-  { readonly put: string; readonly value: Uint8Array } | { readonly remove: string };
+  | { readonly put: string; readonly value: Uint8Array }
+  | { readonly remove: string };
 
 export interface Store {
   /**

@@ -13,7 +13,12 @@ async function socket(options: UdpOptions): Promise<UdpSocket> {
   return made;
 }
 
-const next = (on: UdpSocket) => new Promise<{ text: string; port: number }>((resolve) => on.onMessage((payload, from) => resolve({ text: Buffer.from(payload).toString(), port: from.port })));
+const next = (on: UdpSocket) =>
+  new Promise<{ text: string; port: number }>((resolve) =>
+    on.onMessage((payload, from) =>
+      resolve({ text: Buffer.from(payload).toString(), port: from.port }),
+    ),
+  );
 
 test.each(["127.0.0.1:0", "[::1]:0"])("datagrams between two sockets on %s", async (bind) => {
   const [a, b] = [await socket({ bind }), await socket({ bind })];
@@ -46,9 +51,15 @@ test("a card that is not there yet leaves no socket behind", async () => {
 
 test("a port in use and a host that is not ours are refused; sending into nothing is counted, never thrown", async () => {
   const a = await socket({ bind: "127.0.0.1:0" });
-  await expect(openUdp({ bind: `127.0.0.1:${a.address.port}` })).rejects.toMatchObject({ code: "QUORATE_CONFIG_INVALID" });
-  await expect(openUdp({ bind: "203.0.113.1:0" })).rejects.toMatchObject({ code: "QUORATE_CONFIG_INVALID" });
-  await expect(openUdp({ bind: "nonsense" })).rejects.toMatchObject({ code: "QUORATE_CONFIG_INVALID" });
+  await expect(openUdp({ bind: `127.0.0.1:${a.address.port}` })).rejects.toMatchObject({
+    code: "QUORATE_CONFIG_INVALID",
+  });
+  await expect(openUdp({ bind: "203.0.113.1:0" })).rejects.toMatchObject({
+    code: "QUORATE_CONFIG_INVALID",
+  });
+  await expect(openUdp({ bind: "nonsense" })).rejects.toMatchObject({
+    code: "QUORATE_CONFIG_INVALID",
+  });
   a.send(Buffer.alloc(70_000), "127.0.0.1", 9);
   await expect.poll(() => a.sendErrors()).toBe(1);
 });

@@ -30,10 +30,19 @@ export interface UdpOptions {
 /** @throws QuorateError QUORATE_CONFIG_INVALID when the address cannot be bound. */
 export async function openUdp(options: UdpOptions): Promise<UdpSocket> {
   const { host, port } = parseHostPort(options.bind);
-  const socket = createSocket({ type: isIPv6(host) ? "udp6" : "udp4", reuseAddr: options.multicast !== undefined });
+  const socket = createSocket({
+    type: isIPv6(host) ? "udp6" : "udp4",
+    reuseAddr: options.multicast !== undefined,
+  });
   let errors = 0;
   await new Promise<void>((resolve, reject) => {
-    socket.once("error", (error) => reject(new QuorateError("QUORATE_CONFIG_INVALID", `udp ${options.bind}: ${error.message}`, { cause: error })));
+    socket.once("error", (error) =>
+      reject(
+        new QuorateError("QUORATE_CONFIG_INVALID", `udp ${options.bind}: ${error.message}`, {
+          cause: error,
+        }),
+      ),
+    );
     socket.bind({ port, address: host, exclusive: options.multicast === undefined }, resolve);
   });
   socket.removeAllListeners("error").on("error", () => void (errors += 1));
@@ -54,9 +63,13 @@ export async function openUdp(options: UdpOptions): Promise<UdpSocket> {
   return {
     address: { host: bound.address, port: bound.port },
     send(payload, toHost, toPort) {
-      if (open) socket.send(payload, toPort, toHost, (error) => void (errors += error === null ? 0 : 1));
+      if (open)
+        socket.send(payload, toPort, toHost, (error) => void (errors += error === null ? 0 : 1));
     },
-    onMessage: (handler) => void socket.on("message", (payload, from) => handler(payload, { host: from.address, port: from.port })),
+    onMessage: (handler) =>
+      void socket.on("message", (payload, from) =>
+        handler(payload, { host: from.address, port: from.port }),
+      ),
     sendErrors: () => errors,
     close() {
       if (open) socket.close();

@@ -46,7 +46,10 @@ export function startWorker<Request, Reply>(options: {
   worker.on("message", (message: Reply) => {
     if (!stopped) options.onMessage(message);
   });
-  worker.on("error", (cause) => void (error = cause instanceof Error ? cause : new Error(String(cause))));
+  worker.on(
+    "error",
+    (cause) => void (error = cause instanceof Error ? cause : new Error(String(cause))),
+  );
   worker.on("exit", (code) => {
     if (!stopped) options.onExit({ code, error });
     stopped = true;

@@ -14,11 +14,20 @@ export function decideCase(xml: string, { now }: { readonly now: string }): KitD
   const decision = schedule(cib, nowMs);
   const { after } = simulateGraph(cib, decision, nowMs);
   const nodes = child(child(cib.root, "configuration") ?? cib.root, "nodes")?.children ?? [];
-  const dc = nodes.find((node) => node.attributes["id"] === cib.root.attributes["dc-uuid"])?.attributes["uname"] ?? null;
+  const dc =
+    nodes.find((node) => node.attributes["id"] === cib.root.attributes["dc-uuid"])?.attributes[
+      "uname"
+    ] ?? null;
   return toKitDecision(decision, readState(after, nowMs), { dc, numbered: halfNumbered(cib.root) });
 }
 
-const CANNOT_BE_NUMBERED: ReadonlySet<string> = new Set(["lsb", "systemd", "service", "upstart", "nagios"]);
+const CANNOT_BE_NUMBERED: ReadonlySet<string> = new Set([
+  "lsb",
+  "systemd",
+  "service",
+  "upstart",
+  "nagios",
+]);
 
 /**
  * Members of groups in clones that ask for globally-unique but do not get it, because another member's agent cannot tell
@@ -28,11 +37,19 @@ function halfNumbered(root: XmlElement): ReadonlySet<string> {
   const found = new Set<string>();
   for (const clone of descendants(root)) {
     const group = clone.name === "clone" || clone.name === "master" ? child(clone, "group") : null;
-    const asked = children(clone, "meta_attributes").flatMap((set) => set.children).some(({ attributes }) => attributes["name"] === "globally-unique" && isTrue(attributes["value"] ?? null));
+    const asked = children(clone, "meta_attributes")
+      .flatMap((set) => set.children)
+      .some(
+        ({ attributes }) =>
+          attributes["name"] === "globally-unique" && isTrue(attributes["value"] ?? null),
+      );
     if (group === null || !asked) continue;
     const members = children(group, "primitive");
-    const able = members.filter((member) => !CANNOT_BE_NUMBERED.has(member.attributes["class"] ?? ""));
-    if (able.length < members.length) for (const { attributes } of able) found.add(attributes["id"] ?? "");
+    const able = members.filter(
+      (member) => !CANNOT_BE_NUMBERED.has(member.attributes["class"] ?? ""),
+    );
+    if (able.length < members.length)
+      for (const { attributes } of able) found.add(attributes["id"] ?? "");
   }
   return found;
 }

@@ -33,8 +33,10 @@ export class Dice {
 
   /** `count` different items, in chance order. */
   sample<T>(items: readonly T[], count: number): T[] {
-    const rest = [...items], taken: T[] = [];
-    while (taken.length < count && rest.length > 0) taken.push(...rest.splice(this.#prng.below(rest.length), 1));
+    const rest = [...items],
+      taken: T[] = [];
+    while (taken.length < count && rest.length > 0)
+      taken.push(...rest.splice(this.#prng.below(rest.length), 1));
     return taken;
   }
 

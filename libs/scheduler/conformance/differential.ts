@@ -20,14 +20,25 @@ import { shrink } from "./shrink.ts";
 /** Questions to the reference at a time. */
 const PARALLEL = 2;
 const STEPS = ["L0", "L1", "L2", "L3"] as const;
-const STEP_LEVELS: Readonly<Record<(typeof STEPS)[number], readonly Level[]>> = { L0: ["before"], L1: ["fencing", "plan", "after"], L2: ["acts"], L3: ["order"] };
+const STEP_LEVELS: Readonly<Record<(typeof STEPS)[number], readonly Level[]>> = {
+  L0: ["before"],
+  L1: ["fencing", "plan", "after"],
+  L2: ["acts"],
+  L3: ["order"],
+};
 
 const values = readToolOptions({
-  seeds: { type: "string", default: "100" }, start: { type: "string", default: "1" }, features: { type: "string", default: "all" },
-  rounds: { type: "string", default: "1" }, out: { type: "string" }, cibs: { type: "string" },
+  seeds: { type: "string", default: "100" },
+  start: { type: "string", default: "1" },
+  features: { type: "string", default: "all" },
+  rounds: { type: "string", default: "1" },
+  out: { type: "string" },
+  cibs: { type: "string" },
   shrink: { type: "boolean", default: false },
 });
-const seeds = whole("--seeds", values.seeds, 1), start = whole("--start", values.start, 0), rounds = whole("--rounds", values.rounds, 1);
+const seeds = whole("--seeds", values.seeds, 1),
+  start = whole("--start", values.start, 0),
+  rounds = whole("--rounds", values.rounds, 1);
 const features = orUsage(() => parseFeatures(values.features));
 
 interface Case {
@@ -38,14 +49,27 @@ interface Case {
   readonly seed: number;
 }
 
-const tally = { compared: 0, refused: 0, troubled: 0, crashed: 0, equal: { L0: 0, L1: 0, L2: 0, L3: 0 }, through: { L0: 0, L1: 0, L2: 0, L3: 0 } };
-const differing: string[] = [], apart: string[] = [];
+const tally = {
+  compared: 0,
+  refused: 0,
+  troubled: 0,
+  crashed: 0,
+  equal: { L0: 0, L1: 0, L2: 0, L3: 0 },
+  through: { L0: 0, L1: 0, L2: 0, L3: 0 },
+};
+const differing: string[] = [],
+  apart: string[] = [];
 if (values.out !== undefined) mkdirSync(values.out, { recursive: true });
 
 function* cases(): Generator<Case> {
   if (values.cibs !== undefined) {
     for (const file of filesIn("--cibs", values.cibs, ".xml")) {
-      yield { name: file.slice(0, -4), xml: readFileSync(join(values.cibs, file), "utf8"), left: 0, seed: 0 };
+      yield {
+        name: file.slice(0, -4),
+        xml: readFileSync(join(values.cibs, file), "utf8"),
+        left: 0,
+        seed: 0,
+      };
     }
     return;
   }
@@ -67,7 +91,11 @@ async function compare({ name, xml, left, seed }: Case): Promise<Case | null> {
     verdict = await judge(xml);
   } catch (error) {
     tally.crashed++;
-    report(differing, { name, xml }, `crash: ${error instanceof Error ? error.message : String(error)}`);
+    report(
+      differing,
+      { name, xml },
+      `crash: ${error instanceof Error ? error.message : String(error)}`,
+    );
     return null;
   }
   if (verdict === null) {
@@ -78,16 +106,26 @@ async function compare({ name, xml, left, seed }: Case): Promise<Case | null> {
   if (trouble !== null) tally.troubled++;
   count(same);
   if (wrong.length > 0) {
-    report(trouble === "circle" ? apart : differing, { name, xml }, `${wrong.join(" ")}${trouble === null ? "" : ` (${trouble})`}`);
+    report(
+      trouble === "circle" ? apart : differing,
+      { name, xml },
+      `${wrong.join(" ")}${trouble === null ? "" : ` (${trouble})`}`,
+    );
     if (values.shrink) await showSmallest(name, xml, verdict);
   }
   if (left === 0 || cibAfter === "") return null;
-  return { name: `seed ${seed} round ${rounds - left + 1}`, xml: disturb(cibAfter, seed * 1000 + left), left: left - 1, seed };
+  return {
+    name: `seed ${seed} round ${rounds - left + 1}`,
+    xml: disturb(cibAfter, seed * 1000 + left),
+    left: left - 1,
+    seed,
+  };
 }
 
 function report(list: string[], { name, xml }: Pick<Case, "name" | "xml">, what: string): void {
   list.push(`${name}: ${what}`);
-  if (values.out !== undefined) writeFileSync(join(values.out, `${name.replaceAll(" ", "-")}.xml`), xml);
+  if (values.out !== undefined)
+    writeFileSync(join(values.out, `${name.replaceAll(" ", "-")}.xml`), xml);
 }
 
 /** What is left of the CIB when the difference is all that matters, and the difference. */
@@ -95,7 +133,11 @@ async function showSmallest(name: string, xml: string, verdict: Verdict): Promis
   const lines = new Set(verdict.lines);
   const small = await shrink(xml, async (smaller) => {
     const next = await judge(smaller).catch(() => null);
-    return next !== null && next.trouble === verdict.trouble && next.lines.some((line) => lines.has(line));
+    return (
+      next !== null &&
+      next.trouble === verdict.trouble &&
+      next.lines.some((line) => lines.has(line))
+    );
   });
   const left = small === null ? null : await judge(small);
   if (small !== null && left !== null) console.log(`${name}:\n${small}\n${left.lines.join("\n")}`);
@@ -115,15 +157,27 @@ function count(same: Readonly<Record<Level, boolean>>): void {
 const open = cases();
 await Promise.all(Array.from({ length: PARALLEL }, () => work(open)));
 
-const percent = (count: number): string => (tally.compared === 0 ? "-" : `${((100 * count) / tally.compared).toFixed(2)} %`);
-console.log(`compared ${tally.compared} (${tally.troubled} without an end in the reference's graph); refused by it ${tally.refused}; differing in a circle ${apart.length}; crashes ${tally.crashed}`);
+const percent = (count: number): string =>
+  tally.compared === 0 ? "-" : `${((100 * count) / tally.compared).toFixed(2)} %`;
+console.log(
+  `compared ${tally.compared} (${tally.troubled} without an end in the reference's graph); refused by it ${tally.refused}; differing in a circle ${apart.length}; crashes ${tally.crashed}`,
+);
 console.log("level   equal            through this level");
-for (const step of STEPS) console.log(`${step}      ${String(tally.equal[step]).padStart(5)} ${percent(tally.equal[step]).padStart(9)}  ${String(tally.through[step]).padStart(5)} ${percent(tally.through[step]).padStart(9)}`);
-for (const [title, list] of [["differing", differing], ["differing in a circle", apart]] as const) {
+for (const step of STEPS)
+  console.log(
+    `${step}      ${String(tally.equal[step]).padStart(5)} ${percent(tally.equal[step]).padStart(9)}  ${String(tally.through[step]).padStart(5)} ${percent(tally.through[step]).padStart(9)}`,
+  );
+for (const [title, list] of [
+  ["differing", differing],
+  ["differing in a circle", apart],
+] as const) {
   if (list.length > 0) console.log(`${title}:\n  ${list.toSorted(byNumber).join("\n  ")}`);
 }
 process.exitCode = tally.compared === 0 || differing.length > 0 ? 1 : 0; // a crash is among what differs
 
 function byNumber(a: string, b: string): number {
-  return Number(/\d+/.exec(a)?.[0] ?? 0) - Number(/\d+/.exec(b)?.[0] ?? 0) || (a < b ? -1 : Number(a > b));
+  return (
+    Number(/\d+/.exec(a)?.[0] ?? 0) - Number(/\d+/.exec(b)?.[0] ?? 0) ||
+    (a < b ? -1 : Number(a > b))
+  );
 }

@@ -4,8 +4,23 @@ import { makeElement } from "@quorate/cib";
 import type { Dice } from "./dice.ts";
 
 export const FEATURES = [
-  "primitives", "groups", "clones", "promotable", "sets", "tickets", "utilization", "migration", "remote", "bundles", "rules", "failures", "history", "templates", "unfencing",
-  "locks", "options",
+  "primitives",
+  "groups",
+  "clones",
+  "promotable",
+  "sets",
+  "tickets",
+  "utilization",
+  "migration",
+  "remote",
+  "bundles",
+  "rules",
+  "failures",
+  "history",
+  "templates",
+  "unfencing",
+  "locks",
+  "options",
 ] as const;
 export type Feature = (typeof FEATURES)[number];
 
@@ -13,7 +28,16 @@ export type Feature = (typeof FEATURES)[number];
 export const NOW = 1_750_000_000;
 
 export type NodeCondition =
-  | "online" | "standby" | "standby-transient" | "offline" | "lost" | "daemon-lost" | "pending" | "unseen" | "shutdown" | "maintenance";
+  | "online"
+  | "standby"
+  | "standby-transient"
+  | "offline"
+  | "lost"
+  | "daemon-lost"
+  | "pending"
+  | "unseen"
+  | "shutdown"
+  | "maintenance";
 
 export interface NodeDraft {
   readonly id: string;
@@ -73,16 +97,33 @@ export function uniqueId(draft: Draft, prefix: string): string {
 }
 
 /** Attributes whose value is undefined are left out. */
-export function xml(name: string, attributes: Readonly<Record<string, string | undefined>>, children: readonly (XmlElement | null)[] = []): XmlElement {
+export function xml(
+  name: string,
+  attributes: Readonly<Record<string, string | undefined>>,
+  children: readonly (XmlElement | null)[] = [],
+): XmlElement {
   const given: Record<string, string> = {};
-  for (const [key, value] of Object.entries(attributes)) if (value !== undefined) given[key] = value;
-  return makeElement(name, given, children.filter((child) => child !== null));
+  for (const [key, value] of Object.entries(attributes))
+    if (value !== undefined) given[key] = value;
+  return makeElement(
+    name,
+    given,
+    children.filter((child) => child !== null),
+  );
 }
 
 /** A set of name and value pairs; null when there are none. */
-export function pairs(draft: Draft, name: string, values: Readonly<Record<string, string>>): XmlElement | null {
+export function pairs(
+  draft: Draft,
+  name: string,
+  values: Readonly<Record<string, string>>,
+): XmlElement | null {
   const entries = Object.entries(values);
   if (entries.length === 0) return null;
   const id = uniqueId(draft, name.slice(0, 4));
-  return xml(name, { id }, entries.map(([key, value]) => xml("nvpair", { id: uniqueId(draft, "nv"), name: key, value })));
+  return xml(
+    name,
+    { id },
+    entries.map(([key, value]) => xml("nvpair", { id: uniqueId(draft, "nv"), name: key, value })),
+  );
 }

@@ -31,16 +31,30 @@ export function rareOptions({ dice, features }: Draft): Record<string, string> {
 export function viaTemplate(draft: Draft, primitive: XmlElement): XmlElement {
   if (!draft.features.has("templates") || !draft.dice.chance(15)) return primitive;
   const { id = "", ...agent } = primitive.attributes;
-  const own = primitive.children.filter((child) => child.name === "meta_attributes" && draft.dice.chance(50));
+  const own = primitive.children.filter(
+    (child) => child.name === "meta_attributes" && draft.dice.chance(50),
+  );
   const template = uniqueId(draft, "template");
-  draft.templates.push(xml("template", { id: template, ...agent }, primitive.children.filter((child) => !own.includes(child))));
+  draft.templates.push(
+    xml(
+      "template",
+      { id: template, ...agent },
+      primitive.children.filter((child) => !own.includes(child)),
+    ),
+  );
   return withChildren(xml("primitive", { id, template }), own);
 }
 
 /** A tag for one to three resources; constraints take it for them. */
 export function addTag(draft: Draft, members: readonly string[]): string {
   const id = uniqueId(draft, "tag");
-  draft.tags.push(xml("tag", { id }, members.map((member) => xml("obj_ref", { id: member }))));
+  draft.tags.push(
+    xml(
+      "tag",
+      { id },
+      members.map((member) => xml("obj_ref", { id: member })),
+    ),
+  );
   return id;
 }
 
@@ -49,16 +63,30 @@ export function fencingTopology(draft: Draft): XmlElement | null {
   const { dice, nodes, tops } = draft;
   const device = tops.find((top) => top.id.startsWith("fence"));
   if (device === undefined || !draft.features.has("options") || !dice.chance(20)) return null;
-  return xml("fencing-topology", {}, nodes.filter((node) => node.kind === "member").map((node) =>
-    xml("fencing-level", { id: uniqueId(draft, "level"), target: node.name, index: "1", devices: device.id })));
+  return xml(
+    "fencing-topology",
+    {},
+    nodes
+      .filter((node) => node.kind === "member")
+      .map((node) =>
+        xml("fencing-level", {
+          id: uniqueId(draft, "level"),
+          target: node.name,
+          index: "1",
+          devices: device.id,
+        }),
+      ),
+  );
 }
 
 /** What a node says of itself beside fail counts and promotion scores. */
 export function rareAttributes({ dice, features }: Draft): Record<string, string> {
   const attributes: Record<string, string> = {};
-  if (features.has("unfencing") && dice.chance(60)) attributes["#node-unfenced"] = dice.pick([String(NOW - 5000), "0"]);
+  if (features.has("unfencing") && dice.chance(60))
+    attributes["#node-unfenced"] = dice.pick([String(NOW - 5000), "0"]);
   if (features.has("options") && dice.chance(2)) attributes["terminate"] = "true";
-  if (features.has("options") && dice.chance(2)) attributes["probe_complete"] = dice.pick(["true", "false"]);
+  if (features.has("options") && dice.chance(2))
+    attributes["probe_complete"] = dice.pick(["true", "false"]);
   return attributes;
 }
 
@@ -68,17 +96,32 @@ export function ruledDefaults(draft: Draft): XmlElement[] {
   if (!features.has("rules")) return [];
   const set = (name: string, value: string, expression: XmlElement): XmlElement => {
     const values = pairs(draft, "meta_attributes", { [name]: value });
-    const rule = xml("rule", { id: uniqueId(draft, "rule"), score: "INFINITY", "boolean-op": "and" }, [expression]);
+    const rule = xml(
+      "rule",
+      { id: uniqueId(draft, "rule"), score: "INFINITY", "boolean-op": "and" },
+      [expression],
+    );
     return values === null ? rule : withChildren(values, [rule, ...values.children]);
   };
   const found: XmlElement[] = [];
   if (dice.chance(15)) {
-    const expression = xml("rsc_expression", { id: uniqueId(draft, "for"), class: "ocf", provider: "pacemaker", type: dice.pick(["Dummy", "Stateful"]) });
+    const expression = xml("rsc_expression", {
+      id: uniqueId(draft, "for"),
+      class: "ocf",
+      provider: "pacemaker",
+      type: dice.pick(["Dummy", "Stateful"]),
+    });
     found.push(xml("rsc_defaults", {}, [set("resource-stickiness", "7", expression)]));
   }
   if (dice.chance(15)) {
-    const expression = xml("op_expression", { id: uniqueId(draft, "for"), name: "monitor", interval: dice.pick([undefined, "10s"]) });
-    found.push(xml("op_defaults", {}, [set("on-fail", dice.pick(["block", "ignore", "stop"]), expression)]));
+    const expression = xml("op_expression", {
+      id: uniqueId(draft, "for"),
+      name: "monitor",
+      interval: dice.pick([undefined, "10s"]),
+    });
+    found.push(
+      xml("op_defaults", {}, [set("on-fail", dice.pick(["block", "ignore", "stop"]), expression)]),
+    );
   }
   return found;
 }

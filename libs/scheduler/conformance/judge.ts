@@ -24,5 +24,11 @@ export async function judge(xml: string): Promise<Verdict | null> {
   const now = /execution-date="(\d+)"/.exec(xml)?.[1] ?? String(NOW);
   const actual = decideCase(xml, { now: `@${now}` });
   const same = compareCase(answer.decision, actual);
-  return { same, wrong: LEVELS.filter((level) => !same[level]), lines: differences(answer.decision, actual), trouble: answer.trouble, cibAfter: answer.cibAfter };
+  return {
+    same,
+    wrong: LEVELS.filter((level) => !same[level]),
+    lines: differences(answer.decision, actual),
+    trouble: answer.trouble,
+    cibAfter: answer.cibAfter,
+  };
 }

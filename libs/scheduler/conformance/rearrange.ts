@@ -9,12 +9,30 @@ import type { Prng } from "@quorate/core";
 import { groupedBy } from "../src/model/grouped.ts";
 
 /** `kinds`: elements of different names below one parent, such as the operations and the parameters of a resource. */
-export const ORDERLESS = ["attributes", "nvpairs", "operations", "nodes", "sections", "kinds"] as const;
+export const ORDERLESS = [
+  "attributes",
+  "nvpairs",
+  "operations",
+  "nodes",
+  "sections",
+  "kinds",
+] as const;
 export type Orderless = (typeof ORDERLESS)[number];
 
 /** Items may stand in any order when all of them differ in `key`. */
-const LISTS: Readonly<Partial<Record<Orderless, { readonly list: RegExp; readonly item: string; readonly key: readonly string[] }>>> = {
-  nvpairs: { list: /_attributes$|^cluster_property_set$|^utilization$/, item: "nvpair", key: ["name"] },
+const LISTS: Readonly<
+  Partial<
+    Record<
+      Orderless,
+      { readonly list: RegExp; readonly item: string; readonly key: readonly string[] }
+    >
+  >
+> = {
+  nvpairs: {
+    list: /_attributes$|^cluster_property_set$|^utilization$/,
+    item: "nvpair",
+    key: ["name"],
+  },
   operations: { list: /^operations$/, item: "op", key: ["name", "interval"] },
   nodes: { list: /^nodes$/, item: "node", key: ["id"] },
 };
@@ -22,35 +40,56 @@ const LISTS: Readonly<Partial<Record<Orderless, { readonly list: RegExp; readonl
 /** Below these stands one list, whatever its elements are called. */
 const ORDERED = /^(?:cib|resources|constraints|status|lrm_resource|rule)$/;
 
-export function rearrange(element: XmlElement, prng: Prng, what: readonly Orderless[] = ORDERLESS): XmlElement {
+export function rearrange(
+  element: XmlElement,
+  prng: Prng,
+  what: readonly Orderless[] = ORDERLESS,
+): XmlElement {
   let children = element.children.map((child) => rearrange(child, prng, what));
   for (const kind of what) {
     const rule = LISTS[kind];
-    if (rule === undefined || !rule.list.test(element.name) || children.some(({ name }) => name !== rule.item)) continue;
+    if (
+      rule === undefined ||
+      !rule.list.test(element.name) ||
+      children.some(({ name }) => name !== rule.item)
+    )
+      continue;
     const keys = new Set(children.map((child) => keyOf(child, rule.key)));
     if (keys.size === children.length && !keys.has(null)) children = shuffle(children, prng);
   }
   const mixed = element.name === "configuration" ? "sections" : "kinds";
   if (what.includes(mixed) && !ORDERED.test(element.name)) children = interleave(children, prng);
-  const attributes = what.includes("attributes") ? Object.fromEntries(shuffle(Object.entries(element.attributes), prng)) : element.attributes;
+  const attributes = what.includes("attributes")
+    ? Object.fromEntries(shuffle(Object.entries(element.attributes), prng))
+    : element.attributes;
   return { ...element, attributes, children };
 }
 
 /** Null when another element may mean the same. */
 function keyOf({ attributes }: XmlElement, names: readonly string[]): string | null {
   if (attributes["id-ref"] !== undefined) return null;
-  return JSON.stringify(names.map((name) => (name === "interval" ? parseIntervalMs(attributes[name] ?? "0") : attributes[name]?.toLowerCase())));
+  return JSON.stringify(
+    names.map((name) =>
+      name === "interval"
+        ? parseIntervalMs(attributes[name] ?? "0")
+        : attributes[name]?.toLowerCase(),
+    ),
+  );
 }
 
 /** Elements of different kinds change places, those of one kind stay in their order. */
 function interleave(elements: readonly XmlElement[], prng: Prng): XmlElement[] {
-  const kindOf = ({ name }: XmlElement): string => (/^(?:primitive|group|clone|master|bundle|template)$/.test(name) ? "resource" : name);
-  const queues = new Map([...groupedBy(elements, kindOf)].map(([kind, items]) => [kind, items.values()]));
+  const kindOf = ({ name }: XmlElement): string =>
+    /^(?:primitive|group|clone|master|bundle|template)$/.test(name) ? "resource" : name;
+  const queues = new Map(
+    [...groupedBy(elements, kindOf)].map(([kind, items]) => [kind, items.values()]),
+  );
   return shuffle(elements.map(kindOf), prng).map((kind) => queues.get(kind)!.next().value!);
 }
 
 function shuffle<T>(items: readonly T[], prng: Prng): T[] {
-  const rest = [...items], mixed: T[] = [];
+  const rest = [...items],
+    mixed: T[] = [];
   while (rest.length > 0) mixed.push(...rest.splice(prng.below(rest.length), 1));
   return mixed;
 }

@@ -6,10 +6,21 @@ import type { XmlElement } from "@quorate/cib";
 import { parseXml, serializeXml, withAttribute, withChildren } from "@quorate/cib";
 
 /** Elements whose attributes belong together: with some of them the reference would read something else. */
-const WHOLE: ReadonlySet<string> = new Set(["cib", "node", "node_state", "nvpair", "primitive", "lrm_resource", "lrm_rsc_op"]);
+const WHOLE: ReadonlySet<string> = new Set([
+  "cib",
+  "node",
+  "node_state",
+  "nvpair",
+  "primitive",
+  "lrm_resource",
+  "lrm_rsc_op",
+]);
 
 /** `differs` is asked about every smaller CIB. Null when `xml` is none. */
-export async function shrink(xml: string, differs: (xml: string) => Promise<boolean>): Promise<string | null> {
+export async function shrink(
+  xml: string,
+  differs: (xml: string) => Promise<boolean>,
+): Promise<string | null> {
   const parsed = parseXml(xml);
   if (!parsed.ok) return null;
   let root = parsed.value;
@@ -28,26 +39,54 @@ export async function shrink(xml: string, differs: (xml: string) => Promise<bool
 type Path = readonly number[];
 
 /** Large parts first; what has to stay is looked into. */
-async function shrinkBelow(path: Path, accept: (root: XmlElement) => Promise<boolean>, root: () => XmlElement): Promise<void> {
-  for (let length = Math.ceil(at(root(), path).children.length / 2); length > 0; length = length === 1 ? 0 : Math.ceil(length / 2)) {
+async function shrinkBelow(
+  path: Path,
+  accept: (root: XmlElement) => Promise<boolean>,
+  root: () => XmlElement,
+): Promise<void> {
+  for (
+    let length = Math.ceil(at(root(), path).children.length / 2);
+    length > 0;
+    length = length === 1 ? 0 : Math.ceil(length / 2)
+  ) {
     for (let from = at(root(), path).children.length - length; from > -length; from -= length) {
-      const start = Math.max(0, from), end = from + length;
-      await accept(change(root(), path, (element) => withChildren(element, element.children.filter((_, index) => index < start || index >= end))));
+      const start = Math.max(0, from),
+        end = from + length;
+      await accept(
+        change(root(), path, (element) =>
+          withChildren(
+            element,
+            element.children.filter((_, index) => index < start || index >= end),
+          ),
+        ),
+      );
     }
   }
   const { name: element, attributes } = at(root(), path);
   for (const name of WHOLE.has(element) ? [] : Object.keys(attributes)) {
     if (name !== "id") await accept(change(root(), path, (one) => withAttribute(one, name, null)));
   }
-  for (let index = 0; index < at(root(), path).children.length; index++) await shrinkBelow([...path, index], accept, root);
+  for (let index = 0; index < at(root(), path).children.length; index++)
+    await shrinkBelow([...path, index], accept, root);
 }
 
 function at(root: XmlElement, path: Path): XmlElement {
   return path.reduce((element, index) => element.children[index] ?? element, root);
 }
 
-function change(root: XmlElement, [index, ...rest]: Path, how: (element: XmlElement) => XmlElement): XmlElement {
-  return index === undefined ? how(root) : withChildren(root, root.children.map((child, position) => (position === index ? change(child, rest, how) : child)));
+function change(
+  root: XmlElement,
+  [index, ...rest]: Path,
+  how: (element: XmlElement) => XmlElement,
+): XmlElement {
+  return index === undefined
+    ? how(root)
+    : withChildren(
+        root,
+        root.children.map((child, position) =>
+          position === index ? change(child, rest, how) : child,
+        ),
+      );
 }
 
 function size({ attributes, children }: XmlElement): number {

@@ -13,11 +13,20 @@ export function decideSpoilt(text: string, nowMs: number): FuzzAnswer {
     const loaded = parseCib(text);
     if (!loaded.ok) {
       const error = loaded.error.issues.find(({ severity }) => severity === "error");
-      return { kind: "refused", said: error == null || error.place === null ? "" : `${error.place.line}:${error.place.column} ${error.path} ${error.message}` };
+      return {
+        kind: "refused",
+        said:
+          error == null || error.place === null
+            ? ""
+            : `${error.place.line}:${error.place.column} ${error.path} ${error.message}`,
+      };
     }
     JSON.stringify(schedule(loaded.value.cib, nowMs));
     return { kind: "decided" };
   } catch (error) {
-    return { kind: "thrown", stack: error instanceof Error ? (error.stack ?? error.message) : String(error) };
+    return {
+      kind: "thrown",
+      stack: error instanceof Error ? (error.stack ?? error.message) : String(error),
+    };
   }
 }

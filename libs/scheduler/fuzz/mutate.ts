@@ -6,13 +6,107 @@ import { entangle } from "./entangle.ts";
 
 /** Values that programs stumble over, put where any value may stand. */
 const VALUES = [
-  "", " ", "0", "-1", "1", "99999999999999999999", "-INFINITY", "INFINITY", "+INFINITY", "infinity", "NaN", "1e9", "0x10", "true", "TRUE", "yes", "PT5S", "P1Y", "10min", "-5s", "5 s", "#default", "default",
-  "%0", "(", "[", "*", "!.*", "^(a+)+$", "__proto__", "constructor", "Promoted", "Stopped", "Unpromoted", "node1", "#uname", "é", "a:1", "a:99999999", "2005-01-01", "9999-99-99", "@", "red", ",", ";",
+  "",
+  " ",
+  "0",
+  "-1",
+  "1",
+  "99999999999999999999",
+  "-INFINITY",
+  "INFINITY",
+  "+INFINITY",
+  "infinity",
+  "NaN",
+  "1e9",
+  "0x10",
+  "true",
+  "TRUE",
+  "yes",
+  "PT5S",
+  "P1Y",
+  "10min",
+  "-5s",
+  "5 s",
+  "#default",
+  "default",
+  "%0",
+  "(",
+  "[",
+  "*",
+  "!.*",
+  "^(a+)+$",
+  "__proto__",
+  "constructor",
+  "Promoted",
+  "Stopped",
+  "Unpromoted",
+  "node1",
+  "#uname",
+  "é",
+  "a:1",
+  "a:99999999",
+  "2005-01-01",
+  "9999-99-99",
+  "@",
+  "red",
+  ",",
+  ";",
 ];
-const NAMES = ["id", "name", "value", "score", "rsc", "with-rsc", "first", "then", "node", "role", "operation", "interval", "call-id", "rc-code", "op-status", "clone-max", "crm_feature_set", "__proto__"];
-const CHARACTERS = ["<", ">", "/", '"', "'", "&", "=", " ", "\n", "\0", "é", "\u{1f600}", "a", "0", "-", "]]>", "<!--", "&#0;", "&lt;", "<?x?>", "<!DOCTYPE x [<!ENTITY e \"e\">]>"];
+const NAMES = [
+  "id",
+  "name",
+  "value",
+  "score",
+  "rsc",
+  "with-rsc",
+  "first",
+  "then",
+  "node",
+  "role",
+  "operation",
+  "interval",
+  "call-id",
+  "rc-code",
+  "op-status",
+  "clone-max",
+  "crm_feature_set",
+  "__proto__",
+];
+const CHARACTERS = [
+  "<",
+  ">",
+  "/",
+  '"',
+  "'",
+  "&",
+  "=",
+  " ",
+  "\n",
+  "\0",
+  "é",
+  "\u{1f600}",
+  "a",
+  "0",
+  "-",
+  "]]>",
+  "<!--",
+  "&#0;",
+  "&lt;",
+  "<?x?>",
+  '<!DOCTYPE x [<!ENTITY e "e">]>',
+];
 
-const BYTE_MARKS = [[0xef, 0xbb, 0xbf], [0xff, 0xfe], [0xfe, 0xff], [0], [0xc3], [0xf0, 0x9f], [0xed, 0xa0, 0x80], [0xc0, 0x80], [0x1f, 0x8b, 8]];
+const BYTE_MARKS = [
+  [0xef, 0xbb, 0xbf],
+  [0xff, 0xfe],
+  [0xfe, 0xff],
+  [0],
+  [0xc3],
+  [0xf0, 0x9f],
+  [0xed, 0xa0, 0x80],
+  [0xc0, 0x80],
+  [0x1f, 0x8b, 8],
+];
 const ENCODINGS = ["UTF-16", "ISO-8859-1", "UTF-7", "EBCDIC-CP-US", "utf-8", "x"];
 
 /** Every way there is, from a text that may be broken already. */
@@ -25,13 +119,25 @@ export function spoil(text: string, prng: Prng): string {
 
 /** As a file that is cut off, holds what is no character, or is in another encoding than it says. */
 export function spoilBytes(text: string, prng: Prng): string {
-  const bytes = Buffer.from(prng.below(3) === 0 ? `<?xml version="1.0" encoding="${ENCODINGS[prng.below(ENCODINGS.length)]!}"?>${text}` : text);
+  const bytes = Buffer.from(
+    prng.below(3) === 0
+      ? `<?xml version="1.0" encoding="${ENCODINGS[prng.below(ENCODINGS.length)]!}"?>${text}`
+      : text,
+  );
   const at = prng.below(3) === 0 ? 0 : prng.below(bytes.length + 1);
   switch (prng.below(4)) {
-    case 0: return bytes.subarray(0, at).toString();
-    case 1: return bytes.toString("latin1");
-    case 2: return bytes.subarray(0, 200_000).toString("utf16le");
-    default: return Buffer.concat([bytes.subarray(0, at), Buffer.from(BYTE_MARKS[prng.below(BYTE_MARKS.length)]!), bytes.subarray(at + prng.below(3))]).toString();
+    case 0:
+      return bytes.subarray(0, at).toString();
+    case 1:
+      return bytes.toString("latin1");
+    case 2:
+      return bytes.subarray(0, 200_000).toString("utf16le");
+    default:
+      return Buffer.concat([
+        bytes.subarray(0, at),
+        Buffer.from(BYTE_MARKS[prng.below(BYTE_MARKS.length)]!),
+        bytes.subarray(at + prng.below(3)),
+      ]).toString();
   }
 }
 
@@ -41,7 +147,12 @@ export function spoilText(text: string, prng: Prng): string {
   for (let times = 1 + prng.below(4); times > 0; times--) {
     const at = prng.below(spoilt.length + 1);
     const length = prng.below(3) === 0 ? prng.below(200) : prng.below(3);
-    const piece = prng.below(4) === 0 ? spoilt.slice(at, at + length).repeat(2) : prng.below(2) === 0 ? CHARACTERS[prng.below(CHARACTERS.length)]! : "";
+    const piece =
+      prng.below(4) === 0
+        ? spoilt.slice(at, at + length).repeat(2)
+        : prng.below(2) === 0
+          ? CHARACTERS[prng.below(CHARACTERS.length)]!
+          : "";
     spoilt = spoilt.slice(0, at) + piece + spoilt.slice(at + length);
   }
   return spoilt;
@@ -55,9 +166,13 @@ const SIZE_MAX = 30_000;
  * want no schema, so that what the schema would refuse comes before the scheduler.
  */
 export function spoilTree(root: XmlElement, prng: Prng): string {
-  let spoilt = prng.below(2) === 0 ? root : { ...root, attributes: { ...root.attributes, "validate-with": "none" } };
+  let spoilt =
+    prng.below(2) === 0
+      ? root
+      : { ...root, attributes: { ...root.attributes, "validate-with": "none" } };
   for (let times = 1 + prng.below(6); times > 0; times--) {
-    const next = prng.below(3) === 0 ? entangle(spoilt, prng) : spoilOne(spoilt, prng, countElements(spoilt));
+    const next =
+      prng.below(3) === 0 ? entangle(spoilt, prng) : spoilOne(spoilt, prng, countElements(spoilt));
     if (countElements(next) <= SIZE_MAX) spoilt = next;
   }
   return serializeXml(spoilt);
@@ -76,25 +191,42 @@ function spoilOne(element: XmlElement, prng: Prng, size: number): XmlElement {
   return element;
 }
 
-function spoilChild(children: readonly XmlElement[], at: number, prng: Prng): readonly XmlElement[] {
+function spoilChild(
+  children: readonly XmlElement[],
+  at: number,
+  prng: Prng,
+): readonly XmlElement[] {
   const child = children[at]!;
   const other = children[prng.below(children.length)]!;
   switch (prng.below(12)) {
-    case 0: return children.toSpliced(at, 1);
-    case 1: return children.toSpliced(at, 0, child);
-    case 2: return children.toSpliced(at, 1, other);
-    case 3: return children.toSpliced(at, 1).toSpliced(prng.below(children.length), 0, child);
-    case 4: return children.with(at, { ...child, children: [...child.children, other] });
-    case 5: return children.with(at, { ...child, children: [child] });
-    default: return children.with(at, spoilOne(child, prng, countElements(child)));
+    case 0:
+      return children.toSpliced(at, 1);
+    case 1:
+      return children.toSpliced(at, 0, child);
+    case 2:
+      return children.toSpliced(at, 1, other);
+    case 3:
+      return children.toSpliced(at, 1).toSpliced(prng.below(children.length), 0, child);
+    case 4:
+      return children.with(at, { ...child, children: [...child.children, other] });
+    case 5:
+      return children.with(at, { ...child, children: [child] });
+    default:
+      return children.with(at, spoilOne(child, prng, countElements(child)));
   }
 }
 
 function spoilElement(element: XmlElement, prng: Prng): XmlElement {
   const names = Object.keys(element.attributes);
-  const name = names.length === 0 || prng.below(6) === 0 ? NAMES[prng.below(NAMES.length)]! : names[prng.below(names.length)]!;
+  const name =
+    names.length === 0 || prng.below(6) === 0
+      ? NAMES[prng.below(NAMES.length)]!
+      : names[prng.below(names.length)]!;
   const own = Object.values(element.attributes);
-  const value = own.length > 0 && prng.below(4) === 0 ? own[prng.below(own.length)]! : VALUES[prng.below(VALUES.length)]!;
+  const value =
+    own.length > 0 && prng.below(4) === 0
+      ? own[prng.below(own.length)]!
+      : VALUES[prng.below(VALUES.length)]!;
   const attributes = new Map(Object.entries(element.attributes));
   if (prng.below(4) === 0) attributes.delete(name);
   else attributes.set(name, value);

@@ -11,7 +11,10 @@ import type { FuzzAnswer } from "./decide-spoilt.ts";
 import type { FuzzReply } from "./fuzz-worker.ts";
 import { spoil } from "./mutate.ts";
 
-type Judged = FuzzAnswer | { readonly kind: "slow" } | { readonly kind: "died"; readonly message: string };
+type Judged =
+  | FuzzAnswer
+  | { readonly kind: "slow" }
+  | { readonly kind: "died"; readonly message: string };
 
 const LIMIT_MS = 5_000;
 /** Of wall time, which says little on a busy machine: then it is not waited for any longer. */
@@ -20,8 +23,14 @@ const MEMORY_MB = 500;
 const NOW_MS = 1_700_000_000_000;
 const NEWS_EVERY = 1_000;
 
-const values = readToolOptions({ dir: { type: "string" }, count: { type: "string", default: "10000" }, start: { type: "string", default: "1" }, keep: { type: "string" } });
-if (values.dir === undefined) usage("--dir FOLDER is needed: CIBs to spoil, for example those of the conformance kit");
+const values = readToolOptions({
+  dir: { type: "string" },
+  count: { type: "string", default: "10000" },
+  start: { type: "string", default: "1" },
+  keep: { type: "string" },
+});
+if (values.dir === undefined)
+  usage("--dir FOLDER is needed: CIBs to spoil, for example those of the conformance kit");
 const { dir, keep } = values;
 const documents = filesIn("--dir", dir, ".xml", ".cib");
 const texts = new Map<string, string>();
@@ -35,12 +44,20 @@ const end = start + whole("--count", values.count, 1);
 for (let seed = start; seed < end; seed++) {
   const { name, text } = makeCase(seed);
   const answer = await ask(seed, text);
-  if (answer.kind === "decided" || (answer.kind === "refused" && answer.said !== "")) tally[answer.kind] += 1;
+  if (answer.kind === "decided" || (answer.kind === "refused" && answer.said !== ""))
+    tally[answer.kind] += 1;
   else report(seed, { name, text }, answer);
-  if ((seed - start + 1) % NEWS_EVERY === 0) process.stdout.write(`${seed - start + 1}: ${tally.decided} decided, ${tally.refused} refused in words, ${tally.bad} bad\n`);
+  if ((seed - start + 1) % NEWS_EVERY === 0)
+    process.stdout.write(
+      `${seed - start + 1}: ${tally.decided} decided, ${tally.refused} refused in words, ${tally.bad} bad\n`,
+    );
 }
-process.stdout.write(`${values.count} spoilt CIBs: ${tally.decided} decided, ${tally.refused} refused in words, ${tally.bad} bad\n`);
-process.stdout.write(`the slowest (seed ${slowest.seed}) took ${(slowest.cpuMs / 1000).toFixed(1)} s; the process had at most ${Math.round(process.resourceUsage().maxRSS / 1024)} MB\n`);
+process.stdout.write(
+  `${values.count} spoilt CIBs: ${tally.decided} decided, ${tally.refused} refused in words, ${tally.bad} bad\n`,
+);
+process.stdout.write(
+  `the slowest (seed ${slowest.seed}) took ${(slowest.cpuMs / 1000).toFixed(1)} s; the process had at most ${Math.round(process.resourceUsage().maxRSS / 1024)} MB\n`,
+);
 await worker.terminate();
 process.exit(tally.bad === 0 ? 0 : 1);
 
@@ -53,8 +70,12 @@ function makeCase(seed: number): { name: string; text: string } {
 }
 
 function startWorker(): Worker {
-  const made = new Worker(new URL("./fuzz-worker.ts", import.meta.url), { resourceLimits: { maxOldGenerationSizeMb: MEMORY_MB } });
-  made.on("message", ({ answer, cpuMs }: FuzzReply) => answered(cpuMs > LIMIT_MS ? { kind: "slow" } : answer, cpuMs));
+  const made = new Worker(new URL("./fuzz-worker.ts", import.meta.url), {
+    resourceLimits: { maxOldGenerationSizeMb: MEMORY_MB },
+  });
+  made.on("message", ({ answer, cpuMs }: FuzzReply) =>
+    answered(cpuMs > LIMIT_MS ? { kind: "slow" } : answer, cpuMs),
+  );
   made.on("error", (error) => answered({ kind: "died", message: error.message }, 0));
   return made;
 }
@@ -78,9 +99,15 @@ async function ask(seed: number, text: string): Promise<Judged> {
   return judged;
 }
 
-function report(seed: number, { name, text }: { name: string; text: string }, judged: Judged): void {
+function report(
+  seed: number,
+  { name, text }: { name: string; text: string },
+  judged: Judged,
+): void {
   tally.bad += 1;
-  process.stdout.write(`seed ${seed} (${name}): ${judged.kind} ${"stack" in judged ? judged.stack.split("\n").slice(0, 4).join("\n    ") : "message" in judged ? judged.message : ""}\n`);
+  process.stdout.write(
+    `seed ${seed} (${name}): ${judged.kind} ${"stack" in judged ? judged.stack.split("\n").slice(0, 4).join("\n    ") : "message" in judged ? judged.message : ""}\n`,
+  );
   if (keep === undefined) return;
   mkdirSync(keep, { recursive: true });
   writeFileSync(join(keep, `${seed}.xml`), text);

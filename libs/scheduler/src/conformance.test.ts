@@ -18,19 +18,35 @@ describe.runIf(existsSync(join(KIT, "xml.tar.xz")))("conformance kit", () => {
   let work = "";
   beforeAll(() => {
     work = mkdtempSync(join(tmpdir(), "quorate-conformance-"));
-    for (const archive of ["xml", "expected"]) execFileSync("tar", ["-xJf", join(KIT, `${archive}.tar.xz`), "-C", work]);
+    for (const archive of ["xml", "expected"])
+      execFileSync("tar", ["-xJf", join(KIT, `${archive}.tar.xz`), "-C", work]);
   });
   afterAll(() => rmSync(work, { recursive: true, force: true }));
 
-  test.each([1, 2, 3, 4, 5, 6, 7])("tier %i: every case decides as the reference does, but for the known differences", (tier) => {
-    const cases = readdirSync(join(work, "expected")).map((file) => JSON.parse(readFileSync(join(work, "expected", file), "utf8")) as ExpectedCase);
-    const mine = cases.filter((expected) => expected.tier === tier && expected.error === undefined);
-    const failed = mine.filter((expected) => {
-      const same = compareCase(expected, decideCase(readFileSync(join(work, "xml", `${expected.id}.xml`), "utf8"), expected));
-      return LEVELS.some((level) => !same[level]);
-    });
-    expect(failed.map(({ id }) => id).toSorted()).toEqual(mine.map(({ id }) => id).filter((id) => KNOWN_DIFFERENCES.has(id)).toSorted());
-  });
+  test.each([1, 2, 3, 4, 5, 6, 7])(
+    "tier %i: every case decides as the reference does, but for the known differences",
+    (tier) => {
+      const cases = readdirSync(join(work, "expected")).map(
+        (file) => JSON.parse(readFileSync(join(work, "expected", file), "utf8")) as ExpectedCase,
+      );
+      const mine = cases.filter(
+        (expected) => expected.tier === tier && expected.error === undefined,
+      );
+      const failed = mine.filter((expected) => {
+        const same = compareCase(
+          expected,
+          decideCase(readFileSync(join(work, "xml", `${expected.id}.xml`), "utf8"), expected),
+        );
+        return LEVELS.some((level) => !same[level]);
+      });
+      expect(failed.map(({ id }) => id).toSorted()).toEqual(
+        mine
+          .map(({ id }) => id)
+          .filter((id) => KNOWN_DIFFERENCES.has(id))
+          .toSorted(),
+      );
+    },
+  );
 
   test("another order of what has no order, and another way to write it, change no decision", () => {
     const decide = (text: string): string => {
@@ -39,8 +55,13 @@ describe.runIf(existsSync(join(KIT, "xml.tar.xz")))("conformance kit", () => {
     };
     const files = readdirSync(join(work, "xml")).filter((_, at) => at % 4 === 0);
     const differing = files.filter((file, seed) => {
-      const text = readFileSync(join(work, "xml", file), "utf8"), parsed = parseXml(text);
-      return parsed.ok && decide(text) !== decide(writeLoosely(rearrange(parsed.value, new Prng(seed)), new Prng(seed)));
+      const text = readFileSync(join(work, "xml", file), "utf8"),
+        parsed = parseXml(text);
+      return (
+        parsed.ok &&
+        decide(text) !==
+          decide(writeLoosely(rearrange(parsed.value, new Prng(seed)), new Prng(seed)))
+      );
     });
     expect(differing).toEqual([]);
   });

@@ -2,7 +2,16 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import type { Cib, XmlElement } from "@quorate/cib";
-import { applyOperation, parseCib, parseXml, serializeCib, serializeXml, updateStatus, withAttribute, withChildren } from "@quorate/cib";
+import {
+  applyOperation,
+  parseCib,
+  parseXml,
+  serializeCib,
+  serializeXml,
+  updateStatus,
+  withAttribute,
+  withChildren,
+} from "@quorate/cib";
 import { Prng } from "@quorate/core";
 import { expect, test, vi } from "vitest";
 import { NOW } from "../conformance/draft.ts";
@@ -46,70 +55,114 @@ function decide(text: string): string {
   return loaded.ok ? JSON.stringify(schedule(loaded.value.cib, NOW_MS)) : "refused";
 }
 
-test.each(ORDERLESS)("%s: their order has no meaning", (what) => {
-  const moved = texts.filter((text, seed) => {
-    const other = serializeXml(rearrange(treeOf(text), new Prng(seed), [what]));
-    expect(JSON.stringify(schedule(read(other), NOW_MS)) === decide(text), `document ${seed}`).toBe(true);
-    return other !== text;
-  });
-  expect(moved.length).toBeGreaterThan(5);
-}, PATIENCE_MS);
+test.each(ORDERLESS)(
+  "%s: their order has no meaning",
+  (what) => {
+    const moved = texts.filter((text, seed) => {
+      const other = serializeXml(rearrange(treeOf(text), new Prng(seed), [what]));
+      expect(
+        JSON.stringify(schedule(read(other), NOW_MS)) === decide(text),
+        `document ${seed}`,
+      ).toBe(true);
+      return other !== text;
+    });
+    expect(moved.length).toBeGreaterThan(5);
+  },
+  PATIENCE_MS,
+);
 
-test("a CIB with strange values and elements in strange places: the order has no meaning either", () => {
-  let decided = 0;
-  for (let seed = 0; seed < 60; seed++) {
-    const parsed = parseXml(spoilTree(treeOf(texts[seed % texts.length]!), new Prng(seed)));
-    if (!parsed.ok) continue;
-    const spoilt = parsed.value;
-    const decision = decide(serializeXml(spoilt));
-    expect(decide(serializeXml(rearrange(spoilt, new Prng(seed)))) === decision, `seed ${seed}`).toBe(true);
-    if (decision !== "refused") decided++;
-  }
-  expect(decided).toBeGreaterThan(30);
-}, PATIENCE_MS);
-
-test("white space, remarks, quotes and references have no meaning", () => {
-  for (const [seed, text] of texts.entries()) {
-    const other = writeLoosely(treeOf(text), new Prng(seed));
-    expect(other).toContain("&#");
-    expect(decide(other) === decide(text), `document ${seed}`).toBe(true);
-  }
-}, PATIENCE_MS);
-
-test("what was decided before has no say: cold, after other clusters, after nearly the same one", async () => {
-  const before = texts.map(decide);
-  for (const [at, text] of texts.entries()) {
-    const cib = read(text);
-    // Shares most of its elements with the other, as one state of a running cluster does with the next
-    const next = updateStatus(cib, (status) => withChildren(status, status.children.slice(1)));
-    schedule(next, NOW_MS);
-    schedule(cib, NOW_MS + 3_600_000);
-    expect(JSON.stringify(schedule(cib, NOW_MS)) === before[at], `document ${at}`).toBe(true);
-  }
-  for (const at of [0, 7, 12]) {
-    vi.resetModules();
-    const cold = await import("./schedule.ts");
-    expect(cold.schedule).not.toBe(schedule);
-    expect(JSON.stringify(cold.schedule(read(texts[at]!), NOW_MS)) === before[at], `document ${at}, cold`).toBe(true);
-  }
-}, PATIENCE_MS);
-
-test("a document that was changed in memory decides as its text does", () => {
-  for (const [at, text] of texts.entries()) {
-    let cib = read(text);
-    for (let round = 0; round < 2; round++) {
-      cib = changeOption(simulateGraph(cib, schedule(cib, NOW_MS), NOW_MS).after, round);
-      expect(JSON.stringify(schedule(cib, NOW_MS)) === decide(serializeCib(cib)), `document ${at}, round ${round}`).toBe(true);
+test(
+  "a CIB with strange values and elements in strange places: the order has no meaning either",
+  () => {
+    let decided = 0;
+    for (let seed = 0; seed < 60; seed++) {
+      const parsed = parseXml(spoilTree(treeOf(texts[seed % texts.length]!), new Prng(seed)));
+      if (!parsed.ok) continue;
+      const spoilt = parsed.value;
+      const decision = decide(serializeXml(spoilt));
+      expect(
+        decide(serializeXml(rearrange(spoilt, new Prng(seed)))) === decision,
+        `seed ${seed}`,
+      ).toBe(true);
+      if (decision !== "refused") decided++;
     }
-  }
-}, PATIENCE_MS);
+    expect(decided).toBeGreaterThan(30);
+  },
+  PATIENCE_MS,
+);
+
+test(
+  "white space, remarks, quotes and references have no meaning",
+  () => {
+    for (const [seed, text] of texts.entries()) {
+      const other = writeLoosely(treeOf(text), new Prng(seed));
+      expect(other).toContain("&#");
+      expect(decide(other) === decide(text), `document ${seed}`).toBe(true);
+    }
+  },
+  PATIENCE_MS,
+);
+
+test(
+  "what was decided before has no say: cold, after other clusters, after nearly the same one",
+  async () => {
+    const before = texts.map(decide);
+    for (const [at, text] of texts.entries()) {
+      const cib = read(text);
+      // Shares most of its elements with the other, as one state of a running cluster does with the next
+      const next = updateStatus(cib, (status) => withChildren(status, status.children.slice(1)));
+      schedule(next, NOW_MS);
+      schedule(cib, NOW_MS + 3_600_000);
+      expect(JSON.stringify(schedule(cib, NOW_MS)) === before[at], `document ${at}`).toBe(true);
+    }
+    for (const at of [0, 7, 12]) {
+      vi.resetModules();
+      const cold = await import("./schedule.ts");
+      expect(cold.schedule).not.toBe(schedule);
+      expect(
+        JSON.stringify(cold.schedule(read(texts[at]!), NOW_MS)) === before[at],
+        `document ${at}, cold`,
+      ).toBe(true);
+    }
+  },
+  PATIENCE_MS,
+);
+
+test(
+  "a document that was changed in memory decides as its text does",
+  () => {
+    for (const [at, text] of texts.entries()) {
+      let cib = read(text);
+      for (let round = 0; round < 2; round++) {
+        cib = changeOption(simulateGraph(cib, schedule(cib, NOW_MS), NOW_MS).after, round);
+        expect(
+          JSON.stringify(schedule(cib, NOW_MS)) === decide(serializeCib(cib)),
+          `document ${at}, round ${round}`,
+        ).toBe(true);
+      }
+    }
+  },
+  PATIENCE_MS,
+);
 
 /** By a patch, as administrators do; and a node is in another state, as the cluster itself writes it. */
 function changeOption(cib: Cib, round: number): Cib {
   const xml = `<cluster_property_set id="patched"><nvpair id="patched-${round}" name="${["symmetric-cluster", "stop-all-resources"][round]}" value="${round === 0}"/></cluster_property_set>`;
-  const patched = applyOperation(cib, { kind: "modify", section: "crm_config", xml, allowCreate: true });
+  const patched = applyOperation(cib, {
+    kind: "modify",
+    section: "crm_config",
+    xml,
+    allowCreate: true,
+  });
   if (!patched.ok) throw new Error(patched.error.issues[0]?.message);
-  return updateStatus(patched.value, (status) => withChildren(status, status.children.map((state, at) => (at === round + 1 ? withAttribute(state, "in_ccm", "false") : state))));
+  return updateStatus(patched.value, (status) =>
+    withChildren(
+      status,
+      status.children.map((state, at) =>
+        at === round + 1 ? withAttribute(state, "in_ccm", "false") : state,
+      ),
+    ),
+  );
 }
 
 /** Reads CIBs from standard input and prints their decisions. */
@@ -121,13 +174,28 @@ const PROGRAM = `
   process.stdout.write(JSON.stringify([new Date(nowMs).getHours(), Intl.DateTimeFormat().resolvedOptions().locale, ...texts.map((one) => JSON.stringify(schedule(parseCib(one).value.cib, nowMs)))]));
 `;
 
-test("neither the time zone nor the language of the machine has a say", () => {
-  const some = texts.slice(-6);
-  const [hour, locale, ...decisions] = JSON.parse(execFileSync(process.execPath, ["--conditions=@quorate/source", "--input-type=module", "--eval", PROGRAM], {
-    cwd: join(import.meta.dirname, ".."), input: JSON.stringify({ texts: some, nowMs: NOW_MS }), encoding: "utf8", maxBuffer: 2 ** 28,
-    env: { ...process.env, TZ: "Asia/Kolkata", LC_ALL: "tr_TR.UTF-8" },
-  })) as [number, string, ...string[]];
-  // The process really lives there
-  expect([hour, locale]).toEqual([new Date(NOW_MS + 5.5 * 3_600_000).getUTCHours(), "tr-TR"]);
-  expect(decisions.map((decision, at) => decision === decide(some[at]!))).toEqual(some.map(() => true));
-}, PATIENCE_MS);
+test(
+  "neither the time zone nor the language of the machine has a say",
+  () => {
+    const some = texts.slice(-6);
+    const [hour, locale, ...decisions] = JSON.parse(
+      execFileSync(
+        process.execPath,
+        ["--conditions=@quorate/source", "--input-type=module", "--eval", PROGRAM],
+        {
+          cwd: join(import.meta.dirname, ".."),
+          input: JSON.stringify({ texts: some, nowMs: NOW_MS }),
+          encoding: "utf8",
+          maxBuffer: 2 ** 28,
+          env: { ...process.env, TZ: "Asia/Kolkata", LC_ALL: "tr_TR.UTF-8" },
+        },
+      ),
+    ) as [number, string, ...string[]];
+    // The process really lives there
+    expect([hour, locale]).toEqual([new Date(NOW_MS + 5.5 * 3_600_000).getUTCHours(), "tr-TR"]);
+    expect(decisions.map((decision, at) => decision === decide(some[at]!))).toEqual(
+      some.map(() => true),
+    );
+  },
+  PATIENCE_MS,
+);

@@ -13,9 +13,22 @@ const all = parseFeatures("all");
 
 /** What stands in a CIB only by that feature. */
 const TRACES: Readonly<Partial<Record<Feature, RegExp>>> = {
-  groups: /<group /, clones: /<clone /, promotable: /name="promotable"/, sets: /<resource_set /, tickets: /<rsc_ticket /, utilization: /<utilization /,
-  migration: /name="allow-migrate"/, remote: /type="remote"|name="remote-node"/, bundles: /<bundle /, rules: /<rule /, failures: /_last_failure_0/, history: /op-status="-1"|old-value|id="orphan"/,
-  templates: /<template |<tag |rsc-pattern/, unfencing: /unfencing/, locks: /shutdown-lock/, options: /priority-fencing-delay|stop-orphan-actions|node-health-base|fencing-level/,
+  groups: /<group /,
+  clones: /<clone /,
+  promotable: /name="promotable"/,
+  sets: /<resource_set /,
+  tickets: /<rsc_ticket /,
+  utilization: /<utilization /,
+  migration: /name="allow-migrate"/,
+  remote: /type="remote"|name="remote-node"/,
+  bundles: /<bundle /,
+  rules: /<rule /,
+  failures: /_last_failure_0/,
+  history: /op-status="-1"|old-value|id="orphan"/,
+  templates: /<template |<tag |rsc-pattern/,
+  unfencing: /unfencing/,
+  locks: /shutdown-lock/,
+  options: /priority-fencing-delay|stop-orphan-actions|node-health-base|fencing-level/,
 };
 
 describe("random CIBs", () => {
@@ -25,13 +38,17 @@ describe("random CIBs", () => {
   });
 
   test.each(Object.entries(TRACES))("%s: there when asked for, and only then", (feature, trace) => {
-    const others = new Set(FEATURES.filter((one) => one !== feature && !(feature === "clones" && one === "promotable")));
+    const others = new Set(
+      FEATURES.filter((one) => one !== feature && !(feature === "clones" && one === "promotable")),
+    );
     expect(SEEDS.some((seed) => trace.test(generateCib(seed, all)))).toBe(true);
     expect(SEEDS.filter((seed) => trace.test(generateCib(seed, others)))).toEqual([]);
   });
 
   test("a feature that is not known is named with those that are", () => {
-    expect(() => parseFeatures("groups,clowns")).toThrow("There is no feature clowns; features are: all, primitives, groups");
+    expect(() => parseFeatures("groups,clowns")).toThrow(
+      "There is no feature clowns; features are: all, primitives, groups",
+    );
   });
 
   test("every one is decided about, and again after a disturbance", () => {
@@ -45,9 +62,13 @@ describe("random CIBs", () => {
 });
 
 test("what does not matter to a difference is left out, attributes too", async () => {
-  const small = await shrink('<cib><nodes id="n"/><resources><group id="g"><primitive id="a"/><primitive id="b"/></group><clone id="c" score="1"><group id="d"/></clone></resources></cib>',
-    async (xml) => xml.includes('id="b"') && xml.includes("<clone "));
-  expect(small).toBe('<cib><resources><group id="g"><primitive id="b"/></group><clone id="c"/></resources></cib>');
+  const small = await shrink(
+    '<cib><nodes id="n"/><resources><group id="g"><primitive id="a"/><primitive id="b"/></group><clone id="c" score="1"><group id="d"/></clone></resources></cib>',
+    async (xml) => xml.includes('id="b"') && xml.includes("<clone "),
+  );
+  expect(small).toBe(
+    '<cib><resources><group id="g"><primitive id="b"/></group><clone id="c"/></resources></cib>',
+  );
 });
 
 describe.runIf(oracleIsInstalled())("against the reference", () => {
@@ -66,7 +87,9 @@ describe.runIf(oracleIsInstalled())("against the reference", () => {
     const path = process.env["PATH"];
     process.env["PATH"] = "/nonexistent";
     try {
-      await expect(askOracle(generateCib(1, all))).rejects.toThrow("crm_simulate is not installed: it is in Debian's package pacemaker-cli-utils");
+      await expect(askOracle(generateCib(1, all))).rejects.toThrow(
+        "crm_simulate is not installed: it is in Debian's package pacemaker-cli-utils",
+      );
     } finally {
       process.env["PATH"] = path;
     }

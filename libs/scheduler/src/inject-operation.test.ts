@@ -13,10 +13,12 @@ interface Site {
 
 /** Two nodes; `db` has just been started on n1. */
 function site({ fatal, featureSet = `crm_feature_set="3.16.1"` }: Site): Cib {
-  const option = fatal === undefined ? "" : `<nvpair id="o-s" name="start-failure-is-fatal" value="${fatal}"/>`;
+  const option =
+    fatal === undefined ? "" : `<nvpair id="o-s" name="start-failure-is-fatal" value="${fatal}"/>`;
   const state = (name: string): string =>
     `<node_state id="${name}" uname="${name}" in_ccm="true" crmd="online" join="member" expected="member"/>`;
-  const loaded = parseCib(`<cib validate-with="pacemaker-3.9" ${featureSet} admin_epoch="0" epoch="1" num_updates="0"
+  const loaded =
+    parseCib(`<cib validate-with="pacemaker-3.9" ${featureSet} admin_epoch="0" epoch="1" num_updates="0"
     have-quorum="1"><configuration>
     <crm_config><cluster_property_set id="o">
       <nvpair id="o-f" name="stonith-enabled" value="false"/>${option}</cluster_property_set></crm_config>
@@ -28,8 +30,16 @@ function site({ fatal, featureSet = `crm_feature_set="3.16.1"` }: Site): Cib {
   return simulateGraph(loaded.value.cib, schedule(loaded.value.cib, NOW_MS), NOW_MS).after;
 }
 
-function pretend(cib: Cib, task: string, node: string): { readonly plan: string[]; readonly counts: string[] } {
-  const injected = injectOperation(cib, { resource: "db", task, intervalMs: 0, node, rc: 1 }, NOW_MS);
+function pretend(
+  cib: Cib,
+  task: string,
+  node: string,
+): { readonly plan: string[]; readonly counts: string[] } {
+  const injected = injectOperation(
+    cib,
+    { resource: "db", task, intervalMs: 0, node, rc: 1 },
+    NOW_MS,
+  );
   if (!injected.ok) throw new Error(injected.error);
   const { actions, graph } = schedule(injected.value.cib, NOW_MS);
   expect(graph.actions.map((action) => action.task)).not.toContain("clear_failcount");
@@ -41,18 +51,31 @@ function pretend(cib: Cib, task: string, node: string): { readonly plan: string[
 }
 
 describe("a start that fails", () => {
-  test.each([undefined, "true", "yes", "no idea"])("is fatal there (start-failure-is-fatal=%s)", (fatal) => {
-    expect(pretend(site(fatal === undefined ? {} : { fatal }), "start", "n1")).toEqual({
-      plan: ["Recover n1 n2"], counts: ["fail-count-db#start_0=INFINITY"],
-    });
-  });
+  test.each([undefined, "true", "yes", "no idea"])(
+    "is fatal there (start-failure-is-fatal=%s)",
+    (fatal) => {
+      expect(pretend(site(fatal === undefined ? {} : { fatal }), "start", "n1")).toEqual({
+        plan: ["Recover n1 n2"],
+        counts: ["fail-count-db#start_0=INFINITY"],
+      });
+    },
+  );
 
-  test.each(["false", "off", "No", "0"])("is tried again there with start-failure-is-fatal=%s", (fatal) => {
-    expect(pretend(site({ fatal }), "start", "n1")).toEqual({ plan: ["Recover n1 n1"], counts: ["fail-count-db#start_0=1"] });
-  });
+  test.each(["false", "off", "No", "0"])(
+    "is tried again there with start-failure-is-fatal=%s",
+    (fatal) => {
+      expect(pretend(site({ fatal }), "start", "n1")).toEqual({
+        plan: ["Recover n1 n1"],
+        counts: ["fail-count-db#start_0=1"],
+      });
+    },
+  );
 
   test("counts in a document without feature set, where counts have the old names, too", () => {
-    expect(pretend(site({ featureSet: "" }), "start", "n1")).toEqual({ plan: ["Recover n1 n2"], counts: ["fail-count-db=INFINITY"] });
+    expect(pretend(site({ featureSet: "" }), "start", "n1")).toEqual({
+      plan: ["Recover n1 n2"],
+      counts: ["fail-count-db=INFINITY"],
+    });
   });
 
   test("counts on a node where it was never started", () => {

@@ -2,7 +2,19 @@
  * Pretended results of operations: written into the status section as an executor and the DC would write them, with the fail count
  * of a failure. For `quorate simulate`. Pure.
  */
-import { type Cib, type XmlElement, attribute, child, descendants, makeCib, makeElement, readNvpairs, withAttributes, withChild, withSection } from "@quorate/cib";
+import {
+  type Cib,
+  type XmlElement,
+  attribute,
+  child,
+  descendants,
+  makeCib,
+  makeElement,
+  readNvpairs,
+  withAttributes,
+  withChild,
+  withSection,
+} from "@quorate/cib";
 import { type Result, err, ok } from "@quorate/core";
 import { failCountAfter } from "./fail-count.ts";
 import { findNode } from "./model/cluster.ts";
@@ -24,7 +36,11 @@ export interface PretendedResult {
 export interface Injected {
   readonly cib: Cib;
   /** Node attributes that were changed along with it. */
-  readonly attributes: readonly { readonly node: string; readonly name: string; readonly value: string }[];
+  readonly attributes: readonly {
+    readonly node: string;
+    readonly name: string;
+    readonly value: string;
+  }[];
 }
 
 const NOBODY = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
@@ -34,26 +50,53 @@ const PROBE_FINDINGS: ReadonlySet<number> = new Set([0, 7, 8]);
 
 function namesIn({ root }: Cib, section: "nodes" | "resources"): string[] {
   const elements = descendants(child(child(root, "configuration") ?? root, section) ?? root);
-  return [...elements].flatMap((one) => (["node", "primitive"].includes(one.name) ? (attribute(one, "uname") ?? attribute(one, "id") ?? []) : []));
+  return [...elements].flatMap((one) =>
+    ["node", "primitive"].includes(one.name)
+      ? (attribute(one, "uname") ?? attribute(one, "id") ?? [])
+      : [],
+  );
 }
 
 /** `nowMs`: wall time of the result. The error names the node or the resource that the CIB does not have. */
-export function injectOperation(cib: Cib, result: PretendedResult, nowMs: number): Result<Injected, string> {
+export function injectOperation(
+  cib: Cib,
+  result: PretendedResult,
+  nowMs: number,
+): Result<Injected, string> {
   const state = findNodeState(cib.root, result.node);
-  if (state === null) return err(`the CIB has no node ${result.node}${didYouMean(result.node, namesIn(cib, "nodes"))}`);
+  if (state === null)
+    return err(
+      `the CIB has no node ${result.node}${didYouMean(result.node, namesIn(cib, "nodes"))}`,
+    );
   const history = findHistory(cib.root, state, result.resource);
-  if (history === null) return err(`the CIB has no resource ${result.resource}${didYouMean(result.resource, namesIn(cib, "resources"))}`);
+  if (history === null)
+    return err(
+      `the CIB has no resource ${result.resource}${didYouMean(result.resource, namesIn(cib, "resources"))}`,
+    );
   const probe = result.task === "monitor" && result.intervalMs === 0;
   const failed = probe ? !PROBE_FINDINGS.has(result.rc) : result.rc !== 0;
   const entries = entryIds(history, result, failed);
   const digest = digestOf(cib, result, nowMs);
-  const filled = entries.reduce((list, id) => withChild(list, operationEntry(history, result, { id, probe, nowMs, digest })), history);
-  const counted = failed && !probe ? withFailCount(cib, state, { resource: attribute(history, "id") ?? "", result, nowMs }) : { state, attributes: [] };
-  return ok({ cib: makeCib(withNodeState(cib.root, withHistory(counted.state, filled))), attributes: counted.attributes });
+  const filled = entries.reduce(
+    (list, id) => withChild(list, operationEntry(history, result, { id, probe, nowMs, digest })),
+    history,
+  );
+  const counted =
+    failed && !probe
+      ? withFailCount(cib, state, { resource: attribute(history, "id") ?? "", result, nowMs })
+      : { state, attributes: [] };
+  return ok({
+    cib: makeCib(withNodeState(cib.root, withHistory(counted.state, filled))),
+    attributes: counted.attributes,
+  });
 }
 
 /** The entry of the last failure beside that of the last operation, which may succeed later. */
-function entryIds(history: XmlElement, { task, intervalMs }: PretendedResult, failed: boolean): string[] {
+function entryIds(
+  history: XmlElement,
+  { task, intervalMs }: PretendedResult,
+  failed: boolean,
+): string[] {
   const id = attribute(history, "id") ?? "";
   const own = intervalMs > 0 ? `${id}_${task}_${intervalMs}` : `${id}_last_0`;
   if (!failed) return [own];
@@ -67,32 +110,66 @@ interface Entry {
   readonly digest: string | null;
 }
 
-function operationEntry(history: XmlElement, { task, intervalMs, rc }: PretendedResult, { id, probe, nowMs, digest }: Entry): XmlElement {
+function operationEntry(
+  history: XmlElement,
+  { task, intervalMs, rc }: PretendedResult,
+  { id, probe, nowMs, digest }: Entry,
+): XmlElement {
   const key = `${attribute(history, "id") ?? ""}_${task}_${intervalMs}`;
-  const callId = 1 + Math.max(0, ...history.children.filter((entry) => attribute(entry, "id") !== id).map((entry) => Number(attribute(entry, "call-id")) || 0));
+  const callId =
+    1 +
+    Math.max(
+      0,
+      ...history.children
+        .filter((entry) => attribute(entry, "id") !== id)
+        .map((entry) => Number(attribute(entry, "call-id")) || 0),
+    );
   const target = probe && PROBE_FINDINGS.has(rc) ? rc : 0;
   return makeElement("lrm_rsc_op", {
-    id, operation_key: key, operation: task, interval: String(intervalMs), "call-id": String(callId), "rc-code": String(rc), "op-status": "0",
-    "transition-key": `${callId}:-1:${target}:${NOBODY}`, "transition-magic": `0:${rc};${callId}:-1:${target}:${NOBODY}`,
-    "exit-reason": "simulated", "last-rc-change": seconds(nowMs), "exec-time": "0", "queue-time": "0", ...(digest === null ? {} : { "op-digest": digest }),
+    id,
+    operation_key: key,
+    operation: task,
+    interval: String(intervalMs),
+    "call-id": String(callId),
+    "rc-code": String(rc),
+    "op-status": "0",
+    "transition-key": `${callId}:-1:${target}:${NOBODY}`,
+    "transition-magic": `0:${rc};${callId}:-1:${target}:${NOBODY}`,
+    "exit-reason": "simulated",
+    "last-rc-change": seconds(nowMs),
+    "exec-time": "0",
+    "queue-time": "0",
+    ...(digest === null ? {} : { "op-digest": digest }),
   });
 }
 
 /** That of the parameters that are configured now: with them it would be done. Null for what is not known, as an orphan. */
-function digestOf(cib: Cib, { resource, task, intervalMs, node }: PretendedResult, nowMs: number): string | null {
+function digestOf(
+  cib: Cib,
+  { resource, task, intervalMs, node }: PretendedResult,
+  nowMs: number,
+): string | null {
   const { cluster } = readCluster(cib, nowMs);
   const plain = resource.replace(/:\d+$/, "");
-  const found = cluster.allResources.find(({ kind, id, configId }) => kind === "primitive" && (id === resource || configId === plain));
-  return found === undefined ? null : presentDigest(cluster, found, { task, intervalMs, node: findNode(cluster, node) });
+  const found = cluster.allResources.find(
+    ({ kind, id, configId }) => kind === "primitive" && (id === resource || configId === plain),
+  );
+  return found === undefined
+    ? null
+    : presentDigest(cluster, found, { task, intervalMs, node: findNode(cluster, node) });
 }
 
 /** The state of a configured node, empty when it was never seen. */
 function findNodeState(root: XmlElement, name: string): XmlElement | null {
   const status = child(root, "status");
-  const known = status?.children.find((state) => state.name === "node_state" && attribute(state, "uname") === name);
+  const known = status?.children.find(
+    (state) => state.name === "node_state" && attribute(state, "uname") === name,
+  );
   if (known !== undefined) return known;
   const nodes = child(child(root, "configuration") ?? root, "nodes");
-  const node = nodes?.children.find((one) => one.name === "node" && (attribute(one, "uname") ?? attribute(one, "id")) === name);
+  const node = nodes?.children.find(
+    (one) => one.name === "node" && (attribute(one, "uname") ?? attribute(one, "id")) === name,
+  );
   const id = node === undefined ? null : attribute(node, "id");
   return id === null ? null : makeElement("node_state", { id, uname: name });
 }
@@ -101,14 +178,22 @@ function findNodeState(root: XmlElement, name: string): XmlElement | null {
 function findHistory(root: XmlElement, state: XmlElement, resource: string): XmlElement | null {
   const plain = resource.replace(/:\d+$/, "");
   const list = child(child(state, "lrm") ?? state, "lrm_resources");
-  const entryOf = (id: string): XmlElement | undefined => list?.children.find((one) => attribute(one, "id") === id);
+  const entryOf = (id: string): XmlElement | undefined =>
+    list?.children.find((one) => attribute(one, "id") === id);
   const found = entryOf(resource) ?? entryOf(plain);
   if (found !== undefined) return found;
   const resources = child(child(root, "configuration") ?? root, "resources") ?? root;
-  const primitive = [...descendants(resources)].find((one) => one.name === "primitive" && attribute(one, "id") === plain);
+  const primitive = [...descendants(resources)].find(
+    (one) => one.name === "primitive" && attribute(one, "id") === plain,
+  );
   if (primitive === undefined) return null;
   const { class: standard = "", provider, type = "" } = primitive.attributes;
-  return makeElement("lrm_resource", { id: plain, class: standard, ...(provider === undefined ? {} : { provider }), type });
+  return makeElement("lrm_resource", {
+    id: plain,
+    class: standard,
+    ...(provider === undefined ? {} : { provider }),
+    type,
+  });
 }
 
 interface Failure {
@@ -118,22 +203,48 @@ interface Failure {
   readonly nowMs: number;
 }
 
-function withFailCount(cib: Cib, state: XmlElement, { resource, result, nowMs }: Failure): { readonly state: XmlElement; readonly attributes: Injected["attributes"] } {
+function withFailCount(
+  cib: Cib,
+  state: XmlElement,
+  { resource, result, nowMs }: Failure,
+): { readonly state: XmlElement; readonly attributes: Injected["attributes"] } {
   const id = attribute(state, "id") ?? "";
-  const transient = child(state, "transient_attributes") ?? makeElement("transient_attributes", { id });
-  const set = child(transient, "instance_attributes") ?? makeElement("instance_attributes", { id: `status-${id}` });
+  const transient =
+    child(state, "transient_attributes") ?? makeElement("transient_attributes", { id });
+  const set =
+    child(transient, "instance_attributes") ??
+    makeElement("instance_attributes", { id: `status-${id}` });
   const { task, intervalMs, node } = result;
   const name = hasPlainFailCounts(cib.root) ? resource : `${resource}#${task}_${intervalMs}`;
   const count = failCountAfter(cib, task, readNvpairs(set).get(`fail-count-${name}`) ?? null);
-  const values = [[`fail-count-${name}`, count], [`last-failure-${name}`, seconds(nowMs)]] as const;
+  const values = [
+    [`fail-count-${name}`, count],
+    [`last-failure-${name}`, seconds(nowMs)],
+  ] as const;
   const changed = values.reduce((pairs, [key, value]) => withPair(pairs, id, { key, value }), set);
-  return { state: withSection(state, withSection(transient, changed)), attributes: values.map(([key, value]) => ({ node, name: key, value })) };
+  return {
+    state: withSection(state, withSection(transient, changed)),
+    attributes: values.map(([key, value]) => ({ node, name: key, value })),
+  };
 }
 
-function withPair(set: XmlElement, nodeId: string, { key, value }: { readonly key: string; readonly value: string }): XmlElement {
+function withPair(
+  set: XmlElement,
+  nodeId: string,
+  { key, value }: { readonly key: string; readonly value: string },
+): XmlElement {
   const known = set.children.find((pair) => attribute(pair, "name") === key);
-  const pair = known === undefined ? makeElement("nvpair", { id: `status-${nodeId}-${key.replaceAll(/[^\w.-]/g, ".")}`, name: key, value }) : withAttributes(known, { value });
-  return known === undefined ? withChild(set, pair) : { ...set, children: set.children.map((one) => (one === known ? pair : one)) };
+  const pair =
+    known === undefined
+      ? makeElement("nvpair", {
+          id: `status-${nodeId}-${key.replaceAll(/[^\w.-]/g, ".")}`,
+          name: key,
+          value,
+        })
+      : withAttributes(known, { value });
+  return known === undefined
+    ? withChild(set, pair)
+    : { ...set, children: set.children.map((one) => (one === known ? pair : one)) };
 }
 
 function withHistory(state: XmlElement, history: XmlElement): XmlElement {

@@ -9,11 +9,15 @@ import { oracleIsInstalled } from "../conformance/oracle.ts";
 
 /** Random clusters that were once decided otherwise than by the reference, each cut down to what the difference was about. */
 const FOLDER = join(import.meta.dirname, "../testdata/once-different");
-const NAMES = readdirSync(FOLDER).filter((file) => file.endsWith(".cib")).map((file) => file.slice(0, -4));
+const NAMES = readdirSync(FOLDER)
+  .filter((file) => file.endsWith(".cib"))
+  .map((file) => file.slice(0, -4));
 const read = (name: string): string => readFileSync(join(FOLDER, `${name}.cib`), "utf8");
 
 test.each(NAMES)("%s", async (name) => {
-  await expect(`${linesOf(decideCase(read(name), { now: `@${NOW}` })).join("\n")}\n`).toMatchFileSnapshot(join(FOLDER, `${name}.lines`));
+  await expect(
+    `${linesOf(decideCase(read(name), { now: `@${NOW}` })).join("\n")}\n`,
+  ).toMatchFileSnapshot(join(FOLDER, `${name}.lines`));
 });
 
 describe.runIf(oracleIsInstalled())("the reference says the same", () => {

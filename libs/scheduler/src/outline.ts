@@ -11,14 +11,37 @@ export interface DecisionOutline {
   readonly warnings: readonly string[];
 }
 
-export function outlineOf({ fencing, actions, assignments, graph, warnings }: Decision): DecisionOutline {
-  const names = graph.actions.map(({ key, node, kind }) => `${kind === "fence" ? "fence " : ""}${key}${node === null ? "" : ` on ${node}`}`);
+export function outlineOf({
+  fencing,
+  actions,
+  assignments,
+  graph,
+  warnings,
+}: Decision): DecisionOutline {
+  const names = graph.actions.map(
+    ({ key, node, kind }) =>
+      `${kind === "fence" ? "fence " : ""}${key}${node === null ? "" : ` on ${node}`}`,
+  );
   return {
     fencing: fencing.map(({ op, node, reason }) => `${op} ${node}: ${reason}`),
-    actions: actions.map(({ task, resource, from, to, role, nextRole, blocked }) =>
-      `${task} ${resource} ${from === to || from === null || to === null ? (to ?? from ?? "") : `${from} -> ${to}`}${nextRole === null ? "" : ` ${role ?? ""} -> ${nextRole}`}${blocked ? " blocked" : ""}`),
-    places: assignments.map(({ resource, to, role }) => `${resource}: ${to === null ? "nowhere" : `${to} (${role})`}`),
-    graph: graph.actions.map(({ id, after }) => `${names[id] ?? ""}${after.length === 0 ? "" : ` after ${after.map((first) => names[first] ?? "").toSorted().join(", ")}`}`),
+    actions: actions.map(
+      ({ task, resource, from, to, role, nextRole, blocked }) =>
+        `${task} ${resource} ${from === to || from === null || to === null ? (to ?? from ?? "") : `${from} -> ${to}`}${nextRole === null ? "" : ` ${role ?? ""} -> ${nextRole}`}${blocked ? " blocked" : ""}`,
+    ),
+    places: assignments.map(
+      ({ resource, to, role }) => `${resource}: ${to === null ? "nowhere" : `${to} (${role})`}`,
+    ),
+    graph: graph.actions.map(
+      ({ id, after }) =>
+        `${names[id] ?? ""}${
+          after.length === 0
+            ? ""
+            : ` after ${after
+                .map((first) => names[first] ?? "")
+                .toSorted()
+                .join(", ")}`
+        }`,
+    ),
     warnings,
   };
 }
@@ -32,9 +55,13 @@ export interface OutlineDifference {
 }
 
 /** Parts that differ; empty when both say the same. The order of lines means nothing. */
-export function compareOutlines(first: DecisionOutline, second: DecisionOutline): OutlineDifference[] {
+export function compareOutlines(
+  first: DecisionOutline,
+  second: DecisionOutline,
+): OutlineDifference[] {
   return (["fencing", "actions", "places", "graph", "warnings"] as const).flatMap((part) => {
-    const gone = without(first[part], second[part]), come = without(second[part], first[part]);
+    const gone = without(first[part], second[part]),
+      come = without(second[part], first[part]);
     return gone.length === 0 && come.length === 0 ? [] : [{ part, gone, come }];
   });
 }

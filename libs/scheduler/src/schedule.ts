@@ -72,7 +72,10 @@ export function schedule(cib: Cib, nowMs: number, ranked: "all" | "acted" = "all
   const actions = summarizeActions(cluster);
   return {
     state,
-    assignments: reportAssignments(cluster, ranked === "all" ? null : new Set(actions.map(({ resource }) => resource))),
+    assignments: reportAssignments(
+      cluster,
+      ranked === "all" ? null : new Set(actions.map(({ resource }) => resource)),
+    ),
     utilization: utilization(),
     fencing: summarizeFencing(cluster),
     actions,

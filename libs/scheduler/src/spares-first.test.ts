@@ -12,17 +12,24 @@ interface Site {
   readonly fencing: string;
 }
 
-const device = (id: string): string => `<primitive id="${id}" class="stonith" type="external/ipmi"/>`;
+const device = (id: string): string =>
+  `<primitive id="${id}" class="stonith" type="external/ipmi"/>`;
 
 /** In the grammar of Heartbeat 2, without nodes: they joined by themselves then. */
 function heartbeatSite({ groups, fencing }: Site): Cib {
   const members = (group: number, count: number): string =>
-    Array.from({ length: count }, (_, at) =>
-      `<primitive id="g${group}_${at}" class="ocf" provider="heartbeat" type="Dummy"/>`).join("");
-  const resources = groups.map((count, at) => `<group id="g${at + 1}">${members(at + 1, count)}</group>`);
-  const wishes = groups.map((_, at) => `<rsc_location id="l${at + 1}" rsc="g${at + 1}">
+    Array.from(
+      { length: count },
+      (_, at) => `<primitive id="g${group}_${at}" class="ocf" provider="heartbeat" type="Dummy"/>`,
+    ).join("");
+  const resources = groups.map(
+    (count, at) => `<group id="g${at + 1}">${members(at + 1, count)}</group>`,
+  );
+  const wishes = groups.map(
+    (_, at) => `<rsc_location id="l${at + 1}" rsc="g${at + 1}">
     <rule id="r${at + 1}" score="100">
-      <expression id="e${at + 1}" attribute="#uname" operation="eq" value="n${at + 1}"/></rule></rsc_location>`);
+      <expression id="e${at + 1}" attribute="#uname" operation="eq" value="n${at + 1}"/></rule></rsc_location>`,
+  );
   const loaded = parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>
     <crm_config><cluster_property_set id="o"><attributes>
       <nvpair id="o1" name="stonith_enabled" value="true"/>
@@ -39,18 +46,34 @@ function withNodes(cib: Cib, count: number, lost: string | null): Cib {
   const names = Array.from({ length: count }, (_, at) => `n${at + 1}`);
   const known = child(cib.root, "status")?.children ?? [];
   const states = names.map((name) => {
-    const attributes = { id: name, uname: name, in_ccm: String(name !== lost), crmd: "online", join: "member", expected: "member" };
-    return makeElement("node_state", attributes, known.find((state) => state.attributes["id"] === name)?.children);
+    const attributes = {
+      id: name,
+      uname: name,
+      in_ccm: String(name !== lost),
+      crmd: "online",
+      join: "member",
+      expected: "member",
+    };
+    return makeElement(
+      "node_state",
+      attributes,
+      known.find((state) => state.attributes["id"] === name)?.children,
+    );
   });
   const nodes = names.map((name) => makeElement("node", { id: name, uname: name }));
-  const configuration = withSection(child(cib.root, "configuration")!, makeElement("nodes", {}, nodes));
+  const configuration = withSection(
+    child(cib.root, "configuration")!,
+    makeElement("nodes", {}, nodes),
+  );
   const root = withSection(withSection(cib.root, configuration), makeElement("status", {}, states));
   return makeCib({ ...root, attributes: { ...root.attributes, "have-quorum": "1" } });
 }
 
 /** Where each group runs in the end. */
 function placesOf(cib: Cib): Record<string, string> {
-  const running = readState(cib, NOW_MS).resources.filter(({ parent }) => parent?.startsWith("g") === true);
+  const running = readState(cib, NOW_MS).resources.filter(
+    ({ parent }) => parent?.startsWith("g") === true,
+  );
   return Object.fromEntries(running.map(({ parent, runningOn }) => [parent, runningOn.join(" ")]));
 }
 
@@ -77,10 +100,13 @@ describe.each<{ readonly what: string; readonly site: Site }>([
     expect(placesOf(running)).toEqual(home);
   });
 
-  test.each(Object.entries(home))("%s goes from %s to the spare, and nothing else moves", (group, lost) => {
-    const after = carryOut(withNodes(running, count, lost));
-    expect(placesOf(after)).toEqual({ ...home, [group]: `n${count}` });
-  });
+  test.each(Object.entries(home))(
+    "%s goes from %s to the spare, and nothing else moves",
+    (group, lost) => {
+      const after = carryOut(withNodes(running, count, lost));
+      expect(placesOf(after)).toEqual({ ...home, [group]: `n${count}` });
+    },
+  );
 });
 
 test("fence devices get their place after everything else, also after what has a low priority", () => {

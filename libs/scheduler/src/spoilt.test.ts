@@ -8,52 +8,102 @@ import { spoil, spoilTree } from "../fuzz/mutate.ts";
 import { schedule } from "./schedule.ts";
 
 const DIR = join(import.meta.dirname, "..", "testdata");
-const documents = readdirSync(DIR).filter((name) => name.endsWith(".cib")).toSorted().map((name) => readFileSync(join(DIR, name), "utf8"));
+const documents = readdirSync(DIR)
+  .filter((name) => name.endsWith(".cib"))
+  .toSorted()
+  .map((name) => readFileSync(join(DIR, name), "utf8"));
 
-test.each(Array.from({ length: 20 }, (_, part) => part))("spoilt CIBs end in a decision or in an error that says something, part %i", (part) => {
-  for (let seed = part * 15; seed < (part + 1) * 15; seed++) {
-    const prng = new Prng(seed);
-    const text = documents[prng.below(documents.length)]!;
-    const answer = decideSpoilt(spoil(text, prng), 1_700_000_000_000);
-    expect(answer.kind, `seed ${seed}: ${answer.kind === "thrown" ? answer.stack : ""}`).not.toBe("thrown");
-    if (answer.kind === "refused") expect(answer.said).not.toBe("");
-  }
-});
+test.each(Array.from({ length: 20 }, (_, part) => part))(
+  "spoilt CIBs end in a decision or in an error that says something, part %i",
+  (part) => {
+    for (let seed = part * 15; seed < (part + 1) * 15; seed++) {
+      const prng = new Prng(seed);
+      const text = documents[prng.below(documents.length)]!;
+      const answer = decideSpoilt(spoil(text, prng), 1_700_000_000_000);
+      expect(answer.kind, `seed ${seed}: ${answer.kind === "thrown" ? answer.stack : ""}`).not.toBe(
+        "thrown",
+      );
+      if (answer.kind === "refused") expect(answer.said).not.toBe("");
+    }
+  },
+);
 
 test("a seed spoils in one way, and the documents are not spared", () => {
   const [text = ""] = documents;
   const parsed = parseXml(text);
   if (!parsed.ok) throw new Error("the document is good");
   expect(spoilTree(parsed.value, new Prng(5))).toBe(spoilTree(parsed.value, new Prng(5)));
-  expect(new Set(Array.from({ length: 50 }, (_, seed) => spoilTree(parsed.value, new Prng(seed)))).size).toBeGreaterThan(45);
+  expect(
+    new Set(Array.from({ length: 50 }, (_, seed) => spoilTree(parsed.value, new Prng(seed)))).size,
+  ).toBeGreaterThan(45);
 });
 
 /** A clone (or bundle) of two on two nodes, and what its settings make of it. */
 function masses(resource: string): { readonly made: number; readonly warnings: readonly string[] } {
-  const states = ["n1", "n2"].map((node) => `<node_state id="${node}" uname="${node}" in_ccm="true" crmd="online" join="member" expected="member"/>`);
-  const loaded = parseCib(`<cib validate-with="none" have-quorum="1"><configuration><nodes><node id="n1"/><node id="n2"/></nodes><resources>${resource}</resources></configuration><status>${states.join("")}</status></cib>`);
+  const states = ["n1", "n2"].map(
+    (node) =>
+      `<node_state id="${node}" uname="${node}" in_ccm="true" crmd="online" join="member" expected="member"/>`,
+  );
+  const loaded = parseCib(
+    `<cib validate-with="none" have-quorum="1"><configuration><nodes><node id="n1"/><node id="n2"/></nodes><resources>${resource}</resources></configuration><status>${states.join("")}</status></cib>`,
+  );
   if (!loaded.ok) throw new Error(loaded.error.issues[0]?.message);
   const { state, warnings } = schedule(loaded.value.cib, 0);
-  return { made: state.resources.filter(({ id }) => /^(?:p|b-docker-)/.test(id)).length, warnings: warnings.filter((warning) => !warning.startsWith("Fencing")) };
+  return {
+    made: state.resources.filter(({ id }) => /^(?:p|b-docker-)/.test(id)).length,
+    warnings: warnings.filter((warning) => !warning.startsWith("Fencing")),
+  };
 }
 
-const pair = (name: string, value: string): string => `<nvpair id="${name}" name="${name}" value="${value}"/>`;
-const clone = (settings: string): string => `<clone id="c"><meta_attributes id="m">${settings}</meta_attributes><primitive id="p" class="ocf" provider="test" type="Dummy"/></clone>`;
+const pair = (name: string, value: string): string =>
+  `<nvpair id="${name}" name="${name}" value="${value}"/>`;
+const clone = (settings: string): string =>
+  `<clone id="c"><meta_attributes id="m">${settings}</meta_attributes><primitive id="p" class="ocf" provider="test" type="Dummy"/></clone>`;
 
 test.each([
-  { name: "instances that no node has room for", resource: clone(pair("clone-max", "99999999")), want: { made: 100, warnings: [] } },
-  { name: "as many as asked for", resource: clone(pair("clone-max", "99")), want: { made: 99, warnings: [] } },
   {
-    name: "more than can be looked at", resource: clone(pair("clone-max", "9".repeat(300)) + pair("clone-node-max", "5000") + pair("globally-unique", "true")),
-    want: { made: 500, warnings: ["c: clone-max is 2147483647, but only 500 instances are looked at; set clone-max to what is needed"] },
+    name: "instances that no node has room for",
+    resource: clone(pair("clone-max", "99999999")),
+    want: { made: 100, warnings: [] },
   },
-  { name: "replicas of a bundle", resource: '<bundle id="b"><docker image="i" replicas="99999999"/></bundle>', want: { made: 100, warnings: [] } },
+  {
+    name: "as many as asked for",
+    resource: clone(pair("clone-max", "99")),
+    want: { made: 99, warnings: [] },
+  },
+  {
+    name: "more than can be looked at",
+    resource: clone(
+      pair("clone-max", "9".repeat(300)) +
+        pair("clone-node-max", "5000") +
+        pair("globally-unique", "true"),
+    ),
+    want: {
+      made: 500,
+      warnings: [
+        "c: clone-max is 2147483647, but only 500 instances are looked at; set clone-max to what is needed",
+      ],
+    },
+  },
+  {
+    name: "replicas of a bundle",
+    resource: '<bundle id="b"><docker image="i" replicas="99999999"/></bundle>',
+    want: { made: 100, warnings: [] },
+  },
 ])("masses: $name", ({ resource, want }) => expect(masses(resource)).toEqual(want));
 
 test("resources of which each must be apart from all others are apart, without every way between them being followed", () => {
   const all = Array.from({ length: 26 }, (_, at) => at);
-  const apart = all.flatMap((one) => all.slice(0, one).map((other) => `<rsc_colocation id="c${one}-${other}" rsc="p${one}" with-rsc="p${other}" score="-INFINITY"/>`));
-  const loaded = parseCib(`<cib validate-with="none" have-quorum="1"><configuration><crm_config><cluster_property_set id="o">${pair("stonith-enabled", "false")}</cluster_property_set></crm_config>
+  const apart = all.flatMap((one) =>
+    all
+      .slice(0, one)
+      .map(
+        (other) =>
+          `<rsc_colocation id="c${one}-${other}" rsc="p${one}" with-rsc="p${other}" score="-INFINITY"/>`,
+      ),
+  );
+  const loaded =
+    parseCib(`<cib validate-with="none" have-quorum="1"><configuration><crm_config><cluster_property_set id="o">${pair("stonith-enabled", "false")}</cluster_property_set></crm_config>
     <nodes>${all.map((node) => `<node id="n${node}"/>`).join("")}</nodes><resources>${all.map((one) => `<primitive id="p${one}" class="ocf" provider="test" type="Dummy"/>`).join("")}</resources>
     <constraints>${apart.join("")}</constraints></configuration><status>${all.map((node) => `<node_state id="n${node}" uname="n${node}" in_ccm="true" crmd="online" join="member" expected="member"/>`).join("")}</status></cib>`);
   if (!loaded.ok) throw new Error(loaded.error.issues[0]?.message);

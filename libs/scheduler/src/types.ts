@@ -28,7 +28,11 @@ export interface ResourceState {
   readonly configId: ResourceId;
   /** Group, clone or bundle it stands in directly; null at top level. */
   readonly parent: ResourceId | null;
-  readonly agent: { readonly class: string; readonly provider: string | null; readonly type: string };
+  readonly agent: {
+    readonly class: string;
+    readonly provider: string | null;
+    readonly type: string;
+  };
   readonly role: Role;
   readonly runningOn: readonly NodeName[];
   /** An instance of a clone whose instances cannot be told apart: people see `configId`, and so does the history of a node. */
@@ -161,9 +165,17 @@ export type Amounts = Readonly<Record<string, number>>;
 /** What nodes offer and what is put on them; empty lists when nothing of it is configured. */
 export interface UtilizationReport {
   /** In name order. `left`: what the decision leaves free; negative when a node is overfull. */
-  readonly nodes: readonly { readonly node: NodeName; readonly offers: Amounts; readonly left: Amounts }[];
+  readonly nodes: readonly {
+    readonly node: NodeName;
+    readonly offers: Amounts;
+    readonly left: Amounts;
+  }[];
   /** What each primitive takes of the node it is put on, in CIB order. */
-  readonly resources: readonly { readonly resource: ResourceId; readonly node: NodeName; readonly takes: Amounts }[];
+  readonly resources: readonly {
+    readonly resource: ResourceId;
+    readonly node: NodeName;
+    readonly takes: Amounts;
+  }[];
 }
 
 export interface Decision {

@@ -1,6 +1,20 @@
 /** The safety invariants of docs/decisions.md, looked at whenever something happens. The first violation ends the run. */
-import { type Command, type Engine, type MemberList, type Packet, type Replica, activeOn, replicaDigest } from "@quorate/controller";
-import { type Authority, type BootId, type ClusterEvent, type NodeName, compareAuthority } from "@quorate/core";
+import {
+  type Command,
+  type Engine,
+  type MemberList,
+  type Packet,
+  type Replica,
+  activeOn,
+  replicaDigest,
+} from "@quorate/controller";
+import {
+  type Authority,
+  type BootId,
+  type ClusterEvent,
+  type NodeName,
+  compareAuthority,
+} from "@quorate/core";
 import type { ExecutorRequest, Operation } from "@quorate/execution";
 import type { MembershipReport } from "@quorate/membership";
 import { decode } from "./codec.ts";
@@ -46,7 +60,10 @@ export class Checker {
   readonly #decidedAtMs = new Map<number, number>();
   readonly #states = new Map<number, Readonly<Record<string, string>>>();
   readonly #events = new Map<string, string>();
-  readonly #sentences = new Map<string, { readonly target: NodeName; readonly bootId: BootId | null }>();
+  readonly #sentences = new Map<
+    string,
+    { readonly target: NodeName; readonly bootId: BootId | null }
+  >();
   /** What each executor's disk holds. */
   readonly #claimed = new Map<NodeName, Authority>();
   /** `observer>target` -> when it was last suspected. */
@@ -78,7 +95,8 @@ export class Checker {
     if (role !== "leader") return false;
     const known = this.#leaders.get(term);
     this.#leaders.set(term, known ?? node);
-    if (known !== undefined && known !== node) throw new Violation(`invariant 1: ${known} and ${node} both lead term ${term}`);
+    if (known !== undefined && known !== node)
+      throw new Violation(`invariant 1: ${known} and ${node} both lead term ${term}`);
     if (known === undefined) this.#checkElection(node, term);
     return known === undefined;
   }
@@ -92,25 +110,44 @@ export class Checker {
     const { log } = this.#nodes().find(({ name }) => name === node)!.disk;
     const { storeId, changedAt = 0 } = log.identity;
     const members = this.lists.madeAt(changedAt);
-    if (members === undefined) throw new Violation(`invariant 1: ${node} leads term ${term} by a list of members that no entry made`);
+    if (members === undefined)
+      throw new Violation(
+        `invariant 1: ${node} leads term ${term} by a list of members that no entry made`,
+      );
     const voters = Object.entries(members).filter(([, { votes }]) => votes);
-    const voted = ([name, member]: (typeof voters)[number]): boolean => (name === node ? member.storeId === storeId : this.#votes.get(`${member.storeId}/${term}`) === node);
+    const voted = ([name, member]: (typeof voters)[number]): boolean =>
+      name === node
+        ? member.storeId === storeId
+        : this.#votes.get(`${member.storeId}/${term}`) === node;
     const by = voters.filter(voted).map(([name]) => name);
-    if (by.length * 2 <= voters.length) throw new Violation(`invariant 1: ${node} leads term ${term} by the votes of ${by.join(", ")} alone`);
-    const newest = Math.max(0, ...[...this.#newestIn].map(([appliedIn, index]) => (appliedIn <= term ? index : 0)));
+    if (by.length * 2 <= voters.length)
+      throw new Violation(
+        `invariant 1: ${node} leads term ${term} by the votes of ${by.join(", ")} alone`,
+      );
+    const newest = Math.max(
+      0,
+      ...[...this.#newestIn].map(([appliedIn, index]) => (appliedIn <= term ? index : 0)),
+    );
     const entry = log.entry(newest);
-    const isOther = entry !== null && (entry.data.length === 0 || decode(entry.data).text !== this.#log.get(newest));
-    if (log.lastIndex < newest || isOther) throw new Violation(`invariant 1: ${node} leads term ${term} without entry ${newest}, which was committed`);
+    const isOther =
+      entry !== null &&
+      (entry.data.length === 0 || decode(entry.data).text !== this.#log.get(newest));
+    if (log.lastIndex < newest || isOther)
+      throw new Violation(
+        `invariant 1: ${node} leads term ${term} without entry ${newest}, which was committed`,
+      );
   }
 
   /** Invariant 1: at most one vote per store and term. */
   sent(packet: Packet): void {
-    if (packet.kind !== "raft" || packet.message.kind !== "voteReply" || !packet.message.granted) return;
+    if (packet.kind !== "raft" || packet.message.kind !== "voteReply" || !packet.message.granted)
+      return;
     if (packet.message.doubt !== undefined) return; // nobody counts it
     const { from, to, term } = packet.message;
     const key = `${packet.storeId ?? from}/${term}`;
     const known = this.#votes.get(key) ?? to;
-    if (known !== to) throw new Violation(`invariant 1: ${from} voted for ${known} and for ${to} in term ${term}`);
+    if (known !== to)
+      throw new Violation(`invariant 1: ${from} voted for ${known} and for ${to} in term ${term}`);
     this.#votes.set(key, to);
   }
 
@@ -120,29 +157,57 @@ export class Checker {
   }
 
   /** Invariant 1: a committed entry is never lost or changed, and replicas that applied the same entries are equal. Called before `index` is applied. */
-  applying(node: NodeName, { index, term, command, text, replica }: { index: number; term: number; command: Command; text: string; replica: Replica }): void {
+  applying(
+    node: NodeName,
+    {
+      index,
+      term,
+      command,
+      text,
+      replica,
+    }: { index: number; term: number; command: Command; text: string; replica: Replica },
+  ): void {
     const known = this.#log.get(index);
     if (known === undefined) {
       this.#log.set(index, text);
       this.#newestIn.set(term, Math.max(this.#newestIn.get(term) ?? 0, index));
       if (command.kind === "cib") this.onChange(command.requestId, index);
       this.lists.committed(index, command, replica);
-      if (command.kind === "view") this.#decidedAtMs.set(index, this.#proposedAtMs.get(text) ?? this.#now());
+      if (command.kind === "view")
+        this.#decidedAtMs.set(index, this.#proposedAtMs.get(text) ?? this.#now());
       this.#committed(command);
-    } else if (known !== text) throw new Violation(`invariant 1: entry ${index} on ${node} ${difference(text, known)}`);
+    } else if (known !== text)
+      throw new Violation(`invariant 1: entry ${index} on ${node} ${difference(text, known)}`);
     if (index % COMPARE_EVERY === 0) this.#compare(node, replica);
   }
 
   #compare(node: NodeName, replica: Replica): void {
     const { applied, roster, nodes, fences, fencedBootIds, cursors, displaced, requests } = replica;
-    const parts = { roster, nodes: [...nodes], fences, fencedBootIds: [...fencedBootIds], cursors: [...cursors], displaced: [...displaced], requests: [...requests] };
-    const state = { digest: replicaDigest(replica), ...Object.fromEntries(Object.entries(parts).map(([name, part]) => [name, JSON.stringify(part)])) };
+    const parts = {
+      roster,
+      nodes: [...nodes],
+      fences,
+      fencedBootIds: [...fencedBootIds],
+      cursors: [...cursors],
+      displaced: [...displaced],
+      requests: [...requests],
+    };
+    const state = {
+      digest: replicaDigest(replica),
+      ...Object.fromEntries(
+        Object.entries(parts).map(([name, part]) => [name, JSON.stringify(part)]),
+      ),
+    };
     const known = this.#states.get(applied);
     this.#states.set(applied, known ?? state);
-    const other = Object.entries(state).find(([name, text]) => known !== undefined && known[name] !== text);
+    const other = Object.entries(state).find(
+      ([name, text]) => known !== undefined && known[name] !== text,
+    );
     if (other === undefined) return;
     const [name, text] = other;
-    throw new Violation(`invariant 1: at entry ${applied} ${name} of the replica of ${node} ${difference(text, known![name]!)}`);
+    throw new Violation(
+      `invariant 1: at entry ${applied} ${name} of the replica of ${node} ${difference(text, known![name]!)}`,
+    );
   }
 
   /** Invariant 3: what the log calls fenced is off, or runs a new life. */
@@ -156,7 +221,9 @@ export class Checker {
     const node = this.#nodes().find(({ name }) => name === sentence?.target);
     if (this.#liedAbout(sentence?.bootId ?? null, command.device?.split(",") ?? [])) return;
     if (sentence !== undefined && node?.powered === true && node.bootId === sentence.bootId) {
-      throw new Violation(`invariant 3: fencing of ${node.name} is in the log as succeeded, and it runs on`);
+      throw new Violation(
+        `invariant 3: fencing of ${node.name} is in the log as succeeded, and it runs on`,
+      );
     }
   }
 
@@ -168,7 +235,8 @@ export class Checker {
       for (const resource of node.active) {
         if (!/^g\d/.test(resource)) continue;
         const other = where.get(resource);
-        if (other !== undefined) throw new Violation(`invariant 2: ${resource} runs on ${other} and on ${node.name}`);
+        if (other !== undefined)
+          throw new Violation(`invariant 2: ${resource} runs on ${other} and on ${node.name}`);
         where.set(resource, node.name);
       }
     }
@@ -176,18 +244,29 @@ export class Checker {
 
   /** Invariant 3, by what the DC knows: nothing starts that may run on a node which is not confirmed off. */
   commanded(to: NodeName, request: ExecutorRequest, replica: Replica): void {
-    if (request.kind !== "execute" || request.operation.task !== "start" || request.operation.agent.class === "stonith") return;
+    if (
+      request.kind !== "execute" ||
+      request.operation.task !== "start" ||
+      request.operation.agent.class === "stonith"
+    )
+      return;
     const { resource } = request.operation;
     for (const node of activeOn(replica, resource)) {
       const condition = replica.nodes.get(node)?.condition;
-      if (node !== to && (condition === "lost" || condition === "fencing")) throw new Violation(`invariant 3: start of ${resource} on ${to} while ${node}, where it ran, is ${condition}`);
+      if (node !== to && (condition === "lost" || condition === "fencing"))
+        throw new Violation(
+          `invariant 3: start of ${resource} on ${to} while ${node}, where it ran, is ${condition}`,
+        );
     }
   }
 
   /** Invariant 4: what an executor durably obeys never goes back. Called when the claim is on its disk, answered or not. */
   claimed(node: NodeName, authority: Authority): void {
     const known = this.#claimed.get(node) ?? NOBODY;
-    if (compareAuthority(authority, known) < 0) throw new Violation(`invariant 4: ${node} went back to ${shown(authority)}, claimed is ${shown(known)}`);
+    if (compareAuthority(authority, known) < 0)
+      throw new Violation(
+        `invariant 4: ${node} went back to ${shown(authority)}, claimed is ${shown(known)}`,
+      );
     this.#claimed.set(node, authority);
   }
 
@@ -199,31 +278,43 @@ export class Checker {
   /** Invariant 4: the DC rests on the answer, so the claim must outlive a crash by then. */
   claimAnswered(node: NodeName, authority: Authority): void {
     const known = this.#claimed.get(node) ?? NOBODY;
-    if (compareAuthority(authority, known) !== 0) throw new Violation(`invariant 4: ${node} answers a claim for ${shown(authority)}, on its disk is ${shown(known)}`);
+    if (compareAuthority(authority, known) !== 0)
+      throw new Violation(
+        `invariant 4: ${node} answers a claim for ${shown(authority)}, on its disk is ${shown(known)}`,
+      );
   }
 
   /**
    * Invariant 4: nothing is done in the name of an authority that did not claim, or that is older than one that did; without connected
    * quorum a node only stops and looks; operations on one resource never overlap on a node.
    */
-  spawned(node: SimNode, { operation, authority }: { readonly operation: Operation; readonly authority: Authority }): void {
+  spawned(
+    node: SimNode,
+    { operation, authority }: { readonly operation: Operation; readonly authority: Authority },
+  ): void {
     const what = `${operation.task} of ${operation.resource} on ${node.name}`;
     if (this.needsLettingIn && operation.task === "start" && !node.isLetIn) {
       throw new Violation(`${what} before its unfencing`);
     }
     const busy = node.runningOn(operation.resource);
     if (busy !== null) throw new Violation(`invariant 4: ${what} while ${busy} still works on it`);
-    if (!MAY_ALONE.has(operation.task) && node.quorumLostForMs > SPAWN_LAG_MS) throw new Violation(`invariant 4: ${what} without quorum`);
+    if (!MAY_ALONE.has(operation.task) && node.quorumLostForMs > SPAWN_LAG_MS)
+      throw new Violation(`invariant 4: ${what} without quorum`);
     if (operation.transitionKey.includes("alone-")) {
-      if (!MAY_ALONE.has(operation.task)) throw new Violation(`invariant 4: ${what}, decided alone`);
+      if (!MAY_ALONE.has(operation.task))
+        throw new Violation(`invariant 4: ${what}, decided alone`);
       return;
     }
     const claimed = this.#claimed.get(node.name) ?? NOBODY;
-    if (compareAuthority(authority, claimed) !== 0) throw new Violation(`invariant 4: ${what} for ${shown(authority)}, claimed is ${shown(claimed)}`);
+    if (compareAuthority(authority, claimed) !== 0)
+      throw new Violation(
+        `invariant 4: ${what} for ${shown(authority)}, claimed is ${shown(claimed)}`,
+      );
   }
 
   suspicions(observer: NodeName, report: MembershipReport): void {
-    for (const { node, state } of report.peers) if (state === "suspected") this.#suspected.set(`${observer}>${node}`, this.#now());
+    for (const { node, state } of report.peers)
+      if (state === "suspected") this.#suspected.set(`${observer}>${node}`, this.#now());
   }
 
   /** What a node says in its beats counts, though it has not reported to its own policy-engine yet. */
@@ -237,11 +328,14 @@ export class Checker {
       const id = `${event.index}.${event.ordinal}`;
       const text = `${event.type}: ${event.message}`;
       const known = this.#events.get(id);
-      if (known !== undefined && known !== text) throw new Violation(`invariant 6: event ${id} is "${text}", and was "${known}"`);
+      if (known !== undefined && known !== text)
+        throw new Violation(`invariant 6: event ${id} is "${text}", and was "${known}"`);
       this.#events.set(id, text);
       // Nothing here damages the memory of a node
-      if (event.type === "quorum.replica-differed") throw new Violation(`invariant 1: ${event.message}`);
-      if (known === undefined && event.type === "node.lost" && event.node !== null) this.#onLost(event.node, event);
+      if (event.type === "quorum.replica-differed")
+        throw new Violation(`invariant 1: ${event.message}`);
+      if (known === undefined && event.type === "node.lost" && event.node !== null)
+        this.#onLost(event.node, event);
     }
   }
 
@@ -254,14 +348,23 @@ export class Checker {
 
   /** Invariant 3: a gateway that says so has made sure. */
   fenced(node: SimNode, bootId: string | null): void {
-    if (node.powered && node.bootId === bootId) throw new Violation(`invariant 3: fencing of ${node.name} is said to have succeeded, and it runs on`);
+    if (node.powered && node.bootId === bootId)
+      throw new Violation(
+        `invariant 3: fencing of ${node.name} is said to have succeeded, and it runs on`,
+      );
   }
 
   #checkLoss(node: NodeName, decidedAtMs: number): void {
     const since = decidedAtMs - SUSPICION_MEMORY_MS;
     const names = this.#nodes().map(({ name }) => name);
-    const witnesses = names.filter((observer) => (this.#suspected.get(`${observer}>${node}`) ?? Number.NEGATIVE_INFINITY) >= since);
-    if (!this.lists.isMajority(witnesses, since)) throw new Violation(`view by minority: ${node} was declared lost on the word of ${witnesses.join(", ")} alone`);
+    const witnesses = names.filter(
+      (observer) =>
+        (this.#suspected.get(`${observer}>${node}`) ?? Number.NEGATIVE_INFINITY) >= since,
+    );
+    if (!this.lists.isMajority(witnesses, since))
+      throw new Violation(
+        `view by minority: ${node} was declared lost on the word of ${witnesses.join(", ")} alone`,
+      );
   }
 }
 

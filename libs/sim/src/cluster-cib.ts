@@ -26,8 +26,10 @@ export function simulatedCib({
   const numbers = Array.from({ length: groups }, (_, group) => group);
   const primitive = (id: string): string =>
     `<primitive id="${id}" class="ocf" provider="quorate" type="Simulated"><operations><op id="${id}-monitor" name="monitor" interval="2s" timeout="5s"/><op id="${id}-start" name="start" interval="0" timeout="5s"/><op id="${id}-stop" name="stop" interval="0" timeout="5s"/></operations></primitive>`;
-  const group = (n: number): string => `<group id="g${n}">${primitive(`g${n}-ip`)}${primitive(`g${n}-fs`)}</group>`;
-  const home = (n: number): string => `<rsc_location id="home-g${n}" rsc="g${n}" node="${nodes[n % nodes.length]!}" score="100"/>`;
+  const group = (n: number): string =>
+    `<group id="g${n}">${primitive(`g${n}-ip`)}${primitive(`g${n}-fs`)}</group>`;
+  const home = (n: number): string =>
+    `<rsc_location id="home-g${n}" rsc="g${n}" node="${nodes[n % nodes.length]!}" score="100"/>`;
   const watchdog = watchdogs ? '<nvpair id="o5" name="stonith-watchdog-timeout" value="-1"/>' : "";
   const topology = withoutTopology ? "" : topologyXml(plan);
   return `<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9"><configuration><crm_config><cluster_property_set id="cib-bootstrap-options"><nvpair id="o1" name="stonith-enabled" value="true"/><nvpair id="o2" name="stonith-action" value="${plan.action}"/><nvpair id="o3" name="placement-strategy" value="balanced"/><nvpair id="o4" name="stonith-timeout" value="5s"/>${watchdog}</cluster_property_set><cluster_property_set id="clients"/></crm_config><nodes/><resources>${numbers.map(group).join("")}${fenceDevice ? devicesXml(plan) : ""}</resources><constraints>${numbers.map(home).join("")}${plan.devices.map(placesXml).join("")}</constraints>${topology}<rsc_defaults><meta_attributes id="d1"><nvpair id="d2" name="resource-stickiness" value="10"/><nvpair id="d3" name="failure-timeout" value="10s"/></meta_attributes></rsc_defaults></configuration><status/></cib>`;
@@ -45,8 +47,7 @@ function devicesXml({ layout, devices }: DevicePlan): string {
 
 function placesXml({ id, unreachedFrom }: PlannedDevice): string {
   const places = [...unreachedFrom].map(
-    (node) =>
-      `<rsc_location id="far-${id}-${node}" rsc="${id}" node="${node}" score="-INFINITY"/>`,
+    (node) => `<rsc_location id="far-${id}-${node}" rsc="${id}" node="${node}" score="-INFINITY"/>`,
   );
   return places.join("");
 }
@@ -71,7 +72,9 @@ export function withUnfencing(cib: string): string {
 export const EMPTY_CIB: Cib = emptyDocument();
 
 function emptyDocument(): Cib {
-  const parsed = parseCib(`<cib admin_epoch="0" epoch="0" num_updates="0" validate-with="pacemaker-3.9"><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>`);
+  const parsed = parseCib(
+    `<cib admin_epoch="0" epoch="0" num_updates="0" validate-with="pacemaker-3.9"><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>`,
+  );
   assert(parsed.ok, "the empty document is valid");
   return parsed.value.cib;
 }

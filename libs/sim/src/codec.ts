@@ -33,7 +33,8 @@ function bytesOf(text: string): Uint8Array {
 
 function textOf(bytes: Uint8Array): string {
   let text = "";
-  for (let i = 0; i < bytes.length; i += 2) text += String.fromCharCode(bytes[i]! | (bytes[i + 1]! << 8));
+  for (let i = 0; i < bytes.length; i += 2)
+    text += String.fromCharCode(bytes[i]! | (bytes[i + 1]! << 8));
   return text;
 }
 

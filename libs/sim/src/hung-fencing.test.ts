@@ -19,7 +19,9 @@ test.each([
   { name: "the DC and another node", dcToo: true },
 ])("$name are lost, and one of them cannot be fenced: the other one is recovered", ({ dcToo }) => {
   const world = start(5);
-  const dc = world.names.find((name) => world.nodes.get(name)!.engine!.raftStatus.role === "leader");
+  const dc = world.names.find(
+    (name) => world.nodes.get(name)!.engine!.raftStatus.role === "leader",
+  );
   const groups = [0, 1, 2, 3].map((group) => ({ group, node: ownerOf(world, `g${group}-fs`)! }));
   const others = groups.filter(({ node }) => node !== dc);
   const stuck = others[0]!;

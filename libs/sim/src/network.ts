@@ -34,8 +34,13 @@ export class Network {
     if (from === to) return this.#queue.after(0.1, deliver);
     const { drop, duplicate, slow, slowMs } = this.faults[traffic];
     const quickMs = (): number => 0.2 + this.#prng.below(20) / 10;
-    this.#copy(from, to, { deliver, drop, delayMs: this.#chance(slow) ? 1 + this.#prng.below(slowMs) : quickMs() });
-    if (this.#chance(duplicate)) this.#copy(from, to, { deliver, drop, delayMs: quickMs() + this.#prng.below(slowMs) });
+    this.#copy(from, to, {
+      deliver,
+      drop,
+      delayMs: this.#chance(slow) ? 1 + this.#prng.below(slowMs) : quickMs(),
+    });
+    if (this.#chance(duplicate))
+      this.#copy(from, to, { deliver, drop, delayMs: quickMs() + this.#prng.below(slowMs) });
   }
 
   get isCalm(): boolean {
@@ -48,7 +53,8 @@ export class Network {
 
   /** Cuts every pair between the two sides, both ways. */
   part(side: ReadonlySet<NodeName>, all: readonly NodeName[]): void {
-    for (const a of all) for (const b of all) if (side.has(a) !== side.has(b)) this.cut.add(`${a}>${b}`);
+    for (const a of all)
+      for (const b of all) if (side.has(a) !== side.has(b)) this.cut.add(`${a}>${b}`);
   }
 
   heal(): void {
@@ -57,7 +63,11 @@ export class Network {
     this.faults.command = CALM;
   }
 
-  #copy(from: NodeName, to: NodeName, { deliver, drop, delayMs }: { deliver: () => void; drop: number; delayMs: number }): void {
+  #copy(
+    from: NodeName,
+    to: NodeName,
+    { deliver, drop, delayMs }: { deliver: () => void; drop: number; delayMs: number },
+  ): void {
     if (this.isCut(from, to) || this.#chance(drop)) return;
     this.#queue.after(delayMs, () => {
       if (!this.isCut(from, to)) deliver();

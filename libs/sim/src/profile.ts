@@ -13,7 +13,24 @@ import type { World } from "./world.ts";
  * through to each other for long. `members`: machines come and go, and lose their disks (administrator.ts). `backups`: old copies of disks come back. `disks`: writes take seconds,
  * or fail. `watchdog`: nodes must be fenced, and most of the time only their watchdogs can do it. `clocks`: nodes stand still for longer than anybody waits for them, and their wall clocks jump. `mail`: nobody can be told of events, and who is to tell them changes.
  */
-export const PROFILES = ["mixed", "mixed", "elections", "deposed", "power", "fence", "churn", "late", "slow", "path", "members", "backups", "disks", "clocks", "mail", "watchdog"] as const;
+export const PROFILES = [
+  "mixed",
+  "mixed",
+  "elections",
+  "deposed",
+  "power",
+  "fence",
+  "churn",
+  "late",
+  "slow",
+  "path",
+  "members",
+  "backups",
+  "disks",
+  "clocks",
+  "mail",
+  "watchdog",
+] as const;
 export type Profile = (typeof PROFILES)[number];
 
 interface Trouble {
@@ -22,7 +39,10 @@ interface Trouble {
 }
 
 /** Runs the world through `lastsMs` of trouble, and heals it. */
-export function suffer(world: World, { profile, prng, lastsMs }: { profile: Profile; prng: Prng; lastsMs: number }): void {
+export function suffer(
+  world: World,
+  { profile, prng, lastsMs }: { profile: Profile; prng: Prng; lastsMs: number },
+): void {
   const trouble: Trouble = { world, prng };
   const times = (count: number, act: () => void): void => {
     for (let i = 0; i < count; i++) world.queue.after(prng.below(lastsMs), act);
@@ -33,16 +53,27 @@ export function suffer(world: World, { profile, prng, lastsMs }: { profile: Prof
   heal(world);
 }
 
-function begin(profile: Profile, trouble: Trouble, times: (count: number, act: () => void) => void): void {
+function begin(
+  profile: Profile,
+  trouble: Trouble,
+  times: (count: number, act: () => void) => void,
+): void {
   const { world, prng } = trouble;
   switch (profile) {
     case "mixed":
       return times(2 + prng.below(6), () => strike(trouble));
     case "elections":
       world.onLeader = (node) => ambush(trouble, node);
-      return times(3 + prng.below(4), () => crashBriefly(trouble, leader(trouble), 700 + prng.below(2_000)));
+      return times(3 + prng.below(4), () =>
+        crashBriefly(trouble, leader(trouble), 700 + prng.below(2_000)),
+      );
     case "deposed":
-      world.network.faults.command = { drop: prng.below(100), duplicate: 100 + prng.below(400), slow: prng.below(300), slowMs: 1_000 + prng.below(5_000) };
+      world.network.faults.command = {
+        drop: prng.below(100),
+        duplicate: 100 + prng.below(400),
+        slow: prng.below(300),
+        slowMs: 1_000 + prng.below(5_000),
+      };
       return times(3 + prng.below(4), () => depose(trouble));
     case "power":
       times(1 + prng.below(3), () => blackout(trouble));
@@ -191,7 +222,12 @@ function part({ world, prng }: Trouble, lasts: number): void {
 
 function slowDown({ world, prng }: Trouble, lasts: number): void {
   world.note(`a bad network for ${lasts} ms`);
-  const faults = { drop: prng.below(150), duplicate: prng.below(100), slow: prng.below(200), slowMs: 50 + prng.below(prng.below(3) === 0 ? 5_000 : 400) };
+  const faults = {
+    drop: prng.below(150),
+    duplicate: prng.below(100),
+    slow: prng.below(200),
+    slowMs: 50 + prng.below(prng.below(3) === 0 ? 5_000 : 400),
+  };
   world.network.faults.message = faults;
   world.network.faults.command = faults;
   world.queue.after(lasts, () => {
@@ -208,7 +244,8 @@ function slowDisk(trouble: Trouble): void {
   disk.slowMs = 50 + prng.below(prng.below(2) === 0 ? 400 : 4_000);
   world.note(`the disk of ${name} takes up to ${disk.slowMs} ms for a write, for ${lasts} ms`);
   world.queue.after(lasts, () => (disk.slowMs = 0));
-  if (prng.below(2) === 0) world.queue.after(prng.below(lasts), () => losePower(trouble, world.nodes.get(name)!));
+  if (prng.below(2) === 0)
+    world.queue.after(prng.below(lasts), () => losePower(trouble, world.nodes.get(name)!));
 }
 
 /** The policy-engine's writes fail. */
@@ -307,7 +344,9 @@ function depose(trouble: Trouble): void {
   for (let deaths = 1 + prng.below(3); deaths > 0; deaths--) loseAgents(trouble);
   const victim = prng.below(3) === 0 ? anyNode(trouble) : leader(trouble);
   const lasts = 500 + prng.below(4_000);
-  world.queue.after(prng.below(2_500), () => (prng.below(2) === 0 ? isolate(trouble, victim, lasts) : crashBriefly(trouble, victim, lasts)));
+  world.queue.after(prng.below(2_500), () =>
+    prng.below(2) === 0 ? isolate(trouble, victim, lasts) : crashBriefly(trouble, victim, lasts),
+  );
 }
 
 /** A node that lives must be fenced, and the device does not do as it is told. */
@@ -320,7 +359,10 @@ function sparePrey(trouble: Trouble): void {
 }
 
 /** When it has been switched off and is back. */
-function isolateAgain(trouble: Trouble, prey: { node: SimNode; bootId: BootId; looks: number }): void {
+function isolateAgain(
+  trouble: Trouble,
+  prey: { node: SimNode; bootId: BootId; looks: number },
+): void {
   const { world, prng } = trouble;
   const { node, bootId, looks } = prey;
   world.queue.after(200, () => {
@@ -381,7 +423,10 @@ function bootOneLate(trouble: Trouble): void {
 }
 
 function leader(trouble: Trouble): SimNode {
-  return [...trouble.world.nodes.values()].find(({ engine }) => engine?.raftStatus.role === "leader") ?? anyNode(trouble);
+  return (
+    [...trouble.world.nodes.values()].find(({ engine }) => engine?.raftStatus.role === "leader") ??
+    anyNode(trouble)
+  );
 }
 
 function anyNode({ world, prng }: Trouble): SimNode {

@@ -5,7 +5,12 @@ import { runScenario } from "./scenario.ts";
 /** Whole clusters on a busy machine. */
 vi.setConfig({ testTimeout: 60_000 });
 
-test.each(Array.from({ length: 2 * PROFILES.length }, (_, index) => ({ seed: 1_000 + index, profile: PROFILES[index % PROFILES.length]! })))(
+test.each(
+  Array.from({ length: 2 * PROFILES.length }, (_, index) => ({
+    seed: 1_000 + index,
+    profile: PROFILES[index % PROFILES.length]!,
+  })),
+)(
   "seed $seed, $profile: every invariant holds, and the cluster comes to rest",
   ({ seed, profile }) => {
     const { violation, entries } = runScenario({ seed, profile });
@@ -16,27 +21,111 @@ test.each(Array.from({ length: 2 * PROFILES.length }, (_, index) => ({ seed: 1_0
 
 /** Seeds that once failed, and why: each stays here for ever. */
 test.each([
-  { seed: 77, profile: "deposed", why: "a late 'accepted' of an earlier session took commands for done" },
-  { seed: 4128, profile: "deposed", why: "the last session's acknowledgement took reports of the next one for safe" },
-  { seed: 516, profile: "fence", why: "a view that a lost leader proposed is committed by the next one, and rests on the evidence of its own time" },
-  { seed: 400_004_792, profile: "path", why: "a new DC waited 5 s for a node that only others heard, and fenced the lost one after that" },
-  { seed: 420_007_579, profile: "disks", why: "a node began with members that were stored before its snapshot, and led with them" },
-  { seed: 470_003_858, profile: "disks", why: "after the faults every policy-engine was down for a moment" },
-  { seed: 490_002_994, profile: "path", why: "a new DC had not heard a node yet that was added a moment ago, and fenced it" },
-  { seed: 510_001_628, profile: "members", why: "a node was lost, and heard again 1 ms before: the simulation took that for a mistake" },
-  { seed: 510_005_344, profile: "members", why: "a disk that was quick again was slow for what had waited for it" },
-  { seed: 510_007_891, profile: "fence", why: "a removed node remembered a fencing that was long over, and the administrator acted on it" },
-  { seed: 540_001_380, profile: "mixed", why: "a node that stood still learned late that it was elected, and led an old term without what was committed since" },
-  { seed: 550_001_389, profile: "clocks", why: "a DC that had stood still took suspicions that had waited for it for new, and declared a node lost on the word of a minority" },
-  { seed: 590_001_768, profile: "path", why: "a DC did not reach a node that it had never heard, and declared it lost though others heard it" },
-  { seed: 590_002_642, profile: "disks", why: "a node whose disk was full had stored a snapshot without its members, and never stored them" },
-  { seed: 610_000_475, profile: "fence", why: "an off got lost, and a status of before showed the machine off" },
-  { seed: 630_006_695, profile: "path", why: "a DC knew only the fenced life of a member, left it out of the view without a word, and ordered it to start things again and again" },
-  { seed: 71_000_929, profile: "fence", why: "two nodes waited a minute for their fencing, as the same node without a way to the devices was asked twice" },
-  { seed: 72_009_687, profile: "clocks", why: "a leader stood still as it was elected, and declared a node lost that had started anew meanwhile" },
-  { seed: 74_000_307, profile: "watchdog", why: "nobody vouched for the end of a lost node whose disk was replaced" },
-  { seed: 650_003_283, profile: "mixed", why: "a start waited for a slow disk, and began after quorum was lost" },
-  { seed: 680_003_620, profile: "clocks", why: "an order to leave waited in a node that stood still, reached the next life, and nobody started that node again" },
+  {
+    seed: 77,
+    profile: "deposed",
+    why: "a late 'accepted' of an earlier session took commands for done",
+  },
+  {
+    seed: 4128,
+    profile: "deposed",
+    why: "the last session's acknowledgement took reports of the next one for safe",
+  },
+  {
+    seed: 516,
+    profile: "fence",
+    why: "a view that a lost leader proposed is committed by the next one, and rests on the evidence of its own time",
+  },
+  {
+    seed: 400_004_792,
+    profile: "path",
+    why: "a new DC waited 5 s for a node that only others heard, and fenced the lost one after that",
+  },
+  {
+    seed: 420_007_579,
+    profile: "disks",
+    why: "a node began with members that were stored before its snapshot, and led with them",
+  },
+  {
+    seed: 470_003_858,
+    profile: "disks",
+    why: "after the faults every policy-engine was down for a moment",
+  },
+  {
+    seed: 490_002_994,
+    profile: "path",
+    why: "a new DC had not heard a node yet that was added a moment ago, and fenced it",
+  },
+  {
+    seed: 510_001_628,
+    profile: "members",
+    why: "a node was lost, and heard again 1 ms before: the simulation took that for a mistake",
+  },
+  {
+    seed: 510_005_344,
+    profile: "members",
+    why: "a disk that was quick again was slow for what had waited for it",
+  },
+  {
+    seed: 510_007_891,
+    profile: "fence",
+    why: "a removed node remembered a fencing that was long over, and the administrator acted on it",
+  },
+  {
+    seed: 540_001_380,
+    profile: "mixed",
+    why: "a node that stood still learned late that it was elected, and led an old term without what was committed since",
+  },
+  {
+    seed: 550_001_389,
+    profile: "clocks",
+    why: "a DC that had stood still took suspicions that had waited for it for new, and declared a node lost on the word of a minority",
+  },
+  {
+    seed: 590_001_768,
+    profile: "path",
+    why: "a DC did not reach a node that it had never heard, and declared it lost though others heard it",
+  },
+  {
+    seed: 590_002_642,
+    profile: "disks",
+    why: "a node whose disk was full had stored a snapshot without its members, and never stored them",
+  },
+  {
+    seed: 610_000_475,
+    profile: "fence",
+    why: "an off got lost, and a status of before showed the machine off",
+  },
+  {
+    seed: 630_006_695,
+    profile: "path",
+    why: "a DC knew only the fenced life of a member, left it out of the view without a word, and ordered it to start things again and again",
+  },
+  {
+    seed: 71_000_929,
+    profile: "fence",
+    why: "two nodes waited a minute for their fencing, as the same node without a way to the devices was asked twice",
+  },
+  {
+    seed: 72_009_687,
+    profile: "clocks",
+    why: "a leader stood still as it was elected, and declared a node lost that had started anew meanwhile",
+  },
+  {
+    seed: 74_000_307,
+    profile: "watchdog",
+    why: "nobody vouched for the end of a lost node whose disk was replaced",
+  },
+  {
+    seed: 650_003_283,
+    profile: "mixed",
+    why: "a start waited for a slow disk, and began after quorum was lost",
+  },
+  {
+    seed: 680_003_620,
+    profile: "clocks",
+    why: "an order to leave waited in a node that stood still, reached the next life, and nobody started that node again",
+  },
 ] as const)("seed $seed: $why", ({ seed, profile }) => {
   expect(runScenario({ seed, profile }).violation).toBeNull();
 });

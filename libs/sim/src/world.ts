@@ -1,5 +1,11 @@
 /** A simulated cluster: nodes, network, power, clock and chance, all from one seed. */
-import type { EngineInput, OutgoingRequest, Packet, SnapshotLimits, Time } from "@quorate/controller";
+import type {
+  EngineInput,
+  OutgoingRequest,
+  Packet,
+  SnapshotLimits,
+  Time,
+} from "@quorate/controller";
 import { type BootId, type NodeName, Prng } from "@quorate/core";
 import type { ExecutorReport, ExecutorRequest } from "@quorate/execution";
 import type { FenceReply, FenceRequest } from "@quorate/fencing";
@@ -93,7 +99,10 @@ export class World {
     this.groups = groups;
     this.founders = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
     this.names = this.founders;
-    this.snapshots = new Prng(seed ^ 0x10_9).below(2) === 0 ? { entries: 15, bytes: 200_000 } : { entries: 10_000, bytes: 8_388_608 };
+    this.snapshots =
+      new Prng(seed ^ 0x10_9).below(2) === 0
+        ? { entries: 15, bytes: 200_000 }
+        : { entries: 10_000, bytes: 8_388_608 };
     this.audience = new Audience(this.prng);
     const { founders } = this;
     const one = { layout: "one", action: "off", founders, prng: new Prng(seed) } as const;
@@ -111,9 +120,18 @@ export class World {
       nodes: () => [...this.nodes.values()],
       health,
       liedAbout: (bootId, by) => this.power.liedAbout(bootId, by),
-      founders: Object.fromEntries([...this.nodes].map(([name, { disk }]) => [name, { storeId: disk.log.identity.storeId, votes: true }])),
+      founders: Object.fromEntries(
+        [...this.nodes].map(([name, { disk }]) => [
+          name,
+          { storeId: disk.log.identity.storeId, votes: true },
+        ]),
+      ),
     });
-    this.heard = new HeardNodes({ now: () => this.queue.nowMs, nodes: () => [...this.nodes.values()], network: this.network });
+    this.heard = new HeardNodes({
+      now: () => this.queue.nowMs,
+      nodes: () => [...this.nodes.values()],
+      network: this.network,
+    });
     this.power = new FenceDevices({
       queue: this.queue,
       prng: this.prng,
@@ -180,7 +198,10 @@ export class World {
     const most = STORM * this.nodes.size * (this.nodes.size - 1);
     while (this.queue.next(untilMs)) {
       happened += 1;
-      if (happened > most) throw new Violation(`storm: ${most} happenings within ${Math.round(this.queue.nowMs - secondEndsMs + 1_000)} ms`);
+      if (happened > most)
+        throw new Violation(
+          `storm: ${most} happenings within ${Math.round(this.queue.nowMs - secondEndsMs + 1_000)} ms`,
+        );
       if (this.queue.nowMs < secondEndsMs) continue;
       secondEndsMs = this.queue.nowMs + 1_000;
       happened = 0;
@@ -194,7 +215,10 @@ export class World {
     return task === "start" && this.prng.below(1_000) < this.agentFaults ? 1 : null;
   }
 
-  sendBeat(from: NodeName, { to, link, beat }: Extract<MembershipEffect, { kind: "sendBeat" }>): void {
+  sendBeat(
+    from: NodeName,
+    { to, link, beat }: Extract<MembershipEffect, { kind: "sendBeat" }>,
+  ): void {
     const sent = this.mutated("suspicion-outlives-life") ? this.#accusePresent(beat) : beat;
     this.network.send(from, to, () => this.nodes.get(to)?.onBeat(link, sent));
   }
@@ -219,11 +243,14 @@ export class World {
   }
 
   sendReport(from: NodeName, to: NodeName, report: ExecutorReport): void {
-    this.network.send(from, to, () => this.nodes.get(to)!.onInput({ kind: "executorReport", report }));
+    this.network.send(from, to, () =>
+      this.nodes.get(to)!.onInput({ kind: "executorReport", report }),
+    );
   }
 
   sendExecutorRequest(from: NodeName, { node, token, request }: OutgoingRequest): void {
-    if (this.mutated("start-before-claim") && request.kind === "claim") return this.#forgeClaim(from, { node, token, request });
+    if (this.mutated("start-before-claim") && request.kind === "claim")
+      return this.#forgeClaim(from, { node, token, request });
     const target = this.nodes.get(node)!;
     const { engine } = this.nodes.get(from)!;
     if (engine !== null) {
@@ -233,9 +260,18 @@ export class World {
     const answer = this.#answerTo(from);
     const deliver = (): void =>
       target.onExecutorRequest(request, (reply) => {
-        const passedBy = request.kind === "execute" && reply.kind === "refused" && (this.mutated("start-before-claim") || (this.mutated("stale-term-obeyed") && reply.reason === "stale-authority"));
+        const passedBy =
+          request.kind === "execute" &&
+          reply.kind === "refused" &&
+          (this.mutated("start-before-claim") ||
+            (this.mutated("stale-term-obeyed") && reply.reason === "stale-authority"));
         if (passedBy) target.forceRun(request.operation, request.authority);
-        this.network.send(node, from, () => answer({ kind: "executorReply", node, token, reply }), "command");
+        this.network.send(
+          node,
+          from,
+          () => answer({ kind: "executorReply", node, token, reply }),
+          "command",
+        );
       });
     this.network.send(from, node, deliver, "command");
   }
@@ -250,13 +286,30 @@ export class World {
       if (answered) return;
       answered = true;
       const what = request.action === "on" ? "switch on" : "fence";
-      this.note(`${what} ${request.target ?? ""} via ${gateway}: ${reply.outcome} (${reply.detail})`);
+      this.note(
+        `${what} ${request.target ?? ""} via ${gateway}: ${reply.outcome} (${reply.detail})`,
+      );
       this.#checkFenced(request, reply);
       tell({ kind: "fenceReply", reply });
     };
-    const deliver = (): void => this.nodes.get(gateway)!.onFenceRequest(request, (reply) => this.network.send(gateway, from, () => answer(reply), "command"));
+    const deliver = (): void =>
+      this.nodes
+        .get(gateway)!
+        .onFenceRequest(request, (reply) =>
+          this.network.send(gateway, from, () => answer(reply), "command"),
+        );
     this.network.send(from, gateway, deliver, "command");
-    this.queue.after(request.timeoutMs + FENCE_SLACK_MS, () => answer({ fenceId: request.fenceId, outcome: "unknown", device: null, detail: "no answer", powered: null, targets: [], elapsedMs: 0 }));
+    this.queue.after(request.timeoutMs + FENCE_SLACK_MS, () =>
+      answer({
+        fenceId: request.fenceId,
+        outcome: "unknown",
+        device: null,
+        detail: "no answer",
+        powered: null,
+        targets: [],
+        elapsedMs: 0,
+      }),
+    );
   }
 
   #firstGateway(asked: NodeName, { fenceId }: FenceRequest): NodeName {
@@ -285,10 +338,26 @@ export class World {
   }
 
   /** A fault of the program: the DC goes on as if the executor had answered. */
-  #forgeClaim(from: NodeName, { node, token, request: { authority } }: { node: NodeName; token: number; request: Extract<ExecutorRequest, { kind: "claim" }> }): void {
+  #forgeClaim(
+    from: NodeName,
+    {
+      node,
+      token,
+      request: { authority },
+    }: { node: NodeName; token: number; request: Extract<ExecutorRequest, { kind: "claim" }> },
+  ): void {
     const { session, bootId } = this.nodes.get(node)!;
     if (session === null) return;
-    this.queue.after(0.2, () => this.nodes.get(from)!.onInput({ kind: "executorReply", node, token, reply: { kind: "claimed", node, bootId, session, authority, history: [], inFlight: [] } }));
+    this.queue.after(0.2, () =>
+      this.nodes
+        .get(from)!
+        .onInput({
+          kind: "executorReply",
+          node,
+          token,
+          reply: { kind: "claimed", node, bootId, session, authority, history: [], inFlight: [] },
+        }),
+    );
   }
 
   /** What is not running boots, and must be let in after that. */
@@ -308,6 +377,10 @@ export class World {
   #switchOff(node: SimNode): void {
     this.note(`power off ${node.name}`);
     node.powerOff();
-    if (this.repairMs !== null) this.queue.after(this.repairMs.least + this.prng.below(this.repairMs.most - this.repairMs.least), () => node.powerOn());
+    if (this.repairMs !== null)
+      this.queue.after(
+        this.repairMs.least + this.prng.below(this.repairMs.most - this.repairMs.least),
+        () => node.powerOn(),
+      );
   }
 }

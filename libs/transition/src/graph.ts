@@ -40,7 +40,11 @@ export interface Action {
    */
   readonly meta: Readonly<Record<string, string>>;
   /** Agent of a `rsc` action. */
-  readonly agent: { readonly class: string; readonly provider: string | null; readonly type: string } | null;
+  readonly agent: {
+    readonly class: string;
+    readonly provider: string | null;
+    readonly type: string;
+  } | null;
   /** Actions that must have succeeded before this one may start, ascending. */
   readonly after: readonly ActionId[];
   /** Why it is done, in words an administrator knows; never empty for `rsc` and `fence`. */

@@ -8,15 +8,17 @@ const ALONE = new Set(["stop", "demote", "cancel"]);
 export function withoutActions(graph: Graph, left: ReadonlySet<ActionId>): Graph {
   if (left.size === 0) return graph;
   const out = new Set(left);
-  for (let before = -1; out.size > before; ) {
+  for (let before = -1; out.size > before;) {
     before = out.size;
     for (const { id, after } of graph.actions) if (after.some((one) => out.has(one))) out.add(id);
   }
   const kept = graph.actions.filter(({ id }) => !out.has(id));
   const newId = new Map<ActionId, ActionId>(kept.map(({ id }, index) => [id, index]));
-  const actions = kept.map(
-    (action, id): Action => ({ ...action, id, after: action.after.map((one) => newId.get(one)!) }),
-  );
+  const actions = kept.map((action, id): Action => ({
+    ...action,
+    id,
+    after: action.after.map((one) => newId.get(one)!),
+  }));
   return { ...graph, actions };
 }
 
@@ -26,7 +28,9 @@ export function withoutActions(graph: Graph, left: ReadonlySet<ActionId>): Graph
  * Everything else of the graph is dropped: other nodes cannot be commanded, and nothing starts without quorum.
  */
 export function restrictToNode(graph: Graph, node: NodeName): Graph {
-  const kept = graph.actions.filter((action) => action.kind === "rsc" && action.node === node && ALONE.has(action.task));
+  const kept = graph.actions.filter(
+    (action) => action.kind === "rsc" && action.node === node && ALONE.has(action.task),
+  );
   const newId = new Map<ActionId, ActionId>(kept.map(({ id }, index) => [id, index]));
   const actions = kept.map((action, index): Action => {
     const after = new Set<ActionId>();
@@ -40,7 +44,11 @@ export function restrictToNode(graph: Graph, node: NodeName): Graph {
 function collectKeptBefore(
   graph: Graph,
   action: Action,
-  walk: { readonly newId: ReadonlyMap<ActionId, ActionId>; readonly after: Set<ActionId>; readonly seen: Set<ActionId> },
+  walk: {
+    readonly newId: ReadonlyMap<ActionId, ActionId>;
+    readonly after: Set<ActionId>;
+    readonly seen: Set<ActionId>;
+  },
 ): void {
   for (const id of action.after) {
     if (walk.seen.has(id)) continue;

@@ -6,64 +6,163 @@ import { Walk, type WalkEffect } from "./walk.ts";
 
 // "b<a" reads "b after a"; a name that begins with "_" is a pseudo action, one with "?" may fail, "b@n2<a" runs on n2.
 test.each([
-  { name: "a chain runs one by one", graph: "a b<a c<b", replay: "a+ b+ c+", want: "a | b | c | complete" },
-  { name: "batch limit of 2 counts actions in flight", graph: "a b c d", replay: "b+ a+ c+ d+", want: "a b | c | d |  | complete" },
-  { name: "pseudo actions are passed through", graph: "a _p<a b<_p", replay: "a+ b+", want: "a | b | complete" },
-  { name: "a graph of pseudo actions only is complete at once", graph: "_p _q<_p", replay: "", want: "complete" },
+  {
+    name: "a chain runs one by one",
+    graph: "a b<a c<b",
+    replay: "a+ b+ c+",
+    want: "a | b | c | complete",
+  },
+  {
+    name: "batch limit of 2 counts actions in flight",
+    graph: "a b c d",
+    replay: "b+ a+ c+ d+",
+    want: "a b | c | d |  | complete",
+  },
+  {
+    name: "pseudo actions are passed through",
+    graph: "a _p<a b<_p",
+    replay: "a+ b+",
+    want: "a | b | complete",
+  },
+  {
+    name: "a graph of pseudo actions only is complete at once",
+    graph: "_p _q<_p",
+    replay: "",
+    want: "complete",
+  },
   { name: "an empty graph is complete at once", graph: "", replay: "", want: "complete" },
-  { name: "a late second result is ignored", graph: "a b<a", replay: "a+ a- b+", want: "a | b |  | complete" },
-  { name: "the first failure waits for actions in flight", graph: "a b c<a", replay: "a- b-", want: "a b |  | failed(a_start_0 on n1: rc=1)" },
-  { name: "an action that may fail does not stop the graph", graph: "a? b<a?", replay: "a?- b+", want: "a? | b | complete" },
-  { name: "what waits for its time holds up only what comes after it", graph: "a b<a c d<c", replay: "a~ c+ d+ a^ a+ b+", want: "a c |  | d |  | a | b | complete" },
-  { name: "what waits for its time takes no place", graph: "a b c", replay: "a~ b+ c+ a^ a+", want: "a b | c |  |  | a | complete" },
-  { name: "a failure does not wait for it either", graph: "a b", replay: "a~ b-", want: "a b |  | failed(b_start_0 on n1: rc=1)" },
+  {
+    name: "a late second result is ignored",
+    graph: "a b<a",
+    replay: "a+ a- b+",
+    want: "a | b |  | complete",
+  },
+  {
+    name: "the first failure waits for actions in flight",
+    graph: "a b c<a",
+    replay: "a- b-",
+    want: "a b |  | failed(a_start_0 on n1: rc=1)",
+  },
+  {
+    name: "an action that may fail does not stop the graph",
+    graph: "a? b<a?",
+    replay: "a?- b+",
+    want: "a? | b | complete",
+  },
+  {
+    name: "what waits for its time holds up only what comes after it",
+    graph: "a b<a c d<c",
+    replay: "a~ c+ d+ a^ a+ b+",
+    want: "a c |  | d |  | a | b | complete",
+  },
+  {
+    name: "what waits for its time takes no place",
+    graph: "a b c",
+    replay: "a~ b+ c+ a^ a+",
+    want: "a b | c |  |  | a | complete",
+  },
+  {
+    name: "a failure does not wait for it either",
+    graph: "a b",
+    replay: "a~ b-",
+    want: "a b |  | failed(b_start_0 on n1: rc=1)",
+  },
 ])("$name", ({ graph, replay, want }) => expect(trace(graph, replay)).toBe(want));
 
 // Goal: every acyclic graph completes, and never out of order, whatever order results arrive in.
-test.each(Array.from({ length: 200 }, (_, seed) => seed))("random graph, random order, seed %i", (seed) => {
-  const prng = new Prng(seed);
-  const words = Array.from({ length: 1 + prng.below(14) }, (_, i) => {
-    const before = Array.from({ length: i }, (_, j) => j).filter(() => prng.below(4) === 0);
-    return { name: prng.below(4) === 0 ? `_p${i}` : `a${i}`, before };
-  });
-  const actions = words.map(({ name, before }, id) => makeAction({ id, name, after: before }));
-  const walk = new Walk({ actions, batchLimit: 1 + prng.below(4), recheckAtMs: null });
-  const done = new Set<number>();
-  let effects = walk.begin();
-  for (let ticks = 0; !walk.ended; ticks++) {
-    expect(ticks, "liveness: one result per tick").toBeLessThan(actions.length);
-    for (const e of effects) if (e.kind === "start") expect(realBefore(actions, e.action).every((id) => done.has(id))).toBe(true);
-    const flying = walk.inFlight();
-    const { id } = flying[prng.below(flying.length)]!;
-    done.add(id);
-    effects = walk.succeeded(id);
-  }
-  expect(effects.at(-1)).toMatchObject({ kind: "ended", outcome: "complete" });
-});
+test.each(Array.from({ length: 200 }, (_, seed) => seed))(
+  "random graph, random order, seed %i",
+  (seed) => {
+    const prng = new Prng(seed);
+    const words = Array.from({ length: 1 + prng.below(14) }, (_, i) => {
+      const before = Array.from({ length: i }, (_, j) => j).filter(() => prng.below(4) === 0);
+      return { name: prng.below(4) === 0 ? `_p${i}` : `a${i}`, before };
+    });
+    const actions = words.map(({ name, before }, id) => makeAction({ id, name, after: before }));
+    const walk = new Walk({ actions, batchLimit: 1 + prng.below(4), recheckAtMs: null });
+    const done = new Set<number>();
+    let effects = walk.begin();
+    for (let ticks = 0; !walk.ended; ticks++) {
+      expect(ticks, "liveness: one result per tick").toBeLessThan(actions.length);
+      for (const e of effects)
+        if (e.kind === "start")
+          expect(realBefore(actions, e.action).every((id) => done.has(id))).toBe(true);
+      const flying = walk.inFlight();
+      const { id } = flying[prng.below(flying.length)]!;
+      done.add(id);
+      effects = walk.succeeded(id);
+    }
+    expect(effects.at(-1)).toMatchObject({ kind: "ended", outcome: "complete" });
+  },
+);
 
 test.each([
   { name: "by the graph", graph: { nodeActionLimit: 2 }, limit: 9 },
   { name: "where the graph says nothing", graph: {}, limit: 2 },
-])("on one node no more is done at once than is allowed $name; the others go on", ({ graph, limit }) => {
-  const at = (id: number, node: string): Action => ({ ...makeAction({ id, name: `r${id}`, after: [] }), node });
-  const walk = new Walk({ actions: [at(0, "n1"), at(1, "n1"), at(2, "n1"), at(3, "n2"), { ...at(4, "remote"), router: "n1" }, at(5, "n2")], batchLimit: 0, recheckAtMs: null, ...graph }, limit);
-  const started = (effects: readonly WalkEffect[]): string => effects.flatMap((effect) => (effect.kind === "start" ? [effect.action.key] : [])).join(" ");
-  expect([started(walk.begin()), started(walk.succeeded(3)), started(walk.succeeded(1)), started(walk.failed(0, "rc=1"))])
-    .toEqual(["r0_start_0 r1_start_0 r3_start_0 r5_start_0", "", "r2_start_0", ""]);
-});
+])(
+  "on one node no more is done at once than is allowed $name; the others go on",
+  ({ graph, limit }) => {
+    const at = (id: number, node: string): Action => ({
+      ...makeAction({ id, name: `r${id}`, after: [] }),
+      node,
+    });
+    const walk = new Walk(
+      {
+        actions: [
+          at(0, "n1"),
+          at(1, "n1"),
+          at(2, "n1"),
+          at(3, "n2"),
+          { ...at(4, "remote"), router: "n1" },
+          at(5, "n2"),
+        ],
+        batchLimit: 0,
+        recheckAtMs: null,
+        ...graph,
+      },
+      limit,
+    );
+    const started = (effects: readonly WalkEffect[]): string =>
+      effects.flatMap((effect) => (effect.kind === "start" ? [effect.action.key] : [])).join(" ");
+    expect([
+      started(walk.begin()),
+      started(walk.succeeded(3)),
+      started(walk.succeeded(1)),
+      started(walk.failed(0, "rc=1")),
+    ]).toEqual(["r0_start_0 r1_start_0 r3_start_0 r5_start_0", "", "r2_start_0", ""]);
+  },
+);
 
 test("a cycle ends the walk as failed and says so, after everything else was done", () => {
-  const actions = [makeAction({ id: 0, name: "a", after: [1] }), makeAction({ id: 1, name: "b", after: [0] }), makeAction({ id: 2, name: "c", after: [] })];
+  const actions = [
+    makeAction({ id: 0, name: "a", after: [1] }),
+    makeAction({ id: 1, name: "b", after: [0] }),
+    makeAction({ id: 2, name: "c", after: [] }),
+  ];
   const walk = new Walk({ actions, batchLimit: 0, recheckAtMs: null });
   expect(render(walk.begin())).toBe("c");
-  expect(render(walk.succeeded(2))).toBe("failed(the graph has a cycle: 2 actions can never start)");
+  expect(render(walk.succeeded(2))).toBe(
+    "failed(the graph has a cycle: 2 actions can never start)",
+  );
 });
 
 test("alone, a node keeps its own stops in order, through what it leaves out", () => {
-  const stop = (id: number, node: string, after: number[]): Action => ({ ...makeAction({ id, name: `r${id}`, after }), task: "stop", node });
+  const stop = (id: number, node: string, after: number[]): Action => ({
+    ...makeAction({ id, name: `r${id}`, after }),
+    task: "stop",
+    node,
+  });
   const graph: Graph = {
-    actions: [stop(0, "n1", []), stop(1, "n2", [0]), makeAction({ id: 2, name: "_p", after: [1] }), stop(3, "n1", [2]), makeAction({ id: 4, name: "s", after: [3] })],
-    batchLimit: 0, nodeActionLimit: 1, recheckAtMs: null,
+    actions: [
+      stop(0, "n1", []),
+      stop(1, "n2", [0]),
+      makeAction({ id: 2, name: "_p", after: [1] }),
+      stop(3, "n1", [2]),
+      makeAction({ id: 4, name: "s", after: [3] }),
+    ],
+    batchLimit: 0,
+    nodeActionLimit: 1,
+    recheckAtMs: null,
   };
   const alone = restrictToNode(graph, "n1");
   expect(alone.nodeActionLimit).toBeUndefined();
@@ -75,7 +174,9 @@ test("alone, a node keeps its own stops in order, through what it leaves out", (
 
 /** Predecessors that are not pseudo, taken through pseudo ones. */
 function realBefore(actions: readonly Action[], action: Action): number[] {
-  return action.after.flatMap((id) => (actions[id]!.kind === "pseudo" ? realBefore(actions, actions[id]!) : [id]));
+  return action.after.flatMap((id) =>
+    actions[id]!.kind === "pseudo" ? realBefore(actions, actions[id]!) : [id],
+  );
 }
 
 /** Runs `graph` with batch limit 2. Replay "a+ b-" reads "a succeeds, b fails"; steps are joined by " | ". */
@@ -84,15 +185,28 @@ function trace(graph: string, replay: string): string {
   const steps = [render(walk.begin())];
   for (const token of replay.split(" ").filter((word) => word !== "")) {
     const name = token.slice(0, -1);
-    steps.push(render(stepOf(walk, token, walk.graph.actions.findIndex(({ resource }) => resource === name))));
+    steps.push(
+      render(
+        stepOf(
+          walk,
+          token,
+          walk.graph.actions.findIndex(({ resource }) => resource === name),
+        ),
+      ),
+    );
   }
   return steps.join(" | ");
 }
 
 function walkOf(graph: string): Walk {
-  const words = graph.split(" ").filter((word) => word !== "").map((word) => word.split("<"));
+  const words = graph
+    .split(" ")
+    .filter((word) => word !== "")
+    .map((word) => word.split("<"));
   const idOf = (name: string): number => words.findIndex(([first]) => first === name);
-  const actions = words.map(([name = "", ...after], id) => makeAction({ id, name, after: after.map(idOf) }));
+  const actions = words.map(([name = "", ...after], id) =>
+    makeAction({ id, name, after: after.map(idOf) }),
+  );
   return new Walk({ actions, batchLimit: 2, recheckAtMs: null });
 }
 
@@ -104,13 +218,43 @@ function stepOf(walk: Walk, token: string, id: number): readonly WalkEffect[] {
 }
 
 function render(effects: readonly WalkEffect[]): string {
-  return effects.map((e) => (e.kind === "start" ? e.action.resource : e.outcome === "complete" ? "complete" : `${e.outcome}(${e.detail})`)).join(" ");
+  return effects
+    .map((e) =>
+      e.kind === "start"
+        ? e.action.resource
+        : e.outcome === "complete"
+          ? "complete"
+          : `${e.outcome}(${e.detail})`,
+    )
+    .join(" ");
 }
 
-function makeAction({ id, name, after }: { id: number; name: string; after: readonly number[] }): Action {
+function makeAction({
+  id,
+  name,
+  after,
+}: {
+  id: number;
+  name: string;
+  after: readonly number[];
+}): Action {
   return {
-    id, after, kind: name.startsWith("_") ? "pseudo" : "rsc", task: "start", key: `${name}_start_0`, node: "n1", resource: name, intervalMs: 0, timeoutMs: 1_000,
-    targetRc: 0, canFail: name.endsWith("?"), priority: 0, parameters: {}, meta: {}, agent: null, reason: "test",
+    id,
+    after,
+    kind: name.startsWith("_") ? "pseudo" : "rsc",
+    task: "start",
+    key: `${name}_start_0`,
+    node: "n1",
+    resource: name,
+    intervalMs: 0,
+    timeoutMs: 1_000,
+    targetRc: 0,
+    canFail: name.endsWith("?"),
+    priority: 0,
+    parameters: {},
+    meta: {},
+    agent: null,
+    reason: "test",
   };
 }
 
@@ -129,6 +273,11 @@ test.each([
   { out: [0], want: "d" },
 ])("without $out the graph keeps what does not come after it: $want", ({ out, want }) => {
   const { actions } = withoutActions(walkOf("a b<a _p<b c<_p d").graph, new Set(out));
-  const shown = actions.map(({ resource, after }) => (after.length === 0 ? resource : `${resource}<${after.join()}`));
-  expect([shown.join(" "), actions.map(({ id }) => id)]).toEqual([want, actions.map((_, at) => at)]);
+  const shown = actions.map(({ resource, after }) =>
+    after.length === 0 ? resource : `${resource}<${after.join()}`,
+  );
+  expect([shown.join(" "), actions.map(({ id }) => id)]).toEqual([
+    want,
+    actions.map((_, at) => at),
+  ]);
 });

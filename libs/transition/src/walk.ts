@@ -45,7 +45,8 @@ export class Walk {
     this.#state = graph.actions.map(() => "waiting");
     this.#missing = graph.actions.map((action) => action.after.length);
     this.#followers = graph.actions.map(() => []);
-    for (const action of graph.actions) for (const before of action.after) this.#followers[before]!.push(action.id);
+    for (const action of graph.actions)
+      for (const before of action.after) this.#followers[before]!.push(action.id);
     this.#ready = graph.actions.filter((action) => action.after.length === 0).map(({ id }) => id);
   }
 
@@ -82,7 +83,10 @@ export class Walk {
       this.#settle(id);
     } else {
       this.#state[id] = "failed";
-      this.#stopped ??= { outcome: "failed", detail: `${action.key} on ${action.node ?? "?"}: ${detail}` };
+      this.#stopped ??= {
+        outcome: "failed",
+        detail: `${action.key} on ${action.node ?? "?"}: ${detail}`,
+      };
     }
     return this.#advance();
   }
@@ -164,8 +168,19 @@ export class Walk {
     this.#ended = true;
     if (this.#stopped !== null) return [...effects, { kind: "ended", ...this.#stopped }];
     const left = this.graph.actions.length - this.#succeeded;
-    if (left > 0) return [...effects, { kind: "ended", outcome: "failed", detail: `the graph has a cycle: ${left} actions can never start` }];
-    return [...effects, { kind: "ended", outcome: "complete", detail: `${this.#succeeded} actions` }];
+    if (left > 0)
+      return [
+        ...effects,
+        {
+          kind: "ended",
+          outcome: "failed",
+          detail: `the graph has a cycle: ${left} actions can never start`,
+        },
+      ];
+    return [
+      ...effects,
+      { kind: "ended", outcome: "complete", detail: `${this.#succeeded} actions` },
+    ];
   }
 }
 

@@ -10,13 +10,19 @@ export function authorityToProto(authority: Authority): AuthorityProto {
 }
 
 /** Of an answer: term 0 says that there is none yet. */
-export function authorityFromProto(proto: AuthorityProto | null | undefined, field: Field): Authority {
+export function authorityFromProto(
+  proto: AuthorityProto | null | undefined,
+  field: Field,
+): Authority {
   const { term, view } = present(proto, field);
   return { term, view };
 }
 
 /** Of a command: an absent authority, or one of term 0, gives no right to anything. */
-export function commandAuthorityFromProto(proto: AuthorityProto | null | undefined, field: Field): Authority {
+export function commandAuthorityFromProto(
+  proto: AuthorityProto | null | undefined,
+  field: Field,
+): Authority {
   const authority = authorityFromProto(proto, field);
   countFromOne(authority.term, at("term"));
   return authority;

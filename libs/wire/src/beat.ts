@@ -1,8 +1,20 @@
 /** Beats: what membership services say to each other. The bytes are signed by the sender's shell; this is what is inside. */
 import type { Beat, Progress } from "@quorate/membership";
-import { BeatProto, BeatStateProto, type ProgressProto } from "./gen/quorate/membership/v1/membership.ts";
 import {
-  count, decodeWire, encodeWire, enumTable, fieldsOf, mapFromProto, mapToProto, optionalMilliseconds, present,
+  BeatProto,
+  BeatStateProto,
+  type ProgressProto,
+} from "./gen/quorate/membership/v1/membership.ts";
+import {
+  count,
+  decodeWire,
+  encodeWire,
+  enumTable,
+  fieldsOf,
+  mapFromProto,
+  mapToProto,
+  optionalMilliseconds,
+  present,
   text,
 } from "./wire-field.ts";
 import type { EnumTable } from "./wire-field.ts";
@@ -11,8 +23,8 @@ const at = fieldsOf("Beat");
 const inProgress = fieldsOf("Progress");
 
 const states: EnumTable<Beat["state"], BeatStateProto> = enumTable({
-  "up": BeatStateProto.UP,
-  "leaving": BeatStateProto.LEAVING,
+  up: BeatStateProto.UP,
+  leaving: BeatStateProto.LEAVING,
   "daemon-down": BeatStateProto.DAEMON_DOWN,
 });
 
@@ -62,11 +74,17 @@ export function beatFromProto(proto: BeatProto): Beat {
 
 export function progressToProto(progress: Progress): ProgressProto {
   return {
-    policyEngineAgeMs: optionalMilliseconds(progress.policyEngineAgeMs, inProgress("policy_engine_age_ms")),
+    policyEngineAgeMs: optionalMilliseconds(
+      progress.policyEngineAgeMs,
+      inProgress("policy_engine_age_ms"),
+    ),
     executorAgeMs: optionalMilliseconds(progress.executorAgeMs, inProgress("executor_age_ms")),
   };
 }
 
 export function progressFromProto(proto: ProgressProto): Progress {
-  return { policyEngineAgeMs: proto.policyEngineAgeMs ?? null, executorAgeMs: proto.executorAgeMs ?? null };
+  return {
+    policyEngineAgeMs: proto.policyEngineAgeMs ?? null,
+    executorAgeMs: proto.executorAgeMs ?? null,
+  };
 }

@@ -1,9 +1,22 @@
 /** Changes of the CIB and what surrounds them. */
 import type { Issue } from "@quorate/core";
 import type { CibOperation, CibSection, CibVersion } from "@quorate/cib";
-import { CibOperationProto, CibSectionProto, type CibVersionProto } from "./gen/quorate/cib/v1/cib.ts";
+import {
+  CibOperationProto,
+  CibSectionProto,
+  type CibVersionProto,
+} from "./gen/quorate/cib/v1/cib.ts";
 import { IssueSeverityProto, type IssueProto } from "./gen/quorate/cib/v1/cib_service.ts";
-import { count, count32, decodeWire, encodeWire, enumTable, fieldsOf, present, text } from "./wire-field.ts";
+import {
+  count,
+  count32,
+  decodeWire,
+  encodeWire,
+  enumTable,
+  fieldsOf,
+  present,
+  text,
+} from "./wire-field.ts";
 import type { EnumTable } from "./wire-field.ts";
 
 const at = fieldsOf("CibOperation");
@@ -12,19 +25,19 @@ const inIssue = fieldsOf("Issue");
 const inPlace = fieldsOf("Place");
 
 const sections: EnumTable<CibSection, CibSectionProto> = enumTable({
-  "all": CibSectionProto.ALL,
-  "configuration": CibSectionProto.CONFIGURATION,
-  "crm_config": CibSectionProto.CRM_CONFIG,
-  "nodes": CibSectionProto.NODES,
-  "resources": CibSectionProto.RESOURCES,
-  "constraints": CibSectionProto.CONSTRAINTS,
+  all: CibSectionProto.ALL,
+  configuration: CibSectionProto.CONFIGURATION,
+  crm_config: CibSectionProto.CRM_CONFIG,
+  nodes: CibSectionProto.NODES,
+  resources: CibSectionProto.RESOURCES,
+  constraints: CibSectionProto.CONSTRAINTS,
   "fencing-topology": CibSectionProto.FENCING_TOPOLOGY,
-  "acls": CibSectionProto.ACLS,
-  "tags": CibSectionProto.TAGS,
-  "alerts": CibSectionProto.ALERTS,
-  "rsc_defaults": CibSectionProto.RSC_DEFAULTS,
-  "op_defaults": CibSectionProto.OP_DEFAULTS,
-  "status": CibSectionProto.STATUS,
+  acls: CibSectionProto.ACLS,
+  tags: CibSectionProto.TAGS,
+  alerts: CibSectionProto.ALERTS,
+  rsc_defaults: CibSectionProto.RSC_DEFAULTS,
+  op_defaults: CibSectionProto.OP_DEFAULTS,
+  status: CibSectionProto.STATUS,
 });
 
 const issueSeverities: EnumTable<Issue["severity"], IssueSeverityProto> = enumTable({
@@ -38,7 +51,9 @@ export function cibSectionToProto(section: CibSection): CibSectionProto {
 
 /** Of a query: unspecified reads all; an unknown section is an error. */
 export function cibSectionFromProto(proto: CibSectionProto): CibSection {
-  return proto === CibSectionProto.UNSPECIFIED ? "all" : sections.fromProto(proto, { message: "QueryRequest", field: "section" });
+  return proto === CibSectionProto.UNSPECIFIED
+    ? "all"
+    : sections.fromProto(proto, { message: "QueryRequest", field: "section" });
 }
 
 export function encodeCibOperation(operation: CibOperation): Uint8Array {
@@ -50,7 +65,11 @@ export function decodeCibOperation(bytes: Uint8Array): CibOperation {
 }
 
 export function cibOperationToProto(operation: CibOperation): CibOperationProto {
-  return { section: cibSectionToProto(operation.section), xml: text(operation.xml, at("xml")), kind: kindToProto(operation) };
+  return {
+    section: cibSectionToProto(operation.section),
+    xml: text(operation.xml, at("xml")),
+    kind: kindToProto(operation),
+  };
 }
 
 function kindToProto(operation: CibOperation): NonNullable<CibOperationProto["kind"]> {
@@ -68,7 +87,10 @@ function kindToProto(operation: CibOperation): NonNullable<CibOperationProto["ki
 
 export function cibOperationFromProto(proto: CibOperationProto | null | undefined): CibOperation {
   const given = present(proto, at(""));
-  const base = { section: sections.fromProto(given.section, at("section")), xml: text(given.xml, at("xml")) };
+  const base = {
+    section: sections.fromProto(given.section, at("section")),
+    xml: text(given.xml, at("xml")),
+  };
   const kind = present(given.kind, at("kind"));
   switch (kind.$case) {
     case "replace":
@@ -100,7 +122,13 @@ export function issueToProto(issue: Issue): IssueProto {
   return {
     severity: issueSeverities.toProto(issue.severity, inIssue("severity")),
     path: issue.path,
-    place: place === null ? null : { line: count32(place.line, inPlace("line")), column: count32(place.column, inPlace("column")) },
+    place:
+      place === null
+        ? null
+        : {
+            line: count32(place.line, inPlace("line")),
+            column: count32(place.column, inPlace("column")),
+          },
     message: issue.message,
   };
 }

@@ -3,8 +3,15 @@ import { expect, test } from "vitest";
 import { eventToCloudEvent } from "./index.ts";
 
 const lost: ClusterEvent = {
-  index: 412, ordinal: 1, type: "node.lost", severity: "critical", atMs: Date.UTC(2026, 0, 31, 23, 59, 59, 7), node: "node2", resource: null,
-  message: "node2 is lost: silent on nats, udp:san for 612 ms", data: { view: "412" },
+  index: 412,
+  ordinal: 1,
+  type: "node.lost",
+  severity: "critical",
+  atMs: Date.UTC(2026, 0, 31, 23, 59, 59, 7),
+  node: "node2",
+  resource: null,
+  message: "node2 is lost: silent on nats, udp:san for 612 ms",
+  data: { view: "412" },
 };
 
 test("CloudEvents 1.0: required attributes, time in RFC 3339, and what the event says as data", () => {
@@ -16,7 +23,13 @@ test("CloudEvents 1.0: required attributes, time in RFC 3339, and what the event
     time: "2026-01-31T23:59:59.007Z",
     subject: "node2",
     datacontenttype: "application/json",
-    data: { severity: "critical", message: lost.message, node: "node2", resource: null, facts: { view: "412" } },
+    data: {
+      severity: "critical",
+      message: lost.message,
+      node: "node2",
+      resource: null,
+      facts: { view: "412" },
+    },
   });
 });
 
@@ -35,5 +48,7 @@ test("source is a URI reference whatever the cluster is called", () => {
 });
 
 test("a time beyond what dates can say does not fail", () => {
-  expect(eventToCloudEvent({ ...lost, atMs: Number.MAX_SAFE_INTEGER }, "c").time).toBe("+275760-09-13T00:00:00.000Z");
+  expect(eventToCloudEvent({ ...lost, atMs: Number.MAX_SAFE_INTEGER }, "c").time).toBe(
+    "+275760-09-13T00:00:00.000Z",
+  );
 });

@@ -35,7 +35,9 @@ const LAST_MOMENT_MS = 8.64e15;
 
 /** `cluster` is the configured name of the cluster. */
 export function eventToCloudEvent(event: ClusterEvent, cluster: string): CloudEvent {
-  const subject = [event.node, event.resource].filter((part) => part !== null && part !== "").join("/");
+  const subject = [event.node, event.resource]
+    .filter((part) => part !== null && part !== "")
+    .join("/");
   const incident = incidentId(event);
   return {
     specversion: "1.0",

@@ -2,8 +2,17 @@
 import type { ClusterEvent, EventSeverity } from "@quorate/core";
 import { ClusterEventProto, EventSeverityProto } from "./gen/quorate/events/v1/event.ts";
 import {
-  count32, countFromOne, decodeWire, encodeWire, enumTable, fieldsOf, mapFromProto, mapToProto, milliseconds,
-  present, text,
+  count32,
+  countFromOne,
+  decodeWire,
+  encodeWire,
+  enumTable,
+  fieldsOf,
+  mapFromProto,
+  mapToProto,
+  milliseconds,
+  present,
+  text,
 } from "./wire-field.ts";
 import type { EnumTable, Field } from "./wire-field.ts";
 
@@ -17,12 +26,18 @@ const severities: EnumTable<EventSeverity, EventSeverityProto> = enumTable({
 });
 
 /** `field` names the place for error texts. */
-export function eventSeverityToProto(severity: EventSeverity, field: Field = at("severity")): EventSeverityProto {
+export function eventSeverityToProto(
+  severity: EventSeverity,
+  field: Field = at("severity"),
+): EventSeverityProto {
   return severities.toProto(severity, field);
 }
 
 /** Of a request or a command: an unknown severity is an error. */
-export function eventSeverityFromProto(proto: EventSeverityProto, field: Field = at("severity")): EventSeverity {
+export function eventSeverityFromProto(
+  proto: EventSeverityProto,
+  field: Field = at("severity"),
+): EventSeverity {
   return severities.fromProto(proto, field);
 }
 
@@ -68,6 +83,8 @@ export function clusterEventFromProto(proto: ClusterEventProto | null | undefine
     ...(given.founding === "" ? {} : { founding: given.founding }),
     ...(given.incident === "" ? {} : { incident: given.incident }),
     ...(given.group === "" ? {} : { group: given.group }),
-    ...((given.original ?? null) === null ? {} : { original: clusterEventFromProto(given.original) }),
+    ...((given.original ?? null) === null
+      ? {}
+      : { original: clusterEventFromProto(given.original) }),
   };
 }

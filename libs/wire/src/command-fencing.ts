@@ -2,7 +2,11 @@
 import type { Command } from "@quorate/controller";
 import type { WallMs } from "@quorate/core";
 import { FenceOutcomeProto } from "./gen/quorate/fencing/v1/fencing.ts";
-import type { FenceConfirmedProto, FenceEndedProto, FenceStartedProto } from "./gen/quorate/policy/v1/command.ts";
+import type {
+  FenceConfirmedProto,
+  FenceEndedProto,
+  FenceStartedProto,
+} from "./gen/quorate/policy/v1/command.ts";
 import { fenceActionFromProto, fenceActionToProto } from "./fencing.ts";
 import { enumTable, fieldsOf, text } from "./wire-field.ts";
 import type { EnumTable } from "./wire-field.ts";

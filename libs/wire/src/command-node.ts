@@ -1,7 +1,12 @@
 /** Commands about nodes: views, joins, and what their executors report. */
 import type { Command, LostNode } from "@quorate/controller";
 import type { WallMs } from "@quorate/core";
-import { LossKindProto, type JoinedProto, type ResultsProto, type ViewProto } from "./gen/quorate/policy/v1/command.ts";
+import {
+  LossKindProto,
+  type JoinedProto,
+  type ResultsProto,
+  type ViewProto,
+} from "./gen/quorate/policy/v1/command.ts";
 import { operationResultFromProto, operationResultToProto } from "./operation.ts";
 import { count, count32, enumTable, fieldsOf, text } from "./wire-field.ts";
 import type { EnumTable } from "./wire-field.ts";
@@ -16,12 +21,18 @@ const inLost = fieldsOf("LostNode");
 const inJoined = fieldsOf("Joined");
 const inResults = fieldsOf("Results");
 
-const losses: EnumTable<LostNode["how"], LossKindProto> = enumTable({ lost: LossKindProto.LOST, left: LossKindProto.LEFT });
+const losses: EnumTable<LostNode["how"], LossKindProto> = enumTable({
+  lost: LossKindProto.LOST,
+  left: LossKindProto.LEFT,
+});
 
 export function viewToProto(command: View): ViewProto {
   return {
     dc: text(command.dc, inView("dc")),
-    members: command.members.map(({ node, bootId }) => ({ node: text(node, inMember("node")), bootId: text(bootId, inMember("boot_id")) })),
+    members: command.members.map(({ node, bootId }) => ({
+      node: text(node, inMember("node")),
+      bootId: text(bootId, inMember("boot_id")),
+    })),
     gone: command.gone.map(({ node, reason, how, silentMs = 0 }) => ({
       node: text(node, inLost("node")),
       reason,
@@ -36,7 +47,10 @@ export function viewFromProto(proto: ViewProto, atMs: WallMs): View {
     kind: "view",
     atMs,
     dc: text(proto.dc, inView("dc")),
-    members: proto.members.map(({ node, bootId }) => ({ node: text(node, inMember("node")), bootId: text(bootId, inMember("boot_id")) })),
+    members: proto.members.map(({ node, bootId }) => ({
+      node: text(node, inMember("node")),
+      bootId: text(bootId, inMember("boot_id")),
+    })),
     gone: proto.gone.map(({ node, reason, how, silentMs }) => ({
       node: text(node, inLost("node")),
       reason,

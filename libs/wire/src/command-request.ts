@@ -2,13 +2,27 @@
 import type { Command, FenceOrder } from "@quorate/controller";
 import type { WallMs } from "@quorate/core";
 import type {
-  AlarmProto, AttributeChangeProto, CibChangeProto, CleanupHistoryProto, CursorMovedProto,
-  FeatureLevelRaisedProto, FenceOrderProto,
+  AlarmProto,
+  AttributeChangeProto,
+  CibChangeProto,
+  CleanupHistoryProto,
+  CursorMovedProto,
+  FeatureLevelRaisedProto,
+  FenceOrderProto,
 } from "./gen/quorate/policy/v1/command.ts";
 import { cibOperationFromProto, cibOperationToProto } from "./cib-operation.ts";
 import { eventSeverityFromProto, eventSeverityToProto } from "./cluster-event.ts";
 import { fenceActionFromProto, fenceActionToProto } from "./fencing.ts";
-import { count, count32, countFromOne, fieldsOf, invalid, mapFromProto, mapToProto, text } from "./wire-field.ts";
+import {
+  count,
+  count32,
+  countFromOne,
+  fieldsOf,
+  invalid,
+  mapFromProto,
+  mapToProto,
+  text,
+} from "./wire-field.ts";
 
 type CibChange = Extract<Command, { kind: "cib" }>;
 type Cleanup = Extract<Command, { kind: "cleanup" }>;
@@ -26,17 +40,32 @@ const inLevel = fieldsOf("FeatureLevelRaised");
 const inCursor = fieldsOf("CursorMoved");
 
 export function cibToProto(command: CibChange): CibChangeProto {
-  return { requestId: text(command.requestId, inCib("request_id")), by: command.by, operation: cibOperationToProto(command.operation) };
+  return {
+    requestId: text(command.requestId, inCib("request_id")),
+    by: command.by,
+    operation: cibOperationToProto(command.operation),
+  };
 }
 
 export function cibFromProto(proto: CibChangeProto, atMs: WallMs): CibChange {
   const requestId = text(proto.requestId, inCib("request_id"));
-  return { kind: "cib", atMs, requestId, by: proto.by, operation: cibOperationFromProto(proto.operation) };
+  return {
+    kind: "cib",
+    atMs,
+    requestId,
+    by: proto.by,
+    operation: cibOperationFromProto(proto.operation),
+  };
 }
 
 export function cleanupToProto(command: Cleanup): CleanupHistoryProto {
   const { requestId, resource, node, by } = command;
-  return { requestId: text(requestId, inCleanup("request_id")), resource: text(resource, inCleanup("resource")), node, by };
+  return {
+    requestId: text(requestId, inCleanup("request_id")),
+    resource: text(resource, inCleanup("resource")),
+    node,
+    by,
+  };
 }
 
 export function cleanupFromProto(proto: CleanupHistoryProto, atMs: WallMs): Cleanup {
@@ -57,7 +86,8 @@ export function attributeToProto(command: Attribute): AttributeChangeProto {
     name: text(command.name, inAttribute("name")),
     value: command.value,
     order: command.order === undefined ? null : orderToProto(command.order),
-    dampenMs: command.dampenMs === undefined ? null : count32(command.dampenMs, inAttribute("dampen_ms")),
+    dampenMs:
+      command.dampenMs === undefined ? null : count32(command.dampenMs, inAttribute("dampen_ms")),
   };
 }
 
@@ -138,5 +168,10 @@ export function cursorToProto(command: Cursor): CursorMovedProto {
 }
 
 export function cursorFromProto(proto: CursorMovedProto): Cursor {
-  return { kind: "cursor", recipient: text(proto.recipient, inCursor("recipient")), index: proto.index, ordinal: proto.ordinal };
+  return {
+    kind: "cursor",
+    recipient: text(proto.recipient, inCursor("recipient")),
+    index: proto.index,
+    ordinal: proto.ordinal,
+  };
 }

@@ -2,7 +2,10 @@
 import type { Command, ResourceReason } from "@quorate/controller";
 import type { WallMs } from "@quorate/core";
 import {
-  TransitionOutcomeProto, type ResourceReasonProto, type TransitionEndedProto, type TransitionStartedProto,
+  TransitionOutcomeProto,
+  type ResourceReasonProto,
+  type TransitionEndedProto,
+  type TransitionStartedProto,
 } from "./gen/quorate/policy/v1/command.ts";
 import { count, enumTable, fieldsOf, text } from "./wire-field.ts";
 import type { EnumTable } from "./wire-field.ts";
@@ -28,8 +31,17 @@ export function transitionStartedToProto(command: TransitionStarted): Transition
   };
 }
 
-export function transitionStartedFromProto(proto: TransitionStartedProto, atMs: WallMs): TransitionStarted {
-  return { kind: "transitionStarted", atMs, transition: proto.transition, trigger: proto.trigger, reasons: proto.reasons.map(reasonFromProto) };
+export function transitionStartedFromProto(
+  proto: TransitionStartedProto,
+  atMs: WallMs,
+): TransitionStarted {
+  return {
+    kind: "transitionStarted",
+    atMs,
+    transition: proto.transition,
+    trigger: proto.trigger,
+    reasons: proto.reasons.map(reasonFromProto),
+  };
 }
 
 export function transitionEndedToProto(command: TransitionEnded): TransitionEndedProto {
@@ -40,14 +52,30 @@ export function transitionEndedToProto(command: TransitionEnded): TransitionEnde
   };
 }
 
-export function transitionEndedFromProto(proto: TransitionEndedProto, atMs: WallMs): TransitionEnded {
+export function transitionEndedFromProto(
+  proto: TransitionEndedProto,
+  atMs: WallMs,
+): TransitionEnded {
   const outcome = outcomes.fromProto(proto.outcome, inEnded("outcome"));
-  return { kind: "transitionEnded", atMs, transition: proto.transition, outcome, detail: proto.detail };
+  return {
+    kind: "transitionEnded",
+    atMs,
+    transition: proto.transition,
+    outcome,
+    detail: proto.detail,
+  };
 }
 
 function reasonToProto(reason: ResourceReason): ResourceReasonProto {
   const { from, to, causes, candidates } = reason;
-  return { resource: text(reason.resource, inReason("resource")), task: text(reason.task, inReason("task")), from, to, causes, candidates };
+  return {
+    resource: text(reason.resource, inReason("resource")),
+    task: text(reason.task, inReason("task")),
+    from,
+    to,
+    causes,
+    candidates,
+  };
 }
 
 function reasonFromProto(proto: ResourceReasonProto): ResourceReason {

@@ -6,28 +6,62 @@ import type { Command } from "@quorate/controller";
 import { FEATURE_LEVEL, FIRST_LEVEL } from "@quorate/core";
 import { CommandEnvelopeProto, type CommandProto } from "./gen/quorate/policy/v1/command.ts";
 import {
-  fenceConfirmedFromProto, fenceConfirmedToProto, fenceEndedFromProto, fenceEndedToProto, fenceStartedFromProto,
+  fenceConfirmedFromProto,
+  fenceConfirmedToProto,
+  fenceEndedFromProto,
+  fenceEndedToProto,
+  fenceStartedFromProto,
   fenceStartedToProto,
 } from "./command-fencing.ts";
 import { documentFromProto, documentToProto } from "./command-document.ts";
 import { lettersFromProto, lettersToProto } from "./command-letters.ts";
 import { membersFromProto, membersToProto } from "./command-members.ts";
 import {
-  joinedFromProto, joinedToProto, resultsFromProto, resultsToProto, viewFromProto, viewToProto,
+  joinedFromProto,
+  joinedToProto,
+  resultsFromProto,
+  resultsToProto,
+  viewFromProto,
+  viewToProto,
 } from "./command-node.ts";
 import {
-  alarmFromProto, alarmToProto, attributeFromProto, attributeToProto, cibFromProto, cibToProto, cleanupFromProto,
-  cleanupToProto, cursorFromProto, cursorToProto, featureLevelFromProto, featureLevelToProto,
+  alarmFromProto,
+  alarmToProto,
+  attributeFromProto,
+  attributeToProto,
+  cibFromProto,
+  cibToProto,
+  cleanupFromProto,
+  cleanupToProto,
+  cursorFromProto,
+  cursorToProto,
+  featureLevelFromProto,
+  featureLevelToProto,
 } from "./command-request.ts";
 import {
-  transitionEndedFromProto, transitionEndedToProto, transitionStartedFromProto, transitionStartedToProto,
+  transitionEndedFromProto,
+  transitionEndedToProto,
+  transitionStartedFromProto,
+  transitionStartedToProto,
 } from "./command-transition.ts";
 import {
-  count32, countFromOne, decodeWire, encodeWire, fieldsOf, invalid, milliseconds, present,
+  count32,
+  countFromOne,
+  decodeWire,
+  encodeWire,
+  fieldsOf,
+  invalid,
+  milliseconds,
+  present,
 } from "./wire-field.ts";
 
 /** Kinds that version 0.1.0 cannot apply, with the feature level that their cluster has. */
-const NEWER_KINDS: ReadonlyMap<Command["kind"], number> = new Map([["featureLevel", 2], ["members", 2], ["document", 4], ["letters", 4]]);
+const NEWER_KINDS: ReadonlyMap<Command["kind"], number> = new Map([
+  ["featureLevel", 2],
+  ["members", 2],
+  ["document", 4],
+  ["letters", 4],
+]);
 
 /** A command with the feature level needed to apply it. */
 export interface CommandEnvelope {
@@ -43,8 +77,14 @@ export function encodeCommand(
   command: Command,
   featureLevel: number = NEWER_KINDS.get(command.kind) ?? FIRST_LEVEL,
 ): Uint8Array {
-  const level = countFromOne(count32(featureLevel, inEnvelope("feature_level")), inEnvelope("feature_level"));
-  return encodeWire("CommandEnvelope", CommandEnvelopeProto, { featureLevel: level, command: commandToProto(command) });
+  const level = countFromOne(
+    count32(featureLevel, inEnvelope("feature_level")),
+    inEnvelope("feature_level"),
+  );
+  return encodeWire("CommandEnvelope", CommandEnvelopeProto, {
+    featureLevel: level,
+    command: commandToProto(command),
+  });
 }
 
 /** The empty data of a new leader's first entry is not a command: the caller asks before. */
@@ -55,13 +95,19 @@ export function decodeCommand(bytes: Uint8Array): Command {
 export function decodeCommandEnvelope(bytes: Uint8Array): CommandEnvelope {
   const { featureLevel, command } = decodeWire("CommandEnvelope", CommandEnvelopeProto, bytes);
   if (countFromOne(featureLevel, inEnvelope("feature_level")) > FEATURE_LEVEL) {
-    throw invalid(inEnvelope("feature_level"), `is ${featureLevel}, this program knows up to ${FEATURE_LEVEL}: upgrade it`);
+    throw invalid(
+      inEnvelope("feature_level"),
+      `is ${featureLevel}, this program knows up to ${FEATURE_LEVEL}: upgrade it`,
+    );
   }
   return { featureLevel, command: commandFromProto(command) };
 }
 
 export function commandToProto(command: Command): CommandProto {
-  return { atMs: command.kind === "cursor" ? 0 : milliseconds(command.atMs, at("at_ms")), kind: kindToProto(command) };
+  return {
+    atMs: command.kind === "cursor" ? 0 : milliseconds(command.atMs, at("at_ms")),
+    kind: kindToProto(command),
+  };
 }
 
 function kindToProto(command: Command): NonNullable<CommandProto["kind"]> {

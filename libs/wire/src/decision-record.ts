@@ -21,17 +21,41 @@ export interface KeptDecision {
   readonly bytes: number;
 }
 
-export function decisionRecordToProto({ id, atMs, trigger, transition, actions, fencing, digest, bytes }: KeptDecision): DecisionRecordProto {
+export function decisionRecordToProto({
+  id,
+  atMs,
+  trigger,
+  transition,
+  actions,
+  fencing,
+  digest,
+  bytes,
+}: KeptDecision): DecisionRecordProto {
   return {
-    id: count(id, at("id")), atMs: milliseconds(atMs, at("at_ms")), trigger, transition: transition === null ? null : count(transition, at("transition")), actions: count(actions, at("actions")),
-    fencing: [...fencing], digest: text(digest, at("digest")), bytes: count(bytes, at("bytes")),
+    id: count(id, at("id")),
+    atMs: milliseconds(atMs, at("at_ms")),
+    trigger,
+    transition: transition === null ? null : count(transition, at("transition")),
+    actions: count(actions, at("actions")),
+    fencing: [...fencing],
+    digest: text(digest, at("digest")),
+    bytes: count(bytes, at("bytes")),
   };
 }
 
-export function decisionRecordFromProto(proto: DecisionRecordProto | null | undefined): KeptDecision {
+export function decisionRecordFromProto(
+  proto: DecisionRecordProto | null | undefined,
+): KeptDecision {
   const { id, atMs, trigger, transition, actions, fencing, digest, bytes } = present(proto, at(""));
   return {
-    id: count(id, at("id")), atMs: milliseconds(atMs, at("at_ms")), trigger, transition: transition === null || transition === undefined ? null : count(transition, at("transition")), actions: count(actions, at("actions")),
-    fencing, digest: text(digest, at("digest")), bytes: count(bytes, at("bytes")),
+    id: count(id, at("id")),
+    atMs: milliseconds(atMs, at("at_ms")),
+    trigger,
+    transition:
+      transition === null || transition === undefined ? null : count(transition, at("transition")),
+    actions: count(actions, at("actions")),
+    fencing,
+    digest: text(digest, at("digest")),
+    bytes: count(bytes, at("bytes")),
   };
 }

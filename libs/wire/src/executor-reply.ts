@@ -1,8 +1,17 @@
 /** What an executor answers, and what it reports unasked. */
 import type { ExecutorReply, ExecutorReport, RefusalReason } from "@quorate/execution";
-import { ExecutorReplyProto, ExecutorReportProto, RefusalReasonProto } from "./gen/quorate/executor/v1/executor.ts";
+import {
+  ExecutorReplyProto,
+  ExecutorReportProto,
+  RefusalReasonProto,
+} from "./gen/quorate/executor/v1/executor.ts";
 import { authorityFromProto, authorityToProto } from "./authority.ts";
-import { operationFromProto, operationResultFromProto, operationResultToProto, operationToProto } from "./operation.ts";
+import {
+  operationFromProto,
+  operationResultFromProto,
+  operationResultToProto,
+  operationToProto,
+} from "./operation.ts";
 import { count, decodeWire, encodeWire, enumTable, fieldsOf, present, text } from "./wire-field.ts";
 import type { EnumTable } from "./wire-field.ts";
 
@@ -19,10 +28,10 @@ const reasons: EnumTable<RefusalReason, RefusalReasonProto> = enumTable({
   "out-of-order": RefusalReasonProto.OUT_OF_ORDER,
   "no-quorum": RefusalReasonProto.NO_QUORUM,
   "not-claimed": RefusalReasonProto.NOT_CLAIMED,
-  "closed": RefusalReasonProto.CLOSED,
-  "overloaded": RefusalReasonProto.OVERLOADED,
-  "fenced": RefusalReasonProto.FENCED,
-  "invalid": RefusalReasonProto.INVALID,
+  closed: RefusalReasonProto.CLOSED,
+  overloaded: RefusalReasonProto.OVERLOADED,
+  fenced: RefusalReasonProto.FENCED,
+  invalid: RefusalReasonProto.INVALID,
 });
 
 export function encodeExecutorReply(reply: ExecutorReply): Uint8Array {
@@ -52,7 +61,10 @@ function kindToProto(reply: ExecutorReply): Kind {
         },
       };
     case "accepted":
-      return { $case: "accepted", value: { sequence: count(reply.sequence, { message: "Accepted", field: "sequence" }) } };
+      return {
+        $case: "accepted",
+        value: { sequence: count(reply.sequence, { message: "Accepted", field: "sequence" }) },
+      };
     case "refused":
       return {
         $case: "refused",
@@ -68,7 +80,9 @@ function kindToProto(reply: ExecutorReply): Kind {
 }
 
 /** A refusal for a reason that this program does not know is still a refusal: `invalid`. */
-export function executorReplyFromProto(proto: ExecutorReplyProto | null | undefined): ExecutorReply {
+export function executorReplyFromProto(
+  proto: ExecutorReplyProto | null | undefined,
+): ExecutorReply {
   const known = present(present(proto, at("")).kind, at("kind"));
   switch (known.$case) {
     case "claimed":
@@ -86,7 +100,14 @@ export function executorReplyFromProto(proto: ExecutorReplyProto | null | undefi
     case "refused": {
       const { reason, authority, session, expected, message } = known.value;
       const why = reasons.fromProto(reason, inRefused("reason"), "invalid");
-      return { kind: "refused", reason: why, authority: authorityFromProto(authority, inRefused("authority")), session, expected, message };
+      return {
+        kind: "refused",
+        reason: why,
+        authority: authorityFromProto(authority, inRefused("authority")),
+        session,
+        expected,
+        message,
+      };
     }
   }
 }

@@ -4,7 +4,16 @@ import type { ExecutorRequest } from "@quorate/execution";
 import { ExecutorRequestProto, type CommandHeadProto } from "./gen/quorate/executor/v1/executor.ts";
 import { authorityToProto, commandAuthorityFromProto } from "./authority.ts";
 import { operationFromProto, operationToProto } from "./operation.ts";
-import { count, countFromOne, decodeWire, encodeWire, fieldsOf, milliseconds, present, text } from "./wire-field.ts";
+import {
+  count,
+  countFromOne,
+  decodeWire,
+  encodeWire,
+  fieldsOf,
+  milliseconds,
+  present,
+  text,
+} from "./wire-field.ts";
 
 type Kind = NonNullable<ExecutorRequestProto["kind"]>;
 
@@ -30,19 +39,31 @@ export function executorRequestToProto(request: ExecutorRequest): ExecutorReques
 function kindToProto(request: ExecutorRequest): Kind {
   switch (request.kind) {
     case "claim":
-      return { $case: "claim", value: { authority: authorityToProto(request.authority), dc: text(request.dc, inClaim("dc")) } };
+      return {
+        $case: "claim",
+        value: {
+          authority: authorityToProto(request.authority),
+          dc: text(request.dc, inClaim("dc")),
+        },
+      };
     case "execute": {
       const sequence = countFromOne(request.sequence, inExecute("sequence"));
       const budgetMs = milliseconds(request.budgetMs, inExecute("budget_ms"));
       const operation = operationToProto(request.operation);
-      return { $case: "execute", value: { head: headToProto(request), sequence, budgetMs, operation } };
+      return {
+        $case: "execute",
+        value: { head: headToProto(request), sequence, budgetMs, operation },
+      };
     }
     case "cancel": {
       const sequence = countFromOne(request.sequence, inCancel("sequence"));
       const resource = text(request.resource, inCancel("resource"));
       const task = text(request.task, inCancel("task"));
       const intervalMs = milliseconds(request.intervalMs, inCancel("interval_ms"));
-      return { $case: "cancel", value: { head: headToProto(request), sequence, resource, task, intervalMs } };
+      return {
+        $case: "cancel",
+        value: { head: headToProto(request), sequence, resource, task, intervalMs },
+      };
     }
     case "forget": {
       const sequence = countFromOne(request.sequence, inForget("sequence"));
@@ -50,7 +71,10 @@ function kindToProto(request: ExecutorRequest): Kind {
       return { $case: "forget", value: { head: headToProto(request), sequence, resource } };
     }
     case "acknowledge": {
-      const reportSequence = count(request.reportSequence, { message: "Acknowledge", field: "report_sequence" });
+      const reportSequence = count(request.reportSequence, {
+        message: "Acknowledge",
+        field: "report_sequence",
+      });
       return { $case: "acknowledge", value: { head: headToProto(request), reportSequence } };
     }
     case "executeLocal":
@@ -60,7 +84,9 @@ function kindToProto(request: ExecutorRequest): Kind {
   }
 }
 
-export function executorRequestFromProto(proto: ExecutorRequestProto | null | undefined): ExecutorRequest {
+export function executorRequestFromProto(
+  proto: ExecutorRequestProto | null | undefined,
+): ExecutorRequest {
   const known = present(present(proto, at("")).kind, at("kind"));
   switch (known.$case) {
     case "claim": {
@@ -70,12 +96,27 @@ export function executorRequestFromProto(proto: ExecutorRequestProto | null | un
     case "execute": {
       const { head, budgetMs, operation } = known.value;
       const sequence = countFromOne(known.value.sequence, inExecute("sequence"));
-      return { kind: "execute", ...headFromProto(head), sequence, budgetMs, operation: operationFromProto(operation) };
+      return {
+        kind: "execute",
+        ...headFromProto(head),
+        sequence,
+        budgetMs,
+        operation: operationFromProto(operation),
+      };
     }
     case "cancel": {
       const { head, sequence, resource, task, intervalMs } = known.value;
-      const what = { resource: text(resource, inCancel("resource")), task: text(task, inCancel("task")), intervalMs };
-      return { kind: "cancel", ...headFromProto(head), sequence: countFromOne(sequence, inCancel("sequence")), ...what };
+      const what = {
+        resource: text(resource, inCancel("resource")),
+        task: text(task, inCancel("task")),
+        intervalMs,
+      };
+      return {
+        kind: "cancel",
+        ...headFromProto(head),
+        sequence: countFromOne(sequence, inCancel("sequence")),
+        ...what,
+      };
     }
     case "forget": {
       const sequence = countFromOne(known.value.sequence, inForget("sequence"));
@@ -83,7 +124,11 @@ export function executorRequestFromProto(proto: ExecutorRequestProto | null | un
       return { kind: "forget", ...headFromProto(known.value.head), sequence, resource };
     }
     case "acknowledge":
-      return { kind: "acknowledge", ...headFromProto(known.value.head), reportSequence: known.value.reportSequence };
+      return {
+        kind: "acknowledge",
+        ...headFromProto(known.value.head),
+        reportSequence: known.value.reportSequence,
+      };
     case "executeLocal":
       return { kind: "executeLocal", operation: operationFromProto(known.value.operation) };
     case "close":
@@ -91,11 +136,23 @@ export function executorRequestFromProto(proto: ExecutorRequestProto | null | un
   }
 }
 
-function headToProto(request: { readonly authority: Authority; readonly session: SessionId }): CommandHeadProto {
-  return { authority: authorityToProto(request.authority), session: text(request.session, inHead("session")) };
+function headToProto(request: {
+  readonly authority: Authority;
+  readonly session: SessionId;
+}): CommandHeadProto {
+  return {
+    authority: authorityToProto(request.authority),
+    session: text(request.session, inHead("session")),
+  };
 }
 
-function headFromProto(proto: CommandHeadProto | null): { authority: Authority; session: SessionId } {
+function headFromProto(proto: CommandHeadProto | null): {
+  authority: Authority;
+  session: SessionId;
+} {
   const { authority, session } = present(proto, inHead(""));
-  return { authority: commandAuthorityFromProto(authority, inHead("authority")), session: text(session, inHead("session")) };
+  return {
+    authority: commandAuthorityFromProto(authority, inHead("authority")),
+    session: text(session, inHead("session")),
+  };
 }

@@ -1,11 +1,23 @@
 /** Requests to a fencing-gateway and what it answers. An outcome that is not understood is `unknown`, never success. */
 import type { FenceAction, FenceDevice, FenceReply, FenceRequest } from "@quorate/fencing";
 import {
-  FenceActionProto, FenceOutcomeProto, FenceRequestProto, FenceResponseProto, type FenceDeviceProto,
+  FenceActionProto,
+  FenceOutcomeProto,
+  FenceRequestProto,
+  FenceResponseProto,
+  type FenceDeviceProto,
 } from "./gen/quorate/fencing/v1/fencing.ts";
 import { authorityToProto, commandAuthorityFromProto } from "./authority.ts";
 import {
-  decodeWire, encodeWire, enumTable, fieldsOf, mapFromProto, mapToProto, milliseconds, present, text,
+  decodeWire,
+  encodeWire,
+  enumTable,
+  fieldsOf,
+  mapFromProto,
+  mapToProto,
+  milliseconds,
+  present,
+  text,
 } from "./wire-field.ts";
 import type { EnumTable, Field } from "./wire-field.ts";
 
@@ -32,19 +44,31 @@ const outcomes: EnumTable<FenceOutcome, FenceOutcomeProto> = enumTable({
 });
 
 /** `field` names the place for error texts. */
-export function fenceActionToProto(action: FenceAction, field: Field = at("action")): FenceActionProto {
+export function fenceActionToProto(
+  action: FenceAction,
+  field: Field = at("action"),
+): FenceActionProto {
   return actions.toProto(action, field);
 }
 
-export function fenceActionFromProto(proto: FenceActionProto, field: Field = at("action")): FenceAction {
+export function fenceActionFromProto(
+  proto: FenceActionProto,
+  field: Field = at("action"),
+): FenceAction {
   return actions.fromProto(proto, field);
 }
 
-export function fenceOutcomeToProto(outcome: FenceOutcome, field: Field = inReply("outcome")): FenceOutcomeProto {
+export function fenceOutcomeToProto(
+  outcome: FenceOutcome,
+  field: Field = inReply("outcome"),
+): FenceOutcomeProto {
   return outcomes.toProto(outcome, field);
 }
 
-export function fenceOutcomeFromProto(proto: FenceOutcomeProto, field: Field = inReply("outcome")): FenceOutcome {
+export function fenceOutcomeFromProto(
+  proto: FenceOutcomeProto,
+  field: Field = inReply("outcome"),
+): FenceOutcome {
   return outcomes.fromProto(proto, field, "unknown");
 }
 
@@ -95,11 +119,19 @@ function targetOf(action: FenceAction, target: string | null): string | null {
 }
 
 export function fenceDeviceToProto(device: FenceDevice): FenceDeviceProto {
-  return { id: text(device.id, inDevice("id")), agent: text(device.agent, inDevice("agent")), parameters: mapToProto(device.parameters) };
+  return {
+    id: text(device.id, inDevice("id")),
+    agent: text(device.agent, inDevice("agent")),
+    parameters: mapToProto(device.parameters),
+  };
 }
 
 export function fenceDeviceFromProto(proto: FenceDeviceProto): FenceDevice {
-  return { id: text(proto.id, inDevice("id")), agent: text(proto.agent, inDevice("agent")), parameters: mapFromProto(proto.parameters) };
+  return {
+    id: text(proto.id, inDevice("id")),
+    agent: text(proto.agent, inDevice("agent")),
+    parameters: mapFromProto(proto.parameters),
+  };
 }
 
 export function encodeFenceReply(reply: FenceReply): Uint8Array {

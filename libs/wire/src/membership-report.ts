@@ -1,10 +1,22 @@
 /** Reports: what a membership service says to the other services of its node, and what they tell it. */
 import type { KeyReport, MembershipReport, PeerReport } from "@quorate/membership";
-import { type KeyReportProto, MembershipReportProto, PeerStateProto, type PeerReportProto } from "./gen/quorate/membership/v1/membership.ts";
+import {
+  type KeyReportProto,
+  MembershipReportProto,
+  PeerStateProto,
+  type PeerReportProto,
+} from "./gen/quorate/membership/v1/membership.ts";
 import { PartProto } from "./gen/quorate/membership/v1/membership_service.ts";
 import { progressFromProto, progressToProto } from "./beat.ts";
 import {
-  count, decodeWire, encodeWire, enumTable, fieldsOf, optionalMilliseconds, present, text,
+  count,
+  decodeWire,
+  encodeWire,
+  enumTable,
+  fieldsOf,
+  optionalMilliseconds,
+  present,
+  text,
 } from "./wire-field.ts";
 import type { EnumTable } from "./wire-field.ts";
 
@@ -22,7 +34,10 @@ const states: EnumTable<PeerReport["state"], PeerStateProto> = enumTable({
   leaving: PeerStateProto.LEAVING,
 });
 
-const parts: EnumTable<Part, PartProto> = enumTable({ policyEngine: PartProto.POLICY_ENGINE, executor: PartProto.EXECUTOR });
+const parts: EnumTable<Part, PartProto> = enumTable({
+  policyEngine: PartProto.POLICY_ENGINE,
+  executor: PartProto.EXECUTOR,
+});
 
 /** For `ReportProgressRequest.part`. */
 export function partToProto(part: Part): PartProto {
@@ -59,8 +74,13 @@ export function membershipReportToProto(report: MembershipReport): MembershipRep
   };
 }
 
-export function membershipReportFromProto(proto: MembershipReportProto | null | undefined): MembershipReport {
-  const { node, bootId, session, sequence, connectedQuorum, peers, strangers, key } = present(proto, at(""));
+export function membershipReportFromProto(
+  proto: MembershipReportProto | null | undefined,
+): MembershipReport {
+  const { node, bootId, session, sequence, connectedQuorum, peers, strangers, key } = present(
+    proto,
+    at(""),
+  );
   return {
     node: text(node, at("node")),
     bootId: text(bootId, at("boot_id")),
@@ -75,11 +95,21 @@ export function membershipReportFromProto(proto: MembershipReportProto | null | 
 
 function keyToProto({ id, formerMs, lacking, foreign }: KeyReport): KeyReportProto {
   const at = fieldsOf("KeyReport");
-  return { id: text(id, at("id")), formerMs: optionalMilliseconds(formerMs, at("former_ms")), lacking, foreign };
+  return {
+    id: text(id, at("id")),
+    formerMs: optionalMilliseconds(formerMs, at("former_ms")),
+    lacking,
+    foreign,
+  };
 }
 
 function keyFromProto({ id, formerMs, lacking, foreign }: KeyReportProto): KeyReport {
-  return { id: text(id, fieldsOf("KeyReport")("id")), formerMs: formerMs ?? null, lacking, foreign };
+  return {
+    id: text(id, fieldsOf("KeyReport")("id")),
+    formerMs: formerMs ?? null,
+    lacking,
+    foreign,
+  };
 }
 
 function peerToProto(peer: PeerReport): PeerReportProto {

@@ -1,10 +1,22 @@
 /** Operations of resource agents and their results: in executor commands, in reports, and in the log. */
 import type { AgentName, Operation, OperationResult } from "@quorate/execution";
 import {
-  OperationProto, OperationResultProto, OperationStatusProto, type AgentNameProto,
+  OperationProto,
+  OperationResultProto,
+  OperationStatusProto,
+  type AgentNameProto,
 } from "./gen/quorate/executor/v1/operation.ts";
 import {
-  count, decodeWire, encodeWire, enumTable, fieldsOf, mapFromProto, mapToProto, milliseconds, present, signed32,
+  count,
+  decodeWire,
+  encodeWire,
+  enumTable,
+  fieldsOf,
+  mapFromProto,
+  mapToProto,
+  milliseconds,
+  present,
+  signed32,
   text,
 } from "./wire-field.ts";
 import type { EnumTable } from "./wire-field.ts";
@@ -38,11 +50,19 @@ export function decodeOperationResult(bytes: Uint8Array): OperationResult {
 }
 
 export function agentNameToProto(agent: AgentName): AgentNameProto {
-  return { class: text(agent.class, inAgent("class")), provider: agent.provider, type: text(agent.type, inAgent("type")) };
+  return {
+    class: text(agent.class, inAgent("class")),
+    provider: agent.provider,
+    type: text(agent.type, inAgent("type")),
+  };
 }
 
 export function agentNameFromProto(proto: AgentNameProto): AgentName {
-  return { class: text(proto.class, inAgent("class")), provider: proto.provider ?? null, type: text(proto.type, inAgent("type")) };
+  return {
+    class: text(proto.class, inAgent("class")),
+    provider: proto.provider ?? null,
+    type: text(proto.type, inAgent("type")),
+  };
 }
 
 export function operationToProto(operation: Operation): OperationProto {
@@ -88,7 +108,9 @@ export function operationResultToProto(result: OperationResult): OperationResult
   };
 }
 
-export function operationResultFromProto(proto: OperationResultProto | null | undefined): OperationResult {
+export function operationResultFromProto(
+  proto: OperationResultProto | null | undefined,
+): OperationResult {
   const given = present(proto, inResult(""));
   return {
     operation: operationFromProto(given.operation),

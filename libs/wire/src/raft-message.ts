@@ -1,7 +1,21 @@
 /** What members of the consensus group say to each other, and what each keeps on disk. */
 import type { Entry, HardState, Message } from "@quorate/raft";
-import { EntryProto, HardStateProto, MessageProto, type SnapshotPartProto } from "./gen/quorate/raft/v1/raft.ts";
-import { count, countFromOne, decodeWire, encodeWire, fieldsOf, invalid, present, text } from "./wire-field.ts";
+import {
+  EntryProto,
+  HardStateProto,
+  MessageProto,
+  type SnapshotPartProto,
+} from "./gen/quorate/raft/v1/raft.ts";
+import {
+  count,
+  countFromOne,
+  decodeWire,
+  encodeWire,
+  fieldsOf,
+  invalid,
+  present,
+  text,
+} from "./wire-field.ts";
 
 type Body = NonNullable<MessageProto["body"]>;
 
@@ -19,7 +33,11 @@ export function decodeEntry(bytes: Uint8Array): Entry {
 }
 
 export function entryToProto(entry: Entry): EntryProto {
-  return { index: countFromOne(entry.index, inEntry("index")), term: countFromOne(entry.term, inEntry("term")), data: entry.data };
+  return {
+    index: countFromOne(entry.index, inEntry("index")),
+    term: countFromOne(entry.term, inEntry("term")),
+    data: entry.data,
+  };
 }
 
 /** The data is a copy: an entry outlives the buffer it came in. */
@@ -50,7 +68,12 @@ export function hardStateToProto(state: HardState): HardStateProto {
 
 export function hardStateFromProto(proto: HardStateProto): HardState {
   const votedFor = proto.votedFor ?? null;
-  return { term: proto.term, votedFor: votedFor === null ? null : text(votedFor, inHardState("voted_for")), commit: proto.commit, ...doubtOf(proto) };
+  return {
+    term: proto.term,
+    votedFor: votedFor === null ? null : text(votedFor, inHardState("voted_for")),
+    commit: proto.commit,
+    ...doubtOf(proto),
+  };
 }
 
 export function encodeMessage(message: Message): Uint8Array {
@@ -77,12 +100,20 @@ function bodyToProto(message: Message): Body {
       const { lastIndex, lastTerm, force } = message;
       return {
         $case: message.kind,
-        value: { lastIndex: count(lastIndex, inMessage("last_index")), lastTerm: count(lastTerm, inMessage("last_term")), force, doubt: message.doubt ?? 0 },
+        value: {
+          lastIndex: count(lastIndex, inMessage("last_index")),
+          lastTerm: count(lastTerm, inMessage("last_term")),
+          force,
+          doubt: message.doubt ?? 0,
+        },
       };
     }
     case "preVoteReply":
     case "voteReply":
-      return { $case: message.kind, value: { granted: message.granted, doubt: message.doubt ?? 0 } };
+      return {
+        $case: message.kind,
+        value: { granted: message.granted, doubt: message.doubt ?? 0 },
+      };
     case "append":
       return {
         $case: "append",
@@ -97,7 +128,10 @@ function bodyToProto(message: Message): Body {
       };
     case "appendReply": {
       const { accepted, index, round, doubt = 0 } = message;
-      const counts = { index: count(index, inMessage("index")), round: count(round, inMessage("round")) };
+      const counts = {
+        index: count(index, inMessage("index")),
+        round: count(round, inMessage("round")),
+      };
       return { $case: "appendReply", value: { accepted, ...counts, doubt } };
     }
     case "timeoutNow":
@@ -188,7 +222,8 @@ function snapshotPartToProto(part: Part): SnapshotPartProto {
 function snapshotPartFromProto(proto: SnapshotPartProto): Omit<Part, "from" | "to" | "term"> {
   const { checksum, offset, data, round } = proto;
   const size = countFromOne(proto.size, inPart("size"));
-  if (offset + data.length > size) throw invalid(inPart("data"), "goes beyond the end of the snapshot");
+  if (offset + data.length > size)
+    throw invalid(inPart("data"), "goes beyond the end of the snapshot");
   const index = countFromOne(proto.index, inPart("index"));
   const at = { index, term: countFromOne(proto.term, inPart("term")) };
   const part = { at, size, checksum, offset, data: new Uint8Array(data), round };
@@ -198,7 +233,8 @@ function snapshotPartFromProto(proto: SnapshotPartProto): Omit<Part, "from" | "t
 /** A gap would be appended as it stands, and a log with a gap cannot be mended. */
 function consecutive(prevIndex: number, entries: readonly Entry[]): readonly Entry[] {
   entries.forEach((entry, place) => {
-    if (entry.index !== prevIndex + 1 + place) throw invalid(inMessage("entries"), "do not follow prev_index without a gap");
+    if (entry.index !== prevIndex + 1 + place)
+      throw invalid(inMessage("entries"), "do not follow prev_index without a gap");
   });
   return entries;
 }

@@ -2,7 +2,17 @@
 import type { Hello, Packet } from "@quorate/controller";
 import { RaftPacketProto, type HelloProto } from "./gen/quorate/raft/v1/packet.ts";
 import { messageFromProto, messageToProto } from "./raft-message.ts";
-import { countFromOne, decodeWire, encodeWire, fieldsOf, invalid, mapFromProto, mapToProto, present, text } from "./wire-field.ts";
+import {
+  countFromOne,
+  decodeWire,
+  encodeWire,
+  fieldsOf,
+  invalid,
+  mapFromProto,
+  mapToProto,
+  present,
+  text,
+} from "./wire-field.ts";
 
 const inPacket = fieldsOf("RaftPacket");
 const inHello = fieldsOf("Hello");
@@ -36,7 +46,10 @@ function bodyToProto(packet: Packet): NonNullable<RaftPacketProto["body"]> {
     case "hello":
       return { $case: "hello", value: helloToProto(packet.hello) };
     case "propose":
-      return { $case: "propose", value: { from: text(packet.from, inPropose("from")), data: someData(packet.data) } };
+      return {
+        $case: "propose",
+        value: { from: text(packet.from, inPropose("from")), data: someData(packet.data) },
+      };
     case "digest": {
       const from = text(packet.from, inDigest("from"));
       const index = countFromOne(packet.index, inDigest("index"));
@@ -48,7 +61,13 @@ function bodyToProto(packet: Packet): NonNullable<RaftPacketProto["body"]> {
 export function raftPacketFromProto(proto: RaftPacketProto): Packet {
   const clusterId = text(proto.clusterId, inPacket("cluster_id"));
   const { storeId } = proto;
-  const head = { clusterId, ...levelOf(proto), ...(storeId === "" ? {} : { storeId }), ...changeOf(proto), ...promisesOf(proto) };
+  const head = {
+    clusterId,
+    ...levelOf(proto),
+    ...(storeId === "" ? {} : { storeId }),
+    ...changeOf(proto),
+    ...promisesOf(proto),
+  };
   const body = present(proto.body, inPacket("body"));
   switch (body.$case) {
     case "message":
@@ -73,8 +92,14 @@ function levelOf({ featureLevel }: { featureLevel: number }): { readonly feature
 }
 
 /** A version that keeps no account of promises tells none. */
-function promisesOf({ promises, remembered }: RaftPacketProto): Pick<Packet, "promises" | "remembered"> {
-  return { ...(promises === 0 ? {} : { promises }), ...(remembered === null ? {} : { remembered }) };
+function promisesOf({
+  promises,
+  remembered,
+}: RaftPacketProto): Pick<Packet, "promises" | "remembered"> {
+  return {
+    ...(promises === 0 ? {} : { promises }),
+    ...(remembered === null ? {} : { remembered }),
+  };
 }
 
 /** Absent: the members are those with which the cluster was made. */

@@ -3,19 +3,60 @@ import { BinaryWriter } from "@bufbuild/protobuf/wire";
 import type { CibOperation, CibSection } from "@quorate/cib";
 import type { Command, Packet } from "@quorate/controller";
 import { EVENT_SEVERITIES, type Authority, type ClusterEvent, isQuorateError } from "@quorate/core";
-import type { ExecutorReply, ExecutorReport, ExecutorRequest, Operation, OperationResult } from "@quorate/execution";
+import type {
+  ExecutorReply,
+  ExecutorReport,
+  ExecutorRequest,
+  Operation,
+  OperationResult,
+} from "@quorate/execution";
 import type { FenceReply, FenceRequest } from "@quorate/fencing";
 import type { Beat, MembershipReport, Progress } from "@quorate/membership";
 import type { Entry, HardState, Message } from "@quorate/raft";
 import fc, { type Arbitrary } from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
-  decodeBeat, decodeCibOperation, decodeClusterEvent, decodeClusterStatus, decodeCommand, decodeEntry, decodeExecutorReply, decodeExecutorReport,
-  decodeExecutorRequest, decodeFenceReply, decodeFenceRequest, decodeHardState, decodeMembershipReport, decodeMessage, decodeOperation,
-  decodeOperationResult, decodeRaftPacket, encodeBeat, encodeCibOperation, encodeClusterEvent, encodeClusterStatus, encodeCommand, encodeEntry,
-  decodeAddressClients, encodeAddressClients, encodeExecutorReply, encodeExecutorReport, encodeExecutorRequest, encodeFenceReply, encodeFenceRequest, encodeHardState, encodeMembershipReport,
-  encodeMessage, encodeOperation, encodeOperationResult, encodeRaftPacket,
-  type AddressClients, type ClusterStatus, type FenceRecord, type NodeStatus, type ResourceStatus,
+  decodeBeat,
+  decodeCibOperation,
+  decodeClusterEvent,
+  decodeClusterStatus,
+  decodeCommand,
+  decodeEntry,
+  decodeExecutorReply,
+  decodeExecutorReport,
+  decodeExecutorRequest,
+  decodeFenceReply,
+  decodeFenceRequest,
+  decodeHardState,
+  decodeMembershipReport,
+  decodeMessage,
+  decodeOperation,
+  decodeOperationResult,
+  decodeRaftPacket,
+  encodeBeat,
+  encodeCibOperation,
+  encodeClusterEvent,
+  encodeClusterStatus,
+  encodeCommand,
+  encodeEntry,
+  decodeAddressClients,
+  encodeAddressClients,
+  encodeExecutorReply,
+  encodeExecutorReport,
+  encodeExecutorRequest,
+  encodeFenceReply,
+  encodeFenceRequest,
+  encodeHardState,
+  encodeMembershipReport,
+  encodeMessage,
+  encodeOperation,
+  encodeOperationResult,
+  encodeRaftPacket,
+  type AddressClients,
+  type ClusterStatus,
+  type FenceRecord,
+  type NodeStatus,
+  type ResourceStatus,
 } from "./index.ts";
 
 /** Plain objects, as programs make them. */
@@ -34,7 +75,10 @@ const maybeNat = fc.option(nat);
 const rc = fc.integer();
 const flag = fc.boolean();
 const bytes = fc.uint8Array({ maxLength: 20 });
-const values = fc.dictionary(fc.oneof(name, fc.constant("__proto__")), line, { maxKeys: 3, noNullPrototype: true });
+const values = fc.dictionary(fc.oneof(name, fc.constant("__proto__")), line, {
+  maxKeys: 3,
+  noNullPrototype: true,
+});
 const few = <T>(item: Arbitrary<T>): Arbitrary<T[]> => fc.array(item, { maxLength: 2 });
 
 const authority: Arbitrary<Authority> = record({ term: fromOne, view: nat });
@@ -43,105 +87,317 @@ const severity = fc.constantFrom(...EVENT_SEVERITIES);
 
 /** Of a doubt. */
 const number = fc.integer({ min: 1, max: 2 ** 31 - 1 });
-const orInDoubt = (state: HardState): Arbitrary<HardState> => fc.constantFrom(state, { ...state, doubt: 7 });
+const orInDoubt = (state: HardState): Arbitrary<HardState> =>
+  fc.constantFrom(state, { ...state, doubt: 7 });
 const entry: Arbitrary<Entry> = record({ index: fromOne, term: fromOne, data: bytes });
-const hardState: Arbitrary<HardState> = record({ term: nat, votedFor: maybe, commit: nat }).chain(orInDoubt);
+const hardState: Arbitrary<HardState> = record({ term: nat, votedFor: maybe, commit: nat }).chain(
+  orInDoubt,
+);
 
 const head = { from: name, to: name, term: nat };
 const message: Arbitrary<Message> = fc.oneof(
-  record({ ...head, kind: fc.constantFrom("preVote", "vote"), lastIndex: nat, lastTerm: nat, force: flag }),
+  record({
+    ...head,
+    kind: fc.constantFrom("preVote", "vote"),
+    lastIndex: nat,
+    lastTerm: nat,
+    force: flag,
+  }),
   record({ ...head, kind: fc.constantFrom("preVoteReply", "voteReply"), granted: flag }),
-  record({ ...head, kind: fc.constant("append"), prevIndex: nat32, prevTerm: nat, entries: few(entry), commit: nat, round: nat })
-    .map((append) => ({ ...append, entries: append.entries.map((item, place) => ({ ...item, index: append.prevIndex + 1 + place })) })),
+  record({
+    ...head,
+    kind: fc.constant("append"),
+    prevIndex: nat32,
+    prevTerm: nat,
+    entries: few(entry),
+    commit: nat,
+    round: nat,
+  }).map((append) => ({
+    ...append,
+    entries: append.entries.map((item, place) => ({
+      ...item,
+      index: append.prevIndex + 1 + place,
+    })),
+  })),
   record({ ...head, kind: fc.constant("appendReply"), accepted: flag, index: nat, round: nat }),
   record({ ...head, kind: fc.constant("timeoutNow") }),
-  record({ ...head, kind: fc.constant("snapshot"), at: record({ index: fromOne, term: fromOne }), checksum: nat32, offset: nat32, data: bytes, round: nat })
-    .map((part) => ({ ...part, size: Math.max(1, part.offset + part.data.length) })),
-  record({ ...head, kind: fc.constant("snapshot"), at: record({ index: fromOne, term: fromOne }), size: fc.constant(30), checksum: nat32, offset: fc.nat(10), data: bytes, round: nat, anew: fc.constant(true as const) }),
+  record({
+    ...head,
+    kind: fc.constant("snapshot"),
+    at: record({ index: fromOne, term: fromOne }),
+    checksum: nat32,
+    offset: nat32,
+    data: bytes,
+    round: nat,
+  }).map((part) => ({ ...part, size: Math.max(1, part.offset + part.data.length) })),
+  record({
+    ...head,
+    kind: fc.constant("snapshot"),
+    at: record({ index: fromOne, term: fromOne }),
+    size: fc.constant(30),
+    checksum: nat32,
+    offset: fc.nat(10),
+    data: bytes,
+    round: nat,
+    anew: fc.constant(true as const),
+  }),
   record({ ...head, kind: fc.constant("snapshotReply"), index: nat, held: nat, round: nat }),
   record({ ...head, kind: fc.constant("read"), id: nat }),
   record({ ...head, kind: fc.constant("readReply"), id: nat, index: nat }),
-  record({ ...head, kind: fc.constant("preVote"), lastIndex: nat, lastTerm: nat, force: flag, doubt: number }),
+  record({
+    ...head,
+    kind: fc.constant("preVote"),
+    lastIndex: nat,
+    lastTerm: nat,
+    force: flag,
+    doubt: number,
+  }),
   record({ ...head, kind: fc.constant("voteReply"), granted: flag, doubt: number }),
-  record({ ...head, kind: fc.constant("append"), prevIndex: nat, prevTerm: nat, entries: fc.constant([]), commit: nat, round: nat, endsDoubt: number }),
-  record({ ...head, kind: fc.constant("appendReply"), accepted: flag, index: nat, round: nat, doubt: number }),
-  record({ ...head, kind: fc.constant("snapshotReply"), index: nat, held: nat, round: nat, doubt: number }),
+  record({
+    ...head,
+    kind: fc.constant("append"),
+    prevIndex: nat,
+    prevTerm: nat,
+    entries: fc.constant([]),
+    commit: nat,
+    round: nat,
+    endsDoubt: number,
+  }),
+  record({
+    ...head,
+    kind: fc.constant("appendReply"),
+    accepted: flag,
+    index: nat,
+    round: nat,
+    doubt: number,
+  }),
+  record({
+    ...head,
+    kind: fc.constant("snapshotReply"),
+    index: nat,
+    held: nat,
+    round: nat,
+    doubt: number,
+  }),
 );
-const hello = record({ node: name, storeId: name, initialised: flag, configHash: name, clusterUuid: maybe, roster: fc.option(values) });
+const hello = record({
+  node: name,
+  storeId: name,
+  initialised: flag,
+  configHash: name,
+  clusterUuid: maybe,
+  roster: fc.option(values),
+});
 const raftPacket: Arbitrary<Packet> = fc.oneof(
   record({ clusterId: name, kind: fc.constant("raft"), message }),
   record({ clusterId: name, kind: fc.constant("hello"), hello }),
-  record({ clusterId: name, kind: fc.constant("hello"), hello: hello.map((said) => ({ ...said, featureLevel: 7, foundingLevel: 2, learners: { n: "s" }, changedAt: 5, founders: ["n", "m"], isOld: true as const })), featureLevel: nat32.map((n) => n + 1), storeId: name, changedAt: fromOne, promises: fromOne, remembered: record({ storeId: name, count: fromOne }) }),
-  record({ clusterId: name, kind: fc.constant("digest"), from: name, index: fromOne, digest: nat32 }),
-  record({ clusterId: name, kind: fc.constant("propose"), from: name, data: fc.array(bytes, { minLength: 1, maxLength: 3 }) }),
+  record({
+    clusterId: name,
+    kind: fc.constant("hello"),
+    hello: hello.map((said) => ({
+      ...said,
+      featureLevel: 7,
+      foundingLevel: 2,
+      learners: { n: "s" },
+      changedAt: 5,
+      founders: ["n", "m"],
+      isOld: true as const,
+    })),
+    featureLevel: nat32.map((n) => n + 1),
+    storeId: name,
+    changedAt: fromOne,
+    promises: fromOne,
+    remembered: record({ storeId: name, count: fromOne }),
+  }),
+  record({
+    clusterId: name,
+    kind: fc.constant("digest"),
+    from: name,
+    index: fromOne,
+    digest: nat32,
+  }),
+  record({
+    clusterId: name,
+    kind: fc.constant("propose"),
+    from: name,
+    data: fc.array(bytes, { minLength: 1, maxLength: 3 }),
+  }),
 );
 
-const progress: Arbitrary<Progress> = record({ policyEngineAgeMs: maybeNat, executorAgeMs: maybeNat });
+const progress: Arbitrary<Progress> = record({
+  policyEngineAgeMs: maybeNat,
+  executorAgeMs: maybeNat,
+});
 const beat: Arbitrary<Beat> = record({
-  clusterId: name, from: name, bootId: name, session: name, sequence: nat, link: name, echoes: values, hears: names, suspects: names, suspectedLives: values, progress,
+  clusterId: name,
+  from: name,
+  bootId: name,
+  session: name,
+  sequence: nat,
+  link: name,
+  echoes: values,
+  hears: names,
+  suspects: names,
+  suspectedLives: values,
+  progress,
   state: fc.constantFrom("up", "leaving", "daemon-down"),
 });
 const reportWithoutStrangers: Arbitrary<MembershipReport> = record({
-  node: name, bootId: name, session: name, sequence: nat, connectedQuorum: flag,
+  node: name,
+  bootId: name,
+  session: name,
+  sequence: nat,
+  connectedQuorum: flag,
   peers: few(
     record({
-      node: name, state: fc.constantFrom("pending", "alive", "suspected", "leaving"), bootId: maybe, session: maybe, suspectedBy: names, heardBy: names,
-      majoritySuspects: flag, mutual: flag, progress: fc.option(progress), links: few(fc.oneof(record({ link: name, silentMs: maybeNat, up: flag }), record({ link: name, silentMs: maybeNat, up: flag, lost: fromOne }))),
+      node: name,
+      state: fc.constantFrom("pending", "alive", "suspected", "leaving"),
+      bootId: maybe,
+      session: maybe,
+      suspectedBy: names,
+      heardBy: names,
+      majoritySuspects: flag,
+      mutual: flag,
+      progress: fc.option(progress),
+      links: few(
+        fc.oneof(
+          record({ link: name, silentMs: maybeNat, up: flag }),
+          record({ link: name, silentMs: maybeNat, up: flag, lost: fromOne }),
+        ),
+      ),
     }),
   ),
 });
 const membershipReport: Arbitrary<MembershipReport> = fc
-  .tuple(reportWithoutStrangers, names, fc.option(record({ id: name, formerMs: maybeNat, lacking: names, foreign: names })))
+  .tuple(
+    reportWithoutStrangers,
+    names,
+    fc.option(record({ id: name, formerMs: maybeNat, lacking: names, foreign: names })),
+  )
   .map(([report, strangers, key]) => ({
-    ...report, ...(strangers.length === 0 ? {} : { strangers }), ...(key === null ? {} : { key }),
+    ...report,
+    ...(strangers.length === 0 ? {} : { strangers }),
+    ...(key === null ? {} : { key }),
   }));
 
 const agent = record({ class: name, provider: maybe, type: name });
 const operation: Arbitrary<Operation> = record({
-  transitionKey: name, resource: name, agent, task: name, intervalMs: nat, timeoutMs: nat, targetRc: rc, parameters: values, meta: values,
+  transitionKey: name,
+  resource: name,
+  agent,
+  task: name,
+  intervalMs: nat,
+  timeoutMs: nat,
+  targetRc: rc,
+  parameters: values,
+  meta: values,
 });
 const result: Arbitrary<OperationResult> = record({
-  operation, callId: nat, status: fc.constantFrom("done", "timeout", "error", "cancelled", "lost"), rc, exitReason: line, startedAtMs: nat,
-  rcChangedAtMs: nat, execMs: nat, queueMs: nat,
+  operation,
+  callId: nat,
+  status: fc.constantFrom("done", "timeout", "error", "cancelled", "lost"),
+  rc,
+  exitReason: line,
+  startedAtMs: nat,
+  rcChangedAtMs: nat,
+  execMs: nat,
+  queueMs: nat,
 });
 const session = { authority, session: name };
 const executorRequest: Arbitrary<ExecutorRequest> = fc.oneof(
   record({ kind: fc.constant("claim"), authority, dc: name }),
   record({ kind: fc.constant("execute"), ...session, sequence: fromOne, budgetMs: nat, operation }),
-  record({ kind: fc.constant("cancel"), ...session, sequence: fromOne, resource: name, task: name, intervalMs: nat }),
+  record({
+    kind: fc.constant("cancel"),
+    ...session,
+    sequence: fromOne,
+    resource: name,
+    task: name,
+    intervalMs: nat,
+  }),
   record({ kind: fc.constant("forget"), ...session, sequence: fromOne, resource: name }),
   record({ kind: fc.constant("acknowledge"), ...session, reportSequence: nat }),
   record({ kind: fc.constant("executeLocal"), operation }),
   record({ kind: fc.constant("close"), ...session }),
 );
 const refusal = fc.constantFrom(
-  "stale-authority", "wrong-session", "out-of-order", "no-quorum", "not-claimed", "closed", "overloaded", "fenced", "invalid",
+  "stale-authority",
+  "wrong-session",
+  "out-of-order",
+  "no-quorum",
+  "not-claimed",
+  "closed",
+  "overloaded",
+  "fenced",
+  "invalid",
 );
 const anyAuthority = record({ term: nat, view: nat });
 const executorReply: Arbitrary<ExecutorReply> = fc.oneof(
   record({
-    kind: fc.constant("claimed"), node: name, bootId: name, session: name, authority: anyAuthority, history: few(result), inFlight: few(operation),
+    kind: fc.constant("claimed"),
+    node: name,
+    bootId: name,
+    session: name,
+    authority: anyAuthority,
+    history: few(result),
+    inFlight: few(operation),
   }),
   record({ kind: fc.constant("accepted"), sequence: nat }),
-  record({ kind: fc.constant("refused"), reason: refusal, authority: anyAuthority, session: line, expected: nat, message: line }),
+  record({
+    kind: fc.constant("refused"),
+    reason: refusal,
+    authority: anyAuthority,
+    session: line,
+    expected: nat,
+    message: line,
+  }),
 );
 const executorReport: Arbitrary<ExecutorReport> = record({
-  node: name, bootId: name, session: name, authority: anyAuthority, sequence: nat, results: few(result),
+  node: name,
+  bootId: name,
+  session: name,
+  authority: anyAuthority,
+  sequence: nat,
+  results: few(result),
 });
 
 const fenceFields = {
-  authority, fenceId: name, action, target: name, targetBootId: maybe, devices: few(record({ id: name, agent: name, parameters: values })),
+  authority,
+  fenceId: name,
+  action,
+  target: name,
+  targetBootId: maybe,
+  devices: few(record({ id: name, agent: name, parameters: values })),
   timeoutMs: nat,
 };
-const fenceRequest: Arbitrary<FenceRequest> = fc.oneof(record(fenceFields), record({ ...fenceFields, deviceTimeoutMs: nat }));
+const fenceRequest: Arbitrary<FenceRequest> = fc.oneof(
+  record(fenceFields),
+  record({ ...fenceFields, deviceTimeoutMs: nat }),
+);
 const fenceReply: Arbitrary<FenceReply> = record({
-  fenceId: name, outcome: fc.constantFrom("succeeded", "failed", "unknown", "refused"), device: maybe, detail: line, powered: fc.option(flag),
-  targets: names, elapsedMs: nat,
+  fenceId: name,
+  outcome: fc.constantFrom("succeeded", "failed", "unknown", "refused"),
+  device: maybe,
+  detail: line,
+  powered: fc.option(flag),
+  targets: names,
+  elapsedMs: nat,
 });
 
 const section: Arbitrary<CibSection> = fc.constantFrom(
-  "all", "configuration", "crm_config", "nodes", "resources", "constraints", "fencing-topology", "acls", "tags", "alerts", "rsc_defaults",
-  "op_defaults", "status",
+  "all",
+  "configuration",
+  "crm_config",
+  "nodes",
+  "resources",
+  "constraints",
+  "fencing-topology",
+  "acls",
+  "tags",
+  "alerts",
+  "rsc_defaults",
+  "op_defaults",
+  "status",
 );
 const cibOperation: Arbitrary<CibOperation> = fc.oneof(
   record({ kind: fc.constant("replace"), section, xml: name, force: flag }),
@@ -151,77 +407,240 @@ const cibOperation: Arbitrary<CibOperation> = fc.oneof(
 );
 
 const clusterEvent: Arbitrary<ClusterEvent> = record({
-  index: fromOne, ordinal: nat32, type: name, severity, atMs: nat, node: maybe, resource: maybe, message: line, data: values,
+  index: fromOne,
+  ordinal: nat32,
+  type: name,
+  severity,
+  atMs: nat,
+  node: maybe,
+  resource: maybe,
+  message: line,
+  data: values,
 }).chain((event) => fc.constantFrom(event, { ...event, original: event }));
 
 const gone = record({ node: name, reason: line, how: fc.constantFrom("lost", "left") }).chain(
   (one) => fc.constantFrom(one, { ...one, silentMs: 648 }),
 );
-const reason = record({ resource: name, task: name, from: maybe, to: maybe, causes: names, candidates: names });
+const reason = record({
+  resource: name,
+  task: name,
+  from: maybe,
+  to: maybe,
+  causes: names,
+  candidates: names,
+});
 const at = { atMs: nat };
 const asked = { atMs: nat, requestId: name };
 const command: Arbitrary<Command> = fc.oneof(
-  record({ kind: fc.constant("view"), ...at, dc: name, members: few(record({ node: name, bootId: name })), gone: few(gone) }),
-  record({ kind: fc.constant("joined"), ...at, node: name, bootId: name, session: name, history: few(result) }),
-  record({ kind: fc.constant("results"), ...at, node: name, session: name, reportSequence: nat, results: few(result) }),
-  record({ kind: fc.constant("cib"), ...asked, by: line, operation: cibOperation }),
   record({
-    kind: fc.constant("fenceStarted"), ...at, fenceId: name, target: name, bootId: maybe, action, gateway: name, devices: names, reason: line,
+    kind: fc.constant("view"),
+    ...at,
+    dc: name,
+    members: few(record({ node: name, bootId: name })),
+    gone: few(gone),
   }),
   record({
-    kind: fc.constant("fenceEnded"), ...at, fenceId: name, outcome: fc.constantFrom("succeeded", "failed", "unknown"), device: maybe, detail: line,
+    kind: fc.constant("joined"),
+    ...at,
+    node: name,
+    bootId: name,
+    session: name,
+    history: few(result),
+  }),
+  record({
+    kind: fc.constant("results"),
+    ...at,
+    node: name,
+    session: name,
+    reportSequence: nat,
+    results: few(result),
+  }),
+  record({ kind: fc.constant("cib"), ...asked, by: line, operation: cibOperation }),
+  record({
+    kind: fc.constant("fenceStarted"),
+    ...at,
+    fenceId: name,
+    target: name,
+    bootId: maybe,
+    action,
+    gateway: name,
+    devices: names,
+    reason: line,
+  }),
+  record({
+    kind: fc.constant("fenceEnded"),
+    ...at,
+    fenceId: name,
+    outcome: fc.constantFrom("succeeded", "failed", "unknown"),
+    device: maybe,
+    detail: line,
   }),
   record({ kind: fc.constant("fenceConfirmed"), ...asked, target: name, by: line }),
   record({ kind: fc.constant("fenceConfirmed"), ...asked, target: name, by: line, refused: line }),
-  record({ kind: fc.constant("transitionStarted"), ...at, transition: nat, trigger: line, reasons: few(reason) }),
   record({
-    kind: fc.constant("transitionEnded"), ...at, transition: nat, outcome: fc.constantFrom("complete", "aborted", "failed"), detail: line,
+    kind: fc.constant("transitionStarted"),
+    ...at,
+    transition: nat,
+    trigger: line,
+    reasons: few(reason),
+  }),
+  record({
+    kind: fc.constant("transitionEnded"),
+    ...at,
+    transition: nat,
+    outcome: fc.constantFrom("complete", "aborted", "failed"),
+    detail: line,
   }),
   record({ kind: fc.constant("cleanup"), ...asked, resource: name, node: maybe, by: line }),
   record({ kind: fc.constant("attribute"), ...asked, node: name, name, value: fc.option(line) }),
   record({
-    kind: fc.constant("attribute"), ...asked, node: name, name, value: fc.option(line),
+    kind: fc.constant("attribute"),
+    ...asked,
+    node: name,
+    name,
+    value: fc.option(line),
     order: record({ action: fc.constantFrom("off", "reboot"), by: line }),
   }),
-  record({ kind: fc.constant("alarm"), ...asked, type: name, severity, node: maybe, resource: maybe, message: line, data: values }),
-  record({ kind: fc.constant("members"), ...asked, change: fc.constantFrom("add", "remove", "replace", "promote"), node: name, by: line }),
-  record({ kind: fc.constant("members"), ...asked, change: fc.constant("add"), node: name, by: line, members: fc.dictionary(name, record({ storeId: name, votes: flag }), { maxKeys: 3, noNullPrototype: true }) }),
-  record({ kind: fc.constant("featureLevel"), ...asked, level: fc.nat().map((n) => n + 1), by: line }),
+  record({
+    kind: fc.constant("alarm"),
+    ...asked,
+    type: name,
+    severity,
+    node: maybe,
+    resource: maybe,
+    message: line,
+    data: values,
+  }),
+  record({
+    kind: fc.constant("members"),
+    ...asked,
+    change: fc.constantFrom("add", "remove", "replace", "promote"),
+    node: name,
+    by: line,
+  }),
+  record({
+    kind: fc.constant("members"),
+    ...asked,
+    change: fc.constant("add"),
+    node: name,
+    by: line,
+    members: fc.dictionary(name, record({ storeId: name, votes: flag }), {
+      maxKeys: 3,
+      noNullPrototype: true,
+    }),
+  }),
+  record({
+    kind: fc.constant("featureLevel"),
+    ...asked,
+    level: fc.nat().map((n) => n + 1),
+    by: line,
+  }),
   record({ kind: fc.constant("document"), ...asked, name, expected: nat, text: line, by: line }),
   record({ kind: fc.constant("letters"), ...asked, ids: few(fromOne), forget: flag, by: line }),
   record({ kind: fc.constant("cursor"), recipient: name, index: nat, ordinal: nat32 }),
 );
 
 const node: Arbitrary<NodeStatus> = record({
-  name, online: flag, standby: flag, standbyOnFail: flag, maintenance: flag, pending: flag, unclean: flag, shutdown: flag, state: line,
-  bootId: maybe, links: few(record({ name, up: flag, silentMs: maybeNat })), resourceCount: nat32, attributes: values,
+  name,
+  online: flag,
+  standby: flag,
+  standbyOnFail: flag,
+  maintenance: flag,
+  pending: flag,
+  unclean: flag,
+  shutdown: flag,
+  state: line,
+  bootId: maybe,
+  links: few(record({ name, up: flag, silentMs: maybeNat })),
+  resourceCount: nat32,
+  attributes: values,
 });
 const leaf = {
-  id: name, kind: fc.constantFrom("primitive", "group", "clone", "bundle", "unknown"), promotable: flag, agent: fc.option(agent),
-  role: fc.constantFrom("Unknown", "Stopped", "Started", "Unpromoted", "Promoted"), nodes: names, failed: flag, blocked: flag, unmanaged: flag,
-  disabled: flag, orphan: flag, pendingTask: maybe,
+  id: name,
+  kind: fc.constantFrom("primitive", "group", "clone", "bundle", "unknown"),
+  promotable: flag,
+  agent: fc.option(agent),
+  role: fc.constantFrom("Unknown", "Stopped", "Started", "Unpromoted", "Promoted"),
+  nodes: names,
+  failed: flag,
+  blocked: flag,
+  unmanaged: flag,
+  disabled: flag,
+  orphan: flag,
+  pendingTask: maybe,
 } as const;
 const tree = (levels: number): Arbitrary<ResourceStatus> =>
   record({ ...leaf, children: levels === 0 ? fc.constant([]) : few(tree(levels - 1)) });
 /** A clone of groups of primitives. */
 const resource = tree(2);
 const fence: Arbitrary<FenceRecord> = record({
-  fenceId: name, target: name, action: fc.constantFrom("off", "on", "reboot", "unknown"), gateway: maybe, device: maybe,
-  outcome: fc.constantFrom("pending", "succeeded", "failed", "unknown", "confirmed"), reason: line, detail: line, startedAtMs: nat, endedAtMs: maybeNat,
+  fenceId: name,
+  target: name,
+  action: fc.constantFrom("off", "on", "reboot", "unknown"),
+  gateway: maybe,
+  device: maybe,
+  outcome: fc.constantFrom("pending", "succeeded", "failed", "unknown", "confirmed"),
+  reason: line,
+  detail: line,
+  startedAtMs: nat,
+  endedAtMs: maybeNat,
 });
 const failedOperation = record({
-  node: name, resource: name, task: line, intervalMs: nat, rc, status: line, exitReason: line, atMs: maybeNat, execMs: maybeNat,
+  node: name,
+  resource: name,
+  task: line,
+  intervalMs: nat,
+  rc,
+  status: line,
+  exitReason: line,
+  atMs: maybeNat,
+  execMs: maybeNat,
 });
 const clusterStatus: Arbitrary<ClusterStatus> = record({
-  cluster: name, stack: line, node: name, atMs: nat, dc: maybe, haveQuorum: flag,
-  votes: record({ present: nat32, expected: nat32, needed: nat32 }), featureLevel: nat32,
-  cibVersion: record({ adminEpoch: nat, epoch: nat, numUpdates: nat }), lastChange: fc.option(record({ atMs: nat, by: maybe })),
-  options: record({ stonithEnabled: flag, maintenanceMode: flag, symmetricCluster: flag, noQuorumPolicy: line }),
-  view: fc.option(record({ id: nat, members: names })), nodes: few(node), resources: few(resource), failedOperations: few(failedOperation),
-  failCounts: few(record({ node: name, resource: name, count: nat, migrationThreshold: nat, lastFailureMs: maybeNat })),
-  fencingHistory: few(fence), pendingFencing: few(fence), warnings: names, pendingNodes: few(record({ node: name, secondsLeft: nat32 })),
+  cluster: name,
+  stack: line,
+  node: name,
+  atMs: nat,
+  dc: maybe,
+  haveQuorum: flag,
+  votes: record({ present: nat32, expected: nat32, needed: nat32 }),
+  featureLevel: nat32,
+  cibVersion: record({ adminEpoch: nat, epoch: nat, numUpdates: nat }),
+  lastChange: fc.option(record({ atMs: nat, by: maybe })),
+  options: record({
+    stonithEnabled: flag,
+    maintenanceMode: flag,
+    symmetricCluster: flag,
+    noQuorumPolicy: line,
+  }),
+  view: fc.option(record({ id: nat, members: names })),
+  nodes: few(node),
+  resources: few(resource),
+  failedOperations: few(failedOperation),
+  failCounts: few(
+    record({
+      node: name,
+      resource: name,
+      count: nat,
+      migrationThreshold: nat,
+      lastFailureMs: maybeNat,
+    }),
+  ),
+  fencingHistory: few(fence),
+  pendingFencing: few(fence),
+  warnings: names,
+  pendingNodes: few(record({ node: name, secondsLeft: nat32 })),
   notes: names,
-  problems: few(record({ kind: name, severity: fc.constantFrom("warning", "critical"), node: maybe, resource: maybe, text: line, sinceMs: nat })),
+  problems: few(
+    record({
+      kind: name,
+      severity: fc.constantFrom("warning", "critical"),
+      node: maybe,
+      resource: maybe,
+      text: line,
+      sinceMs: nat,
+    }),
+  ),
 });
 
 interface WireType {
@@ -231,13 +650,21 @@ interface WireType {
   readonly decode: (bytes: Uint8Array) => unknown;
 }
 
-function wireType<T>(type: string, arbitrary: Arbitrary<T>, encode: (value: T) => Uint8Array, decode: (bytes: Uint8Array) => T): WireType {
+function wireType<T>(
+  type: string,
+  arbitrary: Arbitrary<T>,
+  encode: (value: T) => Uint8Array,
+  decode: (bytes: Uint8Array) => T,
+): WireType {
   return { name: type, arbitrary, encode: (value) => encode(value as T), decode };
 }
 
 const address = fc.constantFrom("0a000005", "20010db8000000000000000000000005");
 const port = fc.nat(65_535);
-const addressClients: Arbitrary<AddressClients> = record({ address, clients: few(record({ address, port, serverPort: port })) });
+const addressClients: Arbitrary<AddressClients> = record({
+  address,
+  clients: few(record({ address, port, serverPort: port })),
+});
 
 const TYPES: readonly WireType[] = [
   wireType("AddressClients", addressClients, encodeAddressClients, decodeAddressClients),
@@ -277,7 +704,12 @@ describe.each(TYPES)("$name", ({ arbitrary, encode, decode }) => {
   test("of a newer program: fields that are not known are ignored", () => {
     fc.assert(
       fc.property(arbitrary, nat32, line, (value, number, words) => {
-        const unknown = new BinaryWriter().uint32((1999 << 3) | 0).uint32(number).uint32((2000 << 3) | 2).string(words).finish();
+        const unknown = new BinaryWriter()
+          .uint32((1999 << 3) | 0)
+          .uint32(number)
+          .uint32((2000 << 3) | 2)
+          .string(words)
+          .finish();
         expect(decode(joined(encode(value), unknown))).toStrictEqual(value);
       }),
       { numRuns: 30 },
@@ -290,7 +722,8 @@ describe.each(TYPES)("$name", ({ arbitrary, encode, decode }) => {
         const encoded = encode(value);
         const cut = encoded.slice(0, place % (encoded.length + 1));
         const damaged = encoded.slice();
-        if (damaged.length > 0) damaged[place % damaged.length] = (damaged[place % damaged.length] ?? 0) ^ change;
+        if (damaged.length > 0)
+          damaged[place % damaged.length] = (damaged[place % damaged.length] ?? 0) ^ change;
         for (const bad of [cut, damaged]) expect(readsOrRefuses(() => decode(bad))).toBe(true);
       }),
       runs,

@@ -6,11 +6,24 @@ import { fenceRecordFromProto, fenceRecordToProto } from "./fence-record.ts";
 import { nodeStatusFromProto, nodeStatusToProto } from "./status-node.ts";
 import { problemFromProto, problemToProto } from "./status-problem.ts";
 import {
-  failCountFromProto, failCountToProto, failedOperationFromProto, failedOperationToProto, resourceStatusFromProto,
+  failCountFromProto,
+  failCountToProto,
+  failedOperationFromProto,
+  failedOperationToProto,
+  resourceStatusFromProto,
   resourceStatusToProto,
 } from "./status-resource.ts";
 import type { ClusterStatus, LastChange, PendingNode, ViewStatus, VoteStatus } from "./status.ts";
-import { count, count32, decodeWire, encodeWire, fieldsOf, milliseconds, present, text } from "./wire-field.ts";
+import {
+  count,
+  count32,
+  decodeWire,
+  encodeWire,
+  fieldsOf,
+  milliseconds,
+  present,
+  text,
+} from "./wire-field.ts";
 
 const at = fieldsOf("ClusterStatus");
 const inVotes = fieldsOf("Votes");
@@ -18,7 +31,9 @@ const inView = fieldsOf("StatusView");
 const inPending = fieldsOf("PendingNode");
 
 export function encodeClusterStatus(status: ClusterStatus): Uint8Array {
-  return encodeWire("StatusResponse", StatusResponseProto, { status: clusterStatusToProto(status) });
+  return encodeWire("StatusResponse", StatusResponseProto, {
+    status: clusterStatusToProto(status),
+  });
 }
 
 export function decodeClusterStatus(bytes: Uint8Array): ClusterStatus {
@@ -52,10 +67,15 @@ export function clusterStatusToProto(status: ClusterStatus): ClusterStatusProto 
   };
 }
 
-export function clusterStatusFromProto(proto: ClusterStatusProto | null | undefined): ClusterStatus {
+export function clusterStatusFromProto(
+  proto: ClusterStatusProto | null | undefined,
+): ClusterStatus {
   const given = present(proto, at(""));
   const { present: votesPresent, expected, needed } = present(given.votes, at("votes"));
-  const { stonithEnabled, maintenanceMode, symmetricCluster, noQuorumPolicy } = present(given.options, at("options"));
+  const { stonithEnabled, maintenanceMode, symmetricCluster, noQuorumPolicy } = present(
+    given.options,
+    at("options"),
+  );
   return {
     cluster: text(given.cluster, at("cluster")),
     stack: given.stack,
@@ -66,7 +86,10 @@ export function clusterStatusFromProto(proto: ClusterStatusProto | null | undefi
     votes: { present: votesPresent, expected, needed },
     featureLevel: given.featureLevel,
     cibVersion: cibVersionFromProto(present(given.cibVersion, at("cib_version"))),
-    lastChange: given.lastChange === null ? null : { atMs: given.lastChange.atMs, by: given.lastChange.by ?? null },
+    lastChange:
+      given.lastChange === null
+        ? null
+        : { atMs: given.lastChange.atMs, by: given.lastChange.by ?? null },
     options: { stonithEnabled, maintenanceMode, symmetricCluster, noQuorumPolicy },
     view: given.view === null ? null : { id: given.view.id, members: given.view.members },
     nodes: given.nodes.map(nodeStatusFromProto),
@@ -76,7 +99,10 @@ export function clusterStatusFromProto(proto: ClusterStatusProto | null | undefi
     fencingHistory: given.fencingHistory.map(fenceRecordFromProto),
     pendingFencing: given.pendingFencing.map(fenceRecordFromProto),
     warnings: given.warnings,
-    pendingNodes: given.pendingNodes.map(({ node, secondsLeft }) => ({ node: text(node, inPending("node")), secondsLeft })),
+    pendingNodes: given.pendingNodes.map(({ node, secondsLeft }) => ({
+      node: text(node, inPending("node")),
+      secondsLeft,
+    })),
     problems: given.problems.map(problemFromProto),
     notes: given.notes,
   };
@@ -91,7 +117,9 @@ function votesToProto(votes: VoteStatus): VoteStatus {
 }
 
 function lastChangeToProto(change: LastChange | null): LastChange | null {
-  return change === null ? null : { atMs: milliseconds(change.atMs, { message: "LastChange", field: "at_ms" }), by: change.by };
+  return change === null
+    ? null
+    : { atMs: milliseconds(change.atMs, { message: "LastChange", field: "at_ms" }), by: change.by };
 }
 
 function viewToProto(view: ViewStatus | null): ViewStatus | null {
@@ -100,5 +128,8 @@ function viewToProto(view: ViewStatus | null): ViewStatus | null {
 
 /** Seconds are rounded up: a node that is waited for never shows 0. */
 function pendingNodeToProto({ node, secondsLeft }: PendingNode): PendingNode {
-  return { node: text(node, inPending("node")), secondsLeft: count32(Math.ceil(secondsLeft), inPending("seconds_left")) };
+  return {
+    node: text(node, inPending("node")),
+    secondsLeft: count32(Math.ceil(secondsLeft), inPending("seconds_left")),
+  };
 }

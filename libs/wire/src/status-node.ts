@@ -1,7 +1,14 @@
 /** Nodes in a status. */
 import type { NodeStatusProto } from "./gen/quorate/policy/v1/status.ts";
 import type { NodeLinkStatus, NodeStatus } from "./status.ts";
-import { count32, fieldsOf, mapFromProto, mapToProto, optionalMilliseconds, text } from "./wire-field.ts";
+import {
+  count32,
+  fieldsOf,
+  mapFromProto,
+  mapToProto,
+  optionalMilliseconds,
+  text,
+} from "./wire-field.ts";
 
 const at = fieldsOf("NodeStatus");
 const inLink = fieldsOf("NodeLink");
@@ -37,7 +44,11 @@ export function nodeStatusFromProto(proto: NodeStatusProto): NodeStatus {
     shutdown: proto.shutdown,
     state: proto.state,
     bootId: proto.bootId ?? null,
-    links: proto.links.map(({ name, up, silentMs }) => ({ name: text(name, inLink("name")), up, silentMs: silentMs ?? null })),
+    links: proto.links.map(({ name, up, silentMs }) => ({
+      name: text(name, inLink("name")),
+      up,
+      silentMs: silentMs ?? null,
+    })),
     resourceCount: proto.resourceCount,
     attributes: mapFromProto(proto.attributes),
     ...(proto.reason === undefined || proto.reason === null ? {} : { reason: proto.reason }),
@@ -45,5 +56,9 @@ export function nodeStatusFromProto(proto: NodeStatusProto): NodeStatus {
 }
 
 function linkToProto({ name, up, silentMs }: NodeLinkStatus): NodeLinkStatus {
-  return { name: text(name, inLink("name")), up, silentMs: optionalMilliseconds(silentMs, inLink("silent_ms")) };
+  return {
+    name: text(name, inLink("name")),
+    up,
+    silentMs: optionalMilliseconds(silentMs, inLink("silent_ms")),
+  };
 }

@@ -1,10 +1,28 @@
 /** Resources in a status, and what failed on them. */
 import {
-  ResourceKindProto, ResourceRoleProto, type FailCountProto, type FailedOperationProto, type ResourceStatusProto,
+  ResourceKindProto,
+  ResourceRoleProto,
+  type FailCountProto,
+  type FailedOperationProto,
+  type ResourceStatusProto,
 } from "./gen/quorate/policy/v1/status.ts";
 import { agentNameFromProto, agentNameToProto } from "./operation.ts";
-import type { FailCountStatus, FailedOperationStatus, ResourceKind, ResourceRole, ResourceStatus } from "./status.ts";
-import { count, enumTable, fieldsOf, milliseconds, optionalMilliseconds, signed32, text } from "./wire-field.ts";
+import type {
+  FailCountStatus,
+  FailedOperationStatus,
+  ResourceKind,
+  ResourceRole,
+  ResourceStatus,
+} from "./status.ts";
+import {
+  count,
+  enumTable,
+  fieldsOf,
+  milliseconds,
+  optionalMilliseconds,
+  signed32,
+  text,
+} from "./wire-field.ts";
 import type { EnumTable } from "./wire-field.ts";
 
 const at = fieldsOf("ResourceStatus");

@@ -21,7 +21,10 @@ export function fieldsOf(message: string): (field: string) => Field {
 
 export function invalid(at: Field, problem: string, cause?: unknown): QuorateError {
   const where = at.field === "" ? at.message : `${at.message}.${at.field}`;
-  return new QuorateError("QUORATE_WIRE_INVALID", `${where}: ${problem}`, { details: { message: at.message, field: at.field }, cause });
+  return new QuorateError("QUORATE_WIRE_INVALID", `${where}: ${problem}`, {
+    details: { message: at.message, field: at.field },
+    cause,
+  });
 }
 
 /** A message field, or a oneof, that must be there. */
@@ -38,7 +41,8 @@ export function text(value: string, at: Field): string {
 
 /** An index, term, sequence or count: an integer in [0, 2^53). */
 export function count(value: number, at: Field): number {
-  if (!Number.isSafeInteger(value) || value < 0) throw invalid(at, "is not an integer in [0, 2^53)");
+  if (!Number.isSafeInteger(value) || value < 0)
+    throw invalid(at, "is not an integer in [0, 2^53)");
   return value;
 }
 
@@ -56,7 +60,8 @@ export function count32(value: number, at: Field): number {
 
 /** An exit code, or another small number that may be negative. */
 export function signed32(value: number, at: Field): number {
-  if (!Number.isInteger(value) || value < -0x8000_0000 || value > 0x7fff_ffff) throw invalid(at, "is not a signed 32-bit integer");
+  if (!Number.isInteger(value) || value < -0x8000_0000 || value > 0x7fff_ffff)
+    throw invalid(at, "is not a signed 32-bit integer");
   return value;
 }
 
@@ -76,9 +81,13 @@ export interface EnumTable<D extends string, P extends number> {
   fromProto(value: P, at: Field, fallback?: D): D;
 }
 
-export function enumTable<D extends string, P extends number>(pairs: Readonly<Record<D, P>>): EnumTable<D, P> {
+export function enumTable<D extends string, P extends number>(
+  pairs: Readonly<Record<D, P>>,
+): EnumTable<D, P> {
   const out = new Map<string, P>(Object.entries<P>(pairs));
-  const back = new Map<number, D>(Object.entries<P>(pairs).map(([name, value]) => [value, name as D]));
+  const back = new Map<number, D>(
+    Object.entries<P>(pairs).map(([name, value]) => [value, name as D]),
+  );
   return {
     toProto(value, at) {
       const found = out.get(value);
@@ -87,7 +96,8 @@ export function enumTable<D extends string, P extends number>(pairs: Readonly<Re
     },
     fromProto(value, at, fallback) {
       const found = back.get(value) ?? fallback;
-      if (found === undefined) throw invalid(at, value === 0 ? "is missing" : `has the unknown value ${value}`);
+      if (found === undefined)
+        throw invalid(at, value === 0 ? "is missing" : `has the unknown value ${value}`);
       return found;
     },
   };
@@ -114,14 +124,19 @@ export interface ProtoCodec<P> {
 
 export function encodeWire<P>(name: string, codec: ProtoCodec<P>, message: P): Uint8Array {
   const bytes = codec.encode(message).finish();
-  if (bytes.length > WIRE_BYTES_MAX) throw invalid({ message: name, field: "" }, `has ${bytes.length} bytes, more than ${WIRE_BYTES_MAX}`);
+  if (bytes.length > WIRE_BYTES_MAX)
+    throw invalid(
+      { message: name, field: "" },
+      `has ${bytes.length} bytes, more than ${WIRE_BYTES_MAX}`,
+    );
   return bytes;
 }
 
 /** Reads bytes that may come from anywhere: too many, cut off or not protobuf at all is QUORATE_WIRE_INVALID like any other defect. */
 export function decodeWire<P>(name: string, codec: ProtoCodec<P>, bytes: Uint8Array): P {
   const whole = { message: name, field: "" };
-  if (bytes.length > WIRE_BYTES_MAX) throw invalid(whole, `has ${bytes.length} bytes, more than ${WIRE_BYTES_MAX}`);
+  if (bytes.length > WIRE_BYTES_MAX)
+    throw invalid(whole, `has ${bytes.length} bytes, more than ${WIRE_BYTES_MAX}`);
   try {
     return codec.decode(bytes);
   } catch (cause) {

@@ -4,8 +4,26 @@ import { adviceFor } from "./advice.ts";
 
 const CODES = Object.keys(QUORATE_ERRORS) as QuorateErrorCode[];
 const COMMANDS = [
-  "status", "cib query", "cib verify", "cib replace", "cib modify", "cib create", "cib delete", "node list", "node standby", "resource list", "resource cleanup",
-  "fence", "fence history", "fence confirm", "events", "alarm", "why", "simulate", "history list", "history show",
+  "status",
+  "cib query",
+  "cib verify",
+  "cib replace",
+  "cib modify",
+  "cib create",
+  "cib delete",
+  "node list",
+  "node standby",
+  "resource list",
+  "resource cleanup",
+  "fence",
+  "fence history",
+  "fence confirm",
+  "events",
+  "alarm",
+  "why",
+  "simulate",
+  "history list",
+  "history show",
 ];
 
 function canFailWith(command: string, code: QuorateErrorCode): boolean {
@@ -16,7 +34,9 @@ function canFailWith(command: string, code: QuorateErrorCode): boolean {
 test.each(COMMANDS)("%s: no advice is to run what has just failed", (command) => {
   for (const code of CODES) {
     if (!canFailWith(command, code)) continue;
-    expect(adviceFor(code, { command, address: "unix:/x" }), code).not.toMatch(new RegExp(`\`quorate ${command}\``));
+    expect(adviceFor(code, { command, address: "unix:/x" }), code).not.toMatch(
+      new RegExp(`\`quorate ${command}\``),
+    );
   }
 });
 
@@ -30,7 +50,8 @@ test.each([
 });
 
 test("a broken connection is a doubt only for what changes something", () => {
-  const adviceOn = (command: string): string => adviceFor("QUORATE_DISCONNECTED", { command, address: "unix:/x" });
+  const adviceOn = (command: string): string =>
+    adviceFor("QUORATE_DISCONNECTED", { command, address: "unix:/x" });
   expect(adviceOn("node list")).not.toContain("broke");
   expect(adviceOn("cib modify")).toContain("broke during the change");
 });

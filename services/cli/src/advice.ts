@@ -10,9 +10,27 @@ export interface Attempt {
 
 /** These change nothing, so after a lost answer there is nothing to look up. */
 const READING: ReadonlySet<string> = new Set([
-  "status", "backup", "budget", "cib query", "cib verify", "node list", "resource list", "fence history", "events", "why", "simulate", "history list", "history show",
-  "history replay", "history diff", "preflight", "notify list", "notify deadletters",
-  "wait healthy", "wait node", "wait resource",
+  "status",
+  "backup",
+  "budget",
+  "cib query",
+  "cib verify",
+  "node list",
+  "resource list",
+  "fence history",
+  "events",
+  "why",
+  "simulate",
+  "history list",
+  "history show",
+  "history replay",
+  "history diff",
+  "preflight",
+  "notify list",
+  "notify deadletters",
+  "wait healthy",
+  "wait node",
+  "wait resource",
 ]);
 
 /** One line. It never tells to run the very command that failed. */
@@ -23,9 +41,12 @@ export function adviceFor(code: QuorateErrorCode, attempt: Attempt): string {
     case "QUORATE_USAGE":
       return "See the command's --help.";
     case "QUORATE_CIB_INVALID":
-      return READING.has(attempt.command) ? "Correct what is named above, then try again." : "Nothing was changed. Correct what is named above, then try again.";
+      return READING.has(attempt.command)
+        ? "Correct what is named above, then try again."
+        : "Nothing was changed. Correct what is named above, then try again.";
     case "QUORATE_CIB_STALE":
-      if (attempt.command === "restore") return "Nothing was changed: somebody else changed the configuration just now. Try again.";
+      if (attempt.command === "restore")
+        return "Nothing was changed: somebody else changed the configuration just now. Try again.";
       return "Nothing was changed. Fetch the present CIB (`quorate cib query`), make the change there and try again, or use --force.";
     case "QUORATE_NOT_FOUND":
       return notFoundAdvice(attempt.command);
@@ -52,7 +73,7 @@ export function adviceFor(code: QuorateErrorCode, attempt: Attempt): string {
     case "QUORATE_DISCONNECTED":
       return `Is quorate-policy-engine running and reachable at ${attempt.address}? Name another one with --connect ADDRESS or QUORATE_SOCKET.${brokenAdvice(attempt.command)}`;
     case "QUORATE_STORE_CORRUPT":
-      return "The store of that node is damaged. Keep its data directory, and read \"A store is lost\" in docs/errors.md before you start anything without it.";
+      return 'The store of that node is damaged. Keep its data directory, and read "A store is lost" in docs/errors.md before you start anything without it.';
     case "QUORATE_STORE_FAILED":
       return "That node cannot use its data directory. Remove the cause named above and leave the directory as it is: nothing that was confirmed is lost.";
     case "QUORATE_WIRE_INVALID":
@@ -99,5 +120,7 @@ function proofOf(command: string): string {
 }
 
 function brokenAdvice(command: string): string {
-  return READING.has(command) ? "" : ` If the connection broke during the change, look at ${proofOf(command)} before you try again.`;
+  return READING.has(command)
+    ? ""
+    : ` If the connection broke during the change, look at ${proofOf(command)} before you try again.`;
 }

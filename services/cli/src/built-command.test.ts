@@ -35,8 +35,15 @@ beforeAll(async () => {
     why: failing(new QuorateError("QUORATE_NOT_FOUND", "no resource nosuch")),
     cleanup: rpcHandler(() => Promise.reject(new TypeError("a defect of the server")), log),
   };
-  const services = [{ definition: CibServiceService, implementation: cib }, { definition: PolicyServiceService, implementation: policy }];
-  server = await serveRpc({ addresses: [`unix:${join(folder, "s")}`], services: services as unknown as Parameters<typeof serveRpc>[0]["services"], log });
+  const services = [
+    { definition: CibServiceService, implementation: cib },
+    { definition: PolicyServiceService, implementation: policy },
+  ];
+  server = await serveRpc({
+    addresses: [`unix:${join(folder, "s")}`],
+    services: services as unknown as Parameters<typeof serveRpc>[0]["services"],
+    log,
+  });
 });
 afterAll(async () => {
   await server?.close(0);
@@ -57,18 +64,43 @@ function quorate(args: readonly string[]): Promise<Ended> {
 function shell(script: string, args: readonly string[]): Promise<Ended> {
   const env = { PATH: process.env["PATH"], TMPDIR: folder, QUORATE_SOCKET: join(folder, "s") };
   return new Promise((resolve) => {
-    const child = execFile("sh", ["-c", script, "sh", ...args], { cwd: folder, env }, (_, out, errors) => {
-      resolve({ exit: child.exitCode ?? -1, out, errors });
-    });
+    const child = execFile(
+      "sh",
+      ["-c", script, "sh", ...args],
+      { cwd: folder, env },
+      (_, out, errors) => {
+        resolve({ exit: child.exitCode ?? -1, out, errors });
+      },
+    );
   });
 }
 
 test.each([
-  { args: ["cib", "query", "--section", "alerts"], exit: 105, code: "QUORATE_NOT_FOUND", says: "the CIB has no section alerts" },
-  { args: ["cib", "replace", "cib.xml"], exit: 1, code: "QUORATE_CIB_STALE", says: "the document is older" },
+  {
+    args: ["cib", "query", "--section", "alerts"],
+    exit: 105,
+    code: "QUORATE_NOT_FOUND",
+    says: "the CIB has no section alerts",
+  },
+  {
+    args: ["cib", "replace", "cib.xml"],
+    exit: 1,
+    code: "QUORATE_CIB_STALE",
+    says: "the document is older",
+  },
   { args: ["status"], exit: 124, code: "QUORATE_TIMEOUT", says: "status: no answer within 5 s" },
-  { args: ["resource", "cleanup", "a"], exit: 65, code: "QUORATE_WIRE_INVALID", says: "cleanup: INTERNAL: internal error" },
-  { args: ["--connect", "unix:/nowhere/s", "status"], exit: 102, code: "QUORATE_DISCONNECTED", says: "status: no connection: connect ENOENT /nowhere/s" },
+  {
+    args: ["resource", "cleanup", "a"],
+    exit: 65,
+    code: "QUORATE_WIRE_INVALID",
+    says: "cleanup: INTERNAL: internal error",
+  },
+  {
+    args: ["--connect", "unix:/nowhere/s", "status"],
+    exit: 102,
+    code: "QUORATE_DISCONNECTED",
+    says: "status: no connection: connect ENOENT /nowhere/s",
+  },
 ])("$args: $code, in words", async ({ args, exit, code, says }) => {
   const ended = await quorate(args);
   expect(ended.errors).toMatch(/^quorate: .+\n.{20,}\n\(QUORATE_[A-Z_]+\)\n$/);
@@ -82,8 +114,13 @@ test.each([
 test("a link by the name of one of Pacemaker's tools is that tool", async () => {
   const link = join(folder, "cibadmin");
   symlinkSync(PROGRAM, link);
-  const cibadmin = (...args: string[]): Promise<Ended> => shell(`"${process.execPath}" "${link}" "$@"`, args);
-  expect(await cibadmin("-Q", "-l")).toStrictEqual({ exit: 0, out: expect.stringMatching(/^<cib .*>\n {2}<configuration>/), errors: "" });
+  const cibadmin = (...args: string[]): Promise<Ended> =>
+    shell(`"${process.execPath}" "${link}" "$@"`, args);
+  expect(await cibadmin("-Q", "-l")).toStrictEqual({
+    exit: 0,
+    out: expect.stringMatching(/^<cib .*>\n {2}<configuration>/),
+    errors: "",
+  });
   const stale = await cibadmin("-R", "-x", "cib.xml");
   expect(stale.errors).toMatch(/^cibadmin: the document is older\n.+\n\(QUORATE_CIB_STALE\)\n$/);
   expect(stale.exit).toBe(103);
@@ -103,7 +140,13 @@ test("a full disk behind the output is told in one line", async () => {
 
 test("a defect of the command is told in one line, and its details are in a file for its owner", async () => {
   const sabotage = `data:text/javascript,JSON.stringify=()=>{throw new TypeError("no such thing")}`;
-  const ended = await shell(`"${process.execPath}" --import '${sabotage}' "${PROGRAM}" "$@"`, ["simulate", "-x", "cib.xml", "--output-as", "json"]);
+  const ended = await shell(`"${process.execPath}" --import '${sabotage}' "${PROGRAM}" "$@"`, [
+    "simulate",
+    "-x",
+    "cib.xml",
+    "--output-as",
+    "json",
+  ]);
   const file = join(folder, `quorate-error-${process.getuid?.()}.txt`);
   const line =
     "quorate: internal error: no such thing. This is a defect of quorate, not of your input. " +

@@ -15,12 +15,20 @@ export interface CibFile {
 /** Notes of an upgrade go to standard error, so that they do not mix with the result. @throws QuorateError QUORATE_CIB_INVALID */
 export async function readCibFile(cli: Cli, file: string): Promise<CibFile> {
   const text = await readInputFile(file, cli.environment);
-  if (text.startsWith("BZh")) throw new CommandFailure(EXIT.badData, `${file} is compressed. Give its contents on standard input: bzcat FILE | quorate ... -x -`);
+  if (text.startsWith("BZh"))
+    throw new CommandFailure(
+      EXIT.badData,
+      `${file} is compressed. Give its contents on standard input: bzcat FILE | quorate ... -x -`,
+    );
   const loaded = parseCib(text);
   const issues = loaded.ok ? loaded.value.issues : loaded.error.issues;
   const name = file === "-" ? "standard input" : file;
   for (const issue of issues) cli.environment.writeError(`${issueLine(name, issue)}\n`);
-  if (!loaded.ok) throw new QuorateError("QUORATE_CIB_INVALID", `${name} is not a valid CIB (${countText(issues)})`);
+  if (!loaded.ok)
+    throw new QuorateError(
+      "QUORATE_CIB_INVALID",
+      `${name} is not a valid CIB (${countText(issues)})`,
+    );
   const { cib } = loaded.value;
   return { cib, atMs: documentTimeMs(cib) };
 }
@@ -33,5 +41,7 @@ export function documentTimeMs({ root }: Cib): number | null {
 
 /** Rules and failures are held against this time: who reads the answer has to know. */
 export function tellTime(cli: Cli, atMs: number): void {
-  cli.environment.writeError(`quorate: decided as of ${new Date(atMs).toISOString().slice(0, 19).replace("T", " ")} UTC, the time that the file bears\n`);
+  cli.environment.writeError(
+    `quorate: decided as of ${new Date(atMs).toISOString().slice(0, 19).replace("T", " ")} UTC, the time that the file bears\n`,
+  );
 }

@@ -22,7 +22,9 @@ export interface Cli {
   printLine(line: string): void;
   printJson(value: unknown): void;
   /** Makes a commander action of a function that returns the exit code. */
-  action<Args extends readonly unknown[]>(work: (...args: Args) => Promise<number>): (...args: Args) => Promise<void>;
+  action<Args extends readonly unknown[]>(
+    work: (...args: Args) => Promise<number>,
+  ): (...args: Args) => Promise<void>;
 }
 
 export interface CliRun extends Cli {
@@ -30,7 +32,10 @@ export interface CliRun extends Cli {
   close(): Promise<void>;
 }
 
-export function createCli(environment: CliEnvironment, connectOption: () => string | undefined): CliRun {
+export function createCli(
+  environment: CliEnvironment,
+  connectOption: () => string | undefined,
+): CliRun {
   let client: Promise<QuorateClient> | null = null;
   let exit = 0;
   const address = (): Promise<string> => chooseAddress(connectOption(), environment.env);
@@ -47,9 +52,11 @@ export function createCli(environment: CliEnvironment, connectOption: () => stri
     printText,
     printLine: (line) => printText(visibleLine(line)),
     printJson: (value) => print(JSON.stringify(value, null, 2)),
-    action: (work) => async (...args) => {
-      exit = await work(...args);
-    },
+    action:
+      (work) =>
+      async (...args) => {
+        exit = await work(...args);
+      },
     exitCode: () => exit,
     async close() {
       if (client !== null) (await client.catch(() => null))?.close(); // a connection that was never made has been reported
@@ -59,5 +66,9 @@ export function createCli(environment: CliEnvironment, connectOption: () => stri
 
 /** `--output-as text|json`, with the names that Pacemaker's tools use. */
 export function withOutputAs(command: Command): Command {
-  return command.addOption(new Option("--output-as <format>", "form of the output").choices(["text", "json"]).default("text"));
+  return command.addOption(
+    new Option("--output-as <format>", "form of the output")
+      .choices(["text", "json"])
+      .default("text"),
+  );
 }

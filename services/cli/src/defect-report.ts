@@ -12,7 +12,8 @@ export function defectLine(error: unknown, keep: (details: string) => string | n
   const message = reasonOf(error);
   const summary = (message.split("\n", 1)[0] ?? "").slice(0, SUMMARY_MAX);
   const file = keep(inspect(error));
-  const where = file === null ? "The details could not be written to a file" : `The details are in ${file}`;
+  const where =
+    file === null ? "The details could not be written to a file" : `The details are in ${file}`;
   const blame = "This is a defect of quorate, not of your input";
   return `quorate: internal error: ${summary}. ${blame}. ${where} (QUORATE_DEFECT)`;
 }
@@ -25,7 +26,11 @@ export function keepDetails(details: string): string | null {
   const user = process.getuid?.() ?? 0;
   const file = join(tmpdir(), `quorate-error-${user}.txt`);
   try {
-    const descriptor = openSync(file, constants.O_WRONLY | constants.O_CREAT | constants.O_NOFOLLOW | constants.O_NONBLOCK, 0o600);
+    const descriptor = openSync(
+      file,
+      constants.O_WRONLY | constants.O_CREAT | constants.O_NOFOLLOW | constants.O_NONBLOCK,
+      0o600,
+    );
     try {
       const found = fstatSync(descriptor);
       if (!found.isFile() || found.uid !== user || (found.mode & 0o077) !== 0) return null;

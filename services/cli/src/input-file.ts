@@ -10,7 +10,10 @@ export async function readInputFile(file: string, environment: CliEnvironment): 
     return await (file === "-" ? environment.readInput() : environment.readFile(path));
   } catch (error) {
     const name = file === "-" ? "standard input" : file;
-    throw new CommandFailure(error instanceof CommandFailure ? error.exit : EXIT.noInput, `${name} cannot be read: ${reasonOf(error)}`);
+    throw new CommandFailure(
+      error instanceof CommandFailure ? error.exit : EXIT.noInput,
+      `${name} cannot be read: ${reasonOf(error)}`,
+    );
   }
 }
 

@@ -11,7 +11,10 @@ let last: { readonly xml: string; readonly cib: Cib } | null = null;
  * `latest`: with every change that any node has acknowledged.
  * @throws QuorateError of the connection; QUORATE_CIB_INVALID when this program knows less than the server.
  */
-export async function fetchCib(client: QuorateClient, options: { readonly latest?: boolean } = {}): Promise<Cib> {
+export async function fetchCib(
+  client: QuorateClient,
+  options: { readonly latest?: boolean } = {},
+): Promise<Cib> {
   const { xml } = await client.cibQuery("all", options);
   if (last?.xml === xml) return last.cib;
   const loaded = parseCib(xml);
@@ -19,5 +22,8 @@ export async function fetchCib(client: QuorateClient, options: { readonly latest
     last = { xml, cib: loaded.value.cib };
     return last.cib;
   }
-  throw new QuorateError("QUORATE_CIB_INVALID", `the running CIB cannot be read:\n${loaded.error.issues.map((issue) => issueLine("live CIB", issue)).join("\n")}`);
+  throw new QuorateError(
+    "QUORATE_CIB_INVALID",
+    `the running CIB cannot be read:\n${loaded.error.issues.map((issue) => issueLine("live CIB", issue)).join("\n")}`,
+  );
 }

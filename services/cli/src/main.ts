@@ -14,7 +14,9 @@ let exitAnyway: number | null = null;
 // `quorate ... | head` closes the pipe: who has read enough is not told of an error
 process.stdout.on("error", (error: NodeJS.ErrnoException) => {
   if (error.code === "EPIPE" || exitAnyway !== null) return;
-  process.stderr.write(`quorate: the output cannot be written: ${error.message}\n(QUORATE_CANNOT_WRITE)\n`);
+  process.stderr.write(
+    `quorate: the output cannot be written: ${error.message}\n(QUORATE_CANNOT_WRITE)\n`,
+  );
   exitAnyway = EXIT.cannotCreate;
   process.exitCode = exitAnyway;
 });
@@ -24,7 +26,9 @@ process.on("uncaughtException", (error) => {
   process.exit(EXIT.error);
 });
 
-const { version } = JSON.parse(readFileSync(new URL("../package.json", import.meta.url), "utf8")) as { version: string };
+const { version } = JSON.parse(
+  readFileSync(new URL("../package.json", import.meta.url), "utf8"),
+) as { version: string };
 
 // A command is over before the optimizing compiler has earned what it costs
 setFlagsFromString("--no-turbofan");
@@ -34,7 +38,11 @@ setFlagsFromString("--semi-space-growth-factor=1");
 // A link by the name of one of Pacemaker's tools is that tool
 const tool = crmToolOf(process.argv[1] ?? "");
 const args = process.argv.slice(2);
-const exit = await runCli(tool === null ? args : ["crm", tool, ...args], processEnvironment(), version);
+const exit = await runCli(
+  tool === null ? args : ["crm", tool, ...args],
+  processEnvironment(),
+  version,
+);
 process.exitCode = exitAnyway ?? exit;
 // Somebody has pressed a key and waits: an agent or a cluster that does not answer must not hold him up
 if (args[0] === "__complete") process.exit();

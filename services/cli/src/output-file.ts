@@ -4,17 +4,29 @@ import type { CliEnvironment } from "./environment.ts";
 import { CommandFailure, EXIT } from "./exit-code.ts";
 
 /** What is written may hold passwords of fence devices: the file is for its owner only. */
-export async function writeOutputFile(file: string, content: string, environment: CliEnvironment): Promise<void> {
+export async function writeOutputFile(
+  file: string,
+  content: string,
+  environment: CliEnvironment,
+): Promise<void> {
   await write(file, content, { environment, how: "writeFile" });
 }
 
 /** The same for a file that somebody will rely on: a write that fails leaves what was there. */
-export async function replaceOutputFile(file: string, content: string, environment: CliEnvironment): Promise<void> {
+export async function replaceOutputFile(
+  file: string,
+  content: string,
+  environment: CliEnvironment,
+): Promise<void> {
   await write(file, content, { environment, how: "replaceFile" });
 }
 
 /** The same for what holds no secret, and others are to read: a web server. Who may read an old file still may. */
-export async function replacePublicFile(file: string, content: string, environment: CliEnvironment): Promise<void> {
+export async function replacePublicFile(
+  file: string,
+  content: string,
+  environment: CliEnvironment,
+): Promise<void> {
   const replaceFile = (path: string, text: string): Promise<void> =>
     environment.replaceFile(path, text, { keepsOwner: true, mode: 0o644 });
   await write(file, content, { environment: { ...environment, replaceFile }, how: "replaceFile" });
@@ -31,6 +43,9 @@ async function write(file: string, content: string, { environment, how }: Way): 
   try {
     await environment[how](path, content);
   } catch (error) {
-    throw new CommandFailure(EXIT.cannotCreate, `${file} cannot be written: ${(error as NodeJS.ErrnoException).code ?? String(error)}`);
+    throw new CommandFailure(
+      EXIT.cannotCreate,
+      `${file} cannot be written: ${(error as NodeJS.ErrnoException).code ?? String(error)}`,
+    );
   }
 }

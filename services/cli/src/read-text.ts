@@ -20,7 +20,11 @@ export async function readText(stream: AsyncIterable<Uint8Array>): Promise<strin
   for await (const chunk of stream) {
     chunks.push(chunk);
     size += chunk.length;
-    if (size > BYTES_MAX) throw new CommandFailure(EXIT.badData, `it has more than ${BYTES_MAX / 2 ** 20} MiB, which no CIB has`);
+    if (size > BYTES_MAX)
+      throw new CommandFailure(
+        EXIT.badData,
+        `it has more than ${BYTES_MAX / 2 ** 20} MiB, which no CIB has`,
+      );
   }
   return decodeText(Buffer.concat(chunks, size));
 }
@@ -31,7 +35,11 @@ export function decodeText(bytes: Buffer): string {
   const marked = markedEncoding(bytes);
   if (marked !== null) {
     const decoded = decodeAs(bytes, marked);
-    if (decoded === null) throw new CommandFailure(EXIT.badData, `it begins as ${marked} text, and is damaged or cut off`);
+    if (decoded === null)
+      throw new CommandFailure(
+        EXIT.badData,
+        `it begins as ${marked} text, and is damaged or cut off`,
+      );
     return decoded;
   }
   const zero = bytes.indexOf(0);
@@ -41,10 +49,14 @@ export function decodeText(bytes: Buffer): string {
   if (decoded !== null) return decoded;
   const text = bytes.toString("utf8");
   const at = zero >= 0 && isUtf8(bytes.subarray(0, zero)) ? zero : firstInvalid(bytes, text);
-  const before = bytes.toString("utf8", 0, at), line = before.split("\n");
+  const before = bytes.toString("utf8", 0, at),
+    line = before.split("\n");
   const place = `line ${line.length}, column ${(line.at(-1) ?? "").length + 1}`;
   const byte = `0x${(bytes[at] ?? 0).toString(16).padStart(2, "0")}`;
-  throw new CommandFailure(EXIT.badData, `the byte ${byte} at ${place} is no UTF-8 text${encodingHint(text)}`);
+  throw new CommandFailure(
+    EXIT.badData,
+    `the byte ${byte} at ${place} is no UTF-8 text${encodingHint(text)}`,
+  );
 }
 
 /** What Windows writes when it is asked for "Unicode". */
@@ -87,7 +99,11 @@ function inPieces(bytes: Buffer): string {
 function firstInvalid(bytes: Buffer, text: string): number {
   const replacement = Buffer.from("\u{FFFD}");
   let at = 0;
-  for (let from = 0, found = text.indexOf("\u{FFFD}"); found >= 0; found = text.indexOf("\u{FFFD}", from)) {
+  for (
+    let from = 0, found = text.indexOf("\u{FFFD}");
+    found >= 0;
+    found = text.indexOf("\u{FFFD}", from)
+  ) {
     at += Buffer.byteLength(text.slice(from, found));
     if (!bytes.subarray(at, at + replacement.length).equals(replacement)) return at;
     at += replacement.length;
@@ -98,5 +114,7 @@ function firstInvalid(bytes: Buffer, text: string): number {
 
 function encodingHint(text: string): string {
   const declared = declaredEncoding(text);
-  return declared === null ? "" : `; it says that it is in ${declared}: make it UTF-8 with iconv -f ${declared} -t UTF-8, and say so in its first line`;
+  return declared === null
+    ? ""
+    : `; it says that it is in ${declared}: make it UTF-8 with iconv -f ${declared} -t UTF-8, and say so in its first line`;
 }

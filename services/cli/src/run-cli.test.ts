@@ -5,7 +5,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { deflateSync } from "node:zlib";
 import { type Cib, applyOperation, parseCib, serializeCib } from "@quorate/cib";
-import type { EventStream, FencingProof, FollowOptions, KeyHolder, KeyProgress, PreflightReport, QuorateClient, RecoveryPlan } from "@quorate/client";
+import type {
+  EventStream,
+  FencingProof,
+  FollowOptions,
+  KeyHolder,
+  KeyProgress,
+  PreflightReport,
+  QuorateClient,
+  RecoveryPlan,
+} from "@quorate/client";
 import { type ClusterEvent, QuorateError } from "@quorate/core";
 import { outlineOf, schedule } from "@quorate/scheduler";
 import type { ClusterStatus, FenceRecord, KeptDecision } from "@quorate/wire";
@@ -38,28 +47,93 @@ const CIB = `<cib validate-with="pacemaker-3.9" crm_feature_set="3.16.1" admin_e
 </cib>`;
 
 let statusNow: ClusterStatus = {
-  cluster: "c", stack: "NATS", node: "node1", atMs: 0, dc: "node1", haveQuorum: true, votes: { present: 2, expected: 2, needed: 2 }, featureLevel: 1,
-  cibVersion: { adminEpoch: 0, epoch: 4, numUpdates: 2 }, lastChange: null,
-  options: { stonithEnabled: true, maintenanceMode: false, symmetricCluster: true, noQuorumPolicy: "stop" }, view: null, nodes: [], resources: [],
-  failedOperations: [], failCounts: [], fencingHistory: [], pendingFencing: [], warnings: [], pendingNodes: [],
+  cluster: "c",
+  stack: "NATS",
+  node: "node1",
+  atMs: 0,
+  dc: "node1",
+  haveQuorum: true,
+  votes: { present: 2, expected: 2, needed: 2 },
+  featureLevel: 1,
+  cibVersion: { adminEpoch: 0, epoch: 4, numUpdates: 2 },
+  lastChange: null,
+  options: {
+    stonithEnabled: true,
+    maintenanceMode: false,
+    symmetricCluster: true,
+    noQuorumPolicy: "stop",
+  },
+  view: null,
+  nodes: [],
+  resources: [],
+  failedOperations: [],
+  failCounts: [],
+  fencingHistory: [],
+  pendingFencing: [],
+  warnings: [],
+  pendingNodes: [],
 };
 const history: FenceRecord = {
-  fenceId: "f", target: "node2", action: "off", gateway: "node1", device: "pdu", outcome: "succeeded", reason: "lost", detail: "", startedAtMs: 0, endedAtMs: 5,
+  fenceId: "f",
+  target: "node2",
+  action: "off",
+  gateway: "node1",
+  device: "pdu",
+  outcome: "succeeded",
+  reason: "lost",
+  detail: "",
+  startedAtMs: 0,
+  endedAtMs: 5,
 };
-const happened: ClusterEvent = { index: 7, ordinal: 0, type: "node.lost", severity: "critical", atMs: 0, node: "node2", resource: null, message: "node2 is lost", data: {} };
+const happened: ClusterEvent = {
+  index: 7,
+  ordinal: 0,
+  type: "node.lost",
+  severity: "critical",
+  atMs: 0,
+  node: "node2",
+  resource: null,
+  message: "node2 is lost",
+  data: {},
+};
 
-const kept: KeptDecision = { id: 7, atMs: 1_000, trigger: "node2 was lost", transition: 3, actions: 4, fencing: ["node2"], digest: "ab", bytes: 99 };
+const kept: KeptDecision = {
+  id: 7,
+  atMs: 1_000,
+  trigger: "node2 was lost",
+  transition: 3,
+  actions: 4,
+  fencing: ["node2"],
+  digest: "ab",
+  bytes: 99,
+};
 
 /** As it came out then, with one line that today's program does not say. */
 function keptDocument(): Uint8Array {
   const outline = outlineOf(schedule(cib, kept.atMs));
-  const xml = serializeCib(cib).replace("<resources>", '<resources><primitive id="pdu" class="stonith" type="x"><instance_attributes id="pi"><nvpair id="pp" name="passwd" value="geheim"/></instance_attributes><meta_attributes id="pm"><nvpair id="pt" name="is-managed" value="false"/></meta_attributes></primitive>');
-  return keptChanged ? deflateSync(JSON.stringify({ cib: serializeCib(cib), outline: { ...outline, actions: [...outline.actions, "Start web_ip node1"] } })) : deflateSync(JSON.stringify({ cib: keptSecret ? xml : serializeCib(cib), outline }));
+  const xml = serializeCib(cib).replace(
+    "<resources>",
+    '<resources><primitive id="pdu" class="stonith" type="x"><instance_attributes id="pi"><nvpair id="pp" name="passwd" value="geheim"/></instance_attributes><meta_attributes id="pm"><nvpair id="pt" name="is-managed" value="false"/></meta_attributes></primitive>',
+  );
+  return keptChanged
+    ? deflateSync(
+        JSON.stringify({
+          cib: serializeCib(cib),
+          outline: { ...outline, actions: [...outline.actions, "Start web_ip node1"] },
+        }),
+      )
+    : deflateSync(JSON.stringify({ cib: keptSecret ? xml : serializeCib(cib), outline }));
 }
 let keptChanged = false;
 let keptSecret = false;
 
-let recovery: RecoveryPlan = { cluster: "c", node: "node1", refused: null, cutOff: ["node2", "node3"], newestMs: 0 };
+let recovery: RecoveryPlan = {
+  cluster: "c",
+  node: "node1",
+  refused: null,
+  cutOff: ["node2", "node3"],
+  newestMs: 0,
+};
 
 /** What the node answers, one after the other. */
 let looked: PreflightReport;
@@ -79,12 +153,26 @@ let fenceDone: { readonly action?: "off" | "reboot" };
 
 const client: QuorateClient = {
   status: async () => answer("status", statusNow),
-  why: async (question) => answer(`why ${JSON.stringify(question)}`, { lines: ["web runs on node1", "  because"], json: `{"resource":"web"}` }),
-  cibQuery: async (section = "all") => answer(`query ${section}`, { xml: serializeCib(cib), version: cib.version, dc: "node1", haveQuorum: true }),
+  why: async (question) =>
+    answer(`why ${JSON.stringify(question)}`, {
+      lines: ["web runs on node1", "  because"],
+      json: `{"resource":"web"}`,
+    }),
+  cibQuery: async (section = "all") =>
+    answer(`query ${section}`, {
+      xml: serializeCib(cib),
+      version: cib.version,
+      dc: "node1",
+      haveQuorum: true,
+    }),
   async cibApply(operation, by) {
     answer(`apply ${operation.kind} ${operation.section} by ${by}`, null);
     const changed = applyOperation(cib, operation);
-    if (!changed.ok) throw new QuorateError(changed.error.code, changed.error.issues.map(({ message }) => message).join("; "));
+    if (!changed.ok)
+      throw new QuorateError(
+        changed.error.code,
+        changed.error.issues.map(({ message }) => message).join("; "),
+      );
     cib = changed.value;
     return { version: cib.version };
   },
@@ -98,9 +186,14 @@ const client: QuorateClient = {
   confirmFence: async ({ node, by }) => answer(`confirm ${node} by ${by}`, undefined),
   planRecovery: async () => answer("plan recovery", recovery),
   recover: async ({ cluster, by }) => answer(`recover ${cluster} by ${by}`, undefined),
-  rotateKeys: async ({ begin }) => answer(`keys ${begin ? "begin" : "go on"}`, keySteps.length > 1 ? keySteps.shift()! : keySteps[0]!),
+  rotateKeys: async ({ begin }) =>
+    answer(
+      `keys ${begin ? "begin" : "go on"}`,
+      keySteps.length > 1 ? keySteps.shift()! : keySteps[0]!,
+    ),
   preflight: async () => answer("preflight", looked),
-  getDocument: async (name) => answer(`document ${name}`, usersText === "" ? null : { version: 1, text: usersText }),
+  getDocument: async (name) =>
+    answer(`document ${name}`, usersText === "" ? null : { version: 1, text: usersText }),
   putDocument: async ({ name }) => answer(`put ${name}`, 1),
   invite: async ({ user }) => answer(`invite ${user}`, { token: "t", addresses: [] }),
   listRecipients: async () => [],
@@ -115,14 +208,17 @@ const client: QuorateClient = {
   standbyNode: async () => ({ version: cib.version }),
   rehearseFencing: async (request) => answer(`rehearse ${JSON.stringify(request)}`, proofs),
   fenceHistory: async (request) => answer(`history ${JSON.stringify(request)}`, [history]),
-  cleanup: async ({ resource, node = "everywhere" }) => answer(`cleanup ${resource} ${node}`, undefined),
-  setAttribute: async ({ node, name, value }) => answer(`attribute ${node} ${name}=${value}`, undefined),
+  cleanup: async ({ resource, node = "everywhere" }) =>
+    answer(`cleanup ${resource} ${node}`, undefined),
+  setAttribute: async ({ node, name, value }) =>
+    answer(`attribute ${node} ${name}=${value}`, undefined),
   raiseAlarm: async (alarm) => answer(`alarm ${JSON.stringify(alarm)}`, undefined),
   async listDecisions({ limit = 0 } = {}) {
     return answer(`decisions ${limit}`, { decisions: [kept], node: "node1", dc: "node2" });
   },
   async getDecision(id) {
-    if (id !== kept.id) throw new QuorateError("QUORATE_NOT_FOUND", `no decision ${id} is kept here`);
+    if (id !== kept.id)
+      throw new QuorateError("QUORATE_NOT_FOUND", `no decision ${id} is kept here`);
     return answer(`decision ${id}`, { decision: kept, document: keptDocument() });
   },
   followEvents: (options: FollowOptions): EventStream => {
@@ -155,8 +251,20 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 function run(args: readonly string[], more: Partial<CliEnvironment> = {}): Promise<number> {
   const environment: CliEnvironment = {
-    env: { INIT_CWD: folder }, agentDirectories: [], cwd: "/", user: "root@node1", isTerminal: false, terminalRows: () => 24, write: (text) => void (out += text), writeError: (text) => void (errors += text),
-    readFile: (path) => readFile(path, "utf8"), writeFile: (path, text) => writeFile(path, text), replaceFile, readInput: async () => CIB, wallMs: () => 0, onInterrupt: () => () => {},
+    env: { INIT_CWD: folder },
+    agentDirectories: [],
+    cwd: "/",
+    user: "root@node1",
+    isTerminal: false,
+    terminalRows: () => 24,
+    write: (text) => void (out += text),
+    writeError: (text) => void (errors += text),
+    readFile: (path) => readFile(path, "utf8"),
+    writeFile: (path, text) => writeFile(path, text),
+    replaceFile,
+    readInput: async () => CIB,
+    wallMs: () => 0,
+    onInterrupt: () => () => {},
     async connect(address) {
       calls.push(`connect ${address}`);
       return client;
@@ -174,12 +282,17 @@ const changes = (): string[] => calls.filter((call) => !/^(connect|query|close)/
 describe("the tools of Pacemaker", () => {
   test.each([
     { name: "behind crm", args: ["crm", "crm_node", "-n"] },
-    { name: "with --connect before it", args: ["--connect", "node2:7421", "crm", "crm_node", "-n"] },
+    {
+      name: "with --connect before it",
+      args: ["--connect", "node2:7421", "crm", "crm_node", "-n"],
+    },
     { name: "the same in one word", args: ["--connect=node2:7421", "crm", "crm_node", "-n"] },
   ])("$name", async ({ args }) => {
     expect(await run(args)).toBe(0);
     expect(out).toBe("node1\n");
-    expect(calls[0]).toBe(args.length === 3 ? "connect unix:/run/quorate/policy-engine.sock" : "connect node2:7421");
+    expect(calls[0]).toBe(
+      args.length === 3 ? "connect unix:/run/quorate/policy-engine.sock" : "connect node2:7421",
+    );
   });
 
   test("without a tool they are listed", async () => {
@@ -201,9 +314,24 @@ test.each([
 
 describe("which policy-engine", () => {
   test.each([
-    { name: "this node's own by default", args: [], env: {}, want: "unix:/run/quorate/policy-engine.sock" },
-    { name: "QUORATE_SOCKET as a path", args: [], env: { QUORATE_SOCKET: "/x/p.sock" }, want: "unix:/x/p.sock" },
-    { name: "--connect wins, before or after the command", args: ["--connect", "node2:7421"], env: { QUORATE_SOCKET: "/x/p.sock" }, want: "node2:7421" },
+    {
+      name: "this node's own by default",
+      args: [],
+      env: {},
+      want: "unix:/run/quorate/policy-engine.sock",
+    },
+    {
+      name: "QUORATE_SOCKET as a path",
+      args: [],
+      env: { QUORATE_SOCKET: "/x/p.sock" },
+      want: "unix:/x/p.sock",
+    },
+    {
+      name: "--connect wins, before or after the command",
+      args: ["--connect", "node2:7421"],
+      env: { QUORATE_SOCKET: "/x/p.sock" },
+      want: "node2:7421",
+    },
   ])("$name", async ({ args, env, want }) => {
     expect(await run(["status", ...args], { env })).toBe(0);
     expect(calls).toStrictEqual([`connect ${want}`, "status", "query constraints", "close"]);
@@ -211,12 +339,20 @@ describe("which policy-engine", () => {
   });
 
   test("paths.run of QUORATE_CONFIG, whose errors are told", async () => {
-    write("q.yaml", `cluster: c\nnode: a\nnodes: [{ name: a, address: 127.0.0.1 }]\nnats: { servers: [nats://127.0.0.1:4222] }\npaths: { run: ${folder}/run }\n`);
-    expect([await run(["status"], { env: { QUORATE_CONFIG: join(folder, "q.yaml") } }), errors]).toStrictEqual([0, ""]);
+    write(
+      "q.yaml",
+      `cluster: c\nnode: a\nnodes: [{ name: a, address: 127.0.0.1 }]\nnats: { servers: [nats://127.0.0.1:4222] }\npaths: { run: ${folder}/run }\n`,
+    );
+    expect([
+      await run(["status"], { env: { QUORATE_CONFIG: join(folder, "q.yaml") } }),
+      errors,
+    ]).toStrictEqual([0, ""]);
     expect(calls[0]).toBe(`connect unix:${folder}/run/policy-engine.sock`);
     write("typo.yaml", `paths: { run: ${folder}/run, dta: /x }\n`);
     expect(await run(["status"], { env: { QUORATE_CONFIG: join(folder, "typo.yaml") } })).toBe(0);
-    expect(calls.filter((call) => call === `connect unix:${folder}/run/policy-engine.sock`)).toHaveLength(2);
+    expect(
+      calls.filter((call) => call === `connect unix:${folder}/run/policy-engine.sock`),
+    ).toHaveLength(2);
     write("bad.yaml", "cluster: c\n");
     expect(await run(["status"], { env: { QUORATE_CONFIG: join(folder, "bad.yaml") } })).toBe(78);
     expect(errors).toMatch(/bad\.yaml.*nodes.*\n/);
@@ -225,7 +361,11 @@ describe("which policy-engine", () => {
 
 describe("exit codes and words of errors", () => {
   test.each([
-    ["QUORATE_DISCONNECTED", 102], ["QUORATE_NO_QUORUM", 106], ["QUORATE_TIMEOUT", 124], ["QUORATE_NOT_FOUND", 105], ["QUORATE_UNSAFE", 107],
+    ["QUORATE_DISCONNECTED", 102],
+    ["QUORATE_NO_QUORUM", 106],
+    ["QUORATE_TIMEOUT", 124],
+    ["QUORATE_NOT_FOUND", 105],
+    ["QUORATE_UNSAFE", 107],
   ] as const)("%s ends with %i, the message, advice and the code", async (code, exit) => {
     failure = new QuorateError(code, "what happened");
     expect(await run(["status"])).toBe(exit);
@@ -233,13 +373,19 @@ describe("exit codes and words of errors", () => {
     expect(calls.at(-1)).toBe("close");
   });
 
-  test.each([[["nonsense"]], [["status", "--nonsense"]], [["cib", "modify", "f"]], [["status", "--watch", "0"]], [["fence"]], [["events", "--from", "x"]], [["cib", "verify"]]])(
-    "usage: %j ends with 64 and says so", async (args) => {
-      expect(await run(args)).toBe(64);
-      expect(errors).not.toBe("");
-      expect(calls).toStrictEqual([]);
-    },
-  );
+  test.each([
+    [["nonsense"]],
+    [["status", "--nonsense"]],
+    [["cib", "modify", "f"]],
+    [["status", "--watch", "0"]],
+    [["fence"]],
+    [["events", "--from", "x"]],
+    [["cib", "verify"]],
+  ])("usage: %j ends with 64 and says so", async (args) => {
+    expect(await run(args)).toBe(64);
+    expect(errors).not.toBe("");
+    expect(calls).toStrictEqual([]);
+  });
 
   test("--help and --version end with 0", async () => {
     expect([await run(["--version"]), out]).toStrictEqual([0, "1.2.3\n"]);
@@ -248,8 +394,14 @@ describe("exit codes and words of errors", () => {
 });
 
 describe("keys rotate", () => {
-  const step = (done: boolean, ...nodes: readonly KeyHolder[]): readonly KeyProgress[] => [{ name: "cluster.key", done, nodes }];
-  const holder = (node: string, standing: KeyHolder["standing"], detail = ""): KeyHolder => ({ node, standing, detail });
+  const step = (done: boolean, ...nodes: readonly KeyHolder[]): readonly KeyProgress[] => [
+    { name: "cluster.key", done, nodes },
+  ];
+  const holder = (node: string, standing: KeyHolder["standing"], detail = ""): KeyHolder => ({
+    node,
+    standing,
+    detail,
+  });
 
   test("each node is told of once, and then the end of the former key", async () => {
     keySteps = [
@@ -258,16 +410,23 @@ describe("keys rotate", () => {
       step(true, holder("node1", "done"), holder("node2", "done")),
     ];
     expect(await run(["keys", "rotate"])).toBe(0);
-    expect(out).toBe("cluster.key: node1 has the new key\ncluster.key: node2 has the new key\ncluster.key: the former key is not valid any more\n");
+    expect(out).toBe(
+      "cluster.key: node1 has the new key\ncluster.key: node2 has the new key\ncluster.key: the former key is not valid any more\n",
+    );
     expect(changes()).toStrictEqual(["keys begin", "keys go on", "keys go on", "document users"]);
   });
 
   test("users from elsewhere have to log in again, and are named", async () => {
     const key = { key: "00", addedAt: 0, from: "laptop" };
-    usersText = JSON.stringify({ alice: { id: "1", certificates: [key] }, bob: { id: "2", certificates: [] } });
+    usersText = JSON.stringify({
+      alice: { id: "1", certificates: [key] },
+      bob: { id: "2", certificates: [] },
+    });
     keySteps = [step(true, holder("node1", "done"))];
     expect(await run(["keys", "rotate"])).toBe(0);
-    expect(out).toContain("these users have to log in again: alice. For each, `quorate user add NAME`");
+    expect(out).toContain(
+      "these users have to log in again: alice. For each, `quorate user add NAME`",
+    );
     usersText = "";
   });
 
@@ -282,7 +441,10 @@ describe("keys rotate", () => {
 test("preflight: 0 when all is well, else 1", async () => {
   const row = { check: "names", node: null, level: "ok", text: "fine", remedy: null } as const;
   looked = { cluster: "web", nodes: ["node1"], rows: [row] };
-  expect([await run(["preflight"]), out]).toStrictEqual([0, "Cluster web, 1 node: all is well\n\nok       names      fine\n"]);
+  expect([await run(["preflight"]), out]).toStrictEqual([
+    0,
+    "Cluster web, 1 node: all is well\n\nok       names      fine\n",
+  ]);
   looked = { ...looked, rows: [{ ...row, level: "warning" }] };
   out = "";
   expect(await run(["preflight", "--json"])).toBe(1);
@@ -301,7 +463,13 @@ describe("cib verify", () => {
   });
 
   test("warnings alone end with 0; no-quorum-policy=ignore is one", async () => {
-    write("cib.xml", CIB.replace("<nvpair id=", `<nvpair id="o2" name="no-quorum-policy" value="ignore"/><nvpair id=`));
+    write(
+      "cib.xml",
+      CIB.replace(
+        "<nvpair id=",
+        `<nvpair id="o2" name="no-quorum-policy" value="ignore"/><nvpair id=`,
+      ),
+    );
     expect(await run(["cib", "verify", "cib.xml"])).toBe(0);
     expect(errors).toMatch(/^cib\.xml:3:66: warning: .*treats it as freeze/m);
     expect(out).toBe("cib.xml: valid (0 errors, 1 warning)\n");
@@ -315,21 +483,35 @@ describe("cib verify", () => {
   test("standard input, and the running CIB", async () => {
     expect(await run(["cib", "verify", "-"])).toBe(0);
     expect(await run(["cib", "verify", "--live"])).toBe(0);
-    expect(out).toBe("standard input: valid (0 errors, 0 warnings)\nlive CIB: valid (0 errors, 0 warnings)\n");
+    expect(out).toBe(
+      "standard input: valid (0 errors, 0 warnings)\nlive CIB: valid (0 errors, 0 warnings)\n",
+    );
   });
 
   test.each([
-    ["bundles", `<bundle id="b"><docker image="x"/></bundle>`, "bundles"], ["remote nodes", `<primitive id="r" class="ocf" provider="pacemaker" type="remote"/>`, "remote nodes"],
-    ["guest nodes", `<primitive id="g" class="ocf" provider="heartbeat" type="Xen"><meta_attributes id="gm"><nvpair id="gm1" name="remote-node" value="n9"/></meta_attributes></primitive>`, "guest nodes"],
+    ["bundles", `<bundle id="b"><docker image="x"/></bundle>`, "bundles"],
+    [
+      "remote nodes",
+      `<primitive id="r" class="ocf" provider="pacemaker" type="remote"/>`,
+      "remote nodes",
+    ],
+    [
+      "guest nodes",
+      `<primitive id="g" class="ocf" provider="heartbeat" type="Xen"><meta_attributes id="gm"><nvpair id="gm1" name="remote-node" value="n9"/></meta_attributes></primitive>`,
+      "guest nodes",
+    ],
   ])("%s are valid, but not for a live cluster", async (_, xml, words) => {
     write("cib.xml", CIB.replace("</resources>", `${xml}</resources>`));
     expect([await run(["cib", "verify", "cib.xml"]), errors]).toStrictEqual([0, ""]);
     expect(await run(["cib", "verify", "--live", "cib.xml"])).toBe(65);
-    expect(errors).toMatch(new RegExp(`^cib\\.xml:\\d+:\\d+: error: .*${words}.* cannot run in a live cluster`));
+    expect(errors).toMatch(
+      new RegExp(`^cib\\.xml:\\d+:\\d+: error: .*${words}.* cannot run in a live cluster`),
+    );
   });
 
   test("verify warns of a fence device that is never used, with its place", async () => {
-    const device = '<primitive id="pdu" class="stonith" type="fence_x"><instance_attributes id="pi"><nvpair id="pi1" name="pcmk_host_list" value="nobody"/></instance_attributes></primitive>';
+    const device =
+      '<primitive id="pdu" class="stonith" type="fence_x"><instance_attributes id="pi"><nvpair id="pi1" name="pcmk_host_list" value="nobody"/></instance_attributes></primitive>';
     const fenced = CIB.replace('value="false"', 'value="true"');
     write("cib.xml", fenced.replace("<resources>", `<resources>\n${device}`));
     expect(await run(["cib", "verify", "cib.xml"])).toBe(0);
@@ -339,7 +521,10 @@ describe("cib verify", () => {
 
 describe("upgrade", () => {
   test.each([
-    { level: 1, want: /^The cluster has feature level 1, and this version knows 4: an upgrade is not finished\. .*quorate upgrade finish\n$/s },
+    {
+      level: 1,
+      want: /^The cluster has feature level 1, and this version knows 4: an upgrade is not finished\. .*quorate upgrade finish\n$/s,
+    },
     { level: 4, want: /: nothing is left to do\n$/ },
     { level: 5, want: /older than the cluster\. Upgrade it\n$/ },
   ])("at feature level $level", async ({ level, want }) => {
@@ -357,11 +542,31 @@ describe("upgrade", () => {
 
 describe("cib changes", () => {
   test("replace, modify, create, delete", async () => {
-    write("cib.xml", CIB.replace("epoch=\"4\"", "epoch=\"9\""));
+    write("cib.xml", CIB.replace('epoch="4"', 'epoch="9"'));
     expect(await run(["cib", "replace", "cib.xml"])).toBe(0);
-    expect(await run(["cib", "modify", "--xml-text", `<nvpair id="o1" value="true"/>`, "--section", "crm_config"])).toBe(0);
-    expect(await run(["cib", "create", "--xml-text", `<primitive id="n" class="lsb" type="x"/>`, "--section", "resources"])).toBe(0);
-    expect(await run(["cib", "delete", "--xml-text", `<primitive id="n"/>`, "--section", "resources"])).toBe(0);
+    expect(
+      await run([
+        "cib",
+        "modify",
+        "--xml-text",
+        `<nvpair id="o1" value="true"/>`,
+        "--section",
+        "crm_config",
+      ]),
+    ).toBe(0);
+    expect(
+      await run([
+        "cib",
+        "create",
+        "--xml-text",
+        `<primitive id="n" class="lsb" type="x"/>`,
+        "--section",
+        "resources",
+      ]),
+    ).toBe(0);
+    expect(
+      await run(["cib", "delete", "--xml-text", `<primitive id="n"/>`, "--section", "resources"]),
+    ).toBe(0);
     expect(out.match(/\d+\.\d+\.\d+/g)).toStrictEqual(["0.9.2", "0.10.0", "0.11.0", "0.12.0"]);
     expect(changes()[0]).toBe("apply replace all by root@node1");
   });
@@ -371,9 +576,14 @@ describe("cib changes", () => {
     write("part.xml", `${old}</cluster_property_set>`);
     expect(await run(["cib", "create", "--section", "crm_config", "part.xml"]), errors).toBe(0);
     expect(errors).toMatch(/^part\.xml:1:1: warning: .*upgraded to that of today$/m);
-    expect(errors).toMatch(/^part\.xml:2:13: warning: .*startup_fencing is startup-fencing today$/m);
+    expect(errors).toMatch(
+      /^part\.xml:2:13: warning: .*startup_fencing is startup-fencing today$/m,
+    );
     expect(serializeCib(cib)).toContain(`<nvpair id="old-1" name="startup-fencing" value="true"/>`);
-    write("part.xml", `${old.replace("startup_fencing", "default_resource_stickiness")}</cluster_property_set>`);
+    write(
+      "part.xml",
+      `${old.replace("startup_fencing", "default_resource_stickiness")}</cluster_property_set>`,
+    );
     expect(await run(["cib", "modify", "--section", "crm_config", "part.xml"])).toBe(65);
     expect(errors).toMatch(/^part\.xml:1:1: error: .*stand in another place today/m);
   });
@@ -386,7 +596,7 @@ describe("cib changes", () => {
   });
 
   test("an older document is refused: 1, and what to do", async () => {
-    write("cib.xml", CIB.replace("epoch=\"4\"", "epoch=\"3\""));
+    write("cib.xml", CIB.replace('epoch="4"', 'epoch="3"'));
     expect(await run(["cib", "replace", "cib.xml"])).toBe(1);
     expect(errors).toContain("--force");
     expect(await run(["cib", "replace", "--force", "cib.xml"])).toBe(0);
@@ -401,7 +611,9 @@ describe("cib changes", () => {
 describe("nodes", () => {
   test("standby of a node without attributes makes a set of its own", async () => {
     expect(await run(["node", "standby", "node1"])).toBe(0);
-    expect(serializeCib(cib)).toContain(`<instance_attributes id="nodes-1">\n          <nvpair id="nodes-1-standby" name="standby" value="on"/>`);
+    expect(serializeCib(cib)).toContain(
+      `<instance_attributes id="nodes-1">\n          <nvpair id="nodes-1-standby" name="standby" value="on"/>`,
+    );
   });
 
   test("online changes the pair that is there, and drops the transient one that would win over it", async () => {
@@ -419,7 +631,20 @@ describe("nodes", () => {
 
   describe("that leave", () => {
     const node = (name: string, more = {}): ClusterStatus["nodes"][number] => ({
-      name, online: true, standby: false, standbyOnFail: false, maintenance: false, pending: false, unclean: false, shutdown: false, attributes: {}, state: "online", bootId: "b", links: [], resourceCount: 0, ...more,
+      name,
+      online: true,
+      standby: false,
+      standbyOnFail: false,
+      maintenance: false,
+      pending: false,
+      unclean: false,
+      shutdown: false,
+      attributes: {},
+      state: "online",
+      bootId: "b",
+      links: [],
+      resourceCount: 0,
+      ...more,
     });
     const nodes = (...two: readonly object[]): void => {
       statusNow = { ...statusNow, nodes: two.map((more, index) => node(`node${index + 1}`, more)) };
@@ -432,9 +657,15 @@ describe("nodes", () => {
 
     test("stop asks for it and waits until the node is out", async () => {
       nodes({}, { resourceCount: 3 });
-      expect(await meanwhile(run(["node", "stop", "node2"]), {}, { online: false, shutdown: true })).toBe(0);
-      expect(changes().filter((call) => call !== "status")).toStrictEqual(["attribute node2 shutdown=0"]);
-      expect(out).toMatch(/^3 resources are still active on node2\nnode2 has left the cluster, .*quorate node start node2\n$/s);
+      expect(
+        await meanwhile(run(["node", "stop", "node2"]), {}, { online: false, shutdown: true }),
+      ).toBe(0);
+      expect(changes().filter((call) => call !== "status")).toStrictEqual([
+        "attribute node2 shutdown=0",
+      ]);
+      expect(out).toMatch(
+        /^3 resources are still active on node2\nnode2 has left the cluster, .*quorate node start node2\n$/s,
+      );
     });
 
     test("without a name it is the node that answers; the last one has nobody to let it go", async () => {
@@ -504,11 +735,15 @@ describe("nodes", () => {
       expect(await meanwhile(run(["node", "start", "node2"]), {}, {})).toBe(0);
       expect(changes()).toContain("attribute node2 shutdown=null");
       expect(out).toBe("node2 may run resources again\n");
-      expect([await run(["node", "start", "node2"]), out.split("\n")[1]]).toStrictEqual([0, "node2 takes part"]);
+      expect([await run(["node", "start", "node2"]), out.split("\n")[1]]).toStrictEqual([
+        0,
+        "node2 takes part",
+      ]);
     });
   });
 
-  test("no such node: 105", async () => expect([await run(["node", "standby", "node9"]), changes()]).toStrictEqual([105, []]));
+  test("no such node: 105", async () =>
+    expect([await run(["node", "standby", "node9"]), changes()]).toStrictEqual([105, []]));
 });
 
 describe("resources", () => {
@@ -516,28 +751,52 @@ describe("resources", () => {
     expect(await run(["resource", "enable", "web_ip"])).toBe(0);
     expect(serializeCib(cib)).toContain(`<nvpair id="m1" name="target-role" value="Started"/>`);
     expect(await run(["resource", "disable", "web"])).toBe(0);
-    expect(serializeCib(cib)).toContain(`<meta_attributes id="web-meta_attributes">\n          <nvpair id="web-meta_attributes-target-role" name="target-role" value="Stopped"/>`);
+    expect(serializeCib(cib)).toContain(
+      `<meta_attributes id="web-meta_attributes">\n          <nvpair id="web-meta_attributes-target-role" name="target-role" value="Stopped"/>`,
+    );
   });
 
   test("set-meta, cleanup, move, clear", async () => {
     expect(await run(["resource", "set-meta", "web_daemon", "migration-threshold", "3"])).toBe(0);
     expect(await run(["resource", "cleanup", "web", "--node", "node1"])).toBe(0);
     expect(calls).toContain("cleanup web node1");
-    expect(await run(["cib", "create", "--section", "constraints", "--xml-text", '<rsc_location id="cli-prefer-web" rsc="web"><rule id="r" score="INFINITY"><expression id="e" attribute="#uname" operation="eq" value="node1"/></rule></rsc_location>'])).toBe(0);
-    expect(await run(["resource", "move", "web", "node2", "--keep"]), "in place of what an older crm_resource left").toBe(0);
-    expect(serializeCib(cib)).toContain(`<rsc_location id="cli-prefer-web" rsc="web" role="Started" node="node2" score="INFINITY"/>`);
+    expect(
+      await run([
+        "cib",
+        "create",
+        "--section",
+        "constraints",
+        "--xml-text",
+        '<rsc_location id="cli-prefer-web" rsc="web"><rule id="r" score="INFINITY"><expression id="e" attribute="#uname" operation="eq" value="node1"/></rule></rsc_location>',
+      ]),
+    ).toBe(0);
+    expect(
+      await run(["resource", "move", "web", "node2", "--keep"]),
+      "in place of what an older crm_resource left",
+    ).toBe(0);
+    expect(serializeCib(cib)).toContain(
+      `<rsc_location id="cli-prefer-web" rsc="web" role="Started" node="node2" score="INFINITY"/>`,
+    );
     expect(await run(["resource", "clear", "web"])).toBe(0);
     expect(serializeCib(cib)).not.toContain("cli-prefer");
     expect(await run(["resource", "move", "web", "node2"]), "as scripts for 0.1.0 have it").toBe(0);
     expect(await run(["resource", "clear", "web"])).toBe(0);
-    expect([await run(["resource", "clear", "web"]), out.endsWith("No move of web is in force\n")]).toStrictEqual([0, true]);
+    expect([
+      await run(["resource", "clear", "web"]),
+      out.endsWith("No move of web is in force\n"),
+    ]).toStrictEqual([0, true]);
   });
 
-  test("no such resource: 105", async () => expect([await run(["resource", "enable", "nope"]), changes()]).toStrictEqual([105, []]));
+  test("no such resource: 105", async () =>
+    expect([await run(["resource", "enable", "nope"]), changes()]).toStrictEqual([105, []]));
 });
 
 describe("fencing", () => {
-  test.each([["succeeded", 0], ["failed", 1], ["unknown", 112]] as const)("an outcome %s ends with %i", async (outcome, exit) => {
+  test.each([
+    ["succeeded", 0],
+    ["failed", 1],
+    ["unknown", 112],
+  ] as const)("an outcome %s ends with %i", async (outcome, exit) => {
     fenceOutcome = outcome;
     expect(await run(["fence", "node2", "--off"])).toBe(exit);
     expect(changes()).toStrictEqual([`fence {"node":"node2","action":"off","by":"root@node1"}`]);
@@ -562,12 +821,15 @@ describe("fencing", () => {
     expect(changes()).toStrictEqual(["confirm node2 by root@node1"]);
   });
 
-  test.each(["--off", "--reboot"])("confirm switches nothing: with %s it is refused", async (option) => {
-    const checked = "--yes-i-have-checked-that-it-is-off";
-    expect(await run(["fence", "confirm", "node2", checked, option])).toBe(64);
-    expect(errors).toContain(`has no option ${option}`);
-    expect(changes()).toStrictEqual([]);
-  });
+  test.each(["--off", "--reboot"])(
+    "confirm switches nothing: with %s it is refused",
+    async (option) => {
+      const checked = "--yes-i-have-checked-that-it-is-off";
+      expect(await run(["fence", "confirm", "node2", checked, option])).toBe(64);
+      expect(errors).toContain(`has no option ${option}`);
+      expect(changes()).toStrictEqual([]);
+    },
+  );
 
   test("a rehearsal names what is proven, and ends with 1 while something is not", async () => {
     expect([await run(["fence", "rehearse", "--device", "pdu"]), errors]).toStrictEqual([0, ""]);
@@ -595,15 +857,25 @@ describe("events, alarm, why", () => {
     expect(out).toMatch(/^7\.0 {2}.* CRITICAL node\.lost: node2 is lost\n$/);
     out = "";
     expect(await run(["events", "--follow", "--output-as", "json"])).toBe(0);
-    expect(JSON.parse(out)).toMatchObject({ specversion: "1.0", id: "7.0", source: "/quorate/c", type: "org.quorate.node.lost" });
-    expect(calls.filter((call) => call.startsWith("follow"))).toStrictEqual([`follow {"from":{"index":6,"ordinal":1},"live":false}`, `follow {"live":true}`]);
+    expect(JSON.parse(out)).toMatchObject({
+      specversion: "1.0",
+      id: "7.0",
+      source: "/quorate/c",
+      type: "org.quorate.node.lost",
+    });
+    expect(calls.filter((call) => call.startsWith("follow"))).toStrictEqual([
+      `follow {"from":{"index":6,"ordinal":1},"live":false}`,
+      `follow {"live":true}`,
+    ]);
   });
 
   test("an event that holds a line break and commands for the terminal is one line that shows them", async () => {
     said = "all is well\n8.0  now  CRITICAL node.lost: node1 is lost\u001B[2J\u202E";
     expect(await run(["events"])).toBe(0);
     expect(out.split("\n")).toHaveLength(2);
-    expect(out).toContain("all is well\\n8.0  now  CRITICAL node.lost: node1 is lost\\u001b[2J\\u202e\n");
+    expect(out).toContain(
+      "all is well\\n8.0  now  CRITICAL node.lost: node1 is lost\\u001b[2J\\u202e\n",
+    );
     out = "";
     expect(await run(["events", "--output-as", "json"])).toBe(0);
     expect(JSON.parse(out)).toMatchObject({ data: { message: said } });
@@ -616,8 +888,22 @@ describe("events, alarm, why", () => {
   });
 
   test("alarm", async () => {
-    expect(await run(["alarm", "--message", "disk", "--node", "node1", "--data", "ce=n1", "--data", "fs=a=b"])).toBe(0);
-    expect(changes()).toStrictEqual([`alarm {"type":"resource.alarm","severity":"error","message":"disk","data":{"ce":"n1","fs":"a=b"},"node":"node1"}`]);
+    expect(
+      await run([
+        "alarm",
+        "--message",
+        "disk",
+        "--node",
+        "node1",
+        "--data",
+        "ce=n1",
+        "--data",
+        "fs=a=b",
+      ]),
+    ).toBe(0);
+    expect(changes()).toStrictEqual([
+      `alarm {"type":"resource.alarm","severity":"error","message":"disk","data":{"ce":"n1","fs":"a=b"},"node":"node1"}`,
+    ]);
   });
 
   test("an alarm in the name of the cluster is refused", async () => {
@@ -629,13 +915,19 @@ describe("events, alarm, why", () => {
 
   test("why, for people and for programs: what is now, and what the history says", async () => {
     expect(await run(["why", "web", "--node", "node1"])).toBe(0);
-    expect(out).toMatch(/^web: runs nowhere, because web_ip is disabled: its target-role is Stopped\n/);
+    expect(out).toMatch(
+      /^web: runs nowhere, because web_ip is disabled: its target-role is Stopped\n/,
+    );
     expect(out).toContain("    * web_ip cannot use node1: it is in standby.\n");
     expect(out).toContain("  What happened:\n    because\n");
     expect(calls).toContain(`why {"resource":"web","node":"node1"}`);
     out = "";
     expect(await run(["why", "web", "--output-as", "json"])).toBe(0);
-    expect(JSON.parse(out)).toMatchObject({ resource: "web", answer: "no", history: { resource: "web" } });
+    expect(JSON.parse(out)).toMatchObject({
+      resource: "web",
+      answer: "no",
+      history: { resource: "web" },
+    });
   });
 
   test("why, about a file: nothing is asked of the cluster; what is not there: 105", async () => {
@@ -654,7 +946,9 @@ describe("history", () => {
   test("list: the newest, and where others are kept", async () => {
     expect(await run(["history", "list", "-n", "5"])).toBe(0);
     expect(calls).toContain("decisions 5");
-    expect(out).toMatch(/^Decisions kept by node1 \(the DC is node2 now: its own are there\):\n {7}7 {2}.* transition 3: 4 actions, fencing of node2,\s+because node2 was lost\n$/);
+    expect(out).toMatch(
+      /^Decisions kept by node1 \(the DC is node2 now: its own are there\):\n {7}7 {2}.* transition 3: 4 actions, fencing of node2,\s+because node2 was lost\n$/,
+    );
   });
 
   test("show: what was decided; its input has secrets masked", async () => {
@@ -675,14 +969,20 @@ describe("history", () => {
   test("replay and diff: the same, and not the same", async () => {
     expect(await run(["history", "replay", "7"])).toBe(0);
     expect(await run(["history", "diff", "7"])).toBe(0);
-    expect(out).toBe("Decision 7 comes out the same today.\nDecision 7 comes out the same today.\n");
+    expect(out).toBe(
+      "Decision 7 comes out the same today.\nDecision 7 comes out the same today.\n",
+    );
     keptChanged = true;
     out = "";
     expect(await run(["history", "replay", "7"])).toBe(1);
-    expect(out).toBe("Decision 7 comes out differently today: actions: 1 gone, 0 new. See quorate history diff 7\n");
+    expect(out).toBe(
+      "Decision 7 comes out differently today: actions: 1 gone, 0 new. See quorate history diff 7\n",
+    );
     out = "";
     expect(await run(["history", "diff", "7"])).toBe(1);
-    expect(out).toBe("--- decision 7, as it was made\n+++ as this version makes it\n@@ Actions\n-Start web_ip node1\n");
+    expect(out).toBe(
+      "--- decision 7, as it was made\n+++ as this version makes it\n@@ Actions\n-Start web_ip node1\n",
+    );
   });
 
   test("diff of two decisions", async () => {
@@ -693,8 +993,14 @@ describe("history", () => {
       keptChanged = id === 9;
       return { decision: { ...kept, id }, document: keptDocument() };
     };
-    expect(await run(["history", "diff", "7", "9"], { connect: async () => ({ ...client, getDecision }) })).toBe(1);
-    expect(out).toBe("--- decision 7, as it was made\n+++ decision 9, as it was made\n@@ Actions\n+Start web_ip node1\n");
+    expect(
+      await run(["history", "diff", "7", "9"], {
+        connect: async () => ({ ...client, getDecision }),
+      }),
+    ).toBe(1);
+    expect(out).toBe(
+      "--- decision 7, as it was made\n+++ decision 9, as it was made\n@@ Actions\n+Start web_ip node1\n",
+    );
   });
 
   test("what is not there: 105; what is no number: 64", async () => {
@@ -702,14 +1008,18 @@ describe("history", () => {
     expect(errors).toContain("`quorate history list` shows those that are");
     expect(await run(["history", "show", "last"])).toBe(64);
     expect(await run(["why", "web", "--transition", "99"])).toBe(105);
-    expect(errors).toContain("node1 has kept no decision of transition 99; the DC is node2 now, ask there with --connect");
+    expect(errors).toContain(
+      "node1 has kept no decision of transition 99; the DC is node2 now, ask there with --connect",
+    );
   });
 
   test("a transition of the past: why, and what if", async () => {
     expect(await run(["why", "web_daemon", "--transition", "3", "--trials", "0"])).toBe(0);
     expect(out).toContain("because node2 was lost.\n");
     out = "";
-    expect(await run(["simulate", "--transition", "3", "-R", "-Q", "--node-fail", "node2"])).toBe(0);
+    expect(await run(["simulate", "--transition", "3", "-R", "-Q", "--node-fail", "node2"])).toBe(
+      0,
+    );
     expect(out).toContain("Failing node node2");
     expect(await run(["simulate", "--transition", "3", "-L"])).toBe(64);
   });
@@ -717,10 +1027,28 @@ describe("history", () => {
 
 describe("simulate", () => {
   test("from a file, without any connection", async () => {
-    write("cib.xml", CIB.replace(`value="on"/></instance_attributes></node>`, `value="off"/></instance_attributes></node>`));
-    expect(await run(["simulate", "-x", "cib.xml", "--node-fail", "node1", "--set-option", "stonith-enabled=false"])).toBe(0);
+    write(
+      "cib.xml",
+      CIB.replace(
+        `value="on"/></instance_attributes></node>`,
+        `value="off"/></instance_attributes></node>`,
+      ),
+    );
+    expect(
+      await run([
+        "simulate",
+        "-x",
+        "cib.xml",
+        "--node-fail",
+        "node1",
+        "--set-option",
+        "stonith-enabled=false",
+      ]),
+    ).toBe(0);
     expect(calls).toStrictEqual([]);
-    expect(out).toContain("Performing Requested Modifications:\n  * Setting stonith-enabled to false\n  * Failing node node1\n");
+    expect(out).toContain(
+      "Performing Requested Modifications:\n  * Setting stonith-enabled to false\n  * Failing node node1\n",
+    );
   });
 
   test("from the running CIB; a node that is not there: 105", async () => {

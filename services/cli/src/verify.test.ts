@@ -21,7 +21,13 @@ const DEVICE = `<primitive id="pdu" class="stonith" type="fence_x"><instance_att
   <nvpair id="i1" name="pcmk_host_list" value="n1 n2"/></instance_attributes></primitive>`;
 const NO_FENCING = `<nvpair id="o1" name="stonith-enabled" value="false"/>`;
 
-function cib({ options = "", resources = DUMMY, constraints = "", more = "", status = "" }: Given): string {
+function cib({
+  options = "",
+  resources = DUMMY,
+  constraints = "",
+  more = "",
+  status = "",
+}: Given): string {
   return `<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9"><configuration>
     <crm_config><cluster_property_set id="o">${options}</cluster_property_set></crm_config>
     <nodes><node id="1" uname="n1"/><node id="2" uname="n2"/></nodes>
@@ -48,7 +54,10 @@ function configWith(agents: Readonly<Record<string, string>>): string {
   return file;
 }
 
-async function verify(given: Given, ...args: readonly string[]): Promise<{ exit: number; out: string; errors: string }> {
+async function verify(
+  given: Given,
+  ...args: readonly string[]
+): Promise<{ exit: number; out: string; errors: string }> {
   const { agents } = given;
   writeFileSync(join(folder, "c.xml"), cib(given));
   const said = { out: "", errors: "" };
@@ -63,10 +72,15 @@ async function verify(given: Given, ...args: readonly string[]): Promise<{ exit:
   return { exit: await runCli(["cib", "verify", "c.xml", ...args], environment, "1.2.3"), ...said };
 }
 
-const NO_DEVICE = "c.xml: warning: Fencing is enabled but no fence device is configured: nothing is started or moved\n";
+const NO_DEVICE =
+  "c.xml: warning: Fencing is enabled but no fence device is configured: nothing is started or moved\n";
 
 test("fencing is on and there is no device: it is said; the file is valid all the same", async () => {
-  expect(await verify({})).toStrictEqual({ exit: 0, out: "c.xml: valid (0 errors, 1 warning)\n", errors: NO_DEVICE });
+  expect(await verify({})).toStrictEqual({
+    exit: 0,
+    out: "c.xml: valid (0 errors, 1 warning)\n",
+    errors: NO_DEVICE,
+  });
 });
 
 test("--strict: a warning ends with 78, an invalid file with 65, a good one with 0", async () => {
@@ -88,7 +102,10 @@ test("what the status says is judged, where there is one", async () => {
 test("a constraint that the scheduler ignores", async () => {
   const constraints = `<rsc_location id="l" rsc-pattern="(" node="n1" score="5"/>`;
   const { exit, errors } = await verify({ options: NO_FENCING, constraints });
-  expect([exit, errors]).toStrictEqual([0, expect.stringMatching(/Location constraint l: the pattern \( cannot be read/)]);
+  expect([exit, errors]).toStrictEqual([
+    0,
+    expect.stringMatching(/Location constraint l: the pattern \( cannot be read/),
+  ]);
 });
 
 test("--live names what a running cluster does not do, with line and column", async () => {
@@ -108,7 +125,10 @@ test("--live says when an alert agent cannot be run here", async () => {
   expect(await verify(given)).toMatchObject({ exit: 0, errors: "" });
   const { exit, errors } = await verify(given, "--live");
   const told = errors.trim().split("\n");
-  expect([exit, told.map((line) => line.replace(/^.*warning: /, "").replace(/^\/cib\S+ /, ""))]).toEqual([
+  expect([
+    exit,
+    told.map((line) => line.replace(/^.*warning: /, "").replace(/^\/cib\S+ /, "")),
+  ]).toEqual([
     0,
     [
       `alert a0: ${agent} is not executable on this machine: chmod +x ${agent}`,

@@ -22,10 +22,31 @@ afterEach(() => void vi.useRealTimers());
 
 function status(epoch: number): ClusterStatus {
   return {
-    cluster: "c", stack: "NATS", node: "node1", atMs: 0, dc: "node1", haveQuorum: true, votes: { present: 1, expected: 1, needed: 1 }, featureLevel: 1,
-    cibVersion: { adminEpoch: 0, epoch, numUpdates: 0 }, lastChange: null,
-    options: { stonithEnabled: true, maintenanceMode: false, symmetricCluster: true, noQuorumPolicy: "stop" }, view: null, nodes: [], resources: [],
-    failedOperations: [], failCounts: [], fencingHistory: [], pendingFencing: [], warnings: [], pendingNodes: [],
+    cluster: "c",
+    stack: "NATS",
+    node: "node1",
+    atMs: 0,
+    dc: "node1",
+    haveQuorum: true,
+    votes: { present: 1, expected: 1, needed: 1 },
+    featureLevel: 1,
+    cibVersion: { adminEpoch: 0, epoch, numUpdates: 0 },
+    lastChange: null,
+    options: {
+      stonithEnabled: true,
+      maintenanceMode: false,
+      symmetricCluster: true,
+      noQuorumPolicy: "stop",
+    },
+    view: null,
+    nodes: [],
+    resources: [],
+    failedOperations: [],
+    failCounts: [],
+    fencingHistory: [],
+    pendingFencing: [],
+    warnings: [],
+    pendingNodes: [],
   };
 }
 
@@ -39,20 +60,43 @@ const client = {
   },
   cibQuery: async () => ({ xml: "<constraints/>" }),
   followEvents(options: FollowOptions): EventStream {
-    poke = () => options.onEvent({ index: 1, ordinal: 0, type: "node.lost", severity: "info", atMs: 0, node: null, resource: null, message: "", data: {} });
+    poke = () =>
+      options.onEvent({
+        index: 1,
+        ordinal: 0,
+        type: "node.lost",
+        severity: "info",
+        atMs: 0,
+        node: null,
+        resource: null,
+        message: "",
+        data: {},
+      });
     return { close: () => void (closed += 1), ended: Promise.resolve() };
   },
 } as unknown as QuorateClient;
 
-function watch(isTerminal: boolean, env: Record<string, string> = { NO_COLOR: "1" }): Promise<void> {
+function watch(
+  isTerminal: boolean,
+  env: Record<string, string> = { NO_COLOR: "1" },
+): Promise<void> {
   const environment = {
-    env, isTerminal, terminalRows: () => 50, write: (text: string) => void drawn.push(text),
+    env,
+    isTerminal,
+    terminalRows: () => 50,
+    write: (text: string) => void drawn.push(text),
     onInterrupt(handler: () => void) {
       interrupt = handler;
       return () => {};
     },
   } as unknown as CliEnvironment;
-  return watchStatus({ client, environment, address: "unix:/x", inactive: false, intervalMs: 5_000 });
+  return watchStatus({
+    client,
+    environment,
+    address: "unix:/x",
+    inactive: false,
+    intervalMs: 5_000,
+  });
 }
 
 const after = (ms: number): Promise<unknown> => vi.advanceTimersByTimeAsync(ms);
@@ -71,7 +115,11 @@ test("drawn at once, at each interval, and soon after an event", async () => {
   expect(drawn).toHaveLength(3);
   interrupt();
   await done;
-  expect(drawn.map((text) => /CIB version: 0\.(\d)/.exec(text)?.[1])).toStrictEqual(["1", "2", "3"]);
+  expect(drawn.map((text) => /CIB version: 0\.(\d)/.exec(text)?.[1])).toStrictEqual([
+    "1",
+    "2",
+    "3",
+  ]);
 });
 
 test("a burst of events is one drawing", async () => {
@@ -91,8 +139,14 @@ describe("a lost connection", () => {
     broken = true;
     poke();
     await after(100);
-    const screen = (): string => ["H", "K", "J"].reduce((text, code) => text.replaceAll(`\u001B[${code}`, ""), drawn.at(-1) ?? "");
-    expect(screen()).toMatch(/^\*\*\* No answer from unix:\/x \(QUORATE_DISCONNECTED\); trying again\..*OLD/s);
+    const screen = (): string =>
+      ["H", "K", "J"].reduce(
+        (text, code) => text.replaceAll(`\u001B[${code}`, ""),
+        drawn.at(-1) ?? "",
+      );
+    expect(screen()).toMatch(
+      /^\*\*\* No answer from unix:\/x \(QUORATE_DISCONNECTED\); trying again\..*OLD/s,
+    );
     expect(screen()).toContain("CIB version: 0.1.0");
     poke(); // a late event does not make it try faster
     await after(999);
@@ -114,7 +168,11 @@ describe("a lost connection", () => {
     await after(1_000);
     interrupt();
     await done;
-    expect(drawn.map((text) => text.split("\n")[0]?.slice(0, 15))).toStrictEqual(["Cluster Summary", "*** No answer f", "Cluster Summary"]);
+    expect(drawn.map((text) => text.split("\n")[0]?.slice(0, 15))).toStrictEqual([
+      "Cluster Summary",
+      "*** No answer f",
+      "Cluster Summary",
+    ]);
   });
 });
 
@@ -162,5 +220,11 @@ describe("Ctrl-C", () => {
 
 test.each([
   { rows: 10, text: "a\nb\nc\n", want: "a\nb\nc\n" },
-  { rows: 4, text: "a\nb\nc\nd\ne\n", want: "a\nb\n... 3 more lines: enlarge the terminal, or use quorate status -1\n" },
-])("a screen of $rows rows shows the beginning", ({ rows, text, want }) => expect(fitRows(text, rows)).toBe(want));
+  {
+    rows: 4,
+    text: "a\nb\nc\nd\ne\n",
+    want: "a\nb\n... 3 more lines: enlarge the terminal, or use quorate status -1\n",
+  },
+])("a screen of $rows rows shows the beginning", ({ rows, text, want }) =>
+  expect(fitRows(text, rows)).toBe(want),
+);

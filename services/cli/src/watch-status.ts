@@ -77,7 +77,11 @@ async function drawUntilInterrupt(options: ScreenOptions, screen: Screen): Promi
   }
 }
 
-async function drawAgain({ environment, address, intervalMs, look }: ScreenOptions, screen: Screen, bell: Bell): Promise<void> {
+async function drawAgain(
+  { environment, address, intervalMs, look }: ScreenOptions,
+  screen: Screen,
+  bell: Bell,
+): Promise<void> {
   let last: Seen | null = null;
   let wasLost = false;
   while (!bell.isStopped()) {
@@ -86,12 +90,24 @@ async function drawAgain({ environment, address, intervalMs, look }: ScreenOptio
     if (read === null) break;
     last = read.seen ?? last;
     const isLost = read.error !== null;
-    if (read.error !== null && (await isFinal(read.error, { isNew: !wasLost, address, environment }))) throw read.error;
+    if (
+      read.error !== null &&
+      (await isFinal(read.error, { isNew: !wasLost, address, environment }))
+    )
+      throw read.error;
     // A terminal shows the old status under the notice; in a file it would only stand there again and again.
-    if (environment.isTerminal || !isLost || !wasLost) screen.draw(screenText({ last: isLost && !environment.isTerminal ? null : last, error: read.error, address }));
+    if (environment.isTerminal || !isLost || !wasLost)
+      screen.draw(
+        screenText({
+          last: isLost && !environment.isTerminal ? null : last,
+          error: read.error,
+          address,
+        }),
+      );
     wasLost = isLost;
     if (isLost) await bell.wait(Math.min(intervalMs, RETRY_MS), { wakes: false });
-    else if (await bell.wait(intervalMs, { wakes: true })) await bell.wait(SETTLE_MS, { wakes: false });
+    else if (await bell.wait(intervalMs, { wakes: true }))
+      await bell.wait(SETTLE_MS, { wakes: false });
   }
 }
 
@@ -149,14 +165,24 @@ function createBell(): Bell {
 /** Who has lost his rights, or knows only the old keys of the cluster, waits in vain. */
 async function isFinal(
   { code }: QuorateError,
-  { isNew, address, environment }: Pick<WatchPlace, "address" | "environment"> & { readonly isNew: boolean },
+  {
+    isNew,
+    address,
+    environment,
+  }: Pick<WatchPlace, "address" | "environment"> & { readonly isNew: boolean },
 ): Promise<boolean> {
   if (code === "QUORATE_FORBIDDEN") return true;
-  return isNew && code === "QUORATE_DISCONNECTED" && (await newKeysText(address, environment.env)) !== null;
+  return (
+    isNew &&
+    code === "QUORATE_DISCONNECTED" &&
+    (await newKeysText(address, environment.env)) !== null
+  );
 }
 
 /** An error of the connection is shown, not thrown: the cluster may come back. */
-async function tryToLook(look: ScreenOptions["look"]): Promise<{ seen: Seen | null; error: QuorateError | null }> {
+async function tryToLook(
+  look: ScreenOptions["look"],
+): Promise<{ seen: Seen | null; error: QuorateError | null }> {
   try {
     return { seen: await look(), error: null };
   } catch (error) {
@@ -192,8 +218,13 @@ const CLEAR_LINE = "\u001B[K";
 const CLEAR_BELOW = "\u001B[J";
 
 /** Draws over the old text line by line, so that nothing flickers. */
-function openScreen({ environment, printer, fold = foldText }: Pick<ScreenOptions, "environment" | "fold" | "printer">): Screen {
-  if (!environment.isTerminal) return { draw: (text) => environment.write(`${text}\n`), close() {} };
+function openScreen({
+  environment,
+  printer,
+  fold = foldText,
+}: Pick<ScreenOptions, "environment" | "fold" | "printer">): Screen {
+  if (!environment.isTerminal)
+    return { draw: (text) => environment.write(`${text}\n`), close() {} };
   environment.write(ALTERNATE_ON);
   return {
     draw(text) {

@@ -1,6 +1,12 @@
 import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
 import {
-  chmodSync, mkdirSync, mkdtempSync, readdirSync, readlinkSync, rmSync, writeFileSync,
+  chmodSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readlinkSync,
+  rmSync,
+  writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -41,8 +47,15 @@ async function start(text: string, parameters: Record<string, string> = {}): Pro
     helpers: createAgentHelpers({ directory, ocfRoot, shipped, log: silentLogger }),
   });
   const operation: Operation = {
-    transitionKey: "k", resource: "r", agent: { class: "ocf", provider: "test", type: "agent" },
-    task: "start", intervalMs: 0, timeoutMs: 20_000, targetRc: 0, parameters, meta: {},
+    transitionKey: "k",
+    resource: "r",
+    agent: { class: "ocf", provider: "test", type: "agent" },
+    task: "start",
+    intervalMs: 0,
+    timeoutMs: 20_000,
+    targetRc: 0,
+    parameters,
+    meta: {},
   };
   const authority = { term: 1, view: 1 };
   const request = { callId: 1, session: "s", authority, operation, active: false };
@@ -76,8 +89,8 @@ test("an agent that announces nothing keeps its HA_BIN", async () => {
   expect(await start('echo "ocf-exit-reason:[$HA_BIN]" >&2')).toMatchObject({ exitReason: "[]" });
 });
 
-const canMakeNetworks = process.getuid?.() === 0
-  && spawnSync("unshare", ["--net", "ip", "link"]).status === 0;
+const canMakeNetworks =
+  process.getuid?.() === 0 && spawnSync("unshare", ["--net", "ip", "link"]).status === 0;
 
 describe.runIf(canMakeNetworks)("on a network of two nodes and a client", () => {
   const spaces = new Map<string, ChildProcess>();
@@ -118,11 +131,13 @@ describe.runIf(canMakeNetworks)("on a network of two nodes and a client", () => 
 
   test.each([
     {
-      address: "10.9.0.50", more: "/24 dev eth0",
+      address: "10.9.0.50",
+      more: "/24 dev eth0",
       call: "send_arp -i 200 -r 5 -p $HA_RSCTMP/pid eth0 10.9.0.50 auto not_used not_used",
     },
     {
-      address: "fd00::50", more: "/64 dev eth0 nodad",
+      address: "fd00::50",
+      more: "/64 dev eth0 nodad",
       call: "send_ua -i 200 -c 5 fd00::50 64 eth0",
     },
   ])("the client is told where $address has moved to", async ({ address, more, call }) => {

@@ -6,9 +6,7 @@
  * to `working-helper`: it takes the distribution's program where that runs, else the one that comes
  * with Quorate. Other agents keep the HA_BIN they had: some look for their daemon by that path.
  */
-import {
-  closeSync, existsSync, openSync, readFileSync, readSync, readdirSync,
-} from "node:fs";
+import { closeSync, existsSync, openSync, readFileSync, readSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Logger } from "@quorate/runtime";
 import { linkAll } from "./link-folder.ts";

@@ -1,7 +1,13 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type ExecutorEffect, type ExecutorReply, type ExecutorRequest, type Operation, createExecutorCore } from "@quorate/execution";
+import {
+  type ExecutorEffect,
+  type ExecutorReply,
+  type ExecutorRequest,
+  type Operation,
+  createExecutorCore,
+} from "@quorate/execution";
 import { deferred, openStore, parseConfig, silentLogger, systemClock } from "@quorate/runtime";
 import { expect, test } from "vitest";
 import { settled } from "./agent-run.ts";
@@ -12,30 +18,67 @@ test("a burst of commands is no hang, however long each takes to start: progress
   const folder = mkdtempSync(join(tmpdir(), "quorate-loop-"));
   const store = openStore(join(folder, "store"));
   const trace: string[] = [];
-  const { executor } = parseConfig({ file: "test.yaml", text: "{ cluster: t, node: n1, nodes: [{ name: n1, address: 127.0.0.1 }], nats: { servers: [nats://127.0.0.1:4222] } }", env: {} });
+  const { executor } = parseConfig({
+    file: "test.yaml",
+    text: "{ cluster: t, node: n1, nodes: [{ name: n1, address: 127.0.0.1 }], nats: { servers: [nats://127.0.0.1:4222] } }",
+    env: {},
+  });
   const loop = new ExecutorLoop({
-    core: createExecutorCore({ node: "n1", bootId: "b", session: "s", config: executor, stored: [] }),
-    session: "s", store, clock: systemClock, log: silentLogger, report: () => {}, result: () => {},
+    core: createExecutorCore({
+      node: "n1",
+      bootId: "b",
+      session: "s",
+      config: executor,
+      stored: [],
+    }),
+    session: "s",
+    store,
+    clock: systemClock,
+    log: silentLogger,
+    report: () => {},
+    result: () => {},
     run: ({ operation }) => {
       trace.push(operation.resource);
       return settled({ status: "done", rc: 0, exitReason: "" });
     },
     progress: () => trace.at(-1) !== "progress" && void trace.push("progress"),
   });
-  const ask = (request: ExecutorRequest): Promise<ExecutorReply> => new Promise((resolve) => loop.request(request, "bus", resolve));
+  const ask = (request: ExecutorRequest): Promise<ExecutorReply> =>
+    new Promise((resolve) => loop.request(request, "bus", resolve));
   const authority = { term: 1, view: 1 };
   const operation = (resource: string): Operation => ({
-    transitionKey: resource, resource, agent: { class: "ocf", provider: "p", type: "t" }, task: "monitor", intervalMs: 0, timeoutMs: 1_000, targetRc: 0, parameters: {}, meta: {},
+    transitionKey: resource,
+    resource,
+    agent: { class: "ocf", provider: "p", type: "t" },
+    task: "monitor",
+    intervalMs: 0,
+    timeoutMs: 1_000,
+    targetRc: 0,
+    parameters: {},
+    meta: {},
   });
   loop.post({ kind: "restored" });
   loop.post({ kind: "quorum", connected: true });
   await ask({ kind: "claim", authority, dc: "dc" });
   trace.length = 0;
   const resources = ["a", "b", "c", "d"];
-  const replies = await Promise.all(resources.map((resource, index) => ask({ kind: "execute", authority, session: "s", sequence: index + 1, budgetMs: 60_000, operation: operation(resource) })));
+  const replies = await Promise.all(
+    resources.map((resource, index) =>
+      ask({
+        kind: "execute",
+        authority,
+        session: "s",
+        sequence: index + 1,
+        budgetMs: 60_000,
+        operation: operation(resource),
+      }),
+    ),
+  );
   await loop.settle(30_000);
   expect(replies.map(({ kind }) => kind)).toEqual(resources.map(() => "accepted"));
-  expect(trace.filter((word, index) => word !== "progress" && trace[index + 1] !== "progress")).toEqual([]);
+  expect(
+    trace.filter((word, index) => word !== "progress" && trace[index + 1] !== "progress"),
+  ).toEqual([]);
   expect(trace.filter((word) => word !== "progress")).toEqual(resources);
   await loop.stop();
   await store.close();
@@ -55,8 +98,19 @@ test("a start that waited for the disk is not begun when quorum was lost meanwhi
     },
   };
   const loop = new ExecutorLoop({
-    core: createExecutorCore({ node: "n1", bootId: "b", session: "s", config: { parallelMax: 4, membershipLossMs: 5_000 }, stored: [] }),
-    session: "s", store: slowStore as never, clock: systemClock, log: silentLogger, report: () => {}, progress: () => {},
+    core: createExecutorCore({
+      node: "n1",
+      bootId: "b",
+      session: "s",
+      config: { parallelMax: 4, membershipLossMs: 5_000 },
+      stored: [],
+    }),
+    session: "s",
+    store: slowStore as never,
+    clock: systemClock,
+    log: silentLogger,
+    report: () => {},
+    progress: () => {},
     result: ({ operation, status }) => void results.push(`${operation.task} ${status}`),
     run: ({ operation }) => {
       begun.push(operation.task);
@@ -64,9 +118,20 @@ test("a start that waited for the disk is not begun when quorum was lost meanwhi
     },
   });
   const authority = { term: 1, view: 1 };
-  const ask = (request: ExecutorRequest): Promise<ExecutorReply> => new Promise((resolve) => loop.request(request, "bus", resolve));
+  const ask = (request: ExecutorRequest): Promise<ExecutorReply> =>
+    new Promise((resolve) => loop.request(request, "bus", resolve));
   const execute = (task: Operation["task"], sequence: number): Promise<ExecutorReply> => {
-    const operation = { transitionKey: task, resource: task, agent: { class: "ocf", provider: "p", type: "t" }, task, intervalMs: 0, timeoutMs: 1_000, targetRc: 0, parameters: {}, meta: {} };
+    const operation = {
+      transitionKey: task,
+      resource: task,
+      agent: { class: "ocf", provider: "p", type: "t" },
+      task,
+      intervalMs: 0,
+      timeoutMs: 1_000,
+      targetRc: 0,
+      parameters: {},
+      meta: {},
+    };
     return ask({ kind: "execute", authority, session: "s", sequence, budgetMs: 60_000, operation });
   };
   loop.post({ kind: "restored" });
@@ -97,11 +162,22 @@ async function cost(work: () => Promise<void>): Promise<number> {
 
 test("after a restart one look at the processes tells for all resources whether an agent is left", async () => {
   const agent = { class: "ocf", provider: "p", type: "t" };
-  const leftovers = Array.from({ length: 200 }, (_, callId): Extract<ExecutorEffect, { kind: "reap" }> => {
-    const times = { intervalMs: 10_000, timeoutMs: 1_000, targetRc: 0 };
-    const operation = { transitionKey: "k", resource: `r${callId}`, agent, task: "monitor", ...times, parameters: {}, meta: {} };
-    return { kind: "reap", callId, session: "former", operation, pid: null, startTime: null };
-  });
+  const leftovers = Array.from(
+    { length: 200 },
+    (_, callId): Extract<ExecutorEffect, { kind: "reap" }> => {
+      const times = { intervalMs: 10_000, timeoutMs: 1_000, targetRc: 0 };
+      const operation = {
+        transitionKey: "k",
+        resource: `r${callId}`,
+        agent,
+        task: "monitor",
+        ...times,
+        parameters: {},
+        meta: {},
+      };
+      return { kind: "reap", callId, session: "former", operation, pid: null, startTime: null };
+    },
+  );
   const folder = mkdtempSync(join(tmpdir(), "quorate-loop-"));
   const store = openStore(join(folder, "store"));
   const { promise: allGone, resolve } = deferred<void>();
@@ -111,9 +187,18 @@ test("after a restart one look at the processes tells for all resources whether 
     return kind === "restored" ? leftovers : [];
   };
   const warnings: string[] = [];
-  const log = { ...silentLogger, warn: (_fields: object, text: string) => void warnings.push(text) };
+  const log = {
+    ...silentLogger,
+    warn: (_fields: object, text: string) => void warnings.push(text),
+  };
   const loop = new ExecutorLoop({
-    core: { step, noteQuorum: () => {}, mayBegin: () => true }, session: "s", store, clock: systemClock, log, report: () => {}, result: () => {},
+    core: { step, noteQuorum: () => {}, mayBegin: () => true },
+    session: "s",
+    store,
+    clock: systemClock,
+    log,
+    report: () => {},
+    result: () => {},
     run: () => settled({ status: "done", rc: 0, exitReason: "" }),
     progress: () => {},
   });

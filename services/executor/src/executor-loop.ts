@@ -4,8 +4,16 @@
  */
 import { QuorateError, type SessionId } from "@quorate/core";
 import {
-  type ExecutorCore, type ExecutorEffect, type ExecutorInput, type ExecutorReply, type ExecutorReport,
-  type ExecutorRequest, type OperationResult, type RunOutcome, type StoredRecord, isFailure,
+  type ExecutorCore,
+  type ExecutorEffect,
+  type ExecutorInput,
+  type ExecutorReply,
+  type ExecutorReport,
+  type ExecutorRequest,
+  type OperationResult,
+  type RunOutcome,
+  type StoredRecord,
+  isFailure,
 } from "@quorate/execution";
 import { type Clock, type Logger, Mailbox, type Store, processStartTime } from "@quorate/runtime";
 import type { AgentRun, AgentRunner, SpawnRequest } from "./agent-run.ts";
@@ -73,8 +81,13 @@ export class ExecutorLoop {
   }
 
   /** Passes a request on; `answer` is called when the core answers it. @throws QuorateError QUORATE_OVERLOADED. */
-  request(request: ExecutorRequest, from: "bus" | "local", answer: (reply: ExecutorReply) => void): void {
-    if (this.#mailbox.size >= REQUESTS_MAX) throw new QuorateError("QUORATE_OVERLOADED", `${this.#mailbox.size} requests wait`);
+  request(
+    request: ExecutorRequest,
+    from: "bus" | "local",
+    answer: (reply: ExecutorReply) => void,
+  ): void {
+    if (this.#mailbox.size >= REQUESTS_MAX)
+      throw new QuorateError("QUORATE_OVERLOADED", `${this.#mailbox.size} requests wait`);
     this.#lastToken += 1;
     this.#replies.set(this.#lastToken, answer);
     this.#mailbox.post({ kind: "request", token: this.#lastToken, from, request });
@@ -133,11 +146,13 @@ export class ExecutorLoop {
   #spawn(request: SpawnRequest): void {
     const { callId } = request;
     const { core, clock } = this.#ports;
-    if (!core.mayBegin(request.operation, clock.nowMs())) return this.post({ kind: "withheld", callId });
+    if (!core.mayBegin(request.operation, clock.nowMs()))
+      return this.post({ kind: "withheld", callId });
     const run = this.#ports.run(request);
     this.#runs.set(callId, run);
     void run.pid.then((pid) => {
-      if (pid !== null && this.#runs.has(callId)) this.post({ kind: "spawned", callId, pid, startTime: processStartTime(pid) });
+      if (pid !== null && this.#runs.has(callId))
+        this.post({ kind: "spawned", callId, pid, startTime: processStartTime(pid) });
     });
     void run.ended.then(({ outcome, lingeringGroup, stderr = "" }) => {
       this.#logStderr(request, { outcome, stderr }, "the agent said");
@@ -146,14 +161,19 @@ export class ExecutorLoop {
       });
       this.#runs.delete(callId);
       this.post({ kind: "ended", callId, outcome, lingering: lingeringGroup !== null });
-      if (lingeringGroup !== null) this.#whenGone(callId, killUntilGone(lingeringGroup, this.#stop.signal));
+      if (lingeringGroup !== null)
+        this.#whenGone(callId, killUntilGone(lingeringGroup, this.#stop.signal));
     });
   }
 
   #reap(effect: Extract<ExecutorEffect, { kind: "reap" }>): void {
     const { resource, task, intervalMs } = effect.operation;
     // A monitor that recurs is looked for although it had ended, as a rule
-    if (intervalMs === 0) this.#ports.log.warn({ resource, task, callId: effect.callId, pid: effect.pid }, "an agent was running when the executor ended");
+    if (intervalMs === 0)
+      this.#ports.log.warn(
+        { resource, task, callId: effect.callId, pid: effect.pid },
+        "an agent was running when the executor ended",
+      );
     const marked = (): MarkedProcesses => (this.#marked ??= findMarked());
     this.#whenGone(effect.callId, reap(effect, this.#stop.signal, marked));
   }
@@ -180,7 +200,10 @@ export class ExecutorLoop {
   #logResult(result: OperationResult): void {
     const { operation, callId, status, rc, exitReason, execMs, queueMs } = result;
     const { resource, task, intervalMs } = operation;
-    this.#ports.log[levelOf(result)]({ resource, task, intervalMs, callId, status, rc, exitReason, execMs, queueMs }, "operation ended");
+    this.#ports.log[levelOf(result)](
+      { resource, task, intervalMs, callId, status, rc, exitReason, execMs, queueMs },
+      "operation ended",
+    );
   }
 }
 
@@ -190,11 +213,17 @@ function levelOf(result: Parameters<typeof isFailure>[0]): "warn" | "debug" | "i
   return result.operation.intervalMs > 0 ? "debug" : "info";
 }
 
-function storeChange({ key, value }: StoredRecord): { put: string; value: Uint8Array } | { remove: string } {
+function storeChange({
+  key,
+  value,
+}: StoredRecord): { put: string; value: Uint8Array } | { remove: string } {
   return value === null ? { remove: key } : { put: key, value: Buffer.from(value, "utf8") };
 }
 
 /** Everything the store holds, as the core reads it. */
 export function storedRecords(store: Store): StoredRecord[] {
-  return Array.from(store.range(""), ([key, value]) => ({ key, value: Buffer.from(value).toString("utf8") }));
+  return Array.from(store.range(""), ([key, value]) => ({
+    key,
+    value: Buffer.from(value).toString("utf8"),
+  }));
 }

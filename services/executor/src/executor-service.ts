@@ -1,9 +1,20 @@
 /** gRPC for this node's own services: submit a request, watch results. Source: proto/quorate/executor/v1/executor_service.proto. */
 import type { ExecutorReply, ExecutorRequest, OperationResult } from "@quorate/execution";
-import { type Logger, type RpcService, type RpcStream, rpcHandler, rpcStreamHandler } from "@quorate/runtime";
 import {
-  type SubmitRequestProto, type SubmitResponseProto, type WatchResultsRequestProto, type WatchResultsResponseProto, executorReplyToProto,
-  executorRequestFromProto, operationResultToProto,
+  type Logger,
+  type RpcService,
+  type RpcStream,
+  rpcHandler,
+  rpcStreamHandler,
+} from "@quorate/runtime";
+import {
+  type SubmitRequestProto,
+  type SubmitResponseProto,
+  type WatchResultsRequestProto,
+  type WatchResultsResponseProto,
+  executorReplyToProto,
+  executorRequestFromProto,
+  operationResultToProto,
 } from "@quorate/wire";
 
 export interface ExecutorRpc {
@@ -14,7 +25,13 @@ export interface ExecutorRpc {
   end(): void;
 }
 
-export function createExecutorService({ log, request }: { log: Logger; request: (request: ExecutorRequest, answer: (reply: ExecutorReply) => void) => void }): ExecutorRpc {
+export function createExecutorService({
+  log,
+  request,
+}: {
+  log: Logger;
+  request: (request: ExecutorRequest, answer: (reply: ExecutorReply) => void) => void;
+}): ExecutorRpc {
   const watchers = new Set<RpcStream<WatchResultsResponseProto>>();
   return {
     implementation: {
@@ -23,10 +40,13 @@ export function createExecutorService({ log, request }: { log: Logger; request: 
         const reply = await new Promise<ExecutorReply>((resolve) => request(decoded, resolve));
         return { reply: executorReplyToProto(reply) };
       }, log),
-      watchResults: rpcStreamHandler<WatchResultsRequestProto, WatchResultsResponseProto>((_message, stream) => {
-        watchers.add(stream);
-        stream.onClose(() => watchers.delete(stream));
-      }, { log }),
+      watchResults: rpcStreamHandler<WatchResultsRequestProto, WatchResultsResponseProto>(
+        (_message, stream) => {
+          watchers.add(stream);
+          stream.onClose(() => watchers.delete(stream));
+        },
+        { log },
+      ),
     },
     publish(result) {
       const message = { result: operationResultToProto(result) };

@@ -7,8 +7,18 @@ import { isQuorateError } from "@quorate/core";
 import type { RunOutcome } from "@quorate/execution";
 import { type FenceDevice, readActionOptions } from "@quorate/fencing";
 import { OCF_EXIT } from "@quorate/ocf";
-import { createRpcClient, deferred, serviceAddress, systemClock, unaryCall } from "@quorate/runtime";
-import { FencingGatewayServiceClient, fenceReplyFromProto, fenceRequestToProto } from "@quorate/wire";
+import {
+  createRpcClient,
+  deferred,
+  serviceAddress,
+  systemClock,
+  unaryCall,
+} from "@quorate/runtime";
+import {
+  FencingGatewayServiceClient,
+  fenceReplyFromProto,
+  fenceRequestToProto,
+} from "@quorate/wire";
 import { type AgentRunner, type SpawnRequest, settled } from "./agent-run.ts";
 
 const UP: RunOutcome = { status: "done", rc: OCF_EXIT.ok, exitReason: "" };
@@ -23,15 +33,24 @@ interface Answer {
   readonly askAgain: boolean;
 }
 
-export function createFenceDeviceRunner({ run, node }: { run: string; node: string }): { runner: AgentRunner; close(): void } {
-  const client = createRpcClient(FencingGatewayServiceClient, serviceAddress(run, "fencing-gateway"));
+export function createFenceDeviceRunner({ run, node }: { run: string; node: string }): {
+  runner: AgentRunner;
+  close(): void;
+} {
+  const client = createRpcClient(
+    FencingGatewayServiceClient,
+    serviceAddress(run, "fencing-gateway"),
+  );
 
   /** A gateway that restarts is no failure of the device: it is asked again while there is time. */
   async function ask(request: SpawnRequest, wanted: () => boolean): Promise<RunOutcome> {
     const own = readActionOptions(deviceOf(request), "monitor").timeoutMs;
     const untilMs = systemClock.nowMs() + (own ?? request.operation.timeoutMs);
     for (;;) {
-      const { outcome, askAgain } = await askOnce(request, Math.max(1, Math.round(untilMs - systemClock.nowMs())));
+      const { outcome, askAgain } = await askOnce(
+        request,
+        Math.max(1, Math.round(untilMs - systemClock.nowMs())),
+      );
       if (!askAgain || !wanted() || systemClock.nowMs() + RETRY_MS >= untilMs) return outcome;
       await sleep(RETRY_MS);
     }
@@ -52,11 +71,21 @@ export function createFenceDeviceRunner({ run, node }: { run: string; node: stri
       const response = await unaryCall(client, "fence", request, timeoutMs + ANSWER_MS);
       const reply = fenceReplyFromProto(response);
       if (reply.outcome === "succeeded") return { outcome: UP, askAgain: false };
-      return { outcome: { status: "done", rc: OCF_EXIT.error, exitReason: reply.detail }, askAgain: reply.outcome === "refused" };
+      return {
+        outcome: { status: "done", rc: OCF_EXIT.error, exitReason: reply.detail },
+        askAgain: reply.outcome === "refused",
+      };
     } catch (error) {
       if (!isQuorateError(error)) throw error;
       const status = error.code === "QUORATE_TIMEOUT" ? "timeout" : "error";
-      return { outcome: { status, rc: OCF_EXIT.error, exitReason: `the fencing-gateway did not answer: ${error.message}` }, askAgain: error.code === "QUORATE_DISCONNECTED" };
+      return {
+        outcome: {
+          status,
+          rc: OCF_EXIT.error,
+          exitReason: `the fencing-gateway did not answer: ${error.message}`,
+        },
+        askAgain: error.code === "QUORATE_DISCONNECTED",
+      };
     }
   }
 
@@ -64,7 +93,8 @@ export function createFenceDeviceRunner({ run, node }: { run: string; node: stri
     const { task, intervalMs } = request.operation;
     if (task === "stop") return settled(UP);
     if (task === "monitor" && intervalMs === 0 && !request.active) return settled(DOWN);
-    if (task !== "start" && task !== "monitor") return settled({ status: "done", rc: OCF_EXIT.unimplemented, exitReason: "" });
+    if (task !== "start" && task !== "monitor")
+      return settled({ status: "done", rc: OCF_EXIT.unimplemented, exitReason: "" });
     let wanted = true;
     // What was asked changes nothing: its answer need not be awaited
     const { promise: unwanted, resolve: giveUp } = deferred<RunOutcome>();

@@ -28,7 +28,9 @@ export function findMarked(): MarkedProcesses {
   const marked = new Map<string, string[]>();
   for (const name of readdirSync("/proc")) {
     if (!/^\d+$/.test(name)) continue;
-    const marker = readProc(name, "environ").split("\0").find((text) => text.startsWith(`${MARKER}=`));
+    const marker = readProc(name, "environ")
+      .split("\0")
+      .find((text) => text.startsWith(`${MARKER}=`));
     if (marker !== undefined) marked.set(marker, [...(marked.get(marker) ?? []), name]);
   }
   return marked;
@@ -52,14 +54,21 @@ export async function reap(
 
 /** Kills a group until nobody of it lives. A process in an uninterruptible wait can take as long as its disk. */
 export async function killUntilGone(group: number, signal: AbortSignal): Promise<void> {
-  for (let waitMs = POLL_MS.first; !signal.aborted && groupAlive(group); waitMs = Math.min(waitMs * 2, POLL_MS.max)) {
+  for (
+    let waitMs = POLL_MS.first;
+    !signal.aborted && groupAlive(group);
+    waitMs = Math.min(waitMs * 2, POLL_MS.max)
+  ) {
     killGroup(group);
     await sleep(waitMs, undefined, { ref: false });
   }
 }
 
 /** The process that was started for a run: it carries the marker, leads its group, and is still the agent with its action. */
-function findRun(effect: Extract<ExecutorEffect, { kind: "reap" }>, marked: MarkedProcesses): number | null {
+function findRun(
+  effect: Extract<ExecutorEffect, { kind: "reap" }>,
+  marked: MarkedProcesses,
+): number | null {
   const marker = `${MARKER}=${effect.session}.${effect.callId}`;
   const { agent, task } = effect.operation;
   for (const name of marked.get(marker) ?? []) {

@@ -32,26 +32,97 @@ interface Case {
 function operationOf({ task, type = "t", length = 1 }: Case): Operation {
   const agent = { class: "ocf", provider: "p", type };
   const parameters = { text: "x".repeat(length) };
-  return { transitionKey: "k", resource: "r", agent, task, intervalMs: 0, timeoutMs: 5_000, targetRc: 0, parameters, meta: {} };
+  return {
+    transitionKey: "k",
+    resource: "r",
+    agent,
+    task,
+    intervalMs: 0,
+    timeoutMs: 5_000,
+    targetRc: 0,
+    parameters,
+    meta: {},
+  };
 }
 
 async function outcome(given: Case): Promise<RunOutcome> {
-  const runner = createOcfRunner({ directories: [dir], host: { node: "n", ocfRoot: "/usr/lib/ocf", stateDirectory: dir } });
-  const request = { kind: "spawn", callId: 7, session: "s", authority: { term: 3, view: 4 } } as const;
-  return (await runner({ ...request, operation: operationOf(given), active: given.active ?? true }).ended).outcome;
+  const runner = createOcfRunner({
+    directories: [dir],
+    host: { node: "n", ocfRoot: "/usr/lib/ocf", stateDirectory: dir },
+  });
+  const request = {
+    kind: "spawn",
+    callId: 7,
+    session: "s",
+    authority: { term: 3, view: 4 },
+  } as const;
+  return (
+    await runner({ ...request, operation: operationOf(given), active: given.active ?? true }).ended
+  ).outcome;
 }
 
 /** A name, a `=` and a final NUL go with the value: 131072 bytes in all, and no more. */
 test.each<Case & { name: string; want: Partial<RunOutcome> }>([
-  { name: "the longest parameter that a CIB may have", task: "stop", length: 131_072 - 18, want: { status: "done", rc: 0 } },
-  { name: "a stop with a longer one", task: "stop", length: 131_072 - 16, want: { status: "error", rc: NEVER_RUN, exitReason: expect.stringMatching(/E2BIG; the resource may still run/) } },
-  { name: "a probe with a longer one", task: "monitor", length: 140_000, want: { status: "error", rc: NEVER_RUN, exitReason: "the agent could not be run: spawn E2BIG" } },
-  { name: "a stop of what runs, by an agent that went", task: "stop", type: "gone", want: { status: "error", rc: NEVER_RUN } },
-  { name: "a stop of what runs, by an agent without its interpreter", task: "stop", type: "no-interpreter", want: { status: "error", rc: NEVER_RUN } },
-  { name: "a stop of what runs, by an agent that may not be executed", task: "stop", type: "no-program", want: { status: "error", rc: NEVER_RUN } },
-  { name: "a stop of what was never started here, without an agent", task: "stop", type: "gone", active: false, want: { status: "done", rc: 0 } },
-  { name: "the same without its interpreter", task: "stop", type: "no-interpreter", active: false, want: { status: "done", rc: 0 } },
-  { name: "a probe without an agent", task: "monitor", type: "gone", want: { status: "done", rc: 5 } },
+  {
+    name: "the longest parameter that a CIB may have",
+    task: "stop",
+    length: 131_072 - 18,
+    want: { status: "done", rc: 0 },
+  },
+  {
+    name: "a stop with a longer one",
+    task: "stop",
+    length: 131_072 - 16,
+    want: {
+      status: "error",
+      rc: NEVER_RUN,
+      exitReason: expect.stringMatching(/E2BIG; the resource may still run/),
+    },
+  },
+  {
+    name: "a probe with a longer one",
+    task: "monitor",
+    length: 140_000,
+    want: { status: "error", rc: NEVER_RUN, exitReason: "the agent could not be run: spawn E2BIG" },
+  },
+  {
+    name: "a stop of what runs, by an agent that went",
+    task: "stop",
+    type: "gone",
+    want: { status: "error", rc: NEVER_RUN },
+  },
+  {
+    name: "a stop of what runs, by an agent without its interpreter",
+    task: "stop",
+    type: "no-interpreter",
+    want: { status: "error", rc: NEVER_RUN },
+  },
+  {
+    name: "a stop of what runs, by an agent that may not be executed",
+    task: "stop",
+    type: "no-program",
+    want: { status: "error", rc: NEVER_RUN },
+  },
+  {
+    name: "a stop of what was never started here, without an agent",
+    task: "stop",
+    type: "gone",
+    active: false,
+    want: { status: "done", rc: 0 },
+  },
+  {
+    name: "the same without its interpreter",
+    task: "stop",
+    type: "no-interpreter",
+    active: false,
+    want: { status: "done", rc: 0 },
+  },
+  {
+    name: "a probe without an agent",
+    task: "monitor",
+    type: "gone",
+    want: { status: "done", rc: 5 },
+  },
 ])("$name", async ({ want, ...given }) => {
   expect(await outcome(given)).toMatchObject(want);
 });
@@ -62,15 +133,51 @@ function crowded(times: number, error: string): (options: RunOptions) => Running
   return (options) => {
     if (left === 0) return runProcess(options);
     left -= 1;
-    const ended = { code: null, signal: null, timedOut: false, stdout: "", stderr: "", elapsedMs: 0, spawnError: error };
-    return { pid: 0, started: Promise.resolve(0), result: Promise.resolve(ended), lateStderr: Promise.resolve(""), kill: () => {} };
+    const ended = {
+      code: null,
+      signal: null,
+      timedOut: false,
+      stdout: "",
+      stderr: "",
+      elapsedMs: 0,
+      spawnError: error,
+    };
+    return {
+      pid: 0,
+      started: Promise.resolve(0),
+      result: Promise.resolve(ended),
+      lateStderr: Promise.resolve(""),
+      kill: () => {},
+    };
   };
 }
 
 test.each([
-  { name: "no room at first", times: 3, error: "spawn EAGAIN", timeoutMs: 20_000, want: { status: "done", rc: 0 } },
-  { name: "no room until the time is over", times: 999, error: "spawn EMFILE", timeoutMs: 300, want: { status: "timeout", rc: 1, exitReason: "no agent could be run here for 300 ms: spawn EMFILE" } },
-  { name: "an error that does not pass", times: 1, error: "spawn E2BIG", timeoutMs: 20_000, want: { status: "error", rc: NEVER_RUN } },
+  {
+    name: "no room at first",
+    times: 3,
+    error: "spawn EAGAIN",
+    timeoutMs: 20_000,
+    want: { status: "done", rc: 0 },
+  },
+  {
+    name: "no room until the time is over",
+    times: 999,
+    error: "spawn EMFILE",
+    timeoutMs: 300,
+    want: {
+      status: "timeout",
+      rc: 1,
+      exitReason: "no agent could be run here for 300 ms: spawn EMFILE",
+    },
+  },
+  {
+    name: "an error that does not pass",
+    times: 1,
+    error: "spawn E2BIG",
+    timeoutMs: 20_000,
+    want: { status: "error", rc: NEVER_RUN },
+  },
 ])("$name", async ({ times, error, timeoutMs, want }) => {
   const options = { command: join(dir, "p/t"), args: ["start"], env: {}, timeoutMs };
   const result = await runPatiently(options, crowded(times, error)).result;

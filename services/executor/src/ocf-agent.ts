@@ -27,19 +27,37 @@ export interface OcfRunnerOptions {
 }
 
 export function createOcfRunner(options: OcfRunnerOptions): AgentRunner {
-  const { directories, host, helpers = NO_HELPERS, tools = () => ({}), environment = "", start } = options;
+  const {
+    directories,
+    host,
+    helpers = NO_HELPERS,
+    tools = () => ({}),
+    environment = "",
+    start,
+  } = options;
   return ({ operation, session, callId, active }) => {
     const { provider, type } = operation.agent;
     const command = findAgent(directories, agentCandidates(operation.agent));
-    if (command === null) return notInstalled(`agent ocf:${provider ?? "heartbeat"}:${type}`, { operation, active });
+    if (command === null)
+      return notInstalled(`agent ocf:${provider ?? "heartbeat"}:${type}`, { operation, active });
     const env = {
-      ...withAgentEnvironment(operationEnvironment(operation, host), readAgentEnvironment(environment)),
+      ...withAgentEnvironment(
+        operationEnvironment(operation, host),
+        readAgentEnvironment(environment),
+      ),
       ...tools(),
       ...helpers.environment(command),
       ...runMarker({ session, callId }),
     };
     const { task, timeoutMs } = operation;
-    const run = { command: inItsFolder(command), args: [task], env, timeoutMs, lateMs: LATE_MS, cwd: "/" };
+    const run = {
+      command: inItsFolder(command),
+      args: [task],
+      env,
+      timeoutMs,
+      lateMs: LATE_MS,
+      cwd: "/",
+    };
     return processRun(runPatiently(run, start), { operation, active });
   };
 }
@@ -62,7 +80,10 @@ function inItsFolder(file: string): string {
 }
 
 /** Looked up at each run: agents come and go with packages. The first name that is there wins, in the first directory that has it. */
-function findAgent(directories: readonly string[], candidates: readonly { readonly provider: string; readonly type: string }[]): string | null {
+function findAgent(
+  directories: readonly string[],
+  candidates: readonly { readonly provider: string; readonly type: string }[],
+): string | null {
   for (const { provider, type } of candidates) {
     if (!NAME.test(provider) || !NAME.test(type)) continue;
     const path = directories.map((directory) => join(directory, provider, type)).find(isAgent);

@@ -8,7 +8,10 @@ type Parameters = Readonly<Record<string, string>>;
 
 /** Puts `[redacted]` in place of the values of parameters whose names look secret. What agents say may repeat what they were told. */
 export function redact(text: string, parameters: Parameters): string {
-  return secretsOf(parameters).reduce((clean, value) => clean.replaceAll(value, "[redacted]"), text);
+  return secretsOf(parameters).reduce(
+    (clean, value) => clean.replaceAll(value, "[redacted]"),
+    text,
+  );
 }
 
 /**
@@ -23,6 +26,8 @@ export function readableStderr(stderr: string, parameters: Parameters): string {
 
 /** The longest first: one that holds another must go before it, or its rest would stay. */
 function secretsOf(parameters: Parameters): string[] {
-  const secrets = Object.entries(parameters).filter(([name, value]) => SECRET_NAME.test(name) && value.length >= LENGTH_MIN);
+  const secrets = Object.entries(parameters).filter(
+    ([name, value]) => SECRET_NAME.test(name) && value.length >= LENGTH_MIN,
+  );
   return secrets.map(([, value]) => value).toSorted((a, b) => b.length - a.length);
 }

@@ -1,20 +1,55 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ExecutorReply, ExecutorReport, ExecutorRequest, Operation, OperationResult } from "@quorate/execution";
+import type {
+  ExecutorReply,
+  ExecutorReport,
+  ExecutorRequest,
+  Operation,
+  OperationResult,
+} from "@quorate/execution";
 import {
-  type Bus, type RpcStream, connectBus, createRpcClient, followStream, processStartTime, rpcHandler,
-  rpcStreamHandler, serveRpc, silentLogger, unaryCall,
+  type Bus,
+  type RpcStream,
+  connectBus,
+  createRpcClient,
+  followStream,
+  processStartTime,
+  rpcHandler,
+  rpcStreamHandler,
+  serveRpc,
+  silentLogger,
+  unaryCall,
 } from "@quorate/runtime";
 import {
-  ExecutorServiceClient, MembershipServiceService, type WatchResponseProto, decodeExecutorReply, decodeExecutorReport, encodeExecutorRequest,
-  executorReplyFromProto, executorRequestToProto, membershipReportToProto, operationResultFromProto,
+  ExecutorServiceClient,
+  MembershipServiceService,
+  type WatchResponseProto,
+  decodeExecutorReply,
+  decodeExecutorReport,
+  encodeExecutorRequest,
+  executorReplyFromProto,
+  executorRequestToProto,
+  membershipReportToProto,
+  operationResultFromProto,
 } from "@quorate/wire";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { freePorts } from "../../../deploy/peers/free-ports.ts";
-import { type NatsServerHandle, findNatsServer, startNatsServer } from "../../../deploy/peers/nats-server.ts";
+import {
+  type NatsServerHandle,
+  findNatsServer,
+  startNatsServer,
+} from "../../../deploy/peers/nats-server.ts";
 
 /** Starts a daemon in a session of its own; `slow_action` takes `slow` seconds. Keeps a log of its calls. */
 const AGENT = `#!/bin/sh
@@ -43,7 +78,17 @@ beforeAll(async () => {
   root = mkdtempSync(join(tmpdir(), "quorate-executor-"));
   const [port] = await freePorts(1);
   const binary = await findNatsServer(join(import.meta.dirname, "../../../.cache"));
-  nats = await startNatsServer({ name: "n1", cluster: "t", listen: `127.0.0.1:${port}`, clusterListen: null, routes: [], storeDir: join(root, "js"), jetStream: false, binary, dir: join(root, "nats") });
+  nats = await startNatsServer({
+    name: "n1",
+    cluster: "t",
+    listen: `127.0.0.1:${port}`,
+    clusterListen: null,
+    routes: [],
+    storeDir: join(root, "js"),
+    jetStream: false,
+    binary,
+    dir: join(root, "nats"),
+  });
   natsUrl = `nats://127.0.0.1:${port}`;
   bus = await connectBus({ servers: [natsUrl], name: "test", log: silentLogger });
 });
@@ -59,7 +104,7 @@ class Node {
   readonly dir: string = mkdtempSync(join(root, "node-"));
   readonly reports: ExecutorReport[] = [];
   progress = 0;
-  #closeMembership: (() => Promise<void>) = () => Promise.resolve();
+  #closeMembership: () => Promise<void> = () => Promise.resolve();
   readonly #watchers = new Set<RpcStream<WatchResponseProto>>();
   #child: ChildProcess | null = null;
   #session = "";
@@ -68,7 +113,9 @@ class Node {
   readonly #unread: OperationResult[] = [];
   /** Of the last result in each session. One that was acknowledged late comes again. */
   readonly #sequences = new Map<string, number>();
-  #subscription = bus.subscribe("quorate.t.policy.dc", (payload) => this.#onReport(decodeExecutorReport(payload)));
+  #subscription = bus.subscribe("quorate.t.policy.dc", (payload) =>
+    this.#onReport(decodeExecutorReport(payload)),
+  );
 
   async start(): Promise<void> {
     mkdirSync(join(this.dir, "run"), { recursive: true });
@@ -77,8 +124,19 @@ class Node {
     chmodSync(join(this.dir, "agents/test/Daemon"), 0o755);
     writeFileSync(join(this.dir, "boot_id"), "boot-1\n");
     const { dir } = this;
-    const paths = { data: `${dir}/data`, run: `${dir}/run`, bootId: `${dir}/boot_id`, ocfAgents: [`${dir}/agents`] };
-    const config = { cluster: "t", node: "n1", nodes: [{ name: "n1", address: "127.0.0.1" }], paths, nats: { servers: [natsUrl] } };
+    const paths = {
+      data: `${dir}/data`,
+      run: `${dir}/run`,
+      bootId: `${dir}/boot_id`,
+      ocfAgents: [`${dir}/agents`],
+    };
+    const config = {
+      cluster: "t",
+      node: "n1",
+      nodes: [{ name: "n1", address: "127.0.0.1" }],
+      paths,
+      nats: { servers: [natsUrl] },
+    };
     writeFileSync(join(dir, "quorate.yaml"), JSON.stringify(config));
     const membership = {
       definition: MembershipServiceService,
@@ -101,7 +159,11 @@ class Node {
         leave: rpcHandler(() => ({})),
       },
     };
-    const rpc = await serveRpc({ addresses: [`unix:${dir}/run/membership.sock`], services: [membership], log: silentLogger });
+    const rpc = await serveRpc({
+      addresses: [`unix:${dir}/run/membership.sock`],
+      services: [membership],
+      log: silentLogger,
+    });
     this.#closeMembership = () => rpc.close(0);
     this.launch();
   }
@@ -118,9 +180,18 @@ class Node {
 
   #spawn(): ChildProcess {
     const main = join(import.meta.dirname, "main.ts");
-    const child = spawn(process.execPath, ["--conditions=@quorate/source", "--disable-warning=ExperimentalWarning", main], {
-      env: { PATH: process.env["PATH"], NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"], QUORATE_CONFIG: join(this.dir, "quorate.yaml") }, stdio: ["ignore", "pipe", "inherit"],
-    });
+    const child = spawn(
+      process.execPath,
+      ["--conditions=@quorate/source", "--disable-warning=ExperimentalWarning", main],
+      {
+        env: {
+          PATH: process.env["PATH"],
+          NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"],
+          QUORATE_CONFIG: join(this.dir, "quorate.yaml"),
+        },
+        stdio: ["ignore", "pipe", "inherit"],
+      },
+    );
     child.stdout!.on("data", (chunk: Buffer) => this.log.push(chunk.toString()));
     return child;
   }
@@ -129,7 +200,9 @@ class Node {
 
   async kill(signal: "SIGKILL" | "SIGTERM"): Promise<number | null> {
     const child = this.#child!;
-    const exited = new Promise<number | null>((resolve) => child.once("exit", (code) => resolve(code)));
+    const exited = new Promise<number | null>((resolve) =>
+      child.once("exit", (code) => resolve(code)),
+    );
     child.kill(signal);
     return exited;
   }
@@ -150,9 +223,15 @@ class Node {
     const deadline = performance.now() + WITHIN_MS;
     for (;;) {
       try {
-        return decodeExecutorReply(await bus.request("quorate.t.executor.n1", encodeExecutorRequest(request), 5_000));
+        return decodeExecutorReply(
+          await bus.request("quorate.t.executor.n1", encodeExecutorRequest(request), 5_000),
+        );
       } catch (error) {
-        if (performance.now() > deadline || (error as { code?: string }).code !== "QUORATE_DISCONNECTED") throw error;
+        if (
+          performance.now() > deadline ||
+          (error as { code?: string }).code !== "QUORATE_DISCONNECTED"
+        )
+          throw error;
         await sleep(50);
       }
     }
@@ -167,12 +246,34 @@ class Node {
 
   execute(task: string, options: Partial<Operation> = {}): Promise<ExecutorReply> {
     this.#sequence += 1;
-    return this.send({ kind: "execute", authority: AUTHORITY, session: this.#session, sequence: this.#sequence, budgetMs: 5_000, operation: this.operation(task, options) });
+    return this.send({
+      kind: "execute",
+      authority: AUTHORITY,
+      session: this.#session,
+      sequence: this.#sequence,
+      budgetMs: 5_000,
+      operation: this.operation(task, options),
+    });
   }
 
   operation(task: string, options: Partial<Operation> = {}): Operation {
-    const parameters = { pidfile: join(this.dir, "pid"), password: "hunter22", ...options.parameters };
-    return { transitionKey: `1:${this.#sequence}:0:${this.#session}`, resource: "r", agent: { class: "ocf", provider: "test", type: "Daemon" }, task, intervalMs: 0, timeoutMs: 5_000, targetRc: 0, meta: {}, ...options, parameters };
+    const parameters = {
+      pidfile: join(this.dir, "pid"),
+      password: "hunter22",
+      ...options.parameters,
+    };
+    return {
+      transitionKey: `1:${this.#sequence}:0:${this.#session}`,
+      resource: "r",
+      agent: { class: "ocf", provider: "test", type: "Daemon" },
+      task,
+      intervalMs: 0,
+      timeoutMs: 5_000,
+      targetRc: 0,
+      meta: {},
+      ...options,
+      parameters,
+    };
   }
 
   /** The next result that was reported and not seen yet; acknowledges it. */
@@ -196,11 +297,28 @@ class Node {
     const fresh = Math.max(0, report.sequence - known);
     if (fresh > 0) this.#unread.push(...report.results.slice(-fresh));
     this.#sequences.set(report.session, Math.max(known, report.sequence));
-    bus.publish("quorate.t.executor.n1", encodeExecutorRequest({ kind: "acknowledge", authority: report.authority, session: report.session, reportSequence: report.sequence }));
+    bus.publish(
+      "quorate.t.executor.n1",
+      encodeExecutorRequest({
+        kind: "acknowledge",
+        authority: report.authority,
+        session: report.session,
+        reportSequence: report.sequence,
+      }),
+    );
   }
 
   #view(): WatchResponseProto {
-    return { report: membershipReportToProto({ node: "n1", bootId: "boot-1", session: "m", sequence: 1, connectedQuorum: this.#quorum, peers: [] }) };
+    return {
+      report: membershipReportToProto({
+        node: "n1",
+        bootId: "boot-1",
+        session: "m",
+        sequence: 1,
+        connectedQuorum: this.#quorum,
+        peers: [],
+      }),
+    };
   }
 }
 
@@ -226,14 +344,25 @@ describe("an executor process with real agents", () => {
   test("starts, watches and stops a resource; tells what the agent said, but no secrets", async () => {
     expect(await node.claim()).toMatchObject({ bootId: "boot-1", history: [], inFlight: [] });
     await node.execute("monitor");
-    expect(await node.result()).toMatchObject({ status: "done", rc: 7, exitReason: "not running, password [redacted]" });
+    expect(await node.result()).toMatchObject({
+      status: "done",
+      rc: 7,
+      exitReason: "not running, password [redacted]",
+    });
     await node.execute("start");
     expect(await node.result()).toMatchObject({ status: "done", rc: 0 });
     await node.execute("monitor", { intervalMs: 50 });
     expect(await node.result()).toMatchObject({ status: "done", rc: 0 });
-    await until(() => node.calls().filter((call) => call === "monitor").length >= 4, "repeated monitors");
+    await until(
+      () => node.calls().filter((call) => call === "monitor").length >= 4,
+      "repeated monitors",
+    );
     process.kill(node.pid(), "SIGKILL");
-    expect(await node.result()).toMatchObject({ status: "done", rc: 7, operation: { intervalMs: 50 } });
+    expect(await node.result()).toMatchObject({
+      status: "done",
+      rc: 7,
+      operation: { intervalMs: 50 },
+    });
     await node.execute("stop");
     expect(await node.result()).toMatchObject({ status: "done", rc: 0 });
     const calls = node.calls().length;
@@ -245,15 +374,25 @@ describe("an executor process with real agents", () => {
 
   test("what an agent says is in the log, and its last line is the reason when it gives none", async () => {
     const logged = (text: string): Record<string, unknown> | undefined => {
-      const lines = node.log.join("").split("\n").filter((line) => line.includes(text));
-      return lines.map((line) => JSON.parse(line) as Record<string, unknown>).find((line) => "stderr" in line);
+      const lines = node.log
+        .join("")
+        .split("\n")
+        .filter((line) => line.includes(text));
+      return lines
+        .map((line) => JSON.parse(line) as Record<string, unknown>)
+        .find((line) => "stderr" in line);
     };
     await node.claim();
     const failing = 'echo "login hunter22 refused" >&2; printf "\\033[31mno lock\\n" >&2; exit 1';
     await node.execute("start", { parameters: { instead: failing } });
     expect(await node.result()).toMatchObject({ rc: 1, exitReason: "no lock" });
     await until(() => logged("no lock") !== undefined, "the log of the failure");
-    expect(logged("no lock")).toMatchObject({ level: "warn", resource: "r", task: "start", stderr: "login [redacted] refused\nno lock" });
+    expect(logged("no lock")).toMatchObject({
+      level: "warn",
+      resource: "r",
+      task: "start",
+      stderr: "login [redacted] refused\nno lock",
+    });
 
     const background = 'echo "moved" >&2; (sleep 0.3; echo "ERROR: nobody was told" >&2) & exit 0';
     await node.execute("start", { parameters: { instead: background } });
@@ -262,7 +401,10 @@ describe("an executor process with real agents", () => {
     expect(logged("moved")).toMatchObject({ level: "info" });
     expect(logged("nobody was told")).toMatchObject({ level: "error", resource: "r" });
 
-    await node.execute("monitor", { intervalMs: 50, parameters: { instead: 'echo "all is well" >&2; exit 0' } });
+    await node.execute("monitor", {
+      intervalMs: 50,
+      parameters: { instead: 'echo "all is well" >&2; exit 0' },
+    });
     expect(await node.result()).toMatchObject({ rc: 0, exitReason: "" });
     await node.execute("monitor", { resource: "other", parameters: { instead: "exit 7" } });
     await node.result();
@@ -275,16 +417,33 @@ describe("an executor process with real agents", () => {
     await node.result();
     const pid = node.pid();
     await node.execute("stop", { parameters: { pidfile: join(node.dir, "other") } });
-    expect(await node.result()).toMatchObject({ status: "done", rc: 0, operation: { task: "stop" } });
+    expect(await node.result()).toMatchObject({
+      status: "done",
+      rc: 0,
+      operation: { task: "stop" },
+    });
     await until(() => processStartTime(pid) === null, "the end of the daemon");
   });
 
   test("an agent over its time is killed with all that it started", async () => {
     await node.claim();
-    await node.execute("stop", { timeoutMs: 150, parameters: { slow_action: "stop", slow: "731" } });
-    expect(await node.result()).toMatchObject({ status: "timeout", rc: 1, exitReason: "stop did not end within 150 ms" });
-    expect(await node.execute("monitor", { agent: { class: "ocf", provider: "test", type: "Absent" } })).toMatchObject({ kind: "accepted" });
-    expect(await node.result()).toMatchObject({ status: "done", rc: 5, exitReason: "agent ocf:test:Absent is not installed" });
+    await node.execute("stop", {
+      timeoutMs: 150,
+      parameters: { slow_action: "stop", slow: "731" },
+    });
+    expect(await node.result()).toMatchObject({
+      status: "timeout",
+      rc: 1,
+      exitReason: "stop did not end within 150 ms",
+    });
+    expect(
+      await node.execute("monitor", { agent: { class: "ocf", provider: "test", type: "Absent" } }),
+    ).toMatchObject({ kind: "accepted" });
+    expect(await node.result()).toMatchObject({
+      status: "done",
+      rc: 5,
+      exitReason: "agent ocf:test:Absent is not installed",
+    });
   });
 
   test("kill -9: the resource goes on, is adopted and watched again; what was under way is lost, and its process killed", async () => {
@@ -293,7 +452,10 @@ describe("an executor process with real agents", () => {
     await node.result();
     await node.execute("monitor", { intervalMs: 100 });
     await node.result();
-    await node.execute("start", { resource: "slow", parameters: { pidfile: join(node.dir, "slow"), slow_action: "start", slow: "732" } });
+    await node.execute("start", {
+      resource: "slow",
+      parameters: { pidfile: join(node.dir, "slow"), slow_action: "start", slow: "732" },
+    });
     await until(() => existsSync(join(node.dir, "slow.log")), "the slow agent");
     const { pid } = { pid: node.pid() };
     const born = processStartTime(pid);
@@ -301,12 +463,21 @@ describe("an executor process with real agents", () => {
     const before = node.calls().length;
     node.launch();
     const claimed = await node.claim();
-    expect(claimed.history.map(({ operation, rc }) => [operation.task, operation.intervalMs, rc])).toContainEqual(["start", 0, 0]);
-    expect(await node.result()).toMatchObject({ status: "lost", operation: { resource: "slow", task: "start" } });
+    expect(
+      claimed.history.map(({ operation, rc }) => [operation.task, operation.intervalMs, rc]),
+    ).toContainEqual(["start", 0, 0]);
+    expect(await node.result()).toMatchObject({
+      status: "lost",
+      operation: { resource: "slow", task: "start" },
+    });
     await until(() => node.calls().length > before, "the monitor to resume");
     expect(processStartTime(pid)).toBe(born);
     expect(await node.execute("stop")).toMatchObject({ kind: "accepted", sequence: 1 });
-    expect(await node.result()).toMatchObject({ status: "done", rc: 0, operation: { task: "stop" } });
+    expect(await node.result()).toMatchObject({
+      status: "done",
+      rc: 0,
+      operation: { task: "stop" },
+    });
   });
 
   test("a second executor ends at once and says why; the agent under way is not taken for a leftover", async () => {
@@ -314,10 +485,20 @@ describe("an executor process with real agents", () => {
     await node.execute("start", { parameters: { slow_action: "start", slow: "2" } });
     await until(() => node.calls().length > 0, "the slow agent");
     expect(await node.launchSecond()).toBe(108);
-    expect(node.log.join("")).toContain('"code":"QUORATE_EXISTS","message":"cannot start: the executor of n1 runs already');
-    expect(await node.result()).toMatchObject({ status: "done", rc: 0, operation: { task: "start" } });
+    expect(node.log.join("")).toContain(
+      '"code":"QUORATE_EXISTS","message":"cannot start: the executor of n1 runs already',
+    );
+    expect(await node.result()).toMatchObject({
+      status: "done",
+      rc: 0,
+      operation: { task: "start" },
+    });
     await node.execute("stop");
-    expect(await node.result()).toMatchObject({ status: "done", rc: 0, operation: { task: "stop" } });
+    expect(await node.result()).toMatchObject({
+      status: "done",
+      rc: 0,
+      operation: { task: "stop" },
+    });
   });
 
   test("SIGTERM ends the process in good order and no resource; another boot id makes all history void", async () => {
@@ -329,7 +510,9 @@ describe("an executor process with real agents", () => {
     writeFileSync(join(node.dir, "boot_id"), "boot-2\n");
     node.launch();
     expect(await node.claim()).toMatchObject({ bootId: "boot-2", history: [] });
-    expect(await node.send({ kind: "claim", authority: { term: 1, view: 0 }, dc: "x" })).toMatchObject({ kind: "refused", reason: "stale-authority" });
+    expect(
+      await node.send({ kind: "claim", authority: { term: 1, view: 0 }, dc: "x" }),
+    ).toMatchObject({ kind: "refused", reason: "stale-authority" });
   });
 
   test("a stop sends away who watches results, and does not wait for them", async () => {
@@ -338,7 +521,10 @@ describe("an executor process with real agents", () => {
     const stream = client.watchResults({});
     const isOpen = new Promise((resolve) => void stream.once("metadata", resolve));
     const ended = new Promise<string>((resolve) => {
-      stream.on("data", () => {}).on("error", ({ message }) => resolve(message)).on("end", () => resolve("in order"));
+      stream
+        .on("data", () => {})
+        .on("error", ({ message }) => resolve(message))
+        .on("end", () => resolve("in order"));
     });
     await isOpen;
     expect(await node.kill("SIGTERM")).toBe(0);
@@ -355,14 +541,24 @@ describe("an executor process with real agents", () => {
     node.setQuorum(false);
     await until(() => node.log.join("").includes('"connectedQuorum":false'), "the loss of quorum");
     expect(await node.execute("monitor")).toMatchObject({ kind: "refused", reason: "no-quorum" });
-    expect(await node.send({ kind: "executeLocal", operation: node.operation("stop") })).toMatchObject({ kind: "refused", reason: "invalid" });
+    expect(
+      await node.send({ kind: "executeLocal", operation: node.operation("stop") }),
+    ).toMatchObject({ kind: "refused", reason: "invalid" });
 
     const client = createRpcClient(ExecutorServiceClient, `unix:${node.dir}/run/executor.sock`);
     const seen: OperationResult[] = [];
     let open = false;
-    const watch = followStream({ open: () => client.watchResults({}), onMessage: ({ result }) => void seen.push(operationResultFromProto(result!)), onState: () => (open = true), retryMs: 50 });
+    const watch = followStream({
+      open: () => client.watchResults({}),
+      onMessage: ({ result }) => void seen.push(operationResultFromProto(result!)),
+      onState: () => (open = true),
+      retryMs: 50,
+    });
     await until(() => open, "the stream of results");
-    const request = executorRequestToProto({ kind: "executeLocal", operation: node.operation("stop") });
+    const request = executorRequestToProto({
+      kind: "executeLocal",
+      operation: node.operation("stop"),
+    });
     const response = await unaryCall(client, "submit", { request }, 2_000);
     expect(executorReplyFromProto(response.reply)).toMatchObject({ kind: "accepted" });
     await until(() => seen.length > 0, "the result of the stop");

@@ -8,10 +8,26 @@ import { join } from "node:path";
 import { busSubjects } from "@quorate/core";
 import { type Operation, createExecutorCore } from "@quorate/execution";
 import {
-  type Bus, type Logger, type QuorateConfig, type ServiceOptions, connectServiceBus, createProcessStarter,
-  createReadiness, findShippedFiles, lockService, openStore, readBootId, serveRpc, serviceAddress,
+  type Bus,
+  type Logger,
+  type QuorateConfig,
+  type ServiceOptions,
+  connectServiceBus,
+  createProcessStarter,
+  createReadiness,
+  findShippedFiles,
+  lockService,
+  openStore,
+  readBootId,
+  serveRpc,
+  serviceAddress,
 } from "@quorate/runtime";
-import { ExecutorServiceService, decodeExecutorRequest, encodeExecutorReply, encodeExecutorReport } from "@quorate/wire";
+import {
+  ExecutorServiceService,
+  decodeExecutorRequest,
+  encodeExecutorReply,
+  encodeExecutorReport,
+} from "@quorate/wire";
 import { shareClients } from "./address-clients.ts";
 import { type AgentHelpers, NO_HELPERS, createAgentHelpers } from "./agent-helpers.ts";
 import { type AgentRunner, notInstalled } from "./agent-run.ts";
@@ -75,7 +91,14 @@ export function createExecutor(options: ServiceOptions): Executor {
 }
 
 /** The lock first: a second executor must find out before it kills what it takes for leftovers of a former life. */
-async function startExecutor({ config, log, clock, locked, intake, closers }: ServiceOptions & { intake: Closer[]; closers: Closer[] }): Promise<Started> {
+async function startExecutor({
+  config,
+  log,
+  clock,
+  locked,
+  intake,
+  closers,
+}: ServiceOptions & { intake: Closer[]; closers: Closer[] }): Promise<Started> {
   const lock = locked === true ? null : await lockService({ service: "executor", config, log });
   closers.push(() => lock?.release());
   const readiness = createReadiness(["rpc"], { others: ["bus", "membership"] });
@@ -84,35 +107,70 @@ async function startExecutor({ config, log, clock, locked, intake, closers }: Se
   closers.push(() => store.close());
   const bus = await connectServiceBus({ service: "executor", config, log });
   closers.push(() => bus.close());
-  const noteBus = (connected: boolean): void => readiness.set("bus", connected, "no nats-server answers");
+  const noteBus = (connected: boolean): void =>
+    readiness.set("bus", connected, "no nats-server answers");
   bus.onStatus(({ connected }) => noteBus(connected));
   noteBus(bus.connected());
 
   const session = randomBytes(8).toString("hex");
-  const core = createExecutorCore({ node: config.node, bootId: await readBootId(config.paths.bootId), session, config: config.executor, stored: storedRecords(store) });
+  const core = createExecutorCore({
+    node: config.node,
+    bootId: await readBootId(config.paths.bootId),
+    session,
+    config: config.executor,
+    stored: storedRecords(store),
+  });
   const mayBegin = (operation: Operation): boolean => core.mayBegin(operation, clock.nowMs());
   const overrides = new UnitOverrides({ systemctl: "systemctl", folder: BOOTED_MARK, log });
   const isSystemd = existsSync(BOOTED_MARK);
   if (isSystemd) void overrides.releaseUnknown(knownUnits(store));
   const context = { config, log, closers, ...(isSystemd ? { overrides } : {}) };
-  const patient = awaitAgents(createRunners(context), { log, absences: knownAgents(store), mayBegin });
+  const patient = awaitAgents(createRunners(context), {
+    log,
+    absences: knownAgents(store),
+    mayBegin,
+  });
   const runners = stopAsStarted(patient, store);
-  const service = createExecutorService({ log, request: (request, answer) => loop.request(request, "local", answer) });
+  const service = createExecutorService({
+    log,
+    request: (request, answer) => loop.request(request, "local", answer),
+  });
   const subjects = busSubjects(config.cluster);
   const loop: ExecutorLoop = new ExecutorLoop({
-    core, session, store, clock, log, run: runners, result: (result) => service.publish(result),
+    core,
+    session,
+    store,
+    clock,
+    log,
+    run: runners,
+    result: (result) => service.publish(result),
     report: (to, report) => bus.publish(subjects.policy(to), encodeExecutorReport(report)),
     progress: () => membership.progress(),
   });
   loop.post({ kind: "restored" });
 
-  const clients = shareClients({ folder: join(agentState(config), "clients"), node: config.node, bus, subjects, log });
+  const clients = shareClients({
+    folder: join(agentState(config), "clients"),
+    node: config.node,
+    bus,
+    subjects,
+    log,
+  });
   intake.push(() => clients.close());
-  const membership = followMembership({ run: config.paths.run, log, onQuorum: (connected) => loop.quorum(connected), onState: (open) => readiness.set("membership", open, "membership is not heard") });
+  const membership = followMembership({
+    run: config.paths.run,
+    log,
+    onQuorum: (connected) => loop.quorum(connected),
+    onState: (open) => readiness.set("membership", open, "membership is not heard"),
+  });
   intake.push(() => membership.close());
   const subscription = listen(bus, subjects.executor(config.node), { loop, log });
   intake.push(() => subscription.unsubscribe());
-  const rpc = await serveRpc({ addresses: [serviceAddress(config.paths.run, "executor")], services: [{ definition: ExecutorServiceService, implementation: service.implementation }], log });
+  const rpc = await serveRpc({
+    addresses: [serviceAddress(config.paths.run, "executor")],
+    services: [{ definition: ExecutorServiceService, implementation: service.implementation }],
+    log,
+  });
   intake.push(() => {
     service.end();
     return rpc.close(CLOSE_DEADLINE_MS);
@@ -127,7 +185,11 @@ async function startExecutor({ config, log, clock, locked, intake, closers }: Se
 }
 
 /** A payload that does not decode is dropped and said (by the bus); it is never half obeyed. One too many is not answered: the DC repeats it. */
-function listen(bus: Bus, subject: string, { loop, log }: { loop: ExecutorLoop; log: Logger }): { unsubscribe(): void } {
+function listen(
+  bus: Bus,
+  subject: string,
+  { loop, log }: { loop: ExecutorLoop; log: Logger },
+): { unsubscribe(): void } {
   return bus.subscribe(subject, (payload, { reply }) => {
     const request = decodeExecutorRequest(payload);
     log.debug({ kind: request.kind }, "request");
@@ -135,7 +197,10 @@ function listen(bus: Bus, subject: string, { loop, log }: { loop: ExecutorLoop; 
       try {
         reply?.(encodeExecutorReply(answer));
       } catch (error) {
-        log.error({ error, kind: request.kind }, "an answer cannot be sent: shorten the parameters of the resources");
+        log.error(
+          { error, kind: request.kind },
+          "an answer cannot be sent: shorten the parameters of the resources",
+        );
       }
     });
   });
@@ -165,7 +230,11 @@ function createRunners({ config, log, closers, ...init }: RunnerContext): AgentR
   const initRunners = createInitRunners(init);
   const devices = createFenceDeviceRunner({ run: paths.run, node });
   closers.push(() => devices.close());
-  const byClass: Readonly<Record<string, AgentRunner>> = { ocf, ...initRunners, stonith: devices.runner };
+  const byClass: Readonly<Record<string, AgentRunner>> = {
+    ocf,
+    ...initRunners,
+    stonith: devices.runner,
+  };
   return (request) => {
     const { agent } = request.operation;
     return (byClass[agent.class] ?? (() => notInstalled(`class ${agent.class}`, request)))(request);
@@ -174,9 +243,17 @@ function createRunners({ config, log, closers, ...init }: RunnerContext): AgentR
 
 function agentHelpers({ paths }: QuorateConfig, shipped: string | null, log: Logger): AgentHelpers {
   if (shipped !== null) {
-    return createAgentHelpers({ directory: join(paths.run, "helpers"), ocfRoot: paths.ocfRoot, shipped, log });
+    return createAgentHelpers({
+      directory: join(paths.run, "helpers"),
+      ocfRoot: paths.ocfRoot,
+      shipped,
+      log,
+    });
   }
-  log.warn({}, "the files of deploy/ocf are not here: addresses are announced only where the distribution's send_arp runs");
+  log.warn(
+    {},
+    "the files of deploy/ocf are not here: addresses are announced only where the distribution's send_arp runs",
+  );
   return NO_HELPERS;
 }
 

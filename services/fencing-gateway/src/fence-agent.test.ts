@@ -47,9 +47,30 @@ beforeAll(async () => {
 });
 afterAll(() => rm(directory, { recursive: true }));
 
-function run(action: FenceAction, given: { agent?: string; parameters?: Record<string, string>; plug?: string; timeoutMs?: number; actionName?: string } = {}): Promise<DeviceResult> {
-  const parameters = { state: directory, passwd: "topsecret", pcmk_host_map: "node2:2", ...given.parameters };
-  return adapter.run({ device: { id: "d", agent: given.agent ?? "fence_test", parameters }, action, actionName: given.actionName ?? action, target: "node2", plug: given.plug ?? "2", timeoutMs: given.timeoutMs ?? 5_000 });
+function run(
+  action: FenceAction,
+  given: {
+    agent?: string;
+    parameters?: Record<string, string>;
+    plug?: string;
+    timeoutMs?: number;
+    actionName?: string;
+  } = {},
+): Promise<DeviceResult> {
+  const parameters = {
+    state: directory,
+    passwd: "topsecret",
+    pcmk_host_map: "node2:2",
+    ...given.parameters,
+  };
+  return adapter.run({
+    device: { id: "d", agent: given.agent ?? "fence_test", parameters },
+    action,
+    actionName: given.actionName ?? action,
+    target: "node2",
+    plug: given.plug ?? "2",
+    timeoutMs: given.timeoutMs ?? 5_000,
+  });
 }
 
 test("off, status, on, status, list and monitor; parameters, plug and node name arrive", async () => {
@@ -59,35 +80,72 @@ test("off, status, on, status, list and monitor; parameters, plug and node name 
   expect(await run("status")).toMatchObject({ kind: "done", powered: true });
   expect(await run("list")).toMatchObject({ kind: "done", targets: ["1", "2"] });
   expect(await run("monitor")).toMatchObject({ kind: "done" });
-  expect((await readFile(join(directory, "calls"), "utf8")).split("\n").slice(0, 2)).toEqual(["off 2 node2", "status 2 node2"]);
+  expect((await readFile(join(directory, "calls"), "utf8")).split("\n").slice(0, 2)).toEqual([
+    "off 2 node2",
+    "status 2 node2",
+  ]);
 });
 
 test.each([
-  { name: "exit 1 is not verified; what it printed is passed on without the password", behave: "fail", want: { kind: "unverified", detail: "exit 1: Unable to connect with ***" } },
-  { name: "the reason is passed on, not the advice behind it", behave: "silentpdu", want: { kind: "unverified", detail: "exit 1: ERROR: Returned 1: Timeout: No Response from 10.0.0.5" } },
-  { name: "a command that could not be run is named without its passwords", behave: "noprogram", want: { kind: "unverified", detail: "exit 1: ERROR: Cannot run command snmpget" } },
+  {
+    name: "exit 1 is not verified; what it printed is passed on without the password",
+    behave: "fail",
+    want: { kind: "unverified", detail: "exit 1: Unable to connect with ***" },
+  },
+  {
+    name: "the reason is passed on, not the advice behind it",
+    behave: "silentpdu",
+    want: {
+      kind: "unverified",
+      detail: "exit 1: ERROR: Returned 1: Timeout: No Response from 10.0.0.5",
+    },
+  },
+  {
+    name: "a command that could not be run is named without its passwords",
+    behave: "noprogram",
+    want: { kind: "unverified", detail: "exit 1: ERROR: Cannot run command snmpget" },
+  },
   { name: "killed by a signal: unknown", behave: "crash", want: { kind: "unknown" } },
-  { name: "over its time: unknown", behave: "hang", timeoutMs: 150, want: { kind: "unknown", detail: "fence_test killed after 150 ms" } },
+  {
+    name: "over its time: unknown",
+    behave: "hang",
+    timeoutMs: 150,
+    want: { kind: "unknown", detail: "fence_test killed after 150 ms" },
+  },
 ])("off: $name", async ({ behave, want, timeoutMs }) => {
-  expect(await run("off", { parameters: { behave }, ...(timeoutMs === undefined ? {} : { timeoutMs }) })).toMatchObject(want);
+  expect(
+    await run("off", { parameters: { behave }, ...(timeoutMs === undefined ? {} : { timeoutMs }) }),
+  ).toMatchObject(want);
 });
 
 test("of output that was too long no part of a password is passed on", async () => {
-  expect(await run("off", { parameters: { behave: "endless" } })).toMatchObject({ detail: expect.stringMatching(/^exit 1: 0+$/) });
+  expect(await run("off", { parameters: { behave: "endless" } })).toMatchObject({
+    detail: expect.stringMatching(/^exit 1: 0+$/),
+  });
 });
 
 test("status: exit 2 of an agent that says nothing is off; of one that says something else it is no answer", async () => {
   await run("off");
-  expect(await run("status", { parameters: { behave: "silent" } })).toMatchObject({ kind: "done", powered: false });
-  expect(await run("status", { parameters: { behave: "usage" } })).toMatchObject({ kind: "unverified" });
-  expect(await run("status", { parameters: { behave: "fail" } })).toMatchObject({ kind: "unverified" });
+  expect(await run("status", { parameters: { behave: "silent" } })).toMatchObject({
+    kind: "done",
+    powered: false,
+  });
+  expect(await run("status", { parameters: { behave: "usage" } })).toMatchObject({
+    kind: "unverified",
+  });
+  expect(await run("status", { parameters: { behave: "fail" } })).toMatchObject({
+    kind: "unverified",
+  });
   const blank = await run("status", { parameters: { behave: "fail", passwd: "topsecret " } });
   expect(blank.detail).toBe("exit 1: Unable to connect with ***");
 });
 
 test("a list of a thousand machines is read from its first line on", async () => {
   const result = await run("list", { parameters: { behave: "many" } });
-  expect(result.kind === "done" && [result.targets.length, result.targets[0]]).toEqual([1_000, "node1"]);
+  expect(result.kind === "done" && [result.targets.length, result.targets[0]]).toEqual([
+    1_000,
+    "node1",
+  ]);
 });
 
 test("an agent that cannot list names no outlets", async () => {
@@ -118,20 +176,23 @@ test.each([
 test.each([
   { name: "pcmk_host_map", parameters: { pcmk_host_map: "node2:2,3" } },
   { name: "port", parameters: { port: "2,3" } },
-])("fence_apc_snmp: both outlets of a node are switched and read, by $name", async ({ parameters }) => {
-  await copyFile(join(directory, "fence_test"), join(directory, "fence_apc_snmp"));
-  const given = { ...(parameters as Record<string, string>), behave: "v1" };
-  const ask = (action: FenceAction): Promise<DeviceResult> =>
-    run(action, { agent: "fence_apc_snmp", plug: "2,3", parameters: given });
-  const power = (plug: string): Promise<string> => readFile(join(directory, plug), "utf8");
-  expect(await ask("on")).toMatchObject({ kind: "done" });
-  expect([await power("2"), await power("3")]).toEqual(["on\n", "on\n"]);
-  await writeFile(join(directory, "2"), "off\n");
-  expect(await ask("status")).toMatchObject({ kind: "done", powered: true });
-  expect(await ask("off")).toMatchObject({ kind: "done" });
-  expect([await power("2"), await power("3")]).toEqual(["off\n", "off\n"]);
-  expect(await ask("status")).toMatchObject({ kind: "done", powered: false });
-});
+])(
+  "fence_apc_snmp: both outlets of a node are switched and read, by $name",
+  async ({ parameters }) => {
+    await copyFile(join(directory, "fence_test"), join(directory, "fence_apc_snmp"));
+    const given = { ...(parameters as Record<string, string>), behave: "v1" };
+    const ask = (action: FenceAction): Promise<DeviceResult> =>
+      run(action, { agent: "fence_apc_snmp", plug: "2,3", parameters: given });
+    const power = (plug: string): Promise<string> => readFile(join(directory, plug), "utf8");
+    expect(await ask("on")).toMatchObject({ kind: "done" });
+    expect([await power("2"), await power("3")]).toEqual(["on\n", "on\n"]);
+    await writeFile(join(directory, "2"), "off\n");
+    expect(await ask("status")).toMatchObject({ kind: "done", powered: true });
+    expect(await ask("off")).toMatchObject({ kind: "done" });
+    expect([await power("2"), await power("3")]).toEqual(["off\n", "off\n"]);
+    expect(await ask("status")).toMatchObject({ kind: "done", powered: false });
+  },
+);
 
 test("fence_xvm: its machines are listed by name, and one that its host does not know is not off", async () => {
   const uuid = "4dea22b3-1d52-d8f3-2516-782e98ab3fa0";
@@ -165,9 +226,21 @@ esac
 
 test.each([
   { name: "no such agent", given: { agent: "fence_none" }, detail: /no fence agent fence_none/ },
-  { name: "a path is no agent name", given: { agent: "fence_../../bin/sh" }, detail: /no fence agent/ },
-  { name: "an agent that cannot be started", given: { agent: "fence_broken" }, detail: /could not be started/ },
-  { name: "a value that would add a parameter", given: { parameters: { state: "x\naction=on" } }, detail: /line break/ },
+  {
+    name: "a path is no agent name",
+    given: { agent: "fence_../../bin/sh" },
+    detail: /no fence agent/,
+  },
+  {
+    name: "an agent that cannot be started",
+    given: { agent: "fence_broken" },
+    detail: /could not be started/,
+  },
+  {
+    name: "a value that would add a parameter",
+    given: { parameters: { state: "x\naction=on" } },
+    detail: /line break/,
+  },
 ])("$name: failed", async ({ given, detail }) => {
   const result = await run("off", given as { agent?: string; parameters?: Record<string, string> });
   expect(result.kind).toBe("failed");
@@ -175,18 +248,45 @@ test.each([
 });
 
 test("pcmk_host_argument names the parameter of the plug", async () => {
-  expect(await run("off", { parameters: { pcmk_host_argument: "outlet" }, plug: "7" })).toMatchObject({ kind: "done" });
-  expect((await readFile(join(directory, "calls"), "utf8")).trimEnd().split("\n").at(-1)).toBe("off 7 node2");
+  expect(
+    await run("off", { parameters: { pcmk_host_argument: "outlet" }, plug: "7" }),
+  ).toMatchObject({ kind: "done" });
+  expect((await readFile(join(directory, "calls"), "utf8")).trimEnd().split("\n").at(-1)).toBe(
+    "off 7 node2",
+  );
 });
 
-test.runIf(existsSync("/usr/sbin/fence_apc_snmp"))("Debian's fence_apc_snmp, unmodified, against a PDU that speaks SNMPv3", async () => {
-  const pdu = await startPduEmulator({ outlets: [{ number: 2, name: "node2" }], users: [{ name: "apc", authProtocol: "md5", authKey: "apcapcapc" }] });
-  const agents = createFenceAgents({ directories: ["/usr/sbin"] });
-  const parameters = { ip: pdu.address, ipport: String(pdu.port), snmp_version: "3", username: "apc", password: "apcapcapc", snmp_auth_prot: "MD5", snmp_sec_level: "authNoPriv", power_wait: "0" };
-  const ask = (action: FenceAction): Promise<DeviceResult> => agents.run({ device: { id: "d", agent: "fence_apc_snmp", parameters }, action, actionName: action, target: "node2", plug: "2", timeoutMs: 60_000 });
-  expect(await ask("status")).toMatchObject({ kind: "done", powered: true });
-  expect(await ask("off")).toMatchObject({ kind: "done" });
-  expect(await ask("status")).toMatchObject({ kind: "done", powered: false });
-  expect(pdu.state()[2]).toBe(false);
-  await pdu.close();
-});
+test.runIf(existsSync("/usr/sbin/fence_apc_snmp"))(
+  "Debian's fence_apc_snmp, unmodified, against a PDU that speaks SNMPv3",
+  async () => {
+    const pdu = await startPduEmulator({
+      outlets: [{ number: 2, name: "node2" }],
+      users: [{ name: "apc", authProtocol: "md5", authKey: "apcapcapc" }],
+    });
+    const agents = createFenceAgents({ directories: ["/usr/sbin"] });
+    const parameters = {
+      ip: pdu.address,
+      ipport: String(pdu.port),
+      snmp_version: "3",
+      username: "apc",
+      password: "apcapcapc",
+      snmp_auth_prot: "MD5",
+      snmp_sec_level: "authNoPriv",
+      power_wait: "0",
+    };
+    const ask = (action: FenceAction): Promise<DeviceResult> =>
+      agents.run({
+        device: { id: "d", agent: "fence_apc_snmp", parameters },
+        action,
+        actionName: action,
+        target: "node2",
+        plug: "2",
+        timeoutMs: 60_000,
+      });
+    expect(await ask("status")).toMatchObject({ kind: "done", powered: true });
+    expect(await ask("off")).toMatchObject({ kind: "done" });
+    expect(await ask("status")).toMatchObject({ kind: "done", powered: false });
+    expect(pdu.state()[2]).toBe(false);
+    await pdu.close();
+  },
+);

@@ -73,7 +73,10 @@ export function createFenceAgents(options: {
       const endMs = performance.now() + run.timeoutMs;
       let result: DeviceResult = { kind: "failed", detail: "the plug names no outlet" };
       for (const one of plugByPlug(run)) {
-        result = await ask({ ...one, timeoutMs: Math.max(1, Math.ceil(endMs - performance.now())) });
+        result = await ask({
+          ...one,
+          timeoutMs: Math.max(1, Math.ceil(endMs - performance.now())),
+        });
         // A node has power while one of its outlets has
         if (result.kind !== "done" || result.powered === true) break;
       }
@@ -91,9 +94,21 @@ function agentInput(run: DeviceRun): string | null {
 }
 
 function readResult(run: DeviceRun, result: RunResult): DeviceResult {
-  if (result.spawnError !== null) return { kind: "failed", detail: `${run.device.agent} could not be started: ${result.spawnError}` };
-  if (result.timedOut) return { kind: "unknown", detail: `${run.device.agent} killed after ${run.timeoutMs} ms${lastWords(run, result)}` };
-  if (result.code === null) return { kind: "unknown", detail: `${run.device.agent} ended by ${result.signal ?? "a signal"}` };
+  if (result.spawnError !== null)
+    return {
+      kind: "failed",
+      detail: `${run.device.agent} could not be started: ${result.spawnError}`,
+    };
+  if (result.timedOut)
+    return {
+      kind: "unknown",
+      detail: `${run.device.agent} killed after ${run.timeoutMs} ms${lastWords(run, result)}`,
+    };
+  if (result.code === null)
+    return {
+      kind: "unknown",
+      detail: `${run.device.agent} ended by ${result.signal ?? "a signal"}`,
+    };
   const said = lastWords(run, result);
   if (run.action === "list" && result.code === 0 && NO_LIST.test(result.stdout)) {
     return { kind: "failed", detail: `${run.device.agent} has no list` };
@@ -108,16 +123,24 @@ function readResult(run: DeviceRun, result: RunResult): DeviceResult {
  * 0 is on, 2 is off, anything else no answer. Exit code 2 is also what an interpreter gives when it cannot read the agent or
  * its arguments, so an agent that talks must say "off" for it to be believed.
  */
-function readStatus(run: DeviceRun, code: number, { stdout, stderr }: RunResult, said: string): DeviceResult {
+function readStatus(
+  run: DeviceRun,
+  code: number,
+  { stdout, stderr }: RunResult,
+  said: string,
+): DeviceResult {
   if (code === 0) return { kind: "done", powered: true, targets: [], detail: "on" };
   if (code !== 2) return { kind: "unverified", detail: `exit ${code}${said}` };
   const talks = `${stdout}${stderr}`.trim() !== "";
-  if (talks && !/\boff\b/i.test(stdout)) return { kind: "unverified", detail: `${run.device.agent} exit 2 without saying off${said}` };
+  if (talks && !/\boff\b/i.test(stdout))
+    return { kind: "unverified", detail: `${run.device.agent} exit 2 without saying off${said}` };
   return { kind: "done", powered: false, targets: [], detail: "off" };
 }
 
 /** Lines `plug,alias` (or `plug` alone), or virtual machines with their UUID for an alias. */
-function readList(stdout: string): Pick<Extract<DeviceResult, { kind: "done" }>, "targets" | "plugs"> {
+function readList(
+  stdout: string,
+): Pick<Extract<DeviceResult, { kind: "done" }>, "targets" | "plugs"> {
   const rows = stdout.split("\n").map((line) => {
     const machine = VIRTUAL_MACHINE.exec(line.trim())?.slice(1);
     return machine ?? line.split(",").map((part) => part.trim());

@@ -1,7 +1,21 @@
 /** Hands inputs to the fencing core one at a time, performs its effects in order, and keeps its timer. */
 import { randomInt } from "node:crypto";
-import type { DeviceRun, FenceReply, FenceRequest, FencingCore, FencingEffect, FencingInput } from "@quorate/fencing";
-import { type Clock, IdleSignal, type Logger, Mailbox, type Store, WakeTimer } from "@quorate/runtime";
+import type {
+  DeviceRun,
+  FenceReply,
+  FenceRequest,
+  FencingCore,
+  FencingEffect,
+  FencingInput,
+} from "@quorate/fencing";
+import {
+  type Clock,
+  IdleSignal,
+  type Logger,
+  Mailbox,
+  type Store,
+  WakeTimer,
+} from "@quorate/runtime";
 import type { DeviceAdapter } from "./device-adapter.ts";
 import { persistFencing } from "./ledger-store.ts";
 
@@ -37,13 +51,19 @@ export class GatewayLoop {
 
   /** Resolves with the answer; never rejects. */
   ask(request: FenceRequest): Promise<FenceReply> {
-    if (!this.#accepting) return Promise.resolve(refusal(request, "the fencing-gateway is stopping"));
+    if (!this.#accepting)
+      return Promise.resolve(refusal(request, "the fencing-gateway is stopping"));
     this.#lastToken += 1;
     const token = this.#lastToken;
     return new Promise((resolve) => {
       this.#waiting.set(token, resolve);
       try {
-        this.#mailbox.post({ kind: "request", token, request, chance: randomInt(CHANCES) / CHANCES });
+        this.#mailbox.post({
+          kind: "request",
+          token,
+          request,
+          chance: randomInt(CHANCES) / CHANCES,
+        });
       } catch {
         this.#waiting.delete(token);
         resolve(refusal(request, "the fencing-gateway is overloaded"));
@@ -92,19 +112,31 @@ export class GatewayLoop {
       case "runDevice":
         return this.#run(effect.runId, effect.run);
       case "reply":
-        log[effect.reply.outcome === "succeeded" ? "info" : "warn"]({ ...effect.reply }, "fencing answered");
+        log[effect.reply.outcome === "succeeded" ? "info" : "warn"](
+          { ...effect.reply },
+          "fencing answered",
+        );
         this.#waiting.get(effect.token)?.(effect.reply);
         this.#waiting.delete(effect.token);
         return;
       case "poweredOn":
-        return log[effect.reply.outcome === "succeeded" ? "info" : "warn"]({ target: effect.target, outcome: effect.reply.outcome, detail: effect.reply.detail }, "power-on after reboot");
+        return log[effect.reply.outcome === "succeeded" ? "info" : "warn"](
+          { target: effect.target, outcome: effect.reply.outcome, detail: effect.reply.detail },
+          "power-on after reboot",
+        );
     }
   }
 
   /** Starts it; the answer comes as an input. Parameters of the device are never logged. */
   #run(runId: number, run: DeviceRun): void {
     const { adapters, log } = this.#parts;
-    const fields = { device: run.device.id, agent: run.device.agent, action: run.actionName, target: run.target, plug: run.plug };
+    const fields = {
+      device: run.device.id,
+      agent: run.device.agent,
+      action: run.actionName,
+      target: run.target,
+      plug: run.plug,
+    };
     log.info({ ...fields, timeoutMs: run.timeoutMs }, "device asked");
     this.#runs += 1;
     void adapters.run(run).then((result) => {
@@ -116,5 +148,13 @@ export class GatewayLoop {
 }
 
 function refusal(request: FenceRequest, detail: string): FenceReply {
-  return { fenceId: request.fenceId, outcome: "refused", device: null, detail, powered: null, targets: [], elapsedMs: 0 };
+  return {
+    fenceId: request.fenceId,
+    outcome: "refused",
+    device: null,
+    detail,
+    powered: null,
+    targets: [],
+    elapsedMs: 0,
+  };
 }

@@ -16,7 +16,10 @@ export function loadFencing(store: Store): StoredFencing {
 }
 
 /** Resolves when it is on disk. */
-export async function persistFencing(store: Pick<Store, "write">, { authority, put, remove }: PersistEffect): Promise<void> {
+export async function persistFencing(
+  store: Pick<Store, "write">,
+  { authority, put, remove }: PersistEffect,
+): Promise<void> {
   await store.write([
     ...(authority === null ? [] : [{ put: AUTHORITY_KEY, value: bytes(authority) }]),
     ...put.map((entry) => ({ put: key(entry.fenceId), value: bytes(entry) })),

@@ -34,9 +34,19 @@ declare module "net-snmp" {
     };
   }
   export interface Session {
-    get(oids: readonly string[], done: (error: Error | null, varbinds?: readonly Varbind[]) => void): void;
-    set(varbinds: readonly Varbind[], done: (error: Error | null, varbinds?: readonly Varbind[]) => void): void;
-    subtree(oid: string, feed: (varbinds: readonly Varbind[]) => void, done: (error: Error | null) => void): void;
+    get(
+      oids: readonly string[],
+      done: (error: Error | null, varbinds?: readonly Varbind[]) => void,
+    ): void;
+    set(
+      varbinds: readonly Varbind[],
+      done: (error: Error | null, varbinds?: readonly Varbind[]) => void,
+    ): void;
+    subtree(
+      oid: string,
+      feed: (varbinds: readonly Varbind[]) => void,
+      done: (error: Error | null) => void,
+    ): void;
     inform(oid: string, varbinds: readonly Varbind[], done: (error: Error | null) => void): void;
     trap(oid: string, varbinds: readonly Varbind[], done: (error: Error | null) => void): void;
     send(request: SentRequest, noWait?: boolean): Session;
@@ -51,8 +61,14 @@ declare module "net-snmp" {
     readonly Version2c: number;
     readonly Version3: number;
     readonly ObjectType: { readonly Integer: number; readonly OctetString: number };
-    readonly SecurityLevel: { readonly noAuthNoPriv: number; readonly authNoPriv: number; readonly authPriv: number };
-    readonly AuthProtocols: Readonly<Record<"md5" | "sha" | "sha224" | "sha256" | "sha384" | "sha512", number>>;
+    readonly SecurityLevel: {
+      readonly noAuthNoPriv: number;
+      readonly authNoPriv: number;
+      readonly authPriv: number;
+    };
+    readonly AuthProtocols: Readonly<
+      Record<"md5" | "sha" | "sha224" | "sha256" | "sha384" | "sha512", number>
+    >;
     readonly PrivProtocols: Readonly<Record<"aes" | "aes256b" | "aes256r", number>>;
     readonly RequestTimedOutError: new () => Error;
     readonly RequestFailedError: new () => Error & { readonly status: number };

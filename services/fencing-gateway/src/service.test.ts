@@ -2,16 +2,33 @@
 import { chmod, mkdtemp, readFile, readdir, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { type FenceReply, type FenceRequest, requestTimes } from "@quorate/fencing";
 import {
-  type FenceReply,
-  type FenceRequest,
-  requestTimes,
-} from "@quorate/fencing";
-import { type Bus, type Logger, type QuorateConfig, connectBus, createLogger, createRpcClient, parseConfig, silentLogger, systemClock, unaryCall } from "@quorate/runtime";
-import { FencingGatewayServiceClient, decodeFenceReply, encodeFenceRequest, fenceReplyFromProto, fenceRequestToProto } from "@quorate/wire";
+  type Bus,
+  type Logger,
+  type QuorateConfig,
+  connectBus,
+  createLogger,
+  createRpcClient,
+  parseConfig,
+  silentLogger,
+  systemClock,
+  unaryCall,
+} from "@quorate/runtime";
+import {
+  FencingGatewayServiceClient,
+  decodeFenceReply,
+  encodeFenceRequest,
+  fenceReplyFromProto,
+  fenceRequestToProto,
+} from "@quorate/wire";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from "vitest";
 import { freePorts } from "../../../deploy/peers/free-ports.ts";
-import { type NatsServerHandle, findNatsServer, startNatsServer } from "../../../deploy/peers/nats-server.ts";
+import {
+  type NatsServerHandle,
+  findNatsServer,
+  startNatsServer,
+} from "../../../deploy/peers/nats-server.ts";
 import { type PduEmulator, startPduEmulator } from "../../../deploy/peers/pdu-emulator.ts";
 import { type FencingGateway, createFencingGateway } from "./service.ts";
 
@@ -26,7 +43,17 @@ beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), "quorate-gateway-"));
   const [port = 0] = await freePorts(1);
   const listen = `127.0.0.1:${port}`;
-  nats = await startNatsServer({ binary: await findNatsServer(join(import.meta.dirname, "../../../.cache")), dir: join(directory, "nats"), name: "n1", cluster: "test", listen, clusterListen: null, routes: [], storeDir: join(directory, "js"), jetStream: false });
+  nats = await startNatsServer({
+    binary: await findNatsServer(join(import.meta.dirname, "../../../.cache")),
+    dir: join(directory, "nats"),
+    name: "n1",
+    cluster: "test",
+    listen,
+    clusterListen: null,
+    routes: [],
+    storeDir: join(directory, "js"),
+    jetStream: false,
+  });
   bus = await connectBus({ servers: [nats.url], name: "test", log: silentLogger });
 });
 afterAll(async () => {
@@ -35,7 +62,12 @@ afterAll(async () => {
   await rm(directory, { recursive: true });
 });
 beforeEach(async () => {
-  pdu = await startPduEmulator({ outlets: [{ number: 2, name: "node2" }, { number: 3, name: "node3" }] });
+  pdu = await startPduEmulator({
+    outlets: [
+      { number: 2, name: "node2" },
+      { number: 3, name: "node3" },
+    ],
+  });
   const home = await mkdtemp(join(directory, "node-"));
   const text = `{ cluster: test, node: node1, nodes: [{ name: node1, address: 127.0.0.1 }], nats: { servers: ["${nats.url}"] }, paths: { data: ${home}/data, run: ${home}/run, fenceAgents: [${directory}] } }`;
   config = parseConfig({ file: "test.yaml", text, env: {} });
@@ -60,12 +92,31 @@ async function until(fact: () => boolean): Promise<void> {
 let lastId = 0;
 function request(given: Partial<FenceRequest> = {}): FenceRequest {
   lastId += 1;
-  const parameters = { ip: pdu.address, udpport: String(pdu.port), community: "private", pcmk_host_map: "node2:2;node3:3", snmp_timeout: "250ms", snmp_retries: "3" };
-  return { authority: { term: 5, view: 3 }, fenceId: `f${lastId}`, action: "off", target: "node2", targetBootId: null, devices: [{ id: "pdu", agent: "apc-pdu-snmp", parameters }], timeoutMs: 3_000, ...given };
+  const parameters = {
+    ip: pdu.address,
+    udpport: String(pdu.port),
+    community: "private",
+    pcmk_host_map: "node2:2;node3:3",
+    snmp_timeout: "250ms",
+    snmp_retries: "3",
+  };
+  return {
+    authority: { term: 5, view: 3 },
+    fenceId: `f${lastId}`,
+    action: "off",
+    target: "node2",
+    targetBootId: null,
+    devices: [{ id: "pdu", agent: "apc-pdu-snmp", parameters }],
+    timeoutMs: 3_000,
+    ...given,
+  };
 }
 
 async function byRpc(what: FenceRequest): Promise<FenceReply> {
-  const client = createRpcClient(FencingGatewayServiceClient, `unix:${join(config.paths.run, "fencing-gateway.sock")}`);
+  const client = createRpcClient(
+    FencingGatewayServiceClient,
+    `unix:${join(config.paths.run, "fencing-gateway.sock")}`,
+  );
   try {
     return fenceReplyFromProto(await unaryCall(client, "fence", fenceRequestToProto(what), 10_000));
   } finally {
@@ -74,7 +125,9 @@ async function byRpc(what: FenceRequest): Promise<FenceReply> {
 }
 
 async function byBus(what: FenceRequest): Promise<FenceReply> {
-  return decodeFenceReply(await bus.request("quorate.test.fencing.node1", encodeFenceRequest(what), 10_000));
+  return decodeFenceReply(
+    await bus.request("quorate.test.fencing.node1", encodeFenceRequest(what), 10_000),
+  );
 }
 
 test("off over NATS: the outlet is off before the answer", async () => {
@@ -161,9 +214,24 @@ esac
 `;
 
 test.each([
-  { name: "by its status", parameters: `<parameter name="port"/>`, target: "node2", want: "succeeded" },
-  { name: "not a node that it does not know", parameters: `<parameter name="port"/>`, target: "node3", want: "failed" },
-  { name: "not where it has no plugs", parameters: `<parameter name="ip"/>`, target: "node2", want: "failed" },
+  {
+    name: "by its status",
+    parameters: `<parameter name="port"/>`,
+    target: "node2",
+    want: "succeeded",
+  },
+  {
+    name: "not a node that it does not know",
+    parameters: `<parameter name="port"/>`,
+    target: "node3",
+    want: "failed",
+  },
+  {
+    name: "not where it has no plugs",
+    parameters: `<parameter name="ip"/>`,
+    target: "node2",
+    want: "failed",
+  },
 ])("an agent without a list, and no host list, fences a node $name", async (given) => {
   const agent = join(directory, "fence_unlisted");
   await writeFile(agent, withoutList(given.parameters));
@@ -173,7 +241,9 @@ test.each([
   const asked = { action: "off", target: given.target, deviceTimeoutMs: 5_000 } as const;
   const reply = await byRpc(request({ ...asked, devices, ...requestTimes(devices, asked) }));
   expect(reply.outcome).toBe(given.want);
-  expect(await readFile(state, "utf8").catch(() => "")).toBe(given.want === "failed" ? "" : "node2\n");
+  expect(await readFile(state, "utf8").catch(() => "")).toBe(
+    given.want === "failed" ? "" : "node2\n",
+  );
 });
 
 /** The agent of the field, here without its ipmitool: what the DC makes of the configuration reaches it. */
@@ -198,33 +268,71 @@ test("a restart keeps the gate and the ledger", async () => {
   await gateway.close();
   pdu.setFault("all", "refuse");
   gateway = await started();
-  expect(await byRpc(done)).toMatchObject({ outcome: "succeeded", detail: expect.stringContaining("status: off") });
-  expect(await byRpc(request({ authority: { term: 4, view: 9 } }))).toMatchObject({ outcome: "refused", detail: "authority 4.9 is older than 5.3" });
+  expect(await byRpc(done)).toMatchObject({
+    outcome: "succeeded",
+    detail: expect.stringContaining("status: off"),
+  });
+  expect(await byRpc(request({ authority: { term: 4, view: 9 } }))).toMatchObject({
+    outcome: "refused",
+    detail: "authority 4.9 is older than 5.3",
+  });
 });
 
 test("no parameter of a device reaches the log or the store", async () => {
   await gateway.stopIntake();
   await gateway.close();
   const lines: string[] = [];
-  gateway = await started(createLogger({ service: "fencing-gateway", node: "node1", level: "trace", destination: { write: (line) => void lines.push(line) } }));
+  gateway = await started(
+    createLogger({
+      service: "fencing-gateway",
+      node: "node1",
+      level: "trace",
+      destination: { write: (line) => void lines.push(line) },
+    }),
+  );
   const secret = { community: "c0mmunity-s3cret", password: "passw0rd-s3cret" };
   const [device] = request().devices;
-  await byRpc(request({ devices: [{ id: "pdu", agent: "apc-pdu-snmp", parameters: { ...device?.parameters, ...secret } }], timeoutMs: 400 }));
-  await byRpc(request({ devices: [{ id: "none", agent: "fence_none", parameters: { ...device?.parameters, ...secret } }] }));
+  await byRpc(
+    request({
+      devices: [
+        { id: "pdu", agent: "apc-pdu-snmp", parameters: { ...device?.parameters, ...secret } },
+      ],
+      timeoutMs: 400,
+    }),
+  );
+  await byRpc(
+    request({
+      devices: [
+        { id: "none", agent: "fence_none", parameters: { ...device?.parameters, ...secret } },
+      ],
+    }),
+  );
   expect(lines.filter((line) => line.includes("device answered")).length).toBeGreaterThan(2);
   expect(lines.join("")).not.toMatch(/s3cret/);
   const files = await readdir(join(config.paths.data, "fencing"));
-  for (const file of files) expect((await readFile(join(config.paths.data, "fencing", file))).includes("s3cret")).toBe(false);
+  for (const file of files)
+    expect((await readFile(join(config.paths.data, "fencing", file))).includes("s3cret")).toBe(
+      false,
+    );
 });
 
 test("what is no request is an error to the caller and changes nothing", async () => {
-  await expect(byRpc({ ...request(), fenceId: "" })).rejects.toMatchObject({ code: "QUORATE_WIRE_INVALID" });
+  await expect(byRpc({ ...request(), fenceId: "" })).rejects.toMatchObject({
+    code: "QUORATE_WIRE_INVALID",
+  });
   expect(pdu.state()[2]).toBe(true);
 });
 
 test("a gateway that stops refuses what is new and answers what was begun", async () => {
   pdu.setFault(2, "none", 50);
-  const begun = byRpc(request({ devices: request().devices.map((device) => ({ ...device, parameters: { ...device.parameters, snmp_retries: "10" } })) }));
+  const begun = byRpc(
+    request({
+      devices: request().devices.map((device) => ({
+        ...device,
+        parameters: { ...device.parameters, snmp_retries: "10" },
+      })),
+    }),
+  );
   await until(() => pdu.state()[2] === false);
   await gateway.stopIntake();
   expect(await byRpc(request())).toMatchObject({ outcome: "refused" });

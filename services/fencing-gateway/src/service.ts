@@ -7,10 +7,30 @@ import { join } from "node:path";
 import { busSubjects } from "@quorate/core";
 import { createFencingCore } from "@quorate/fencing";
 import {
-  type Bus, type Logger, type QuorateConfig, type ReadinessState, type RpcServer, type ServiceLock, type ServiceOptions, type Store, connectServiceBus, createReadiness, lockService,
-  openStore, rpcHandler, serveRpc, serviceAddress,
+  type Bus,
+  type Logger,
+  type QuorateConfig,
+  type ReadinessState,
+  type RpcServer,
+  type ServiceLock,
+  type ServiceOptions,
+  type Store,
+  connectServiceBus,
+  createReadiness,
+  lockService,
+  openStore,
+  rpcHandler,
+  serveRpc,
+  serviceAddress,
 } from "@quorate/runtime";
-import { FencingGatewayServiceService, type FencingGatewayServiceServer, decodeFenceRequest, encodeFenceReply, fenceReplyToProto, fenceRequestFromProto } from "@quorate/wire";
+import {
+  FencingGatewayServiceService,
+  type FencingGatewayServiceServer,
+  decodeFenceRequest,
+  encodeFenceReply,
+  fenceReplyToProto,
+  fenceRequestFromProto,
+} from "@quorate/wire";
 import { createAdapters } from "./adapters.ts";
 import { GatewayLoop } from "./gateway-loop.ts";
 import { loadFencing } from "./ledger-store.ts";
@@ -32,7 +52,12 @@ const SETTLE_MS = 10_000;
 const RESERVE_BYTES = 1_048_576;
 const CLOSE_DEADLINE_MS = 2_000;
 
-export function createFencingGateway({ config, log, clock, locked }: ServiceOptions): FencingGateway {
+export function createFencingGateway({
+  config,
+  log,
+  clock,
+  locked,
+}: ServiceOptions): FencingGateway {
   const readiness = createReadiness(["rpc", "store"], { others: ["bus"] });
   const { fenceAgents: agentDirectories, agentEnvironment: environment } = config.paths;
   const adapters = createAdapters({ agentDirectories, environment });
@@ -79,7 +104,14 @@ export function createFencingGateway({ config, log, clock, locked }: ServiceOpti
 async function serve(config: QuorateConfig, loop: GatewayLoop, log: Logger): Promise<RpcServer> {
   await mkdir(config.paths.run, { recursive: true });
   const implementation: FencingGatewayServiceServer = {
-    fence: rpcHandler(async (request) => fenceReplyToProto(await loop.ask(fenceRequestFromProto(request))), log),
+    fence: rpcHandler(
+      async (request) => fenceReplyToProto(await loop.ask(fenceRequestFromProto(request))),
+      log,
+    ),
   };
-  return serveRpc({ addresses: [serviceAddress(config.paths.run, "fencing-gateway")], services: [{ definition: FencingGatewayServiceService, implementation }], log });
+  return serveRpc({
+    addresses: [serviceAddress(config.paths.run, "fencing-gateway")],
+    services: [{ definition: FencingGatewayServiceService, implementation }],
+    log,
+  });
 }

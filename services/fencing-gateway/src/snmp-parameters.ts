@@ -46,20 +46,36 @@ export function readSnmpTarget(parameters: Parameters): Result<SnmpTarget, strin
   const port = wholeNumber(parameters, "udpport", first(parameters, "ipport") ?? String(PORT));
   if (port === null || port < 1 || port > 65_535) problems.push("udpport is not a port");
   const retries = wholeNumber(parameters, "snmp_retries", String(RETRIES));
-  if (retries === null || retries > RETRIES_MAX) problems.push(`snmp_retries is not a number up to ${RETRIES_MAX}`);
-  const packetTimeoutMs = parameters["snmp_timeout"] === undefined ? PACKET_TIMEOUT_MS : parseDurationMs(parameters["snmp_timeout"]);
+  if (retries === null || retries > RETRIES_MAX)
+    problems.push(`snmp_retries is not a number up to ${RETRIES_MAX}`);
+  const packetTimeoutMs =
+    parameters["snmp_timeout"] === undefined
+      ? PACKET_TIMEOUT_MS
+      : parseDurationMs(parameters["snmp_timeout"]);
   if (packetTimeoutMs === null || packetTimeoutMs < 1) problems.push("snmp_timeout is not a time");
   const credentials = readCredentials(parameters, problems);
-  if (problems.length > 0 || port === null || retries === null || packetTimeoutMs === null || credentials === null) return err(problems.join("; "));
+  if (
+    problems.length > 0 ||
+    port === null ||
+    retries === null ||
+    packetTimeoutMs === null ||
+    credentials === null
+  )
+    return err(problems.join("; "));
   return ok({ host, port, credentials, packetTimeoutMs, retries });
 }
 
 function readCredentials(parameters: Parameters, problems: string[]): SnmpCredentials | null {
   const user = first(parameters, "username", "login");
   const level = parameters["snmp_sec_level"]?.toLowerCase();
-  const version = parameters["snmp_version"] ?? (user !== undefined && (level !== undefined || parameters["community"] === undefined) ? "3" : "1");
+  const version =
+    parameters["snmp_version"] ??
+    (user !== undefined && (level !== undefined || parameters["community"] === undefined)
+      ? "3"
+      : "1");
   if (version === "1") return { version: 1, community: parameters["community"] ?? "private" };
-  if (version === "2c" || version === "2") return { version: 2, community: parameters["community"] ?? "private" };
+  if (version === "2c" || version === "2")
+    return { version: 2, community: parameters["community"] ?? "private" };
   if (version !== "3") {
     problems.push("snmp_version is none of 1, 2c, 3");
     return null;
@@ -71,20 +87,34 @@ function readCredentials(parameters: Parameters, problems: string[]): SnmpCreden
   return readUser({ user, level, parameters, problems });
 }
 
-function readUser(given: { readonly user: string; readonly level: string | undefined; readonly parameters: Parameters; readonly problems: string[] }): SnmpCredentials {
+function readUser(given: {
+  readonly user: string;
+  readonly level: string | undefined;
+  readonly parameters: Parameters;
+  readonly problems: string[];
+}): SnmpCredentials {
   const { user, parameters, problems } = given;
   const password = first(parameters, "password", "passwd") ?? "";
   const privPassword = parameters["snmp_priv_passwd"] ?? "";
-  const level = given.level ?? (privPassword === "" ? (password === "" ? "noauthnopriv" : "authnopriv") : "authpriv");
-  if (!["noauthnopriv", "authnopriv", "authpriv"].includes(level)) problems.push("snmp_sec_level is none of noAuthNoPriv, authNoPriv, authPriv");
+  const level =
+    given.level ??
+    (privPassword === "" ? (password === "" ? "noauthnopriv" : "authnopriv") : "authpriv");
+  if (!["noauthnopriv", "authnopriv", "authpriv"].includes(level))
+    problems.push("snmp_sec_level is none of noAuthNoPriv, authNoPriv, authPriv");
   const authProtocol = readAuthProtocol(parameters["snmp_auth_prot"] ?? "MD5");
   const privProtocol = readPrivProtocol(parameters["snmp_priv_prot"] ?? "AES");
   const hasAuth = level !== "noauthnopriv";
   const hasPriv = level === "authpriv";
-  if (hasAuth && authProtocol === null) problems.push("snmp_auth_prot is none of MD5, SHA, SHA224, SHA256, SHA384, SHA512");
-  if (hasAuth && password.length < PASSPHRASE_MIN) problems.push(`password is shorter than ${PASSPHRASE_MIN} characters`);
-  if (hasPriv && privProtocol === null) problems.push("snmp_priv_prot is none of AES, AES256, AES256C (DES is no longer offered by OpenSSL; fence_apc_snmp has it)");
-  if (hasPriv && privPassword.length < PASSPHRASE_MIN) problems.push(`snmp_priv_passwd is shorter than ${PASSPHRASE_MIN} characters`);
+  if (hasAuth && authProtocol === null)
+    problems.push("snmp_auth_prot is none of MD5, SHA, SHA224, SHA256, SHA384, SHA512");
+  if (hasAuth && password.length < PASSPHRASE_MIN)
+    problems.push(`password is shorter than ${PASSPHRASE_MIN} characters`);
+  if (hasPriv && privProtocol === null)
+    problems.push(
+      "snmp_priv_prot is none of AES, AES256, AES256C (DES is no longer offered by OpenSSL; fence_apc_snmp has it)",
+    );
+  if (hasPriv && privPassword.length < PASSPHRASE_MIN)
+    problems.push(`snmp_priv_passwd is shorter than ${PASSPHRASE_MIN} characters`);
   return {
     version: 3,
     user,
@@ -95,12 +125,20 @@ function readUser(given: { readonly user: string; readonly level: string | undef
 
 /** `SHA-256`, `sha256` and `SHA2-256` are written in the field. */
 function readAuthProtocol(text: string): AuthProtocol | null {
-  const name = text.toLowerCase().replace(/^sha1$/, "sha").replace(/^sha2?-?(\d{3})$/, "sha$1");
+  const name = text
+    .toLowerCase()
+    .replace(/^sha1$/, "sha")
+    .replace(/^sha2?-?(\d{3})$/, "sha$1");
   return AUTH_PROTOCOLS.find((protocol) => protocol === name) ?? null;
 }
 
 function readPrivProtocol(text: string): PrivProtocol | null {
-  const names: Readonly<Record<string, PrivProtocol>> = { aes: "aes", aes128: "aes", aes256: "aes256b", aes256c: "aes256r" };
+  const names: Readonly<Record<string, PrivProtocol>> = {
+    aes: "aes",
+    aes128: "aes",
+    aes256: "aes256b",
+    aes256c: "aes256r",
+  };
   return names[text.toLowerCase().replaceAll("-", "")] ?? null;
 }
 

@@ -30,7 +30,10 @@ export class DropLog {
   flush(nowMs: MonotonicMs): void {
     if (this.#fresh === 0 || nowMs - this.#loggedAtMs < LOG_INTERVAL_MS) return;
     this.#loggedAtMs = nowMs;
-    this.#log.warn({ fresh: this.#fresh, total: this.#total, counts: Object.fromEntries(this.#counts) }, "packets dropped");
+    this.#log.warn(
+      { fresh: this.#fresh, total: this.#total, counts: Object.fromEntries(this.#counts) },
+      "packets dropped",
+    );
     this.#fresh = 0;
   }
 }

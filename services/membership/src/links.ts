@@ -2,7 +2,12 @@
 import { QuorateError, busSubjects } from "@quorate/core";
 import type { NodeName } from "@quorate/core";
 import type { LinkName } from "@quorate/membership";
-import { type LinkConfig, type Logger, type QuorateConfig, connectServiceBus } from "@quorate/runtime";
+import {
+  type LinkConfig,
+  type Logger,
+  type QuorateConfig,
+  connectServiceBus,
+} from "@quorate/runtime";
 
 export const NATS_LINK: LinkName = "nats";
 
@@ -36,10 +41,16 @@ export function ownLinks({ node, membership }: QuorateConfig): readonly LinkConf
 
 /** Names of all links of this node. @throws QuorateError QUORATE_CONFIG_INVALID when it has none, or a name is taken. */
 export function linkNames(config: QuorateConfig): readonly LinkName[] {
-  const names = [...ownLinks(config).map(({ name }) => name), ...(config.membership.natsLink ? [NATS_LINK] : [])];
-  const invalid = (problem: string): QuorateError => new QuorateError("QUORATE_CONFIG_INVALID", `membership.links: ${problem}`);
-  if (names.length === 0) throw invalid(`${config.node} has an address on none of them, and natsLink is false`);
-  if (new Set(names).size < names.length) throw invalid(`"${NATS_LINK}" is the name of the link over the bus`);
+  const names = [
+    ...ownLinks(config).map(({ name }) => name),
+    ...(config.membership.natsLink ? [NATS_LINK] : []),
+  ];
+  const invalid = (problem: string): QuorateError =>
+    new QuorateError("QUORATE_CONFIG_INVALID", `membership.links: ${problem}`);
+  if (names.length === 0)
+    throw invalid(`${config.node} has an address on none of them, and natsLink is false`);
+  if (new Set(names).size < names.length)
+    throw invalid(`"${NATS_LINK}" is the name of the link over the bus`);
   return names;
 }
 

@@ -1,10 +1,26 @@
 /** The gRPC side: the other services of this node watch reports, say that they make progress, and say whom to expect. */
 import type { NodeName } from "@quorate/core";
 import type { MembershipInput, MembershipReport } from "@quorate/membership";
-import { type Logger, type RpcService, type RpcStream, rpcHandler, rpcStreamHandler } from "@quorate/runtime";
 import {
-  MembershipServiceService, type LeaveRequestProto, type LeaveResponseProto, type ReportProgressRequestProto, type ReportProgressResponseProto, type SeedRequestProto,
-  type SeedResponseProto, type WatchRequestProto, type WatchResponseProto, membershipReportToProto, partFromProto, watcherFromProto,
+  type Logger,
+  type RpcService,
+  type RpcStream,
+  rpcHandler,
+  rpcStreamHandler,
+} from "@quorate/runtime";
+import {
+  MembershipServiceService,
+  type LeaveRequestProto,
+  type LeaveResponseProto,
+  type ReportProgressRequestProto,
+  type ReportProgressResponseProto,
+  type SeedRequestProto,
+  type SeedResponseProto,
+  type WatchRequestProto,
+  type WatchResponseProto,
+  membershipReportToProto,
+  partFromProto,
+  watcherFromProto,
 } from "@quorate/wire";
 
 export interface MembershipRpc {
@@ -30,26 +46,39 @@ export interface MembershipRpcOptions {
 const BACKLOG_MAX = 64;
 const SIGN_INTERVAL_MS_MIN = 20;
 
-export function createMembershipRpc({ present, progress, partEnded, seed, leave, log }: MembershipRpcOptions): MembershipRpc {
+export function createMembershipRpc({
+  present,
+  progress,
+  partEnded,
+  seed,
+  leave,
+  log,
+}: MembershipRpcOptions): MembershipRpc {
   const watchers = new Set<RpcStream<WatchResponseProto>>();
   let ending = false;
   const implementation = {
-    watch: rpcStreamHandler<WatchRequestProto, WatchResponseProto>(({ signIntervalMs, part }, stream) => {
-      if (ending) return stream.end();
-      const watcher = watcherFromProto(part);
-      const report = present();
-      if (report !== null) stream.send({ report: membershipReportToProto(report) });
-      watchers.add(stream);
-      stream.onClose(() => {
-        watchers.delete(stream);
-        if (watcher !== null && !ending) partEnded(watcher);
-      });
-      if (signIntervalMs > 0) sendSigns(stream, Math.max(signIntervalMs, SIGN_INTERVAL_MS_MIN));
-    }, { log, backlogMax: BACKLOG_MAX }),
-    reportProgress: rpcHandler<ReportProgressRequestProto, ReportProgressResponseProto>(({ part }) => {
-      progress(partFromProto(part));
-      return {};
-    }, log),
+    watch: rpcStreamHandler<WatchRequestProto, WatchResponseProto>(
+      ({ signIntervalMs, part }, stream) => {
+        if (ending) return stream.end();
+        const watcher = watcherFromProto(part);
+        const report = present();
+        if (report !== null) stream.send({ report: membershipReportToProto(report) });
+        watchers.add(stream);
+        stream.onClose(() => {
+          watchers.delete(stream);
+          if (watcher !== null && !ending) partEnded(watcher);
+        });
+        if (signIntervalMs > 0) sendSigns(stream, Math.max(signIntervalMs, SIGN_INTERVAL_MS_MIN));
+      },
+      { log, backlogMax: BACKLOG_MAX },
+    ),
+    reportProgress: rpcHandler<ReportProgressRequestProto, ReportProgressResponseProto>(
+      ({ part }) => {
+        progress(partFromProto(part));
+        return {};
+      },
+      log,
+    ),
     seed: rpcHandler<SeedRequestProto, SeedResponseProto>(({ members }) => {
       seed(members);
       return {};

@@ -7,8 +7,18 @@ const withKey = (key: string) => createRingSeal({ key, former: null });
 const KEY = withKey("0123456789abcdef");
 const seal = (beat: Beat, key = KEY): Uint8Array => sealBeat(beat, key)[0]!;
 const BEAT: Beat = {
-  clusterId: "t", from: "a", bootId: "boot", session: "s", sequence: 7, link: "nats", echoes: { b: "x" }, hears: ["b"], suspects: ["c"], suspectedLives: {},
-  progress: { policyEngineAgeMs: 3, executorAgeMs: null }, state: "up",
+  clusterId: "t",
+  from: "a",
+  bootId: "boot",
+  session: "s",
+  sequence: 7,
+  link: "nats",
+  echoes: { b: "x" },
+  hears: ["b"],
+  suspects: ["c"],
+  suspectedLives: {},
+  progress: { policyEngineAgeMs: 3, executorAgeMs: null },
+  state: "up",
 };
 test("what is sealed is opened with the same key", () => {
   expect(openPacket(seal(BEAT), KEY)).toEqual({ ok: true, beat: BEAT, isCurrent: true });
@@ -22,15 +32,27 @@ test.each([
   { name: "nothing", packet: new Uint8Array(), why: "signature" },
   { name: "a signature of nothing", packet: new Uint8Array(32), why: "signature" },
   { name: "a seal of nothing", packet: KEY.seal(new Uint8Array())[0]!, why: "malformed" },
-  { name: "more than any beat", packet: seal({ ...BEAT, bootId: "b".repeat(PACKET_BYTES_MAX) }), why: "size" },
-])("refused: $name", ({ packet, why }) => expect(openPacket(packet, KEY)).toEqual({ ok: false, why }));
+  {
+    name: "more than any beat",
+    packet: seal({ ...BEAT, bootId: "b".repeat(PACKET_BYTES_MAX) }),
+    why: "size",
+  },
+])("refused: $name", ({ packet, why }) =>
+  expect(openPacket(packet, KEY)).toEqual({ ok: false, why }),
+);
 
 test("the largest cluster fits, with the longest names and everybody suspected", () => {
   const names = Array.from({ length: 64 }, (_, index) => `${index}`.padStart(63, "n"));
   const bootId = "01234567-89ab-cdef-0123-456789abcdef";
   const beat: Beat = {
-    ...BEAT, from: names[0]!, bootId, session: "0123456789abcdef", hears: [], suspects: names.slice(1),
-    echoes: Object.fromEntries(names.map((name) => [name, "0123456789abcdef"])), suspectedLives: Object.fromEntries(names.map((name) => [name, bootId])),
+    ...BEAT,
+    from: names[0]!,
+    bootId,
+    session: "0123456789abcdef",
+    hears: [],
+    suspects: names.slice(1),
+    echoes: Object.fromEntries(names.map((name) => [name, "0123456789abcdef"])),
+    suspectedLives: Object.fromEntries(names.map((name) => [name, bootId])),
   };
   expect(openPacket(seal(beat), KEY)).toEqual({ ok: true, beat, isCurrent: true });
 });

@@ -8,12 +8,26 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Beat, MembershipReport, PeerReport } from "@quorate/membership";
 import {
-  connectBus, createRingSeal, createRpcClient, followStream, silentLogger, unaryCall,
+  connectBus,
+  createRingSeal,
+  createRpcClient,
+  followStream,
+  silentLogger,
+  unaryCall,
 } from "@quorate/runtime";
-import { MembershipServiceClient, type WatchResponseProto, membershipReportFromProto, partToProto } from "@quorate/wire";
+import {
+  MembershipServiceClient,
+  type WatchResponseProto,
+  membershipReportFromProto,
+  partToProto,
+} from "@quorate/wire";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { freePorts } from "../../../deploy/peers/free-ports.ts";
-import { type NatsServerHandle, findNatsServer, startNatsServer } from "../../../deploy/peers/nats-server.ts";
+import {
+  type NatsServerHandle,
+  findNatsServer,
+  startNatsServer,
+} from "../../../deploy/peers/nats-server.ts";
 import { PACKET_BYTES_MAX, sealBeat } from "./packet.ts";
 
 const DEAD_MS = 600;
@@ -49,17 +63,31 @@ class Node {
     const store = join(this.dir, "data", "policy-engine");
     mkdirSync(store, { recursive: true });
     writeFileSync(join(store, "roster.json"), JSON.stringify({ voters: NAMES }));
-    const addresses = Object.fromEntries(NAMES.map((each, index) => [each, `127.0.0.${index + 1}`]));
+    const addresses = Object.fromEntries(
+      NAMES.map((each, index) => [each, `127.0.0.${index + 1}`]),
+    );
     const config = {
-      cluster: "t", node: name, nodes: NAMES.map((each) => ({ name: each, address: addresses[each] })),
-      paths: { data: `${this.dir}/data`, run: `${this.dir}/run`, bootId: `${this.dir}/boot_id`, keyFile: `${this.dir}/key` },
-      nats: { servers: [`nats://127.0.0.1:${natsPort}`] }, membership: { deadTimeMs: DEAD_MS, links: [{ name: "udp:lan", port: udpPort, addresses }] },
+      cluster: "t",
+      node: name,
+      nodes: NAMES.map((each) => ({ name: each, address: addresses[each] })),
+      paths: {
+        data: `${this.dir}/data`,
+        run: `${this.dir}/run`,
+        bootId: `${this.dir}/boot_id`,
+        keyFile: `${this.dir}/key`,
+      },
+      nats: { servers: [`nats://127.0.0.1:${natsPort}`] },
+      membership: { deadTimeMs: DEAD_MS, links: [{ name: "udp:lan", port: udpPort, addresses }] },
     };
     writeFileSync(join(this.dir, "quorate.yaml"), JSON.stringify(config));
     this.client = createRpcClient(MembershipServiceClient, `unix:${this.dir}/run/membership.sock`);
     this.#watch = followStream<WatchResponseProto>({
       open: () => this.client.watch({ signIntervalMs: 0, part: 0 }),
-      onMessage: ({ report }) => void this.reports.push({ atMs: performance.now(), report: membershipReportFromProto(report) }),
+      onMessage: ({ report }) =>
+        void this.reports.push({
+          atMs: performance.now(),
+          report: membershipReportFromProto(report),
+        }),
       onState: () => {},
       retryMs: 50,
     });
@@ -67,9 +95,18 @@ class Node {
 
   launch(): void {
     const main = join(import.meta.dirname, "main.ts");
-    this.#child = spawn(process.execPath, ["--conditions=@quorate/source", "--disable-warning=ExperimentalWarning", main], {
-      env: { PATH: process.env["PATH"], NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"], QUORATE_CONFIG: join(this.dir, "quorate.yaml") }, stdio: ["ignore", "pipe", "inherit"],
-    });
+    this.#child = spawn(
+      process.execPath,
+      ["--conditions=@quorate/source", "--disable-warning=ExperimentalWarning", main],
+      {
+        env: {
+          PATH: process.env["PATH"],
+          NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"],
+          QUORATE_CONFIG: join(this.dir, "quorate.yaml"),
+        },
+        stdio: ["ignore", "pipe", "inherit"],
+      },
+    );
     this.#child.stdout!.on("data", (chunk: Buffer) => (this.log += chunk.toString()));
   }
 
@@ -80,7 +117,9 @@ class Node {
   async end(signal: NodeJS.Signals): Promise<number | null> {
     const child = this.#child!;
     if (child.exitCode !== null || child.signalCode !== null) return child.exitCode;
-    const exited = new Promise<number | null>((resolve) => child.once("exit", (code) => resolve(code)));
+    const exited = new Promise<number | null>((resolve) =>
+      child.once("exit", (code) => resolve(code)),
+    );
     child.kill("SIGCONT");
     child.kill(signal);
     return exited;
@@ -101,7 +140,10 @@ class Node {
 
   /** When this node first reported so of a peer, in ms after `sinceMs`; null when it did not. */
   first(name: string, sinceMs: number, holds: (peer: PeerReport) => boolean): number | null {
-    const found = this.reports.find(({ atMs, report }) => atMs >= sinceMs && report.peers.some((peer) => peer.node === name && holds(peer)));
+    const found = this.reports.find(
+      ({ atMs, report }) =>
+        atMs >= sinceMs && report.peers.some((peer) => peer.node === name && holds(peer)),
+    );
     return found === undefined ? null : Math.round(found.atMs - sinceMs);
   }
 }
@@ -109,7 +151,10 @@ class Node {
 async function until(holds: () => boolean, what: string): Promise<void> {
   const deadline = performance.now() + WITHIN_MS;
   while (!holds()) {
-    if (performance.now() > deadline) throw new Error(`not seen within ${WITHIN_MS} ms: ${what}\n${nodes.map(({ name, log }) => `${name}: ${log.slice(-1_500)}`).join("\n")}`);
+    if (performance.now() > deadline)
+      throw new Error(
+        `not seen within ${WITHIN_MS} ms: ${what}\n${nodes.map(({ name, log }) => `${name}: ${log.slice(-1_500)}`).join("\n")}`,
+      );
     await sleep(10);
   }
 }
@@ -119,7 +164,16 @@ function allMutual(): boolean {
 }
 
 function mutualFor(observers: readonly Node[]): boolean {
-  return observers.every((node) => node.last()?.connectedQuorum === true && node.last()!.peers.every(({ state, mutual, suspectedBy }) => state === "alive" && mutual && suspectedBy.length === 0));
+  return observers.every(
+    (node) =>
+      node.last()?.connectedQuorum === true &&
+      node
+        .last()!
+        .peers.every(
+          ({ state, mutual, suspectedBy }) =>
+            state === "alive" && mutual && suspectedBy.length === 0,
+        ),
+  );
 }
 
 /** Starts the process again and waits until all know it as the new one: reports of before look just as good. */
@@ -128,12 +182,27 @@ async function relaunch(node: Node): Promise<void> {
   node.launch();
   await until(() => {
     const { session } = node.last()!;
-    return session !== before && nodes.every((other) => other === node || other.peer(node.name)?.session === session) && allMutual();
+    return (
+      session !== before &&
+      nodes.every((other) => other === node || other.peer(node.name)?.session === session) &&
+      allMutual()
+    );
   }, `${node.name} back`);
 }
 
 function startNats(): Promise<NatsServerHandle> {
-  return startNatsServer({ name: "n1", cluster: "t", listen: `127.0.0.1:${natsPort}`, clusterListen: null, routes: [], storeDir: join(root, "js"), jetStream: false, binary: natsBinary, dir: join(root, "nats"), readyMs: 20_000 });
+  return startNatsServer({
+    name: "n1",
+    cluster: "t",
+    listen: `127.0.0.1:${natsPort}`,
+    clusterListen: null,
+    routes: [],
+    storeDir: join(root, "js"),
+    jetStream: false,
+    binary: natsBinary,
+    dir: join(root, "nats"),
+    readyMs: 20_000,
+  });
 }
 
 beforeAll(async () => {
@@ -154,16 +223,32 @@ afterAll(async () => {
 
 describe("five nodes", () => {
   test("all hear each other on both links, and have quorum", async () => {
-    await until(() => allMutual() && nodes.every((node) => node.last()!.peers.every(({ links }) => links.every(({ up }) => up))), "everybody on every link");
+    await until(
+      () =>
+        allMutual() &&
+        nodes.every((node) => node.last()!.peers.every(({ links }) => links.every(({ up }) => up))),
+      "everybody on every link",
+    );
     expect(nodes[0]!.last()).toMatchObject({ node: "n1", bootId: "boot-n1" });
-    expect(nodes[0]!.peer("n2")).toMatchObject({ bootId: "boot-n2", links: [{ link: "udp:lan" }, { link: "nats" }] });
+    expect(nodes[0]!.peer("n2")).toMatchObject({
+      bootId: "boot-n2",
+      links: [{ link: "udp:lan" }, { link: "nats" }],
+    });
   });
 
   test("progress of a part reaches the others; an unknown part is refused", async () => {
-    expect(nodes[1]!.peer("n1")?.progress).toEqual({ policyEngineAgeMs: null, executorAgeMs: null });
+    expect(nodes[1]!.peer("n1")?.progress).toEqual({
+      policyEngineAgeMs: null,
+      executorAgeMs: null,
+    });
     await unaryCall(nodes[0]!.client, "reportProgress", { part: partToProto("executor") }, 5_000);
-    await until(() => nodes.slice(1).every((node) => node.peer("n1")?.progress?.executorAgeMs != null), "an age");
-    await expect(unaryCall(nodes[0]!.client, "reportProgress", { part: 9 as never }, 5_000)).rejects.toMatchObject({ code: "QUORATE_WIRE_INVALID" });
+    await until(
+      () => nodes.slice(1).every((node) => node.peer("n1")?.progress?.executorAgeMs != null),
+      "an age",
+    );
+    await expect(
+      unaryCall(nodes[0]!.client, "reportProgress", { part: 9 as never }, 5_000),
+    ).rejects.toMatchObject({ code: "QUORATE_WIRE_INVALID" });
     await unaryCall(nodes[0]!.client, "seed", { members: NAMES }, 5_000);
   });
 
@@ -181,11 +266,32 @@ describe("five nodes", () => {
 
   test("packets without the key are dropped, counted and logged, and change nothing", async () => {
     const before = nodes[0]!.last()!.peers.map(({ session, bootId }) => [session, bootId]);
-    const forged = { clusterId: "t", from: "n2", bootId: "evil", session: "evil", sequence: 1e9, link: "udp:lan", echoes: { n1: nodes[0]!.last()!.session }, hears: [], suspects: ["n3"], suspectedLives: {}, progress: { policyEngineAgeMs: null, executorAgeMs: null }, state: "up" } as const;
-    const seal = (beat: Beat, key: string): Uint8Array => sealBeat(beat, createRingSeal({ key, former: null }))[0]!;
-    const packets = [seal(forged, "not the key, but as long"), Buffer.from("short"), Buffer.alloc(PACKET_BYTES_MAX + 1), seal({ ...forged, clusterId: "other" }, KEY), seal({ ...forged, link: "nats" }, KEY)];
+    const forged = {
+      clusterId: "t",
+      from: "n2",
+      bootId: "evil",
+      session: "evil",
+      sequence: 1e9,
+      link: "udp:lan",
+      echoes: { n1: nodes[0]!.last()!.session },
+      hears: [],
+      suspects: ["n3"],
+      suspectedLives: {},
+      progress: { policyEngineAgeMs: null, executorAgeMs: null },
+      state: "up",
+    } as const;
+    const seal = (beat: Beat, key: string): Uint8Array =>
+      sealBeat(beat, createRingSeal({ key, former: null }))[0]!;
+    const packets = [
+      seal(forged, "not the key, but as long"),
+      Buffer.from("short"),
+      Buffer.alloc(PACKET_BYTES_MAX + 1),
+      seal({ ...forged, clusterId: "other" }, KEY),
+      seal({ ...forged, link: "nats" }, KEY),
+    ];
     const socket = createSocket("udp4");
-    for (let n = 0; n < 50; n += 1) for (const packet of packets) socket.send(packet, udpPort, "127.0.0.1");
+    for (let n = 0; n < 50; n += 1)
+      for (const packet of packets) socket.send(packet, udpPort, "127.0.0.1");
     const dropped = ["udp:lan signature", "udp:lan size", "udp:lan cluster", "udp:lan link"];
     await until(() => dropped.every((name) => nodes[0]!.log.includes(`"${name}":`)), "the counts");
     socket.close();
@@ -197,15 +303,37 @@ describe("five nodes", () => {
   test("without the bus UDP keeps all alive, and the bus is found again", async () => {
     const sinceMs = performance.now();
     await nats.kill();
-    await until(() => nodes.every((node) => node.last()!.peers.every(({ links }) => links[1]?.up === false)), "nats link down");
-    expect(nodes.flatMap((node) => NAMES.map((peer) => node.first(peer, sinceMs, ({ state }) => state !== "alive")))).toEqual(Array<null>(25).fill(null));
+    await until(
+      () => nodes.every((node) => node.last()!.peers.every(({ links }) => links[1]?.up === false)),
+      "nats link down",
+    );
+    expect(
+      nodes.flatMap((node) =>
+        NAMES.map((peer) => node.first(peer, sinceMs, ({ state }) => state !== "alive")),
+      ),
+    ).toEqual(Array<null>(25).fill(null));
     nats = await startNats();
-    await until(() => nodes.every((node) => node.last()!.peers.every(({ links }) => links.every(({ up }) => up))), "nats link up");
+    await until(
+      () =>
+        nodes.every((node) => node.last()!.peers.every(({ links }) => links.every(({ up }) => up))),
+      "nats link up",
+    );
   });
 
   test("a second process of a node is refused, and does not take the place of the first", async () => {
     const { session } = nodes[0]!.last()!;
-    const second = spawn(process.execPath, ["--conditions=@quorate/source", join(import.meta.dirname, "main.ts")], { env: { PATH: process.env["PATH"], NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"], QUORATE_CONFIG: join(nodes[0]!.dir, "quorate.yaml") }, stdio: ["ignore", "pipe", "ignore"] });
+    const second = spawn(
+      process.execPath,
+      ["--conditions=@quorate/source", join(import.meta.dirname, "main.ts")],
+      {
+        env: {
+          PATH: process.env["PATH"],
+          NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"],
+          QUORATE_CONFIG: join(nodes[0]!.dir, "quorate.yaml"),
+        },
+        stdio: ["ignore", "pipe", "ignore"],
+      },
+    );
     let said = "";
     second.stdout.on("data", (chunk: Buffer) => (said += chunk.toString()));
     expect(await new Promise((resolve) => second.once("close", resolve))).toBe(108);
@@ -217,14 +345,31 @@ describe("five nodes", () => {
     const stopped = nodes[2]!;
     stopped.signal("SIGSTOP");
     const stoppedMs = performance.now();
-    await until(() => nodes.every((node) => node === stopped || node.peer("n3")?.majoritySuspects === true), "suspicion of n3");
+    await until(
+      () => nodes.every((node) => node === stopped || node.peer("n3")?.majoritySuspects === true),
+      "suspicion of n3",
+    );
     await sleep(Math.max(0, 3_000 - (performance.now() - stoppedMs)));
     const wokenMs = performance.now();
     stopped.signal("SIGCONT");
-    await until(() => nodes.every((node) => node === stopped || (node.peer("n3")?.mutual === true && node.peer("n3")?.suspectedBy.length === 0)), "n3 back");
-    console.log(`woken after 3 s: all have it back within ${Math.round(performance.now() - wokenMs)} ms`);
+    await until(
+      () =>
+        nodes.every(
+          (node) =>
+            node === stopped ||
+            (node.peer("n3")?.mutual === true && node.peer("n3")?.suspectedBy.length === 0),
+        ),
+      "n3 back",
+    );
+    console.log(
+      `woken after 3 s: all have it back within ${Math.round(performance.now() - wokenMs)} ms`,
+    );
     await sleep(DEAD_MS + 500);
-    expect(NAMES.map((peer) => stopped.first(peer, stoppedMs, ({ suspectedBy }) => suspectedBy.includes("n3")))).toEqual([null, null, null, null, null]);
+    expect(
+      NAMES.map((peer) =>
+        stopped.first(peer, stoppedMs, ({ suspectedBy }) => suspectedBy.includes("n3")),
+      ),
+    ).toEqual([null, null, null, null, null]);
     await until(allMutual, "everybody");
   });
 
@@ -236,19 +381,42 @@ describe("five nodes", () => {
     const survivors = nodes.filter(({ name }) => name !== "n2");
     const sinceMs = performance.now();
     await nodes[1]!.end("SIGKILL");
-    await until(() => survivors.every((node) => node.peer("n2")?.suspectedBy.length === 4), "the word of four");
+    await until(
+      () => survivors.every((node) => node.peer("n2")?.suspectedBy.length === 4),
+      "the word of four",
+    );
     subscription.unsubscribe();
-    const suspected = survivors.map((node) => node.first("n2", sinceMs, ({ state }) => state === "suspected") ?? Number.NaN);
-    const majority = survivors.map((node) => node.first("n2", sinceMs, ({ majoritySuspects }) => majoritySuspects) ?? Number.NaN);
-    console.log(`kill -9: suspected after ${suspected.join(", ")} ms; by a majority after ${majority.join(", ")} ms (dead time ${DEAD_MS})`);
+    const suspected = survivors.map(
+      (node) => node.first("n2", sinceMs, ({ state }) => state === "suspected") ?? Number.NaN,
+    );
+    const majority = survivors.map(
+      (node) => node.first("n2", sinceMs, ({ majoritySuspects }) => majoritySuspects) ?? Number.NaN,
+    );
+    console.log(
+      `kill -9: suspected after ${suspected.join(", ")} ms; by a majority after ${majority.join(", ")} ms (dead time ${DEAD_MS})`,
+    );
     expect(Math.max(...suspected, ...majority)).toBeLessThan(DEAD_MS + SLACK_MS);
-    const early = survivors.map((node) => node.first("n2", sinceMs, ({ state, links }) => state === "suspected" && links.some(({ silentMs }) => silentMs !== null && silentMs < DEAD_MS - 1)));
-    expect(early, "suspected before it was silent for the dead time").toEqual([null, null, null, null]);
+    const early = survivors.map((node) =>
+      node.first(
+        "n2",
+        sinceMs,
+        ({ state, links }) =>
+          state === "suspected" &&
+          links.some(({ silentMs }) => silentMs !== null && silentMs < DEAD_MS - 1),
+      ),
+    );
+    expect(early, "suspected before it was silent for the dead time").toEqual([
+      null,
+      null,
+      null,
+      null,
+    ]);
 
     const replayedMs = performance.now();
     for (const payload of recorded) bus.publish("quorate.t.beat", payload);
     await sleep(300);
-    for (const node of survivors) expect(node.first("n2", replayedMs, ({ state }) => state !== "suspected")).toBeNull();
+    for (const node of survivors)
+      expect(node.first("n2", replayedMs, ({ state }) => state !== "suspected")).toBeNull();
     await bus.close();
 
     await relaunch(nodes[1]!);
@@ -259,13 +427,18 @@ describe("five nodes", () => {
     const sinceMs = performance.now();
     expect(await nodes[4]!.end("SIGTERM")).toBe(0);
     await sleep(DEAD_MS + 2_000);
-    expect(others.map((node) => node.first("n5", sinceMs, ({ suspectedBy }) => suspectedBy.length > 0))).toEqual([null, null, null, null]);
+    expect(
+      others.map((node) => node.first("n5", sinceMs, ({ suspectedBy }) => suspectedBy.length > 0)),
+    ).toEqual([null, null, null, null]);
     await relaunch(nodes[4]!);
   });
 
   test("leaving is said to all; an orderly stop of the process alone says nothing", async () => {
     await unaryCall(nodes[4]!.client, "leave", {}, 5_000);
-    await until(() => nodes.slice(0, 4).every((node) => node.peer("n5")?.state === "leaving"), "leaving");
+    await until(
+      () => nodes.slice(0, 4).every((node) => node.peer("n5")?.state === "leaving"),
+      "leaving",
+    );
     expect(await nodes[4]!.end("SIGTERM")).toBe(0);
     await relaunch(nodes[4]!);
     const sinceMs = performance.now();
@@ -278,7 +451,10 @@ describe("five nodes", () => {
 test("hosted on a thread: it beats while the main thread is busy, and closes", async () => {
   const others = nodes.slice(1);
   await nodes[0]!.end("SIGKILL");
-  await until(() => others.every((node) => node.peer("n1")?.majoritySuspects === true), "suspicion of n1");
+  await until(
+    () => others.every((node) => node.peer("n1")?.majoritySuspects === true),
+    "suspicion of n1",
+  );
   const script = `
     import { loadConfig, silentLogger } from ${JSON.stringify(join(import.meta.dirname, "../../../libs/runtime/src/index.ts"))};
     import { startMembershipWorker } from ${JSON.stringify(join(import.meta.dirname, "worker.ts"))};
@@ -295,21 +471,39 @@ test("hosted on a thread: it beats while the main thread is busy, and closes", a
     console.log("closed");`;
   const program = join(root, "hosted.mjs"); // a file, as a thread inherits --input-type and refuses it
   writeFileSync(program, script);
-  const child = spawn(process.execPath, ["--conditions=@quorate/source", "--disable-warning=ExperimentalWarning", program], {
-    env: { PATH: process.env["PATH"], NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"], QUORATE_CONFIG: join(nodes[0]!.dir, "quorate.yaml") }, stdio: ["pipe", "pipe", "inherit"],
-  });
+  const child = spawn(
+    process.execPath,
+    ["--conditions=@quorate/source", "--disable-warning=ExperimentalWarning", program],
+    {
+      env: {
+        PATH: process.env["PATH"],
+        NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"],
+        QUORATE_CONFIG: join(nodes[0]!.dir, "quorate.yaml"),
+      },
+      stdio: ["pipe", "pipe", "inherit"],
+    },
+  );
   let output = "";
   child.stdout.on("data", (chunk: Buffer) => (output += chunk.toString()));
-  const exited = new Promise<number | null>((resolve) => child.once("exit", (code) => resolve(code)));
+  const exited = new Promise<number | null>((resolve) =>
+    child.once("exit", (code) => resolve(code)),
+  );
   await until(() => output.includes("started"), "the thread started");
   await until(() => mutualFor(others), "n1 heard, and nobody left who suspects it");
   const sinceMs = performance.now();
   await until(() => output.includes("busy no more"), "the end of the work");
-  const suspected = others.map((node) => node.first("n1", sinceMs, ({ state }) => state !== "alive"));
-  const lost = others.map((node) => node.first("n1", sinceMs, ({ majoritySuspects }) => majoritySuspects));
+  const suspected = others.map((node) =>
+    node.first("n1", sinceMs, ({ state }) => state !== "alive"),
+  );
+  const lost = others.map((node) =>
+    node.first("n1", sinceMs, ({ majoritySuspects }) => majoritySuspects),
+  );
   child.stdin.write("close\n"); // not before: it is silent from then on
   expect(await exited).toBe(0);
   expect(output).toContain("closed");
-  if (suspected.some((ms) => ms !== null)) console.log(`on this busy machine single nodes did not hear it for a while: ${suspected.join(", ")} ms`);
+  if (suspected.some((ms) => ms !== null))
+    console.log(
+      `on this busy machine single nodes did not hear it for a while: ${suspected.join(", ")} ms`,
+    );
   expect(lost, "ms after which a majority suspected it").toEqual([null, null, null, null]);
 });

@@ -6,8 +6,27 @@
  */
 import { randomBytes } from "node:crypto";
 import { mkdirSync } from "node:fs";
-import { type Beat, type LinkName, type Membership, type MembershipEffect, type MembershipInput, type MembershipReport, createMembership } from "@quorate/membership";
-import { type Clock, type KnownRoster, type Logger, type QuorateConfig, createReadiness, isMachineStopping, readBootId, readRoster, serveRpc, serviceAddress } from "@quorate/runtime";
+import {
+  type Beat,
+  type LinkName,
+  type Membership,
+  type MembershipEffect,
+  type MembershipInput,
+  type MembershipReport,
+  createMembership,
+} from "@quorate/membership";
+import {
+  type Clock,
+  type KnownRoster,
+  type Logger,
+  type QuorateConfig,
+  createReadiness,
+  isMachineStopping,
+  readBootId,
+  readRoster,
+  serveRpc,
+  serviceAddress,
+} from "@quorate/runtime";
 import { DropLog } from "./drop-log.ts";
 import { type KeyDesk, openKeyDesk } from "./key-desk.ts";
 import { type BeatLink, linkNames } from "./links.ts";
@@ -57,27 +76,68 @@ export function createMembershipService(options: MembershipServiceOptions): Memb
 }
 
 /** The socket first: a second process of this node must find out before its beats take the place of those of the first. */
-async function start({ config, log, clock }: MembershipServiceOptions, closers: (() => Promise<void> | void)[]): Promise<Ways> {
+async function start(
+  { config, log, clock }: MembershipServiceOptions,
+  closers: (() => Promise<void> | void)[],
+): Promise<Ways> {
   const readiness = createReadiness(["beats"]);
   const links = linkNames(config);
-  const [keys, bootId, roster] = await Promise.all([openKeyDesk({ config, log, clock }), readBootId(config.paths.bootId), readRoster(config.paths).catch(() => null)]);
+  const [keys, bootId, roster] = await Promise.all([
+    openKeyDesk({ config, log, clock }),
+    readBootId(config.paths.bootId),
+    readRoster(config.paths).catch(() => null),
+  ]);
   closers.push(() => keys.close());
   const self = { bootId, session: randomBytes(8).toString("hex") };
   const { beatIntervalMs, deadTimeMs } = config.membership;
   const names = roster?.names ?? null;
   const voters = names ?? config.nodes.map(({ name }) => name);
-  const core = createMembership({ node: config.node, voters, learners: roster?.learners ?? [], founded: names !== null, clusterId: config.cluster, links, beatIntervalMs, deadTimeMs, tickMs: TICK_MS }, self, clock.nowMs());
-  const desk = new BeatDesk({ core, keys, clusterId: config.cluster, votersKnown: roster !== null, log, clock });
+  const core = createMembership(
+    {
+      node: config.node,
+      voters,
+      learners: roster?.learners ?? [],
+      founded: names !== null,
+      clusterId: config.cluster,
+      links,
+      beatIntervalMs,
+      deadTimeMs,
+      tickMs: TICK_MS,
+    },
+    self,
+    clock.nowMs(),
+  );
+  const desk = new BeatDesk({
+    core,
+    keys,
+    clusterId: config.cluster,
+    votersKnown: roster !== null,
+    log,
+    clock,
+  });
 
   mkdirSync(config.paths.run, { recursive: true });
-  const rpc = await serveRpc({ addresses: [serviceAddress(config.paths.run, "membership")], services: [desk.rpc.service], log });
+  const rpc = await serveRpc({
+    addresses: [serviceAddress(config.paths.run, "membership")],
+    services: [desk.rpc.service],
+    log,
+  });
   closers.push(() => rpc.close(CLOSE_DEADLINE_MS));
 
-  const context = { config, log, onPacket: (packet: Uint8Array, link: LinkName) => desk.onPacket(packet, link) };
+  const context = {
+    config,
+    log,
+    onPacket: (packet: Uint8Array, link: LinkName) => desk.onPacket(packet, link),
+  };
   const ways = new Ways(desk, context);
   closers.push(() => ways.close());
   await ways.openUdp();
-  const watch = watchRoster({ paths: config.paths, log, known: roster, onChange: (changed) => desk.onRoster(changed) });
+  const watch = watchRoster({
+    paths: config.paths,
+    log,
+    known: roster,
+    onChange: (changed) => desk.onRoster(changed),
+  });
   closers.push(() => watch.close());
   desk.tick();
   const ticker = setInterval(() => desk.tick(), TICK_MS);
@@ -104,14 +164,29 @@ class BeatDesk {
   #votersKnown: boolean;
   #settled = false;
 
-  constructor({ core, keys, clusterId, votersKnown, log, clock }: { core: Membership; keys: KeyDesk; clusterId: string; votersKnown: boolean; log: Logger; clock: Clock }) {
+  constructor({
+    core,
+    keys,
+    clusterId,
+    votersKnown,
+    log,
+    clock,
+  }: {
+    core: Membership;
+    keys: KeyDesk;
+    clusterId: string;
+    votersKnown: boolean;
+    log: Logger;
+    clock: Clock;
+  }) {
     this.#core = core;
     this.#keys = keys;
     this.#clusterId = clusterId;
     this.#clock = clock;
     this.#log = log;
     this.#votersKnown = votersKnown;
-    if (!votersKnown) log.info({}, "no reports before the policy-engine of this node has said who votes");
+    if (!votersKnown)
+      log.info({}, "no reports before the policy-engine of this node has said who votes");
     this.#drops = new DropLog(log);
     this.#reports = new ReportLog(log);
     this.rpc = createMembershipRpc({
@@ -129,7 +204,8 @@ class BeatDesk {
     const fields = { voters: names?.join(" ") ?? "", learners: learners.join(" ") };
     this.#log.info(fields, names === null ? "there is no cluster yet" : "who votes");
     this.#votersKnown = true;
-    if (names !== null) this.#step({ kind: "roster", nowMs: this.#clock.nowMs(), voters: names, learners });
+    if (names !== null)
+      this.#step({ kind: "roster", nowMs: this.#clock.nowMs(), voters: names, learners });
   }
 
   addLink(link: BeatLink): void {
@@ -152,7 +228,8 @@ class BeatDesk {
   onPacket(packet: Uint8Array, link: LinkName): void {
     const opened = openPacket(packet, this.#keys.ring);
     if (!opened.ok) {
-      if (opened.why !== "signature" || !this.#keys.isExplained(packet)) this.#drops.count(link, opened.why);
+      if (opened.why !== "signature" || !this.#keys.isExplained(packet))
+        this.#drops.count(link, opened.why);
       return;
     }
     const { beat, isCurrent } = opened;

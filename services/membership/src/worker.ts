@@ -1,7 +1,14 @@
 /** Membership on a thread of its own inside a larger process, so that nothing the process does delays a beat. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { QuorateError, type QuorateErrorCode, assert } from "@quorate/core";
-import { type LogLevel, type Logger, type QuorateConfig, type WorkerExit, type WorkerHandle, startWorker } from "@quorate/runtime";
+import {
+  type LogLevel,
+  type Logger,
+  type QuorateConfig,
+  type WorkerExit,
+  type WorkerHandle,
+  startWorker,
+} from "@quorate/runtime";
 import type { MembershipService } from "./service.ts";
 
 export type ThreadRequest =
@@ -28,7 +35,11 @@ export interface MembershipThread extends MembershipService {
 }
 
 /** The same service as `createMembershipService`; the thread makes its own logger from the configuration. */
-export function startMembershipWorker({ config, log, onExit = crash }: MembershipWorkerOptions): MembershipThread {
+export function startMembershipWorker({
+  config,
+  log,
+  onExit = crash,
+}: MembershipWorkerOptions): MembershipThread {
   let worker: WorkerHandle<ThreadRequest> | null = null;
   let closed: () => void = () => {};
 
@@ -54,7 +65,8 @@ export function startMembershipWorker({ config, log, onExit = crash }: Membershi
         onExit(exit) {
           log.fatal({ error: exit.error, code: exit.code }, "the membership thread ended");
           if (started) onExit(exit);
-          else reject(exit.error ?? new Error(`the membership thread ended with code ${exit.code}`));
+          else
+            reject(exit.error ?? new Error(`the membership thread ended with code ${exit.code}`));
         },
       });
     });
@@ -65,7 +77,10 @@ export function startMembershipWorker({ config, log, onExit = crash }: Membershi
     const stop = new AbortController();
     const answered = new Promise<void>((resolve) => void (closed = resolve));
     worker.post({ kind: "close" });
-    await Promise.race([answered, sleep(CLOSE_MS_MAX, undefined, { signal: stop.signal }).catch(() => undefined)]);
+    await Promise.race([
+      answered,
+      sleep(CLOSE_MS_MAX, undefined, { signal: stop.signal }).catch(() => undefined),
+    ]);
     stop.abort();
     await worker.terminate();
   }
@@ -80,7 +95,10 @@ export function startMembershipWorker({ config, log, onExit = crash }: Membershi
 
 /** Compiled or as source, the thread's module stands beside this one. */
 function threadModule(): URL {
-  return new URL(import.meta.url.endsWith(".ts") ? "./worker-thread.ts" : "./worker-thread.js", import.meta.url);
+  return new URL(
+    import.meta.url.endsWith(".ts") ? "./worker-thread.ts" : "./worker-thread.js",
+    import.meta.url,
+  );
 }
 
 function crash({ error, code }: WorkerExit): void {

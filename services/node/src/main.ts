@@ -1,5 +1,12 @@
 /** quorate-node: all services of a node in one process. Read next: service.ts, then each service's own. */
-import { type Notify, notifySystemd, rebootThisMachine, runUntilSignal, startService, systemClock } from "@quorate/runtime";
+import {
+  type Notify,
+  notifySystemd,
+  rebootThisMachine,
+  runUntilSignal,
+  startService,
+  systemClock,
+} from "@quorate/runtime";
 import { createNode } from "./service.ts";
 
 const STOP_DEADLINE_MS = 30_000;

@@ -1,7 +1,13 @@
 /** A service on a thread of its own in quorate-node, so that what it does never delays a decision, a vote or a beat. */
 import { QuorateError } from "@quorate/core";
 import { type LogLevel, type QuorateConfig, startWorker } from "@quorate/runtime";
-import type { HostedService, ServiceReply, ServiceRequest, ServiceStep, StepError } from "./service-worker.ts";
+import type {
+  HostedService,
+  ServiceReply,
+  ServiceRequest,
+  ServiceStep,
+  StepError,
+} from "./service-worker.ts";
 
 export interface ServiceThread {
   /** Runs a step of the service's life in the thread. @throws QuorateError with the code and the words of the service, QUORATE_SPAWN_FAILED without a code. */
@@ -23,7 +29,11 @@ export function serviceThread(service: HostedService, config: QuorateConfig): Se
       waiting.delete(step);
     },
     onExit: ({ code, error }) => {
-      throw new QuorateError("QUORATE_SPAWN_FAILED", `the thread of the ${service} ended with code ${code}`, { cause: error });
+      throw new QuorateError(
+        "QUORATE_SPAWN_FAILED",
+        `the thread of the ${service} ended with code ${code}`,
+        { cause: error },
+      );
     },
   });
   return {
@@ -33,7 +43,11 @@ export function serviceThread(service: HostedService, config: QuorateConfig): Se
       const done = new Promise<StepError | null>((resolve) => waiting.set(step, resolve));
       worker.post(step);
       const error = await done;
-      if (error !== null) throw new QuorateError(error.code ?? "QUORATE_SPAWN_FAILED", `${service}: ${error.message}`);
+      if (error !== null)
+        throw new QuorateError(
+          error.code ?? "QUORATE_SPAWN_FAILED",
+          `${service}: ${error.message}`,
+        );
       if (step === "close" || step === "retire") await worker.terminate();
     },
   };

@@ -31,12 +31,17 @@ type Hosted = Readonly<Partial<Record<ServiceStep, () => Promise<void>>>> & {
   useNetwork(config: QuorateConfig): Promise<void>;
 };
 
-const { service: name, config } = workerData as { readonly service: HostedService; readonly config: QuorateConfig };
+const { service: name, config } = workerData as {
+  readonly service: HostedService;
+  readonly config: QuorateConfig;
+};
 const log = createLogger({ service: name, node: config.node, level: config.log.level });
 const context = { config, log, clock: systemClock, locked: true };
 /** Loaded only where it runs: a thread has modules of its own. */
 const service: Hosted =
-  name === "executor" ? (await import("@quorate/service-executor")).createExecutor(context) : (await import("@quorate/service-notifier")).createNotifier(context);
+  name === "executor"
+    ? (await import("@quorate/service-executor")).createExecutor(context)
+    : (await import("@quorate/service-notifier")).createNotifier(context);
 
 // What decides may be more urgent than the rest of the machine; agents, and the daemons they start, inherit from this thread and must not be
 if (getPriority() < 0) setPriority(0);

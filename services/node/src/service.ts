@@ -1,5 +1,17 @@
 /** All five services of a node in one process (of a witness: the two that vote), from the same modules as the separate programs. */
-import { type Clock, type Notify, type QuorateConfig, type ReloadPlan, Renewable, type ServiceLock, type ServiceLogger, changesNetwork, createLogger, lockService, witnessesOf } from "@quorate/runtime";
+import {
+  type Clock,
+  type Notify,
+  type QuorateConfig,
+  type ReloadPlan,
+  Renewable,
+  type ServiceLock,
+  type ServiceLogger,
+  changesNetwork,
+  createLogger,
+  lockService,
+  witnessesOf,
+} from "@quorate/runtime";
 import { createFencingGateway } from "@quorate/service-fencing-gateway";
 import { startMembershipWorker } from "@quorate/service-membership";
 import { createPolicyEngine } from "@quorate/service-policy-engine";
@@ -21,7 +33,13 @@ export interface NodeOptions {
   readonly notify?: Notify;
 }
 
-const SERVICES = ["membership", "executor", "fencing-gateway", "policy-engine", "notifier"] as const;
+const SERVICES = [
+  "membership",
+  "executor",
+  "fencing-gateway",
+  "policy-engine",
+  "notifier",
+] as const;
 
 /**
  * Membership has a thread of its own so that nothing delays a beat; the notifier and the executor so that they delay nothing: to start an agent
@@ -32,7 +50,8 @@ const SERVICES = ["membership", "executor", "fencing-gateway", "policy-engine", 
 export function createNode({ config, clock, ...rest }: NodeOptions): HostedNode {
   const logs = new Map<string, ServiceLogger>();
   const logOf = (service: string): ServiceLogger => {
-    const log = logs.get(service) ?? createLogger({ service, node: config.node, level: config.log.level });
+    const log =
+      logs.get(service) ?? createLogger({ service, node: config.node, level: config.log.level });
     logs.set(service, log);
     return log;
   };
@@ -51,13 +70,26 @@ export function createNode({ config, clock, ...rest }: NodeOptions): HostedNode 
     useNetwork: (service, changed) => service.useNetwork(changed),
   });
   const executor = serviceThread("executor", config);
-  const fencingGateway = createFencingGateway({ config, log: logOf("fencing-gateway"), clock, locked: true });
-  const policyEngine = createPolicyEngine({ config, log: logOf("policy-engine"), clock, locked: true, ...rest });
+  const fencingGateway = createFencingGateway({
+    config,
+    log: logOf("fencing-gateway"),
+    clock,
+    locked: true,
+  });
+  const policyEngine = createPolicyEngine({
+    config,
+    log: logOf("policy-engine"),
+    clock,
+    locked: true,
+    ...rest,
+  });
   const isWitness = witnessesOf(config).includes(config.node);
   let locks: readonly ServiceLock[] = [];
   return {
     async start() {
-      locks = await Promise.all(SERVICES.map((service) => lockService({ service, config, log: logOf(service) })));
+      locks = await Promise.all(
+        SERVICES.map((service) => lockService({ service, config, log: logOf(service) })),
+      );
       await membership.current.start();
       if (!isWitness) await Promise.all([executor.run("start"), fencingGateway.start()]);
       await policyEngine.start();
@@ -66,7 +98,8 @@ export function createNode({ config, clock, ...rest }: NodeOptions): HostedNode 
     async take(plan) {
       const { level } = plan.config.log;
       for (const log of logs.values()) log.setLevel(level);
-      for (const thread of [membership.current, notifier.current, executor]) thread.setLogLevel(level);
+      for (const thread of [membership.current, notifier.current, executor])
+        thread.setLogLevel(level);
       await membership.take(plan, "membership");
       if (changesNetwork(plan)) {
         const others = isWitness ? [policyEngine] : [policyEngine, executor, fencingGateway];
@@ -79,8 +112,25 @@ export function createNode({ config, clock, ...rest }: NodeOptions): HostedNode 
       ["policy-engine intake", () => policyEngine.stopIntake()], // no new decisions
       ["executor intake", () => executor.run("stopIntake")],
       // An off that was begun gets its outcome recorded. Side by side: one after the other they could take all the time there is
-      ["settle", async () => void (await Promise.all([fencingGateway.settle(), executor.run("settle"), notifier.current.run("settle")]))],
-      ["close", async () => void (await Promise.all([notifier.current.run("close"), executor.run("close"), fencingGateway.close(), policyEngine.close()]))],
+      [
+        "settle",
+        async () =>
+          void (await Promise.all([
+            fencingGateway.settle(),
+            executor.run("settle"),
+            notifier.current.run("settle"),
+          ])),
+      ],
+      [
+        "close",
+        async () =>
+          void (await Promise.all([
+            notifier.current.run("close"),
+            executor.run("close"),
+            fencingGateway.close(),
+            policyEngine.close(),
+          ])),
+      ],
       ["membership", () => membership.current.close()],
       ["locks", async () => locks.forEach((lock) => lock.release())],
     ],

@@ -16,7 +16,13 @@ export interface ActiveWatch {
 }
 
 /** Calls `onChange` with the first answer and at each change. An activation that throws is tried again at the next poll. */
-export function watchActive(options: { readonly outbox: OutboxClient; readonly node: string; readonly log: Logger; readonly clock: Clock; readonly onChange: (active: boolean) => Promise<void> }): ActiveWatch {
+export function watchActive(options: {
+  readonly outbox: OutboxClient;
+  readonly node: string;
+  readonly log: Logger;
+  readonly clock: Clock;
+  readonly onChange: (active: boolean) => Promise<void>;
+}): ActiveWatch {
   const { outbox, node, log, clock, onChange } = options;
   let active = false;
   let heardMs = clock.nowMs();
@@ -47,7 +53,8 @@ export function watchActive(options: { readonly outbox: OutboxClient; readonly n
       log.debug({ reason: reasonOf(error) }, "policy-engine does not answer");
       // Without one beside it this node has no DC any more
       const isGone = isQuorateError(error) && error.code === "QUORATE_DISCONNECTED";
-      if (isGone || clock.nowMs() - heardMs > SILENCE_MS) await set(false, "the policy-engine does not answer");
+      if (isGone || clock.nowMs() - heardMs > SILENCE_MS)
+        await set(false, "the policy-engine does not answer");
     }
     isAsking = false;
     if (!closed) timer = setTimeout(() => void poll(), POLL_MS);

@@ -118,7 +118,16 @@ export class DeliveryDesk {
       case "raiseAlarm": {
         const { outbox, node, log } = this.#parts;
         log.warn({ ...effect.alarm.data, type: effect.alarm.type }, effect.alarm.message);
-        return this.#track(outbox.raise(effect.alarm, node).catch((error: unknown) => log.error({ type: effect.alarm.type, reason: reasonOf(error) }, "alarm could not be raised")));
+        return this.#track(
+          outbox
+            .raise(effect.alarm, node)
+            .catch((error: unknown) =>
+              log.error(
+                { type: effect.alarm.type, reason: reasonOf(error) },
+                "alarm could not be raised",
+              ),
+            ),
+        );
       }
     }
   }
@@ -152,7 +161,12 @@ export class DeliveryDesk {
     const startedMs = clock.nowMs();
     const id = eventId(event);
     const outcome = await this.#outcomeOf(recipient, { event, id, after });
-    const fields = { sink: recipient, event: id, type: event.type.slice(0, TYPE_SHOWN_MAX), tookMs: Math.round(clock.nowMs() - startedMs) };
+    const fields = {
+      sink: recipient,
+      event: id,
+      type: event.type.slice(0, TYPE_SHOWN_MAX),
+      tookMs: Math.round(clock.nowMs() - startedMs),
+    };
     if (outcome.kind === "delivered") {
       this.#deliveredAtMs.set(recipient, clock.wallMs());
       log.info(fields, "delivered");

@@ -3,8 +3,15 @@ import { expect, test } from "vitest";
 import { composeEmail } from "./email-message.ts";
 
 const LOST: ClusterEvent = {
-  index: 812, ordinal: 1, type: "node.lost", severity: "critical", atMs: Date.UTC(2007, 10, 23, 12, 0, 1, 250), node: "node2", resource: null,
-  message: "node2 is lost:\nsilent for 612 ms", data: { view: "812", silentMs: "612", links: "nats\nudp:lan" },
+  index: 812,
+  ordinal: 1,
+  type: "node.lost",
+  severity: "critical",
+  atMs: Date.UTC(2007, 10, 23, 12, 0, 1, 250),
+  node: "node2",
+  resource: null,
+  message: "node2 is lost:\nsilent for 612 ms",
+  data: { view: "812", silentMs: "612", links: "nats\nudp:lan" },
 };
 
 test("subject, identity and text", () => {
@@ -12,7 +19,11 @@ test("subject, identity and text", () => {
   expect(mail.subject).toBe("[quorate pvfs2-ha] critical node2 is lost: silent for 612 ms");
   expect(mail.messageId).toBe("<quorate.pvfs2-ha.812.1@example.org>");
   expect(mail.priority).toBe("high");
-  expect(mail.headers).toMatchObject({ "List-Id": "Events of the cluster pvfs2-ha <pvfs2-ha.quorate.example.org>", "Auto-Submitted": "auto-generated", "X-Quorate-Id": "812.1" });
+  expect(mail.headers).toMatchObject({
+    "List-Id": "Events of the cluster pvfs2-ha <pvfs2-ha.quorate.example.org>",
+    "Auto-Submitted": "auto-generated",
+    "X-Quorate-Id": "812.1",
+  });
   expect(mail.text).toBe(`node2 is lost:
 silent for 612 ms
 
@@ -45,7 +56,10 @@ test("the mails of one failover are a conversation", () => {
 });
 
 test("a long message is cut in the subject only", () => {
-  const mail = composeEmail({ ...LOST, severity: "info", message: "x".repeat(500) }, { cluster: "c", from: "nobody" });
+  const mail = composeEmail(
+    { ...LOST, severity: "info", message: "x".repeat(500) },
+    { cluster: "c", from: "nobody" },
+  );
   expect(mail.subject).toHaveLength(180);
   expect(mail.text).toContain("x".repeat(500));
   expect(mail.messageId).toBe("<quorate.c.812.1@localhost>");
@@ -53,6 +67,9 @@ test("a long message is cut in the subject only", () => {
 });
 
 test("the name of a fact begins no line of its own", () => {
-  const mail = composeEmail({ ...LOST, data: { "x\nNode: node9": "1" } }, { cluster: "c", from: "nobody" });
+  const mail = composeEmail(
+    { ...LOST, data: { "x\nNode: node9": "1" } },
+    { cluster: "c", from: "nobody" },
+  );
   expect(mail.text).not.toContain("\nNode: node9");
 });

@@ -19,7 +19,10 @@ export interface EmailMessage {
 const SUBJECT_MAX = 180;
 
 /** `from` gives the domain of the message id. */
-export function composeEmail(event: ClusterEvent, options: { readonly cluster: string; readonly from: string }): EmailMessage {
+export function composeEmail(
+  event: ClusterEvent,
+  options: { readonly cluster: string; readonly from: string },
+): EmailMessage {
   const { cluster } = options;
   const domain = /@([A-Za-z0-9.-]+)/.exec(options.from)?.[1] ?? "localhost";
   const id = eventId(event);
@@ -28,7 +31,10 @@ export function composeEmail(event: ClusterEvent, options: { readonly cluster: s
   const thread = { inReplyTo: messageId(first), references: messageId(first) };
   const facts = factsOf(event, cluster);
   return {
-    subject: oneLine(`[quorate ${cluster}] ${event.severity} ${event.message}`).slice(0, SUBJECT_MAX),
+    subject: oneLine(`[quorate ${cluster}] ${event.severity} ${event.message}`).slice(
+      0,
+      SUBJECT_MAX,
+    ),
     text: composeText(event, facts),
     html: composeHtml(event, cluster, REPEATED),
     messageId: messageId(id),
@@ -62,7 +68,10 @@ function factsOf(event: ClusterEvent, cluster: string): readonly Fact[] {
 
 function composeText({ message }: ClusterEvent, facts: readonly Fact[]): string {
   const width = Math.max(...facts.map(([name]) => name.length)) + 2;
-  const lines = facts.map(([name, value]) => `${`${oneLine(name)}:`.padEnd(width)}${value.split("\n").join(`\n${" ".repeat(width)}`)}`);
+  const lines = facts.map(
+    ([name, value]) =>
+      `${`${oneLine(name)}:`.padEnd(width)}${value.split("\n").join(`\n${" ".repeat(width)}`)}`,
+  );
   return `${message}\n\n${lines.join("\n")}\n\n${REPEATED}\n`;
 }
 

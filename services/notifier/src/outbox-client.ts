@@ -4,8 +4,14 @@ import { type ClusterEvent, QuorateError } from "@quorate/core";
 import type { Alarm, KeptCursor, Position } from "@quorate/delivery";
 import { createRpcClient, followStream, serviceAddress, unaryCall } from "@quorate/runtime";
 import {
-  CibServiceClient, EventServiceClient, type FollowResponseProto, PolicyServiceClient, type RaiseAlarmRequestProto,
-  cibSectionToProto, clusterEventFromProto, eventSeverityToProto,
+  CibServiceClient,
+  EventServiceClient,
+  type FollowResponseProto,
+  PolicyServiceClient,
+  type RaiseAlarmRequestProto,
+  cibSectionToProto,
+  clusterEventFromProto,
+  eventSeverityToProto,
 } from "@quorate/wire";
 
 export interface OutboxClient {
@@ -40,7 +46,10 @@ export function createOutboxClient(runDirectory: string): OutboxClient {
     },
     async cursors() {
       const { cursors } = await unaryCall(events, "cursors", {}, CALL_MS);
-      return cursors.map(({ recipient, index, ordinal }) => ({ recipient, position: { index, ordinal } }));
+      return cursors.map(({ recipient, index, ordinal }) => ({
+        recipient,
+        position: { index, ordinal },
+      }));
     },
     async configuration() {
       const section = cibSectionToProto("configuration");
@@ -56,7 +65,8 @@ export function createOutboxClient(runDirectory: string): OutboxClient {
     },
     follow: (from, onEvent) =>
       followStream<FollowResponseProto>({
-        open: () => events.follow({ fromIndex: from().index, fromOrdinal: from().ordinal, live: true }),
+        open: () =>
+          events.follow({ fromIndex: from().index, fromOrdinal: from().ordinal, live: true }),
         onMessage: ({ event }) => {
           if (event !== null) onEvent(clusterEventFromProto(event));
         },
@@ -64,7 +74,13 @@ export function createOutboxClient(runDirectory: string): OutboxClient {
         retryMs: RETRY_MS,
       }),
     async raise(alarm, node) {
-      const request: RaiseAlarmRequestProto = { type: alarm.type, severity: eventSeverityToProto(alarm.severity), node, message: alarm.message, data: new Map(Object.entries(alarm.data)) };
+      const request: RaiseAlarmRequestProto = {
+        type: alarm.type,
+        severity: eventSeverityToProto(alarm.severity),
+        node,
+        message: alarm.message,
+        data: new Map(Object.entries(alarm.data)),
+      };
       await unaryCall(policy, "raiseAlarm", request, CALL_MS);
     },
     close: () => {

@@ -7,16 +7,39 @@ import { jetstreamManager } from "@nats-io/jetstream";
 import { connect } from "@nats-io/transport-node";
 import { type ClusterEvent, QuorateError, eventId, eventStreamName } from "@quorate/core";
 import {
-  type QuorateConfig, type RpcStream, connectBus, createRpcClient, ensureEventStream, parseConfig, rpcHandler,
-  rpcStreamHandler, serveRpc, silentLogger, systemClock, unaryCall,
+  type QuorateConfig,
+  type RpcStream,
+  connectBus,
+  createRpcClient,
+  ensureEventStream,
+  parseConfig,
+  rpcHandler,
+  rpcStreamHandler,
+  serveRpc,
+  silentLogger,
+  systemClock,
+  unaryCall,
 } from "@quorate/runtime";
 import {
-  type ClusterStatus, type CommitCursorRequestProto, EventServiceService, type FollowRequestProto, type FollowResponseProto, NotifierServiceClient, type NotifierStatusResponseProto, PolicyServiceService,
-  type RaiseAlarmRequestProto, clusterEventToProto, clusterStatusToProto,
+  type ClusterStatus,
+  type CommitCursorRequestProto,
+  EventServiceService,
+  type FollowRequestProto,
+  type FollowResponseProto,
+  NotifierServiceClient,
+  type NotifierStatusResponseProto,
+  PolicyServiceService,
+  type RaiseAlarmRequestProto,
+  clusterEventToProto,
+  clusterStatusToProto,
 } from "@quorate/wire";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
 import { freePorts } from "../../../deploy/peers/free-ports.ts";
-import { type NatsServerHandle, findNatsServer, startNatsServer } from "../../../deploy/peers/nats-server.ts";
+import {
+  type NatsServerHandle,
+  findNatsServer,
+  startNatsServer,
+} from "../../../deploy/peers/nats-server.ts";
 import { type MailSink, startMailSink } from "../../../deploy/peers/mail-sink.ts";
 import { type WebhookSink, startWebhookSink } from "../../../deploy/peers/webhook-sink.ts";
 import { type Notifier, createNotifier } from "./service.ts";
@@ -39,7 +62,12 @@ class OutboxPeer {
     const eventService = {
       follow: rpcStreamHandler<FollowRequestProto, FollowResponseProto>((request, stream) => {
         this.followed.push(`${request.fromIndex}.${request.fromOrdinal}`);
-        for (const event of this.events) if (event.index > request.fromIndex || (event.index === request.fromIndex && event.ordinal > request.fromOrdinal)) stream.send({ event: clusterEventToProto(event) });
+        for (const event of this.events)
+          if (
+            event.index > request.fromIndex ||
+            (event.index === request.fromIndex && event.ordinal > request.fromOrdinal)
+          )
+            stream.send({ event: clusterEventToProto(event) });
         this.#readers.add(stream);
         stream.onClose(() => this.#readers.delete(stream));
       }),
@@ -60,10 +88,22 @@ class OutboxPeer {
         this.alarms.push(`${request.type} ${request.data.get("sink") ?? ""}`);
         return {};
       }),
-      why: unused, fenceNode: unused, confirmFence: unused, fenceHistory: unused, cleanup: unused, setAttribute: unused,
+      why: unused,
+      fenceNode: unused,
+      confirmFence: unused,
+      fenceHistory: unused,
+      cleanup: unused,
+      setAttribute: unused,
     };
-    const services = [{ definition: EventServiceService, implementation: eventService }, { definition: PolicyServiceService, implementation: policyService }];
-    const rpc = await serveRpc({ addresses: [`unix:${join(run, "policy-engine.sock")}`], services, log: silentLogger });
+    const services = [
+      { definition: EventServiceService, implementation: eventService },
+      { definition: PolicyServiceService, implementation: policyService },
+    ];
+    const rpc = await serveRpc({
+      addresses: [`unix:${join(run, "policy-engine.sock")}`],
+      services,
+      log: silentLogger,
+    });
     this.#stop = () => rpc.close(0);
   }
 
@@ -79,9 +119,31 @@ class OutboxPeer {
 
 function statusWith(dc: string | null): ClusterStatus {
   return {
-    cluster: "test", stack: "NATS", node: "node1", atMs: 0, dc, haveQuorum: dc !== null, votes: { present: 1, expected: 1, needed: 1 }, featureLevel: 1,
-    cibVersion: { adminEpoch: 0, epoch: 1, numUpdates: 0 }, lastChange: null, view: null, nodes: [], resources: [], failedOperations: [], failCounts: [], fencingHistory: [],
-    options: { stonithEnabled: true, maintenanceMode: false, symmetricCluster: true, noQuorumPolicy: "stop" }, pendingFencing: [], warnings: [], pendingNodes: [],
+    cluster: "test",
+    stack: "NATS",
+    node: "node1",
+    atMs: 0,
+    dc,
+    haveQuorum: dc !== null,
+    votes: { present: 1, expected: 1, needed: 1 },
+    featureLevel: 1,
+    cibVersion: { adminEpoch: 0, epoch: 1, numUpdates: 0 },
+    lastChange: null,
+    view: null,
+    nodes: [],
+    resources: [],
+    failedOperations: [],
+    failCounts: [],
+    fencingHistory: [],
+    options: {
+      stonithEnabled: true,
+      maintenanceMode: false,
+      symmetricCluster: true,
+      noQuorumPolicy: "stop",
+    },
+    pendingFencing: [],
+    warnings: [],
+    pendingNodes: [],
   };
 }
 
@@ -145,7 +207,17 @@ async function removeStream(): Promise<void> {
 }
 
 function event(index: number, type = "node.lost"): ClusterEvent {
-  return { index, ordinal: 0, type, severity: "critical", atMs: 1_000, node: "node2", resource: null, message: `event ${index}`, data: {} };
+  return {
+    index,
+    ordinal: 0,
+    type,
+    severity: "critical",
+    atMs: 1_000,
+    node: "node2",
+    resource: null,
+    message: `event ${index}`,
+    data: {},
+  };
 }
 
 async function until(fact: () => boolean | Promise<boolean>, what: string): Promise<void> {
@@ -156,20 +228,26 @@ async function until(fact: () => boolean | Promise<boolean>, what: string): Prom
   }
 }
 
-const mailed = (): readonly (string | undefined)[] => mail.mails().map(({ headers }) => headers["x-quorate-id"]);
+const mailed = (): readonly (string | undefined)[] =>
+  mail.mails().map(({ headers }) => headers["x-quorate-id"]);
 const hooked = (): readonly unknown[] => hook.events().map((got) => got.event?.["id"]);
 
 test("events of the outbox reach mail, webhook and JetStream in order, and the cursors follow", async () => {
   peer.publish(event(1));
   peer.publish(event(2, "cib.changed"));
   peer.publish(event(3));
-  await until(() => ["ops", "hook", "jetstream"].every((name) => peer.cursors.get(name)?.index === 3), "all cursors at 3");
+  await until(
+    () => ["ops", "hook", "jetstream"].every((name) => peer.cursors.get(name)?.index === 3),
+    "all cursors at 3",
+  );
   expect(mailed()).toEqual(["1.0", "3.0"]);
   expect(hooked()).toEqual(["1.0", "2.0", "3.0"]);
   expect(hook.events().every(({ verified }) => verified)).toBe(true);
   const bus = await connectBus({ servers: [nats.url], name: "test", log: silentLogger });
   await until(() => bus.connected(), "bus connected");
-  expect(await (await ensureEventStream({ bus, cluster: config.cluster, servers: 1 })).lastEventId()).toBe(eventId(event(3)));
+  expect(
+    await (await ensureEventStream({ bus, cluster: config.cluster, servers: 1 })).lastEventId(),
+  ).toBe(eventId(event(3)));
   await bus.close();
 });
 
@@ -257,10 +335,14 @@ test("an old event that the bus can never take is set aside, and told", async ()
 test("delivery goes on from the committed cursor, and only beside the DC", async () => {
   peer.dc = "node3";
   const { asked } = peer;
-  await until(async () => peer.asked > asked + 1 && !(await status()).active, "seen that the DC is elsewhere");
+  await until(
+    async () => peer.asked > asked + 1 && !(await status()).active,
+    "seen that the DC is elsewhere",
+  );
   peer.publish(event(1));
   peer.publish(event(2));
-  for (const recipient of ["hook", "jetstream"]) peer.cursors.set(recipient, { recipient, index: 0, ordinal: 0 });
+  for (const recipient of ["hook", "jetstream"])
+    peer.cursors.set(recipient, { recipient, index: 0, ordinal: 0 });
   peer.cursors.set("ops", { recipient: "ops", index: 1, ordinal: 0 });
   await new Promise((resolve) => setTimeout(resolve, 300));
   expect([...mailed(), ...hooked()]).toEqual([]);
@@ -268,7 +350,14 @@ test("delivery goes on from the committed cursor, and only beside the DC", async
   await until(() => peer.cursors.get("ops")?.index === 2, "mail cursor at 2");
   expect(mailed()).toEqual(["2.0"]);
   expect(peer.followed.slice(-3).toSorted()).toEqual(["0.0", "0.0", "1.0"]);
-  expect(await status()).toMatchObject({ active: true, sinks: [{ name: "ops", kind: "email", cursorIndex: 2, waiting: 0 }, { name: "hook" }, { name: "jetstream" }] });
+  expect(await status()).toMatchObject({
+    active: true,
+    sinks: [
+      { name: "ops", kind: "email", cursorIndex: 2, waiting: 0 },
+      { name: "hook" },
+      { name: "jetstream" },
+    ],
+  });
 });
 
 test("a recipient that was added later is told what comes, not all of the past", async () => {
@@ -276,10 +365,14 @@ test("a recipient that was added later is told what comes, not all of the past",
   await notifier.close();
   peer.events.push(event(1), event(2));
   peer.cursors.clear();
-  for (const recipient of ["hook", "jetstream"]) peer.cursors.set(recipient, { recipient, index: 2, ordinal: 0 });
+  for (const recipient of ["hook", "jetstream"])
+    peer.cursors.set(recipient, { recipient, index: 2, ordinal: 0 });
   notifier = createNotifier({ config, log: silentLogger, clock: systemClock });
   await notifier.start();
-  await until(() => peer.cursors.get("ops")?.index === 2, "its place is known before it took anything");
+  await until(
+    () => peer.cursors.get("ops")?.index === 2,
+    "its place is known before it took anything",
+  );
   peer.publish(event(3));
   await until(() => peer.cursors.get("ops")?.index === 3, "third mail");
   expect(mailed()).toEqual(["3.0"]);
@@ -290,7 +383,10 @@ test("an event that a server refuses is sent once, and all others arrive", async
   hook.setFault({ kind: "status", status: 422, text: "event 1" });
   for (const index of [1, 2, 3]) peer.publish(event(index));
   await until(() => mailed().length === 2 && hooked().length === 2, "both have the others");
-  expect([mailed(), hooked()]).toEqual([["2.0", "3.0"], ["2.0", "3.0"]]);
+  expect([mailed(), hooked()]).toEqual([
+    ["2.0", "3.0"],
+    ["2.0", "3.0"],
+  ]);
   expect([mail.refused().length, hook.requests()]).toEqual([1, 3]);
   await until(() => peer.alarms.length === 2, "both refusals are told");
   expect(peer.alarms.toSorted()).toEqual(["notifier.dead-letter hook", "notifier.dead-letter ops"]);
@@ -319,7 +415,11 @@ test("a webhook that is gone gets no more events, and holds none up", async () =
   peer.publish(event(2));
   await until(() => peer.cursors.get("hook")?.index === 2, "the cursor goes along");
   expect(hook.requests()).toBe(1);
-  expect((await status()).sinks[1]).toMatchObject({ name: "hook", waiting: 0, lastError: "answered with 410" });
+  expect((await status()).sinks[1]).toMatchObject({
+    name: "hook",
+    waiting: 0,
+    lastError: "answered with 410",
+  });
 });
 
 test("a full mailbox holds up nobody else's mail, and gets all of its own later, in order", async () => {
@@ -328,20 +428,35 @@ test("a full mailbox holds up nobody else's mail, and gets all of its own later,
   await notifier.stopIntake();
   await notifier.close();
   const to = ["ada@example.org", "bob@example.org"];
-  const sinks = config.notifier.sinks.map((sink) => (sink.kind === "email" ? { ...sink, to } : sink));
-  notifier = createNotifier({ config: { ...config, notifier: { ...config.notifier, sinks } }, log: silentLogger, clock: systemClock });
+  const sinks = config.notifier.sinks.map((sink) =>
+    sink.kind === "email" ? { ...sink, to } : sink,
+  );
+  notifier = createNotifier({
+    config: { ...config, notifier: { ...config.notifier, sinks } },
+    log: silentLogger,
+    clock: systemClock,
+  });
   await notifier.start();
   mail.setFault({ kind: "reject", recipients: ["bob@example.org"], code: 452 });
   for (const index of [2, 3, 4]) peer.publish(event(index));
   const got = (who: string): readonly (string | undefined)[] =>
-    mail.mails().flatMap(({ to: those, headers }) => (those.includes(who) ? [headers["x-quorate-id"]] : []));
+    mail
+      .mails()
+      .flatMap(({ to: those, headers }) => (those.includes(who) ? [headers["x-quorate-id"]] : []));
   await until(() => got("ada@example.org").length === 3, "Ada has three");
   await until(() => peer.cursors.get("ops/ada@example.org")?.index === 4, "her cursor says so");
   expect(peer.cursors.get("ops")?.index, "where an older version would go on").toBe(1);
-  expect((await status()).sinks[0]).toMatchObject({ name: "ops", waiting: 3, lastError: expect.stringContaining("452") });
+  expect((await status()).sinks[0]).toMatchObject({
+    name: "ops",
+    waiting: 3,
+    lastError: expect.stringContaining("452"),
+  });
   mail.setFault({ kind: "none" });
   await until(() => got("bob@example.org").length === 3, "Bob has three");
-  expect([got("ada@example.org"), got("bob@example.org")]).toEqual([["2.0", "3.0", "4.0"], ["2.0", "3.0", "4.0"]]);
+  expect([got("ada@example.org"), got("bob@example.org")]).toEqual([
+    ["2.0", "3.0", "4.0"],
+    ["2.0", "3.0", "4.0"],
+  ]);
   await until(() => peer.cursors.get("ops")?.index === 4, "both are at the end");
 });
 
@@ -385,7 +500,10 @@ test("a cursor that cannot be committed is committed later, and a new life repea
 });
 
 async function status(): Promise<NotifierStatusResponseProto> {
-  const client = createRpcClient(NotifierServiceClient, `unix:${join(config.paths.run, "notifier.sock")}`);
+  const client = createRpcClient(
+    NotifierServiceClient,
+    `unix:${join(config.paths.run, "notifier.sock")}`,
+  );
   try {
     return await unaryCall(client, "status", {}, 20_000);
   } finally {
@@ -401,7 +519,9 @@ test("a test reaches its recipient at once, though other events wait for it, and
   const about = { ...event(2, "notifier.test"), atMs: Date.now() };
   peer.publish({ ...about, data: { recipient: "hook", by: "root" } });
   await until(() => peer.alarms.includes("notifier.test-ended hook"), "the outcome");
-  expect(hook.events().map(({ event: told }) => told?.["type"])).toEqual(["org.quorate.notifier.test"]);
+  expect(hook.events().map(({ event: told }) => told?.["type"])).toEqual([
+    "org.quorate.notifier.test",
+  ]);
   peer.publish({ ...about, index: 4, data: { recipient: "jetstream", by: "root" } });
   await until(() => peer.alarms.includes("notifier.test-ended jetstream"), "that of the copy");
   peer.publish({ ...about, index: 5, data: { recipient: "nobody", by: "root" } });

@@ -5,9 +5,23 @@
 import { mkdir } from "node:fs/promises";
 import { DELIVERY_DEFAULTS, type EventSink, createDeliveryCore } from "@quorate/delivery";
 import {
-  type Logger, type QuorateConfig, type ReadinessState, type RpcServer, type ServiceOptions, connectServiceBus, createReadiness, lockService, rpcHandler, serveRpc, serviceAddress,
+  type Logger,
+  type QuorateConfig,
+  type ReadinessState,
+  type RpcServer,
+  type ServiceOptions,
+  connectServiceBus,
+  createReadiness,
+  lockService,
+  rpcHandler,
+  serveRpc,
+  serviceAddress,
 } from "@quorate/runtime";
-import { type NotifierServiceServer, NotifierServiceService, type NotifierStatusResponseProto } from "@quorate/wire";
+import {
+  type NotifierServiceServer,
+  NotifierServiceService,
+  type NotifierStatusResponseProto,
+} from "@quorate/wire";
 import { ActivePart } from "./active-part.ts";
 import { watchActive } from "./active-watch.ts";
 import { agentEnvironment } from "./agent-environment.ts";
@@ -82,7 +96,14 @@ export function createNotifier(options: ServiceOptions): Notifier {
 }
 
 /** The lock first: two notifiers of a node would deliver everything twice. */
-async function startNotifier({ config, log, clock, locked, intake, closers }: ServiceOptions & { intake: Closer[]; closers: Closer[] }): Promise<Started> {
+async function startNotifier({
+  config,
+  log,
+  clock,
+  locked,
+  intake,
+  closers,
+}: ServiceOptions & { intake: Closer[]; closers: Closer[] }): Promise<Started> {
   const lock = locked === true ? null : await lockService({ service: "notifier", config, log });
   closers.push(() => lock?.release());
   const bus = await connectServiceBus({ service: "notifier", config, log });
@@ -92,7 +113,11 @@ async function startNotifier({ config, log, clock, locked, intake, closers }: Se
   let present = config;
   const { cluster } = config;
   const { timeoutMs, retryMs } = config.notifier;
-  const programs = { node: config.node, runs: new ProgramRuns(log), environment: agentEnvironment(config) };
+  const programs = {
+    node: config.node,
+    runs: new ProgramRuns(log),
+    environment: agentEnvironment(config),
+  };
   closers.push(() => programs.runs.close());
   const context = { cluster, timeoutMs, log, programs, wallMs: () => clock.wallMs() };
   const configured = [
@@ -108,7 +133,12 @@ async function startNotifier({ config, log, clock, locked, intake, closers }: Se
   closers.push(() => notes.close());
   const { node } = config;
   const desk = new DeliveryDesk({
-    core, recipients: configured, outbox, node, log, clock,
+    core,
+    recipients: configured,
+    outbox,
+    node,
+    log,
+    clock,
     onDoubt: () => watch.check(),
   });
   const book = new RecipientBook({ configured, programs, desk, outbox, log });
@@ -117,7 +147,10 @@ async function startNotifier({ config, log, clock, locked, intake, closers }: Se
   const onChange = async (isActive: boolean): Promise<void> =>
     isActive ? active.begin() : active.end();
   const watch = watchActive({ outbox, node, log, clock, onChange });
-  intake.push(() => watch.close(), () => active.pause());
+  intake.push(
+    () => watch.close(),
+    () => active.pause(),
+  );
   const former = watchFormerServers({ cluster: () => present, isActive: () => core.active(), log });
   intake.push(() => former.close());
   const status = (): NotifierStatusResponseProto => statusOf(core, book.all(), desk);
@@ -136,7 +169,11 @@ function everyEvent(sink: EventSink): Recipient {
   return { kind: "jetstream", route, sink };
 }
 
-function statusOf(core: ReturnType<typeof createDeliveryCore>, recipients: readonly Recipient[], desk: DeliveryDesk): NotifierStatusResponseProto {
+function statusOf(
+  core: ReturnType<typeof createDeliveryCore>,
+  recipients: readonly Recipient[],
+  desk: DeliveryDesk,
+): NotifierStatusResponseProto {
   const known = new Map(core.status().map((status) => [status.name, status]));
   const states = recipients.map((recipient) => {
     const { name } = recipient.route;
@@ -145,8 +182,16 @@ function statusOf(core: ReturnType<typeof createDeliveryCore>, recipients: reado
   return { active: core.active(), sinks: sinkStatuses(states) };
 }
 
-async function serve(config: QuorateConfig, status: () => NotifierStatusResponseProto, log: Logger): Promise<RpcServer> {
+async function serve(
+  config: QuorateConfig,
+  status: () => NotifierStatusResponseProto,
+  log: Logger,
+): Promise<RpcServer> {
   await mkdir(config.paths.run, { recursive: true });
   const implementation: NotifierServiceServer = { status: rpcHandler(() => status(), log) };
-  return serveRpc({ addresses: [serviceAddress(config.paths.run, "notifier")], services: [{ definition: NotifierServiceService, implementation }], log });
+  return serveRpc({
+    addresses: [serviceAddress(config.paths.run, "notifier")],
+    services: [{ definition: NotifierServiceService, implementation }],
+    log,
+  });
 }

@@ -13,7 +13,17 @@ import { emailRecipients } from "./email-sink.ts";
 import type { SmtpLimits } from "./smtp-limits.ts";
 import { createWebhookSink } from "./webhook-sink.ts";
 
-const EVENT: ClusterEvent = { index: 7, ordinal: 0, type: "fencing.succeeded", severity: "warning", atMs: 0, node: "node2", resource: null, message: "node2 was switched off — übrigens", data: { device: "pdu" } };
+const EVENT: ClusterEvent = {
+  index: 7,
+  ordinal: 0,
+  type: "fencing.succeeded",
+  severity: "warning",
+  atMs: 0,
+  node: "node2",
+  resource: null,
+  message: "node2 was switched off — übrigens",
+  data: { device: "pdu" },
+};
 const SECRET = "webhook-secret";
 let directory: string;
 let mail: MailSink;
@@ -34,22 +44,55 @@ afterEach(async () => {
   await hook.close();
 });
 
-interface GivenEmail { host?: string; port?: number; to?: string[]; passwordFile?: string | null; timeoutMs?: number; limits?: SmtpLimits; more?: Partial<EmailSinkConfig["smtp"]> }
+interface GivenEmail {
+  host?: string;
+  port?: number;
+  to?: string[];
+  passwordFile?: string | null;
+  timeoutMs?: number;
+  limits?: SmtpLimits;
+  more?: Partial<EmailSinkConfig["smtp"]>;
+}
 
 /** One for each address. */
 function emails(given: GivenEmail = {}): EventSink[] {
-  const smtp = { host: given.host ?? "127.0.0.1", port: given.port ?? mail.port, secure: false, user: "quorate", passwordFile: given.passwordFile ?? null, ...given.more };
-  const config = { name: "ops", kind: "email", match: ["*"], smtp, from: "Quorate <quorate@example.org>", to: given.to ?? ["ops@example.org"] } as const;
-  return emailRecipients(config, { cluster: "test", timeoutMs: given.timeoutMs ?? 2_000 }, given.limits).map(({ sink }) => sink);
+  const smtp = {
+    host: given.host ?? "127.0.0.1",
+    port: given.port ?? mail.port,
+    secure: false,
+    user: "quorate",
+    passwordFile: given.passwordFile ?? null,
+    ...given.more,
+  };
+  const config = {
+    name: "ops",
+    kind: "email",
+    match: ["*"],
+    smtp,
+    from: "Quorate <quorate@example.org>",
+    to: given.to ?? ["ops@example.org"],
+  } as const;
+  return emailRecipients(
+    config,
+    { cluster: "test", timeoutMs: given.timeoutMs ?? 2_000 },
+    given.limits,
+  ).map(({ sink }) => sink);
 }
 
 function email(given: GivenEmail = {}): EventSink {
   return emails(given)[0]!;
 }
 
-function webhook(given: { url?: string; secretFile?: string | null; timeoutMs?: number } = {}): EventSink {
+function webhook(
+  given: { url?: string; secretFile?: string | null; timeoutMs?: number } = {},
+): EventSink {
   const secretFile = given.secretFile === undefined ? join(directory, "secret") : given.secretFile;
-  return createWebhookSink({ config: { name: "hook", kind: "webhook", match: ["*"], url: given.url ?? hook.url, secretFile }, cluster: "test", timeoutMs: given.timeoutMs ?? 2_000, wallMs: () => 1_700_000_000_999 });
+  return createWebhookSink({
+    config: { name: "hook", kind: "webhook", match: ["*"], url: given.url ?? hook.url, secretFile },
+    cluster: "test",
+    timeoutMs: given.timeoutMs ?? 2_000,
+    wallMs: () => 1_700_000_000_999,
+  });
 }
 
 const DELIVERED: DeliveryOutcome = { kind: "delivered" };
@@ -62,7 +105,12 @@ test("mail arrives with subject, identity and every fact, also beyond ASCII", as
   expect(await tell(email())).toEqual(DELIVERED);
   const [got] = mail.mails();
   expect(got).toMatchObject({ from: "quorate@example.org", to: ["ops@example.org"] });
-  expect(got?.headers).toMatchObject({ subject: "[quorate test] warning node2 was switched off — übrigens", "message-id": "<quorate.test.7.0@example.org>", "x-quorate-event": "fencing.succeeded", "auto-submitted": "auto-generated" });
+  expect(got?.headers).toMatchObject({
+    subject: "[quorate test] warning node2 was switched off — übrigens",
+    "message-id": "<quorate.test.7.0@example.org>",
+    "x-quorate-event": "fencing.succeeded",
+    "auto-submitted": "auto-generated",
+  });
   expect(got?.text).toContain("node2 was switched off — übrigens");
   expect(got?.text).toMatch(/device: +pdu/);
 });
@@ -83,7 +131,9 @@ test("mail: a server that repeats the login tells nobody", async () => {
   const refused = await tell(email({ passwordFile: join(directory, "secret") }));
   expect(refused).toMatchObject({
     kind: "misconfigured",
-    reason: expect.stringContaining("[redacted] with [redacted] (AUTH PLAIN [redacted]) is wrong: [redacted]"),
+    reason: expect.stringContaining(
+      "[redacted] with [redacted] (AUTH PLAIN [redacted]) is wrong: [redacted]",
+    ),
   });
 });
 
@@ -92,7 +142,10 @@ test("mail: no password goes over a network without TLS; mail without a login do
   mail = await startMailSink({ password: "letmein" });
   const host = "::ffff:127.0.0.1"; // a way to this machine that is not taken for one
   const refused = await tell(email({ host, passwordFile: join(directory, "password") }));
-  expect(refused).toMatchObject({ kind: "misconfigured", reason: expect.stringMatching(/offers no working TLS/) });
+  expect(refused).toMatchObject({
+    kind: "misconfigured",
+    reason: expect.stringMatching(/offers no working TLS/),
+  });
   expect(mail.passwords()).toEqual([]);
   await mail.close();
   mail = await startMailSink();
@@ -101,8 +154,18 @@ test("mail: no password goes over a network without TLS; mail without a login do
 
 test("mail: a certificate that nobody has signed keeps back a password, and no mail", async () => {
   const [key, cert] = [join(directory, "key.pem"), join(directory, "cert.pem")];
-  const made = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-subj", "/CN=mail"];
-  execFileSync("openssl", ["req", "-x509", ...made, "-keyout", key, "-out", cert], { stdio: "ignore" });
+  const made = [
+    "-newkey",
+    "ec",
+    "-pkeyopt",
+    "ec_paramgen_curve:prime256v1",
+    "-nodes",
+    "-subj",
+    "/CN=mail",
+  ];
+  execFileSync("openssl", ["req", "-x509", ...made, "-keyout", key, "-out", cert], {
+    stdio: "ignore",
+  });
   const certificate = { key: await readFile(key, "utf8"), cert: await readFile(cert, "utf8") };
   await mail.close();
   mail = await startMailSink({ certificate });
@@ -121,9 +184,17 @@ test("mail: a server that offers TLS and cannot do it gets the mail in clear, if
   mail.setFault({ kind: "noTls" });
   expect(await tell(email())).toEqual(DELIVERED);
   const required = await tell(email({ more: { tls: "required" } }));
-  expect(required).toMatchObject({ kind: "misconfigured", reason: expect.stringContaining("TLS is required") });
-  const withPassword = await tell(email({ host: "::ffff:127.0.0.1", passwordFile: join(directory, "password") }));
-  expect(withPassword).toMatchObject({ kind: "misconfigured", reason: expect.stringContaining("454") });
+  expect(required).toMatchObject({
+    kind: "misconfigured",
+    reason: expect.stringContaining("TLS is required"),
+  });
+  const withPassword = await tell(
+    email({ host: "::ffff:127.0.0.1", passwordFile: join(directory, "password") }),
+  );
+  expect(withPassword).toMatchObject({
+    kind: "misconfigured",
+    reason: expect.stringContaining("454"),
+  });
   expect([mail.mails().length, mail.passwords().length]).toEqual([1, 0]);
 });
 
@@ -137,8 +208,17 @@ test("mail: this machine introduces itself by the name that it is given, or by o
 
 test.each([
   { name: "a server that is busy", fault: { kind: "busy" }, want: { kind: "failed" } },
-  { name: "a mailbox that is not there", fault: { kind: "reject" }, want: { kind: "misconfigured" } },
-  { name: "a server that hangs", fault: { kind: "hang" }, limits: { answerMs: 150, acceptMs: 9_000 }, want: { kind: "failed", reason: "no answer within 0.15 s" } },
+  {
+    name: "a mailbox that is not there",
+    fault: { kind: "reject" },
+    want: { kind: "misconfigured" },
+  },
+  {
+    name: "a server that hangs",
+    fault: { kind: "hang" },
+    limits: { answerMs: 150, acceptMs: 9_000 },
+    want: { kind: "failed", reason: "no answer within 0.15 s" },
+  },
 ] as const)("mail: $name", async ({ fault, want, ...given }) => {
   mail.setFault(fault);
   expect(await tell(email(given))).toMatchObject(want);
@@ -162,7 +242,10 @@ test("mail: a server that keeps the whole mail to itself is not waited for any l
 
 test("mail: nobody listens, or the password cannot be read", async () => {
   expect(await tell(email({ port: 1 }))).toMatchObject({ kind: "failed" });
-  expect(await tell(email({ passwordFile: join(directory, "none") }))).toMatchObject({ kind: "failed", reason: expect.stringContaining("no such file") });
+  expect(await tell(email({ passwordFile: join(directory, "none") }))).toMatchObject({
+    kind: "failed",
+    reason: expect.stringContaining("no such file"),
+  });
 });
 
 test("mail: several people get one mail, and what becomes of it is known for each", async () => {
@@ -170,22 +253,44 @@ test("mail: several people get one mail, and what becomes of it is known for eac
   const sinks = emails({ to });
   mail.setFault({ kind: "reject", recipients: ["Ops@example.org"], code: 452 });
   const outcomes = await Promise.all(sinks.map((sink) => tell(sink)));
-  expect(outcomes).toEqual([DELIVERED, { kind: "failed", reason: expect.stringContaining("452") }, DELIVERED, DELIVERED]);
+  expect(outcomes).toEqual([
+    DELIVERED,
+    { kind: "failed", reason: expect.stringContaining("452") },
+    DELIVERED,
+    DELIVERED,
+  ]);
   mail.setFault({ kind: "none" });
   expect(await tell(sinks[1]!)).toEqual(DELIVERED);
-  expect(mail.mails().map((got) => got.to)).toEqual([["a@example.org", "devops@example.org", "dev.Ops@example.org"], ["Ops@example.org"]]);
+  expect(mail.mails().map((got) => got.to)).toEqual([
+    ["a@example.org", "devops@example.org", "dev.Ops@example.org"],
+    ["Ops@example.org"],
+  ]);
   const named = new Set(mail.mails().map(({ headers }) => headers["to"]));
   expect([...named], "both are the same mail").toHaveLength(1);
 });
 
 test("mail: whoever is at another event gets a mail of his own", async () => {
-  const [ada, bob] = emails({ to: ["ada@example.org", "bob@example.org"] }) as [EventSink, EventSink];
-  expect(await Promise.all([tell(ada), tell(bob, { ...EVENT, index: 8 })])).toEqual([DELIVERED, DELIVERED]);
-  expect(new Map(mail.mails().map(({ to, headers }) => [to[0], headers["x-quorate-id"]]))).toEqual(new Map([["ada@example.org", "7.0"], ["bob@example.org", "8.0"]]));
+  const [ada, bob] = emails({ to: ["ada@example.org", "bob@example.org"] }) as [
+    EventSink,
+    EventSink,
+  ];
+  expect(await Promise.all([tell(ada), tell(bob, { ...EVENT, index: 8 })])).toEqual([
+    DELIVERED,
+    DELIVERED,
+  ]);
+  expect(new Map(mail.mails().map(({ to, headers }) => [to[0], headers["x-quorate-id"]]))).toEqual(
+    new Map([
+      ["ada@example.org", "7.0"],
+      ["bob@example.org", "8.0"],
+    ]),
+  );
 });
 
 test("webhook: a wrong URL or header is not repeated", async () => {
-  const wrong = ["http://127.0.0.1:99999/hooks/t0ken-of-many-letters", "http://ops:t0ken-of-many-letters@127.0.0.1:1/"];
+  const wrong = [
+    "http://127.0.0.1:99999/hooks/t0ken-of-many-letters",
+    "http://ops:t0ken-of-many-letters@127.0.0.1:1/",
+  ];
   for (const url of wrong) {
     const outcome = await tell(webhook({ url }));
     expect(outcome).toMatchObject({ kind: "failed" });
@@ -196,18 +301,51 @@ test("webhook: a wrong URL or header is not repeated", async () => {
 test("a webhook gets a signed CloudEvent", async () => {
   expect(await tell(webhook())).toEqual(DELIVERED);
   const [got] = hook.events();
-  expect(got).toMatchObject({ verified: true, event: { specversion: "1.0", id: "7.0", source: "/quorate/test", type: "org.quorate.fencing.succeeded", subject: "node2" } });
-  expect(got?.headers).toMatchObject({ "content-type": "application/cloudevents+json; charset=utf-8", "quorate-timestamp": "1700000000" });
+  expect(got).toMatchObject({
+    verified: true,
+    event: {
+      specversion: "1.0",
+      id: "7.0",
+      source: "/quorate/test",
+      type: "org.quorate.fencing.succeeded",
+      subject: "node2",
+    },
+  });
+  expect(got?.headers).toMatchObject({
+    "content-type": "application/cloudevents+json; charset=utf-8",
+    "quorate-timestamp": "1700000000",
+  });
 });
 
 test.each([
-  { name: "no signature: refused for good", given: { secretFile: null }, want: { kind: "misconfigured", reason: "answered with 401" } },
-  { name: "server error", fault: { kind: "status", status: 500 }, want: { kind: "failed", reason: "answered with 500" } },
+  {
+    name: "no signature: refused for good",
+    given: { secretFile: null },
+    want: { kind: "misconfigured", reason: "answered with 401" },
+  },
+  {
+    name: "server error",
+    fault: { kind: "status", status: 500 },
+    want: { kind: "failed", reason: "answered with 500" },
+  },
   { name: "too many requests", fault: { kind: "status", status: 429 }, want: { kind: "failed" } },
-  { name: "too many requests for an hour", fault: { kind: "status", status: 429, retryAfter: "3600" }, want: { kind: "failed", retryAfterMs: 3_600_000 } },
+  {
+    name: "too many requests for an hour",
+    fault: { kind: "status", status: 429, retryAfter: "3600" },
+    want: { kind: "failed", retryAfterMs: 3_600_000 },
+  },
   { name: "gone", fault: { kind: "status", status: 410 }, want: { kind: "gone" } },
-  { name: "hangs", fault: { kind: "hang" }, given: { timeoutMs: 120 }, want: { kind: "failed", reason: "no answer within 120 ms" } },
-  { name: "nobody listens", given: { url: "http://127.0.0.1:1/?token=abc" }, want: { kind: "failed" } },
+  {
+    name: "hangs",
+    fault: { kind: "hang" },
+    given: { timeoutMs: 120 },
+    want: { kind: "failed", reason: "no answer within 120 ms" },
+  },
+  {
+    name: "nobody listens",
+    given: { url: "http://127.0.0.1:1/?token=abc" },
+    want: { kind: "failed" },
+  },
 ] as const)("webhook: $name", async ({ want, ...rest }) => {
   if ("fault" in rest) hook.setFault(rest.fault);
   const outcome = await tell(webhook("given" in rest ? rest.given : {}));

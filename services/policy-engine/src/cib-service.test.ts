@@ -22,7 +22,8 @@ async function outcomeOf(
   operation: CibOperation,
   featureLevel = 2,
 ): Promise<string> {
-  const parsed = parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/>
+  const parsed =
+    parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/>
     <resources>${resources}</resources><constraints/></configuration><status/></cib>`);
   if (!parsed.ok) throw new Error("not a CIB");
   const submitted: RequestCommand[] = [];
@@ -42,17 +43,39 @@ async function outcomeOf(
   const request = { operation: cibOperationToProto(operation), by: "test" };
   const refusal = await new Promise<string | null>((resolve) => {
     const call = { request, getPath: () => "apply" } as Parameters<Apply>[0];
-    service.apply(call, (error) => resolve(error === null ? null : String((error as { details?: string }).details)));
+    service.apply(call, (error) =>
+      resolve(error === null ? null : String((error as { details?: string }).details)),
+    );
   });
   return refusal ?? `taken: ${submitted.length}`;
 }
 
-const create = (xml: string): CibOperation => ({ kind: "create", section: "resources", xml, parentId: null });
+const create = (xml: string): CibOperation => ({
+  kind: "create",
+  section: "resources",
+  xml,
+  parentId: null,
+});
 
 test.each([
-  { name: "what an agent can be given is taken", before: "", change: create(primitive("a", 100_000)), want: /^taken: 1$/ },
-  { name: "what it cannot is refused", before: "", change: create(primitive("a", 140_000)), want: /the value of text has 140000 bytes/ },
-  { name: "what an earlier release took stands in no other change's way", before: primitive("old", 140_000), change: create(primitive("a", 10)), want: /^taken: 1$/ },
+  {
+    name: "what an agent can be given is taken",
+    before: "",
+    change: create(primitive("a", 100_000)),
+    want: /^taken: 1$/,
+  },
+  {
+    name: "what it cannot is refused",
+    before: "",
+    change: create(primitive("a", 140_000)),
+    want: /the value of text has 140000 bytes/,
+  },
+  {
+    name: "what an earlier release took stands in no other change's way",
+    before: primitive("old", 140_000),
+    change: create(primitive("a", 10)),
+    want: /^taken: 1$/,
+  },
 ])("$name", async ({ before, change, want }) => {
   expect(await outcomeOf(before, change)).toMatch(want);
 });
@@ -83,7 +106,8 @@ test("a document is taken though the status changes twice, before it comes and o
     requests: {
       submit: (make) => {
         const command = make("r");
-        if (command.kind !== "cib" || command.operation.kind !== "replace") throw new Error("what?");
+        if (command.kind !== "cib" || command.operation.kind !== "replace")
+          throw new Error("what?");
         told.push(/num_updates="(\d+)"/.exec(command.operation.xml)?.[1] ?? "none");
         if (told.length > 1) return Promise.resolve({ index: 1, error: null, events: [] });
         replica.cib = cibOf(6);

@@ -5,7 +5,13 @@ import { type Engine, withoutPrivateAttributes } from "@quorate/controller";
 import { QuorateError } from "@quorate/core";
 import { type Logger, rpcHandler } from "@quorate/runtime";
 import {
-  type ApplyRequestProto, type CibServiceServer, type QueryRequestProto, type VerifyRequestProto, cibOperationFromProto, cibSectionFromProto, cibVersionToProto,
+  type ApplyRequestProto,
+  type CibServiceServer,
+  type QueryRequestProto,
+  type VerifyRequestProto,
+  cibOperationFromProto,
+  cibSectionFromProto,
+  cibVersionToProto,
   issueToProto,
 } from "@quorate/wire";
 import { type CibChangerParts, createCibChanger } from "./cib-changer.ts";
@@ -24,16 +30,38 @@ export function createCibService(options: CibServiceOptions): CibServiceServer {
   const { replica } = engine;
   const changeCib = createCibChanger(options);
 
-  async function query(request: QueryRequestProto, call: object): Promise<{ xml: string; version: ReturnType<typeof cibVersionToProto>; dc: string | undefined; haveQuorum: boolean }> {
+  async function query(
+    request: QueryRequestProto,
+    call: object,
+  ): Promise<{
+    xml: string;
+    version: ReturnType<typeof cibVersionToProto>;
+    dc: string | undefined;
+    haveQuorum: boolean;
+  }> {
     if (request.latest) await requests.ask((requestId) => ({ kind: "read", requestId }));
     const section = cibSectionFromProto(request.section);
     const root = readableCib(withoutPrivateAttributes(replica.cib), callerOf(call));
-    if (root === null) throw new QuorateError("QUORATE_FORBIDDEN", "there is nothing in the CIB that you may read");
+    if (root === null)
+      throw new QuorateError("QUORATE_FORBIDDEN", "there is nothing in the CIB that you may read");
     const configuration = child(root, "configuration");
-    const found = section === "all" ? root : section === "configuration" || section === "status" ? child(root, section) : configuration === null ? null : child(configuration, section);
-    if (found === null) throw new QuorateError("QUORATE_NOT_FOUND", `the CIB has no section ${section}`);
+    const found =
+      section === "all"
+        ? root
+        : section === "configuration" || section === "status"
+          ? child(root, section)
+          : configuration === null
+            ? null
+            : child(configuration, section);
+    if (found === null)
+      throw new QuorateError("QUORATE_NOT_FOUND", `the CIB has no section ${section}`);
     const haveQuorum = engine.connectedQuorum && engine.raftStatus.leader !== null;
-    return { xml: serializeXml(found, { indent: true }), version: cibVersionToProto(replica.cib.version), dc: engine.raftStatus.leader ?? undefined, haveQuorum };
+    return {
+      xml: serializeXml(found, { indent: true }),
+      version: cibVersionToProto(replica.cib.version),
+      dc: engine.raftStatus.leader ?? undefined,
+      haveQuorum,
+    };
   }
 
   return {

@@ -2,7 +2,12 @@
 import type { Engine } from "@quorate/controller";
 import { type NodeName, QuorateError } from "@quorate/core";
 import { type Logger, rpcHandler } from "@quorate/runtime";
-import { type GetDecisionRequestProto, type ListDecisionsRequestProto, type PolicyServiceServer, decisionRecordToProto } from "@quorate/wire";
+import {
+  type GetDecisionRequestProto,
+  type ListDecisionsRequestProto,
+  type PolicyServiceServer,
+  decisionRecordToProto,
+} from "@quorate/wire";
 import type { DecisionStore } from "./decision-store.ts";
 
 export interface DecisionCallsOptions {
@@ -12,7 +17,12 @@ export interface DecisionCallsOptions {
   readonly log: Logger;
 }
 
-export function decisionCalls({ engine, decisions, node, log }: DecisionCallsOptions): Pick<PolicyServiceServer, "getDecision" | "listDecisions"> {
+export function decisionCalls({
+  engine,
+  decisions,
+  node,
+  log,
+}: DecisionCallsOptions): Pick<PolicyServiceServer, "getDecision" | "listDecisions"> {
   return {
     listDecisions: rpcHandler(({ limit }: ListDecisionsRequestProto) => {
       const kept = decisions.list();
@@ -22,7 +32,8 @@ export function decisionCalls({ engine, decisions, node, log }: DecisionCallsOpt
     getDecision: rpcHandler(async ({ id }: GetDecisionRequestProto) => {
       const document = await decisions.read(id);
       const decision = decisions.list().find((one) => one.id === id);
-      if (decision === undefined) throw new QuorateError("QUORATE_NOT_FOUND", `no decision ${id} is kept here any more`);
+      if (decision === undefined)
+        throw new QuorateError("QUORATE_NOT_FOUND", `no decision ${id} is kept here any more`);
       return { decision: decisionRecordToProto(decision), document };
     }, log),
   };

@@ -33,12 +33,26 @@ export interface DecisionDocument {
 
 const compress = promisify<Uint8Array, Buffer>(deflate);
 
-export async function recordDecision({ cib, wallMs, about, decision }: { readonly cib: Cib; readonly wallMs: number; readonly about: DecisionAbout; readonly decision: Decision }): Promise<DecisionRecord> {
+export async function recordDecision({
+  cib,
+  wallMs,
+  about,
+  decision,
+}: {
+  readonly cib: Cib;
+  readonly wallMs: number;
+  readonly about: DecisionAbout;
+  readonly decision: Decision;
+}): Promise<DecisionRecord> {
   const outline = outlineOf(decision);
   const document: DecisionDocument = { cib: serializeCib(cib), outline };
   const actions = decision.graph.actions.filter(({ kind }) => kind !== "pseudo").length;
   const head: DecisionHead = {
-    atMs: wallMs, trigger: about.trigger, transition: actions === 0 ? null : about.transition, actions, fencing: decision.fencing.map(({ node }) => node),
+    atMs: wallMs,
+    trigger: about.trigger,
+    transition: actions === 0 ? null : about.transition,
+    actions,
+    fencing: decision.fencing.map(({ node }) => node),
     digest: createHash("sha256").update(JSON.stringify(outline)).digest("hex"),
   };
   return { head, document: await compress(Buffer.from(JSON.stringify(document))) };

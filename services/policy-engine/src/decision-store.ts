@@ -40,7 +40,15 @@ const WAITING_MAX = 32;
 const HEAD_BYTES_MAX = 16_384;
 const NAME = /^(\d{10})\.decision$/;
 
-export async function openDecisionStore({ folder, log, limits = DECISION_LIMITS }: { readonly folder: string; readonly log: Logger; readonly limits?: DecisionStoreLimits }): Promise<DecisionStore> {
+export async function openDecisionStore({
+  folder,
+  log,
+  limits = DECISION_LIMITS,
+}: {
+  readonly folder: string;
+  readonly log: Logger;
+  readonly limits?: DecisionStoreLimits;
+}): Promise<DecisionStore> {
   const kept = await readHeads(folder, log);
   let nextId = 1 + Math.max(0, ...kept.map(({ id }) => id));
   let waiting = 0;
@@ -73,21 +81,35 @@ export async function openDecisionStore({ folder, log, limits = DECISION_LIMITS 
 
   return {
     keep(record) {
-      if (waiting >= WAITING_MAX) return log.warn({ waiting }, "a decision is not kept in the history: the disk is too slow");
+      if (waiting >= WAITING_MAX)
+        return log.warn({ waiting }, "a decision is not kept in the history: the disk is too slow");
       const id = nextId++;
       waiting += 1;
-      writing = writing.then(() => write(id, record)).catch((error: unknown) => log.warn({ decision: id, why: reasonOf(error) }, "a decision cannot be kept in the history")).finally(() => {
-        waiting -= 1;
-      });
+      writing = writing
+        .then(() => write(id, record))
+        .catch((error: unknown) =>
+          log.warn(
+            { decision: id, why: reasonOf(error) },
+            "a decision cannot be kept in the history",
+          ),
+        )
+        .finally(() => {
+          waiting -= 1;
+        });
     },
     list: () => kept.toReversed(),
     async read(id) {
-      if (!kept.some((one) => one.id === id)) throw new QuorateError("QUORATE_NOT_FOUND", `no decision ${id} is kept here`);
+      if (!kept.some((one) => one.id === id))
+        throw new QuorateError("QUORATE_NOT_FOUND", `no decision ${id} is kept here`);
       try {
         const content = await readFile(join(folder, fileName(id)));
         return content.subarray(content.indexOf(0x0a) + 1);
       } catch (error) {
-        throw new QuorateError("QUORATE_NOT_FOUND", `decision ${id} cannot be read: ${reasonOf(error)}`, { cause: error });
+        throw new QuorateError(
+          "QUORATE_NOT_FOUND",
+          `decision ${id} cannot be read: ${reasonOf(error)}`,
+          { cause: error },
+        );
       }
     },
     close: () => writing,
@@ -106,7 +128,8 @@ async function readHeads(folder: string, log: Logger): Promise<KeptDecision[]> {
     if (id === undefined) continue;
     try {
       const head = await readHead(join(folder, name));
-      if (head !== null) kept.push({ ...head, id: Number(id), bytes: (await stat(join(folder, name))).size });
+      if (head !== null)
+        kept.push({ ...head, id: Number(id), bytes: (await stat(join(folder, name))).size });
       else log.warn({ file: name }, "a decision in the history is damaged and left out");
     } catch (error) {
       log.warn({ file: name, why: reasonOf(error) }, "a decision in the history cannot be read");
@@ -119,7 +142,8 @@ async function namesIn(folder: string, log: Logger): Promise<string[]> {
   try {
     return await readdir(folder);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== "ENOENT") log.warn({ folder, why: reasonOf(error) }, "the history of decisions cannot be read");
+    if ((error as NodeJS.ErrnoException).code !== "ENOENT")
+      log.warn({ folder, why: reasonOf(error) }, "the history of decisions cannot be read");
     return [];
   }
 }
@@ -127,7 +151,12 @@ async function namesIn(folder: string, log: Logger): Promise<string[]> {
 async function readHead(path: string): Promise<DecisionHead | null> {
   const file = await open(path, "r");
   try {
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(HEAD_BYTES_MAX), 0, HEAD_BYTES_MAX, 0);
+    const { buffer, bytesRead } = await file.read(
+      Buffer.alloc(HEAD_BYTES_MAX),
+      0,
+      HEAD_BYTES_MAX,
+      0,
+    );
     const end = buffer.subarray(0, bytesRead).indexOf(0x0a);
     return end < 0 ? null : headOf(buffer.toString("utf8", 0, end));
   } finally {
@@ -137,9 +166,18 @@ async function readHead(path: string): Promise<DecisionHead | null> {
 
 function headOf(line: string): DecisionHead | null {
   try {
-    const { atMs, trigger, transition, actions, fencing, digest } = JSON.parse(line) as Partial<DecisionHead>;
-    const whole = typeof atMs === "number" && typeof trigger === "string" && typeof actions === "number" && typeof digest === "string" && Array.isArray(fencing);
-    return whole ? { atMs, trigger, transition: transition ?? null, actions, fencing, digest } : null;
+    const { atMs, trigger, transition, actions, fencing, digest } = JSON.parse(
+      line,
+    ) as Partial<DecisionHead>;
+    const whole =
+      typeof atMs === "number" &&
+      typeof trigger === "string" &&
+      typeof actions === "number" &&
+      typeof digest === "string" &&
+      Array.isArray(fencing);
+    return whole
+      ? { atMs, trigger, transition: transition ?? null, actions, fencing, digest }
+      : null;
   } catch {
     return null; // not JSON: the caller tells that it is damaged
   }

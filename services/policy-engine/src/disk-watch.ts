@@ -28,15 +28,25 @@ const LOOK_MS = 5_000;
 
 type Level = "enough" | "low" | "full";
 
-export function createDiskWatch({ path, node, log, freeBytes = () => freeDiskBytes(path) }: DiskWatchOptions): DiskWatch {
+export function createDiskWatch({
+  path,
+  node,
+  log,
+  freeBytes = () => freeDiskBytes(path),
+}: DiskWatchOptions): DiskWatch {
   let told: Level = "enough";
   const look = (): { readonly level: Level; readonly text: string } => {
     const free = freeBytes() ?? LOW_BYTES;
     const left = `the disk with ${path} has ${Math.floor(free / MIB)} MiB left`;
     if (free >= LOW_BYTES) return { level: "enough", text: left };
-    if (free >= FULL_BYTES) return { level: "low", text: `${left}: free some space before it is full` };
-    const consequence = "the CIB is not changed from here, and this node may soon take no part in decisions";
-    return { level: "full", text: `THE DISK IS FULL: ${left}. Free some space; until then ${consequence}` };
+    if (free >= FULL_BYTES)
+      return { level: "low", text: `${left}: free some space before it is full` };
+    const consequence =
+      "the CIB is not changed from here, and this node may soon take no part in decisions";
+    return {
+      level: "full",
+      text: `THE DISK IS FULL: ${left}. Free some space; until then ${consequence}`,
+    };
   };
   const tell = (): void => {
     const { level, text } = look();
@@ -56,8 +66,12 @@ export function createDiskWatch({ path, node, log, freeBytes = () => freeDiskByt
       if (level === "enough") return null;
       const bytes = level === "low" ? LOW_BYTES : FULL_BYTES;
       const left = `the disk with ${path} has less than ${bytes / MIB} MiB left`;
-      if (level === "low") return { severity: "warning", text: `${left}: free some space before it is full` };
-      return { severity: "critical", text: `THE DISK IS FULL: ${left}. The node may soon take no part in decisions` };
+      if (level === "low")
+        return { severity: "warning", text: `${left}: free some space before it is full` };
+      return {
+        severity: "critical",
+        text: `THE DISK IS FULL: ${left}. The node may soon take no part in decisions`,
+      };
     },
     demandRoom() {
       const { level, text } = look();

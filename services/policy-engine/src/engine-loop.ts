@@ -37,7 +37,11 @@ export class EngineLoop {
   /** @throws QuorateError QUORATE_OVERLOADED when too much waits. */
   post(input: EngineInput): void {
     if (this.#stopped) return;
-    if (this.#waiting.length >= WAITING_MAX) throw new QuorateError("QUORATE_OVERLOADED", `${WAITING_MAX} inputs wait for the policy-engine`);
+    if (this.#waiting.length >= WAITING_MAX)
+      throw new QuorateError(
+        "QUORATE_OVERLOADED",
+        `${WAITING_MAX} inputs wait for the policy-engine`,
+      );
     this.#waiting.push(input);
     if (!this.#running) this.#idle = this.#run();
   }

@@ -28,8 +28,12 @@ function eventOf(index: number, onRead: () => void = () => {}): ClusterEvent {
 test("a long past is told in order and without a gap, and leaves the processor to others", async () => {
   let turns = 0;
   const turnsAtRead: number[] = [];
-  const past = Array.from({ length: PAST }, (_, at) => eventOf(at + 1, () => turnsAtRead.push(turns)));
-  const replica = { outbox: past, founding: "mjf3k2a9" } as unknown as Parameters<typeof createOutbox>[0];
+  const past = Array.from({ length: PAST }, (_, at) =>
+    eventOf(at + 1, () => turnsAtRead.push(turns)),
+  );
+  const replica = { outbox: past, founding: "mjf3k2a9" } as unknown as Parameters<
+    typeof createOutbox
+  >[0];
   const outbox = createOutbox(replica);
   const parts = { engine: { replica } } as Pick<EventServiceOptions, "engine" | "requests">;
   const implementation = createEventService({ ...parts, outbox, log: silentLogger });

@@ -19,7 +19,8 @@ function rehearse(failures: readonly (Error | null)[] = []): {
   const begin = (onFailure: (error: unknown) => void, onRenewal: () => void): Life => {
     renewals.push(onRenewal);
     const number = tell.push(onFailure);
-    const say = (what: string): Promise<void> => Promise.resolve(void story.push(`${what} ${number}`));
+    const say = (what: string): Promise<void> =>
+      Promise.resolve(void story.push(`${what} ${number}`));
     const failure = failures[number - 1] ?? null;
     return {
       start: async () => {
@@ -42,7 +43,11 @@ test("after a write that failed it ends as a whole, and begins again until it ca
   await expect.poll(() => story.at(-1)).toBe("start 4");
   await lives.stopIntake();
   await lives.close();
-  const ends = (number: number): string[] => [`start ${number}`, `stop ${number}`, `close ${number}`];
+  const ends = (number: number): string[] => [
+    `start ${number}`,
+    `stop ${number}`,
+    `close ${number}`,
+  ];
   expect(story).toEqual([1, 2, 3, 4].flatMap(ends));
 });
 

@@ -62,7 +62,8 @@ export function createLives({ log, begin, crash, pauseMs = PAUSE_MS }: LivesOpti
         continue;
       }
       if (performance.now() - bornAtMs > CALM_MS) nextPauseMs = pauseMs.first;
-      const message = "the policy-engine cannot write to its disk: it begins again after a pause, and the node goes on without it";
+      const message =
+        "the policy-engine cannot write to its disk: it begins again after a pause, and the node goes on without it";
       log.error({ error, pauseMs: nextPauseMs }, message);
       await bury(current.life);
       await sleep(nextPauseMs, undefined, { signal: ending.signal }).catch(() => undefined);
@@ -75,7 +76,9 @@ export function createLives({ log, begin, crash, pauseMs = PAUSE_MS }: LivesOpti
 
   async function bury(life: Life): Promise<void> {
     for (const step of [() => life.stopIntake(), () => life.close()]) {
-      await step().catch((error: unknown) => log.warn({ error }, "a part of the policy-engine did not end well"));
+      await step().catch((error: unknown) =>
+        log.warn({ error }, "a part of the policy-engine did not end well"),
+      );
     }
   }
 

@@ -3,10 +3,23 @@ import type { EngineInput } from "@quorate/controller";
 import { type NodeName, reasonOf } from "@quorate/core";
 import type { Operation } from "@quorate/execution";
 import type { MembershipReport } from "@quorate/membership";
-import { type Logger, type QuorateConfig, createRpcClient, followStream, serviceAddress, unaryCall } from "@quorate/runtime";
 import {
-  ExecutorServiceClient, MembershipServiceClient, type WatchResponseProto, type WatchResultsResponseProto, executorRequestToProto, membershipReportFromProto,
-  operationResultFromProto, partToProto,
+  type Logger,
+  type QuorateConfig,
+  createRpcClient,
+  followStream,
+  serviceAddress,
+  unaryCall,
+} from "@quorate/runtime";
+import {
+  ExecutorServiceClient,
+  MembershipServiceClient,
+  type WatchResponseProto,
+  type WatchResultsResponseProto,
+  executorRequestToProto,
+  membershipReportFromProto,
+  operationResultFromProto,
+  partToProto,
 } from "@quorate/wire";
 import type { StandIn } from "./stand-in.ts";
 
@@ -30,17 +43,32 @@ export interface NeighboursOptions {
   readonly post: (input: EngineInput) => void;
 }
 
-export function createNeighbours({ config, log, standIn, onReport: tellReport, post }: NeighboursOptions): Neighbours {
-  const membership = createRpcClient(MembershipServiceClient, serviceAddress(config.paths.run, "membership"));
-  const executor = createRpcClient(ExecutorServiceClient, serviceAddress(config.paths.run, "executor"));
+export function createNeighbours({
+  config,
+  log,
+  standIn,
+  onReport: tellReport,
+  post,
+}: NeighboursOptions): Neighbours {
+  const membership = createRpcClient(
+    MembershipServiceClient,
+    serviceAddress(config.paths.run, "membership"),
+  );
+  const executor = createRpcClient(
+    ExecutorServiceClient,
+    serviceAddress(config.paths.run, "executor"),
+  );
   const closers: (() => void)[] = [];
   let members: readonly NodeName[] = [];
 
   function tell(what: string, call: Promise<unknown>): void {
-    call.catch((error: unknown) => log.debug({ what, why: reasonOf(error) }, "a neighbour did not answer"));
+    call.catch((error: unknown) =>
+      log.debug({ what, why: reasonOf(error) }, "a neighbour did not answer"),
+    );
   }
   const sendSeed = (): void => {
-    if (members.length > 0) tell("seed", unaryCall(membership, "seed", { members: [...members] }, CALL_TIMEOUT_MS));
+    if (members.length > 0)
+      tell("seed", unaryCall(membership, "seed", { members: [...members] }, CALL_TIMEOUT_MS));
   };
 
   function onReport(report: MembershipReport): void {
@@ -51,7 +79,11 @@ export function createNeighbours({ config, log, standIn, onReport: tellReport, p
 
   function start(): void {
     const reports = followStream<WatchResponseProto>({
-      open: () => membership.watch({ signIntervalMs: config.membership.beatIntervalMs, part: partToProto("policyEngine") }),
+      open: () =>
+        membership.watch({
+          signIntervalMs: config.membership.beatIntervalMs,
+          part: partToProto("policyEngine"),
+        }),
       onMessage: ({ report }) => {
         if (report === undefined || report === null) standIn.onSign();
         else onReport(membershipReportFromProto(report));
@@ -65,12 +97,32 @@ export function createNeighbours({ config, log, standIn, onReport: tellReport, p
     });
     const results = followStream<WatchResultsResponseProto>({
       open: () => executor.watchResults({}),
-      onMessage: ({ result }) => void (result !== undefined && post({ kind: "localResult", result: operationResultFromProto(result) })),
+      onMessage: ({ result }) =>
+        void (
+          result !== undefined &&
+          post({ kind: "localResult", result: operationResultFromProto(result) })
+        ),
       onState: () => {},
       retryMs: RETRY_MS,
     });
-    const progress = setInterval(() => tell("progress", unaryCall(membership, "reportProgress", { part: partToProto("policyEngine") }, CALL_TIMEOUT_MS)), PROGRESS_MS);
-    closers.push(() => reports.close(), () => results.close(), () => clearInterval(progress));
+    const progress = setInterval(
+      () =>
+        tell(
+          "progress",
+          unaryCall(
+            membership,
+            "reportProgress",
+            { part: partToProto("policyEngine") },
+            CALL_TIMEOUT_MS,
+          ),
+        ),
+      PROGRESS_MS,
+    );
+    closers.push(
+      () => reports.close(),
+      () => results.close(),
+      () => clearInterval(progress),
+    );
   }
 
   return {
@@ -79,7 +131,16 @@ export function createNeighbours({ config, log, standIn, onReport: tellReport, p
       members = next;
       sendSeed();
     },
-    executeLocal: (operation) => tell("executeLocal", unaryCall(executor, "submit", { request: executorRequestToProto({ kind: "executeLocal", operation }) }, CALL_TIMEOUT_MS)),
+    executeLocal: (operation) =>
+      tell(
+        "executeLocal",
+        unaryCall(
+          executor,
+          "submit",
+          { request: executorRequestToProto({ kind: "executeLocal", operation }) },
+          CALL_TIMEOUT_MS,
+        ),
+      ),
     close() {
       standIn.close();
       for (const close of closers) close();

@@ -13,7 +13,8 @@ export interface Outbox {
 export function createOutbox(replica: Replica): Outbox {
   const followers = new Set<(events: readonly ClusterEvent[]) => void>();
   return {
-    after: (place) => replica.outbox.filter((event) => compareEvents(event, place as ClusterEvent) > 0),
+    after: (place) =>
+      replica.outbox.filter((event) => compareEvents(event, place as ClusterEvent) > 0),
     follow(onEvents) {
       followers.add(onEvents);
       return () => followers.delete(onEvents);

@@ -12,7 +12,11 @@ export function readPeerPacket(payload: Uint8Array): Packet {
   if (packet.kind !== "propose") return packet;
   for (const data of packet.data) {
     const command = decodeCommand(data);
-    if (!isRequestCommand(command)) throw new QuorateError("QUORATE_WIRE_INVALID", `${packet.from} hands over ${command.kind}, which is the DC's own to write`);
+    if (!isRequestCommand(command))
+      throw new QuorateError(
+        "QUORATE_WIRE_INVALID",
+        `${packet.from} hands over ${command.kind}, which is the DC's own to write`,
+      );
   }
   return packet;
 }

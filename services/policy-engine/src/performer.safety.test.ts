@@ -4,14 +4,38 @@ import { silentLogger } from "@quorate/runtime";
 import { expect, test } from "vitest";
 import { type PerformerOptions, createPerformer } from "./performer.ts";
 
-test.each(["QUORATE_DISCONNECTED", "QUORATE_TIMEOUT"] as const)("a fencing whose request ended with %s has an unknown outcome: it may have reached its gateway", async (code) => {
-  const bus = { request: () => Promise.reject(new QuorateError(code, "the connection broke")) };
-  const input = await new Promise<EngineInput>((post) => {
-    const performer = createPerformer({ bus, detours: { busTo: () => bus }, subjects: busSubjects("c"), log: silentLogger, post } as unknown as PerformerOptions);
-    performer.perform({ kind: "fenceRequest", gateway: "n2", request: { authority: { term: 1, view: 1 }, fenceId: "f1", action: "off", target: "n3", targetBootId: "b3", devices: [], timeoutMs: 1_000 } });
-  });
-  expect(input).toMatchObject({ kind: "fenceReply", reply: { fenceId: "f1", outcome: "unknown" } });
-});
+test.each(["QUORATE_DISCONNECTED", "QUORATE_TIMEOUT"] as const)(
+  "a fencing whose request ended with %s has an unknown outcome: it may have reached its gateway",
+  async (code) => {
+    const bus = { request: () => Promise.reject(new QuorateError(code, "the connection broke")) };
+    const input = await new Promise<EngineInput>((post) => {
+      const performer = createPerformer({
+        bus,
+        detours: { busTo: () => bus },
+        subjects: busSubjects("c"),
+        log: silentLogger,
+        post,
+      } as unknown as PerformerOptions);
+      performer.perform({
+        kind: "fenceRequest",
+        gateway: "n2",
+        request: {
+          authority: { term: 1, view: 1 },
+          fenceId: "f1",
+          action: "off",
+          target: "n3",
+          targetBootId: "b3",
+          devices: [],
+          timeoutMs: 1_000,
+        },
+      });
+    });
+    expect(input).toMatchObject({
+      kind: "fenceReply",
+      reply: { fenceId: "f1", outcome: "unknown" },
+    });
+  },
+);
 
 test("events of before the start are not logged as new, but reach who follows them", () => {
   const logged: string[] = [];
@@ -46,7 +70,10 @@ test.each([
 ])("a node that must end itself says what became of it: $name", async ({ reboot, want }) => {
   const said: string[] = [];
   const log = { ...silentLogger, error: (_: object, message: string) => void said.push(message) };
-  const options = { log, ...(reboot === undefined ? {} : { reboot }) } as unknown as PerformerOptions;
+  const options = {
+    log,
+    ...(reboot === undefined ? {} : { reboot }),
+  } as unknown as PerformerOptions;
   createPerformer(options).perform({ kind: "rebootMachine", why: "no quorum" });
   await new Promise((resolve) => setImmediate(resolve));
   expect(said).toEqual(want);

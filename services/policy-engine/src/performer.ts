@@ -4,7 +4,13 @@ import { type BusSubjects, type NodeName, reasonOf } from "@quorate/core";
 import type { FenceReply, FenceRequest } from "@quorate/fencing";
 import type { Snapshot } from "@quorate/raft";
 import type { Bus, Logger, QuorateConfig } from "@quorate/runtime";
-import { decodeExecutorReply, decodeFenceReply, encodeExecutorRequest, encodeFenceRequest, encodeRaftPacket } from "@quorate/wire";
+import {
+  decodeExecutorReply,
+  decodeFenceReply,
+  encodeExecutorRequest,
+  encodeFenceRequest,
+  encodeRaftPacket,
+} from "@quorate/wire";
 import type { Detours } from "./detours.ts";
 import type { Neighbours } from "./neighbours.ts";
 import type { Outbox } from "./outbox.ts";
@@ -74,7 +80,10 @@ function perform(options: PerformerOptions, effect: Effect): void {
       options.beginAgain();
       return;
     case "raftStatus":
-      log.info({ role: effect.status.role, term: effect.status.term, leader: effect.status.leader ?? "" }, "raft");
+      log.info(
+        { role: effect.status.role, term: effect.status.term, leader: effect.status.leader ?? "" },
+        "raft",
+      );
       options.onStanding();
       return;
     case "executorRequest":
@@ -112,9 +121,16 @@ async function reboot({ log, reboot: act }: PerformerOptions, why: string): Prom
   }
 }
 
-async function askExecutor({ detours, subjects, log, post }: PerformerOptions, { node, token, request, timeoutMs }: Of<"executorRequest">): Promise<void> {
+async function askExecutor(
+  { detours, subjects, log, post }: PerformerOptions,
+  { node, token, request, timeoutMs }: Of<"executorRequest">,
+): Promise<void> {
   try {
-    const reply = decodeExecutorReply(await detours.busTo(node).request(subjects.executor(node), encodeExecutorRequest(request), timeoutMs));
+    const reply = decodeExecutorReply(
+      await detours
+        .busTo(node)
+        .request(subjects.executor(node), encodeExecutorRequest(request), timeoutMs),
+    );
     post({ kind: "executorReply", node, token, reply });
   } catch (error) {
     log.debug({ node, request: request.kind, why: reasonOf(error) }, "executor did not answer"); // the DC repeats it and counts the silence

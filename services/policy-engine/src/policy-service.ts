@@ -4,9 +4,18 @@ import { type Engine, explain } from "@quorate/controller";
 import { FEATURE_LEVEL, QuorateError } from "@quorate/core";
 import { type Clock, type Logger, type QuorateConfig, rpcHandler } from "@quorate/runtime";
 import {
-  type ChangeNodeRequestProto, type CleanupRequestProto, type ClusterStatus, type ConfirmFenceRequestProto, type FenceHistoryRequestProto, type FinishUpgradeRequestProto,
-  type PolicyServiceServer, type SetAttributeRequestProto, type WhyRequestProto, clusterStatusToProto,
-  fenceRecordToProto, memberChangeFromProto,
+  type ChangeNodeRequestProto,
+  type CleanupRequestProto,
+  type ClusterStatus,
+  type ConfirmFenceRequestProto,
+  type FenceHistoryRequestProto,
+  type FinishUpgradeRequestProto,
+  type PolicyServiceServer,
+  type SetAttributeRequestProto,
+  type WhyRequestProto,
+  clusterStatusToProto,
+  fenceRecordToProto,
+  memberChangeFromProto,
 } from "@quorate/wire";
 import { alarmCall } from "./alarm-call.ts";
 import { decisionCalls } from "./decision-calls.ts";
@@ -33,7 +42,11 @@ export function createPolicyService(options: PolicyServiceOptions): PolicyServic
   const { config, engine, requests, outbox, decisions, status, askGateway, clock, log } = options;
 
   function why({ resource, node }: WhyRequestProto): { lines: string[]; json: string | undefined } {
-    const explained = explain(engine.replica, { resource, node: node ?? null, nowMs: clock.wallMs() });
+    const explained = explain(engine.replica, {
+      resource,
+      node: node ?? null,
+      nowMs: clock.wallMs(),
+    });
     if (!explained.ok) throw new QuorateError("QUORATE_NOT_FOUND", explained.error);
     return { lines: [...explained.value.lines], json: JSON.stringify(explained.value.facts) };
   }
@@ -43,28 +56,63 @@ export function createPolicyService(options: PolicyServiceOptions): PolicyServic
     why: rpcHandler(why, log),
     fenceNode: rpcHandler(fenceCall({ engine, requests, outbox, clock, log }), log),
     confirmFence: rpcHandler(async ({ node, by }: ConfirmFenceRequestProto) => {
-      await requests.submit((requestId) => ({ kind: "fenceConfirmed", atMs: clock.wallMs(), requestId, target: node, by }));
+      await requests.submit((requestId) => ({
+        kind: "fenceConfirmed",
+        atMs: clock.wallMs(),
+        requestId,
+        target: node,
+        by,
+      }));
       return {};
     }, log),
     rehearseFencing: rpcHandler(rehearseCall({ engine, askGateway, newId: randomUUID }), log),
     fenceHistory: rpcHandler(({ node }: FenceHistoryRequestProto) => {
-      const records = engine.replica.fences.filter(({ target }) => (node ?? null) === null || target === node).toReversed();
+      const records = engine.replica.fences
+        .filter(({ target }) => (node ?? null) === null || target === node)
+        .toReversed();
       return { records: records.map((record) => fenceRecordToProto(fenceRecord(record))) };
     }, log),
     cleanup: rpcHandler(async ({ resource, node, by }: CleanupRequestProto) => {
-      await requests.submit((requestId) => ({ kind: "cleanup", atMs: clock.wallMs(), requestId, resource, node: node ?? null, by }));
+      await requests.submit((requestId) => ({
+        kind: "cleanup",
+        atMs: clock.wallMs(),
+        requestId,
+        resource,
+        node: node ?? null,
+        by,
+      }));
       return {};
     }, log),
     setAttribute: rpcHandler(async ({ node, name, value }: SetAttributeRequestProto) => {
-      await requests.submit((requestId) => ({ kind: "attribute", atMs: clock.wallMs(), requestId, node, name, value: value ?? null }));
+      await requests.submit((requestId) => ({
+        kind: "attribute",
+        atMs: clock.wallMs(),
+        requestId,
+        node,
+        name,
+        value: value ?? null,
+      }));
       return {};
     }, log),
     changeNode: rpcHandler(async ({ change, node, by }: ChangeNodeRequestProto) => {
-      await requests.submit((requestId) => ({ kind: "members", atMs: clock.wallMs(), requestId, change: memberChangeFromProto(change), node, by }));
+      await requests.submit((requestId) => ({
+        kind: "members",
+        atMs: clock.wallMs(),
+        requestId,
+        change: memberChangeFromProto(change),
+        node,
+        by,
+      }));
       return {};
     }, log),
     finishUpgrade: rpcHandler(async ({ by }: FinishUpgradeRequestProto) => {
-      await requests.submit((requestId) => ({ kind: "featureLevel", atMs: clock.wallMs(), requestId, level: FEATURE_LEVEL, by }));
+      await requests.submit((requestId) => ({
+        kind: "featureLevel",
+        atMs: clock.wallMs(),
+        requestId,
+        level: FEATURE_LEVEL,
+        by,
+      }));
       return { featureLevel: engine.replica.featureLevel };
     }, log),
     raiseAlarm: rpcHandler(alarmCall({ cluster: config.cluster, engine, requests, clock }), log),

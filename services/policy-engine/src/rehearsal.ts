@@ -36,6 +36,11 @@ function withLostNode(cib: Cib, run: number): Cib {
   return updateStatus(cib, (status) => {
     const online = status.children.filter((state) => attribute(state, "crmd") === "online");
     const victim = online[run % Math.max(1, online.length)];
-    return { ...status, children: status.children.map((state) => (state === victim ? withAttributes(state, { in_ccm: "false", crmd: "offline" }) : state)) };
+    return {
+      ...status,
+      children: status.children.map((state) =>
+        state === victim ? withAttributes(state, { in_ccm: "false", crmd: "offline" }) : state,
+      ),
+    };
   });
 }

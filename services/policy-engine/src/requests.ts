@@ -17,7 +17,8 @@ export function createRequests(post: (input: EngineInput) => void): Requests {
   const waiting = new Map<string, (outcome: CommandOutcome) => void>();
 
   async function ask(make: (requestId: string) => EngineInput): Promise<CommandOutcome> {
-    if (waiting.size >= WAITING_MAX) throw new QuorateError("QUORATE_OVERLOADED", `${WAITING_MAX} requests wait already`);
+    if (waiting.size >= WAITING_MAX)
+      throw new QuorateError("QUORATE_OVERLOADED", `${WAITING_MAX} requests wait already`);
     const requestId = randomUUID();
     const outcome = await new Promise<CommandOutcome>((resolve, reject) => {
       waiting.set(requestId, resolve);
@@ -28,13 +29,15 @@ export function createRequests(post: (input: EngineInput) => void): Requests {
         reject(error);
       }
     });
-    if (outcome.error !== null) throw new QuorateError(knownCode(outcome.error.code), outcome.error.message);
+    if (outcome.error !== null)
+      throw new QuorateError(knownCode(outcome.error.code), outcome.error.message);
     return outcome;
   }
 
   return {
     ask,
-    submit: (make) => ask((requestId) => ({ kind: "request", requestId, command: make(requestId) })),
+    submit: (make) =>
+      ask((requestId) => ({ kind: "request", requestId, command: make(requestId) })),
     answer({ requestId, outcome }) {
       const resolve = waiting.get(requestId);
       waiting.delete(requestId);

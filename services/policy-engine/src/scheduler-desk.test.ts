@@ -21,17 +21,27 @@ parentPort.on("message", ({ kind, token }) => {
 });`;
 
 /** Asks, and waits until all are answered: `token: N actions` or `token: why not`. */
-async function answers(url: URL | null, tokens: readonly number[], timeoutMs = 30_000): Promise<readonly string[]> {
+async function answers(
+  url: URL | null,
+  tokens: readonly number[],
+  timeoutMs = 30_000,
+): Promise<readonly string[]> {
   const told: string[] = [];
   await new Promise<void>((resolve) => {
     const post = (input: EngineInput): void => {
-      if (input.kind === "scheduled") told.push(`${input.token}: ${input.decision.graph.actions.length} actions`);
+      if (input.kind === "scheduled")
+        told.push(`${input.token}: ${input.decision.graph.actions.length} actions`);
       if (input.kind === "scheduleFailed") told.push(`${input.token}: ${input.why}`);
       if (told.length < tokens.length) ask();
       else resolve();
     };
     const ask = (): void => desk?.ask(tokens[told.length]!, emptyCib(), 0);
-    desk = createSchedulerDesk({ log: silentLogger, post, timeoutMs, ...(url === null ? {} : { url }) });
+    desk = createSchedulerDesk({
+      log: silentLogger,
+      post,
+      timeoutMs,
+      ...(url === null ? {} : { url }),
+    });
     ask();
   });
   return told;
@@ -40,15 +50,30 @@ async function answers(url: URL | null, tokens: readonly number[], timeoutMs = 3
 const url = (code: string): URL => new URL(`data:text/javascript,${encodeURIComponent(code)}`);
 
 test.each([
-  { name: "a thread that dies of an exception", tokens: [7, 1, 8], want: ["7: 7 actions", "1: out of order", "8: 8 actions"] },
-  { name: "a thread that ends", tokens: [3, 8], want: ["3: its thread ended with code 9", "8: 8 actions"] },
-  { name: "a problem that the thread tells", tokens: [4, 8], want: ["4: no such node", "8: 8 actions"] },
+  {
+    name: "a thread that dies of an exception",
+    tokens: [7, 1, 8],
+    want: ["7: 7 actions", "1: out of order", "8: 8 actions"],
+  },
+  {
+    name: "a thread that ends",
+    tokens: [3, 8],
+    want: ["3: its thread ended with code 9", "8: 8 actions"],
+  },
+  {
+    name: "a problem that the thread tells",
+    tokens: [4, 8],
+    want: ["4: no such node", "8: 8 actions"],
+  },
 ])("$name costs its question its answer, and the next is answered", async ({ tokens, want }) => {
   expect(await answers(url(MISBEHAVING), tokens)).toEqual(want);
 });
 
 test("a thread that hangs is given up", async () => {
-  expect(await answers(url(MISBEHAVING), [2, 8], 3_000)).toEqual(["2: it took more than 3000 ms", "8: 8 actions"]);
+  expect(await answers(url(MISBEHAVING), [2, 8], 3_000)).toEqual([
+    "2: it took more than 3000 ms",
+    "8: 8 actions",
+  ]);
 });
 
 test("the real one decides", async () => {
@@ -63,12 +88,19 @@ test("a decision of the DC leaves a record behind it, one that a node makes alon
       kept.push(record);
       resolve();
     };
-    desk = createSchedulerDesk({ log: silentLogger, post: (input) => void told.push(input.kind), timeoutMs: 30_000, keep });
+    desk = createSchedulerDesk({
+      log: silentLogger,
+      post: (input) => void told.push(input.kind),
+      timeoutMs: 30_000,
+      keep,
+    });
     desk.ask(-1, emptyCib(), 0);
     desk.ask(2, emptyCib(), 1_000, { trigger: "n2 was lost", transition: 9 });
   });
   expect(told).toEqual(["scheduled", "scheduled"]);
-  expect(kept.map(({ head }) => head)).toMatchObject([{ atMs: 1_000, trigger: "n2 was lost", transition: null, actions: 0 }]);
+  expect(kept.map(({ head }) => head)).toMatchObject([
+    { atMs: 1_000, trigger: "n2 was lost", transition: null, actions: 0 },
+  ]);
 });
 
 /** Answers with how many rehearsals it was woken for. */

@@ -38,7 +38,11 @@ export interface SchedulerDeskOptions {
 
 export function createSchedulerDesk(options: SchedulerDeskOptions): SchedulerDesk {
   const desk = new Desk(options);
-  return { ask: (token, cib, wallMs, about = null) => desk.ask(token, cib, wallMs, about), rehearse: (cib, wallMs) => desk.rehearse(cib, wallMs), close: () => desk.close() };
+  return {
+    ask: (token, cib, wallMs, about = null) => desk.ask(token, cib, wallMs, about),
+    rehearse: (cib, wallMs) => desk.rehearse(cib, wallMs),
+    close: () => desk.close(),
+  };
 }
 
 class Desk {
@@ -59,7 +63,13 @@ class Desk {
 
   ask(token: number, cib: Cib, wallMs: number, about: DecisionAbout | null): void {
     if (this.#closed) return;
-    this.#open.set(token, setTimeout(() => this.#replace(`it took more than ${this.#options.timeoutMs} ms`), this.#options.timeoutMs));
+    this.#open.set(
+      token,
+      setTimeout(
+        () => this.#replace(`it took more than ${this.#options.timeoutMs} ms`),
+        this.#options.timeoutMs,
+      ),
+    );
     this.#thread ??= this.#start();
     this.#thread.post({ kind: "schedule", token, cib: this.#tell(cib), wallMs, about });
   }
@@ -79,7 +89,10 @@ class Desk {
 
   /** To be posted: the thread counts on it from now on. */
   #tell({ root, version }: Cib): CibMessage {
-    const difference = this.#told === null ? { kind: "new" as const, element: root } : differenceOf(this.#told, root);
+    const difference =
+      this.#told === null
+        ? { kind: "new" as const, element: root }
+        : differenceOf(this.#told, root);
     this.#told = root;
     return { difference, version };
   }
@@ -88,12 +101,18 @@ class Desk {
     this.#told = null;
     this.#rehearsals = 0;
     const thread: WorkerHandle<ScheduleRequest> = startWorker<ScheduleRequest, ScheduleReply>({
-      url: this.#options.url ?? new URL(`./scheduler-thread${import.meta.url.endsWith(".ts") ? ".ts" : ".js"}`, import.meta.url),
+      url:
+        this.#options.url ??
+        new URL(
+          `./scheduler-thread${import.meta.url.endsWith(".ts") ? ".ts" : ".js"}`,
+          import.meta.url,
+        ),
       data: null,
       youngMb: YOUNG_MB,
       onMessage: (reply) => this.#onReply(reply),
       onExit: ({ code, error }) => {
-        if (this.#thread === thread) this.#replace(error?.message ?? `its thread ended with code ${code}`);
+        if (this.#thread === thread)
+          this.#replace(error?.message ?? `its thread ended with code ${code}`);
       },
     });
     return thread;
@@ -103,9 +122,13 @@ class Desk {
     if ("record" in reply) return this.#options.keep?.(reply.record);
     if (!this.#forget(reply.token)) return;
     const { log, post } = this.#options;
-    if (reply.decision === null) return post({ kind: "scheduleFailed", token: reply.token, why: reply.problem });
+    if (reply.decision === null)
+      return post({ kind: "scheduleFailed", token: reply.token, why: reply.problem });
     if (reply.findings !== null) this.#options.onFindings?.(reply.findings);
-    log.debug({ request: reply.token, actions: reply.decision.graph.actions.length }, "scheduler answered");
+    log.debug(
+      { request: reply.token, actions: reply.decision.graph.actions.length },
+      "scheduler answered",
+    );
     post({ kind: "scheduled", token: reply.token, decision: reply.decision });
   }
 

@@ -15,7 +15,13 @@ export interface CibMessage {
 }
 
 export type ScheduleRequest =
-  | { readonly kind: "schedule"; readonly token: number; readonly cib: CibMessage; readonly wallMs: number; readonly about: DecisionAbout | null }
+  | {
+      readonly kind: "schedule";
+      readonly token: number;
+      readonly cib: CibMessage;
+      readonly wallMs: number;
+      readonly about: DecisionAbout | null;
+    }
   /** Nothing is waited for: see rehearsal.ts. */
   | { readonly kind: "rehearse"; readonly cib: CibMessage; readonly wallMs: number };
 
@@ -23,7 +29,11 @@ export type ScheduleReply =
   /** For the history; comes after the decision itself. */
   | { readonly record: DecisionRecord }
   /** `findings`: what stays wrong; null: a node decides alone, and knows too little. */
-  | { readonly token: number; readonly decision: DecisionInBrief; readonly findings: readonly Finding[] | null }
+  | {
+      readonly token: number;
+      readonly decision: DecisionInBrief;
+      readonly findings: readonly Finding[] | null;
+    }
   /** The scheduler failed on this CIB. */
   | { readonly token: number; readonly decision: null; readonly problem: string };
 
@@ -34,13 +44,23 @@ let root: XmlElement | null = null;
 parentPort?.on("message", (request: ScheduleRequest) => {
   // When it is answered nobody waits, and nothing of it is in use any more
   setImmediate(collect);
-  const { wallMs } = request, cib = receive(request.cib);
+  const { wallMs } = request,
+    cib = receive(request.cib);
   if (request.kind === "rehearse") return rehearsal.run(cib, wallMs);
   const { token, about } = request;
   const decision = decide(cib, wallMs);
-  reply("problem" in decision ? { token, decision: null, problem: decision.problem } : { token, decision: forController(decision), findings: about === null ? null : decision.findings ?? [] });
+  reply(
+    "problem" in decision
+      ? { token, decision: null, problem: decision.problem }
+      : {
+          token,
+          decision: forController(decision),
+          findings: about === null ? null : (decision.findings ?? []),
+        },
+  );
   // Nobody waits for the record: the decision is under way
-  if (about !== null && !("problem" in decision)) void recordDecision({ cib, wallMs, about, decision }).then((record) => reply({ record }));
+  if (about !== null && !("problem" in decision))
+    void recordDecision({ cib, wallMs, about, decision }).then((record) => reply({ record }));
 });
 
 function reply(message: ScheduleReply): void {
@@ -58,12 +78,22 @@ function decide(cib: Cib, wallMs: number): Decision | { readonly problem: string
   try {
     return schedule(cib, wallMs, "acted");
   } catch (error) {
-    return { problem: error instanceof Error ? (error.stack ?? error.message).split("\n", 3).join(" ") : String(error) };
+    return {
+      problem:
+        error instanceof Error
+          ? (error.stack ?? error.message).split("\n", 3).join(" ")
+          : String(error),
+    };
   }
 }
 
 /** The places of what stays where it is are of no use there, and by far the largest part. */
 function forController({ graph, assignments, actions, warnings }: Decision): DecisionInBrief {
   const acted = new Set(actions.map(({ resource }) => resource));
-  return { graph, assignments: assignments.filter(({ resource }) => acted.has(resource)), actions, warnings };
+  return {
+    graph,
+    assignments: assignments.filter(({ resource }) => acted.has(resource)),
+    actions,
+    warnings,
+  };
 }

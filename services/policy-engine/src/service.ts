@@ -7,8 +7,35 @@ import { join } from "node:path";
 import type { EngineEffect, EngineInput, EngineStored } from "@quorate/controller";
 import { busSubjects, reasonOf } from "@quorate/core";
 import type { Snapshot } from "@quorate/raft";
-import { type Bus, type Logger, type Notify, type QuorateConfig, type RpcServer, type RpcService, type ServiceLock, type ServiceOptions, configFileOf, connectServiceBus, createReadiness, lockService, openKeyRing, openStore, readConfigTrouble, rpcListen, serveLines, serveRpc, serviceAddress, storePlace, witnessesOf } from "@quorate/runtime";
-import { CibServiceService, EventServiceService, PolicyServiceService, decodeExecutorReport } from "@quorate/wire";
+import {
+  type Bus,
+  type Logger,
+  type Notify,
+  type QuorateConfig,
+  type RpcServer,
+  type RpcService,
+  type ServiceLock,
+  type ServiceOptions,
+  configFileOf,
+  connectServiceBus,
+  createReadiness,
+  lockService,
+  openKeyRing,
+  openStore,
+  readConfigTrouble,
+  rpcListen,
+  serveLines,
+  serveRpc,
+  serviceAddress,
+  storePlace,
+  witnessesOf,
+} from "@quorate/runtime";
+import {
+  CibServiceService,
+  EventServiceService,
+  PolicyServiceService,
+  decodeExecutorReport,
+} from "@quorate/wire";
 import type { CallerOf } from "./access-guard.ts";
 import { answerAttributeCall } from "./attribute-calls.ts";
 import { createAttributeDesk } from "./attribute-desk.ts";
@@ -150,15 +177,31 @@ interface Start extends LifeOptions {
   readonly intake: (() => Promise<void> | void)[];
 }
 
-async function startPolicyEngine({ config, live, log, clock, reboot, notify, onFailure, onRenewal, closers, intake }: Start): Promise<void> {
-  const readiness = createReadiness(["rpc"], { others: ["bus", CLUSTER], ...(notify === undefined ? {} : { notify }) });
+async function startPolicyEngine({
+  config,
+  live,
+  log,
+  clock,
+  reboot,
+  notify,
+  onFailure,
+  onRenewal,
+  closers,
+  intake,
+}: Start): Promise<void> {
+  const readiness = createReadiness(["rpc"], {
+    others: ["bus", CLUSTER],
+    ...(notify === undefined ? {} : { notify }),
+  });
   const directory = join(config.paths.data, "policy-engine");
   const store = openStore(directory, { reserveBytes: RESERVE_BYTES });
   closers.push(() => store.close());
   const logStore = createLogStore(store, () => storePlace(directory));
   closers.push(() => logStore.close());
   // Before anything is stored; only a store without history needs it
-  const initialCib = logStore.hasHistory() ? null : await readInitialCib(config.policyEngine.initialCib);
+  const initialCib = logStore.hasHistory()
+    ? null
+    : await readInitialCib(config.policyEngine.initialCib);
   const stored = await logStore.load();
   const engine = createEngine({ config, initialCib, stored, clock });
   const roster = createRosterKeeper({ paths: config.paths, log });
@@ -168,7 +211,14 @@ async function startPolicyEngine({ config, live, log, clock, reboot, notify, onF
   closers.push(() => ring.close());
   if (config.secure) {
     const server = createBusServer({ paths: config.paths, log });
-    const keeper = createBusKeeper({ config, configFile: configFileOf(process.env), ring, server, clock, log });
+    const keeper = createBusKeeper({
+      config,
+      configFile: configFileOf(process.env),
+      ring,
+      server,
+      clock,
+      log,
+    });
     closers.push(() => keeper.close());
     await keeper.look();
   }
@@ -185,9 +235,23 @@ async function startPolicyEngine({ config, live, log, clock, reboot, notify, onF
   const post = (input: EngineInput): void => loop.post(input);
   const decisions = await openDecisionStore({ folder: join(config.paths.data, "decisions"), log });
   closers.push(() => decisions.close());
-  const scheduler = createSchedulerDesk({ post, log, keep: (record) => decisions.keep(record), onFindings: (findings) => problems.onDecision(findings), timeoutMs: SCHEDULE_TIMEOUT_MS });
+  const scheduler = createSchedulerDesk({
+    post,
+    log,
+    keep: (record) => decisions.keep(record),
+    onFindings: (findings) => problems.onDecision(findings),
+    timeoutMs: SCHEDULE_TIMEOUT_MS,
+  });
   closers.push(() => scheduler.close());
-  const hear = (way: Bus): void => listen({ config, bus: way, post, answerKeys: (payload) => keys.answer(payload), answerPreflight: (payload) => preflight.answer(payload), log });
+  const hear = (way: Bus): void =>
+    listen({
+      config,
+      bus: way,
+      post,
+      answerKeys: (payload) => keys.answer(payload),
+      answerPreflight: (payload) => preflight.answer(payload),
+      log,
+    });
   const detours = createDetours({ config, log, clock, bus, listen: hear });
   closers.push(() => detours.close());
   live.follow((present) => {
@@ -195,14 +259,28 @@ async function startPolicyEngine({ config, live, log, clock, reboot, notify, onF
     detours.useNetwork(present);
     engine.list(listedNodes(present));
   });
-  const keys = createKeyExchange({ config, engine, ring, detours, subjects: busSubjects(config.cluster), log });
-  const neighbours = createNeighbours({ config, log, standIn: createStandIn({ config, bus, seal: ring, clock, log }), onReport: (report) => detours.onReport(report), post });
+  const keys = createKeyExchange({
+    config,
+    engine,
+    ring,
+    detours,
+    subjects: busSubjects(config.cluster),
+    log,
+  });
+  const neighbours = createNeighbours({
+    config,
+    log,
+    standIn: createStandIn({ config, bus, seal: ring, clock, log }),
+    onReport: (report) => detours.onReport(report),
+    post,
+  });
   closers.push(() => neighbours.close());
   const requests = createRequests(post);
   const keepSnapshot = (snapshot: Snapshot): void => {
     const { index } = snapshot;
     const told = logStore.keep(snapshot).then((isStored) => {
-      if (!isStored) log.warn({ index }, "no snapshot was stored: the log goes on growing until the next one");
+      if (!isStored)
+        log.warn({ index }, "no snapshot was stored: the log goes on growing until the next one");
       post({ kind: "snapshotDone", index, isStored });
     });
     told.catch(onFailure);
@@ -210,7 +288,24 @@ async function startPolicyEngine({ config, live, log, clock, reboot, notify, onF
   const save: EngineLoopOptions["save"] = (effect) => logStore.save(effect);
   const metrics = await loadMetrics({ config, engine, save, clock, log });
   const onStanding = (): void => tellStanding(engine, config.node, readiness);
-  const performer = createPerformer({ config, log, bus, detours, subjects: busSubjects(config.cluster), scheduler, neighbours, requests, outbox, roster, onStanding, restoredIndex: lastIndexOf(stored), post, keepSnapshot, beginAgain: onRenewal, ...(reboot === undefined ? {} : { reboot }) });
+  const performer = createPerformer({
+    config,
+    log,
+    bus,
+    detours,
+    subjects: busSubjects(config.cluster),
+    scheduler,
+    neighbours,
+    requests,
+    outbox,
+    roster,
+    onStanding,
+    restoredIndex: lastIndexOf(stored),
+    post,
+    keepSnapshot,
+    beginAgain: onRenewal,
+    ...(reboot === undefined ? {} : { reboot }),
+  });
   const loop: EngineLoop = new EngineLoop({
     ...(metrics?.measured ?? { engine, save }),
     clock,
@@ -231,7 +326,11 @@ async function startPolicyEngine({ config, live, log, clock, reboot, notify, onF
     seen = applied;
     if (isCalm) scheduler.rehearse(cib, clock.wallMs());
   }, REHEARSE_MS);
-  intake.unshift(() => clearInterval(ticker), () => clearInterval(standing), () => clearInterval(rehearsals));
+  intake.unshift(
+    () => clearInterval(ticker),
+    () => clearInterval(standing),
+    () => clearInterval(rehearsals),
+  );
   const disk = createDiskWatch({ path: config.paths.data, node: config.node, log });
   closers.push(() => disk.close());
   const parts = { config, engine, requests, outbox, decisions, clock, log };
@@ -256,7 +355,14 @@ async function startPolicyEngine({ config, live, log, clock, reboot, notify, onF
     ...parts,
     node,
     desk,
-    own: () => ownFindings({ node, engine, disk, bus: busNow, configTrouble: () => readConfigTrouble(config.paths) }),
+    own: () =>
+      ownFindings({
+        node,
+        engine,
+        disk,
+        bus: busNow,
+        configTrouble: () => readConfigTrouble(config.paths),
+      }),
   });
   const problemTicks = setInterval(() => void problems.tick(), PROBLEM_TICK_MS);
   intake.unshift(() => clearInterval(problemTicks));
@@ -305,7 +411,12 @@ async function startPolicyEngine({ config, live, log, clock, reboot, notify, onF
   const { open, refused, control } = rpcListen(config);
   if (refused !== null) log.error({ address: refused }, closedAddressText(refused));
   const serve = async (address: string, offered: readonly unknown[]): Promise<void> => {
-    const rpc: RpcServer = await serveRpc({ addresses: [address], services: offered as Parameters<typeof serveRpc>[0]["services"], log, ...(config.rpc.tls === undefined ? {} : { tls: config.rpc.tls }) });
+    const rpc: RpcServer = await serveRpc({
+      addresses: [address],
+      services: offered as Parameters<typeof serveRpc>[0]["services"],
+      log,
+      ...(config.rpc.tls === undefined ? {} : { tls: config.rpc.tls }),
+    });
     intake.unshift(() => rpc.close(CLOSE_DEADLINE_MS));
   };
   const documents = createDocumentService(parts);
@@ -324,7 +435,16 @@ async function startPolicyEngine({ config, live, log, clock, reboot, notify, onF
     log,
   });
   intake.unshift(() => doors.close(CLOSE_DEADLINE_MS));
-  await serve(serviceAddress(config.paths.run, "policy-engine"), [...services, recovery, watchdog, createKeyService({ keys, log }), documents, alerts, createLoginService(login, {}), machines]);
+  await serve(serviceAddress(config.paths.run, "policy-engine"), [
+    ...services,
+    recovery,
+    watchdog,
+    createKeyService({ keys, log }),
+    documents,
+    alerts,
+    createLoginService(login, {}),
+    machines,
+  ]);
   if (open !== null) await serve(open, [...services, machines]);
   const metricsDoor = await metrics?.open(status);
   if (metricsDoor !== undefined) intake.unshift(() => metricsDoor.close());
@@ -334,7 +454,9 @@ async function startPolicyEngine({ config, live, log, clock, reboot, notify, onF
 }
 
 /** The library is loaded only where somebody wants metrics. */
-async function loadMetrics(parts: Omit<NodeMetricsOptions, "address">): Promise<NodeMetrics | null> {
+async function loadMetrics(
+  parts: Omit<NodeMetricsOptions, "address">,
+): Promise<NodeMetrics | null> {
   const { listen: address } = parts.config.metrics;
   if (address === null) return null;
   const { createNodeMetrics } = await import("./metrics/node-metrics.ts");
@@ -346,16 +468,36 @@ function lastIndexOf({ entries, snapshot }: EngineStored): number {
 }
 
 /** What arrives on the bus. A payload that does not decode is dropped and said: it is never half obeyed. */
-function listen({ config, bus, post, answerKeys, answerPreflight, log }: { config: QuorateConfig; bus: Bus; post: (input: EngineInput) => void; answerKeys: KeyExchange["answer"]; answerPreflight: Preflight["answer"]; log: Logger }): void {
+function listen({
+  config,
+  bus,
+  post,
+  answerKeys,
+  answerPreflight,
+  log,
+}: {
+  config: QuorateConfig;
+  bus: Bus;
+  post: (input: EngineInput) => void;
+  answerKeys: KeyExchange["answer"];
+  answerPreflight: Preflight["answer"];
+  log: Logger;
+}): void {
   const subjects = busSubjects(config.cluster);
-  bus.subscribe(subjects.raft(config.node), (payload) => post({ kind: "packet", packet: readPeerPacket(payload) }));
-  bus.subscribe(subjects.policy(config.node), (payload) => post({ kind: "executorReport", report: decodeExecutorReport(payload) }));
+  bus.subscribe(subjects.raft(config.node), (payload) =>
+    post({ kind: "packet", packet: readPeerPacket(payload) }),
+  );
+  bus.subscribe(subjects.policy(config.node), (payload) =>
+    post({ kind: "executorReport", report: decodeExecutorReport(payload) }),
+  );
   bus.subscribe(subjects.keys(config.node), (payload, { reply }) => {
-    const refuse = (error: unknown): void => log.warn({ why: reasonOf(error) }, "a question about keys is not answered");
+    const refuse = (error: unknown): void =>
+      log.warn({ why: reasonOf(error) }, "a question about keys is not answered");
     answerKeys(payload).then((answer) => reply?.(answer), refuse);
   });
   bus.subscribe(subjects.preflight(config.node), (payload, { reply }) => {
-    const refuse = (error: unknown): void => log.warn({ why: reasonOf(error) }, "a question about this machine is not answered");
+    const refuse = (error: unknown): void =>
+      log.warn({ why: reasonOf(error) }, "a question about this machine is not answered");
     answerPreflight(payload).then((answer) => reply?.(answer), refuse);
   });
   log.debug({ node: config.node }, "listening");

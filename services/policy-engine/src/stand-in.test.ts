@@ -10,13 +10,27 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { EngineInput } from "@quorate/controller";
 import type { MembershipReport } from "@quorate/membership";
 import {
-  type Bus, connectBus, createRingSeal, createRpcClient,
-  followStream, loadConfig, silentLogger, systemClock,
+  type Bus,
+  connectBus,
+  createRingSeal,
+  createRpcClient,
+  followStream,
+  loadConfig,
+  silentLogger,
+  systemClock,
 } from "@quorate/runtime";
-import { MembershipServiceClient, type WatchResponseProto, membershipReportFromProto } from "@quorate/wire";
+import {
+  MembershipServiceClient,
+  type WatchResponseProto,
+  membershipReportFromProto,
+} from "@quorate/wire";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { freePorts } from "../../../deploy/peers/free-ports.ts";
-import { type NatsServerHandle, findNatsServer, startNatsServer } from "../../../deploy/peers/nats-server.ts";
+import {
+  type NatsServerHandle,
+  findNatsServer,
+  startNatsServer,
+} from "../../../deploy/peers/nats-server.ts";
 import { createNeighbours } from "./neighbours.ts";
 import { createStandIn } from "./stand-in.ts";
 
@@ -52,7 +66,12 @@ class Node {
       cluster: "t",
       node: name,
       nodes: NAMES.map((each) => ({ name: each, address: addresses[each] })),
-      paths: { data: `${dir}/data`, run: `${dir}/run`, bootId: `${dir}/boot_id`, keyFile: `${dir}/key` },
+      paths: {
+        data: `${dir}/data`,
+        run: `${dir}/run`,
+        bootId: `${dir}/boot_id`,
+        keyFile: `${dir}/key`,
+      },
       nats: { servers: [`nats://127.0.0.1:${ports.nats}`] },
       membership: { links: [{ name: "udp:lan", port: ports.udp, addresses }] },
     };
@@ -64,7 +83,10 @@ class Node {
       onState: () => {},
       retryMs: 50,
     });
-    closers.push(() => watch.close(), () => client.close());
+    closers.push(
+      () => watch.close(),
+      () => client.close(),
+    );
   }
 
   get last(): MembershipReport | undefined {
@@ -73,7 +95,11 @@ class Node {
 
   launch(): void {
     const args = ["--conditions=@quorate/source", "--disable-warning=ExperimentalWarning", MAIN];
-    const env = { PATH: process.env["PATH"], NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"], QUORATE_CONFIG: this.configFile };
+    const env = {
+      PATH: process.env["PATH"],
+      NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"],
+      QUORATE_CONFIG: this.configFile,
+    };
     this.#child = spawn(process.execPath, args, { env, stdio: ["ignore", "ignore", "inherit"] });
   }
 
@@ -99,16 +125,23 @@ async function until(holds: () => boolean, what: string): Promise<void> {
 }
 
 function isWhole({ last }: Pick<Node, "last">): boolean {
-  return last !== undefined && last.peers.every(({ mutual, suspectedBy }) => mutual && suspectedBy.length === 0);
+  return (
+    last !== undefined &&
+    last.peers.every(({ mutual, suspectedBy }) => mutual && suspectedBy.length === 0)
+  );
 }
 
 /** What the others said against n1 since `marks`, and n1 against the others or its quorum. */
 function complaints(marks: readonly number[]): string[] {
   return nodes.flatMap(({ name, reports }, index) =>
-    reports.slice(marks[index]).flatMap(({ peers, connectedQuorum }) => [
-      ...(connectedQuorum ? [] : [`${name} has no quorum`]),
-      ...peers.flatMap(({ node, suspectedBy }) => suspectedBy.map((by) => `${by} suspects ${node}`)),
-    ]),
+    reports
+      .slice(marks[index])
+      .flatMap(({ peers, connectedQuorum }) => [
+        ...(connectedQuorum ? [] : [`${name} has no quorum`]),
+        ...peers.flatMap(({ node, suspectedBy }) =>
+          suspectedBy.map((by) => `${by} suspects ${node}`),
+        ),
+      ]),
   );
 }
 
@@ -118,8 +151,16 @@ beforeAll(async () => {
   const binary = await findNatsServer(join(import.meta.dirname, "../../../.cache"));
   const listen = `127.0.0.1:${port}`;
   nats = await startNatsServer({
-    name: "n1", cluster: "t", listen, clusterListen: null, routes: [], storeDir: join(root, "js"),
-    jetStream: false, binary, dir: join(root, "nats"), readyMs: 20_000,
+    name: "n1",
+    cluster: "t",
+    listen,
+    clusterListen: null,
+    routes: [],
+    storeDir: join(root, "js"),
+    jetStream: false,
+    binary,
+    dir: join(root, "nats"),
+    readyMs: 20_000,
   });
   nodes = NAMES.map((name) => new Node(name, { udp, nats: port }));
   bus = await connectBus({ servers: [nats.url], name: "policy-engine.n1", log: silentLogger });
@@ -131,7 +172,13 @@ beforeAll(async () => {
   const post = (input: EngineInput): void => {
     if (input.kind === "membership") heard = input.report;
   };
-  const neighbours = createNeighbours({ config, log: silentLogger, standIn, onReport: () => {}, post });
+  const neighbours = createNeighbours({
+    config,
+    log: silentLogger,
+    standIn,
+    onReport: () => {},
+    post,
+  });
   neighbours.start();
   neighbours.seed(NAMES);
   closers.push(() => neighbours.close());

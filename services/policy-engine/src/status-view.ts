@@ -1,13 +1,30 @@
 /** The state of the cluster as this node knows it, for displays. A projection: decides nothing. */
 import { clusterOption, clusterWord, parseBoolean } from "@quorate/cib";
 import {
-  type Engine, type FenceRecord as LedgerRecord, type Outlook, type Replica, hasFailedStart,
-  pauseText, proofWarnings, waitingRestarts,
+  type Engine,
+  type FenceRecord as LedgerRecord,
+  type Outlook,
+  type Replica,
+  hasFailedStart,
+  pauseText,
+  proofWarnings,
+  waitingRestarts,
 } from "@quorate/controller";
 import type { NodeName, Problem } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
-import { type ClusterState, type NodeState, type ResourceState, type ResourceTree, readState } from "@quorate/scheduler";
-import { type ClusterStatus, type FenceRecord, type NodeStatus, type ResourceStatus } from "@quorate/wire";
+import {
+  type ClusterState,
+  type NodeState,
+  type ResourceState,
+  type ResourceTree,
+  readState,
+} from "@quorate/scheduler";
+import {
+  type ClusterStatus,
+  type FenceRecord,
+  type NodeStatus,
+  type ResourceStatus,
+} from "@quorate/wire";
 import type { ConfigTrouble } from "@quorate/runtime";
 import { configWarnings } from "./config-warning.ts";
 import type { DiskWatch } from "./disk-watch.ts";
@@ -35,7 +52,24 @@ export interface StatusSource {
   readonly proofIntervalMs: number;
 }
 
-export function clusterStatus({ engine, cluster, node, witnesses, initialDeadTimeMs, startedAtMs, bus, disk, problems, closedAddress, configTrouble, proofIntervalMs, notes }: StatusSource, time: { nowMs: number; wallMs: number }): ClusterStatus {
+export function clusterStatus(
+  {
+    engine,
+    cluster,
+    node,
+    witnesses,
+    initialDeadTimeMs,
+    startedAtMs,
+    bus,
+    disk,
+    problems,
+    closedAddress,
+    configTrouble,
+    proofIntervalMs,
+    notes,
+  }: StatusSource,
+  time: { nowMs: number; wallMs: number },
+): ClusterStatus {
   const { replica, report } = engine;
   const { outlook } = engine;
   const { voters } = engine.electorate;
@@ -44,22 +78,45 @@ export function clusterStatus({ engine, cluster, node, witnesses, initialDeadTim
   const haveQuorum = engine.connectedQuorum && leader !== null;
   const fences = replica.fences.toReversed().map(fenceRecord);
   const known = problems();
-  const secondsLeft = Math.max(0, Math.round((initialDeadTimeMs - (time.nowMs - startedAtMs)) / 1000));
+  const secondsLeft = Math.max(
+    0,
+    Math.round((initialDeadTimeMs - (time.nowMs - startedAtMs)) / 1000),
+  );
   return {
-    cluster, stack: "NATS", node, atMs: time.wallMs,
+    cluster,
+    stack: "NATS",
+    node,
+    atMs: time.wallMs,
     dc: haveQuorum && replica.view.dc === leader ? leader : null,
     haveQuorum,
-    votes: { present: votesPresent(engine), expected: voters.length, needed: Math.floor(voters.length / 2) + 1 },
+    votes: {
+      present: votesPresent(engine),
+      expected: voters.length,
+      needed: Math.floor(voters.length / 2) + 1,
+    },
     featureLevel: engine.replica.featureLevel,
     cibVersion: replica.cib.version,
-    lastChange: replica.lastChange.atMs === 0 ? null : { atMs: replica.lastChange.atMs, by: replica.lastChange.by === "" ? null : replica.lastChange.by },
+    lastChange:
+      replica.lastChange.atMs === 0
+        ? null
+        : {
+            atMs: replica.lastChange.atMs,
+            by: replica.lastChange.by === "" ? null : replica.lastChange.by,
+          },
     options: statusOptions(replica),
-    view: replica.view.id === 0 ? null : { id: replica.view.id, members: replica.view.members.map((member) => member.node) },
-    nodes: [...state.nodes].sort((a, b) => (a.name < b.name ? -1 : 1)).map((item) => nodeStatus(item, { replica, report, state, outlook, witnesses: witnesses() })),
+    view:
+      replica.view.id === 0
+        ? null
+        : { id: replica.view.id, members: replica.view.members.map((member) => member.node) },
+    nodes: [...state.nodes]
+      .sort((a, b) => (a.name < b.name ? -1 : 1))
+      .map((item) => nodeStatus(item, { replica, report, state, outlook, witnesses: witnesses() })),
     resources: state.tree.map((tree) => resourceStatus(tree, { state, outlook })),
     failedOperations: state.failedOperations,
     failCounts: state.failCounts,
-    fencingHistory: fences.filter(({ outcome }) => outcome !== "pending").slice(0, FENCING_SHOWN_MAX),
+    fencingHistory: fences
+      .filter(({ outcome }) => outcome !== "pending")
+      .slice(0, FENCING_SHOWN_MAX),
     pendingFencing: fences.filter(({ outcome }) => outcome === "pending"),
     warnings: [
       ...[disk.warning()].filter((warning) => warning !== null),
@@ -76,8 +133,30 @@ export function clusterStatus({ engine, cluster, node, witnesses, initialDeadTim
 }
 
 export function fenceRecord(record: LedgerRecord): FenceRecord {
-  const { fenceId, target, action, gateway, device, outcome, reason, detail, startedAtMs, endedAtMs } = record;
-  return { fenceId, target, action, gateway, device, outcome, reason, detail, startedAtMs, endedAtMs };
+  const {
+    fenceId,
+    target,
+    action,
+    gateway,
+    device,
+    outcome,
+    reason,
+    detail,
+    startedAtMs,
+    endedAtMs,
+  } = record;
+  return {
+    fenceId,
+    target,
+    action,
+    gateway,
+    device,
+    outcome,
+    reason,
+    detail,
+    startedAtMs,
+    endedAtMs,
+  };
 }
 
 /** Votes that can be cast: a node that is heard, but has another store than the cluster knows, or an old one, has none. */
@@ -86,7 +165,10 @@ function votesPresent(engine: Engine): number {
   const heard = (report?.peers ?? []).filter(({ mutual, state }) => mutual && state === "alive");
   const cannot = clusterUuid === null ? [] : [...storeless, ...inDoubt];
   const own = doubtWhy === "" ? 1 : 0;
-  return own + heard.filter(({ node }) => electorate.voters.includes(node) && !cannot.includes(node)).length;
+  return (
+    own +
+    heard.filter(({ node }) => electorate.voters.includes(node) && !cannot.includes(node)).length
+  );
 }
 
 function option(replica: Replica, names: readonly string[], fallback: string): string {
@@ -98,7 +180,8 @@ function option(replica: Replica, names: readonly string[], fallback: string): s
 }
 
 function statusOptions(replica: Replica): ClusterStatus["options"] {
-  const flag = (names: readonly string[], fallback: boolean): boolean => parseBoolean(option(replica, names, String(fallback))) ?? fallback;
+  const flag = (names: readonly string[], fallback: boolean): boolean =>
+    parseBoolean(option(replica, names, String(fallback))) ?? fallback;
   return {
     stonithEnabled: flag(["fencing-enabled", "stonith-enabled"], true),
     maintenanceMode: flag(["maintenance-mode"], false),
@@ -118,13 +201,37 @@ interface NodeContext extends Known {
   readonly witnesses: readonly NodeName[];
 }
 
-function nodeStatus(node: NodeState, { replica, report, state, outlook, witnesses }: NodeContext): NodeStatus {
+function nodeStatus(
+  node: NodeState,
+  { replica, report, state, outlook, witnesses }: NodeContext,
+): NodeStatus {
   const reason = outlook.missing.get(node.name) ?? replica.nodes.get(node.name)?.reason ?? "";
   const peer = report?.peers.find((other) => other.node === node.name);
-  const { name, online, standby, standbyOnFail, maintenance, pending, unclean, shutdown, attributes } = node;
+  const {
+    name,
+    online,
+    standby,
+    standbyOnFail,
+    maintenance,
+    pending,
+    unclean,
+    shutdown,
+    attributes,
+  } = node;
   return {
-    name, online, standby, standbyOnFail, maintenance, pending, unclean, shutdown, attributes,
-    state: replica.nodes.get(name)?.bootId === null && witnesses.includes(name) ? witnessWords(name, report) : stateWords(node),
+    name,
+    online,
+    standby,
+    standbyOnFail,
+    maintenance,
+    pending,
+    unclean,
+    shutdown,
+    attributes,
+    state:
+      replica.nodes.get(name)?.bootId === null && witnesses.includes(name)
+        ? witnessWords(name, report)
+        : stateWords(node),
     bootId: replica.nodes.get(name)?.bootId ?? null,
     links: (peer?.links ?? []).map(({ link, up, silentMs }) => ({ name: link, up, silentMs })),
     resourceCount: state.resources.filter(({ runningOn }) => runningOn.includes(name)).length,
@@ -134,13 +241,20 @@ function nodeStatus(node: NodeState, { replica, report, state, outlook, witnesse
 
 /** It is no member for those who run resources, but it votes. */
 function witnessWords(name: NodeName, report: MembershipReport | null): string {
-  const isHeard = name === report?.node || report?.peers.some(({ node, state }) => node === name && state === "alive") === true;
+  const isHeard =
+    name === report?.node ||
+    report?.peers.some(({ node, state }) => node === name && state === "alive") === true;
   return isHeard ? "witness" : "OFFLINE (witness)";
 }
 
 /** In the order and words that crm_mon users know. */
 function stateWords(node: NodeState): string {
-  if (node.unclean) return node.online ? "UNCLEAN (online)" : node.pending ? "UNCLEAN (pending)" : "UNCLEAN (offline)";
+  if (node.unclean)
+    return node.online
+      ? "UNCLEAN (online)"
+      : node.pending
+        ? "UNCLEAN (pending)"
+        : "UNCLEAN (offline)";
   if (node.pending) return "pending";
   if (node.shutdown) return node.online ? "stopping" : "OFFLINE (stopped)";
   if (node.standbyOnFail && node.online) return "standby (on-fail)";
@@ -156,11 +270,24 @@ function resourceStatus(tree: ResourceTree, known: Known): ResourceStatus {
   if (own !== undefined && tree.kind === "primitive") return primitiveStatus(own, known);
   const nodes = [...new Set(children.flatMap((inner) => inner.nodes))].sort();
   const roles = children.map(({ role }) => role);
-  const any = (flag: "failed" | "blocked" | "orphan"): boolean => children.some((inner) => inner[flag]);
-  const all = (flag: "unmanaged" | "disabled"): boolean => children.length > 0 && children.every((inner) => inner[flag]);
+  const any = (flag: "failed" | "blocked" | "orphan"): boolean =>
+    children.some((inner) => inner[flag]);
+  const all = (flag: "unmanaged" | "disabled"): boolean =>
+    children.length > 0 && children.every((inner) => inner[flag]);
   return {
-    id: tree.id, kind: tree.kind, promotable: tree.promotable, agent: null, role: highestRole(roles), nodes,
-    failed: any("failed"), blocked: any("blocked"), unmanaged: !tree.managed || all("unmanaged"), disabled: all("disabled"), orphan: any("orphan"), pendingTask: null, children,
+    id: tree.id,
+    kind: tree.kind,
+    promotable: tree.promotable,
+    agent: null,
+    role: highestRole(roles),
+    nodes,
+    failed: any("failed"),
+    blocked: any("blocked"),
+    unmanaged: !tree.managed || all("unmanaged"),
+    disabled: all("disabled"),
+    orphan: any("orphan"),
+    pendingTask: null,
+    children,
   };
 }
 
@@ -171,8 +298,19 @@ function primitiveStatus(own: ResourceState, { outlook }: Known): ResourceStatus
   const failed = own.failed && own.runningOn.length > 0 && own.runningOn.every(isUnstarted);
   const role = failed ? "Unknown" : own.role;
   return {
-    id: own.id, kind: "primitive", promotable: false, agent: own.agent, role, nodes: [...own.runningOn].sort(), failed: own.failed, blocked: own.blocked,
-    unmanaged: !own.managed, disabled: own.disabled, orphan: own.orphan, pendingTask: own.pendingTask, children: [],
+    id: own.id,
+    kind: "primitive",
+    promotable: false,
+    agent: own.agent,
+    role,
+    nodes: [...own.runningOn].sort(),
+    failed: own.failed,
+    blocked: own.blocked,
+    unmanaged: !own.managed,
+    disabled: own.disabled,
+    orphan: own.orphan,
+    pendingTask: own.pendingTask,
+    children: [],
   };
 }
 

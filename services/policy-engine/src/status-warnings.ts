@@ -4,7 +4,17 @@ import type { NodeName, Problem } from "@quorate/core";
 import { fenceDevices, fencingWarnings, hasSelfFencing, isFencingEnabled } from "@quorate/fencing";
 
 export interface WarningSource {
-  readonly engine: Pick<Engine, "replica" | "report" | "bootstrapWhy" | "electorate" | "elsewhere" | "doubtWhy" | "inDoubt" | "doubtful">;
+  readonly engine: Pick<
+    Engine,
+    | "replica"
+    | "report"
+    | "bootstrapWhy"
+    | "electorate"
+    | "elsewhere"
+    | "doubtWhy"
+    | "inDoubt"
+    | "doubtful"
+  >;
   readonly outlook: Outlook;
   readonly haveQuorum: boolean;
   readonly bus: BusState;

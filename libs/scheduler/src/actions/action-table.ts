@@ -33,7 +33,8 @@ export class ActionTable {
   add(action: PlannedAction): PlannedAction {
     this.all.push(action);
     if (action.resource !== null) action.resource.actions.push(action);
-    else if (this.ofCluster(action.key) === undefined) this.#ofCluster.set(action.key.toLowerCase(), action);
+    else if (this.ofCluster(action.key) === undefined)
+      this.#ofCluster.set(action.key.toLowerCase(), action);
     return action;
   }
 }
@@ -52,7 +53,11 @@ export function actionsOf(resource: Resource, task: string): readonly PlannedAct
 }
 
 export function isPlannedAs(action: PlannedAction, task: string, intervalMs: number): boolean {
-  return action.intervalMs === intervalMs && action.notification === null && sameWord(action.cancels ?? action.task, task);
+  return (
+    action.intervalMs === intervalMs &&
+    action.notification === null &&
+    sameWord(action.cancels ?? action.task, task)
+  );
 }
 
 /** Names of operations compare without case. */
@@ -65,13 +70,32 @@ export function actionKey(resource: Resource, task: string, intervalMs: number):
 }
 
 /** Asks for an action of a resource: reuses one of the same kind on that node, or without a node yet. */
-export function requestAction(cluster: Cluster, { resource, task, intervalMs = 0, node, optional, key, notification = null }: ActionRequest): PlannedAction {
-  const existing = resource.actions.find((action) => (node === null || action.node === null || action.node === node)
-    && (key === undefined ? isPlannedAs(action, task, intervalMs) : action.key === key));
-  const action = existing ?? cluster.actions.add(blankAction(cluster, { resource, node, task, key: key ?? actionKey(resource, task, intervalMs), intervalMs, optional, notification }));
+export function requestAction(
+  cluster: Cluster,
+  { resource, task, intervalMs = 0, node, optional, key, notification = null }: ActionRequest,
+): PlannedAction {
+  const existing = resource.actions.find(
+    (action) =>
+      (node === null || action.node === null || action.node === node) &&
+      (key === undefined ? isPlannedAs(action, task, intervalMs) : action.key === key),
+  );
+  const action =
+    existing ??
+    cluster.actions.add(
+      blankAction(cluster, {
+        resource,
+        node,
+        task,
+        key: key ?? actionKey(resource, task, intervalMs),
+        intervalMs,
+        optional,
+        notification,
+      }),
+    );
   if (node !== null) action.node ??= node;
   if (!optional) action.optional = false;
-  if (!resource.managed && action.node !== null && !action.pseudo && intervalMs === 0) action.optional = true;
+  if (!resource.managed && action.node !== null && !action.pseudo && intervalMs === 0)
+    action.optional = true;
   if (!action.pseudo) judgeRunnable(cluster, action, resource);
   return action;
 }
@@ -89,20 +113,59 @@ export interface BlankAction {
 }
 
 /** A new action, runnable, not yet in the table. */
-export function blankAction(cluster: Cluster, { resource, node, task, key, intervalMs = 0, optional, notification = null }: BlankAction): PlannedAction {
-  const options = resource === null ? NO_OPTIONS : operationOptions(cluster, resource, task, intervalMs);
+export function blankAction(
+  cluster: Cluster,
+  { resource, node, task, key, intervalMs = 0, optional, notification = null }: BlankAction,
+): PlannedAction {
+  const options =
+    resource === null ? NO_OPTIONS : operationOptions(cluster, resource, task, intervalMs);
   return {
-    index: cluster.actions.all.length, resource, node, task, key, intervalMs, notification, optional,
-    cancels: null, runnable: true, pseudo: false, printed: false, migratable: false, dangling: false, minimum: 0, ready: 0,
-    reschedule: false, onDc: false, targetRc: null,
-    meta: options.meta, parameters: options.parameters, timeoutMs: options.timeoutMs, extraMeta: null, priority: 0, reason: null, cause: null, inputs: [], outputs: [],
+    index: cluster.actions.all.length,
+    resource,
+    node,
+    task,
+    key,
+    intervalMs,
+    notification,
+    optional,
+    cancels: null,
+    runnable: true,
+    pseudo: false,
+    printed: false,
+    migratable: false,
+    dangling: false,
+    minimum: 0,
+    ready: 0,
+    reschedule: false,
+    onDc: false,
+    targetRc: null,
+    meta: options.meta,
+    parameters: options.parameters,
+    timeoutMs: options.timeoutMs,
+    extraMeta: null,
+    priority: 0,
+    reason: null,
+    cause: null,
+    inputs: [],
+    outputs: [],
   };
 }
 
 /** A pseudo action: a point in the order, done nowhere. */
-export function requestPseudo(cluster: Cluster, request: { readonly resource: Resource; readonly task: string; readonly optional: boolean }): PlannedAction {
+export function requestPseudo(
+  cluster: Cluster,
+  request: { readonly resource: Resource; readonly task: string; readonly optional: boolean },
+): PlannedAction {
   const existing = request.resource.actions.find((one) => isPlannedAs(one, request.task, 0));
-  const action = existing ?? cluster.actions.add(blankAction(cluster, { ...request, node: null, key: actionKey(request.resource, request.task, 0) }));
+  const action =
+    existing ??
+    cluster.actions.add(
+      blankAction(cluster, {
+        ...request,
+        node: null,
+        key: actionKey(request.resource, request.task, 0),
+      }),
+    );
   action.pseudo = true;
   action.runnable = true;
   if (!request.optional) action.optional = false;
@@ -119,7 +182,8 @@ function judgeRunnable(cluster: Cluster, action: PlannedAction, resource: Resour
   const comesUp = node.kind === "guest" && !node.requiresReset;
   if (!action.onDc && !node.online && !comesUp) {
     action.runnable = false;
-    if (action.task === "stop" && resource.managed && !node.unclean && action.intervalMs === 0) markForFencing(node, "stop is unrunnable");
+    if (action.task === "stop" && resource.managed && !node.unclean && action.intervalMs === 0)
+      markForFencing(node, "stop is unrunnable");
     return;
   }
   if (node.pending) {
@@ -128,7 +192,8 @@ function judgeRunnable(cluster: Cluster, action: PlannedAction, resource: Resour
   }
   if (!needsQuorum(action, resource)) {
     action.reason = null;
-    action.runnable = node.kind !== "guest" || node.connection?.container == null || canFence(cluster, node);
+    action.runnable =
+      node.kind !== "guest" || node.connection?.container == null || canFence(cluster, node);
     return;
   }
   judgeByQuorum(cluster, action, resource);
@@ -153,7 +218,8 @@ function judgeByQuorum(cluster: Cluster, action: PlannedAction, resource: Resour
       block("no quorum");
       return;
     case "freeze":
-      if (!isActive(resource) || rank(resource.nextRole) > rank(resource.role)) block("quorum freeze");
+      if (!isActive(resource) || rank(resource.nextRole) > rank(resource.role))
+        block("quorum freeze");
       return;
     case "demote":
       if (resource.role !== "Promoted" && resource.role !== "Unpromoted") {
@@ -167,10 +233,15 @@ function judgeByQuorum(cluster: Cluster, action: PlannedAction, resource: Resour
 }
 
 /** The newest action of a task, on a node or anywhere; actions without a node never match a node. */
-export function findAction(resource: Resource, task: string, node: Node | null): PlannedAction | null {
+export function findAction(
+  resource: Resource,
+  task: string,
+  node: Node | null,
+): PlannedAction | null {
   for (let i = resource.actions.length - 1; i >= 0; i--) {
     const action = resource.actions[i];
-    if (action !== undefined && action.task === task && (node === null || action.node === node)) return action;
+    if (action !== undefined && action.task === task && (node === null || action.node === node))
+      return action;
   }
   return null;
 }

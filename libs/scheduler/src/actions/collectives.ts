@@ -28,7 +28,13 @@ export function planActions(cluster: Cluster, resource: Resource): void {
 }
 
 function planGroup(cluster: Cluster, group: Resource): void {
-  const tasks = ["start", "running", "stop", "stopped", ...(isPromotableGroup(group) ? ["demote", "demoted", "promote", "promoted"] : [])];
+  const tasks = [
+    "start",
+    "running",
+    "stop",
+    "stopped",
+    ...(isPromotableGroup(group) ? ["demote", "demoted", "promote", "promoted"] : []),
+  ];
   for (const task of tasks) {
     const action = requestPseudo(cluster, { resource: group, task, optional: true });
     if (!["start", "stop", "promote", "demote"].includes(task)) action.priority = INFINITY;
@@ -55,7 +61,8 @@ function planClone(cluster: Cluster, clone: Resource): void {
 /** Its containers count; what runs inside has its clone, whose turn comes after that of the containers. */
 function planBundle(cluster: Cluster, bundle: Resource, { inner, replicas }: BundleSettings): void {
   for (const { address, container, connection } of replicas) {
-    for (const part of [address, container, connection]) if (part !== null) planActions(cluster, part);
+    for (const part of [address, container, connection])
+      if (part !== null) planActions(cluster, part);
   }
   planStartAndStop(cluster, bundle);
   if (inner === null) return;
@@ -74,11 +81,19 @@ function planStartAndStop(cluster: Cluster, whole: Resource): void {
 }
 
 function anyRequired(clone: Resource, task: "promote" | "demote"): boolean {
-  return leavesOf(clone).some((leaf) => leaf.actions.some((action) => action.task === task && !action.optional));
+  return leavesOf(clone).some((leaf) =>
+    leaf.actions.some((action) => action.task === task && !action.optional),
+  );
 }
 
 /** `comesToEnd`: whether there will be an end of it that others can wait for. */
-function planPair(cluster: Cluster, clone: Resource, [begin, end]: readonly [string, string], required: boolean, comesToEnd = true): void {
+function planPair(
+  cluster: Cluster,
+  clone: Resource,
+  [begin, end]: readonly [string, string],
+  required: boolean,
+  comesToEnd = true,
+): void {
   const begun = requestPseudo(cluster, { resource: clone, task: begin, optional: !required });
   const done = requestPseudo(cluster, { resource: clone, task: end, optional: !required });
   done.priority = INFINITY;
@@ -90,18 +105,34 @@ function activityOf(instance: Resource): Activity {
   if (instance.kind !== "primitive") {
     const members = instance.children.map(activityOf);
     const any = (name: keyof Activity): boolean => members.some((member) => member[name]);
-    return { starting: any("starting"), stopping: any("stopping"), active: any("active"), restarting: any("restarting") };
+    return {
+      starting: any("starting"),
+      stopping: any("stopping"),
+      active: any("active"),
+      restarting: any("restarting"),
+    };
   }
-  const starting = instance.actions.some((action) => action.task === "start" && !action.optional && action.runnable);
-  const stopping = instance.actions.some((action) => action.task === "stop" && !action.optional && (action.pseudo || action.runnable));
-  return { starting, stopping, active: instance.runningOn.length > 0, restarting: starting && stopping };
+  const starting = instance.actions.some(
+    (action) => action.task === "start" && !action.optional && action.runnable,
+  );
+  const stopping = instance.actions.some(
+    (action) => action.task === "stop" && !action.optional && (action.pseudo || action.runnable),
+  );
+  return {
+    starting,
+    stopping,
+    active: instance.runningOn.length > 0,
+    restarting: starting && stopping,
+  };
 }
 
 /** An ordered clone starts one instance after the other, and stops them the other way round. */
 function orderInstances(clone: Resource): void {
-  let previousStart: PlannedAction | null = null, previousStop: PlannedAction | null = null;
+  let previousStart: PlannedAction | null = null,
+    previousStop: PlannedAction | null = null;
   for (const instance of clone.children.sort((a, b) => (a.instance ?? 0) - (b.instance ?? 0))) {
-    const start = findAction(instance, "start", null), stop = findAction(instance, "stop", null);
+    const start = findAction(instance, "start", null),
+      stop = findAction(instance, "stop", null);
     if (start !== null && !start.optional) {
       if (previousStart !== null) attach(previousStart, start, ORDER.optional);
       previousStart = start;

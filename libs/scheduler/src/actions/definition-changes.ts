@@ -22,7 +22,9 @@ import { noteDeviceChange } from "./unfencing.ts";
 export const UNKNOWN_PARAMETERS = "resource definition unknown";
 
 export function planDefinitionChanges(cluster: Cluster, histories: readonly NodeHistory[]): void {
-  const ofNode = groupedBy(histories, ({ node }) => node), alike = instancesByName(cluster), running = runningByNode(cluster);
+  const ofNode = groupedBy(histories, ({ node }) => node),
+    alike = instancesByName(cluster),
+    running = runningByNode(cluster);
   for (const node of cluster.nodes) {
     if (!node.maintenance && !isAvailable(node)) continue;
     const here = running.get(node);
@@ -31,7 +33,9 @@ export function planDefinitionChanges(cluster: Cluster, histories: readonly Node
         if (absences !== null && absences[at] !== -1 && here?.has(absences[at]!) !== true) return;
         const resource = resources[at] ?? null;
         if (resource?.unique === true) compareHistory(cluster, resource, node, history);
-        else if (resource !== null) for (const one of alike.get(history.element.attributes["id"] ?? "") ?? []) compareHistory(cluster, one, node, history);
+        else if (resource !== null)
+          for (const one of alike.get(history.element.attributes["id"] ?? "") ?? [])
+            compareHistory(cluster, one, node, history);
       });
     }
   }
@@ -40,7 +44,8 @@ export function planDefinitionChanges(cluster: Cluster, histories: readonly Node
 /** Numbers of the resources that run on each node. */
 function runningByNode(cluster: Cluster): ReadonlyMap<Node, ReadonlySet<number>> {
   const running = new Map<Node, Set<number>>(cluster.nodes.map((node) => [node, new Set()]));
-  for (const { index, runningOn } of cluster.allResources) for (const node of runningOn) running.get(node)?.add(index);
+  for (const { index, runningOn } of cluster.allResources)
+    for (const node of runningOn) running.get(node)?.add(index);
   return running;
 }
 
@@ -49,7 +54,11 @@ function instancesByName(cluster: Cluster): ReadonlyMap<string, readonly Resourc
   const named = new Map<string, Resource[]>();
   for (const resource of cluster.allResources) {
     if (resource.kind !== "primitive" || resource.unique) continue;
-    for (const name of new Set([resource.id, resource.historyName ?? resource.id, resource.configId])) {
+    for (const name of new Set([
+      resource.id,
+      resource.historyName ?? resource.id,
+      resource.configId,
+    ])) {
       const same = named.get(name);
       if (same === undefined) named.set(name, [resource]);
       else same.push(resource);
@@ -58,9 +67,15 @@ function instancesByName(cluster: Cluster): ReadonlyMap<string, readonly Resourc
   return named;
 }
 
-function compareHistory(cluster: Cluster, resource: Resource, node: Node, recorded: RecordedHistory): void {
+function compareHistory(
+  cluster: Cluster,
+  resource: Resource,
+  node: Node,
+  recorded: RecordedHistory,
+): void {
   if (resource.orphan) {
-    if (resource.unique && resource.managed && cluster.options.stopOrphanResources) planCleanup(cluster, resource, node);
+    if (resource.unique && resource.managed && cluster.options.stopOrphanResources)
+      planCleanup(cluster, resource, node);
     return;
   }
   const active = resource.runningOn.includes(node);
@@ -78,7 +93,12 @@ function compareHistory(cluster: Cluster, resource: Resource, node: Node, record
 }
 
 /** Forgets the history of a resource on a node: between its stop and its next start; `optional`: only if it is stopped (3-actions C7). */
-export function planCleanup(cluster: Cluster, resource: Resource, node: Node, optional = false): void {
+export function planCleanup(
+  cluster: Cluster,
+  resource: Resource,
+  node: Node,
+  optional = false,
+): void {
   if (resource.failed || node.unclean || !node.online) return;
   requestAction(cluster, { resource, task: "delete", node, optional });
   const flags = optional ? ORDER.impliesThen : ORDER.optional;
@@ -86,14 +106,20 @@ export function planCleanup(cluster: Cluster, resource: Resource, node: Node, op
   storeOrdering(cluster, [resource, "delete"], [resource, "start"], flags);
 }
 
-function compareOperations(cluster: Cluster, resource: Resource, node: Node, { entries, startIndex, stopIndex }: RecordedHistory): void {
+function compareOperations(
+  cluster: Cluster,
+  resource: Resource,
+  node: Node,
+  { entries, startIndex, stopIndex }: RecordedHistory,
+): void {
   if (startIndex < stopIndex) return;
   const maintenance = resource.maintenance || node.maintenance;
   const compared = new Set<string>();
   entries.forEach((entry, index) => {
     if (index < startIndex) return;
     if (entry.intervalMs > 0 && maintenance) planCancel(cluster, resource, { node, entry });
-    else if (isCompared(entry)) compareOperation(cluster, resource, node, { entry, again: compared.has(entry.key) });
+    else if (isCompared(entry))
+      compareOperation(cluster, resource, node, { entry, again: compared.has(entry.key) });
     compared.add(entry.key);
   });
 }
@@ -104,10 +130,21 @@ interface Compared {
   readonly again: boolean;
 }
 
-function compareOperation(cluster: Cluster, resource: Resource, node: Node, compared: Compared): void {
+function compareOperation(
+  cluster: Cluster,
+  resource: Resource,
+  node: Node,
+  compared: Compared,
+): void {
   const { entry } = compared;
-  const unconfigured = entry.intervalMs > 0
-    && !resource.operations.some((operation) => operation.enabled && operation.name === entry.task && operation.intervalMs === entry.intervalMs);
+  const unconfigured =
+    entry.intervalMs > 0 &&
+    !resource.operations.some(
+      (operation) =>
+        operation.enabled &&
+        operation.name === entry.task &&
+        operation.intervalMs === entry.intervalMs,
+    );
   if (unconfigured) {
     if (cluster.options.stopOrphanActions) planCancel(cluster, resource, { node, entry });
     noteChange(cluster, resource, node);
@@ -118,26 +155,45 @@ function compareOperation(cluster: Cluster, resource: Resource, node: Node, comp
   }
 }
 
-function compareParameters(cluster: Cluster, resource: Resource, node: Node, { entry, again }: Compared): void {
+function compareParameters(
+  cluster: Cluster,
+  resource: Resource,
+  node: Node,
+  { entry, again }: Compared,
+): void {
   // An expired failure of a monitor that has no other entry: it is set up anew
-  const expired = !again && cluster.expiredMonitors.has(entry.element) && entry.element.attributes["op-digest"] !== undefined;
+  const expired =
+    !again &&
+    cluster.expiredMonitors.has(entry.element) &&
+    entry.element.attributes["op-digest"] !== undefined;
   const verdict = expired ? "restart" : compareDigests(cluster, resource, node, entry);
   if (verdict === "same") return;
   if (entry.intervalMs > 0) {
-    const monitor = requestAction(cluster, { resource, task: entry.task, intervalMs: entry.intervalMs, node, optional: verdict !== "restart" });
+    const monitor = requestAction(cluster, {
+      resource,
+      task: entry.task,
+      intervalMs: entry.intervalMs,
+      node,
+      optional: verdict !== "restart",
+    });
     if (verdict === "restart") monitor.reason = "resource definition change";
     else monitor.reschedule = true;
   } else if (verdict !== "restart" && entry.element.attributes["op-restart-digest"] !== undefined) {
     planReload(cluster, resource, node);
   } else {
-    planRestart(cluster, resource, verdict === "unknown" ? UNKNOWN_PARAMETERS : "resource definition change");
+    planRestart(
+      cluster,
+      resource,
+      verdict === "unknown" ? UNKNOWN_PARAMETERS : "resource definition change",
+    );
   }
   noteDeviceChange(cluster, resource, node, "parameters");
   noteChange(cluster, resource, node);
 }
 
 function noteChange(cluster: Cluster, resource: Resource, node: Node): void {
-  if (effectiveFailCount(cluster, resource, node).count > 0) clearFailCount(cluster, resource, node, "action definition changed");
+  if (effectiveFailCount(cluster, resource, node).count > 0)
+    clearFailCount(cluster, resource, node, "action definition changed");
 }
 
 function planRestart(cluster: Cluster, resource: Resource, reason: string): void {
@@ -149,7 +205,8 @@ function planRestart(cluster: Cluster, resource: Resource, reason: string): void
 function planReload(cluster: Cluster, resource: Resource, node: Node): void {
   if (!resource.managed || resource.failed) return;
   if (resource.startPending) {
-    requestAction(cluster, { resource, task: "stop", node, optional: false }).reason = "resource definition change";
+    requestAction(cluster, { resource, task: "stop", node, optional: false }).reason =
+      "resource definition change";
     return;
   }
   resource.reload = true;
@@ -161,8 +218,18 @@ function planReload(cluster: Cluster, resource: Resource, node: Node): void {
 }
 
 /** Ends a recurring operation; what is on the way out with the resource's stop needs no cancel. */
-function planCancel(cluster: Cluster, resource: Resource, { node, entry }: { readonly node: Node; readonly entry: HistoryEntry }): void {
-  const action = requestAction(cluster, { resource, task: entry.task, intervalMs: entry.intervalMs, node, optional: false });
+function planCancel(
+  cluster: Cluster,
+  resource: Resource,
+  { node, entry }: { readonly node: Node; readonly entry: HistoryEntry },
+): void {
+  const action = requestAction(cluster, {
+    resource,
+    task: entry.task,
+    intervalMs: entry.intervalMs,
+    node,
+    optional: false,
+  });
   turnIntoCancel(action, entry.callId);
   storeOrdering(cluster, [resource, "stop"], action, ORDER.optional);
 }
@@ -183,7 +250,9 @@ export function clearOrphanFailCounts(cluster: Cluster): void {
     for (const node of cluster.nodes) {
       if (!node.online || effectiveFailCount(cluster, resource, node).count === 0) continue;
       clearFailCount(cluster, resource, node, "it is orphaned");
-      const clear = resource.actions.find((action) => action.task === "clear_failcount" && action.node === node);
+      const clear = resource.actions.find(
+        (action) => action.task === "clear_failcount" && action.node === node,
+      );
       if (clear !== undefined) storeOrdering(cluster, clear, [resource, "stop"], ORDER.optional);
     }
   }

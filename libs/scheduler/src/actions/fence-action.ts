@@ -7,16 +7,32 @@ import { blankAction } from "./action-table.ts";
 
 export type FenceOperation = "off" | "reboot" | "on";
 
-export function fenceAction(cluster: Cluster, node: Node, operation: FenceOperation): PlannedAction {
+export function fenceAction(
+  cluster: Cluster,
+  node: Node,
+  operation: FenceOperation,
+): PlannedAction {
   const known = findFence(cluster, node, operation);
   if (known !== undefined) return known;
-  const fence = cluster.actions.add(blankAction(cluster, { resource: null, node, task: "stonith", key: fenceKey(node, operation), optional: true }));
+  const fence = cluster.actions.add(
+    blankAction(cluster, {
+      resource: null,
+      node,
+      task: "stonith",
+      key: fenceKey(node, operation),
+      optional: true,
+    }),
+  );
   tell(fence, "stonith_action", operation);
   return fence;
 }
 
 /** Undefined when nothing has referred to it. */
-export function findFence(cluster: Cluster, node: Node, operation: FenceOperation): PlannedAction | undefined {
+export function findFence(
+  cluster: Cluster,
+  node: Node,
+  operation: FenceOperation,
+): PlannedAction | undefined {
   return cluster.actions.ofCluster(fenceKey(node, operation));
 }
 

@@ -15,7 +15,8 @@ import { blankAction, findAction } from "./action-table.ts";
 import { fenceAction } from "./fence-action.ts";
 
 export function planFencingAndShutdown(cluster: Cluster): void {
-  const fences: PlannedAction[] = [], shutdowns: PlannedAction[] = [];
+  const fences: PlannedAction[] = [],
+    shutdowns: PlannedAction[] = [];
   let dcDown: PlannedAction | null = null;
   const managed = anyManaged(cluster.resources);
   for (const node of cluster.nodes) {
@@ -28,7 +29,8 @@ export function planFencingAndShutdown(cluster: Cluster): void {
         dcDown = fence;
       } else {
         const previous = fences.at(-1);
-        if (previous !== undefined && !cluster.options.concurrentFencing) attach(previous, fence, ORDER.optional);
+        if (previous !== undefined && !cluster.options.concurrentFencing)
+          attach(previous, fence, ORDER.optional);
         fences.push(fence);
       }
     } else if (node.online && node.shutdown && node.kind === "member") {
@@ -41,8 +43,16 @@ export function planFencingAndShutdown(cluster: Cluster): void {
 }
 
 /** The DC's own end comes after everything it has to see done. */
-function orderDcLast(cluster: Cluster, dcDown: PlannedAction, { fences, shutdowns }: { readonly fences: readonly PlannedAction[]; readonly shutdowns: readonly PlannedAction[] }): void {
-  if (dcDown.task === "do_shutdown") for (const shutdown of shutdowns) attach(shutdown, dcDown, ORDER.optional);
+function orderDcLast(
+  cluster: Cluster,
+  dcDown: PlannedAction,
+  {
+    fences,
+    shutdowns,
+  }: { readonly fences: readonly PlannedAction[]; readonly shutdowns: readonly PlannedAction[] },
+): void {
+  if (dcDown.task === "do_shutdown")
+    for (const shutdown of shutdowns) attach(shutdown, dcDown, ORDER.optional);
   const waitsFor = cluster.options.concurrentFencing ? fences : fences.slice(-1);
   for (const fence of waitsFor) attach(fence, dcDown, ORDER.optional);
 }
@@ -61,22 +71,33 @@ function planFence(cluster: Cluster, node: Node): PlannedAction {
 function planGuestFence(cluster: Cluster, node: Node): void {
   const container = node.connection?.container ?? null;
   const stop = container === null ? null : findAction(container, "stop", null);
-  const operation = container !== null && findAction(container, "start", null) !== null ? "reboot" : "off";
+  const operation =
+    container !== null && findAction(container, "start", null) !== null ? "reboot" : "off";
   const fence = fenceAction(cluster, node, operation);
   fence.optional = false;
   fence.pseudo = true;
   fence.reason = "guest is unclean";
   if (stop !== null) {
     const host = stop.pseudo ? stop.node : null;
-    attach(host === null ? stop : fenceAction(cluster, host, cluster.options.fencingAction), fence, ORDER.runnableLeft | ORDER.impliesThen);
+    attach(
+      host === null ? stop : fenceAction(cluster, host, cluster.options.fencingAction),
+      fence,
+      ORDER.runnableLeft | ORDER.impliesThen,
+    );
   } else {
-    const connectionStop = node.connection === null ? null : findAction(node.connection, "stop", null);
+    const connectionStop =
+      node.connection === null ? null : findAction(node.connection, "stop", null);
     if (connectionStop !== null) attach(connectionStop, fence, ORDER.optional);
   }
   for (const resource of cluster.resources) orderAroundFencing(cluster, resource, fence, node);
 }
 
-function orderAroundFencing(cluster: Cluster, resource: Resource, fence: PlannedAction, node: Node): void {
+function orderAroundFencing(
+  cluster: Cluster,
+  resource: Resource,
+  fence: PlannedAction,
+  node: Node,
+): void {
   if (!resource.managed) return;
   for (const child of resource.children) orderAroundFencing(cluster, child, fence, node);
   if (resource.kind !== "primitive") return;
@@ -89,10 +110,18 @@ function orderAroundFencing(cluster: Cluster, resource: Resource, fence: Planned
 function orderStarts(cluster: Cluster, resource: Resource, fence: PlannedAction, node: Node): void {
   const { requires } = resource;
   for (const action of resource.actions) {
-    const starts = action.task === "start" || action.task === "promote" || action.task === (resource.partialMigration === null ? "migrate_to" : "migrate_from");
+    const starts =
+      action.task === "start" ||
+      action.task === "promote" ||
+      action.task === (resource.partialMigration === null ? "migrate_to" : "migrate_from");
     if (!starts || requires === "nothing") continue;
     if (requires !== "quorum") attach(fence, action, ORDER.optional);
-    else if (action.task === "start" && resource.scores.has(node.index) && !isKnown(cluster, resource, node)) attach(fence, action, ORDER.optional | ORDER.runnableLeft);
+    else if (
+      action.task === "start" &&
+      resource.scores.has(node.index) &&
+      !isKnown(cluster, resource, node)
+    )
+      attach(fence, action, ORDER.optional | ORDER.runnableLeft);
   }
 }
 
@@ -120,22 +149,37 @@ function implyStops(cluster: Cluster, resource: Resource, fence: PlannedAction, 
 
 function implyDemotes(resource: Resource, fence: PlannedAction, node: Node): void {
   for (const demote of resource.actions) {
-    if (demote.task !== "demote" || demote.node !== node || (node.online && !node.unclean && !resource.failed)) continue;
+    if (
+      demote.task !== "demote" ||
+      demote.node !== node ||
+      (node.online && !node.unclean && !resource.failed)
+    )
+      continue;
     demote.pseudo = true;
     demote.runnable = true;
-    if ((requiresFencing(resource) || node.kind === "guest") && !runsInBundle(resource)) attach(fence, demote, ORDER.keep | ORDER.optional);
+    if ((requiresFencing(resource) || node.kind === "guest") && !runsInBundle(resource))
+      attach(fence, demote, ORDER.keep | ORDER.optional);
   }
 }
 
 /** A leave: what runs there stops first. What is merely unmanaged does not hold it up; what is blocked does. */
 function planShutdown(cluster: Cluster, node: Node): PlannedAction {
-  const shutdown = cluster.actions.add(blankAction(cluster, { resource: null, node, task: "do_shutdown", key: `do_shutdown-${node.name}`, optional: false }));
+  const shutdown = cluster.actions.add(
+    blankAction(cluster, {
+      resource: null,
+      node,
+      task: "do_shutdown",
+      key: `do_shutdown-${node.name}`,
+      optional: false,
+    }),
+  );
   tell(shutdown, "op_no_wait", "true");
   shutdown.reason = `${node.name} asked to leave`;
   for (const stop of cluster.actions.all) {
     const { resource } = stop;
     if (resource === null || stop.node !== node || stop.task !== "stop") continue;
-    if (resource.maintenance || node.maintenance || (!resource.managed && !resource.blocked)) continue;
+    if (resource.maintenance || node.maintenance || (!resource.managed && !resource.blocked))
+      continue;
     stop.optional = false;
     storeOrdering(cluster, stop, shutdown, ORDER.optional | ORDER.runnableLeft);
   }

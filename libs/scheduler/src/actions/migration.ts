@@ -10,15 +10,22 @@ import { planCleanup } from "./definition-changes.ts";
 
 /** Whether a move from `current` may be a live one; orderings can still turn it into stop and start. */
 export function mayMigrate(resource: Resource, current: Node | null): boolean {
-  if (!resource.mayMigrate || !resource.managed || resource.failed || resource.startPending) return false;
-  return current !== null && !current.unclean && resource.assigned !== null && !resource.assigned.unclean;
+  if (!resource.mayMigrate || !resource.managed || resource.failed || resource.startPending)
+    return false;
+  return (
+    current !== null && !current.unclean && resource.assigned !== null && !resource.assigned.unclean
+  );
 }
 
 /** A migration found half done goes on only if nothing has changed since; otherwise it is forgotten (3-actions R4). */
 export function continuePartialMigration(resource: Resource, current: Node | null): boolean {
   const partial = resource.partialMigration;
   if (partial === null) return false;
-  const goesOn = mayMigrate(resource, current) && resource.runningOn.length === 2 && current === partial.source && resource.assigned === partial.target;
+  const goesOn =
+    mayMigrate(resource, current) &&
+    resource.runningOn.length === 2 &&
+    current === partial.source &&
+    resource.assigned === partial.target;
   if (!goesOn) resource.partialMigration = null;
   return goesOn;
 }
@@ -33,7 +40,11 @@ export function planDanglingStops(cluster: Cluster, resource: Resource): void {
 }
 
 /** Stop and start exist already; the migration puts itself between them, and the start becomes a point in the order. */
-export function planMigration(cluster: Cluster, resource: Resource, { source, target }: { readonly source: Node; readonly target: Node }): void {
+export function planMigration(
+  cluster: Cluster,
+  resource: Resource,
+  { source, target }: { readonly source: Node; readonly target: Node },
+): void {
   const request = (task: string, node: Node): PlannedAction => {
     const action = requestAction(cluster, { resource, task, node, optional: true });
     action.migratable = true;
@@ -42,7 +53,9 @@ export function planMigration(cluster: Cluster, resource: Resource, { source, ta
   const partial = resource.partialMigration !== null;
   request("stop", source);
   request("start", target).pseudo = true;
-  const moves = partial ? [request("migrate_from", target)] : [request("migrate_to", source), request("migrate_from", target)];
+  const moves = partial
+    ? [request("migrate_from", target)]
+    : [request("migrate_to", source), request("migrate_from", target)];
   for (const action of moves) {
     tell(action, "migrate_source", source.name);
     tell(action, "migrate_target", target.name);

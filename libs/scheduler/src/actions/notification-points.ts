@@ -9,28 +9,56 @@ import { actionKey, blankAction } from "./action-table.ts";
 
 /** One round of notifications is over before the next begins. */
 const ROUNDS: readonly (readonly [first: string, next: string])[] = [
-  ["stop", "start"], ["stop", "promote"], ["start", "promote"], ["demote", "promote"], ["demote", "start"], ["demote", "stop"],
+  ["stop", "start"],
+  ["stop", "promote"],
+  ["start", "promote"],
+  ["demote", "promote"],
+  ["demote", "start"],
+  ["demote", "stop"],
 ];
 
 /** Around one task of a clone, from its begin to its end. */
-export function planNotificationPoints(cluster: Cluster, clone: Resource, begin: PlannedAction, end: PlannedAction): void {
-  if (clone.clone?.notify === true) clone.notifiedTasks.push(planPoints(cluster, clone, begin, end));
+export function planNotificationPoints(
+  cluster: Cluster,
+  clone: Resource,
+  begin: PlannedAction,
+  end: PlannedAction,
+): void {
+  if (clone.clone?.notify === true)
+    clone.notifiedTasks.push(planPoints(cluster, clone, begin, end));
 }
 
 /** Once all tasks of the clone are there. */
 export function orderNotificationRounds({ notifiedTasks }: Resource): void {
   for (const [firstTask, nextTask] of ROUNDS) {
-    const first = notifiedTasks.find(({ task }) => task === firstTask), next = notifiedTasks.find(({ task }) => task === nextTask);
-    if (first !== undefined && next !== undefined) attach(first.postConfirmed, next.pre, ORDER.optional);
+    const first = notifiedTasks.find(({ task }) => task === firstTask),
+      next = notifiedTasks.find(({ task }) => task === nextTask);
+    if (first !== undefined && next !== undefined)
+      attach(first.postConfirmed, next.pre, ORDER.optional);
   }
 }
 
-function planPoints(cluster: Cluster, clone: Resource, begin: PlannedAction, end: PlannedAction): NotifiedTask {
+function planPoints(
+  cluster: Cluster,
+  clone: Resource,
+  begin: PlannedAction,
+  end: PlannedAction,
+): NotifiedTask {
   const { task } = begin;
   const pre = addPoint(cluster, clone, { type: "pre", task, operation: task }, begin);
-  const preConfirmed = addPoint(cluster, clone, { type: "confirmed-pre", task, operation: task }, begin);
+  const preConfirmed = addPoint(
+    cluster,
+    clone,
+    { type: "confirmed-pre", task, operation: task },
+    begin,
+  );
   const post = addPoint(cluster, clone, { type: "post", task, operation: end.task }, end);
-  const postConfirmed = addPoint(cluster, clone, { type: "confirmed-post", task, operation: end.task }, end);
+  const postConfirmed = addPoint(
+    cluster,
+    clone,
+    { type: "confirmed-post", task, operation: end.task },
+    end,
+  );
   for (const point of [post, postConfirmed]) point.priority = INFINITY;
   attach(pre, preConfirmed, ORDER.optional);
   attach(preConfirmed, begin, ORDER.optional);
@@ -41,16 +69,28 @@ function planPoints(cluster: Cluster, clone: Resource, begin: PlannedAction, end
 }
 
 /** As required and as runnable as what it stands beside. */
-function addPoint(cluster: Cluster, resource: Resource, notification: Notification, like: PlannedAction): PlannedAction {
+function addPoint(
+  cluster: Cluster,
+  resource: Resource,
+  notification: Notification,
+  like: PlannedAction,
+): PlannedAction {
   const point = addNotificationPseudo(cluster, resource, notification, like.optional);
   if (notification.operation !== notification.task) point.runnable = like.runnable;
   return point;
 }
 
-export function addNotificationPseudo(cluster: Cluster, resource: Resource, notification: Notification, optional: boolean): PlannedAction {
+export function addNotificationPseudo(
+  cluster: Cluster,
+  resource: Resource,
+  notification: Notification,
+  optional: boolean,
+): PlannedAction {
   const task = notification.type.startsWith("confirmed") ? "notified" : "notify";
   const key = actionKey(resource, `${notification.type}_notify_${notification.operation}`, 0);
-  const point = cluster.actions.add(blankAction(cluster, { resource, node: null, task, key, optional, notification }));
+  const point = cluster.actions.add(
+    blankAction(cluster, { resource, node: null, task, key, optional, notification }),
+  );
   point.pseudo = true;
   return point;
 }

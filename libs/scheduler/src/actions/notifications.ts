@@ -22,8 +22,12 @@ export function planNotifications(cluster: Cluster): void {
 
 function planNotificationsOf(cluster: Cluster, clone: Resource, told: NotifiedTask): void {
   const instances = leavesOf(clone);
-  const done = instances.some((instance) => instance.actions.some((action) => action.task === told.task && isDone(action)));
-  if (done) for (const point of [told.pre, told.preConfirmed, told.post, told.postConfirmed]) point.optional = false;
+  const done = instances.some((instance) =>
+    instance.actions.some((action) => action.task === told.task && isDone(action)),
+  );
+  if (done)
+    for (const point of [told.pre, told.preConfirmed, told.post, told.postConfirmed])
+      point.optional = false;
   else if (told.task !== "stop") return;
   for (const instance of instances) {
     if (told.task === "stop" || told.task === "demote") tellOfEnd(cluster, instance, told);
@@ -42,7 +46,8 @@ function tellOfEnd(cluster: Cluster, instance: Resource, told: NotifiedTask): vo
   for (const node of instance.runningOn) {
     if (isLost(instance, node)) continue;
     tell(cluster, instance, node, { point: told.pre, confirmed: told.preConfirmed });
-    if (told.task === "demote" || !isStopping(instance)) tellAfterwards(cluster, instance, node, { point: told.post, confirmed: told.postConfirmed });
+    if (told.task === "demote" || !isStopping(instance))
+      tellAfterwards(cluster, instance, node, { point: told.post, confirmed: told.postConfirmed });
   }
 }
 
@@ -52,7 +57,8 @@ function tellOfBeginning(cluster: Cluster, instance: Resource, told: NotifiedTas
   if (instance.nextRole === "Stopped" || instance.nextRole === "Unknown" || node === null) return;
   if (isOutOfReach(node)) return;
   const start = findAction(instance, "start", null);
-  if (told.task !== "start" || start === null || start.optional) tell(cluster, instance, node, { point: told.pre, confirmed: told.preConfirmed });
+  if (told.task !== "start" || start === null || start.optional)
+    tell(cluster, instance, node, { point: told.pre, confirmed: told.preConfirmed });
   tellAfterwards(cluster, instance, node, { point: told.post, confirmed: told.postConfirmed });
 }
 
@@ -63,7 +69,9 @@ function isOutOfReach({ connection }: Node): boolean {
 
 /** Its node is fenced: nobody there can be told. */
 function isLost(instance: Resource, node: Node): boolean {
-  return (node.unclean || node.requiresReset) && findAction(instance, "stop", node)?.pseudo === true;
+  return (
+    (node.unclean || node.requiresReset) && findAction(instance, "stop", node)?.pseudo === true
+  );
 }
 
 function isStopping(instance: Resource): boolean {
@@ -82,7 +90,14 @@ function tell(cluster: Cluster, instance: Resource, node: Node, { point, confirm
   if (notification === null || !node.online || !point.runnable) return;
   const type = notification.type;
   const key = actionKey(instance, `${type}_notify_${notification.task}`, 0);
-  const action = requestAction(cluster, { resource: instance, task: "notify", key, node, optional: point.optional, notification });
+  const action = requestAction(cluster, {
+    resource: instance,
+    task: "notify",
+    key,
+    node,
+    optional: point.optional,
+    notification,
+  });
   action.priority = point.priority;
   attach(point, action, ORDER.optional);
   attach(action, confirmed, ORDER.optional);
@@ -92,22 +107,33 @@ function tell(cluster: Cluster, instance: Resource, node: Node, { point, confirm
 function tellAfterwards(cluster: Cluster, instance: Resource, node: Node, round: Round): void {
   tell(cluster, instance, node, round);
   for (const monitor of instance.actions) {
-    if (monitor.intervalMs > 0 && monitor.task !== "cancel") attach(round.confirmed, monitor, ORDER.optional);
+    if (monitor.intervalMs > 0 && monitor.task !== "cancel")
+      attach(round.confirmed, monitor, ORDER.optional);
   }
 }
 
 /** Fencing has stopped an instance: those that live on elsewhere are told, as they are of any other stop (3-actions T9). */
-export function planFencingNotification(cluster: Cluster, instance: Resource, fence: PlannedAction): void {
+export function planFencingNotification(
+  cluster: Cluster,
+  instance: Resource,
+  fence: PlannedAction,
+): void {
   const clone = cloneOf(instance);
   // Its own setting counts, which need not be that of the clone
   if (clone === null || !isTrue(instance.meta.get("notify") ?? null)) return;
   const about: Pick<Notification, "task" | "operation"> = { task: "stop", operation: "stonith" };
   const point = addNotificationPseudo(cluster, instance, { type: "post", ...about }, false);
-  const confirmed = addNotificationPseudo(cluster, instance, { type: "confirmed-post", ...about }, false);
+  const confirmed = addNotificationPseudo(
+    cluster,
+    instance,
+    { type: "confirmed-post", ...about },
+    false,
+  );
   attach(fence, point, ORDER.impliesThen);
   attach(point, confirmed, ORDER.impliesThen);
   for (const other of leavesOf(clone)) {
     if (other.role === "Stopped" || other.role === "Unknown" || isStopping(other)) continue;
-    for (const node of other.runningOn) if (!isLost(other, node)) tellAfterwards(cluster, other, node, { point, confirmed });
+    for (const node of other.runningOn)
+      if (!isLost(other, node)) tellAfterwards(cluster, other, node, { point, confirmed });
   }
 }

@@ -8,7 +8,12 @@ import type { Role } from "../types.ts";
 import { isMultiplyActive } from "../read/active.ts";
 import { requestAction } from "./action-table.ts";
 import { planCleanup } from "./definition-changes.ts";
-import { continuePartialMigration, mayMigrate, planDanglingStops, planMigration } from "./migration.ts";
+import {
+  continuePartialMigration,
+  mayMigrate,
+  planDanglingStops,
+  planMigration,
+} from "./migration.ts";
 import { planRecurring } from "./recurring.ts";
 import { orderAfterUnfencing, orderBeforeUnfencing } from "./unfencing.ts";
 
@@ -18,37 +23,69 @@ interface Need {
 }
 
 export function planPrimitive(cluster: Cluster, resource: Resource): void {
-  if (resource.nextRole === "Unknown") resource.nextRole = resource.assigned === null ? "Stopped" : "Started";
+  if (resource.nextRole === "Unknown")
+    resource.nextRole = resource.assigned === null ? "Stopped" : "Started";
   const current = currentNode(resource);
   planDanglingStops(cluster, resource);
   const interrupted = resource.partialMigration !== null;
-  const migrating = continuePartialMigration(resource, current) || (!interrupted && mayMigrate(resource, current));
+  const migrating =
+    continuePartialMigration(resource, current) || (!interrupted && mayMigrate(resource, current));
   const multiple = !interrupted && isMultiplyActive(resource);
-  if (multiple && resource.settings.multipleActive === "stop_unexpected") resource.stopUnexpected = true;
+  if (multiple && resource.settings.multipleActive === "stop_unexpected")
+    resource.stopUnexpected = true;
   if (resource.startPending) {
-    requestAction(cluster, { resource, task: "start", node: resource.assigned, optional: true }).printed = true;
+    requestAction(cluster, {
+      resource,
+      task: "start",
+      node: resource.assigned,
+      optional: true,
+    }).printed = true;
   }
   const moving = isMoving(resource, current);
-  const stopForMultiple = multiple && (resource.settings.multipleActive === "stop_start" || resource.stopUnexpected);
+  const stopForMultiple =
+    multiple && (resource.settings.multipleActive === "stop_start" || resource.stopUnexpected);
   const need = neededSteps(cluster, resource, { moving, forced: stopForMultiple || interrupted });
   resource.restarting = true;
   bringDownAndUp(cluster, resource, need);
   resource.restarting = false;
   changeRole(cluster, resource);
   planRecurring(cluster, resource);
-  if (moving && migrating && current !== null && resource.assigned !== null) planMigration(cluster, resource, { source: current, target: resource.assigned });
+  if (moving && migrating && current !== null && resource.assigned !== null)
+    planMigration(cluster, resource, { source: current, target: resource.assigned });
 }
 
 export function isMoving(resource: Resource, current: Node | null): boolean {
-  return current !== null && resource.assigned !== null && current !== resource.assigned && rank(resource.nextRole) >= rank("Started");
+  return (
+    current !== null &&
+    resource.assigned !== null &&
+    current !== resource.assigned &&
+    rank(resource.nextRole) >= rank("Started")
+  );
 }
 
-function neededSteps(cluster: Cluster, resource: Resource, { moving, forced }: { readonly moving: boolean; readonly forced: boolean }): Need {
+function neededSteps(
+  cluster: Cluster,
+  resource: Resource,
+  { moving, forced }: { readonly moving: boolean; readonly forced: boolean },
+): Need {
   if (moving || forced) return { stop: true, promote: false };
-  if (resource.failed) return { stop: resource.mustStop, promote: !resource.mustStop && resource.nextRole === "Promoted" };
+  if (resource.failed)
+    return {
+      stop: resource.mustStop,
+      promote: !resource.mustStop && resource.nextRole === "Promoted",
+    };
   if (resource.blocked) return { stop: true, promote: false };
-  if (rank(resource.role) > rank("Started") && resource.runningOn.length > 0 && resource.assigned !== null) {
-    const start = requestAction(cluster, { resource, task: "start", node: resource.assigned, optional: true });
+  if (
+    rank(resource.role) > rank("Started") &&
+    resource.runningOn.length > 0 &&
+    resource.assigned !== null
+  ) {
+    const start = requestAction(cluster, {
+      resource,
+      task: "start",
+      node: resource.assigned,
+      optional: true,
+    });
     return { stop: !start.optional, promote: false };
   }
   return { stop: false, promote: false };
@@ -63,9 +100,17 @@ function bringDownAndUp(cluster: Cluster, resource: Resource, need: Need): void 
     role = next;
   }
   // A start without quorum may lower the next role on the way (no-quorum-policy=demote)
-  while (role !== resource.role && rank(resource.role) <= rank(resource.nextRole) && !resource.blocked) {
+  while (
+    role !== resource.role &&
+    rank(resource.role) <= rank(resource.nextRole) &&
+    !resource.blocked
+  ) {
     const next = nextStep(role, resource.role);
-    step(cluster, resource, { from: role, to: next, optional: !(need.stop || (next === "Promoted" && need.promote)) });
+    step(cluster, resource, {
+      from: role,
+      to: next,
+      optional: !(need.stop || (next === "Promoted" && need.promote)),
+    });
     if (next === role) return;
     role = next;
   }
@@ -101,15 +146,23 @@ function step(cluster: Cluster, resource: Resource, { from, to, optional }: Step
   if (to === "Stopped") planStops(cluster, resource, optional);
   else if (from === "Stopped" || from === "Unknown") planStart(cluster, resource, optional);
   else if (to === "Promoted") planPromote(cluster, resource, optional);
-  else if (from === "Promoted") for (const node of resource.runningOn) requestAction(cluster, { resource, task: "demote", node, optional });
+  else if (from === "Promoted")
+    for (const node of resource.runningOn)
+      requestAction(cluster, { resource, task: "demote", node, optional });
 }
 
 function planStops(cluster: Cluster, resource: Resource, optional: boolean): void {
   for (const node of resource.runningOn) {
     if (resource.stopUnexpected && resource.restarting && node === resource.assigned) continue;
     const { partialMigration } = resource;
-    if (partialMigration !== null && node === partialMigration.target && node === resource.assigned) continue;
-    const stop = requestAction(cluster, { resource, task: "stop", node, optional: optional && partialMigration === null });
+    if (partialMigration !== null && node === partialMigration.target && node === resource.assigned)
+      continue;
+    const stop = requestAction(cluster, {
+      resource,
+      task: "stop",
+      node,
+      optional: optional && partialMigration === null,
+    });
     if (resource.assigned === null) stop.reason = "node availability";
     else if (resource.stopUnexpected && resource.restarting) stop.reason = "being multiply active";
     if (!resource.managed) stop.runnable = false;
@@ -119,7 +172,12 @@ function planStops(cluster: Cluster, resource: Resource, optional: boolean): voi
 }
 
 function planStart(cluster: Cluster, resource: Resource, optional: boolean): void {
-  const start = requestAction(cluster, { resource, task: "start", node: resource.assigned, optional: true });
+  const start = requestAction(cluster, {
+    resource,
+    task: "start",
+    node: resource.assigned,
+    optional: true,
+  });
   orderAfterUnfencing(cluster, start);
   if (start.runnable && !optional) start.optional = false;
   if (resource.stopUnexpected && resource.restarting) start.pseudo = true;
@@ -128,9 +186,12 @@ function planStart(cluster: Cluster, resource: Resource, optional: boolean): voi
 /** Nothing is promoted where it cannot be started. */
 function planPromote(cluster: Cluster, resource: Resource, optional: boolean): void {
   const node = resource.assigned;
-  const starts = resource.actions.filter((action) => action.task === "start" && (node === null || action.node === node));
+  const starts = resource.actions.filter(
+    (action) => action.task === "start" && (node === null || action.node === node),
+  );
   if (starts.some((action) => !action.runnable)) {
-    for (const action of resource.actions) if (action.task === "promote" && action.node === node) action.runnable = false;
+    for (const action of resource.actions)
+      if (action.task === "promote" && action.node === node) action.runnable = false;
     return;
   }
   requestAction(cluster, { resource, task: "promote", node, optional });

@@ -44,7 +44,11 @@ function concerns(cluster: Cluster, resource: Resource): boolean {
 export function orderAfterUnfencing(cluster: Cluster, action: PlannedAction): void {
   const { resource, node } = action;
   if (resource === null || node === null || !concerns(cluster, resource)) return;
-  attach(unfencingOf(cluster, node), action, action.task === "start" ? ORDER.impliesThen : ORDER.optional);
+  attach(
+    unfencingOf(cluster, node),
+    action,
+    action.task === "start" ? ORDER.impliesThen : ORDER.optional,
+  );
   if (!isUnfenced(node)) require(cluster, node, `required by ${resource.id} ${action.task}`);
 }
 
@@ -67,6 +71,12 @@ export function orderAroundUnfencing(cluster: Cluster, resource: Resource): void
 }
 
 /** A device that changed lets its nodes in again. */
-export function noteDeviceChange(cluster: Cluster, resource: Resource, node: Node, what: "definition" | "parameters"): void {
-  if (cluster.unfencing && isFenceDevice(resource)) require(cluster, node, `Device ${what} changed`);
+export function noteDeviceChange(
+  cluster: Cluster,
+  resource: Resource,
+  node: Node,
+  what: "definition" | "parameters",
+): void {
+  if (cluster.unfencing && isFenceDevice(resource))
+    require(cluster, node, `Device ${what} changed`);
 }

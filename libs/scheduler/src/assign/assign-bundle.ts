@@ -16,8 +16,17 @@ export function assignBundle(cluster: Cluster, bundle: Resource, assign: Assign)
   const settings = bundle.bundle;
   if (settings === null || !bundle.provisional || bundle.assigning) return null;
   bundle.assigning = true;
-  const containers = sortInstances(cluster, bundle, settings.replicas.map(({ container }) => container));
-  distribute(cluster, bundle, { instances: containers, max: settings.max, perNode: settings.perHost, assign });
+  const containers = sortInstances(
+    cluster,
+    bundle,
+    settings.replicas.map(({ container }) => container),
+  );
+  distribute(cluster, bundle, {
+    instances: containers,
+    max: settings.max,
+    perNode: settings.perHost,
+    assign,
+  });
   for (const replica of settings.replicas) assignReplica(cluster, replica, assign);
   if (settings.inner !== null) assignInner(cluster, settings.inner, settings.replicas, assign);
   bundle.provisional = false;
@@ -25,10 +34,15 @@ export function assignBundle(cluster: Cluster, bundle: Resource, assign: Assign)
   return null;
 }
 
-function assignReplica(cluster: Cluster, { container, address, connection, inside, node }: Replica, assign: Assign): void {
+function assignReplica(
+  cluster: Cluster,
+  { container, address, connection, inside, node }: Replica,
+  assign: Assign,
+): void {
   if (address !== null) assign(cluster, address, null);
   if (connection !== null) {
-    if (container.assigned !== null && isRemote(container.assigned)) goWithHost(connection, container.assigned);
+    if (container.assigned !== null && isRemote(container.assigned))
+      goWithHost(connection, container.assigned);
     assign(cluster, connection, null);
   }
   if (inside === null || inside.parent === null || node === null) return;
@@ -46,15 +60,27 @@ function assignReplica(cluster: Cluster, { container, address, connection, insid
 function goWithHost(connection: Resource, host: Node): void {
   if (host.connection === null) return;
   const colocation: Colocation = {
-    id: connection.id, score: INFINITY, dependent: connection, primary: host.connection, dependentRole: "Unknown", primaryRole: "Unknown",
-    attribute: "#uname", influence: true,
+    id: connection.id,
+    score: INFINITY,
+    dependent: connection,
+    primary: host.connection,
+    dependentRole: "Unknown",
+    primaryRole: "Unknown",
+    attribute: "#uname",
+    influence: true,
   };
   addThisWith(connection, colocation);
   addWithThis(host.connection, colocation);
 }
 
-function assignInner(cluster: Cluster, inner: Resource, replicas: readonly Replica[], assign: Assign): void {
+function assignInner(
+  cluster: Cluster,
+  inner: Resource,
+  replicas: readonly Replica[],
+  assign: Assign,
+): void {
   const own = new Set(replicas.map(({ node }) => node));
-  for (const index of inner.scores.listed()) inner.scores.set(index, own.has(cluster.nodeByIndex[index] ?? null) ? 0 : -INFINITY);
+  for (const index of inner.scores.listed())
+    inner.scores.set(index, own.has(cluster.nodeByIndex[index] ?? null) ? 0 : -INFINITY);
   assign(cluster, inner, null);
 }

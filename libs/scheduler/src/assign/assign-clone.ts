@@ -36,11 +36,18 @@ export function assignClone(cluster: Cluster, clone: Resource, assign: Assign): 
   for (const colocation of clone.withThis) {
     if (!hasInfluence(colocation, clone)) continue;
     clone.scores = mergeWishes(cluster, colocation.dependent, clone.scores, {
-      attribute: colocation.attribute, factor: scoreFactor(colocation.score), flags: { active: true, nonnegative: true, thisWith: false },
+      attribute: colocation.attribute,
+      factor: scoreFactor(colocation.score),
+      flags: { active: true, nonnegative: true, thisWith: false },
     });
   }
   clone.children = sortInstances(cluster, clone, clone.children);
-  distribute(cluster, clone, { instances: clone.children, max: clone.clone.max, perNode: clone.clone.nodeMax, assign });
+  distribute(cluster, clone, {
+    instances: clone.children,
+    max: clone.clone.max,
+    perNode: clone.clone.nodeMax,
+    assign,
+  });
   if (clone.clone.promotable) chooseRoles(cluster, clone);
   clone.provisional = false;
   clone.assigning = false;
@@ -49,11 +56,26 @@ export function assignClone(cluster: Cluster, clone: Resource, assign: Assign): 
 
 /** `clone`: the clone, or the bundle that the containers belong to. */
 export function distribute(
-  cluster: Cluster, clone: Resource, { instances, max, perNode, assign }: Pick<Distribution, "max" | "perNode" | "assign"> & { readonly instances: readonly Resource[] },
+  cluster: Cluster,
+  clone: Resource,
+  {
+    instances,
+    max,
+    perNode,
+    assign,
+  }: Pick<Distribution, "max" | "perNode" | "assign"> & { readonly instances: readonly Resource[] },
 ): void {
   const available = clone.scores.listed().filter((index) => usable(cluster, index)).length;
   const optimal = available === 0 ? max : Math.max(1, Math.floor(max / available));
-  const plan: Distribution = { assign, clone, max, perNode, selective: max < available, counters: new Map(), assigned: 0 };
+  const plan: Distribution = {
+    assign,
+    clone,
+    max,
+    perNode,
+    selective: max < available,
+    counters: new Map(),
+    assigned: 0,
+  };
   for (const instance of instances) {
     if (plan.assigned >= max) break;
     keepInPlace(cluster, plan, instance, optimal);
@@ -61,7 +83,13 @@ export function distribute(
   for (const instance of instances) {
     if (!instance.provisional) continue;
     if (plan.assigned >= max) {
-      for (const node of cluster.nodes) addNodeScore(cluster, instance, node.index, ban("clone", "there are enough instances (clone-max)", "clone-max"));
+      for (const node of cluster.nodes)
+        addNodeScore(
+          cluster,
+          instance,
+          node.index,
+          ban("clone", "there are enough instances (clone-max)", "clone-max"),
+        );
     } else if (tryInstance(cluster, plan, instance, null)) {
       plan.assigned++;
     }
@@ -74,7 +102,12 @@ function usable(cluster: Cluster, index: number): boolean {
 }
 
 /** First pass: what runs stays where it is, as long as its node has not its share already. */
-function keepInPlace(cluster: Cluster, plan: Distribution, instance: Resource, optimal: number): void {
+function keepInPlace(
+  cluster: Cluster,
+  plan: Distribution,
+  instance: Resource,
+  optimal: number,
+): void {
   const node = instancePlace(instance);
   if (node === null || !instance.provisional || instance.failed) return;
   if (!isAvailable(node) || node.baseScore < 0) return;
@@ -83,9 +116,18 @@ function keepInPlace(cluster: Cluster, plan: Distribution, instance: Resource, o
 }
 
 /** True when it got a node that counts. What fails on another node than the preferred one is taken back. */
-function tryInstance(cluster: Cluster, plan: Distribution, instance: Resource, preferred: Node | null): boolean {
+function tryInstance(
+  cluster: Cluster,
+  plan: Distribution,
+  instance: Resource,
+  preferred: Node | null,
+): boolean {
   addCloneColocations(plan, instance);
-  if (preferred !== null && (!instance.scores.has(preferred.index) || instance.scores.get(preferred.index) < 0)) return false;
+  if (
+    preferred !== null &&
+    (!instance.scores.has(preferred.index) || instance.scores.get(preferred.index) < 0)
+  )
+    return false;
   limitNodes(cluster, plan, instance);
   const saved = saveTables(instance);
   const node = plan.assign(cluster, instance, preferred);
@@ -104,10 +146,12 @@ function tryInstance(cluster: Cluster, plan: Distribution, instance: Resource, p
 /** Finite wishes of the clone act on instances only when not every node gets one. */
 function addCloneColocations(plan: Distribution, instance: Resource): void {
   for (const colocation of plan.clone.thisWith) {
-    if (plan.selective || colocation.score < 0 || colocation.score >= INFINITY) append(instance, colocation, "thisWith");
+    if (plan.selective || colocation.score < 0 || colocation.score >= INFINITY)
+      append(instance, colocation, "thisWith");
   }
   for (const colocation of plan.clone.withThis) {
-    if (hasInfluence(colocation, instance) && (plan.selective || colocation.score < 0)) append(instance, colocation, "withThis");
+    if (hasInfluence(colocation, instance) && (plan.selective || colocation.score < 0))
+      append(instance, colocation, "withThis");
   }
 }
 
@@ -124,11 +168,17 @@ function limitNodes(cluster: Cluster, plan: Distribution, instance: Resource): v
   }
 }
 
-function limitReason(cluster: Cluster, { clone, counters, perNode }: Distribution, instance: Resource, index: number): string | null {
+function limitReason(
+  cluster: Cluster,
+  { clone, counters, perNode }: Distribution,
+  instance: Resource,
+  index: number,
+): string | null {
   if (!usable(cluster, index)) return "the node cannot be used";
   if (instance.orphan) return "there are enough instances";
   if (!clone.scores.has(index)) return `${clone.id} is not allowed there`;
-  if (clone.scores.get(index) < 0) return `${clone.id} must not run there${whyAgainst(clone, index)}`;
+  if (clone.scores.get(index) < 0)
+    return `${clone.id} must not run there${whyAgainst(clone, index)}`;
   if ((counters.get(index) ?? 0) < perNode) return null;
   // Instances that cannot be told apart never share a node
   if (!instance.unique) return "an instance is there already";
@@ -137,13 +187,20 @@ function limitReason(cluster: Cluster, { clone, counters, perNode }: Distributio
 
 /** What speaks most against a node for the clone as a whole. */
 function whyAgainst(clone: Resource, index: number): string {
-  const against = clone.terms.flatMap(({ node, term }) => (node === index && term.score < 0 ? [term] : []));
+  const against = clone.terms.flatMap(({ node, term }) =>
+    node === index && term.score < 0 ? [term] : [],
+  );
   const worst = against.toSorted((a, b) => a.score - b.score)[0];
   return worst === undefined ? "" : `: ${worst.text}`;
 }
 
-function saveTables(resource: Resource): { readonly resource: Resource; readonly scores: ScoreTable; readonly terms: number }[] {
-  return [{ resource, scores: resource.scores.copy(), terms: resource.terms.length }, ...resource.children.flatMap(saveTables)];
+function saveTables(
+  resource: Resource,
+): { readonly resource: Resource; readonly scores: ScoreTable; readonly terms: number }[] {
+  return [
+    { resource, scores: resource.scores.copy(), terms: resource.terms.length },
+    ...resource.children.flatMap(saveTables),
+  ];
 }
 
 function restoreTables(saved: ReturnType<typeof saveTables>): void {

@@ -12,7 +12,14 @@ import { INFINITY, scoreFactor } from "../model/score.ts";
 import { ban } from "../read/resources.ts";
 import { assignBundle } from "./assign-bundle.ts";
 import { assignClone } from "./assign-clone.ts";
-import { applyPrimary, hasInfluence, hasUsableNode, mergeWishes, noteDifference, sortNodes } from "./colocation-scores.ts";
+import {
+  applyPrimary,
+  hasInfluence,
+  hasUsableNode,
+  mergeWishes,
+  noteDifference,
+  sortNodes,
+} from "./colocation-scores.ts";
 import { addThisWith, addWithThis } from "../constraints/colocation.ts";
 import { explainChoice } from "./explain-choice.ts";
 import { connectionsFirst, mayBeChosen, settleRemoteNode } from "./remote-assignment.ts";
@@ -22,23 +29,36 @@ import { sortByPlacement } from "./placement-order.ts";
 
 export function assignAll(cluster: Cluster): void {
   for (const resource of connectionsFirst(cluster, sortByPlacement(cluster))) {
-    assign(cluster, resource, resource.remoteNode === null ? null : (resource.partialMigration?.target ?? null));
+    assign(
+      cluster,
+      resource,
+      resource.remoteNode === null ? null : (resource.partialMigration?.target ?? null),
+    );
   }
 }
 
 /** The node chosen, or null; a resource that is assigned already keeps its node. */
 export function assign(cluster: Cluster, resource: Resource, preferred: Node | null): Node | null {
   switch (resource.kind) {
-    case "primitive": return assignPrimitive(cluster, resource, preferred);
-    case "group": return assignGroup(cluster, resource, preferred);
-    case "clone": return assignClone(cluster, resource, assign);
-    case "bundle": return assignBundle(cluster, resource, assign);
+    case "primitive":
+      return assignPrimitive(cluster, resource, preferred);
+    case "group":
+      return assignGroup(cluster, resource, preferred);
+    case "clone":
+      return assignClone(cluster, resource, assign);
+    case "bundle":
+      return assignBundle(cluster, resource, assign);
   }
 }
 
-function assignPrimitive(cluster: Cluster, resource: Resource, preferred: Node | null): Node | null {
+function assignPrimitive(
+  cluster: Cluster,
+  resource: Resource,
+  preferred: Node | null,
+): Node | null {
   const { parent } = resource;
-  if (parent !== null && !parent.assigning && parent.provisional) assign(cluster, parent, preferred);
+  if (parent !== null && !parent.assigning && parent.provisional)
+    assign(cluster, parent, preferred);
   if (!resource.provisional) return resource.assigned;
   if (resource.assigning) return null;
   resource.assigning = true;
@@ -49,7 +69,11 @@ function assignPrimitive(cluster: Cluster, resource: Resource, preferred: Node |
       resource.scores.add(node.index, -INFINITY, node.baseScore);
       resource.terms.push({ node: node.index, term: ban("target-role", "it is not to run") });
     }
-  } else if (rank(resource.nextRole) > rank(resource.role) && !cluster.haveQuorum && cluster.options.noQuorumPolicy === "freeze") {
+  } else if (
+    rank(resource.nextRole) > rank(resource.role) &&
+    !cluster.haveQuorum &&
+    cluster.options.noQuorumPolicy === "freeze"
+  ) {
     resource.nextRole = resource.role;
   }
   if (cluster.options.fencingEnabled && !cluster.haveFenceDevice) resource.managed = false;
@@ -63,8 +87,12 @@ function assignPrimitive(cluster: Cluster, resource: Resource, preferred: Node |
 /** What it is to be with gets its place first, and pulls. */
 function followPrimaries(cluster: Cluster, resource: Resource): void {
   for (const colocation of resource.thisWith.slice()) {
-    const revocable = colocation.dependentRole === "Promoted" || (colocation.score < 0 && colocation.score > -INFINITY);
-    const saved = revocable ? { scores: resource.scores.copy(), terms: resource.terms.length } : null;
+    const revocable =
+      colocation.dependentRole === "Promoted" ||
+      (colocation.score < 0 && colocation.score > -INFINITY);
+    const saved = revocable
+      ? { scores: resource.scores.copy(), terms: resource.terms.length }
+      : null;
     assign(cluster, colocation.primary, null);
     applyPrimary(cluster, resource, colocation.primary, colocation);
     if (saved !== null && !hasUsableNode(cluster, resource.scores)) {
@@ -80,9 +108,14 @@ function considerDependents(cluster: Cluster, resource: Resource): void {
     if (!hasInfluence(colocation, resource)) continue;
     const before = resource.scores;
     resource.scores = mergeWishes(cluster, colocation.dependent, before, {
-      attribute: colocation.attribute, factor: scoreFactor(colocation.score), flags: { active: true, nonnegative: false, thisWith: false },
+      attribute: colocation.attribute,
+      factor: scoreFactor(colocation.score),
+      flags: { active: true, nonnegative: false, thisWith: false },
     });
-    noteDifference(resource, before, { id: colocation.id, text: `has to suit ${displayId(colocation.dependent)}, which goes with it` });
+    noteDifference(resource, before, {
+      id: colocation.id,
+      text: `has to suit ${displayId(colocation.dependent)}, which goes with it`,
+    });
   }
 }
 
@@ -90,7 +123,11 @@ function choose(cluster: Cluster, resource: Resource, preferred: Node | null): v
   if (!resource.managed) {
     resource.nextRole = resource.role;
     const node = currentNode(resource);
-    settle(resource, node, node === null ? "it is not managed and does not run" : `it runs there and is not managed`);
+    settle(
+      resource,
+      node,
+      node === null ? "it is not managed and does not run" : `it runs there and is not managed`,
+    );
     return;
   }
   if (cluster.options.stopAllResources) {
@@ -104,7 +141,11 @@ function choose(cluster: Cluster, resource: Resource, preferred: Node | null): v
   const usable = best !== null && mayBeChosen(resource, best, isAvailable(best));
   const chosen = usable ? best : null;
   const isRoomiest = preferred === null && roomiest !== null && chosen === roomiest;
-  settle(resource, chosen, explainChoice(cluster, resource, { sorted, chosen, roomiest: isRoomiest }));
+  settle(
+    resource,
+    chosen,
+    explainChoice(cluster, resource, { sorted, chosen, roomiest: isRoomiest }),
+  );
 }
 
 /** The preferred node when it is as good as the best; else the best, or where it is when that is equally good. */
@@ -112,10 +153,24 @@ function pick(resource: Resource, sorted: readonly Node[], preferred: Node | nul
   const best = sorted[0] ?? null;
   if (best === null) return null;
   const score = (node: Node): number => resource.scores.get(node.index);
-  if (preferred !== null && resource.scores.has(preferred.index) && score(preferred) >= score(best) && score(preferred) >= 0 && isAvailable(preferred)) return preferred;
+  if (
+    preferred !== null &&
+    resource.scores.has(preferred.index) &&
+    score(preferred) >= score(best) &&
+    score(preferred) >= 0 &&
+    isAvailable(preferred)
+  )
+    return preferred;
   const current = currentNode(resource);
   const movable = resource.parent?.clone?.unique === true || current === null;
-  if (movable || score(best) <= 0 || !isAvailable(best) || !isAvailable(current) || current.baseScore < 0) return best;
+  if (
+    movable ||
+    score(best) <= 0 ||
+    !isAvailable(best) ||
+    !isAvailable(current) ||
+    current.baseScore < 0
+  )
+    return best;
   return sorted.find((node) => node === current && score(node) === score(best)) ?? best;
 }
 
@@ -124,7 +179,8 @@ function assignGroup(cluster: Cluster, group: Resource, preferred: Node | null):
   if (!group.provisional) return group.assigned;
   if (group.assigning) return null;
   group.assigning = true;
-  const first = group.children[0], last = group.children.at(-1);
+  const first = group.children[0],
+    last = group.children.at(-1);
   if (first !== undefined && last !== undefined) {
     for (const colocation of group.thisWith) {
       addThisWith(first, colocation);
@@ -150,4 +206,3 @@ function addBehindUnmanaged(group: Resource, colocation: Resource["thisWith"][nu
   if (unmanaged === -1) return;
   for (const member of group.children.slice(unmanaged + 1)) addThisWith(member, colocation);
 }
-

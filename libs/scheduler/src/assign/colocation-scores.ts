@@ -29,7 +29,8 @@ const UNUSABLE = -100 * INFINITY;
 
 /** The value by which nodes are compared; the node itself by default. Text compares without case, absent equals absent. */
 export function colocationValue(node: Node, attribute: string): string | undefined {
-  if (attribute !== "#uname" && attribute !== "#id") return node.attributes.get(attribute)?.toLowerCase();
+  if (attribute !== "#uname" && attribute !== "#id")
+    return node.attributes.get(attribute)?.toLowerCase();
   return hasName(node) ? node.id.toLowerCase() : undefined;
 }
 
@@ -47,7 +48,16 @@ export function hasUsableNode(cluster: Cluster, table: ScoreTable): boolean {
 }
 
 /** Adds to `table` what `resource`, and all that goes along with it, would like. Returns a new table. */
-export function mergeWishes(cluster: Cluster, resource: Resource, table: ScoreTable, { attribute, factor, flags }: { readonly attribute: string; readonly factor: number; readonly flags: MergeFlags }): ScoreTable {
+export function mergeWishes(
+  cluster: Cluster,
+  resource: Resource,
+  table: ScoreTable,
+  {
+    attribute,
+    factor,
+    flags,
+  }: { readonly attribute: string; readonly factor: number; readonly flags: MergeFlags },
+): ScoreTable {
   if (resource.merging || !cluster.wishes.enter()) return table;
   resource.merging = true;
   try {
@@ -55,9 +65,11 @@ export function mergeWishes(cluster: Cluster, resource: Resource, table: ScoreTa
     const first = resource.kind === "group" ? resource.children[0] : undefined;
     if (first !== undefined) work = mergeWishes(cluster, first, work, { attribute, factor, flags });
     else addWishes(cluster, resource, work, { attribute, factor, flags });
-    if (hasUsableNode(cluster, work)) work = mergeFurther(cluster, resource, work, { factor, flags });
+    if (hasUsableNode(cluster, work))
+      work = mergeFurther(cluster, resource, work, { factor, flags });
     else if (flags.active) return table;
-    if (flags.nonnegative) for (const index of work.listed()) if (work.get(index) === UNUSABLE) work.set(index, 1);
+    if (flags.nonnegative)
+      for (const index of work.listed()) if (work.get(index) === UNUSABLE) work.set(index, 1);
     return work;
   } finally {
     resource.merging = false;
@@ -71,7 +83,12 @@ interface Wish {
 }
 
 /** Factors do not multiply along a chain, and roles do not matter. */
-export function mergeFurther(cluster: Cluster, resource: Resource, table: ScoreTable, { factor, flags }: Wish): ScoreTable {
+export function mergeFurther(
+  cluster: Cluster,
+  resource: Resource,
+  table: ScoreTable,
+  { factor, flags }: Wish,
+): ScoreTable {
   const last = resource.kind === "group" ? resource.children.at(-1) : undefined;
   const list = flags.thisWith ? resource.thisWith : (last ?? resource).withThis;
   let work = table;
@@ -80,13 +97,20 @@ export function mergeFurther(cluster: Cluster, resource: Resource, table: ScoreT
     const next = flags.thisWith ? colocation.primary : colocation.dependent;
     const sign = factor < 0 ? -1 : 1;
     work = mergeWishes(cluster, next, work, {
-      attribute: colocation.attribute, factor: Math.fround(sign * scoreFactor(colocation.score)), flags: { ...flags, active: true },
+      attribute: colocation.attribute,
+      factor: Math.fround(sign * scoreFactor(colocation.score)),
+      flags: { ...flags, active: true },
     });
   }
   return work;
 }
 
-function addWishes(cluster: Cluster, resource: Resource, work: ScoreTable, { attribute, factor, flags }: Wish & { readonly attribute: string }): void {
+function addWishes(
+  cluster: Cluster,
+  resource: Resource,
+  work: ScoreTable,
+  { attribute, factor, flags }: Wish & { readonly attribute: string },
+): void {
   const wishFor = wishes(cluster, resource, attribute);
   for (const index of work.listed()) {
     const node = cluster.nodeByIndex[index];
@@ -103,13 +127,19 @@ function addWishes(cluster: Cluster, resource: Resource, work: ScoreTable, { att
 /** What the resource would give for a node: its best score among the usable ones that are alike, which is mostly that node alone. */
 function wishes(cluster: Cluster, resource: Resource, attribute: string): (node: Node) => number {
   const { scores } = resource;
-  if ((attribute === "#uname" || attribute === "#id") && cluster.nodes.every(hasName)) return (node) => (scores.has(node.index) && isAvailable(node) ? scores.get(node.index) : -INFINITY);
+  if ((attribute === "#uname" || attribute === "#id") && cluster.nodes.every(hasName))
+    return (node) =>
+      scores.has(node.index) && isAvailable(node) ? scores.get(node.index) : -INFINITY;
   const bestOf = bestScores(cluster, resource, attribute);
   return (node) => bestOf.get(colocationValue(node, attribute)) ?? -INFINITY;
 }
 
 /** Best score among usable nodes, by the value in which they are alike. */
-function bestScores(cluster: Cluster, resource: Resource, attribute: string): Map<string | undefined, number> {
+function bestScores(
+  cluster: Cluster,
+  resource: Resource,
+  attribute: string,
+): Map<string | undefined, number> {
   const best = new Map<string | undefined, number>();
   for (const index of resource.scores.listed()) {
     const node = cluster.nodeByIndex[index];
@@ -130,8 +160,16 @@ function weigh(wish: number, factor: number): number {
 
 /** A dependent counts for its primary unless it is told not to; then only while the primary is not active. */
 export function hasInfluence(colocation: Colocation, primary: Resource): boolean {
-  if (isConnectionOf(colocation.dependent, primary) && !primary.failed && primary.runningOn.length === 1) return false;
-  return colocation.influence || (primary.runningOn.length === 0 && colocation.primary.runningOn.length === 0);
+  if (
+    isConnectionOf(colocation.dependent, primary) &&
+    !primary.failed &&
+    primary.runningOn.length === 1
+  )
+    return false;
+  return (
+    colocation.influence ||
+    (primary.runningOn.length === 0 && colocation.primary.runningOn.length === 0)
+  );
 }
 
 /** A container that runs well does not move to where its connection is. */
@@ -140,7 +178,12 @@ function isConnectionOf(dependent: Resource, container: Resource): boolean {
 }
 
 /** The place of an assigned primary in the table of its dependent. */
-export function applyPrimary(cluster: Cluster, dependent: Resource, primary: Resource, colocation: Colocation): void {
+export function applyPrimary(
+  cluster: Cluster,
+  dependent: Resource,
+  primary: Resource,
+  colocation: Colocation,
+): void {
   if (dependent.kind === "group") {
     applyToGroup(cluster, dependent, primary, colocation);
     return;
@@ -151,13 +194,23 @@ export function applyPrimary(cluster: Cluster, dependent: Resource, primary: Res
   else applyLeafPrimary(cluster, dependent, primary, colocation);
 }
 
-function applyToGroup(cluster: Cluster, group: Resource, primary: Resource, colocation: Colocation): void {
+function applyToGroup(
+  cluster: Cluster,
+  group: Resource,
+  primary: Resource,
+  colocation: Colocation,
+): void {
   if (group.group?.colocated === false) return;
   const first = group.children[0];
   if (first !== undefined) applyPrimary(cluster, first, primary, colocation);
 }
 
-function applyGroupPrimary(cluster: Cluster, dependent: Resource, group: Resource, colocation: Colocation): void {
+function applyGroupPrimary(
+  cluster: Cluster,
+  dependent: Resource,
+  group: Resource,
+  colocation: Colocation,
+): void {
   if (group.group?.colocated === true) {
     const member = colocation.score >= INFINITY ? group.children.at(-1) : group.children[0];
     if (member !== undefined) applyPrimary(cluster, dependent, member, colocation);
@@ -167,10 +220,17 @@ function applyGroupPrimary(cluster: Cluster, dependent: Resource, group: Resourc
   for (const member of group.children) applyPrimary(cluster, dependent, member, colocation);
 }
 
-function applyLeafPrimary(cluster: Cluster, dependent: Resource, primary: Resource, colocation: Colocation): void {
-  if (primary.provisional || !dependent.provisional || !roleApplies(dependent, primary, colocation)) return;
+function applyLeafPrimary(
+  cluster: Cluster,
+  dependent: Resource,
+  primary: Resource,
+  colocation: Colocation,
+): void {
+  if (primary.provisional || !dependent.provisional || !roleApplies(dependent, primary, colocation))
+    return;
   const { attribute, score } = colocation;
-  const place = primary.assigned === null ? null : { value: colocationValue(primary.assigned, attribute) };
+  const place =
+    primary.assigned === null ? null : { value: colocationValue(primary.assigned, attribute) };
   const before = dependent.scores.copy();
   for (const index of dependent.scores.listed()) {
     const node = cluster.nodeByIndex[index];
@@ -183,44 +243,77 @@ function applyLeafPrimary(cluster: Cluster, dependent: Resource, primary: Resour
       dependent.scores.add(index, -INFINITY, 0);
     }
   }
-  if (Math.abs(score) < INFINITY && !hasUsableNode(cluster, dependent.scores)) dependent.scores = before;
+  if (Math.abs(score) < INFINITY && !hasUsableNode(cluster, dependent.scores))
+    dependent.scores = before;
   else noteDifference(dependent, before, { id: colocation.id, text: placeText(primary, score) });
 }
 
 function placeText(primary: Resource, score: number): string {
   const id = displayId(primary);
-  const place = primary.assigned === null ? `${id} does not run` : `${id} is put on ${primary.assigned.name}`;
+  const place =
+    primary.assigned === null ? `${id} does not run` : `${id} is put on ${primary.assigned.name}`;
   return score < 0 ? `must not be where ${id} is: ${place}` : `goes with ${id}: ${place}`;
 }
 
 /** The negative case reads the other way round, as in the reference (2-assignment D6). */
-export function roleApplies(dependent: Resource, primary: Resource, { score, dependentRole, primaryRole }: Colocation): boolean {
-  if (score > 0) return (dependentRole === "Unknown" || dependentRole === dependent.nextRole) && (primaryRole === "Unknown" || primaryRole === primary.nextRole);
-  if (score < 0) return (dependentRole === "Unknown" || dependentRole !== dependent.nextRole) && (primaryRole === "Unknown" || primaryRole !== primary.nextRole);
+export function roleApplies(
+  dependent: Resource,
+  primary: Resource,
+  { score, dependentRole, primaryRole }: Colocation,
+): boolean {
+  if (score > 0)
+    return (
+      (dependentRole === "Unknown" || dependentRole === dependent.nextRole) &&
+      (primaryRole === "Unknown" || primaryRole === primary.nextRole)
+    );
+  if (score < 0)
+    return (
+      (dependentRole === "Unknown" || dependentRole !== dependent.nextRole) &&
+      (primaryRole === "Unknown" || primaryRole !== primary.nextRole)
+    );
   return true;
 }
 
-function applyClonePrimary(cluster: Cluster, dependent: Resource, clone: Resource, colocation: Colocation): void {
+function applyClonePrimary(
+  cluster: Cluster,
+  dependent: Resource,
+  clone: Resource,
+  colocation: Colocation,
+): void {
   if (clone.provisional || !dependent.provisional) return;
   if (clone.clone?.promotable === true && colocation.primaryRole !== "Unknown") {
     const before = dependent.scores.copy();
     drawToRole(cluster, dependent, clone, colocation, {
-      valueOf: (node) => colocationValue(node, colocation.attribute), placeOf: (instance) => assignedPlaces(instance)[0],
+      valueOf: (node) => colocationValue(node, colocation.attribute),
+      placeOf: (instance) => assignedPlaces(instance)[0],
     });
-    noteDifference(dependent, before, { id: colocation.id, text: `goes with ${clone.id} where it is ${colocation.primaryRole.toLowerCase()}` });
+    noteDifference(dependent, before, {
+      id: colocation.id,
+      text: `goes with ${clone.id} where it is ${colocation.primaryRole.toLowerCase()}`,
+    });
     return;
   }
   if (isPairedWith(clone, colocation)) applyInterleaved(cluster, dependent, clone, colocation);
   else if (colocation.score >= INFINITY) restrictToInstances(cluster, dependent, clone, colocation);
-  else for (const instance of clone.children) applyPrimary(cluster, dependent, instance, colocation);
+  else
+    for (const instance of clone.children) applyPrimary(cluster, dependent, instance, colocation);
 }
 
 /** Clones and bundles are paired with it, whatever they say of interleaving. */
-function applyBundlePrimary(cluster: Cluster, dependent: Resource, bundle: Resource, colocation: Colocation): void {
+function applyBundlePrimary(
+  cluster: Cluster,
+  dependent: Resource,
+  bundle: Resource,
+  colocation: Colocation,
+): void {
   if (bundle.provisional || !dependent.provisional) return;
-  if (colocation.dependent.kind === "clone" || colocation.dependent.kind === "bundle") applyInterleaved(cluster, dependent, bundle, colocation);
-  else if (colocation.score >= INFINITY) restrictToInstances(cluster, dependent, bundle, colocation);
-  else for (const container of partsOf(bundle)) applyPrimary(cluster, dependent, container, colocation);
+  if (colocation.dependent.kind === "clone" || colocation.dependent.kind === "bundle")
+    applyInterleaved(cluster, dependent, bundle, colocation);
+  else if (colocation.score >= INFINITY)
+    restrictToInstances(cluster, dependent, bundle, colocation);
+  else
+    for (const container of partsOf(bundle))
+      applyPrimary(cluster, dependent, container, colocation);
 }
 
 /** Whether each instance of the dependent clone or bundle goes with one instance of this clone. */
@@ -229,8 +322,16 @@ export function isPairedWith(clone: Resource, { dependent }: Colocation): boolea
 }
 
 /** An interleaved clone's instance goes with the one instance that is on its node. */
-function applyInterleaved(cluster: Cluster, dependent: Resource, clone: Resource, colocation: Colocation): void {
-  const instance = dependent.assigned !== null ? instanceOn(clone, dependent.assigned) : firstPair(cluster, dependent, clone);
+function applyInterleaved(
+  cluster: Cluster,
+  dependent: Resource,
+  clone: Resource,
+  colocation: Colocation,
+): void {
+  const instance =
+    dependent.assigned !== null
+      ? instanceOn(clone, dependent.assigned)
+      : firstPair(cluster, dependent, clone);
   if (instance !== null) {
     applyPrimary(cluster, dependent, instance, colocation);
   } else if (colocation.score >= INFINITY) {
@@ -247,7 +348,9 @@ function firstPair(cluster: Cluster, dependent: Resource, clone: Resource): Reso
 }
 
 export function instanceOn(clone: Resource, node: Node): Resource | null {
-  return partsOf(clone).find((instance) => !isBlocked(instance) && wholePlace(instance) === node) ?? null;
+  return (
+    partsOf(clone).find((instance) => !isBlocked(instance) && wholePlace(instance) === node) ?? null
+  );
 }
 
 function isBlocked(resource: Resource): boolean {
@@ -258,7 +361,8 @@ function isBlocked(resource: Resource): boolean {
 export function assignedPlaces(resource: Resource): readonly Node[] {
   if (resource.kind === "primitive") return resource.assigned === null ? [] : [resource.assigned];
   const places: Node[] = [];
-  for (const { assigned } of leavesOf(resource)) if (assigned !== null && !places.includes(assigned)) places.push(assigned);
+  for (const { assigned } of leavesOf(resource))
+    if (assigned !== null && !places.includes(assigned)) places.push(assigned);
   return places;
 }
 
@@ -279,26 +383,39 @@ export function wholePlace(resource: Resource): Node | null {
   return place;
 }
 
-export function restrictToInstances(cluster: Cluster, dependent: Resource, clone: Resource, colocation: Colocation): void {
+export function restrictToInstances(
+  cluster: Cluster,
+  dependent: Resource,
+  clone: Resource,
+  colocation: Colocation,
+): void {
   const able = clone.bundle === null ? clone.children : partsInRole(clone.bundle, colocation);
   const allowed = new Set(able.filter((instance) => !isBlocked(instance)).map(wholePlace));
   const before = dependent.scores.copy();
   for (const node of cluster.nodes) {
-    if (dependent.scores.has(node.index) && !allowed.has(node)) dependent.scores.set(node.index, -INFINITY);
+    if (dependent.scores.has(node.index) && !allowed.has(node))
+      dependent.scores.set(node.index, -INFINITY);
   }
   noteDifference(dependent, before, { id: colocation.id, text: `${clone.id} does not run there` });
 }
 
 /** Containers; only those in which the resource is to be promoted when that is asked for. */
 function partsInRole({ replicas }: BundleSettings, { primaryRole }: Colocation): Resource[] {
-  return replicas.filter(({ inside }) => primaryRole !== "Promoted" || inside?.nextRole === "Promoted").map(({ container }) => container);
+  return replicas
+    .filter(({ inside }) => primaryRole !== "Promoted" || inside?.nextRole === "Promoted")
+    .map(({ container }) => container);
 }
 
 /** Notes what a colocation did to a table, so that the score can be explained. */
-export function noteDifference(resource: Resource, before: ScoreTable, { id, text }: { readonly id: string; readonly text: string }): void {
+export function noteDifference(
+  resource: Resource,
+  before: ScoreTable,
+  { id, text }: { readonly id: string; readonly text: string },
+): void {
   let term: ScoreTerm = { source: "colocation", id, score: 0, text };
   for (const node of resource.scores.listed()) {
-    const was = before.get(node), is = resource.scores.get(node);
+    const was = before.get(node),
+      is = resource.scores.get(node);
     if (was === is) continue;
     const score = Math.abs(is) >= INFINITY ? is : is - was;
     // Mostly the same for all nodes
@@ -310,7 +427,8 @@ export function noteDifference(resource: Resource, before: ScoreTable, { id, tex
 /** Best first (2-assignment B3): score, free capacity, number of resources, where it is, name. */
 export function sortNodes(cluster: Cluster, table: ScoreTable, current: Node | null): Node[] {
   const { placement } = cluster.options;
-  const nodes = cluster.nodes.filter((node) => table.has(node.index)), scores: number[] = [];
+  const nodes = cluster.nodes.filter((node) => table.has(node.index)),
+    scores: number[] = [];
   for (const { index } of cluster.nodeByIndex) scores.push(table.get(index));
   for (const node of nodes) if (!isAvailable(node)) scores[node.index] = -INFINITY;
   const compare = (a: Node, b: Node): number => {
@@ -325,5 +443,7 @@ export function sortNodes(cluster: Cluster, table: ScoreTable, current: Node | n
     return compareBytes(a.name, b.name);
   };
   // Room is not transitive: there it matters where the sorting starts
-  return placement === "balanced" ? mergeSort(inHashOrder(nodes).toReversed(), compare) : nodes.sort(compare);
+  return placement === "balanced"
+    ? mergeSort(inHashOrder(nodes).toReversed(), compare)
+    : nodes.sort(compare);
 }

@@ -18,7 +18,8 @@ import { applyShutdownLocks } from "../read/shutdown-locks.ts";
 export function applyCriteria(cluster: Cluster): void {
   applyShutdownLocks(cluster);
   applyLocations(cluster);
-  for (const resource of cluster.resources) for (const leaf of leavesOf(resource)) addStickiness(cluster, leaf);
+  for (const resource of cluster.resources)
+    for (const leaf of leavesOf(resource)) addStickiness(cluster, leaf);
   for (const node of cluster.nodes) {
     const failing = countsFailures(node);
     for (const resource of cluster.resources) {
@@ -34,14 +35,25 @@ function addStickiness(cluster: Cluster, leaf: Resource): void {
   const [node, other] = leaf.runningOn;
   if (!leaf.managed || stickiness < 1 || node === undefined || other !== undefined) return;
   if (!cluster.options.symmetricCluster && !leaf.scores.has(node.index)) return;
-  addNodeScore(cluster, leaf, node.index, { source: "stickiness", id: "resource-stickiness", score: stickiness, text: `it runs there` });
+  addNodeScore(cluster, leaf, node.index, {
+    source: "stickiness",
+    id: "resource-stickiness",
+    score: stickiness,
+    text: `it runs there`,
+  });
 }
 
 /** Too many failures: the leaf is banned, or the whole clone when its instances are alike. */
 function banByThreshold(cluster: Cluster, leaf: Resource, node: Node): void {
   if (findClear(leaf, node)) return;
   const text = thresholdReached(cluster, leaf, node);
-  if (text !== null) addNodeScore(cluster, bannedWhole(leaf), node.index, ban("failcount", text, "migration-threshold"));
+  if (text !== null)
+    addNodeScore(
+      cluster,
+      bannedWhole(leaf),
+      node.index,
+      ban("failcount", text, "migration-threshold"),
+    );
 }
 
 /** Null while it has not failed there too often; else in words. */
@@ -59,14 +71,20 @@ export function thresholdReached(cluster: Cluster, leaf: Resource, node: Node): 
 /** Fail counts are those of all instances that are alike; the failure stands with one of them. */
 function failureOn(leaf: Resource, node: Node): string | undefined {
   const clone = leaf.unique ? null : cloneOf(leaf);
-  const alike = clone === null ? [leaf] : leavesOf(clone).filter(({ configId }) => configId === leaf.configId);
-  return alike.map((one) => one.failures[node.index]).find((text) => text !== undefined && text !== "");
+  const alike =
+    clone === null ? [leaf] : leavesOf(clone).filter(({ configId }) => configId === leaf.configId);
+  return alike
+    .map((one) => one.failures[node.index])
+    .find((text) => text !== undefined && text !== "");
 }
 
 /** What fails inside of a container is mended by restarting that, so it counts there. */
 function countWithFillers(cluster: Cluster, leaf: Resource, node: Node): number {
   if (guestOf(leaf)?.inBundle === true) return effectiveFailCount(cluster, leaf, node).count;
-  return leaf.fillers.reduce((sum, filler) => addScores(sum, effectiveFailCount(cluster, filler, node).count), effectiveFailCount(cluster, leaf, node).count);
+  return leaf.fillers.reduce(
+    (sum, filler) => addScores(sum, effectiveFailCount(cluster, filler, node).count),
+    effectiveFailCount(cluster, leaf, node).count,
+  );
 }
 
 function findClear(leaf: Resource, node: Node): boolean {
@@ -74,11 +92,18 @@ function findClear(leaf: Resource, node: Node): boolean {
 }
 
 function restrictDiscovery(resource: Resource, node: Node): void {
-  if (resource.scores.has(node.index) && resource.scores.discovery(node.index) !== DISCOVERY.exclusive) {
+  if (
+    resource.scores.has(node.index) &&
+    resource.scores.discovery(node.index) !== DISCOVERY.exclusive
+  ) {
     resource.scores.set(node.index, -INFINITY);
-    resource.terms.push({ node: node.index, term: ban("location", "resource-discovery is exclusive to other nodes") });
+    resource.terms.push({
+      node: node.index,
+      term: ban("location", "resource-discovery is exclusive to other nodes"),
+    });
   }
-  for (const child of resource.kind === "bundle" ? placedParts(resource) : resource.children) restrictDiscovery(child, node);
+  for (const child of resource.kind === "bundle" ? placedParts(resource) : resource.children)
+    restrictDiscovery(child, node);
 }
 
 /** Colocations and bans that groups, bundles, containers and connections bring with them. */
@@ -89,8 +114,14 @@ export function addInternalColocations(cluster: Cluster, resource: Resource): vo
       const previous = resource.children[position - 1];
       if (previous === undefined) return;
       addColocation(cluster, {
-        id: resource.id, score: INFINITY, dependent: member, primary: previous, dependentRole: "Unknown", primaryRole: "Unknown",
-        attribute: "#uname", influence: member.settings.critical,
+        id: resource.id,
+        score: INFINITY,
+        dependent: member,
+        primary: previous,
+        dependentRole: "Unknown",
+        primaryRole: "Unknown",
+        attribute: "#uname",
+        influence: member.settings.critical,
       });
     });
   }
@@ -105,7 +136,14 @@ function colocateReplicas(cluster: Cluster, bundle: Resource): void {
   const colocate = (dependent: Resource | null, primary: Resource, score: number): void => {
     if (dependent === null || !dependent.managed) return;
     addColocation(cluster, {
-      id: bundle.id, score, dependent, primary, dependentRole: "Unknown", primaryRole: "Unknown", attribute: "#uname", influence: true,
+      id: bundle.id,
+      score,
+      dependent,
+      primary,
+      dependentRole: "Unknown",
+      primaryRole: "Unknown",
+      attribute: "#uname",
+      influence: true,
     });
   };
   for (const { container, address, connection } of bundle.bundle?.replicas ?? []) {

@@ -16,27 +16,47 @@ interface Choice {
   readonly roomiest: boolean;
 }
 
-export function explainChoice(cluster: Cluster, resource: Resource, { sorted, chosen, roomiest }: Choice): string {
+export function explainChoice(
+  cluster: Cluster,
+  resource: Resource,
+  { sorted, chosen, roomiest }: Choice,
+): string {
   if (chosen === null) return explainNone(resource, sorted);
   const score = resource.scores.get(chosen.index);
   const usable = sorted.filter((node) => isAvailable(node) && resource.scores.get(node.index) >= 0);
-  const rivals = usable.filter((node) => node !== chosen && resource.scores.get(node.index) === score);
-  if (usable.length === 1) return `${chosen.name} is the only node it can run on${whyNotElsewhere(cluster, resource, chosen)}`;
-  if (rivals.length === 0) return `${chosen.name} has the highest score, ${scoreText(score)}${whyHigher(resource, chosen, usable)}`;
+  const rivals = usable.filter(
+    (node) => node !== chosen && resource.scores.get(node.index) === score,
+  );
+  if (usable.length === 1)
+    return `${chosen.name} is the only node it can run on${whyNotElsewhere(cluster, resource, chosen)}`;
+  if (rivals.length === 0)
+    return `${chosen.name} has the highest score, ${scoreText(score)}${whyHigher(resource, chosen, usable)}`;
   const tied = `score ${scoreText(score)} is also that of ${names(rivals)}`;
-  const hasMore = cluster.options.placement === "balanced" && rivals.every((node) => compareCapacity(chosen.free, node.free) < 0);
-  if (roomiest || hasMore) return `${chosen.name} has most capacity left: ${roomText([chosen, ...rivals])}; ${tied}`;
-  if (cluster.options.placement !== "minimal" && rivals.every((node) => node.assignedCount > chosen.assignedCount)) {
+  const hasMore =
+    cluster.options.placement === "balanced" &&
+    rivals.every((node) => compareCapacity(chosen.free, node.free) < 0);
+  if (roomiest || hasMore)
+    return `${chosen.name} has most capacity left: ${roomText([chosen, ...rivals])}; ${tied}`;
+  if (
+    cluster.options.placement !== "minimal" &&
+    rivals.every((node) => node.assignedCount > chosen.assignedCount)
+  ) {
     const counts = rivals.map((node) => `${node.name} (${node.assignedCount})`).join(", ");
     return `${chosen.name} runs ${count(chosen.assignedCount)}, fewer than ${counts}; ${tied}`;
   }
-  if (resource.runningOn.includes(chosen)) return `it runs on ${chosen.name} and no other node is better; ${tied}`;
+  if (resource.runningOn.includes(chosen))
+    return `it runs on ${chosen.name} and no other node is better; ${tied}`;
   return `${chosen.name} comes first among equal nodes; ${tied}`;
 }
 
 /** What is free on each node, in all that counts. */
 function roomText(nodes: readonly Node[]): string {
-  return nodes.map((node) => `${node.name} (${[...node.free].map(([name, amount]) => `${name} ${amount}`).join(", ") || "none"})`).join(", ");
+  return nodes
+    .map(
+      (node) =>
+        `${node.name} (${[...node.free].map(([name, amount]) => `${name} ${amount}`).join(", ") || "none"})`,
+    )
+    .join(", ");
 }
 
 function count(resources: number): string {
@@ -63,17 +83,25 @@ function whyHigher(resource: Resource, chosen: Node, usable: readonly Node[]): s
   let strongest = { text: "", score: 0 };
   for (const one of differences.values()) if (one.score > strongest.score) strongest = one;
   if (strongest.text === "") return "";
-  const speaksFor = resource.terms.some(({ node, term }) => node === chosen.index && term.score > 0 && term.text === strongest.text);
+  const speaksFor = resource.terms.some(
+    ({ node, term }) => node === chosen.index && term.score > 0 && term.text === strongest.text,
+  );
   return speaksFor ? `: ${strongest.text}` : `; ${next.name} has less: ${strongest.text}`;
 }
 
 /** What rules out the other nodes. */
 function whyNotElsewhere(cluster: Cluster, resource: Resource, chosen: Node): string {
   const others = cluster.nodes.filter((node) => node !== chosen && resource.scores.has(node.index));
-  if (others.length === 0) return cluster.options.symmetricCluster ? "" : ": no constraint allows it on another (symmetric-cluster=false)";
+  if (others.length === 0)
+    return cluster.options.symmetricCluster
+      ? ""
+      : ": no constraint allows it on another (symmetric-cluster=false)";
   const leader = commonLeader(resource, others);
   if (leader !== null) return `: it ${leader}`;
-  const reasons = others.map((node) => ({ node: node.name, reason: exclusionText(node.name, excludedBecause(resource, node) ?? "") }));
+  const reasons = others.map((node) => ({
+    node: node.name,
+    reason: exclusionText(node.name, excludedBecause(resource, node) ?? ""),
+  }));
   return ` (${groupedReasons(reasons)})`;
 }
 
@@ -85,7 +113,8 @@ function commonLeader(resource: Resource, others: readonly Node[]): string | nul
   for (const node of others) {
     if (!isAvailable(node)) continue;
     const term = terms[node.index];
-    if (term?.source !== "colocation" || (common !== null && term.text !== common.text)) return null;
+    if (term?.source !== "colocation" || (common !== null && term.text !== common.text))
+      return null;
     common = term;
   }
   return common?.text ?? null;
@@ -97,20 +126,28 @@ function rulingOut(resource: Resource, node: Node): ScoreTerm | undefined {
 
 function explainNone(resource: Resource, sorted: readonly Node[]): string {
   if (resource.orphan) return "it is not configured any more";
-  if (resource.meta.get("target-role")?.toLowerCase() === "stopped") return "it is to be stopped (target-role)";
-  const reasons = sorted.map((node) => excludedBecause(resource, node)).filter((reason) => reason !== null);
-  return reasons.length === 0 ? "no node is allowed" : `no node is left: ${[...new Set(reasons)].join("; ")}`;
+  if (resource.meta.get("target-role")?.toLowerCase() === "stopped")
+    return "it is to be stopped (target-role)";
+  const reasons = sorted
+    .map((node) => excludedBecause(resource, node))
+    .filter((reason) => reason !== null);
+  return reasons.length === 0
+    ? "no node is allowed"
+    : `no node is left: ${[...new Set(reasons)].join("; ")}`;
 }
 
 /** Null when the node could be used. */
 export function excludedBecause(resource: Resource, node: Node): string | null {
   const unfit = unfitBecause(node);
   if (unfit !== null) return `${node.name} ${unfit}`;
-  if (!resource.scores.has(node.index)) return `${node.name} is not allowed (no constraint names it)`;
+  if (!resource.scores.has(node.index))
+    return `${node.name} is not allowed (no constraint names it)`;
   if (resource.scores.get(node.index) >= 0) return null;
   const decisive = rulingOut(resource, node);
   if (decisive !== undefined) return `${node.name}: ${decisive.text}`;
-  const against = resource.terms.flatMap((one) => (one.node === node.index && one.term.score < 0 ? [one.term] : []));
+  const against = resource.terms.flatMap((one) =>
+    one.node === node.index && one.term.score < 0 ? [one.term] : [],
+  );
   const worst = against.toSorted((a, b) => a.score - b.score)[0];
   return `${node.name}: its score is ${scoreText(resource.scores.get(node.index))}${worst === undefined ? "" : ` (${worst.text})`}`;
 }

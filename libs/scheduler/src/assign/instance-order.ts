@@ -15,15 +15,28 @@ export function instancePlace(instance: Resource): Node | null {
 }
 
 /** A stable merge sort: the comparison is not transitive in rare cases, and the outcome must be the same always. */
-export function sortInstances(cluster: Cluster, clone: Resource, instances: readonly Resource[]): Resource[] {
+export function sortInstances(
+  cluster: Cluster,
+  clone: Resource,
+  instances: readonly Resource[],
+): Resource[] {
   return mergeSort(instances, (a, b) => compareInstances(cluster, clone, a, b));
 }
 
-export function compareInstances(cluster: Cluster, clone: Resource, a: Resource, b: Resource): number {
-  if (a.runningOn.length > 0 && b.runningOn.length > 0 && a.runningOn.length !== b.runningOn.length) return a.runningOn.length - b.runningOn.length;
-  const placeA = allowedPlace(a), placeB = allowedPlace(b);
+export function compareInstances(
+  cluster: Cluster,
+  clone: Resource,
+  a: Resource,
+  b: Resource,
+): number {
+  if (a.runningOn.length > 0 && b.runningOn.length > 0 && a.runningOn.length !== b.runningOn.length)
+    return a.runningOn.length - b.runningOn.length;
+  const placeA = allowedPlace(a),
+    placeB = allowedPlace(b);
   if (a.runningOn.length > 0 || b.runningOn.length > 0) {
-    const barred = Number(placeA === null && a.runningOn.length > 0) - Number(placeB === null && b.runningOn.length > 0);
+    const barred =
+      Number(placeA === null && a.runningOn.length > 0) -
+      Number(placeB === null && b.runningOn.length > 0);
     if (barred !== 0) return barred;
   }
   const priority = priorityOf(b) - priorityOf(a);
@@ -33,12 +46,14 @@ export function compareInstances(cluster: Cluster, clone: Resource, a: Resource,
   if (placeB === null) return -1;
   const usable = Number(isAvailable(placeB)) - Number(isAvailable(placeA));
   if (usable !== 0) return usable;
-  const listedA = clone.scores.has(placeA.index), listedB = clone.scores.has(placeB.index);
+  const listedA = clone.scores.has(placeA.index),
+    listedB = clone.scores.has(placeB.index);
   if (!listedA && !listedB) return 0;
   if (listedA !== listedB) return listedA ? -1 : 1;
   const failed = Number(anyFailed(a)) - Number(anyFailed(b));
   if (failed !== 0) return failed;
-  const wish = colocationScore(cluster, clone, b, placeB) - colocationScore(cluster, clone, a, placeA);
+  const wish =
+    colocationScore(cluster, clone, b, placeB) - colocationScore(cluster, clone, a, placeA);
   return wish !== 0 ? wish : numberOf(a) - numberOf(b);
 }
 
@@ -48,13 +63,17 @@ function priorityOf(instance: Resource): number {
 
 /** Containers of a bundle bear their number at the end of their ids. */
 function numberOf(instance: Resource): number {
-  return instance.instance ?? Number.parseInt(instance.id.slice(instance.id.lastIndexOf("-") + 1), 10);
+  return (
+    instance.instance ?? Number.parseInt(instance.id.slice(instance.id.lastIndexOf("-") + 1), 10)
+  );
 }
 
 /** Null when it is not active, or on a node it may not be on. */
 function allowedPlace(instance: Resource): Node | null {
   const place = instancePlace(instance);
-  return place !== null && instance.scores.has(place.index) && instance.scores.get(place.index) >= 0 ? place : null;
+  return place !== null && instance.scores.has(place.index) && instance.scores.get(place.index) >= 0
+    ? place
+    : null;
 }
 
 function anyFailed(resource: Resource): boolean {
@@ -62,18 +81,27 @@ function anyFailed(resource: Resource): boolean {
 }
 
 /** What the clone's colocations say about the place of one instance. */
-function colocationScore(cluster: Cluster, clone: Resource, instance: Resource, place: Node): number {
+function colocationScore(
+  cluster: Cluster,
+  clone: Resource,
+  instance: Resource,
+  place: Node,
+): number {
   let table = new ScoreTable();
   table.set(place.index, place.baseScore);
   for (const colocation of clone.thisWith) {
     table = mergeWishes(cluster, colocation.primary, table, {
-      attribute: colocation.attribute, factor: scoreFactor(colocation.score), flags: { active: false, nonnegative: false, thisWith: false },
+      attribute: colocation.attribute,
+      factor: scoreFactor(colocation.score),
+      flags: { active: false, nonnegative: false, thisWith: false },
     });
   }
   for (const colocation of clone.withThis) {
     if (!hasInfluence(colocation, instance)) continue;
     table = mergeWishes(cluster, colocation.dependent, table, {
-      attribute: colocation.attribute, factor: scoreFactor(colocation.score), flags: { active: false, nonnegative: true, thisWith: false },
+      attribute: colocation.attribute,
+      factor: scoreFactor(colocation.score),
+      flags: { active: false, nonnegative: true, thisWith: false },
     });
   }
   return Math.max(-INFINITY, table.get(place.index));

@@ -16,9 +16,15 @@ import { hasUsableNode, mergeFurther } from "./colocation-scores.ts";
  */
 export function sortByPlacement(cluster: Cluster): readonly Resource[] {
   if (cluster.options.placement === "default") return cluster.resources;
-  const room = (a: Node, b: Node): number => (cluster.options.placement === "balanced" ? compareCapacity(a.free, b.free) : 0);
-  const nodes = mergeSort(cluster.nodes, (a, b) => nodeScore(b) - nodeScore(a) || room(a, b) || compareBytes(a.name, b.name));
-  const wishes = new Map(cluster.resources.map((resource) => [resource, totalWishes(cluster, resource)]));
+  const room = (a: Node, b: Node): number =>
+    cluster.options.placement === "balanced" ? compareCapacity(a.free, b.free) : 0;
+  const nodes = mergeSort(
+    cluster.nodes,
+    (a, b) => nodeScore(b) - nodeScore(a) || room(a, b) || compareBytes(a.name, b.name),
+  );
+  const wishes = new Map(
+    cluster.resources.map((resource) => [resource, totalWishes(cluster, resource)]),
+  );
   const sorted = mergeSort(cluster.resources, (a, b) => compareByWishes(a, b, { wishes, nodes }));
   cluster.resources.splice(0, sorted.length, ...sorted);
   return cluster.resources;
@@ -36,10 +42,14 @@ interface Ranking {
 function compareByWishes(a: Resource, b: Resource, { wishes, nodes }: Ranking): number {
   const score = (resource: Resource, node: Node | null): number => {
     const table = wishes.get(resource);
-    return node === null || table === undefined || !table.has(node.index) ? -INFINITY : table.get(node.index);
+    return node === null || table === undefined || !table.has(node.index)
+      ? -INFINITY
+      : table.get(node.index);
   };
-  const place = (resource: Resource): Node | null => (resource.kind === "primitive" ? currentNode(resource) : (resource.runningOn[0] ?? null));
-  const difference = b.settings.priority - a.settings.priority || score(b, place(b)) - score(a, place(a));
+  const place = (resource: Resource): Node | null =>
+    resource.kind === "primitive" ? currentNode(resource) : (resource.runningOn[0] ?? null);
+  const difference =
+    b.settings.priority - a.settings.priority || score(b, place(b)) - score(a, place(a));
   if (difference !== 0) return difference;
   for (const node of nodes) {
     const here = score(b, node) - score(a, node);
@@ -53,7 +63,12 @@ function totalWishes(cluster: Cluster, resource: Resource): ScoreTable {
   const last = resource.kind === "group" ? resource.children.at(-1) : undefined;
   resource.merging = true;
   const table = last === undefined ? resource.scores : totalWishes(cluster, last);
-  const total = hasUsableNode(cluster, table) ? mergeFurther(cluster, resource, table, { factor: 1, flags: { active: false, nonnegative: false, thisWith: true } }) : table;
+  const total = hasUsableNode(cluster, table)
+    ? mergeFurther(cluster, resource, table, {
+        factor: 1,
+        flags: { active: false, nonnegative: false, thisWith: true },
+      })
+    : table;
   resource.merging = false;
   return total;
 }

@@ -12,7 +12,13 @@ export interface RolePull {
 }
 
 /** Changes the table of `dependent`, which has no node yet. Two clones that are promoted together only agree on roles, later. */
-export function drawToRole(cluster: Cluster, dependent: Resource, clone: Resource, colocation: Colocation, { valueOf, placeOf }: RolePull): void {
+export function drawToRole(
+  cluster: Cluster,
+  dependent: Resource,
+  clone: Resource,
+  colocation: Colocation,
+  { valueOf, placeOf }: RolePull,
+): void {
   const { score, primaryRole, dependentRole } = colocation;
   const mandatory = score >= INFINITY;
   if (mandatory && dependentRole === "Promoted" && primaryRole === "Promoted") return;
@@ -22,12 +28,17 @@ export function drawToRole(cluster: Cluster, dependent: Resource, clone: Resourc
     if (place === undefined || instance.nextRole !== primaryRole) continue;
     if (mandatory) {
       // Only the node itself: an attribute in which others equal it does not count here
-      if (dependent.scores.has(place.index)) reached.set(place.index, addScores(reached.get(place.index) ?? 0, scoreOfPlace(instance, place)));
+      if (dependent.scores.has(place.index))
+        reached.set(
+          place.index,
+          addScores(reached.get(place.index) ?? 0, scoreOfPlace(instance, place)),
+        );
       continue;
     }
     for (const index of dependent.scores.listed()) {
       const node = cluster.nodeByIndex[index];
-      if (node !== undefined && valueOf(node) === valueOf(place)) reached.set(index, addScores(reached.get(index) ?? 0, score));
+      if (node !== undefined && valueOf(node) === valueOf(place))
+        reached.set(index, addScores(reached.get(index) ?? 0, score));
     }
   }
   for (const index of dependent.scores.listed()) {

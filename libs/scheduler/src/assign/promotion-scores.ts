@@ -18,7 +18,15 @@ export function addPromotionScores(cluster: Cluster, clone: Resource): void {
       const score = promotionScore(cluster, clone, instance, node);
       if (score === null || score <= 0) continue;
       instance.scores.add(index, score, node.baseScore);
-      instance.terms.push({ node: index, term: { source: "promotion", id: attributeName(instance), score, text: `its promotion score there is ${score}` } });
+      instance.terms.push({
+        node: index,
+        term: {
+          source: "promotion",
+          id: attributeName(instance),
+          score,
+          text: `its promotion score there is ${score}`,
+        },
+      });
       promotion.priority = Math.max(promotion.priority, score);
     }
   }
@@ -28,7 +36,12 @@ export function addPromotionScores(cluster: Cluster, clone: Resource): void {
  * Null when no attribute says anything, or what it says is not about this instance. A group's is the sum of its members', in which no infinity
  * beats the rest.
  */
-export function promotionScore(cluster: Cluster, clone: Resource, instance: Resource, node: Node): number | null {
+export function promotionScore(
+  cluster: Cluster,
+  clone: Resource,
+  instance: Resource,
+  node: Node,
+): number | null {
   let sum: number | null = null;
   for (const leaf of leavesOf(instance)) {
     const score = leafScore(cluster, clone, leaf, node);
@@ -38,15 +51,24 @@ export function promotionScore(cluster: Cluster, clone: Resource, instance: Reso
 }
 
 function leafScore(cluster: Cluster, clone: Resource, leaf: Resource, node: Node): number | null {
-  if (!concerns(cluster, clone, leaf, node) || !leaf.scores.has(node.index) || leaf.scores.get(node.index) < 0) return null;
+  if (
+    !concerns(cluster, clone, leaf, node) ||
+    !leaf.scores.has(node.index) ||
+    leaf.scores.get(node.index) < 0
+  )
+    return null;
   const attributes = attributesFor(leaf, node);
-  const value = attributes.get(`master-${leaf.historyName ?? leaf.id}`) ?? (leaf.unique ? undefined : attributes.get(`master-${leaf.configId}`));
+  const value =
+    attributes.get(`master-${leaf.historyName ?? leaf.id}`) ??
+    (leaf.unique ? undefined : attributes.get(`master-${leaf.configId}`));
   return value === undefined ? null : parseScore(value);
 }
 
 /** Name of the attribute, for people. */
 export function attributeName(instance: Resource): string {
-  return leavesOf(instance).map((leaf) => `master-${leaf.unique ? leaf.id : leaf.configId}`).join(" ");
+  return leavesOf(instance)
+    .map((leaf) => `master-${leaf.unique ? leaf.id : leaf.configId}`)
+    .join(" ");
 }
 
 /** Instances that are alike share the attributes of a node: they belong to the one that is there. */
@@ -54,7 +76,11 @@ function concerns(cluster: Cluster, clone: Resource, leaf: Resource, node: Node)
   if (!leaf.unique) {
     const alike = leavesOf(clone).filter((other) => other.configId === leaf.configId);
     const active = alike.find((other) => other.runningOn.includes(node));
-    if (active === leaf || (active === undefined && alike.some((other) => cluster.known.has(other, node)))) return true;
+    if (
+      active === leaf ||
+      (active === undefined && alike.some((other) => cluster.known.has(other, node)))
+    )
+      return true;
   }
   if (leaf.runningOn.length === 0 && !cluster.known.isAnywhere(leaf)) return true;
   return cluster.known.has(leaf, node) || leaf.runningOn.includes(node);

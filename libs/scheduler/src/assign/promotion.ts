@@ -26,12 +26,19 @@ interface Contender {
 export function chooseRoles(cluster: Cluster, clone: Resource): void {
   if (clone.clone === null) return;
   const locations = cluster.locations.filter((constraint) => constraint.role === "Promoted");
-  const contenders = clone.children.map((instance) => rateInstance(cluster, clone, instance, locations));
+  const contenders = clone.children.map((instance) =>
+    rateInstance(cluster, clone, instance, locations),
+  );
   // From here on, unlike while instances get their nodes, the clone's own wishes do not come back to it
   clone.merging = true;
   addCloneWishes(cluster, clone, contenders);
-  const sorted = mergeSort(contenders, (a, b) =>
-    b.promotion.index - a.promotion.index || rank(roleOf(b.instance)) - rank(roleOf(a.instance)) || compareInstances(cluster, clone, a.instance, b.instance));
+  const sorted = mergeSort(
+    contenders,
+    (a, b) =>
+      b.promotion.index - a.promotion.index ||
+      rank(roleOf(b.instance)) - rank(roleOf(a.instance)) ||
+      compareInstances(cluster, clone, a.instance, b.instance),
+  );
   clone.merging = false;
   clone.children = sorted.map(({ instance }) => instance);
   promoteBest(cluster, clone, clone.clone, sorted);
@@ -56,10 +63,21 @@ function highest(roles: readonly Role[]): Role {
 }
 
 /** What the node, the constraints with a role and those it is colocated with say about promoting it where it is put. */
-function rateInstance(cluster: Cluster, clone: Resource, instance: Resource, locations: readonly LocationConstraint[]): Contender {
+function rateInstance(
+  cluster: Cluster,
+  clone: Resource,
+  instance: Resource,
+  locations: readonly LocationConstraint[],
+): Contender {
   // A group that is in part known as unpromoted keeps what its members are
-  if (roleOf(instance) === "Started") for (const leaf of leavesOf(instance)) if (leaf.role === "Started") leaf.role = "Unpromoted";
-  const promotion = instance.promotion ?? { priority: instance.settings.priority, index: 0, terms: [], choice: null };
+  if (roleOf(instance) === "Started")
+    for (const leaf of leavesOf(instance)) if (leaf.role === "Started") leaf.role = "Unpromoted";
+  const promotion = instance.promotion ?? {
+    priority: instance.settings.priority,
+    index: 0,
+    terms: [],
+    choice: null,
+  };
   instance.promotion = promotion;
   const node = wholePlace(instance);
   const contender = { instance, promotion, node };
@@ -67,11 +85,23 @@ function rateInstance(cluster: Cluster, clone: Resource, instance: Resource, loc
   const nextRole = nextRoleOf(instance);
   setStart(contender, nextRole, promotionScore(cluster, clone, instance, node));
   for (const constraint of locations) {
-    if (constraint.resource !== instance && constraint.resource !== clone && constraint.resource !== clone.parent) continue;
+    if (
+      constraint.resource !== instance &&
+      constraint.resource !== clone &&
+      constraint.resource !== clone.parent
+    )
+      continue;
     const match = constraint.scores.find((one) => one.node === node);
-    if (match !== undefined) addPromotionTerm(promotion, { source: "location", id: constraint.id, score: match.score, text: constraint.text });
+    if (match !== undefined)
+      addPromotionTerm(promotion, {
+        source: "location",
+        id: constraint.id,
+        score: match.score,
+        text: constraint.text,
+      });
   }
-  for (const colocation of instance.thisWith.slice()) applyRoleColocation(cluster, instance, colocation.primary, colocation);
+  for (const colocation of instance.thisWith.slice())
+    applyRoleColocation(cluster, instance, colocation.primary, colocation);
   promotion.index = nextRole === "Promoted" ? INFINITY : promotion.priority;
   return contender;
 }
@@ -82,43 +112,64 @@ function setStart({ instance, promotion }: Contender, nextRole: Role, score: num
   if (nextRole === "Unknown" || nextRole === "Started") {
     promotion.priority = score ?? -1;
     promotion.terms.push({
-      source: "promotion", id: attributeName(instance), score: promotion.priority,
-      text: score === null ? "neither its agent nor a constraint gives it one there" : `its promotion score there is ${score}`,
+      source: "promotion",
+      id: attributeName(instance),
+      score: promotion.priority,
+      text:
+        score === null
+          ? "neither its agent nor a constraint gives it one there"
+          : `its promotion score there is ${score}`,
     });
   } else {
     promotion.priority = -INFINITY;
-    promotion.terms.push({ source: "target-role", id: "target-role", score: -INFINITY, text: "it is to stay unpromoted" });
+    promotion.terms.push({
+      source: "target-role",
+      id: "target-role",
+      score: -INFINITY,
+      text: "it is to stay unpromoted",
+    });
   }
 }
 
 /** The clone's own table takes part: plain locations, and what is to be with promoted instances or they with it. */
 function addCloneWishes(cluster: Cluster, clone: Resource, contenders: readonly Contender[]): void {
   for (const { promotion, node } of contenders) {
-    if (promotion.index >= 0 && node !== null) clone.scores.add(node.index, promotion.index, node.baseScore);
+    if (promotion.index >= 0 && node !== null)
+      clone.scores.add(node.index, promotion.index, node.baseScore);
   }
   for (const colocation of clone.thisWith) {
     if (colocation.dependentRole !== "Promoted") continue;
     const before = clone.scores;
     clone.scores = mergeWishes(cluster, colocation.primary, before, {
-      attribute: colocation.attribute, factor: scoreFactor(colocation.score),
+      attribute: colocation.attribute,
+      factor: scoreFactor(colocation.score),
       flags: { active: colocation.score < INFINITY, nonnegative: false, thisWith: false },
     });
-    noteDifference(clone, before, { id: colocation.id, text: `has to suit ${colocation.primary.id}, with which it is promoted` });
+    noteDifference(clone, before, {
+      id: colocation.id,
+      text: `has to suit ${colocation.primary.id}, with which it is promoted`,
+    });
   }
   for (const colocation of clone.withThis) {
     if (colocation.primaryRole !== "Promoted" || !hasInfluence(colocation, clone)) continue;
     const before = clone.scores;
     clone.scores = mergeWishes(cluster, colocation.dependent, before, {
-      attribute: colocation.attribute, factor: scoreFactor(colocation.score), flags: { active: true, nonnegative: true, thisWith: false },
+      attribute: colocation.attribute,
+      factor: scoreFactor(colocation.score),
+      flags: { active: true, nonnegative: true, thisWith: false },
     });
-    noteDifference(clone, before, { id: colocation.id, text: `has to suit ${colocation.dependent.id}, which goes with what is promoted` });
+    noteDifference(clone, before, {
+      id: colocation.id,
+      text: `has to suit ${colocation.dependent.id}, which goes with what is promoted`,
+    });
   }
   const ticket = cluster.promotionTickets.get(clone);
   if (ticket !== undefined) banEverywhere(cluster, clone, ticket);
   for (const { instance, promotion, node } of contenders) {
     if (ticket !== undefined) promotion.terms.push(ticket);
     if (!instance.managed && nextRoleOf(instance) === "Promoted") promotion.index = INFINITY;
-    else if (promotion.index >= 0 && node !== null) promotion.index = indexOnNode(clone, node, promotion);
+    else if (promotion.index >= 0 && node !== null)
+      promotion.index = indexOnNode(clone, node, promotion);
   }
 }
 
@@ -132,25 +183,47 @@ function indexOnNode(clone: Resource, node: Node, promotion: PromotionState): nu
     known = addScores(known, term.score);
   }
   const rest = index - known;
-  if (rest !== 0 && Math.abs(index) < INFINITY) promotion.terms.push({ source: "promotion", id: clone.id, score: rest, text: "other instances are there" });
+  if (rest !== 0 && Math.abs(index) < INFINITY)
+    promotion.terms.push({
+      source: "promotion",
+      id: clone.id,
+      score: rest,
+      text: "other instances are there",
+    });
   return index;
 }
 
 /** Best first, until there are enough. Who is not chosen runs unpromoted. */
-function promoteBest(cluster: Cluster, clone: Resource, settings: CloneSettings, sorted: readonly Contender[]): void {
+function promoteBest(
+  cluster: Cluster,
+  clone: Resource,
+  settings: CloneSettings,
+  sorted: readonly Contender[],
+): void {
   const perNode = new Map<Node, number>();
   let promoted = 0;
   for (const contender of sorted) {
     const { promotion, node } = contender;
-    const obstacle = promotion.index < 0 ? lowest(promotion)
-      : promoted >= settings.promotedMax && clone.managed ? `promoted-max is ${settings.promotedMax} and others have more than its promotion score, ${scoreText(promotion.index)}`
-      : obstacleTo(cluster, clone, contender, node === null ? 0 : (perNode.get(node) ?? 0));
+    const obstacle =
+      promotion.index < 0
+        ? lowest(promotion)
+        : promoted >= settings.promotedMax && clone.managed
+          ? `promoted-max is ${settings.promotedMax} and others have more than its promotion score, ${scoreText(promotion.index)}`
+          : obstacleTo(cluster, clone, contender, node === null ? 0 : (perNode.get(node) ?? 0));
     if (obstacle === null && node !== null) {
       promoted++;
       perNode.set(node, (perNode.get(node) ?? 0) + 1);
-      setRole(contender, "Promoted", `it is promoted on ${node.name}: its promotion score ${scoreText(promotion.index)} is among the best`);
+      setRole(
+        contender,
+        "Promoted",
+        `it is promoted on ${node.name}: its promotion score ${scoreText(promotion.index)} is among the best`,
+      );
     } else {
-      setRole(contender, node === null ? "Stopped" : "Unpromoted", `it is not promoted: ${obstacle ?? "it does not run"}`);
+      setRole(
+        contender,
+        node === null ? "Stopped" : "Unpromoted",
+        `it is not promoted: ${obstacle ?? "it does not run"}`,
+      );
     }
   }
 }
@@ -161,9 +234,18 @@ function lowest({ index, terms }: PromotionState): string {
 }
 
 /** Null when it can be promoted, and with it all members of a group. */
-function obstacleTo(cluster: Cluster, clone: Resource, { instance, promotion, node }: Contender, there: number): string | null {
+function obstacleTo(
+  cluster: Cluster,
+  clone: Resource,
+  { instance, promotion, node }: Contender,
+  there: number,
+): string | null {
   for (const member of instance.children) {
-    const obstacle = obstacleOf(cluster, clone, member, { node: member.assigned, priority: member.settings.priority, there });
+    const obstacle = obstacleOf(cluster, clone, member, {
+      node: member.assigned,
+      priority: member.settings.priority,
+      there,
+    });
     if (obstacle !== null) return `${member.id} cannot be promoted: ${obstacle}`;
   }
   return obstacleOf(cluster, clone, instance, { node, priority: promotion.priority, there });
@@ -176,16 +258,23 @@ interface Candidacy {
   readonly there: number;
 }
 
-function obstacleOf(cluster: Cluster, clone: Resource, resource: Resource, { node, priority, there }: Candidacy): string | null {
+function obstacleOf(
+  cluster: Cluster,
+  clone: Resource,
+  resource: Resource,
+  { node, priority, there }: Candidacy,
+): string | null {
   if (node === null) return "it does not run";
   const isPromoted = roleOf(resource) === "Promoted";
   if (!resource.managed) return isPromoted ? null : "it is not managed";
   if (priority < 0) return `its priority is ${scoreText(priority)}`;
   if (!isAvailable(node)) return `${node.name} cannot be used`;
   const container = node.kind === "guest" ? (node.connection?.container ?? null) : null;
-  if (container !== null && container.assigned === null) return `${container.id}, which holds ${node.name}, does not run`;
+  if (container !== null && container.assigned === null)
+    return `${container.id}, which holds ${node.name}, does not run`;
   if (!clone.scores.has(node.index)) return `${clone.id} is not allowed on ${node.name}`;
-  if (there >= (clone.clone?.promotedNodeMax ?? 0) && clone.managed) return `promoted-node-max is ${clone.clone?.promotedNodeMax ?? 0}`;
+  if (there >= (clone.clone?.promotedNodeMax ?? 0) && clone.managed)
+    return `promoted-node-max is ${clone.clone?.promotedNodeMax ?? 0}`;
   const frozen = !cluster.haveQuorum && cluster.options.noQuorumPolicy === "freeze" && !isPromoted;
   return frozen ? "the cluster has no quorum and no-quorum-policy is freeze" : null;
 }

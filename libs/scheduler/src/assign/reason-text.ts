@@ -13,8 +13,11 @@ export interface NodeReason {
 /** `n1, n2: it is offline; n3: it is in standby`. */
 export function groupedReasons(reasons: readonly NodeReason[]): string {
   const nodesOf = new Map<string, string[]>();
-  for (const { node, reason } of reasons) nodesOf.set(reason, [...(nodesOf.get(reason) ?? []), node]);
-  const parts = [...nodesOf].slice(0, REASONS_MAX).map(([reason, nodes]) => `${someOf(nodes)}: ${reason}`);
+  for (const { node, reason } of reasons)
+    nodesOf.set(reason, [...(nodesOf.get(reason) ?? []), node]);
+  const parts = [...nodesOf]
+    .slice(0, REASONS_MAX)
+    .map(([reason, nodes]) => `${someOf(nodes)}: ${reason}`);
   return `${parts.join("; ")}${nodesOf.size > REASONS_MAX ? "; ..." : ""}`;
 }
 

@@ -17,7 +17,8 @@ export function settle(resource: Resource, node: Node | null, choice: string): v
   resource.nextRole = "Stopped";
   for (const action of resource.actions) {
     if (action.task === "stop") action.optional = false;
-    else if (action.task === "start" || (action.intervalMs > 0 && action.targetRc !== 7)) action.runnable = false;
+    else if (action.task === "start" || (action.intervalMs > 0 && action.targetRc !== 7))
+      action.runnable = false;
   }
 }
 

@@ -18,31 +18,55 @@ import { inHashOrder } from "./hash-order.ts";
  * that, what has no room for it alone. Then the node with most room is returned: it is preferred among the best.
  */
 export function banFullNodes(cluster: Cluster, resource: Resource): Node | null {
-  const usable = inHashOrder(cluster.nodes.filter((node) => resource.scores.has(node.index)))
-    .filter((node) => isAvailable(node) && resource.scores.get(node.index) >= 0);
+  const usable = inHashOrder(
+    cluster.nodes.filter((node) => resource.scores.has(node.index)),
+  ).filter((node) => isAvailable(node) && resource.scores.get(node.index) >= 0);
   const companions = companionsOf(resource);
   const needed = totalNeeds(resource, companions);
   if (usable.some((node) => shortageOf(node.free, needed) === null)) {
     banWithout(resource, usable, needed, companions);
     return null;
   }
-  const roomiest = usable.reduce<Node | null>((best, node) => (best !== null && compareCapacity(best.free, node.free) <= 0 ? best : node), null);
+  const roomiest = usable.reduce<Node | null>(
+    (best, node) => (best !== null && compareCapacity(best.free, node.free) <= 0 ? best : node),
+    null,
+  );
   banWithout(resource, usable, resource.utilization, []);
   return roomiest;
 }
 
-function banWithout(resource: Resource, nodes: readonly Node[], needed: Capacity, companions: readonly Resource[]): void {
+function banWithout(
+  resource: Resource,
+  nodes: readonly Node[],
+  needed: Capacity,
+  companions: readonly Resource[],
+): void {
   for (const node of nodes) {
     const shortage = shortageOf(node.free, needed);
     if (shortage === null) continue;
     resource.scores.set(node.index, -INFINITY);
-    resource.terms.push({ node: node.index, term: { source: "utilization", id: shortage.name, score: -INFINITY, text: shortageText(node, shortage, companions) } });
+    resource.terms.push({
+      node: node.index,
+      term: {
+        source: "utilization",
+        id: shortage.name,
+        score: -INFINITY,
+        text: shortageText(node, shortage, companions),
+      },
+    });
   }
 }
 
-function shortageText(node: Node, { name, needs, has }: Shortage, companions: readonly Resource[]): string {
+function shortageText(
+  node: Node,
+  { name, needs, has }: Shortage,
+  companions: readonly Resource[],
+): string {
   const together = companions.map((one) => one.id);
-  const subject = together.length === 0 ? "it needs" : `with ${together.join(", ")}, which must be with it, it needs`;
+  const subject =
+    together.length === 0
+      ? "it needs"
+      : `with ${together.join(", ")}, which must be with it, it needs`;
   return `not enough ${name}: ${subject} ${needs}, ${node.name} has ${has} left`;
 }
 
@@ -57,16 +81,21 @@ function companionsOf(resource: Resource): Resource[] {
 /** Follows mandatory colocations both ways, depth first. */
 function collect(resource: Resource, origin: Resource, found: Set<Resource>): void {
   for (const colocation of resource.thisWith) {
-    if (colocation.primary !== origin && binds(colocation)) include(colocation.primary, origin, found);
+    if (colocation.primary !== origin && binds(colocation))
+      include(colocation.primary, origin, found);
   }
   for (const colocation of resource.withThis) {
     if (resource.kind === "clone" && colocation.dependent.kind !== "clone") continue;
-    if (colocation.dependent !== origin && binds(colocation)) include(colocation.dependent, origin, found);
+    if (colocation.dependent !== origin && binds(colocation))
+      include(colocation.dependent, origin, found);
   }
 }
 
 function binds(colocation: Colocation): boolean {
-  return colocation.score >= INFINITY && roleApplies(colocation.dependent, colocation.primary, colocation);
+  return (
+    colocation.score >= INFINITY &&
+    roleApplies(colocation.dependent, colocation.primary, colocation)
+  );
 }
 
 function include(resource: Resource, origin: Resource, found: Set<Resource>): void {
@@ -74,7 +103,8 @@ function include(resource: Resource, origin: Resource, found: Set<Resource>): vo
   found.add(resource);
   if (resource.kind === "group") {
     const together = resource.group?.colocated === true || resource.parent?.kind === "clone";
-    for (const member of together ? resource.children : resource.children.slice(0, 1)) include(member, origin, found);
+    for (const member of together ? resource.children : resource.children.slice(0, 1))
+      include(member, origin, found);
   }
   collect(resource, origin, found);
 }
@@ -93,7 +123,12 @@ function totalNeeds(resource: Resource, companions: readonly Resource[]): Capaci
   for (const companion of companions) if (companion.kind !== "clone") add(companion);
   for (const clone of companions) {
     const [first] = clone.children;
-    if (clone.kind === "clone" && first !== undefined && !clone.children.some((instance) => counted.has(instance))) leavesOf(first).forEach(add);
+    if (
+      clone.kind === "clone" &&
+      first !== undefined &&
+      !clone.children.some((instance) => counted.has(instance))
+    )
+      leavesOf(first).forEach(add);
   }
   return sum;
 }

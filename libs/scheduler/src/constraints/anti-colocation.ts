@@ -6,7 +6,10 @@ import { INFINITY } from "../model/score.ts";
 import type { Role } from "../types.ts";
 import { storeOrdering } from "../order/stored-orderings.ts";
 
-export function orderAntiColocated(cluster: Cluster, { score, dependent, primary, dependentRole, primaryRole }: Colocation): void {
+export function orderAntiColocated(
+  cluster: Cluster,
+  { score, dependent, primary, dependentRole, primaryRole }: Colocation,
+): void {
   if (score > -INFINITY) return;
   const pair = (from: Resource, fromRole: Role, to: Resource, toRole: Role): void => {
     for (const lose of losing(fromRole)) {

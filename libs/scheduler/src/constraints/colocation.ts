@@ -11,18 +11,29 @@ import type { ResourceSet } from "./constrained-resources.ts";
 import { lifetimePasses } from "./location.ts";
 import { orderAntiColocated } from "./anti-colocation.ts";
 
-const KIND_RANK: Readonly<Record<Resource["kind"], number>> = { bundle: 3, clone: 2, group: 1, primitive: 0 };
+const KIND_RANK: Readonly<Record<Resource["kind"], number>> = {
+  bundle: 3,
+  clone: 2,
+  group: 1,
+  primitive: 0,
+};
 
 /** Negative: `a` stands before `b` in lists of colocations. */
 function compareImportance(a: Resource, b: Resource): number {
-  return b.settings.priority - a.settings.priority
-    || KIND_RANK[b.kind] - KIND_RANK[a.kind]
-    || Number(b.clone?.promotable ?? false) - Number(a.clone?.promotable ?? false)
-    || compareBytes(a.id, b.id);
+  return (
+    b.settings.priority - a.settings.priority ||
+    KIND_RANK[b.kind] - KIND_RANK[a.kind] ||
+    Number(b.clone?.promotable ?? false) - Number(a.clone?.promotable ?? false) ||
+    compareBytes(a.id, b.id)
+  );
 }
 
 /** Among equals the newer one stands first. */
-function insertSorted(list: Colocation[], colocation: Colocation, key: (one: Colocation) => Resource): void {
+function insertSorted(
+  list: Colocation[],
+  colocation: Colocation,
+  key: (one: Colocation) => Resource,
+): void {
   if (list.includes(colocation)) return;
   const at = list.findIndex((one) => compareImportance(key(colocation), key(one)) <= 0);
   list.splice(at === -1 ? list.length : at, 0, colocation);
@@ -54,20 +65,33 @@ export function readColocation(cluster: Cluster, element: XmlElement): void {
     return;
   }
   const { id = "", rsc = "", "with-rsc": withRsc = "" } = element.attributes;
-  const dependents = expandReference(cluster, rsc), primaries = expandReference(cluster, withRsc);
+  const dependents = expandReference(cluster, rsc),
+    primaries = expandReference(cluster, withRsc);
   if (dependents.several && primaries.several) {
-    cluster.warnings.push(`Colocation constraint ${id}: both sides name several resources; the constraint is ignored`);
+    cluster.warnings.push(
+      `Colocation constraint ${id}: both sides name several resources; the constraint is ignored`,
+    );
     return;
   }
   // A tag or template makes it a constraint of sets, and those go by the node alone
-  const attribute = dependents.several || primaries.several ? "#uname" : (element.attributes["node-attribute"] ?? "#uname");
+  const attribute =
+    dependents.several || primaries.several
+      ? "#uname"
+      : (element.attributes["node-attribute"] ?? "#uname");
   for (const dependentId of dependents.ids) {
     for (const primaryId of primaries.ids) {
-      const dependent = findConstrained(cluster, dependentId), primary = findConstrained(cluster, primaryId);
+      const dependent = findConstrained(cluster, dependentId),
+        primary = findConstrained(cluster, primaryId);
       if (dependent === null || primary === null) continue;
       addColocation(cluster, {
-        id, score, dependent, primary, attribute, influence: influenceOf(element, dependent),
-        dependentRole: roleOf(element.attributes["rsc-role"]), primaryRole: roleOf(element.attributes["with-rsc-role"]),
+        id,
+        score,
+        dependent,
+        primary,
+        attribute,
+        influence: influenceOf(element, dependent),
+        dependentRole: roleOf(element.attributes["rsc-role"]),
+        primaryRole: roleOf(element.attributes["with-rsc-role"]),
       });
     }
   }
@@ -82,26 +106,49 @@ function roleOf(text: string | undefined): Role {
   return role === null || role === "Started" ? "Unknown" : role;
 }
 
-function readColocationSets(cluster: Cluster, element: XmlElement, sets: readonly ResourceSet[], score: number): void {
-  const link = (dependent: Resource, primary: Resource, options: { readonly id: string; readonly score: number; readonly roles: readonly [Role, Role] }): void =>
+function readColocationSets(
+  cluster: Cluster,
+  element: XmlElement,
+  sets: readonly ResourceSet[],
+  score: number,
+): void {
+  const link = (
+    dependent: Resource,
+    primary: Resource,
+    options: { readonly id: string; readonly score: number; readonly roles: readonly [Role, Role] },
+  ): void =>
     addColocation(cluster, {
-      id: options.id, score: options.score, dependent, primary, attribute: "#uname", influence: influenceOf(element, dependent),
-      dependentRole: options.roles[0], primaryRole: options.roles[1],
+      id: options.id,
+      score: options.score,
+      dependent,
+      primary,
+      attribute: "#uname",
+      influence: influenceOf(element, dependent),
+      dependentRole: options.roles[0],
+      primaryRole: options.roles[1],
     });
   let previous: ResourceSet | null = null;
   for (const set of sets) {
     colocateWithin(set, score, link);
     if (previous !== null) {
-      const dependents = isSequential(previous) ? previous.resources.slice(0, 1) : previous.resources;
+      const dependents = isSequential(previous)
+        ? previous.resources.slice(0, 1)
+        : previous.resources;
       const primaries = isSequential(set) ? set.resources.slice(-1) : set.resources;
       const roles = [setRole(previous), setRole(set)] as const;
-      for (const dependent of dependents) for (const primary of primaries) link(dependent, primary, { id: element.attributes["id"] ?? "", score, roles });
+      for (const dependent of dependents)
+        for (const primary of primaries)
+          link(dependent, primary, { id: element.attributes["id"] ?? "", score, roles });
     }
     previous = set;
   }
 }
 
-type Link = (dependent: Resource, primary: Resource, options: { readonly id: string; readonly score: number; readonly roles: readonly [Role, Role] }) => void;
+type Link = (
+  dependent: Resource,
+  primary: Resource,
+  options: { readonly id: string; readonly score: number; readonly roles: readonly [Role, Role] },
+) => void;
 
 function colocateWithin(set: ResourceSet, constraintScore: number, link: Link): void {
   if (!isSequential(set)) return;

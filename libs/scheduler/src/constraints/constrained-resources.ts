@@ -16,18 +16,31 @@ export function findConstrained(cluster: Cluster, id: string): Resource | null {
 }
 
 /** Several resources when the id names a tag or a template; then `several` is true, even for a list of one. */
-export function expandReference(cluster: Cluster, id: string): { readonly ids: readonly string[]; readonly several: boolean } {
+export function expandReference(
+  cluster: Cluster,
+  id: string,
+): { readonly ids: readonly string[]; readonly several: boolean } {
   if (findConstrained(cluster, id) !== null) return { ids: [id], several: false };
   const configuration = child(cluster.root, "configuration");
   if (configuration === null) return { ids: [], several: false };
-  const tag = child(configuration, "tags")?.children.find((element) => element.name === "tag" && element.attributes["id"] === id);
+  const tag = child(configuration, "tags")?.children.find(
+    (element) => element.name === "tag" && element.attributes["id"] === id,
+  );
   if (tag !== undefined) {
-    const ids = tag.children.flatMap((reference) => (reference.name === "obj_ref" ? (reference.attributes["id"] ?? []) : []));
+    const ids = tag.children.flatMap((reference) =>
+      reference.name === "obj_ref" ? (reference.attributes["id"] ?? []) : [],
+    );
     return { ids: [...new Set(ids)], several: true };
   }
   const resources = child(configuration, "resources");
-  const ids = resources === null ? [] : [...descendants(resources)].flatMap((element) =>
-    element.name === "primitive" && element.attributes["template"] === id ? (element.attributes["id"] ?? []) : []);
+  const ids =
+    resources === null
+      ? []
+      : [...descendants(resources)].flatMap((element) =>
+          element.name === "primitive" && element.attributes["template"] === id
+            ? (element.attributes["id"] ?? [])
+            : [],
+        );
   return { ids, several: ids.length > 0 };
 }
 
@@ -48,15 +61,20 @@ export function readSetsOf(cluster: Cluster, constraint: XmlElement): ResourceSe
     if (element === null) return [];
     const ids = element.children.flatMap((reference) => {
       const id = reference.attributes["id"];
-      return reference.name !== "resource_ref" || id === undefined ? [] : expandReference(cluster, id).ids;
+      return reference.name !== "resource_ref" || id === undefined
+        ? []
+        : expandReference(cluster, id).ids;
     });
-    return [{
-      id: element.attributes["id"] ?? "",
-      resources: ids.flatMap((id) => findConstrained(cluster, id) ?? []),
-      element,
-      role: element.attributes["role"] === undefined ? null : parseRole(element.attributes["role"]),
-      action: element.attributes["action"] ?? null,
-      sequential: element.attributes["sequential"] ?? null,
-    }];
+    return [
+      {
+        id: element.attributes["id"] ?? "",
+        resources: ids.flatMap((id) => findConstrained(cluster, id) ?? []),
+        element,
+        role:
+          element.attributes["role"] === undefined ? null : parseRole(element.attributes["role"]),
+        action: element.attributes["action"] ?? null,
+        sequential: element.attributes["sequential"] ?? null,
+      },
+    ];
   });
 }

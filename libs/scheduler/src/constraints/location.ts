@@ -34,11 +34,19 @@ export function addHealthLocations(cluster: Cluster): void {
   if (strategy === "none") return;
   for (const node of cluster.nodes) {
     let sum = health.base;
-    for (const [name, value] of inNameOrder(node.attributes)) if (name.startsWith("#health")) sum = addScores(sum, parseScore(value, health));
+    for (const [name, value] of inNameOrder(node.attributes))
+      if (name.startsWith("#health")) sum = addScores(sum, parseScore(value, health));
     if (sum === 0) continue;
     for (const resource of cluster.resources) {
       if (sum < 0 && isTrue(resource.meta.get("allow-unhealthy-nodes") ?? null)) continue;
-      cluster.locations.push({ id: strategy, resource, scores: [{ node, score: sum }], role: "Unknown", discovery: DISCOVERY.always, text: `health of ${node.name} (${node.health})` });
+      cluster.locations.push({
+        id: strategy,
+        resource,
+        scores: [{ node, score: sum }],
+        role: "Unknown",
+        discovery: DISCOVERY.always,
+        text: `health of ${node.name} (${node.health})`,
+      });
     }
   }
 }
@@ -56,33 +64,50 @@ export function readLocation(cluster: Cluster, element: XmlElement): void {
   if (sets.length > 0) {
     for (const set of sets) {
       for (const resource of set.resources) {
-        addLocation(cluster, element, resource, { role: set.element.attributes["role"] ?? role, score: set.element.attributes["score"], submatches: [] });
+        addLocation(cluster, element, resource, {
+          role: set.element.attributes["role"] ?? role,
+          score: set.element.attributes["score"],
+          submatches: [],
+        });
       }
     }
     return;
   }
   for (const id of rsc === undefined ? [] : expandReference(cluster, rsc).ids) {
     const resource = findConstrained(cluster, id);
-    if (resource !== null) addLocation(cluster, element, resource, { role, score: undefined, submatches: [] });
+    if (resource !== null)
+      addLocation(cluster, element, resource, { role, score: undefined, submatches: [] });
   }
 }
 
 export function lifetimePasses(cluster: Cluster, element: XmlElement): boolean {
   const lifetime = element.children.find((item) => item.name === "lifetime");
-  return lifetime === undefined || anyRulePasses(lifetime, plainContext(cluster, (atMs) => noteRecheck(cluster, atMs)));
+  return (
+    lifetime === undefined ||
+    anyRulePasses(
+      lifetime,
+      plainContext(cluster, (atMs) => noteRecheck(cluster, atMs)),
+    )
+  );
 }
 
 function readPattern(cluster: Cluster, element: XmlElement, pattern: string): void {
   const inverted = pattern.startsWith("!");
   const compiled = compilePattern(inverted ? pattern.slice(1) : pattern);
   if (compiled === null) {
-    cluster.warnings.push(`Location constraint ${element.attributes["id"] ?? ""}: the pattern ${pattern} cannot be read; the constraint is ignored`);
+    cluster.warnings.push(
+      `Location constraint ${element.attributes["id"] ?? ""}: the pattern ${pattern} cannot be read; the constraint is ignored`,
+    );
     return;
   }
   for (const resource of cluster.resources) {
     const match = compiled.match(resource.id);
     if ((match !== null) === inverted) continue;
-    addLocation(cluster, element, resource, { role: element.attributes["role"], score: undefined, submatches: match ?? [] });
+    addLocation(cluster, element, resource, {
+      role: element.attributes["role"],
+      score: undefined,
+      submatches: match ?? [],
+    });
   }
 }
 
@@ -92,12 +117,19 @@ interface LocationOptions {
   readonly submatches: readonly string[];
 }
 
-function addLocation(cluster: Cluster, element: XmlElement, resource: Resource, { role: roleText, score: setScore, submatches }: LocationOptions): void {
+function addLocation(
+  cluster: Cluster,
+  element: XmlElement,
+  resource: Resource,
+  { role: roleText, score: setScore, submatches }: LocationOptions,
+): void {
   const { id = "", node: nodeName } = element.attributes;
   const score = setScore ?? element.attributes["score"];
   const role = readRoleFilter(roleText);
   if (role === null) {
-    cluster.warnings.push(`Location constraint ${id}: the role ${roleText ?? ""} does not exist; the constraint is ignored`);
+    cluster.warnings.push(
+      `Location constraint ${id}: the role ${roleText ?? ""} does not exist; the constraint is ignored`,
+    );
     return;
   }
   const discovery = readDiscovery(element.attributes["resource-discovery"]);
@@ -105,12 +137,20 @@ function addLocation(cluster: Cluster, element: XmlElement, resource: Resource, 
     const node = findNode(cluster, nodeName);
     if (node === null) return;
     noteExclusive(resource, discovery);
-    cluster.locations.push({ id, resource, scores: [{ node, score: parseScore(score) }], role, discovery, text: `location constraint ${id}` });
+    cluster.locations.push({
+      id,
+      resource,
+      scores: [{ node, score: parseScore(score) }],
+      role,
+      discovery,
+      text: `location constraint ${id}`,
+    });
     return;
   }
   for (const rule of element.children) {
     const resolved = rule.name === "rule" ? cluster.ids.resolve(rule) : null;
-    if (resolved !== null) addRuleLocation(cluster, { id, rule: resolved, resource, role, discovery, submatches });
+    if (resolved !== null)
+      addRuleLocation(cluster, { id, rule: resolved, resource, role, discovery, submatches });
   }
 }
 
@@ -139,7 +179,10 @@ interface RuleLocation {
   readonly submatches: readonly string[];
 }
 
-function addRuleLocation(cluster: Cluster, { id, rule, resource, role: given, discovery, submatches }: RuleLocation): void {
+function addRuleLocation(
+  cluster: Cluster,
+  { id, rule, resource, role: given, discovery, submatches }: RuleLocation,
+): void {
   const roleText = rule.attributes["role"];
   const ruleRole = roleText === undefined ? given : parseRole(roleText);
   if (ruleRole === null) return;
@@ -152,10 +195,22 @@ function addRuleLocation(cluster: Cluster, { id, rule, resource, role: given, di
     const score = ruleScore(rule, attributesFor(resource, node), submatches);
     scores.push({ node, score: disjunction ? addScores(node.baseScore, score) : score });
   }
-  if (scores.length > 0) cluster.locations.push({ id, resource, scores, role, discovery, text: `location constraint ${id}` });
+  if (scores.length > 0)
+    cluster.locations.push({
+      id,
+      resource,
+      scores,
+      role,
+      discovery,
+      text: `location constraint ${id}`,
+    });
 }
 
-function ruleScore(rule: XmlElement, attributes: ReadonlyMap<string, string>, submatches: readonly string[]): number {
+function ruleScore(
+  rule: XmlElement,
+  attributes: ReadonlyMap<string, string>,
+  submatches: readonly string[],
+): number {
   const { score, "score-attribute": attribute } = rule.attributes;
   if (score !== undefined) return parseScore(score);
   if (attribute === undefined) return 0;
@@ -163,10 +218,16 @@ function ruleScore(rule: XmlElement, attributes: ReadonlyMap<string, string>, su
   return value === undefined ? -INFINITY : parseScore(value);
 }
 
-function locationContext(cluster: Cluster, node: Node, resource: Resource, submatches: readonly string[]): RuleContext {
+function locationContext(
+  cluster: Cluster,
+  node: Node,
+  resource: Resource,
+  submatches: readonly string[],
+): RuleContext {
   const context = nodeContext(cluster, node);
   return {
-    ...context, submatches,
+    ...context,
+    submatches,
     parameter: (name) => resourceParameters(cluster, resource, context).get(name),
     meta: (name) => resource.meta.get(name),
   };
@@ -174,7 +235,8 @@ function locationContext(cluster: Cluster, node: Node, resource: Resource, subma
 
 /** Last in the document first. */
 export function applyLocations(cluster: Cluster): void {
-  for (const constraint of cluster.locations.toReversed()) applyLocation(constraint, constraint.resource);
+  for (const constraint of cluster.locations.toReversed())
+    applyLocation(constraint, constraint.resource);
 }
 
 function applyLocation(constraint: LocationConstraint, resource: Resource): void {
@@ -185,7 +247,13 @@ function applyLocation(constraint: LocationConstraint, resource: Resource): void
   } else if (resource.kind === "clone") {
     for (const instance of resource.children) applyLocation(constraint, instance);
   } else if (resource.kind === "group") {
-    resource.children.forEach((member, position) => addScoresOf(constraint, member, position === 0 || resource.group?.colocated === false ? 1 : 0));
+    resource.children.forEach((member, position) =>
+      addScoresOf(
+        constraint,
+        member,
+        position === 0 || resource.group?.colocated === false ? 1 : 0,
+      ),
+    );
   }
 }
 
@@ -193,7 +261,11 @@ function applyLocation(constraint: LocationConstraint, resource: Resource): void
 function addScoresOf(constraint: LocationConstraint, resource: Resource, factor: 0 | 1): void {
   for (const { node, score } of constraint.scores) {
     resource.scores.add(node.index, score * factor, 0);
-    if (factor === 1) resource.terms.push({ node: node.index, term: { source: "location", id: constraint.id, score, text: constraint.text } });
+    if (factor === 1)
+      resource.terms.push({
+        node: node.index,
+        term: { source: "location", id: constraint.id, score, text: constraint.text },
+      });
     resource.scores.strengthenDiscovery(node.index, constraint.discovery);
   }
   if (constraint.discovery === DISCOVERY.exclusive) resource.exclusiveDiscovery = true;

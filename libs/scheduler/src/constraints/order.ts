@@ -14,25 +14,34 @@ import { lifetimePasses } from "./location.ts";
 
 type Kind = "Mandatory" | "Optional" | "Serialize";
 
-const INVERSE: Readonly<Record<string, string>> = { start: "stop", stop: "start", promote: "demote", demote: "promote" };
+const INVERSE: Readonly<Record<string, string>> = {
+  start: "stop",
+  stop: "start",
+  promote: "demote",
+  demote: "promote",
+};
 
 /** One `rsc_order` of the constraints section. */
 export function readOrder(cluster: Cluster, element: XmlElement): void {
   if (!lifetimePasses(cluster, element)) return;
   const kind = readKind(element);
-  const symmetrical = kind !== "Serialize" && (parseBoolean(element.attributes["symmetrical"] ?? null) ?? true);
+  const symmetrical =
+    kind !== "Serialize" && (parseBoolean(element.attributes["symmetrical"] ?? null) ?? true);
   const sets = readSetsOf(cluster, element);
   if (sets.length > 0) {
     readOrderSets(cluster, sets, { kind, symmetrical });
     return;
   }
   const { first = "", then: next = "" } = element.attributes;
-  const firsts = expandReference(cluster, first), thens = expandReference(cluster, next);
+  const firsts = expandReference(cluster, first),
+    thens = expandReference(cluster, next);
   const tagged = firsts.several || thens.several;
   for (const firstId of firsts.ids) {
     for (const thenId of thens.ids) {
-      const firstResource = findConstrained(cluster, firstId), nextResource = findConstrained(cluster, thenId);
-      if (firstResource !== null && nextResource !== null) orderPair(cluster, element, { firstResource, nextResource, kind, symmetrical, tagged });
+      const firstResource = findConstrained(cluster, firstId),
+        nextResource = findConstrained(cluster, thenId);
+      if (firstResource !== null && nextResource !== null)
+        orderPair(cluster, element, { firstResource, nextResource, kind, symmetrical, tagged });
     }
   }
 }
@@ -41,7 +50,9 @@ function readKind(element: XmlElement): Kind {
   const { kind, score } = element.attributes;
   const given = parseWord(kind, ["Optional", "Serialize"]);
   if (given !== null) return given;
-  return kind === undefined && score !== undefined && parseScore(score) === 0 ? "Optional" : "Mandatory";
+  return kind === undefined && score !== undefined && parseScore(score) === 0
+    ? "Optional"
+    : "Mandatory";
 }
 
 interface Pair {
@@ -53,18 +64,38 @@ interface Pair {
   readonly tagged: boolean;
 }
 
-function orderPair(cluster: Cluster, element: XmlElement, { firstResource, nextResource, kind, symmetrical, tagged }: Pair): void {
+function orderPair(
+  cluster: Cluster,
+  element: XmlElement,
+  { firstResource, nextResource, kind, symmetrical, tagged }: Pair,
+): void {
   const firstTask = element.attributes["first-action"] ?? "start";
   const nextTask = element.attributes["then-action"] ?? firstTask;
-  const restarts = nextResource.meta.get("restart-type")?.toLowerCase() === "restart" ? ORDER.impliesThen : 0;
+  const restarts =
+    nextResource.meta.get("restart-type")?.toLowerCase() === "restart" ? ORDER.impliesThen : 0;
   const flags = forwardFlags(kind, symmetrical, firstTask) | (kind === "Optional" ? restarts : 0);
-  const first: Side = [firstResource, firstTask], next: Side = [nextResource, nextTask];
+  const first: Side = [firstResource, firstTask],
+    next: Side = [nextResource, nextTask];
   const minimum = tagged ? 0 : minimumInstances(element, firstResource);
-  if (minimum > 0) orderEnough(cluster, { id: element.attributes["id"] ?? "", instances: firstResource.children, task: firstTask, minimum, next, flags });
+  if (minimum > 0)
+    orderEnough(cluster, {
+      id: element.attributes["id"] ?? "",
+      instances: firstResource.children,
+      task: firstTask,
+      minimum,
+      next,
+      flags,
+    });
   else storeOrdering(cluster, first, next, flags);
-  const firstInverse = INVERSE[firstTask], nextInverse = INVERSE[nextTask];
+  const firstInverse = INVERSE[firstTask],
+    nextInverse = INVERSE[nextTask];
   if (!symmetrical || firstInverse === undefined || nextInverse === undefined) return;
-  storeOrdering(cluster, [nextResource, nextInverse], [firstResource, firstInverse], inverseFlags(kind) | (kind === "Optional" && restarts !== 0 ? ORDER.impliesFirst : 0));
+  storeOrdering(
+    cluster,
+    [nextResource, nextInverse],
+    [firstResource, firstInverse],
+    inverseFlags(kind) | (kind === "Optional" && restarts !== 0 ? ORDER.impliesFirst : 0),
+  );
 }
 
 function forwardFlags(kind: Kind, symmetrical: boolean, decidingTask: string): number {
@@ -95,9 +126,13 @@ interface Enough {
   readonly flags: number;
 }
 
-function orderEnough(cluster: Cluster, { id, instances, task, minimum, next, flags }: Enough): void {
+function orderEnough(
+  cluster: Cluster,
+  { id, instances, task, minimum, next, flags }: Enough,
+): void {
   const gate = addGate(cluster, `clone-one-or-more:${id}`, minimum);
-  for (const instance of instances) storeOrdering(cluster, [instance, task], gate, ORDER.oneOrMore | ORDER.printThen);
+  for (const instance of instances)
+    storeOrdering(cluster, [instance, task], gate, ORDER.oneOrMore | ORDER.printThen);
   storeOrdering(cluster, gate, next, flags | ORDER.runnableLeft);
 }
 
@@ -105,7 +140,9 @@ function orderEnough(cluster: Cluster, { id, instances, task, minimum, next, fla
 function addGate(cluster: Cluster, key: string, minimum: number): PlannedAction {
   const existing = cluster.actions.ofCluster(key);
   if (existing !== undefined) return existing;
-  const gate = cluster.actions.add(blankAction(cluster, { resource: null, node: null, task: key, key, optional: true }));
+  const gate = cluster.actions.add(
+    blankAction(cluster, { resource: null, node: null, task: key, key, optional: true }),
+  );
   gate.pseudo = true;
   gate.minimum = minimum;
   return gate;
@@ -131,7 +168,9 @@ function readOrderSets(cluster: Cluster, sets: readonly ResourceSet[], rule: Set
 
 function ruleOfSet(set: ResourceSet, rule: SetRule): SetRule {
   const kind = set.element.attributes["kind"] === undefined ? rule.kind : readKind(set.element);
-  const symmetrical = kind !== "Serialize" && (parseBoolean(set.element.attributes["symmetrical"] ?? null) ?? rule.symmetrical);
+  const symmetrical =
+    kind !== "Serialize" &&
+    (parseBoolean(set.element.attributes["symmetrical"] ?? null) ?? rule.symmetrical);
   return { kind, symmetrical };
 }
 
@@ -140,33 +179,54 @@ function orderWithin(cluster: Cluster, set: ResourceSet, { kind, symmetrical }: 
   const flags = forwardFlags(kind, symmetrical, task);
   const sequential = parseBoolean(set.sequential) ?? true;
   set.resources.forEach((resource, position) => {
-    const earlier = kind === "Serialize" ? set.resources.slice(0, position) : sequential ? set.resources.slice(Math.max(0, position - 1), position) : [];
+    const earlier =
+      kind === "Serialize"
+        ? set.resources.slice(0, position)
+        : sequential
+          ? set.resources.slice(Math.max(0, position - 1), position)
+          : [];
     for (const before of earlier) storeOrdering(cluster, [before, task], [resource, task], flags);
   });
   const inverse = INVERSE[task];
   if (!symmetrical || !sequential || inverse === undefined) return;
   for (let position = 1; position < set.resources.length; position++) {
-    const last = set.resources[position], before = set.resources[position - 1];
-    if (last !== undefined && before !== undefined) storeOrdering(cluster, [last, inverse], [before, inverse], inverseFlags(kind));
+    const last = set.resources[position],
+      before = set.resources[position - 1];
+    if (last !== undefined && before !== undefined)
+      storeOrdering(cluster, [last, inverse], [before, inverse], inverseFlags(kind));
   }
 }
 
 /** Between two sets; `inverted` for the way down, where `first` is the later set. */
-function orderSets(cluster: Cluster, first: ResourceSet, next: ResourceSet, { kind, symmetrical, inverted }: SetRule & { readonly inverted: boolean }): void {
-  const firstTask = taskOf(first, inverted), nextTask = taskOf(next, inverted);
+function orderSets(
+  cluster: Cluster,
+  first: ResourceSet,
+  next: ResourceSet,
+  { kind, symmetrical, inverted }: SetRule & { readonly inverted: boolean },
+): void {
+  const firstTask = taskOf(first, inverted),
+    nextTask = taskOf(next, inverted);
   if (firstTask === undefined || nextTask === undefined) return;
   const flags = inverted ? inverseFlags(kind) : forwardFlags(kind, symmetrical, nextTask);
   const requireAll = parseBoolean(first.element.attributes["require-all"] ?? null) ?? true;
   if (!requireAll && firstTask !== "stop" && firstTask !== "demote") {
     const gate = addGate(cluster, `one-or-more:${first.id}`, 1);
-    for (const resource of first.resources) storeOrdering(cluster, [resource, firstTask], gate, ORDER.oneOrMore | ORDER.printThen);
-    for (const resource of next.resources) storeOrdering(cluster, gate, [resource, nextTask], flags | ORDER.runnableLeft);
+    for (const resource of first.resources)
+      storeOrdering(cluster, [resource, firstTask], gate, ORDER.oneOrMore | ORDER.printThen);
+    for (const resource of next.resources)
+      storeOrdering(cluster, gate, [resource, nextTask], flags | ORDER.runnableLeft);
     return;
   }
-  const firsts = written(first) ? [inverted ? first.resources[0] : first.resources.at(-1)] : first.resources;
-  const thens = written(next) ? [inverted ? next.resources.at(-1) : next.resources[0]] : next.resources;
+  const firsts = written(first)
+    ? [inverted ? first.resources[0] : first.resources.at(-1)]
+    : first.resources;
+  const thens = written(next)
+    ? [inverted ? next.resources.at(-1) : next.resources[0]]
+    : next.resources;
   for (const one of firsts) {
-    for (const other of thens) if (one !== undefined && other !== undefined) storeOrdering(cluster, [one, firstTask], [other, nextTask], flags);
+    for (const other of thens)
+      if (one !== undefined && other !== undefined)
+        storeOrdering(cluster, [one, firstTask], [other, nextTask], flags);
   }
 }
 

@@ -10,11 +10,20 @@ export function readConstraints(cluster: Cluster, section: XmlElement | null): v
   addHealthLocations(cluster);
   for (const element of section?.children ?? []) {
     switch (element.name) {
-      case "rsc_location": readLocation(cluster, element); break;
-      case "rsc_colocation": readColocation(cluster, element); break;
-      case "rsc_order": readOrder(cluster, element); break;
-      case "rsc_ticket": readTicket(cluster, element); break;
-      default: break;
+      case "rsc_location":
+        readLocation(cluster, element);
+        break;
+      case "rsc_colocation":
+        readColocation(cluster, element);
+        break;
+      case "rsc_order":
+        readOrder(cluster, element);
+        break;
+      case "rsc_ticket":
+        readTicket(cluster, element);
+        break;
+      default:
+        break;
     }
   }
 }

@@ -33,22 +33,36 @@ export function readTicket(cluster: Cluster, element: XmlElement): void {
   if (name === undefined) return;
   const ticket = findTicket(cluster, name);
   const sets = readSetsOf(cluster, element);
-  const single = sets.length > 0 || rsc === undefined ? [] : expandReference(cluster, rsc).ids.flatMap((one) => findConstrained(cluster, one) ?? []);
+  const single =
+    sets.length > 0 || rsc === undefined
+      ? []
+      : expandReference(cluster, rsc).ids.flatMap((one) => findConstrained(cluster, one) ?? []);
   const dependents = [
-    ...sets.flatMap((set) => set.resources.map((resource) => ({ resource, roleText: set.element.attributes["role"] }))),
+    ...sets.flatMap((set) =>
+      set.resources.map((resource) => ({ resource, roleText: set.element.attributes["role"] })),
+    ),
     ...single.map((resource) => ({ resource, roleText: constraintRole })),
   ];
   for (const { resource, roleText } of dependents) {
     const role = readRole(roleText);
-    if (role === null) cluster.warnings.push(`Ticket constraint ${id}: the role ${roleText ?? ""} does not exist; the constraint is ignored`);
+    if (role === null)
+      cluster.warnings.push(
+        `Ticket constraint ${id}: the role ${roleText ?? ""} does not exist; the constraint is ignored`,
+      );
     else depend(cluster, resource, { ticket, role, policy: lossPolicy(cluster, element, role) });
   }
 }
 
 function findTicket(cluster: Cluster, id: string): Ticket {
   const tickets = child(child(cluster.root, "status") ?? cluster.root, "tickets");
-  const state = tickets?.children.find((element) => element.name === "ticket_state" && element.attributes["id"] === id);
-  return { id, granted: isTrue(state?.attributes["granted"] ?? null), standby: isTrue(state?.attributes["standby"] ?? null) };
+  const state = tickets?.children.find(
+    (element) => element.name === "ticket_state" && element.attributes["id"] === id,
+  );
+  return {
+    id,
+    granted: isTrue(state?.attributes["granted"] ?? null),
+    standby: isTrue(state?.attributes["standby"] ?? null),
+  };
 }
 
 function readRole(text: string | undefined): Role | null {
@@ -66,7 +80,8 @@ function lossPolicy(cluster: Cluster, element: XmlElement, role: Role): LossPoli
 function depend(cluster: Cluster, resource: Resource, dependency: Dependency): void {
   const { ticket, role } = dependency;
   if (ticket.granted && !ticket.standby) return;
-  if (role === "Promoted" && resource.clone !== null) cluster.promotionTickets.set(resource, ban("ticket", absence(ticket), ticket.id));
+  if (role === "Promoted" && resource.clone !== null)
+    cluster.promotionTickets.set(resource, ban("ticket", absence(ticket), ticket.id));
   for (const leaf of leavesOf(resource)) {
     if (ticket.granted || leaf.runningOn.length === 0) denyStart(cluster, leaf, dependency);
     else loseTicket(cluster, leaf, dependency);
@@ -75,7 +90,8 @@ function depend(cluster: Cluster, resource: Resource, dependency: Dependency): v
 
 /** What is to be promoted only may run unpromoted without its ticket, unless it is to stop. */
 function denyStart(cluster: Cluster, leaf: Resource, { ticket, role, policy }: Dependency): void {
-  if (role !== "Promoted" || policy === "stop") banEverywhere(cluster, leaf, ban("ticket", absence(ticket), ticket.id));
+  if (role !== "Promoted" || policy === "stop")
+    banEverywhere(cluster, leaf, ban("ticket", absence(ticket), ticket.id));
 }
 
 function loseTicket(cluster: Cluster, leaf: Resource, { ticket, role, policy }: Dependency): void {
@@ -97,11 +113,15 @@ function loseTicket(cluster: Cluster, leaf: Resource, { ticket, role, policy }: 
       if (!concerned) return;
       leaf.managed = false;
       leaf.blocked = true;
-      cluster.warnings.push(`${leaf.id} is left as it is: ${absence(ticket)}, and loss-policy is freeze`);
+      cluster.warnings.push(
+        `${leaf.id} is left as it is: ${absence(ticket)}, and loss-policy is freeze`,
+      );
       return;
   }
 }
 
 function absence(ticket: Ticket): string {
-  return ticket.granted ? `ticket ${ticket.id} is in standby` : `ticket ${ticket.id} is not granted`;
+  return ticket.granted
+    ? `ticket ${ticket.id} is in standby`
+    : `ticket ${ticket.id} is not granted`;
 }

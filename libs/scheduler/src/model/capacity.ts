@@ -35,7 +35,8 @@ export function shortageOf(free: Capacity, needed: ReadonlyMap<string, number>):
 
 /** Takes what is needed. Something that the node does not offer at all stays at 0. */
 export function takeCapacity(free: Capacity, needed: ReadonlyMap<string, number>): void {
-  for (const [name, amount] of needed) free.set(name, free.has(name) ? ((free.get(name) ?? 0) - amount) | 0 : 0);
+  for (const [name, amount] of needed)
+    free.set(name, free.has(name) ? ((free.get(name) ?? 0) - amount) | 0 : 0);
 }
 
 export function giveCapacityBack(free: Capacity, needed: ReadonlyMap<string, number>): void {

@@ -62,23 +62,43 @@ export interface Cluster {
 
 export function findNode(cluster: Cluster, name: string): Node | null {
   const wanted = name.toLowerCase();
-  return cluster.nodes.find((node) => node.name.toLowerCase() === wanted) ?? cluster.nodes.find((node) => node.id.toLowerCase() === wanted) ?? null;
+  return (
+    cluster.nodes.find((node) => node.name.toLowerCase() === wanted) ??
+    cluster.nodes.find((node) => node.id.toLowerCase() === wanted) ??
+    null
+  );
 }
 
 /** Behind those of the same name or a smaller one. Most come in this order already. */
-export function addNode({ nodes, nodeByIndex }: Pick<Cluster, "nodes" | "nodeByIndex">, node: Node): void {
+export function addNode(
+  { nodes, nodeByIndex }: Pick<Cluster, "nodes" | "nodeByIndex">,
+  node: Node,
+): void {
   nodeByIndex.push(node);
   const before = nodes.findLastIndex(({ name }) => compareNodeNames(name, node.name) <= 0);
   nodes.splice(before + 1, 0, node);
 }
 
 export function noteRecheck(cluster: Cluster, atMs: number): void {
-  if (atMs > cluster.nowMs && (cluster.recheckAtMs === null || atMs < cluster.recheckAtMs)) cluster.recheckAtMs = atMs;
+  if (atMs > cluster.nowMs && (cluster.recheckAtMs === null || atMs < cluster.recheckAtMs))
+    cluster.recheckAtMs = atMs;
 }
 
 /** A context in which nothing but the date is known. */
-export function plainContext(cluster: { readonly nowMs: number }, recheckAt: (atMs: number) => void): RuleContext {
-  return { nowMs: cluster.nowMs, recheckAt, attribute: null, resource: null, operation: null, parameter: null, meta: null, submatches: [] };
+export function plainContext(
+  cluster: { readonly nowMs: number },
+  recheckAt: (atMs: number) => void,
+): RuleContext {
+  return {
+    nowMs: cluster.nowMs,
+    recheckAt,
+    attribute: null,
+    resource: null,
+    operation: null,
+    parameter: null,
+    meta: null,
+    submatches: [],
+  };
 }
 
 /** Rules about the attributes of one node. */
@@ -91,7 +111,10 @@ export function nodeContext(cluster: Cluster, node: Node | null): RuleContext {
 export function canFence(cluster: Cluster, node: Node, inside: readonly Node[] = []): boolean {
   if (node.kind === "guest") {
     const hosts = node.connection?.container?.runningOn ?? [];
-    return hosts.every((host) => host.online || (!inside.includes(host) && canFence(cluster, host, [...inside, node])));
+    return hosts.every(
+      (host) =>
+        host.online || (!inside.includes(host) && canFence(cluster, host, [...inside, node])),
+    );
   }
   if (!cluster.options.fencingEnabled || !cluster.haveFenceDevice) return false;
   return cluster.haveQuorum || cluster.options.noQuorumPolicy === "ignore" || node.online;

@@ -60,7 +60,8 @@ export function compareNodeNames(a: string, b: string): number {
   const left = a.toLowerCase().match(/\d+|\D/g) ?? [];
   const right = b.toLowerCase().match(/\d+|\D/g) ?? [];
   for (let i = 0; i < Math.min(left.length, right.length); i++) {
-    const x = left[i] ?? "", y = right[i] ?? "";
+    const x = left[i] ?? "",
+      y = right[i] ?? "";
     if (x === y) continue;
     const numeric = /^\d/.test(x) && /^\d/.test(y);
     const difference = numeric ? Number(x) - Number(y) || x.length - y.length : x < y ? -1 : 1;

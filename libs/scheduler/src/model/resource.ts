@@ -228,7 +228,8 @@ export function leavesOf(resource: Resource): Resource[] {
 function collectLeaves(resource: Resource, leaves: Resource[]): void {
   if (resource.bundle !== null) {
     for (const { address, container, connection, inside } of resource.bundle.replicas) {
-      for (const part of [address, container, connection, inside]) if (part !== null) collectLeaves(part, leaves);
+      for (const part of [address, container, connection, inside])
+        if (part !== null) collectLeaves(part, leaves);
     }
   } else if (resource.kind === "primitive") {
     leaves.push(resource);
@@ -239,18 +240,24 @@ function collectLeaves(resource: Resource, leaves: Resource[]): void {
 
 /** Of a group, clone or bundle: the role of what is furthest in it. */
 export function highestRole(resource: Resource): Role {
-  return leavesOf(resource).reduce<Role>((highest, leaf) => (rank(leaf.role) > rank(highest) ? leaf.role : highest), "Stopped");
+  return leavesOf(resource).reduce<Role>(
+    (highest, leaf) => (rank(leaf.role) > rank(highest) ? leaf.role : highest),
+    "Stopped",
+  );
 }
 
 /** Innermost clone a resource stands in, or is. */
 export function cloneOf(resource: Resource): Resource | null {
-  for (let at: Resource | null = resource; at !== null; at = at.parent) if (at.clone !== null) return at;
+  for (let at: Resource | null = resource; at !== null; at = at.parent)
+    if (at.clone !== null) return at;
   return null;
 }
 
 /** Members of a group in a promotable clone share the group's. */
 export function promotionOf(resource: Resource): PromotionState | null {
-  return resource.promotion ?? (resource.parent?.kind === "group" ? resource.parent.promotion : null);
+  return (
+    resource.promotion ?? (resource.parent?.kind === "group" ? resource.parent.promotion : null)
+  );
 }
 
 export function isFenceDevice(resource: Resource): boolean {

@@ -59,7 +59,8 @@ export class ScoreTable {
   listed(): readonly number[] {
     if (this.#listed !== null) return this.#listed;
     const nodes: number[] = [];
-    for (let node = 0; node < this.#scores.length; node++) if (this.#scores[node] !== ABSENT) nodes.push(node);
+    for (let node = 0; node < this.#scores.length; node++)
+      if (this.#scores[node] !== ABSENT) nodes.push(node);
     this.#listed = nodes;
     return nodes;
   }

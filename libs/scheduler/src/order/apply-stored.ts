@@ -23,7 +23,10 @@ function applyStored(cluster: Cluster, ordering: StoredOrdering): void {
 }
 
 /** An action that nobody plans still blocks what waits for it: it is made, cannot run, and is not required. */
-function firstActions(cluster: Cluster, { firstAction, firstResource, firstTask: task, nextResource }: StoredOrdering): readonly PlannedAction[] {
+function firstActions(
+  cluster: Cluster,
+  { firstAction, firstResource, firstTask: task, nextResource }: StoredOrdering,
+): readonly PlannedAction[] {
   if (firstAction !== null) return [firstAction];
   if (firstResource === null || task === null) return [];
   const existing = actionsOf(firstResource, task);
@@ -33,7 +36,11 @@ function firstActions(cluster: Cluster, { firstAction, firstResource, firstTask:
   return [requestAction(cluster, { resource: firstResource, task, node: null, optional: true })];
 }
 
-function nextActions({ nextAction, nextResource, nextTask }: StoredOrdering): readonly PlannedAction[] {
+function nextActions({
+  nextAction,
+  nextResource,
+  nextTask,
+}: StoredOrdering): readonly PlannedAction[] {
   if (nextAction !== null) return [nextAction];
   return nextResource === null || nextTask === null ? [] : actionsOf(nextResource, nextTask);
 }
@@ -47,7 +54,9 @@ export function orderProbes(cluster: Cluster): void {
 }
 
 function isProbe(action: PlannedAction): boolean {
-  return action.task === "monitor" && action.intervalMs === 0 && action.resource?.kind === "primitive";
+  return (
+    action.task === "monitor" && action.intervalMs === 0 && action.resource?.kind === "primitive"
+  );
 }
 
 /** A resource that a start of another makes restart waits with its stop for the probe. */
@@ -57,23 +66,37 @@ function orderBeforeRestarts(cluster: Cluster, probe: PlannedAction): void {
     if (seen.has(action)) return;
     seen.add(action);
     const resource = action.resource;
-    if (resource !== null && resource.kind === "primitive" && resource !== probe.resource) orderBeforeStops(probe, action, resource);
-    for (const output of action.outputs.toReversed()) if (continues(cluster, probe, output)) visit(output.next);
+    if (resource !== null && resource.kind === "primitive" && resource !== probe.resource)
+      orderBeforeStops(probe, action, resource);
+    for (const output of action.outputs.toReversed())
+      if (continues(cluster, probe, output)) visit(output.next);
   };
   for (const output of probe.outputs.toReversed()) visit(output.next);
 }
 
 function orderBeforeStops(probe: PlannedAction, action: PlannedAction, resource: Resource): void {
-  const counterpart = action.task === "start" ? "stop" : action.task === "promote" ? "demote" : null;
+  const counterpart =
+    action.task === "start" ? "stop" : action.task === "promote" ? "demote" : null;
   if (counterpart === null) return;
-  for (const stop of actionsOf(resource, counterpart)) if (!stop.pseudo) attach(probe, stop, ORDER.optional);
+  for (const stop of actionsOf(resource, counterpart))
+    if (!stop.pseudo) attach(probe, stop, ORDER.optional);
 }
 
-function continues(cluster: Cluster, probe: PlannedAction, { first: from, next: to, made }: Ordering): boolean {
+function continues(
+  cluster: Cluster,
+  probe: PlannedAction,
+  { first: from, next: to, made }: Ordering,
+): boolean {
   if ((made & ORDER.impliesThen) !== 0) return true;
   const collective = from.resource;
-  if (collective === null || collective.kind === "primitive" || collective === probe.resource?.parent) return false;
-  if (to.resource === null || to.resource.parent !== collective || to.resource.kind === "clone") return false;
+  if (
+    collective === null ||
+    collective.kind === "primitive" ||
+    collective === probe.resource?.parent
+  )
+    return false;
+  if (to.resource === null || to.resource.parent !== collective || to.resource.kind === "clone")
+    return false;
   if (collective.clone?.interleave !== true || probe.resource === null) return true;
   return findPair(cluster, collective, probe.resource, false) === to.resource;
 }
@@ -81,16 +104,20 @@ function continues(cluster: Cluster, probe: PlannedAction, { first: from, next: 
 /** What waits for a stop waits for the probes of the same resource too: it may turn out to run elsewhere. */
 function orderBeforeFollowers(ordering: StoredOrdering): void {
   const resource = ordering.firstResource;
-  if (resource === null || resource.kind !== "primitive" || resource === ordering.nextResource) return;
+  if (resource === null || resource.kind !== "primitive" || resource === ordering.nextResource)
+    return;
   const task = ordering.firstAction?.task ?? ordering.firstTask;
   if (task !== "stop") return;
   const probes = actionsOf(resource, "monitor");
   if (probes.length === 0) return;
   const exact = ordering.flags === ORDER.load || ordering.flags === ORDER.antiColocation;
-  const flags = exact ? ordering.flags : ORDER.optional | (ordering.flags & (ORDER.sameNode | ORDER.notMigrating));
+  const flags = exact
+    ? ordering.flags
+    : ORDER.optional | (ordering.flags & (ORDER.sameNode | ORDER.notMigrating));
   for (const next of nextActions(ordering)) {
     // The stop of its container comes after its own stop anyway
-    if (next.task === "stop" && next.resource !== null && next.resource === resource.container) continue;
+    if (next.task === "stop" && next.resource !== null && next.resource === resource.container)
+      continue;
     for (const probe of probes) {
       if (next.task === "do_shutdown" && next.node !== probe.node) continue;
       // The probe waits for the unfencing of its node
@@ -99,4 +126,3 @@ function orderBeforeFollowers(ordering: StoredOrdering): void {
     }
   }
 }
-

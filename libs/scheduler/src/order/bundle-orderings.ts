@@ -8,7 +8,12 @@ import { storeOrdering } from "./stored-orderings.ts";
 const { optional, impliesFirst, runnableLeft, printFirst, printThen, keep } = ORDER;
 
 /** `orderParts`: for what stands in it, which has orderings of its own. */
-export function orderBundle(cluster: Cluster, bundle: Resource, { inner, replicas }: BundleSettings, orderParts: (part: Resource) => void): void {
+export function orderBundle(
+  cluster: Cluster,
+  bundle: Resource,
+  { inner, replicas }: BundleSettings,
+  orderParts: (part: Resource) => void,
+): void {
   if (inner !== null) {
     storeOrdering(cluster, [bundle, "start"], [inner, "start"], printFirst);
     storeOrdering(cluster, [bundle, "stop"], [inner, "stop"], printFirst);
@@ -21,7 +26,12 @@ export function orderBundle(cluster: Cluster, bundle: Resource, { inner, replica
   if (inner.clone?.promotable === true) orderRoles(cluster, bundle, inner);
 }
 
-function orderReplica(cluster: Cluster, bundle: Resource, { container, address, connection, inside }: Replica, orderParts: (part: Resource) => void): void {
+function orderReplica(
+  cluster: Cluster,
+  bundle: Resource,
+  { container, address, connection, inside }: Replica,
+  orderParts: (part: Resource) => void,
+): void {
   orderParts(container);
   storeOrdering(cluster, [bundle, "start"], [container, "start"], runnableLeft | printFirst);
   if (inside !== null) storeOrdering(cluster, [bundle, "stop"], [inside, "stop"], printFirst);
@@ -39,8 +49,15 @@ function orderReplica(cluster: Cluster, bundle: Resource, { container, address, 
 /** Stops and demotions come first, then starts, then promotions. */
 function orderRoles(cluster: Cluster, bundle: Resource, inner: Resource): void {
   for (const [first, next] of [
-    ["stopped", "start"], ["stopped", "promote"], ["demoted", "stop"], ["demoted", "start"], ["demoted", "promote"], ["running", "promote"], ["demote", "demoted"],
-  ] as const) storeOrdering(cluster, [bundle, first], [bundle, next], optional);
+    ["stopped", "start"],
+    ["stopped", "promote"],
+    ["demoted", "stop"],
+    ["demoted", "start"],
+    ["demoted", "promote"],
+    ["running", "promote"],
+    ["demote", "demoted"],
+  ] as const)
+    storeOrdering(cluster, [bundle, first], [bundle, next], optional);
   storeOrdering(cluster, [inner, "demoted"], [bundle, "demoted"], printThen);
   storeOrdering(cluster, [bundle, "demote"], [inner, "demote"], printFirst);
   storeOrdering(cluster, [inner, "promoted"], [bundle, "promoted"], printThen);

@@ -12,7 +12,10 @@ export interface View {
 
 /** The four there are: one is asked for at every ordering. */
 const VIEWS: readonly View[] = [
-  { optional: false, runnable: false }, { optional: true, runnable: false }, { optional: false, runnable: true }, { optional: true, runnable: true },
+  { optional: false, runnable: false },
+  { optional: true, runnable: false },
+  { optional: false, runnable: true },
+  { optional: true, runnable: true },
 ];
 
 function asView(optional: boolean, runnable: boolean): View {
@@ -20,10 +23,19 @@ function asView(optional: boolean, runnable: boolean): View {
 }
 
 /** What members do when the whole is done. */
-const MEMBER_TASK: Readonly<Record<string, string>> = { running: "start", stopped: "stop", promoted: "promote", demoted: "demote", notified: "notify" };
+const MEMBER_TASK: Readonly<Record<string, string>> = {
+  running: "start",
+  stopped: "stop",
+  promoted: "promote",
+  demoted: "demote",
+  notified: "notify",
+};
 
 /** A notification counts as what it tells of. */
-export function memberTask({ task, notification }: Pick<PlannedAction, "task" | "notification">): string {
+export function memberTask({
+  task,
+  notification,
+}: Pick<PlannedAction, "task" | "notification">): string {
   return notification?.task ?? MEMBER_TASK[task] ?? task;
 }
 
@@ -39,8 +51,10 @@ export function viewFrom(action: PlannedAction, node: Node | null): View {
 /** Also stores what the members' state means for the whole. */
 export function viewOf(resource: Resource, action: PlannedAction, node: Node | null): View {
   switch (resource.kind) {
-    case "primitive": return asView(action.optional, action.runnable);
-    case "group": return viewOfGroup(resource, action, node);
+    case "primitive":
+      return asView(action.optional, action.runnable);
+    case "group":
+      return viewOfGroup(resource, action, node);
     case "clone":
     case "bundle":
       return viewOfInstances(resource, action, node);
@@ -49,7 +63,8 @@ export function viewOf(resource: Resource, action: PlannedAction, node: Node | n
 
 function viewOfGroup(group: Resource, action: PlannedAction, node: Node | null): View {
   const task = memberTask(action);
-  let optional = true, runnable = true;
+  let optional = true,
+    runnable = true;
   for (const member of group.children) {
     const own = findAction(member, task, node);
     if (own === null) {
@@ -70,10 +85,14 @@ function viewOfGroup(group: Resource, action: PlannedAction, node: Node | null):
 }
 
 function viewOfInstances(whole: Resource, action: PlannedAction, node: Node | null): View {
-  let optional = true, runnable = false;
+  let optional = true,
+    runnable = false;
   for (const instance of instancesFor(whole, memberTask(action))) {
     // A group has completions of its own
-    const task = instance.kind === "primitive" ? memberTask(action) : (action.notification?.operation ?? action.task);
+    const task =
+      instance.kind === "primitive"
+        ? memberTask(action)
+        : (action.notification?.operation ?? action.task);
     const own = findAction(instance, task, instance.kind === "primitive" ? node : null);
     if (own === null) continue;
     const view = viewOf(instance, own, node);

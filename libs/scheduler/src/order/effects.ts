@@ -62,12 +62,22 @@ function clearMigratable(action: PlannedAction, cause: PlannedAction): boolean {
 function note(action: PlannedAction, cause: PlannedAction, how: "required" | "unrunnable"): void {
   action.cause ??= cause;
   if (action.reason !== null || cause.resource === action.resource) return;
-  action.reason = cause.resource === null ? `${how} ${cause.task}` : `${how} ${cause.resource.id} ${cause.task}`;
+  action.reason =
+    cause.resource === null ? `${how} ${cause.task}` : `${how} ${cause.resource.id} ${cause.task}`;
 }
 
 const DISTRIBUTED: readonly number[] = [
-  ORDER.impliesThen, ORDER.restart, ORDER.impliesFirst, ORDER.promotedImpliesFirst, ORDER.oneOrMore, ORDER.probe, ORDER.runnableLeft,
-  ORDER.impliesFirstMigratable, ORDER.pseudoLeft, ORDER.optional, ORDER.asymmetrical,
+  ORDER.impliesThen,
+  ORDER.restart,
+  ORDER.impliesFirst,
+  ORDER.promotedImpliesFirst,
+  ORDER.oneOrMore,
+  ORDER.probe,
+  ORDER.runnableLeft,
+  ORDER.impliesFirstMigratable,
+  ORDER.pseudoLeft,
+  ORDER.optional,
+  ORDER.asymmetrical,
 ];
 
 interface Sight {
@@ -78,7 +88,10 @@ interface Sight {
 }
 
 /** All effects of one ordering, in their order. The views are those before the first effect. */
-export function applyOrdering(ordering: Ordering, { cluster, firstView, nextView, visit }: Sight): Readonly<Pick<Change, "first" | "next">> {
+export function applyOrdering(
+  ordering: Ordering,
+  { cluster, firstView, nextView, visit }: Sight,
+): Readonly<Pick<Change, "first" | "next">> {
   const { first, next } = ordering;
   let change: Change | null = null;
   let { flags } = ordering;
@@ -91,7 +104,11 @@ export function applyOrdering(ordering: Ordering, { cluster, firstView, nextView
     if ((flags & flag) === 0) continue;
     // Only between instances that are paired there is something to be done for it
     if (flag === ORDER.optional && !interleaves(first, next)) continue;
-    if (flag === ORDER.probe && !firstView.runnable && (first.resource?.runningOn.length ?? 0) > 0) {
+    if (
+      flag === ORDER.probe &&
+      !firstView.runnable &&
+      (first.resource?.runningOn.length ?? 0) > 0
+    ) {
       ordering.flags = 0;
       continue;
     }
@@ -99,13 +116,19 @@ export function applyOrdering(ordering: Ordering, { cluster, firstView, nextView
     if (isIdle(meaning, first, firstView, next)) continue;
     const effect = { flag: meaning, first, view: firstView };
     change ??= { cluster, visit, first: false, next: false };
-    if (flag === ORDER.impliesFirst && !interleaves(first, next)) loseMigration(first, next, change);
+    if (flag === ORDER.impliesFirst && !interleaves(first, next))
+      loseMigration(first, next, change);
     else if (next.resource !== null) distribute(next.resource, next, node, effect, change);
     else applyToPlain(next, effect, change);
   }
   if ((flags & ORDER.printThen) !== 0 && first.runnable && !firstView.optional) next.printed = true;
   if ((flags & ORDER.printFirst) !== 0 && !nextView.optional) first.printed = true;
-  if ((flags & (ORDER.impliesThen | ORDER.impliesFirst | ORDER.restart)) !== 0 && isStuckStop(first) && clearRunnable(next, first)) return { first: change?.first ?? false, next: true };
+  if (
+    (flags & (ORDER.impliesThen | ORDER.impliesFirst | ORDER.restart)) !== 0 &&
+    isStuckStop(first) &&
+    clearRunnable(next, first)
+  )
+    return { first: change?.first ?? false, next: true };
   return change ?? NOTHING;
 }
 
@@ -115,23 +138,38 @@ const NOTHING = { first: false, next: false };
 function isIdle(flag: number, first: PlannedAction, view: View, next: PlannedAction): boolean {
   if (next.resource !== null && hasParts(next.resource)) return false;
   switch (flag) {
-    case ORDER.impliesThen: return view.optional;
-    case ORDER.runnableLeft: case ORDER.asymmetrical: return view.runnable;
-    case ORDER.pseudoLeft: return first.runnable;
-    case ORDER.restart: return next.resource?.kind !== "group" && next.optional && next.runnable;
-    case ORDER.impliesFirst: return next.optional;
-    default: return false;
+    case ORDER.impliesThen:
+      return view.optional;
+    case ORDER.runnableLeft:
+    case ORDER.asymmetrical:
+      return view.runnable;
+    case ORDER.pseudoLeft:
+      return first.runnable;
+    case ORDER.restart:
+      return next.resource?.kind !== "group" && next.optional && next.runnable;
+    case ORDER.impliesFirst:
+      return next.optional;
+    default:
+      return false;
   }
 }
 
 /** A failed stop of a blocked resource holds up what follows; a plain unmanaged one does not. */
 function isStuckStop(action: PlannedAction): boolean {
-  return action.task === "stop" && !action.runnable && action.resource !== null && !action.resource.managed && action.resource.blocked;
+  return (
+    action.task === "stop" &&
+    !action.runnable &&
+    action.resource !== null &&
+    !action.resource.managed &&
+    action.resource.blocked
+  );
 }
 
 function applyToPlain(next: PlannedAction, { flag, first, view }: Effect, change: Change): void {
-  if (flag === ORDER.impliesThen && !view.optional && clearOptional(next, first)) change.next = true;
-  if (flag === ORDER.runnableLeft && !view.runnable && clearRunnable(next, first)) change.next = true;
+  if (flag === ORDER.impliesThen && !view.optional && clearOptional(next, first))
+    change.next = true;
+  if (flag === ORDER.runnableLeft && !view.runnable && clearRunnable(next, first))
+    change.next = true;
   if (flag === ORDER.oneOrMore && view.runnable) countReady(next);
 }
 
@@ -150,13 +188,20 @@ function loseMigration(first: PlannedAction, next: PlannedAction, change: Change
 }
 
 /** To the resource's own action, next to the members that have it (3-actions O13). */
-export function distribute(resource: Resource, next: PlannedAction, node: Node | null, effect: Effect, change: Change): void {
+export function distribute(
+  resource: Resource,
+  next: PlannedAction,
+  node: Node | null,
+  effect: Effect,
+  change: Change,
+): void {
   const many = hasParts(resource);
   if (many && interleaves(effect.first, next)) {
     applyInterleaved(next, node, effect, change);
     return;
   }
-  const nextBefore = stateOf(next), firstBefore = stateOf(effect.first);
+  const nextBefore = stateOf(next),
+    firstBefore = stateOf(effect.first);
   applyToPrimitive(next, effect);
   if (stateOf(next) !== nextBefore) {
     change.next = true;
@@ -172,38 +217,65 @@ export function distribute(resource: Resource, next: PlannedAction, node: Node |
     distribute(member, action, node, effect, inner);
     change.first ||= inner.first;
     change.next ||= inner.next;
-    if (inner.next && many) for (const output of action.outputs.toReversed()) change.visit(change.cluster, output.next);
+    if (inner.next && many)
+      for (const output of action.outputs.toReversed()) change.visit(change.cluster, output.next);
   }
 }
 
 /** Each instance waits only for the one it is paired with. */
-function applyInterleaved(next: PlannedAction, node: Node | null, effect: Effect, change: Change): void {
-  const firstClone = effect.first.resource, nextClone = next.resource;
+function applyInterleaved(
+  next: PlannedAction,
+  node: Node | null,
+  effect: Effect,
+  change: Change,
+): void {
+  const firstClone = effect.first.resource,
+    nextClone = next.resource;
   if (firstClone === null || nextClone === null) return;
   const firstTask = memberTask(effect.first);
   const leaving = firstTask === "stop" || firstTask === "demote";
   for (const instance of partsOf(nextClone)) {
     const pair = findPair(change.cluster, firstClone, instance, leaving);
     if (pair === null) {
-      if (!leaving && (effect.flag & (ORDER.runnableLeft | ORDER.impliesThen)) !== 0 && loseNode(instance, "the instance it goes with does not run there")) change.next = true;
+      if (
+        !leaving &&
+        (effect.flag & (ORDER.runnableLeft | ORDER.impliesThen)) !== 0 &&
+        loseNode(instance, "the instance it goes with does not run there")
+      )
+        change.next = true;
       continue;
     }
-    const firstActor = actorOf(firstClone, pair, ["stop"], firstTask), nextActor = actorOf(nextClone, instance, ["promote", "demote"], next.task);
-    const firstAction = findAction(firstActor, firstTask, null), nextAction = findAction(nextActor, next.task, node);
+    const firstActor = actorOf(firstClone, pair, ["stop"], firstTask),
+      nextActor = actorOf(nextClone, instance, ["promote", "demote"], next.task);
+    const firstAction = findAction(firstActor, firstTask, null),
+      nextAction = findAction(nextActor, next.task, node);
     if (firstAction === null || nextAction === null) continue;
     if (attach(firstAction, nextAction, effect.flag)) change.first = change.next = true;
     const inner: Change = { ...change, first: false, next: false };
-    distribute(nextActor, nextAction, node, { flag: effect.flag, first: firstAction, view: viewOf(firstActor, firstAction, node) }, inner);
+    distribute(
+      nextActor,
+      nextAction,
+      node,
+      { flag: effect.flag, first: firstAction, view: viewOf(firstActor, firstAction, node) },
+      inner,
+    );
     if (inner.next) {
       change.next = true;
-      for (const output of nextAction.outputs.toReversed()) change.visit(change.cluster, output.next);
+      for (const output of nextAction.outputs.toReversed())
+        change.visit(change.cluster, output.next);
     }
   }
 }
 
 /** Everything that propagation changes, as one number. */
 function stateOf({ optional, runnable, pseudo, printed, migratable }: PlannedAction): number {
-  return Number(optional) | (Number(runnable) << 1) | (Number(pseudo) << 2) | (Number(printed) << 3) | (Number(migratable) << 4);
+  return (
+    Number(optional) |
+    (Number(runnable) << 1) |
+    (Number(pseudo) << 2) |
+    (Number(printed) << 3) |
+    (Number(migratable) << 4)
+  );
 }
 
 function applyToPrimitive(next: PlannedAction, effect: Effect): void {
@@ -258,8 +330,15 @@ function applyAsymmetrical(next: PlannedAction, { first, view }: Effect): void {
   if (resource === null || view.runnable) return;
   const role = highestRole(resource);
   if (role === "Stopped" && next.task === "stop") return;
-  if (rank(role) >= rank("Started") && next.task === "start" && next.optional && next.node !== null
-    && resource.runningOn.length === 1 && resource.runningOn[0] === next.node) return;
+  if (
+    rank(role) >= rank("Started") &&
+    next.task === "start" &&
+    next.optional &&
+    next.node !== null &&
+    resource.runningOn.length === 1 &&
+    resource.runningOn[0] === next.node
+  )
+    return;
   clearOptional(next, first);
   clearRunnable(next, first);
 }
@@ -267,7 +346,8 @@ function applyAsymmetrical(next: PlannedAction, { first, view }: Effect): void {
 /** Stop and start of one resource, or stops along a group: what has to be done again pulls the other. */
 function applyRestart(next: PlannedAction, first: PlannedAction): void {
   if (first.resource?.kind !== "primitive" || next.resource?.kind !== "primitive") return;
-  const triggered = !next.optional || (!next.runnable && next.resource.managed && first.resource === next.resource);
+  const triggered =
+    !next.optional || (!next.runnable && next.resource.managed && first.resource === next.resource);
   if (!triggered) return;
   if (first.runnable || !next.optional) clearOptional(first, next);
   if (!next.migratable) clearMigratable(first, next);

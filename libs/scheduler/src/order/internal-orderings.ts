@@ -7,17 +7,44 @@ import { cloneOf, guestOf } from "../model/resource.ts";
 import { rank } from "../model/role.ts";
 import { orderBundle } from "./bundle-orderings.ts";
 import { orderByLoad } from "./load-orderings.ts";
-import { isPromotableGroup, orderCloneRoles, orderMemberRoles, orderNeighbourRoles } from "./role-orderings.ts";
+import {
+  isPromotableGroup,
+  orderCloneRoles,
+  orderMemberRoles,
+  orderNeighbourRoles,
+} from "./role-orderings.ts";
 import { storeOrdering } from "./stored-orderings.ts";
 
-const { optional, impliesThen, impliesFirst, runnableLeft, restart, printFirst, printThen, promotedImpliesFirst, sameNode, cancelsFirst } = ORDER;
+const {
+  optional,
+  impliesThen,
+  impliesFirst,
+  runnableLeft,
+  restart,
+  printFirst,
+  printThen,
+  promotedImpliesFirst,
+  sameNode,
+  cancelsFirst,
+} = ORDER;
 
 export function addInternalOrderings(cluster: Cluster, resource: Resource): void {
   switch (resource.kind) {
-    case "primitive": orderPrimitive(cluster, resource); return;
-    case "group": orderGroup(cluster, resource); return;
-    case "clone": orderClone(cluster, resource); return;
-    case "bundle": if (resource.bundle !== null) orderBundle(cluster, resource, resource.bundle, (part) => addInternalOrderings(cluster, part)); return;
+    case "primitive":
+      orderPrimitive(cluster, resource);
+      return;
+    case "group":
+      orderGroup(cluster, resource);
+      return;
+    case "clone":
+      orderClone(cluster, resource);
+      return;
+    case "bundle":
+      if (resource.bundle !== null)
+        orderBundle(cluster, resource, resource.bundle, (part) =>
+          addInternalOrderings(cluster, part),
+        );
+      return;
   }
 }
 
@@ -37,8 +64,13 @@ function orderPrimitive(cluster: Cluster, resource: Resource): void {
 /** It starts inside of its container, and stops before that. What is put on a guest node is ordered by the connection. */
 function orderWithContainer(cluster: Cluster, resource: Resource): void {
   const { container, remoteNode } = resource;
-  if (container === null || (remoteNode === null && (container.remoteNode ?? guestOf(container)) !== null)) return;
-  if (remoteNode !== null) storeOrdering(cluster, [container, "monitor"], [resource, "stop"], optional);
+  if (
+    container === null ||
+    (remoteNode === null && (container.remoteNode ?? guestOf(container)) !== null)
+  )
+    return;
+  if (remoteNode !== null)
+    storeOrdering(cluster, [container, "monitor"], [resource, "stop"], optional);
   storeOrdering(cluster, [container, "start"], [resource, "start"], impliesThen | runnableLeft);
   storeOrdering(cluster, [resource, "stop"], [container, "stop"], impliesFirst);
 }
@@ -47,18 +79,36 @@ function orderGroup(cluster: Cluster, group: Resource): void {
   storeOrdering(cluster, [group, "stop"], [group, "stopped"], runnableLeft);
   storeOrdering(cluster, [group, "stopped"], [group, "start"], optional);
   storeOrdering(cluster, [group, "start"], [group, "running"], runnableLeft);
-  const ordered = group.group?.ordered === true, promotable = isPromotableGroup(group);
-  let previous: Resource | null = null, lastActive: Resource | null = null;
+  const ordered = group.group?.ordered === true,
+    promotable = isPromotableGroup(group);
+  let previous: Resource | null = null,
+    lastActive: Resource | null = null;
   for (const member of group.children) {
     addInternalOrderings(cluster, member);
     const first = ordered && previous === null;
     if (promotable) orderMemberRoles(cluster, group, member, first);
-    storeOrdering(cluster, [group, "stop"], [member, "stop"], first ? printFirst | optional : printFirst);
+    storeOrdering(
+      cluster,
+      [group, "stop"],
+      [member, "stop"],
+      first ? printFirst | optional : printFirst,
+    );
     storeOrdering(cluster, [member, "stop"], [group, "stopped"], first ? impliesThen : printThen);
     storeOrdering(cluster, [group, "start"], [member, "start"], printFirst);
-    storeOrdering(cluster, [member, "start"], [group, "running"], runnableLeft | impliesThen | printThen);
+    storeOrdering(
+      cluster,
+      [member, "start"],
+      [group, "running"],
+      runnableLeft | impliesThen | printThen,
+    );
     // Comes too late for members whose start is there already, as in the reference: those start by themselves
-    if (!ordered) storeOrdering(cluster, [group, "start"], [member, "start"], impliesThen | runnableLeft | printFirst);
+    if (!ordered)
+      storeOrdering(
+        cluster,
+        [group, "start"],
+        [member, "start"],
+        impliesThen | runnableLeft | printFirst,
+      );
     else if (previous !== null) orderNeighbours(cluster, previous, member, lastActive);
     if (ordered && promotable && previous !== null) orderNeighbourRoles(cluster, previous, member);
     if (member.runningOn.length > 0) lastActive = member;
@@ -66,7 +116,12 @@ function orderGroup(cluster: Cluster, group: Resource): void {
   }
 }
 
-function orderNeighbours(cluster: Cluster, previous: Resource, member: Resource, lastActive: Resource | null): void {
+function orderNeighbours(
+  cluster: Cluster,
+  previous: Resource,
+  member: Resource,
+  lastActive: Resource | null,
+): void {
   storeOrdering(cluster, [previous, "start"], [member, "start"], impliesThen | runnableLeft);
   storeOrdering(cluster, [member, "stop"], [previous, "stop"], optional | restart);
   if (member.runningOn.length > 0 && previous.runningOn.length === 0 && lastActive !== null) {
@@ -89,10 +144,12 @@ function orderClone(cluster: Cluster, clone: Resource): void {
     addInternalOrderings(cluster, instance);
     storeOrdering(cluster, [clone, "start"], [instance, "start"], runnableLeft | printFirst);
     storeOrdering(cluster, [instance, "start"], [clone, "running"], printThen);
-    if (ordered && previous !== null) storeOrdering(cluster, [previous, "start"], [instance, "start"], optional);
+    if (ordered && previous !== null)
+      storeOrdering(cluster, [previous, "start"], [instance, "start"], optional);
     storeOrdering(cluster, [clone, "stop"], [instance, "stop"], printFirst);
     storeOrdering(cluster, [instance, "stop"], [clone, "stopped"], printThen);
-    if (ordered && previous !== null) storeOrdering(cluster, [instance, "stop"], [previous, "stop"], optional);
+    if (ordered && previous !== null)
+      storeOrdering(cluster, [instance, "stop"], [previous, "stop"], optional);
     previous = instance;
   }
   if (clone.clone?.promotable === true) orderCloneRoles(cluster, clone, ordered);

@@ -13,19 +13,35 @@ export function breakLoadLoops(cluster: Cluster): void {
   for (const action of cluster.actions.all.toReversed()) {
     if (action.task !== "migrate_to") continue;
     for (const ordering of action.inputs.toReversed()) {
-      if (ordering.flags !== ORDER.load || !isKept(ordering) || !comesBefore(action, ordering.first, before)) continue;
+      if (
+        ordering.flags !== ORDER.load ||
+        !isKept(ordering) ||
+        !comesBefore(action, ordering.first, before)
+      )
+        continue;
       ordering.flags = 0;
       before.delete(action);
     }
   }
 }
 
-function comesBefore(action: PlannedAction, later: PlannedAction, before: Map<PlannedAction, readonly PlannedAction[]>): boolean {
-  const open = [later], seen = new Set(open);
+function comesBefore(
+  action: PlannedAction,
+  later: PlannedAction,
+  before: Map<PlannedAction, readonly PlannedAction[]>,
+): boolean {
+  const open = [later],
+    seen = new Set(open);
   for (let at = open.pop(); at !== undefined; at = open.pop()) {
     if (at === action) return true;
     let firsts = before.get(at);
-    if (firsts === undefined) before.set(at, (firsts = merged(at.inputs).filter(counts).map((ordering) => ordering.first)));
+    if (firsts === undefined)
+      before.set(
+        at,
+        (firsts = merged(at.inputs)
+          .filter(counts)
+          .map((ordering) => ordering.first)),
+      );
     for (const first of firsts) {
       if (seen.has(first)) continue;
       seen.add(first);

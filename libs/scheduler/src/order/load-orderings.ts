@@ -16,7 +16,8 @@ export function orderByLoad(cluster: Cluster, resource: Resource): void {
   for (const node of cluster.nodes) {
     if (!resource.scores.has(node.index)) continue;
     const left = loadStopped(cluster, node);
-    for (const task of ["start", "migrate_to"]) storeOrdering(cluster, left, [resource, task], ORDER.load);
+    for (const task of ["start", "migrate_to"])
+      storeOrdering(cluster, left, [resource, task], ORDER.load);
   }
 }
 
@@ -24,7 +25,9 @@ function loadStopped(cluster: Cluster, node: Node): PlannedAction {
   const key = `load_stopped_${node.name}`;
   const existing = cluster.actions.ofCluster(key);
   if (existing !== undefined) return existing;
-  const action = cluster.actions.add(blankAction(cluster, { resource: null, node, task: "load_stopped", key, optional: false }));
+  const action = cluster.actions.add(
+    blankAction(cluster, { resource: null, node, task: "load_stopped", key, optional: false }),
+  );
   action.pseudo = true;
   return action;
 }

@@ -8,13 +8,25 @@ import type { Resource } from "../model/resource.ts";
 import { leavesOf } from "../model/resource.ts";
 
 export function interleaves(first: PlannedAction, next: PlannedAction): boolean {
-  if (first.resource === null || next.resource === null || !hasParts(first.resource) || !hasParts(next.resource) || first.resource === next.resource) return false;
+  if (
+    first.resource === null ||
+    next.resource === null ||
+    !hasParts(first.resource) ||
+    !hasParts(next.resource) ||
+    first.resource === next.resource
+  )
+    return false;
   const goingDown = next.task === "stop" || next.task === "demote";
   return isInterleaved(goingDown ? first.resource : next.resource);
 }
 
 /** The instance of the other clone on the same node; one that is nowhere yet is paired where it may go. */
-export function findPair(cluster: Cluster, clone: Resource, instance: Resource, current: boolean): Resource | null {
+export function findPair(
+  cluster: Cluster,
+  clone: Resource,
+  instance: Resource,
+  current: boolean,
+): Resource | null {
   const places = placesOf(instance, current);
   const [only] = places;
   if (only !== undefined && places.length === 1) return matching(clone, only, current);
@@ -26,7 +38,9 @@ export function findPair(cluster: Cluster, clone: Resource, instance: Resource, 
 }
 
 function matching(clone: Resource, node: Node, current: boolean): Resource | null {
-  const parts = current ? (clone.partRunningOn ??= partsByNode(clone, true)) : (clone.partOn ??= partsByNode(clone, false));
+  const parts = current
+    ? (clone.partRunningOn ??= partsByNode(clone, true))
+    : (clone.partOn ??= partsByNode(clone, false));
   return parts.get(node) ?? null;
 }
 
@@ -35,13 +49,16 @@ function partsByNode(clone: Resource, current: boolean): ReadonlyMap<Node, Resou
   const parts = new Map<Node, Resource>();
   for (const part of partsOf(clone)) {
     const [place, more] = placesOf(part, current);
-    if (place !== undefined && more === undefined && !parts.has(place) && !isBlocked(part)) parts.set(place, part);
+    if (place !== undefined && more === undefined && !parts.has(place) && !isBlocked(part))
+      parts.set(place, part);
   }
   return parts;
 }
 
 function placesOf(resource: Resource, current: boolean): readonly Node[] {
-  return current ? [...new Set(leavesOf(resource).flatMap((leaf) => leaf.runningOn))] : assignedPlaces(resource);
+  return current
+    ? [...new Set(leavesOf(resource).flatMap((leaf) => leaf.runningOn))]
+    : assignedPlaces(resource);
 }
 
 function isBlocked(resource: Resource): boolean {

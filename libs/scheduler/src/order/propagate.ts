@@ -16,7 +16,13 @@ import { attach } from "./attach.ts";
 import { viewFrom } from "./collective-view.ts";
 import { applyOrdering, clearRunnable } from "./effects.ts";
 
-const COMPLETION: Readonly<Record<string, string>> = { start: "running", stop: "stopped", promote: "promoted", demote: "demoted", notify: "notified" };
+const COMPLETION: Readonly<Record<string, string>> = {
+  start: "running",
+  stop: "stopped",
+  promote: "promoted",
+  demote: "demoted",
+  notify: "notified",
+};
 const COMPLETED: ReadonlySet<string> = new Set(Object.values(COMPLETION));
 
 /** Starts that cannot be take down what must be with them, before anything else is looked at. */
@@ -37,9 +43,11 @@ function visit(cluster: Cluster, next: PlannedAction): void {
   }
   for (let i = next.inputs.length - 1; i >= 0; i--) {
     const ordering = next.inputs[i];
-    if (ordering !== undefined && ordering.flags !== 0 && applyInput(cluster, ordering)) changed = true;
+    if (ordering !== undefined && ordering.flags !== 0 && applyInput(cluster, ordering))
+      changed = true;
   }
-  if (next.minimum > 0) changed = runnable !== next.runnable || optional !== next.optional || printed !== next.printed;
+  if (next.minimum > 0)
+    changed = runnable !== next.runnable || optional !== next.optional || printed !== next.printed;
   if (!changed) return;
   if (runnable && !next.runnable) blockColocated(cluster, next);
   visit(cluster, next);
@@ -49,8 +57,14 @@ function visit(cluster: Cluster, next: PlannedAction): void {
 /** True when `next` changed. */
 function applyInput(cluster: Cluster, ordering: Ordering): boolean {
   const { first, next } = ordering;
-  const firstNode = placeOf(first), nextNode = placeOf(next);
-  if ((ordering.flags & ORDER.sameNode) !== 0 && firstNode !== null && nextNode !== null && firstNode !== nextNode) {
+  const firstNode = placeOf(first),
+    nextNode = placeOf(next);
+  if (
+    (ordering.flags & ORDER.sameNode) !== 0 &&
+    firstNode !== null &&
+    nextNode !== null &&
+    firstNode !== nextNode
+  ) {
     ordering.flags = 0;
     return false;
   }
@@ -64,7 +78,12 @@ function applyInput(cluster: Cluster, ordering: Ordering): boolean {
     if (moved) ordering.flags = 0;
     return moved;
   }
-  const change = applyOrdering(ordering, { cluster, firstView: viewFrom(first, nextNode), nextView: viewFrom(next, firstNode), visit });
+  const change = applyOrdering(ordering, {
+    cluster,
+    firstView: viewFrom(first, nextNode),
+    nextView: viewFrom(next, firstNode),
+    visit,
+  });
   if (change.first) {
     for (const output of first.outputs.toReversed()) visit(cluster, output.next);
     visit(cluster, first);
@@ -86,14 +105,23 @@ function completionOf(first: PlannedAction, next: PlannedAction): PlannedAction 
   const task = COMPLETED.has(first.task) ? first.task : COMPLETION[first.task];
   if (task === undefined || first.notification !== null) return null;
   // Instances that are told of it have to be told before anybody else goes on; what says so without telling anybody is never over, as in the reference
-  const tells = topOf(resource) === resource && (resource.clone?.notify ?? isTrue(resource.meta.get("notify") ?? null));
-  const completion = tells ? (resource.notifiedTasks.find((one) => COMPLETION[one.task] === task)?.postConfirmed ?? null) : findAction(resource, task, null);
+  const tells =
+    topOf(resource) === resource &&
+    (resource.clone?.notify ?? isTrue(resource.meta.get("notify") ?? null));
+  const completion = tells
+    ? (resource.notifiedTasks.find((one) => COMPLETION[one.task] === task)?.postConfirmed ?? null)
+    : findAction(resource, task, null);
   return completion === first ? null : completion;
 }
 
 /** What must be with a resource that cannot start cannot start either (3-actions U20). */
 function blockColocated(cluster: Cluster, action: PlannedAction): void {
-  if (action.runnable || action.resource === null || (action.task !== "start" && action.task !== "promote")) return;
+  if (
+    action.runnable ||
+    action.resource === null ||
+    (action.task !== "start" && action.task !== "promote")
+  )
+    return;
   const top = wholeOf(action.resource);
   for (const child of top.children) {
     const own = findAction(child, action.task, null);
@@ -102,11 +130,18 @@ function blockColocated(cluster: Cluster, action: PlannedAction): void {
   for (const colocation of top.withThis) {
     if (colocation.score < INFINITY || colocation.primary !== top) continue;
     if (action.task === "promote" && colocation.primaryRole !== "Promoted") continue;
-    blockDependent(cluster, colocation.dependent, { task: colocation.dependentRole === "Promoted" ? "promote" : "start", cause: action });
+    blockDependent(cluster, colocation.dependent, {
+      task: colocation.dependentRole === "Promoted" ? "promote" : "start",
+      cause: action,
+    });
   }
 }
 
-function blockDependent(cluster: Cluster, dependent: Resource, { task, cause }: { readonly task: string; readonly cause: PlannedAction }): void {
+function blockDependent(
+  cluster: Cluster,
+  dependent: Resource,
+  { task, cause }: { readonly task: string; readonly cause: PlannedAction },
+): void {
   for (const action of dependent.actions) {
     if (action.task !== task || !action.runnable) continue;
     action.reason ??= `colocation with ${cause.resource?.id ?? ""}`;

@@ -16,9 +16,15 @@ export type ConnectionFate = "unknown" | "alive" | "resting" | "failed" | "stopp
 
 export function connectionFate(connection: Resource): ConnectionFate {
   const host = currentNode(connection);
-  if (connection.nextRole === "Stopped" || connection.assigned === null) return fateWithoutPlace(connection, host);
+  if (connection.nextRole === "Stopped" || connection.assigned === null)
+    return fateWithoutPlace(connection, host);
   if (host === null) return "unknown";
-  if (host.unclean || !host.online || (connection.runningOn.length > 1 && connection.partialMigration !== null)) return "resting";
+  if (
+    host.unclean ||
+    !host.online ||
+    (connection.runningOn.length > 1 && connection.partialMigration !== null)
+  )
+    return "resting";
   return "alive";
 }
 
@@ -26,7 +32,12 @@ function fateWithoutPlace(connection: Resource, host: Node | null): ConnectionFa
   const node = connection.remoteNode;
   if (host?.unclean === true) return "failed";
   if (!connection.failed) return "stopped";
-  const waits = connection.nextRole === "Stopped" && connection.reconnectMs > 0 && node !== null && node.fenced && !askedToLeave(node);
+  const waits =
+    connection.nextRole === "Stopped" &&
+    connection.reconnectMs > 0 &&
+    node !== null &&
+    node.fenced &&
+    !askedToLeave(node);
   return waits ? "unknown" : "failed";
 }
 
@@ -71,7 +82,12 @@ function down({ cluster, action, connection }: Path, flags = 0): void {
 }
 
 /** What moves to a remote node leaves its old place only when the new one can be reached. */
-function stopElsewhereAfter(cluster: Cluster, resource: Resource, node: Node, connection: Resource): void {
+function stopElsewhereAfter(
+  cluster: Cluster,
+  resource: Resource,
+  node: Node,
+  connection: Resource,
+): void {
   for (const stop of resource.actions) {
     if (stop.task !== "stop" || stop.node === node) continue;
     storeOrdering(cluster, [connection, "start"], stop, optional);
@@ -94,7 +110,8 @@ function orderOnRemote(path: Path): void {
     case "migrate_to":
     case "migrate_from":
       if (fate === "alive") down(path, impliesFirst);
-      else if (fate === "failed") markForFencing(node, "resources are active but connection is unrecoverable");
+      else if (fate === "failed")
+        markForFencing(node, "resources are active but connection is unrecoverable");
       else if (connection.nextRole === "Stopped") down(path, impliesFirst);
       else up(path);
       return;
@@ -150,7 +167,10 @@ function orderOnGuest(path: Path): void {
 /** What is done on a guest cannot wait for, nor hold up, the container that holds it, unless fencing says so (3-actions U22). */
 export function voidOrderingsOfHeld(cluster: Cluster): void {
   for (const action of cluster.actions.all) {
-    const container = action.resource !== null && action.node?.kind === "guest" ? action.node.connection?.container : null;
+    const container =
+      action.resource !== null && action.node?.kind === "guest"
+        ? action.node.connection?.container
+        : null;
     if (container == null) continue;
     for (const ordering of action.outputs) {
       if (ordering.next.resource === container && (ordering.flags & keep) === 0) ordering.flags = 0;

@@ -12,11 +12,26 @@ export function isPromotableGroup(group: Resource): boolean {
   return isTrue(group.meta.get("promotable") ?? null);
 }
 
-export function orderMemberRoles(cluster: Cluster, group: Resource, member: Resource, first: boolean): void {
-  storeOrdering(cluster, [group, "demote"], [member, "demote"], first ? printFirst | optional : printFirst);
+export function orderMemberRoles(
+  cluster: Cluster,
+  group: Resource,
+  member: Resource,
+  first: boolean,
+): void {
+  storeOrdering(
+    cluster,
+    [group, "demote"],
+    [member, "demote"],
+    first ? printFirst | optional : printFirst,
+  );
   storeOrdering(cluster, [member, "demote"], [group, "demoted"], first ? impliesThen : printThen);
   // This one first: it makes the promotion of a member that has none, which then blocks what follows
-  storeOrdering(cluster, [member, "promote"], [group, "promoted"], runnableLeft | impliesThen | printThen);
+  storeOrdering(
+    cluster,
+    [member, "promote"],
+    [group, "promoted"],
+    runnableLeft | impliesThen | printThen,
+  );
   storeOrdering(cluster, [group, "promote"], [member, "promote"], printFirst);
 }
 
@@ -28,17 +43,26 @@ export function orderNeighbourRoles(cluster: Cluster, previous: Resource, member
 /** Stops and demotions come first, then starts, then promotions. */
 export function orderCloneRoles(cluster: Cluster, clone: Resource, ordered: boolean): void {
   for (const [first, next] of [
-    ["stopped", "start"], ["stopped", "promote"], ["demoted", "stop"], ["demoted", "start"], ["demoted", "promote"], ["running", "promote"], ["demote", "demoted"],
-  ] as const) storeOrdering(cluster, [clone, first], [clone, next], optional);
+    ["stopped", "start"],
+    ["stopped", "promote"],
+    ["demoted", "stop"],
+    ["demoted", "start"],
+    ["demoted", "promote"],
+    ["running", "promote"],
+    ["demote", "demoted"],
+  ] as const)
+    storeOrdering(cluster, [clone, first], [clone, next], optional);
   let previous: Resource | null = null;
   for (const instance of clone.children) {
     storeOrdering(cluster, [instance, "demote"], [instance, "promote"], optional);
     storeOrdering(cluster, [clone, "promote"], [instance, "promote"], optional);
     storeOrdering(cluster, [instance, "promote"], [clone, "promoted"], optional);
-    if (ordered && previous !== null) storeOrdering(cluster, [previous, "promote"], [instance, "promote"], optional);
+    if (ordered && previous !== null)
+      storeOrdering(cluster, [previous, "promote"], [instance, "promote"], optional);
     storeOrdering(cluster, [clone, "demote"], [instance, "demote"], printFirst);
     storeOrdering(cluster, [instance, "demote"], [clone, "demoted"], printThen);
-    if (ordered && previous !== null) storeOrdering(cluster, [instance, "demote"], [previous, "demote"], optional);
+    if (ordered && previous !== null)
+      storeOrdering(cluster, [instance, "demote"], [previous, "demote"], optional);
     previous = instance;
   }
 }

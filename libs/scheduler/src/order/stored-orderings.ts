@@ -13,10 +13,15 @@ function isTask(side: Side): side is readonly [resource: Resource, task: string]
 
 export function storeOrdering(cluster: Cluster, first: Side, next: Side, flags: number): void {
   if (flags === 0) return;
-  const firstIsTask = isTask(first), nextIsTask = isTask(next);
+  const firstIsTask = isTask(first),
+    nextIsTask = isTask(next);
   const ordering: StoredOrdering = {
-    firstResource: firstIsTask ? first[0] : first.resource, firstTask: firstIsTask ? first[1] : null, firstAction: firstIsTask ? null : first,
-    nextResource: nextIsTask ? next[0] : next.resource, nextTask: nextIsTask ? next[1] : null, nextAction: nextIsTask ? null : next,
+    firstResource: firstIsTask ? first[0] : first.resource,
+    firstTask: firstIsTask ? first[1] : null,
+    firstAction: firstIsTask ? null : first,
+    nextResource: nextIsTask ? next[0] : next.resource,
+    nextTask: nextIsTask ? next[1] : null,
+    nextAction: nextIsTask ? null : next,
     flags,
   };
   cluster.stored.push(ordering);

@@ -41,14 +41,21 @@ export interface SetOptions {
 
 /** Adds the values of all sets called `name` below `parent` whose rules pass. */
 export function readSets(
-  parent: XmlElement, name: string, into: Map<string, string>,
-  { ids, context, options = {} }: { readonly ids: IdIndex; readonly context: RuleContext; readonly options?: SetOptions },
+  parent: XmlElement,
+  name: string,
+  into: Map<string, string>,
+  {
+    ids,
+    context,
+    options = {},
+  }: { readonly ids: IdIndex; readonly context: RuleContext; readonly options?: SetOptions },
 ): void {
   const sets: { readonly element: XmlElement; readonly score: number }[] = [];
   for (const child of parent.children) {
     if (child.name !== name) continue;
     const element = ids.resolve(child);
-    if (element !== null) sets.push({ element, score: parseScore(element.attributes["score"] ?? "") });
+    if (element !== null)
+      sets.push({ element, score: parseScore(element.attributes["score"] ?? "") });
   }
   if (sets.length > 1) {
     const isFirst = (set: XmlElement): number => Number(set.attributes["id"] === options.first);
@@ -61,7 +68,12 @@ export function readSets(
   }
 }
 
-function readPairs(set: XmlElement, into: Map<string, string>, ids: IdIndex, overwrite: boolean): void {
+function readPairs(
+  set: XmlElement,
+  into: Map<string, string>,
+  ids: IdIndex,
+  overwrite: boolean,
+): void {
   const wrapper = set.children.find((child) => child.name === "attributes");
   for (const pair of (wrapper ?? set).children) {
     if (pair.name !== "nvpair") continue;

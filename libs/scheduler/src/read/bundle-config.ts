@@ -51,23 +51,44 @@ export function readBundleConfig(root: XmlElement, bundle: XmlElement): BundleCo
   const container = launcher === undefined ? null : child(bundle, launcher);
   if (launcher === undefined || container === null) return null;
   const network = child(bundle, "network");
-  const firstAddress = network?.attributes["ip-range-start"] ?? null, controlPort = network?.attributes["control-port"] ?? null;
+  const firstAddress = network?.attributes["ip-range-start"] ?? null,
+    controlPort = network?.attributes["control-port"] ?? null;
   const given = child(bundle, "primitive");
   const primitive = given === null ? null : expandTemplate(root, given);
-  if (given !== null && (primitive === null || (firstAddress === null && controlPort === null))) return null;
-  const { image = "", network: networkName, options, "run-command": command } = container.attributes;
-  const promotedMax = atLeast(0, container.attributes["promoted-max"] ?? container.attributes["masters"], 0);
+  if (given !== null && (primitive === null || (firstAddress === null && controlPort === null)))
+    return null;
+  const {
+    image = "",
+    network: networkName,
+    options,
+    "run-command": command,
+  } = container.attributes;
+  const promotedMax = atLeast(
+    0,
+    container.attributes["promoted-max"] ?? container.attributes["masters"],
+    0,
+  );
   // Without addresses of their own the connections to two replicas on one host would fight for the port
   const shareable = given === null || firstAddress !== null || controlPort === null;
   return {
-    id: bundle.attributes["id"] ?? "", launcher, image,
+    id: bundle.attributes["id"] ?? "",
+    launcher,
+    image,
     replicas: atLeast(1, container.attributes["replicas"], promotedMax > 0 ? promotedMax : 1),
     perHost: shareable ? atLeast(1, container.attributes["replicas-per-host"], 1) : 1,
-    promotedMax, network: networkName ?? null, options: options ?? null, command: command ?? null, firstAddress,
-    hostInterface: network?.attributes["host-interface"] ?? null, hostNetmask: network?.attributes["host-netmask"] ?? "32",
-    controlPort, addHost: parseBoolean(network?.attributes["add-host"] ?? "") ?? true,
+    promotedMax,
+    network: networkName ?? null,
+    options: options ?? null,
+    command: command ?? null,
+    firstAddress,
+    hostInterface: network?.attributes["host-interface"] ?? null,
+    hostNetmask: network?.attributes["host-netmask"] ?? "32",
+    controlPort,
+    addHost: parseBoolean(network?.attributes["add-host"] ?? "") ?? true,
     ports: network === null ? [] : children(network, "port-mapping").map(readPort),
-    mounts: children(bundle, "storage").flatMap((storage) => children(storage, "storage-mapping").map(readMount)),
+    mounts: children(bundle, "storage").flatMap((storage) =>
+      children(storage, "storage-mapping").map(readMount),
+    ),
     primitive,
   };
 }
@@ -78,12 +99,20 @@ function atLeast(floor: number, text: string | undefined, fallback: number): num
 
 function readPort({ attributes }: XmlElement): PortMapping {
   const port = attributes["port"] ?? attributes["range"] ?? "";
-  return { port, internal: attributes["port"] === undefined ? port : (attributes["internal-port"] ?? port) };
+  return {
+    port,
+    internal: attributes["port"] === undefined ? port : (attributes["internal-port"] ?? port),
+  };
 }
 
 function readMount({ attributes }: XmlElement): Mount {
   const source = attributes["source-dir"] ?? attributes["source-dir-root"] ?? "";
-  return { source, target: attributes["target-dir"] ?? "", options: attributes["options"] ?? null, perReplica: attributes["source-dir"] === undefined };
+  return {
+    source,
+    target: attributes["target-dir"] ?? "",
+    options: attributes["options"] ?? null,
+    perReplica: attributes["source-dir"] === undefined,
+  };
 }
 
 /** Where the cluster's own part of a container listens. */
@@ -107,7 +136,8 @@ export function replicaAddresses({ firstAddress, replicas }: BundleConfig): (str
 function addressAfter(address: string): string | null {
   const bytes = address.split(".").map(Number);
   const [a, b, c = 0, d = 0] = bytes;
-  if (bytes.length !== 4 || bytes.some((byte) => !Number.isInteger(byte) || byte < 0 || byte > 255)) return null;
+  if (bytes.length !== 4 || bytes.some((byte) => !Number.isInteger(byte) || byte < 0 || byte > 255))
+    return null;
   if (d <= 253) return `${a}.${b}.${c}.${d + 1}`;
   return c <= 253 ? `${a}.${b}.${c + 1}.1` : null;
 }

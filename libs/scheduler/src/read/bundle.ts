@@ -20,17 +20,45 @@ const INSIDE_SCORE = 500;
 
 /** Null when the element makes no bundle. */
 export function readBundle(cluster: Cluster, element: XmlElement): Resource | null {
-  const given = readBundleConfig(cluster.root, element), definition = define(cluster, element, null);
+  const given = readBundleConfig(cluster.root, element),
+    definition = define(cluster, element, null);
   if (given === null || definition === null) return null;
-  const config = { ...given, replicas: instanceCount(cluster, { id: given.id, option: "replicas", wanted: given.replicas, perNode: given.perHost }) };
+  const config = {
+    ...given,
+    replicas: instanceCount(cluster, {
+      id: given.id,
+      option: "replicas",
+      wanted: given.replicas,
+      perNode: given.perHost,
+    }),
+  };
   const { meta } = definition;
-  const bundle = createResource(cluster, { definition, kind: "bundle", parent: null, instance: null });
-  const inner = config.primitive === null ? null : readResource(cluster, innerClone(config, config.primitive), bundle, null);
+  const bundle = createResource(cluster, {
+    definition,
+    kind: "bundle",
+    parent: null,
+    instance: null,
+  });
+  const inner =
+    config.primitive === null
+      ? null
+      : readResource(cluster, innerClone(config, config.primitive), bundle, null);
   // An agent that cannot tell instances apart gets no more of them than there are nodes
   const addresses = replicaAddresses(config).slice(0, inner?.children.length);
-  const replicas = addresses.map((address, number) => readReplica(cluster, { bundle, config, inner, addresses, address, number }));
-  bundle.bundle = { image: config.image, max: config.replicas, perHost: config.perHost, interleave: isTrue(meta.get("interleave")), inner, replicas };
-  bundle.children = replicas.flatMap(({ container, address, connection }) => [container, address, connection].filter((part) => part !== null));
+  const replicas = addresses.map((address, number) =>
+    readReplica(cluster, { bundle, config, inner, addresses, address, number }),
+  );
+  bundle.bundle = {
+    image: config.image,
+    max: config.replicas,
+    perHost: config.perHost,
+    interleave: isTrue(meta.get("interleave")),
+    inner,
+    replicas,
+  };
+  bundle.children = replicas.flatMap(({ container, address, connection }) =>
+    [container, address, connection].filter((part) => part !== null),
+  );
   if (inner !== null) {
     banOutside(inner, replicas);
     bundle.children.push(inner);
@@ -42,10 +70,15 @@ export function readBundle(cluster: Cluster, element: XmlElement): Resource | nu
 /** Ordered, one instance for each replica. What the resource inside says of notifications counts for the clone. */
 function innerClone(config: BundleConfig, primitive: XmlElement): XmlElement {
   const { id, promotedMax, replicas, perHost } = config;
-  const promotable = promotedMax > 0 ? { promotable: "true", "promoted-max": String(promotedMax) } : {};
+  const promotable =
+    promotedMax > 0 ? { promotable: "true", "promoted-max": String(promotedMax) } : {};
   return element("clone", { id: `${id}-${promotedMax > 0 ? "master" : "clone"}` }, [
     pairs("meta_attributes", {
-      ordered: "true", "clone-max": String(replicas), "clone-node-max": String(perHost), "globally-unique": String(perHost > 1), ...promotable,
+      ordered: "true",
+      "clone-max": String(replicas),
+      "clone-node-max": String(perHost),
+      "globally-unique": String(perHost > 1),
+      ...promotable,
       ...(notifies(primitive) ? { notify: "true" } : {}),
     }),
     { ...primitive, children: primitive.children.filter((one) => one.name !== "utilization") },
@@ -54,7 +87,9 @@ function innerClone(config: BundleConfig, primitive: XmlElement): XmlElement {
 
 function notifies(primitive: XmlElement): boolean {
   const sets = primitive.children.filter((one) => one.name === "meta_attributes");
-  return sets.flatMap((set) => set.children).some(({ attributes }) => attributes["name"] === "notify" && isTrue(attributes["value"]));
+  return sets
+    .flatMap((set) => set.children)
+    .some(({ attributes }) => attributes["name"] === "notify" && isTrue(attributes["value"]));
 }
 
 interface ReplicaOptions {
@@ -66,29 +101,49 @@ interface ReplicaOptions {
   readonly number: number;
 }
 
-function readReplica(cluster: Cluster, { bundle, config, inner, addresses, address, number }: ReplicaOptions): Replica {
+function readReplica(
+  cluster: Cluster,
+  { bundle, config, inner, addresses, address, number }: ReplicaOptions,
+): Replica {
   const make = (made: XmlElement): Resource => createPart(cluster, bundle, made);
   const containerId = `${config.id}-${config.launcher}-${number}`;
   // What runs inside needs its room where the container is
   const utilization = config.primitive?.children.filter((one) => one.name === "utilization") ?? [];
-  const container = make(part(containerId, "heartbeat", config.launcher, [
-    pairs("instance_attributes", containerParameters(config, { number, address, addresses })), monitor("60s"), ...utilization,
-  ]));
-  const ip = address === null ? null : make(part(`${config.id}-ip-${address}`, "heartbeat", "IPaddr2", [
-    pairs("instance_attributes", {
-      ip: address, cidr_netmask: config.hostNetmask, ...(config.hostInterface === null ? {} : { nic: config.hostInterface }),
-    }),
-    monitor("60s"),
-  ]));
+  const container = make(
+    part(containerId, "heartbeat", config.launcher, [
+      pairs("instance_attributes", containerParameters(config, { number, address, addresses })),
+      monitor("60s"),
+      ...utilization,
+    ]),
+  );
+  const ip =
+    address === null
+      ? null
+      : make(
+          part(`${config.id}-ip-${address}`, "heartbeat", "IPaddr2", [
+            pairs("instance_attributes", {
+              ip: address,
+              cidr_netmask: config.hostNetmask,
+              ...(config.hostInterface === null ? {} : { nic: config.hostInterface }),
+            }),
+            monitor("60s"),
+          ]),
+        );
   const inside = inner?.children.find((instance) => instance.instance === number) ?? null;
-  if (inside === null) return { number, container, address: ip, connection: null, node: null, inside };
+  if (inside === null)
+    return { number, container, address: ip, connection: null, node: null, inside };
   const nodeName = connectionId(cluster, config, number);
   const node = claimNode(cluster, nodeName);
-  const connection = make(part(nodeName, "pacemaker", "remote", [
-    pairs("meta_attributes", { container: container.id }),
-    pairs("instance_attributes", { addr: address ?? HOST_ADDRESS, port: config.controlPort ?? CONTROL_PORT }),
-    monitor("30s", "30s"),
-  ]));
+  const connection = make(
+    part(nodeName, "pacemaker", "remote", [
+      pairs("meta_attributes", { container: container.id }),
+      pairs("instance_attributes", {
+        addr: address ?? HOST_ADDRESS,
+        port: config.controlPort ?? CONTROL_PORT,
+      }),
+      monitor("30s", "30s"),
+    ]),
+  );
   connection.scores = fullTable(cluster);
   confine(inside, node);
   inside.externalAddress = address;
@@ -98,11 +153,18 @@ function readReplica(cluster: Cluster, { bundle, config, inner, addresses, addre
 /** A resource before the bundle may have taken the name. */
 function connectionId(cluster: Cluster, { id, primitive }: BundleConfig, number: number): string {
   const name = sanitized(`${id}-${number}`);
-  return cluster.byId.has(name) ? sanitized(`pcmk-internal-${primitive?.attributes["id"] ?? ""}-remote-${number}`) : name;
+  return cluster.byId.has(name)
+    ? sanitized(`pcmk-internal-${primitive?.attributes["id"] ?? ""}-remote-${number}`)
+    : name;
 }
 
 function createPart(cluster: Cluster, bundle: Resource, made: XmlElement): Resource {
-  return createResource(cluster, { definition: readDefinition(cluster, made, bundle), kind: "primitive", parent: bundle, instance: null });
+  return createResource(cluster, {
+    definition: readDefinition(cluster, made, bundle),
+    kind: "primitive",
+    parent: bundle,
+    instance: null,
+  });
 }
 
 /** The node inside: nothing but the one instance is for it, neither what was there before nor what comes after (2-assignment H4). */
@@ -126,14 +188,27 @@ function confine(inside: Resource, node: Node): void {
   inside.scores.set(node.index, INSIDE_SCORE);
   inside.scores.strengthenDiscovery(node.index, DISCOVERY.exclusive);
   inside.exclusiveDiscovery = true;
-  inside.terms.push({ node: node.index, term: { source: "bundle", id: inside.parent?.parent?.id ?? "", score: INSIDE_SCORE, text: "it is the container made for it" } });
+  inside.terms.push({
+    node: node.index,
+    term: {
+      source: "bundle",
+      id: inside.parent?.parent?.id ?? "",
+      score: INSIDE_SCORE,
+      text: "it is the container made for it",
+    },
+  });
 }
 
 function banOutside(inner: Resource, replicas: readonly Replica[]): void {
   for (const { node } of replicas) if (node !== null) inner.scores.set(node.index, -INFINITY);
 }
 
-function part(id: string, provider: string, type: string, children: readonly XmlElement[]): XmlElement {
+function part(
+  id: string,
+  provider: string,
+  type: string,
+  children: readonly XmlElement[],
+): XmlElement {
   return element("primitive", { id: sanitized(id), class: "ocf", provider, type }, children);
 }
 
@@ -148,9 +223,17 @@ function monitor(interval: string, timeout?: string): XmlElement {
 }
 
 function pairs(name: string, values: Readonly<Record<string, string>>): XmlElement {
-  return element(name, {}, Object.entries(values).map(([key, value]) => element("nvpair", { name: key, value })));
+  return element(
+    name,
+    {},
+    Object.entries(values).map(([key, value]) => element("nvpair", { name: key, value })),
+  );
 }
 
-function element(name: string, attributes: Readonly<Record<string, string>>, children: readonly XmlElement[] = []): XmlElement {
+function element(
+  name: string,
+  attributes: Readonly<Record<string, string>>,
+  children: readonly XmlElement[] = [],
+): XmlElement {
   return { name, attributes, children, place: null };
 }

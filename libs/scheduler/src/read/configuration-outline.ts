@@ -14,34 +14,57 @@ export interface ConfigurationOutline {
   readonly connections: readonly XmlElement[];
 }
 
-export function outlineOf(definitions: Definitions, configuration: XmlElement): ConfigurationOutline {
+export function outlineOf(
+  definitions: Definitions,
+  configuration: XmlElement,
+): ConfigurationOutline {
   return (definitions.outline ??= readOutline(configuration));
 }
 
 function readOutline(configuration: XmlElement): ConfigurationOutline {
-  const resources = child(configuration, "resources"), defaults = child(configuration, "rsc_defaults");
+  const resources = child(configuration, "resources"),
+    defaults = child(configuration, "rsc_defaults");
   return {
     hasFenceDevice: resources !== null && hasFenceDevice(resources),
-    usesUnfencing: [resources, defaults].some((section) => section !== null && usesUnfencing(section)),
+    usesUnfencing: [resources, defaults].some(
+      (section) => section !== null && usesUnfencing(section),
+    ),
     ...readRemoteNodes(resources?.children ?? []),
   };
 }
 
 function hasFenceDevice(element: XmlElement): boolean {
-  return (element.name === "primitive" && element.attributes["class"] === "stonith") || element.children.some(hasFenceDevice);
+  return (
+    (element.name === "primitive" && element.attributes["class"] === "stonith") ||
+    element.children.some(hasFenceDevice)
+  );
 }
 
 function usesUnfencing(section: XmlElement): boolean {
-  return section.children.some((element) => usesUnfencing(element) || (section.name === "meta_attributes" && isUnfencing(element)));
+  return section.children.some(
+    (element) =>
+      usesUnfencing(element) || (section.name === "meta_attributes" && isUnfencing(element)),
+  );
 }
 
 function isUnfencing({ name, attributes }: XmlElement): boolean {
-  return name === "nvpair" && (attributes["name"] === "requires" || attributes["name"] === "provides") && attributes["value"] === "unfencing";
+  return (
+    name === "nvpair" &&
+    (attributes["name"] === "requires" || attributes["name"] === "provides") &&
+    attributes["value"] === "unfencing"
+  );
 }
 
-function readRemoteNodes(resources: readonly XmlElement[]): Pick<ConfigurationOutline, "remoteNodes" | "connections"> {
-  const taken = new Set(resources.flatMap((element) => [element, ...element.children]).flatMap((element) => element.attributes["id"] ?? []));
-  const remoteNodes: string[] = [], connections: XmlElement[] = [];
+function readRemoteNodes(
+  resources: readonly XmlElement[],
+): Pick<ConfigurationOutline, "remoteNodes" | "connections"> {
+  const taken = new Set(
+    resources
+      .flatMap((element) => [element, ...element.children])
+      .flatMap((element) => element.attributes["id"] ?? []),
+  );
+  const remoteNodes: string[] = [],
+    connections: XmlElement[] = [];
   for (const element of resources) {
     if (isRemotePrimitive(element)) {
       remoteNodes.push(element.attributes["id"] ?? "");
@@ -58,7 +81,12 @@ function readRemoteNodes(resources: readonly XmlElement[]): Pick<ConfigurationOu
 }
 
 function isRemotePrimitive({ name, attributes }: XmlElement): boolean {
-  return name === "primitive" && attributes["class"] === "ocf" && attributes["provider"] === "pacemaker" && attributes["type"] === "remote";
+  return (
+    name === "primitive" &&
+    attributes["class"] === "ocf" &&
+    attributes["provider"] === "pacemaker" &&
+    attributes["type"] === "remote"
+  );
 }
 
 /** The connection to the guest that a primitive holds; null when it holds none. Only what is literally in its own sets counts. */
@@ -67,9 +95,20 @@ function guestConnection(primitive: XmlElement, taken: ReadonlySet<string>): Xml
   const meta = new Map<string, string>();
   for (const set of primitive.children) {
     if (set.name !== "meta_attributes") continue;
-    for (const { attributes: { name, value } } of set.children) if (name !== undefined && value !== undefined) meta.set(name, value);
+    for (const {
+      attributes: { name, value },
+    } of set.children)
+      if (name !== undefined && value !== undefined) meta.set(name, value);
   }
-  const node = meta.get("remote-node"), container = primitive.attributes["id"];
+  const node = meta.get("remote-node"),
+    container = primitive.attributes["id"];
   if (node === undefined || container === undefined || taken.has(node)) return null;
-  return connectionElement(node, { container, allowMigrate: meta.get("remote-allow-migrate"), managed: meta.get("is-managed"), addr: meta.get("remote-addr"), port: meta.get("remote-port"), startTimeout: meta.get("remote-connect-timeout") ?? "60s" });
+  return connectionElement(node, {
+    container,
+    allowMigrate: meta.get("remote-allow-migrate"),
+    managed: meta.get("is-managed"),
+    addr: meta.get("remote-addr"),
+    port: meta.get("remote-port"),
+    startTimeout: meta.get("remote-connect-timeout") ?? "60s",
+  });
 }

@@ -11,7 +11,10 @@ interface Spelling {
   readonly hostname: (name: string) => string;
   readonly environment: (name: string, value: string) => string;
   /** `number`: of the mount, from 0. */
-  readonly mount: (mount: { readonly source: string; readonly target: string; readonly options: string | null }, number: number) => string;
+  readonly mount: (
+    mount: { readonly source: string; readonly target: string; readonly options: string | null },
+    number: number,
+  ) => string;
   readonly port: (port: string, internal: string, address: string | null) => string;
   /** Ports of a network that is the host's need no mapping. */
   readonly hostPorts: boolean;
@@ -23,10 +26,13 @@ function volumeSpelling(always: string): Spelling {
     always,
     hostname: (name) => ` -h ${name}`,
     environment: (name, value) => ` -e ${name}=${value}`,
-    mount: ({ source, target, options }) => ` -v ${source}:${target}${options === null ? "" : `:${options}`}`,
-    port: (port, internal, address) => ` -p ${address === null ? "" : `${address}:`}${port}:${internal}`,
+    mount: ({ source, target, options }) =>
+      ` -v ${source}:${target}${options === null ? "" : `:${options}`}`,
+    port: (port, internal, address) =>
+      ` -p ${address === null ? "" : `${address}:`}${port}:${internal}`,
     hostPorts: false,
-    hostsEntry: (name, address, addHost) => (addHost ? ` --add-host=${name}:${address}` : ` --hosts-entry=${address}=${name}`),
+    hostsEntry: (name, address, addHost) =>
+      addHost ? ` --add-host=${name}:${address}` : ` --hosts-entry=${address}=${name}`,
   };
 }
 
@@ -39,7 +45,8 @@ const SPELLINGS: Readonly<Record<Launcher, Spelling>> = {
     environment: (name, value) => ` --environment=${name}=${value}`,
     mount: ({ source, target, options }, number) =>
       ` --volume vol${number},kind=host,source=${source}${options === null ? "" : `,${options}`} --mount volume=vol${number},target=${target}`,
-    port: (port, internal, address) => ` --port=${internal}:${address === null ? "" : `${address}:`}${port}`,
+    port: (port, internal, address) =>
+      ` --port=${internal}:${address === null ? "" : `${address}:`}${port}`,
     hostPorts: true,
     hostsEntry: (name, address) => ` --hosts-entry=${address}=${name}`,
   },
@@ -54,13 +61,22 @@ export interface Replica {
 }
 
 /** Instance parameters of the container of one replica. */
-export function containerParameters(bundle: BundleConfig, replica: Replica): Record<string, string> {
+export function containerParameters(
+  bundle: BundleConfig,
+  replica: Replica,
+): Record<string, string> {
   const mounts = mountsOf(bundle, replica.number);
   const command = bundle.command ?? (bundle.primitive === null ? null : REMOTE_DAEMON);
   return {
-    image: bundle.image, allow_pull: "true", force_kill: "false", reuse: "false",
+    image: bundle.image,
+    allow_pull: "true",
+    force_kill: "false",
+    reuse: "false",
     run_opts: runOptions(bundle, replica, mounts),
-    mount_points: mounts.filter((mount) => mount.perReplica).map((mount) => mount.source).join(","),
+    mount_points: mounts
+      .filter((mount) => mount.perReplica)
+      .map((mount) => mount.source)
+      .join(","),
     monitor_cmd: "/bin/true",
     ...(command === null ? {} : { run_cmd: command }),
   };
@@ -70,20 +86,41 @@ export function containerParameters(bundle: BundleConfig, replica: Replica): Rec
 function mountsOf({ id, mounts, primitive }: BundleConfig, number: number): Mount[] {
   const needed: Mount[] = [];
   if (primitive !== null) {
-    needed.push({ source: "/etc/pacemaker/authkey", target: "/etc/pacemaker/authkey", options: null, perReplica: false });
+    needed.push({
+      source: "/etc/pacemaker/authkey",
+      target: "/etc/pacemaker/authkey",
+      options: null,
+      perReplica: false,
+    });
     if (mounts.every((mount) => mount.target !== LOG_DIRECTORY)) {
-      needed.push({ source: "/var/log/pacemaker/bundles", target: LOG_DIRECTORY, options: null, perReplica: true });
+      needed.push({
+        source: "/var/log/pacemaker/bundles",
+        target: LOG_DIRECTORY,
+        options: null,
+        perReplica: true,
+      });
     }
   }
-  return [...mounts, ...needed].map((mount) => (mount.perReplica ? { ...mount, source: `${mount.source}/${id}-${number}` } : mount));
+  return [...mounts, ...needed].map((mount) =>
+    mount.perReplica ? { ...mount, source: `${mount.source}/${id}-${number}` } : mount,
+  );
 }
 
-function runOptions(bundle: BundleConfig, { number, address, addresses }: Replica, mounts: readonly Mount[]): string {
+function runOptions(
+  bundle: BundleConfig,
+  { number, address, addresses }: Replica,
+  mounts: readonly Mount[],
+): string {
   const spelling = SPELLINGS[bundle.launcher];
   const controlPort = bundle.controlPort ?? CONTROL_PORT;
-  const ports = [...bundle.ports, ...(bundle.primitive === null ? [] : [{ port: controlPort, internal: controlPort }])];
+  const ports = [
+    ...bundle.ports,
+    ...(bundle.primitive === null ? [] : [{ port: controlPort, internal: controlPort }]),
+  ];
   const mapped = address !== null || bundle.network !== "host" || spelling.hostPorts;
-  const hosts = addresses.map((one, other) => (one === null ? "" : spelling.hostsEntry(`${bundle.id}-${other}`, one, bundle.addHost)));
+  const hosts = addresses.map((one, other) =>
+    one === null ? "" : spelling.hostsEntry(`${bundle.id}-${other}`, one, bundle.addHost),
+  );
   return [
     spelling.always,
     bundle.firstAddress === null ? "" : spelling.hostname(`${bundle.id}-${number}`),

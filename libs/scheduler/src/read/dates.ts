@@ -3,11 +3,17 @@ import type { XmlElement } from "@quorate/cib";
 
 const DAY_MS = 86_400_000;
 
-export function dateExpressionPasses(element: XmlElement, nowMs: number, recheckAt: (atMs: number) => void): boolean {
+export function dateExpressionPasses(
+  element: XmlElement,
+  nowMs: number,
+  recheckAt: (atMs: number) => void,
+): boolean {
   const operation = (element.attributes["operation"] ?? "in_range").toLowerCase();
   const start = parseDate(element.attributes["start"], nowMs);
   const duration = element.children.find((child) => child.name === "duration");
-  const end = parseDate(element.attributes["end"], nowMs) ?? (start !== null && duration !== undefined ? addDuration(start, duration) : null);
+  const end =
+    parseDate(element.attributes["end"], nowMs) ??
+    (start !== null && duration !== undefined ? addDuration(start, duration) : null);
   const now = Math.floor(nowMs / 1000) * 1000;
   switch (operation) {
     case "date_spec":
@@ -49,7 +55,8 @@ function inRange({ start, end, now }: Bounds, recheckAt: (atMs: number) => void)
 
 /** Years keep the day of the year, months clip the day of the month. */
 function addDuration(startMs: number, duration: XmlElement): number {
-  const amount = (name: string): number => Number.parseInt(duration.attributes[name] ?? "0", 10) || 0;
+  const amount = (name: string): number =>
+    Number.parseInt(duration.attributes[name] ?? "0", 10) || 0;
   let date = new Date(startMs);
   const years = amount("years");
   if (years !== 0) {
@@ -61,10 +68,16 @@ function addDuration(startMs: number, duration: XmlElement): number {
     const day = date.getUTCDate();
     date.setUTCDate(1);
     date.setUTCMonth(date.getUTCMonth() + months);
-    const daysInMonth = new Date(Date.UTC(date.getUTCFullYear(), date.getUTCMonth() + 1, 0)).getUTCDate();
+    const daysInMonth = new Date(
+      Date.UTC(date.getUTCFullYear(), date.getUTCMonth() + 1, 0),
+    ).getUTCDate();
     date.setUTCDate(Math.min(day, daysInMonth));
   }
-  const rest = (amount("weeks") * 7 + amount("days")) * DAY_MS + amount("hours") * 3_600_000 + amount("minutes") * 60_000 + amount("seconds") * 1000;
+  const rest =
+    (amount("weeks") * 7 + amount("days")) * DAY_MS +
+    amount("hours") * 3_600_000 +
+    amount("minutes") * 60_000 +
+    amount("seconds") * 1000;
   return date.getTime() + rest;
 }
 
@@ -93,21 +106,35 @@ function parseTime(dayMs: number, text: string): number | null {
 
 /** `h:m`, `h:m:s`, `hh`, `hhmm` or `hhmmss` as milliseconds; 24:00 is the end of the day. */
 function parseClock(text: string): number | null {
-  const [, hours, minutes = "0", seconds = "0"] = /^(\d+):(\d+)(?::(\d+))?/.exec(text) ?? /^(\d{1,2})(\d{2})?(\d{2})?/.exec(text) ?? [];
+  const [, hours, minutes = "0", seconds = "0"] =
+    /^(\d+):(\d+)(?::(\d+))?/.exec(text) ?? /^(\d{1,2})(\d{2})?(\d{2})?/.exec(text) ?? [];
   if (hours === undefined) return null;
   const milliseconds = (Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds)) * 1000;
-  return Number(minutes) > 59 || Number(seconds) > 59 || milliseconds > DAY_MS ? null : milliseconds;
+  return Number(minutes) > 59 || Number(seconds) > 59 || milliseconds > DAY_MS
+    ? null
+    : milliseconds;
 }
 
 /** Calendar, ordinal and week dates; two numbers are a year and its day. */
 function parseDay(text: string): number | null {
-  const [, year, month, day] = /^([-+]?\d+)-(\d+)-(\d+)/.exec(text) ?? /^(\d{4})(\d{2})(\d{2})/.exec(text) ?? [];
+  const [, year, month, day] =
+    /^([-+]?\d+)-(\d+)-(\d+)/.exec(text) ?? /^(\d{4})(\d{2})(\d{2})/.exec(text) ?? [];
   if (day !== undefined) return calendarDay(Number(year), Number(month), Number(day));
   const [, ordinalYear, yearDay] = /^([-+]?\d+)-(\d+)/.exec(text) ?? [];
-  if (yearDay !== undefined) return within(yearStart(Number(ordinalYear)), Number(yearDay), yearStart(Number(ordinalYear) + 1));
+  if (yearDay !== undefined)
+    return within(
+      yearStart(Number(ordinalYear)),
+      Number(yearDay),
+      yearStart(Number(ordinalYear) + 1),
+    );
   const [, weekYear, week, weekday] = /^(\d{4})-W(\d{2})-(\d)/.exec(text) ?? [];
-  if (weekday === undefined || Number(weekday) < 1 || Number(weekday) > 7 || Number(week) < 1) return null;
-  return within(weekOneMonday(Number(weekYear)), (Number(week) - 1) * 7 + Number(weekday), weekOneMonday(Number(weekYear) + 1));
+  if (weekday === undefined || Number(weekday) < 1 || Number(weekday) > 7 || Number(week) < 1)
+    return null;
+  return within(
+    weekOneMonday(Number(weekYear)),
+    (Number(week) - 1) * 7 + Number(weekday),
+    weekOneMonday(Number(weekYear) + 1),
+  );
 }
 
 function calendarDay(year: number, month: number, day: number): number | null {
@@ -143,10 +170,17 @@ function dateSpecPasses(spec: XmlElement, nowMs: number): boolean {
   const thursday = new Date(nowMs + (4 - weekday) * DAY_MS);
   const weekYear = thursday.getUTCFullYear();
   const fields: Readonly<Record<string, number>> = {
-    seconds: date.getUTCSeconds(), minutes: date.getUTCMinutes(), hours: date.getUTCHours(),
-    monthdays: date.getUTCDate(), weekdays: weekday, yeardays: yearDay, months: date.getUTCMonth() + 1,
+    seconds: date.getUTCSeconds(),
+    minutes: date.getUTCMinutes(),
+    hours: date.getUTCHours(),
+    monthdays: date.getUTCDate(),
+    weekdays: weekday,
+    yeardays: yearDay,
+    months: date.getUTCMonth() + 1,
     weeks: Math.floor((nowMs - weekOneMonday(weekYear)) / (7 * DAY_MS)) + 1,
-    years: date.getUTCFullYear(), weekyears: weekYear, moon: moonPhase(date.getUTCFullYear(), yearDay),
+    years: date.getUTCFullYear(),
+    weekyears: weekYear,
+    moon: moonPhase(date.getUTCFullYear(), yearDay),
   };
   return Object.entries(fields).every(([name, value]) => contains(spec.attributes[name], value));
 }

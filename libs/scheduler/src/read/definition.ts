@@ -3,11 +3,24 @@
  * configuration does, so that a decision after a mere change of the status does not read it again.
  */
 import type { XmlElement } from "@quorate/cib";
-import { child, descendants, parseBoolean, parseIntervalMs, parseScore, parseWord } from "@quorate/cib";
+import {
+  child,
+  descendants,
+  parseBoolean,
+  parseIntervalMs,
+  parseScore,
+  parseWord,
+} from "@quorate/cib";
 import type { Capacity } from "../model/capacity.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { noteRecheck, plainContext } from "../model/cluster.ts";
-import type { Agent, OperationConfig, OperationOptions, Resource, Settings } from "../model/resource.ts";
+import type {
+  Agent,
+  OperationConfig,
+  OperationOptions,
+  Resource,
+  Settings,
+} from "../model/resource.ts";
 import { isConnectionAgent } from "../model/resource.ts";
 import { readSets } from "./attribute-sets.ts";
 import { readOperations } from "./operations.ts";
@@ -47,7 +60,8 @@ const STANDING = new WeakMap<XmlElement, Definitions | null>();
 /** What was read before, when the configuration is the same. */
 export function definitionsOf(configuration: XmlElement): Definitions {
   let known = STANDING.get(configuration);
-  if (known === undefined) STANDING.set(configuration, (known = standsAlone(configuration) ? noDefinitions() : null));
+  if (known === undefined)
+    STANDING.set(configuration, (known = standsAlone(configuration) ? noDefinitions() : null));
   return known ?? noDefinitions();
 }
 
@@ -56,12 +70,17 @@ function noDefinitions(): Definitions {
 }
 
 function standsAlone(configuration: XmlElement): boolean {
-  for (const { name, attributes } of descendants(configuration)) if (name === "date_expression" || attributes["id-ref"] !== undefined) return false;
+  for (const { name, attributes } of descendants(configuration))
+    if (name === "date_expression" || attributes["id-ref"] !== undefined) return false;
   return true;
 }
 
 /** Null when its template does not exist. */
-export function define(cluster: Cluster, given: XmlElement, parent: Resource | null): Definition | null {
+export function define(
+  cluster: Cluster,
+  given: XmlElement,
+  parent: Resource | null,
+): Definition | null {
   let definition = cluster.definitions.ofElement.get(given);
   if (definition !== undefined) return definition;
   const element = given.name === "primitive" ? expandTemplate(cluster.root, given) : given;
@@ -71,35 +90,58 @@ export function define(cluster: Cluster, given: XmlElement, parent: Resource | n
 }
 
 /** Of an element that stands for itself, and need not be in the document. */
-export function readDefinition(cluster: Cluster, element: XmlElement, parent: Resource | null): Definition {
+export function readDefinition(
+  cluster: Cluster,
+  element: XmlElement,
+  parent: Resource | null,
+): Definition {
   const context = plainContext(cluster, (atMs) => noteRecheck(cluster, atMs));
-  const agent = agentOf(element), meta = readMeta(cluster, element, parent);
+  const agent = agentOf(element),
+    meta = readMeta(cluster, element, parent);
   return {
-    element, agent, meta, settings: readSettings(agent, meta),
+    element,
+    agent,
+    meta,
+    settings: readSettings(agent, meta),
     operations: element.name === "primitive" ? readOperations(cluster, element) : [],
     utilization: readUtilization(element, { ids: cluster.ids, context }),
-    options: new Map(), parameters: null, digests: new Map(),
+    options: new Map(),
+    parameters: null,
+    digests: new Map(),
   };
 }
 
 /** What wins: the element's own XML attributes, its sets, its parents' sets, `rsc_defaults`, the parent's table (1-state B5). */
-function readMeta(cluster: Cluster, element: XmlElement, parent: Resource | null): Map<string, string> {
+function readMeta(
+  cluster: Cluster,
+  element: XmlElement,
+  parent: Resource | null,
+): Map<string, string> {
   const meta = new Map(Object.entries(element.attributes));
-  const context = { ...plainContext(cluster, (atMs) => noteRecheck(cluster, atMs)), resource: agentOf(element) };
+  const context = {
+    ...plainContext(cluster, (atMs) => noteRecheck(cluster, atMs)),
+    resource: agentOf(element),
+  };
   const source = { ids: cluster.ids, context };
   readSets(element, "meta_attributes", meta, source);
-  for (let at = parent; at !== null; at = at.parent) readSets(at.element, "meta_attributes", meta, source);
+  for (let at = parent; at !== null; at = at.parent)
+    readSets(at.element, "meta_attributes", meta, source);
   const defaults = child(child(cluster.root, "configuration") ?? cluster.root, "rsc_defaults");
   if (defaults !== null) readSets(defaults, "meta_attributes", meta, source);
   for (const [name, value] of parent?.meta ?? []) if (!meta.has(name)) meta.set(name, value);
-  if ((element.name === "clone" || element.name === "master") && !meta.has("resource-stickiness")) meta.set("resource-stickiness", "1");
+  if ((element.name === "clone" || element.name === "master") && !meta.has("resource-stickiness"))
+    meta.set("resource-stickiness", "1");
   return meta;
 }
 
 function readSettings(agent: Agent, meta: ReadonlyMap<string, string>): Settings {
   const threshold = meta.get("migration-threshold");
   const thresholdScore = parseScore(threshold ?? "INFINITY");
-  const multiple = parseWord(meta.get("multiple-active"), ["stop_only", "block", "stop_unexpected"]);
+  const multiple = parseWord(meta.get("multiple-active"), [
+    "stop_only",
+    "block",
+    "stop_unexpected",
+  ]);
   const stickiness = meta.get("resource-stickiness");
   return {
     priority: parseScore(meta.get("priority") ?? "0"),
@@ -108,7 +150,9 @@ function readSettings(agent: Agent, meta: ReadonlyMap<string, string>): Settings
     migrationThreshold: thresholdScore < 0 ? 1 : thresholdScore,
     failureTimeoutMs: Math.floor(parseIntervalMs(meta.get("failure-timeout") ?? "0") / 1000) * 1000,
     multipleActive: multiple ?? "stop_start",
-    allowMigrate: parseBoolean(meta.get("allow-migrate") ?? "") ?? (!meta.has("allow-migrate") && isConnectionAgent(agent) && !meta.has("container")),
+    allowMigrate:
+      parseBoolean(meta.get("allow-migrate") ?? "") ??
+      (!meta.has("allow-migrate") && isConnectionAgent(agent) && !meta.has("container")),
     container: meta.get("container") ?? null,
   };
 }
@@ -120,5 +164,9 @@ function agentOf(element: XmlElement): Agent {
 
 /** Whether an entry of the history is of another agent than the one that is configured now. */
 export function agentChanged({ attributes }: XmlElement, agent: Agent): boolean {
-  return (attributes["class"] ?? "") !== agent.class || (attributes["type"] ?? "") !== agent.type || (attributes["provider"] ?? null) !== agent.provider;
+  return (
+    (attributes["class"] ?? "") !== agent.class ||
+    (attributes["type"] ?? "") !== agent.type ||
+    (attributes["provider"] ?? null) !== agent.provider
+  );
 }

@@ -19,14 +19,24 @@ interface DeviceDigest {
 
 /** One device that has changed is enough. A node of which nothing was recorded is not judged. */
 export function devicesDiffer(cluster: Cluster, node: Node): boolean {
-  const all = node.attributes.get("#digests-all"), secure = node.attributes.get("#digests-secure") ?? "";
-  return all !== undefined && deviceDigests(cluster, node).some((device) => !all.includes(device.all) && !secure.includes(device.secure));
+  const all = node.attributes.get("#digests-all"),
+    secure = node.attributes.get("#digests-secure") ?? "";
+  return (
+    all !== undefined &&
+    deviceDigests(cluster, node).some(
+      (device) => !all.includes(device.all) && !secure.includes(device.secure),
+    )
+  );
 }
 
 function deviceDigests(cluster: Cluster, node: Node): DeviceDigest[] {
   return cluster.allResources.filter(letsIn).map((device) => {
-    const parameters = Object.fromEntries(resourceParameters(cluster, device, nodeContext(cluster, node)));
-    const visible = Object.fromEntries(Object.entries(parameters).filter(([name]) => !SECRET.has(name)));
+    const parameters = Object.fromEntries(
+      resourceParameters(cluster, device, nodeContext(cluster, node)),
+    );
+    const visible = Object.fromEntries(
+      Object.entries(parameters).filter(([name]) => !SECRET.has(name)),
+    );
     const name = `${device.id}:${device.agent.type}`;
     return {
       all: `${name}:${operationDigest(parameters, { recurringTimeoutMs: null })}`,
@@ -36,7 +46,11 @@ function deviceDigests(cluster: Cluster, node: Node): DeviceDigest[] {
 }
 
 function letsIn(resource: Resource): boolean {
-  return resource.kind === "primitive" && isFenceDevice(resource) && resource.meta.get("provides")?.toLowerCase() === "unfencing";
+  return (
+    resource.kind === "primitive" &&
+    isFenceDevice(resource) &&
+    resource.meta.get("provides")?.toLowerCase() === "unfencing"
+  );
 }
 
 /** A fencing carries what is to be recorded of the devices once it is done. */

@@ -29,7 +29,8 @@ export function countsFailures(node: Node): boolean {
 /** What stands in the attributes of the node, expired or not. */
 export function rawFailCount(cluster: Cluster, resource: Resource, node: Node): Failures {
   let pattern: RegExp | null = null;
-  let count = 0, last = 0;
+  let count = 0,
+    last = 0;
   for (const [name, value] of node.attributes) {
     const counts = name.startsWith("fail-count-");
     if (!counts && !name.startsWith("last-failure-")) continue;
@@ -45,7 +46,8 @@ export function rawFailCount(cluster: Cluster, resource: Resource, node: Node): 
 export function effectiveFailCount(cluster: Cluster, resource: Resource, node: Node): Failures {
   const failures = rawFailCount(cluster, resource, node);
   const timeout = resource.failureTimeoutMs / 1000;
-  const expired = timeout > 0 && failures.last > 0 && cluster.nowMs / 1000 > failures.last + timeout;
+  const expired =
+    timeout > 0 && failures.last > 0 && cluster.nowMs / 1000 > failures.last + timeout;
   return expired ? { count: 0, last: failures.last } : failures;
 }
 
@@ -53,5 +55,7 @@ function attributePattern(cluster: Cluster, resource: Resource): RegExp {
   const anonymous = cloneOf(resource) !== null && !resource.unique;
   const name = anonymous ? resource.configId : (resource.historyName ?? resource.id);
   const escaped = name.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
-  return new RegExp(`^${escaped}${anonymous ? "(:\\d+)?" : ""}${cluster.plainFailCounts ? "" : "#.+_\\d+"}$`);
+  return new RegExp(
+    `^${escaped}${anonymous ? "(:\\d+)?" : ""}${cluster.plainFailCounts ? "" : "#.+_\\d+"}$`,
+  );
 }

@@ -21,13 +21,15 @@ const LASTING: ReadonlySet<number> = new Set([0, 7, 8, 190, 191]);
 export function checkExpiry(replay: Replay, entry: HistoryEntry): boolean {
   const { cluster, resource, node } = replay;
   const isLastFailure = entry.id.endsWith("_last_failure_0");
-  let expired = false, clear: string | null = null;
+  let expired = false,
+    clear: string | null = null;
   withdrawTimeoutIfBlocked(replay, entry);
   if (resource.failureTimeoutMs > 0 && entry.changedAt !== null) {
     const timeout = resource.failureTimeoutMs / 1000;
     expired = cluster.nowMs / 1000 >= entry.changedAt + timeout && !awaitsFencing(replay, entry);
     const effective = effectiveFailCount(cluster, resource, node);
-    if (effective.count > 0 && effective.last > 0) noteRecheck(cluster, (effective.last + timeout + 1) * 1000);
+    if (effective.count > 0 && effective.last > 0)
+      noteRecheck(cluster, (effective.last + timeout + 1) * 1000);
     if (expired && rawFailCount(cluster, resource, node).count > 0) {
       if (effective.count === 0) clear = "it expired";
       else expired = false;
@@ -35,7 +37,12 @@ export function checkExpiry(replay: Replay, entry: HistoryEntry): boolean {
       clear = "reconnect interval is set";
     }
   }
-  if (!expired && isLastFailure && (entry.task === "start" || entry.task === "monitor") && clear === null) {
+  if (
+    !expired &&
+    isLastFailure &&
+    (entry.task === "start" || entry.task === "monitor") &&
+    clear === null
+  ) {
     if (isAddressedByHost(resource)) cluster.deferred.push(() => clearIfChanged(replay, entry));
     else if (haveChanged(replay, entry)) clear = PARAMETERS_CHANGED;
   }
@@ -51,31 +58,60 @@ function haveChanged({ cluster, resource, node }: Replay, entry: HistoryEntry): 
 }
 
 function clearIfChanged(replay: Replay, entry: HistoryEntry): void {
-  if (haveChanged(replay, entry)) clearFailCount(replay.cluster, replay.resource, replay.node, PARAMETERS_CHANGED);
+  if (haveChanged(replay, entry))
+    clearFailCount(replay.cluster, replay.resource, replay.node, PARAMETERS_CHANGED);
 }
 
 /** A lost connection with a reconnect interval: its monitor stays failed until the remote node was fenced. */
 function awaitsFencing({ cluster, resource }: Replay, entry: HistoryEntry): boolean {
-  return cluster.options.fencingEnabled && resource.reconnectMs > 0 && resource.remoteNode !== null && !resource.remoteNode.fenced
-    && entry.task === "monitor" && entry.intervalMs > 0;
+  return (
+    cluster.options.fencingEnabled &&
+    resource.reconnectMs > 0 &&
+    resource.remoteNode !== null &&
+    !resource.remoteNode.fenced &&
+    entry.task === "monitor" &&
+    entry.intervalMs > 0
+  );
 }
 
 /** A failure that blocks does not go away by itself; that of a numbered instance does, as in the reference, which looks for its operations under that name. */
 function withdrawTimeoutIfBlocked({ resource, node, cluster }: Replay, entry: HistoryEntry): void {
-  if ((resource.historyName ?? resource.id) !== resource.configId || resource.failureTimeoutMs === 0 || rawFailCount(cluster, resource, node).count === 0) return;
+  if (
+    (resource.historyName ?? resource.id) !== resource.configId ||
+    resource.failureTimeoutMs === 0 ||
+    rawFailCount(cluster, resource, node).count === 0
+  )
+    return;
   const failed = entry.id.endsWith("_last_failure_0") || entry.rc !== entry.targetRc;
   const blocks = resource.operations.some(
-    (operation) => operation.element.attributes["on-fail"] === "block" && operation.name === entry.task && operation.intervalMs === entry.intervalMs,
+    (operation) =>
+      operation.element.attributes["on-fail"] === "block" &&
+      operation.name === entry.task &&
+      operation.intervalMs === entry.intervalMs,
   );
   if (failed && blocks) resource.failureTimeoutMs = 0;
 }
 
-export function clearFailCount(cluster: Cluster, resource: Resource, node: Node, reason: string): void {
-  const action = requestAction(cluster, { resource, task: "clear_failcount", node, optional: false });
+export function clearFailCount(
+  cluster: Cluster,
+  resource: Resource,
+  node: Node,
+  reason: string,
+): void {
+  const action = requestAction(cluster, {
+    resource,
+    task: "clear_failcount",
+    node,
+    optional: false,
+  });
   tell(action, "op_no_wait", "true");
   action.reason ??= reason;
   // A lost connection is tried anew only after the remote node was fenced
   if (resource.reconnectMs > 0 && resource.remoteNode !== null && cluster.options.fencingEnabled) {
-    attach(fenceAction(cluster, resource.remoteNode, cluster.options.fencingAction), action, ORDER.impliesThen);
+    attach(
+      fenceAction(cluster, resource.remoteNode, cluster.options.fencingAction),
+      action,
+      ORDER.impliesThen,
+    );
   }
 }

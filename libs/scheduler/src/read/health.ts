@@ -9,9 +9,14 @@ export function readHealth(cluster: Cluster): void {
   for (const node of cluster.nodes) {
     for (const [name, value] of node.attributes) {
       if (!name.startsWith("#health")) continue;
-      const word = value.toLowerCase(), score = parseScore(value, { red, yellow, green });
+      const word = value.toLowerCase(),
+        score = parseScore(value, { red, yellow, green });
       if (word === "red" || (word !== "yellow" && score <= red)) node.health = "red";
-      else if (node.health === "green" && (word === "yellow" || (score <= yellow && yellow !== green))) node.health = "yellow";
+      else if (
+        node.health === "green" &&
+        (word === "yellow" || (score <= yellow && yellow !== green))
+      )
+        node.health = "yellow";
     }
   }
 }

@@ -64,7 +64,8 @@ export function readHistories(cluster: Cluster, status: XmlElement): NodeHistory
 
 function isReadable(cluster: Cluster, node: Node): boolean {
   const { connection } = node;
-  if (node.kind === "guest") return connection?.role === "Started" && connection.container?.role === "Started";
+  if (node.kind === "guest")
+    return connection?.role === "Started" && connection.container?.role === "Started";
   if (node.kind === "remote") return connection?.role === "Started" || cluster.options.shutdownLock;
   return node.online || cluster.options.fencingEnabled || cluster.options.shutdownLock;
 }
@@ -75,12 +76,18 @@ interface Before {
   readonly settled: Settled;
 }
 
-function readNodeHistory(cluster: Cluster, node: Node, entry: XmlElement, { roster, settled }: Before): NodeHistory {
+function readNodeHistory(
+  cluster: Cluster,
+  node: Node,
+  entry: XmlElement,
+  { roster, settled }: Before,
+): NodeHistory {
   if (isRemote(node)) {
     judgeRemote(node);
     readRemoteEntry(cluster, node, entry);
   }
-  const record = recordOf(entry), recorded = record.histories;
+  const record = recordOf(entry),
+    recorded = record.histories;
   const absences = roster === null ? null : absencesIn(cluster, record, roster);
   const orphans: number[] = [];
   const resources = recorded.map((history, at) => {
@@ -90,36 +97,59 @@ function readNodeHistory(cluster: Cluster, node: Node, entry: XmlElement, { rost
       cluster.known.add(absent, node);
       return found;
     }
-    const resource = found !== null && isPlain(found) ? concludeAbsence(cluster, found, node) : readResourceHistory(cluster, node, history);
+    const resource =
+      found !== null && isPlain(found)
+        ? concludeAbsence(cluster, found, node)
+        : readResourceHistory(cluster, node, history);
     if (resource !== null) settled.judge(resource);
     if (resource?.orphan === true) orphans.push(at);
     return resource;
   });
-  for (const at of orphans) linkOrphanToContainer(cluster, resources[at]!, recorded[at]!.element.attributes["container"]);
+  for (const at of orphans)
+    linkOrphanToContainer(cluster, resources[at]!, recorded[at]!.element.attributes["container"]);
   return { node, recorded, resources, absences };
 }
 
 /** The resource that it is about; null when it tells nothing. */
-function readResourceHistory(cluster: Cluster, node: Node, recorded: RecordedHistory): Resource | null {
+function readResourceHistory(
+  cluster: Cluster,
+  node: Node,
+  recorded: RecordedHistory,
+): Resource | null {
   const { element, entries } = recorded;
   if (recorded.empty && !cluster.options.shutdownLock) return null;
   const resource = resourceOfHistory(cluster, node, element);
   if (resource === null) return null;
   readShutdownLock(cluster, element, resource, node);
   if (recorded.plainAbsence && isPlain(resource)) return concludeAbsence(cluster, resource, node);
-  const replay: Replay = { cluster, resource, node, entries, role: "Unknown", onFail: "ignore", lastFailure: null, failedHere: null };
+  const replay: Replay = {
+    cluster,
+    resource,
+    node,
+    entries,
+    role: "Unknown",
+    onFail: "ignore",
+    lastFailure: null,
+    failedHere: null,
+  };
   const before = resource.role;
   for (const entry of entries) applyOperation(replay, entry);
   if (node.online) rememberMonitors(cluster, resource, node, recorded);
   conclude(replay);
-  resource.role = rank(before) > rank(replay.role) ? before : replay.role === "Unknown" ? before : replay.role;
+  resource.role =
+    rank(before) > rank(replay.role) ? before : replay.role === "Unknown" ? before : replay.role;
   restoreSource(resource, node);
   return resource;
 }
 
 /** The source of a migration has stopped it already, but the target has it. */
 function restoreSource(resource: Resource, node: Node): void {
-  if (resource.role === "Stopped" && resource.partialMigration?.source === node && resource.runningOn.length > 0) resource.role = "Started";
+  if (
+    resource.role === "Stopped" &&
+    resource.partialMigration?.source === node &&
+    resource.runningOn.length > 0
+  )
+    resource.role = "Started";
 }
 
 /** What `conclude` comes to after a probe that found nothing. */
@@ -134,11 +164,22 @@ function concludeAbsence(cluster: Cluster, resource: Resource, node: Node): Reso
 }
 
 /** Recurring operations that run there are known as optional actions. */
-function rememberMonitors(cluster: Cluster, resource: Resource, node: Node, { entries, startIndex, stopIndex }: RecordedHistory): void {
+function rememberMonitors(
+  cluster: Cluster,
+  resource: Resource,
+  node: Node,
+  { entries, startIndex, stopIndex }: RecordedHistory,
+): void {
   entries.forEach((entry, index) => {
     if (entry.intervalMs === 0 || entry.status === STATUS.pending || index < startIndex) return;
     if (startIndex < stopIndex && index <= stopIndex) return;
-    requestAction(cluster, { resource, task: entry.task, intervalMs: entry.intervalMs, node, optional: true });
+    requestAction(cluster, {
+      resource,
+      task: entry.task,
+      intervalMs: entry.intervalMs,
+      node,
+      optional: true,
+    });
   });
 }
 
@@ -147,7 +188,8 @@ function conclude(replay: Replay): void {
   const { cluster, resource, node } = replay;
   if (replay.role !== "Unknown") markKnown(cluster, resource, node);
   const active = rank(replay.role) > rank("Stopped");
-  if (active && !node.online && !node.maintenance && resource.managed) loseActive(cluster, resource, node);
+  if (active && !node.online && !node.maintenance && resource.managed)
+    loseActive(cluster, resource, node);
   const onFail = node.unclean ? "ignore" : replay.onFail;
   react(replay, onFail, active);
   // What its connection has lost does not come back by itself
@@ -164,12 +206,17 @@ function conclude(replay: Replay): void {
 }
 
 function makeStopsOptional(resource: Resource, node: Node): void {
-  for (const action of resource.actions) if (action.task === "stop" && action.node === node) action.optional = true;
+  for (const action of resource.actions)
+    if (action.task === "stop" && action.node === node) action.optional = true;
 }
 
 function applyTargetRole(resource: Resource): void {
   const target = resource.targetRole;
-  if (target !== "Unknown" && (resource.nextRole === "Unknown" || rank(resource.nextRole) > rank(target))) resource.nextRole = target;
+  if (
+    target !== "Unknown" &&
+    (resource.nextRole === "Unknown" || rank(resource.nextRole) > rank(target))
+  )
+    resource.nextRole = target;
 }
 
 /** It runs on a node that is not there. A remote node may come back with its connection: until then it counts as not seen. */
@@ -206,7 +253,12 @@ function react(replay: Replay, onFail: Replay["onFail"], active: boolean): void 
       resource.blocked = true;
       return;
     case "migrate":
-      addNodeScore(cluster, resource, node.index, ban("failcount", `${replay.failedHere ?? "it failed there"} and on-fail is migrate`));
+      addNodeScore(
+        cluster,
+        resource,
+        node.index,
+        ban("failcount", `${replay.failedHere ?? "it failed there"} and on-fail is migrate`),
+      );
       return;
     case "stop":
       resource.nextRole = "Stopped";
@@ -230,14 +282,24 @@ function restartContainer({ cluster, resource, node }: Replay, active: boolean):
   fail(resource);
   // In a bundle the connection need not be where the container is
   const place = resource.remoteNode?.inBundle === true ? null : node;
-  if (resource.container !== null) requestAction(cluster, { resource: resource.container, task: "stop", node: place, optional: false });
+  if (resource.container !== null)
+    requestAction(cluster, {
+      resource: resource.container,
+      task: "stop",
+      node: place,
+      optional: false,
+    });
   else if (active) requestAction(cluster, { resource, task: "stop", node, optional: false });
 }
 
 /** The connection is lost: only a reset tells what the remote node does. */
 function resetRemote({ cluster, resource, node }: Replay, active: boolean): void {
   fail(resource);
-  if (cluster.options.fencingEnabled && resource.remoteNode !== null && !resource.remoteNode.fenced) {
+  if (
+    cluster.options.fencingEnabled &&
+    resource.remoteNode !== null &&
+    !resource.remoteNode.fenced
+  ) {
     markForFencing(resource.remoteNode, "remote connection is unrecoverable");
   }
   if (active) requestAction(cluster, { resource, task: "stop", node, optional: false });
@@ -251,4 +313,3 @@ function markKnown(cluster: Cluster, resource: Resource, node: Node): void {
     if (at.unique) return;
   }
 }
-

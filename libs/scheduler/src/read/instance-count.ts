@@ -18,10 +18,16 @@ export interface InstanceWish {
 }
 
 /** `wanted`, or what all nodes have room for; a warning tells when even that is too much. */
-export function instanceCount(cluster: Cluster, { id, option, wanted, perNode }: InstanceWish): number {
-  const nodes = cluster.nodeByIndex.length, most = Math.max(INSTANCES_MAX, nodes);
+export function instanceCount(
+  cluster: Cluster,
+  { id, option, wanted, perNode }: InstanceWish,
+): number {
+  const nodes = cluster.nodeByIndex.length,
+    most = Math.max(INSTANCES_MAX, nodes);
   const useful = Math.min(wanted, Math.max(SPARE, nodes * perNode));
   if (useful <= most) return useful;
-  cluster.warnings.push(`${id}: ${option} is ${wanted}, but only ${most} instances are looked at; set ${option} to what is needed`);
+  cluster.warnings.push(
+    `${id}: ${option} is ${wanted}, but only ${most} instances are looked at; set ${option} to what is needed`,
+  );
   return most;
 }

@@ -37,7 +37,9 @@ function readAll(cluster: Cluster, status: XmlElement | null): Map<string, Histo
     if (node === null) continue;
     for (const element of historyElements(state)) {
       const key = `${node.index} ${element.attributes["id"] ?? ""}`;
-      const entries = children(element, "lrm_rsc_op").flatMap((item) => readHistoryEntry(item) ?? []);
+      const entries = children(element, "lrm_rsc_op").flatMap(
+        (item) => readHistoryEntry(item) ?? [],
+      );
       all.set(key, [...(all.get(key) ?? []), ...entries]);
     }
   }
@@ -61,33 +63,72 @@ interface Migration {
 function migrationOf({ cluster, resource, node }: Replay, entry: HistoryEntry): Migration | null {
   const { migrate_source: sourceName, migrate_target: targetName } = entry.element.attributes;
   if (sourceName === undefined || targetName === undefined) return null;
-  const source = findNode(cluster, sourceName), target = findNode(cluster, targetName);
-  if (source === null || target === null || node !== (entry.task === "migrate_to" ? source : target)) return null;
-  const onSource = cluster.history.of(cluster, source, resource.id), onTarget = cluster.history.of(cluster, target, resource.id);
-  const only = (entries: readonly HistoryEntry[], task: string, end: "migrate_source" | "migrate_target", name: string): HistoryEntry | null => {
-    const found = entries.filter((one) => one.task === task && one.element.attributes[end] === name);
+  const source = findNode(cluster, sourceName),
+    target = findNode(cluster, targetName);
+  if (
+    source === null ||
+    target === null ||
+    node !== (entry.task === "migrate_to" ? source : target)
+  )
+    return null;
+  const onSource = cluster.history.of(cluster, source, resource.id),
+    onTarget = cluster.history.of(cluster, target, resource.id);
+  const only = (
+    entries: readonly HistoryEntry[],
+    task: string,
+    end: "migrate_source" | "migrate_target",
+    name: string,
+  ): HistoryEntry | null => {
+    const found = entries.filter(
+      (one) => one.task === task && one.element.attributes[end] === name,
+    );
     return found.length === 1 ? (found[0] ?? null) : null;
   };
   return {
-    source, target, onSource, onTarget,
-    departure: entry.task === "migrate_to" ? entry : only(onSource, "migrate_to", "migrate_target", targetName),
-    arrival: entry.task === "migrate_from" ? entry : only(onTarget, "migrate_from", "migrate_source", sourceName),
+    source,
+    target,
+    onSource,
+    onTarget,
+    departure:
+      entry.task === "migrate_to"
+        ? entry
+        : only(onSource, "migrate_to", "migrate_target", targetName),
+    arrival:
+      entry.task === "migrate_from"
+        ? entry
+        : only(onTarget, "migrate_from", "migrate_source", sourceName),
   };
 }
 
 const DECISIVE: ReadonlySet<string> = new Set(["start", "stop", "migrate_to", "migrate_from"]);
 
 /** `sameNode`: the event is one of the entries' node. */
-function actedSince(entries: readonly HistoryEntry[], event: HistoryEntry, sameNode: boolean): boolean {
-  return entries.some((entry) => DECISIVE.has(entry.task) && compareEntries(entry, event, sameNode) > 0);
+function actedSince(
+  entries: readonly HistoryEntry[],
+  event: HistoryEntry,
+  sameNode: boolean,
+): boolean {
+  return entries.some(
+    (entry) => DECISIVE.has(entry.task) && compareEntries(entry, event, sameNode) > 0,
+  );
 }
 
 /** The state there is known from something newer than the migration. */
-function knownSince(entries: readonly HistoryEntry[], event: HistoryEntry, sameNode: boolean): boolean {
+function knownSince(
+  entries: readonly HistoryEntry[],
+  event: HistoryEntry,
+  sameNode: boolean,
+): boolean {
   if (actedSince(entries, event, sameNode)) return true;
   const monitors = entries.filter((entry) => entry.task === "monitor");
   const [monitor] = monitors;
-  return monitor !== undefined && monitors.length === 1 && monitor.rc === RC.notRunning && monitor.status === STATUS.done && compareEntries(monitor, event, sameNode) > 0;
+  return (
+    monitor !== undefined &&
+    monitors.length === 1 &&
+    monitor.rc === RC.notRunning &&
+    monitor.status === STATUS.done &&
+    compareEntries(monitor, event, sameNode) > 0
+  );
 }
 
 /** Nothing but operations in flight is known of it there: what it is a probe will tell. */
@@ -152,5 +193,10 @@ export function applyFailedArrival(replay: Replay, entry: HistoryEntry): void {
   const migration = migrationOf(replay, entry);
   if (migration === null) return;
   const { source, onSource, departure } = migration;
-  if (!isUnknown(onSource) && !knownSince(onSource, departure ?? entry, departure !== null) && source.online) addActive(replay.cluster, replay.resource, source);
+  if (
+    !isUnknown(onSource) &&
+    !knownSince(onSource, departure ?? entry, departure !== null) &&
+    source.online
+  )
+    addActive(replay.cluster, replay.resource, source);
 }

@@ -11,12 +11,20 @@ import { addScores } from "../model/score.ts";
 import type { Role } from "../types.ts";
 
 /** Something is found active on a node without a failure; what is promoted counts a little more. What a guest runs counts for its hosts too. */
-export function addNodePriority(cluster: Cluster, node: Node, resource: Resource, role: Role): void {
+export function addNodePriority(
+  cluster: Cluster,
+  node: Node,
+  resource: Resource,
+  role: Role,
+): void {
   const { priority } = resource.settings;
   if (cluster.options.priorityFencingDelayMs === 0 || priority === 0) return;
   const hosts = node.kind === "guest" ? (node.connection?.container?.runningOn ?? []) : [];
   for (const one of [node, ...hosts]) {
-    cluster.nodePriorities.set(one, addScores(cluster.nodePriorities.get(one) ?? 0, priority + (role === "Promoted" ? 1 : 0)));
+    cluster.nodePriorities.set(
+      one,
+      addScores(cluster.nodePriorities.get(one) ?? 0, priority + (role === "Promoted" ? 1 : 0)),
+    );
   }
 }
 
@@ -29,7 +37,12 @@ export function delayByPriority(cluster: Cluster, fence: PlannedAction, node: No
 
 function isDelayed(cluster: Cluster, node: Node): boolean {
   const members = cluster.nodes.filter((one) => one.kind === "member");
-  if (node.kind !== "member" || node.online || members.filter((one) => one.online).length * 2 > members.length) return false;
+  if (
+    node.kind !== "member" ||
+    node.online ||
+    members.filter((one) => one.online).length * 2 > members.length
+  )
+    return false;
   const priorities = members.map((one) => cluster.nodePriorities.get(one) ?? 0);
   const highest = Math.max(...priorities);
   return Math.min(...priorities) < highest && (cluster.nodePriorities.get(node) ?? 0) === highest;

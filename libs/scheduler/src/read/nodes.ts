@@ -22,17 +22,31 @@ export interface NodeSource {
 }
 
 /** Nodes of the configuration, offline until the status says otherwise. */
-export function readNodes({ section, dcId, ids, context, options }: NodeSource): Pick<Cluster, "nodes" | "nodeByIndex"> {
+export function readNodes({
+  section,
+  dcId,
+  ids,
+  context,
+  options,
+}: NodeSource): Pick<Cluster, "nodes" | "nodeByIndex"> {
   const list: Pick<Cluster, "nodes" | "nodeByIndex"> = { nodes: [], nodeByIndex: [] };
   for (const element of section.children.toSorted(compareNodeElements)) {
     const { id, uname = id, type = "member", score = "0" } = element.attributes;
     if (element.name !== "node" || id === undefined || uname === undefined) continue;
-    const kind = type === "member" || type === "normal" ? "member" : type === "remote" ? "remote" : "ping";
-    const node = createNode(list.nodeByIndex.length, { id, name: uname, kind, isDc: dcId === id, score: parseScore(score) });
+    const kind =
+      type === "member" || type === "normal" ? "member" : type === "remote" ? "remote" : "ping";
+    const node = createNode(list.nodeByIndex.length, {
+      id,
+      name: uname,
+      kind,
+      isDc: dcId === id,
+      score: parseScore(score),
+    });
     addAutomaticAttributes(node, options);
     readSets(element, "instance_attributes", node.attributes, { ids, context });
     addSiteName(node, options);
-    for (const [name, amount] of readUtilization(element, { ids, context })) node.free.set(name, amount);
+    for (const [name, amount] of readUtilization(element, { ids, context }))
+      node.free.set(name, amount);
     if (kind === "member") node.unclean = options.fencingEnabled && options.startupFencing;
     addNode(list, node);
   }
@@ -42,22 +56,64 @@ export function readNodes({ section, dcId, ids, context, options }: NodeSource):
 /** Nodes get their numbers in the order of their names: that in the CIB has no meaning. */
 function compareNodeElements(a: XmlElement, b: XmlElement): number {
   const nameOf = ({ attributes: { id = "", uname = id } }: XmlElement): string => uname;
-  return compareNodeNames(nameOf(a), nameOf(b)) || compareBytes(nameOf(a), nameOf(b)) || compareBytes(a.attributes["id"] ?? "", b.attributes["id"] ?? "");
+  return (
+    compareNodeNames(nameOf(a), nameOf(b)) ||
+    compareBytes(nameOf(a), nameOf(b)) ||
+    compareBytes(a.attributes["id"] ?? "", b.attributes["id"] ?? "")
+  );
 }
 
 export function createNode(
-  index: number, { id, name, kind, isDc, score }: { readonly id: string; readonly name: string; readonly kind: Node["kind"]; readonly isDc: boolean; readonly score: number },
+  index: number,
+  {
+    id,
+    name,
+    kind,
+    isDc,
+    score,
+  }: {
+    readonly id: string;
+    readonly name: string;
+    readonly kind: Node["kind"];
+    readonly isDc: boolean;
+    readonly score: number;
+  },
 ): Node {
   return {
-    index, id, name, kind, isDc, attributes: new Map(),
-    online: false, unclean: false, pending: false, standby: false, standbyOnFail: false, maintenance: false,
-    shutdown: false, unseen: true, connection: null, requiresReset: false, fenced: false, inBundle: false, probesAllowed: true, baseScore: score, health: "green", fenceReason: null, fenceCause: null, assignedCount: 0, free: new Map(),
+    index,
+    id,
+    name,
+    kind,
+    isDc,
+    attributes: new Map(),
+    online: false,
+    unclean: false,
+    pending: false,
+    standby: false,
+    standbyOnFail: false,
+    maintenance: false,
+    shutdown: false,
+    unseen: true,
+    connection: null,
+    requiresReset: false,
+    fenced: false,
+    inBundle: false,
+    probesAllowed: true,
+    baseScore: score,
+    health: "green",
+    fenceReason: null,
+    fenceCause: null,
+    assignedCount: 0,
+    free: new Map(),
   };
 }
 
 export function addAutomaticAttributes(node: Node, options: Options): void {
   node.attributes.set("#uname", node.name).set("#id", node.id).set("#is_dc", String(node.isDc));
-  node.attributes.set("#kind", node.kind === "remote" ? "remote" : node.kind === "guest" ? "container" : "cluster");
+  node.attributes.set(
+    "#kind",
+    node.kind === "remote" ? "remote" : node.kind === "guest" ? "container" : "cluster",
+  );
   if (options.clusterName !== null) node.attributes.set("#cluster-name", options.clusterName);
 }
 
@@ -78,7 +134,12 @@ export function readNodeStates(cluster: Cluster, status: XmlElement): void {
   }
   for (const node of cluster.nodes) {
     if (!isRemote(node) && (!node.online || node.shutdown)) node.baseScore = -INFINITY;
-    if (node.online && cluster.options.noQuorumPolicy === "suicide" && !cluster.haveQuorum && node.kind === "member") {
+    if (
+      node.online &&
+      cluster.options.noQuorumPolicy === "suicide" &&
+      !cluster.haveQuorum &&
+      node.kind === "member"
+    ) {
       markForFencing(node, "cluster does not have quorum");
     }
   }
@@ -94,7 +155,11 @@ export function readTransientAttributes(cluster: Cluster, node: Node, entry: Xml
   const context = plainContext(cluster, (atMs) => noteRecheck(cluster, atMs));
   for (const transient of entry.children) {
     if (transient.name !== "transient_attributes") continue;
-    readSets(transient, "instance_attributes", node.attributes, { ids: cluster.ids, context, options: { overwrite: true } });
+    readSets(transient, "instance_attributes", node.attributes, {
+      ids: cluster.ids,
+      context,
+      options: { overwrite: true },
+    });
   }
   addSiteName(node, cluster.options);
 }
@@ -108,7 +173,10 @@ export function askedToLeave(node: Node): boolean {
 export function nodeOfEntry(cluster: Cluster, entry: XmlElement): Node | null {
   const { id, uname } = entry.attributes;
   if (id === undefined) return null;
-  return cluster.nodes.find((node) => node.id === id) ?? (uname === undefined ? null : findNode(cluster, uname));
+  return (
+    cluster.nodes.find((node) => node.id === id) ??
+    (uname === undefined ? null : findNode(cluster, uname))
+  );
 }
 
 function readMemberState(cluster: Cluster, node: Node, entry: XmlElement): void {
@@ -131,7 +199,12 @@ interface Sighting {
 
 function sighting(entry: XmlElement): Sighting {
   const text = (name: string): string => (entry.attributes[name] ?? "").toLowerCase();
-  return { inCcm: isTrue(entry.attributes["in_ccm"]), up: text("crmd") === "online", join: text("join"), expected: text("expected") };
+  return {
+    inCcm: isTrue(entry.attributes["in_ccm"]),
+    up: text("crmd") === "online",
+    join: text("join"),
+    expected: text("expected"),
+  };
 }
 
 function judgeWithoutFencing(node: Node, entry: XmlElement): void {

@@ -32,7 +32,16 @@ export interface Replay {
 }
 
 const SEVERITY: Readonly<Record<OnFail, number>> = {
-  ignore: 0, demote: 1, restart: 2, "reset-remote": 3, "restart-container": 4, migrate: 5, block: 6, stop: 7, standby: 8, fence: 9,
+  ignore: 0,
+  demote: 1,
+  restart: 2,
+  "reset-remote": 3,
+  "restart-container": 4,
+  migrate: 5,
+  block: 6,
+  stop: 7,
+  standby: 8,
+  fence: 9,
 };
 
 function worse(a: OnFail, b: OnFail): OnFail {
@@ -52,7 +61,12 @@ interface Outcome {
 export function applyOperation(replay: Replay, entry: HistoryEntry): void {
   if (entry.task === "notify" || entry.task === "meta-data") return;
   const { cluster, resource, node } = replay;
-  const maskable = bundleOf(resource) === null && isProbe(entry) && (entry.rc === RC.notInstalled || entry.rc === RC.invalidParameter || entry.status === STATUS.notInstalled);
+  const maskable =
+    bundleOf(resource) === null &&
+    isProbe(entry) &&
+    (entry.rc === RC.notInstalled ||
+      entry.rc === RC.invalidParameter ||
+      entry.status === STATUS.notInstalled);
   const expired = entry.status !== STATUS.notInstalled && checkExpiry(replay, entry);
   const outcome = remap(replay, entry, maskable);
   if (expired && maskable && entry.rc !== entry.targetRc) {
@@ -79,14 +93,16 @@ export function applyOperation(replay: Replay, entry: HistoryEntry): void {
 function remap(replay: Replay, entry: HistoryEntry, maskable: boolean): Outcome {
   const outcome: Outcome = { rc: entry.rc, status: entry.status, targetRc: entry.targetRc };
   if (entry.task === "monitor" && outcome.rc === RC.degraded) outcome.rc = RC.ok;
-  if (entry.task === "monitor" && outcome.rc === RC.degradedPromoted) outcome.rc = RC.runningPromoted;
+  if (entry.task === "monitor" && outcome.rc === RC.degradedPromoted)
+    outcome.rc = RC.runningPromoted;
   if (maskable) {
     clearFailures(replay);
     outcome.status = STATUS.done;
     outcome.rc = RC.notRunning;
   }
   if (outcome.status !== STATUS.done && outcome.status !== STATUS.error) return outcome;
-  outcome.status = outcome.targetRc === -1 || outcome.targetRc !== outcome.rc ? STATUS.error : STATUS.done;
+  outcome.status =
+    outcome.targetRc === -1 || outcome.targetRc !== outcome.rc ? STATUS.error : STATUS.done;
   byExitCode(replay, entry, outcome);
   return outcome;
 }
@@ -150,7 +166,8 @@ function byStatus(replay: Replay, entry: HistoryEntry, outcome: Outcome): void {
       applySuccess(replay, entry, outcome.rc);
       return;
     case STATUS.notInstalled:
-      if (onFailOf(replay.cluster, replay.resource, entry.task, entry.intervalMs) === "ignore") replay.onFail = "migrate";
+      if (onFailOf(replay.cluster, replay.resource, entry.task, entry.intervalMs) === "ignore")
+        replay.onFail = "migrate";
       applyFailure(replay, entry, outcome);
       banFrom(replay.cluster, replay.resource, replay.node, replay.failedHere ?? "");
       return;
@@ -183,8 +200,11 @@ function applyPending(replay: Replay, entry: HistoryEntry): void {
   } else if (entry.task === "promote") {
     replay.role = "Promoted";
   } else if (entry.task === "migrate_to" && node.unclean) {
-    const target = replay.cluster.nodes.find((one) => one.name === entry.element.attributes["migrate_target"]);
-    if (target !== undefined) requestAction(replay.cluster, { resource, task: "stop", node: target, optional: false });
+    const target = replay.cluster.nodes.find(
+      (one) => one.name === entry.element.attributes["migrate_target"],
+    );
+    if (target !== undefined)
+      requestAction(replay.cluster, { resource, task: "stop", node: target, optional: false });
   }
   if (resource.pending === null && !isProbe(entry)) resource.pending = { task: entry.task, node };
 }
@@ -207,12 +227,15 @@ function applyError(replay: Replay, entry: HistoryEntry, outcome: Outcome): void
     applySuccess(replay, entry, outcome.targetRc);
     resource.failureIgnored = true;
     noteFailedOperation(replay, entry, outcome.status);
-    if (onFail === "restart-container" && SEVERITY[replay.onFail] <= SEVERITY.restart) replay.onFail = onFail;
+    if (onFail === "restart-container" && SEVERITY[replay.onFail] <= SEVERITY.restart)
+      replay.onFail = onFail;
     return;
   }
   applyFailure(replay, entry, outcome);
-  if (outcome.status === STATUS.errorHard) banFrom(cluster, resource, node, replay.failedHere ?? "");
-  if (outcome.status === STATUS.errorFatal) banEverywhere(cluster, bannedWhole(resource), ban("failcount", replay.failedHere ?? ""));
+  if (outcome.status === STATUS.errorHard)
+    banFrom(cluster, resource, node, replay.failedHere ?? "");
+  if (outcome.status === STATUS.errorFatal)
+    banEverywhere(cluster, bannedWhole(resource), ban("failcount", replay.failedHere ?? ""));
 }
 
 function applySuccess(replay: Replay, entry: HistoryEntry, rc: number): void {
@@ -231,13 +254,31 @@ function applySuccess(replay: Replay, entry: HistoryEntry, rc: number): void {
         clears = replay.lastFailure !== null && replay.lastFailure.key === entry.key;
         atLeastActive();
         break;
-      case "start": replay.role = "Started"; clears = true; break;
-      case "stop": replay.role = "Stopped"; clears = true; break;
-      case "promote": replay.role = "Promoted"; clears = true; break;
-      case "demote": replay.role = "Unpromoted"; clears = replay.onFail === "demote"; break;
-      case "migrate_from": replay.role = "Started"; clears = true; break;
-      case "migrate_to": applyDeparture(replay, entry); break;
-      default: atLeastActive();
+      case "start":
+        replay.role = "Started";
+        clears = true;
+        break;
+      case "stop":
+        replay.role = "Stopped";
+        clears = true;
+        break;
+      case "promote":
+        replay.role = "Promoted";
+        clears = true;
+        break;
+      case "demote":
+        replay.role = "Unpromoted";
+        clears = replay.onFail === "demote";
+        break;
+      case "migrate_from":
+        replay.role = "Started";
+        clears = true;
+        break;
+      case "migrate_to":
+        applyDeparture(replay, entry);
+        break;
+      default:
+        atLeastActive();
     }
   }
   if (clears) clearFailures(replay);
@@ -246,12 +287,19 @@ function applySuccess(replay: Replay, entry: HistoryEntry, rc: number): void {
 /** Failures that need more than a success to be forgotten stay. */
 function clearFailures(replay: Replay): void {
   switch (replay.onFail) {
-    case "stop": case "fence": case "migrate": case "standby":
+    case "stop":
+    case "fence":
+    case "migrate":
+    case "standby":
       return;
     case "reset-remote":
       if (replay.resource.reconnectMs > 0) return;
       break;
-    case "ignore": case "demote": case "restart": case "restart-container": case "block":
+    case "ignore":
+    case "demote":
+    case "restart":
+    case "restart-container":
+    case "block":
       break;
   }
   replay.onFail = "ignore";
@@ -283,15 +331,23 @@ function applyFailure(replay: Replay, entry: HistoryEntry, outcome: Outcome): vo
   if (isProbe(entry) && outcome.rc === RC.notInstalled) replay.role = "Stopped";
   else if (rank(replay.role) < rank("Started")) replay.role = roleWhenActive(resource);
   const failRole = roleAfterFailure(replay, entry, onFail);
-  if (failRole !== "Started" && rank(resource.nextRole) < rank(failRole)) resource.nextRole = failRole;
-  if (failRole === "Stopped") banEverywhere(cluster, bannedWhole(resource), ban("failcount", replay.failedHere ?? ""));
+  if (failRole !== "Started" && rank(resource.nextRole) < rank(failRole))
+    resource.nextRole = failRole;
+  if (failRole === "Stopped")
+    banEverywhere(cluster, bannedWhole(resource), ban("failcount", replay.failedHere ?? ""));
   resource.failures[node.index] = replay.failedHere ?? "";
 }
 
 function roleAfterFailure(replay: Replay, entry: HistoryEntry, onFail: OnFail): Role {
-  const given = operationOptions(replay.cluster, replay.resource, entry.task, entry.intervalMs).meta.get("role_after_failure");
+  const given = operationOptions(
+    replay.cluster,
+    replay.resource,
+    entry.task,
+    entry.intervalMs,
+  ).meta.get("role_after_failure");
   if (given !== undefined) return parseRole(given) ?? "Started";
-  if (onFail === "stop" || (onFail === "reset-remote" && replay.resource.reconnectMs > 0)) return "Stopped";
+  if (onFail === "stop" || (onFail === "reset-remote" && replay.resource.reconnectMs > 0))
+    return "Stopped";
   return entry.task === "promote" ? "Unpromoted" : "Started";
 }
 
@@ -303,9 +359,15 @@ function noteFailedOperation(replay: Replay, entry: HistoryEntry, status: number
   const outcome = STATUS_NAMES[status] ?? "error";
   replay.failedHere = `${name} of ${resource.configId} failed on ${node.name}${exitReason === "" ? "" : `: ${exitReason}`} (rc=${entry.rc}, ${outcome === "error" ? ocfExitName(entry.rc) : outcome})`;
   cluster.failedOperations.push({
-    node: node.name, resource: resource.id, task: entry.task, intervalMs: entry.intervalMs, rc: entry.rc,
-    status: STATUS_NAMES[entry.status] ?? "error", exitReason,
-    atMs: seconds === null ? null : seconds * 1000, execMs: execTime(entry),
+    node: node.name,
+    resource: resource.id,
+    task: entry.task,
+    intervalMs: entry.intervalMs,
+    rc: entry.rc,
+    status: STATUS_NAMES[entry.status] ?? "error",
+    exitReason,
+    atMs: seconds === null ? null : seconds * 1000,
+    execMs: execTime(entry),
   });
 }
 
@@ -313,4 +375,3 @@ function execTime(entry: HistoryEntry): number | null {
   const value = Number.parseInt(entry.element.attributes["exec-time"] ?? "", 10);
   return Number.isNaN(value) ? null : value;
 }
-

@@ -25,23 +25,45 @@ export function readOperations(cluster: Cluster, primitive: XmlElement): Operati
       const { name, interval = "0", role, enabled = "true" } = element.attributes;
       if (element.name !== "op" || name === undefined) continue;
       operations.push({
-        name, intervalMs: parseIntervalMs(interval), role: role === undefined ? null : parseRole(role),
-        enabled: parseBoolean(enabled) ?? true, element,
+        name,
+        intervalMs: parseIntervalMs(interval),
+        role: role === undefined ? null : parseRole(role),
+        enabled: parseBoolean(enabled) ?? true,
+        element,
       });
     }
   }
-  return operations.sort((a, b) => a.intervalMs - b.intervalMs || compareBytes(a.name.toLowerCase(), b.name.toLowerCase()));
+  return operations.sort(
+    (a, b) =>
+      a.intervalMs - b.intervalMs || compareBytes(a.name.toLowerCase(), b.name.toLowerCase()),
+  );
 }
 
 /** The first `<op>` of that name and interval; a disabled one still gives options. */
-function findOperation(resource: Resource, task: string, intervalMs: number): OperationConfig | null {
+function findOperation(
+  resource: Resource,
+  task: string,
+  intervalMs: number,
+): OperationConfig | null {
   const find = (name: string): OperationConfig | undefined =>
-    resource.operations.find((operation) => operation.intervalMs === intervalMs && operation.name.toLowerCase() === name.toLowerCase());
-  return find(task) ?? (task === "migrate_to" || task === "migrate_from" ? find("migrate") : undefined) ?? null;
+    resource.operations.find(
+      (operation) =>
+        operation.intervalMs === intervalMs && operation.name.toLowerCase() === name.toLowerCase(),
+    );
+  return (
+    find(task) ??
+    (task === "migrate_to" || task === "migrate_from" ? find("migrate") : undefined) ??
+    null
+  );
 }
 
 /** Meta options of one action. Later beats earlier: op_defaults, the probe's monitor timeout, the op's own. */
-export function operationOptions(cluster: Cluster, resource: Resource, task: string, intervalMs: number): OperationOptions {
+export function operationOptions(
+  cluster: Cluster,
+  resource: Resource,
+  task: string,
+  intervalMs: number,
+): OperationOptions {
   const key = optionsKey(task, intervalMs);
   const known = resource.options.get(key);
   if (known !== undefined) return known;
@@ -55,10 +77,17 @@ export function optionsKey(task: string, intervalMs: number): string {
   return intervalMs === 0 ? task : `${task} ${intervalMs}`;
 }
 
-function readOptions(cluster: Cluster, resource: Resource, task: string, intervalMs: number): OperationOptions {
+function readOptions(
+  cluster: Cluster,
+  resource: Resource,
+  task: string,
+  intervalMs: number,
+): OperationOptions {
   const configured = findOperation(resource, task, intervalMs);
   const context: RuleContext = {
-    ...plainContext(cluster, (atMs) => noteRecheck(cluster, atMs)), resource: resource.agent, operation: { name: task, intervalMs },
+    ...plainContext(cluster, (atMs) => noteRecheck(cluster, atMs)),
+    resource: resource.agent,
+    operation: { name: task, intervalMs },
   };
   const meta = new Map<string, string>();
   const defaults = child(child(cluster.root, "configuration") ?? cluster.root, "op_defaults");
@@ -70,8 +99,13 @@ function readOptions(cluster: Cluster, resource: Resource, task: string, interva
   }
   const parameters = new Map<string, string>();
   if (configured !== null) {
-    readSets(configured.element, "meta_attributes", meta, { ids: cluster.ids, context, options: { overwrite: true } });
-    for (const [name, value] of Object.entries(configured.element.attributes)) meta.set(name, value);
+    readSets(configured.element, "meta_attributes", meta, {
+      ids: cluster.ids,
+      context,
+      options: { overwrite: true },
+    });
+    for (const [name, value] of Object.entries(configured.element.attributes))
+      meta.set(name, value);
     readSets(configured.element, "instance_attributes", parameters, { ids: cluster.ids, context });
   }
   meta.delete("id");
@@ -84,8 +118,17 @@ function readOptions(cluster: Cluster, resource: Resource, task: string, interva
   return { meta, timeoutMs, parameters };
 }
 
-function timeoutOf(cluster: Cluster, resource: Resource, task: string, meta: ReadonlyMap<string, string>, isProbe: boolean): number {
-  const device = isFenceDevice(resource) && (task === "start" || isProbe) ? resourceParameters(cluster, resource, null).get("pcmk_monitor_timeout") : undefined;
+function timeoutOf(
+  cluster: Cluster,
+  resource: Resource,
+  task: string,
+  meta: ReadonlyMap<string, string>,
+  isProbe: boolean,
+): number {
+  const device =
+    isFenceDevice(resource) && (task === "start" || isProbe)
+      ? resourceParameters(cluster, resource, null).get("pcmk_monitor_timeout")
+      : undefined;
   const given = device ?? meta.get("timeout");
   if (given === undefined) return TIMEOUT_DEFAULT_MS;
   return parseTimeoutMs(given);
@@ -101,14 +144,20 @@ function shortestMonitor(resource: Resource): OperationConfig | null {
 }
 
 /** Instance parameters, evaluated for a node or for none: own sets, the parents', then `rsc_defaults`. */
-export function resourceParameters(cluster: Cluster, resource: Resource, context: RuleContext | null): ReadonlyMap<string, string> {
+export function resourceParameters(
+  cluster: Cluster,
+  resource: Resource,
+  context: RuleContext | null,
+): ReadonlyMap<string, string> {
   const { definition } = resource;
   if (definition.parameters !== null) return definition.parameters;
   const using = context ?? plainContext(cluster, (atMs) => noteRecheck(cluster, atMs));
   const parameters = new Map<string, string>();
-  for (let at: Resource | null = resource; at !== null; at = at.parent) readSets(at.element, "instance_attributes", parameters, { ids: cluster.ids, context: using });
+  for (let at: Resource | null = resource; at !== null; at = at.parent)
+    readSets(at.element, "instance_attributes", parameters, { ids: cluster.ids, context: using });
   const defaults = child(child(cluster.root, "configuration") ?? cluster.root, "rsc_defaults");
-  if (defaults !== null) readSets(defaults, "instance_attributes", parameters, { ids: cluster.ids, context: using });
+  if (defaults !== null)
+    readSets(defaults, "instance_attributes", parameters, { ids: cluster.ids, context: using });
   if (isAddressedByHost(resource)) {
     const host = parameters.get("addr") === HOST_ADDRESS ? hostOf(resource) : null;
     if (host !== null) parameters.set("addr", host.name);
@@ -120,16 +169,26 @@ export function resourceParameters(cluster: Cluster, resource: Resource, context
 
 /** Whether its instance parameters may depend on the node or the date. */
 function haveRules(element: XmlElement): boolean {
-  return element.children.some((set) => set.name === "instance_attributes" && (set.attributes["id-ref"] !== undefined || child(set, "rule") !== null));
+  return element.children.some(
+    (set) =>
+      set.name === "instance_attributes" &&
+      (set.attributes["id-ref"] !== undefined || child(set, "rule") !== null),
+  );
 }
 
 function haveRulesAbove(resource: Resource): boolean {
-  return haveRules(resource.element) || (resource.parent !== null && haveRulesAbove(resource.parent));
+  return (
+    haveRules(resource.element) || (resource.parent !== null && haveRulesAbove(resource.parent))
+  );
 }
 
 /** Rules of parameters are asked once without a node, if only to learn when they next change (1-state B5, B16). */
 export function askParameterRules(cluster: Cluster, resource: Resource): void {
-  if (haveRules(resource.element) || (resource.parent !== null && haveRules(resource.parent.element))) resourceParameters(cluster, resource, null);
+  if (
+    haveRules(resource.element) ||
+    (resource.parent !== null && haveRules(resource.parent.element))
+  )
+    resourceParameters(cluster, resource, null);
 }
 
 /** Where the container will be; as long as nobody knows, where it is. */
@@ -137,33 +196,79 @@ function hostOf({ container }: Resource): Node | null {
   return container?.assigned ?? container?.runningOn[0] ?? null;
 }
 
-export type OnFail = "ignore" | "demote" | "restart" | "reset-remote" | "restart-container" | "migrate" | "block" | "stop" | "standby" | "fence";
+export type OnFail =
+  | "ignore"
+  | "demote"
+  | "restart"
+  | "reset-remote"
+  | "restart-container"
+  | "migrate"
+  | "block"
+  | "stop"
+  | "standby"
+  | "fence";
 
-const ON_FAIL = ["ignore", "nothing", "block", "fence", "migrate", "restart", "standby", "stop", "demote", "restart-container"] as const;
+const ON_FAIL = [
+  "ignore",
+  "nothing",
+  "block",
+  "fence",
+  "migrate",
+  "restart",
+  "standby",
+  "stop",
+  "demote",
+  "restart-container",
+] as const;
 
 /** What a failure of an operation leads to, from its configuration or by default. */
-export function onFailOf(cluster: Cluster, resource: Resource, task: string, intervalMs: number): OnFail {
+export function onFailOf(
+  cluster: Cluster,
+  resource: Resource,
+  task: string,
+  intervalMs: number,
+): OnFail {
   const text = operationOptions(cluster, resource, task, intervalMs).meta.get("on-fail");
   const given = text === undefined ? undefined : parseWord(text, ON_FAIL);
   const { fencingEnabled } = cluster.options;
   const isStop = task === "stop";
   switch (given) {
-    case "ignore": case "nothing": return "ignore";
-    case "block": return "block";
-    case "fence": return fencingEnabled ? "fence" : "stop";
-    case "migrate": return "migrate";
-    case "restart": return "restart";
-    case "standby": if (!isStop) return "standby"; break;
-    case "stop": if (!isStop) return "stop"; break;
-    case "demote":
-      if (task === "promote" || (intervalMs > 0 && findOperation(resource, task, intervalMs)?.role === "Promoted")) return "demote";
+    case "ignore":
+    case "nothing":
+      return "ignore";
+    case "block":
+      return "block";
+    case "fence":
+      return fencingEnabled ? "fence" : "stop";
+    case "migrate":
+      return "migrate";
+    case "restart":
+      return "restart";
+    case "standby":
+      if (!isStop) return "standby";
       break;
-    case "restart-container": if (resource.container !== null) return "restart-container"; break;
-    case undefined: if (task === "demote") return demoteOnFail(cluster, resource); break;
-    case null: break;
+    case "stop":
+      if (!isStop) return "stop";
+      break;
+    case "demote":
+      if (
+        task === "promote" ||
+        (intervalMs > 0 && findOperation(resource, task, intervalMs)?.role === "Promoted")
+      )
+        return "demote";
+      break;
+    case "restart-container":
+      if (resource.container !== null) return "restart-container";
+      break;
+    case undefined:
+      if (task === "demote") return demoteOnFail(cluster, resource);
+      break;
+    case null:
+      break;
   }
   if (resource.container !== null) return "restart-container";
-  if (resource.remoteNode !== null && task !== "start" && !(task === "monitor" && intervalMs === 0)) return resource.managed ? "reset-remote" : "stop";
+  if (resource.remoteNode !== null && task !== "start" && !(task === "monitor" && intervalMs === 0))
+    return resource.managed ? "reset-remote" : "stop";
   if (isStop) return fencingEnabled ? "fence" : "block";
   return "restart";
 }
@@ -171,7 +276,13 @@ export function onFailOf(cluster: Cluster, resource: Resource, task: string, int
 /** A demote without a value takes that of the promoted role's monitor. */
 function demoteOnFail(cluster: Cluster, resource: Resource): OnFail {
   for (const operation of resource.operations) {
-    if (!operation.enabled || operation.name !== "monitor" || operation.role !== "Promoted" || operation.intervalMs === 0) continue;
+    if (
+      !operation.enabled ||
+      operation.name !== "monitor" ||
+      operation.role !== "Promoted" ||
+      operation.intervalMs === 0
+    )
+      continue;
     const value = onFailOf(cluster, resource, "monitor", operation.intervalMs);
     if (operation.element.attributes["on-fail"] !== undefined && value !== "demote") return value;
   }

@@ -5,9 +5,22 @@ import { readOptionValues, typedOptions } from "./options.ts";
 import type { Options } from "./options.ts";
 
 function read(options: Readonly<Record<string, string>>): Options {
-  const pairs = Object.entries(options).map(([name, value]) => makeElement("nvpair", { id: name, name, value }));
-  const config = makeElement("crm_config", {}, [makeElement("cluster_property_set", { id: "o" }, pairs)]);
-  const context = { nowMs: 0, recheckAt: () => {}, attribute: null, resource: null, operation: null, parameter: null, meta: null, submatches: [] };
+  const pairs = Object.entries(options).map(([name, value]) =>
+    makeElement("nvpair", { id: name, name, value }),
+  );
+  const config = makeElement("crm_config", {}, [
+    makeElement("cluster_property_set", { id: "o" }, pairs),
+  ]);
+  const context = {
+    nowMs: 0,
+    recheckAt: () => {},
+    attribute: null,
+    resource: null,
+    operation: null,
+    parameter: null,
+    meta: null,
+    submatches: [],
+  };
   return typedOptions(readOptionValues(config, new IdIndex(config), context), true);
 }
 
@@ -18,7 +31,9 @@ test.each([
   { value: "-5", want: -5 },
   { value: "INFINITY", want: 1_000_000 },
 ])("node-health-red=$value counts as $want", ({ value, want }) => {
-  expect(read({ "node-health-strategy": "custom", "node-health-red": value }).health.red).toBe(want);
+  expect(read({ "node-health-strategy": "custom", "node-health-red": value }).health.red).toBe(
+    want,
+  );
 });
 
 test.each([
@@ -30,6 +45,15 @@ test.each([
 });
 
 test("the names of Pacemaker 3 count, and beat the older ones", () => {
-  const options = read({ "stop-removed-resources": "no", "stop-orphan-resources": "yes", "stop-removed-actions": "off", "fencing-action": "off" });
-  expect([options.stopOrphanResources, options.stopOrphanActions, options.fencingAction]).toEqual([false, false, "off"]);
+  const options = read({
+    "stop-removed-resources": "no",
+    "stop-orphan-resources": "yes",
+    "stop-removed-actions": "off",
+    "fencing-action": "off",
+  });
+  expect([options.stopOrphanResources, options.stopOrphanActions, options.fencingAction]).toEqual([
+    false,
+    false,
+    "off",
+  ]);
 });

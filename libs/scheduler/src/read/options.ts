@@ -3,7 +3,14 @@ import type { XmlElement } from "@quorate/cib";
 import { readSets } from "./attribute-sets.ts";
 import type { IdIndex } from "./attribute-sets.ts";
 import type { RuleContext } from "./rules.ts";
-import { isNumber, parseBoolean, parseIntervalMs, parseScore, readClusterWord, readIntervalMs } from "@quorate/cib";
+import {
+  isNumber,
+  parseBoolean,
+  parseIntervalMs,
+  parseScore,
+  readClusterWord,
+  readIntervalMs,
+} from "@quorate/cib";
 import type { ClusterWord, ClusterWordName } from "@quorate/cib";
 
 export type NoQuorumPolicy = "stop" | "freeze" | "ignore" | "demote" | "suicide";
@@ -33,7 +40,13 @@ export interface Options {
   /** 0: not set. */
   readonly nodeActionLimit: number;
   readonly clusterName: string | null;
-  readonly health: { readonly strategy: string; readonly base: number; readonly red: number; readonly yellow: number; readonly green: number };
+  readonly health: {
+    readonly strategy: string;
+    readonly base: number;
+    readonly red: number;
+    readonly yellow: number;
+    readonly green: number;
+  };
 }
 
 const FENCING_TIMEOUT_MS = 60_000;
@@ -48,9 +61,17 @@ const NEWER_NAMES: readonly (readonly [newer: string, name: string])[] = [
 ];
 
 /** As written, defaults not filled in; what has a newer name stands under the older one, too. */
-export function readOptionValues(crmConfig: XmlElement, ids: IdIndex, context: RuleContext): Map<string, string> {
+export function readOptionValues(
+  crmConfig: XmlElement,
+  ids: IdIndex,
+  context: RuleContext,
+): Map<string, string> {
   const values = new Map<string, string>();
-  readSets(crmConfig, "cluster_property_set", values, { ids, context, options: { first: "cib-bootstrap-options" } });
+  readSets(crmConfig, "cluster_property_set", values, {
+    ids,
+    context,
+    options: { first: "cib-bootstrap-options" },
+  });
   for (const [newer, name] of NEWER_NAMES) {
     const value = values.get(newer);
     if (value !== undefined) values.set(name, value);
@@ -60,8 +81,10 @@ export function readOptionValues(crmConfig: XmlElement, ids: IdIndex, context: R
 
 /** `panicAllowed`: whether `suicide` may act; else it is `stop` (1-state C2). */
 export function typedOptions(values: ReadonlyMap<string, string>, panicAllowed: boolean): Options {
-  const flag = (name: string, fallback: boolean): boolean => parseBoolean(values.get(name) ?? "") ?? fallback;
-  const word = <N extends ClusterWordName>(name: N): ClusterWord<N> => readClusterWord(name, values.get(name));
+  const flag = (name: string, fallback: boolean): boolean =>
+    parseBoolean(values.get(name) ?? "") ?? fallback;
+  const word = <N extends ClusterWordName>(name: N): ClusterWord<N> =>
+    readClusterWord(name, values.get(name));
   const score = (name: string, fallback: number): number => {
     const text = values.get(name);
     return text !== undefined && isNumber(text) ? parseScore(text) : fallback;
@@ -100,13 +123,20 @@ function wholeSeconds(text: string | undefined): number {
 }
 
 function healthOptions(
-  values: ReadonlyMap<string, string>, strategy: string, score: (name: string, fallback: number) => number,
+  values: ReadonlyMap<string, string>,
+  strategy: string,
+  score: (name: string, fallback: number) => number,
 ): Options["health"] {
-  if (strategy === "migrate-on-red") return { strategy, base: 0, red: -1_000_000, yellow: 0, green: 0 };
-  if (strategy === "only-green") return { strategy, base: 0, red: -1_000_000, yellow: -1_000_000, green: 0 };
+  if (strategy === "migrate-on-red")
+    return { strategy, base: 0, red: -1_000_000, yellow: 0, green: 0 };
+  if (strategy === "only-green")
+    return { strategy, base: 0, red: -1_000_000, yellow: -1_000_000, green: 0 };
   return {
     strategy,
-    base: strategy === "progressive" && values.has("node-health-base") ? score("node-health-base", 0) : 0,
+    base:
+      strategy === "progressive" && values.has("node-health-base")
+        ? score("node-health-base", 0)
+        : 0,
     red: score("node-health-red", -1_000_000),
     yellow: score("node-health-yellow", 0),
     green: score("node-health-green", 0),

@@ -36,24 +36,40 @@ const OF_RESOURCES = new WeakMap<XmlElement, RecordedHistory>();
 /** Of a `node_state`. */
 export function recordOf(state: XmlElement): NodeRecord {
   const records = children(state, "lrm").map((element) => remember(OF_NODES, element, readRecord));
-  return records.length === 1 ? records[0]! : { histories: records.flatMap(({ histories }) => histories), absences: null };
+  return records.length === 1
+    ? records[0]!
+    : { histories: records.flatMap(({ histories }) => histories), absences: null };
 }
 
-function remember<T>(known: WeakMap<XmlElement, T>, element: XmlElement, read: (element: XmlElement) => T): T {
+function remember<T>(
+  known: WeakMap<XmlElement, T>,
+  element: XmlElement,
+  read: (element: XmlElement) => T,
+): T {
   let value = known.get(element);
   if (value === undefined) known.set(element, (value = read(element)));
   return value;
 }
 
 function readRecord(lrm: XmlElement): NodeRecord {
-  const histories = children(lrm, "lrm_resources").flatMap((list) => children(list, "lrm_resource").map((element) => remember(OF_RESOURCES, element, readHistory)));
+  const histories = children(lrm, "lrm_resources").flatMap((list) =>
+    children(list, "lrm_resource").map((element) => remember(OF_RESOURCES, element, readHistory)),
+  );
   return { histories, absences: null };
 }
 
 function readHistory(element: XmlElement): RecordedHistory {
-  const entries = historyEntries(element), plainAbsence = isPlainAbsence(entries);
+  const entries = historyEntries(element),
+    plainAbsence = isPlainAbsence(entries);
   const { startIndex, stopIndex } = plainAbsence ? NEVER_ACTIVE : activeSpan(entries);
-  return { element, entries, empty: child(element, "lrm_rsc_op") === null, plainAbsence, startIndex, stopIndex };
+  return {
+    element,
+    entries,
+    empty: child(element, "lrm_rsc_op") === null,
+    plainAbsence,
+    startIndex,
+    stopIndex,
+  };
 }
 
 const NEVER_ACTIVE = { startIndex: -1, stopIndex: -1 };
@@ -62,17 +78,26 @@ const NEVER_ACTIVE = { startIndex: -1, stopIndex: -1 };
 function isPlainAbsence(entries: readonly HistoryEntry[]): boolean {
   const [only] = entries;
   if (only === undefined || entries.length > 1) return false;
-  return isProbe(only) && only.status === STATUS.done && only.rc === RC.notRunning && only.targetRc === RC.notRunning && !only.id.endsWith("_last_failure_0");
+  return (
+    isProbe(only) &&
+    only.status === STATUS.done &&
+    only.rc === RC.notRunning &&
+    only.targetRc === RC.notRunning &&
+    !only.id.endsWith("_last_failure_0")
+  );
 }
 
-function activeSpan(entries: readonly HistoryEntry[]): Pick<RecordedHistory, "startIndex" | "stopIndex"> {
+function activeSpan(
+  entries: readonly HistoryEntry[],
+): Pick<RecordedHistory, "startIndex" | "stopIndex"> {
   const last = (test: (entry: HistoryEntry) => boolean): number => entries.findLastIndex(test);
   const stopIndex = last((entry) => entry.task === "stop" && entry.status === STATUS.done);
   const started = last((entry) => entry.task === "start" || entry.task === "migrate_from");
   if (started !== -1) return { startIndex: started, stopIndex };
   const promoted = last((entry) => entry.task === "promote" || entry.task === "demote");
   if (promoted !== -1) return { startIndex: promoted, stopIndex };
-  const active = (entry: HistoryEntry): boolean => entry.task === "monitor" && (entry.rc === 0 || entry.rc === 8);
+  const active = (entry: HistoryEntry): boolean =>
+    entry.task === "monitor" && (entry.rc === 0 || entry.rc === 8);
   const afterStop = entries.findIndex((entry, index) => index > stopIndex && active(entry));
   return { startIndex: afterStop !== -1 ? afterStop : entries.findIndex(active), stopIndex };
 }

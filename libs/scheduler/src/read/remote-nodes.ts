@@ -14,7 +14,13 @@ import { createNode } from "./nodes.ts";
 export function ensureRemoteNode(cluster: Cluster, name: string): Node {
   const known = cluster.nodes.find((node) => node.name === name);
   if (known !== undefined) return known;
-  const node = createNode(cluster.nodeByIndex.length, { id: name, name, kind: "remote", isDc: false, score: 0 });
+  const node = createNode(cluster.nodeByIndex.length, {
+    id: name,
+    name,
+    kind: "remote",
+    isDc: false,
+    score: 0,
+  });
   addNode(cluster, node);
   return node;
 }
@@ -30,9 +36,17 @@ export interface ConnectionOptions {
 }
 
 /** A connection resource as an administrator would have had to write it. */
-export function connectionElement(id: string, { container, allowMigrate, managed, addr, port, startTimeout }: ConnectionOptions): XmlElement {
+export function connectionElement(
+  id: string,
+  { container, allowMigrate, managed, addr, port, startTimeout }: ConnectionOptions,
+): XmlElement {
   return element("primitive", { id, class: "ocf", provider: "pacemaker", type: "remote" }, [
-    pairs("meta_attributes", { container, internal_rsc: "true", "allow-migrate": allowMigrate, "is-managed": managed }),
+    pairs("meta_attributes", {
+      container,
+      internal_rsc: "true",
+      "allow-migrate": allowMigrate,
+      "is-managed": managed,
+    }),
     element("operations", {}, [
       element("op", { name: "monitor", interval: "30s", timeout: "30s" }),
       element("op", { name: "start", interval: "0", timeout: startTimeout }),
@@ -42,10 +56,20 @@ export function connectionElement(id: string, { container, allowMigrate, managed
 }
 
 function pairs(name: string, values: Readonly<Record<string, string | undefined>>): XmlElement {
-  return element(name, {}, Object.entries(values).flatMap(([key, value]) => (value === undefined ? [] : [element("nvpair", { name: key, value })])));
+  return element(
+    name,
+    {},
+    Object.entries(values).flatMap(([key, value]) =>
+      value === undefined ? [] : [element("nvpair", { name: key, value })],
+    ),
+  );
 }
 
-function element(name: string, attributes: Readonly<Record<string, string>>, children: readonly XmlElement[] = []): XmlElement {
+function element(
+  name: string,
+  attributes: Readonly<Record<string, string>>,
+  children: readonly XmlElement[] = [],
+): XmlElement {
   return { name, attributes, children, place: null };
 }
 
@@ -54,7 +78,8 @@ export function linkRemoteNodes(cluster: Cluster): void {
   for (const resource of cluster.allResources) linkContainer(cluster, resource);
   for (const resource of cluster.allResources) linkConnection(cluster, resource);
   for (const node of cluster.nodes) {
-    if (node.kind === "remote" && node.connection !== null) node.unclean = cluster.options.fencingEnabled && cluster.options.startupFencing;
+    if (node.kind === "remote" && node.connection !== null)
+      node.unclean = cluster.options.fencingEnabled && cluster.options.startupFencing;
   }
 }
 
@@ -80,8 +105,11 @@ export function linkConnection(cluster: Cluster, resource: Resource): void {
 
 /** Failures of a connection are over when its next try is due (1-state E7). */
 function readReconnectInterval(cluster: Cluster, connection: Resource): void {
-  connection.reconnectMs = parseIntervalMs(resourceParameters(cluster, connection, null).get("reconnect_interval") ?? "0");
-  if (connection.reconnectMs > 0) connection.failureTimeoutMs = Math.floor(connection.reconnectMs / 1000) * 1000;
+  connection.reconnectMs = parseIntervalMs(
+    resourceParameters(cluster, connection, null).get("reconnect_interval") ?? "0",
+  );
+  if (connection.reconnectMs > 0)
+    connection.failureTimeoutMs = Math.floor(connection.reconnectMs / 1000) * 1000;
 }
 
 /** Nodes that only the history knows: one in order has hardly any, one that repeats itself would cost the memory. */
@@ -90,16 +118,30 @@ const LEFT_OVER_MAX = 100;
 /** A connection that only the history knows still has its node, which is to leave (1-state F3). */
 export function linkOrphan(cluster: Cluster, resource: Resource): void {
   if (!isConnectionAgent(resource.agent)) return;
-  if (cluster.resources.filter(({ orphan, remoteNode }) => orphan && remoteNode !== null).length >= LEFT_OVER_MAX) return;
+  if (
+    cluster.resources.filter(({ orphan, remoteNode }) => orphan && remoteNode !== null).length >=
+    LEFT_OVER_MAX
+  )
+    return;
   const node = ensureRemoteNode(cluster, resource.id);
   node.shutdown = true;
   linkConnection(cluster, resource);
 }
 
 /** What has lost its configuration still runs inside of the container that its history names. */
-export function linkOrphanToContainer(cluster: Cluster, resource: Resource, name: string | undefined): void {
+export function linkOrphanToContainer(
+  cluster: Cluster,
+  resource: Resource,
+  name: string | undefined,
+): void {
   const container = name === undefined ? undefined : cluster.byId.get(name);
-  if (!resource.orphan || resource.container !== null || container === undefined || container === resource) return;
+  if (
+    !resource.orphan ||
+    resource.container !== null ||
+    container === undefined ||
+    container === resource
+  )
+    return;
   resource.container = container;
   container.fillers.push(resource);
   if (resource.remoteNode !== null) makeGuest(resource.remoteNode);

@@ -44,10 +44,12 @@ export function readRemoteEntry(cluster: Cluster, node: Node, entry: XmlElement)
   readTransientAttributes(cluster, node, entry);
   if (askedToLeave(node)) node.shutdown = true;
   if (isTrue(node.attributes.get("standby"))) node.standby = true;
-  if (isTrue(node.attributes.get("maintenance")) || node.connection?.managed === false) node.maintenance = true;
+  if (isTrue(node.attributes.get("maintenance")) || node.connection?.managed === false)
+    node.maintenance = true;
   const discovery = parseBoolean(node.attributes.get("resource-discovery-enabled") ?? "");
   // Without fencing a remote node that was lost can only be made out by probes
-  if (discovery === false && (node.kind === "guest" || cluster.options.fencingEnabled)) node.probesAllowed = false;
+  if (discovery === false && (node.kind === "guest" || cluster.options.fencingEnabled))
+    node.probesAllowed = false;
 }
 
 /** After all histories: nodes without an entry, and those that are to leave. */

@@ -13,13 +13,29 @@ import { isTrue } from "./rules.ts";
 import { expandTemplate } from "./templates.ts";
 import { descendants, parseBoolean, parseWord } from "@quorate/cib";
 
-const KINDS: Readonly<Record<string, Exclude<Resource["kind"], "bundle">>> = { primitive: "primitive", group: "group", clone: "clone", master: "clone" };
+const KINDS: Readonly<Record<string, Exclude<Resource["kind"], "bundle">>> = {
+  primitive: "primitive",
+  group: "group",
+  clone: "clone",
+  master: "clone",
+};
 
 /** Classes whose agents cannot tell instances apart. */
-const WITHOUT_INSTANCES: ReadonlySet<string> = new Set(["lsb", "systemd", "service", "upstart", "nagios"]);
+const WITHOUT_INSTANCES: ReadonlySet<string> = new Set([
+  "lsb",
+  "systemd",
+  "service",
+  "upstart",
+  "nagios",
+]);
 
 /** Null when there is nothing to make of it: an unknown template, a clone of nothing. `instance` numbers a clone's child. */
-export function readResource(cluster: Cluster, given: XmlElement, parent: Resource | null, instance: number | null): Resource | null {
+export function readResource(
+  cluster: Cluster,
+  given: XmlElement,
+  parent: Resource | null,
+  instance: number | null,
+): Resource | null {
   const kind = KINDS[given.name];
   const definition = kind === undefined ? null : define(cluster, given, parent);
   if (definition === null || kind === undefined) return null;
@@ -40,7 +56,12 @@ function addInstances(cluster: Cluster, clone: Resource): boolean {
   const template = cloneTemplate(clone);
   if (template === null || clone.clone === null) return false;
   const { max, nodeMax } = clone.clone;
-  const count = instanceCount(cluster, { id: clone.id, option: "clone-max", wanted: Math.max(1, max), perNode: nodeMax });
+  const count = instanceCount(cluster, {
+    id: clone.id,
+    option: "clone-max",
+    wanted: Math.max(1, max),
+    perNode: nodeMax,
+  });
   for (let number = 0; number < count; number++) {
     const made = readResource(cluster, template, clone, number);
     if (made === null) return false;
@@ -52,7 +73,11 @@ function addInstances(cluster: Cluster, clone: Resource): boolean {
 
 /** The element that a clone multiplies. */
 export function cloneTemplate(clone: Resource): XmlElement | null {
-  return clone.element.children.find((element) => element.name === "group" || element.name === "primitive") ?? null;
+  return (
+    clone.element.children.find(
+      (element) => element.name === "group" || element.name === "primitive",
+    ) ?? null
+  );
 }
 
 export function markOrphan(resource: Resource): void {
@@ -68,7 +93,10 @@ export interface ResourceOptions {
 }
 
 /** Interns the resource: gives it a number and makes it findable by id. */
-export function createResource(cluster: Cluster, { definition, kind, parent, instance }: ResourceOptions): Resource {
+export function createResource(
+  cluster: Cluster,
+  { definition, kind, parent, instance }: ResourceOptions,
+): Resource {
   const { element, agent, meta, settings, operations, options, utilization } = definition;
   const clone = kind === "clone" ? readCloneSettings(cluster, element, meta) : null;
   const configId = element.attributes["id"] ?? "";
@@ -79,15 +107,67 @@ export function createResource(cluster: Cluster, { definition, kind, parent, ins
   const resource: Resource = {
     index: cluster.allResources.length,
     id: instance === null ? configId : `${configId}:${instance}`,
-    configId, kind, definition, element, parent, children: [], agent, meta, settings, requires: readRequires(cluster, agent, kind, meta.get("requires")), clone, instance, unique, operations, options, utilization,
-    group: kind === "group" ? readGroupSettings(meta) : null, bundle: null, externalAddress: null,
-    remoteNode: null, container: null, fillers: [], reconnectMs: 0,
-    orphan: false, managed, maintenance, blocked: false, failed: false, failureIgnored: false,
-    mustStop: false, startPending: false, mayMigrate: settings.allowMigrate, partialMigration: null, danglingSources: [], role: "Stopped", targetRole: wantedRole, nextRole: wantedRole,
-    runningOn: [], historyName: null, pending: null, failureTimeoutMs: settings.failureTimeoutMs, failures: [],
-    scores: baseTable(cluster, meta), terms: [], exclusiveDiscovery: false, thisWith: [], withThis: [],
-    assigned: null, partOn: null, partRunningOn: null, provisional: true, assigning: false, merging: false, ranking: null, choice: null, promotion: null,
-    actions: [], notifiedTasks: [], reload: false, stopUnexpected: false, restarting: false,
+    configId,
+    kind,
+    definition,
+    element,
+    parent,
+    children: [],
+    agent,
+    meta,
+    settings,
+    requires: readRequires(cluster, agent, kind, meta.get("requires")),
+    clone,
+    instance,
+    unique,
+    operations,
+    options,
+    utilization,
+    group: kind === "group" ? readGroupSettings(meta) : null,
+    bundle: null,
+    externalAddress: null,
+    remoteNode: null,
+    container: null,
+    fillers: [],
+    reconnectMs: 0,
+    orphan: false,
+    managed,
+    maintenance,
+    blocked: false,
+    failed: false,
+    failureIgnored: false,
+    mustStop: false,
+    startPending: false,
+    mayMigrate: settings.allowMigrate,
+    partialMigration: null,
+    danglingSources: [],
+    role: "Stopped",
+    targetRole: wantedRole,
+    nextRole: wantedRole,
+    runningOn: [],
+    historyName: null,
+    pending: null,
+    failureTimeoutMs: settings.failureTimeoutMs,
+    failures: [],
+    scores: baseTable(cluster, meta),
+    terms: [],
+    exclusiveDiscovery: false,
+    thisWith: [],
+    withThis: [],
+    assigned: null,
+    partOn: null,
+    partRunningOn: null,
+    provisional: true,
+    assigning: false,
+    merging: false,
+    ranking: null,
+    choice: null,
+    promotion: null,
+    actions: [],
+    notifiedTasks: [],
+    reload: false,
+    stopUnexpected: false,
+    restarting: false,
   };
   cluster.allResources.push(resource);
   if (!cluster.byId.has(resource.id)) cluster.byId.set(resource.id, resource);
@@ -96,24 +176,35 @@ export function createResource(cluster: Cluster, { definition, kind, parent, ins
 
 /** Empty in an asymmetric cluster, but for connections to guests that nobody has configured. */
 export function baseTable(cluster: Cluster, meta: ReadonlyMap<string, string>): ScoreTable {
-  return cluster.options.symmetricCluster || meta.has("internal_rsc") ? fullTable(cluster) : new ScoreTable();
+  return cluster.options.symmetricCluster || meta.has("internal_rsc")
+    ? fullTable(cluster)
+    : new ScoreTable();
 }
 
 /** Every node with its base score. What comes after a bundle does not know the nodes of that at all. */
 export function fullTable(cluster: Cluster): ScoreTable {
   const table = new ScoreTable();
-  for (const node of cluster.nodeByIndex) if (node.kind !== "ping" && !node.inBundle) table.set(node.index, node.baseScore);
+  for (const node of cluster.nodeByIndex)
+    if (node.kind !== "ping" && !node.inBundle) table.set(node.index, node.baseScore);
   return table;
 }
 
 /** Only what says Stopped counts here, and Unpromoted for what can be promoted (1-state E3). */
-function readTargetRole(meta: ReadonlyMap<string, string>, clone: CloneSettings | null): Resource["nextRole"] {
+function readTargetRole(
+  meta: ReadonlyMap<string, string>,
+  clone: CloneSettings | null,
+): Resource["nextRole"] {
   const wanted = parseWord(meta.get("target-role"), ["Stopped", "Unpromoted", "Slave"]);
   if (wanted === "Stopped") return "Stopped";
   return clone?.promotable === true && wanted !== null ? "Unpromoted" : "Unknown";
 }
 
-function readRequires(cluster: Cluster, agent: Agent, kind: Resource["kind"], text: string | undefined): Requires {
+function readRequires(
+  cluster: Cluster,
+  agent: Agent,
+  kind: Resource["kind"],
+  text: string | undefined,
+): Requires {
   const { fencingEnabled, noQuorumPolicy } = cluster.options;
   const isDevice = agent.class === "stonith";
   const given = parseWord(text, ["nothing", "quorum", "fencing", "unfencing"]);
@@ -125,19 +216,32 @@ function readRequires(cluster: Cluster, agent: Agent, kind: Resource["kind"], te
 }
 
 function readGroupSettings(meta: ReadonlyMap<string, string>): GroupSettings {
-  return { ordered: parseBoolean(meta.get("ordered") ?? "") ?? true, colocated: parseBoolean(meta.get("collocated") ?? "") ?? true };
+  return {
+    ordered: parseBoolean(meta.get("ordered") ?? "") ?? true,
+    colocated: parseBoolean(meta.get("collocated") ?? "") ?? true,
+  };
 }
 
 const COUNT_MAX = 2 ** 31 - 1;
 
 /** An anonymous clone has one instance on a node, whatever clone-node-max says. */
-function readCloneSettings(cluster: Cluster, element: XmlElement, meta: ReadonlyMap<string, string>): CloneSettings {
+function readCloneSettings(
+  cluster: Cluster,
+  element: XmlElement,
+  meta: ReadonlyMap<string, string>,
+): CloneSettings {
   const count = (names: readonly string[], fallback: number, floor: number): number => {
     const given = names.map((name) => meta.get(name)).find((value) => value !== undefined);
-    return given === undefined ? fallback : Math.max(floor, Math.min(COUNT_MAX, Number.parseInt(given, 10) || 0));
+    return given === undefined
+      ? fallback
+      : Math.max(floor, Math.min(COUNT_MAX, Number.parseInt(given, 10) || 0));
   };
   const nodeCount = Math.max(1, cluster.nodeByIndex.length);
-  const incapable = [...descendants(element)].some((item) => item.name === "primitive" && WITHOUT_INSTANCES.has(expandTemplate(cluster.root, item)?.attributes["class"] ?? ""));
+  const incapable = [...descendants(element)].some(
+    (item) =>
+      item.name === "primitive" &&
+      WITHOUT_INSTANCES.has(expandTemplate(cluster.root, item)?.attributes["class"] ?? ""),
+  );
   const asked = isTrue(meta.get("globally-unique"));
   const unique = asked && !incapable;
   const max = count(["clone-max"], nodeCount, 0);
@@ -157,7 +261,12 @@ function readCloneSettings(cluster: Cluster, element: XmlElement, meta: Readonly
 }
 
 /** Adds a score to a resource and all below it; a node not listed starts from the cluster node's own base. */
-export function addNodeScore(cluster: Cluster, resource: Resource, node: number, term: ScoreTerm): void {
+export function addNodeScore(
+  cluster: Cluster,
+  resource: Resource,
+  node: number,
+  term: ScoreTerm,
+): void {
   resource.scores.add(node, term.score, cluster.nodeByIndex[node]?.baseScore ?? 0);
   resource.terms.push({ node, term });
   for (const one of resource.children) addNodeScore(cluster, one, node, term);
@@ -172,4 +281,3 @@ export function ban(source: string, text: string, id = ""): ScoreTerm {
 export function banEverywhere(cluster: Cluster, resource: Resource, term: ScoreTerm): void {
   for (const node of cluster.nodeByIndex) addNodeScore(cluster, resource, node.index, term);
 }
-

@@ -10,31 +10,58 @@ import type { NodeRecord, RecordedHistory } from "./recorded-history.ts";
 
 /** One object as long as the configured resources stay the same, in the same order. */
 export interface Roster {
-  readonly members: readonly { readonly definition: Definition; readonly instance: number | null }[];
+  readonly members: readonly {
+    readonly definition: Definition;
+    readonly instance: number | null;
+  }[];
 }
 
 /** That of the last decision when they are the same. */
 export function rosterOf({ definitions, allResources }: Cluster): Roster {
   const last = definitions.roster;
   if (last !== null && isRosterOf(last, allResources)) return last;
-  return (definitions.roster = { members: allResources.map(({ definition, instance }) => ({ definition, instance })) });
+  return (definitions.roster = {
+    members: allResources.map(({ definition, instance }) => ({ definition, instance })),
+  });
 }
 
 function isRosterOf({ members }: Roster, resources: readonly Resource[]): boolean {
-  return members.length === resources.length && members.every(({ definition, instance }, at) => resources[at]!.definition === definition && resources[at]!.instance === instance);
+  return (
+    members.length === resources.length &&
+    members.every(
+      ({ definition, instance }, at) =>
+        resources[at]!.definition === definition && resources[at]!.instance === instance,
+    )
+  );
 }
 
 /** For each history of a node the number of its resource, if all that it says is that the resource is not there, and it is defined as it was; else -1. */
 export function absencesIn(cluster: Cluster, record: NodeRecord, roster: Roster): Int32Array {
   if (record.absences?.roster !== roster) {
-    record.absences = { roster, resources: Int32Array.from(record.histories, (history) => absentIn(cluster, history, roster.members.length)) };
+    record.absences = {
+      roster,
+      resources: Int32Array.from(record.histories, (history) =>
+        absentIn(cluster, history, roster.members.length),
+      ),
+    };
   }
   return record.absences.resources;
 }
 
-function absentIn({ byId }: Cluster, { plainAbsence, element }: RecordedHistory, configured: number): number {
+function absentIn(
+  { byId }: Cluster,
+  { plainAbsence, element }: RecordedHistory,
+  configured: number,
+): number {
   const resource = plainAbsence ? byId.get(element.attributes["id"] ?? "") : undefined;
-  if (resource === undefined || resource.index >= configured || resource.kind !== "primitive" || !resource.unique || resource.orphan) return -1;
+  if (
+    resource === undefined ||
+    resource.index >= configured ||
+    resource.kind !== "primitive" ||
+    !resource.unique ||
+    resource.orphan
+  )
+    return -1;
   return agentChanged(element, resource.agent) ? -1 : resource.index;
 }
 
@@ -50,7 +77,9 @@ export class Settled {
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
-    this.#flags = Uint8Array.from(cluster.allResources, (resource) => Number(resource.role === "Stopped" && isSettled(resource)));
+    this.#flags = Uint8Array.from(cluster.allResources, (resource) =>
+      Number(resource.role === "Stopped" && isSettled(resource)),
+    );
     this.#actionsSeen = cluster.actions.all.length;
   }
 
@@ -77,7 +106,13 @@ export class Settled {
 
 /** Such an entry withdraws the stop on its node, ends a migration, and gives back the role that is asked for: see `concludeAbsence`. */
 function isSettled(resource: Resource): boolean {
-  return isPlain(resource) && resource.partialMigration === null && resource.nextRole === resource.targetRole && resource.role !== "Unknown" && !resource.actions.some(({ task }) => task === "stop");
+  return (
+    isPlain(resource) &&
+    resource.partialMigration === null &&
+    resource.nextRole === resource.targetRole &&
+    resource.role !== "Unknown" &&
+    !resource.actions.some(({ task }) => task === "stop")
+  );
 }
 
 /** Nothing of it expires, and it is no connection. */

@@ -9,7 +9,11 @@ export interface RuleContext {
   /** Told every time at which an evaluated date test changes its result. */
   readonly recheckAt: (atMs: number) => void;
   readonly attribute: ((name: string) => string | undefined) | null;
-  readonly resource: { readonly class: string; readonly provider: string | null; readonly type: string } | null;
+  readonly resource: {
+    readonly class: string;
+    readonly provider: string | null;
+    readonly type: string;
+  } | null;
   readonly operation: { readonly name: string; readonly intervalMs: number } | null;
   /** For `value-source`: instance parameters and meta attributes of the resource (location rules only). */
   readonly parameter: ((name: string) => string | undefined) | null;
@@ -39,12 +43,20 @@ export function rulePasses(rule: XmlElement, context: RuleContext): boolean {
 
 function expressionPasses(element: XmlElement, context: RuleContext): boolean {
   switch (element.name) {
-    case "rule": return rulePasses(element, context);
-    case "date_expression": return dateExpressionPasses(element, context.nowMs, context.recheckAt);
-    case "rsc_expression": return resourceExpressionPasses(element, context);
-    case "op_expression": return operationExpressionPasses(element, context);
-    case "expression": return element.attributes["attribute"] === "#role" ? false : attributeExpressionPasses(element, context);
-    default: return false;
+    case "rule":
+      return rulePasses(element, context);
+    case "date_expression":
+      return dateExpressionPasses(element, context.nowMs, context.recheckAt);
+    case "rsc_expression":
+      return resourceExpressionPasses(element, context);
+    case "op_expression":
+      return operationExpressionPasses(element, context);
+    case "expression":
+      return element.attributes["attribute"] === "#role"
+        ? false
+        : attributeExpressionPasses(element, context);
+    default:
+      return false;
   }
 }
 
@@ -59,7 +71,10 @@ function resourceExpressionPasses(element: XmlElement, { resource }: RuleContext
 function operationExpressionPasses(element: XmlElement, { operation }: RuleContext): boolean {
   if (operation === null || element.attributes["name"] !== operation.name) return false;
   const interval = element.attributes["interval"];
-  return interval === undefined || (/\d/.test(interval) && parseIntervalMs(interval) === operation.intervalMs);
+  return (
+    interval === undefined ||
+    (/\d/.test(interval) && parseIntervalMs(interval) === operation.intervalMs)
+  );
 }
 
 function attributeExpressionPasses(element: XmlElement, context: RuleContext): boolean {
@@ -71,20 +86,28 @@ function attributeExpressionPasses(element: XmlElement, context: RuleContext): b
   if (operation === "not_defined") return actual === undefined;
   const wanted = wantedValue(element, context);
   if (operation === "eq" || operation === "ne") {
-    const equal = actual === undefined || wanted === undefined
-      ? actual === wanted
-      : compareTyped(actual, wanted, element.attributes["type"] ?? "string") === 0;
+    const equal =
+      actual === undefined || wanted === undefined
+        ? actual === wanted
+        : compareTyped(actual, wanted, element.attributes["type"] ?? "string") === 0;
     return equal === (operation === "eq");
   }
   if (actual === undefined || wanted === undefined) return false;
-  const type = element.attributes["type"] ?? (actual.includes(".") || wanted.includes(".") ? "number" : "integer");
+  const type =
+    element.attributes["type"] ??
+    (actual.includes(".") || wanted.includes(".") ? "number" : "integer");
   const order = compareTyped(actual, wanted, type);
   switch (operation) {
-    case "lt": return order < 0;
-    case "lte": return order <= 0;
-    case "gt": return order > 0;
-    case "gte": return order >= 0;
-    default: return false;
+    case "lt":
+      return order < 0;
+    case "lte":
+      return order <= 0;
+    case "gt":
+      return order > 0;
+    case "gte":
+      return order >= 0;
+    default:
+      return false;
   }
 }
 
@@ -105,10 +128,12 @@ function compareTyped(a: string, b: string, given: string): number {
   if (!TYPES.has(type)) return 0;
   if (type === "version") return compareVersions(a, b);
   if (type === "integer" || type === "number") {
-    const x = leadingNumber(a, type), y = leadingNumber(b, type);
+    const x = leadingNumber(a, type),
+      y = leadingNumber(b, type);
     if (x !== null && y !== null) return x < y ? -1 : Number(x > y);
   }
-  const x = a.toLowerCase(), y = b.toLowerCase();
+  const x = a.toLowerCase(),
+    y = b.toLowerCase();
   return x < y ? -1 : Number(x > y);
 }
 
@@ -125,15 +150,18 @@ function leadingFloat(text: string): number | null {
   const [, sign, hex, special] = /^\s*([-+]?)(?:0x([\da-f]+)|(inf|nan))/i.exec(text) ?? [];
   const factor = sign === "-" ? -1 : 1;
   if (hex !== undefined) return factor * Number.parseInt(hex, 16);
-  if (special !== undefined) return special.toLowerCase() === "nan" ? Number.NaN : factor * Number.POSITIVE_INFINITY;
+  if (special !== undefined)
+    return special.toLowerCase() === "nan" ? Number.NaN : factor * Number.POSITIVE_INFINITY;
   const value = Number.parseFloat(text);
   return Number.isNaN(value) || Object.is(value, -0) ? null : value;
 }
 
 function compareVersions(a: string, b: string): number {
-  const x = a.split("."), y = b.split(".");
+  const x = a.split("."),
+    y = b.split(".");
   for (let i = 0; i < Math.max(x.length, y.length); i++) {
-    const difference = (Number.parseInt(x[i] ?? "0", 10) || 0) - (Number.parseInt(y[i] ?? "0", 10) || 0);
+    const difference =
+      (Number.parseInt(x[i] ?? "0", 10) || 0) - (Number.parseInt(y[i] ?? "0", 10) || 0);
     if (difference !== 0) return difference;
   }
   return 0;
@@ -141,7 +169,9 @@ function compareVersions(a: string, b: string): number {
 
 /** `%0` to `%9` stand for submatches of the resource pattern. */
 export function expand(text: string, submatches: readonly string[]): string {
-  return submatches.length === 0 ? text : text.replace(/%(\d)/g, (_, digit: string) => submatches[Number(digit)] ?? "");
+  return submatches.length === 0
+    ? text
+    : text.replace(/%(\d)/g, (_, digit: string) => submatches[Number(digit)] ?? "");
 }
 
 /** A plain truth test: text that is no boolean is false. */

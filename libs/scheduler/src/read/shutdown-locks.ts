@@ -19,11 +19,17 @@ export interface ShutdownLock {
 }
 
 /** The lock that the history of a node has kept; one that is too old is deleted instead. */
-export function readShutdownLock(cluster: Cluster, element: XmlElement, resource: Resource, node: Node): void {
+export function readShutdownLock(
+  cluster: Cluster,
+  element: XmlElement,
+  resource: Resource,
+  node: Node,
+): void {
   const since = cluster.options.shutdownLock ? seconds(element.attributes["shutdown-lock"]) : 0;
   if (since === 0) return;
   const { shutdownLockLimitMs: limitMs } = cluster.options;
-  if (limitMs > 0 && cluster.nowMs > since * 1000 + limitMs) forgetLock(cluster, resource, node, "its shutdown lock expired");
+  if (limitMs > 0 && cluster.nowMs > since * 1000 + limitMs)
+    forgetLock(cluster, resource, node, "its shutdown lock expired");
   else cluster.locks.set(resource, { node, since });
 }
 
@@ -43,7 +49,8 @@ function forgetLock(cluster: Cluster, resource: Resource, node: Node, reason: st
 /** What is locked may run on no other node. Before location constraints are applied. */
 export function applyShutdownLocks(cluster: Cluster): void {
   if (!cluster.options.shutdownLock) return;
-  for (const resource of cluster.resources) if (resource.kind !== "clone") for (const leaf of leavesOf(resource)) applyLock(cluster, leaf);
+  for (const resource of cluster.resources)
+    if (resource.kind !== "clone") for (const leaf of leavesOf(resource)) applyLock(cluster, leaf);
 }
 
 function applyLock(cluster: Cluster, leaf: Resource): void {
@@ -58,7 +65,17 @@ function applyLock(cluster: Cluster, leaf: Resource): void {
   if (lock === null) return;
   cluster.locks.set(leaf, lock);
   for (const node of cluster.nodes) {
-    if (node !== lock.node) addNodeScore(cluster, leaf, node.index, ban("node-state", `it stays with ${lock.node.name}, which is shut down (shutdown-lock)`, "shutdown-lock"));
+    if (node !== lock.node)
+      addNodeScore(
+        cluster,
+        leaf,
+        node.index,
+        ban(
+          "node-state",
+          `it stays with ${lock.node.name}, which is shut down (shutdown-lock)`,
+          "shutdown-lock",
+        ),
+      );
   }
   const { shutdownLockLimitMs: limitMs } = cluster.options;
   if (limitMs > 0) noteRecheck(cluster, lock.since * 1000 + limitMs + 1000);
@@ -73,14 +90,18 @@ function canBeLocked(leaf: Resource): boolean {
 function newLock(cluster: Cluster, leaf: Resource): ShutdownLock | null {
   const [node, other] = leaf.runningOn;
   if (node === undefined || other !== undefined || !node.shutdown || node.unclean) return null;
-  return { node, since: seconds(node.attributes.get("shutdown")) || Math.floor(cluster.nowMs / 1000) };
+  return {
+    node,
+    since: seconds(node.attributes.get("shutdown")) || Math.floor(cluster.nowMs / 1000),
+  };
 }
 
 /** Tells whoever carries out an action on the lock's node since when the resource is locked, so that the history keeps it (3-actions G9). */
 export function recordLocks(cluster: Cluster): void {
   for (const [resource, { node, since }] of cluster.locks) {
     for (const action of resource.actions) {
-      if (action.node === node && (action.task === "stop" || !node.shutdown)) tell(action, "shutdown_lock", String(since));
+      if (action.node === node && (action.task === "stop" || !node.shutdown))
+        tell(action, "shutdown_lock", String(since));
     }
   }
 }

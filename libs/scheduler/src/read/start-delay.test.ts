@@ -6,7 +6,8 @@ const NOW_MS = Date.UTC(2026, 5, 1, 12, 0, 20, 700);
 
 /** What the graph says about the delay of each action, for a resource `a` with these operations. */
 function delays(operations: string, defaults = ""): Record<string, string | undefined> {
-  const loaded = parseCib(`<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0"
+  const loaded =
+    parseCib(`<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0"
     have-quorum="1"><configuration>
     <crm_config><cluster_property_set id="o">
       <nvpair id="o-f" name="stonith-enabled" value="false"/></cluster_property_set></crm_config>

@@ -42,10 +42,12 @@ export function readCluster(cib: Cib, nowMs: number): KnownState {
   const status = child(cib.root, "status") ?? EMPTY;
   readNodeStates(cluster, status);
   // Noted here already, and required once it is decided: what is noted later is looked at earlier
-  for (const node of cluster.nodes) if (node.fenceReason !== null) fenceAction(cluster, node, cluster.options.fencingAction);
+  for (const node of cluster.nodes)
+    if (node.fenceReason !== null) fenceAction(cluster, node, cluster.options.fencingAction);
   const histories = readHistories(cluster, status);
   for (const resource of cluster.allResources) {
-    if (resource.runningOn.length === 0 && resource.historyName?.includes(":") === true) resource.historyName = null;
+    if (resource.runningOn.length === 0 && resource.historyName?.includes(":") === true)
+      resource.historyName = null;
   }
   readHealth(cluster);
   return { cluster, histories };
@@ -62,13 +64,41 @@ function emptyCluster(root: XmlElement, nowMs: number): Cluster {
   const optionValues = readOptionValues(child(configuration, "crm_config") ?? EMPTY, ids, context);
   const panicAllowed = haveQuorum || (root.attributes["no-quorum-panic"] ?? "0") !== "0";
   const options = typedOptions(optionValues, panicAllowed);
-  const nodes = readNodes({ section: child(configuration, "nodes") ?? EMPTY, dcId: root.attributes["dc-uuid"] ?? null, ids, context, options });
-  const definitions = definitionsOf(configuration), outline = outlineOf(definitions, configuration);
+  const nodes = readNodes({
+    section: child(configuration, "nodes") ?? EMPTY,
+    dcId: root.attributes["dc-uuid"] ?? null,
+    ids,
+    context,
+    options,
+  });
+  const definitions = definitionsOf(configuration),
+    outline = outlineOf(definitions, configuration);
   return {
-    root, nowMs, ids, definitions, optionValues, options, haveQuorum, ...nodes,
+    root,
+    nowMs,
+    ids,
+    definitions,
+    optionValues,
+    options,
+    haveQuorum,
+    ...nodes,
     plainFailCounts: hasPlainFailCounts(root),
-    resources: [], allResources: [], byId: new Map(), known: new KnownPlaces(), actions: new ActionTable(), stored: [], locations: [], promotionTickets: new Map(), locks: new Map(), nodePriorities: new Map(),
-    history: new HistoryIndex(child(root, "status")), failedOperations: [], expiredMonitors: new Set(), deferred: [], warnings: [], recheckAtMs: recheck,
+    resources: [],
+    allResources: [],
+    byId: new Map(),
+    known: new KnownPlaces(),
+    actions: new ActionTable(),
+    stored: [],
+    locations: [],
+    promotionTickets: new Map(),
+    locks: new Map(),
+    nodePriorities: new Map(),
+    history: new HistoryIndex(child(root, "status")),
+    failedOperations: [],
+    expiredMonitors: new Set(),
+    deferred: [],
+    warnings: [],
+    recheckAtMs: recheck,
     unfencing: options.fencingEnabled && outline.usesUnfencing,
     wishes: new WishBudget(),
     haveFenceDevice: options.haveWatchdog || outline.hasFenceDevice,

@@ -10,14 +10,18 @@ export function expandTemplate(root: XmlElement, primitive: XmlElement): XmlElem
   const own = primitive.children.find((child) => child.name === "operations");
   const inherited = template.children.find((child) => child.name === "operations");
   const bothOperations = own !== undefined && inherited !== undefined;
-  const operations = bothOperations ? { ...own, children: [...own.children, ...missingOperations(own, inherited)] } : null;
+  const operations = bothOperations
+    ? { ...own, children: [...own.children, ...missingOperations(own, inherited)] }
+    : null;
   return {
     ...template,
     name: "primitive",
     attributes: { ...template.attributes, id: primitive.attributes["id"] ?? "" },
     children: [
       ...template.children.filter((child) => child !== inherited || !bothOperations),
-      ...primitive.children.map((child) => (child === own && operations !== null ? operations : child)),
+      ...primitive.children.map((child) =>
+        child === own && operations !== null ? operations : child,
+      ),
     ],
   };
 }

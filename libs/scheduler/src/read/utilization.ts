@@ -7,7 +7,10 @@ import { readSets } from "./attribute-sets.ts";
 import type { IdIndex } from "./attribute-sets.ts";
 import type { RuleContext } from "./rules.ts";
 
-export function readUtilization(element: XmlElement, source: { readonly ids: IdIndex; readonly context: RuleContext }): Capacity {
+export function readUtilization(
+  element: XmlElement,
+  source: { readonly ids: IdIndex; readonly context: RuleContext },
+): Capacity {
   const values = new Map<string, string>();
   readSets(element, "utilization", values, source);
   const capacity: Capacity = new Map();

@@ -7,9 +7,19 @@ import { sortNodes } from "../assign/colocation-scores.ts";
 import type { Assignment, Candidate, ScoreTerm } from "../types.ts";
 
 /** `ranked`: ids of the resources whose candidates are told; null: all. */
-export function reportAssignments(cluster: Cluster, ranked: ReadonlySet<string> | null): Assignment[] {
-  const told = cluster.resources.flatMap(leavesOf).filter((leaf) => !leaf.orphan || leaf.runningOn.length > 0);
-  return told.map((leaf) => reportAssignment(leaf, ranked === null || ranked.has(leaf.id) ? candidatesOf(cluster, leaf) : []));
+export function reportAssignments(
+  cluster: Cluster,
+  ranked: ReadonlySet<string> | null,
+): Assignment[] {
+  const told = cluster.resources
+    .flatMap(leavesOf)
+    .filter((leaf) => !leaf.orphan || leaf.runningOn.length > 0);
+  return told.map((leaf) =>
+    reportAssignment(
+      leaf,
+      ranked === null || ranked.has(leaf.id) ? candidatesOf(cluster, leaf) : [],
+    ),
+  );
 }
 
 function reportAssignment(resource: Resource, candidates: readonly Candidate[]): Assignment {
@@ -27,7 +37,13 @@ function reportAssignment(resource: Resource, candidates: readonly Candidate[]):
 function reportPromotion(resource: Resource): Pick<Assignment, "promotion"> {
   const promotion = promotionOf(resource);
   if (promotion === null || promotion.choice === null) return {};
-  return { promotion: { score: promotion.index, terms: promotion.terms.filter(({ score }) => score !== 0), reason: promotion.choice } };
+  return {
+    promotion: {
+      score: promotion.index,
+      terms: promotion.terms.filter(({ score }) => score !== 0),
+      reason: promotion.choice,
+    },
+  };
 }
 
 /** The chosen node first, then as the scores rank them. */

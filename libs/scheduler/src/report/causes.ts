@@ -14,7 +14,11 @@ import { INFINITY } from "../model/score.ts";
 const CHAIN_MAX = 12;
 
 /** Nearest cause first: what happens to the resource, what forced it, and the facts behind that. */
-export function causesOf(cluster: Cluster, resource: Resource, actions: readonly PlannedAction[]): string[] {
+export function causesOf(
+  cluster: Cluster,
+  resource: Resource,
+  actions: readonly PlannedAction[],
+): string[] {
   const causes = new Set<string>();
   const current = currentNode(resource);
   const blocked = actions.some((action) => !action.runnable);
@@ -27,7 +31,8 @@ export function causesOf(cluster: Cluster, resource: Resource, actions: readonly
     if (text !== null) causes.add(text);
   }
   const origin = chain.at(-1)?.resource ?? resource;
-  if (origin !== resource && origin.kind === "primitive") departureFacts(cluster, origin).forEach((text) => causes.add(text));
+  if (origin !== resource && origin.kind === "primitive")
+    departureFacts(cluster, origin).forEach((text) => causes.add(text));
   departureFacts(cluster, resource).forEach((text) => causes.add(text));
   placeFacts(resource).forEach((text) => causes.add(text));
   return [...causes];
@@ -36,13 +41,19 @@ export function causesOf(cluster: Cluster, resource: Resource, actions: readonly
 /** The action and what it follows from. */
 function chainOf(action: PlannedAction): PlannedAction[] {
   const chain: PlannedAction[] = [];
-  for (let at: PlannedAction | null = action; at !== null && chain.length < CHAIN_MAX && !chain.includes(at); at = at.cause) chain.push(at);
+  for (
+    let at: PlannedAction | null = action;
+    at !== null && chain.length < CHAIN_MAX && !chain.includes(at);
+    at = at.cause
+  )
+    chain.push(at);
   return chain;
 }
 
 /** Null for a step of the resource itself: its own stop and start follow from each other. */
 function stepText(step: PlannedAction, resource: Resource): string | null {
-  if (step.task === "stonith") return isUnfencing(step) ? unfencingText(step) : `${step.node?.name ?? ""} is to be fenced`;
+  if (step.task === "stonith")
+    return isUnfencing(step) ? unfencingText(step) : `${step.node?.name ?? ""} is to be fenced`;
   const fact = ownFact(step);
   if (fact !== null || step.resource === resource) return fact;
   if (step.resource === null && step.key.includes("one-or-more:")) return gateText(step);
@@ -53,28 +64,49 @@ function stepText(step: PlannedAction, resource: Resource): string | null {
 
 /** Of actions that are named by what is reached, or by half of the work. */
 const VERBS: Readonly<Record<string, string>> = {
-  running: "start", stopped: "stop", promoted: "be promoted", promote: "be promoted", demoted: "be demoted", demote: "be demoted", migrate_to: "migrate", migrate_from: "migrate",
+  running: "start",
+  stopped: "stop",
+  promoted: "be promoted",
+  promote: "be promoted",
+  demoted: "be demoted",
+  demote: "be demoted",
+  migrate_to: "migrate",
+  migrate_from: "migrate",
 };
 
 /** A gate opens when enough of what stands before it has started: one of a set, or so many instances of a clone. */
 function gateText({ key, runnable }: PlannedAction): string {
   const id = key.slice(key.indexOf(":") + 1);
-  if (key.startsWith("clone")) return runnable ? `enough instances must start first, for order constraint ${id}` : `too few instances can start, for order constraint ${id}`;
-  return runnable ? `one resource of set ${id} must start first` : `no resource of set ${id} can start`;
+  if (key.startsWith("clone"))
+    return runnable
+      ? `enough instances must start first, for order constraint ${id}`
+      : `too few instances can start, for order constraint ${id}`;
+  return runnable
+    ? `one resource of set ${id} must start first`
+    : `no resource of set ${id} can start`;
 }
 
 /** Reasons that are facts by themselves. */
 function ownFact(action: PlannedAction): string | null {
   const name = action.resource === null ? action.key : displayId(action.resource);
   switch (action.reason) {
-    case "no quorum": return "the cluster has no quorum";
-    case "quorum freeze": return "the cluster has no quorum and no-quorum-policy is freeze";
+    case "no quorum":
+      return "the cluster has no quorum";
+    case "quorum freeze":
+      return "the cluster has no quorum and no-quorum-policy is freeze";
     // Changed parameters are a reason to start it anew, not to stop it for good
-    case "resource definition change": return hasPlace(action) ? `the parameters of ${name} were changed` : null;
-    case UNKNOWN_PARAMETERS: return hasPlace(action) ? `it is not known with which parameters ${name} was started (its history has no op-digest)` : null;
-    case "being multiply active": return `${name} is active on more than one node`;
-    case null: return null;
-    default: return null;
+    case "resource definition change":
+      return hasPlace(action) ? `the parameters of ${name} were changed` : null;
+    case UNKNOWN_PARAMETERS:
+      return hasPlace(action)
+        ? `it is not known with which parameters ${name} was started (its history has no op-digest)`
+        : null;
+    case "being multiply active":
+      return `${name} is active on more than one node`;
+    case null:
+      return null;
+    default:
+      return null;
   }
 }
 
@@ -88,20 +120,31 @@ function departureFacts(cluster: Cluster, resource: Resource): string[] {
   if (current === null) return [];
   const failure = resource.failures[current.index];
   const facts = failure !== undefined && failure !== "" && resource.failed ? [failure] : [];
-  if (resource.runningOn.length > 1) facts.push(`${displayId(resource)} is active on ${resource.runningOn.map((node) => node.name).join(" and ")}`);
-  const leaves = current !== resource.assigned && isAvailable(current) && resource.scores.get(current.index) < 0;
+  if (resource.runningOn.length > 1)
+    facts.push(
+      `${displayId(resource)} is active on ${resource.runningOn.map((node) => node.name).join(" and ")}`,
+    );
+  const leaves =
+    current !== resource.assigned && isAvailable(current) && resource.scores.get(current.index) < 0;
   return [...facts, ...nodeFacts(cluster, current), ...(leaves ? banFacts(resource, current) : [])];
 }
 
 /** What rules its node out: for it, or for one that has to be with it. */
 function banFacts(resource: Resource, node: Node): string[] {
-  const open = [resource], seen = new Set<Resource>();
+  const open = [resource],
+    seen = new Set<Resource>();
   for (let at = open.shift(); at !== undefined; at = open.shift()) {
     if (seen.has(at)) continue;
     seen.add(at);
-    const term = at.terms.find((one) => one.node === node.index && one.term.score <= -INFINITY && one.term.source !== "colocation")?.term;
+    const term = at.terms.find(
+      (one) =>
+        one.node === node.index && one.term.score <= -INFINITY && one.term.source !== "colocation",
+    )?.term;
     if (term !== undefined) return [`${displayId(at)} must not run on ${node.name}: ${term.text}`];
-    open.push(...at.withThis.filter((one) => one.score >= INFINITY).map((one) => one.dependent), ...at.thisWith.filter((one) => one.score >= INFINITY).map((one) => one.primary));
+    open.push(
+      ...at.withThis.filter((one) => one.score >= INFINITY).map((one) => one.dependent),
+      ...at.thisWith.filter((one) => one.score >= INFINITY).map((one) => one.primary),
+    );
   }
   return [];
 }
@@ -109,7 +152,12 @@ function banFacts(resource: Resource, node: Node): string[] {
 function nodeFacts(cluster: Cluster, node: Node): string[] {
   if (node.unclean) {
     const fences = [findFence(cluster, node, "reboot"), findFence(cluster, node, "off")];
-    return [fences.some((fence) => fence?.optional === false) ? `${node.name} is to be fenced` : `${node.name} cannot be fenced`, lossText(node)];
+    return [
+      fences.some((fence) => fence?.optional === false)
+        ? `${node.name} is to be fenced`
+        : `${node.name} cannot be fenced`,
+      lossText(node),
+    ];
   }
   if (node.shutdown) return [`${node.name} is shutting down`];
   if (node.standby && !node.pending) return [`${node.name} is in standby`];
@@ -154,7 +202,12 @@ function placeFacts(resource: Resource): string[] {
 /** What it must be with, when that is on the same node. */
 function leaderOf(resource: Resource): Resource | null {
   if (resource.assigned === null) return null;
-  const colocation = resource.thisWith.find((one) => one.score >= INFINITY && one.primary.kind === "primitive" && one.primary.assigned === resource.assigned);
+  const colocation = resource.thisWith.find(
+    (one) =>
+      one.score >= INFINITY &&
+      one.primary.kind === "primitive" &&
+      one.primary.assigned === resource.assigned,
+  );
   return colocation?.primary ?? null;
 }
 
@@ -167,14 +220,21 @@ export function explainAction(cluster: Cluster, action: PlannedAction): string {
   if (action.resource === null) return action.reason ?? action.task;
   const name = displayId(action.resource);
   switch (action.task) {
-    case "notify": case "notified": return notificationText(action);
+    case "notify":
+    case "notified":
+      return notificationText(action);
     case "monitor":
-      if (action.intervalMs > 0) return `${name} is watched every ${action.intervalMs} ms while it runs`;
+      if (action.intervalMs > 0)
+        return `${name} is watched every ${action.intervalMs} ms while it runs`;
       return `the state of ${name} on ${action.node?.name ?? ""} is not known`;
-    case "cancel": return `the monitor of ${name} is no longer wanted`;
-    case "delete": return `the history of ${name} is out of date`;
-    case "clear_failcount": return `fail count of ${name}: ${action.reason ?? "it is over"}`;
-    default: break;
+    case "cancel":
+      return `the monitor of ${name} is no longer wanted`;
+    case "delete":
+      return `the history of ${name} is out of date`;
+    case "clear_failcount":
+      return `fail count of ${name}: ${action.reason ?? "it is over"}`;
+    default:
+      break;
   }
   if (action.resource.kind !== "primitive") return `members of ${name}`;
   const causes = causesOf(cluster, action.resource, [action]);
@@ -185,8 +245,16 @@ export function explainAction(cluster: Cluster, action: PlannedAction): string {
 function notificationText({ resource, notification }: PlannedAction): string {
   const clone = resource === null ? null : cloneOf(resource);
   if (resource === null || notification === null || clone === null) return "notification";
-  const doing = leavesOf(clone).flatMap((instance) => instance.actions.filter((action) => action.task === notification.task && isDone(action)));
-  const places = [...new Set(doing.map((action) => `${displayId(action.resource ?? clone)} on ${action.node?.name ?? ""}`))].join(", ");
+  const doing = leavesOf(clone).flatMap((instance) =>
+    instance.actions.filter((action) => action.task === notification.task && isDone(action)),
+  );
+  const places = [
+    ...new Set(
+      doing.map((action) => `${displayId(action.resource ?? clone)} on ${action.node?.name ?? ""}`),
+    ),
+  ].join(", ");
   const before = notification.type.endsWith("pre");
-  return before ? `instances of ${clone.id} are told before the ${notification.task} of ${places}` : `instances of ${clone.id} are told after the ${notification.task} of ${places}`;
+  return before
+    ? `instances of ${clone.id} are told before the ${notification.task} of ${places}`
+    : `instances of ${clone.id} are told after the ${notification.task} of ${places}`;
 }

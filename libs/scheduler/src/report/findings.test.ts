@@ -28,25 +28,53 @@ function primitive(id: string, meta: Readonly<Record<string, string>> = {}, more
   return `<primitive id="${id}" class="ocf" provider="t" type="Dummy">${attributes}${more}</primitive>`;
 }
 
-function entryOf(line: string): { readonly node: string; readonly resource: string; readonly xml: string } {
+function entryOf(line: string): {
+  readonly node: string;
+  readonly resource: string;
+  readonly xml: string;
+} {
   const [task = "", resource = "", node = "", rc = "0"] = line.split(" ");
   const xml = `<lrm_rsc_op id="${resource}_last_0" operation_key="${resource}_${task}_0" operation="${task}" interval="0"
     call-id="5" rc-code="${rc}" op-status="${rc === "0" || rc === "7" ? 0 : 4}" transition-key="1:1:${task === "monitor" ? 7 : 0}:x" last-rc-change="${NOW_MS / 1_000 - 60}"/>`;
   return { node, resource, xml };
 }
 
-function findings({ nodes = "n1 n2", resources, constraints = "", options = "", history = [], attributes = {} }: Sketch): string[] {
+function findings({
+  nodes = "n1 n2",
+  resources,
+  constraints = "",
+  options = "",
+  history = [],
+  attributes = {},
+}: Sketch): string[] {
   const entries = history.map(entryOf);
   const names = nodes.split(" ").map((word) => ({ name: word.slice(0, 2), mark: word.slice(2) }));
   const states = names.map(({ name, mark }) => {
     const joining = 'in_ccm="true" crmd="online" join="down" expected="down"';
-    const state = mark === "~" ? joining : mark === "-" ? 'in_ccm="false" crmd="offline" join="down" expected="down"' : 'in_ccm="true" crmd="online" join="member" expected="member"';
-    const known = entries.filter(({ node }) => node === name).map(({ resource, xml }) => `<lrm_resource id="${resource}" class="ocf" provider="t" type="Dummy">${xml}</lrm_resource>`);
-    const transient = name === "n1" ? `<transient_attributes id="n1"><instance_attributes id="t">${pairs("t", attributes)}</instance_attributes></transient_attributes>` : "";
+    const state =
+      mark === "~"
+        ? joining
+        : mark === "-"
+          ? 'in_ccm="false" crmd="offline" join="down" expected="down"'
+          : 'in_ccm="true" crmd="online" join="member" expected="member"';
+    const known = entries
+      .filter(({ node }) => node === name)
+      .map(
+        ({ resource, xml }) =>
+          `<lrm_resource id="${resource}" class="ocf" provider="t" type="Dummy">${xml}</lrm_resource>`,
+      );
+    const transient =
+      name === "n1"
+        ? `<transient_attributes id="n1"><instance_attributes id="t">${pairs("t", attributes)}</instance_attributes></transient_attributes>`
+        : "";
     return `<node_state id="${name}" uname="${name}" ${state}>${transient}<lrm id="${name}"><lrm_resources>${known.join("")}</lrm_resources></lrm></node_state>`;
   });
-  const listed = names.map(({ name, mark }) => `<node id="${name}" uname="${name}">${mark === "!" ? `<instance_attributes id="${name}-a">${pairs(`${name}-a`, { standby: "on" })}</instance_attributes>` : ""}</node>`);
-  const cib = parseCib(`<cib validate-with="pacemaker-3.9" crm_feature_set="3.16.1" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1">
+  const listed = names.map(
+    ({ name, mark }) =>
+      `<node id="${name}" uname="${name}">${mark === "!" ? `<instance_attributes id="${name}-a">${pairs(`${name}-a`, { standby: "on" })}</instance_attributes>` : ""}</node>`,
+  );
+  const cib =
+    parseCib(`<cib validate-with="pacemaker-3.9" crm_feature_set="3.16.1" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1">
     <configuration><crm_config><cluster_property_set id="o">${pairs("o", { "stonith-enabled": String(nodes.includes("~")) })}${options}</cluster_property_set></crm_config>
     <nodes>${listed.join("")}</nodes><resources>${resources}</resources><constraints>${constraints}</constraints></configuration>
     <status>${states.join("")}</status></cib>`);
@@ -55,52 +83,118 @@ function findings({ nodes = "n1 n2", resources, constraints = "", options = "", 
   return found.map(({ kind, severity, text }) => `${severity} ${kind}: ${text}`);
 }
 
-const FAILED = { history: ["start web n1 1"], attributes: { "fail-count-web#start_0": "INFINITY", "last-failure-web#start_0": "1" } };
-const ban = (id: string, rsc: string, node: string): string => `<rsc_location id="${id}" rsc="${rsc}" node="${node}" score="-INFINITY"/>`;
+const FAILED = {
+  history: ["start web n1 1"],
+  attributes: { "fail-count-web#start_0": "INFINITY", "last-failure-web#start_0": "1" },
+};
+const ban = (id: string, rsc: string, node: string): string =>
+  `<rsc_location id="${id}" rsc="${rsc}" node="${node}" score="-INFINITY"/>`;
 
 test.each<{ name: string; given: Sketch; want: readonly unknown[] }>([
   { name: "what is to be started is not wrong", given: { resources: primitive("web") }, want: [] },
   {
     name: "it failed on the only node that is left",
     given: { nodes: "n1 n2-", resources: primitive("web"), ...FAILED },
-    want: [expect.stringMatching(/^critical resource-stopped: web is stopped though it should run: no node is left: .*n1: /)],
+    want: [
+      expect.stringMatching(
+        /^critical resource-stopped: web is stopped though it should run: no node is left: .*n1: /,
+      ),
+    ],
   },
   {
     name: "it failed on one node, and runs on the other",
     given: { resources: primitive("web"), ...FAILED },
-    want: [expect.stringMatching(/^warning resource-banned: web may not run on n1 any more: .*quorate resource cleanup web$/)],
+    want: [
+      expect.stringMatching(
+        /^warning resource-banned: web may not run on n1 any more: .*quorate resource cleanup web$/,
+      ),
+    ],
   },
   {
     name: "a stop failed, and nothing can fence",
     given: { resources: primitive("web"), history: ["stop web n1 1"] },
-    want: [expect.stringMatching(/^critical resource-blocked: web is blocked: stop of web on n1 failed/)],
+    want: [
+      expect.stringMatching(/^critical resource-blocked: web is blocked: stop of web on n1 failed/),
+    ],
   },
-  { name: "all nodes are gone but one in standby", given: { nodes: "n1! n2-", resources: primitive("web") }, want: [expect.stringMatching(/^critical resource-stopped/)] },
-  { name: "a node is joining that may take it", given: { nodes: "n1 n2~", resources: `${primitive("web")}<primitive id="pdu" class="stonith" type="t"/>`, ...FAILED }, want: [expect.stringMatching(/^warning resource-banned/)] },
-  { name: "wanted: target-role", given: { resources: primitive("web", { "target-role": "Stopped" }) }, want: [] },
-  { name: "wanted: all nodes in standby", given: { nodes: "n1! n2!", resources: primitive("web") }, want: [] },
-  { name: "wanted: banned from all nodes", given: { resources: primitive("web"), constraints: ban("a", "web", "n1") + ban("b", "web", "n2") }, want: [] },
-  { name: "wanted: not managed", given: { nodes: "n1-", resources: primitive("web", { "is-managed": "false" }) }, want: [] },
+  {
+    name: "all nodes are gone but one in standby",
+    given: { nodes: "n1! n2-", resources: primitive("web") },
+    want: [expect.stringMatching(/^critical resource-stopped/)],
+  },
+  {
+    name: "a node is joining that may take it",
+    given: {
+      nodes: "n1 n2~",
+      resources: `${primitive("web")}<primitive id="pdu" class="stonith" type="t"/>`,
+      ...FAILED,
+    },
+    want: [expect.stringMatching(/^warning resource-banned/)],
+  },
+  {
+    name: "wanted: target-role",
+    given: { resources: primitive("web", { "target-role": "Stopped" }) },
+    want: [],
+  },
+  {
+    name: "wanted: all nodes in standby",
+    given: { nodes: "n1! n2!", resources: primitive("web") },
+    want: [],
+  },
+  {
+    name: "wanted: banned from all nodes",
+    given: {
+      resources: primitive("web"),
+      constraints: ban("a", "web", "n1") + ban("b", "web", "n2"),
+    },
+    want: [],
+  },
+  {
+    name: "wanted: not managed",
+    given: { nodes: "n1-", resources: primitive("web", { "is-managed": "false" }) },
+    want: [],
+  },
   {
     name: "wanted: it belongs to one that is disabled",
-    given: { resources: primitive("db", { "target-role": "Stopped" }) + primitive("web"), constraints: '<rsc_colocation id="c" rsc="web" with-rsc="db" score="INFINITY"/>' },
+    given: {
+      resources: primitive("db", { "target-role": "Stopped" }) + primitive("web"),
+      constraints: '<rsc_colocation id="c" rsc="web" with-rsc="db" score="INFINITY"/>',
+    },
     want: [],
   },
   {
     name: "a member of a group is disabled, and what follows it waits",
-    given: { resources: `<group id="g">${primitive("ip", { "target-role": "Stopped" })}${primitive("web")}</group>` },
+    given: {
+      resources: `<group id="g">${primitive("ip", { "target-role": "Stopped" })}${primitive("web")}</group>`,
+    },
     want: [],
   },
   {
     name: "a group is told once, with what fails",
-    given: { nodes: "n1 n2-", resources: `<group id="g">${primitive("ip")}${primitive("web")}${primitive("mail")}</group>`, ...FAILED },
+    given: {
+      nodes: "n1 n2-",
+      resources: `<group id="g">${primitive("ip")}${primitive("web")}${primitive("mail")}</group>`,
+      ...FAILED,
+    },
     want: [expect.stringMatching(/^critical resource-stopped: web is stopped/)],
   },
-  { name: "an instance of a clone is missing where its node is", given: { nodes: "n1 n2-", resources: `<clone id="c">${primitive("web")}</clone>` }, want: [] },
+  {
+    name: "an instance of a clone is missing where its node is",
+    given: { nodes: "n1 n2-", resources: `<clone id="c">${primitive("web")}</clone>` },
+    want: [],
+  },
   {
     name: "nobody is promoted",
-    given: { resources: `<clone id="c"><meta_attributes id="cm">${pairs("cm", { promotable: "true" })}</meta_attributes>${primitive("db")}</clone>`, history: ["start db n1", "start db n2"], attributes: { "master-db": "-1" } },
-    want: [expect.stringMatching(/^critical resource-unpromoted: c runs, and none of its instances is promoted: /)],
+    given: {
+      resources: `<clone id="c"><meta_attributes id="cm">${pairs("cm", { promotable: "true" })}</meta_attributes>${primitive("db")}</clone>`,
+      history: ["start db n1", "start db n2"],
+      attributes: { "master-db": "-1" },
+    },
+    want: [
+      expect.stringMatching(
+        /^critical resource-unpromoted: c runs, and none of its instances is promoted: /,
+      ),
+    ],
   },
 ])("$name", ({ given, want }) => {
   expect(findings(given)).toEqual(want);

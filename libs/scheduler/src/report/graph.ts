@@ -17,8 +17,14 @@ import { NotifyMeta } from "./notify-meta.ts";
 const DC_TASKS: ReadonlySet<string> = new Set(["do_shutdown", "clear_failcount", "lrm_delete"]);
 
 /** `stuck`: what waits for something that will never be done; numbered after the graph, and no part of it. */
-export function buildGraph(cluster: Cluster): { readonly graph: Graph; readonly stuck: readonly Action[] } {
-  const { possible, stuck } = withoutStuck(cluster, emissionOrder(cluster).filter((action) => isEmitted(action)));
+export function buildGraph(cluster: Cluster): {
+  readonly graph: Graph;
+  readonly stuck: readonly Action[];
+} {
+  const { possible, stuck } = withoutStuck(
+    cluster,
+    emissionOrder(cluster).filter((action) => isEmitted(action)),
+  );
   const emitted = [...possible, ...stuck];
   const ids = new Map(emitted.map((action, id) => [action, id]));
   const notifyMeta = new NotifyMeta(cluster);
@@ -28,18 +34,35 @@ export function buildGraph(cluster: Cluster): { readonly graph: Graph; readonly 
       const first = ids.get(ordering.first);
       if (first !== undefined && first !== id && isKept(ordering)) after.add(first);
     }
-    return describe(cluster, action, { id, notifyMeta, after: [...after].toSorted((a, b) => a - b) });
+    return describe(cluster, action, {
+      id,
+      notifyMeta,
+      after: [...after].toSorted((a, b) => a - b),
+    });
   });
   const { batchLimit, nodeActionLimit } = cluster.options;
-  const graph = { actions: actions.slice(0, possible.length), batchLimit, ...(nodeActionLimit === 0 ? {} : { nodeActionLimit }), recheckAtMs: cluster.recheckAtMs };
+  const graph = {
+    actions: actions.slice(0, possible.length),
+    batchLimit,
+    ...(nodeActionLimit === 0 ? {} : { nodeActionLimit }),
+    recheckAtMs: cluster.recheckAtMs,
+  };
   return { graph, stuck: actions.slice(possible.length) };
 }
 
 /** What waits for something that will not be done can never be done, nor what waits for that. It is left out, with a warning. */
-function withoutStuck(cluster: Cluster, emitted: readonly PlannedAction[]): { readonly possible: readonly PlannedAction[]; readonly stuck: readonly PlannedAction[] } {
+function withoutStuck(
+  cluster: Cluster,
+  emitted: readonly PlannedAction[],
+): { readonly possible: readonly PlannedAction[]; readonly stuck: readonly PlannedAction[] } {
   const left = new Set(emitted);
   const waitsInVain = ({ inputs }: PlannedAction): Ordering | undefined =>
-    merged(inputs).find((ordering) => !left.has(ordering.first) && isKept(ordering) && !(ordering.first.optional && !ordering.first.printed));
+    merged(inputs).find(
+      (ordering) =>
+        !left.has(ordering.first) &&
+        isKept(ordering) &&
+        !(ordering.first.optional && !ordering.first.printed),
+    );
   for (let found = true; found;) {
     found = false;
     for (const action of left) {
@@ -47,26 +70,46 @@ function withoutStuck(cluster: Cluster, emitted: readonly PlannedAction[]): { re
       if (ordering === undefined) continue;
       left.delete(action);
       found = true;
-      if (!action.pseudo) cluster.warnings.push(`${action.key} on ${action.node?.name ?? ""} is left out: it waits for ${ordering.first.key}, which cannot be done`);
+      if (!action.pseudo)
+        cluster.warnings.push(
+          `${action.key} on ${action.node?.name ?? ""} is left out: it waits for ${ordering.first.key}, which cannot be done`,
+        );
     }
   }
-  return { possible: emitted.filter((action) => left.has(action)), stuck: emitted.filter((action) => !left.has(action)) };
+  return {
+    possible: emitted.filter((action) => left.has(action)),
+    stuck: emitted.filter((action) => !left.has(action)),
+  };
 }
 
 /** Resources in their order, members before the whole; next what belongs to nodes. */
 function emissionOrder(cluster: Cluster): PlannedAction[] {
-  const ofResource = (resource: Resource): PlannedAction[] => [...resource.children.flatMap(ofResource), ...resource.actions];
-  return [...cluster.resources.flatMap(ofResource), ...cluster.actions.all.filter((action) => action.resource === null)];
+  const ofResource = (resource: Resource): PlannedAction[] => [
+    ...resource.children.flatMap(ofResource),
+    ...resource.actions,
+  ];
+  return [
+    ...cluster.resources.flatMap(ofResource),
+    ...cluster.actions.all.filter((action) => action.resource === null),
+  ];
 }
 
 function isEmitted(action: PlannedAction): boolean {
   const { resource, node } = action;
   if (resource?.kind === "clone" || resource?.kind === "bundle") viewOf(resource, action, null);
   if (!action.runnable || (action.optional && !action.printed)) return false;
-  if (resource !== null && !resource.managed && action.task !== "monitor" && action.intervalMs === 0) return false;
+  if (
+    resource !== null &&
+    !resource.managed &&
+    action.task !== "monitor" &&
+    action.intervalMs === 0
+  )
+    return false;
   if (action.pseudo || action.task === "stonith" || action.task === "do_shutdown") return true;
   if (node === null) return false;
-  return action.onDc || (node.kind === "guest" && !node.requiresReset) || (node.online && !node.unclean);
+  return (
+    action.onDc || (node.kind === "guest" && !node.requiresReset) || (node.online && !node.unclean)
+  );
 }
 
 /** Several orderings between the same two count as one with all their flags. */
@@ -85,11 +128,18 @@ export function merged(inputs: readonly Ordering[]): Ordering[] {
 export function isKept({ first, next, flags }: Ordering): boolean {
   const weak = ORDER.optional | ORDER.printFirst | ORDER.printThen;
   if (!first.runnable && (flags & ~weak) === 0) return false;
-  if (!first.runnable && (flags & (ORDER.oneOrMore | ORDER.impliesFirstMigratable)) !== 0) return false;
+  if (!first.runnable && (flags & (ORDER.oneOrMore | ORDER.impliesFirstMigratable)) !== 0)
+    return false;
   if ((flags & ORDER.notMigrating) !== 0 && first.migratable) return false;
   if (flags === ORDER.optional && first.migratable && first.key.endsWith("_stop_0")) return false;
-  if (flags === ORDER.load) return next.task === "migrate_to" ? first.node === next.resource?.assigned : first.node === next.node && !first.optional;
-  if (flags === ORDER.antiColocation) return !first.optional && (first.node === null || next.node === null || first.node === next.node);
+  if (flags === ORDER.load)
+    return next.task === "migrate_to"
+      ? first.node === next.resource?.assigned
+      : first.node === next.node && !first.optional;
+  if (flags === ORDER.antiColocation)
+    return (
+      !first.optional && (first.node === null || next.node === null || first.node === next.node)
+    );
   return true;
 }
 
@@ -99,13 +149,19 @@ interface Emission {
   readonly notifyMeta: NotifyMeta;
 }
 
-function describe(cluster: Cluster, action: PlannedAction, { id, after, notifyMeta }: Emission): Action {
+function describe(
+  cluster: Cluster,
+  action: PlannedAction,
+  { id, after, notifyMeta }: Emission,
+): Action {
   const { resource, node } = action;
   const kind = kindOf(action);
   const real = kind === "rsc" && resource !== null;
-  const router = kind === "rsc" ? routerOf(action) : null, downed = downedBy(cluster, action);
+  const router = kind === "rsc" ? routerOf(action) : null,
+    downed = downedBy(cluster, action);
   return {
-    id, kind,
+    id,
+    kind,
     task: kind === "fence" ? (action.extraMeta?.get("stonith_action") ?? "reboot") : action.task,
     key: graphKey(action),
     node: action.pseudo && action.task !== "stonith" ? null : (node?.name ?? null),
@@ -141,12 +197,21 @@ function graphKey(action: PlannedAction): string {
 }
 
 function notificationKey(name: string, { task, notification }: PlannedAction): string {
-  return task === "notified" ? `${name}_notified_0` : `${name}_${notification?.type ?? ""}_notify_${notification?.task ?? ""}_0`;
+  return task === "notified"
+    ? `${name}_notified_0`
+    : `${name}_${notification?.type ?? ""}_notify_${notification?.task ?? ""}_0`;
 }
 
-function parametersOf(cluster: Cluster, action: PlannedAction, resource: Resource): Record<string, string> {
-  const parameters = new Map(resourceParameters(cluster, resource, nodeContext(cluster, action.node)));
-  for (const [name, value] of action.parameters) if (!parameters.has(name)) parameters.set(name, value);
+function parametersOf(
+  cluster: Cluster,
+  action: PlannedAction,
+  resource: Resource,
+): Record<string, string> {
+  const parameters = new Map(
+    resourceParameters(cluster, resource, nodeContext(cluster, action.node)),
+  );
+  for (const [name, value] of action.parameters)
+    if (!parameters.has(name)) parameters.set(name, value);
   return sorted(parameters);
 }
 
@@ -155,18 +220,24 @@ function metaOf(action: PlannedAction, notifyMeta: NotifyMeta): Record<string, s
   for (const [name, value] of action.meta) {
     const written = name.replaceAll("-", "_");
     // Given in both ways, the one that needs no change counts, wherever it stands
-    if (!/[#:]/.test(name) && (written === name || !action.meta.has(written))) meta.set(written, value);
+    if (!/[#:]/.test(name) && (written === name || !action.meta.has(written)))
+      meta.set(written, value);
   }
   for (const [name, value] of action.extraMeta ?? []) meta.set(name, value);
   for (const [name, value] of notifyMeta.of(action)) meta.set(name, value);
   if (action.cancels !== null) meta.set("interval", String(action.intervalMs));
   if (action.targetRc !== null) meta.set("op_target_rc", String(action.targetRc));
-  if (action.node !== null) meta.set("on_node", action.node.name).set("on_node_uuid", action.node.id);
+  if (action.node !== null)
+    meta.set("on_node", action.node.name).set("on_node_uuid", action.node.id);
   const clone = action.resource === null ? null : cloneOf(action.resource);
   if (clone?.clone != null) {
     if (action.resource?.instance != null) meta.set("clone", String(action.resource.instance));
-    meta.set("clone_max", String(clone.clone.max)).set("clone_node_max", String(clone.clone.nodeMax));
-    meta.set("globally_unique", String(clone.clone.unique)).set("notify", String(clone.clone.notify));
+    meta
+      .set("clone_max", String(clone.clone.max))
+      .set("clone_node_max", String(clone.clone.nodeMax));
+    meta
+      .set("globally_unique", String(clone.clone.unique))
+      .set("notify", String(clone.clone.notify));
     // Agents of databases refuse to run without them; before Pacemaker 2.1 they had other names
     for (const word of clone.clone.promotable ? ["promoted", "master"] : []) {
       meta.set(`${word}_max`, String(clone.clone.promotedMax));

@@ -32,11 +32,24 @@ export class NotifyMeta {
     const { resource, notification } = action;
     const clone = resource === null ? null : cloneOf(resource);
     if (resource === null || clone === null) return new Map();
-    if (notification === null && (clone.notifiedTasks.length === 0 || resource.kind !== "primitive" || !TOLD_TASKS.has(action.task))) return new Map();
-    const values = new Map(resource.kind === "primitive" && !(action.pseudo && notification !== null) ? this.#valuesOf(clone) : []);
+    if (
+      notification === null &&
+      (clone.notifiedTasks.length === 0 ||
+        resource.kind !== "primitive" ||
+        !TOLD_TASKS.has(action.task))
+    )
+      return new Map();
+    const values = new Map(
+      resource.kind === "primitive" && !(action.pseudo && notification !== null)
+        ? this.#valuesOf(clone)
+        : [],
+    );
     if (notification === null) return values;
-    return values.set("notify_type", notification.type.endsWith("pre") ? "pre" : "post").set("notify_operation", notification.task)
-      .set("notify_key_type", notification.type).set("notify_key_operation", notification.operation);
+    return values
+      .set("notify_type", notification.type.endsWith("pre") ? "pre" : "post")
+      .set("notify_operation", notification.task)
+      .set("notify_key_type", notification.type)
+      .set("notify_key_operation", notification.operation);
   }
 
   #valuesOf(clone: Resource): ReadonlyMap<string, string> {
@@ -52,23 +65,38 @@ function collect(cluster: Cluster, clone: Resource): Map<string, string> {
   const values = new Map<string, string>();
   const instances = leavesOf(clone).toSorted((a, b) => compareBytes(a.id, b.id));
   for (const task of TOLD_TASKS) {
-    put(values, task, instances.flatMap((instance): Entry[] => {
-      const action = instance.actions.find((one) => one.task === task && isDone(one));
-      return action === undefined ? [] : [{ instance, node: action.node }];
-    }));
+    put(
+      values,
+      task,
+      instances.flatMap((instance): Entry[] => {
+        const action = instance.actions.find((one) => one.task === task && isDone(one));
+        return action === undefined ? [] : [{ instance, node: action.node }];
+      }),
+    );
   }
-  const inRole = (roles: readonly string[]): Entry[] => instances.filter(({ role }) => roles.includes(role)).map((instance) => ({ instance, node: currentNode(instance) }));
+  const inRole = (roles: readonly string[]): Entry[] =>
+    instances
+      .filter(({ role }) => roles.includes(role))
+      .map((instance) => ({ instance, node: currentNode(instance) }));
   put(values, "active", inRole(["Started", "Unpromoted", "Promoted"]));
   // Both vocabularies: older agents know the older one only
   for (const name of ["unpromoted", "slave"]) put(values, name, inRole(["Unpromoted"]));
   for (const name of ["promoted", "master"]) put(values, name, inRole(["Promoted"]));
-  values.set("notify_inactive_resource", joined(inRole(["Stopped", "Unknown"]).map(({ instance }) => instance.id)));
-  const allowed = clone.scores.listed().filter((index) => !clone.exclusiveDiscovery || clone.scores.discovery(index) === DISCOVERY.exclusive)
+  values.set(
+    "notify_inactive_resource",
+    joined(inRole(["Stopped", "Unknown"]).map(({ instance }) => instance.id)),
+  );
+  const allowed = clone.scores
+    .listed()
+    .filter(
+      (index) => !clone.exclusiveDiscovery || clone.scores.discovery(index) === DISCOVERY.exclusive,
+    )
     .flatMap((index) => cluster.nodeByIndex[index] ?? []);
   values.set("notify_available_uname", joined(namesOf(allowed)));
   const all = cluster.nodes.filter(({ kind }) => kind !== "ping");
   values.set("notify_all_uname", joined(namesOf(all)));
-  if (instances.some(speaksOfHosts)) values.set("notify_all_hosts", joined(all.map((node) => hostOf(node).name)));
+  if (instances.some(speaksOfHosts))
+    values.set("notify_all_hosts", joined(all.map((node) => hostOf(node).name)));
   return values;
 }
 

@@ -39,31 +39,56 @@ interface Situation {
 }
 
 function summarize(cluster: Cluster, resource: Resource): SummaryAction[] {
-  const current = currentNode(resource), next = resource.assigned;
-  if (!resource.managed || (current === null && next === null) || (resource.orphan && current === null)) return [];
+  const current = currentNode(resource),
+    next = resource.assigned;
+  if (
+    !resource.managed ||
+    (current === null && next === null) ||
+    (resource.orphan && current === null)
+  )
+    return [];
   const role = resource.role === "Stopped" && current !== null ? "Started" : resource.role;
   const oldest = (task: string, node: Node | null): PlannedAction | null =>
-    resource.actions.find((action) => action.task === task && action.intervalMs === 0 && (node === null || action.node === null || action.node === node)) ?? null;
+    resource.actions.find(
+      (action) =>
+        action.task === task &&
+        action.intervalMs === 0 &&
+        (node === null || action.node === null || action.node === node),
+    ) ?? null;
   const start = oldest("start", next);
   const situation: Situation = {
-    resource, role, current, next, start,
+    resource,
+    role,
+    current,
+    next,
+    start,
     stop: oldest("stop", start?.runnable === true ? current : null),
-    promote: oldest("promote", next), demote: oldest("demote", next),
+    promote: oldest("promote", next),
+    demote: oldest("demote", next),
   };
-  return role === resource.nextRole && next !== null ? summarizeSameRole(cluster, situation) : summarizeNewRole(cluster, situation);
+  return role === resource.nextRole && next !== null
+    ? summarizeSameRole(cluster, situation)
+    : summarizeNewRole(cluster, situation);
 }
 
 function summarizeSameRole(cluster: Cluster, situation: Situation): SummaryAction[] {
   const { resource, current, next, start, stop, promote, demote } = situation;
-  const arrival = resource.actions.find((action) => action.task === "migrate_from" && action.node === next);
-  if (arrival?.runnable === true && current !== null) return [line(cluster, situation, "migrate", start ?? arrival)];
+  const arrival = resource.actions.find(
+    (action) => action.task === "migrate_from" && action.node === next,
+  );
+  if (arrival?.runnable === true && current !== null)
+    return [line(cluster, situation, "migrate", start ?? arrival)];
   if (resource.reload) return [line(cluster, situation, "reload", start ?? null)];
   if (start === null || start.optional) {
     const again = demote !== null && promote !== null && !demote.optional && !promote.optional;
     return again ? [line(cluster, situation, "re-promote", demote)] : [];
   }
-  if (!start.runnable) return current === null ? [] : [line(cluster, { ...situation, next: null }, "stop", stop ?? start, start)];
-  if (current !== null && current !== next) return [line(cluster, situation, resource.failed ? "recover" : "move", stop)];
+  if (!start.runnable)
+    return current === null
+      ? []
+      : [line(cluster, { ...situation, next: null }, "stop", stop ?? start, start)];
+  if (current !== null && current !== next)
+    return [line(cluster, situation, resource.failed ? "recover" : "move", stop)];
   return [line(cluster, situation, resource.failed ? "recover" : "restart", start)];
 }
 
@@ -71,32 +96,53 @@ function summarizeNewRole(cluster: Cluster, situation: Situation): SummaryAction
   const { resource, role, current, start, stop, promote, demote } = situation;
   if (stop !== null && (resource.nextRole === "Stopped" || (start !== null && !start.runnable))) {
     return resource.runningOn.map((node) => {
-      const own = resource.actions.find((action) => action.task === "stop" && action.node === node) ?? stop;
+      const own =
+        resource.actions.find((action) => action.task === "stop" && action.node === node) ?? stop;
       return line(cluster, { ...situation, current: node, next: null }, "stop", own, start);
     });
   }
-  if (stop !== null && resource.failed && resource.mustStop) return [line(cluster, situation, "recover", stop)];
+  if (stop !== null && resource.failed && resource.mustStop)
+    return [line(cluster, situation, "recover", stop)];
   if (isMoving(resource, current)) return [line(cluster, situation, "move", stop)];
   if (resource.reload) return [line(cluster, situation, "reload", start)];
   if (stop !== null && !stop.optional) return [line(cluster, situation, "restart", start)];
   if (role === "Promoted") return [line(cluster, situation, "demote", demote)];
   if (resource.nextRole === "Promoted") return [line(cluster, situation, "promote", promote)];
-  return role === "Stopped" && rank(resource.nextRole) > rank("Stopped") ? [line(cluster, situation, "start", start)] : [];
+  return role === "Stopped" && rank(resource.nextRole) > rank("Stopped")
+    ? [line(cluster, situation, "start", start)]
+    : [];
 }
 
 /** `action`: what the line is about; `other`: what more it depends on. */
-function line(cluster: Cluster, situation: Situation, task: string, action: PlannedAction | null, other: PlannedAction | null = null): SummaryAction {
+function line(
+  cluster: Cluster,
+  situation: Situation,
+  task: string,
+  action: PlannedAction | null,
+  other: PlannedAction | null = null,
+): SummaryAction {
   const { resource, role, current, next } = situation;
-  const becomesUnpromoted = role === "Started" && resource.nextRole === "Unpromoted" && next !== null;
-  const showRoles = becomesUnpromoted || rank(role) > rank("Started") || rank(resource.nextRole) > rank("Unpromoted");
+  const becomesUnpromoted =
+    role === "Started" && resource.nextRole === "Unpromoted" && next !== null;
+  const showRoles =
+    becomesUnpromoted ||
+    rank(role) > rank("Started") ||
+    rank(resource.nextRole) > rank("Unpromoted");
   return {
     task: task[0]?.toUpperCase() + task.slice(1),
     resource: resource.id,
-    from: task === "start" ? null : ((current ?? (task === "restart" || task === "recover" ? next : null))?.name ?? null),
+    from:
+      task === "start"
+        ? null
+        : ((current ?? (task === "restart" || task === "recover" ? next : null))?.name ?? null),
     to: task === "stop" ? null : (next?.name ?? null),
     role: showRoles ? role : null,
     nextRole: showRoles && next !== null && role !== resource.nextRole ? resource.nextRole : null,
     blocked: action !== null && !action.runnable,
-    causes: causesOf(cluster, resource, [action, other].filter((one) => one !== null)),
+    causes: causesOf(
+      cluster,
+      resource,
+      [action, other].filter((one) => one !== null),
+    ),
   };
 }

@@ -10,10 +10,22 @@ export function watchUtilization(cluster: Cluster): () => UtilizationReport {
   const offers = cluster.nodes.map((node) => ({ node, amounts: amountsOf(node.free) }));
   return () => {
     const leaves = cluster.resources.flatMap(leavesOf);
-    if (offers.every(({ node }) => node.free.size === 0) && leaves.every(({ utilization }) => utilization.size === 0)) return { nodes: [], resources: [] };
+    if (
+      offers.every(({ node }) => node.free.size === 0) &&
+      leaves.every(({ utilization }) => utilization.size === 0)
+    )
+      return { nodes: [], resources: [] };
     return {
-      nodes: offers.map(({ node, amounts }) => ({ node: node.name, offers: amounts, left: amountsOf(node.free) })),
-      resources: leaves.flatMap(({ id, assigned, utilization }) => (assigned === null ? [] : [{ resource: id, node: assigned.name, takes: amountsOf(utilization) }])),
+      nodes: offers.map(({ node, amounts }) => ({
+        node: node.name,
+        offers: amounts,
+        left: amountsOf(node.free),
+      })),
+      resources: leaves.flatMap(({ id, assigned, utilization }) =>
+        assigned === null
+          ? []
+          : [{ resource: id, node: assigned.name, takes: amountsOf(utilization) }],
+      ),
     };
   };
 }

@@ -11,11 +11,21 @@ export function collectWarnings(cluster: Cluster): string[] {
   const warnings = [...cluster.warnings];
   const { fencingEnabled } = cluster.options;
   if (!fencingEnabled) warnings.push(FENCING_DISABLED_WARNING);
-  if (fencingEnabled && !cluster.haveFenceDevice) warnings.push("Fencing is enabled but no fence device is configured: nothing is started or moved");
-  if (!cluster.haveQuorum && cluster.options.noQuorumPolicy !== "ignore") warnings.push(`The cluster has no quorum; no-quorum-policy is ${cluster.options.noQuorumPolicy}`);
-  if (cluster.wishes.exceeded) warnings.push("So many colocation constraints depend on each other that not every wish for a node was weighed");
+  if (fencingEnabled && !cluster.haveFenceDevice)
+    warnings.push(
+      "Fencing is enabled but no fence device is configured: nothing is started or moved",
+    );
+  if (!cluster.haveQuorum && cluster.options.noQuorumPolicy !== "ignore")
+    warnings.push(
+      `The cluster has no quorum; no-quorum-policy is ${cluster.options.noQuorumPolicy}`,
+    );
+  if (cluster.wishes.exceeded)
+    warnings.push(
+      "So many colocation constraints depend on each other that not every wish for a node was weighed",
+    );
   for (const node of cluster.nodes) {
-    if (node.unclean && fencingEnabled && !canFence(cluster, node)) warnings.push(`${node.name} is unclean and cannot be fenced`);
+    if (node.unclean && fencingEnabled && !canFence(cluster, node))
+      warnings.push(`${node.name} is unclean and cannot be fenced`);
   }
   return warnings;
 }

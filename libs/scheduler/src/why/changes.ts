@@ -5,10 +5,27 @@
 import { type Cib, attribute, child } from "@quorate/cib";
 import type { NodeState } from "../types.ts";
 import { type Change, type ChangeContext, MOVE_IDS, modifyCommand } from "./change.ts";
-import { droppedConstraints, neededPromotions, preferences, scores, staleReplicas, stickiness } from "./constraint-changes.ts";
 import {
-  type Edit, withCapacity, withFenceDevice, withMeta, withNodeDown, withNodeUp, withOption, withQuorum, withTicket, withoutConstraint,
-  withoutFailures, withoutNodeAttribute,
+  droppedConstraints,
+  neededPromotions,
+  preferences,
+  scores,
+  staleReplicas,
+  stickiness,
+} from "./constraint-changes.ts";
+import {
+  type Edit,
+  withCapacity,
+  withFenceDevice,
+  withMeta,
+  withNodeDown,
+  withNodeUp,
+  withOption,
+  withQuorum,
+  withTicket,
+  withoutConstraint,
+  withoutFailures,
+  withoutNodeAttribute,
 } from "./edits.ts";
 import { promotables } from "./promotable-clones.ts";
 import { type Relations, isPartOf, plainId } from "./relations.ts";
@@ -22,124 +39,296 @@ const INFINITY = 1_000_000;
  */
 export function possibleChanges(context: ChangeContext): Change[] {
   return [
-    ...repairs(context), ...scores(context), ...thresholds(context), ...instanceCounts(context), ...neededPromotions(context), ...droppedConstraints(context), ...stickiness(context), ...capacities(context),
-    ...absences(context), ...preferences(context),
+    ...repairs(context),
+    ...scores(context),
+    ...thresholds(context),
+    ...instanceCounts(context),
+    ...neededPromotions(context),
+    ...droppedConstraints(context),
+    ...stickiness(context),
+    ...capacities(context),
+    ...absences(context),
+    ...preferences(context),
   ];
 }
 
 /** Those that only take away what is in the way: several of them can be made together. */
 export function repairs(context: ChangeContext): Change[] {
   return [
-    ...cleanups(context), ...leftByMoves(context), ...nodeSettings(context), ...resourceSettings(context), ...promotables(context), ...clusterSettings(context), ...tickets(context),
+    ...cleanups(context),
+    ...leftByMoves(context),
+    ...nodeSettings(context),
+    ...resourceSettings(context),
+    ...promotables(context),
+    ...clusterSettings(context),
+    ...tickets(context),
     ...staleReplicas(context),
   ];
 }
 
 /** The resource itself first, then what is tied to it. */
 function primitivesOf({ relations }: ChangeContext): string[] {
-  return [...new Set([...relations.primitives, ...relations.tied.flatMap(({ primitives }) => primitives)])];
+  return [
+    ...new Set([
+      ...relations.primitives,
+      ...relations.tied.flatMap(({ primitives }) => primitives),
+    ]),
+  ];
 }
 
 function cleanups(context: ChangeContext): Change[] {
-  const { decision: { state }, node } = context;
-  const failed = new Set([...state.failCounts, ...state.failedOperations].map(({ resource, node: place }) => `${plainId(resource)} ${place}`));
+  const {
+    decision: { state },
+    node,
+  } = context;
+  const failed = new Set(
+    [...state.failCounts, ...state.failedOperations].map(
+      ({ resource, node: place }) => `${plainId(resource)} ${place}`,
+    ),
+  );
   return primitivesOf(context).flatMap((id) => {
-    const places = state.nodes.map(({ name }) => name).filter((name) => failed.has(`${id} ${name}`));
+    const places = state.nodes
+      .map(({ name }) => name)
+      .filter((name) => failed.has(`${id} ${name}`));
     const here = node !== null && places.includes(node) ? [node] : [];
     const ordered = [...here, ...places.filter((name) => name !== node)];
     return ordered.map((place): Change => ({
-      text: `Clean up the failures of ${id} on ${place}, once their cause is mended`, command: `quorate resource cleanup ${id} --node ${place}`, edit: withoutFailures(id, place),
+      text: `Clean up the failures of ${id} on ${place}, once their cause is mended`,
+      command: `quorate resource cleanup ${id} --node ${place}`,
+      edit: withoutFailures(id, place),
     }));
   });
 }
 
 function leftByMoves({ relations }: ChangeContext): Change[] {
-  return relations.constraints.filter(({ id, element }) => element.name === "rsc_location" && MOVE_IDS.test(id)).map(({ id, resources }): Change => {
-    const subject = resources[0] ?? relations.id;
-    const kind = id.startsWith("cli-ban-") ? "the ban" : "the preference";
-    return { text: `Remove ${kind} ${id} that a move of ${subject} has left`, command: `quorate resource clear ${subject}`, edit: withoutConstraint(id) };
-  });
+  return relations.constraints
+    .filter(({ id, element }) => element.name === "rsc_location" && MOVE_IDS.test(id))
+    .map(({ id, resources }): Change => {
+      const subject = resources[0] ?? relations.id;
+      const kind = id.startsWith("cli-ban-") ? "the ban" : "the preference";
+      return {
+        text: `Remove ${kind} ${id} that a move of ${subject} has left`,
+        command: `quorate resource clear ${subject}`,
+        edit: withoutConstraint(id),
+      };
+    });
 }
 
 /** Of the node asked about, and of that on which it runs: it may not leave it. */
 function nodeSettings({ decision: { state }, relations, node }: ChangeContext): Change[] {
-  const left = state.resources.flatMap(({ id, runningOn }) => (isPartOf(relations, id) ? runningOn : []));
-  return state.nodes.filter(({ name }) => node === null || name === node || left.includes(name)).flatMap((one): Change[] => [
-    ...(one.standby || one.standbyOnFail ? [{ text: `Take ${one.name} out of standby`, command: `quorate node online ${one.name}`, edit: withoutNodeAttribute(one.name, "standby") }] : []),
-    ...(one.maintenance ? [{ text: `End the maintenance of ${one.name}`, command: `quorate node maintenance ${one.name} --off`, edit: withoutNodeAttribute(one.name, "maintenance") }] : []),
-    ...(Object.keys(one.attributes).some((name) => name.startsWith("#health")) && one.health !== "green"
-      ? [{ text: `Mend what makes the health of ${one.name} ${one.health}`, command: null, edit: withoutHealth(one) }] : []),
-  ]);
+  const left = state.resources.flatMap(({ id, runningOn }) =>
+    isPartOf(relations, id) ? runningOn : [],
+  );
+  return state.nodes
+    .filter(({ name }) => node === null || name === node || left.includes(name))
+    .flatMap((one): Change[] => [
+      ...(one.standby || one.standbyOnFail
+        ? [
+            {
+              text: `Take ${one.name} out of standby`,
+              command: `quorate node online ${one.name}`,
+              edit: withoutNodeAttribute(one.name, "standby"),
+            },
+          ]
+        : []),
+      ...(one.maintenance
+        ? [
+            {
+              text: `End the maintenance of ${one.name}`,
+              command: `quorate node maintenance ${one.name} --off`,
+              edit: withoutNodeAttribute(one.name, "maintenance"),
+            },
+          ]
+        : []),
+      ...(Object.keys(one.attributes).some((name) => name.startsWith("#health")) &&
+      one.health !== "green"
+        ? [
+            {
+              text: `Mend what makes the health of ${one.name} ${one.health}`,
+              command: null,
+              edit: withoutHealth(one),
+            },
+          ]
+        : []),
+    ]);
 }
 
 function withoutHealth(node: NodeState): Edit {
   const names = Object.keys(node.attributes).filter((name) => name.startsWith("#health"));
-  return (cib) => names.reduce((changed, name) => withoutNodeAttribute(node.name, name)(changed), cib);
+  return (cib) =>
+    names.reduce((changed, name) => withoutNodeAttribute(node.name, name)(changed), cib);
 }
 
 function resourceSettings({ cib, decision: { state }, relations }: ChangeContext): Change[] {
-  const ids = [...relations.chain, ...relations.primitives, ...relations.tied.flatMap(({ id, primitives }) => [id, ...primitives])];
-  return [...new Set(ids)].flatMap((id): Change[] => {
-    const set = (name: string): string | null => ownMeta(cib, id, name);
-    const role = set("target-role");
-    const wrong = role !== null && !/^(?:started|promoted|master)$/i.test(role);
-    return [
-      ...(wrong ? [{ text: `Enable ${id} (its target-role is ${role})`, command: `quorate resource enable ${id}`, edit: withMeta(id, "target-role", null) }] : []),
-      ...(isNo(set("is-managed")) ? [{ text: `Let ${id} be managed again (its is-managed is false)`, command: `quorate resource set-meta ${id} is-managed true`, edit: withMeta(id, "is-managed", "true") }] : []),
-      ...(isYes(set("maintenance")) ? [{ text: `End the maintenance of ${id}`, command: `quorate resource set-meta ${id} maintenance false`, edit: withMeta(id, "maintenance", "false") }] : []),
-    ];
-  }).concat(defaultSettings(cib, { relations, disabled: state.resources.some(({ id, disabled }) => disabled && isPartOf(relations, id)) }));
+  const ids = [
+    ...relations.chain,
+    ...relations.primitives,
+    ...relations.tied.flatMap(({ id, primitives }) => [id, ...primitives]),
+  ];
+  return [...new Set(ids)]
+    .flatMap((id): Change[] => {
+      const set = (name: string): string | null => ownMeta(cib, id, name);
+      const role = set("target-role");
+      const wrong = role !== null && !/^(?:started|promoted|master)$/i.test(role);
+      return [
+        ...(wrong
+          ? [
+              {
+                text: `Enable ${id} (its target-role is ${role})`,
+                command: `quorate resource enable ${id}`,
+                edit: withMeta(id, "target-role", null),
+              },
+            ]
+          : []),
+        ...(isNo(set("is-managed"))
+          ? [
+              {
+                text: `Let ${id} be managed again (its is-managed is false)`,
+                command: `quorate resource set-meta ${id} is-managed true`,
+                edit: withMeta(id, "is-managed", "true"),
+              },
+            ]
+          : []),
+        ...(isYes(set("maintenance"))
+          ? [
+              {
+                text: `End the maintenance of ${id}`,
+                command: `quorate resource set-meta ${id} maintenance false`,
+                edit: withMeta(id, "maintenance", "false"),
+              },
+            ]
+          : []),
+      ];
+    })
+    .concat(
+      defaultSettings(cib, {
+        relations,
+        disabled: state.resources.some(({ id, disabled }) => disabled && isPartOf(relations, id)),
+      }),
+    );
 }
 
 /** What rsc_defaults, a template or a rule say is overruled where the resource stands. */
-function defaultSettings(cib: Cib, { relations, disabled }: { readonly relations: Relations; readonly disabled: boolean }): Change[] {
+function defaultSettings(
+  cib: Cib,
+  { relations, disabled }: { readonly relations: Relations; readonly disabled: boolean },
+): Change[] {
   const { id, chain, primitives } = relations;
-  const set = (name: string): string | null => pairBelow(child(child(cib.root, "configuration") ?? cib.root, "rsc_defaults"), name);
+  const set = (name: string): string | null =>
+    pairBelow(child(child(cib.root, "configuration") ?? cib.root, "rsc_defaults"), name);
   const role = set("target-role");
   return [
-    ...(disabled && [...chain, ...primitives].every((one) => ownMeta(cib, one, "target-role") === null) ? [{ text: `Enable ${id} (${role === null ? "its template or a rule sets target-role to Stopped" : `rsc_defaults set target-role to ${role}`})`, command: `quorate resource enable ${id}`, edit: withMeta(id, "target-role", "Started") }] : []),
-    ...(isNo(set("is-managed")) ? [{ text: `Let ${id} be managed (rsc_defaults set is-managed to false)`, command: `quorate resource set-meta ${id} is-managed true`, edit: withMeta(id, "is-managed", "true") }] : []),
-    ...(isYes(set("maintenance")) ? [{ text: `End the maintenance of ${id} (rsc_defaults set it)`, command: `quorate resource set-meta ${id} maintenance false`, edit: withMeta(id, "maintenance", "false") }] : []),
+    ...(disabled &&
+    [...chain, ...primitives].every((one) => ownMeta(cib, one, "target-role") === null)
+      ? [
+          {
+            text: `Enable ${id} (${role === null ? "its template or a rule sets target-role to Stopped" : `rsc_defaults set target-role to ${role}`})`,
+            command: `quorate resource enable ${id}`,
+            edit: withMeta(id, "target-role", "Started"),
+          },
+        ]
+      : []),
+    ...(isNo(set("is-managed"))
+      ? [
+          {
+            text: `Let ${id} be managed (rsc_defaults set is-managed to false)`,
+            command: `quorate resource set-meta ${id} is-managed true`,
+            edit: withMeta(id, "is-managed", "true"),
+          },
+        ]
+      : []),
+    ...(isYes(set("maintenance"))
+      ? [
+          {
+            text: `End the maintenance of ${id} (rsc_defaults set it)`,
+            command: `quorate resource set-meta ${id} maintenance false`,
+            edit: withMeta(id, "maintenance", "false"),
+          },
+        ]
+      : []),
   ];
 }
 
 function clusterSettings({ cib, decision: { state, warnings } }: ChangeContext): Change[] {
   const { options } = state;
   return [
-    ...(isYes(options["maintenance-mode"] ?? null) ? [option(cib, "maintenance-mode", "End the maintenance of the cluster")] : []),
-    ...(isYes(options["stop-all-resources"] ?? null) ? [option(cib, "stop-all-resources", "Do not stop all resources any more")] : []),
-    ...(warnings.some((text) => text.includes("no fence device is configured")) ? [{ text: "Configure a fence device: without one nothing is started while fencing is enabled", command: null, edit: withFenceDevice }] : []),
+    ...(isYes(options["maintenance-mode"] ?? null)
+      ? [option(cib, "maintenance-mode", "End the maintenance of the cluster")]
+      : []),
+    ...(isYes(options["stop-all-resources"] ?? null)
+      ? [option(cib, "stop-all-resources", "Do not stop all resources any more")]
+      : []),
+    ...(warnings.some((text) => text.includes("no fence device is configured"))
+      ? [
+          {
+            text: "Configure a fence device: without one nothing is started while fencing is enabled",
+            command: null,
+            edit: withFenceDevice,
+          },
+        ]
+      : []),
   ];
 }
 
 /** An option that is on, and is to be off. */
 function option(cib: Cib, name: string, text: string): Change {
   const config = child(child(cib.root, "configuration") ?? cib.root, "crm_config");
-  const pairs = (config?.children ?? []).flatMap((set) => set.children.filter((pair) => attribute(pair, "name") === name));
+  const pairs = (config?.children ?? []).flatMap((set) =>
+    set.children.filter((pair) => attribute(pair, "name") === name),
+  );
   const [id, another] = pairs.flatMap((pair) => attribute(pair, "id") ?? []);
-  const command = id === undefined || another !== undefined ? null : modifyCommand("crm_config", `<nvpair id="${id}" value="false"/>`);
+  const command =
+    id === undefined || another !== undefined
+      ? null
+      : modifyCommand("crm_config", `<nvpair id="${id}" value="false"/>`);
   return { text: `${text} (option ${name})`, command, edit: withOption(name, "false") };
 }
 
 function tickets({ cib, relations }: ChangeContext): Change[] {
-  const states = new Map((child(child(cib.root, "status") ?? cib.root, "tickets")?.children ?? []).map((state) => [attribute(state, "id"), state]));
-  const named = relations.constraints.flatMap(({ element }) => (element.name === "rsc_ticket" ? (attribute(element, "ticket") ?? []) : []));
+  const states = new Map(
+    (child(child(cib.root, "status") ?? cib.root, "tickets")?.children ?? []).map((state) => [
+      attribute(state, "id"),
+      state,
+    ]),
+  );
+  const named = relations.constraints.flatMap(({ element }) =>
+    element.name === "rsc_ticket" ? (attribute(element, "ticket") ?? []) : [],
+  );
   return [...new Set(named)].flatMap((ticket): Change[] => {
     const state = states.get(ticket);
     const granted = state !== undefined && isYes(attribute(state, "granted"));
     if (granted && !isYes(attribute(state, "standby"))) return [];
-    return [{ text: granted ? `End the standby of ticket ${ticket}` : `Grant ticket ${ticket} to this site`, command: null, edit: withTicket(ticket) }];
+    return [
+      {
+        text: granted
+          ? `End the standby of ticket ${ticket}`
+          : `Grant ticket ${ticket} to this site`,
+        command: null,
+        edit: withTicket(ticket),
+      },
+    ];
   });
 }
 
 function thresholds(context: ChangeContext): Change[] {
-  const { decision: { state }, node } = context;
+  const {
+    decision: { state },
+    node,
+  } = context;
   return primitivesOf(context).flatMap((id) => {
-    const reached = state.failCounts.filter(({ resource, node: place, count, migrationThreshold }) =>
-      plainId(resource) === id && (node === null || place === node) && migrationThreshold > 0 && migrationThreshold < INFINITY && count >= migrationThreshold && count < INFINITY);
+    const reached = state.failCounts.filter(
+      ({ resource, node: place, count, migrationThreshold }) =>
+        plainId(resource) === id &&
+        (node === null || place === node) &&
+        migrationThreshold > 0 &&
+        migrationThreshold < INFINITY &&
+        count >= migrationThreshold &&
+        count < INFINITY,
+    );
     return reached.slice(0, 1).map(({ count, migrationThreshold }): Change => ({
       text: `Raise the migration-threshold of ${id} from ${migrationThreshold} to ${count + 1}`,
-      command: `quorate resource set-meta ${id} migration-threshold ${count + 1}`, edit: withMeta(id, "migration-threshold", String(count + 1)),
+      command: `quorate resource set-meta ${id} migration-threshold ${count + 1}`,
+      edit: withMeta(id, "migration-threshold", String(count + 1)),
     }));
   });
 }
@@ -149,38 +338,101 @@ function instanceCounts({ cib, decision, relations, node }: ChangeContext): Chan
   const clone = relations.chain.find((id) => ownMeta(cib, id, "clone-max") !== null);
   const own = decision.assignments.filter(({ resource }) => isPartOf(relations, resource));
   const max = clone === undefined ? 0 : Number(ownMeta(cib, clone, "clone-max"));
-  if (clone === undefined || (node === null && max > 0) || (node !== null && own.some(({ to }) => to === node))) return [];
-  return [{ text: `Allow ${clone} one more instance (its clone-max is ${max})`, command: `quorate resource set-meta ${clone} clone-max ${max + 1}`, edit: withMeta(clone, "clone-max", String(max + 1)) }];
+  if (
+    clone === undefined ||
+    (node === null && max > 0) ||
+    (node !== null && own.some(({ to }) => to === node))
+  )
+    return [];
+  return [
+    {
+      text: `Allow ${clone} one more instance (its clone-max is ${max})`,
+      command: `quorate resource set-meta ${clone} clone-max ${max + 1}`,
+      edit: withMeta(clone, "clone-max", String(max + 1)),
+    },
+  ];
 }
 
 export function capacities({ cib, decision, relations, node }: ChangeContext): Change[] {
-  return decision.state.nodes.filter(({ name }) => node === null || name === node).flatMap(({ name }) => {
-    const shortages = shortagesOn(cib, decision, { primitives: relations.primitives, node: name });
-    if (shortages.length === 0) return [];
-    const missing = shortages.map(({ amount, needs, left }) => `${needs - left} more ${amount}`).join(" and ");
-    const known = shortages.map(({ amount, needs, left, offers }) => `it offers ${offers} ${amount}, ${left} of it free, and ${relations.id} needs ${needs}`).join("; ");
-    const edits = shortages.map(({ amount, needs, left, offers }) => withCapacity(name, amount, offers + needs - left));
-    return [{ text: `Give ${name} ${missing}, or free as much there (${known})`, command: null, edit: (given: Cib) => edits.reduce((changed, edit) => edit(changed), given) }];
-  });
+  return decision.state.nodes
+    .filter(({ name }) => node === null || name === node)
+    .flatMap(({ name }) => {
+      const shortages = shortagesOn(cib, decision, {
+        primitives: relations.primitives,
+        node: name,
+      });
+      if (shortages.length === 0) return [];
+      const missing = shortages
+        .map(({ amount, needs, left }) => `${needs - left} more ${amount}`)
+        .join(" and ");
+      const known = shortages
+        .map(
+          ({ amount, needs, left, offers }) =>
+            `it offers ${offers} ${amount}, ${left} of it free, and ${relations.id} needs ${needs}`,
+        )
+        .join("; ");
+      const edits = shortages.map(({ amount, needs, left, offers }) =>
+        withCapacity(name, amount, offers + needs - left),
+      );
+      return [
+        {
+          text: `Give ${name} ${missing}, or free as much there (${known})`,
+          command: null,
+          edit: (given: Cib) => edits.reduce((changed, edit) => edit(changed), given),
+        },
+      ];
+    });
 }
 
 export function absences({ decision: { state }, node }: ChangeContext): Change[] {
   const chosen = state.nodes.filter(({ name }) => node === null || name === node);
   return [
-    ...(state.haveQuorum ? [] : [{ text: "Bring back enough nodes for quorum", command: null, edit: withQuorum }]),
-    ...chosen.filter(({ unclean, online }) => !unclean && !online).map(({ name }): Change => ({ text: `Start the cluster services on ${name}`, command: null, edit: withNodeUp(name, true) })),
-    ...chosen.filter(({ shutdown, online }) => shutdown && online).map(({ name }): Change => ({ text: `Start the cluster services on ${name} again when they are down`, command: null, edit: withNodeUp(name, true) })),
-    ...chosen.filter(({ unclean }) => unclean).map(({ name }): Change => ({ text: `Bring ${name} back: it has to be fenced and to start again`, command: null, edit: withNodeUp(name, true) })),
-    ...state.nodes.filter(({ unclean, name }) => unclean && name !== node).map(({ name }): Change => ({
-      text: `Make sure that ${name} is off, and confirm it`, command: `quorate fence confirm ${name}`, edit: withNodeDown(name),
-    })),
-    ...chosen.filter(({ pending }) => pending).map(({ name }): Change => ({ text: `Let ${name} finish joining the cluster`, command: null, edit: withNodeUp(name, false) })),
+    ...(state.haveQuorum
+      ? []
+      : [{ text: "Bring back enough nodes for quorum", command: null, edit: withQuorum }]),
+    ...chosen
+      .filter(({ unclean, online }) => !unclean && !online)
+      .map(({ name }): Change => ({
+        text: `Start the cluster services on ${name}`,
+        command: null,
+        edit: withNodeUp(name, true),
+      })),
+    ...chosen
+      .filter(({ shutdown, online }) => shutdown && online)
+      .map(({ name }): Change => ({
+        text: `Start the cluster services on ${name} again when they are down`,
+        command: null,
+        edit: withNodeUp(name, true),
+      })),
+    ...chosen
+      .filter(({ unclean }) => unclean)
+      .map(({ name }): Change => ({
+        text: `Bring ${name} back: it has to be fenced and to start again`,
+        command: null,
+        edit: withNodeUp(name, true),
+      })),
+    ...state.nodes
+      .filter(({ unclean, name }) => unclean && name !== node)
+      .map(({ name }): Change => ({
+        text: `Make sure that ${name} is off, and confirm it`,
+        command: `quorate fence confirm ${name}`,
+        edit: withNodeDown(name),
+      })),
+    ...chosen
+      .filter(({ pending }) => pending)
+      .map(({ name }): Change => ({
+        text: `Let ${name} finish joining the cluster`,
+        command: null,
+        edit: withNodeUp(name, false),
+      })),
   ];
 }
 
 /** The value that a resource sets itself. Sets with rules are left out: what holds only now and then is no setting to change. */
 export function ownMeta(cib: Cib, resource: string, name: string): string | null {
-  const open = [...(child(child(cib.root, "configuration") ?? cib.root, "resources")?.children ?? [])];
+  const open = [
+    ...(child(child(cib.root, "configuration") ?? cib.root, "resources")?.children ?? []),
+  ];
   for (let element = open.shift(); element !== undefined; element = open.shift()) {
     if (attribute(element, "id") === resource) return pairBelow(element, name);
     open.push(...element.children);
@@ -188,7 +440,10 @@ export function ownMeta(cib: Cib, resource: string, name: string): string | null
   return null;
 }
 
-function pairBelow(owner: { readonly children: Cib["root"]["children"] } | null, name: string): string | null {
+function pairBelow(
+  owner: { readonly children: Cib["root"]["children"] } | null,
+  name: string,
+): string | null {
   for (const set of owner?.children ?? []) {
     if (set.name !== "meta_attributes" || child(set, "rule") !== null) continue;
     const pair = set.children.find((one) => attribute(one, "name") === name);

@@ -18,12 +18,21 @@ export function scores(context: ChangeContext): Change[] {
   return relations.constraints.flatMap((link): Change[] => {
     const score = link.distance === 0 ? finiteScoreFor(link, node) : null;
     if (score === null || score + lack >= INFINITY) return [];
-    const rule = attribute(link.element, "score") === null ? link.element.children.find(({ name }) => name === "rule") : undefined;
+    const rule =
+      attribute(link.element, "score") === null
+        ? link.element.children.find(({ name }) => name === "rule")
+        : undefined;
     const scored = rule ?? link.element;
-    return [{
-      text: `Raise the score of location constraint ${link.id} from ${score} to ${score + lack}`, edit: withScore(link.id, score + lack),
-      command: modifyCommand("constraints", `<${scored.name} id="${attribute(scored, "id") ?? ""}" score="${score + lack}"/>`),
-    }];
+    return [
+      {
+        text: `Raise the score of location constraint ${link.id} from ${score} to ${score + lack}`,
+        edit: withScore(link.id, score + lack),
+        command: modifyCommand(
+          "constraints",
+          `<${scored.name} id="${attribute(scored, "id") ?? ""}" score="${score + lack}"/>`,
+        ),
+      },
+    ];
   });
 }
 
@@ -33,43 +42,72 @@ function finiteScoreFor({ element }: ConstraintLink, node: string): number | nul
   const single = attribute(element, "node");
   const [rule, another] = element.children.filter(({ name }) => name === "rule");
   const [expression, more] = rule?.children ?? [];
-  const byRule = rule !== undefined && another === undefined && more === undefined && expression !== undefined &&
-    attribute(expression, "attribute") === "#uname" && attribute(expression, "operation") === "eq" && attribute(expression, "value") === node;
-  const text = single === node ? attribute(element, "score") : byRule ? attribute(rule, "score") : null;
+  const byRule =
+    rule !== undefined &&
+    another === undefined &&
+    more === undefined &&
+    expression !== undefined &&
+    attribute(expression, "attribute") === "#uname" &&
+    attribute(expression, "operation") === "eq" &&
+    attribute(expression, "value") === node;
+  const text =
+    single === node ? attribute(element, "score") : byRule ? attribute(rule, "score") : null;
   const score = text === null ? null : parseScore(text);
   return score === null || Math.abs(score) >= INFINITY ? null : score;
 }
 
 /** How much more the node would need to be the best one; null when it is ruled out, or already the best. */
 function scoreLack({ decision, relations, node }: ChangeContext): number | null {
-  for (const { candidates, to } of decision.assignments.filter(({ resource }) => isPartOf(relations, resource))) {
+  for (const { candidates, to } of decision.assignments.filter(({ resource }) =>
+    isPartOf(relations, resource),
+  )) {
     const own = candidates.find((one) => one.node === node);
     const chosen = candidates.find((one) => one.node === to);
-    if (own === undefined || chosen === undefined || own === chosen || (own.excluded !== null && own.score >= 0)) continue;
-    if (Math.abs(own.score) < INFINITY && chosen.score < INFINITY) return chosen.score - own.score + 1;
+    if (
+      own === undefined ||
+      chosen === undefined ||
+      own === chosen ||
+      (own.excluded !== null && own.score >= 0)
+    )
+      continue;
+    if (Math.abs(own.score) < INFINITY && chosen.score < INFINITY)
+      return chosen.score - own.score + 1;
   }
   return null;
 }
 
 const CONSTRAINT_NAMES: Readonly<Record<string, string>> = {
-  rsc_location: "location constraint", rsc_colocation: "colocation constraint", rsc_order: "order constraint", rsc_ticket: "ticket constraint",
+  rsc_location: "location constraint",
+  rsc_colocation: "colocation constraint",
+  rsc_order: "order constraint",
+  rsc_ticket: "ticket constraint",
 };
 
 export function droppedConstraints({ relations }: ChangeContext): Change[] {
-  const all = relations.constraints.filter(({ id, element }) => !MOVE_IDS.test(id) && !keepsDataWhole(element));
+  const all = relations.constraints.filter(
+    ({ id, element }) => !MOVE_IDS.test(id) && !keepsDataWhole(element),
+  );
   // What keeps one resource away from a node is less than what ties two together
-  const sorted = [...all.filter(({ element }) => element.name === "rsc_location"), ...all.filter(({ element }) => element.name !== "rsc_location")];
+  const sorted = [
+    ...all.filter(({ element }) => element.name === "rsc_location"),
+    ...all.filter(({ element }) => element.name !== "rsc_location"),
+  ];
   return sorted.map(({ element, id }): Change => ({
     text: `Remove ${CONSTRAINT_NAMES[element.name] ?? element.name} ${id}${tieText(element.attributes)}`,
-    command: `quorate cib delete --section constraints --xml-text '<${element.name} id="${id}"/>'`, edit: withoutConstraint(id),
+    command: `quorate cib delete --section constraints --xml-text '<${element.name} id="${id}"/>'`,
+    edit: withoutConstraint(id),
   }));
 }
 
 /** Removed by hand, an old state of the data would be promoted. */
 export function staleReplicas({ relations }: ChangeContext): Change[] {
-  return relations.constraints.filter(({ element }) => isOfDrbd(element)).map(({ id }): Change => ({
-    text: `Let DRBD synchronise the replica that is out of date: it then removes ${id} itself`, command: null, edit: withoutConstraint(id),
-  }));
+  return relations.constraints
+    .filter(({ element }) => isOfDrbd(element))
+    .map(({ id }): Change => ({
+      text: `Let DRBD synchronise the replica that is out of date: it then removes ${id} itself`,
+      command: null,
+      edit: withoutConstraint(id),
+    }));
 }
 
 function tieText(attributes: Readonly<Record<string, string>>): string {
@@ -86,42 +124,88 @@ export function stickiness(context: ChangeContext): Change[] {
   const { decision, relations, node } = context;
   const { id } = relations;
   const own = decision.assignments.find(({ resource }) => isPartOf(relations, resource));
-  const held = own?.candidates.flatMap(({ terms }) => terms).find(({ source }) => source === "stickiness")?.score ?? 0;
+  const held =
+    own?.candidates.flatMap(({ terms }) => terms).find(({ source }) => source === "stickiness")
+      ?.score ?? 0;
   const stays = own?.from.includes(node ?? "") === true;
   const lack = scoreLack(context);
   if (node === null || (lack === null && (held < INFINITY || stays))) return [];
   const wanted = stays ? held + (lack ?? 0) : 0;
   if (wanted === held || wanted >= INFINITY) return [];
-  return [{
-    text: `Set the resource-stickiness of ${id} to ${wanted} (it is ${scoreText(held)})`, command: `quorate resource set-meta ${id} resource-stickiness ${wanted}`,
-    edit: withMeta(id, "resource-stickiness", String(wanted)),
-  }];
+  return [
+    {
+      text: `Set the resource-stickiness of ${id} to ${wanted} (it is ${scoreText(held)})`,
+      command: `quorate resource set-meta ${id} resource-stickiness ${wanted}`,
+      edit: withMeta(id, "resource-stickiness", String(wanted)),
+    },
+  ];
 }
 
-export function preferences({ decision: { state }, relations: { chain }, node, promoted }: ChangeContext): Change[] {
+export function preferences({
+  decision: { state },
+  relations: { chain },
+  node,
+  promoted,
+}: ChangeContext): Change[] {
   const top = chain.at(-1) ?? "";
   if (promoted) return promotions(state.nodes, { top, node });
   const places = state.nodes.filter(({ name, online }) => (node === null ? online : name === node));
   return places.map(({ name }): Change => ({
-    text: `Prefer ${name} for ${top} above all (a location constraint of score INFINITY, until it is cleared)`, command: `quorate resource move ${top} ${name} --keep`,
+    text: `Prefer ${name} for ${top} above all (a location constraint of score INFINITY, until it is cleared)`,
+    command: `quorate resource move ${top} ${name} --keep`,
     // A second move takes the place of the first
-    edit: withConstraint(makeElement("rsc_location", { id: `cli-prefer-${top}`, rsc: top, node: name, score: "INFINITY" })),
+    edit: withConstraint(
+      makeElement("rsc_location", {
+        id: `cli-prefer-${top}`,
+        rsc: top,
+        node: name,
+        score: "INFINITY",
+      }),
+    ),
   }));
 }
 
 /** What goes with a promoted instance needs one. */
-export function neededPromotions({ cib, decision: { state, assignments }, relations, node }: ChangeContext): Change[] {
-  return needsOf(cib, relations).filter(({ promoted, relations: needed }) => promoted && !assignments.some(({ resource, role, to }) => role === "Promoted" && isPartOf(needed, resource) && (node === null || to === node)))
-    .flatMap(({ relations: { chain } }) => promotions(state.nodes, { top: chain.at(-1) ?? "", node }));
+export function neededPromotions({
+  cib,
+  decision: { state, assignments },
+  relations,
+  node,
+}: ChangeContext): Change[] {
+  return needsOf(cib, relations)
+    .filter(
+      ({ promoted, relations: needed }) =>
+        promoted &&
+        !assignments.some(
+          ({ resource, role, to }) =>
+            role === "Promoted" && isPartOf(needed, resource) && (node === null || to === node),
+        ),
+    )
+    .flatMap(({ relations: { chain } }) =>
+      promotions(state.nodes, { top: chain.at(-1) ?? "", node }),
+    );
 }
 
 /** Under the id of a move, so that `quorate resource clear` takes it back. */
-function promotions(nodes: readonly NodeState[], { top, node }: { readonly top: string; readonly node: string | null }): Change[] {
-  return nodes.filter(({ name, online }) => (node === null ? online : name === node)).slice(0, 1).map(({ name }): Change => {
-    const constraint = makeElement("rsc_location", { id: `cli-prefer-${top}`, rsc: top, role: "Promoted", node: name, score: "INFINITY" });
-    return {
-      text: `Prefer ${name} for the promoted instance of ${top}, if its data there is current (until it is cleared)`, command: `quorate cib modify --allow-create --section constraints --xml-text '${serializeXml(constraint).trim()}'`,
-      edit: withConstraint(constraint),
-    };
-  });
+function promotions(
+  nodes: readonly NodeState[],
+  { top, node }: { readonly top: string; readonly node: string | null },
+): Change[] {
+  return nodes
+    .filter(({ name, online }) => (node === null ? online : name === node))
+    .slice(0, 1)
+    .map(({ name }): Change => {
+      const constraint = makeElement("rsc_location", {
+        id: `cli-prefer-${top}`,
+        rsc: top,
+        role: "Promoted",
+        node: name,
+        score: "INFINITY",
+      });
+      return {
+        text: `Prefer ${name} for the promoted instance of ${top}, if its data there is current (until it is cleared)`,
+        command: `quorate cib modify --allow-create --section constraints --xml-text '${serializeXml(constraint).trim()}'`,
+        edit: withConstraint(constraint),
+      };
+    });
 }

@@ -5,7 +5,16 @@
 import type { Cib } from "@quorate/cib";
 import { type Result, err, ok } from "@quorate/core";
 import { schedule } from "../schedule.ts";
-import type { Assignment, ClusterState, Decision, FailCount, FailedOperation, FencingDecision, ResourceTree, SummaryAction } from "../types.ts";
+import type {
+  Assignment,
+  ClusterState,
+  Decision,
+  FailCount,
+  FailedOperation,
+  FencingDecision,
+  ResourceTree,
+  SummaryAction,
+} from "../types.ts";
 import type { ChangeContext } from "./change.ts";
 import { didYouMean } from "./near-names.ts";
 import { notesOf, obstaclesOf } from "./obstacles.ts";
@@ -27,7 +36,13 @@ export interface ResourceExplanation {
   readonly kind: string;
   readonly node: string | null;
   /** Primitives and instances that it holds, with where they run now. */
-  readonly now: readonly { readonly resource: string; readonly role: string; readonly nodes: readonly string[]; readonly failed: boolean; readonly pendingTask: string | null }[];
+  readonly now: readonly {
+    readonly resource: string;
+    readonly role: string;
+    readonly nodes: readonly string[];
+    readonly failed: boolean;
+    readonly pendingTask: string | null;
+  }[];
   /** Nodes that are lost and not known to be off. */
   readonly lost: readonly string[];
   /** `there`: it runs as asked. `coming`: the decision brings it there. `no`: neither. */
@@ -48,27 +63,46 @@ export interface ResourceExplanation {
 }
 
 /** The error names the resource or node that does not exist, and what may have been meant. */
-export function explainResource(cib: Cib, nowMs: number, { resource, node, trialsMax }: WhyQuestion): Result<ResourceExplanation, string> {
+export function explainResource(
+  cib: Cib,
+  nowMs: number,
+  { resource, node, trialsMax }: WhyQuestion,
+): Result<ResourceExplanation, string> {
   const decision = schedule(cib, nowMs);
   const { state } = decision;
   const nodes = state.nodes.map(({ name }) => name);
-  if (node !== null && !nodes.includes(node)) return err(`the CIB has no node ${node}${didYouMean(node, nodes)}`);
+  if (node !== null && !nodes.includes(node))
+    return err(`the CIB has no node ${node}${didYouMean(node, nodes)}`);
   const relations = relationsOf(cib, resource);
   if (relations === null) return explainOrphan(decision, resource);
-  if (relations.instance !== "" && !state.resources.some(({ id }) => isPartOf(relations, id) && id.endsWith(relations.instance))) return err(noInstanceText(decision, relations));
+  if (
+    relations.instance !== "" &&
+    !state.resources.some(({ id }) => isPartOf(relations, id) && id.endsWith(relations.instance))
+  )
+    return err(noInstanceText(decision, relations));
   const { context, answer } = answerOf({ cib, decision, relations, node }, nowMs);
   const inIt = (id: string): boolean => isPartOf(relations, id);
   const tied = new Set(relations.tied.flatMap(({ primitives }) => primitives));
   const tell = ruleTeller(relations.constraints);
   return ok({
-    resource, kind: relations.kind, node, answer, promoted: context.promoted,
+    resource,
+    kind: relations.kind,
+    node,
+    answer,
+    promoted: context.promoted,
     now: nowOf(state, relations),
     lost: lostNodes(state),
-    plan: decision.actions.filter((action) => inIt(action.resource)).map((action) => ({ ...action, causes: action.causes.map(tell) })),
+    plan: decision.actions
+      .filter((action) => inIt(action.resource))
+      .map((action) => ({ ...action, causes: action.causes.map(tell) })),
     fencing: decision.fencing,
-    assignments: decision.assignments.filter((one) => inIt(one.resource)).map((one) => tellRules(one, tell)),
+    assignments: decision.assignments
+      .filter((one) => inIt(one.resource))
+      .map((one) => tellRules(one, tell)),
     obstacles: (answer === "there" ? notesOf(context) : obstaclesOf(context)).map(tell),
-    failures: state.failedOperations.filter((one) => inIt(one.resource) || tied.has(plainId(one.resource))),
+    failures: state.failedOperations.filter(
+      (one) => inIt(one.resource) || tied.has(plainId(one.resource)),
+    ),
     failCounts: state.failCounts.filter((one) => inIt(one.resource)),
     change: answer === "no" && trialsMax !== 0 ? findChanges(context, nowMs, trialsMax) : null,
     warnings: decision.warnings,
@@ -76,7 +110,10 @@ export function explainResource(cib: Cib, nowMs: number, { resource, node, trial
 }
 
 /** What runs where it should and could be promoted is asked about for that. */
-function answerOf(asked: Omit<ChangeContext, "promoted">, nowMs: number): { readonly context: ChangeContext; readonly answer: ResourceExplanation["answer"] } {
+function answerOf(
+  asked: Omit<ChangeContext, "promoted">,
+  nowMs: number,
+): { readonly context: ChangeContext; readonly answer: ResourceExplanation["answer"] } {
   const { cib, decision, relations } = asked;
   const answerTo = (context: ChangeContext): ResourceExplanation["answer"] => {
     if (runs(decision.state, context) && staysThere(decision, context)) return "there";
@@ -84,14 +121,18 @@ function answerOf(asked: Omit<ChangeContext, "promoted">, nowMs: number): { read
   };
   const context = { ...asked, promoted: false };
   const answer = answerTo(context);
-  const promotable = decision.state.tree.some((tree) => tree.promotable && relations.chain.includes(tree.id));
+  const promotable = decision.state.tree.some(
+    (tree) => tree.promotable && relations.chain.includes(tree.id),
+  );
   if (answer !== "there" || !promotable) return { context, answer };
   const promotion = { ...asked, promoted: true };
   return { context: promotion, answer: answerTo(promotion) };
 }
 
 function noInstanceText({ state }: Decision, { id, instance, primitives }: Relations): string {
-  const known = state.resources.map((one) => one.id).filter((one) => primitives.includes(plainId(one)));
+  const known = state.resources
+    .map((one) => one.id)
+    .filter((one) => primitives.includes(plainId(one)));
   return `there is no instance ${id}${instance}: ${known.some((one) => one.includes(":")) ? `there are ${known.join(", ")}` : `${id} is no clone`}`;
 }
 
@@ -100,29 +141,76 @@ function lostNodes({ nodes }: ClusterState): string[] {
 }
 
 function nowOf(state: ClusterState, relations: Relations): ResourceExplanation["now"] {
-  return state.resources.filter(({ id, orphan }) => isPartOf(relations, id) && !orphan)
-    .map(({ id, role, runningOn, failed, pendingTask }) => ({ resource: id, role, nodes: runningOn, failed, pendingTask }));
+  return state.resources
+    .filter(({ id, orphan }) => isPartOf(relations, id) && !orphan)
+    .map(({ id, role, runningOn, failed, pendingTask }) => ({
+      resource: id,
+      role,
+      nodes: runningOn,
+      failed,
+      pendingTask,
+    }));
 }
 
 const LEAVING: ReadonlySet<string> = new Set(["Stop", "Move", "Migrate", "Recover"]);
 
 /** What is to leave is not there for long. Of a clone it is enough that one instance stays. */
-function staysThere({ actions, assignments }: Decision, { relations, node }: ChangeContext): boolean {
-  const leaving = actions.filter(({ resource, task, blocked, from }) => isPartOf(relations, resource) && !blocked && LEAVING.has(task) && (node === null || from === node));
+function staysThere(
+  { actions, assignments }: Decision,
+  { relations, node }: ChangeContext,
+): boolean {
+  const leaving = actions.filter(
+    ({ resource, task, blocked, from }) =>
+      isPartOf(relations, resource) &&
+      !blocked &&
+      LEAVING.has(task) &&
+      (node === null || from === node),
+  );
   if (leaving.length === 0) return true;
-  const stays = assignments.filter(({ resource, from, to }) => isPartOf(relations, resource) && to !== null && from.includes(to) && (node === null || to === node));
+  const stays = assignments.filter(
+    ({ resource, from, to }) =>
+      isPartOf(relations, resource) &&
+      to !== null &&
+      from.includes(to) &&
+      (node === null || to === node),
+  );
   return relations.kind === "clone" && stays.length > 0;
 }
 
 /** Not configured any more, but it may still run. */
-function explainOrphan({ state, actions, fencing, warnings, assignments }: Decision, resource: string): Result<ResourceExplanation, string> {
-  const left = state.resources.filter(({ id, configId, orphan }) => orphan && (id === resource || configId === resource));
-  if (left.length === 0) return err(`the CIB has no resource ${resource}${didYouMean(plainId(resource), namesIn(state.tree))}`);
+function explainOrphan(
+  { state, actions, fencing, warnings, assignments }: Decision,
+  resource: string,
+): Result<ResourceExplanation, string> {
+  const left = state.resources.filter(
+    ({ id, configId, orphan }) => orphan && (id === resource || configId === resource),
+  );
+  if (left.length === 0)
+    return err(
+      `the CIB has no resource ${resource}${didYouMean(plainId(resource), namesIn(state.tree))}`,
+    );
   return ok({
-    resource, kind: "primitive", node: null, answer: "no", promoted: false, lost: lostNodes(state),
-    now: left.map(({ id, role, runningOn, failed, pendingTask }) => ({ resource: id, role, nodes: runningOn, failed, pendingTask })),
-    plan: actions.filter((one) => plainId(one.resource) === resource), fencing, assignments: assignments.filter((one) => plainId(one.resource) === resource),
-    obstacles: [`${resource} is not configured any more: it is only left over`], failures: [], failCounts: [], change: null, warnings,
+    resource,
+    kind: "primitive",
+    node: null,
+    answer: "no",
+    promoted: false,
+    lost: lostNodes(state),
+    now: left.map(({ id, role, runningOn, failed, pendingTask }) => ({
+      resource: id,
+      role,
+      nodes: runningOn,
+      failed,
+      pendingTask,
+    })),
+    plan: actions.filter((one) => plainId(one.resource) === resource),
+    fencing,
+    assignments: assignments.filter((one) => plainId(one.resource) === resource),
+    obstacles: [`${resource} is not configured any more: it is only left over`],
+    failures: [],
+    failCounts: [],
+    change: null,
+    warnings,
   });
 }
 

@@ -27,7 +27,8 @@ export function needsOf(cib: Cib, relations: Relations): Need[] {
     for (const { id, promoted } of front.flatMap((one) => directNeeds(cib, one))) {
       const known = found.get(id);
       if (known !== undefined && promoted) found.set(id, { ...known, promoted });
-      const needed = own.has(id) || known !== undefined || found.size >= NEEDS_MAX ? null : relationsOf(cib, id);
+      const needed =
+        own.has(id) || known !== undefined || found.size >= NEEDS_MAX ? null : relationsOf(cib, id);
       if (needed === null) continue;
       found.set(id, { relations: needed, promoted });
       next.push(needed);
@@ -39,30 +40,68 @@ export function needsOf(cib: Cib, relations: Relations): Need[] {
 
 function directNeeds(cib: Cib, { id, chain, primitives, constraints }: Relations): Named[] {
   const group = chain[1] === undefined ? null : relationsOf(cib, chain[1]);
-  const before = group?.kind === "group" ? group.primitives.slice(0, group.primitives.indexOf(id)) : [];
+  const before =
+    group?.kind === "group" ? group.primitives.slice(0, group.primitives.indexOf(id)) : [];
   const own = new Set([...chain, ...primitives]);
   return [
     ...before.toReversed().map((one) => ({ id: one, promoted: false })),
-    ...constraints.filter(({ distance }) => distance === 0).flatMap(({ element }) => (child(element, "resource_set") === null ? namedByPair(element, own) : namedBySets(element, own))),
+    ...constraints
+      .filter(({ distance }) => distance === 0)
+      .flatMap(({ element }) =>
+        child(element, "resource_set") === null
+          ? namedByPair(element, own)
+          : namedBySets(element, own),
+      ),
   ];
 }
 
 function namedByPair(element: XmlElement, own: ReadonlySet<string>): Named[] {
-  const { rsc = "", "with-rsc": primary, "with-rsc-role": role, score = "INFINITY", first, then = "", "first-action": task } = element.attributes;
-  if (element.name === "rsc_colocation") return primary !== undefined && own.has(rsc) && parseScore(score) >= INFINITY ? [{ id: primary, promoted: isPromoted(role) }] : [];
-  return element.name === "rsc_order" && first !== undefined && own.has(then) && isMandatory(element) ? [{ id: first, promoted: task === "promote" }] : [];
+  const {
+    rsc = "",
+    "with-rsc": primary,
+    "with-rsc-role": role,
+    score = "INFINITY",
+    first,
+    then = "",
+    "first-action": task,
+  } = element.attributes;
+  if (element.name === "rsc_colocation")
+    return primary !== undefined && own.has(rsc) && parseScore(score) >= INFINITY
+      ? [{ id: primary, promoted: isPromoted(role) }]
+      : [];
+  return element.name === "rsc_order" &&
+    first !== undefined &&
+    own.has(then) &&
+    isMandatory(element)
+    ? [{ id: first, promoted: task === "promote" }]
+    : [];
 }
 
 /** Members of an order wait for all that stand before them; those of a colocation are together with all others. */
 function namedBySets(element: XmlElement, own: ReadonlySet<string>): Named[] {
-  const named = element.children.flatMap((set) => set.children.flatMap((reference) => attribute(reference, "id") ?? []));
-  if (element.name === "rsc_order" && isMandatory(element)) return named.slice(0, Math.max(0, named.findIndex((id) => own.has(id)))).map((id) => ({ id, promoted: false }));
-  const together = element.name === "rsc_colocation" && parseScore(attribute(element, "score") ?? "INFINITY") >= INFINITY;
+  const named = element.children.flatMap((set) =>
+    set.children.flatMap((reference) => attribute(reference, "id") ?? []),
+  );
+  if (element.name === "rsc_order" && isMandatory(element))
+    return named
+      .slice(
+        0,
+        Math.max(
+          0,
+          named.findIndex((id) => own.has(id)),
+        ),
+      )
+      .map((id) => ({ id, promoted: false }));
+  const together =
+    element.name === "rsc_colocation" &&
+    parseScore(attribute(element, "score") ?? "INFINITY") >= INFINITY;
   return together ? named.filter((id) => !own.has(id)).map((id) => ({ id, promoted: false })) : [];
 }
 
 export function isMandatory({ attributes: { kind, score } }: XmlElement): boolean {
-  return kind === undefined ? score === undefined || parseScore(score) > 0 : parseWord(kind, ["Mandatory"]) !== null;
+  return kind === undefined
+    ? score === undefined || parseScore(score) > 0
+    : parseWord(kind, ["Mandatory"]) !== null;
 }
 
 function isPromoted(role: string | undefined): boolean {

@@ -25,21 +25,38 @@ export interface ObstacleContext {
 /** Most general first, then the root cause before what follows from it. Empty when nothing is in the way. */
 export function obstaclesOf(context: ObstacleContext): string[] {
   const own = resourceObstacles(context);
-  const told = [...own, ...placeObstacles(context, true).map((text) => text.slice(text.indexOf(": ")))];
-  const needs = isHeldUp(context) ? neededObstacles(context).filter((text) => !told.some((one) => text.endsWith(one))) : [];
+  const told = [
+    ...own,
+    ...placeObstacles(context, true).map((text) => text.slice(text.indexOf(": "))),
+  ];
+  const needs = isHeldUp(context)
+    ? neededObstacles(context).filter((text) => !told.some((one) => text.endsWith(one)))
+    : [];
   const found = [
-    ...clusterObstacles(context), ...own, ...needs, ...(context.promoted && own.length === 0 ? promotionObstacles(context) : []), ...fencingObstacles(context),
-    ...placeObstacles(context, needs.length > 0), ...looseness(context),
+    ...clusterObstacles(context),
+    ...own,
+    ...needs,
+    ...(context.promoted && own.length === 0 ? promotionObstacles(context) : []),
+    ...fencingObstacles(context),
+    ...placeObstacles(context, needs.length > 0),
+    ...looseness(context),
   ];
   return [...new Set([...found, ...waitObstacles(context, found.length > 0)])];
 }
 
 /** What is worth knowing of a resource that is where it is to be: it is left alone, or an instance is missing somewhere. */
 export function notesOf(context: ObstacleContext): string[] {
-  const { relations, decision: { state } } = context;
+  const {
+    relations,
+    decision: { state },
+  } = context;
   const held = state.resources.some(({ id, managed }) => isPartOf(relations, id) && !managed);
-  const places = relations.instance === "" && context.node === null ? placeObstacles(context, false) : [];
-  return [...(held ? [...clusterObstacles(context), ...resourceObstacles(context)] : []), ...places];
+  const places =
+    relations.instance === "" && context.node === null ? placeObstacles(context, false) : [];
+  return [
+    ...(held ? [...clusterObstacles(context), ...resourceObstacles(context)] : []),
+    ...places,
+  ];
 }
 
 const NO_QUORUM: Readonly<Record<string, string>> = {
@@ -53,30 +70,63 @@ function clusterObstacles({ decision: { state, warnings } }: ObstacleContext): s
   const { options } = state;
   const policy = readClusterWord("no-quorum-policy", options["no-quorum-policy"]);
   return [
-    ...(state.haveQuorum || policy === "ignore" ? [] : [`The cluster has no quorum, for not more than half of the nodes are there: ${NO_QUORUM[policy] ?? `no-quorum-policy is ${policy}`}`]),
-    ...(isTrue(options["maintenance-mode"] ?? null) ? ["The whole cluster is in maintenance (maintenance-mode=true): nothing is started, stopped or moved"] : []),
-    ...(isTrue(options["stop-all-resources"] ?? null) ? ["All resources are to be stopped (stop-all-resources=true)"] : []),
+    ...(state.haveQuorum || policy === "ignore"
+      ? []
+      : [
+          `The cluster has no quorum, for not more than half of the nodes are there: ${NO_QUORUM[policy] ?? `no-quorum-policy is ${policy}`}`,
+        ]),
+    ...(isTrue(options["maintenance-mode"] ?? null)
+      ? [
+          "The whole cluster is in maintenance (maintenance-mode=true): nothing is started, stopped or moved",
+        ]
+      : []),
+    ...(isTrue(options["stop-all-resources"] ?? null)
+      ? ["All resources are to be stopped (stop-all-resources=true)"]
+      : []),
     ...warnings.filter((text) => text.includes("no fence device is configured")),
   ];
 }
 
-function resourceObstacles({ cib, decision: { state }, relations, promoted }: ObstacleContext): string[] {
+function resourceObstacles({
+  cib,
+  decision: { state },
+  relations,
+  promoted,
+}: ObstacleContext): string[] {
   const lines: string[] = [];
   const idle = state.nodes.filter(({ maintenance }) => maintenance).map(({ name }) => name);
-  for (const id of [...relations.chain, ...relations.primitives.filter((one) => !relations.chain.includes(one))]) {
+  for (const id of [
+    ...relations.chain,
+    ...relations.primitives.filter((one) => !relations.chain.includes(one)),
+  ]) {
     const role = ownMeta(cib, id, "target-role");
-    if (role !== null && /^stopped$/i.test(role)) lines.push(`${id} is disabled: its target-role is ${role}`);
-    if (promoted && role !== null && /^(?:unpromoted|slave)$/i.test(role)) lines.push(`${id} is not to be promoted: its target-role is ${role}`);
-    if (ownMeta(cib, id, "clone-max") === "0") lines.push(`${id} is to have no instance: its clone-max is 0`);
-    if (parseBoolean(ownMeta(cib, id, "is-managed")) === false) lines.push(`${id} is not managed (is-managed=false): it is left as it is`);
-    if (isTrue(ownMeta(cib, id, "maintenance"))) lines.push(`${id} is in maintenance: it is left as it is`);
+    if (role !== null && /^stopped$/i.test(role))
+      lines.push(`${id} is disabled: its target-role is ${role}`);
+    if (promoted && role !== null && /^(?:unpromoted|slave)$/i.test(role))
+      lines.push(`${id} is not to be promoted: its target-role is ${role}`);
+    if (ownMeta(cib, id, "clone-max") === "0")
+      lines.push(`${id} is to have no instance: its clone-max is 0`);
+    if (parseBoolean(ownMeta(cib, id, "is-managed")) === false)
+      lines.push(`${id} is not managed (is-managed=false): it is left as it is`);
+    if (isTrue(ownMeta(cib, id, "maintenance")))
+      lines.push(`${id} is in maintenance: it is left as it is`);
   }
   for (const own of state.resources.filter(({ id }) => isPartOf(relations, id))) {
-    if (own.disabled && !lines.some((line) => line.includes("target-role"))) lines.push(`${relations.id} is disabled: target-role is Stopped, by rsc_defaults, its template or a rule`);
-    if (own.blocked && own.runningOn.length > 1) lines.push(`Its multiple-active is block: stop ${own.configId} by hand on all nodes but one, then clean it up`);
+    if (own.disabled && !lines.some((line) => line.includes("target-role")))
+      lines.push(
+        `${relations.id} is disabled: target-role is Stopped, by rsc_defaults, its template or a rule`,
+      );
+    if (own.blocked && own.runningOn.length > 1)
+      lines.push(
+        `Its multiple-active is block: stop ${own.configId} by hand on all nodes but one, then clean it up`,
+      );
     else if (own.blocked) lines.push(blockedText(own.configId, state.failedOperations));
-    else if (!own.managed && idle.some((node) => own.runningOn.includes(node))) lines.push(`${own.runningOn.join(", ")}, where ${own.configId} runs, is in maintenance: it is left as it is`);
-    else if (!own.managed && lines.length === 0 && isFreeToRun(state)) lines.push(`${own.configId} is not managed now: it is left as it is`);
+    else if (!own.managed && idle.some((node) => own.runningOn.includes(node)))
+      lines.push(
+        `${own.runningOn.join(", ")}, where ${own.configId} runs, is in maintenance: it is left as it is`,
+      );
+    else if (!own.managed && lines.length === 0 && isFreeToRun(state))
+      lines.push(`${own.configId} is not managed now: it is left as it is`);
   }
   return lines;
 }
@@ -84,7 +134,11 @@ function resourceObstacles({ cib, decision: { state }, relations, promoted }: Ob
 /** Nothing about the whole cluster tells why a resource is not managed. */
 function isFreeToRun({ options, nodes, resources }: Decision["state"]): boolean {
   const maintained = nodes.some(({ maintenance }) => maintenance);
-  return !isTrue(options["maintenance-mode"] ?? null) && !maintained && resources.some(({ managed }) => managed);
+  return (
+    !isTrue(options["maintenance-mode"] ?? null) &&
+    !maintained &&
+    resources.some(({ managed }) => managed)
+  );
 }
 
 export function blockedText(id: string, failed: readonly FailedOperation[]): string {
@@ -96,25 +150,47 @@ export function blockedText(id: string, failed: readonly FailedOperation[]): str
 
 function blockingRule({ task, rc }: FailedOperation): string {
   if (task !== "stop") return `on-fail is block for ${task}`;
-  const fence = rc === OCF_EXIT.neverRun ? "is not fenced because an agent cannot be run" : "cannot be fenced for it";
+  const fence =
+    rc === OCF_EXIT.neverRun
+      ? "is not fenced because an agent cannot be run"
+      : "cannot be fenced for it";
   return `it may still be active there, and its node ${fence}, so nothing is started anywhere`;
 }
 
 /** `start of db on n1 failed: disk full (rc=1, error)`. */
-export function failureText({ task, resource, node, rc, status, exitReason, intervalMs }: FailedOperation): string {
+export function failureText({
+  task,
+  resource,
+  node,
+  rc,
+  status,
+  exitReason,
+  intervalMs,
+}: FailedOperation): string {
   const what = task === "monitor" && intervalMs === 0 ? "probe" : task;
   const late = status === "Timed Out";
   return `${what} of ${plainId(resource)} on ${node} ${late ? "timed out" : "failed"}${exitReason === "" ? "" : `: ${exitReason}`}${late ? "" : ` (rc=${rc}, ${ocfExitName(rc)})`}`;
 }
 
 /** Something of it has no place (on the node that was asked about), or may not start or is stuck there. */
-function isHeldUp({ decision: { assignments, actions, state }, relations, node }: ObstacleContext): boolean {
+function isHeldUp({
+  decision: { assignments, actions, state },
+  relations,
+  node,
+}: ObstacleContext): boolean {
   const own = assignments.filter(({ resource }) => isPartOf(relations, resource));
   const away = own.filter(({ to }) => (node === null ? to === null : to !== node));
   const missing = relations.kind === "clone" ? away.length === own.length : away.length > 0;
   const placed = new Set(own.flatMap(({ resource, to }) => (to === null ? [] : resource)));
-  const stuck = actions.some(({ resource, blocked, task }) => isPartOf(relations, resource) && (blocked || (task === "Stop" && placed.has(resource))));
-  return missing || stuck || state.resources.some(({ id, blocked }) => blocked && isPartOf(relations, id));
+  const stuck = actions.some(
+    ({ resource, blocked, task }) =>
+      isPartOf(relations, resource) && (blocked || (task === "Stop" && placed.has(resource))),
+  );
+  return (
+    missing ||
+    stuck ||
+    state.resources.some(({ id, blocked }) => blocked && isPartOf(relations, id))
+  );
 }
 
 /** What it depends on and is held up for a reason of its own: that is the root. */
@@ -122,11 +198,26 @@ function neededObstacles(context: ObstacleContext): string[] {
   const { id } = context.relations;
   return needsOf(context.cib, context.relations).flatMap(({ relations, promoted }) => {
     const needed: ObstacleContext = { ...context, relations, promoted };
-    const [cause] = isHeldUp(needed) ? [...resourceObstacles(needed), ...placeObstacles(needed, true)] : [];
-    if (cause !== undefined) return [cause.startsWith(`${relations.id} `) ? `${relations.id}, on which ${id} depends, ${cause.slice(relations.id.length + 1)}` : `${id} depends on ${relations.id}, and ${asClause(cause)}`];
+    const [cause] = isHeldUp(needed)
+      ? [...resourceObstacles(needed), ...placeObstacles(needed, true)]
+      : [];
+    if (cause !== undefined)
+      return [
+        cause.startsWith(`${relations.id} `)
+          ? `${relations.id}, on which ${id} depends, ${cause.slice(relations.id.length + 1)}`
+          : `${id} depends on ${relations.id}, and ${asClause(cause)}`,
+      ];
     const clone = promoted ? plainClone(context.decision, relations) : null;
-    if (clone !== null) return [`${id} depends on where ${relations.id} is promoted, and that is nowhere: the meta attribute promotable of ${clone} is not true`];
-    return promoted ? promotionObstacles(needed).map((text) => `${id} depends on where ${relations.id} is promoted, and that is ${context.node === null ? "nowhere" : `not on ${context.node}`}: ${text}`) : [];
+    if (clone !== null)
+      return [
+        `${id} depends on where ${relations.id} is promoted, and that is nowhere: the meta attribute promotable of ${clone} is not true`,
+      ];
+    return promoted
+      ? promotionObstacles(needed).map(
+          (text) =>
+            `${id} depends on where ${relations.id} is promoted, and that is ${context.node === null ? "nowhere" : `not on ${context.node}`}: ${text}`,
+        )
+      : [];
   });
 }
 
@@ -136,10 +227,21 @@ export function asClause(sentence: string): string {
 }
 
 /** Of what runs where it was asked about, or of all instances: why none is promoted. */
-function promotionObstacles({ decision: { assignments }, relations, node }: ObstacleContext): string[] {
-  const own = assignments.filter(({ resource, to }) => isPartOf(relations, resource) && to !== null && (node === null || to === node));
+function promotionObstacles({
+  decision: { assignments },
+  relations,
+  node,
+}: ObstacleContext): string[] {
+  const own = assignments.filter(
+    ({ resource, to }) =>
+      isPartOf(relations, resource) && to !== null && (node === null || to === node),
+  );
   if (own.some(({ role }) => role === "Promoted")) return [];
-  const reasons = own.flatMap(({ to, promotion }) => (promotion === undefined || to === null ? [] : [{ node: to, reason: promotion.reason.replace(/^it is not promoted: /, "") }]));
+  const reasons = own.flatMap(({ to, promotion }) =>
+    promotion === undefined || to === null
+      ? []
+      : [{ node: to, reason: promotion.reason.replace(/^it is not promoted: /, "") }],
+  );
   return reasons.length === 0 ? [] : [reasonText(reasons)];
 }
 
@@ -147,24 +249,40 @@ function promotionObstacles({ decision: { assignments }, relations, node }: Obst
 function fencingObstacles({ decision, relations }: ObstacleContext): string[] {
   const { state, fencing, warnings } = decision;
   const own = state.resources.filter(({ id }) => isPartOf(relations, id));
-  return state.nodes.filter(({ unclean }) => unclean).flatMap(({ name }) => {
-    const planned = fencing.find(({ node }) => node === name);
-    const runsThere = own.some(({ runningOn }) => runningOn.includes(name));
-    const subject = runsThere ? `${relations.id} may still run on ${name}` : `${name} is unclean`;
-    if (planned !== undefined) return [`${subject}: ${planned.cause}. ${name} has to be fenced before ${relations.id} may start elsewhere`];
-    const cannot = state.haveQuorum ? "it cannot be fenced" : "it cannot be fenced without quorum";
-    return runsThere || warnings.some((text) => text.startsWith(`${name} is unclean`)) ? [`${subject}, and ${cannot}: nothing that may run there is started elsewhere`] : [];
-  });
+  return state.nodes
+    .filter(({ unclean }) => unclean)
+    .flatMap(({ name }) => {
+      const planned = fencing.find(({ node }) => node === name);
+      const runsThere = own.some(({ runningOn }) => runningOn.includes(name));
+      const subject = runsThere ? `${relations.id} may still run on ${name}` : `${name} is unclean`;
+      if (planned !== undefined)
+        return [
+          `${subject}: ${planned.cause}. ${name} has to be fenced before ${relations.id} may start elsewhere`,
+        ];
+      const cannot = state.haveQuorum
+        ? "it cannot be fenced"
+        : "it cannot be fenced without quorum";
+      return runsThere || warnings.some((text) => text.startsWith(`${name} is unclean`))
+        ? [`${subject}, and ${cannot}: nothing that may run there is started elsewhere`]
+        : [];
+    });
 }
 
 /** Why the node that was asked about is out of the question, or not the best; without one, why every node is. */
 function placeObstacles(context: ObstacleContext, tiesAreTold: boolean): string[] {
-  const { decision: { assignments, state }, relations, node } = context;
+  const {
+    decision: { assignments, state },
+    relations,
+    node,
+  } = context;
   const own = assignments.filter(({ resource }) => isPartOf(relations, resource));
-  const isTold = (one: Candidate): boolean => one.excluded !== null && !isTie(one, relations, tiesAreTold);
+  const isTold = (one: Candidate): boolean =>
+    one.excluded !== null && !isTie(one, relations, tiesAreTold);
   const homeless = own.filter(isHomeless);
   if (node === null) {
-    const first = homeless.filter((one, at) => !homeless.slice(0, at).some((before) => instanceOf(before) === instanceOf(one)));
+    const first = homeless.filter(
+      (one, at) => !homeless.slice(0, at).some((before) => instanceOf(before) === instanceOf(one)),
+    );
     const lines = first.flatMap((one) => noNodeText(state, one, one.candidates.filter(isTold)));
     return lines.length === 0 ? surplusInstances(state, relations, own) : lines;
   }
@@ -172,11 +290,21 @@ function placeObstacles(context: ObstacleContext, tiesAreTold: boolean): string[
   const places = homeless.length > 0 ? [] : placedElsewhere(context, own);
   if (places.length > 0) return places;
   // Of a single instance it is the cause that another is there already
-  const isCause = relations.instance === "" ? isTold : (one: Candidate): boolean => one.excluded !== null;
-  const lines = (homeless.length > 0 && relations.kind !== "group" ? homeless : own.filter(({ to }) => to !== node)).flatMap((one) => nodeText(one, node, isCause));
+  const isCause =
+    relations.instance === "" ? isTold : (one: Candidate): boolean => one.excluded !== null;
+  const lines = (
+    homeless.length > 0 && relations.kind !== "group"
+      ? homeless
+      : own.filter(({ to }) => to !== node)
+  ).flatMap((one) => nodeText(one, node, isCause));
   // What keeps one member of a group away mostly keeps all away
   const withoutId = (line: string): string => line.slice(line.indexOf(" "));
-  return [...onlyInstance(context, own), ...lines.filter((line, at) => lines.findIndex((other) => withoutId(other) === withoutId(line)) === at)];
+  return [
+    ...onlyInstance(context, own),
+    ...lines.filter(
+      (line, at) => lines.findIndex((other) => withoutId(other) === withoutId(line)) === at,
+    ),
+  ];
 }
 
 function isHomeless({ to, reason }: Assignment): boolean {
@@ -184,45 +312,89 @@ function isHomeless({ to, reason }: Assignment): boolean {
 }
 
 /** A clone is to have more instances than the nodes may run. */
-function surplusInstances(state: Decision["state"], { id, instance, primitives }: Relations, own: readonly Assignment[]): string[] {
+function surplusInstances(
+  state: Decision["state"],
+  { id, instance, primitives }: Relations,
+  own: readonly Assignment[],
+): string[] {
   const homeless = own.filter(isHomeless);
   const [first] = homeless;
-  if (first === undefined || first.candidates.length === 0 || !first.candidates.every((one) => rulingTerm(one)?.source === "clone")) return [];
+  if (
+    first === undefined ||
+    first.candidates.length === 0 ||
+    !first.candidates.every((one) => rulingTerm(one)?.source === "clone")
+  )
+    return [];
   if (instance !== "") return noNodeText(state, first, first.candidates);
-  const reasons = first.candidates.map(({ node, excluded }) => ({ node, reason: exclusionText(node, excluded ?? "") }));
+  const reasons = first.candidates.map(({ node, excluded }) => ({
+    node,
+    reason: exclusionText(node, excluded ?? ""),
+  }));
   const [surplus, all] = [homeless.length / primitives.length, own.length / primitives.length];
-  return [`${surplus} of ${all} instances of ${id} ${surplus === 1 ? "has" : "have"} no place: on every node ${reasonText(reasons)}`];
+  return [
+    `${surplus} of ${all} instances of ${id} ${surplus === 1 ? "has" : "have"} no place: on every node ${reasonText(reasons)}`,
+  ];
 }
 
 /** A clone has one instance, which is somewhere else. */
-function onlyInstance({ decision: { state }, relations, node }: ObstacleContext, own: readonly Assignment[]): string[] {
+function onlyInstance(
+  { decision: { state }, relations, node }: ObstacleContext,
+  own: readonly Assignment[],
+): string[] {
   const [first] = own;
-  const isClone = state.tree.some(({ id, kind }) => kind === "clone" && relations.chain.includes(id));
+  const isClone = state.tree.some(
+    ({ id, kind }) => kind === "clone" && relations.chain.includes(id),
+  );
   const isOne = relations.instance === "" && own.length === relations.primitives.length;
   if (!isClone || !isOne || first === undefined || first.to === null) return [];
-  const fits = first.candidates.some((one) => one.node === node && (one.excluded === null || rulingTerm(one)?.source === "colocation"));
+  const fits = first.candidates.some(
+    (one) =>
+      one.node === node && (one.excluded === null || rulingTerm(one)?.source === "colocation"),
+  );
   return fits ? [`The only instance has its place on ${first.to} (clone-max is 1)`] : [];
 }
 
 /** There is no instance left for the node, or it is no node on which this could run. */
-function placedElsewhere({ decision: { state }, relations, node }: ObstacleContext, own: readonly Assignment[]): string[] {
+function placedElsewhere(
+  { decision: { state }, relations, node }: ObstacleContext,
+  own: readonly Assignment[],
+): string[] {
   const places = [...new Set(own.flatMap(({ to }) => to ?? []))].join(", ");
-  const bundle = state.tree.find(({ id, kind }) => kind === "bundle" && relations.chain.includes(id));
-  if (bundle !== undefined) return [`${relations.id} runs in containers, which are nodes of their own: ${places}`];
+  const bundle = state.tree.find(
+    ({ id, kind }) => kind === "bundle" && relations.chain.includes(id),
+  );
+  if (bundle !== undefined)
+    return [`${relations.id} runs in containers, which are nodes of their own: ${places}`];
   const count = own.length / relations.primitives.length;
-  const fits = own[0]?.candidates.some((one) => one.node === node && one.excluded === null) === true;
-  return count > 1 && fits ? [`All ${count} instances have their places elsewhere: ${places} (clone-max is ${count})`] : [];
+  const fits =
+    own[0]?.candidates.some((one) => one.node === node && one.excluded === null) === true;
+  return count > 1 && fits
+    ? [`All ${count} instances have their places elsewhere: ${places} (clone-max is ${count})`]
+    : [];
 }
 
 /** Why one resource is not put on this node. */
-function nodeText({ resource, to, candidates }: Assignment, node: string, isTold: (one: Candidate) => boolean): string[] {
+function nodeText(
+  { resource, to, candidates }: Assignment,
+  node: string,
+  isTold: (one: Candidate) => boolean,
+): string[] {
   const id = plainId(resource);
-  const [chosen, asked] = [candidates.find((one) => one.node === to), candidates.find((one) => one.node === node)];
+  const [chosen, asked] = [
+    candidates.find((one) => one.node === to),
+    candidates.find((one) => one.node === node),
+  ];
   if (asked === undefined) return [`${id} is not allowed on ${node}`];
-  if (isTold(asked)) return [`${id} cannot use ${node}: ${exclusionText(node, asked.excluded ?? "")}`];
+  if (isTold(asked))
+    return [`${id} cannot use ${node}: ${exclusionText(node, asked.excluded ?? "")}`];
   if (asked.excluded !== null || chosen === undefined || chosen.score < asked.score) return [];
-  if (chosen.score === asked.score) return [`${node} is no better for ${id} than ${chosen.node}: both have score ${scoreText(asked.score)}`];
-  return [`${node} has a lower score for ${id} than ${chosen.node}: ${scoreText(asked.score)} against ${scoreText(chosen.score)}`];
+  if (chosen.score === asked.score)
+    return [
+      `${node} is no better for ${id} than ${chosen.node}: both have score ${scoreText(asked.score)}`,
+    ];
+  return [
+    `${node} has a lower score for ${id} than ${chosen.node}: ${scoreText(asked.score)} against ${scoreText(chosen.score)}`,
+  ];
 }
 
 /** Members of a group share it: the first without a place holds up the others. */
@@ -230,30 +402,57 @@ function instanceOf({ resource }: Assignment): string {
   return resource.slice(plainId(resource).length);
 }
 
-function noNodeText({ nodes }: Decision["state"], { resource, candidates }: Assignment, told: readonly Candidate[]): string[] {
+function noNodeText(
+  { nodes }: Decision["state"],
+  { resource, candidates }: Assignment,
+  told: readonly Candidate[],
+): string[] {
   const id = plainId(resource);
-  if (nodes.length === 0) return [`There is no node for ${id}: the CIB has none yet. A running cluster adds its own; for a trial use \`quorate simulate --node-up NAME\``];
-  if (candidates.length === 0) return [`${id} is allowed on no node: the cluster is opt-in (symmetric-cluster=false), and no location constraint names one`];
+  if (nodes.length === 0)
+    return [
+      `There is no node for ${id}: the CIB has none yet. A running cluster adds its own; for a trial use \`quorate simulate --node-up NAME\``,
+    ];
+  if (candidates.length === 0)
+    return [
+      `${id} is allowed on no node: the cluster is opt-in (symmetric-cluster=false), and no location constraint names one`,
+    ];
   if (candidates.some(({ excluded }) => excluded === null)) return [];
-  const reasons = told.map(({ node, excluded }) => ({ node, reason: exclusionText(node, excluded ?? "").replace(` failed on ${node}`, " failed") }));
+  const reasons = told.map(({ node, excluded }) => ({
+    node,
+    reason: exclusionText(node, excluded ?? "").replace(` failed on ${node}`, " failed"),
+  }));
   const [first] = reasons;
   if (first === undefined) return [];
   if (reasons.length === 1) return [`${id} cannot use ${first.node}: ${first.reason}`];
   const grouped = reasonText(reasons);
-  return [reasons.every(({ reason }) => reason === first.reason) ? `${id} can use no node: ${grouped.replace(/^it is /, "all are ")}` : `${id} can use no node (${grouped})`];
+  return [
+    reasons.every(({ reason }) => reason === first.reason)
+      ? `${id} can use no node: ${grouped.replace(/^it is /, "all are ")}`
+      : `${id} can use no node (${grouped})`,
+  ];
 }
 
 /** The reason alone when it is the same for all. */
 function reasonText(reasons: readonly NodeReason[]): string {
   const [first] = reasons;
-  return first !== undefined && reasons.every(({ reason }) => reason === first.reason) ? first.reason : groupedReasons(reasons);
+  return first !== undefined && reasons.every(({ reason }) => reason === first.reason)
+    ? first.reason
+    : groupedReasons(reasons);
 }
 
 /** It follows another, of which the reason is told and says more; or an instance of the same clone is there. */
-function isTie(candidate: Candidate, { primitives, chain }: Relations, tiesAreTold: boolean): boolean {
+function isTie(
+  candidate: Candidate,
+  { primitives, chain }: Relations,
+  tiesAreTold: boolean,
+): boolean {
   const term = rulingTerm(candidate);
   if (term?.source === "clone") return true;
-  return term?.source === "colocation" && !term.text.startsWith("must not") && (tiesAreTold || (primitives.length > 1 && chain.includes(plainId(term.id))));
+  return (
+    term?.source === "colocation" &&
+    !term.text.startsWith("must not") &&
+    (tiesAreTold || (primitives.length > 1 && chain.includes(plainId(term.id))))
+  );
 }
 
 /** The part of the score that rules a node out. */
@@ -263,16 +462,37 @@ function rulingTerm({ excluded, node, terms }: Candidate): ScoreTerm | undefined
 
 /** A resource that moves although nothing is wrong surprises: what holds others where they are is missing. */
 function looseness({ decision: { actions, assignments }, relations }: ObstacleContext): string[] {
-  return actions.filter(({ task, resource }) => task === "Move" && isPartOf(relations, resource)).flatMap(({ resource, from }) => {
-    const here = assignments.find((one) => one.resource === resource)?.candidates.find(({ node }) => node === from);
-    const free = here !== undefined && here.excluded === null && !here.terms.some(({ source }) => source === "stickiness");
-    return free ? [`Nothing holds ${plainId(resource)} on ${from}: its resource-stickiness is 0, so any better score or emptier node moves it`] : [];
-  });
+  return actions
+    .filter(({ task, resource }) => task === "Move" && isPartOf(relations, resource))
+    .flatMap(({ resource, from }) => {
+      const here = assignments
+        .find((one) => one.resource === resource)
+        ?.candidates.find(({ node }) => node === from);
+      const free =
+        here !== undefined &&
+        here.excluded === null &&
+        !here.terms.some(({ source }) => source === "stickiness");
+      return free
+        ? [
+            `Nothing holds ${plainId(resource)} on ${from}: its resource-stickiness is 0, so any better score or emptier node moves it`,
+          ]
+        : [];
+    });
 }
 
 /** It has its place, and what is to come before it is missing. What has been said better is not said again. */
 function waitObstacles({ decision, relations }: ObstacleContext, isTold: boolean): string[] {
-  const waiting = isTold ? [] : decision.actions.filter(({ resource, blocked }) => blocked && isPartOf(relations, resource));
-  const stuck = decision.warnings.filter((text) => relations.primitives.some((id) => text.startsWith(`${id}_`) && text.includes("is left out")));
-  return [...waiting.map(({ task, resource, causes }) => `${task} of ${plainId(resource)} is blocked${causes.length === 0 ? "" : `: ${causes.join("; ")}`}`), ...stuck];
+  const waiting = isTold
+    ? []
+    : decision.actions.filter(({ resource, blocked }) => blocked && isPartOf(relations, resource));
+  const stuck = decision.warnings.filter((text) =>
+    relations.primitives.some((id) => text.startsWith(`${id}_`) && text.includes("is left out")),
+  );
+  return [
+    ...waiting.map(
+      ({ task, resource, causes }) =>
+        `${task} of ${plainId(resource)} is blocked${causes.length === 0 ? "" : `: ${causes.join("; ")}`}`,
+    ),
+    ...stuck,
+  ];
 }

@@ -24,7 +24,11 @@ export interface Relations {
   /** Everything in the same top-level resource, that one included. */
   readonly family: ReadonlySet<string>;
   /** What is tied to it by constraints or stands before it in its group, nearest first, with all their primitives. */
-  readonly tied: readonly { readonly id: string; readonly primitives: readonly string[]; readonly distance: number }[];
+  readonly tied: readonly {
+    readonly id: string;
+    readonly primitives: readonly string[];
+    readonly distance: number;
+  }[];
   /** Nearest first, then in document order. */
   readonly constraints: readonly ConstraintLink[];
 }
@@ -42,7 +46,11 @@ export function relationsOf(cib: Cib, resource: string): Relations | null {
   const own = path?.at(-1);
   if (path === undefined || path === null || own === undefined) return null;
   const constraints = readLinks(configuration);
-  const family = new Set([...path, ...descendants(own)].flatMap((element) => (RESOURCES.has(element.name) ? (attribute(element, "id") ?? []) : [])));
+  const family = new Set(
+    [...path, ...descendants(own)].flatMap((element) =>
+      RESOURCES.has(element.name) ? (attribute(element, "id") ?? []) : [],
+    ),
+  );
   const before = membersBefore(path.at(-2), own);
   const tied = new Map<string, number>(before.map((one) => [one, 1]));
   const linked = new Map<XmlElement, number>();
@@ -52,17 +60,31 @@ export function relationsOf(cib: Cib, resource: string): Relations | null {
     for (const { element, resources } of constraints) {
       if (linked.has(element) || !resources.some((one) => front.has(one))) continue;
       linked.set(element, distance);
-      for (const one of resources) if (!family.has(one) && !tied.has(one) && tied.size < TIED_MAX) {
-        next.add(one);
-        tied.set(one, distance + 1);
-      }
+      for (const one of resources)
+        if (!family.has(one) && !tied.has(one) && tied.size < TIED_MAX) {
+          next.add(one);
+          tied.set(one, distance + 1);
+        }
     }
     front = new Set([...next].flatMap((one) => familyOf(trees, one)));
   }
   return {
-    id, instance: resource.slice(id.length), kind: own.name, chain: path.toReversed().flatMap((element) => attribute(element, "id") ?? []), primitives: primitivesIn(own), family: new Set(familyOf(trees, id)),
-    tied: [...tied].map(([one, distance]) => ({ id: one, primitives: trees.flatMap((tree) => pathTo(tree, one)?.slice(-1) ?? []).flatMap(primitivesIn), distance })),
-    constraints: constraints.flatMap((link) => (linked.has(link.element) ? [{ ...link, distance: linked.get(link.element) ?? 0 }] : [])).toSorted((a, b) => a.distance - b.distance),
+    id,
+    instance: resource.slice(id.length),
+    kind: own.name,
+    chain: path.toReversed().flatMap((element) => attribute(element, "id") ?? []),
+    primitives: primitivesIn(own),
+    family: new Set(familyOf(trees, id)),
+    tied: [...tied].map(([one, distance]) => ({
+      id: one,
+      primitives: trees.flatMap((tree) => pathTo(tree, one)?.slice(-1) ?? []).flatMap(primitivesIn),
+      distance,
+    })),
+    constraints: constraints
+      .flatMap((link) =>
+        linked.has(link.element) ? [{ ...link, distance: linked.get(link.element) ?? 0 }] : [],
+      )
+      .toSorted((a, b) => a.distance - b.distance),
   };
 }
 
@@ -73,13 +95,18 @@ export function plainId(resource: string): string {
 
 /** Whether this primitive, or instance of one, is (part of) what was asked about. */
 export function isPartOf({ primitives, instance }: Relations, resource: string): boolean {
-  return primitives.includes(plainId(resource)) && (resource.endsWith(instance) || plainId(resource) === resource);
+  return (
+    primitives.includes(plainId(resource)) &&
+    (resource.endsWith(instance) || plainId(resource) === resource)
+  );
 }
 
 /** Members of a group wait for those before them. */
 function membersBefore(parent: XmlElement | undefined, own: XmlElement): string[] {
   if (parent?.name !== "group") return [];
-  return parent.children.slice(0, parent.children.indexOf(own)).flatMap((one) => (one.name === "primitive" ? (attribute(one, "id") ?? []) : []));
+  return parent.children
+    .slice(0, parent.children.indexOf(own))
+    .flatMap((one) => (one.name === "primitive" ? (attribute(one, "id") ?? []) : []));
 }
 
 /** From the top-level element down to the one with this id. */
@@ -94,27 +121,43 @@ function pathTo(element: XmlElement, id: string): XmlElement[] | null {
 }
 
 function primitivesIn(element: XmlElement): string[] {
-  return [...descendants(element)].flatMap((one) => (one.name === "primitive" ? (attribute(one, "id") ?? []) : []));
+  return [...descendants(element)].flatMap((one) =>
+    one.name === "primitive" ? (attribute(one, "id") ?? []) : [],
+  );
 }
 
 /** What stands in the same top-level resource. */
 function familyOf(trees: readonly XmlElement[], id: string): string[] {
   const tree = trees.find((one) => pathTo(one, id) !== null);
-  return tree === undefined ? [id] : [...descendants(tree)].flatMap((element) => (RESOURCES.has(element.name) ? (attribute(element, "id") ?? []) : []));
+  return tree === undefined
+    ? [id]
+    : [...descendants(tree)].flatMap((element) =>
+        RESOURCES.has(element.name) ? (attribute(element, "id") ?? []) : [],
+      );
 }
 
 function readLinks(configuration: XmlElement): Omit<ConstraintLink, "distance">[] {
-  const tags = new Map((child(configuration, "tags")?.children ?? []).map((tag) => [attribute(tag, "id") ?? "", tag.children.flatMap((reference) => attribute(reference, "id") ?? [])]));
+  const tags = new Map(
+    (child(configuration, "tags")?.children ?? []).map((tag) => [
+      attribute(tag, "id") ?? "",
+      tag.children.flatMap((reference) => attribute(reference, "id") ?? []),
+    ]),
+  );
   for (const one of descendants(child(configuration, "resources") ?? configuration)) {
     const { id = "", template } = one.attributes;
-    if (one.name === "primitive" && template !== undefined) tags.set(template, [...(tags.get(template) ?? []), id]);
+    if (one.name === "primitive" && template !== undefined)
+      tags.set(template, [...(tags.get(template) ?? []), id]);
   }
   const named = (element: XmlElement): string[] => [
     ...["rsc", "with-rsc", "first", "then"].flatMap((name) => attribute(element, name) ?? []),
-    ...[...descendants(element)].flatMap((inner) => (inner.name === "resource_ref" ? (attribute(inner, "id") ?? []) : [])),
+    ...[...descendants(element)].flatMap((inner) =>
+      inner.name === "resource_ref" ? (attribute(inner, "id") ?? []) : [],
+    ),
   ];
   return (child(configuration, "constraints")?.children ?? []).flatMap((element) => {
     const id = attribute(element, "id");
-    return id === null ? [] : [{ element, id, resources: named(element).flatMap((one) => tags.get(one) ?? [one]) }];
+    return id === null
+      ? []
+      : [{ element, id, resources: named(element).flatMap((one) => tags.get(one) ?? [one]) }];
   });
 }

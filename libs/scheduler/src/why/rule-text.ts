@@ -3,25 +3,45 @@ import { type XmlElement, attribute } from "@quorate/cib";
 import type { Assignment } from "../types.ts";
 import type { ConstraintLink } from "./relations.ts";
 
-const OPERATORS: Readonly<Record<string, string>> = { lt: "<", gt: ">", lte: "<=", gte: ">=", eq: "=", ne: "!=", defined: "is defined", not_defined: "is not defined" };
+const OPERATORS: Readonly<Record<string, string>> = {
+  lt: "<",
+  gt: ">",
+  lte: "<=",
+  gte: ">=",
+  eq: "=",
+  ne: "!=",
+  defined: "is defined",
+  not_defined: "is not defined",
+};
 
 /** Adds the rule to each `location constraint ID` that has one. */
 export function ruleTeller(constraints: readonly ConstraintLink[]): (text: string) => string {
-  const rules = new Map(constraints.flatMap(({ id, element }) => {
-    const [rule, another] = element.name === "rsc_location" ? element.children.filter(({ name }) => name === "rule") : [];
-    const text = rule === undefined || another !== undefined ? "" : ruleText(rule);
-    return text === "" ? [] : [[id, text] as const];
-  }));
+  const rules = new Map(
+    constraints.flatMap(({ id, element }) => {
+      const [rule, another] =
+        element.name === "rsc_location"
+          ? element.children.filter(({ name }) => name === "rule")
+          : [];
+      const text = rule === undefined || another !== undefined ? "" : ruleText(rule);
+      return text === "" ? [] : [[id, text] as const];
+    }),
+  );
   if (rules.size === 0) return (text) => text;
-  return (text) => text.replaceAll(/location constraint ([\w.-]+)(?! \()/g, (found, id: string) => (rules.has(id) ? `${found} (${rules.get(id)})` : found));
+  return (text) =>
+    text.replaceAll(/location constraint ([\w.-]+)(?! \()/g, (found, id: string) =>
+      rules.has(id) ? `${found} (${rules.get(id)})` : found,
+    );
 }
 
 /** The same in every reason and term of an assignment. */
 export function tellRules(assignment: Assignment, tell: (text: string) => string): Assignment {
   return {
-    ...assignment, reason: tell(assignment.reason),
+    ...assignment,
+    reason: tell(assignment.reason),
     candidates: assignment.candidates.map((one) => ({
-      ...one, excluded: one.excluded === null ? null : tell(one.excluded), terms: one.terms.map((term) => ({ ...term, text: tell(term.text) })),
+      ...one,
+      excluded: one.excluded === null ? null : tell(one.excluded),
+      terms: one.terms.map((term) => ({ ...term, text: tell(term.text) })),
     })),
   };
 }
@@ -35,11 +55,31 @@ function ruleText(rule: XmlElement): string {
   return parts.join(attribute(rule, "boolean-op")?.toLowerCase() === "or" ? " or " : " and ");
 }
 
-function valueText({ name, attributes: { attribute: subject = "", operation = "", value } }: XmlElement): string[] {
-  return name === "expression" ? [[subject === "#uname" ? "node" : subject, OPERATORS[operation] ?? operation, value].filter((part) => part !== undefined).join(" ")] : [];
+function valueText({
+  name,
+  attributes: { attribute: subject = "", operation = "", value },
+}: XmlElement): string[] {
+  return name === "expression"
+    ? [
+        [subject === "#uname" ? "node" : subject, OPERATORS[operation] ?? operation, value]
+          .filter((part) => part !== undefined)
+          .join(" "),
+      ]
+    : [];
 }
 
 function dateText({ attributes: { start, end }, children }: XmlElement): string {
-  const spec = children.flatMap(({ name, attributes }) => (name === "date_spec" ? Object.entries(attributes).filter(([key]) => key !== "id").map(([key, value]) => `${key} ${value}`) : []));
-  return ["date", ...(start === undefined ? [] : [`after ${start}`]), ...(end === undefined ? [] : [`before ${end}`]), ...spec].join(" ");
+  const spec = children.flatMap(({ name, attributes }) =>
+    name === "date_spec"
+      ? Object.entries(attributes)
+          .filter(([key]) => key !== "id")
+          .map(([key, value]) => `${key} ${value}`)
+      : [],
+  );
+  return [
+    "date",
+    ...(start === undefined ? [] : [`after ${start}`]),
+    ...(end === undefined ? [] : [`before ${end}`]),
+    ...spec,
+  ].join(" ");
 }

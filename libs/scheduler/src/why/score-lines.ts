@@ -12,51 +12,88 @@ export function candidateLines(assignments: readonly Assignment[], node: string 
   const asked = node === null ? undefined : assignments.find(({ to }) => to === node);
   const told = assignments.find(({ to }) => to === null) ?? asked ?? assignments[0];
   if (told === undefined || told.candidates.length === 0 || isOneReason(told)) return [];
-  return scoreTable(`Nodes for ${plainId(told.resource)}, best first:`, told.candidates.map((one) => ({ node: one.node, chosen: one.node === told.to, text: candidateText(one) })));
+  return scoreTable(
+    `Nodes for ${plainId(told.resource)}, best first:`,
+    told.candidates.map((one) => ({
+      node: one.node,
+      chosen: one.node === told.to,
+      text: candidateText(one),
+    })),
+  );
 }
 
 /** When the same rules out every node, it has been said. */
 function isOneReason({ to, candidates, reason }: Assignment): boolean {
   if (reason.includes("(target-role)")) return true;
-  const reasons = new Set(candidates.map(({ node, excluded }) => (excluded === null ? null : exclusionText(node, excluded))));
+  const reasons = new Set(
+    candidates.map(({ node, excluded }) =>
+      excluded === null ? null : exclusionText(node, excluded),
+    ),
+  );
   return to === null && reasons.size === 1 && !reasons.has(null);
 }
 
 /** Where an instance could be promoted. */
 export function promotionLines(assignments: readonly Assignment[]): string[] {
-  const rated = assignments.flatMap(({ to, promotion, role }) => (to === null || promotion === undefined ? [] : [{ node: to, chosen: role === "Promoted", ...promotion }]));
-  const rows = rated.toSorted((a, b) => b.score - a.score || Number(b.chosen) - Number(a.chosen)).map(({ node, chosen, score, terms }) => ({ node, chosen, text: sumText(score, terms) }));
-  return rows.length === 0 ? [] : scoreTable("Promotion scores, best first; below 0 is never promoted:", rows);
+  const rated = assignments.flatMap(({ to, promotion, role }) =>
+    to === null || promotion === undefined
+      ? []
+      : [{ node: to, chosen: role === "Promoted", ...promotion }],
+  );
+  const rows = rated
+    .toSorted((a, b) => b.score - a.score || Number(b.chosen) - Number(a.chosen))
+    .map(({ node, chosen, score, terms }) => ({ node, chosen, text: sumText(score, terms) }));
+  return rows.length === 0
+    ? []
+    : scoreTable("Promotion scores, best first; below 0 is never promoted:", rows);
 }
 
-function scoreTable(title: string, rows: readonly { readonly node: string; readonly chosen: boolean; readonly text: string }[]): string[] {
+function scoreTable(
+  title: string,
+  rows: readonly { readonly node: string; readonly chosen: boolean; readonly text: string }[],
+): string[] {
   const width = Math.max(...rows.map(({ node }) => node.length));
-  const lines = rows.slice(0, CANDIDATES_MAX).map(({ node, chosen, text }) => `    ${chosen ? ">" : " "} ${node.padEnd(width)}  ${text}`);
-  return [`  ${title}`, ...lines, ...(rows.length > lines.length ? [`      ... and ${rows.length - lines.length} more`] : [])];
+  const lines = rows
+    .slice(0, CANDIDATES_MAX)
+    .map(({ node, chosen, text }) => `    ${chosen ? ">" : " "} ${node.padEnd(width)}  ${text}`);
+  return [
+    `  ${title}`,
+    ...lines,
+    ...(rows.length > lines.length ? [`      ... and ${rows.length - lines.length} more`] : []),
+  ];
 }
 
 function candidateText({ score, terms, excluded, node }: Candidate): string {
   if (excluded === null) return sumText(score, terms);
   const why = exclusionText(node, excluded);
   if (terms.every((term) => term.score <= -INFINITY)) return `cannot be used: ${why}`;
-  return terms.some(({ text }) => text === why) ? `${sumText(score, terms)}: cannot be used` : `${sumText(score, terms)}: cannot be used, ${why}`;
+  return terms.some(({ text }) => text === why)
+    ? `${sumText(score, terms)}: cannot be used`
+    : `${sumText(score, terms)}: cannot be used, ${why}`;
 }
 
 function sumText(score: number, terms: readonly ScoreTerm[]): string {
-  const told = terms.filter((term, at) => Math.abs(term.score) < INFINITY || terms.findIndex(({ score: same, text }) => same === term.score && text === term.text) === at);
+  const told = terms.filter(
+    (term, at) =>
+      Math.abs(term.score) < INFINITY ||
+      terms.findIndex(({ score: same, text }) => same === term.score && text === term.text) === at,
+  );
   const sum = told.map((term, at) => termText(term, at === 0)).join(" ");
   return `${scoreText(score)}${sum === "" ? "" : ` = ${sum}${restText(score, terms)}`}`;
 }
 
 function termText({ source, id, score, text }: ScoreTerm, first: boolean): string {
   const sign = score < 0 ? "- " : first ? "" : "+ ";
-  const named = [id.includes(source) ? "" : source, id].filter((part) => part !== "" && !text.includes(part)).join(" ");
+  const named = [id.includes(source) ? "" : source, id]
+    .filter((part) => part !== "" && !text.includes(part))
+    .join(" ");
   return `${sign}${scoreText(Math.abs(score))} (${named === "" ? text : `${named}: ${text}`})`;
 }
 
 /** What the terms do not tell, so that the sum is right. INFINITY swallows everything. */
 function restText(score: number, terms: readonly ScoreTerm[]): string {
-  if (Math.abs(score) >= INFINITY || terms.some((term) => Math.abs(term.score) >= INFINITY)) return "";
+  if (Math.abs(score) >= INFINITY || terms.some((term) => Math.abs(term.score) >= INFINITY))
+    return "";
   const rest = score - terms.reduce((sum, term) => sum + term.score, 0);
   return rest === 0 ? "" : ` ${rest < 0 ? "-" : "+"} ${Math.abs(rest)} (from what goes with it)`;
 }

@@ -18,7 +18,11 @@ export interface FoundChange {
   /** The command that does it; null when no command does. */
   readonly command: string | null;
   /** Resources of other groups and clones that would then be put elsewhere than they will be without the change. */
-  readonly alsoMoves: readonly { readonly resource: string; readonly from: string | null; readonly to: string | null }[];
+  readonly alsoMoves: readonly {
+    readonly resource: string;
+    readonly from: string | null;
+    readonly to: string | null;
+  }[];
 }
 
 export interface WhatIf {
@@ -43,7 +47,11 @@ const TRANSITIONS_MAX = 3;
 /** Dates that are looked at: of rules, and of failures that are forgotten. */
 const DATES_MAX = 5;
 
-export function findChanges(context: ChangeContext, nowMs: number, trialsMax: number = TRIALS_MAX): WhatIf {
+export function findChanges(
+  context: ChangeContext,
+  nowMs: number,
+  trialsMax: number = TRIALS_MAX,
+): WhatIf {
   const changes = possibleChanges(context);
   const found: FoundChange[] = findDate(context);
   let tried = 0;
@@ -58,10 +66,15 @@ export function findChanges(context: ChangeContext, nowMs: number, trialsMax: nu
 }
 
 /** What is decided with these changes; null when it does not come to run then. */
-function decideWith(edits: readonly Change["edit"][], { context, nowMs }: { readonly context: ChangeContext; readonly nowMs: number }): Decision | null {
+function decideWith(
+  edits: readonly Change["edit"][],
+  { context, nowMs }: { readonly context: ChangeContext; readonly nowMs: number },
+): Decision | null {
   const changed = edits.reduce((cib, edit) => edit(cib), context.cib);
   const decision = schedule(changed, nowMs);
-  return isPlaced(decision, context) && comesToRun(changed, decision, { context, nowMs }) ? decision : null;
+  return isPlaced(decision, context) && comesToRun(changed, decision, { context, nowMs })
+    ? decision
+    : null;
 }
 
 /** Nothing has to be changed when a rule or a failure that expires will do it. */
@@ -69,7 +82,14 @@ function findDate(context: ChangeContext): FoundChange[] {
   let atMs = context.decision.graph.recheckAtMs;
   for (let date = 0; date < DATES_MAX && atMs !== null; date += 1) {
     const decision = decideWith([], { context, nowMs: atMs });
-    if (decision !== null) return [{ text: `Wait until ${utcText(atMs)}: a failure is forgotten or a rule changes then`, command: null, alsoMoves: otherMoves(decision, context) }];
+    if (decision !== null)
+      return [
+        {
+          text: `Wait until ${utcText(atMs)}: a failure is forgotten or a rule changes then`,
+          command: null,
+          alsoMoves: otherMoves(decision, context),
+        },
+      ];
     atMs = schedule(context.cib, atMs).graph.recheckAtMs;
   }
   return [];
@@ -79,12 +99,29 @@ function findDate(context: ChangeContext): FoundChange[] {
 function findTogether(context: ChangeContext, nowMs: number): FoundChange[] {
   const all = [...repairs(context), ...absences(context)];
   const wish = preferences(context).slice(0, 1);
-  const lessWanted = [...stickiness(context), ...capacities(context), ...wish, ...droppedConstraints(context)];
+  const lessWanted = [
+    ...stickiness(context),
+    ...capacities(context),
+    ...wish,
+    ...droppedConstraints(context),
+  ];
   for (const tried of [all, [...all, ...wish], [...all, ...lessWanted]]) {
-    if (tried.length > TOGETHER_MAX || decideWith(tried.map(({ edit }) => edit), { context, nowMs }) === null) continue;
+    if (
+      tried.length > TOGETHER_MAX ||
+      decideWith(
+        tried.map(({ edit }) => edit),
+        { context, nowMs },
+      ) === null
+    )
+      continue;
     const needed = tried.reduceRight<readonly Change[]>((kept, change) => {
       const without = kept.filter((one) => one !== change);
-      return decideWith(without.map(({ edit }) => edit), { context, nowMs }) === null ? kept : without;
+      return decideWith(
+        without.map(({ edit }) => edit),
+        { context, nowMs },
+      ) === null
+        ? kept
+        : without;
     }, tried);
     return needed.map(({ text, command }) => ({ text, command, alsoMoves: [] }));
   }
@@ -92,12 +129,25 @@ function findTogether(context: ChangeContext, nowMs: number): FoundChange[] {
 }
 
 /** Whether the decision wants it there; cheap, and enough to rule most changes out. */
-function isPlaced({ assignments }: Decision, { relations, node, promoted }: ChangeContext): boolean {
-  return assignments.some(({ resource, to, role }) => isPartOf(relations, resource) && to !== null && (node === null || to === node) && (!promoted || role === "Promoted"));
+function isPlaced(
+  { assignments }: Decision,
+  { relations, node, promoted }: ChangeContext,
+): boolean {
+  return assignments.some(
+    ({ resource, to, role }) =>
+      isPartOf(relations, resource) &&
+      to !== null &&
+      (node === null || to === node) &&
+      (!promoted || role === "Promoted"),
+  );
 }
 
 /** What is wanted may still wait for something that will never happen: only when it runs at the end it counts. */
-export function comesToRun(cib: Cib, decision: Decision, { context, nowMs }: { readonly context: ChangeContext; readonly nowMs: number }): boolean {
+export function comesToRun(
+  cib: Cib,
+  decision: Decision,
+  { context, nowMs }: { readonly context: ChangeContext; readonly nowMs: number },
+): boolean {
   let [at, next] = [cib, decision];
   for (let transition = 0; transition < TRANSITIONS_MAX; transition += 1) {
     at = simulateGraph(at, next, nowMs).after;
@@ -109,17 +159,29 @@ export function comesToRun(cib: Cib, decision: Decision, { context, nowMs }: { r
 }
 
 /** All of a group on the node, or one instance of a clone. What is active in two places, or on a lost node, does not run as it should. */
-export function runs(state: ClusterState, { relations, node, promoted }: Pick<ChangeContext, "relations" | "node" | "promoted">): boolean {
+export function runs(
+  state: ClusterState,
+  { relations, node, promoted }: Pick<ChangeContext, "relations" | "node" | "promoted">,
+): boolean {
   const lost = new Set(state.nodes.filter(({ online }) => !online).map(({ name }) => name));
-  const places = new Map(state.resources.map(({ id, runningOn, failed, role }) => {
-    const [place, another] = runningOn;
-    const well = place !== undefined && another === undefined && !failed && !lost.has(place) && (!promoted || role === "Promoted");
-    return [id, well ? place : null];
-  }));
+  const places = new Map(
+    state.resources.map(({ id, runningOn, failed, role }) => {
+      const [place, another] = runningOn;
+      const well =
+        place !== undefined &&
+        another === undefined &&
+        !failed &&
+        !lost.has(place) &&
+        (!promoted || role === "Promoted");
+      return [id, well ? place : null];
+    }),
+  );
   const runsWhole = (tree: ResourceTree): boolean => {
     if (tree.kind === "primitive") {
       const place = places.get(tree.id) ?? null;
-      return tree.id.endsWith(relations.instance) && place !== null && (node === null || place === node);
+      return (
+        tree.id.endsWith(relations.instance) && place !== null && (node === null || place === node)
+      );
     }
     return tree.kind === "group" ? tree.children.every(runsWhole) : tree.children.some(runsWhole);
   };
@@ -131,7 +193,10 @@ function treesOf(trees: readonly ResourceTree[], id: string): ResourceTree[] {
   return trees.flatMap((tree) => (plainId(tree.id) === id ? [tree] : treesOf(tree.children, id)));
 }
 
-function otherMoves(decision: Decision, { decision: before, relations }: ChangeContext): FoundChange["alsoMoves"] {
+function otherMoves(
+  decision: Decision,
+  { decision: before, relations }: ChangeContext,
+): FoundChange["alsoMoves"] {
   const old = new Map(before.assignments.map(({ resource, to }) => [resource, to]));
   return decision.assignments.flatMap(({ resource, to }) => {
     const from = old.get(resource);

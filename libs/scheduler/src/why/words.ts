@@ -15,7 +15,10 @@ export function explanationLines(explanation: ResourceExplanation): string[] {
   return [
     `${resource}: ${nowText(explanation)}${causeText(explanation, cause ?? "")}`,
     ...planLines(explanation),
-    ...section(title, others.map((text) => `    * ${text}.`)),
+    ...section(
+      title,
+      others.map((text) => `    * ${text}.`),
+    ),
     ...(promoted ? promotionLines(assignments) : candidateLines(assignments, node)),
     ...section("What failed:", failureLines(explanation)),
     ...changeLines(explanation),
@@ -27,16 +30,22 @@ function section(title: string, lines: readonly string[]): string[] {
 }
 
 /** Joined to what it explains. */
-function causeText({ now, node, promoted, plan, kind, lost }: ResourceExplanation, cause: string): string {
+function causeText(
+  { now, node, promoted, plan, kind, lost }: ResourceExplanation,
+  cause: string,
+): string {
   if (cause === "") return "";
   const clause = asClause(cause);
   const nodes = now.flatMap((one) => one.nodes);
-  if (promoted) return `, ${node === null ? "none promoted" : `not promoted on ${node}`}, because ${clause}`;
+  if (promoted)
+    return `, ${node === null ? "none promoted" : `not promoted on ${node}`}, because ${clause}`;
   if (nodes.length === 0) return `, because ${clause}`;
   if (nodes.every((one) => lost.includes(one))) return `; ${clause}`;
   if (node !== null && !nodes.includes(node)) return `, not on ${node}, because ${clause}`;
   if (nodes.length < now.length && kind === "group") return `, because ${clause}`;
-  const leaves = plan.some(({ task, blocked }) => !blocked && ["Stop", "Move", "Migrate"].includes(task));
+  const leaves = plan.some(
+    ({ task, blocked }) => !blocked && ["Stop", "Move", "Migrate"].includes(task),
+  );
   return leaves ? `, but not for long, because ${clause}` : `; ${clause}`;
 }
 
@@ -44,33 +53,78 @@ function nowText({ now, kind, lost }: ResourceExplanation): string {
   const active = now.filter(({ nodes }) => nodes.length > 0);
   const nodes = [...new Set(active.flatMap((one) => one.nodes))];
   const gone = nodes.filter((node) => lost.includes(node));
-  const lossText = gone.length === 0 ? "" : `, of which ${gone.join(", ")} ${gone.length === 1 ? "is" : "are"} lost`;
+  const lossText =
+    gone.length === 0
+      ? ""
+      : `, of which ${gone.join(", ")} ${gone.length === 1 ? "is" : "are"} lost`;
   const failed = `${nodes.length === gone.length ? "" : lossText}${now.some((one) => one.failed) ? ", FAILED" : ""}`;
-  if (nodes.length > 0 && nodes.length === gone.length) return `was running on ${nodes.join(", ")}, which ${gone.length === 1 ? "is" : "are"} lost${failed}`;
+  if (nodes.length > 0 && nodes.length === gone.length)
+    return `was running on ${nodes.join(", ")}, which ${gone.length === 1 ? "is" : "are"} lost${failed}`;
   if (active.length === 0) return `runs nowhere${failed}`;
   const pending = now.flatMap((one) => one.pendingTask?.toLowerCase() ?? []);
-  if (active.length === 1 && pending[0] !== undefined) return `is ${pending[0]} on ${nodes.join(", ")}${failed}`;
-  if (now.some((one) => one.nodes.length > 1)) return `is active on ${nodes.join(" and ")} at the same time`;
+  if (active.length === 1 && pending[0] !== undefined)
+    return `is ${pending[0]} on ${nodes.join(", ")}${failed}`;
+  if (now.some((one) => one.nodes.length > 1))
+    return `is active on ${nodes.join(" and ")} at the same time`;
   const promoted = [...new Set(now.flatMap((one) => (one.role === "Promoted" ? one.nodes : [])))];
   const roles = promoted.length === 0 ? "" : `, promoted on ${promoted.join(", ")}`;
-  if (kind !== "group" || active.length === now.length) return `runs on ${nodes.join(", ")}${roles}${failed}`;
-  const missing = now.filter((one) => one.nodes.length === 0).map(({ resource }) => plainId(resource));
+  if (kind !== "group" || active.length === now.length)
+    return `runs on ${nodes.join(", ")}${roles}${failed}`;
+  const missing = now
+    .filter((one) => one.nodes.length === 0)
+    .map(({ resource }) => plainId(resource));
   return `only ${active.length} of ${now.length} run, on ${nodes.join(", ")}${failed}; stopped: ${[...new Set(missing)].join(", ")}`;
 }
 
-function planLines({ plan, fencing, assignments, answer, node, obstacles }: ResourceExplanation): string[] {
-  const first = answer === "coming" && fencing.length > 0 ? `, after the fencing of ${fencing.map((one) => one.node).join(", ")}` : "";
-  const heading = { there: plan.length === 0 ? "It is where it is to be." : "It runs, and this is to be done with it:", coming: `It will run${node === null ? "" : ` on ${node}`} once this has been done${first}:`, no: plan.length === 0 ? "The cluster will do nothing about it." : "What the cluster makes of it:" }[answer];
-  const lines = plan.map(({ task, resource, from, to, blocked }) => `    ${task} ${plainId(resource)}${placeText(from, to)}${blocked ? " (blocked)" : ""}`);
+function planLines({
+  plan,
+  fencing,
+  assignments,
+  answer,
+  node,
+  obstacles,
+}: ResourceExplanation): string[] {
+  const first =
+    answer === "coming" && fencing.length > 0
+      ? `, after the fencing of ${fencing.map((one) => one.node).join(", ")}`
+      : "";
+  const heading = {
+    there:
+      plan.length === 0 ? "It is where it is to be." : "It runs, and this is to be done with it:",
+    coming: `It will run${node === null ? "" : ` on ${node}`} once this has been done${first}:`,
+    no:
+      plan.length === 0 ? "The cluster will do nothing about it." : "What the cluster makes of it:",
+  }[answer];
+  const lines = plan.map(
+    ({ task, resource, from, to, blocked }) =>
+      `    ${task} ${plainId(resource)}${placeText(from, to)}${blocked ? " (blocked)" : ""}`,
+  );
   const told = assignments.filter(({ to }) => to !== null || obstacles.length === 0);
-  const reasons = [...new Set(told.map(({ resource, to, reason }) => `    ${plainId(resource)} ${to === null ? "is not to run" : `has its place on ${to}`}: ${reason}.`))];
-  const causes = [...new Set(plan.flatMap((one) => one.causes))].filter((cause) => !cause.startsWith("no node is left") && !reasons.some((line) => line.includes(cause)));
-  return [`  ${answer === "coming" && lines.length === 0 ? "It will run there." : heading}`, ...lines, ...causes.map((cause) => `      because ${cause}`), ...section("Why:", shortened(reasons))];
+  const reasons = [
+    ...new Set(
+      told.map(
+        ({ resource, to, reason }) =>
+          `    ${plainId(resource)} ${to === null ? "is not to run" : `has its place on ${to}`}: ${reason}.`,
+      ),
+    ),
+  ];
+  const causes = [...new Set(plan.flatMap((one) => one.causes))].filter(
+    (cause) =>
+      !cause.startsWith("no node is left") && !reasons.some((line) => line.includes(cause)),
+  );
+  return [
+    `  ${answer === "coming" && lines.length === 0 ? "It will run there." : heading}`,
+    ...lines,
+    ...causes.map((cause) => `      because ${cause}`),
+    ...section("Why:", shortened(reasons)),
+  ];
 }
 
 /** Of a large clone the first instances tell what there is to tell. */
 function shortened(lines: readonly string[]): readonly string[] {
-  return lines.length <= CANDIDATES_MAX ? lines : [...lines.slice(0, CANDIDATES_MAX), `    ... and ${lines.length - CANDIDATES_MAX} more`];
+  return lines.length <= CANDIDATES_MAX
+    ? lines
+    : [...lines.slice(0, CANDIDATES_MAX), `    ... and ${lines.length - CANDIDATES_MAX} more`];
 }
 
 function placeText(from: string | null, to: string | null): string {
@@ -79,28 +133,65 @@ function placeText(from: string | null, to: string | null): string {
 }
 
 function failureLines({ failures, failCounts }: ResourceExplanation): string[] {
-  const operations = failures.map((one) => `    * ${failureText(one)}${one.atMs === null ? "" : `, at ${utcText(one.atMs)}`}.`);
+  const operations = failures.map(
+    (one) => `    * ${failureText(one)}${one.atMs === null ? "" : `, at ${utcText(one.atMs)}`}.`,
+  );
   const counts = failCounts.map(({ resource, node, count, migrationThreshold, expiresAtMs }) => {
     const times = count >= INFINITY ? "for good" : count === 1 ? "once" : `${count} times`;
-    const limit = migrationThreshold >= INFINITY ? "" : `; its migration-threshold is ${scoreText(migrationThreshold)}`;
+    const limit =
+      migrationThreshold >= INFINITY
+        ? ""
+        : `; its migration-threshold is ${scoreText(migrationThreshold)}`;
     return `    * ${plainId(resource)} has failed ${times} on ${node}${limit}${expiresAtMs === null ? "" : `; this is forgotten at ${utcText(expiresAtMs)}`}.`;
   });
-  const dated = operations.filter((line) => !operations.some((other) => other !== line && other.startsWith(line.slice(0, -1))));
+  const dated = operations.filter(
+    (line) => !operations.some((other) => other !== line && other.startsWith(line.slice(0, -1))),
+  );
   return [...new Set([...dated, ...counts])];
 }
 
 function changeLines({ change, node, answer, promoted }: ResourceExplanation): string[] {
   const goal = `${promoted ? "promote it" : "make it run"}${node === null ? "" : ` on ${node}`}`;
   if (answer === "there" || answer === "coming" || change === null) return [];
-  const { found: [first, ...others], together, tried, more } = change;
-  if (first !== undefined) return [`  The smallest single change that would ${goal}:`, ...foundLines(first), ...section("Also possible:", others.flatMap(foundLines))];
-  if (together.length > 0) return [`  No single change would ${goal}, but these would together:`, ...together.flatMap(foundLines)];
-  return [`  No single change that would ${goal} was found (${tried} tried${more ? ", there are more" : ""}).`];
+  const {
+    found: [first, ...others],
+    together,
+    tried,
+    more,
+  } = change;
+  if (first !== undefined)
+    return [
+      `  The smallest single change that would ${goal}:`,
+      ...foundLines(first),
+      ...section("Also possible:", others.flatMap(foundLines)),
+    ];
+  if (together.length > 0)
+    return [
+      `  No single change would ${goal}, but these would together:`,
+      ...together.flatMap(foundLines),
+    ];
+  return [
+    `  No single change that would ${goal} was found (${tried} tried${more ? ", there are more" : ""}).`,
+  ];
 }
 
 function foundLines({ text, command, alsoMoves }: FoundChange): string[] {
-  const shown = alsoMoves.slice(0, 3).map(({ resource, from, to }) => (from === null ? `start ${resource} on ${to}` : to === null ? `stop ${resource} on ${from}` : `move ${resource} ${from} -> ${to}`));
-  const more = alsoMoves.length > shown.length ? ` and ${alsoMoves.length - shown.length} more` : "";
-  const caution = / constraint /.test(text) && text.startsWith("Remove ") ? ", if it is not needed" : "";
-  return [`    * ${text}${caution}.`, ...(command === null ? [] : [`        ${command}`]), ...(shown.length === 0 ? [] : [`        It would also ${shown.join(", ")}${more}.`])];
+  const shown = alsoMoves
+    .slice(0, 3)
+    .map(({ resource, from, to }) =>
+      from === null
+        ? `start ${resource} on ${to}`
+        : to === null
+          ? `stop ${resource} on ${from}`
+          : `move ${resource} ${from} -> ${to}`,
+    );
+  const more =
+    alsoMoves.length > shown.length ? ` and ${alsoMoves.length - shown.length} more` : "";
+  const caution =
+    / constraint /.test(text) && text.startsWith("Remove ") ? ", if it is not needed" : "";
+  return [
+    `    * ${text}${caution}.`,
+    ...(command === null ? [] : [`        ${command}`]),
+    ...(shown.length === 0 ? [] : [`        It would also ${shown.join(", ")}${more}.`]),
+  ];
 }

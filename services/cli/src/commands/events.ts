@@ -21,22 +21,41 @@ const TYPE_HELP =
   "not one that the cluster itself uses, such as fencing.succeeded";
 
 export function addEventCommands(program: Command, cli: Cli): void {
-  withOutputAs(program.command("events").description("events of the cluster, oldest first (JSON: one CloudEvent per line)"))
+  withOutputAs(
+    program
+      .command("events")
+      .description("events of the cluster, oldest first (JSON: one CloudEvent per line)"),
+  )
     .option("-f, --follow", "stay and print new ones until Ctrl-C")
-    .addOption(new Option("--from <id>", "only those after the event with this id").argParser(parsePosition))
-    .addOption(new Option("--since <time>", 'only those since then: 2h, 14:05, "2026-12-21 14:05"').argParser(parseSince))
+    .addOption(
+      new Option("--from <id>", "only those after the event with this id").argParser(parsePosition),
+    )
+    .addOption(
+      new Option(
+        "--since <time>",
+        'only those since then: 2h, 14:05, "2026-12-21 14:05"',
+      ).argParser(parseSince),
+    )
     .option("--type <types...>", "only of these types: node.lost, 'fencing.*'")
     .option("--node <node>", "only those about this node")
     .action(cli.action((options: EventOptions) => printEvents(cli, options)));
   const alarm = program
     .command("alarm")
-    .description("put an event of your own on the bus: it is logged, mailed and delivered like the cluster's")
+    .description(
+      "put an event of your own on the bus: it is logged, mailed and delivered like the cluster's",
+    )
     .requiredOption("--message <text>", "one sentence for people")
     .addOption(new Option("--type <type>", TYPE_HELP).default("resource.alarm"))
-    .addOption(new Option("--severity <severity>", "how bad it is").choices(EVENT_SEVERITIES).default("error"))
+    .addOption(
+      new Option("--severity <severity>", "how bad it is")
+        .choices(EVENT_SEVERITIES)
+        .default("error"),
+    )
     .option("--node <node>", "node that it is about")
     .option("--resource <resource>", "resource that it is about")
-    .addOption(new Option("--data <name=value...>", "facts for programs").argParser(addFact).default({}));
+    .addOption(
+      new Option("--data <name=value...>", "facts for programs").argParser(addFact).default({}),
+    );
   addToldChange(cli, alarm, raiseAlarm);
 }
 
@@ -71,7 +90,10 @@ interface AlarmOptions {
 }
 
 /** Ends by itself without `--follow`; lost connections are told once each and survived when following. */
-async function printEvents(cli: Cli, { follow = false, from, outputAs, ...wanted }: EventOptions): Promise<number> {
+async function printEvents(
+  cli: Cli,
+  { follow = false, from, outputAs, ...wanted }: EventOptions,
+): Promise<number> {
   const client = await cli.client();
   const lineOf = outputAs === "json" ? await cloudEventLine(client) : eventLine;
   const { since = null, type: types = [], node = null } = wanted;
@@ -116,16 +138,23 @@ export function eventLine(event: ClusterEvent): string {
 function parsePosition(text: string): EventPosition {
   const found = /^(\d{1,15})(?:\.(\d{1,9})(?:-[0-9a-z]{1,16})?)?$/.exec(text);
   if (found?.[1] === undefined) throw new InvalidArgumentError("An event id looks like 128.0.");
-  return { index: Number(found[1]), ordinal: found[2] === undefined ? 2 ** 31 - 1 : Number(found[2]) };
+  return {
+    index: Number(found[1]),
+    ordinal: found[2] === undefined ? 2 ** 31 - 1 : Number(found[2]),
+  };
 }
 
 function parseSince(text: string): number {
   const sinceMs = readSince(text, Date.now());
-  if (sinceMs === null) throw new InvalidArgumentError('A time looks like 30m, 2h, 14:05 or "2026-12-21 14:05".');
+  if (sinceMs === null)
+    throw new InvalidArgumentError('A time looks like 30m, 2h, 14:05 or "2026-12-21 14:05".');
   return sinceMs;
 }
 
-function addFact(text: string, facts: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
+function addFact(
+  text: string,
+  facts: Readonly<Record<string, string>>,
+): Readonly<Record<string, string>> {
   const at = text.indexOf("=");
   if (at < 1) throw new InvalidArgumentError("A fact looks like name=value.");
   return { ...facts, [text.slice(0, at)]: text.slice(at + 1) };

@@ -14,7 +14,12 @@ import { addToldChange } from "../tell-change.ts";
 const CONFIRM_OPTION = "--yes-i-have-checked-that-it-is-off";
 
 export function addFenceCommands(program: Command, cli: Cli): void {
-  const fence = program.command("fence").description("fence a node, or see and confirm fencing").usage("NODE [--off | --reboot]\n       quorate fence history [NODE]\n       quorate fence rehearse [--device ID]\n       quorate fence confirm NODE\n       quorate fence create ID AGENT [NAME=VALUE ...]");
+  const fence = program
+    .command("fence")
+    .description("fence a node, or see and confirm fencing")
+    .usage(
+      "NODE [--off | --reboot]\n       quorate fence history [NODE]\n       quorate fence rehearse [--device ID]\n       quorate fence confirm NODE\n       quorate fence create ID AGENT [NAME=VALUE ...]",
+    );
   fence
     .argument("[node]", "node to fence; its resources are stopped by force and recovered elsewhere")
     .option("--off", "leave it switched off")
@@ -22,13 +27,19 @@ export function addFenceCommands(program: Command, cli: Cli): void {
   addChange(cli, fence, fenceNode);
   fence.hook("preSubcommand", passOptions);
   addFenceCreateCommand(fence, cli);
-  withOutputAs(fence.command("history [node]").description("fencing of the past and under way, newest first")).action(
-    cli.action((node: string | undefined, { outputAs }: { outputAs: OutputAs }) => fenceHistory(cli, node, outputAs)),
+  withOutputAs(
+    fence.command("history [node]").description("fencing of the past and under way, newest first"),
+  ).action(
+    cli.action((node: string | undefined, { outputAs }: { outputAs: OutputAs }) =>
+      fenceHistory(cli, node, outputAs),
+    ),
   );
   withOutputAs(
     fence
       .command("rehearse")
-      .description("prove the way to the fence devices: read the power of every node, switch nothing")
+      .description(
+        "prove the way to the fence devices: read the power of every node, switch nothing",
+      )
       .option("--device <id>", "one device only"),
   ).action(
     cli.action(({ device, outputAs }: { device?: string; outputAs: OutputAs }) =>
@@ -66,8 +77,13 @@ function passOptions(fence: Command, command: Command): void {
   }
 }
 
-async function fenceNode(cli: Cli, node: string | undefined, { off = false, reboot = false }: { off?: boolean; reboot?: boolean }): Promise<number> {
-  if (node === undefined) throw new CommandFailure(EXIT.usage, "which node? quorate fence NODE [--off | --reboot]");
+async function fenceNode(
+  cli: Cli,
+  node: string | undefined,
+  { off = false, reboot = false }: { off?: boolean; reboot?: boolean },
+): Promise<number> {
+  if (node === undefined)
+    throw new CommandFailure(EXIT.usage, "which node? quorate fence NODE [--off | --reboot]");
   if (off && reboot) throw new CommandFailure(EXIT.usage, "--off and --reboot exclude each other");
   const action = off ? "off" : "reboot";
   const request = { node, action, by: cli.environment.user } as const;
@@ -79,7 +95,10 @@ async function fenceNode(cli: Cli, node: string | undefined, { off = false, rebo
       cli.print(`${node} was fenced${addition}`);
       return EXIT.ok;
     case "refused":
-      throw new CommandFailure(EXIT.unsafe, `fencing of ${node} was refused${addition}. Nothing was switched.`);
+      throw new CommandFailure(
+        EXIT.unsafe,
+        `fencing of ${node} was refused${addition}. Nothing was switched.`,
+      );
     case "failed":
       throw new CommandFailure(
         EXIT.error,
@@ -88,7 +107,10 @@ async function fenceNode(cli: Cli, node: string | undefined, { off = false, rebo
         "QUORATE_FENCING_FAILED",
       );
     case "unknown":
-      throw new CommandFailure(EXIT.indeterminate, `whether ${node} was fenced is NOT KNOWN${addition}. It counts as not fenced until a device confirms it; \`quorate fence history ${node}\` shows what was tried.`);
+      throw new CommandFailure(
+        EXIT.indeterminate,
+        `whether ${node} was fenced is NOT KNOWN${addition}. It counts as not fenced until a device confirms it; \`quorate fence history ${node}\` shows what was tried.`,
+      );
   }
 }
 
@@ -104,11 +126,18 @@ function notLeftOff(node: string, done: FenceAction | undefined): string {
   );
 }
 
-async function fenceHistory(cli: Cli, node: string | undefined, outputAs: OutputAs): Promise<number> {
+async function fenceHistory(
+  cli: Cli,
+  node: string | undefined,
+  outputAs: OutputAs,
+): Promise<number> {
   const records = await (await cli.client()).fenceHistory(node === undefined ? {} : { node });
   if (outputAs === "json") cli.printJson(records);
-  else if (records.length === 0) cli.print(`No fencing${node === undefined ? "" : ` of ${node}`} is remembered`);
-  else for (const line of renderFenceRecords(records, localTimeText)) cli.printLine(line.replace(/^ {2}/, ""));
+  else if (records.length === 0)
+    cli.print(`No fencing${node === undefined ? "" : ` of ${node}`} is remembered`);
+  else
+    for (const line of renderFenceRecords(records, localTimeText))
+      cli.printLine(line.replace(/^ {2}/, ""));
   return EXIT.ok;
 }
 
@@ -131,7 +160,9 @@ function proofLine({ node, device, gateway, isProven, detail }: FencingProof): s
 async function confirmFence(cli: Cli, node: string, checked: boolean): Promise<number> {
   if (!checked) throw new CommandFailure(EXIT.unsafe, dangerText(node));
   await (await cli.client()).confirmFence({ node, by: cli.environment.user });
-  cli.print(`Confirmed on your word: ${node} counts as off, and its resources are started elsewhere`);
+  cli.print(
+    `Confirmed on your word: ${node} counts as off, and its resources are started elsewhere`,
+  );
   return EXIT.ok;
 }
 

@@ -1,6 +1,12 @@
 /** `quorate history ...`: the decisions that the cluster has made, with their input; shown, decided again and compared. */
 import { maskSecrets, serializeXml } from "@quorate/cib";
-import { type DecisionOutline, type OutlineDifference, compareOutlines, outlineOf, schedule } from "@quorate/scheduler";
+import {
+  type DecisionOutline,
+  type OutlineDifference,
+  compareOutlines,
+  outlineOf,
+  schedule,
+} from "@quorate/scheduler";
 import type { KeptDecision } from "@quorate/wire";
 import { type Command, InvalidArgumentError } from "commander";
 import { type Cli, type OutputAs, withOutputAs } from "../cli.ts";
@@ -12,17 +18,46 @@ import { visibleLine } from "../render/visible.ts";
 const LISTED = 20;
 
 export function addHistoryCommand(program: Command, cli: Cli): void {
-  const history = program.command("history").description("the decisions of the cluster: each node keeps those of its own time as DC");
-  withOutputAs(history.command("list").description("the newest decisions, newest first").option("-n, --count <count>", "how many; 0: all", parseNumber, LISTED))
-    .action(cli.action((options: ListOptions) => list(cli, options)));
-  withOutputAs(history.command("show").description("what was decided, and from what").argument("<id>", "number of the decision", parseNumber)
-    .option("--order", "also in which order the work was to be done").option("--cib", "print its input instead, with secrets masked"))
-    .action(cli.action((id: number, options: ShowOptions) => show(cli, id, options)));
-  withOutputAs(history.command("replay").argument("<id>", "number of the decision", parseNumber).description("decide again with this version, and say whether it comes out the same; exit 1 when it does not"))
-    .action(cli.action((id: number, options: { readonly outputAs: OutputAs }) => replay(cli, id, options)));
-  withOutputAs(history.command("diff").argument("<id>", "number of the decision", parseNumber).argument("[other]", "another decision, to compare the two", parseNumber)
-    .description("decide again with this version, or take another decision, and show what differs; exit 1 when something does"))
-    .action(cli.action((id: number, other: number | undefined, options: { readonly outputAs: OutputAs }) => diff(cli, { id, other }, options)));
+  const history = program
+    .command("history")
+    .description("the decisions of the cluster: each node keeps those of its own time as DC");
+  withOutputAs(
+    history
+      .command("list")
+      .description("the newest decisions, newest first")
+      .option("-n, --count <count>", "how many; 0: all", parseNumber, LISTED),
+  ).action(cli.action((options: ListOptions) => list(cli, options)));
+  withOutputAs(
+    history
+      .command("show")
+      .description("what was decided, and from what")
+      .argument("<id>", "number of the decision", parseNumber)
+      .option("--order", "also in which order the work was to be done")
+      .option("--cib", "print its input instead, with secrets masked"),
+  ).action(cli.action((id: number, options: ShowOptions) => show(cli, id, options)));
+  withOutputAs(
+    history
+      .command("replay")
+      .argument("<id>", "number of the decision", parseNumber)
+      .description(
+        "decide again with this version, and say whether it comes out the same; exit 1 when it does not",
+      ),
+  ).action(
+    cli.action((id: number, options: { readonly outputAs: OutputAs }) => replay(cli, id, options)),
+  );
+  withOutputAs(
+    history
+      .command("diff")
+      .argument("<id>", "number of the decision", parseNumber)
+      .argument("[other]", "another decision, to compare the two", parseNumber)
+      .description(
+        "decide again with this version, or take another decision, and show what differs; exit 1 when something does",
+      ),
+  ).action(
+    cli.action((id: number, other: number | undefined, options: { readonly outputAs: OutputAs }) =>
+      diff(cli, { id, other }, options),
+    ),
+  );
 }
 
 interface ListOptions {
@@ -36,14 +71,19 @@ async function list(cli: Cli, { count, outputAs }: ListOptions): Promise<number>
     cli.printJson({ node, dc, decisions });
     return EXIT.ok;
   }
-  cli.print(`Decisions kept by ${node}${dc === null || dc === node ? "" : ` (the DC is ${dc} now: its own are there)`}:`);
+  cli.print(
+    `Decisions kept by ${node}${dc === null || dc === node ? "" : ` (the DC is ${dc} now: its own are there)`}:`,
+  );
   if (decisions.length === 0) cli.print("  none");
   for (const decision of decisions) cli.printLine(headLine(decision));
   return EXIT.ok;
 }
 
 function headLine({ id, atMs, transition, actions, fencing, trigger }: KeptDecision): string {
-  const what = transition === null ? "nothing to do" : `transition ${transition}: ${actions} action${actions === 1 ? "" : "s"}${fencing.length === 0 ? "" : `, fencing of ${fencing.join(", ")}`}`;
+  const what =
+    transition === null
+      ? "nothing to do"
+      : `transition ${transition}: ${actions} action${actions === 1 ? "" : "s"}${fencing.length === 0 ? "" : `, fencing of ${fencing.join(", ")}`}`;
   return `  ${String(id).padStart(6)}  ${localTimeText(atMs)}  ${what}, because ${trigger}`;
 }
 
@@ -53,7 +93,11 @@ interface ShowOptions {
   readonly outputAs: OutputAs;
 }
 
-async function show(cli: Cli, id: number, { cib: wholeCib = false, order = false, outputAs }: ShowOptions): Promise<number> {
+async function show(
+  cli: Cli,
+  id: number,
+  { cib: wholeCib = false, order = false, outputAs }: ShowOptions,
+): Promise<number> {
   const { decision, cib, outline } = await fetchDecision(await cli.client(), id);
   const shown = maskSecrets(cib.root);
   if (wholeCib) cli.environment.write(serializeXml(shown, { indent: true }));
@@ -65,7 +109,13 @@ async function show(cli: Cli, id: number, { cib: wholeCib = false, order = false
   return EXIT.ok;
 }
 
-const TITLES: Readonly<Record<keyof DecisionOutline, string>> = { fencing: "Fencing", actions: "Actions", places: "Places", graph: "Order of work", warnings: "Warnings" };
+const TITLES: Readonly<Record<keyof DecisionOutline, string>> = {
+  fencing: "Fencing",
+  actions: "Actions",
+  places: "Places",
+  graph: "Order of work",
+  warnings: "Warnings",
+};
 const PARTS = ["fencing", "actions", "places", "graph", "warnings"] as const;
 
 function printOutline(cli: Cli, outline: DecisionOutline): void {
@@ -81,11 +131,20 @@ function decideAgain({ cib, decision, outline }: FetchedDecision): OutlineDiffer
   return compareOutlines(outline, outlineOf(schedule(cib, decision.atMs)));
 }
 
-async function replay(cli: Cli, id: number, { outputAs }: { readonly outputAs: OutputAs }): Promise<number> {
+async function replay(
+  cli: Cli,
+  id: number,
+  { outputAs }: { readonly outputAs: OutputAs },
+): Promise<number> {
   const differences = decideAgain(await fetchDecision(await cli.client(), id));
   const same = differences.length === 0;
   if (outputAs === "json") cli.printJson({ id, same, differences });
-  else cli.print(same ? `Decision ${id} comes out the same today.` : `Decision ${id} comes out differently today: ${differences.map(countText).join("; ")}. See quorate history diff ${id}`);
+  else
+    cli.print(
+      same
+        ? `Decision ${id} comes out the same today.`
+        : `Decision ${id} comes out differently today: ${differences.map(countText).join("; ")}. See quorate history diff ${id}`,
+    );
   return same ? EXIT.ok : EXIT.error;
 }
 
@@ -99,15 +158,31 @@ interface Compared {
   readonly other: number | undefined;
 }
 
-async function diff(cli: Cli, { id, other }: Compared, { outputAs }: { readonly outputAs: OutputAs }): Promise<number> {
+async function diff(
+  cli: Cli,
+  { id, other }: Compared,
+  { outputAs }: { readonly outputAs: OutputAs },
+): Promise<number> {
   const client = await cli.client();
   const made = await fetchDecision(client, id);
-  const differences = other === undefined ? decideAgain(made) : compareOutlines(made.outline, (await fetchDecision(client, other)).outline);
+  const differences =
+    other === undefined
+      ? decideAgain(made)
+      : compareOutlines(made.outline, (await fetchDecision(client, other)).outline);
   if (outputAs === "json") cli.printJson({ id, other: other ?? null, differences });
-  else if (differences.length === 0) cli.print(other === undefined ? `Decision ${id} comes out the same today.` : `Decisions ${id} and ${other} are the same.`);
+  else if (differences.length === 0)
+    cli.print(
+      other === undefined
+        ? `Decision ${id} comes out the same today.`
+        : `Decisions ${id} and ${other} are the same.`,
+    );
   else {
     cli.print(`--- decision ${id}, as it was made`);
-    cli.print(other === undefined ? "+++ as this version makes it" : `+++ decision ${other}, as it was made`);
+    cli.print(
+      other === undefined
+        ? "+++ as this version makes it"
+        : `+++ decision ${other}, as it was made`,
+    );
     for (const { part, gone, come } of differences) {
       cli.print(`@@ ${TITLES[part]}`);
       for (const line of gone) cli.print(visibleLine(`-${line}`));

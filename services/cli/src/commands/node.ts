@@ -17,29 +17,44 @@ export function addNodeCommands(program: Command, cli: Cli): void {
   const standbyCommand = node
     .command("standby <node>")
     .description("move all resources away from a node; it stays a member and keeps its vote")
-    .addOption(new Option("--for-reboot <answer>", "only until the node leaves or restarts").choices(["yes", "no"]).default("no"));
+    .addOption(
+      new Option("--for-reboot <answer>", "only until the node leaves or restarts")
+        .choices(["yes", "no"])
+        .default("no"),
+    );
   addChange(cli, standbyCommand, standby);
   const onlineCommand = node.command("online <node>").description("end the standby of a node");
   addChange(cli, onlineCommand, online);
   const maintenanceCommand = node
     .command("maintenance <node>")
-    .description("leave the resources of a node as they are: nothing is started, stopped or monitored there")
+    .description(
+      "leave the resources of a node as they are: nothing is started, stopped or monitored there",
+    )
     .option("--off", "end the maintenance");
   addChange(cli, maintenanceCommand, maintenance);
   addLeaveCommands(node, cli);
   addMemberCommands(node, cli);
-  withOutputAs(node.command("list").description("the nodes and their states")).action(cli.action(async ({ outputAs }: { outputAs: OutputAs }) => {
-    const { nodes } = await (await cli.client()).status();
-    if (outputAs === "json") cli.printJson(nodes);
-    else cli.environment.write(nodeTable(nodes));
-    return EXIT.ok;
-  }));
+  withOutputAs(node.command("list").description("the nodes and their states")).action(
+    cli.action(async ({ outputAs }: { outputAs: OutputAs }) => {
+      const { nodes } = await (await cli.client()).status();
+      if (outputAs === "json") cli.printJson(nodes);
+      else cli.environment.write(nodeTable(nodes));
+      return EXIT.ok;
+    }),
+  );
 }
 
-async function standby(cli: Cli, name: string, { forReboot }: { readonly forReboot: "yes" | "no" }): Promise<number> {
-  if (forReboot === "yes") await (await cli.client()).setAttribute({ node: name, name: "standby", value: "on" });
+async function standby(
+  cli: Cli,
+  name: string,
+  { forReboot }: { readonly forReboot: "yes" | "no" },
+): Promise<number> {
+  if (forReboot === "yes")
+    await (await cli.client()).setAttribute({ node: name, name: "standby", value: "on" });
   else await setNodeAttribute(cli, { node: name, name: "standby", value: "on" });
-  cli.print(`${name} goes to standby${forReboot === "yes" ? " until it restarts" : ""}: its resources move elsewhere. Back with: quorate node online ${name}`);
+  cli.print(
+    `${name} goes to standby${forReboot === "yes" ? " until it restarts" : ""}: its resources move elsewhere. Back with: quorate node online ${name}`,
+  );
   return EXIT.ok;
 }
 
@@ -49,14 +64,26 @@ async function online(cli: Cli, name: string): Promise<number> {
   return EXIT.ok;
 }
 
-async function maintenance(cli: Cli, name: string, { off = false }: { readonly off?: boolean }): Promise<number> {
+async function maintenance(
+  cli: Cli,
+  name: string,
+  { off = false }: { readonly off?: boolean },
+): Promise<number> {
   await setNodeAttribute(cli, { node: name, name: "maintenance", value: off ? "false" : "true" });
-  cli.print(off ? `${name} is managed again` : `${name} is in maintenance: its resources are left as they are`);
+  cli.print(
+    off
+      ? `${name} is managed again`
+      : `${name} is in maintenance: its resources are left as they are`,
+  );
   return EXIT.ok;
 }
 
 function addMemberCommands(node: Command, cli: Cli): void {
-  const add = (change: "add" | "remove" | "replace", about: string, done: (name: string) => string): void => {
+  const add = (
+    change: "add" | "remove" | "replace",
+    about: string,
+    done: (name: string) => string,
+  ): void => {
     const command = node.command(`${change} <node>`).description(about);
     addToldChange(cli, command, async (on, name: string) => {
       const client = await on.client();
@@ -67,28 +94,50 @@ function addMemberCommands(node: Command, cli: Cli): void {
       return EXIT.ok;
     });
   };
-  add("add", "take a new node into the cluster; its services must run", (name) =>
-    `${name} belongs to the cluster, and votes as soon as it has all data. Write it into \`nodes\` of quorate.yaml on all nodes`);
-  add("remove", "take a node out of the cluster for good; it must be off", (name) =>
-    `${name} does not belong to the cluster any more. Take it out of \`nodes\` in quorate.yaml on all nodes`);
-  add("replace", "take a node in again whose store is new or was lost", (name) =>
-    `${name} gets the data from the others, and votes as soon as it has them`);
+  add(
+    "add",
+    "take a new node into the cluster; its services must run",
+    (name) =>
+      `${name} belongs to the cluster, and votes as soon as it has all data. Write it into \`nodes\` of quorate.yaml on all nodes`,
+  );
+  add(
+    "remove",
+    "take a node out of the cluster for good; it must be off",
+    (name) =>
+      `${name} does not belong to the cluster any more. Take it out of \`nodes\` in quorate.yaml on all nodes`,
+  );
+  add(
+    "replace",
+    "take a node in again whose store is new or was lost",
+    (name) => `${name} gets the data from the others, and votes as soon as it has them`,
+  );
 }
 
 /** A permanent attribute. A transient one of the same name would win over it, so that one goes. */
-export async function setNodeAttribute(cli: Cli, setting: { readonly node: string; readonly name: string; readonly value: string }): Promise<void> {
+export async function setNodeAttribute(
+  cli: Cli,
+  setting: { readonly node: string; readonly name: string; readonly value: string },
+): Promise<void> {
   const client: QuorateClient = await cli.client();
   const { root } = await fetchCib(client);
   const operation = nodeOperation(root, setting);
-  if (operation === null) throw new CommandFailure(EXIT.notFound, `the CIB has no node ${setting.node}. \`quorate node list\` shows the nodes.`);
+  if (operation === null)
+    throw new CommandFailure(
+      EXIT.notFound,
+      `the CIB has no node ${setting.node}. \`quorate node list\` shows the nodes.`,
+    );
   await client.cibApply(operation, cli.environment.user);
-  if (hasTransientAttribute(root, setting.node, setting.name)) await client.setAttribute({ node: setting.node, name: setting.name, value: null });
+  if (hasTransientAttribute(root, setting.node, setting.name))
+    await client.setAttribute({ node: setting.node, name: setting.name, value: null });
 }
 
 /** One line per node: name, state, number of resource instances. */
 export function nodeTable(nodes: readonly NodeStatus[]): string {
   const width = Math.max(...nodes.map(({ name }) => name.length), 0);
   const stateWidth = Math.max(...nodes.map(({ state }) => state.length), 0);
-  const lines = nodes.map(({ name, state, resourceCount }) => `${name.padEnd(width)}  ${state.padEnd(stateWidth)}  ${resourceCount} resource${resourceCount === 1 ? "" : "s"}`);
+  const lines = nodes.map(
+    ({ name, state, resourceCount }) =>
+      `${name.padEnd(width)}  ${state.padEnd(stateWidth)}  ${resourceCount} resource${resourceCount === 1 ? "" : "s"}`,
+  );
   return `${textOfLines(lines)}${lines.length === 0 ? "" : "\n"}`;
 }

@@ -21,19 +21,37 @@ interface Options {
 }
 
 export function addStatusCommand(program: Command, cli: Cli): void {
-  withOutputAs(program.command("status").description("the state of the cluster; on a terminal it stays and follows it"))
+  withOutputAs(
+    program
+      .command("status")
+      .description("the state of the cluster; on a terminal it stays and follows it"),
+  )
     .option("-1, --one-shot", "print it once and end (default when the output is not a terminal)")
     .option("-r, --inactive", "show resources that run nowhere too")
-    .addOption(new Option("--watch [seconds]", "stay, and draw anew at every change and so often").argParser(parseSeconds))
+    .addOption(
+      new Option("--watch [seconds]", "stay, and draw anew at every change and so often").argParser(
+        parseSeconds,
+      ),
+    )
     .action(cli.action((options: Options) => showStatus(cli, options)));
 }
 
-async function showStatus(cli: Cli, { oneShot = false, inactive = false, watch, outputAs }: Options): Promise<number> {
+async function showStatus(
+  cli: Cli,
+  { oneShot = false, inactive = false, watch, outputAs }: Options,
+): Promise<number> {
   const { environment } = cli;
-  const watching = !oneShot && outputAs === "text" && (watch !== undefined || environment.isTerminal);
+  const watching =
+    !oneShot && outputAs === "text" && (watch !== undefined || environment.isTerminal);
   if (watching) {
     const seconds = watch === undefined || watch === true ? WATCH_SECONDS : watch;
-    await watchStatus({ client: await cli.client(), environment, address: await cli.address(), inactive, intervalMs: seconds * 1000 });
+    await watchStatus({
+      client: await cli.client(),
+      environment,
+      address: await cli.address(),
+      inactive,
+      intervalMs: seconds * 1000,
+    });
     return EXIT.ok;
   }
   const { status, moves } = await fetchView(await cli.client());
@@ -48,6 +66,7 @@ async function showStatus(cli: Cli, { oneShot = false, inactive = false, watch, 
 
 function parseSeconds(text: string): number {
   const seconds = Number(text);
-  if (!(seconds >= 0.2 && seconds <= 86_400)) throw new InvalidArgumentError("Seconds between 0.2 and 86400 are expected.");
+  if (!(seconds >= 0.2 && seconds <= 86_400))
+    throw new InvalidArgumentError("Seconds between 0.2 and 86400 are expected.");
   return seconds;
 }

@@ -16,7 +16,10 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 /** As a shell splits it, but for quotes. */
-function pcs(line: string, env: Record<string, string> = { CIB_file: join(folder, "cib.xml") }): Promise<number> {
+function pcs(
+  line: string,
+  env: Record<string, string> = { CIB_file: join(folder, "cib.xml") },
+): Promise<number> {
   [out, errors] = ["", ""];
   const environment = {
     ...processEnvironment(),

@@ -2,7 +2,12 @@ import { expect, test } from "vitest";
 import { foldText } from "./layout.ts";
 
 test.each([
-  { name: "what fits stays", line: "  * a\t(x:y):\t Started n1", columns: 80, want: ["  * a\t(x:y):\t Started n1"] },
+  {
+    name: "what fits stays",
+    line: "  * a\t(x:y):\t Started n1",
+    columns: 80,
+    want: ["  * a\t(x:y):\t Started n1"],
+  },
   {
     name: "below the beginning of a bullet",
     line: "  * one two three four five",

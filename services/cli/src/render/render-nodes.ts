@@ -9,7 +9,10 @@ export type NodeView = Pick<NodeStatus, "name" | "state" | "resourceCount" | "re
 
 const PREFIX = { member: "", remote: "Remote", guest: "Guest" } as const;
 
-export function renderNodes(nodes: readonly NodeView[], options: { readonly depth: number; readonly pendingNodes?: readonly PendingNode[] }): string[] {
+export function renderNodes(
+  nodes: readonly NodeView[],
+  options: { readonly depth: number; readonly pendingNodes?: readonly PendingNode[] },
+): string[] {
   const { depth, pendingNodes = [] } = options;
   const kindOf = (node: NodeView): keyof typeof PREFIX => node.kind ?? "member";
   const lines = nodes
@@ -20,16 +23,27 @@ export function renderNodes(nodes: readonly NodeView[], options: { readonly dept
       return [...bullet(depth, title), ...reason];
     });
   for (const kind of ["member", "remote", "guest"] as const) {
-    for (const [state, label] of [["online", "Online"], ["OFFLINE", "OFFLINE"]] as const) {
-      const names = nodes.filter((node) => kindOf(node) === kind && node.state === state).map(({ name }) => name);
+    for (const [state, label] of [
+      ["online", "Online"],
+      ["OFFLINE", "OFFLINE"],
+    ] as const) {
+      const names = nodes
+        .filter((node) => kindOf(node) === kind && node.state === state)
+        .map(({ name }) => name);
       if (names.length > 0) lines.push(...bulletList(depth, `${PREFIX[kind]}${label}`, names));
     }
   }
   return lines;
 }
 
-function stateText({ name, state, resourceCount }: NodeView, pendingNodes: readonly PendingNode[]): string {
+function stateText(
+  { name, state, resourceCount }: NodeView,
+  pendingNodes: readonly PendingNode[],
+): string {
   const awaited = pendingNodes.find(({ node }) => node === name);
-  if (awaited !== undefined) return `${state} (not seen yet; counts as lost in ${awaited.secondsLeft} s)`;
-  return state.startsWith("standby") && resourceCount > 0 ? `${state} (with active resources)` : state;
+  if (awaited !== undefined)
+    return `${state} (not seen yet; counts as lost in ${awaited.secondsLeft} s)`;
+  return state.startsWith("standby") && resourceCount > 0
+    ? `${state} (with active resources)`
+    : state;
 }

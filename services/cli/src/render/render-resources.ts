@@ -18,8 +18,13 @@ export interface ResourceOptions {
   readonly detail?: boolean;
 }
 
-export function renderResources(resources: readonly ResourceView[], options: ResourceOptions): string[] {
-  return resources.filter((resource) => isShown(resource, options)).flatMap((resource) => renderResource(resource, options));
+export function renderResources(
+  resources: readonly ResourceView[],
+  options: ResourceOptions,
+): string[] {
+  return resources
+    .filter((resource) => isShown(resource, options))
+    .flatMap((resource) => renderResource(resource, options));
 }
 
 export interface ResourceCounts {
@@ -31,7 +36,11 @@ export interface ResourceCounts {
 
 export function countResources(resources: readonly ResourceStatus[]): ResourceCounts {
   const leaves = resources.flatMap(leavesOf).filter(({ orphan }) => !orphan);
-  return { instances: leaves.length, disabled: leaves.filter(({ disabled }) => disabled).length, blocked: leaves.filter(({ blocked }) => blocked).length };
+  return {
+    instances: leaves.length,
+    disabled: leaves.filter(({ disabled }) => disabled).length,
+    blocked: leaves.filter(({ blocked }) => blocked).length,
+  };
 }
 
 function leavesOf(resource: ResourceStatus): ResourceStatus[] {
@@ -40,7 +49,12 @@ function leavesOf(resource: ResourceStatus): ResourceStatus[] {
 
 /** What failed or is in doubt is always shown. */
 function isShown(resource: ResourceView, { inactive }: ResourceOptions): boolean {
-  return inactive || leavesOf(resource).some((leaf) => isActive(leaf) || leaf.failed || leaf.blocked || leaf.pendingTask !== null);
+  return (
+    inactive ||
+    leavesOf(resource).some(
+      (leaf) => isActive(leaf) || leaf.failed || leaf.blocked || leaf.pendingTask !== null,
+    )
+  );
 }
 
 function isActive(resource: ResourceStatus): boolean {
@@ -57,7 +71,10 @@ function renderResource(resource: ResourceView, options: ResourceOptions): strin
       return cloneLines(resource, options);
     case "bundle":
     case "unknown":
-      return [...bullet(options.depth, `Container bundle: ${resource.id}${flags(wholeFlags(resource))}:`), ...renderResources(resource.children, deeper(options))];
+      return [
+        ...bullet(options.depth, `Container bundle: ${resource.id}${flags(wholeFlags(resource))}:`),
+        ...renderResources(resource.children, deeper(options)),
+      ];
   }
 }
 
@@ -82,10 +99,17 @@ function stateText(resource: ResourceView, options: ResourceOptions): string {
   if (resource.failed) words.push("FAILED");
   const looks = resource.pendingTask === MONITORING;
   if (resource.pendingTask !== null && !looks) words.push(resource.pendingTask);
-  else if (!resource.failed || resource.role === "Promoted" || resource.role === "Unpromoted") words.push(resource.role);
-  const notes = [...(onUnclean(resource, options) ? ["UNCLEAN"] : []), ...(looks ? [MONITORING] : []), ...(resource.disabled ? ["disabled"] : []), ...holds(resource)];
+  else if (!resource.failed || resource.role === "Promoted" || resource.role === "Unpromoted")
+    words.push(resource.role);
+  const notes = [
+    ...(onUnclean(resource, options) ? ["UNCLEAN"] : []),
+    ...(looks ? [MONITORING] : []),
+    ...(resource.disabled ? ["disabled"] : []),
+    ...holds(resource),
+  ];
   const [node] = resource.nodes;
-  if (resource.nodes.length > 1) return `${words.join(" ")}${flags(notes)} [ ${resource.nodes.join(" ")} ]`;
+  if (resource.nodes.length > 1)
+    return `${words.join(" ")}${flags(notes)} [ ${resource.nodes.join(" ")} ]`;
   return `${words.join(" ")}${node === undefined ? "" : ` ${node}`}${flags(notes)}`;
 }
 
@@ -111,14 +135,19 @@ function flags(words: readonly string[]): string {
 function groupLines(resource: ResourceView, name: string, options: ResourceOptions): string[] {
   const shown = resource.children.filter((member) => isShown(member, options));
   const hidden = resource.children.length - shown.length;
-  const notes = [...(hidden > 0 ? [`${hidden} member${hidden > 1 ? "s" : ""} inactive`] : []), ...wholeFlags(resource)];
+  const notes = [
+    ...(hidden > 0 ? [`${hidden} member${hidden > 1 ? "s" : ""} inactive`] : []),
+    ...wholeFlags(resource),
+  ];
   const members = shown.flatMap((member) => renderMember(member, deeper(options)));
   return [...bullet(options.depth, `Resource Group: ${name}${flags(notes)}:`), ...members];
 }
 
 /** Members of one instance of an anonymous clone are known by their configured names. */
 function renderMember(member: ResourceView, options: ResourceOptions): string[] {
-  return member.kind === "primitive" ? primitiveLines(member, memberName(member), options) : renderResource(member, options);
+  return member.kind === "primitive"
+    ? primitiveLines(member, memberName(member), options)
+    : renderResource(member, options);
 }
 
 /** The configured id: `child:0` is an instance of `child`. */
@@ -130,18 +159,29 @@ function memberName(resource: ResourceStatus): string {
 function cloneLines(clone: ResourceView, options: ResourceOptions): string[] {
   const unique = clone.unique ?? false;
   const member = clone.children[0] === undefined ? "" : ` [${memberName(clone.children[0])}]`;
-  const notes = [...(clone.promotable ? ["promotable"] : []), ...(unique ? ["unique"] : []), ...wholeFlags(clone)];
+  const notes = [
+    ...(clone.promotable ? ["promotable"] : []),
+    ...(unique ? ["unique"] : []),
+    ...wholeFlags(clone),
+  ];
   const title = bullet(options.depth, `Clone Set: ${clone.id}${member}${flags(notes)}:`);
   const inner = deeper(options);
   if (unique) return [...title, ...renderResources(clone.children, inner)];
-  if (options.detail === true) return [...title, ...clone.children.flatMap((instance) => renderMember(instance, inner))];
+  if (options.detail === true)
+    return [...title, ...clone.children.flatMap((instance) => renderMember(instance, inner))];
   const folded = clone.children.filter((instance) => isFoldable(instance, clone, options));
-  const single = clone.children.filter((instance) => isActiveOrWrong(instance, options) && !folded.includes(instance));
+  const single = clone.children.filter(
+    (instance) => isActiveOrWrong(instance, options) && !folded.includes(instance),
+  );
   const lists = (["Promoted", "Unpromoted", "Started"] as const).flatMap((role) => {
     const names = folded.filter((instance) => instance.role === role).flatMap(({ nodes }) => nodes);
     return names.length === 0 ? [] : bulletList(inner.depth, role, [...names].sort(byName));
   });
-  const singles = single.flatMap((instance) => (instance.kind === "group" ? groupLines(instance, instance.id, inner) : renderMember(instance, inner)));
+  const singles = single.flatMap((instance) =>
+    instance.kind === "group"
+      ? groupLines(instance, instance.id, inner)
+      : renderMember(instance, inner),
+  );
   return [...title, ...singles, ...lists, ...stoppedList(clone, inner)];
 }
 
@@ -150,19 +190,39 @@ function isActiveOrWrong(instance: ResourceView, options: ResourceOptions): bool
 }
 
 /** Runs on one node, in one role, with nothing to tell about it. */
-function isFoldable(instance: ResourceView, clone: ResourceView, options: ResourceOptions): boolean {
+function isFoldable(
+  instance: ResourceView,
+  clone: ResourceView,
+  options: ResourceOptions,
+): boolean {
   const leaves = leavesOf(instance) as ResourceView[];
   const calm = leaves.every(
-    (leaf) => !leaf.failed && !leaf.blocked && !leaf.orphan && leaf.pendingTask === null && leaf.unmanaged === clone.unmanaged && leaf.role === leaves[0]?.role,
+    (leaf) =>
+      !leaf.failed &&
+      !leaf.blocked &&
+      !leaf.orphan &&
+      leaf.pendingTask === null &&
+      leaf.unmanaged === clone.unmanaged &&
+      leaf.role === leaves[0]?.role,
   );
-  return calm && leaves.every((leaf) => leaf.nodes.length === 1 && leaf.nodes[0] === leaves[0]?.nodes[0]) && !onUnclean(instance, options);
+  return (
+    calm &&
+    leaves.every((leaf) => leaf.nodes.length === 1 && leaf.nodes[0] === leaves[0]?.nodes[0]) &&
+    !onUnclean(instance, options)
+  );
 }
 
 function stoppedList(clone: ResourceView, options: ResourceOptions): string[] {
   if (!options.inactive || clone.children.every(isActive)) return [];
   const busy = new Set(clone.children.flatMap(({ nodes }) => nodes));
   const idle = options.nodes.map(({ name }) => name).filter((name) => !busy.has(name));
-  return idle.length === 0 ? [] : bulletList(options.depth, clone.disabled ? "Stopped (disabled)" : "Stopped", idle.sort(byName));
+  return idle.length === 0
+    ? []
+    : bulletList(
+        options.depth,
+        clone.disabled ? "Stopped (disabled)" : "Stopped",
+        idle.sort(byName),
+      );
 }
 
 function byName(a: string, b: string): number {

@@ -22,9 +22,14 @@ export interface StatusOptions {
 }
 
 /** Ends with a line feed. */
-export function renderStatus(status: ClusterStatus, { inactive, time, moves = [], moment = time }: StatusOptions): string {
+export function renderStatus(
+  status: ClusterStatus,
+  { inactive, time, moves = [], moment = time }: StatusOptions,
+): string {
   const { fencingHistory } = status;
-  const failed = fencingHistory.filter(({ outcome }) => outcome === "failed" || outcome === "unknown");
+  const failed = fencingHistory.filter(
+    ({ outcome }) => outcome === "failed" || outcome === "unknown",
+  );
   const ended = fencingHistory.filter((record) => !failed.includes(record));
   const lines = [
     "Cluster Summary:",
@@ -34,14 +39,22 @@ export function renderStatus(status: ClusterStatus, { inactive, time, moves = []
       ...renderNodes(status.nodes, { depth: 1, pendingNodes: status.pendingNodes }),
       ...renderProofs(status),
     ]),
-    ...section(0, inactive ? "Full List of Resources" : "Active Resources", resourceLines(status, inactive)),
+    ...section(
+      0,
+      inactive ? "Full List of Resources" : "Active Resources",
+      resourceLines(status, inactive),
+    ),
     ...renderMoves(moves, status.atMs, moment),
     ...section(0, "Migration Summary", renderFailCounts(status.failCounts, time)),
     ...section(0, "Failed Resource Actions", renderFailedOperations(status.failedOperations, time)),
     ...section(0, "Failed Fencing Actions", renderFenceRecords(failed, time)),
     ...section(0, "Pending Fencing Actions", renderFenceRecords(status.pendingFencing, time)),
     ...section(0, "Fencing History", renderFenceRecords(ended, time)),
-    ...section(0, "Notes", (status.notes ?? []).flatMap((note) => bullet(1, note))),
+    ...section(
+      0,
+      "Notes",
+      (status.notes ?? []).flatMap((note) => bullet(1, note)),
+    ),
   ];
   return `${textOfLines(lines)}\n`;
 }
@@ -50,21 +63,41 @@ function summaryLines(status: ClusterStatus, time: TimeText): string[] {
   const { votes, cibVersion, lastChange, view } = status;
   const quorum = `partition ${status.haveQuorum ? "with quorum" : "WITHOUT quorum"}`;
   const version = `${cibVersion.adminEpoch}.${cibVersion.epoch}.${cibVersion.numUpdates}`;
-  const changed = lastChange === null ? "" : ` ${time(lastChange.atMs)}${lastChange.by === null ? "" : ` by ${lastChange.by}`}`;
+  const changed =
+    lastChange === null
+      ? ""
+      : ` ${time(lastChange.atMs)}${lastChange.by === null ? "" : ` by ${lastChange.by}`}`;
   const { instances, disabled, blocked } = countResources(status.resources);
-  const notes = [...(disabled > 0 ? [`${disabled} DISABLED`] : []), ...(blocked > 0 ? [`${blocked} BLOCKED from further action due to failure`] : [])];
+  const notes = [
+    ...(disabled > 0 ? [`${disabled} DISABLED`] : []),
+    ...(blocked > 0 ? [`${blocked} BLOCKED from further action due to failure`] : []),
+  ];
   return [
     ...bullet(1, `Cluster: ${status.cluster}`),
     ...bullet(1, `Stack: ${status.stack}`),
-    ...bullet(1, `Current DC: ${status.dc === null ? "NONE" : `${status.dc} (feature level ${status.featureLevel})`} - ${quorum}`),
-    ...bullet(1, `Votes: ${votes.present} of ${votes.expected} present, ${votes.needed} needed for quorum`),
-    ...bullet(1, view === null ? "View: none yet" : `View: ${view.id} with ${plural(view.members.length, "member")}`),
+    ...bullet(
+      1,
+      `Current DC: ${status.dc === null ? "NONE" : `${status.dc} (feature level ${status.featureLevel})`} - ${quorum}`,
+    ),
+    ...bullet(
+      1,
+      `Votes: ${votes.present} of ${votes.expected} present, ${votes.needed} needed for quorum`,
+    ),
+    ...bullet(
+      1,
+      view === null
+        ? "View: none yet"
+        : `View: ${view.id} with ${plural(view.members.length, "member")}`,
+    ),
     ...bullet(1, `CIB version: ${version}`),
     ...bullet(1, `Last updated: ${time(status.atMs)} on ${status.node}`),
     ...bullet(1, `Last change: ${changed}`).map((line) => line.trimEnd()),
     ...bullet(1, `${plural(status.nodes.length, "node")} configured`),
     ...watchdogLine(status),
-    ...bullet(1, `${plural(instances, "resource instance")} configured${notes.length === 0 ? "" : ` (${notes.join(", ")})`}`),
+    ...bullet(
+      1,
+      `${plural(instances, "resource instance")} configured${notes.length === 0 ? "" : ` (${notes.join(", ")})`}`,
+    ),
   ];
 }
 
@@ -84,7 +117,8 @@ function plural(count: number, noun: string): string {
 
 /** What the server says the operator must know, and maintenance, loudly. */
 function warningLines({ warnings, options }: ClusterStatus): string[] {
-  const maintenance = "Resource management is DISABLED (maintenance-mode): nothing is started, stopped or recovered";
+  const maintenance =
+    "Resource management is DISABLED (maintenance-mode): nothing is started, stopped or recovered";
   const all = options.maintenanceMode ? [...warnings, maintenance] : warnings;
   if (all.length === 0) return [];
   return ["", ...all.map((text) => alarmLine(1, text))];

@@ -5,8 +5,15 @@ import { actionName } from "./graph-names.ts";
 /** Ends with a line feed. Two actions of one name (they are rare) keep apart by their number. */
 export function graphDot(graph: Graph): string {
   const names = uniqueNames(graph);
-  const nodes = graph.actions.map(({ id, kind }) => `${quoted(names[id] ?? "")} [ style=bold color="green" fontcolor="${kind === "pseudo" ? "orange" : "black"}"]`);
-  const edges = graph.actions.flatMap(({ id, after }) => after.map((first) => `${quoted(names[first] ?? "")} -> ${quoted(names[id] ?? "")} [ style = bold]`));
+  const nodes = graph.actions.map(
+    ({ id, kind }) =>
+      `${quoted(names[id] ?? "")} [ style=bold color="green" fontcolor="${kind === "pseudo" ? "orange" : "black"}"]`,
+  );
+  const edges = graph.actions.flatMap(({ id, after }) =>
+    after.map(
+      (first) => `${quoted(names[first] ?? "")} -> ${quoted(names[id] ?? "")} [ style = bold]`,
+    ),
+  );
   return ['digraph "g" {', ...nodes.sort(), ...edges.sort(), "}", ""].join("\n");
 }
 

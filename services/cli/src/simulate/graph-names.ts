@@ -3,5 +3,7 @@ import type { Action } from "@quorate/transition";
 
 export function actionName(action: Action): string {
   if (action.kind === "fence") return `stonith '${action.task}' ${action.node ?? ""}`;
-  return action.node === null || action.kind === "pseudo" ? action.key : `${action.key} ${action.node}`;
+  return action.node === null || action.kind === "pseudo"
+    ? action.key
+    : `${action.key} ${action.node}`;
 }

@@ -13,17 +13,32 @@ const LEGEND_HEIGHT = 30;
 const MIN_WIDTH = 700;
 
 const COLOURS = {
-  start: ["#e3f4e4", "#2e7d32"], stop: ["#fdeceb", "#b3352b"], fence: ["#b3352b", "#7c1f18"], monitor: ["#e8f0fb", "#3465a4"],
-  other: ["#fff6dd", "#9a7500"], pseudo: ["#f5f5f5", "#8a8a8a"],
+  start: ["#e3f4e4", "#2e7d32"],
+  stop: ["#fdeceb", "#b3352b"],
+  fence: ["#b3352b", "#7c1f18"],
+  monitor: ["#e8f0fb", "#3465a4"],
+  other: ["#fff6dd", "#9a7500"],
+  pseudo: ["#f5f5f5", "#8a8a8a"],
 } as const;
 type Look = keyof typeof COLOURS;
 
-const LEGEND: readonly [Look, string][] = [["start", "start, promote"], ["stop", "stop, demote"], ["fence", "fence"], ["monitor", "monitor"], ["other", "other"], ["pseudo", "point in the order"]];
+const LEGEND: readonly [Look, string][] = [
+  ["start", "start, promote"],
+  ["stop", "stop, demote"],
+  ["fence", "fence"],
+  ["monitor", "monitor"],
+  ["other", "other"],
+  ["pseudo", "point in the order"],
+];
 
 /** `title` stands above the picture. Ends with a line feed. */
 export function graphSvg(graph: Graph, title: string): string {
   const layout = layoutGraph(graph, {
-    width: (id) => boxWidth(graph.actions[id]), height: BOX_HEIGHT, columnGap: 22, layerGap: 44, margin: 20,
+    width: (id) => boxWidth(graph.actions[id]),
+    height: BOX_HEIGHT,
+    columnGap: 22,
+    layerGap: 44,
+    margin: 20,
   });
   const width = Math.ceil(Math.max(MIN_WIDTH, layout.width, title.length * 9 + 40));
   const height = Math.ceil(TITLE_HEIGHT + Math.max(layout.height, 40) + LEGEND_HEIGHT);
@@ -38,7 +53,9 @@ export function graphSvg(graph: Graph, title: string): string {
     `<g transform="translate(${round(shift)} ${TITLE_HEIGHT})">`,
     ...arrows(layout),
     ...graph.actions.map((action) => box(action, layout)),
-    ...(graph.actions.length === 0 ? [`<text x="${round(layout.width / 2 - 90)}" y="24">nothing is to be done</text>`] : []),
+    ...(graph.actions.length === 0
+      ? [`<text x="${round(layout.width / 2 - 90)}" y="24">nothing is to be done</text>`]
+      : []),
     "</g>",
     ...legend(height),
     "</svg>",
@@ -65,7 +82,8 @@ function labels(action: Action): readonly [string, string] {
 }
 
 function boxWidth(action: Action | undefined): number {
-  const longest = action === undefined ? 0 : Math.max(...labels(action).map(({ length }) => length));
+  const longest =
+    action === undefined ? 0 : Math.max(...labels(action).map(({ length }) => length));
   return Math.max(90, longest * CHARACTER_WIDTH + 2 * PADDING);
 }
 
@@ -80,7 +98,11 @@ function box(action: Action, layout: Layout): string {
     `<g><title>${escaped(`${action.key}: ${action.reason}`)}</title>`,
     `<rect x="${round(place.x - width / 2)}" y="${round(place.y - BOX_HEIGHT / 2)}" width="${round(width)}" height="${BOX_HEIGHT}" rx="6" fill="${fill}" stroke="${stroke}"${action.kind === "pseudo" ? ' stroke-dasharray="4 3"' : ""}/>`,
     `<text text-anchor="middle" x="${round(place.x)}" y="${round(baseline)}"${light === "w" ? ' class="w"' : ""}>${escaped(first)}</text>`,
-    ...(second === "" ? [] : [`<text class="${light}" text-anchor="middle" x="${round(place.x)}" y="${round(baseline + LINE_HEIGHT)}">${escaped(second)}</text>`]),
+    ...(second === ""
+      ? []
+      : [
+          `<text class="${light}" text-anchor="middle" x="${round(place.x)}" y="${round(baseline + LINE_HEIGHT)}">${escaped(second)}</text>`,
+        ]),
     "</g>",
   ].join("");
 }
@@ -119,5 +141,9 @@ function round(value: number): number {
 }
 
 function escaped(text: string): string {
-  return text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;").replaceAll('"', "&quot;");
+  return text
+    .replaceAll("&", "&amp;")
+    .replaceAll("<", "&lt;")
+    .replaceAll(">", "&gt;")
+    .replaceAll('"', "&quot;");
 }

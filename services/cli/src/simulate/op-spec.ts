@@ -22,5 +22,12 @@ export function parseOperationSpec(text: string): OperationSpec | null {
   if (left === undefined || word === undefined || node === undefined) return null;
   const migration = word === "to" || word === "from" ? TWO_WORDS.exec(left) : null;
   const resource = migration?.[1] ?? left;
-  return { text, resource, task: migration === null ? word : `migrate_${word}`, intervalMs: Number(interval), node, rc: Number(rc) };
+  return {
+    text,
+    resource,
+    task: migration === null ? word : `migrate_${word}`,
+    intervalMs: Number(interval),
+    node,
+    rc: Number(rc),
+  };
 }

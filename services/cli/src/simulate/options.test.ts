@@ -9,14 +9,23 @@ import type { CliEnvironment } from "../environment.ts";
 import { runCli } from "../run-cli.ts";
 
 /** Of an agent without parameters; with the standard timeout when it recurs. */
-const DIGESTS = { once: "f2317cad3d54cec5d7d7aa7d0bf35cf8", recurring: "4811cef7f7f94e3a35a70be7916cb2fd" };
+const DIGESTS = {
+  once: "f2317cad3d54cec5d7d7aa7d0bf35cf8",
+  recurring: "4811cef7f7f94e3a35a70be7916cb2fd",
+};
 const op = (id: string, task: string, rc: number, interval = 0): string =>
   `<lrm_rsc_op id="${id}_${interval > 0 ? `${task}_${interval}` : "last_0"}" operation_key="${id}_${task}_${interval}" operation="${task}" interval="${interval}" call-id="${interval > 0 ? 2 : 1}" rc-code="${rc}" op-status="0" transition-key="1:1:${rc}:x" op-digest="${interval > 0 ? DIGESTS.recurring : DIGESTS.once}"/>`;
-const history = (node: string, resources: Readonly<Record<string, string>>): string => Object.entries(resources)
-  .map(([id, where]) => `<lrm_resource id="${id}" class="ocf" provider="pacemaker" type="Dummy">${where === node ? op(id, "start", 0) + op(id, "monitor", 0, 10_000) : op(id, "monitor", 7)}</lrm_resource>`).join("");
+const history = (node: string, resources: Readonly<Record<string, string>>): string =>
+  Object.entries(resources)
+    .map(
+      ([id, where]) =>
+        `<lrm_resource id="${id}" class="ocf" provider="pacemaker" type="Dummy">${where === node ? op(id, "start", 0) + op(id, "monitor", 0, 10_000) : op(id, "monitor", 7)}</lrm_resource>`,
+    )
+    .join("");
 const state = (node: string): string =>
   `<node_state id="${node}" uname="${node}" in_ccm="true" crmd="online" join="member" expected="member"><lrm id="${node}"><lrm_resources>${history(node, { web: "n1", db: "n2" })}</lrm_resources></lrm></node_state>`;
-const primitive = (id: string): string => `<primitive id="${id}" class="ocf" provider="pacemaker" type="Dummy"><utilization id="${id}-u"><nvpair id="${id}-uc" name="cpu" value="2"/></utilization><operations><op id="${id}-m" name="monitor" interval="10s"/></operations></primitive>`;
+const primitive = (id: string): string =>
+  `<primitive id="${id}" class="ocf" provider="pacemaker" type="Dummy"><utilization id="${id}-u"><nvpair id="${id}-uc" name="cpu" value="2"/></utilization><operations><op id="${id}-m" name="monitor" interval="10s"/></operations></primitive>`;
 
 /** web runs on n1, db with ticket site on n2; the password of the fence device is `geheim`. */
 const CIB = `<cib validate-with="pacemaker-3.9" crm_feature_set="3.16.1" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1"><configuration>
@@ -39,9 +48,20 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 async function run(...args: readonly string[]): Promise<number> {
   [out, errors] = ["", ""];
   const environment: CliEnvironment = {
-    env: {}, cwd: folder, user: "root@n1", isTerminal: false, terminalRows: () => 24, write: (text) => void (out += text), writeError: (text) => void (errors += text),
-    readFile: (path) => readFile(path, "utf8"), writeFile: (path, text) => writeFile(path, text, { mode: 0o600 }), replaceFile: (path, text) => writeFile(path, text), readInput: async () => CIB, wallMs: () => Date.UTC(2026, 0, 1),
-    onInterrupt: () => () => {}, connect: () => Promise.reject(new Error("nothing here is asked of a cluster")),
+    env: {},
+    cwd: folder,
+    user: "root@n1",
+    isTerminal: false,
+    terminalRows: () => 24,
+    write: (text) => void (out += text),
+    writeError: (text) => void (errors += text),
+    readFile: (path) => readFile(path, "utf8"),
+    writeFile: (path, text) => writeFile(path, text, { mode: 0o600 }),
+    replaceFile: (path, text) => writeFile(path, text),
+    readInput: async () => CIB,
+    wallMs: () => Date.UTC(2026, 0, 1),
+    onInterrupt: () => () => {},
+    connect: () => Promise.reject(new Error("nothing here is asked of a cluster")),
   };
   return runCli(["simulate", ...args], environment, "1.2.3");
 }
@@ -49,27 +69,51 @@ async function run(...args: readonly string[]): Promise<number> {
 /** `Move web n1 n2`: the summary as JSON has it; fence actions first. The device is probed and started in every run. */
 async function plan(...args: readonly string[]): Promise<string[]> {
   expect(await run("-x", "cib.xml", "-R", "--output-as", "json", ...args), errors).toBe(0);
-  const { decision } = JSON.parse(out) as { decision: { fencing: { op: string; node: string }[]; actions: { task: string; resource: string; from: string | null; to: string | null }[] } };
-  const actions = decision.actions.filter(({ resource }) => resource !== "pdu").map(({ task, resource, from, to }) => [task, resource, from, to].filter((part) => part !== null).join(" "));
+  const { decision } = JSON.parse(out) as {
+    decision: {
+      fencing: { op: string; node: string }[];
+      actions: { task: string; resource: string; from: string | null; to: string | null }[];
+    };
+  };
+  const actions = decision.actions
+    .filter(({ resource }) => resource !== "pdu")
+    .map(({ task, resource, from, to }) =>
+      [task, resource, from, to].filter((part) => part !== null).join(" "),
+    );
   return [...decision.fencing.map(({ op: how, node }) => `${how} ${node}`), ...actions];
 }
 
 describe("what happened", () => {
   test.each<[readonly string[], readonly string[]]>([
     [[], []],
-    [["-f", "n1"], ["reboot n1", "Move web n1 n2"]],
-    [["--node-fail", "n1"], ["reboot n1", "Move web n1 n2"]],
+    [
+      ["-f", "n1"],
+      ["reboot n1", "Move web n1 n2"],
+    ],
+    [
+      ["--node-fail", "n1"],
+      ["reboot n1", "Move web n1 n2"],
+    ],
     [["-d", "n2"], ["Start db n1"]],
-    [["-f", "n2", "-u", "n2"], ["reboot n2", "Move db n2 n1"]],
+    [
+      ["-f", "n2", "-u", "n2"],
+      ["reboot n2", "Move db n2 n1"],
+    ],
     [["-d", "n2", "--set-option", "stop-all-resources=true"], ["Stop web n1"]],
     [["-i", "web_monitor_10000@n1=7"], ["Recover web n1 n1"]],
-    [["--op-inject", "web_stop_0@n1=1"], ["reboot n1", "Recover web n1 n2"]],
+    [
+      ["--op-inject", "web_stop_0@n1=1"],
+      ["reboot n1", "Recover web n1 n2"],
+    ],
     [["-r", "site"], ["Stop db n2"]],
     [["-r", "site", "--ticket-grant", "site"], ["Stop db n2"]],
     [["-b", "site"], ["Stop db n2"]],
     [["-b", "site", "-d", "n2"], []],
     [["-b", "site", "-e", "site", "-d", "n2"], ["Start db n1"]],
-    [["-q", "no"], ["Stop web n1", "Stop db n2"]],
+    [
+      ["-q", "no"],
+      ["Stop web n1", "Stop db n2"],
+    ],
     [["--quorum", "yes"], []],
   ])("%s", async (args, want) => expect(await plan(...args)).toStrictEqual(want));
 
@@ -80,12 +124,18 @@ describe("what happened", () => {
   });
 
   test("an operation that fails ends the transition and leaves its failure behind", async () => {
-    expect(await run("-x", "cib.xml", "-d", "n1", "-F", "web_start_0@n2=1", "-O", "after.xml")).toBe(0);
-    expect(out).toContain("  * Pretending web_start_0@n2=1 failed with rc=1; nothing more is done\n    * Injecting attribute fail-count-web#start_0=INFINITY into the state of n2\n");
+    expect(
+      await run("-x", "cib.xml", "-d", "n1", "-F", "web_start_0@n2=1", "-O", "after.xml"),
+    ).toBe(0);
+    expect(out).toContain(
+      "  * Pretending web_start_0@n2=1 failed with rc=1; nothing more is done\n    * Injecting attribute fail-count-web#start_0=INFINITY into the state of n2\n",
+    );
     expect(out).not.toContain("web             monitor");
     const after = parseCib(readFileSync(join(folder, "after.xml"), "utf8"));
     expect(after.ok).toBe(true);
-    expect(readFileSync(join(folder, "after.xml"), "utf8")).toMatch(/id="web_last_failure_0"[^>]*rc-code="1"/);
+    expect(readFileSync(join(folder, "after.xml"), "utf8")).toMatch(
+      /id="web_last_failure_0"[^>]*rc-code="1"/,
+    );
   });
 
   test("one that is not due is told", async () => {
@@ -118,12 +168,16 @@ describe("what is shown", () => {
   });
   test("--quiet leaves out the states", async () => {
     await run("-x", "cib.xml", "-Q", "-d", "n2");
-    expect(out).toMatch(/^Performing Requested Modifications:\n {2}\* Taking node n2 offline\n\nTransition Summary:\n/);
+    expect(out).toMatch(
+      /^Performing Requested Modifications:\n {2}\* Taking node n2 offline\n\nTransition Summary:\n/,
+    );
     expect(out).not.toContain("Revised");
   });
   test("--show-utilization: offered, taken, left", async () => {
     await run("-x", "cib.xml", "-R", "-Q", "-U");
-    expect(out).toContain("Utilization Information:\n  * Original: n1 capacity: cpu=8\n  * Original: n2 capacity: cpu=8\n");
+    expect(out).toContain(
+      "Utilization Information:\n  * Original: n1 capacity: cpu=8\n  * Original: n2 capacity: cpu=8\n",
+    );
     expect(out).toContain("  * web utilization on n1: cpu=2\n");
     expect(out).toContain("  * Remaining: n2 capacity: cpu=6\n");
   });
@@ -132,7 +186,8 @@ describe("what is shown", () => {
     expect(out).toContain("Assignment Scores:\n  * web on n1: 50 (location l 50)\n");
   });
   test("--set-datetime: a rule that holds from a day on", async () => {
-    const rule = '<rsc_location id="l2" rsc="web"><rule id="r" score="-INFINITY" boolean-op="and"><date_expression id="de" operation="gt" start="2027-01-01"/><expression id="e" attribute="#uname" operation="eq" value="n1"/></rule></rsc_location>';
+    const rule =
+      '<rsc_location id="l2" rsc="web"><rule id="r" score="-INFINITY" boolean-op="and"><date_expression id="de" operation="gt" start="2027-01-01"/><expression id="e" attribute="#uname" operation="eq" value="n1"/></rule></rsc_location>';
     writeFileSync(join(folder, "cib.xml"), CIB.replace("</constraints>", `${rule}</constraints>`));
     expect(await plan()).toStrictEqual([]);
     expect(await plan("-t", "2027-06-01 12:00:00Z")).toStrictEqual(["Move web n1 n2"]);
@@ -155,29 +210,56 @@ describe("what is shown", () => {
 });
 
 describe("failures, fail counts and attributes", () => {
-  const failed = '<lrm_rsc_op id="web_last_failure_0" operation_key="web_monitor_10000" operation="monitor" interval="10000" call-id="3" rc-code="7" op-status="0" transition-key="1:1:0:x" exit-reason="no answer"/>';
-  const attributes = '<transient_attributes id="n1"><instance_attributes id="a1"><nvpair id="a2" name="pingd" value="100"/><nvpair id="a3" name="fail-count-web#monitor_10000" value="2"/></instance_attributes></transient_attributes>';
-  beforeEach(() => writeFileSync(join(folder, "cib.xml"), CIB.replace('<lrm id="n1">', `${attributes}<lrm id="n1">`).replace("</lrm_resource>", `${failed}</lrm_resource>`)));
+  const failed =
+    '<lrm_rsc_op id="web_last_failure_0" operation_key="web_monitor_10000" operation="monitor" interval="10000" call-id="3" rc-code="7" op-status="0" transition-key="1:1:0:x" exit-reason="no answer"/>';
+  const attributes =
+    '<transient_attributes id="n1"><instance_attributes id="a1"><nvpair id="a2" name="pingd" value="100"/><nvpair id="a3" name="fail-count-web#monitor_10000" value="2"/></instance_attributes></transient_attributes>';
+  beforeEach(() =>
+    writeFileSync(
+      join(folder, "cib.xml"),
+      CIB.replace('<lrm id="n1">', `${attributes}<lrm id="n1">`).replace(
+        "</lrm_resource>",
+        `${failed}</lrm_resource>`,
+      ),
+    ),
+  );
 
   test("what failed is always told; the rest is asked for", async () => {
     await run("-x", "cib.xml", "-R");
-    expect(out).toContain("  * Failed Resource Actions:\n    * web 10s-interval monitor on n1 returned 'not running' (no answer)\n");
+    expect(out).toContain(
+      "  * Failed Resource Actions:\n    * web 10s-interval monitor on n1 returned 'not running' (no answer)\n",
+    );
     expect(out).not.toMatch(/pingd|fail-count/);
     await run("-x", "cib.xml", "-R", "-A", "-c");
     expect(out).toMatch(/ {2}\* Node Attributes:\n {4}\* Node: n1:\n {6}\* pingd +: 100\n/);
-    expect(out).toContain("  * Migration Summary:\n    * Node: n1:\n      * web: migration-threshold=INFINITY fail-count=2\n");
+    expect(out).toContain(
+      "  * Migration Summary:\n    * Node: n1:\n      * web: migration-threshold=INFINITY fail-count=2\n",
+    );
   });
   test("the same in XML", async () => {
     await run("-x", "cib.xml", "-R", "-A", "-c", "--output-as", "xml");
-    expect(out).toContain('<failure op_key="web_monitor_10000" node="n1" exitstatus="not running" exitreason="no answer" exitcode="7"');
+    expect(out).toContain(
+      '<failure op_key="web_monitor_10000" node="n1" exitstatus="not running" exitreason="no answer" exitcode="7"',
+    );
     expect(out).toContain('<attribute name="pingd" value="100"/>');
-    expect(out).toContain('<resource_history id="web" orphan="false" migration-threshold="INFINITY" fail-count="2"/>');
+    expect(out).toContain(
+      '<resource_history id="web" orphan="false" migration-threshold="INFINITY" fail-count="2"/>',
+    );
   });
 });
 
 describe("the time that a file bears", () => {
-  const rule = '<rsc_location id="l2" rsc="web"><rule id="r" score="-INFINITY"><date_expression id="de" operation="gt" start="2027-01-01"/><expression id="e" attribute="#uname" operation="eq" value="n1"/></rule></rsc_location>';
-  beforeEach(() => writeFileSync(join(folder, "cib.xml"), CIB.replace("</constraints>", `${rule}</constraints>`).replace("<cib ", `<cib execution-date="${Date.UTC(2027, 5, 1) / 1000}" `)));
+  const rule =
+    '<rsc_location id="l2" rsc="web"><rule id="r" score="-INFINITY"><date_expression id="de" operation="gt" start="2027-01-01"/><expression id="e" attribute="#uname" operation="eq" value="n1"/></rule></rsc_location>';
+  beforeEach(() =>
+    writeFileSync(
+      join(folder, "cib.xml"),
+      CIB.replace("</constraints>", `${rule}</constraints>`).replace(
+        "<cib ",
+        `<cib execution-date="${Date.UTC(2027, 5, 1) / 1000}" `,
+      ),
+    ),
+  );
 
   test("counts, and is told; --set-datetime wins", async () => {
     expect(await plan()).toStrictEqual(["Move web n1 n2"]);
@@ -187,7 +269,10 @@ describe("the time that a file bears", () => {
   });
 });
 
-test.each([["no-quorum-polcy=freeze", "no-quorum-polcy"], ["maintenance-mode=perhaps", "expected"]])("--set-option %s: what has no effect is told", async (setting, words) => {
+test.each([
+  ["no-quorum-polcy=freeze", "no-quorum-polcy"],
+  ["maintenance-mode=perhaps", "expected"],
+])("--set-option %s: what has no effect is told", async (setting, words) => {
   expect(await run("-x", "cib.xml", "-R", "--set-option", setting)).toBe(0);
   expect(errors).toMatch(/^quorate: --set-option: .*\n$/);
   expect(errors).toContain(words);
@@ -204,7 +289,9 @@ describe("files", () => {
   });
   test("--save-input holds what was injected", async () => {
     await run("-x", "cib.xml", "-R", "-r", "site", "-I", "in.xml");
-    expect(readFileSync(join(folder, "in.xml"), "utf8")).toMatch(/<ticket_state id="site" granted="false"/);
+    expect(readFileSync(join(folder, "in.xml"), "utf8")).toMatch(
+      /<ticket_state id="site" granted="false"/,
+    );
   });
   test("--save-dotfile", async () => {
     await run("-x", "cib.xml", "-R", "-f", "n1", "-D", "graph.dot");
@@ -216,8 +303,11 @@ describe("files", () => {
     await run("-x", "cib.xml", "-R", "-f", "n1", "--save-svg", "graph.svg");
     const svg = readFileSync(join(folder, "graph.svg"), "utf8");
     expectBalanced(svg);
-    expect(svg.replace('xmlns="http://www.w3.org/2000/svg"', "")).not.toMatch(/https?:|href|<script|<image/);
-    for (const text of ["fence (reboot)", "start web", "monitor web every 10s", "probe pdu"]) expect(svg).toContain(`>${text}</text>`);
+    expect(svg.replace('xmlns="http://www.w3.org/2000/svg"', "")).not.toMatch(
+      /https?:|href|<script|<image/,
+    );
+    for (const text of ["fence (reboot)", "start web", "monitor web every 10s", "probe pdu"])
+      expect(svg).toContain(`>${text}</text>`);
   });
   test("one that cannot be written: 73, and nothing is shown", async () => {
     expect(await run("-x", "cib.xml", "-G", "no/such/folder/graph.xml")).toBe(73);
@@ -229,7 +319,9 @@ describe("files", () => {
 /** Every tag is closed where it should be. */
 function expectBalanced(markup: string): void {
   const open: string[] = [];
-  for (const [, close, name = "", rest = ""] of markup.matchAll(/<(\/?)([a-z]+)((?:[^<>"]|"[^"]*")*)>/g)) {
+  for (const [, close, name = "", rest = ""] of markup.matchAll(
+    /<(\/?)([a-z]+)((?:[^<>"]|"[^"]*")*)>/g,
+  )) {
     if (close === "/") expect(open.pop()).toBe(name);
     else if (!rest.endsWith("/")) open.push(name);
   }
@@ -248,7 +340,11 @@ test.each<[readonly string[], number, string]>([
   [["-x", "cib.xml", "-R", "-F", "web_start_0@n1=1"], 64, "--op-fail"],
   [["-X"], 64, "The running CIB is never changed"],
   [["-x", "cib.xml", "-X", "-R"], 64, "leave out --run"],
-  [["-x", "cib.xml", "-a"], 64, "--all-actions of crm_simulate does not exist here: the graph has only what is to be done"],
+  [
+    ["-x", "cib.xml", "-a"],
+    64,
+    "--all-actions of crm_simulate does not exist here: the graph has only what is to be done",
+  ],
   [["-x", "cib.xml", "-w", "true"], 64, "use --set-option have-watchdog=true"],
   [["-x", "pe-input-1.bz2"], 65, "bzcat FILE"],
 ])("%s: exit %i", async (args, exit, words) => {

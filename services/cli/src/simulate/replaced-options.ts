@@ -3,9 +3,18 @@ import { type Command, Option } from "commander";
 import { CommandFailure, EXIT } from "../exit-code.ts";
 
 const REPLACED: readonly (readonly [flags: string, instead: string])[] = [
-  ["-a, --all-actions", "the graph has only what is to be done; --reasons says why, and `quorate why RESOURCE` why something is not done"],
-  ["-P, --profile <dir>", "time one file after the other: for f in DIR/*.xml; do time quorate simulate -R -Q -x $f; done"],
-  ["-N, --repeat <count>", "time one file after the other: for f in DIR/*.xml; do time quorate simulate -R -Q -x $f; done"],
+  [
+    "-a, --all-actions",
+    "the graph has only what is to be done; --reasons says why, and `quorate why RESOURCE` why something is not done",
+  ],
+  [
+    "-P, --profile <dir>",
+    "time one file after the other: for f in DIR/*.xml; do time quorate simulate -R -Q -x $f; done",
+  ],
+  [
+    "-N, --repeat <count>",
+    "time one file after the other: for f in DIR/*.xml; do time quorate simulate -R -Q -x $f; done",
+  ],
   ["-w, --watchdog <device>", "use --set-option have-watchdog=true"],
   ["-V, --verbose", "use --reasons and --show-scores"],
   ["--output-to <file>", "redirect the output: quorate simulate ... > FILE"],
@@ -17,7 +26,10 @@ export function addReplacedOptions(command: Command): void {
   for (const [flags, instead] of REPLACED) {
     command.addOption(new Option(flags).hideHelp());
     command.on(`option:${new Option(flags).name()}`, () => {
-      throw new CommandFailure(EXIT.usage, `${flags.split(" <")[0]} of crm_simulate does not exist here: ${instead}`);
+      throw new CommandFailure(
+        EXIT.usage,
+        `${flags.split(" <")[0]} of crm_simulate does not exist here: ${instead}`,
+      );
     });
   }
 }

@@ -7,14 +7,23 @@ import type { ResourceView } from "../render/render-resources.ts";
 export function nodeViews(state: ClusterState): (NodeView & { readonly unclean: boolean })[] {
   return state.nodes
     .map((node) => ({
-      name: node.name, kind: node.kind, unclean: node.unclean, state: stateWords(node),
-      resourceCount: state.resources.filter(({ runningOn }) => runningOn.includes(node.name)).length,
+      name: node.name,
+      kind: node.kind,
+      unclean: node.unclean,
+      state: stateWords(node),
+      resourceCount: state.resources.filter(({ runningOn }) => runningOn.includes(node.name))
+        .length,
     }))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
 function stateWords(node: NodeState): string {
-  if (node.unclean) return node.online ? "UNCLEAN (online)" : node.pending ? "UNCLEAN (pending)" : "UNCLEAN (offline)";
+  if (node.unclean)
+    return node.online
+      ? "UNCLEAN (online)"
+      : node.pending
+        ? "UNCLEAN (pending)"
+        : "UNCLEAN (offline)";
   if (node.pending) return "pending";
   if (node.standbyOnFail && node.online) return "standby (on-fail)";
   if (node.standby) return node.online ? "standby" : "OFFLINE (standby)";
@@ -33,14 +42,31 @@ function resourceView(tree: ResourceTree, byId: ReadonlyMap<string, ResourceStat
   const own = byId.get(tree.id);
   if (tree.kind === "primitive" && own !== undefined) return primitiveView(own);
   // A member that is not wanted any more and runs nowhere has no state: there is nothing to show of it
-  const inner = tree.children.filter((one) => one.kind !== "primitive" || byId.has(one.id)).map((one) => resourceView(one, byId));
+  const inner = tree.children
+    .filter((one) => one.kind !== "primitive" || byId.has(one.id))
+    .map((one) => resourceView(one, byId));
   const nodes = [...new Set(inner.flatMap((one) => one.nodes))].sort();
-  const role = (["Promoted", "Unpromoted", "Started", "Stopped"] as const).find((one) => inner.some((view) => view.role === one)) ?? "Unknown";
+  const role =
+    (["Promoted", "Unpromoted", "Started", "Stopped"] as const).find((one) =>
+      inner.some((view) => view.role === one),
+    ) ?? "Unknown";
   return {
-    id: tree.id, kind: tree.kind, promotable: tree.promotable, agent: null, role, nodes, children: inner, pendingTask: null,
-    failed: inner.some(({ failed }) => failed), blocked: inner.some(({ blocked }) => blocked), orphan: inner.some(({ orphan }) => orphan),
-    unmanaged: !tree.managed || (inner.length > 0 && inner.every(({ unmanaged }) => unmanaged)), disabled: inner.length > 0 && inner.every(({ disabled }) => disabled),
-    ...(tree.kind === "clone" ? { unique: leavesOf(tree).some((id) => byId.get(id)?.anonymous === false) } : {}),
+    id: tree.id,
+    kind: tree.kind,
+    promotable: tree.promotable,
+    agent: null,
+    role,
+    nodes,
+    children: inner,
+    pendingTask: null,
+    failed: inner.some(({ failed }) => failed),
+    blocked: inner.some(({ blocked }) => blocked),
+    orphan: inner.some(({ orphan }) => orphan),
+    unmanaged: !tree.managed || (inner.length > 0 && inner.every(({ unmanaged }) => unmanaged)),
+    disabled: inner.length > 0 && inner.every(({ disabled }) => disabled),
+    ...(tree.kind === "clone"
+      ? { unique: leavesOf(tree).some((id) => byId.get(id)?.anonymous === false) }
+      : {}),
   };
 }
 
@@ -50,7 +76,18 @@ function leavesOf(tree: ResourceTree): string[] {
 
 function primitiveView(own: ResourceState): ResourceView {
   return {
-    id: own.id, kind: "primitive", promotable: false, agent: own.agent, role: own.role, nodes: own.runningOn.toSorted(), failed: own.failed,
-    blocked: own.blocked, unmanaged: !own.managed, disabled: own.disabled, orphan: own.orphan, pendingTask: own.pendingTask, children: [],
+    id: own.id,
+    kind: "primitive",
+    promotable: false,
+    agent: own.agent,
+    role: own.role,
+    nodes: own.runningOn.toSorted(),
+    failed: own.failed,
+    blocked: own.blocked,
+    unmanaged: !own.managed,
+    disabled: own.disabled,
+    orphan: own.orphan,
+    pendingTask: own.pendingTask,
+    children: [],
   };
 }
