@@ -1,8 +1,9 @@
 import { defineConfig } from "vitest/config";
 
 /**
- * Real clusters, one after the other: started by src/run-tests.ts, which sees to it that nothing is left behind.
- * Workspace imports resolve to sources, as in the configuration of the root; the services themselves run as built.
+ * Real clusters, one after the other: started by src/run-tests.ts, which sees to it that nothing is
+ * left behind. Workspace imports resolve to sources, as in the configuration of the root; the
+ * services themselves run as built.
  */
 export default defineConfig({
   root: import.meta.dirname,

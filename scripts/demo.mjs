@@ -15,8 +15,8 @@ const demo = spawn(program[0], [...program.slice(1), ...process.argv.slice(2)], 
   cwd: projectDir,
   stdio: "inherit",
 });
-// The demo cleans up and ends, and its code is ours. Ctrl-C in a terminal reaches it twice, which it
-// bears; a signal to this process alone would not reach it otherwise.
+// The demo cleans up and ends, and its code is ours. Ctrl-C in a terminal reaches it twice, which
+// it bears; a signal to this process alone would not reach it otherwise.
 for (const signal of /** @type {const} */ (["SIGINT", "SIGTERM", "SIGHUP"])) {
   process.on(signal, () => demo.kill(signal));
 }

@@ -1,6 +1,7 @@
-// `npm run endurance [-- --rounds N]`: cold starts with a late node, and planned restarts, beside a busy processor.
-// `npm run endurance -- --year [--steps N] [--seed N] [--gap SECONDS]`: ordinary administration of machines under
-// systemd. A client may be without an answer for 10 s, or as long as `--gap` says.
+// `npm run endurance [-- --rounds N]`: cold starts with a late node, and planned restarts, beside a
+// busy processor. `npm run endurance -- --year [--steps N] [--seed N] [--gap SECONDS]`: ordinary
+// administration of machines under systemd. A client may be without an answer for 10 s, or as long
+// as `--gap` says.
 import { spawnSync } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { parseArgs } from "node:util";

@@ -1,5 +1,6 @@
-// `node scripts/licences.mjs [--check]`: writes docs/licences.md from package-lock.json, or with --check says whether the page is right.
-// Fails on a licence that nobody has looked at. Plain JavaScript for any Node >= 18.
+// `node scripts/licences.mjs [--check]`: writes docs/licences.md from package-lock.json, or with
+// --check says whether the page is right. Fails on a licence that nobody has looked at. Plain
+// JavaScript for any Node >= 18.
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";

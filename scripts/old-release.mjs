@@ -1,4 +1,5 @@
-// An older release of the project, built from its commit into the cache: what clusters are upgraded from.
+// An older release of the project, built from its commit into the cache: what clusters are upgraded
+// from.
 import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,6 +1,6 @@
-// npm runs this before it packs the project: for `npm pack`, and when the package is installed from a git URL. Then dist/ is made, which the
-// package consists of. npm also runs it at the end of `npm ci` and `npm install` in a checkout, which needs no dist/,
-// only its own Node.
+// npm runs this before it packs the project: for `npm pack`, and when the package is installed from
+// a git URL. Then dist/ is made, which the package consists of. npm also runs it at the end of `npm
+// ci` and `npm install` in a checkout, which needs no dist/, only its own Node.
 // Plain JavaScript for any Node >= 18.
 import { join } from "node:path";
 import { installDependencies, linkNode, nodeBinary, projectDir, run } from "./setup.mjs";

@@ -1,5 +1,5 @@
-// Makes a fresh clone ready: locked dependencies when they are missing or older than the lock file, and the build.
-// Plain JavaScript for any Node >= 18, because it runs before anything is installed.
+// Makes a fresh clone ready: locked dependencies when they are missing or older than the lock file,
+// and the build. Plain JavaScript for any Node >= 18, because it runs before anything is installed.
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync, symlinkSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
@@ -27,7 +27,10 @@ export function environment() {
   };
 }
 
-/** Runs a program in the foreground, in the project's folder or another; ends this process when it fails. */
+/**
+ * Runs a program in the foreground, in the project's folder or another; ends this process when it
+ * fails.
+ */
 export function run(command, args, options = {}) {
   const done = spawnSync(command, args, {
     cwd: options.cwd ?? projectDir,
@@ -80,8 +83,8 @@ export function npm(args, options = {}) {
 }
 
 /**
- * npm leaves out the native parts of tools that do not support the machine's Node, and takes them only when they are named. Here they run on
- * the project's own.
+ * npm leaves out the native parts of tools that do not support the machine's Node, and takes them
+ * only when they are named. Here they run on the project's own.
  * @param {string} lock @returns {string[]}
  */
 function skippedPackages(lock) {
@@ -99,7 +102,8 @@ function skippedPackages(lock) {
 }
 
 /**
- * Makes `node` the project's own one for npm scripts. npm 9 removes that link together with the package for the other processor.
+ * Makes `node` the project's own one for npm scripts. npm 9 removes that link together with the
+ * package for the other processor.
  */
 export function linkNode() {
   const links = [nodeBinary, nodeOfUnits].filter((link) => !existsSync(link));
@@ -118,7 +122,5 @@ export function linkNode() {
 /** Compiles what changed. */
 export function build({ quiet = true } = {}) {
   process.stderr.write("Building ...\n");
-  run("turbo", ["run", "build", "--output-logs=errors-only", "--ui=stream", "--concurrency=2"], {
-    quiet,
-  });
+  run("turbo", ["run", "//#compile", "--output-logs=errors-only", "--ui=stream"], { quiet });
 }

@@ -1,6 +1,7 @@
 /**
- * Options of the project's own tools (`npm run sim`, `npm run fuzz`, ...): what is wrong with them is said in a line, with exit code 64,
- * and nothing is begun. An option that was misread could otherwise make a run of nothing look like one without a fault.
+ * Options of the project's own tools (`npm run sim`, `npm run fuzz`, ...): what is wrong with them
+ * is said in a line, with exit code 64, and nothing is begun. An option that was misread could
+ * otherwise make a run of nothing look like one without a fault.
  */
 import { readdirSync } from "node:fs";
 import { type ParseArgsOptionsConfig, parseArgs } from "node:util";

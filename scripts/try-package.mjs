@@ -1,7 +1,8 @@
-// `node scripts/try-package.mjs TARBALL_OR_GIT_URL [--demo]`: installs the npm package into an empty folder and tries what it promises: the
-// commands, a node that starts, the client library in JavaScript and TypeScript, the files. With --demo also `quorate demo`, as this user, and
-// when this user is root as an ordinary one too. Exit code 0 only if all of it holds. Leaves nothing behind.
-// Plain JavaScript for any Node >= 18, and on its own: it may be copied to another machine.
+// `node scripts/try-package.mjs TARBALL_OR_GIT_URL [--demo]`: installs the npm package into an
+// empty folder and tries what it promises: the commands, a node that starts, the client library in
+// JavaScript and TypeScript, the files. With --demo also `quorate demo`, as this user, and when
+// this user is root as an ordinary one too. Exit code 0 only if all of it holds. Leaves nothing
+// behind. Plain JavaScript for any Node >= 18, and on its own: it may be copied to another machine.
 import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import {
@@ -256,7 +257,8 @@ function socket() {
 
 /**
  * What it writes to standard output. Rejects when it fails, or is not done in time.
- * @param {string} command @param {string[]} words @param {{ cwd?: string, env?: NodeJS.ProcessEnv, limitMs?: number }} [options] @returns {Promise<string>}
+ * @param {string} command @param {string[]} words @param {{ cwd?: string, env?: NodeJS.ProcessEnv,
+ *  limitMs?: number }} [options] @returns {Promise<string>}
  */
 function run(command, words, { cwd = folder, env = process.env, limitMs = COMMAND_MS } = {}) {
   return new Promise((done, reject) => {

@@ -31,7 +31,7 @@ for (let seq = placeOf(placeFile); ;) {
     writeFileSync(placeFile, String(seq));
   } else {
     await sleep(1_000);
-    // Made anew, a stream begins at 1 again
+    // A stream that was made again begins at 1
     const end = await streams.info(stream).catch(() => null);
     if (end !== null && end.state.last_seq < seq - 1) seq = 1;
   }

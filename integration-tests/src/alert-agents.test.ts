@@ -1,13 +1,13 @@
 /**
- * ClusterLabs' own alert agents, unchanged, with alerts written for Pacemaker: into a file, as mails and
- * as SNMP traps.
+ * ClusterLabs' own alert agents, unchanged, with alerts written for Pacemaker: into a file, as
+ * mails and as SNMP traps.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { freePorts } from "../../deploy/peers/free-ports.ts";
-import { type MailSink, startMailSink } from "../../deploy/peers/mail-sink.ts";
+import { freePorts } from "../peers/free-ports.ts";
+import { type MailSink, startMailSink } from "../peers/mail-sink.ts";
 import { findAlertSamples } from "./testbed/alert-samples.ts";
 import { installation } from "./testbed/installation.ts";
 import { PATIENCE_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
@@ -49,7 +49,10 @@ afterAll(async () => {
   traps?.kill();
 });
 
-/** In the form of the examples of "Pacemaker Explained"; the variables say what differs on this machine. */
+/**
+ * In the form of the examples of "Pacemaker Explained"; the variables say what differs on this
+ * machine.
+ */
 function alertsXml(trapTo: string): string {
   const { agents = "", mibs = [], snmptrap = "", msmtp = "" } = samples ?? {};
   const { dir, hostAddress } = cluster.layout;

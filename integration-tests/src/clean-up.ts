@@ -1,10 +1,11 @@
 /**
- * Takes away what a run of tests leaves, whatever ended it, SIGKILL too: the program is started with
- * the run, and begins when the pipe from it is closed. `clean-up.ts FOLDER`
+ * Takes away what a run of tests leaves, whatever ended it, SIGKILL too: the program is started
+ * with the run, and begins when the pipe from it is closed. `clean-up.ts FOLDER`
  */
 import { spawn } from "node:child_process";
 import { existsSync, rmSync } from "node:fs";
 import { basename } from "node:path";
+import { removeGroups } from "./containers/engine-groups.ts";
 import { groupOfRun, killGroup, removeGroup } from "./systemd/machines/control-group.ts";
 import { detachLoopDevices } from "./testbed/loop-devices.ts";
 import { killAllOf } from "./testbed/processes.ts";
@@ -35,6 +36,7 @@ async function cleanUp(dir: string): Promise<void> {
     await killGroup(group); // machines need a moment to end
     removeGroup(group);
   }
+  removeGroups(basename(dir));
   if (process.env["QUORATE_TEST_KEEP"] === "1") process.stdout.write(`Files are kept in ${dir}\n`);
   else rmSync(dir, { recursive: true, force: true });
 }

@@ -1,4 +1,7 @@
-/** Nodes whose nats-servers do not reach each other hear each other by UDP, and must decide together. */
+/**
+ * Nodes whose nats-servers do not reach each other hear each other by UDP, and must decide
+ * together.
+ */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { PATIENCE_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 

@@ -1,7 +1,7 @@
 /**
- * What DRBD's kernel module starts when a replication link is lost: Debian's handlers, unchanged, with
- * the environment that it gives them. DRBD holds all writes until they end. A `drbdsetup` of the
- * test's own tells the state of the disks, and the exit codes are those with Pacemaker's tools.
+ * What DRBD's kernel module starts when a replication link is lost: Debian's handlers, unchanged,
+ * with the environment that it gives them. DRBD holds all writes until they end. A `drbdsetup` of
+ * the test's own tells the state of the disks, and the exit codes are those with Pacemaker's tools.
  */
 import { copyFileSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

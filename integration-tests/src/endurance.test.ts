@@ -1,7 +1,8 @@
 /**
- * What happens to every cluster now and then, again and again, beside a busy processor: the power of all nodes
- * comes back with one of them late, and all services of a node are restarted for an upgrade. Nobody may be fenced.
- * Only with `npm run endurance -- --rounds 20`: quorum.test.ts and services.test.ts try each of it once.
+ * What happens to every cluster now and then, again and again, beside a busy processor: the power
+ * of all nodes comes back with one of them late, and all services of a node are restarted for an
+ * upgrade. Nobody may be fenced. Only with `npm run endurance -- --rounds 20`: quorum.test.ts and
+ * services.test.ts try each of it once.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";

@@ -1,14 +1,14 @@
 /**
- * The cluster of 2008, whose CIB is in the old grammar and fences by `external/ipmi`: taken as it is,
- * but for the addresses. Needs the document, root, and programs of Debian.
+ * The cluster of 2008, whose CIB is in the old grammar and fences by `external/ipmi`: taken as it
+ * is, but for the addresses. Needs the document, root, and programs of Debian.
  */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { startIpmiSim } from "../../deploy/peers/ipmi-sim.ts";
-import { findNatsServer } from "../../deploy/peers/nats-server.ts";
+import { startIpmiSim } from "../peers/ipmi-sim.ts";
+import { findNatsServer } from "../peers/nats-server.ts";
 import { PVFS2_PORT } from "./testbed/agents.ts";
 import { type Cluster, makeNetwork, removeNetwork, startCluster } from "./testbed/cluster.ts";
 import { type EventLog, followCluster } from "./testbed/event-log.ts";

@@ -1,4 +1,7 @@
-/** Servers and storage networks that do not answer any more, though everything still seems to be there. */
+/**
+ * Servers and storage networks that do not answer any more, though everything still seems to be
+ * there.
+ */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -31,6 +31,8 @@ export interface Lanes {
 const MACHINES = /^src\/(systemd|databases)\/.*(?<!plan)\.test\.ts$/;
 /** Their machines have more installed. */
 const SERVERS = /^src\/databases\//;
+/** Its machines have the Debian package, and not the npm package. */
+const DEBIAN_PACKAGE = "src/systemd/debian-package.test.ts";
 
 /** Whether a file tests Debian machines under systemd. */
 export function isOfMachines(file: string): boolean {
@@ -42,7 +44,15 @@ export function isOfServers(file: string): boolean {
   return SERVERS.test(file);
 }
 
-/** Paths from `packageDir` on that contain one of the filters; without a filter all but those of whole machines. */
+/** Whether a file tests the Debian package. */
+export function isOfDebianPackage(file: string): boolean {
+  return file === DEBIAN_PACKAGE;
+}
+
+/**
+ * Paths from `packageDir` on that contain one of the filters; without a filter all but those of
+ * whole machines.
+ */
 export function testFiles(packageDir: string, filters: readonly string[]): string[] {
   const sizeOf = (file: string): number => statSync(join(packageDir, file)).size;
   return globSync("src/**/*.test.ts", { cwd: packageDir })

@@ -1,7 +1,7 @@
 /**
- * Sixteen real policy-engines with membership: they elect, lose seven at once and go on. Three of them
- * run resources; the others are witnesses, for sixteen whole nodes need more than a small machine has.
- * Only with `npm run many-nodes`.
+ * Sixteen real policy-engines with membership: they elect, lose seven at once and go on. Three of
+ * them run resources; the others are witnesses, for sixteen whole nodes need more than a small
+ * machine has. Only with `npm run many-nodes`.
  */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import {

@@ -1,4 +1,6 @@
-/** A cluster that keeps its addresses itself gets others while a group runs, and nothing restarts. */
+/**
+ * A cluster that keeps its addresses itself gets others while a group runs, and nothing restarts.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { KIND, PATIENCE_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
@@ -19,7 +21,7 @@ beforeAll(async () => {
   mark = cluster.events.mark();
 });
 
-/** Nothing may be fenced, nobody may be lost, no resource and no service may begin anew. */
+/** Nothing may be fenced, nobody may be lost, no resource and no service may begin again. */
 afterEach(async () => {
   const events = cluster.events
     .find({ after: mark })

@@ -1,6 +1,6 @@
 /**
- * What makes a node a member: not its list of nodes, but its store. docs/errors.md, "The node list was
- * changed" and "A store is lost": what is said there is true.
+ * What makes a node a member: not its list of nodes, but its store. docs/errors.md, "The node list
+ * was changed" and "A store is lost": what is said there is true.
  */
 import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -203,7 +203,7 @@ test("a backup of its store comes back: it catches up by itself, and then its vo
   expect(cluster.switchings.filter(({ atMs }) => atMs > begunMs)).toEqual([]);
 });
 
-test("the cluster is made anew from its saved CIB, and what runs goes on", async () => {
+test("the cluster is made again from its saved CIB, and what runs goes on", async () => {
   const begunMs = Date.now();
   const { stdout: saved } = await cluster.cli("node1", "cib", "query");
   const resting = saved

@@ -1,12 +1,15 @@
-/** The main path: a node is lost in one way or another, fenced, and its group runs elsewhere; and it comes back. */
+/**
+ * The main path: a node is lost in one way or another, fenced, and its group runs elsewhere; and it
+ * comes back.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { mkdirSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { EventPosition } from "@quorate/client";
 import { type ClusterEvent, compareEvents, eventId } from "@quorate/core";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
-import { type MailSink, startMailSink } from "../../deploy/peers/mail-sink.ts";
-import { type WebhookSink, startWebhookSink } from "../../deploy/peers/webhook-sink.ts";
+import { type MailSink, startMailSink } from "../peers/mail-sink.ts";
+import { type WebhookSink, startWebhookSink } from "../peers/webhook-sink.ts";
 import { isHeldByNobody, ownersOf } from "./testbed/ownership.ts";
 import {
   KIND,
@@ -57,7 +60,10 @@ afterAll(async () => {
 beforeEach(async () => void (await cluster.settled()));
 afterEach(() => expect([...cluster.owners.conflicts(), ...cluster.events.problems()]).toEqual([]));
 
-/** Waits until the group has come back from a lost node, and checks the order of events that makes it safe. */
+/**
+ * Waits until the group has come back from a lost node, and checks the order of events that makes
+ * it safe.
+ */
 async function expectFailover({
   node,
   group,
@@ -93,7 +99,8 @@ async function expectFailover({
     measured(`since the loss of ${node}: ${event.message.split("; ")[0]}`, event.atMs - lostMs);
   const off = cluster.switchings.findLast((switching) => switching.node === node);
   expect(off, "the outlet was really switched").toMatchObject({ powered: false });
-  // The node that is asked for the status may have heard of it a moment later than the one that told
+  // The node that is asked for the status may have heard of it a moment later than the one that
+  // told
   const target = await cluster.until(
     `the status to say where ${resource} runs`,
     () => cluster.nodeOf(group),

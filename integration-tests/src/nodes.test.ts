@@ -1,4 +1,7 @@
-/** Nodes that come and go while everything runs, in a cluster that begins with two nodes and a witness. */
+/**
+ * Nodes that come and go while everything runs, in a cluster that begins with two nodes and a
+ * witness.
+ */
 import { setTimeout } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Server, serversOf } from "./testbed/ownership.ts";

@@ -1,8 +1,11 @@
-/** Who is told of events, as people ask for it: `quorate notify` on nodes that deliver nothing themselves. */
+/**
+ * Who is notified of events, as people ask for it: `quorate notify` on nodes that deliver nothing
+ * themselves.
+ */
 import type { DeadLetterStatus, RecipientStatus } from "@quorate/client";
 import type { RunResult } from "@quorate/runtime";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type WebhookSink, startWebhookSink } from "../../deploy/peers/webhook-sink.ts";
+import { type WebhookSink, startWebhookSink } from "../peers/webhook-sink.ts";
 import { PATIENCE_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 
 let cluster: TestCluster;

@@ -1,13 +1,13 @@
 /**
- * A pair of PostgreSQL servers with Debian's agent `pgsql`, configured in the words of the how-tos for
- * it. A client on a third machine writes rows while the primary loses its power.
+ * A pair of PostgreSQL servers with Debian's agent `pgsql`, configured in the words of the how-tos
+ * for it. A client on a third machine writes rows while the primary loses its power.
  */
 import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { runProcess } from "@quorate/runtime";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { findNatsServer } from "../../deploy/peers/nats-server.ts";
+import { findNatsServer } from "../peers/nats-server.ts";
 import { type Cluster, makeNetwork, removeNetwork, startCluster } from "./testbed/cluster.ts";
 import { type EventLog, followCluster } from "./testbed/event-log.ts";
 import { installation } from "./testbed/installation.ts";
@@ -79,8 +79,8 @@ describe.runIf(postgres !== null)("PostgreSQL", { timeout: 5 * PATIENCE_MS }, ()
 });
 
 /**
- * As in the how-tos for this agent: two servers, one of them promoted, and the address beside it. But
- * the agent promotes after one monitor, not after three that are 4 s apart.
+ * As in the how-tos for this agent: two servers, one of them promoted, and the address beside it.
+ * But the agent promotes after one monitor, not after three that are 4 s apart.
  */
 function howTo({ virtualAddresses: [address = ""] }: Layout): string {
   const programs = postgres!.programs;

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { jetstreamManager } from "@nats-io/jetstream";
 import { connect } from "@nats-io/transport-node";
 import { compareEvents, eventId, eventStreamName } from "@quorate/core";
-import { afterAll, beforeAll, expect, test } from "vitest";
-import { type WebhookSink, startWebhookSink } from "../../deploy/peers/webhook-sink.ts";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { type WebhookSink, startWebhookSink } from "../peers/webhook-sink.ts";
 import { NATS_PORT } from "./testbed/layout.ts";
 import { PATIENCE_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 
@@ -64,10 +64,13 @@ async function copied(): Promise<readonly string[]> {
   }
 }
 
+/** And the cluster has committed that they are. */
 async function untilCopied(): Promise<void> {
   const isCopied = async (): Promise<boolean> => {
     const ids = await copied().catch(() => []); // JetStream elects its leaders later than we do
-    return ids.length >= happened().length;
+    if (ids.length < happened().length) return false;
+    const recipients = await cluster.client("node1").listRecipients();
+    return recipients.some(({ kind, waiting }) => kind === "jetstream" && waiting === 0);
   };
   await cluster.until("the stream to have all events", isCopied, PATIENCE_MS);
 }
@@ -88,12 +91,8 @@ test("events that wait when all nodes lose their power are delivered later, in o
   await cluster.settled();
   const alarms = cluster.events.find({ type: "resource.alarm" });
   expect(alarms.map(({ message }) => message)).toEqual(["one", "two", "three"]);
-  await cluster.until(
-    "all to be told",
-    async () => told().length >= happened().length,
-    PATIENCE_MS,
-  );
-  expect(told()).toEqual(happened());
+  // After a power cut this test may hear of an event later than the recipient
+  await vi.waitFor(() => expect(told()).toEqual(happened()), { timeout: PATIENCE_MS });
 });
 
 test("what all disks lose of the stream is copied again, each event once", async () => {

@@ -1,4 +1,7 @@
-/** `quorate preflight` on a running cluster: what is well is called so, and what somebody breaks is found. */
+/**
+ * `quorate preflight` on a running cluster: what is well is called so, and what somebody breaks is
+ * found.
+ */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { PreflightFinding } from "@quorate/client";
@@ -91,7 +94,7 @@ test.runIf(KIND === "namespaces")("what is wrong is found, with a remedy for eac
   await node3.run(`hostname node3; umount ${disk}`);
 });
 
-test("a node that is off is told of, and the others are looked at all the same", async () => {
+test("a node that is off is reported, and the others are looked at all the same", async () => {
   await cluster.crash("node3");
   await cluster.until("the others to miss it", async () => {
     const { nodes } = await cluster.client("node1").status();

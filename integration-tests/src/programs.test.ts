@@ -1,11 +1,13 @@
-/** The examples of docs/programs.md, run as they stand there, against a cluster that loses a node. */
+/**
+ * The examples of docs/programs.md, run as they stand there, against a cluster that loses a node.
+ */
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { natsLogin, runProcess, tlsFilesOf } from "@quorate/runtime";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { findDebianProgram } from "../../deploy/peers/debian-programs.ts";
+import { findDebianProgram } from "../peers/debian-programs.ts";
 import { findPythonGrpc } from "./testbed/python-grpc.ts";
 import { installation } from "./testbed/installation.ts";
 import { NATS_PORT } from "./testbed/layout.ts";

@@ -1,7 +1,7 @@
 /**
- * docs/pvfs2-guide.md, typed line by line on five machines that have what its section 2 asks for, and
- * what is installed in section 5. What it shows is what is printed. PVFS2 is a stand-in, or the real
- * one where PVFS2_PREFIX says it is installed.
+ * docs/pvfs2-guide.md, typed line by line on five machines that have what its section 2 asks for,
+ * and what is installed in section 5. What it shows is what is printed. PVFS2 is a stand-in, or the
+ * real one where PVFS2_PREFIX says it is installed.
  */
 import { execFileSync } from "node:child_process";
 import {
@@ -18,7 +18,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { findNatsServer } from "../../deploy/peers/nats-server.ts";
+import { findNatsServer } from "../peers/nats-server.ts";
 import { type Cluster, makeNetwork, removeNetwork, startCluster } from "./testbed/cluster.ts";
 import { type GuideStep, guideSteps, isAsShown } from "./testbed/guide-steps.ts";
 import { installation } from "./testbed/installation.ts";

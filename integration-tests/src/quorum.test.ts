@@ -1,4 +1,7 @@
-/** How many nodes may be lost at once, and what is left of a cluster that lost more, or everything. Fencing reboots, so nodes come back by themselves. */
+/**
+ * How many nodes may be lost at once, and what is left of a cluster that lost more, or everything.
+ * Fencing reboots, so nodes come back by themselves.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
 import { isHeldByNobody, ownersOf } from "./testbed/ownership.ts";
@@ -94,17 +97,15 @@ test("three of five lost at once: nothing is started any more, the survivors say
     "since the loss of three nodes: the survivors have stopped everything",
     Date.now() - lostMs,
   );
-  const change = cluster
-    .client("node4")
-    .cibApply(
-      {
-        kind: "modify",
-        section: "crm_config",
-        xml: optionXml("no-quorum-policy", "freeze"),
-        allowCreate: false,
-      },
-      "test",
-    );
+  const change = cluster.client("node4").cibApply(
+    {
+      kind: "modify",
+      section: "crm_config",
+      xml: optionXml("no-quorum-policy", "freeze"),
+      allowCreate: false,
+    },
+    "test",
+  );
   await Promise.all([
     sleep(CALM_MS),
     expect(change, "a change needs a majority").rejects.toMatchObject({
@@ -140,17 +141,15 @@ test("three of five lost at once: nothing is started any more, the survivors say
 
 test("a power cut of everything costs no configuration and no history, and no node is fenced for it: not the one that boots last either", async () => {
   const before = await cluster.status("node3");
-  await cluster
-    .client("node3")
-    .cibApply(
-      {
-        kind: "modify",
-        section: "crm_config",
-        xml: optionXml("cluster-delay", "77s"),
-        allowCreate: true,
-      },
-      "test",
-    );
+  await cluster.client("node3").cibApply(
+    {
+      kind: "modify",
+      section: "crm_config",
+      xml: optionXml("cluster-delay", "77s"),
+      allowCreate: true,
+    },
+    "test",
+  );
   const acknowledged = await cluster.client("node3").cibQuery("configuration");
   const mark = cluster.events.mark();
   await cluster.crash(...cluster.machines.keys()); // right after the change was acknowledged

@@ -1,4 +1,7 @@
-/** What a cluster does with its resources while all its nodes live: failures, standby, and changes of the configuration. */
+/**
+ * What a cluster does with its resources while all its nodes live: failures, standby, and changes
+ * of the configuration.
+ */
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

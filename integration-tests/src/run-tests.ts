@@ -1,17 +1,20 @@
 /**
- * Runs the integration tests: `node --conditions=@quorate/source integration-tests/src/run-tests.ts [FILTER…] [OPTION OF VITEST…]` (Node 24).
- * As root, with the tools for it, machines are namespaces, and everything happens in a network, mount and process namespace of its own; else they
- * are processes on 127.0.0.0/8 and the tests that need more are skipped. When it ends, however the tests ended, no process, mount,
- * loop device or file of them is left. With QUORATE_TEST_KEEP=1 the logs of all nodes stay, and it says where.
+ * Runs the integration tests: `node --conditions=@quorate/source integration-tests/src/run-tests.ts
+ * [FILTER…] [OPTION OF VITEST…]` (Node 24). As root, with the tools for it, machines are
+ * namespaces, and everything happens in a network, mount and process namespace of its own; else
+ * they are processes on 127.0.0.0/8 and the tests that need more are skipped. When it ends, however
+ * the tests ended, no process, mount, loop device or file of them is left. With QUORATE_TEST_KEEP=1
+ * the logs of all nodes stay, and it says where.
  */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import { findDebianProgram } from "../../deploy/peers/debian-programs.ts";
-import { findNatsServer } from "../../deploy/peers/nats-server.ts";
+import { findDebianProgram } from "../peers/debian-programs.ts";
+import { findNatsServer } from "../peers/nats-server.ts";
 import { cleanUpAfter } from "./clean-up.ts";
-import { isOfMachines, isOfServers, makeLanes, testFiles } from "./lanes.ts";
+import { makeContainerImages } from "./containers/make-images.ts";
+import { isOfDebianPackage, isOfMachines, isOfServers, makeLanes, testFiles } from "./lanes.ts";
 import { makeGroupOfRun } from "./systemd/machines/control-group.ts";
 import { makeImages } from "./systemd/machines/images.ts";
 import { findAlertSamples } from "./testbed/alert-samples.ts";
@@ -32,7 +35,10 @@ const NEEDED_FOR_NAMESPACES = [
   "mount",
   "fuser",
 ];
-/** Over this something hangs that no time-out of the tests has caught. A busy machine takes half an hour. */
+/**
+ * Over this something hangs that no time-out of the tests has caught. A busy machine takes half an
+ * hour.
+ */
 const LIMIT_MS = Number(process.env["QUORATE_TEST_LIMIT_MS"] ?? 60 * 60_000);
 const GRACE_MS = 20_000;
 
@@ -55,6 +61,8 @@ await Promise.all([
   findAlertSamples(),
   findPythonGrpc(),
   findDebianProgram({ package: "protobuf-compiler", name: "protoc" }),
+  findDebianProgram({ package: "prometheus", name: "prometheus" }),
+  findDebianProgram({ package: "prometheus-node-exporter", name: "prometheus-node-exporter" }),
 ]);
 if (kind === "namespaces") await Promise.all([findFirstClusterPrograms(), findPostgres()]);
 const dir = mkdtempSync(join(tmpdir(), "quorate-test-"));
@@ -71,8 +79,11 @@ async function runTests(): Promise<number> {
     return 1;
   }
   const ofMachines = files.filter(isOfMachines);
-  if (kind === "namespaces" && ofMachines.length > 0) makeMachineImages(files.some(isOfServers));
+  if (kind === "namespaces" && ofMachines.length > 0) makeMachineImages(ofMachines);
   if (ofMachines.length < files.length) bundlePrograms();
+  if (kind === "namespaces" && files.some((file) => file.includes("containers/"))) {
+    await makeContainerImages(join(dir, "engine"), `${basename(dir)}-engine`);
+  }
   const lanes = makeLanes(files, { kind, packageDir, vitestOptions, dir });
   const limit = setTimeout(() => lanes.kill("SIGKILL"), LIMIT_MS);
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
@@ -87,9 +98,17 @@ async function runTests(): Promise<number> {
   return code;
 }
 
-function makeMachineImages(withServers: boolean): void {
-  if (makeGroupOfRun(basename(dir))) makeImages({ dir: join(dir, "images"), withServers });
-  else process.stdout.write("Skipped: machines under systemd, which need a writable cgroup2.\n");
+function makeMachineImages(files: readonly string[]): void {
+  if (!makeGroupOfRun(basename(dir))) {
+    process.stdout.write("Skipped: machines under systemd, which need a writable cgroup2.\n");
+    return;
+  }
+  makeImages({
+    dir: join(dir, "images"),
+    withNpmPackage: !files.every(isOfDebianPackage),
+    withServers: files.some(isOfServers),
+    withDebianPackage: files.some(isOfDebianPackage),
+  });
 }
 
 function isInstalled(name: string): boolean {

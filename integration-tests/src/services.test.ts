@@ -1,4 +1,7 @@
-/** Each service is a program of its own here: what the death of one costs, and whom an executor obeys. */
+/**
+ * Each service is a program of its own here: what the death of one costs, and whom an executor
+ * obeys.
+ */
 import { spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -367,7 +370,8 @@ test("a command that was delayed past a view change is refused, and nothing of i
   try {
     await cluster.until("the bus", async () => bus.connected());
     const { node, payload } = await captureStart(bus);
-    // The group goes away from there again, and the world goes on: the DC is lost, another one claims everybody.
+    // The group goes away from there again, and the world goes on: the DC is lost, another one
+    // claims everybody.
     expect(await cluster.cli(node, "node", "standby", node)).toMatchObject({ code: 0 });
     await cluster.until(
       `server1 to leave ${node}`,
@@ -417,7 +421,8 @@ test("a command that was delayed past a view change is refused, and nothing of i
       cluster.machine(node).holdings().addresses,
       "the address was not brought up there",
     ).not.toContain(cluster.layout.virtualAddresses[1]);
-    // The same words from the one who may: they are taken. (A probe, so that no harm is done; the DC is not expected to like it.)
+    // The same words from the one who may: they are taken. (A probe, so that no harm is done; the
+    // DC is not expected to like it.)
     const probe = {
       ...late,
       authority,
@@ -434,7 +439,9 @@ test("a command that was delayed past a view change is refused, and nothing of i
   }
 });
 
-/** Moves server1 and listens in: the DC's own command to start its address, as it went over the bus. */
+/**
+ * Moves server1 and listens in: the DC's own command to start its address, as it went over the bus.
+ */
 async function captureStart(bus: Bus): Promise<{ node: string; payload: Uint8Array }> {
   const heard: { node: string; payload: Uint8Array }[] = [];
   const ears = [...cluster.machines.keys()].map((node) =>

@@ -1,6 +1,6 @@
 /**
- * Every call of Pacemaker's tools that programs of Debian make, on a running cluster, in the way in which an
- * agent finds the tools. `npm run tool-calls` makes the list; docs/tool-calls.md shows it.
+ * Every call of Pacemaker's tools that programs of Debian make, on a running cluster, in the way in
+ * which an agent finds the tools. `npm run tool-calls` makes the list; docs/tool-calls.md shows it.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -83,7 +83,7 @@ async function run(words: readonly string[], stdin = "", own = {}): Promise<RunR
 }
 
 describe("attributes: what is set is told, and gone when it is removed", () => {
-  // Without its score an instance of db is demoted, and its agent sets one anew
+  // Without its score an instance of db is demoted, and its agent sets one again
   const env = { OCF_RESOURCE_INSTANCE: "thing" };
   test.each(works.filter(isAttributeCall))("%s", async (call) => {
     for (const { words, code, output } of attributeSteps(call)) {

@@ -1,14 +1,14 @@
 /**
- * Recipients of events while an older version changes to this one, node by node: nobody misses any, and
- * nobody gets one twice. Only with `npm run test:upgrade`, which builds the old versions first.
+ * Recipients of events while an older version changes to this one, node by node: nobody misses any,
+ * and nobody gets one twice. Only with `npm run test:upgrade`, which builds the old versions first.
  */
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { eventId, reasonOf } from "@quorate/core";
 import { type Bus, connectBus, silentLogger } from "@quorate/runtime";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type MailSink, startMailSink } from "../../deploy/peers/mail-sink.ts";
-import { type WebhookSink, startWebhookSink } from "../../deploy/peers/webhook-sink.ts";
+import { type MailSink, startMailSink } from "../peers/mail-sink.ts";
+import { type WebhookSink, startWebhookSink } from "../peers/webhook-sink.ts";
 import { type Arrival, checkArrivals } from "./chaos-notify/arrivals.ts";
 import { readEventCopy } from "./chaos-notify/event-copy.ts";
 import { installation } from "./testbed/installation.ts";
@@ -108,7 +108,10 @@ async function sinks({ hostAddress: address }: Layout): Promise<readonly object[
   ];
 }
 
-/** As deploy/README.md says: a notifier that has lost its DC cannot commit what it is just delivering. */
+/**
+ * As deploy/README.md says: a notifier that has lost its DC cannot commit what it is just
+ * delivering.
+ */
 async function restart(node: string): Promise<void> {
   const machine = cluster.machine(node);
   await machine.stopProgram("notifier");

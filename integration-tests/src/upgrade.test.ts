@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { EventPosition } from "@quorate/client";
 import { FEATURE_LEVEL, reasonOf } from "@quorate/core";
-import { openStore } from "@quorate/runtime";
+import { openStore, programVersion } from "@quorate/runtime";
 import { createLogStore } from "@quorate/service-policy-engine";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { installation } from "./testbed/installation.ts";
@@ -34,7 +34,10 @@ const ORDER: readonly ProgramName[] = [
 /** Longer than an executor may be silent. */
 const CALM_MS = 6_000;
 const WRITE_EVERY_MS = 200;
-/** A busy machine may take longer than the defaults allow to start a program; services.test.ts tries those. */
+/**
+ * A busy machine may take longer than the defaults allow to start a program; services.test.ts tries
+ * those.
+ */
 const PATIENT = {
   QUORATE_MEMBERSHIP_DEAD_TIME_MS: "15000",
   QUORATE_MEMBERSHIP_COMMAND_DEAD_TIME_MS: "30000",
@@ -82,6 +85,23 @@ describe.runIf(OLD !== "")("a cluster of version 0.1.0", { timeout: 20 * PATIENC
     await expect(cluster.client("node1").finishUpgrade({ by: "test" })).rejects.toMatchObject({
       code: "QUORATE_UNSAFE",
       message: expect.stringContaining("the version there does not know feature level 4"),
+    });
+  });
+
+  test("status says which nodes run the new version, and that the upgrade is not finished", async () => {
+    const version = programVersion();
+    const { nodes, featureLevelKnown } = await cluster.until("the versions", async () => {
+      const status = await cluster.status("node1");
+      return status.nodes[0]?.version === undefined ? null : status;
+    });
+    expect(nodes.map((node) => node.version)).toEqual([version, undefined, undefined]);
+    expect(featureLevelKnown).toBe(FEATURE_LEVEL);
+    const { stdout } = await cluster.cli("node1", "status", "-1");
+    expect(stdout).toContain(`  * Versions: ${version} on node1; unknown on node2, node3\n`);
+    expect(stdout).toContain(`Upgrade: not finished, feature level 1 of ${FEATURE_LEVEL}`);
+    expect(await cluster.cli("node2", "status", "-1")).toMatchObject({
+      code: 0,
+      stdout: expect.not.stringMatching(/Versions?:|Upgrade:/),
     });
   });
 
@@ -218,7 +238,10 @@ async function writeEvents(node: string): Promise<void> {
   }
 }
 
-/** The entry after which a node's snapshot was made; 0: it has none. Its policy-engine is restarted for the look. */
+/**
+ * The entry after which a node's snapshot was made; 0: it has none. Its policy-engine is restarted
+ * for the look.
+ */
 async function snapshotOf(node: string): Promise<number> {
   const machine = cluster.machine(node);
   await machine.stopProgram("policy-engine");

@@ -1,4 +1,7 @@
-/** Whoever waits for an answer of a server when its node dies connects anew as soon as the address has moved. */
+/**
+ * Whoever waits for an answer of a server when its node dies connects again as soon as the address
+ * has moved.
+ */
 import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
 import { type Socket, createConnection } from "node:net";

@@ -1,7 +1,8 @@
 /**
- * `npm run sim -- --seeds N --start S [--jobs J] [--profile NAME] [--device FAULT] [--mutation NAME] [--verbose]`: replays seeds.
- * Exit code 0: every seed held; 1: a violation (its seed and what happened are printed); with --mutation the opposite.
- * `npm run sim -- --mutations`: all deliberate faults; exit code 0: each was found.
+ * `npm run sim -- --seeds N --start S [--jobs J] [--profile NAME] [--device FAULT] [--mutation
+ * NAME] [--verbose]`: replays seeds. Exit code 0: every seed held; 1: a violation (its seed and
+ * what happened are printed); with --mutation the opposite. `npm run sim -- --mutations`: all
+ * deliberate faults; exit code 0: each was found.
  */
 import {
   DEVICE_FAULTS,

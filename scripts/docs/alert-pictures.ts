@@ -1,7 +1,7 @@
 /**
- * The pictures in docs/notify.md: a failover as people are told of it. Mail and Slack message are what
- * the notifier makes; only the programs that show them are drawn here. Run by hand, with Chromium on
- * PATH: `node --conditions=@quorate/source scripts/docs/alert-pictures.ts [DIRECTORY]`.
+ * The pictures in docs/notify.md: a failover as people are told of it. Mail and Slack message are
+ * what the notifier makes; only the programs that show them are drawn here. Run by hand, with
+ * Chromium on PATH: `node --conditions=@quorate/source scripts/docs/alert-pictures.ts [DIRECTORY]`.
  */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -9,8 +9,8 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { type ClusterEvent, EVENT_CATALOGUE } from "@quorate/core";
 import { parseWebhookForm } from "@quorate/runtime";
-import { composeEmail } from "../../services/notifier/src/email-message.ts";
-import { fillForm } from "../../services/notifier/src/fill-form.ts";
+import { composeEmail } from "../../services/notifier/src/mail/email-message.ts";
+import { fillForm } from "../../services/notifier/src/web/fill-form.ts";
 import { PROJECT } from "./project-files.ts";
 
 const CLUSTER = "pvfs2-ha";

@@ -1,5 +1,6 @@
 /**
- * docs/events.md, made from the catalogue of events. `npm run docs:events` writes it; a test compares.
+ * docs/events.md, made from the catalogue of events. `npm run docs:events` writes it; a test
+ * compares.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

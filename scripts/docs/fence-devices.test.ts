@@ -1,4 +1,7 @@
-/** The table of docs/fence-devices.md is what a fresh measurement gives: of some cells, as all take minutes. */
+/**
+ * The table of docs/fence-devices.md is what a fresh measurement gives: of some cells, as all take
+ * minutes.
+ */
 import { expect, test } from "vitest";
 import type { Setting } from "../fencing-matrix/conditions.ts";
 import { type Agent, measure } from "../fencing-matrix/measure.ts";

@@ -1,4 +1,4 @@
-/** docs/tool-calls.md has every call of the list. `vitest -u` writes it anew. */
+/** docs/tool-calls.md has every call of the list. `vitest -u` writes it again. */
 import { expect, test } from "vitest";
 import { readCallList } from "../tool-calls/call-list.ts";
 import { findCalls } from "../tool-calls/find-calls.ts";

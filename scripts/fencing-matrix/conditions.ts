@@ -1,5 +1,5 @@
 /** What is measured: a question or an order to a device that has a fault. */
-import type { FenceAction } from "@quorate/fencing";
+import type { FenceAction } from "@quorate/fencing-gateway";
 
 /** As the table heads its columns. */
 export const CONDITIONS = [

@@ -1,10 +1,12 @@
-/** One machine for each measurement, behind agents and plug-ins of the field, as Debian has them. */
+/**
+ * One machine for each measurement, behind agents and plug-ins of the field, as Debian has them.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { findDebianProgram } from "../../deploy/peers/debian-programs.ts";
-import { freePorts } from "../../deploy/peers/free-ports.ts";
-import { startIpmiSim } from "../../deploy/peers/ipmi-sim.ts";
+import { findDebianProgram } from "../../integration-tests/peers/debian-programs.ts";
+import { freePorts } from "../../integration-tests/peers/free-ports.ts";
+import { startIpmiSim } from "../../integration-tests/peers/ipmi-sim.ts";
 import { type MeasuredDevice, type Setting, secretFor } from "./conditions.ts";
 import { LOGIN, PLUG, bySsh, byUdp, startPdu } from "./ways.ts";
 

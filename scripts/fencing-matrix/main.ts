@@ -1,6 +1,6 @@
 /**
- * `npm run fencing-matrix [-- AGENT …]`: measures every cell of these agents, some side by side, and
- * writes the table. Without names all are measured, which takes a quarter of an hour.
+ * `npm run fencing-matrix [-- AGENT …]`: measures every cell of these agents, some side by side,
+ * and writes the table. Without names all are measured, which takes a quarter of an hour.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

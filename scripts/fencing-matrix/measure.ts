@@ -1,11 +1,11 @@
 /**
- * What the fencing-gateway answers about a device with a fault, measured at an outlet whose power is
- * known. An answer that says off of an outlet that is on ends the measurement.
+ * What the fencing-gateway answers about a device with a fault, measured at an outlet whose power
+ * is known. An answer that says off of an outlet that is on ends the measurement.
  */
-import { type FenceReply, createFencingCore } from "@quorate/fencing";
+import { type FenceReply, createFencingCore } from "@quorate/fencing-gateway";
 import { silentLogger, systemClock } from "@quorate/runtime";
 import { createAdapters } from "../../services/fencing-gateway/src/adapters.ts";
-import { GatewayLoop } from "../../services/fencing-gateway/src/gateway-loop.ts";
+import { createGateway } from "../../services/fencing-gateway/src/gateway.ts";
 import type { Condition, MeasuredDevice, Setting } from "./conditions.ts";
 import { OWN_AGENTS, type OwnAgent, startOwnDevice } from "./devices.ts";
 import { FIELD_AGENTS, type FieldAgent, startFieldDevice } from "./field-devices.ts";
@@ -31,7 +31,7 @@ export async function measure(agent: Agent, setting: Setting): Promise<Outcome> 
     ? startOwnDevice(agent, setting)
     : startFieldDevice(agent, setting));
   const adapters = createAdapters({ agentDirectories: device.agentDirectories });
-  const loop = new GatewayLoop({
+  const gateway = createGateway({
     core: createFencingCore({ node: "node1", stored: { authority: null, ledger: [] } }),
     store: { write: () => Promise.resolve() },
     adapters,
@@ -45,7 +45,7 @@ export async function measure(agent: Agent, setting: Setting): Promise<Outcome> 
     ...(IS_SILENT.includes(condition) ? Object.fromEntries(limits) : {}),
   };
   try {
-    const reply = await loop.ask({
+    const reply = await gateway.ask({
       authority: { term: 1, view: 1 },
       fenceId: "measurement",
       action,
@@ -61,7 +61,7 @@ export async function measure(agent: Agent, setting: Setting): Promise<Outcome> 
         ? "failed"
         : "unknown";
   } finally {
-    await loop.stop();
+    await gateway.stop();
     adapters.close();
     await device.close();
   }

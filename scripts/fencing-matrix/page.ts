@@ -1,5 +1,7 @@
-/** The table of measurements in docs/fence-devices.md: one row where several actions answer alike. */
-import type { FenceAction } from "@quorate/fencing";
+/**
+ * The table of measurements in docs/fence-devices.md: one row where several actions answer alike.
+ */
+import type { FenceAction } from "@quorate/fencing-gateway";
 import { CONDITIONS, type Setting } from "./conditions.ts";
 import { AGENTS, type Agent, OUTCOMES, type Outcome } from "./measure.ts";
 

@@ -1,8 +1,8 @@
 /** What lies between the fencing-gateway and a device, with the fault that is measured. */
-import { type MenuFault, startMenuServer } from "../../deploy/peers/menu-server.ts";
-import { type PduEmulator, startPduEmulator } from "../../deploy/peers/pdu-emulator.ts";
-import type { PowerMenu } from "../../deploy/peers/power-menu.ts";
-import { startUdpRelay } from "../../deploy/peers/udp-relay.ts";
+import { type MenuFault, startMenuServer } from "../../integration-tests/peers/menu-server.ts";
+import { type PduEmulator, startPduEmulator } from "../../integration-tests/peers/pdu-emulator.ts";
+import type { PowerMenu } from "../../integration-tests/peers/power-menu.ts";
+import { startUdpRelay } from "../../integration-tests/peers/udp-relay.ts";
 import { type Condition, type Setting, changesNothing } from "./conditions.ts";
 
 export const PLUG = 2;

@@ -31,12 +31,17 @@ const ARCHITECTURES = { x64: "amd64", arm64: "arm64" };
 /** Where dpkg puts the files. Each installed version is a folder of links to them: see postinst. */
 const PAYLOAD = "usr/lib/quorate-package";
 const DOCUMENTS = "usr/share/doc/quorate";
-/** Native parts for other versions of Node.js or another C library, and what only builds them. */
+/**
+ * Native parts for other versions of Node.js or another C library, what only builds them, and
+ * hidden files that authors packed by mistake. The licences of what was built stay.
+ */
 const UNUSED = [
   /(?<!\.napi\.glibc)\.node$/,
   /\/node-linux-\w+\/(include|share|CHANGELOG\.md|README\.md)/,
   /\/node-addon-api\/tools|\/download-prebuilds\.js$/,
   /\/node-gyp-build-optional-packages\/(bin|build-test|optional)\.js$/,
+  /\/lmdb\/(dependencies|src)\/.*\.\w+$/,
+  /\/node_modules\/.+\/\.\w[^/]*$/,
 ];
 
 const { values } = parseArgs({ options: { version: { type: "string" }, to: { type: "string" } } });

@@ -1,14 +1,17 @@
-// The types of the client library as one file without imports, so that a program needs no other package to compile against it.
-// Works on this project's kind of source: isolated declarations, and index files that list names.
+// The types of the client library as one file without imports, so that a program needs no other
+// package to compile against it. Works on this project's kind of source: isolated declarations, and
+// index files that list names.
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { isolatedDeclarationSync } from "rolldown/experimental";
 import { parseSync } from "rolldown/utils";
 
 /**
- * @typedef {{ text: string, names: Set<string> }} Declaration text with its comment, and every name in it
+ * @typedef {{ text: string, names: Set<string> }} Declaration text with its comment, and every name
+ *  in it
  * @typedef {{ file: string, name: string, typeOnly?: boolean }} Origin
- * @typedef {{ declarations: Map<string, Declaration>, imports: Map<string, Origin>, exports: Map<string, Origin> }} Module
+ * @typedef {{ declarations: Map<string, Declaration>, imports: Map<string, Origin>, exports:
+ *  Map<string, Origin> }} Module
  */
 
 /** What `entry` exports, with all that it speaks of. @param {{ entry: string, projectDir: string }} options */

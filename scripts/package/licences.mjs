@@ -1,4 +1,5 @@
-// The licence texts of the packages whose code is part of the npm package: nearly every licence asks for them.
+// The licence texts of the packages whose code is part of the npm package: nearly every licence
+// asks for them.
 import { readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 

@@ -1,5 +1,5 @@
-// Manual pages of the npm package: `man quorate`, and `man ocf_quorate_PVFS2` and the like, which agents of Pacemaker have too.
-// What they say is what the agents and the command say of themselves.
+// Manual pages of the npm package: `man quorate`, and `man ocf_quorate_PVFS2` and the like, which
+// agents of Pacemaker have too. What they say is what the agents and the command say of themselves.
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -20,6 +20,7 @@ export function writeManPages({ projectDir, dist }) {
   }
   const help = output(process.execPath, [join(dist, "quorate.js"), "--help"]);
   writeFileSync(join(folder, "quorate.1"), commandPage(help, version));
+  writeFileSync(join(folder, "quorate-node.1"), nodePage(version));
 }
 
 /** @param {string} command @param {string[]} args */
@@ -104,6 +105,27 @@ function commandPage(help, version) {
     ".fi",
     ".SH SEE ALSO",
     "\\fBquorate\\fR \\fICOMMAND\\fR \\-\\-help explains each command. The manual is in the folder docs of the package.",
+  ]);
+}
+
+/** @param {string} version */
+function nodePage(version) {
+  return page([
+    `.TH QUORATE\\-NODE 1 "" "Quorate ${version}" "Cluster management"`,
+    ".SH NAME",
+    "quorate\\-node \\- all services of a Quorate node in one process",
+    ".SH SYNOPSIS",
+    "\\fBquorate\\-node\\fR",
+    ".SH DESCRIPTION",
+    "Runs membership, policy\\-engine, executor, fencing\\-gateway and notifier in one process, instead of in",
+    "five. systemd runs it as \\fBquorate\\-node.service\\fR. SIGHUP reads the configuration again, SIGTERM ends it.",
+    "Neither stops a resource, but a node that does not come back in time is fenced.",
+    ".SH FILES",
+    ".TP",
+    "\\fI/etc/quorate/quorate.yaml\\fR",
+    "Configuration, if the variable QUORATE_CONFIG names no other.",
+    ".SH SEE ALSO",
+    "\\fBquorate\\fR(1)",
   ]);
 }
 

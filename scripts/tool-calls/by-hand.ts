@@ -1,4 +1,7 @@
-/** What `find-calls.ts` cannot know by itself about the callers of Pacemaker's tools, with the reason. */
+/**
+ * What `find-calls.ts` cannot know by itself about the callers of Pacemaker's tools, with the
+ * reason.
+ */
 
 export const TOOLS = [
   "attrd_updater",

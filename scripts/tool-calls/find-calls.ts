@@ -1,7 +1,7 @@
 /**
- * Finds calls of Pacemaker's tools in the text of a program: shell, Perl, Python or Ruby. Only facts come
- * out, the tool and its options. Pure. What is put together elsewhere in a program is not seen here:
- * `by-hand.ts` has it.
+ * Finds calls of Pacemaker's tools in the text of a program: shell, Perl, Python or Ruby. Only
+ * facts come out, the tool and its options. Pure. What is put together elsewhere in a program is
+ * not seen here: `by-hand.ts` has it.
  */
 import { type Spelled, optionsOf } from "./options.ts";
 

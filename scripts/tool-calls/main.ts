@@ -1,11 +1,11 @@
 /**
- * `npm run tool-calls`: finds in Debian's packages who calls Pacemaker's tools, and how, and compares it with
- * the list that the tests and docs/tool-calls.md go by. `--write` renews the list. Nothing is installed:
- * the packages are unpacked in `.cache`.
+ * `npm run tool-calls`: finds in Debian's packages who calls Pacemaker's tools, and how, and
+ * compares it with the list that the tests and docs/tool-calls.md go by. `--write` renews the list.
+ * Nothing is installed: the packages are unpacked in `.cache`.
  */
 import { existsSync, lstatSync, readFileSync, readdirSync } from "node:fs";
 import { basename, join } from "node:path";
-import { unpackDebianPackage } from "../../deploy/peers/debian-package.ts";
+import { unpackDebianPackage } from "../../integration-tests/peers/debian-package.ts";
 import { readToolOptions } from "../tool-options.ts";
 import { ALIASES, COMPOSED, NOT_CALLS, NO_PROGRAMS, PACKAGES, TOOLS } from "./by-hand.ts";
 import { type CallList, readCallList, writeCallList } from "./call-list.ts";

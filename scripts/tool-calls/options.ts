@@ -1,7 +1,7 @@
 /** The options of Pacemaker's tools: how else they are spelled, and which take a value. */
-import { spellingsOf } from "../../services/cli/src/crm/parse-flags.ts";
-import { works } from "../../services/cli/src/crm/tool.ts";
-import { toolNamed } from "../../services/cli/src/crm/tools.ts";
+import { spellingsOf } from "../../services/pacemaker-tools/src/parse-flags.ts";
+import { works } from "../../services/pacemaker-tools/src/tool.ts";
+import { toolNamed } from "../../services/pacemaker-tools/src/tools.ts";
 
 export interface Spelled {
   /** The same for all spellings of an option. */

@@ -1,8 +1,8 @@
 /** Whether a call of the list works here, from the tables that the tools themselves go by. Pure. */
-import { HELP_GROUP } from "../../services/cli/src/crm/common-flags.ts";
-import { MISSING_TOOLS } from "../../services/cli/src/crm/missing-tools.ts";
-import { parseFlags } from "../../services/cli/src/crm/parse-flags.ts";
-import { toolNamed } from "../../services/cli/src/crm/tools.ts";
+import { HELP_GROUP } from "../../services/pacemaker-tools/src/common-flags.ts";
+import { MISSING_TOOLS } from "../../services/pacemaker-tools/src/missing-tools.ts";
+import { parseFlags } from "../../services/pacemaker-tools/src/parse-flags.ts";
+import { toolNamed } from "../../services/pacemaker-tools/src/tools.ts";
 
 /** Null: it works. Else what to do instead. */
 export type Instead = string | null;

@@ -1,5 +1,5 @@
 # Who is connected to an address by TCP: the executors of all nodes tell each other, and files in the
-# state folder say what they know (services/executor/src/address-clients.ts). Licence: Apache-2.0.
+# state folder say what they know (services/executor/src/clients/address-clients.ts). Licence: Apache-2.0.
 #
 # Needs lib/agent.pl. All addresses are packed.
 use strict;

@@ -2,8 +2,8 @@
 #
 # A client that waits for an answer from a machine without power waits until its own time-outs. An
 # ACK that fits no connection makes it repeat its own, and the kernel here, which knows nothing of
-# that, answers with RST: then the client connects anew. Who was connected the executors tell each
-# other (services/executor/src/address-clients.ts).
+# that, answers with RST: then the client connects again. Who was connected the executors tell each
+# other (services/executor/src/clients/address-clients.ts).
 use strict;
 
 # Linux: raw(7), proc(5); RFC 791, RFC 9293, RFC 8200.

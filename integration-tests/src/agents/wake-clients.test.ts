@@ -1,4 +1,6 @@
-/** Clients that wait for an answer of a machine without power go on when the address is elsewhere. */
+/**
+ * Clients that wait for an answer of a machine without power go on when the address is elsewhere.
+ */
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { installation } from "../testbed/installation.ts";
@@ -29,7 +31,10 @@ const SERVE = `
   socket(my $s, AF_INET6, SOCK_STREAM, 0); setsockopt($s, SOL_SOCKET, SO_REUSEADDR, 1);
   bind($s, pack_sockaddr_in6(${PORT}, IN6ADDR_ANY)) or die $!; listen($s, 5); print "ready\\n"; close STDOUT;
   my @kept; while (accept(my $c, $s)) { push @kept, $c }`;
-/** Asks, prints its port, and at the end why and after how many milliseconds it did not wait any more. */
+/**
+ * Asks, prints its port, and at the end why and after how many milliseconds it did not wait any
+ * more.
+ */
 const ASK = `
   use Socket qw(:all); $| = 1;
   my $to = $ARGV[0] =~ /:/ ? pack_sockaddr_in6(${PORT}, inet_pton(AF_INET6, $ARGV[0])) : pack_sockaddr_in(${PORT}, inet_aton($ARGV[0]));

@@ -1,11 +1,17 @@
 /** What a new user types on a new machine. Later cases find what earlier ones left in the homes. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { guideSections } from "../testbed/guide-steps.ts";
 import type { User } from "./machine.ts";
 
 export interface Case {
   readonly name: string;
   readonly user: User;
   readonly command: string;
-  /** Runs with `--all` only: it would make every `npm test` minutes longer, and others come close to it. */
+  /**
+   * Runs with `--all` only: it would make every `npm test` minutes longer, and others come close to
+   * it.
+   */
   readonly long?: true;
 }
 
@@ -17,6 +23,12 @@ const cloneOnce = `{ [ -d quorate ] || ${clone}; }`;
 const demo = "cd quorate && npm run demo";
 /** psmisc and kmod are for Debian's Filesystem agent. */
 const install = "apt-get -q update && apt-get -qy install iproute2 psmisc kmod";
+/** The section "Install" of its page. */
+const installPackage = guideSections(
+  readFileSync(join(import.meta.dirname, "../../../docs/install-npm.md"), "utf8"),
+)
+  .filter(({ title }) => title === "Install")
+  .flatMap(({ steps }) => steps.flatMap((step) => (step.kind === "command" ? [step.command] : [])));
 const pack = "cd quorate && npm pack --pack-destination /tmp && cp scripts/try-package.mjs /tmp";
 
 export const CASES: readonly Case[] = [
@@ -31,6 +43,11 @@ export const CASES: readonly Case[] = [
     name: "package from its tarball",
     user: "root",
     command: "node /tmp/try-package.mjs /tmp/quorate-*.tgz --demo",
+  },
+  {
+    name: "docs/install-npm.md",
+    user: "root",
+    command: ["cd /tmp", ...installPackage, "quorate --version"].join(" && "),
   },
   {
     name: "package from a git URL",

@@ -1,12 +1,13 @@
-/** A minimal Debian 12 with Debian's own `npm` and `git`, and nothing else: made once, then kept. */
+/**
+ * A minimal Debian 12 with Debian's own `npm` and `git`, and nothing else: made once, then kept.
+ */
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
-import { homedir, tmpdir } from "node:os";
+import { existsSync, mkdtempSync, renameSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { unpackDebianPackage } from "../../../deploy/peers/debian-package.ts";
+import { SUITE, debianCache, keptMinimalDebian } from "../../peers/minimal-debian.ts";
 import { shareNetwork } from "./network.ts";
 
-const SUITE = "bookworm";
 /** Named in the file, so that another list makes another root. */
 const PACKAGES = ["npm", "git"];
 /** A slow mirror and a slow disk; it takes two minutes on a quiet machine. */
@@ -14,20 +15,18 @@ const LIMIT_MS = 30 * 60_000;
 
 /**
  * Path of an archive of the root. It outlives the checkout, because each CI run has a new one.
- * @throws Error with the end of debootstrap's output when there is no root and none can be made.
+ * @throws Error with the end of a program's output when there is no root and none can be made.
  */
 export async function debianRoot(): Promise<string> {
-  const cacheDir = join(process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "quorate");
-  const archive = join(cacheDir, `debian-${SUITE}-${PACKAGES.join("-")}.tar`);
+  const archive = join(debianCache(), `debian-${SUITE}-${PACKAGES.join("-")}.tar`);
   if (existsSync(archive)) return archive;
-  mkdirSync(cacheDir, { recursive: true });
-  process.stdout.write(`Making a minimal Debian 12 (${archive}) ...\n`);
-  const work = mkdtempSync(join(tmpdir(), "quorate-debian-"));
+  const minimal = await keptMinimalDebian();
+  process.stdout.write(`Making a Debian 12 with ${PACKAGES.join(" and ")} (${archive}) ...\n`);
+  const root = mkdtempSync(join(tmpdir(), "quorate-debian-"));
   try {
-    // Its post-installation scripts flush every file: in memory that costs nothing.
-    command("mount", ["-t", "tmpfs", "-o", "mode=0755", "tmpfs", work]);
-    const root = join(work, "root");
-    await debootstrap(root, join(cacheDir, "debootstrap"));
+    // Post-installation scripts flush every file: in memory that costs nothing.
+    command("mount", ["-t", "tmpfs", "-o", "mode=0755", "tmpfs", root]);
+    command("tar", ["--extract", "--numeric-owner", "--file", minimal, "--directory", root]);
     // debootstrap does not understand every dependency of npm's; apt does.
     const profile = shareNetwork(root);
     const install = `apt-get -q update && apt-get -qy install --no-install-recommends ${PACKAGES.join(" ")} && apt-get clean`;
@@ -39,19 +38,10 @@ export async function debianRoot(): Promise<string> {
     command("tar", ["--create", "--file", unfinished, ...content]);
     renameSync(unfinished, archive);
   } finally {
-    spawnSync("umount", ["--recursive", work]);
-    rmSync(work, { recursive: true, force: true });
+    spawnSync("umount", ["--recursive", root]);
+    rmSync(root, { recursive: true, force: true });
   }
   return archive;
-}
-
-/** The machine's own debootstrap, or Debian's package unpacked into the cache: it is a shell script. */
-async function debootstrap(root: string, home: string): Promise<void> {
-  const options = ["--variant=minbase", SUITE, root];
-  if (spawnSync("debootstrap", ["--version"]).status === 0) return command("debootstrap", options);
-  const script = join(home, "usr", "sbin", "debootstrap");
-  if (!existsSync(script)) await unpackDebianPackage("debootstrap", home);
-  command(script, options, { DEBOOTSTRAP_DIR: join(home, "usr", "share", "debootstrap") });
 }
 
 function command(

@@ -1,7 +1,8 @@
 /**
- * `npm test -- bare-machine`: what the README tells a new user to type works on a Debian 12 that nobody has prepared.
- * Whatever developers' machines have and a new one lacks shows here, and only here. Needs root.
- * `node --conditions=@quorate/source integration-tests/src/bare-machine/main.ts [--commit REVISION] [--all]`
+ * `npm test -- bare-machine`: what the README tells a new user to type works on a Debian 12 that
+ * nobody has prepared. Whatever developers' machines have and a new one lacks shows here, and only
+ * here. Needs root. `node --conditions=@quorate/source integration-tests/src/bare-machine/main.ts
+ * [--commit REVISION] [--all]`
  */
 import { spawn, spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -25,7 +26,10 @@ const cases = CASES.filter(({ long }) => options.all || long !== true);
 const inside = process.env[INSIDE];
 process.exit(await (inside === undefined ? enter() : tryEverything(inside)));
 
-/** In mount and process namespaces of its own nothing of the bare machine outlives its first process. */
+/**
+ * In mount and process namespaces of its own nothing of the bare machine outlives its first
+ * process.
+ */
 async function enter(): Promise<number> {
   if (process.getuid?.() !== 0) {
     process.stdout.write("A bare machine needs root: skipped.\n");

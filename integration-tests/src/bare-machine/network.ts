@@ -7,8 +7,8 @@ const PROFILE = "/etc/profile.d/network.sh";
 const SETTING = /^(https?_proxy|no_proxy|npm_config_(registry|proxy|https_proxy))$/i;
 
 /**
- * Copies the name service and, where this machine reaches registries through a proxy, its settings and certificates.
- * Returns the file there that a shell reads for them.
+ * Copies the name service and, where this machine reaches registries through a proxy, its settings
+ * and certificates. Returns the file there that a shell reads for them.
  */
 export function shareNetwork(root: string): string {
   for (const file of ["/etc/resolv.conf", "/etc/hosts"]) {

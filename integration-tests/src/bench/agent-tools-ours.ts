@@ -1,7 +1,8 @@
 /**
  * Monitors of virtual machines on a running cluster, as a program in namespaces of its own
- * (agent-tools.ts starts it): Debian's VirtualDomain, unchanged, which asks `crm_resource` three times
- * in each. A `virsh` of the benchmark's own answers for the machines. `node agent-tools-ours.ts
+ * (agent-tools.ts starts it): Debian's VirtualDomain, unchanged, which asks `crm_resource` three
+ * times in each. A `virsh` of the benchmark's own answers for the machines. `node
+ * agent-tools-ours.ts
  * --rounds N --machines N --ocf ROOT`; one line of JSON per round, in turns with our tools and with
  * one that only prints.
  */

@@ -1,10 +1,10 @@
 /**
- * `npm run bench:agent-tools [-- --rounds N]`: what the calls of Pacemaker's tools in a monitor cost,
- * for twenty virtual machines that Debian's VirtualDomain monitors every 10 seconds. The same monitors
- * with a tool that only prints say what the agent itself takes. Needs root.
+ * `npm run bench:agent-tools [-- --rounds N]`: what the calls of Pacemaker's tools in a monitor
+ * cost, for twenty virtual machines that Debian's VirtualDomain monitors every 10 seconds. The same
+ * monitors with a tool that only prints say what the agent itself takes. Needs root.
  */
 import { availableParallelism, cpus } from "node:os";
-import { findNatsServer } from "../../../deploy/peers/nats-server.ts";
+import { findNatsServer } from "../../peers/nats-server.ts";
 import { readToolOptions, usage, whole } from "../../../scripts/tool-options.ts";
 import { bundlePrograms, installation } from "../testbed/installation.ts";
 import { findResourceAgents } from "../testbed/resource-agents.ts";

@@ -1,7 +1,9 @@
 /**
- * One event after the other in a cluster with the given CIB, as a program: `node decide-again.ts FILE NOW_MS ROUNDS`. In each round one result
- * of a monitor is new, and the policy-engine's scheduler thread is asked what to do. Prints one line of JSON: how many actions it found, CPU
- * of each round in ms (all threads, from the question to the answer), and the peak memory of the process.
+ * One event after the other in a cluster with the given CIB, as a program: `node decide-again.ts
+ * FILE NOW_MS ROUNDS`. In each round one result of a monitor is new, and the policy-engine's
+ * scheduler thread is asked what to do. Prints one line of JSON: how many actions it found, CPU of
+ * each round in ms (all threads, from the question to the answer), and the peak memory of the
+ * process.
  */
 import { readFileSync } from "node:fs";
 import { type Cib, type XmlElement, parseCib, updateStatus } from "@quorate/cib";

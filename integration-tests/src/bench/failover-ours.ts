@@ -1,13 +1,18 @@
 /**
- * Our side of the failover benchmark, as a program in namespaces of its own (failover.ts starts it):
- * `node failover-ours.ts --runs N --colds N --agents quorate|heartbeat`. A cluster of five nodes as
- * in the demo loses a node that is not the DC, again and again. One line of JSON per measurement.
+ * Our side of the failover benchmark, as a program in namespaces of its own (failover.ts starts
+ * it): `node failover-ours.ts --runs N --colds N --agents quorate|heartbeat --look rest,memory`. A
+ * cluster of five nodes as in the demo is looked at while nothing happens, and loses a node that is
+ * not the DC, again and again. One line of JSON per measurement.
  */
+import { execFile } from "node:child_process";
+import { dirname, join } from "node:path";
+import { promisify } from "node:util";
 import { whole, oneOf, readToolOptions } from "../../../scripts/tool-options.ts";
 import { AGENT_PROVIDERS } from "../testbed/agents.ts";
 import { installation } from "../testbed/installation.ts";
 import { startTestCluster } from "../testbed/test-cluster.ts";
 import type { ColdStart, Failover, Sample } from "./failover-table.ts";
+import { nodeMemories } from "./node-memory.ts";
 import { processorShares } from "./rest-cost.ts";
 
 const NODES = 5;
@@ -19,30 +24,63 @@ const REST_MS = 3_000;
 /** A policy-engine rehearses decisions for a while after its start. */
 const CALM_MS = 20_000;
 const WATCHED_MS = 20_000;
+const run = promisify(execFile);
+const STATUS_CALLS = 10;
+const STATUS_MS_MAX = 120_000;
+const LOOKS = ["rest", "memory", "status"] as const;
 
 const values = readToolOptions({
   runs: { type: "string", default: "1" },
   colds: { type: "string", default: "0" },
   agents: { type: "string", default: "quorate" },
+  look: { type: "string", default: "rest" },
 });
 const runs = whole("--runs", values.runs, 0);
 const colds = whole("--colds", values.colds, 0);
 const agents = oneOf("--agents", values.agents, AGENT_PROVIDERS) ?? "quorate";
+const looks = values.look.split(",").filter((word) => word !== "");
+for (const word of looks) oneOf("--look", word, LOOKS);
 
+const lookAt = { rest: lookAtRest, memory: lookAtMemory, status: callStatus };
 const cluster = await startTestCluster({ nodes: NODES, groups: GROUPS, agents, logLevel: "info" });
 try {
   // Looking who holds what costs the processor more than the cluster does
   cluster.owners.stop();
-  await new Promise((resolve) => setTimeout(resolve, CALM_MS));
-  for (const daemonsPercent of await processorShares(installation.program("node"), WATCHED_MS)) {
-    print({ kind: "rest", daemonsPercent });
-  }
+  if (looks.length > 0) await new Promise((resolve) => setTimeout(resolve, CALM_MS));
+  for (const look of LOOKS) if (looks.includes(look)) await lookAt[look]();
   for (let run = 0; run < runs; run++) print({ kind: "failover", ...(await failOver(run)) });
   for (let run = 0; run < colds; run++) print({ kind: "cold", ...(await coldStart()) });
 } finally {
   await cluster.close();
 }
 process.exit(0);
+
+async function lookAtRest(): Promise<void> {
+  const shares = await processorShares(installation.program("node"), WATCHED_MS);
+  for (const daemonsPercent of shares) print({ kind: "rest", daemonsPercent });
+}
+
+async function lookAtMemory(): Promise<void> {
+  const memories = nodeMemories(installation.program("node"));
+  for (const megabytes of memories) print({ kind: "memory", megabytes });
+}
+
+async function callStatus(): Promise<void> {
+  const { dir } = cluster.machine("node1").place;
+  const env = {
+    PATH: process.env["PATH"] ?? "",
+    HOME: dir,
+    // Five nodes cannot all have theirs where the command looks for it by itself
+    QUORATE_SOCKET: join(dir, "run", "policy-engine.sock"),
+  };
+  const command = join(dirname(installation.program("quorate")), "..", "bin", "quorate");
+  // The first call may fill a cache
+  for (let call = 0; call <= STATUS_CALLS; call++) {
+    const startedMs = performance.now();
+    await run(command, ["status", "-1"], { env, timeout: STATUS_MS_MAX });
+    if (call > 0) print({ kind: "status", tookMs: performance.now() - startedMs });
+  }
+}
 
 async function failOver(run: number): Promise<Failover> {
   await rest();

@@ -3,11 +3,14 @@
  * measured by the programs in a folder that is not part of the project (see its README).
  */
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { installation } from "../testbed/installation.ts";
 import type { Sample } from "./failover-table.ts";
 
+/** Where the folder is, if there is one. */
+export const PEER_DIR: string = join(installation.root, "..", "shared", "peer");
 const PYTHON = "/usr/bin/python3";
 const INSTANCE = "qbench";
 const NODES = "5";
@@ -22,14 +25,31 @@ export interface PeerOptions {
   readonly dir: string;
   readonly runs: number;
   readonly colds: number;
+  /** Whether it is watched while nothing happens. Default: yes. */
+  readonly watched?: boolean;
+}
+
+/** Says why not. */
+export function isPeerReady(dir: string): boolean {
+  if (!existsSync(join(dir, "measure.py"))) {
+    process.stderr.write(`No peer in ${dir}: only our cluster is measured.\n`);
+    return false;
+  }
+  const missing = missingForPeer();
+  if (missing.length === 0) return true;
+  const text = `The peer needs ${missing.join(", ")}: only our cluster is measured. Debian has them in
+pacemaker corosync crmsh resource-agents cluster-glue e2fsprogs psmisc kmod.\n`;
+  process.stderr.write(text);
+  return false;
 }
 
 /** Programs that the peer lacks on this machine. */
-export function missingForPeer(): readonly string[] {
+function missingForPeer(): readonly string[] {
   return NEEDED.filter((name) => spawnSync("sh", ["-c", `command -v ${name}`]).status !== 0);
 }
 
-export function measurePeer({ dir, runs, colds }: PeerOptions): readonly Sample[] {
+export function measurePeer(options: PeerOptions): readonly Sample[] {
+  const { dir, runs, colds, watched = true } = options;
   const work = mkdtempSync(join(tmpdir(), "quorate-peer-"));
   try {
     cpSync(dir, work, { recursive: true });
@@ -50,9 +70,11 @@ export function measurePeer({ dir, runs, colds }: PeerOptions): readonly Sample[
       };
       measure("crash", runs, "--victim", "nondc");
       measure("cold", colds);
-      run("measure.py", "idle", "-i", INSTANCE, "--secs", WATCHED_SECONDS, "--label", "idle");
+      if (watched) {
+        run("measure.py", "idle", "-i", INSTANCE, "--secs", WATCHED_SECONDS, "--label", "idle");
+      }
       return [
-        ...records(work, "idle").map(toRest),
+        ...(watched ? records(work, "idle").flatMap(toLooks) : []),
         ...(runs > 0 ? records(work, "crash").map(toFailover) : []),
         ...(colds > 0 ? records(work, "cold").map(toColdStart) : []),
       ];
@@ -87,8 +109,11 @@ function toFailover(record: Measured): Sample {
   };
 }
 
-function toRest(record: Measured): Sample {
-  return { kind: "rest", daemonsPercent: record["cpu_daemons_pct"] ?? Number.NaN };
+function toLooks(record: Measured): Sample[] {
+  return [
+    { kind: "rest", daemonsPercent: record["cpu_daemons_pct"] ?? Number.NaN },
+    { kind: "memory", megabytes: record["pss_mib"] ?? Number.NaN },
+  ];
 }
 
 function toColdStart(record: Measured): Sample {

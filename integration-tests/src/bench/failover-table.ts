@@ -25,10 +25,22 @@ export interface AtRest {
   readonly daemonsPercent: number;
 }
 
+/** Of a node with its nats-server. */
+export interface Memory {
+  readonly megabytes: number;
+}
+
+/** A whole run of `quorate status -1`. */
+export interface StatusCall {
+  readonly tookMs: number;
+}
+
 export type Sample =
   | ({ readonly kind: "failover" } & Failover)
   | ({ readonly kind: "cold" } & ColdStart)
-  | ({ readonly kind: "rest" } & AtRest);
+  | ({ readonly kind: "rest" } & AtRest)
+  | ({ readonly kind: "memory" } & Memory)
+  | ({ readonly kind: "status" } & StatusCall);
 
 interface Row {
   readonly name: string;

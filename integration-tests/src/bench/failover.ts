@@ -4,26 +4,23 @@
  * runs elsewhere, phase by phase; beside a real Pacemaker where the folder that makes one is there.
  * Both sides take turns, because a machine has better and worse minutes. Needs root.
  */
-import { existsSync } from "node:fs";
 import { availableParallelism, cpus } from "node:os";
-import { join } from "node:path";
-import { findNatsServer } from "../../../deploy/peers/nats-server.ts";
+import { findNatsServer } from "../../peers/nats-server.ts";
 import { oneOf, readToolOptions, usage, whole } from "../../../scripts/tool-options.ts";
 import { AGENT_PROVIDERS } from "../testbed/agents.ts";
 import { bundlePrograms, installation } from "../testbed/installation.ts";
 import { findResourceAgents } from "../testbed/resource-agents.ts";
-import { measurePeer, missingForPeer } from "./failover-peer.ts";
+import { PEER_DIR, isPeerReady, measurePeer } from "./failover-peer.ts";
 import { type Sample, renderTable } from "./failover-table.ts";
 import { runPrivately } from "./private-program.ts";
 
-const PEER = join(installation.root, "..", "shared", "peer");
 const TURNS = 2;
 
 const values = readToolOptions({
   runs: { type: "string", default: "10" },
   colds: { type: "string", default: "2" },
   agents: { type: "string", default: "quorate" },
-  peer: { type: "string", default: PEER },
+  peer: { type: "string", default: PEER_DIR },
   "no-peer": { type: "boolean", default: false },
 });
 const runs = whole("--runs", values.runs, 1);
@@ -56,19 +53,6 @@ ${renderTable(ours, withPeer ? peer : null)}
 
 function shareOf(count: number, turn: number): number {
   return Math.floor((count + TURNS - 1 - turn) / TURNS);
-}
-
-function isPeerReady(dir: string): boolean {
-  if (!existsSync(join(dir, "measure.py"))) {
-    process.stderr.write(`No peer in ${dir}: only our cluster is measured.\n`);
-    return false;
-  }
-  const missing = missingForPeer();
-  if (missing.length === 0) return true;
-  const text = `The peer needs ${missing.join(", ")}: only our cluster is measured. Debian has them in
-pacemaker corosync crmsh resource-agents cluster-glue e2fsprogs psmisc kmod.\n`;
-  process.stderr.write(text);
-  return false;
 }
 
 async function measureOurs(share: { runs: number; colds: number }): Promise<Sample[]> {

@@ -1,7 +1,8 @@
 /**
- * Large CIBs of one fixed layout: groups of four; every two groups prefer a node, the second follows the first (order and colocation), and
- * every eighth group is kept apart from its next but one. All run, with full history on every node.
- * `recover`: the second node was just lost and must be fenced; `steady`: all is well; `fresh`: nothing was ever started.
+ * Large CIBs of one fixed layout: groups of four; every two groups prefer a node, the second
+ * follows the first (order and colocation), and every eighth group is kept apart from its next but
+ * one. All run, with full history on every node. `recover`: the second node was just lost and must
+ * be fenced; `steady`: all is well; `fresh`: nothing was ever started.
  */
 import { operationDigest } from "@quorate/ocf";
 

@@ -1,6 +1,6 @@
 /**
- * One quorate-node with its nats-server on the loopback network, for the benchmark of the log: it is
- * started again and again on a store that grows.
+ * One quorate-node with its nats-server on the loopback network, for the benchmark of the log: it
+ * is started again and again on a store that grows.
  */
 import { lstatSync, mkdtempSync, readFileSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -19,7 +19,9 @@ import { writeLog } from "./log-writer.ts";
 export interface LogNode {
   start(): Promise<Start>;
   stop(): Promise<void>;
-  /** While it is stopped: until its log has had so many entries. `onIndex` is told how far it is. */
+  /**
+   * While it is stopped: until its log has had so many entries. `onIndex` is told how far it is.
+   */
   write(entries: number, onIndex: (index: number) => void): Promise<void>;
   /** While it is stopped. */
   stored(): Promise<Stored>;

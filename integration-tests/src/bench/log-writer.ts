@@ -4,11 +4,10 @@
  * that a million entries take minutes.
  */
 import { join } from "node:path";
-import type { EngineEffect, RequestCommand } from "@quorate/controller";
+import { type CommandOutcome, PolicyLoop, type RequestCommand } from "@quorate/policy-engine";
 import { assert } from "@quorate/core";
-import type { Snapshot } from "@quorate/raft";
-import { type QuorateConfig, openStore } from "@quorate/runtime";
-import { EngineLoop, createEngine, createLogStore } from "@quorate/service-policy-engine";
+import { type QuorateConfig, openStore, silentLogger } from "@quorate/runtime";
+import { createEngine, createLogStore } from "@quorate/service-policy-engine";
 
 export interface Writing {
   readonly config: QuorateConfig;
@@ -30,6 +29,7 @@ export async function writeLog({ config, entries, onIndex }: Writing): Promise<v
   // Time goes on with ticks only: nothing that is missing here is waited for
   let nowMs = 0;
   const clock = { nowMs: () => nowMs, wallMs: () => Date.now() };
+  const never = (): (() => void) => () => {};
   const engine = createEngine({ config, initialCib: null, stored, clock });
   let done = (): void => {};
   let fail = (_error: unknown): void => {};
@@ -37,14 +37,6 @@ export async function writeLog({ config, entries, onIndex }: Writing): Promise<v
     done = resolve;
     fail = reject;
   });
-  let keeping: Promise<void> = Promise.resolve();
-
-  async function keep(snapshot: Snapshot): Promise<void> {
-    const isStored = await logStore.keep(snapshot);
-    assert(isStored, `the snapshot of entry ${snapshot.index} was not stored`);
-    loop.post({ kind: "snapshotDone", index: snapshot.index, isStored });
-  }
-
   let asked = 0;
   function ask(): void {
     const { applied, outbox } = engine.replica;
@@ -53,24 +45,33 @@ export async function writeLog({ config, entries, onIndex }: Writing): Promise<v
     const last = outbox.at(-1)?.index ?? 0;
     const requestId = `bench-${stored.hardState.term}-${asked}`;
     const command = changeOf(asked, { requestId, node: config.node, atMs: clock.wallMs(), last });
-    loop.post({ kind: "request", requestId, command });
+    loop.ask({ kind: "request", requestId, command }, answered);
   }
 
-  function perform(effect: Exclude<EngineEffect, { kind: "persist" }>): void {
-    if (effect.kind === "snapshot") {
-      keeping = keep(effect.snapshot);
-      keeping.catch(fail);
-    }
-    if (effect.kind !== "answer") return;
-    const { error, index } = effect.answer.outcome;
+  function answered({ error, index }: CommandOutcome): void {
     if (error !== null) return fail(new Error(`a change was refused: ${error.message}`));
     if (index > 0) onIndex(index);
     ask();
   }
 
-  const save = (effect: Extract<EngineEffect, { kind: "persist" }>): Promise<void> =>
-    logStore.save(effect);
-  const loop: EngineLoop = new EngineLoop({ engine, clock, save, perform, onCrash: fail });
+  const ignore = (): void => {};
+  const loop = new PolicyLoop(
+    { engine, tickMs: config.policyEngine.tickMs, restoredIndex: Infinity },
+    {
+      timers: { ...clock, after: never, every: never },
+      log: silentLogger,
+      store: logStore.log,
+      roster: { tell: ignore },
+      nodes: { send: ignore, askExecutor: ignore, askGateway: ignore },
+      seed: ignore,
+      executeLocal: ignore,
+      schedule: ignore,
+      reboot: ignore,
+      onStatus: ignore,
+      beginAgain: ignore,
+      onCrash: fail,
+    },
+  );
   for (let ticks = 0; engine.raftStatus.role !== "leader"; ticks += 1) {
     assert(ticks < TICKS_MAX, "the only node was not elected");
     nowMs += config.policyEngine.tickMs;
@@ -80,9 +81,8 @@ export async function writeLog({ config, entries, onIndex }: Writing): Promise<v
   for (let count = 0; count < IN_FLIGHT; count += 1) ask();
   try {
     await ended;
-    await keeping;
   } finally {
-    await loop.stop();
+    await new Promise<void>((resolve) => loop.stop(resolve));
     await logStore.close();
     await store.close();
   }
@@ -96,7 +96,10 @@ interface Change {
   readonly last: number;
 }
 
-/** Of twenty changes one is of the configuration, four set an attribute, eight are events, and seven say that somebody has them. */
+/**
+ * Of twenty changes one is of the configuration, four set an attribute, eight are events, and seven
+ * say that somebody has them.
+ */
 function changeOf(number: number, { requestId, node, atMs, last }: Change): RequestCommand {
   const kind = number % 20;
   const name = `load-${number % NAMES}`;

@@ -5,7 +5,7 @@
  * each, so that the starts see all that can lie between two snapshots.
  */
 import { availableParallelism, cpus } from "node:os";
-import { findNatsServer } from "../../../deploy/peers/nats-server.ts";
+import { findNatsServer } from "../../peers/nats-server.ts";
 import { readToolOptions, whole } from "../../../scripts/tool-options.ts";
 import { bundlePrograms, installation } from "../testbed/installation.ts";
 import { median } from "./failover-table.ts";

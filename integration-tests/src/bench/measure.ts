@@ -1,4 +1,7 @@
-/** Runs a program and says what it cost: CPU of user and system as the shell's `times` has it, and the greatest memory seen. */
+/**
+ * Runs a program and says what it cost: CPU of user and system as the shell's `times` has it, and
+ * the greatest memory seen.
+ */
 import { spawn } from "node:child_process";
 import { readFileSync, readdirSync } from "node:fs";
 

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type WebhookSink, startWebhookSink } from "../../../deploy/peers/webhook-sink.ts";
+import { type WebhookSink, startWebhookSink } from "../../peers/webhook-sink.ts";
 import { readToolOptions, whole } from "../../../scripts/tool-options.ts";
 import { type OwnProgram, installation } from "../testbed/installation.ts";
 import { processesOf } from "../testbed/processes.ts";

@@ -4,7 +4,7 @@
  * nothing. Three nodes as namespaces, which need root. Exit code 1: a goal is missed.
  */
 import { availableParallelism, cpus } from "node:os";
-import { findNatsServer } from "../../../deploy/peers/nats-server.ts";
+import { findNatsServer } from "../../peers/nats-server.ts";
 import { readToolOptions, usage, whole } from "../../../scripts/tool-options.ts";
 import { bundlePrograms, installation } from "../testbed/installation.ts";
 import { findResourceAgents } from "../testbed/resource-agents.ts";

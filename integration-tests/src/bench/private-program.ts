@@ -1,4 +1,6 @@
-/** Runs a measuring program in namespaces that end with it: nothing of its cluster can be left over. */
+/**
+ * Runs a measuring program in namespaces that end with it: nothing of its cluster can be left over.
+ */
 import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -8,7 +10,10 @@ import { PRIVATE_NAMESPACES } from "../testbed/private-namespaces.ts";
 
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
-/** `name`: of a module in this folder. Each line that it prints is a sample in JSON, which is shown too. */
+/**
+ * `name`: of a module in this folder. Each line that it prints is a sample in JSON, which is shown
+ * too.
+ */
 export async function runPrivately<Sample>(
   name: string,
   words: readonly string[],

@@ -10,7 +10,7 @@ const TICKS_PER_SECOND = 100;
  * nsenter, which starts a program in another namespace, has it too and takes nothing.
  */
 export async function processorShares(word: string, forMs: number): Promise<number[]> {
-  const pids = readdirSync("/proc").filter((name) => /^\d+$/.test(name) && runs(name, word));
+  const pids = readdirSync("/proc").filter((name) => /^\d+$/.test(name) && isProgram(name, word));
   const before = pids.map(ticksOf);
   const startedMs = performance.now();
   await sleep(forMs);
@@ -21,11 +21,17 @@ export async function processorShares(word: string, forMs: number): Promise<numb
 
 /** What the same processes have taken since they began. */
 export function processorSeconds(word: string): number {
-  const pids = readdirSync("/proc").filter((name) => /^\d+$/.test(name) && runs(name, word));
+  const pids = readdirSync("/proc").filter((name) => /^\d+$/.test(name) && isProgram(name, word));
   return pids.reduce((sum, pid) => sum + ticksOf(pid), 0) / TICKS_PER_SECOND;
 }
 
-function runs(pid: string, word: string): boolean {
+/** What one process has taken since it began. */
+export function processorSecondsOf(pid: number): number {
+  return ticksOf(String(pid)) / TICKS_PER_SECOND;
+}
+
+/** Whether the process has `word` in its command line, and did not only start one that has. */
+export function isProgram(pid: string, word: string): boolean {
   const [command = "", ...args] = read(`/proc/${pid}/cmdline`).split("\0");
   return !command.endsWith("nsenter") && [command, ...args].some((part) => part.includes(word));
 }

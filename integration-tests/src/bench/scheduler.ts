@@ -1,8 +1,10 @@
 /**
- * `npm run bench:scheduler [-- --cases 16x1000,64x1000:recover] [--repeat N]`: our decision about large CIBs beside Pacemaker's `crm_simulate`, on
- * the same files in the same run. CPU seconds are compared, because they suffer less from a busy machine than the clock does.
- * Ours is measured twice: `quorate simulate` with the same options, which reads the text (start of Node included), and the scheduler thread of a
- * policy-engine, which has the CIB in memory and is told of one new result.
+ * `npm run bench:scheduler [-- --cases 16x1000,64x1000:recover] [--repeat N]`: our decision about
+ * large CIBs beside Pacemaker's `crm_simulate`, on the same files in the same run. CPU seconds are
+ * compared, because they suffer less from a busy machine than the clock does. Ours is measured
+ * twice: `quorate simulate` with the same options, which reads the text (start of Node included),
+ * and the scheduler thread of a policy-engine, which has the CIB in memory and is told of one new
+ * result.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -23,9 +25,12 @@ interface Ours {
 }
 
 const DEFAULT_CASES = "16x64,16x256,16x1000,64x1000,16x4000";
-/** Rounds in memory: the first ones are spent on the JIT, as in a daemon that has just started, and are not counted. */
+/**
+ * Rounds in memory: the first ones are spent on the JIT, as in a daemon that has just started, and
+ * are not counted.
+ */
 const [ROUNDS, ROUNDS_WARM] = [50, 10];
-const COMMAND = join(import.meta.dirname, "../../../services/cli/dist/quorate.js");
+const COMMAND = join(import.meta.dirname, "../../../services/quorate/dist/quorate.js");
 /** As whoever calls the command starts it: by its first line. */
 const [, ...NODE_FLAGS] = readFileSync(COMMAND, "utf8")
   .split("\n", 1)[0]!

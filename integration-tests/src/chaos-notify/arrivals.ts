@@ -28,7 +28,10 @@ export interface Finding {
   readonly unknown: readonly string[];
 }
 
-/** Both in their order. A recipient that gets an event again knows it by its id, so only the first counts. */
+/**
+ * Both in their order. A recipient that gets an event again knows it by its id, so only the first
+ * counts.
+ */
 export function checkArrivals(sent: readonly SentEvent[], arrivals: readonly Arrival[]): Finding {
   const firsts = new Map<string, number>();
   for (const [place, { id }] of arrivals.entries()) if (!firsts.has(id)) firsts.set(id, place);

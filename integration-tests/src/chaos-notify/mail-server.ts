@@ -17,7 +17,7 @@ import {
 import { createConnection } from "node:net";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { findDebianProgram } from "../../../deploy/peers/debian-programs.ts";
+import { findDebianProgram } from "../../peers/debian-programs.ts";
 import type { Arrival } from "./arrivals.ts";
 
 export interface MailServer {

@@ -1,11 +1,11 @@
 /**
- * `npm run chaos:notify [-- --events N --seconds N --seed S --keep --plan]`: events are raised while the
- * cluster and its recipients suffer faults; every recipient must have each of them in the end.
- * docs/chaos.md says more. Needs root.
+ * `npm run chaos:notify [-- --events N --seconds N --seed S --keep --plan]`: events are raised
+ * while the cluster and its recipients suffer faults; every recipient must have each of them in the
+ * end. docs/chaos.md says more. Needs root.
  */
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
-import { findNatsServer } from "../../../deploy/peers/nats-server.ts";
+import { findNatsServer } from "../../peers/nats-server.ts";
 import { oneOf, readToolOptions, usage, whole } from "../../../scripts/tool-options.ts";
 import { runPrivately } from "../chaos/private-run.ts";
 import { seconds } from "../chaos/result.ts";

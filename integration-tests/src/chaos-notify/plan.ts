@@ -1,8 +1,8 @@
 /**
  * Draws from a seed what goes wrong while events are sent. Pure: the same seed gives the same plan.
  *
- * Cluster, web server and mail server have faults of their own, each one at a time, so that two of three
- * nodes always work and each recipient is well now and then.
+ * Cluster, web server and mail server have faults of their own, each one at a time, so that two of
+ * three nodes always work and each recipient is well now and then.
  */
 import { Chance } from "../chaos/chance.ts";
 import { type NotifyFault, type PlannedFault, WEB_FAULTS } from "./fault.ts";

@@ -1,7 +1,7 @@
 /**
  * A run of `npm run chaos:notify`, as a program in namespaces of its own (main.ts starts it): three
- * nodes, recipients of every kind, and events that are raised while all of these suffer faults. Ends
- * with 1 when a recipient did not get what it should.
+ * nodes, recipients of every kind, and events that are raised while all of these suffer faults.
+ * Ends with 1 when a recipient did not get what it should.
  */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
@@ -32,8 +32,8 @@ const RESOURCES = ["web", "database", "files"] as const;
 const MAILBOXES = ["ops@example.org", "night@example.org"] as const;
 const RETRY_MS = 250;
 /**
- * After the last fault events arrive until everybody has everything. Longer than a notifier waits before
- * it tries again; a busy machine delivers slowly, but it does.
+ * After the last fault events arrive until everybody has everything. Longer than a notifier waits
+ * before it tries again; a busy machine delivers slowly, but it does.
  */
 const STANDSTILL_MS_MAX = 90_000;
 const LOOK_MS = 1_000;

@@ -1,14 +1,14 @@
 /**
- * Which nodes are healthy, that is, must not be fenced whatever the cluster thinks of them. A node is
- * healthy when for AFTERMATH_MS
+ * Which nodes are healthy, that is, must not be fenced whatever the cluster thinks of them. A node
+ * is healthy when for AFTERMATH_MS
  *
  * - it had power, and was in the cluster,
  * - no fault was in it: its programs, agents, disk and cable were sound, and
  * - it exchanged messages, in both directions, with more than half of all nodes, itself included,
  *   of which all the others were sound too.
  *
- * This is invariant 8, and narrower than what the simulation asks for: there, too, two nodes that do
- * not hear each other are healthy while most hear both.
+ * This is invariant 8, and narrower than what the simulation asks for: there, too, two nodes that
+ * do not hear each other are healthy while most hear both.
  */
 import { type Fault, isCut, touchedNodes } from "./fault.ts";
 

@@ -1,4 +1,7 @@
-/** How long something was missing at most, told by those who look again and again whether it is there. */
+/**
+ * How long something was missing at most, told by those who look again and again whether it is
+ * there.
+ */
 export interface Gap {
   readonly what: string;
   readonly ms: number;

@@ -1,11 +1,11 @@
 /**
- * `npm run chaos [-- --minutes N --seed S --programs services|node --json FILE --keep --plan]`: a cluster of
- * five real nodes that suffers faults at random, while clients write and an observer looks on.
- * docs/chaos.md says what happens and what is checked. Needs root.
+ * `npm run chaos [-- --minutes N --seed S --programs services|node --json FILE --keep --plan]`: a
+ * cluster of five real nodes that suffers faults at random, while clients write and an observer
+ * looks on. docs/chaos.md says what happens and what is checked. Needs root.
  */
 import { spawnSync } from "node:child_process";
 import { join, resolve } from "node:path";
-import { findNatsServer } from "../../../deploy/peers/nats-server.ts";
+import { findNatsServer } from "../../peers/nats-server.ts";
 import { oneOf, readToolOptions, usage, whole } from "../../../scripts/tool-options.ts";
 import { bundlePrograms, installation } from "../testbed/installation.ts";
 import { packetFilter } from "../testbed/packet-filter.ts";

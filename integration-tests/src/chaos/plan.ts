@@ -1,9 +1,9 @@
 /**
  * Draws the faults of a chaos run from a seed. Pure: the same seed gives the same plan.
  *
- * At most two faults at a time, each of which passes. Together with those that have just passed they
- * endanger only so many nodes that the others are a majority. Now and then a fault takes everybody's
- * majority away; it waits until nothing else is wrong.
+ * At most two faults at a time, each of which passes. Together with those that have just passed
+ * they endanger only so many nodes that the others are a majority. Now and then a fault takes
+ * everybody's majority away; it waits until nothing else is wrong.
  */
 import type { ProgramName } from "../testbed/machine.ts";
 import { Chance } from "./chance.ts";

@@ -1,4 +1,7 @@
-/** A chaos run in namespaces that end with their first process: nothing of its cluster can be left over. */
+/**
+ * A chaos run in namespaces that end with their first process: nothing of its cluster can be left
+ * over.
+ */
 import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { constants, tmpdir } from "node:os";

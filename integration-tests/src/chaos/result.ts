@@ -37,7 +37,10 @@ export interface ChaosResult {
   /** From the end of the faults until everything ran again, the longest of all rounds. */
   readonly restMs: number;
   readonly writes: WriteCounts;
-  /** Longest time in which the run itself, and so its power switch, did nothing: the machine is too busy. */
+  /**
+   * Longest time in which the run itself, and so its power switch, did nothing: the machine is too
+   * busy.
+   */
   readonly stallMs: number;
   readonly violations: readonly Violation[];
 }

@@ -1,6 +1,6 @@
 /**
- * Small changes of the CIB by clients of random nodes, throughout a run. Each adds a tag of its own,
- * which means nothing to the cluster, so that what became of it can be seen at the end.
+ * Small changes of the CIB by clients of random nodes, throughout a run. Each adds a tag of its
+ * own, which means nothing to the cluster, so that what became of it can be seen at the end.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Prng, QuorateError } from "@quorate/core";
@@ -20,12 +20,15 @@ export interface Writers {
   /** Ends the writing; resolves when the last write has its answer. */
   pause(): Promise<void>;
   resume(): void;
-  /** What is wrong in the CIB of a node: writes that it lacks, and such that were refused and are there. */
+  /**
+   * What is wrong in the CIB of a node: writes that it lacks, and such that were refused and are
+   * there.
+   */
   compare(xml: string): {
     readonly missing: readonly string[];
     readonly unwanted: readonly string[];
   };
-  /** Begins anew with an empty list, in the CIB too. */
+  /** Begins again with an empty list, in the CIB too. */
   clear(): Promise<void>;
   counts(): WriteCounts;
 }
@@ -33,7 +36,10 @@ export interface Writers {
 const WRITERS = 2;
 const PAUSE_MS = { least: 200, most: 1_000 };
 const BY = "chaos";
-/** After these it is not known whether a change was made (docs/errors.md); after all others it was not. */
+/**
+ * After these it is not known whether a change was made (docs/errors.md); after all others it was
+ * not.
+ */
 const UNKNOWN = new Set(["QUORATE_TIMEOUT", "QUORATE_DISCONNECTED", "QUORATE_NO_QUORUM"]);
 
 export function startWriters(cluster: TestCluster, prng: Prng): Writers {

@@ -1,6 +1,6 @@
 /**
- * The life of a replicated server on three Debian machines: it is set up as docs/databases.md says, a
- * client writes, the primary loses its power, and comes back as a replica.
+ * The life of a replicated server on three Debian machines: it is set up as docs/databases.md says,
+ * a client writes, the primary loses its power, and comes back as a replica.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { HAS_MACHINES } from "../systemd/machines/bench.ts";

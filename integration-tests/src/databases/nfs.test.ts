@@ -1,7 +1,7 @@
 /**
  * Files over NFS with Debian's agents `nfsserver`, `exportfs` and `nfsnotify`. The kernel of a test
- * machine may have no NFS server: a user-space server takes its place, with the kernel's file that the
- * agent reads. All else is as on any machine: rpcbind, statd, sm-notify, the table of exports.
+ * machine may have no NFS server: a user-space server takes its place, with the kernel's file that
+ * the agent reads. All else is as on any machine: rpcbind, statd, sm-notify, the table of exports.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -3,7 +3,10 @@ import { type DebianCluster, startCluster } from "../systemd/machines/cluster.ts
 import { TEST_ADDRESS } from "../systemd/machines/network.ts";
 import { type Workstation, makeWorkstation } from "./workstation.ts";
 
-/** What a cluster has before it gets servers. Who was fenced stays off: these machines boot too soon. */
+/**
+ * What a cluster has before it gets servers. Who was fenced stays off: these machines boot too
+ * soon.
+ */
 const FENCING = `property stonith-enabled=true stonith-action=off
 rsc_defaults resource-stickiness=1
 primitive power stonith:fence_test_power params ip=${TEST_ADDRESS} op monitor interval=60s

@@ -23,7 +23,10 @@ export interface Writer {
 export interface Workstation {
   /** Types a script into a shell. Gives what it prints. */
   must(script: string): string;
-  /** Runs a script for row 1, 2, ... until it is stopped. It must succeed when `$row` is acknowledged. */
+  /**
+   * Runs a script for row 1, 2, ... until it is stopped. It must succeed when `$row` is
+   * acknowledged.
+   */
   startWriter(script: string): Writer;
   remove(): Promise<void>;
 }

@@ -1,13 +1,16 @@
-/** The demo: a five-node cluster comes up, loses node2, fences it and brings its group up on the spare. */
+/**
+ * The demo: a five-node cluster comes up, loses node2, fences it and brings its group up on the
+ * spare.
+ */
 import { execFile } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { reasonOf } from "@quorate/core";
-import { findNatsServer } from "../../../deploy/peers/nats-server.ts";
-import { type MailSink, startMailSink } from "../../../deploy/peers/mail-sink.ts";
-import { type WebhookSink, startWebhookSink } from "../../../deploy/peers/webhook-sink.ts";
+import { findNatsServer } from "../../peers/nats-server.ts";
+import { type MailSink, startMailSink } from "../../peers/mail-sink.ts";
+import { type WebhookSink, startWebhookSink } from "../../peers/webhook-sink.ts";
 import { readToolOptions } from "../../../scripts/tool-options.ts";
 import { PVFS2_PORT, groupAgents, makeDirectoryDisks, makeLoopDisks } from "../testbed/agents.ts";
 import { clusterCib } from "../testbed/cluster-cib.ts";
@@ -189,13 +192,11 @@ async function fenceDevicesRun(cluster: Cluster): Promise<boolean> {
 
 async function failOver(cluster: Cluster): Promise<{ crashedMs: number; failover: number | null }> {
   const events: SeenEvent[] = [];
-  const stream = cluster
-    .client("node1")
-    .followEvents({
-      live: true,
-      onEvent: (event) => void events.push({ event, seenMs: Date.now() }),
-      onError: () => {},
-    });
+  const stream = cluster.client("node1").followEvents({
+    live: true,
+    onEvent: (event) => void events.push({ event, seenMs: Date.now() }),
+    onError: () => {},
+  });
   const client = startStorageClient(cluster.layout.virtualAddresses[1]!, PVFS2_PORT);
   cleanups.push(
     () => client.stop(),

@@ -1,11 +1,12 @@
 /**
- * Entry of `npm run demo` and `quorate demo`: fetches what the demo needs from outside, and becomes the demo (main.ts). As root every
- * node is a set of namespaces, else a group of processes on 127.0.0.0/8.
+ * Entry of `npm run demo` and `quorate demo`: fetches what the demo needs from outside, and becomes
+ * the demo (main.ts). As root every node is a set of namespaces, else a group of processes on
+ * 127.0.0.0/8.
  */
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { reasonOf } from "@quorate/core";
-import { findNatsServer } from "../../../deploy/peers/nats-server.ts";
+import { findNatsServer } from "../../peers/nats-server.ts";
 import { bundlePrograms, installation, isCheckout } from "../testbed/installation.ts";
 
 const NEEDED_FOR_NAMESPACES = ["unshare", "nsenter", "ip", "losetup", "mkfs.ext4", "mount"];
@@ -23,11 +24,15 @@ const options = [
   "--kind",
   namespaces ? "namespaces" : "loopback",
 ];
-// In a private network and mount namespace the demo's switch, cards and mounts vanish with the last of its processes
+// In a private network and mount namespace the demo's switch, cards and mounts vanish with the last
+// of its processes
 const wrapper = namespaces ? ["unshare", "--net", "--mount", "--propagation", "private", "--"] : [];
 process.execve?.("/usr/bin/env", ["env", ...wrapper, ...program, ...options], process.env);
 
-/** Inside the demo's private network nothing can be downloaded, so it is done here. Returns whether nodes can be namespaces. */
+/**
+ * Inside the demo's private network nothing can be downloaded, so it is done here. Returns whether
+ * nodes can be namespaces.
+ */
 async function prepare(root: boolean): Promise<boolean> {
   try {
     await findNatsServer(installation.cacheDir);

@@ -1,10 +1,18 @@
-/** A client of one virtual address that tries again and again, as a PVFS2 client does, and notes when it got no answer. */
+/**
+ * A client of one virtual address that tries again and again, as a PVFS2 client does, and notes
+ * when it got no answer.
+ */
 import { connect } from "node:net";
 
 export interface StorageClient {
-  /** Wall clock of the first attempt without an answer after `sinceMs`; null when there was none. */
+  /**
+   * Wall clock of the first attempt without an answer after `sinceMs`; null when there was none.
+   */
   firstFailureAfter(sinceMs: number): number | null;
-  /** Wall clock of the first answer after the last failure since `sinceMs`, and not before `notBeforeMs`. */
+  /**
+   * Wall clock of the first answer after the last failure since `sinceMs`, and not before
+   * `notBeforeMs`.
+   */
   recoveredAfter(sinceMs: number, notBeforeMs?: number): number | null;
   stop(): void;
 }

@@ -1,4 +1,6 @@
-/** People control a cluster from a machine that is no node of it, and as ordinary users of a node. */
+/**
+ * People control a cluster from a machine that is no node of it, and as ordinary users of a node.
+ */
 import { appendFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { HAS_MACHINES, makeBench } from "./machines/bench.ts";

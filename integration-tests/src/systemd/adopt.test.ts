@@ -1,4 +1,6 @@
-/** `quorate init --adopt`: a cluster that was configured in files, while a client uses its service. */
+/**
+ * `quorate init --adopt`: a cluster that was configured in files, while a client uses its service.
+ */
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { HAS_MACHINES } from "./machines/bench.ts";
 import { type DebianCluster, startCluster } from "./machines/cluster.ts";

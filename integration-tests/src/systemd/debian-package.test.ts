@@ -1,28 +1,29 @@
 /**
  * The Debian package on machines on which nothing was installed: a cluster is made, loses a node,
- * and is upgraded and removed. Installing and removing is typed as deploy/README.md shows it.
+ * and is upgraded and removed. What docs/install-debian.md shows is typed as it stands there.
  */
 import { execFileSync } from "node:child_process";
-import { copyFileSync, readFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { guideSteps } from "../testbed/guide-steps.ts";
+import { guideSections } from "../testbed/guide-steps.ts";
 import { installation } from "../testbed/installation.ts";
 import { HAS_MACHINES, makeBench } from "./machines/bench.ts";
 import { ADDRESS } from "./machines/files.ts";
+import { images } from "./machines/images.ts";
+import { lintian } from "./machines/lintian.ts";
 import { TEST_ADDRESS } from "./machines/network.ts";
 import { type ObservedCluster, observe } from "./machines/observe.ts";
 
 const MINUTES = 60_000;
 const NODES = ["node1", "node2", "node3"];
-const NEWER = "99.0.0";
-const BUILDER = join(installation.root, "scripts", "package", "debian.mjs");
-const PAGE = readFileSync(join(installation.root, "deploy", "README.md"), "utf8");
-const SECTION = /^## With a Debian package$[^]*?(?=^## )/m.exec(PAGE)?.[0] ?? "";
-const TYPED = guideSteps(SECTION).flatMap((step) => (step.kind === "command" ? [step] : []));
-const INSTALL = TYPED.find(({ on }) => on === "each")?.command ?? "";
-const REMOVE = TYPED.filter(({ on }) => on === "node3").map(({ command }) => command);
-const SERVICES = "policy-engine membership executor fencing-gateway notifier";
+const PAGE = readFileSync(join(installation.root, "docs", "install-debian.md"), "utf8");
+const OPERATION = readFileSync(join(installation.root, "deploy", "README.md"), "utf8");
+const [INSTALL = ""] = commandsOf(PAGE, "Install");
+const [UPGRADE = "", GO_BACK = ""] = commandsOf(PAGE, "Upgrade");
+const RESTART = commandsOf(OPERATION, "Upgrading a running cluster").join("\n");
+const [LEAVE = "", REMOVE = "", PURGE = "", FORGET = ""] = commandsOf(PAGE, "Remove");
+const [, NEWER = ""] = /quorate_([\d.]+)_/.exec(UPGRADE) ?? [];
 /** Looks every 100 ms whether the agents are there. */
 const WATCHED = (command: string): string => `agent=/usr/share/quorate/ocf/quorate/IPaddr2
 rm -f /tmp/done
@@ -34,27 +35,31 @@ while [ ! -s /tmp/done ]; do
 done
 [ "$(cat /tmp/done)" = 0 ] || { cat /tmp/said >&2; exit 1; }
 echo $missing`;
+/** Lets a service still run when the node has left the cluster. */
+const SLOW_STOP = `dir=/etc/systemd/system/quorate-notifier.service.d
+mkdir -p $dir
+printf '[Service]\\nExecStop=/bin/sleep 8\\n' >$dir/override.conf
+systemctl daemon-reload`;
 
 let cluster: ObservedCluster;
-let packages: readonly string[];
 
 describe.runIf(HAS_MACHINES)("the Debian package", { timeout: 20 * MINUTES }, () => {
+  const { debianPackage: file = "" } = images() ?? {};
+
   beforeAll(async () => {
-    cluster = observe(await makeBench({ machines: 3, installed: false }));
-    packages = [[], ["--version", NEWER]].map((more) => build(cluster.dir, more));
+    cluster = observe(await makeBench({ machines: 3, quorate: "Debian package" }));
     await Promise.all(NODES.map((name) => cluster.machine(name).powerOn()));
-    for (const file of packages) {
-      for (const name of NODES) {
-        copyFileSync(file, join(cluster.machine(name).root, "root", basename(file)));
-      }
-    }
   }, 20 * MINUTES);
   afterAll(() => cluster?.close());
+
+  test("lintian finds no error and no warning", () => {
+    expect(lintian(file, images()!, cluster.dir)).toBe("");
+  });
 
   test("is installed, and starts nothing", async () => {
     await Promise.all(NODES.map((name) => must(name, INSTALL)));
     for (const name of NODES) {
-      expect(await must(name, "quorate --version")).toBe(`${versionOf(packages[0])}\n`);
+      expect(await must(name, "quorate --version")).toBe(`${versionOf(file)}\n`);
       expect(await must(name, "systemctl list-units --no-legend 'quorate*'")).toBe("");
     }
     const units = "/usr/lib/systemd/system/quorate*";
@@ -81,16 +86,21 @@ describe.runIf(HAS_MACHINES)("the Debian package", { timeout: 20 * MINUTES }, ()
 
   test("is upgraded on one node after the other, and nothing stops", async () => {
     const start = cluster.events.mark();
-    const install = INSTALL.replace(/\S+\.deb/, `./${basename(packages[1] ?? "")}`);
+    const newer = release(file, NEWER, cluster.dir);
     for (const name of NODES) {
+      copyFileSync(newer, join(cluster.machine(name).root, "root", basename(newer)));
       const main = "systemctl show --property=MainPID quorate-executor";
       const before = await must(name, main);
-      expect(await must(name, WATCHED(install))).toBe("0\n");
+      expect(await must(name, WATCHED(UPGRADE))).toBe("0\n");
       expect(await must(name, main)).toBe(before);
       expect(await must(name, "quorate --version")).toBe(`${NEWER}\n`);
-      await must(name, `for one in ${SERVICES}; do systemctl restart quorate-$one; done`);
+      await must(name, RESTART);
       await cluster.settled();
     }
+    expect(await must("node1", WATCHED(GO_BACK))).toBe("0\n");
+    expect(await must("node1", "quorate --version")).toBe(`${versionOf(file)}\n`);
+    await must("node1", RESTART);
+    await cluster.settled();
     expect(cluster.events.find({ type: "resource.failed", after: start })).toEqual([]);
     expect(cluster.events.find({ type: "resource.stopped", after: start })).toEqual([]);
     expect(cluster.fencings()).toEqual([]);
@@ -101,31 +111,58 @@ describe.runIf(HAS_MACHINES)("the Debian package", { timeout: 20 * MINUTES }, ()
     if ((await holder()) !== node) await must("node1", `quorate resource move web ${node}`);
     await expect.poll(holder, { timeout: MINUTES }).toBe(node);
     const start = cluster.events.mark();
-    expect(await must(node, "apt remove -y quorate")).toContain("systemctl stop quorate.target");
+    expect(await must(node, REMOVE)).toContain(LEAVE);
     await must(node, "systemctl daemon-reload");
-    const purged = await cluster.machine(node).run("apt purge -y quorate");
+    const purged = await cluster.machine(node).run(PURGE);
     expect(purged.code).not.toBe(0);
     expect(`${purged.stdout}${purged.stderr}`).toContain("nothing of it was purged");
     await must(node, "test -s /etc/quorate/quorate.yaml && sleep 12"); // two monitors
     await cluster.settled();
     expect(await holder()).toBe(node);
     expect(cluster.events.find({ type: "resource.failed", after: start })).toEqual([]);
-    for (const command of REMOVE) await must(node, command);
+    await must(node, SLOW_STOP);
+    for (const command of [LEAVE, REMOVE, PURGE]) await must(node, command);
     expect(await holder()).not.toBe(node);
     const places = "/etc /usr /var/lib /var/cache /run";
     const left = `find ${places} -name '*quorate*' -not -path '*/apt/*' -not -name '*.deb'`;
     expect(await must(node, left)).toBe("");
+    await must("node1", FORGET);
+    await cluster.settled(undefined, ["node1", "node2"]);
     expect(cluster.fencings()).toEqual([]);
   });
 });
 
-/** Gives its path. */
-function build(dir: string, more: readonly string[]): string {
-  const args = [BUILDER, "--to", dir, ...more];
-  return execFileSync(process.execPath, args, { encoding: "utf8" }).trim();
+/** What a section of a page tells its reader to type, in order. */
+function commandsOf(page: string, title: string): readonly string[] {
+  const { steps = [] } = guideSections(page).find((section) => section.title === title) ?? {};
+  return steps.flatMap((step) => (step.kind === "command" ? [step.command] : []));
 }
 
-function versionOf(file = ""): string {
+/** The package with another version, as a later release is. Gives its path. */
+function release(file: string, version: string, dir: string): string {
+  const root = join(dir, "release");
+  const folder = join(dir, "newer");
+  const old = versionOf(file);
+  mkdirSync(folder);
+  execFileSync("dpkg-deb", ["--raw-extract", file, root]);
+  for (const [path, from, to] of [
+    ["DEBIAN/control", `Version: ${old}`, `Version: ${version}`],
+    ["DEBIAN/postinst", `$versions/${old}-`, `$versions/${version}-`],
+    ["usr/lib/quorate-package/package.json", `"version": "${old}"`, `"version": "${version}"`],
+  ] as const) {
+    const text = readFileSync(join(root, path), "utf8");
+    expect(text).toContain(from);
+    writeFileSync(
+      join(root, path),
+      text.replace(from, () => to),
+    );
+  }
+  const made = join(folder, basename(file).replace(old, version));
+  execFileSync("dpkg-deb", ["--root-owner-group", "-Zgzip", "-z1", "--build", root, made]);
+  return made;
+}
+
+function versionOf(file: string): string {
   return basename(file).split("_")[1] ?? "";
 }
 

@@ -1,18 +1,30 @@
 /**
- * deploy/README.md, typed line by line on three Debian machines on which nothing was installed. Between
- * its sections they get resources, so that the later ones have something to lose.
+ * docs/install-npm.md and deploy/README.md, typed line by line on three Debian machines on which
+ * nothing was installed. Between the sections they get resources, so that the later ones have
+ * something to lose.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type GuideStep, guideSteps, isAsShown } from "../testbed/guide-steps.ts";
+import {
+  type GuideSection,
+  type GuideStep,
+  guideSections,
+  isAsShown,
+} from "../testbed/guide-steps.ts";
 import { installation } from "../testbed/installation.ts";
 import { HAS_MACHINES, makeBench } from "./machines/bench.ts";
 import { SITE } from "./machines/files.ts";
 import { type ObservedCluster, observe } from "./machines/observe.ts";
 
-const PAGE = readFileSync(join(installation.root, "deploy", "README.md"), "utf8");
+const [, INSTALL, UPGRADE, REMOVE] = sectionsOf("docs/install-npm.md");
+const SECTIONS = [
+  INSTALL!,
+  ...sectionsOf("deploy/README.md").flatMap((section) =>
+    section.title === "Upgrading a running cluster" ? [UPGRADE!, section] : [section],
+  ),
+];
 /** Three machines install 200 packages at once. */
 const STEP_MS = 20 * 60_000;
 /** What these print comes true after a while. */
@@ -25,19 +37,16 @@ const TOKEN = /--token (\w{20,})/;
 let cluster: ObservedCluster;
 let token = "";
 
-describe.runIf(HAS_MACHINES)("deploy/README.md", { timeout: STEP_MS }, () => {
+describe.runIf(HAS_MACHINES)("the manual", { timeout: STEP_MS }, () => {
   beforeAll(async () => {
-    cluster = observe(await makeBench({ machines: 3, installed: false }));
+    cluster = observe(await makeBench({ machines: 3, quorate: "npm package" }));
     await Promise.all([...cluster.machines.values()].map((machine) => machine.powerOn()));
   }, STEP_MS);
   afterAll(() => cluster?.close());
 
-  for (const section of PAGE.split(/^(?=## )/m)) {
-    const title = section.split("\n")[0]?.replace(/^#+ /, "");
-    if (title === "With a Debian package") continue; // debian-package.test.ts types it
-    const steps = guideSteps(section).map((step) => ({ step, name: nameOf(step) }));
-    test.each(steps)(`${title}: $name`, ({ step }) => follow(step));
-    if (title === "Setting up and running nodes") {
+  for (const section of SECTIONS) {
+    typeSection(section);
+    if (section.title === "Making a cluster") {
       test("an address, a disk and a web server are configured", async () => {
         await type("each", "apt install -y nginx-light && systemctl disable --now nginx", "");
         const node1 = cluster.machine("node1");
@@ -53,7 +62,25 @@ describe.runIf(HAS_MACHINES)("deploy/README.md", { timeout: STEP_MS }, () => {
     await cluster.settled();
     expect(cluster.fencings()).toEqual([]);
   });
+
+  typeSection(REMOVE!);
+
+  test("nothing is left on the node, and the others run everything", async () => {
+    const left = "find /etc /usr /var /run -name '*quorate*' -not -path '/usr/sbin/*'";
+    expect(await cluster.machine("node3").must(left)).toBe("");
+    await cluster.settled(undefined, ["node1", "node2"]);
+    expect(cluster.fencings()).toEqual([]);
+  });
 });
+
+function sectionsOf(page: string): readonly GuideSection[] {
+  return guideSections(readFileSync(join(installation.root, page), "utf8"));
+}
+
+function typeSection({ title, steps }: GuideSection): void {
+  const named = steps.map((step) => ({ step, name: nameOf(step) }));
+  test.each(named)(`${title}: $name`, ({ step }) => follow(step));
+}
 
 function nameOf(step: GuideStep): string {
   if (step.kind === "copy") return `${step.path} of ${step.node} is copied`;

@@ -1,6 +1,6 @@
 /**
- * Three nodes take over a cluster of Heartbeat with the commands of deploy/README.md. What comes out is
- * a cluster as `quorate init` makes it: it grows and changes with commands only.
+ * Three nodes take over a cluster of Heartbeat with the commands of deploy/README.md. What comes
+ * out is a cluster as `quorate init` makes it: it grows and changes with commands only.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

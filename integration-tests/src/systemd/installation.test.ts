@@ -1,4 +1,7 @@
-/** What administrators do to installed nodes: a new version, and a reboot of one that runs systemd units. */
+/**
+ * What administrators do to installed nodes: a new version, and a reboot of one that runs systemd
+ * units.
+ */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { HAS_MACHINES } from "./machines/bench.ts";
 import { type DebianCluster, startCluster } from "./machines/cluster.ts";

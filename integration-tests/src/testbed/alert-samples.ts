@@ -1,8 +1,8 @@
 /** The alert agents that ClusterLabs ships as samples, and what they call, as Debian has them. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { unpackDebianPackage } from "../../../deploy/peers/debian-package.ts";
-import { findDebianProgram } from "../../../deploy/peers/debian-programs.ts";
+import { unpackDebianPackage } from "../../peers/debian-package.ts";
+import { findDebianProgram } from "../../peers/debian-programs.ts";
 import { installation } from "./installation.ts";
 
 export interface AlertSamples {
@@ -16,7 +16,9 @@ export interface AlertSamples {
   readonly msmtp: string;
 }
 
-/** Null: they cannot be had. Before the tests' private network is entered, as that leads nowhere. */
+/**
+ * Null: they cannot be had. Before the tests' private network is entered, as that leads nowhere.
+ */
 export async function findAlertSamples(): Promise<AlertSamples | null> {
   const home = join(installation.cacheDir, "debian", "pacemaker-common");
   const agents = join(home, "usr/share/pacemaker/alerts");

@@ -1,4 +1,7 @@
-/** The configuration of the 2007 document for a test cluster: groups of address, disk and daemon, a spare, and a switched PDU. */
+/**
+ * The configuration of the 2007 document for a test cluster: groups of address, disk and daemon, a
+ * spare, and a switched PDU.
+ */
 import type { Layout } from "./layout.ts";
 
 export interface GroupAgents {
@@ -23,7 +26,10 @@ export interface ClusterCib {
   readonly properties: Readonly<Record<string, string>>;
 }
 
-/** Same constraints as the 2007 document: `run_serverN` prefers node N+1, disk and address stand before the daemon. */
+/**
+ * Same constraints as the 2007 document: `run_serverN` prefers node N+1, disk and address stand
+ * before the daemon.
+ */
 export function clusterCib({ layout, groups, agents, pdu, properties }: ClusterCib): string {
   const numbers = Array.from({ length: groups }, (_, group) => group);
   const options = {

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type QuorateClient, connectClient } from "@quorate/client";
 import { reasonOf } from "@quorate/core";
-import { type PduEmulator, startPduEmulator } from "../../../deploy/peers/pdu-emulator.ts";
+import { type PduEmulator, startPduEmulator } from "../../peers/pdu-emulator.ts";
 import type { Layout } from "./layout.ts";
 import { loopbackMachine } from "./loopback-machine.ts";
 import type { Machine, ProgramSettings } from "./machine.ts";

@@ -12,7 +12,10 @@ export function dataDir(place: Place): string {
   return join(place.dir, "data");
 }
 
-/** Before the machines are switched on for the first time; they keep what is on them when the power is cut. */
+/**
+ * Before the machines are switched on for the first time; they keep what is on them when the power
+ * is cut.
+ */
 export async function mountDataDisks({ nodes }: Layout, megabytes: number): Promise<void> {
   for (const place of nodes) {
     mkdirSync(dataDir(place), { recursive: true });

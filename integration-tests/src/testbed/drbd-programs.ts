@@ -1,7 +1,7 @@
 /** DRBD's handlers, as Debian has them. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { unpackDebianPackage } from "../../../deploy/peers/debian-package.ts";
+import { unpackDebianPackage } from "../../peers/debian-package.ts";
 import { installation } from "./installation.ts";
 
 export interface DrbdFiles {
@@ -11,7 +11,9 @@ export interface DrbdFiles {
   readonly agent: string;
 }
 
-/** Null: they cannot be had. Before the tests' private network is entered, as that leads nowhere. */
+/**
+ * Null: they cannot be had. Before the tests' private network is entered, as that leads nowhere.
+ */
 export async function findDrbdFiles(): Promise<DrbdFiles | null> {
   const home = join(installation.cacheDir, "debian", "drbd-utils");
   const handlers = join(home, "usr/lib/drbd");

@@ -1,4 +1,7 @@
-/** What the cluster said of itself: the event streams of all nodes, joined into one, as every one of them must tell the same story. */
+/**
+ * What the cluster said of itself: the event streams of all nodes, joined into one, as every one of
+ * them must tell the same story.
+ */
 import { type ClusterEvent, compareEvents, eventId } from "@quorate/core";
 import type { EventPosition, QuorateClient } from "@quorate/client";
 
@@ -15,7 +18,9 @@ export interface EventLog {
   mark(): EventPosition;
   /** In outbox order. */
   find(filter: EventFilter): ClusterEvent[];
-  /** Events that two nodes tell differently, and streams that ended with an error. Must stay empty. */
+  /**
+   * Events that two nodes tell differently, and streams that ended with an error. Must stay empty.
+   */
   problems(): readonly string[];
   close(): void;
 }

@@ -1,7 +1,7 @@
 /** What first-cluster.test.ts needs beside the checkout. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { findDebianProgram } from "../../../deploy/peers/debian-programs.ts";
+import { findDebianProgram } from "../../peers/debian-programs.ts";
 
 /** The CIB of 2008; it is no part of this project. */
 export const DOCUMENT: string = join(
@@ -15,7 +15,9 @@ export interface FirstClusterPrograms {
   readonly installed: Readonly<Record<string, string>>;
 }
 
-/** Null: the test is skipped. Before the tests' private network is entered, as that leads nowhere. */
+/**
+ * Null: the test is skipped. Before the tests' private network is entered, as that leads nowhere.
+ */
 export async function findFirstClusterPrograms(): Promise<FirstClusterPrograms | null> {
   if (!existsSync(DOCUMENT)) return null;
   const find = (name: string, from: string): Promise<string | null> =>

@@ -1,4 +1,6 @@
-/** What a manual tells its reader to do, in order: files to write, commands, and what they print. */
+/**
+ * What a manual tells its reader to do, in order: files to write, commands, and what they print.
+ */
 
 export type GuideStep =
   | { readonly kind: "file"; readonly path: string; readonly text: string }
@@ -28,6 +30,19 @@ export function guideSteps(page: string): readonly GuideStep[] {
     const [, path = ""] = /[^]*`(\/[^`]+)`/.exec(page.slice(0, part.index)) ?? [];
     return [{ kind: "file", path, text }];
   });
+}
+
+export interface GuideSection {
+  readonly title: string;
+  readonly steps: readonly GuideStep[];
+}
+
+/** What stands below each heading of a page. */
+export function guideSections(page: string): readonly GuideSection[] {
+  return page.split(/^(?=##? )/m).map((text) => ({
+    title: text.slice(0, text.indexOf("\n")).replace(/^#+ /, ""),
+    steps: guideSteps(text),
+  }));
 }
 
 /** A command goes on in the next line after a backslash. */

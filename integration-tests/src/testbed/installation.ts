@@ -1,8 +1,11 @@
-/** Where Quorate's programs and agents are: in a checkout, or in the npm package, of whose `dist` this module is then a part. */
+/**
+ * Where Quorate's programs and agents are: in a checkout, or in the npm package, of whose `dist`
+ * this module is then a part.
+ */
 import { spawnSync } from "node:child_process";
-import { copyFileSync } from "node:fs";
+import { copyFileSync, cpSync, rmSync, symlinkSync } from "node:fs";
 import { homedir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 
 export type OwnProgram =
   | "quorate"
@@ -33,7 +36,7 @@ const CHECKOUT: Installation = {
 
 /**
  * Programs of a checkout as the npm package has them: each in few files, so that it starts soon.
- * Beside them is the package.json that tells them their version.
+ * Beside them are the package.json that tells them their version, `bin`, and `deploy`.
  */
 function programsDir(): string {
   return join(CHECKOUT.cacheDir, "programs", "dist");
@@ -46,7 +49,11 @@ export function bundlePrograms(): void {
   const options = { stdio: "inherit", cwd: CHECKOUT.root } as const;
   const { status } = spawnSync(process.execPath, [script, programsDir()], options);
   if (status !== 0) throw new Error("the programs cannot be made; is the project built?");
-  copyFileSync(join(CHECKOUT.root, "package.json"), join(programsDir(), "..", "package.json"));
+  const home = dirname(programsDir());
+  copyFileSync(join(CHECKOUT.root, "package.json"), join(home, "package.json"));
+  cpSync(join(CHECKOUT.root, "bin"), join(home, "bin"), { recursive: true });
+  rmSync(join(home, "deploy"), { force: true });
+  symlinkSync(join(CHECKOUT.root, "deploy"), join(home, "deploy"));
 }
 
 function fileOf(name: OwnProgram): string {

@@ -14,7 +14,9 @@ export interface Layout {
   readonly cluster: string;
   /** Work folder of the cluster. */
   readonly dir: string;
-  /** Shared by all nodes: the disks, and in the demo without root who owns which address and disk. */
+  /**
+   * Shared by all nodes: the disks, and in the demo without root who owns which address and disk.
+   */
   readonly sharedDir: string;
   readonly nodes: readonly Place[];
   /** Address of what is no node: power switch, mail, webhook, clients. */

@@ -1,4 +1,7 @@
-/** A machine without privileges: processes on addresses of 127.0.0.0/8. A power cut is SIGKILL to all that is its own. */
+/**
+ * A machine without privileges: processes on addresses of 127.0.0.0/8. A power cut is SIGKILL to
+ * all that is its own.
+ */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { addressBook, directoryDisk, mountPoint } from "./agents.ts";
@@ -74,7 +77,10 @@ export function loopbackMachine(place: Place, options: Socket): Machine {
   };
 }
 
-/** The node whose process keeps a lock of the demo's agents (deploy/ocf/lib/held-lock.sh); null when nobody does. */
+/**
+ * The node whose process keeps a lock of the demo's agents (deploy/ocf/lib/held-lock.sh); null when
+ * nobody does.
+ */
 function lockOwner(file: string): string | null {
   try {
     const [owner = "", pid = ""] = readFileSync(file, "latin1").trim().split(" ");

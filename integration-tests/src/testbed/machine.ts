@@ -1,4 +1,7 @@
-/** A machine that can be switched on, switched off in the middle of everything, and cut off from the others. */
+/**
+ * A machine that can be switched on, switched off in the middle of everything, and cut off from the
+ * others.
+ */
 import { existsSync } from "node:fs";
 import type { RunResult } from "@quorate/runtime";
 import { installation } from "./installation.ts";
@@ -16,7 +19,10 @@ export type ProgramName =
 
 export interface Machine {
   readonly place: Place;
-  /** Nothing happens when it is on, or its outlet is off. Resolves when its programs are started, or the power was cut again. */
+  /**
+   * Nothing happens when it is on, or its outlet is off. Resolves when its programs are started, or
+   * the power was cut again.
+   */
   powerOn(): Promise<void>;
   /** As if the power were cut. Resolves when nothing of the machine runs or answers any more. */
   powerOff(): Promise<void>;
@@ -34,11 +40,17 @@ export interface Machine {
   /** Takes the machine off the network, or puts it back. Not possible without namespaces. */
   disconnect(): Promise<void>;
   reconnect(): Promise<void>;
-  /** Its cable loses packets from now on, in this life and the next; none: it is sound. Not possible without namespaces. */
+  /**
+   * Its cable loses packets from now on, in this life and the next; none: it is sound. Not possible
+   * without namespaces.
+   */
   setPacketLoss(losses: readonly PacketLoss[]): Promise<void>;
   /** Runs a shell script on the machine. Not possible without namespaces. */
   run(script: string): Promise<RunResult>;
-  /** What it holds at this moment; nothing when it is off. Reads files only, so that it may be asked often. */
+  /**
+   * What it holds at this moment; nothing when it is off. Reads files only, so that it may be asked
+   * often.
+   */
   holdings(): Holdings;
 }
 
@@ -57,7 +69,10 @@ export interface PacketLoss {
   readonly percent: number;
 }
 
-/** Addresses and mount points of a machine, as its kernel (or, without privileges, the locks of its agents) says. */
+/**
+ * Addresses and mount points of a machine, as its kernel (or, without privileges, the locks of its
+ * agents) says.
+ */
 export interface Holdings {
   readonly addresses: readonly string[];
   readonly mounts: readonly string[];
@@ -77,7 +92,9 @@ export interface Release {
 export interface ProgramSettings {
   readonly nodeBinary: string;
   readonly natsServer: string;
-  /** `none`: nothing is started by the machine's supply; what runs there is the test's own affair. */
+  /**
+   * `none`: nothing is started by the machine's supply; what runs there is the test's own affair.
+   */
   readonly layout: "node" | "services" | "none";
   /** What a node has installed, asked at each start of a program. Default: what is tested. */
   readonly releaseOf?: (node: string) => Release;
@@ -91,7 +108,10 @@ export interface ProgramCommand {
   readonly logFile: string;
 }
 
-/** As in deploy/systemd, where membership is real-time; without privileges they run at 0, and `nice` says so in their log. */
+/**
+ * As in deploy/systemd, where membership is real-time; without privileges they run at 0, and `nice`
+ * says so in their log.
+ */
 const NICE: Partial<Record<ProgramName, number>> = {
   membership: -20,
   "nats-server": -10,
@@ -100,8 +120,8 @@ const NICE: Partial<Record<ProgramName, number>> = {
   node: -10,
 };
 /**
- * What our services do for themselves (`honourNice`), for a program that does not, or that has to hurry from its first moment; then it
- * takes the place of the shell.
+ * What our services do for themselves (`honourNice`), for a program that does not, or that has to
+ * hurry from its first moment; then it takes the place of the shell.
  */
 const HONOUR_NICE = 'nice > /proc/self/autogroup; exec "$0" "$@"';
 
@@ -125,6 +145,7 @@ export function programsOf(place: Place, settings: ProgramSettings): ProgramComm
     QUORATE_CONFIG: `${place.dir}/quorate.yaml`,
     NODE_OPTIONS: process.env["QUORATE_TEST_NODE_OPTIONS"] ?? "",
     NODE_COMPILE_CACHE: `${installation.cacheDir}/compile`,
+    MALLOC_ARENA_MAX: "2", // as in bin/quorate-node
     ...release.env,
   };
   const program = (name: ProgramName, ...words: readonly string[]): ProgramCommand => ({
@@ -142,6 +163,7 @@ export function programsOf(place: Place, settings: ProgramSettings): ProgramComm
         name,
         ...(name === "membership" ? inHaste : []),
         settings.nodeBinary,
+        ...(name === "node" || name === "policy-engine" ? ["--max-semi-space-size=4"] : []),
         release.program(name),
       ),
     ),

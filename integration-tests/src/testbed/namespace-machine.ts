@@ -1,6 +1,7 @@
 /**
- * A machine of its own network, process and mount namespaces, joined to the others by a bridge. Needs root.
- * The caller already runs in a private network namespace, so everything made here goes away with it.
+ * A machine of its own network, process and mount namespaces, joined to the others by a bridge.
+ * Needs root. The caller already runs in a private network namespace, so everything made here goes
+ * away with it.
  */
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { openSync, readFileSync, readlinkSync, rmSync, writeFileSync } from "node:fs";
@@ -30,8 +31,9 @@ const RUN_MS = 60_000;
 /** The switch: a bridge that also carries the address of everything that is no node. */
 export async function makeBridge(layout: Layout): Promise<void> {
   await run("ip", ["link", "set", "lo", "up"]);
-  // A bridge without an address of its own takes one of its ports', and changes it as they come and go: for as long as the others remember the old
-  // one, nothing behind it answers them, the power switch least of all.
+  // A bridge without an address of its own takes one of its ports', and changes it as they come and
+  // go: for as long as the others remember the old one, nothing behind it answers them, the power
+  // switch least of all.
   await run("ip", ["link", "add", BRIDGE, "address", "02:51:55:4f:52:41", "type", "bridge"]);
   await run("ip", ["addr", "add", `${layout.hostAddress}/${layout.networkBits}`, "dev", BRIDGE]);
   await run("ip", ["link", "set", BRIDGE, "up"]);
@@ -130,7 +132,8 @@ export function namespaceMachine(place: Place, options: NamespaceOptions): Machi
     holder = null;
     const gone = new Promise<void>((resolve) => dying.once("exit", () => resolve()));
     process.kill(init, "SIGKILL"); // the init of the process namespace: the kernel kills everything in it
-    // The kernel waits until all are reaped, which an nsenter that stopped with its program does not do
+    // The kernel waits until all are reaped, which an nsenter that stopped with its program does
+    // not do
     const wake = setInterval(() => daemons.forEach((daemon) => daemon.signal("SIGCONT")), WAKE_MS);
     await Promise.all([gone, run("ip", ["link", "del", port]).catch(() => undefined)]);
     clearInterval(wake);
@@ -156,7 +159,8 @@ export function namespaceMachine(place: Place, options: NamespaceOptions): Machi
     signalProgram(name, signal) {
       const daemon = daemons.get(name)!;
       process.kill(innerPid(daemon.pid), signal);
-      // nsenter stops with what it started, and does not go on by itself: it would reap nothing more
+      // nsenter stops with what it started, and does not go on by itself: it would reap nothing
+      // more
       if (signal === "SIGCONT") daemon.signal(signal);
     },
     disconnect: async () => void (await run("ip", ["link", "set", port, "nomaster"])),
@@ -185,7 +189,10 @@ export function namespaceMachine(place: Place, options: NamespaceOptions): Machi
   };
 }
 
-/** At the machine's port of the switch: what comes in there is what the machine sent. Both directions change at once. */
+/**
+ * At the machine's port of the switch: what comes in there is what the machine sent. Both
+ * directions change at once.
+ */
 async function losePackets(port: string, losses: readonly PacketLoss[]): Promise<void> {
   const filters = (
     [
@@ -205,7 +212,10 @@ function namespacesOf(pid: number): readonly string[] {
   return ["--target", String(pid), "--net", "--mount", "--pid", "--uts", "--"];
 }
 
-/** The routing table of a network namespace names each address of its own as `/32 host LOCAL`, twice. */
+/**
+ * The routing table of a network namespace names each address of its own as `/32 host LOCAL`,
+ * twice.
+ */
 function localAddresses(fibTrie: string): string[] {
   return [
     ...new Set(
@@ -219,7 +229,10 @@ function mountPoints(mountInfo: string): string[] {
   return mountInfo.split("\n").flatMap((line) => line.split(" ")[4] ?? []);
 }
 
-/** First process of a machine: private mounts, a loopback and a network card with the node's address. Reaps what is orphaned. */
+/**
+ * First process of a machine: private mounts, a loopback and a network card with the node's
+ * address. Reaps what is orphaned.
+ */
 function initScript(place: Place, { layout, disks }: NamespaceOptions): string {
   return `mount --make-rprivate /
 ${disks?.bootScript(place) ?? ""}mount -t tmpfs -o mode=755 tmpfs /run

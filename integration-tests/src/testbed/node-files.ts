@@ -1,4 +1,7 @@
-/** Writes what a machine needs before it is switched on: configuration, keys, an identity of this life. */
+/**
+ * Writes what a machine needs before it is switched on: configuration, keys, an identity of this
+ * life.
+ */
 import { randomUUID } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -25,7 +28,10 @@ export interface NodeSettings {
   /** YAML of the sinks, indented below `sinks:`; "" for none. */
   readonly sinks: readonly object[];
   readonly initialDeadTimeMs: number;
-  /** This node's election time-out is the shortest, so that it is most likely the first DC; null: all alike. */
+  /**
+   * This node's election time-out is the shortest, so that it is most likely the first DC; null:
+   * all alike.
+   */
   readonly firstLeader?: string | null;
   readonly logLevel: string;
   /** So many nodes make the cluster, and know of no others. Default: all. */
@@ -38,6 +44,8 @@ export interface NodeSettings {
   readonly deadTimeMs?: number;
   /** With everything encrypted, as in clusters made with `quorate init`. Default: false. */
   readonly secure?: boolean;
+  /** Where each node gives its metrics. Default: nowhere. */
+  readonly metricsPort?: number;
 }
 
 export async function writeNodeFiles(place: Place, settings: NodeSettings): Promise<void> {
@@ -85,7 +93,10 @@ function networkOf(place: Place, settings: NodeSettings): ClusterNetwork {
   };
 }
 
-/** A new life of the machine's kernel: test machines share the host's, so each has a file for its own. */
+/**
+ * A new life of the machine's kernel: test machines share the host's, so each has a file for its
+ * own.
+ */
 export function writeBootId(place: Place): string {
   const bootId = randomUUID();
   writeFileSync(join(place.dir, "boot-id"), `${bootId}\n`);
@@ -141,6 +152,9 @@ function nodeConfig(place: Place, settings: NodeSettings): object {
       electionTicks: settings.firstLeader === place.name ? 8 : 20,
     },
     notifier: { sinks: [...settings.sinks] },
+    ...(settings.metricsPort === undefined
+      ? {}
+      : { metrics: { listen: `${place.address}:${settings.metricsPort}` } }),
     log: { level: settings.logLevel },
   };
 }

@@ -1,6 +1,7 @@
 /**
- * Who really holds what: samples the addresses, mounts and servers of every group on every machine, and keeps each moment at which
- * two nodes held the same. That is what fencing is there to prevent, so it is watched during every test.
+ * Who really holds what: samples the addresses, mounts and servers of every group on every machine,
+ * and keeps each moment at which two nodes held the same. That is what fencing is there to prevent,
+ * so it is watched during every test.
  */
 import { readFileSync, readdirSync } from "node:fs";
 import type { Cluster } from "./cluster.ts";
@@ -27,7 +28,9 @@ export interface OwnershipWatch {
   samples(): number;
   /** Nodes that held anything of the group at any sample since `sinceMs` (wall clock). */
   heldSince(group: number, sinceMs: number): ReadonlySet<string>;
-  /** Wall clock of the last sample at which the node held anything of the group; null: it never did. */
+  /**
+   * Wall clock of the last sample at which the node held anything of the group; null: it never did.
+   */
   lastHeldMs(group: number, node: string): number | null;
   stop(): void;
 }
@@ -57,7 +60,10 @@ export function isHeldByNobody({ address, disk, server }: Owners): boolean {
   return address.length + disk.length + server.length === 0;
 }
 
-/** The servers that run anywhere: found by their command line, and their node by the folder in their environment. */
+/**
+ * The servers that run anywhere: found by their command line, and their node by the folder in their
+ * environment.
+ */
 export function serversOf(cluster: Cluster): Server[] {
   const servers: Server[] = [];
   for (const name of readdirSync("/proc")) {

@@ -1,4 +1,6 @@
-/** The programs run here as the kernel runs them; `tc` says whether it takes them (every chaos run). */
+/**
+ * The programs run here as the kernel runs them; `tc` says whether it takes them (every chaos run).
+ */
 import { expect, test } from "vitest";
 import type { PacketLoss } from "./machine.ts";
 import { packetFilter } from "./packet-filter.ts";

@@ -1,7 +1,7 @@
 /**
- * A program for the kernel's packet filter (classic BPF, as `tc filter ... bpf da bytecode` takes it)
- * that loses packets. The kernel has no other means that every Debian machine has: netem is often
- * left out, and iptables is not installed.
+ * A program for the kernel's packet filter (classic BPF, as `tc filter ... bpf da bytecode` takes
+ * it) that loses packets. The kernel has no other means that every Debian machine has: netem is
+ * often left out, and iptables is not installed.
  */
 import type { PacketLoss } from "./machine.ts";
 

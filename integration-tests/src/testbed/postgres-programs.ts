@@ -1,4 +1,7 @@
-/** PostgreSQL, as Debian has it: installed, or unpacked and put in its place on the machines of a test. */
+/**
+ * PostgreSQL, as Debian has it: installed, or unpacked and put in its place on the machines of a
+ * test.
+ */
 import {
   existsSync,
   globSync,
@@ -9,7 +12,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
-import { unpackDebianPackage } from "../../../deploy/peers/debian-package.ts";
+import { unpackDebianPackage } from "../../peers/debian-package.ts";
 import { installation } from "./installation.ts";
 
 export interface Postgres {

@@ -1,4 +1,7 @@
-/** Processes of the test bed: started with a log file, found again by their work folder, killed without mercy. */
+/**
+ * Processes of the test bed: started with a log file, found again by their work folder, killed
+ * without mercy.
+ */
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync, readFileSync, readdirSync } from "node:fs";
 
@@ -54,7 +57,10 @@ function tellEnd({ name, code, logFile }: { name: string; code: number; logFile:
   process.stderr.write(`${name} ended with exit code ${code}. The end of ${logFile}:\n${said}\n`);
 }
 
-/** Ids of all processes of this user that carry `marker` in their environment or command line, this one excepted. */
+/**
+ * Ids of all processes of this user that carry `marker` in their environment or command line, this
+ * one excepted.
+ */
 export function processesOf(marker: string): number[] {
   const found: number[] = [];
   for (const name of readdirSync("/proc")) {

@@ -3,10 +3,12 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { reasonOf } from "@quorate/core";
-import { unpackDebianPackage } from "../../../deploy/peers/debian-package.ts";
+import { unpackDebianPackage } from "../../peers/debian-package.ts";
 import { installation } from "./installation.ts";
 
-/** What a program needs in its environment to find it; null: it cannot be had, and stderr says why. */
+/**
+ * What a program needs in its environment to find it; null: it cannot be had, and stderr says why.
+ */
 export async function findPythonGrpc(): Promise<Readonly<Record<string, string>> | null> {
   const test = ["-c", "import grpc, google.protobuf"];
   if (spawnSync("/usr/bin/python3", test).status === 0) return {};

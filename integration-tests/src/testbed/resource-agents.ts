@@ -1,7 +1,7 @@
 /** Debian's resource agents: those installed, or the package unpacked into the cache. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { unpackDebianPackage } from "../../../deploy/peers/debian-package.ts";
+import { unpackDebianPackage } from "../../peers/debian-package.ts";
 
 /** The OCF root that holds `resource.d/heartbeat/IPaddr2`; null when it cannot be had. */
 export async function findResourceAgents(cacheDir: string): Promise<string | null> {

@@ -1,11 +1,13 @@
-/** A running cluster for a file of tests, with everything that watches it, and the ways to ask it. */
+/**
+ * A running cluster for a file of tests, with everything that watches it, and the ways to ask it.
+ */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { reasonOf } from "@quorate/core";
 import { type ClusterStatus, type ResourceStatus } from "@quorate/wire";
 import { type RunResult, runProcess } from "@quorate/runtime";
-import { findNatsServer } from "../../../deploy/peers/nats-server.ts";
+import { findNatsServer } from "../../peers/nats-server.ts";
 import {
   type AgentProvider,
   type Disks,
@@ -27,7 +29,10 @@ import { findResourceAgents } from "./resource-agents.ts";
 export interface TestClusterOptions {
   readonly nodes: number;
   readonly groups: number;
-  /** So many of the nodes make the cluster; the others stay off, and are unknown to it. Default: all. */
+  /**
+   * So many of the nodes make the cluster; the others stay off, and are unknown to it. Default:
+   * all.
+   */
   readonly founders?: number;
   /** Nodes that vote and run nothing. Default: none. */
   readonly witnesses?: readonly string[];
@@ -37,6 +42,8 @@ export interface TestClusterOptions {
   readonly deadTimeMs?: number;
   /** See NodeSettings. */
   readonly secure?: boolean;
+  /** See NodeSettings. */
+  readonly metricsPort?: number;
   /** Time in which all groups must run. Default: twice PATIENCE_MS. */
   readonly settledMs?: number;
   readonly programs?: NodeLayout;
@@ -48,7 +55,10 @@ export interface TestClusterOptions {
   readonly logLevel?: string;
   /** Beside those of `clusterCib`. */
   readonly properties?: Readonly<Record<string, string>>;
-  /** Size of a disk of its own for the data directory of each node; with namespaces only. Default: none. */
+  /**
+   * Size of a disk of its own for the data directory of each node; with namespaces only. Default:
+   * none.
+   */
   readonly dataDiskMb?: number;
   /** Interval of the monitors of the servers. */
   readonly serverMonitorSeconds?: number;
@@ -63,7 +73,10 @@ export interface TestCluster extends Cluster {
   status(node?: string): Promise<ClusterStatus>;
   /** Where all of the group runs; null while it does not run on one node as a whole. */
   nodeOf(group: number): Promise<string | null>;
-  /** Waits until all groups run and the given nodes (default: those that are switched on) are online; they may be on any nodes. */
+  /**
+   * Waits until all groups run and the given nodes (default: those that are switched on) are
+   * online; they may be on any nodes.
+   */
   settled(nodes?: readonly string[]): Promise<ClusterStatus>;
   /** Loses the node without warning. */
   crash(...nodes: string[]): Promise<void>;
@@ -75,7 +88,9 @@ export interface TestCluster extends Cluster {
   close(): Promise<void>;
 }
 
-/** Namespaces where the runner made a private one for us, else processes on the loopback network. */
+/**
+ * Namespaces where the runner made a private one for us, else processes on the loopback network.
+ */
 export const KIND: "loopback" | "namespaces" =
   process.env["QUORATE_TEST_KIND"] === "namespaces" ? "namespaces" : "loopback";
 /** Time a step of a scenario may take on a busy machine. */
@@ -164,6 +179,7 @@ async function bringUp(
         routes: options.routes ?? true,
         secure: options.secure ?? false,
         ...(options.deadTimeMs === undefined ? {} : { deadTimeMs: options.deadTimeMs }),
+        ...(options.metricsPort === undefined ? {} : { metricsPort: options.metricsPort }),
       },
       initialCib: (pdu) =>
         clusterCib({

@@ -1,4 +1,6 @@
-/** What a call needs before it, and the exit code and the form of the output that its callers go by. */
+/**
+ * What a call needs before it, and the exit code and the form of the output that its callers go by.
+ */
 
 export interface Answer {
   readonly before: readonly string[];

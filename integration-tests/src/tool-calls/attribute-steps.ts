@@ -1,6 +1,6 @@
 /**
- * What a call about an attribute is tried with: the same attribute is set before it is asked for, asked
- * for when it was set, and missing when it was removed.
+ * What a call about an attribute is tried with: the same attribute is set before it is asked for,
+ * asked for when it was set, and missing when it was removed.
  */
 import { typed } from "./typed.ts";
 

@@ -1,7 +1,7 @@
 /**
  * Which access a list of permissions gives to each element of a document. A permission holds for an
- * element and all below it, until one further down says otherwise. On the same element a denial wins,
- * then the right to write. Where no permission holds there is no access. Pure.
+ * element and all below it, until one further down says otherwise. On the same element a denial
+ * wins, then the right to write. Where no permission holds there is no access. Pure.
  */
 import { type XmlElement, XpathError, findByXpath } from "@quorate/cib";
 import type { Permission, PermissionKind } from "./permissions.ts";

@@ -1,6 +1,6 @@
 /**
- * Whether a caller may make a call. Everything that is asked by anybody but the node itself comes through
- * here before it is done. Pure.
+ * Whether a caller may make a call. Everything that is asked by anybody but the node itself comes
+ * through here before it is done. Pure.
  */
 import {
   type Cib,
@@ -35,7 +35,10 @@ export interface CallSubject {
 
 const STRANGER = "this cluster does not know you, or not any more";
 
-/** `path`: as in `rightOf`. Null: the caller may. A change of the CIB is looked at by `refusalOfChange` as well. */
+/**
+ * `path`: as in `rightOf`. Null: the caller may. A change of the CIB is looked at by
+ * `refusalOfChange` as well.
+ */
 export function refusalOf(
   call: { readonly path: string; readonly subject: CallSubject },
   caller: Caller,

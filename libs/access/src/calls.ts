@@ -1,4 +1,7 @@
-/** The right that each gRPC call needs. Pure; a test compares the table with the contracts in proto/. */
+/**
+ * The right that each gRPC call needs. Pure; a test compares the table with the contracts in
+ * proto/.
+ */
 
 export type CallRight =
   /** None: the handler asks for a token, or for a proof. */
@@ -13,7 +16,7 @@ export type CallRight =
   | "cleanUp"
   /** To write the transient attribute of the node. */
   | "setAttribute"
-  /** To put the whole cluster in maintenance: so much as that changes who is told of what. */
+  /** To put the whole cluster in maintenance: so much as that changes who is notified of what. */
   | "operate"
   /** To write everything. */
   | "administer"
@@ -80,7 +83,10 @@ const CALLS: Readonly<Record<string, Readonly<Record<string, CallRight>>>> = {
   "notifier.v1.NotifierService": { Status: "local" },
 };
 
-/** `path`: of the call, such as `/quorate.cib.v1.CibService/Query`. One that is not listed is for nobody from outside. */
+/**
+ * `path`: of the call, such as `/quorate.cib.v1.CibService/Query`. One that is not listed is for
+ * nobody from outside.
+ */
 export function rightOf(path: string): CallRight {
   const [, service = "", method = ""] = /^\/quorate\.([\w.]+)\/(\w+)$/.exec(path) ?? [];
   const calls = Object.hasOwn(CALLS, service) ? CALLS[service] : undefined;

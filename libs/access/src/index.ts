@@ -2,9 +2,8 @@ export { readableCib, refusalOf, refusalOfChange } from "./authorize.ts";
 export type { CallSubject, Caller } from "./authorize.ts";
 export { listedCalls, rightOf } from "./calls.ts";
 export type { CallRight } from "./calls.ts";
-export { areListsOn, isUnrestrained } from "./permissions.ts";
+export { areListsOn } from "./permissions.ts";
 export type { User } from "./permissions.ts";
-export { readyRole } from "./ready-roles.ts";
 export type { ReadyRole } from "./ready-roles.ts";
 export {
   USERS_DOCUMENT,

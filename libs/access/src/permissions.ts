@@ -5,9 +5,8 @@ import {
   attribute,
   child,
   children,
-  clusterOption,
+  clusterValue,
   elementPath,
-  isTrue,
 } from "@quorate/cib";
 import { readyRole } from "./ready-roles.ts";
 
@@ -28,13 +27,16 @@ export interface Permission {
 const UNRESTRAINED: ReadonlySet<string> = new Set(["root", "hacluster"]);
 const KINDS: ReadonlySet<string | null> = new Set(["read", "write", "deny"]);
 
-export function isUnrestrained({ name }: User): boolean {
+function isUnrestrained({ name }: User): boolean {
   return UNRESTRAINED.has(name);
 }
 
-/** The lists count only when an administrator has switched them on; without them nobody else has any right. */
+/**
+ * The lists count only when an administrator has switched them on; without them nobody else has any
+ * right.
+ */
 export function areListsOn(cib: Cib): boolean {
-  return isTrue(clusterOption(cib, "enable-acl") ?? "");
+  return clusterValue(cib, "enable-acl");
 }
 
 /** In the order of the document; those of all roles that the user and its groups have. */

@@ -3,8 +3,8 @@ import { type XmlElement, attribute, maskSecrets, withChildren } from "@quorate/
 import { type Access, type AccessMap, accessBelow, mayRead } from "./access-map.ts";
 
 /**
- * Elements that may not be read are left out. One that stands above a readable one stays, with nothing
- * but its id. Passwords are masked. Null: nothing is readable.
+ * Elements that may not be read are left out. One that stands above a readable one stays, with
+ * nothing but its id. Passwords are masked. Null: nothing is readable.
  */
 export function readablePart(root: XmlElement, map: AccessMap): XmlElement | null {
   const part = readableOf(root, map, "none");

@@ -1,5 +1,6 @@
 /**
- * Roles that every cluster has. An `acl_role` of the same id in the CIB takes the place of one. Pure.
+ * Roles that every cluster has. An `acl_role` of the same id in the CIB takes the place of one.
+ * Pure.
  */
 import { READY_ROLES, type XmlElement, makeElement } from "@quorate/cib";
 

@@ -1,8 +1,8 @@
 /**
- * Whether a change of the CIB stays within what a user may write. What is removed or changed must be
- * writable in the document before; what is new or changed must be so in the one after. Elements that
- * only hold others, with no attribute but an id, may be made by everybody, except among the lists
- * themselves. Pure.
+ * Whether a change of the CIB stays within what a user may write. What is removed or changed must
+ * be writable in the document before; what is new or changed must be so in the one after. Elements
+ * that only hold others, with no attribute but an id, may be made by everybody, except among the
+ * lists themselves. Pure.
  */
 import { type XmlElement, attribute, equalElements } from "@quorate/cib";
 import { type Access, type AccessMap, accessBelow, accessMap } from "./access-map.ts";

@@ -12,7 +12,10 @@ import {
   withChildren,
 } from "@quorate/cib";
 
-/** The text with every masked password as the CIB has it, so that a change of something else keeps it. */
+/**
+ * The text with every masked password as the CIB has it, so that a change of something else keeps
+ * it.
+ */
 export function unmasked(xml: string, { root }: Cib): string {
   if (!xml.includes(SECRET_MASK)) return xml;
   const parsed = parseXml(xml);
@@ -20,8 +23,8 @@ export function unmasked(xml: string, { root }: Cib): string {
 }
 
 /**
- * The same, for the judgement alone: a password that is written out differs from the present one, also
- * when it is the same. Else whoever may not read it could find it by guessing.
+ * The same, for the judgement alone: a password that is written out differs from the present one,
+ * also when it is the same. Else whoever may not read it could find it by guessing.
  */
 export function judgedText(xml: string, cib: Cib): string {
   const parsed = parseXml(xml);

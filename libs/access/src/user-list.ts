@@ -1,6 +1,6 @@
 /**
- * The document `users` of a cluster: who may come from elsewhere, and with which keys. What they may do
- * stands in the CIB. Pure.
+ * The document `users` of a cluster: who may come from elsewhere, and with which keys. What they
+ * may do stands in the CIB. Pure.
  */
 import { type Result, err, ok } from "@quorate/core";
 

@@ -10,10 +10,10 @@ import {
   serializeCib,
 } from "./cib.ts";
 import { digestCib } from "./digest.ts";
-import { equalElements, makeElement, withAttribute } from "./element.ts";
 import { clusterOption, readNvpairs } from "./nvpair.ts";
-import { parseXml } from "./parse-xml.ts";
 import type { Cib, XmlElement } from "./types.ts";
+import { equalElements, makeElement, withAttribute } from "./xml/element.ts";
+import { parseXml } from "./xml/parse-xml.ts";
 
 const COMPLETE = readFileSync(new URL("../testdata/complete.xml", import.meta.url), "utf8");
 

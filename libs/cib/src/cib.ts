@@ -1,21 +1,25 @@
-/** The document as a whole: made from a tree or a text, brought to its standard sections, written out, compared. */
+/**
+ * The document as a whole: made from a tree or a text, brought to its standard sections, written
+ * out, compared.
+ */
 import type { Issue, Result } from "@quorate/core";
 import { err, ok } from "@quorate/core";
-import { checkCib } from "./check-cib.ts";
-import { attribute, child, makeElement, withAttributes, withSection } from "./element.ts";
-import { withUsualCase } from "./letter-case.ts";
-import { parseXml } from "./parse-xml.ts";
-import { serializeXml } from "./serialize-xml.ts";
+import { checkCib } from "./check/check-cib.ts";
+import { withUsualCase } from "./schema/letter-case.ts";
 import type { Cib, CibError, CibVersion, LoadedCib, XmlElement } from "./types.ts";
-import { SCHEMA_NAME, upgradeCib } from "./upgrade.ts";
+import { SCHEMA_NAME, upgradeCib } from "./upgrade/upgrade.ts";
 import { leadingInteger } from "./values.ts";
+import { attribute, child, makeElement, withAttributes, withSection } from "./xml/element.ts";
+import { parseXml } from "./xml/parse-xml.ts";
+import { serializeXml } from "./xml/serialize-xml.ts";
 
 /** Children that every `configuration` has, in schema order. */
 const CONFIGURATION_SECTIONS = ["crm_config", "nodes", "resources", "constraints"] as const;
 
 /**
- * A document from its text: parsed, upgraded to the newest schema and checked. What the upgrade changed, and what the schema only
- * warns about, comes with it. An error says everything that is wrong, with places.
+ * A document from its text: parsed, upgraded to the newest schema and checked. What the upgrade
+ * changed, and what the schema only warns about, comes with it. An error says everything that is
+ * wrong, with places.
  */
 export function parseCib(text: string): Result<LoadedCib, CibError> {
   const parsed = parseXml(text);
@@ -40,7 +44,9 @@ export function makeCib(root: XmlElement): Cib {
   return { root: withStandardSections(root), version: readVersion(root) };
 }
 
-/** Which conventions the status section follows, in Pacemaker's counting: those of Pacemaker 2.1.5. */
+/**
+ * Which conventions the status section follows, in Pacemaker's counting: those of Pacemaker 2.1.5.
+ */
 export const FEATURE_SET = "3.16.1";
 
 /** A valid document without content, version 0.0.0. */
@@ -109,7 +115,10 @@ export function withStandardSections(root: XmlElement): XmlElement {
     : configured;
 }
 
-/** The new section stands where the schema's order wants it, before the first section that comes after it. */
+/**
+ * The new section stands where the schema's order wants it, before the first section that comes
+ * after it.
+ */
 function withStandardSection(
   configuration: XmlElement,
   name: (typeof CONFIGURATION_SECTIONS)[number],

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parseCib, serializeCib } from "./cib.ts";
-import { equalElements } from "./element.ts";
-import { parseXml } from "./parse-xml.ts";
 import type { Cib } from "./types.ts";
+import { equalElements } from "./xml/element.ts";
+import { parseXml } from "./xml/parse-xml.ts";
 
 const SHARED = new URL("../../../../shared/", import.meta.url);
 const MODERN = new URL("conformance/xml.tar.xz", SHARED);

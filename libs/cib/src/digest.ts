@@ -1,6 +1,7 @@
 /**
- * A fingerprint of a document, so that replicas can compare what they hold. Two lanes of 32-bit FNV-1a with different primes,
- * over names, attributes sorted by name, and children; places and the order of attributes do not count. Not cryptographic.
+ * A fingerprint of a document, so that replicas can compare what they hold. Two lanes of 32-bit
+ * FNV-1a with different primes, over names, attributes sorted by name, and children; places and the
+ * order of attributes do not count. Not cryptographic.
  */
 import type { Cib, XmlElement } from "./types.ts";
 
@@ -9,10 +10,15 @@ interface Digest {
   readonly low: number;
 }
 
-/** Elements never change, so the fingerprint of a shared one is computed once. Entries go with their elements. */
+/**
+ * Elements never change, so the fingerprint of a shared one is computed once. Entries go with their
+ * elements.
+ */
 const known = new WeakMap<XmlElement, Digest>();
 
-/** 16 hexadecimal digits. Costs what changed since the last call on a document that shares the rest. */
+/**
+ * 16 hexadecimal digits. Costs what changed since the last call on a document that shares the rest.
+ */
 export function digestCib(cib: Cib): string {
   return digestElement(cib.root);
 }

@@ -4,8 +4,8 @@ export {
   changedResources,
   definitionsOf,
   resourcesOf,
-} from "./agent-warnings.ts";
-export type { AgentFacts, FactsOf, KnownParameter } from "./agent-warnings.ts";
+} from "./check/agent-warnings.ts";
+export type { AgentFacts, FactsOf, KnownParameter } from "./check/agent-warnings.ts";
 export {
   FEATURE_SET,
   compareVersions,
@@ -43,11 +43,12 @@ export {
   hasTransientAttribute,
   movesOf,
 } from "./changes/small-edits.ts";
-export { checkCib } from "./check-cib.ts";
-export { READY_ROLES } from "./check-references.ts";
-export type { CheckOptions } from "./check-cib.ts";
+export { checkCib } from "./check/check-cib.ts";
+export { READY_ROLES } from "./check/check-references.ts";
+export type { CheckOptions } from "./check/check-cib.ts";
+export { findTag, readTags } from "./tags.ts";
 export { digestCib, digestElement } from "./digest.ts";
-export { effectiveMeta, ownMeta, pathTo } from "./effective-meta.ts";
+export { effectiveMeta, ownMeta, pathTo } from "./options/effective-meta.ts";
 export {
   attribute,
   child,
@@ -64,29 +65,43 @@ export {
   withSection,
   withoutChild,
   withoutPlaces,
-} from "./element.ts";
-export { withUsualCase } from "./letter-case.ts";
-export { earlyErrors, liveErrors, runtimeWarnings } from "./live-limits.ts";
-export { liveWarnings } from "./live-warnings.ts";
+} from "./xml/element.ts";
+export { withUsualCase } from "./schema/letter-case.ts";
+export { earlyErrors, liveErrors, runtimeWarnings } from "./check/live-limits.ts";
+export { liveWarnings } from "./check/live-warnings.ts";
 export { clusterOption, readNvpairs, setsByPrecedence } from "./nvpair.ts";
-export { defaultTimeoutMs, isRecurring, timeoutOf, timeoutWarnings } from "./operation-times.ts";
-export type { Advice, AdvisedOperation } from "./operation-times.ts";
-export { CLUSTER_OPTIONS, META_ATTRIBUTES } from "./option-names.ts";
-export type { OptionTable } from "./option-names.ts";
+export {
+  defaultTimeoutMs,
+  isRecurring,
+  timeoutOf,
+  timeoutWarnings,
+} from "./check/operation-times.ts";
+export type { Advice, AdvisedOperation } from "./check/operation-times.ts";
+export { CLUSTER_OPTIONS, META_ATTRIBUTES, NEWER_NAMES } from "./options/option-table.ts";
+export type { ClusterOptionName, MetaName, OptionTable } from "./options/option-table.ts";
 export { applyOperation, updateStatus } from "./operation.ts";
-export { XML_LIMITS, parseXml } from "./parse-xml.ts";
-export type { XmlLimits } from "./parse-xml.ts";
+export { XML_LIMITS, parseXml } from "./xml/parse-xml.ts";
+export type { XmlLimits } from "./xml/parse-xml.ts";
 export { compilePattern } from "./pattern.ts";
 export type { Pattern } from "./pattern.ts";
+export {
+  clusterValue,
+  readClusterOption,
+  readMeta,
+  readOperationOption,
+} from "./options/read-option.ts";
+export type { ClusterValue, MetaValue, OperationValue } from "./options/read-option.ts";
+export { PREFER_TAG, parsePreferredTag } from "./options/preferred-tag.ts";
+export type { PreferredTag } from "./options/preferred-tag.ts";
 export { SECRET_MASK, isSecretName, maskSecrets } from "./secrets.ts";
 export { freeId, nodeAttributePairs, nodeAttributeXml, pairIn } from "./pair-edit.ts";
 export type { PairSetting } from "./pair-edit.ts";
-export { plainParameters } from "./plain-parameters.ts";
-export { serializeXml } from "./serialize-xml.ts";
-export type { SerializeOptions } from "./serialize-xml.ts";
+export { plainParameters } from "./options/plain-parameters.ts";
+export { serializeXml } from "./xml/serialize-xml.ts";
+export type { SerializeOptions } from "./xml/serialize-xml.ts";
 export { similarName } from "./similar-name.ts";
-export { differenceOf, withDifference } from "./tree-difference.ts";
-export type { TreeDifference } from "./tree-difference.ts";
+export { differenceOf, withDifference } from "./xml/tree-difference.ts";
+export type { TreeDifference } from "./xml/tree-difference.ts";
 export type {
   Cib,
   CibError,
@@ -96,29 +111,23 @@ export type {
   LoadedCib,
   XmlElement,
 } from "./types.ts";
-export { upgradeFragment } from "./upgrade-fragment.ts";
-export type { UpgradedFragment } from "./upgrade-fragment.ts";
-export { CLUSTER_OPTION_CHANGES, HEARTBEAT_META_NAMES } from "./upgrade-names.ts";
-export { SCHEMA_NAME, upgradeCib } from "./upgrade.ts";
-export type { Upgraded } from "./upgrade.ts";
+export { upgradeFragment } from "./upgrade/upgrade-fragment.ts";
+export type { UpgradedFragment } from "./upgrade/upgrade-fragment.ts";
+export { CLUSTER_OPTION_CHANGES, HEARTBEAT_META_NAMES } from "./upgrade/upgrade-names.ts";
+export { SCHEMA_NAME, upgradeCib } from "./upgrade/upgrade.ts";
+export type { Upgraded } from "./upgrade/upgrade.ts";
 export {
-  DEFAULT_TIMEOUT_MS,
   INFINITY_SCORE,
-  INTERVAL_MS_MAX,
   addScores,
   isNumber,
   isTrue,
   parseBoolean,
-  parseIntegerFrom,
   parseIntervalMs,
   parseScore,
   parseTimeMs,
-  parseTimeoutMs,
-  readIntervalMs,
+  parseWord,
   scoreText,
 } from "./values.ts";
 export type { HealthScores } from "./values.ts";
-export { clusterWord, parseWord, readClusterWord } from "./words.ts";
-export type { ClusterWord, ClusterWordName } from "./words.ts";
-export { XpathError, elementPath, findByXpath, pathOf } from "./xpath.ts";
-export type { XpathMatch } from "./xpath.ts";
+export { XpathError, elementPath, findByXpath, pathOf } from "./xml/xpath.ts";
+export type { XpathMatch } from "./xml/xpath.ts";

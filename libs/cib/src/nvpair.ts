@@ -1,11 +1,15 @@
-/** Name-value sets: `cluster_property_set`, `instance_attributes`, `meta_attributes`, `utilization` and their nvpairs. */
-import { attribute, children } from "./element.ts";
+/**
+ * Name-value sets: `cluster_property_set`, `instance_attributes`, `meta_attributes`, `utilization`
+ * and their nvpairs.
+ */
 import type { Cib, XmlElement } from "./types.ts";
 import { parseScore } from "./values.ts";
+import { attribute, children } from "./xml/element.ts";
 
 /**
- * The pairs of one set, first of each name wins; rules and references to other sets are not looked at. An inner `attributes`
- * wrapper (Heartbeat 2.0) is stepped over; pairs without name or value are left out. In document order.
+ * The pairs of one set, first of each name wins; rules and references to other sets are not looked
+ * at. An inner `attributes` wrapper (Heartbeat 2.0) is stepped over; pairs without name or value
+ * are left out. In document order.
  */
 export function readNvpairs(set: XmlElement): ReadonlyMap<string, string> {
   const values = new Map<string, string>();
@@ -24,7 +28,10 @@ export function readNvpairs(set: XmlElement): ReadonlyMap<string, string> {
   return values;
 }
 
-/** Sets of one kind in the order in which they win: higher score first, among equals the later in the document first. */
+/**
+ * Sets of one kind in the order in which they win: higher score first, among equals the later in
+ * the document first.
+ */
 export function setsByPrecedence(parent: XmlElement, name: string): readonly XmlElement[] {
   return children(parent, name)
     .map((set, at) => ({ set, at, score: parseScore(attribute(set, "score")) }))
@@ -33,8 +40,9 @@ export function setsByPrecedence(parent: XmlElement, name: string): readonly Xml
 }
 
 /**
- * A cluster option as written, or null when it is not set. Simple: `cib-bootstrap-options` first, then the other sets by score;
- * sets with rules are skipped. What depends on the time of day is for the scheduler to decide.
+ * A cluster option as written, or null when it is not set. Simple: `cib-bootstrap-options` first,
+ * then the other sets by score; sets with rules are skipped. What depends on the time of day is for
+ * the scheduler to decide.
  */
 export function clusterOption(cib: Cib, name: string): string | null {
   const configuration = cib.root.children.find((section) => section.name === "configuration");
@@ -43,10 +51,13 @@ export function clusterOption(cib: Cib, name: string): string | null {
   const sets = setsByPrecedence(config, "cluster_property_set").filter(
     (set) => children(set, "rule").length === 0,
   );
-  const bootstrap = sets.filter((set) => attribute(set, "id") === "cib-bootstrap-options");
-  for (const set of [...bootstrap, ...sets]) {
-    const value = readNvpairs(set).get(name);
-    if (value !== undefined) return value;
+  const isFirst = (set: XmlElement): boolean => attribute(set, "id") === "cib-bootstrap-options";
+  let found: string | null = null;
+  for (const set of [...sets.filter(isFirst), ...sets.filter((one) => !isFirst(one))]) {
+    const value = readNvpairs(set).get(name) ?? null;
+    // Takes back what a set before it says (1-state B3)
+    if (value?.toLowerCase() === "#default") found = null;
+    else found ??= value;
   }
-  return null;
+  return found;
 }

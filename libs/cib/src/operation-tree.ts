@@ -1,13 +1,18 @@
-/** The four kinds of change inside one section. Each returns the section itself when nothing changes. */
+/**
+ * The four kinds of change inside one section. Each returns the section itself when nothing
+ * changes.
+ */
 import type { Issue, Result } from "@quorate/core";
 import { err, ok } from "@quorate/core";
-import { attribute, descendants, findById, sameIdentity, setAttribute } from "./element.ts";
-import { definesId } from "./schema-configuration.ts";
+import { definesId } from "./schema/schema-configuration.ts";
 import type { CibError, XmlElement } from "./types.ts";
+import { attribute, descendants, findById, sameIdentity, setAttribute } from "./xml/element.ts";
 
 export type TreeChange = Result<XmlElement, CibError>;
 
-/** The section becomes the given one; an element below it is replaced by one with its name and id. */
+/**
+ * The section becomes the given one; an element below it is replaced by one with its name and id.
+ */
 export function replaceIn(section: XmlElement, xml: XmlElement): TreeChange {
   return xml.name === section.name ? ok(xml) : changeMatch(section, xml, () => xml);
 }
@@ -21,8 +26,8 @@ export function modifyIn(section: XmlElement, xml: XmlElement, allowCreate: bool
 }
 
 /**
- * Adds the element (or, given the section itself, its children) below the parent, by default the section. An id of its own must
- * be new in `scope`; anything else must be new among its siblings.
+ * Adds the element (or, given the section itself, its children) below the parent, by default the
+ * section. An id of its own must be new in `scope`; anything else must be new among its siblings.
  */
 export function createIn(
   section: XmlElement,
@@ -66,7 +71,10 @@ function ownerOfId(scope: XmlElement, element: XmlElement): XmlElement | null {
   return null;
 }
 
-/** Removes what matches (given the section itself, what matches its children): by name and id, without id by name and attributes. */
+/**
+ * Removes what matches (given the section itself, what matches its children): by name and id,
+ * without id by name and attributes.
+ */
 export function deleteIn(section: XmlElement, xml: XmlElement): TreeChange {
   const patterns = xml.name === section.name ? xml.children : [xml];
   if (patterns.length === 0)
@@ -107,7 +115,10 @@ function matches(element: XmlElement, pattern: XmlElement): boolean {
   return names.every((name) => attribute(element, name) === attribute(pattern, name));
 }
 
-/** Changes the one element with the name and id of `xml`. Of several levels that have one, the nearest to the section counts. */
+/**
+ * Changes the one element with the name and id of `xml`. Of several levels that have one, the
+ * nearest to the section counts.
+ */
 function changeMatch(
   section: XmlElement,
   xml: XmlElement,

@@ -3,11 +3,11 @@ import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { emptyCib, formatVersion, parseCib, serializeCib } from "./cib.ts";
 import { digestCib } from "./digest.ts";
-import { attribute, child, descendants, withAttribute } from "./element.ts";
 import { applyOperation, updateStatus } from "./operation.ts";
-import { definesId } from "./schema-configuration.ts";
-import { serializeXml } from "./serialize-xml.ts";
+import { definesId } from "./schema/schema-configuration.ts";
 import type { Cib, CibOperation, CibSection, XmlElement } from "./types.ts";
+import { attribute, child, descendants, withAttribute } from "./xml/element.ts";
+import { serializeXml } from "./xml/serialize-xml.ts";
 
 const DUMMY = `class="ocf" provider="pacemaker" type="Dummy"`;
 
@@ -35,7 +35,10 @@ function load(text: string): Cib {
   return result.value.cib;
 }
 
-/** `version section` after the change (the section without its parents), or the code and the first message. */
+/**
+ * `version section` after the change (the section without its parents), or the code and the first
+ * message.
+ */
 function outcome(operation: CibOperation, show: string, cib: Cib = BASE): string {
   const result = applyOperation(cib, operation);
   if (!result.ok)

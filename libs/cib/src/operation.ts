@@ -1,11 +1,13 @@
 /**
- * Changes of the document, as cibadmin makes them. Pure and deterministic: every replica that applies the same operation to the
- * same document gets the same document. A change of the configuration raises `epoch`, any other raises `num_updates`. All are
- * checked against the schema but those of the status section, which cost only what they touch. On an error nothing changes.
+ * Changes of the document, as cibadmin makes them. Pure and deterministic: every replica that
+ * applies the same operation to the same document gets the same document. A change of the
+ * configuration raises `epoch`, any other raises `num_updates`. All are checked against the schema
+ * but those of the status section, which cost only what they touch. On an error nothing changes.
  */
 import type { Issue, Result } from "@quorate/core";
 import { err, ok } from "@quorate/core";
-import { checkCib } from "./check-cib.ts";
+import { checkCib } from "./check/check-cib.ts";
+import { isSoundCib } from "./check/sound-cib.ts";
 import {
   compareVersions,
   formatVersion,
@@ -14,6 +16,9 @@ import {
   withStandardSections,
   withVersion,
 } from "./cib.ts";
+import { createIn, deleteIn, modifyIn, replaceIn } from "./operation-tree.ts";
+import type { TreeChange } from "./operation-tree.ts";
+import type { Cib, CibError, CibOperation, CibSection, XmlElement } from "./types.ts";
 import {
   attribute,
   child,
@@ -22,17 +27,14 @@ import {
   withAttributes,
   withChildren,
   withSection,
-} from "./element.ts";
-import { createIn, deleteIn, modifyIn, replaceIn } from "./operation-tree.ts";
-import type { TreeChange } from "./operation-tree.ts";
-import { parseXml } from "./parse-xml.ts";
-import type { Cib, CibError, CibOperation, CibSection, XmlElement } from "./types.ts";
+} from "./xml/element.ts";
+import { parseXml } from "./xml/parse-xml.ts";
 
 /**
- * QUORATE_CIB_INVALID: the XML, or the document it would lead to, is not valid. QUORATE_CIB_STALE: the document for `all` is older
- * and `force` is not set. QUORATE_NOT_FOUND and QUORATE_EXISTS as told with each kind of operation.
- * Replacing `all` keeps what the cluster itself knows, and no administrator's file may overwrite: the status section and the
- * attributes of `LIVE_ATTRIBUTES`.
+ * QUORATE_CIB_INVALID: the XML, or the document it would lead to, is not valid. QUORATE_CIB_STALE:
+ * the document for `all` is older and `force` is not set. QUORATE_NOT_FOUND and QUORATE_EXISTS as
+ * told with each kind of operation. Replacing `all` keeps what the cluster itself knows, and no
+ * administrator's file may overwrite: the status section and the attributes of `LIVE_ATTRIBUTES`.
  */
 export function applyOperation(cib: Cib, operation: CibOperation): Result<Cib, CibError> {
   const parsed = parseXml(operation.xml);
@@ -43,7 +45,10 @@ export function applyOperation(cib: Cib, operation: CibOperation): Result<Cib, C
   return changed.ok ? finish(cib, changed.value) : err(changed.error);
 }
 
-/** Changes the status section; `num_updates` grows by 1. The same element back means no change and the same document. */
+/**
+ * Changes the status section; `num_updates` grows by 1. The same element back means no change and
+ * the same document.
+ */
 export function updateStatus(cib: Cib, change: (status: XmlElement) => XmlElement): Cib {
   const before = child(cib.root, "status") ?? makeElement("status");
   const after = change(before);
@@ -54,7 +59,10 @@ export function updateStatus(cib: Cib, change: (status: XmlElement) => XmlElemen
 /** Written by the cluster into its own document. */
 const LIVE_ATTRIBUTES = ["crm_feature_set", "have-quorum", "dc-uuid"] as const;
 
-/** The version becomes that of the document when it is newer, else the next after the present one, so that it always grows. */
+/**
+ * The version becomes that of the document when it is newer, else the next after the present one,
+ * so that it always grows.
+ */
 function replaceAll(cib: Cib, root: XmlElement, force: boolean): Result<Cib, CibError> {
   const loaded = loadCib(
     withChildren(
@@ -135,7 +143,7 @@ function finish(cib: Cib, changed: XmlElement): Result<Cib, CibError> {
   }
   const root = withStandardSections(changed);
   if (equalElements(root, cib.root)) return ok(cib);
-  const issues = checkCib(root, { status: false });
+  const issues = isSoundCib(root) ? [] : checkCib(root, { status: false });
   if (issues.some((issue) => issue.severity === "error"))
     return err({ code: "QUORATE_CIB_INVALID", issues });
   const adminEpoch = Math.max(cib.version.adminEpoch, readVersion(root).adminEpoch);

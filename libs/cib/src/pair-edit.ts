@@ -2,9 +2,9 @@
  * One attribute of a node or resource as XML for a `modify`. A pair that exists already is changed
  * where it stands, whatever its ids.
  */
-import { attribute, child, children, findById, makeElement } from "./element.ts";
-import { serializeXml } from "./serialize-xml.ts";
 import type { XmlElement } from "./types.ts";
+import { attribute, child, children, findById, makeElement } from "./xml/element.ts";
+import { serializeXml } from "./xml/serialize-xml.ts";
 
 export interface PairSetting {
   readonly kind: "cluster_property_set" | "instance_attributes" | "meta_attributes" | "utilization";

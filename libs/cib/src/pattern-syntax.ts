@@ -1,6 +1,7 @@
 /**
- * The text of a pattern (see pattern.ts) to instructions. What POSIX leaves open is read as by glibc, but for word boundaries (`\<`, `\b`)
- * and collating symbols (`[.a.]`): a pattern with these is none.
+ * The text of a pattern (see pattern.ts) to instructions. What POSIX leaves open is read as by
+ * glibc, but for word boundaries (`\<`, `\b`) and collating symbols (`[.a.]`): a pattern with these
+ * is none.
  */
 
 export type Instruction =

@@ -1,13 +1,18 @@
 /**
- * POSIX extended regular expressions, as Pacemaker reads the patterns of a CIB (`rsc-pattern`, `target-pattern`): unanchored, the leftmost match
- * and of these the longest. All ways are followed at once, character by character, so that no pattern takes more than its own length times
- * that of the text; JavaScript's own expressions can take years, and know no `[[:digit:]]`. Source: POSIX.1, XBD 9.4; R. Cox, "Regular Expression Matching".
+ * POSIX extended regular expressions, as Pacemaker reads the patterns of a CIB (`rsc-pattern`,
+ * `target-pattern`): unanchored, the leftmost match and of these the longest. All ways are followed
+ * at once, character by character, so that no pattern takes more than its own length times that of
+ * the text; JavaScript's own expressions can take years, and know no `[[:digit:]]`. Source:
+ * POSIX.1, XBD 9.4; R. Cox, "Regular Expression Matching".
  */
 import { readPattern } from "./pattern-syntax.ts";
 import type { Instruction } from "./pattern-syntax.ts";
 
 export interface Pattern {
-  /** The match and what its parentheses matched ("" for one that did not take part); null when there is none. */
+  /**
+   * The match and what its parentheses matched ("" for one that did not take part); null when there
+   * is none.
+   */
   match(text: string): readonly string[] | null;
 }
 
@@ -22,7 +27,10 @@ export function compilePattern(
     : { match: (subject) => run(program.instructions, program.groups, Array.from(subject)) };
 }
 
-/** One way through the pattern. `marks`: where the match and each group begin and end, by twos; -1 when they do not. */
+/**
+ * One way through the pattern. `marks`: where the match and each group begin and end, by twos; -1
+ * when they do not.
+ */
 interface Way {
   readonly at: number;
   readonly marks: readonly number[];
@@ -61,7 +69,10 @@ function better(old: readonly number[] | null, found: readonly number[]): readon
   return found[0] === old[0] && found[1]! > old[1]! ? found : old;
 }
 
-/** Everything that can be reached at one place without a further character; of several ways to one point the first counts. */
+/**
+ * Everything that can be reached at one place without a further character; of several ways to one
+ * point the first counts.
+ */
 class Reach {
   readonly ways: Way[] = [];
   readonly #instructions: readonly Instruction[];

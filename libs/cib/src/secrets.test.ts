@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { parseXml } from "./parse-xml.ts";
 import { isSecretName, maskSecrets } from "./secrets.ts";
-import { serializeXml } from "./serialize-xml.ts";
+import { parseXml } from "./xml/parse-xml.ts";
+import { serializeXml } from "./xml/serialize-xml.ts";
 
 test.each([
   "passwd",

@@ -1,6 +1,9 @@
-/** Passwords in a CIB: parameters of fence devices and of some agents. What people are shown has them masked. Pure. */
-import { attribute } from "./element.ts";
+/**
+ * Passwords in a CIB: parameters of fence devices and of some agents. What people are shown has
+ * them masked. Pure.
+ */
 import type { XmlElement } from "./types.ts";
+import { attribute } from "./xml/element.ts";
 
 export const SECRET_MASK = "********";
 

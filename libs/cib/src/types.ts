@@ -1,4 +1,7 @@
-/** The CIB as a tree of elements. One immutable value; a change makes a new one that shares what is equal. */
+/**
+ * The CIB as a tree of elements. One immutable value; a change makes a new one that shares what is
+ * equal.
+ */
 import type { Issue, Place } from "@quorate/core";
 
 export interface XmlElement {
@@ -6,11 +9,16 @@ export interface XmlElement {
   /** In document order. */
   readonly attributes: Readonly<Record<string, string>>;
   readonly children: readonly XmlElement[];
-  /** Where the start tag begins; null for elements made by the program. Never part of equality or digests. */
+  /**
+   * Where the start tag begins; null for elements made by the program. Never part of equality or
+   * digests.
+   */
   readonly place: Place | null;
 }
 
-/** Compared in this order: a document with a smaller version never replaces one with a greater one. */
+/**
+ * Compared in this order: a document with a smaller version never replaces one with a greater one.
+ */
 export interface CibVersion {
   readonly adminEpoch: number;
   readonly epoch: number;
@@ -18,7 +26,10 @@ export interface CibVersion {
 }
 
 export interface Cib {
-  /** The `<cib>` element. Sections `configuration` and `status` and their standard children always exist. */
+  /**
+   * The `<cib>` element. Sections `configuration` and `status` and their standard children always
+   * exist.
+   */
   readonly root: XmlElement;
   readonly version: CibVersion;
 }
@@ -47,21 +58,30 @@ export type CibSection =
 
 /** One change, applied by every replica alike. XML is text so that it can travel in a log entry. */
 export type CibOperation =
-  /** `section` is replaced by the given element (for `all`: the document; refused when its version is older unless `force`). */
+  /**
+   * `section` is replaced by the given element (for `all`: the document; refused when its version
+   * is older unless `force`).
+   */
   | {
       readonly kind: "replace";
       readonly section: CibSection;
       readonly xml: string;
       readonly force: boolean;
     }
-  /** Elements are merged by name and id (as `cibadmin --modify`); an element that does not exist is an error unless `allowCreate`. */
+  /**
+   * Elements are merged by name and id (as `cibadmin --modify`); an element that does not exist is
+   * an error unless `allowCreate`.
+   */
   | {
       readonly kind: "modify";
       readonly section: CibSection;
       readonly xml: string;
       readonly allowCreate: boolean;
     }
-  /** Added below the section, or below the parent named by `parentId`; an existing id is QUORATE_EXISTS. */
+  /**
+   * Added below the section, or below the parent named by `parentId`; an existing id is
+   * QUORATE_EXISTS.
+   */
   | {
       readonly kind: "create";
       readonly section: CibSection;

@@ -6,7 +6,6 @@ import {
   addScores,
   isTrue,
   parseBoolean,
-  parseIntegerFrom,
   parseIntervalMs,
   parseScore,
   parseTimeMs,
@@ -14,7 +13,8 @@ import {
   scoreText,
 } from "./values.ts";
 
-// Expectations of this file were asked of Pacemaker 2.1.5 (crm_simulate), unless they only repeat its documentation.
+// Expectations of this file were asked of Pacemaker 2.1.5 (crm_simulate), unless they only repeat
+// its documentation.
 
 test.each<[string | null, boolean | null]>([
   ["true", true],
@@ -100,18 +100,6 @@ describe("scores", () => {
     expect(addScores(b, a)).toBe(want);
   });
 });
-
-test.each<[string | null, number, number]>([
-  [null, 1, 1],
-  ["", 1, 1],
-  ["x", 2, 2],
-  ["0", 1, 1],
-  ["-3", 0, 0],
-  ["4", 1, 4],
-  ["4.7", 1, 4],
-])("integer %j from %j on is %j", (text, floor, want) =>
-  expect(parseIntegerFrom(text, floor)).toBe(want),
-);
 
 test.each<[string | null, number]>([
   ["20", 20_000],

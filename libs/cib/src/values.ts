@@ -1,6 +1,6 @@
 /**
- * Values as they stand in attributes, read exactly as the policy engine of Pacemaker reads them, leniencies included.
- * Source: its regression cases; the rules are quoted in values.test.ts.
+ * Values as they stand in attributes, read exactly as Pacemaker's scheduler reads them,
+ * leniencies included. Source: its regression cases; the rules are quoted in values.test.ts.
  */
 
 /** The score that is "always" (and, negative, "never"). */
@@ -15,12 +15,24 @@ export const INTERVAL_MS_MAX = 4_294_967_295;
 const TRUE_WORDS = new Set(["true", "on", "yes", "y", "1"]);
 const FALSE_WORDS = new Set(["false", "off", "no", "n", "0"]);
 
-/** True and false in any case and spelling; null when the text is neither (also when it is absent or empty). */
+/**
+ * True and false in any case and spelling; null when the text is neither (also when it is absent or
+ * empty).
+ */
 export function parseBoolean(text: string | null): boolean | null {
   if (text === null) return null;
   const word = text.toLowerCase();
   if (TRUE_WORDS.has(word)) return true;
   return FALSE_WORDS.has(word) ? false : null;
+}
+
+/** The word that is meant, in any letter case, as it stands in the list; null: none of them. */
+export function parseWord<T extends string>(
+  text: string | null | undefined,
+  words: readonly T[],
+): T | null {
+  const lower = text?.toLowerCase();
+  return words.find((word) => word.toLowerCase() === lower) ?? null;
 }
 
 /** A plain test: only a true word is true. */
@@ -38,8 +50,9 @@ export interface HealthScores {
 const NO_HEALTH: HealthScores = { red: 0, yellow: 0, green: 0 };
 
 /**
- * A score in -1000000 to 1000000. Absent is 0; `INFINITY` counts only in capitals; a colour gives its health score;
- * else the leading integer counts, and what has none, or one too large for 64 bits, is 0.
+ * A score in -1000000 to 1000000. Absent is 0; `INFINITY` counts only in capitals; a colour gives
+ * its health score; else the leading integer counts, and what has none, or one too large for 64
+ * bits, is 0.
  */
 export function parseScore(text: string | null, health: HealthScores = NO_HEALTH): number {
   if (text === null) return 0;
@@ -56,7 +69,10 @@ export function scoreText(score: number): string {
   return score <= -INFINITY_SCORE ? "-INFINITY" : String(score);
 }
 
-/** Whether a cluster option takes it as a number: one that begins with an integer, or `INFINITY` in capitals with any sign. */
+/**
+ * Whether a cluster option takes it as a number: one that begins with an integer, or `INFINITY` in
+ * capitals with any sign.
+ */
 export function isNumber(text: string): boolean {
   return /^[+-]?INFINITY$/.test(text) || leadingInteger(text) !== null;
 }
@@ -68,15 +84,10 @@ export function addScores(a: number, b: number): number {
   return clip(a + b);
 }
 
-/** An integer with a floor (`clone-max` and the like): the leading integer, or the floor when it is smaller or missing. */
-export function parseIntegerFrom(text: string | null, floor: number): number {
-  const value = text === null ? null : leadingInteger(text);
-  return value === null ? floor : Math.max(value, floor);
-}
-
 /**
- * A span of time with an optional unit (`20`, `20s`, `5 min`, `100ms`), in milliseconds from 0. Only the whole part of the number
- * counts, and signs are not understood, nor are ISO 8601 durations. Null when it cannot be read.
+ * A span of time with an optional unit (`20`, `20s`, `5 min`, `100ms`), in milliseconds from 0.
+ * Only the whole part of the number counts, and signs are not understood, nor are ISO 8601
+ * durations. Null when it cannot be read.
  */
 export function parseTimeMs(text: string | null): number | null {
   const [, plain, unit] = /^(\d{1,9})(m?s)?$/.exec(text ?? "") ?? [];
@@ -85,13 +96,19 @@ export function parseTimeMs(text: string | null): number | null {
   return ms === null ? null : Number(ms);
 }
 
-/** A timeout or delay of an operation in milliseconds: 20 s when it cannot be read, or does not fit 32 bits after their cut. */
+/**
+ * A timeout or delay of an operation in milliseconds: 20 s when it cannot be read, or does not fit
+ * 32 bits after their cut.
+ */
 export function parseTimeoutMs(text: string | null): number {
   const ms = Number(BigInt.asIntN(32, readTime(text) ?? -1n));
   return ms < 0 ? DEFAULT_TIMEOUT_MS : ms;
 }
 
-/** An interval in milliseconds: as a time, or an ISO 8601 duration such as `PT30S`. What cannot be read is 0. */
+/**
+ * An interval in milliseconds: as a time, or an ISO 8601 duration such as `PT30S`. What cannot be
+ * read is 0.
+ */
 export function parseIntervalMs(text: string | null): number {
   return Math.min(readIntervalMs(text) ?? 0, INTERVAL_MS_MAX);
 }
@@ -107,7 +124,10 @@ function clip(value: number): number {
 
 const INT64_MAX = 2n ** 63n - 1n;
 
-/** The integer at the beginning of a text after blanks; null when there is none or it exceeds 64 bits. */
+/**
+ * The integer at the beginning of a text after blanks; null when there is none or it exceeds 64
+ * bits.
+ */
 export function leadingInteger(text: string): number | null {
   if (/^-?\d{1,15}$/.test(text)) return Number(text) + 0; // no negative zero
   const found = /^[ \t\r\n\v\f]*([+-]?)(\d+)/.exec(text);
@@ -117,7 +137,10 @@ export function leadingInteger(text: string): number | null {
   return found[1] === "-" ? -Number(size) : Number(size);
 }
 
-/** More digits than 64 bits have are not read, for that takes long: any such number is as good as the next. */
+/**
+ * More digits than 64 bits have are not read, for that takes long: any such number is as good as
+ * the next.
+ */
 function readDigits(digits: string): bigint {
   const start = /^0*/.exec(digits)![0].length;
   return BigInt(digits.length - start > 20 ? "9".repeat(20) : digits.slice(start));
@@ -132,7 +155,9 @@ function readTime(text: string | null): bigint | null {
   return ms > INT64_MAX ? INT64_MAX : ms;
 }
 
-/** Microseconds in one unit. Units go by their beginning, as in `seconds`; no unit means seconds. */
+/**
+ * Microseconds in one unit. Units go by their beginning, as in `seconds`; no unit means seconds.
+ */
 function unitFactor(unit: string): bigint | null {
   if (unit === "") return 1_000_000n;
   if (unit.startsWith("ms")) return 1000n;
@@ -147,9 +172,9 @@ const DAY_MS = 86_400_000;
 const INT32_MAX = 2 ** 31 - 1;
 
 /**
- * A duration is measured like a date, where the first day is day 1: `P1D` is 0 and `P1W` six days. A month has 30 days, and of
- * years only those before the last count. Parts may stand in any order; `T` only decides whether `M` means months or minutes.
- * The text ends at a blank.
+ * A duration is measured like a date, where the first day is day 1: `P1D` is 0 and `P1W` six days.
+ * A month has 30 days, and of years only those before the last count. Parts may stand in any order;
+ * `T` only decides whether `M` means months or minutes. The text ends at a blank.
  */
 function readDurationMs(text: string): number | null {
   const parts = (/^P([^\s]+)/.exec(text)?.[1] ?? "").match(/T|\+?\d+[YMWDHS]|./gs);

@@ -1,4 +1,7 @@
-/** The client against a real gRPC server on a unix socket: what arrives, what comes back, and what each failure becomes. */
+/**
+ * The client against a real gRPC server on a unix socket: what arrives, what comes back, and what
+ * each failure becomes.
+ */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,7 +1,8 @@
 /**
- * Control of a cluster from outside its services: the CLI, consoles, scripts. One connection to one policy-engine; dialled at the
- * first call and again after a loss. Every call has a time limit and fails with a QuorateError: the server's code, or
- * QUORATE_TIMEOUT / QUORATE_DISCONNECTED. After these, and after QUORATE_NO_QUORUM, the outcome of a change is unknown.
+ * Control of a cluster from outside its services: the CLI, consoles, scripts. One connection to one
+ * policy-engine; dialled at the first call and again after a loss. Every call has a time limit and
+ * fails with a QuorateError: the server's code, or QUORATE_TIMEOUT / QUORATE_DISCONNECTED. After
+ * these, and after QUORATE_NO_QUORUM, the outcome of a change is unknown.
  */
 import type { ClusterEvent, EventSeverity, Issue, NodeName, ResourceId } from "@quorate/core";
 import { type RpcClientConstructor, createRpcClient, unaryCall } from "@quorate/runtime/rpc";
@@ -41,6 +42,7 @@ import {
   type KeptDecision,
   memberChangeToProto,
 } from "@quorate/wire";
+import { type CallLimits, DEFAULT_LIMITS_MS } from "./call-limits.ts";
 import { type DocumentCalls, documentCalls } from "./document-calls.ts";
 import { type LoginCalls, loginCalls } from "./login-calls.ts";
 import { type NotifyCalls, notifyCalls } from "./notify-calls.ts";
@@ -50,7 +52,10 @@ import { followEvents, type EventStream, type FollowOptions } from "./follow-eve
 export interface ClientOptions {
   /** "unix:/run/quorate/policy-engine.sock" or "host:port". */
   readonly address: string;
-  /** PEM files as they are read, for mutual TLS; for TCP addresses only. Without them the connection is plain. */
+  /**
+   * PEM files as they are read, for mutual TLS; for TCP addresses only. Without them the connection
+   * is plain.
+   */
   readonly tls?: ClientCertificates;
   /** Sent with every call, on the socket for all users of a machine. */
   readonly proof?: ClientProof;
@@ -76,22 +81,13 @@ export interface ClientProof {
   forget(): void;
 }
 
-export interface CallLimits {
-  /** Calls that only read. */
-  readonly read: number;
-  /** Changes that are answered once committed. */
-  readonly change: number;
-  /** Fencing: longer than the devices may take together. The policy-engine answers before that. */
-  readonly fence: number;
-}
-
-export const DEFAULT_LIMITS_MS: CallLimits = { read: 5_000, change: 15_000, fence: 1_800_000 };
-
 export interface FenceRequest {
   readonly node: NodeName;
   readonly action: FenceAction;
   readonly by: string;
-  /** Leaves a node alone that was fenced and has not joined again since. Default: that is refused. */
+  /**
+   * Leaves a node alone that was fenced and has not joined again since. Default: that is refused.
+   */
   readonly unlessFenced?: boolean;
 }
 
@@ -102,7 +98,9 @@ export interface FenceAnswer {
   readonly action?: FenceAction;
 }
 
-/** Whether one node can be fenced through one device, as far as that can be known without doing it. */
+/**
+ * Whether one node can be fenced through one device, as far as that can be known without doing it.
+ */
 export interface FencingProof {
   readonly node: NodeName;
   /** Null: no device can switch the node. */
@@ -121,8 +119,8 @@ export interface QuorateClient extends DocumentCalls, LoginCalls, NotifyCalls, O
     node?: NodeName;
   }): Promise<{ lines: readonly string[]; json: string | null }>;
   /**
-   * What the node has now. With `latest` every change that was acknowledged before the call, on whichever
-   * node, is in it: without a majority that is an error.
+   * What the node has now. With `latest` every change that was acknowledged before the call, on
+   * whichever node, is in it: without a majority that is an error.
    */
   cibQuery(
     section?: CibSection,
@@ -140,20 +138,29 @@ export interface QuorateClient extends DocumentCalls, LoginCalls, NotifyCalls, O
     node: NodeName;
     by: string;
   }): Promise<void>;
-  /** Ends an upgrade; gives the feature level of the cluster. No node can go back to the old version. */
+  /**
+   * Ends an upgrade; gives the feature level of the cluster. No node can go back to the old
+   * version.
+   */
   finishUpgrade(request: { by: string }): Promise<number>;
-  /** What `recover` would do on the node that is asked, and why it cannot now. By its unix socket only. */
+  /**
+   * What `recover` would do on the node that is asked, and why it cannot now. By its unix socket
+   * only.
+   */
   planRecovery(): Promise<RecoveryPlan>;
   /** Makes a new cluster of that node's store. `cluster`: its name, typed by whoever wants this. */
   recover(request: { cluster: string; by: string }): Promise<void>;
   /**
-   * Brings all nodes nearer to the same new secrets; to be called until all are done. `begin`: make new
-   * ones, if no change is under way. By the unix socket of a node only.
+   * Brings all nodes nearer to the same new secrets; to be called until all are done. `begin`: make
+   * new ones, if no change is under way. By the unix socket of a node only.
    */
   rotateKeys(request: { begin: boolean; by: string }): Promise<readonly KeyProgress[]>;
   /** Looks at the machines of all nodes, which takes up to a minute. */
   preflight(): Promise<PreflightReport>;
-  /** Reads the power of every node through its fence devices, or through one of them. Switches nothing. */
+  /**
+   * Reads the power of every node through its fence devices, or through one of them. Switches
+   * nothing.
+   */
   rehearseFencing(request?: { device?: string | null }): Promise<readonly FencingProof[]>;
   /** Newest first. */
   fenceHistory(request?: { node?: NodeName }): Promise<readonly FenceRecord[]>;

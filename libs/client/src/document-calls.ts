@@ -1,7 +1,7 @@
 /** Texts that the cluster keeps beside the CIB, each under a name. */
 import { unaryCall } from "@quorate/runtime/rpc";
 import type { DocumentServiceClient } from "@quorate/wire";
-import type { CallLimits } from "./client.ts";
+import type { CallLimits } from "./call-limits.ts";
 
 export interface DocumentCalls {
   /** What the node has now; null: the cluster has none of this name. */

@@ -1,4 +1,7 @@
-/** Following events over connections that break: nothing lost, nothing twice, in order, and an end when there is nothing to hope for. */
+/**
+ * Following events over connections that break: nothing lost, nothing twice, in order, and an end
+ * when there is nothing to hope for.
+ */
 import { EventEmitter } from "node:events";
 import type { ClientReadableStream } from "@grpc/grpc-js";
 import { QuorateError, type ClusterEvent } from "@quorate/core";
@@ -81,7 +84,7 @@ test("it begins after the position that the caller has", () => {
   expect(seen).toStrictEqual(["7.2"]);
 });
 
-test("waits between attempts double up to 5 s, and begin anew once an event came", () => {
+test("waits between attempts double up to 5 s, and begin again once an event came", () => {
   follow({ live: true });
   const waits = [200, 400, 800, 1_600, 3_200, 5_000, 5_000];
   for (const [place, wait] of waits.entries()) {

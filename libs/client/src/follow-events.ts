@@ -1,6 +1,7 @@
 /**
- * Follows the outbox through any number of lost connections: after each, from the last event that was handed over.
- * Events come in order; a repeat (the server may send one twice) is dropped, so `onEvent` sees each once in the life of this object.
+ * Follows the outbox through any number of lost connections: after each, from the last event that
+ * was handed over. Events come in order; a repeat (the server may send one twice) is dropped, so
+ * `onEvent` sees each once in the life of this object.
  */
 import type { ClientReadableStream } from "@grpc/grpc-js";
 import {
@@ -32,8 +33,8 @@ export interface FollowOptions {
   readonly live: boolean;
   onEvent(event: ClusterEvent): void;
   /**
-   * Events before this one may be gone, as the cluster keeps only so many: look at the status anew.
-   * Called before `onEvent`.
+   * Events before this one may be gone, as the cluster keeps only so many: look at the status
+   * again. Called before `onEvent`.
    */
   onGap?(next: ClusterEvent): void;
   /** The stream broke. It is opened again when `willRetry`; else it is over. */
@@ -42,7 +43,10 @@ export interface FollowOptions {
 
 export interface EventStream {
   close(): void;
-  /** Resolves when nothing more will come: closed, ended after the newest, or given up after an error that was reported. */
+  /**
+   * Resolves when nothing more will come: closed, ended after the newest, or given up after an
+   * error that was reported.
+   */
   readonly ended: Promise<void>;
 }
 
@@ -106,7 +110,10 @@ interface EventReader {
   broken(error: QuorateError): void;
 }
 
-/** Calls `end` or `broken` once, whichever comes first, and nothing after the returned function was called. */
+/**
+ * Calls `end` or `broken` once, whichever comes first, and nothing after the returned function was
+ * called.
+ */
 function readEvents(
   stream: ClientReadableStream<FollowResponseProto>,
   reader: EventReader,

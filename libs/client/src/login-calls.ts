@@ -1,10 +1,12 @@
 /** How users of a cluster become known to it. */
 import { type RpcCertificates, createRpcClient, unaryCall } from "@quorate/runtime/rpc";
 import { LoginServiceClient } from "@quorate/wire";
-import type { CallLimits } from "./client.ts";
+import type { CallLimits } from "./call-limits.ts";
 
 export interface LoginCalls {
-  /** A token with which the user can register a key of his own; `addresses`: where, as `host:port`. */
+  /**
+   * A token with which the user can register a key of his own; `addresses`: where, as `host:port`.
+   */
   invite(request: InviteRequest): Promise<Invitation>;
 }
 

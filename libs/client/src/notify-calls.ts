@@ -1,4 +1,4 @@
-/** Who is told of events, what they did not take, and when they want to be left alone. */
+/** Who is notified of events, what they did not take, and when they want to be left alone. */
 import { unaryCall } from "@quorate/runtime/rpc";
 import {
   type DeadLetterStatus,
@@ -9,7 +9,7 @@ import {
   eventFilterToProto,
   recipientStatusFromProto,
 } from "@quorate/wire";
-import type { CallLimits } from "./client.ts";
+import type { CallLimits } from "./call-limits.ts";
 
 export interface NotifyCalls {
   /** Those that the notifier knows which delivers. */

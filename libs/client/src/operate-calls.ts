@@ -2,7 +2,7 @@
 import type { NodeName, ResourceId } from "@quorate/core";
 import { unaryCall } from "@quorate/runtime/rpc";
 import { type CibVersion, type OperateServiceClient, cibVersionFromProto } from "@quorate/wire";
-import type { CallLimits } from "./client.ts";
+import type { CallLimits } from "./call-limits.ts";
 
 /** `by` names who asks, for the log and the events. */
 export interface OperateCalls {

@@ -1,6 +1,6 @@
 /**
- * The way to the policy-engine of this machine: its main socket for those who may open it, else the one
- * for all users, where each proves who he is by a folder that he makes.
+ * The way to the policy-engine of this machine: its main socket for those who may open it, else the
+ * one for all users, where each proves who he is by a folder that he makes.
  */
 import { constants } from "node:fs";
 import { access, chmod, mkdir, rmdir, stat } from "node:fs/promises";

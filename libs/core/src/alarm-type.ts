@@ -18,7 +18,7 @@ const OWN_FAMILIES: ReadonlySet<string> = new Set([
 /** In the other families others have something to say too, for example `node.too-hot`. */
 const OWN_TYPES: ReadonlySet<string> = new Set(Object.keys(EVENT_CATALOGUE));
 
-export const ALARM_TYPE_LENGTH_MAX = 200;
+const ALARM_TYPE_LENGTH_MAX = 200;
 const SHOWN_MAX = 60;
 
 /** Why nobody outside the cluster may raise an event of this type; null: everybody may. */

@@ -23,7 +23,9 @@ export interface BusSubjects {
   policy(node: NodeName): string;
   /** Orders of the DC to the fencing-gateway of this node. */
   fencing(node: NodeName): string;
-  /** Who is connected to the clustered addresses of this node. Below `executor` for the same reason. */
+  /**
+   * Who is connected to the clustered addresses of this node. Below `executor` for the same reason.
+   */
   clients(node: NodeName): string;
   /** Events of this type, for example `node.lost`. */
   events(type: string): string;

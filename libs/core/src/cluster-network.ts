@@ -34,7 +34,7 @@ export interface NetworkLink {
   readonly port: number;
   /** Address of each node that is on this link. */
   readonly addresses: Readonly<Record<string, string>>;
-  /** Beats go to this IPv4 group. Absent: to each node by itself. */
+  /** Beats go to this IPv4 group. If absent, to each node by itself. */
   readonly multicast?: string;
 }
 
@@ -54,9 +54,12 @@ export interface ClusterNetwork {
   readonly nodes: readonly NetworkNode[];
   readonly links: readonly NetworkLink[];
   readonly ports: NetworkPorts;
-  /** Absent: the defaults. */
+  /** If absent, the defaults. */
   readonly times?: NetworkTimes;
-  /** Nodes that still have addresses and passwords of their own, until `quorate init --adopt` runs there. */
+  /**
+   * Nodes that still have addresses and passwords of their own, until `quorate init --adopt` runs
+   * there.
+   */
   readonly former?: readonly string[];
 }
 

@@ -1,4 +1,7 @@
-/** Every operating error has one code; codes are a public contract (docs/errors.md) and never change meaning. */
+/**
+ * Every operating error has one code; codes are a public contract (docs/errors.md) and never change
+ * meaning.
+ */
 export const QUORATE_ERRORS = {
   QUORATE_CONFIG_INVALID: { grpc: "INVALID_ARGUMENT", retryable: false, exit: 78 },
   QUORATE_USAGE: { grpc: "INVALID_ARGUMENT", retryable: false, exit: 64 },
@@ -7,6 +10,7 @@ export const QUORATE_ERRORS = {
   QUORATE_NOT_FOUND: { grpc: "NOT_FOUND", retryable: false, exit: 105 },
   QUORATE_EXISTS: { grpc: "ALREADY_EXISTS", retryable: false, exit: 108 },
   QUORATE_NO_QUORUM: { grpc: "UNAVAILABLE", retryable: true, exit: 106 },
+  /** Never thrown: kept for programs that were compiled with it. */
   QUORATE_NOT_DC: { grpc: "FAILED_PRECONDITION", retryable: true, exit: 114 },
   QUORATE_UNSAFE: { grpc: "FAILED_PRECONDITION", retryable: false, exit: 107 },
   QUORATE_FORBIDDEN: { grpc: "PERMISSION_DENIED", retryable: false, exit: 4 },
@@ -23,8 +27,9 @@ export const QUORATE_ERRORS = {
 export type QuorateErrorCode = keyof typeof QUORATE_ERRORS;
 
 /**
- * The only error class that crosses a package boundary. Branch on `code`, never on `message`, and recognize one with
- * `isQuorateError`: a bundled program and the packages that it loads have a copy of this class each.
+ * The only error class that crosses a package boundary. Branch on `code`, never on `message`, and
+ * recognize one with `isQuorateError`: a bundled program and the packages that it loads have a copy
+ * of this class each.
  */
 export class QuorateError extends Error {
   override readonly name = "QuorateError";

@@ -1,6 +1,6 @@
 /**
- * Every event that the cluster itself tells of: docs/events.md is made from this, and whoever raises
- * one must give the facts that stand here.
+ * Every event that the cluster itself tells of: docs/events.md is made from this, and whoever
+ * raises one must give the facts that stand here.
  */
 import type { EventSeverity } from "./event.ts";
 
@@ -52,7 +52,7 @@ export const EVENT_CATALOGUE = {
     meaning: "A node is heard and belongs to the view. It runs nothing yet.",
     facts: {
       bootId: "the life of its kernel",
-      newLife: "`true` when its machine has started anew",
+      newLife: "`true` when its machine has restarted",
     },
     example: {
       node: "node2",
@@ -192,7 +192,7 @@ export const EVENT_CATALOGUE = {
     example: {
       node: "node2",
       message:
-        "node2: the replicated state differs from that of node1, node3 at entry 4096, and is fetched anew. Check the memory of the machine",
+        "node2: the replicated state differs from that of node1, node3 at entry 4096, and is fetched again. Check the memory of the machine",
       data: { index: "4096" },
     },
   },
@@ -429,7 +429,7 @@ export const EVENT_CATALOGUE = {
   },
   "resource.cleaned-up": {
     severity: "info",
-    meaning: "The failures of a resource are forgotten, and its state is looked up anew.",
+    meaning: "The failures of a resource are forgotten, and its state is looked up again.",
     facts: {},
     example: {
       resource: "web-server",
@@ -475,7 +475,7 @@ export const EVENT_CATALOGUE = {
   },
   "transition.aborted": {
     severity: "info",
-    meaning: "Something has changed meanwhile, and is decided anew.",
+    meaning: "Something has changed meanwhile, and is decided again.",
     facts: { transition: "its number" },
     example: {
       message: "Transition 24 aborted: a client changed the CIB",
@@ -638,7 +638,7 @@ export const EVENT_CATALOGUE = {
   "notifier.test": {
     severity: "info",
     meaning:
-      "Somebody wants to know whether a recipient is told of events. Only that recipient gets it, once.",
+      "Somebody wants to know whether a recipient is notified of events. Only that recipient gets it, once.",
     facts: { recipient: "as in `notifier.delivery-failing`", by: "who asked for it" },
     example: {
       message: "This is a test of the alerts for tickets, which root asked for",
@@ -746,7 +746,7 @@ export const EVENT_CATALOGUE = {
   "notifier.events-repeated": {
     severity: "info",
     meaning:
-      "JetStream had lost events: in a power cut of all nodes, or as the stream was made anew. It gets again those that the cluster still keeps.",
+      "JetStream had lost events: in a power cut of all nodes, or because the stream was made again. Those that the cluster still keeps are sent again.",
     facts: {
       sink: "as in `notifier.delivery-failing`",
       recipient: "as there",

@@ -1,4 +1,7 @@
-/** What the cluster tells people and programs. Derived from committed log entries only (decision D9). */
+/**
+ * What the cluster tells people and programs. Derived from committed log entries only (decision
+ * D9).
+ */
 import type { LogIndex, NodeName, ResourceId, WallMs } from "./ids.ts";
 
 export const EVENT_FAMILIES = [
@@ -22,13 +25,16 @@ export interface ClusterEvent {
   /** Position among the events of one entry, from 0. */
   readonly ordinal: number;
   /**
-   * Of this cluster: one that is made later under the same name begins at index 1 again, and has another.
-   * Absent: it was made by version 0.1.0.
+   * Of this cluster: one that is made later under the same name begins at index 1 again, and has
+   * another. If absent, it was made by version 0.1.0.
    */
   readonly founding?: string;
   /** Place of the event with which began what it belongs to: a failover, for example. */
   readonly incident?: string;
-  /** `<family>.<what-happened>`, for example `node.lost`, `fencing.succeeded`, `group.failover-completed`. */
+  /**
+   * `<family>.<what-happened>`, for example `node.lost`, `fencing.succeeded`,
+   * `group.failover-completed`.
+   */
   readonly type: string;
   readonly severity: EventSeverity;
   readonly atMs: WallMs;

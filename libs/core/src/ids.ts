@@ -1,4 +1,7 @@
-/** Names and numbers that travel through the whole program. Aliases, not brands: the name says what is meant. */
+/**
+ * Names and numbers that travel through the whole program. Aliases, not brands: the name says what
+ * is meant.
+ */
 
 /** Name of a node as in the configuration (node-name.ts); equal to `uname` in the CIB. */
 export type NodeName = string;
@@ -10,14 +13,17 @@ export type BootId = string;
 export type SessionId = string;
 /** Position in the Raft log, from 1. */
 export type LogIndex = number;
-/** Milliseconds since the Unix epoch, for what people read and what the CIB stores. Never used to decide order. */
+/**
+ * Milliseconds since the Unix epoch, for what people read and what the CIB stores. Never used to
+ * decide order.
+ */
 export type WallMs = number;
 /** Milliseconds of a monotonic clock of one process; only differences mean anything. */
 export type MonotonicMs = number;
 
 /**
- * In whose name a command is given: the Raft term of the DC and the view it rests on.
- * Ordered by term, then by view. A receiver never obeys a smaller one than it has seen (decision D4).
+ * In whose name a command is given: the Raft term of the DC and the view it rests on. Ordered by
+ * term, then by view. A receiver never obeys a smaller one than it has seen (decision D4).
  */
 export interface Authority {
   readonly term: number;

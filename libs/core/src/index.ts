@@ -36,6 +36,10 @@ export {
   strangerFlaws,
 } from "./network-rules.ts";
 export type { NetworkFlaw } from "./network-rules.ts";
+export { CoreLoop } from "./core-loop.ts";
+export type { CoreLoopParts } from "./core-loop.ts";
+export { WakeTimer } from "./wake-timer.ts";
+export type { KnownRoster, Log, LogFields, Time, Timers, Written } from "./ports.ts";
 export { editDistance } from "./edit-distance.ts";
 export {
   DOCUMENTS_LEVEL,

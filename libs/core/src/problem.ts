@@ -18,7 +18,9 @@ export interface Finding {
   readonly node: NodeName | null;
   /** Null: it is not about one resource. */
   readonly resource: ResourceId | null;
-  /** A sentence for people that names what it is about. Without numbers that change all the time. */
+  /**
+   * A sentence for people that names what it is about. Without numbers that change all the time.
+   */
   readonly text: string;
 }
 

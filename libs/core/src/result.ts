@@ -17,11 +17,17 @@ export interface Place {
   readonly column: number;
 }
 
-/** One problem of an input: where, what is wrong and what was expected. Lists of issues are reported all at once. */
+/**
+ * One problem of an input: where, what is wrong and what was expected. Lists of issues are reported
+ * all at once.
+ */
 export interface Issue {
   /** "error" stops the operation; "warning" never does. */
   readonly severity: "error" | "warning";
-  /** Where in the structure, for example `/cib/configuration/resources/primitive[@id="a"]`; "" for the whole. */
+  /**
+   * Where in the structure, for example `/cib/configuration/resources/primitive[@id="a"]`; "" for
+   * the whole.
+   */
   readonly path: string;
   readonly place: Place | null;
   readonly message: string;

@@ -2,8 +2,8 @@
 import type { ClusterEvent } from "./event.ts";
 
 /**
- * Its default export. It is done when it has delivered the event. If it throws, it gets the same event
- * again later.
+ * Its default export. It is done when it has delivered the event. If it throws, it gets the same
+ * event again later.
  */
 export type SinkModule = (call: SinkCall) => SinkAnswer | Promise<SinkAnswer>;
 

@@ -3,8 +3,8 @@ import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { emptyCib, loadCib } from "@quorate/cib";
 import { expect, test } from "vitest";
-import { changeConfiguration } from "./change-configuration.ts";
-import { readStatements } from "./read-statements.ts";
+import { changeConfiguration } from "./change/change-configuration.ts";
+import { readStatements } from "./read/read-statements.ts";
 
 const FOLDER = join(import.meta.dirname, "../../../deploy/examples");
 

@@ -1,9 +1,9 @@
 /** Configurations in the shape of those that how-tos have, from the first line to the last. */
 import { emptyCib, equalElements, loadCib, parseXml, serializeXml } from "@quorate/cib";
 import { describe, expect, test } from "vitest";
-import { changeConfiguration } from "./change-configuration.ts";
-import { printConfiguration } from "./print-configuration.ts";
-import { readStatements } from "./read-statements.ts";
+import { changeConfiguration } from "./change/change-configuration.ts";
+import { printConfiguration } from "./print/print-configuration.ts";
+import { readStatements } from "./read/read-statements.ts";
 
 interface HowTo {
   readonly name: string;

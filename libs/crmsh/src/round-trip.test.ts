@@ -12,9 +12,9 @@ import {
   withSection,
 } from "@quorate/cib";
 import { describe, expect, test } from "vitest";
-import { changeConfiguration } from "./change-configuration.ts";
-import { printConfiguration } from "./print-configuration.ts";
-import { readStatements } from "./read-statements.ts";
+import { changeConfiguration } from "./change/change-configuration.ts";
+import { printConfiguration } from "./print/print-configuration.ts";
+import { readStatements } from "./read/read-statements.ts";
 
 function load(text: string): XmlElement {
   const loaded = parseCib(text);

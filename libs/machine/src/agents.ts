@@ -1,6 +1,6 @@
 /**
- * `@quorate/machine/agents`: where the agents of this machine are, and with what they are run. The command
- * loads it for each key that completes a word, so it imports little.
+ * `@quorate/machine/agents`: where the agents of this machine are, and with what they are run. The
+ * command loads it for each key that completes a word, so it imports little.
  */
 import { access, constants } from "node:fs/promises";
 import { join } from "node:path";
@@ -20,7 +20,9 @@ export interface AgentPlaces {
   readonly environmentFile: string;
 }
 
-/** No separators and no leading dot: a name of the CIB never leads out of the agents' directories. */
+/**
+ * No separators and no leading dot: a name of the CIB never leads out of the agents' directories.
+ */
 export const AGENT_FILE: RegExp = /^[A-Za-z0-9_][A-Za-z0-9_.+-]*$/;
 
 /** The path of an OCF agent; null: it is not here. */

@@ -1,7 +1,7 @@
 /**
- * What the names of devices lead to. Size and serial number come from the kernel, without reading the
- * disk. For the id of the data `blkid` reads some sectors: on a dead device it can hang, and is given
- * up. Nothing is mounted or written.
+ * What the names of devices lead to. Size and serial number come from the kernel, without reading
+ * the disk. For the id of the data `blkid` reads some sectors: on a dead device it can hang, and is
+ * given up. Nothing is mounted or written.
  */
 import { readFile, realpath, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
@@ -123,7 +123,10 @@ export function volumeGroupFacts(
   });
 }
 
-/** The definition is compared as a whole, by its digest, but for the secret: a short one could be guessed. */
+/**
+ * The definition is compared as a whole, by its digest, but for the secret: a short one could be
+ * guessed.
+ */
 export function drbdFacts(
   looker: Looker,
   names: readonly string[],

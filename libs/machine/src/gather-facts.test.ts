@@ -97,7 +97,7 @@ test("agents say which programs they lack", async () => {
   expect(spawnSync("ls", [dir]).stdout.toString()).not.toContain("called");
 });
 
-test("an agent that hangs is told of: nobody knows what it lacks", async () => {
+test("an agent that hangs is reported: nobody knows what it lacks", async () => {
   script("resource.d/own", "Stuck", "sleep 30");
   const agent = { name: "ocf:own:Stuck", standard: "ocf", provider: "own", type: "Stuck" };
   const need = { ...agent, parameters: {}, resource: "stuck", isCloned: false, ...everywhere };

@@ -1,6 +1,7 @@
 /**
- * What this machine finds when it looks at itself, for `judgePreflight` of @quorate/preflight. Nothing
- * is changed. It works without a running cluster, and ends within `GATHER_MS` and some seconds.
+ * What this machine finds when it looks at itself, for `judgePreflight` of @quorate/preflight.
+ * Nothing is changed. It works without a running cluster, and ends within `GATHER_MS` and some
+ * seconds.
  */
 import { hostname, uptime } from "node:os";
 import { join } from "node:path";

@@ -1,4 +1,6 @@
-/** Where names lead to, asked as other programs ask: /etc/hosts, DNS, whatever nsswitch.conf says. */
+/**
+ * Where names lead to, asked as other programs ask: /etc/hosts, DNS, whatever nsswitch.conf says.
+ */
 import type { NameFacts } from "@quorate/preflight";
 import type { Looker } from "./looker.ts";
 

@@ -1,4 +1,7 @@
-/** Whole clusters of detectors in one virtual time: random delay, loss, order and phase; crashes, partitions, restarts, replays. */
+/**
+ * Whole clusters of detectors in one virtual time: random delay, loss, order and phase; crashes,
+ * partitions, restarts, replays.
+ */
 import { Prng } from "@quorate/core";
 import { describe, expect, test } from "vitest";
 import { type Membership, createMembership } from "./membership.ts";
@@ -21,7 +24,10 @@ interface Life {
 }
 
 interface Faults {
-  /** Loss in percent; still one beat of a pair of nodes gets through on some link at least each 300 ms. */
+  /**
+   * Loss in percent; still one beat of a pair of nodes gets through on some link at least each 300
+   * ms.
+   */
   readonly lossPercent?: number;
   readonly delayMsMax?: number;
   /** Old packets of anybody come again at any time. */
@@ -62,6 +68,7 @@ class Cluster {
       voters: this.names,
       clusterId: "t",
       links: LINKS,
+      spareLinks: ["nats"],
       beatIntervalMs: BEAT_MS,
       deadTimeMs: DEAD_MS,
       tickMs: TICK_MS,
@@ -71,7 +78,7 @@ class Cluster {
     const tick = (): void => {
       if (this.#lives.get(name) !== life) return;
       this.#perform(name, life.membership.step({ kind: "tick", nowMs: this.nowMs }));
-      this.#after(TICK_MS, tick);
+      this.#after(life.membership.nextTickMs - this.nowMs, tick);
     };
     this.#after(this.below(TICK_MS), tick);
   }

@@ -2,7 +2,6 @@ export { daemonDownBeat } from "./daemon-down.ts";
 export type { DaemonDownOptions } from "./daemon-down.ts";
 export { createMembership } from "./membership.ts";
 export type { Membership, MembershipSelf } from "./membership.ts";
-export { DAEMON_DOWN_MS_MAX } from "./peer.ts";
 export type {
   Beat,
   KeyReport,
@@ -17,3 +16,5 @@ export type {
 } from "./types.ts";
 export { KeySpread } from "./key-spread.ts";
 export type { KeySpreadReport } from "./key-spread.ts";
+export { MembershipLoop } from "./membership-loop.ts";
+export type { MembershipPorts } from "./membership-loop.ts";

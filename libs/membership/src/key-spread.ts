@@ -1,14 +1,16 @@
 /**
- * Who has the cluster key of this node, as their beats show. Once everybody has it, the former key is
- * not needed any more: whoever has the new one takes beats under it. A node that is away may still
- * have the former one only, so that stays valid until the node is heard.
+ * Who has the cluster key of this node, as their beats show. Once everybody has it, the former key
+ * is not needed any more: whoever has the new one takes beats under it. A node that is away may
+ * still have the former one only, so that stays valid until the node is heard.
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 
 export interface KeySpreadReport {
   /** Members that were not heard with this node's key, sorted. */
   readonly lacking: readonly NodeName[];
-  /** Members whose name stands on packets that no valid key opens, sorted. Anybody can write a name. */
+  /**
+   * Members whose name stands on packets that no valid key opens, sorted. Anybody can write a name.
+   */
   readonly foreign: readonly NodeName[];
 }
 

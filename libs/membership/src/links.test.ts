@@ -37,8 +37,11 @@ function bench(links: readonly string[]) {
   };
   return {
     use: (now: readonly string[]) => step({ kind: "links", nowMs, links: now }),
-    hear: (sequence: number, link: string) =>
-      step({ kind: "beat", nowMs, link, beat: beatOf(sequence, link) }),
+    hear: (sequence: number, link: string, linkSequence?: number) => {
+      const beat = beatOf(sequence, link);
+      const counted = linkSequence === undefined ? beat : { ...beat, linkSequence };
+      step({ kind: "beat", nowMs, link, beat: counted });
+    },
     /** Links on which beats leave within a beat interval. */
     run: (forMs = 100): string[] => {
       sent.clear();
@@ -95,4 +98,45 @@ test("beats that were sent and did not come are counted for each link", () => {
   hear(51, "new");
   hear(53, "new");
   expect(lost()?.at(-1)).toEqual(["new", 1]);
+});
+
+test("a spare link gets every second beat while another works and the peer can tell", () => {
+  const links = ["lan", "bus"];
+  const config = { ...CONFIG, links, spareLinks: ["bus"] };
+  const membership = createMembership(config, { bootId: "boot-a", session: "A" }, 0);
+  let [nowMs, sequence] = [0, 0];
+  /** Beats on the two links in a second, while the peer is heard on `heardOn`. */
+  const run = (heardOn: string, linkSequence: boolean): number[] => {
+    const sent: string[] = [];
+    for (const endMs = nowMs + 1_000; nowMs < endMs; nowMs += 100) {
+      sequence += 1;
+      const beat = beatOf(sequence, heardOn);
+      const inputs: MembershipInput[] = [
+        {
+          kind: "beat",
+          nowMs,
+          link: heardOn,
+          beat: linkSequence ? { ...beat, linkSequence: sequence } : beat,
+        },
+        { kind: "tick", nowMs },
+      ];
+      for (const effect of inputs.flatMap((input) => membership.step(input)))
+        if (effect.kind === "sendBeat") sent.push(effect.link);
+    }
+    return links.map((link) => sent.filter((one) => one === link).length);
+  };
+  run("lan", true);
+  expect(run("lan", true)).toEqual([10, 5]);
+  expect(run("lan", false)).toEqual([10, 10]); // 0.1.0 would count them as lost
+  run("bus", true);
+  expect(run("bus", true)).toEqual([10, 10]);
+});
+
+test("beats that a spare link did not get are not lost", () => {
+  const { hear, lost } = bench(["bus"]);
+  hear(1, "bus", 1);
+  hear(3, "bus", 2);
+  expect(lost()).toEqual([["bus", 0]]);
+  hear(7, "bus", 4);
+  expect(lost()).toEqual([["bus", 1]]);
 });

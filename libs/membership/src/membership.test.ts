@@ -33,6 +33,10 @@ class Bench {
     return effects;
   }
 
+  get nextTickMs(): number {
+    return this.#membership.nextTickMs;
+  }
+
   until(atMs: number): void {
     for (; this.nowMs < atMs; this.nowMs += TICK_MS) this.feed({ kind: "tick", nowMs: this.nowMs });
   }
@@ -76,7 +80,10 @@ class Bench {
   }
 }
 
-/** `b+` mutual, `b~` heard but not mutual, `b.` pending, `b<` leaving, `b!` suspected by us, `b!ace` with the witnesses, `b!!` by a majority; Q quorum. */
+/**
+ * `b+` mutual, `b~` heard but not mutual, `b.` pending, `b<` leaving, `b!` suspected by us, `b!ace`
+ * with those who suspect it, `b!!` by a majority; Q quorum.
+ */
 function summary({ peers, connectedQuorum }: MembershipReport): string {
   const words = peers.map(({ node, state, mutual, suspectedBy, majoritySuspects }) => {
     const mark = { pending: ".", leaving: "<", suspected: "", alive: mutual ? "+" : "~" }[state];
@@ -86,9 +93,11 @@ function summary({ peers, connectedQuorum }: MembershipReport): string {
 }
 
 /**
- * Words of a script: `@300` time goes on, with ticks; `bcd` a beat of each; `?` a summary; `seed:bc`; `pause:3000` no ticks for so long.
- * After a sender: `=B2` session, `#7` sequence, `/n` by NATS, `-cd` suspects c and d, `-cd%` both after another boot, `-cd?` and
- * does not say in which life, `^` does not hear a, `x` does not echo a, `<` leaving, `v` daemon-down, `%` another boot, `o` another cluster.
+ * Words of a script: `@300` time goes on, with ticks; `bcd` a beat of each; `?` a summary;
+ * `seed:bc`; `pause:3000` no ticks for so long. After a sender: `=B2` session, `#7` sequence, `/n`
+ * by NATS, `-cd` suspects c and d, `-cd%` both after another boot, `-cd?` and does not say in which
+ * life, `^` does not hear a, `x` does not echo a, `<` leaving, `v` daemon-down, `%` another boot,
+ * `o` another cluster.
  */
 function trace(script: string): string {
   const bench = new Bench();
@@ -163,7 +172,7 @@ test.each([
     want: "b+!!cde c+ d+ e+ Q",
   },
   {
-    name: "who is suspected itself bears no witness",
+    name: "who is suspected itself does not count",
     script: "@100 bcde c-b @600 bde @750 ?",
     want: "b+ c!a d+ e+ Q",
   },
@@ -322,7 +331,7 @@ test.each([
     want: "b!a c. d. e.",
   },
   {
-    name: "bears no witness: nobody there hears anything",
+    name: "does not count: nobody there hears anything",
     script: "@100 b c-b @600 bcv=P1 @725 ?",
     want: "b+ c+ d. e. Q",
   },
@@ -411,6 +420,25 @@ test("a process that is late at every tick still notices the dead, within twice 
     bench.feed({ kind: "tick", nowMs: (bench.nowMs = atMs += 60) });
   expect(atMs).toBeGreaterThan(600);
   expect(atMs).toBeLessThanOrEqual(1_260);
+});
+
+test("ticks are due with each beat, and more often only while a beat is missing", () => {
+  const bench = new Bench();
+  /** How long after each tick the next was due. */
+  const run = (forMs: number, senders: string): number[] => {
+    const pauses: number[] = [];
+    for (const endMs = bench.nowMs + forMs; bench.nowMs < endMs; bench.nowMs = bench.nextTickMs) {
+      for (const from of senders) bench.receive(bench.beat(from));
+      bench.feed({ kind: "tick", nowMs: bench.nowMs });
+      pauses.push(bench.nextTickMs - bench.nowMs);
+    }
+    return pauses;
+  };
+  run(1_000, "bcde");
+  expect(new Set(run(1_000, "bcde"))).toEqual(new Set([100]));
+  const suspecting = run(1_000, "cde");
+  expect(suspecting.filter((pauseMs) => pauseMs === TICK_MS).length).toBeGreaterThan(10);
+  expect(suspecting.at(-1)).toBe(100); // b is suspected, and nothing is waited for any more
 });
 
 test("a round goes to every peer on every link each beat interval; one beat per link, the same for all", () => {
@@ -668,4 +696,13 @@ test("the policy-engine can make a daemon-down beat from the last report", () =>
     suspects: [],
     state: "daemon-down",
   });
+});
+
+test("whoever names a suspect twice counts once", () => {
+  const bench = new Bench();
+  for (const from of "bcde") bench.receive(bench.beat(from));
+  const suspectedLives = { c: "boot-c" };
+  bench.receive(bench.beat("b", { hears: ["a", "d", "e"], suspects: ["c", "c"], suspectedLives }));
+  const about = bench.report().peers.find(({ node }) => node === "c");
+  expect(about).toMatchObject({ suspectedBy: ["b"], majoritySuspects: false });
 });

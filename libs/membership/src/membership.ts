@@ -1,11 +1,15 @@
 /**
- * The failure detector of one node: beats out, beats in, and the report of who is there.
- * Pure. The host gives ticks every `tickMs`, each received beat once its signature was checked, and performs the effects in order.
+ * The failure detector of one node: beats out, beats in, and the report of who is there. Pure. The
+ * host gives a tick when `nextTickMs` has come, each received beat once its signature was checked,
+ * and performs the effects in order.
  *
- * - A round of beats goes to every peer on every link each `beatIntervalMs`, and at once when what it says changes. Rounds at once are
+ * - A round of beats goes to every peer on every link each `beatIntervalMs` (but see rounds.ts),
+ * and at once when what it says changes. Rounds at once are
  *   limited to `BURST_MAX` between two regular ones, so that no exchange can feed itself; what they would have said goes with the next.
- * - A peer silent on all links for `deadTimeMs` is suspected at the next tick, later only if this process itself was late (self-health.ts).
- * - A report follows each change, and each `REPORT_INTERVAL_MS`. None is sent before this process can know something: a restart of it
+ * - A peer silent on all links for `deadTimeMs` is suspected at the next tick, later only if this
+ * process itself was late (self-health.ts).
+ * - A report follows each change, and each `REPORT_INTERVAL_MS`. None is sent before this process
+ * can know something: a restart of it
  *   must not look like the loss of everybody (invariant 8). As long as it hears nobody, it may be its own links that are not open yet:
  *   for `CONNECT_MS` it neither misses a member of the view nor says that there is no quorum.
  * Source: decision D3.
@@ -17,8 +21,9 @@ import {
   type SessionId,
   assert,
 } from "@quorate/core";
-import { DAEMON_DOWN_MS_MAX, Peer, RESTART_MS_MAX } from "./peer.ts";
+import { DAEMON_DOWN_MS_MAX, MISSING_INTERVALS, Peer, RESTART_MS_MAX } from "./peer.ts";
 import { hasConnectedQuorum, isMutual, reportPeers } from "./report.ts";
+import { Rounds } from "./rounds.ts";
 import { SelfHealth } from "./self-health.ts";
 import { Strangers } from "./strangers.ts";
 import type {
@@ -33,14 +38,21 @@ import type {
 
 export interface Membership {
   step(input: MembershipInput): readonly MembershipEffect[];
+  /** When the next tick is due. One that comes earlier does no harm. */
+  readonly nextTickMs: MonotonicMs;
   /** What this node knows at `nowMs`, under the next sequence number. */
   report(nowMs: MonotonicMs): MembershipReport;
 }
 
-/** Who this process is: the boot id of its node, and a session chosen at random at its start. */
+/**
+ * Who this process is: the boot id of its node, a session chosen at random at its start, and its
+ * program.
+ */
 export interface MembershipSelf {
   readonly bootId: BootId;
   readonly session: SessionId;
+  /** Of its program. If absent, not known. */
+  readonly version?: string;
 }
 
 const BURST_MAX = 8;
@@ -74,6 +86,8 @@ class FailureDetector implements Membership {
   #voters: readonly NodeName[];
   #founded: boolean;
   readonly #strangers: Strangers = new Strangers();
+  readonly #rounds: Rounds;
+  readonly #tickMs: number;
   readonly #health: SelfHealth;
   readonly #progressAtMs: { policyEngine: MonotonicMs | null; executor: MonotonicMs | null } = {
     policyEngine: null,
@@ -82,6 +96,7 @@ class FailureDetector implements Membership {
   #effects: MembershipEffect[] = [];
   #beatSequence = 0;
   #nextBeatMs: MonotonicMs;
+  #nextTickMs: MonotonicMs;
   #burst = BURST_MAX;
   #leaving = false;
   #pausing = false;
@@ -98,16 +113,19 @@ class FailureDetector implements Membership {
     this.#self = self;
     this.#startedAtMs = nowMs;
     this.#nextBeatMs = nowMs;
+    this.#nextTickMs = nowMs;
     this.#nextReportMs = nowMs;
-    this.#health = new SelfHealth({
-      tickMs: config.tickMs ?? beatIntervalMs / 4,
-      beatIntervalMs,
-      deadTimeMs,
-    });
+    this.#tickMs = config.tickMs ?? beatIntervalMs / 4;
+    this.#health = new SelfHealth({ tickMs: this.#tickMs, beatIntervalMs, deadTimeMs });
     this.#links = config.links;
+    this.#rounds = new Rounds(config);
     this.#voters = config.voters;
     this.#founded = config.founded ?? true;
     this.#peers = this.#peersOf([...config.voters, ...(config.learners ?? [])]);
+  }
+
+  get nextTickMs(): MonotonicMs {
+    return this.#nextTickMs;
   }
 
   step(input: MembershipInput): readonly MembershipEffect[] {
@@ -205,7 +223,7 @@ class FailureDetector implements Membership {
 
   #onTick(nowMs: MonotonicMs): void {
     this.#expectMembers(nowMs);
-    const pausedMs = this.#health.tick(nowMs);
+    const pausedMs = this.#health.tick(nowMs, this.#nextTickMs);
     const limitMs = this.#config.deadTimeMs + this.#health.graceMs;
     let changed = false;
     for (const peer of this.#peers.values()) {
@@ -220,8 +238,21 @@ class FailureDetector implements Membership {
       this.#nextBeatMs += beatIntervalMs;
       if (this.#nextBeatMs <= nowMs) this.#nextBeatMs = nowMs + beatIntervalMs; // what was missed is not made up for
       this.#burst = BURST_MAX;
-      this.#sendRound(nowMs);
+      this.#sendRound(nowMs, { isRegular: true });
     } else if (changed) this.#sendAtOnce(nowMs);
+    this.#nextTickMs = this.#planTick(nowMs);
+  }
+
+  /** The next beat. Only a peer whose beat is missing is watched at every `tickMs`. */
+  #planTick(nowMs: MonotonicMs): MonotonicMs {
+    const soonMs = nowMs + this.#tickMs;
+    if (!this.#settled) return soonMs;
+    const watchMs = MISSING_INTERVALS * this.#config.beatIntervalMs;
+    let dueMs = this.#nextBeatMs;
+    for (const { countsFromMs } of this.#peers.values()) {
+      if (countsFromMs !== null) dueMs = Math.min(dueMs, Math.max(countsFromMs + watchMs, soonMs));
+    }
+    return dueMs;
   }
 
   #expectMembers(nowMs: MonotonicMs): void {
@@ -263,7 +294,7 @@ class FailureDetector implements Membership {
   }
 
   /** One beat per link, the same for all peers. */
-  #sendRound(nowMs: MonotonicMs): void {
+  #sendRound(nowMs: MonotonicMs, { isRegular } = { isRegular: false }): void {
     this.#beatSequence += 1;
     const peers = [...this.#peers.values()];
     const suspects = peers.filter(({ suspected }) => suspected);
@@ -285,7 +316,9 @@ class FailureDetector implements Membership {
       ...(this.#pausing ? { pauseMs: RESTART_MS_MAX } : {}),
     } as const;
     for (const link of this.#links) {
-      const beat: Beat = { ...content, link };
+      const linkSequence = this.#rounds.next(link, { isRegular, peers, nowMs });
+      if (linkSequence === null) continue;
+      const beat: Beat = { ...content, link, linkSequence };
       for (const { node } of peers) this.#effects.push({ kind: "sendBeat", to: node, link, beat });
     }
   }
@@ -298,7 +331,10 @@ class FailureDetector implements Membership {
     };
   }
 
-  /** Quorum can be told after the dead time; that there is none only when the links had the time to open. */
+  /**
+   * Quorum can be told after the dead time; that there is none only when the links had the time to
+   * open.
+   */
   #knowsEnough(nowMs: MonotonicMs): boolean {
     const { node, deadTimeMs } = this.#config;
     const listenedMs = nowMs - this.#startedAtMs;
@@ -320,7 +356,10 @@ class FailureDetector implements Membership {
   }
 }
 
-/** Whether a report would say something else: its session and boot, whom it hears and suspects, its state, how its parts get on. */
+/**
+ * Whether a report would say something else: its session and boot, whom it hears and suspects, its
+ * state, how its parts get on.
+ */
 function saysNews(before: Beat | null, now: Beat): boolean {
   return (
     before === null ||
@@ -336,7 +375,7 @@ function saysNews(before: Beat | null, now: Beat): boolean {
 }
 
 function sameNames(a: readonly NodeName[], b: readonly NodeName[]): boolean {
-  return a.length === b.length && a.every((name, index) => name === b[index]);
+  return a === b || (a.length === b.length && a.every((name, index) => name === b[index]));
 }
 
 function coarse(ageMs: number | null): number | null {

@@ -1,15 +1,20 @@
 /**
- * What this node knows of one peer: which of its beats count, since when it is silent, what it last said.
+ * What this node knows of one peer: which of its beats count, since when it is silent, what it last
+ * said.
  *
- * A beat counts only if it proves that the peer lives now and has heard this very process: it echoes this process's session, is of no
- * earlier session of the peer, and is newer than all before it on its link. Whoever repeats recorded packets has none of that.
- * What does not count may still teach: from the first beat of an unknown session this node learns what to echo.
- * Signatures were checked before. Source: decision D3.
+ * A beat counts only if it proves that the peer lives now and has heard this very process: it
+ * echoes this process's session, is of no earlier session of the peer, and is newer than all before
+ * it on its link. Whoever repeats recorded packets has none of that. What does not count may still
+ * teach: from the first beat of an unknown session this node learns what to echo. Signatures were
+ * checked before. Source: decision D3.
  */
 import type { BootId, MonotonicMs, NodeName, SessionId } from "@quorate/core";
 import type { Beat, LinkName, LinkReport } from "./types.ts";
 
-/** What became of a beat. `learned`: it does not count, but the peer needs an answer to find out our session. */
+/**
+ * What became of a beat. `learned`: it does not count, but the peer needs an answer to find out our
+ * session.
+ */
 export type Reception = "counted" | "learned" | "ignored";
 
 export interface PeerConfig {
@@ -25,17 +30,28 @@ export interface PeerConfig {
 export const DAEMON_DOWN_MS_MAX = 5_000;
 /** How long a restart that was announced is waited for. */
 export const RESTART_MS_MAX = 15_000;
-/** Earlier sessions of a peer that are remembered. More restarts than this in one life of this process, and the first are forgotten. */
+/**
+ * Earlier sessions of a peer that are remembered. More restarts than this in one life of this
+ * process, and the first are forgotten.
+ */
 const RETIRED_MAX = 1_024;
-/** A session that was heard within this many beat intervals is not doubted for a beat of another that proves nothing. */
+/**
+ * A session that was heard within this many beat intervals is not doubted for a beat of another
+ * that proves nothing.
+ */
 const TRUSTED_INTERVALS = 2;
 /** Beats that the others have, beyond the dead time, to say that they hear a new life too. */
 const NEW_LIFE_INTERVALS = 3;
+
+/** Intervals without a beat after which it is not merely late, but missing. */
+export const MISSING_INTERVALS = 2.5;
 
 interface Way {
   heardAtMs: MonotonicMs | null;
   /** Last sequence on this link in the adopted session. */
   sequence: number;
+  /** The same for `linkSequence`; null: none came. */
+  linkSequence: number | null;
   /** Beats that were sent on this link and did not come, in the life of this process. */
   lost: number;
   up: boolean;
@@ -65,13 +81,15 @@ export class Peer {
     this.useLinks(config.links);
   }
 
-  /** What is known of a link that stays is kept. On a new one nothing counts that was said before. */
+  /**
+   * What is known of a link that stays is kept. On a new one nothing counts that was said before.
+   */
   useLinks(links: readonly LinkName[]): void {
     for (const known of this.#ways.keys()) if (!links.includes(known)) this.#ways.delete(known);
     const sequence = this.#latest?.sequence ?? -1;
     for (const link of links) {
       if (!this.#ways.has(link))
-        this.#ways.set(link, { heardAtMs: null, sequence, lost: 0, up: false });
+        this.#ways.set(link, { heardAtMs: null, sequence, linkSequence: null, lost: 0, up: false });
     }
   }
 
@@ -111,6 +129,11 @@ export class Peer {
     return this.#suspected;
   }
 
+  /** Since when its silence counts; null: it does not, or the peer is suspected already. */
+  get countsFromMs(): MonotonicMs | null {
+    return this.#suspected ? null : this.#silentSinceMs;
+  }
+
   /** Heard in this life of this process, and not suspected. */
   get heard(): boolean {
     return this.#heardAtMs !== null && !this.#suspected;
@@ -123,7 +146,17 @@ export class Peer {
     return up;
   }
 
-  /** Its own beats come, so that what they say of others is of now; not so while the policy-engine stands in. */
+  /** Whether a beat came since then on another link than these. */
+  isHeardBeside(links: readonly LinkName[], sinceMs: MonotonicMs): boolean {
+    for (const [link, { heardAtMs }] of this.#ways)
+      if (heardAtMs !== null && heardAtMs >= sinceMs && !links.includes(link)) return true;
+    return false;
+  }
+
+  /**
+   * Its own beats come, so that what they say of others is of now; not so while the policy-engine
+   * stands in.
+   */
   get testifies(): boolean {
     return this.heard && this.upLinks > 0;
   }
@@ -138,9 +171,9 @@ export class Peer {
     if (!echoed) return this.#learn(beat.session, nowMs);
     if (beat.session !== this.#session) this.#adopt(beat, nowMs);
     if (beat.sequence <= way.sequence) return "ignored";
-    // Each beat has the next number, on every link. Of those before the first one nothing is known
-    if (way.heardAtMs !== null && way.sequence >= 0) way.lost += beat.sequence - way.sequence - 1;
+    way.lost += lostBetween(way, beat);
     way.sequence = beat.sequence;
+    way.linkSequence = beat.linkSequence ?? null;
     way.heardAtMs = nowMs;
     way.up = true;
     this.#heardAtMs = nowMs;
@@ -153,7 +186,9 @@ export class Peer {
     return "counted";
   }
 
-  /** A member of the live view: from now on its silence counts, though this process never heard it. */
+  /**
+   * A member of the live view: from now on its silence counts, though this process never heard it.
+   */
   expect(nowMs: MonotonicMs): void {
     this.#silentSinceMs ??= nowMs;
   }
@@ -227,10 +262,16 @@ export class Peer {
     if (beat.bootId !== this.#bootId) this.#newLifeSinceMs = nowMs;
     this.#bootId = beat.bootId;
     this.#latest = null;
-    for (const way of this.#ways.values()) way.sequence = -1;
+    for (const way of this.#ways.values()) {
+      way.sequence = -1;
+      way.linkSequence = null;
+    }
   }
 
-  /** Only for a node that is heard, in its known boot, and never for longer than `DAEMON_DOWN_MS_MAX` after its own last beat. */
+  /**
+   * Only for a node that is heard, in its known boot, and never for longer than
+   * `DAEMON_DOWN_MS_MAX` after its own last beat.
+   */
   #standsIn(beat: Beat, nowMs: MonotonicMs): boolean {
     if (!this.heard || this.#heardAtMs === null || beat.bootId !== this.#bootId) return false;
     const known = this.#standIn;
@@ -248,4 +289,11 @@ export class Peer {
     const [oldest] = this.#retired;
     if (this.#retired.size > RETIRED_MAX && oldest !== undefined) this.#retired.delete(oldest);
   }
+}
+
+/** Of those before the first one nothing is known. */
+function lostBetween({ heardAtMs, sequence, linkSequence }: Way, beat: Beat): number {
+  if (heardAtMs === null || sequence < 0) return 0;
+  if (beat.linkSequence === undefined) return beat.sequence - sequence - 1;
+  return linkSequence === null ? 0 : Math.max(beat.linkSequence - linkSequence - 1, 0);
 }

@@ -1,4 +1,7 @@
-/** Who is heard and is no voter here. Nothing rests on them but that no second cluster is founded beside theirs. */
+/**
+ * Who is heard and is no voter here. Nothing rests on them but that no second cluster is founded
+ * beside theirs.
+ */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 
 /** Beats come ten times a second, and a report at least every second. */

@@ -1,4 +1,6 @@
-/** What membership services say to each other (beats) and to their node's other services (reports). */
+/**
+ * What membership services say to each other (beats) and to their node's other services (reports).
+ */
 import type { BootId, MonotonicMs, NodeName, SessionId } from "@quorate/core";
 import type { KeySpreadReport } from "./key-spread.ts";
 
@@ -12,7 +14,10 @@ export interface Progress {
   readonly executorAgeMs: number | null;
 }
 
-/** One beat; sent to every peer on every link each `beatIntervalMs`, and at once when what `hears` says changes. */
+/**
+ * One beat; sent to every peer on every link each `beatIntervalMs` (but see rounds.ts), and at once
+ * when what `hears` says changes.
+ */
 export interface Beat {
   readonly clusterId: string;
   readonly from: NodeName;
@@ -22,11 +27,19 @@ export interface Beat {
   /** Counts up in one session. */
   readonly sequence: number;
   readonly link: LinkName;
-  /** Sessions of peers as this sender last received them: a receiver counts a beat only if its own session stands here. */
+  /** Counts the beats on this link. If absent, each round goes on every link (0.1.0). */
+  readonly linkSequence?: number;
+  /**
+   * Sessions of peers as this sender last received them: a receiver counts a beat only if its own
+   * session stands here.
+   */
   readonly echoes: Readonly<Record<NodeName, SessionId>>;
   /** Peers the sender does not suspect now, sorted. */
   readonly hears: readonly NodeName[];
-  /** Peers the sender suspects: heard before (or seeded by the view) and silent since, sorted. Peers never heard are in neither list. */
+  /**
+   * Peers the sender suspects: heard before (or seeded by the view) and silent since, sorted. Peers
+   * never heard are in neither list.
+   */
   readonly suspects: readonly NodeName[];
   /**
    * The life for which each of `suspects` is suspected. One that was never heard by the sender is
@@ -35,10 +48,13 @@ export interface Beat {
   readonly suspectedLives: Readonly<Record<NodeName, BootId>>;
   /** The process is being restarted, and its silence counts only after this time. */
   readonly pauseMs?: number;
+  /** Of the sender's program. If absent, an older program sends. */
+  readonly version?: string;
   readonly progress: Progress;
   /**
-   * "leaving": the process is on its way out in good order. "daemon-down": the policy-engine beats for a dead membership process
-   * (see `daemonDownBeat`); such a beat has a session and sequence of its own, and of its content only identity and echoes are used.
+   * "leaving": the process is on its way out in good order. "daemon-down": the policy-engine beats
+   * for a dead membership process (see `daemonDownBeat`); such a beat has a session and sequence of
+   * its own, and of its content only identity and echoes are used.
    */
   readonly state: "up" | "leaving" | "daemon-down";
 }
@@ -48,38 +64,42 @@ export interface LinkReport {
   /** ms since the last counted beat; null when none yet. */
   readonly silentMs: number | null;
   readonly up: boolean;
-  /** Beats that were sent and did not come since this process began. Absent: none. */
+  /** Beats that were sent and did not come since this process began. If absent, none. */
   readonly lost?: number;
 }
 
 export interface PeerReport {
   readonly node: NodeName;
   /**
-   * `pending`: never heard in this life of the process; one that was seeded becomes `suspected` after the dead time.
-   * `alive`, `suspected`: this node's own view. `leaving`: alive, and it says that it leaves.
+   * `pending`: never heard in this life of the process; one that was seeded becomes `suspected`
+   * after the dead time. `alive`, `suspected`: this node's own view. `leaving`: alive, and it says
+   * that it leaves.
    */
   readonly state: "pending" | "alive" | "suspected" | "leaving";
   readonly bootId: BootId | null;
   readonly session: SessionId | null;
   /** Voters (this node counted) that suspect it now, in the life of `bootId`; sorted. */
   readonly suspectedBy: readonly NodeName[];
-  /** Nodes (this node counted) that hear it now, sorted. Absent: an older program reports. */
+  /** Nodes (this node counted) that hear it now, sorted. If absent, an older program reports. */
   readonly heardBy?: readonly NodeName[];
   /** `suspectedBy.length > voters / 2`. */
   readonly majoritySuspects: boolean;
   /**
-   * We hear it and it hears us: its beats, which count only when they echo our session, list us in `hears`. When only one direction
-   * works, the side that hears says `alive` and not mutual, the other side suspects.
+   * We hear it and it hears us: its beats, which count only when they echo our session, list us in
+   * `hears`. When only one direction works, the side that hears says `alive` and not mutual, the
+   * other side suspects.
    */
   readonly mutual: boolean;
   readonly progress: Progress | null;
+  /** Of its program, as its last beat says. If absent, not known. */
+  readonly version?: string;
   readonly links: readonly LinkReport[];
 }
 
 /**
- * State of membership as this node sees it; sent to subscribers at each change and at least every second. A process that has just
- * started knows nothing yet: it sends none before all voters are mutual with it, or the dead time has passed and it has quorum, or
- * its links had 5 s to open.
+ * State of membership as this node sees it; sent to subscribers at each change and at least every
+ * second. A process that has just started knows nothing yet: it sends none before all voters are
+ * mutual with it, or the dead time has passed and it has quorum, or its links had 5 s to open.
  */
 export interface MembershipReport {
   readonly node: NodeName;
@@ -90,10 +110,15 @@ export interface MembershipReport {
   /** More than half of the voters (this node counted) are mutual with this node. */
   readonly connectedQuorum: boolean;
   readonly peers: readonly PeerReport[];
-  /** Nodes with the key and the name of this cluster that are heard and are no voters, sorted. Absent: none. */
+  /**
+   * Nodes with the key and the name of this cluster that are heard and are no voters, sorted.
+   * If absent, none.
+   */
   readonly strangers?: readonly NodeName[];
-  /** Absent: an older program reports. */
+  /** If absent, an older program reports. */
   readonly key?: KeyReport;
+  /** Of the reporting program. If absent, an older program reports. */
+  readonly version?: string;
 }
 
 /** How this node's cluster key is known to the others: see key-spread.ts. */
@@ -109,15 +134,23 @@ export interface MembershipConfig {
   readonly voters: readonly NodeName[];
   /** Members whose word does not count, and who count for nothing. Default: none. */
   readonly learners?: readonly NodeName[];
-  /** False: there is no cluster yet, `voters` are only configured, and nothing is a majority. Default: true. */
+  /**
+   * False: there is no cluster yet, `voters` are only configured, and nothing is a majority.
+   * Default: true.
+   */
   readonly founded?: boolean;
   readonly clusterId: string;
   readonly links: readonly LinkName[];
+  /** Those that get fewer beats while another works. Default: none. */
+  readonly spareLinks?: readonly LinkName[];
   /** Default 100. */
   readonly beatIntervalMs: number;
   /** Silence on all links after which a peer is suspected. Default 600; at least 3 beats. */
   readonly deadTimeMs: number;
-  /** Interval at which the host gives ticks; a tick after more than twice that is late. Default: a quarter of `beatIntervalMs`. */
+  /**
+   * Precision of ticks: silence is looked at so often while a beat is missing, and a tick that is
+   * later than this says that the process ran late. Default: a quarter of `beatIntervalMs`.
+   */
   readonly tickMs?: number;
 }
 
@@ -141,7 +174,10 @@ export type MembershipInput =
       readonly nowMs: MonotonicMs;
       readonly part: "policyEngine" | "executor";
     }
-  /** Members of the live view: peers expected to be heard, so that their silence counts after a restart of this process. */
+  /**
+   * Members of the live view: peers expected to be heard, so that their silence counts after a
+   * restart of this process.
+   */
   | { readonly kind: "seed"; readonly nowMs: MonotonicMs; readonly members: readonly NodeName[] }
   /** The roster is known, or has changed. */
   | {

@@ -5,7 +5,10 @@ export interface CandidateName {
   readonly type: string;
 }
 
-/** Scripts of the 2007 document that administrators copied to each node, and what does the same where they did not. */
+/**
+ * Scripts of the 2007 document that administrators copied to each node, and what does the same
+ * where they did not.
+ */
 const STAND_INS: ReadonlyMap<string, CandidateName> = new Map([
   ["Filesystem", { provider: "heartbeat", type: "Filesystem" }],
   ["Filesystem-qla-monitor", { provider: "quorate", type: "Filesystem-qla-monitor" }],

@@ -6,7 +6,9 @@ export const EXIT_REASON_PREFIX = "ocf-exit-reason:";
 const LOG_TIME = /^[A-Z][a-z]{2} [ \d]\d \d\d:\d\d:\d\d +/;
 // oxlint-disable-next-line no-control-regex -- terminals take these for commands, mostly colours
 const TERMINAL_COMMAND = /\u001B\[[0-9;?]*[ -/]*[@-~]/g;
-/** Control characters but for the line feed, other line ends, and what turns the order of letters. */
+/**
+ * Control characters but for the line feed, other line ends, and what turns the order of letters.
+ */
 const UNPRINTABLE = /(?!\n)[\p{Cc}\p{Zl}\p{Zp}\u202A-\u202E\u2066-\u2069]/gu;
 
 /** The text without anything that a terminal or an editor would obey. Lines stay lines. */

@@ -6,7 +6,10 @@ import { describe, expect, test } from "vitest";
 import { operationDigest } from "./digest.ts";
 import { timeToMs } from "./meta-data.ts";
 
-/** Inputs of Pacemaker's regression cases, with the digests that real clusters wrote into their status sections. */
+/**
+ * Inputs of Pacemaker's regression cases, with the digests that real clusters wrote into their
+ * status sections.
+ */
 const CASES = join(import.meta.dirname, "../../../../shared/conformance/xml.tar.xz");
 
 interface Recorded {
@@ -25,7 +28,10 @@ function named(root: XmlElement, name: string): XmlElement[] {
   return [...elements(root)].filter((element) => element.name === name);
 }
 
-/** Every start and monitor whose time-out stands with it: each with the digest of the cluster and ours. */
+/**
+ * Every start and monitor whose time-out stands with it: each with the digest of the cluster and
+ * ours.
+ */
 function recorded(root: XmlElement): Recorded[] {
   const primitives = new Map(
     named(root, "primitive").map((primitive) => [primitive.attributes["id"]!, primitive]),

@@ -1,13 +1,20 @@
 /**
- * Digests of operation parameters: equal digests mean that a resource runs with the parameters it is configured with.
- * The text that is hashed is Pacemaker's (digest_calculate_operation of 2.1), so that digests in an existing CIB stay valid.
+ * Digests of operation parameters: equal digests mean that a resource runs with the parameters it
+ * is configured with. The text that is hashed is Pacemaker's (digest_calculate_operation of 2.1),
+ * so that digests in an existing CIB stay valid.
  */
 import { md5Hex } from "./md5.ts";
 
 export interface DigestOptions {
-  /** Time-out of a recurring operation in ms, which is part of its digest; null or absent for one that runs once. */
+  /**
+   * Time-out of a recurring operation in ms, which is part of its digest; null or absent for one
+   * that runs once.
+   */
   readonly recurringTimeoutMs?: number | null;
-  /** Parameters that need a restart when they change; gives the restart digest. Absent: all of them. */
+  /**
+   * Parameters that need a restart when they change; gives the restart digest. If absent, all of
+   * them.
+   */
   readonly only?: ReadonlySet<string>;
 }
 
@@ -41,7 +48,10 @@ export function operationDigest(
   return digestOf(` <parameters${attributes.join("")}/>\n`);
 }
 
-/** Most of a cluster's operations have a few texts between them, and the same ones from one decision to the next. */
+/**
+ * Most of a cluster's operations have a few texts between them, and the same ones from one decision
+ * to the next.
+ */
 const KNOWN = new Map<string, string>();
 const KNOWN_MAX = 20_000;
 const KNOWN_LENGTH_MAX = 1_000;
@@ -69,7 +79,10 @@ const ENTITIES: Readonly<Record<string, string>> = {
 /** Nothing to escape: what nearly all values are. */
 const PLAIN = /^[ !#-%(-;=?-~]*$/;
 
-/** Pacemaker's own way: beyond the first character outside ASCII nothing is escaped, and a `<` or `&` there ends the value. */
+/**
+ * Pacemaker's own way: beyond the first character outside ASCII nothing is escaped, and a `<` or
+ * `&` there ends the value.
+ */
 function escapeValue(value: string): string {
   if (PLAIN.test(value)) return value;
   const plain = /^\p{ASCII}*/u.exec(value)![0];

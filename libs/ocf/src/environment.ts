@@ -1,11 +1,12 @@
 /**
- * The environment an OCF agent is run with. It is built from nothing: what stands in the environment of the executor
- * does not reach an agent. Source: OCF Resource Agent API 1.1, "Parameters"; the `HA_*` and `CRM_meta_*` names are those that
- * the shell functions of the field's agents read.
+ * The environment an OCF agent is run with. It is built from nothing: what stands in the
+ * environment of the executor does not reach an agent. Source: OCF Resource Agent API 1.1,
+ * "Parameters"; the `HA_*` and `CRM_meta_*` names are those that the shell functions of the field's
+ * agents read.
  *
  * HA_LOGFACILITY and HA_LOGFILE name the log of the cluster manager. Ours is neither syslog nor a
- * file, so they are unset, as with Pacemaker's `logfacility=none`: the agents' `ocf_log` then writes
- * to stderr, and the executor logs that without secrets, whether there is a syslog or not.
+ * file, so they are unset, as with Pacemaker's `logfacility=none`: the agents' `ocf_log` then
+ * writes to stderr, and the executor logs that without secrets, whether there is a syslog or not.
  */
 
 import { EXIT_REASON_PREFIX } from "./agent-words.ts";
@@ -28,15 +29,23 @@ export interface AgentHost {
   readonly node: string;
   /** Directory with `resource.d` and `lib`; OCF_ROOT. */
   readonly ocfRoot: string;
-  /** Where agents keep state that a reboot must clear; HA_RSCTMP. One per node, for nodes may share a file system. */
+  /**
+   * Where agents keep state that a reboot must clear; HA_RSCTMP. One per node, for nodes may share
+   * a file system.
+   */
   readonly stateDirectory: string;
-  /** Where agents look for `crm_attribute` and its like; HA_SBIN_DIR. Absent: the agents' own default. */
+  /**
+   * Where agents look for `crm_attribute` and its like; HA_SBIN_DIR. If absent, the agents' own
+   * default.
+   */
   readonly sbinDirectory?: string;
 }
 
 export const AGENT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-/** Which dialect of Pacemaker's tools agents may expect; a parameter of the same name overrides it. */
+/**
+ * Which dialect of Pacemaker's tools agents may expect; a parameter of the same name overrides it.
+ */
 const CRM_FEATURE_SET = "3.16.2";
 
 export function operationEnvironment(call: AgentCall, host: AgentHost): Record<string, string> {
@@ -69,7 +78,10 @@ export function operationEnvironment(call: AgentCall, host: AgentHost): Record<s
   return environment;
 }
 
-/** A name with `=`, or a NUL anywhere, cannot stand in an environment; the kernel would cut or misread it. */
+/**
+ * A name with `=`, or a NUL anywhere, cannot stand in an environment; the kernel would cut or
+ * misread it.
+ */
 function put(environment: Record<string, string>, name: string, value: string): void {
   if (!name.includes("=") && !`${name}${value}`.includes("\0")) environment[name] = value;
 }

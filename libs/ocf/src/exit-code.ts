@@ -1,4 +1,7 @@
-/** Exit codes of resource agents. Source: OCF Resource Agent API 1.1, section "Exit status codes"; degraded ones are Pacemaker's, and `neverRun` is our own. */
+/**
+ * Exit codes of resource agents. Source: OCF Resource Agent API 1.1, section "Exit status codes";
+ * degraded ones are Pacemaker's, and `neverRun` is our own.
+ */
 
 export const OCF_EXIT = {
   ok: 0,
@@ -68,9 +71,10 @@ const LSB_ACTION: Readonly<Record<number, number>> = {
 };
 
 /**
- * OCF code for what an init script answered. `status` has codes of its own: 3 is stopped, 1 and 2 are stopped with a pid or lock file left
- * over, 4 is unknown, which is an error like all codes without a meaning. For the other actions both standards agree.
- * Source: LSB 5.0, "Init Script Actions".
+ * OCF code for what an init script answered. `status` has codes of its own: 3 is stopped, 1 and 2
+ * are stopped with a pid or lock file left over, 4 is unknown, which is an error like all codes
+ * without a meaning. For the other actions both standards agree. Source: LSB 5.0, "Init Script
+ * Actions".
  */
 export function ocfCodeOfLsb(action: string, code: number): number {
   return (action === "status" ? LSB_STATUS[code] : LSB_ACTION[code]) ?? OCF_EXIT.error;

@@ -1,6 +1,6 @@
 /**
- * MD5 (RFC 1321), for operation digests only: Pacemaker's CIB stores digests in this form, and they guard against nothing
- * but a forgotten change of parameters. Pure libraries have no `node:crypto`.
+ * MD5 (RFC 1321), for operation digests only: Pacemaker's CIB stores digests in this form, and they
+ * guard against nothing but a forgotten change of parameters. Pure libraries have no `node:crypto`.
  */
 
 const SHIFTS = [7, 12, 17, 22, 5, 9, 14, 20, 4, 11, 16, 23, 6, 10, 15, 21] as const;
@@ -9,7 +9,9 @@ const SINES = Int32Array.from(
   (_, i) => Math.floor(Math.abs(Math.sin(i + 1)) * 2 ** 32) | 0,
 );
 
-/** Digest of the UTF-8 bytes of a text (or of the bytes given), 32 lower-case hexadecimal digits. */
+/**
+ * Digest of the UTF-8 bytes of a text (or of the bytes given), 32 lower-case hexadecimal digits.
+ */
 export function md5Hex(input: string | Uint8Array): string {
   const bytes = padded(typeof input === "string" ? utf8(input) : input);
   const words = new DataView(bytes.buffer);
@@ -22,7 +24,10 @@ export function md5Hex(input: string | Uint8Array): string {
   );
 }
 
-/** The message, the bit 1, zeros, and the length in bits as 64 bits little-endian: a multiple of 64 bytes. */
+/**
+ * The message, the bit 1, zeros, and the length in bits as 64 bits little-endian: a multiple of 64
+ * bytes.
+ */
 function padded(message: Uint8Array): Uint8Array<ArrayBuffer> {
   const bytes = new Uint8Array(Math.ceil((message.length + 9) / 64) * 64);
   bytes.set(message);

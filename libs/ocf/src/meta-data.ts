@@ -1,4 +1,7 @@
-/** Reads what an agent answers to `meta-data`. Source: OCF Resource Agent API 1.1, "Metadata schema"; ra-api-1.dtd of 1.0 agents. */
+/**
+ * Reads what an agent answers to `meta-data`. Source: OCF Resource Agent API 1.1, "Metadata
+ * schema"; ra-api-1.dtd of 1.0 agents.
+ */
 import { type Issue, type Result, err, ok } from "@quorate/core";
 import { XmlElement, XmlError, parseXml } from "@rgrove/parse-xml";
 
@@ -16,7 +19,10 @@ export interface AgentMetaData {
 export interface AgentParameter {
   readonly name: string;
   readonly required: boolean;
-  /** Instances whose values of all parameters of a group agree collide; `unique="1"` is a group of one. Null: may repeat. */
+  /**
+   * Instances whose values of all parameters of a group agree collide; `unique="1"` is a group of
+   * one. Null: may repeat.
+   */
   readonly uniqueGroup: string | null;
   /** string, integer, boolean, select, time …, as the agent says it. */
   readonly type: string;
@@ -45,7 +51,10 @@ export interface AgentAction {
 
 const LENGTH_MAX = 1_048_576;
 
-/** Reads the document; unknown elements and attributes are passed over. Never resolves anything outside it. */
+/**
+ * Reads the document; unknown elements and attributes are passed over. Never resolves anything
+ * outside it.
+ */
 export function parseMetaData(xml: string): Result<AgentMetaData, Issue> {
   if (xml.length > LENGTH_MAX) return failed(`longer than ${LENGTH_MAX} characters`);
   let root: XmlElement | null;
@@ -71,8 +80,8 @@ export function parseMetaData(xml: string): Result<AgentMetaData, Issue> {
 }
 
 /**
- * Milliseconds of a time as agents and CIBs write it: a number and a unit (ms, msec, us, usec, s, sec, m, min, h, hr; none: seconds).
- * Null when it is no time.
+ * Milliseconds of a time as agents and CIBs write it: a number and a unit (ms, msec, us, usec, s,
+ * sec, m, min, h, hr; none: seconds). Null when it is no time.
  */
 export function timeToMs(text: string): number | null {
   const match = /^\s*(\d+)\s*([a-z]*)\s*$/i.exec(text);

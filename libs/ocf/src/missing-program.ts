@@ -6,7 +6,10 @@ export interface MissingProgram {
   readonly package: string | null;
 }
 
-/** The first is what `check_binary` of the field's shell functions says; others are of single agents. */
+/**
+ * The first is what `check_binary` of the field's shell functions says; others are of single
+ * agents.
+ */
 const REASONS: readonly RegExp[] = [
   /couldn't find command: (\S+)/i,
   /^(\S+) is not installed$/i,

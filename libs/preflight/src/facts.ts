@@ -110,7 +110,9 @@ export interface FenceAgentFacts {
   readonly isThere: boolean;
   /** Null: it runs. Else what it says instead of its meta-data. */
   readonly failure: string | null;
-  /** Programs that it calls, by the parameter that could name another one, such as `ipmitool_path`. */
+  /**
+   * Programs that it calls, by the parameter that could name another one, such as `ipmitool_path`.
+   */
   readonly missing: readonly { readonly parameter: string; readonly path: string }[];
 }
 

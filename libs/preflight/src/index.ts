@@ -28,5 +28,4 @@ export type {
 export { isInNetwork, isSameAddress } from "./network.ts";
 export type { Network } from "./network.ts";
 export type { ClockReading, FencingWord, LinkNeed, NodeReport, PreflightInput } from "./report.ts";
-export { PREFLIGHT_CHECKS } from "./row.ts";
 export type { PreflightCheck, PreflightLevel, PreflightRow } from "./row.ts";

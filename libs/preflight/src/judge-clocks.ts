@@ -1,6 +1,6 @@
 /**
- * How far the clocks are apart. The cluster itself does not depend on them; people, rules with dates
- * and credentials do. Half the way of question and answer is left out of what is told.
+ * How far the clocks are apart. The cluster itself does not depend on them; people, rules with
+ * dates and credentials do. Half the way of question and answer is left out of what is told.
  */
 import type { PreflightInput } from "./report.ts";
 import type { PreflightRow } from "./row.ts";

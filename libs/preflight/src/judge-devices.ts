@@ -1,4 +1,6 @@
-/** Whether a device of the CIB is there on each node that may need it, and is the same everywhere. */
+/**
+ * Whether a device of the CIB is there on each node that may need it, and is the same everywhere.
+ */
 import type { DefinitionFacts, DeviceFacts, NodeFacts } from "./facts.ts";
 import type { DeviceNeed, ResourceNeed } from "./needs.ts";
 import { mayRunOn } from "./places.ts";
@@ -108,7 +110,9 @@ function contentText({ type, id, label }: NonNullable<DeviceFacts["content"]>): 
   return `${type || "data"}${named} ${id}`.trimEnd();
 }
 
-/** Only names of the same kind can be compared: a path of multipath and the disk itself have one. */
+/**
+ * Only names of the same kind can be compared: a path of multipath and the disk itself have one.
+ */
 function isOtherDisk(one: string | null, other: string | null): boolean {
   if (one === null || other === null) return false;
   const [a, b] = [one, other].map(worldwideName) as [string, string];

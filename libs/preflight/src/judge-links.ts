@@ -44,7 +44,7 @@ function hears({ peers }: NodeFacts, speaker: string, name: string): boolean {
   return links.some(({ link, isHeard }) => link === name && isHeard);
 }
 
-/** A node that nobody hears is told of once, and not by each other node. */
+/** A node that nobody hears is reported once, and not by each other node. */
 function rowsOf(
   link: string,
   gaps: readonly Gap[],

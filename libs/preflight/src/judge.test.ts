@@ -163,7 +163,7 @@ test.each<{ name: string; changes: Readonly<Record<string, Change>>; want: reado
     ],
   },
   {
-    name: "one node is not heard by another; a node that nobody hears is told of once",
+    name: "one node is not heard by another; a node that nobody hears is reported once",
     changes: {
       a: peersWithout("a", ["c"], "nats"),
       b: peersWithout("b", ["c"], "nats"),
@@ -175,7 +175,7 @@ test.each<{ name: string; changes: Readonly<Record<string, Change>>; want: reado
     ],
   },
   {
-    name: "one name, two disks: the odd one is told of",
+    name: "one name, two disks: the odd one is reported",
     changes: { a: { devices: [other] } },
     want: [
       `error devices a: ${DISK} (web_fs) is not the same as on b: it holds ext4 "data" 99, there ext4 "data" 7f3a`,

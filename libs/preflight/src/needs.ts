@@ -10,7 +10,7 @@ import {
   isSecretName,
   plainParameters,
 } from "@quorate/cib";
-import { fenceDevices, ownDeviceParameters } from "@quorate/fencing";
+import { fenceDevices, ownDeviceParameters } from "@quorate/fencing-gateway";
 import { type Places, placesOf } from "./places.ts";
 
 export interface PreflightNeeds {
@@ -18,7 +18,7 @@ export interface PreflightNeeds {
   readonly agents: readonly AgentNeed[];
   /** Names of those that are not built in, such as `fence_ipmilan`. */
   readonly fenceAgents: readonly string[];
-  /** Paths of alert agents. Absent: an older version does not ask. */
+  /** Paths of alert agents. If absent, an older version does not ask. */
   readonly alertAgents?: readonly string[];
   readonly devices: readonly DeviceNeed[];
   readonly volumeGroups: readonly ResourceNeed[];

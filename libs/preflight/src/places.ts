@@ -10,8 +10,7 @@ import {
   attribute,
   child,
   children,
-  clusterOption,
-  isTrue,
+  clusterValue,
   parseScore,
 } from "@quorate/cib";
 
@@ -39,7 +38,7 @@ export function placesOf(cib: Cib, ids: readonly string[]): Places {
     return score <= -INFINITY_SCORE && isOther ? [node] : [];
   });
   if (onlyOn.length > 0) return { onlyOn, notOn };
-  const isSymmetric = isTrue(clusterOption(cib, "symmetric-cluster") ?? "true");
+  const isSymmetric = clusterValue(cib, "symmetric-cluster");
   const isPlain = own.every((one) => wordsOf(one).length >= Math.max(1, rulesOf(one).length));
   if (isSymmetric || !isPlain) return { onlyOn: null, notOn };
   const wanted = words.filter(({ isOther, score }) => !isOther && score >= 0);

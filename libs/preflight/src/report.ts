@@ -41,7 +41,7 @@ export interface PreflightInput {
   /** A machine that is no member yet: only what is about it is told. */
   readonly newcomer?: string;
   readonly links?: readonly LinkNeed[];
-  /** Absent: the fence devices were not asked. */
+  /** If absent, the fence devices were not asked. */
   readonly fencing?: readonly FencingWord[];
 }
 

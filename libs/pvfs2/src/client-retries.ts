@@ -1,8 +1,8 @@
 /**
- * How long clients go on asking for a server that is gone. One attempt ends at once when the address
- * does not answer, and the next one follows after the delay; or it ends by its time-out, and the next
- * one follows at once. So each attempt takes at least the shorter of the two.
- * Source: the state machine `msgpairarray` of PVFS2.
+ * How long clients go on asking for a server that is gone. One attempt ends at once when the
+ * address does not answer, and the next one follows after the delay; or it ends by its time-out,
+ * and the next one follows at once. So each attempt takes at least the shorter of the two. Source:
+ * the state machine `msgpairarray` of PVFS2.
  */
 import { type Pvfs2Config, type Setting, lastSetting } from "./pvfs2-config.ts";
 
@@ -30,7 +30,9 @@ const DELAY_MS_MAX = 5_000;
  * failure when the server has much to do.
  */
 const WAIT_MS = 5_000;
-/** A tenth more, for what the budget does not know: a switch learns the new place of the address. */
+/**
+ * A tenth more, for what the budget does not know: a switch learns the new place of the address.
+ */
 const MARGIN = 10;
 
 export function readRetries({
@@ -49,7 +51,9 @@ export function readRetries({
   };
 }
 
-/** As pvfs2-server reads it: what follows the number does not count. Null: not there, or no number. */
+/**
+ * As pvfs2-server reads it: what follows the number does not count. Null: not there, or no number.
+ */
 export function readInteger(setting: Setting | null): number | null {
   const [text] = /^[+-]?(?:0x[\da-f]+|\d+)/i.exec(setting?.value ?? "") ?? [];
   if (text === undefined) return null;
@@ -73,8 +77,8 @@ export function isLongWait(ms: number): boolean {
 }
 
 /**
- * Retries that last longer than `neededMs` and find the server soon. A good delay stays as it is; the
- * limit never gets lower.
+ * Retries that last longer than `neededMs` and find the server soon. A good delay stays as it is;
+ * the limit never gets lower.
  */
 export function betterRetries(now: ClientRetries, neededMs: number): ClientRetries {
   const isGoodDelay = now.delayMs >= 500 && !isLongDelay(now);

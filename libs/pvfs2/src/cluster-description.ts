@@ -1,6 +1,6 @@
 /**
- * The few facts from which a cluster for a PVFS2 file system is made: servers, spares, fence devices.
- * They come from a YAML file whose values are all texts, so that `007` stays what it is.
+ * The few facts from which a cluster for a PVFS2 file system is made: servers, spares, fence
+ * devices. They come from a YAML file whose values are all texts, so that `007` stays what it is.
  */
 import { NODE_NAME, type Result, err, isSameNode, ok } from "@quorate/core";
 import { type FieldPath, type FieldProblem, FieldReader } from "./field-reader.ts";

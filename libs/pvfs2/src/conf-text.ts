@@ -1,8 +1,8 @@
 /**
- * The text of a PVFS2 or OrangeFS configuration as sections with options, by the rules of the parser
- * that pvfs2-server uses (dot.conf): names in any letter case, `#` begins a comment, quotes and
- * backslashes keep blanks, a backslash at the end joins two lines. Options that are not known here
- * are kept like any other.
+ * The text of a PVFS2 or OrangeFS configuration as sections with options, by the rules of the
+ * parser that pvfs2-server uses (dot.conf): names in any letter case, `#` begins a comment, quotes
+ * and backslashes keep blanks, a backslash at the end joins two lines. Options that are not known
+ * here are kept like any other.
  */
 
 /** A configuration is sent to every client as a whole, so real ones are far smaller. */

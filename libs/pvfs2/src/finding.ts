@@ -1,8 +1,8 @@
 /** What is wrong with a configuration, for people and programs. */
 
 /**
- * `error`: failover fails or loses data. `warning`: applications may notice a failover. `advice`: it
- * works, and could be quicker.
+ * `error`: failover fails or loses data. `warning`: applications may notice a failover. `advice`:
+ * it works, and could be quicker.
  */
 export type Severity = "error" | "warning" | "advice";
 

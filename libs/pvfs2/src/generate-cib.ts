@@ -1,6 +1,6 @@
 /**
- * The CIB of a PVFS2 file system: for each server a group of address, file system and daemon, and the
- * fence devices. The shape is that of deploy/examples/pvfs2-ha.xml.
+ * The CIB of a PVFS2 file system: for each server a group of address, file system and daemon, and
+ * the fence devices. The shape is that of deploy/examples/pvfs2-ha.xml.
  */
 import { type XmlElement, makeElement, serializeXml } from "@quorate/cib";
 import {
@@ -189,8 +189,8 @@ function escapePlug(plug: string): string {
 }
 
 /**
- * A node with one device needs no levels. Else its BMC comes first, as it is quicker; and strips only
- * together: each feeds one of its supplies.
+ * A node with one device needs no levels. Else its BMC comes first, as it is quicker; and strips
+ * only together: each feeds one of its supplies.
  */
 function fencingLevels(node: string, devices: readonly DeviceDescription[]): readonly XmlElement[] {
   const own = devices.filter(({ nodes }) => nodes.includes(node));

@@ -1,6 +1,7 @@
 /**
  * What the files of a PVFS2 file system say. PVFS2 up to 2.6 has one for all servers (fs.conf) and
- * one for each (server.conf); later releases and OrangeFS have one with a `<ServerOptions>` for each.
+ * one for each (server.conf); later releases and OrangeFS have one with a `<ServerOptions>` for
+ * each.
  */
 import { type ConfOption, type ConfSection, type ConfText, readConfText } from "./conf-text.ts";
 import type { Finding } from "./finding.ts";
@@ -30,7 +31,9 @@ export interface Pvfs2Server {
   readonly addresses: readonly ServerAddress[];
   readonly file: string;
   readonly line: number;
-  /** Options that hold for this server, in the order in which it reads them: of two the later wins. */
+  /**
+   * Options that hold for this server, in the order in which it reads them: of two the later wins.
+   */
   readonly settings: readonly Setting[];
   /** Files that hold for it alone, as PVFS2 2.6 has them. */
   readonly ownFiles: readonly string[];
@@ -241,7 +244,7 @@ const NAMING_OPTIONS: ReadonlySet<string> = new Set(["server", "range"]);
 
 function unknownAliases(main: ReadFile, servers: readonly Pvfs2Server[]): readonly Finding[] {
   const known = new Set(servers.map(({ alias }) => alias));
-  if (known.size === 0) return []; // which is told of by itself
+  if (known.size === 0) return []; // which is reported separately
   return main.text.options.flatMap(({ name, values: [alias = ""], line, section }) => {
     const isNaming = NAMING_OPTIONS.has(name.toLowerCase()) && section.parent !== null;
     if (!isNaming || known.has(alias)) return [];
@@ -250,7 +253,9 @@ function unknownAliases(main: ReadFile, servers: readonly Pvfs2Server[]): readon
   });
 }
 
-/** Where the options that failover needs may stand. Elsewhere pvfs2-server refuses the whole file. */
+/**
+ * Where the options that failover needs may stand. Elsewhere pvfs2-server refuses the whole file.
+ */
 const PLACES: Readonly<Record<string, readonly string[]>> = {
   trovesyncmeta: ["storagehints"],
   trovesyncdata: ["storagehints"],

@@ -1,11 +1,13 @@
 /**
- * Whole clusters on a network that delivers at once and in order unless told otherwise. Commands, joined by "; ":
- * `campaign a` · `tick 5` (every node, one after the other, all messages delivered between) · `tick a 5` · `propose a x`
- * `dead b a` (b is told that a is dead) · `transfer a b` · `cut a` (from everybody) · `cut a-b` (between the two)
- * `mute a-b` (from a to b only) · `lose 4` (every append that carries an entry of term 4) · `heal` · `crash a` (keeps its disk) · `start a`
- * `save a` (copies its disk) · `restore a` (that copy is its disk from now on, and its next start knows that). After each, messages run until none is left.
- * A state reads, for each node in order, `NAME ROLE tTERM COMMIT/LENGTH` with ROLE `-` for a follower that knows no
- * leader, `>x` for a follower of x, `P`, `C`, `L`, and `down`.
+ * Whole clusters on a network that delivers at once and in order unless told otherwise. Commands,
+ * joined by "; ": `campaign a` · `tick 5` (every node, one after the other, all messages delivered
+ * between) · `tick a 5` · `propose a x` `dead b a` (b is told that a is dead) · `transfer a b` ·
+ * `cut a` (from everybody) · `cut a-b` (between the two) `mute a-b` (from a to b only) · `lose 4`
+ * (every append that carries an entry of term 4) · `heal` · `crash a` (keeps its disk) · `start a`
+ * `save a` (copies its disk) · `restore a` (that copy is its disk from now on, and its next start
+ * knows that). After each, messages run until none is left. A state reads, for each node in order,
+ * `NAME ROLE tTERM COMMIT/LENGTH` with ROLE `-` for a follower that knows no leader, `>x` for a
+ * follower of x, `P`, `C`, `L`, and `down`.
  */
 import { assert } from "@quorate/core";
 import { describe, expect, test } from "vitest";
@@ -305,7 +307,10 @@ interface Disk {
   entries: readonly Entry[];
 }
 
-/** `stored` gives terms of the log and the term, which is the log's last if not said; 0 and empty for others. */
+/**
+ * `stored` gives terms of the log and the term, which is the log's last if not said; 0 and empty
+ * for others.
+ */
 function startCluster(
   names: string,
   stored: Record<string, { log?: string; term?: number }> = {},

@@ -1,33 +1,25 @@
 /**
  * A store may come back that is older than what it promised: from a backup, from a snapshot of a
- * virtual machine, or because a disk was not mounted. It has forgotten votes and entries, and with its
- * word a leader could win that lacks what is committed. The caller finds that out (input `doubt`).
+ * virtual machine, or because a disk was not mounted. It has forgotten votes and entries, and with
+ * its word a leader could win that lacks what is committed. The caller finds that out (input
+ * `doubt`).
  *
- * A member in doubt goes on with its log, says in every answer that it is in doubt, and is counted by
- * nobody: not for an election, an entry, a lease or a read. There are two ways out of it.
- * - A leader writes an entry after it has heard of the doubt, and commits it without this member. Who
+ * A member in doubt goes on with its log, says in every answer that it is in doubt, and is counted
+ * by nobody: not for an election, an entry, a lease or a read. There are two ways out of it.
+ * - A leader writes an entry after it has heard of the doubt, and commits it without this member.
+ *  Who
  *   may have got its forgotten vote, for any newer term, lacks that entry, or would have needed one
  *   of those who took it. When the member has that entry too, its word counts again.
- * - Nobody has a majority without it, for example because all stores are from a backup. Then all voters
+ * - Nobody has a majority without it, for example because all stores are from a backup. Then all
+ *  voters
  *   must agree: who wins has the newest log that is left, and no other leader can be there.
  * Who wins an election is in no doubt any more: its own vote was not counted, or all agreed.
  *
  * Each doubt has a number, so that an answer of before, or the end of an earlier doubt, ends none.
  */
-import type { LogIndex, NodeName } from "@quorate/core";
+import type { NodeName } from "@quorate/core";
 import { type Progress, beginProgress } from "./progress.ts";
 import { type Leading, type RaftState, follow } from "./state.ts";
-
-/** What a leader knows of a follower in doubt. */
-export interface Doubt {
-  readonly id: number;
-  /** The follower must have this entry before its word counts. */
-  readonly proof: LogIndex;
-  /** All voters agreed on this leader: the entry need not be committed without the follower. */
-  readonly isSettled: boolean;
-  /** Tick of the term at which the follower was told first that its word counts again. */
-  toldTick: number | null;
-}
 
 const ID_MAX = 2 ** 31;
 
@@ -60,7 +52,9 @@ export function settleDoubts(
   }
 }
 
-/** Whether an answer may be used. Its sender may be in doubt all the same, and is not counted then. */
+/**
+ * Whether an answer may be used. Its sender may be in doubt all the same, and is not counted then.
+ */
 export function heed(
   state: RaftState,
   progress: Progress,

@@ -1,7 +1,8 @@
 /**
- * Campaigns and votes. A campaign starts with a pre-vote, which changes no term anywhere: a node that could not win
- * disturbs nobody. Votes and pre-votes are refused under the lease of a living leader (see `inLease`).
- * Sources: Raft paper 5.2 and 5.4.1, Ongaro's thesis 4.2.3 and 9.6, etcd-io/raft.
+ * Campaigns and votes. A campaign starts with a pre-vote, which changes no term anywhere: a node
+ * that could not win disturbs nobody. Votes and pre-votes are refused under the lease of a living
+ * leader (see `inLease`). Sources: Raft paper 5.2 and 5.4.1, Ongaro's thesis 4.2.3 and 9.6,
+ * etcd-io/raft.
  */
 import type { NodeName } from "@quorate/core";
 import { ownDoubt, settleDoubts } from "./doubt.ts";
@@ -10,7 +11,10 @@ import { isVoter, quorumOf } from "./members.ts";
 import { type RaftState, type Vote, currentLeader, follow, restartElectionTimer } from "./state.ts";
 import type { Message } from "./types.ts";
 
-/** Asks for votes, or first whether they would be given. `force` overrides leases: the leader itself asked for it. */
+/**
+ * Asks for votes, or first whether they would be given. `force` overrides leases: the leader itself
+ * asked for it.
+ */
 export function campaign(state: RaftState, kind: "preVote" | "vote", force: boolean): void {
   const { config, log } = state;
   if (kind === "vote") {
@@ -36,7 +40,9 @@ export function campaign(state: RaftState, kind: "preVote" | "vote", force: bool
   countVote(state, config.node, { granted: true, doubt: state.doubt });
 }
 
-/** `campaign` input: a leader, and a candidate that is waiting for its votes, have nothing to gain. */
+/**
+ * `campaign` input: a leader, and a candidate that is waiting for its votes, have nothing to gain.
+ */
 export function campaignOnRequest(state: RaftState): void {
   const { role } = state.standing;
   if (!isVoter(state, state.config.node)) return;
@@ -53,8 +59,9 @@ export function tickElection(state: RaftState, isPassive: boolean): void {
 }
 
 /**
- * Whether this node stands by a leader it heard less than `electionTicks` ago and that is not declared dead. A leader
- * stands by itself: it gives up by check-quorum or when it meets a newer term in use.
+ * Whether this node stands by a leader it heard less than `electionTicks` ago and that is not
+ * declared dead. A leader stands by itself: it gives up by check-quorum or when it meets a newer
+ * term in use.
  */
 export function inLease(state: RaftState): boolean {
   const { standing } = state;
@@ -70,9 +77,9 @@ export function distrust(state: RaftState, node: NodeName): void {
 }
 
 /**
- * Answers a (pre-)vote whose term is this node's (a pre-vote's may be newer). Granting repeats for the same candidate,
- * as its answer may have been lost; but not for one in doubt, which may have led this term and
- * forgotten it. A refusal carries this node's term, a grant that of the request.
+ * Answers a (pre-)vote whose term is this node's (a pre-vote's may be newer). Granting repeats for
+ * the same candidate, as its answer may have been lost; but not for one in doubt, which may have
+ * led this term and forgotten it. A refusal carries this node's term, a grant that of the request.
  */
 export function receiveVote(
   state: RaftState,
@@ -102,7 +109,10 @@ export function answerVote(
   state.messages.push({ kind, from: state.config.node, to: request.from, term, ...answer });
 }
 
-/** A grant counts for the campaign it was asked for only: a pre-vote asks for the next term, a vote for this one. */
+/**
+ * A grant counts for the campaign it was asked for only: a pre-vote asks for the next term, a vote
+ * for this one.
+ */
 export function receiveVoteReply(
   state: RaftState,
   message: Extract<Message, { kind: "preVoteReply" | "voteReply" }>,

@@ -6,7 +6,10 @@ import { isVoter } from "./members.ts";
 import { type RaftState, follow } from "./state.ts";
 import type { Message } from "./types.ts";
 
-/** An append of this node's term: its sender is the leader of the term, whatever this node was up to. */
+/**
+ * An append of this node's term: its sender is the leader of the term, whatever this node was up
+ * to.
+ */
 export function receiveAppend(
   state: RaftState,
   message: Extract<Message, { kind: "append" }>,
@@ -15,13 +18,27 @@ export function receiveAppend(
   const { from, prevIndex, prevTerm, entries, commit } = message;
   followSender(state, from);
   if (log.accept(prevIndex, prevTerm, entries)) {
+    const isTold = hasTold(state, message);
     endDoubt(state, message.endsDoubt);
     const known = prevIndex + entries.length;
     log.commitTo(Math.min(commit, known));
-    answerAppend(state, message, { accepted: true, index: known });
+    if (!isTold) answerAppend(state, message, { accepted: true, index: known });
   } else {
     answerAppend(state, message, { accepted: false, index: log.hintBelow(prevIndex, prevTerm) });
   }
+}
+
+/**
+ * The leader only tells how far the log is committed, and has heard all that this node could answer.
+ * If that answer was lost, the next heartbeat asks again.
+ */
+function hasTold(
+  { told, term, doubt }: RaftState,
+  { prevIndex, entries, round, endsDoubt }: Extract<Message, { kind: "append" }>,
+): boolean {
+  if (told === null || entries.length > 0 || doubt !== null || endsDoubt !== undefined)
+    return false;
+  return told.term === term && told.round === round && told.index === prevIndex;
 }
 
 /** Only the leader of this node's term says what it said. */
@@ -43,6 +60,7 @@ export function answerAppend(
 ): void {
   const { config, term } = state;
   const answer = { accepted, index, round, ...ownDoubt(state) };
+  state.told = accepted ? { term, round, index } : null;
   state.messages.push({ kind: "appendReply", from: config.node, to, term, ...answer });
 }
 

@@ -1,20 +1,23 @@
 /**
- * What a leader does: takes proposals, sends the log, counts acknowledgements, keeps its lease, hands over.
- * Inputs only note what changed; `replicate` runs once at the end of a step and sends each follower what it lacks, so
- * that a batch of proposals leaves in as few messages as its size allows. The cost of a step does not depend on the
- * length of the log.
- * Sources: Raft paper 5.3 and 5.4.2, Ongaro's thesis 3.10 and 6.2, etcd-io/raft.
+ * What a leader does: takes proposals, sends the log, counts acknowledgements, keeps its lease,
+ * hands over. Inputs only note what changed; `replicate` runs once at the end of a step and sends
+ * each follower what it lacks, so that a batch of proposals leaves in as few messages as its size
+ * allows. The cost of a step does not depend on the length of the log. Sources: Raft paper 5.3 and
+ * 5.4.2, Ongaro's thesis 3.10 and 6.2, etcd-io/raft.
  */
 import { type NodeName, assert } from "@quorate/core";
 import { endOf, heed } from "./doubt.ts";
 import { isVoter, newProgress, peersOf, quorumOf } from "./members.ts";
-import { type Progress, accepted, refused, sendable, sent } from "./progress.ts";
+import { type Progress, accepted, isAwaited, refused, sendable, sent } from "./progress.ts";
 import { answerReads } from "./read-index.ts";
 import { askForStart, dropSnapshot, needsSnapshot, sendSnapshot } from "./send-snapshot.ts";
 import { type Leading, type RaftState, follow } from "./state.ts";
 import type { Entry, Message } from "./types.ts";
 
-/** The election is won: an empty entry of the new term is appended, as entries of older terms commit only with it. */
+/**
+ * The election is won: an empty entry of the new term is appended, as entries of older terms commit
+ * only with it.
+ */
 export function lead(state: RaftState): Leading {
   const { log } = state;
   const followers = new Map(peersOf(state).map((peer) => [peer, newProgress(state, 0)]));
@@ -22,6 +25,7 @@ export function lead(state: RaftState): Leading {
     role: "leader",
     ticks: 0,
     heartbeatDue: false,
+    heartbeatTick: 0,
     followers,
     transfer: null,
     snapshot: null,
@@ -32,7 +36,10 @@ export function lead(state: RaftState): Leading {
   return standing;
 }
 
-/** Proposals are refused while leadership is handed over: the target must catch up with an end that stands still. */
+/**
+ * Proposals are refused while leadership is handed over: the target must catch up with an end that
+ * stands still.
+ */
 export function propose(state: RaftState, data: readonly Uint8Array[]): void {
   const { standing } = state;
   if (standing.role !== "leader" || standing.transfer !== null) {
@@ -45,7 +52,10 @@ export function propose(state: RaftState, data: readonly Uint8Array[]): void {
   }
 }
 
-/** Begins to hand over to `to`; replaces a transfer to another node. Anything but a peer of a leader is ignored. */
+/**
+ * Begins to hand over to `to`; replaces a transfer to another node. Anything but a peer of a leader
+ * is ignored.
+ */
 export function beginTransfer(state: RaftState, to: NodeName): void {
   const { standing, config } = state;
   const isUseless = to === config.node || !isVoter(state, to);
@@ -59,15 +69,33 @@ export function beginTransfer(state: RaftState, to: NodeName): void {
   standing.transfer = { to, endTick: standing.ticks + config.electionTicks, told: false };
 }
 
-/** One tick of a leader: heartbeats, end of a transfer, check-quorum (from the first full election time-out on). */
+/**
+ * One tick of a leader: heartbeats, end of a transfer, check-quorum (from the first full election
+ * time-out on).
+ */
 export function tickLeader(state: RaftState, standing: Leading): void {
   const { electionTicks, heartbeatTicks } = state.config;
   standing.ticks += 1;
-  if (standing.ticks % heartbeatTicks === 0) standing.heartbeatDue = true;
+  const restTicks = Math.max(heartbeatTicks, Math.floor(electionTicks / 4));
+  const sinceLast = standing.ticks - standing.heartbeatTick;
+  if (sinceLast >= (isAtRest(state, standing) ? restTicks : heartbeatTicks)) {
+    standing.heartbeatDue = true;
+    standing.heartbeatTick = standing.ticks;
+  }
   if (standing.transfer !== null && standing.ticks >= standing.transfer.endTick)
     standing.transfer = null;
   if (standing.ticks >= electionTicks && !leaseHeld(state, standing))
     follow(state, state.term, null);
+}
+
+/** Nobody waits for a message that a heartbeat would repeat, nor for an answer to one. */
+function isAtRest({ log }: RaftState, { followers, reads, transfer }: Leading): boolean {
+  const asks = [...reads.values()].some((waiting) => waiting.length > 0);
+  if (transfer !== null || asks) return false;
+  return [...followers.values()].every(
+    ({ match, commitTold, doubt, differs }) =>
+      match === log.lastIndex && commitTold === log.commit && doubt === null && !differs,
+  );
 }
 
 /** Whether a majority answered something that was sent less than `electionTicks` ago. */
@@ -88,7 +116,10 @@ export function isUpToDate({ standing, log, config }: RaftState, node: NodeName)
   return isHeard && log.lastIndex - progress.match <= config.inFlightMax;
 }
 
-/** Any answer in this term, a refusal too, proves that the follower stood by this leader when it was asked. */
+/**
+ * Any answer in this term, a refusal too, proves that the follower stood by this leader when it was
+ * asked.
+ */
 export function receiveAppendReply(
   state: RaftState,
   standing: Leading,
@@ -110,7 +141,9 @@ export function receiveAppendReply(
   if (message.index >= start.index) progress.next = Math.max(progress.next, start.index + 1);
 }
 
-/** A leader that was removed hands over to the voter that has most of the log, and then to the next. */
+/**
+ * A leader that was removed hands over to the voter that has most of the log, and then to the next.
+ */
 function leave(state: RaftState, standing: Leading): void {
   if (isVoter(state, state.config.node) || standing.transfer !== null) return;
   const { followers } = standing;
@@ -131,8 +164,10 @@ export function replicate(state: RaftState, standing: Leading): void {
     }
     if (progress.differs) sendSnapshot(state, standing, to, progress);
     else progress.transfer = null;
-    const toldByEntries = sendEntries(state, standing, to, progress);
-    const commitNews = progress.state === "replicate" && progress.commitTold < state.log.commit;
+    const isFree = !isAwaited(progress);
+    const toldByEntries = isFree && sendEntries(state, standing, to, progress);
+    const commitNews =
+      isFree && progress.state === "replicate" && progress.commitTold < state.log.commit;
     if (!toldByEntries && (standing.heartbeatDue || commitNews))
       sendAppend(state, standing, to, progress, []);
   }
@@ -143,8 +178,8 @@ export function replicate(state: RaftState, standing: Leading): void {
 }
 
 /**
- * Only an entry of this term commits by counting; older ones commit with it (Raft paper figure 8). The leader counts
- * itself at once: see the argument in raft.ts.
+ * Only an entry of this term commits by counting; older ones commit with it (Raft paper figure 8).
+ * The leader counts itself at once: see the argument in raft.ts.
  */
 function advanceCommit(state: RaftState, standing: Leading): void {
   const { log } = state;
@@ -207,7 +242,10 @@ function sendTimeoutNow(state: RaftState, { transfer, followers, heartbeatDue }:
   });
 }
 
-/** The greatest value that more than half of the voters reach; `own` is that of this node. Who is in doubt reaches none. */
+/**
+ * The greatest value that more than half of the voters reach; `own` is that of this node. Who is in
+ * doubt reaches none.
+ */
 function reachedByMajority(
   state: RaftState,
   { followers }: Leading,

@@ -1,10 +1,9 @@
 /**
- * The log of one member: what it holds, how far it is committed, and what was handed out to be stored or applied.
- * Indexes count from 1; index 0 stands for "before the first entry" and has term 0. Entries up to `start` are
- * forgotten: a snapshot has what they made.
- * Invariants: no gap; `start` <= `applied` <= `commit` <= `lastIndex`; a committed entry is never replaced; terms
- * never decrease.
- * All access is by index: where an entry lies in memory is known here only.
+ * The log of one member: what it holds, how far it is committed, and what was handed out to be
+ * stored or applied. Indexes count from 1; index 0 stands for "before the first entry" and has term
+ * 0. Entries up to `start` are forgotten: a snapshot has what they made. Invariants: no gap;
+ * `start` <= `applied` <= `commit` <= `lastIndex`; a committed entry is never replaced; terms never
+ * decrease. All access is by index: where an entry lies in memory is known here only.
  */
 import { type LogIndex, assert } from "@quorate/core";
 import type { Entry, LogPosition } from "./types.ts";
@@ -21,8 +20,9 @@ export class RaftLog {
   #applied: LogIndex = 0;
 
   /**
-   * `commit` is what the store said: those entries after the snapshot are handed out again by the first
-   * `takeCommitted`. A commit index need not be durable, but what a snapshot holds was committed.
+   * `commit` is what the store said: those entries after the snapshot are handed out again by the
+   * first `takeCommitted`. A commit index need not be durable, but what a snapshot holds was
+   * committed.
    */
   constructor(entries: readonly Entry[], commit: LogIndex, snapshot: LogPosition = BEGINNING) {
     const [first] = entries;
@@ -86,7 +86,10 @@ export class RaftLog {
     return index <= this.#commit || this.termAt(index) === term;
   }
 
-  /** Whether a log that ends at (`lastIndex`, `lastTerm`) holds at least what this one does (Raft paper 5.4.1). */
+  /**
+   * Whether a log that ends at (`lastIndex`, `lastTerm`) holds at least what this one does (Raft
+   * paper 5.4.1).
+   */
   isCoveredBy(last: { readonly lastIndex: LogIndex; readonly lastTerm: number }): boolean {
     return (
       last.lastTerm > this.lastTerm ||
@@ -100,9 +103,10 @@ export class RaftLog {
   }
 
   /**
-   * Takes what a leader sent after (`prevIndex`, `prevTerm`). False, and nothing changed, when this log does not hold
-   * that entry. Entries it holds already stay; from the first that differs on, the rest is replaced. An older, shorter
-   * message therefore never shortens the log. What is forgotten here was committed, so it is the leader's too.
+   * Takes what a leader sent after (`prevIndex`, `prevTerm`). False, and nothing changed, when this
+   * log does not hold that entry. Entries it holds already stay; from the first that differs on,
+   * the rest is replaced. An older, shorter message therefore never shortens the log. What is
+   * forgotten here was committed, so it is the leader's too.
    */
   accept(prevIndex: LogIndex, prevTerm: number, entries: readonly Entry[]): boolean {
     if (prevIndex >= this.#start.index && this.termAt(prevIndex) !== prevTerm) return false;
@@ -118,8 +122,9 @@ export class RaftLog {
   }
 
   /**
-   * Where a leader should go on after `accept` refused (`prevIndex`, `prevTerm`): the last index below it whose term is
-   * not newer than `prevTerm`. Whole terms that the leader cannot share are passed over in one answer.
+   * Where a leader should go on after `accept` refused (`prevIndex`, `prevTerm`): the last index
+   * below it whose term is not newer than `prevTerm`. Whole terms that the leader cannot share are
+   * passed over in one answer.
    */
   hintBelow(prevIndex: LogIndex, prevTerm: number): LogIndex {
     let index = Math.min(prevIndex - 1, this.lastIndex);
@@ -133,7 +138,10 @@ export class RaftLog {
     this.#commit = Math.max(this.#commit, index);
   }
 
-  /** Entries from `from` on: at most `countMax`, at most `bytesMax` of data, but one at least if there is any. */
+  /**
+   * Entries from `from` on: at most `countMax`, at most `bytesMax` of data, but one at least if
+   * there is any.
+   */
   read(
     from: LogIndex,
     limits: { readonly countMax: number; readonly bytesMax: number },
@@ -151,7 +159,9 @@ export class RaftLog {
     return read;
   }
 
-  /** What must be stored since the last call; it replaces the stored log from its first index on. */
+  /**
+   * What must be stored since the last call; it replaces the stored log from its first index on.
+   */
   takeUnstored(): readonly Entry[] {
     const taken = this.#entries.slice(this.#stored - this.#start.index);
     this.#stored = this.lastIndex;
@@ -180,8 +190,9 @@ export class RaftLog {
   }
 
   /**
-   * A snapshot takes the place of the log up to there. What follows stays if the log has that entry, is
-   * to be stored again, and if it was applied, to be applied again. Else nothing here follows it.
+   * A snapshot takes the place of the log up to there. What follows stays if the log has that
+   * entry, is to be stored again, and if it was applied, to be applied again. Else nothing here
+   * follows it.
    */
   restart(at: LogPosition): void {
     assert(

@@ -1,22 +1,26 @@
 /**
- * Who belongs to the group. A change is an entry like any other; it holds for a member from the moment
- * at which that member applied it. That is safe while only one voter comes or goes at a time, and the
- * next change waits until the leader applied the one before: two majorities of neighbouring sets share
- * a member, and that one refuses whoever lacks the newer entry. So a leader changes nothing before the
- * first entry of its term is committed (the caller's part).
- * A leader that is no voter any more leads on, without a voice of its own, until a voter has taken
- * over: only it may have the end of the log.
- * Learners get the log and count for nothing; one that was made a voter and does not know it yet votes
- * when it is asked.
- * Source: Ongaro's thesis 4.1 and 4.2; etcd-io/raft, which applies changes in the same way.
+ * Who belongs to the group. A change is an entry like any other; it holds for a member from the
+ * moment at which that member applied it. That is safe while only one voter comes or goes at a
+ * time, and the next change waits until the leader applied the one before: two majorities of
+ * neighbouring sets share a member, and that one refuses whoever lacks the newer entry. So a leader
+ * changes nothing before the first entry of its term is committed (the caller's part). A leader
+ * that is no voter any more leads on, without a voice of its own, until a voter has taken over:
+ * only it may have the end of the log. Learners get the log and count for nothing; one that was
+ * made a voter and does not know it yet votes when it is asked. Source: Ongaro's thesis 4.1 and
+ * 4.2; etcd-io/raft, which applies changes in the same way.
  */
 import { type NodeName, assert } from "@quorate/core";
 import { beginProgress } from "./progress.ts";
 import { type Leading, type RaftState, follow } from "./state.ts";
 import type { Members } from "./types.ts";
 
+/** A leader asks for each follower at each message: a search in the list would be slow. */
+const VOTERS = new WeakMap<Members, ReadonlySet<NodeName>>();
+
 export function isVoter({ members }: RaftState, node: NodeName): boolean {
-  return members.voters.includes(node);
+  let voters = VOTERS.get(members);
+  if (voters === undefined) VOTERS.set(members, (voters = new Set(members.voters)));
+  return voters.has(node);
 }
 
 /** Voters that make a majority. */

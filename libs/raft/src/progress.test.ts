@@ -1,7 +1,10 @@
 import { expect, test } from "vitest";
 import { type Progress, accepted, beginProgress, refused, sendable, sent } from "./progress.ts";
 
-/** Replays "yes 5", "no 2" (refused, go on after 2) and "send 3", from a follower believed to hold 20 entries, window 8. */
+/**
+ * Replays "yes 5", "no 2" (refused, go on after 2) and "send 3", from a follower believed to hold
+ * 20 entries, window 8.
+ */
 function replay(script: string): string {
   const progress: Progress = beginProgress(20, 0);
   for (const text of script.split(", ")) {

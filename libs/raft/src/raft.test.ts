@@ -1,9 +1,10 @@
 /**
- * One member, driven by hand-written messages. The notation: steps are joined by "; ", inputs of one step by " + ".
- * Inputs of node a: `tick 3`, `campaign`, `dead b`, `transfer b`, `propose x y`, and messages from others, such as
- * `b: vote t3 last 2/1 force`, `b: append t2 prev 1/1 [2 2] commit 1 round 4`, `b: appendReply t2 yes 3 round 4`.
- * A Ready reads: `state TERM/VOTE/COMMIT`, `store [INDEX:TERM …]`, messages as `>b vote t3 last 2/1`, `apply [INDEX …]`,
- * `reject [x]`, `is ROLE tTERM of LEADER`; parts that are empty are left out.
+ * One member, driven by hand-written messages. The notation: steps are joined by "; ", inputs of
+ * one step by " + ". Inputs of node a: `tick 3`, `campaign`, `dead b`, `transfer b`, `propose x y`,
+ * and messages from others, such as `b: vote t3 last 2/1 force`, `b: append t2 prev 1/1 [2 2]
+ * commit 1 round 4`, `b: appendReply t2 yes 3 round 4`. A Ready reads: `state TERM/VOTE/COMMIT`,
+ * `store [INDEX:TERM …]`, messages as `>b vote t3 last 2/1`, `apply [INDEX …]`, `reject [x]`, `is
+ * ROLE tTERM of LEADER`; parts that are empty are left out.
  */
 import type { NodeName } from "@quorate/core";
 import { expect, test } from "vitest";
@@ -101,6 +102,18 @@ const cases = [
     given: "campaign; b: preVoteReply t2 yes",
     last: "c: append t2 prev 0/0 [2] commit 0 round 0",
     want: "store [1:2] >c appendReply t2 yes 1 round 0 is follower t2 of c",
+  },
+  {
+    name: "a follower does not answer who only tells it what is committed",
+    given: "c: append t2 prev 0/0 [2] commit 0 round 4",
+    last: "c: append t2 prev 1/2 [] commit 1 round 4",
+    want: "state 2/-/1 apply [1]",
+  },
+  {
+    name: "a follower answers a heartbeat",
+    given: "c: append t2 prev 0/0 [2] commit 0 round 4",
+    last: "c: append t2 prev 1/2 [] commit 1 round 5",
+    want: "state 2/-/1 >c appendReply t2 yes 1 round 5 apply [1]",
   },
   {
     name: "a pre-candidate yields to the leader of its term",
@@ -367,15 +380,27 @@ const cases = [
   },
   {
     name: "the window bounds what is in flight",
-    given: `${LEADS}; b: appendReply t2 yes 1 round 0; propose p q r`,
-    last: "propose s t",
-    want: "store [5:2 6:2] >b append t2 prev 4/2 [2] commit 1 round 0",
+    given: `${LEADS}; b: appendReply t2 yes 1 round 0`,
+    last: "propose p q r s t",
+    want: "store [2:2 3:2 4:2 5:2 6:2] >b append t2 prev 1/2 [2 2 2 2] commit 1 round 0",
   },
   {
     name: "an acknowledgement opens the window",
     given: `${LEADS}; b: appendReply t2 yes 1 round 0; propose p q r s t`,
-    last: "b: appendReply t2 yes 3 round 0",
-    want: "state 2/a/3 >b append t2 prev 5/2 [2] commit 3 round 0 apply [2 3]",
+    last: "b: appendReply t2 yes 5 round 0",
+    want: "state 2/a/5 >b append t2 prev 5/2 [2] commit 5 round 0 apply [2 3 4 5]",
+  },
+  {
+    name: "what is proposed while entries are under way is stored, and waits for their answer",
+    given: `${LEADS}; b: appendReply t2 yes 1 round 0; propose p`,
+    last: "propose q",
+    want: "store [3:2]",
+  },
+  {
+    name: "then it leaves in one message, with the news of the commit",
+    given: `${LEADS}; b: appendReply t2 yes 1 round 0; propose p; propose q; propose r`,
+    last: "b: appendReply t2 yes 2 round 0",
+    want: "state 2/a/2 >b append t2 prev 2/2 [2 2] commit 2 round 0 apply [2]",
   },
   {
     name: "a refusal leads back to its hint, with one message until it is answered",
@@ -583,6 +608,18 @@ test.each([
   expect(() => createRaft({ ...config, ...change }, stored, 1)).toThrow();
 });
 
+test("heartbeats are rarer while every follower has everything", () => {
+  const all = "b: appendReply t2 yes 1 round 0 + c: appendReply t2 yes 1 round 0";
+  const { raft } = startFrom("election 40", `${LEADS}; ${all}`);
+  const beats = (count: number): number[] =>
+    Array.from({ length: count }, (_, tick) => tick + 1).filter(
+      () => raft.step([{ kind: "tick" }]).messages.length > 0,
+    );
+  expect(beats(25)).toEqual([10, 20]);
+  raft.step(inputsOf("propose x"));
+  expect(beats(6)).toEqual([1, 3, 5]);
+});
+
 test("two leaders in one term are a broken cluster: it stops", () => {
   const { raft } = startFrom("", LEADS);
   expect(() => raft.step(inputsOf("b: append t2 prev 0/0 [2] commit 1 round 0"))).toThrow(
@@ -590,7 +627,10 @@ test("two leaders in one term are a broken cluster: it stops", () => {
   );
 });
 
-/** Trace of the step `last` after the start and the steps of `given`. The first words of `given` may set the store. */
+/**
+ * Trace of the step `last` after the start and the steps of `given`. The first words of `given` may
+ * set the store.
+ */
 function runScript(given: string, last: string): string {
   const [...steps] = given.split("; ").filter((step) => step !== "");
   const start: string[] = [];
@@ -600,7 +640,10 @@ function runScript(given: string, last: string): string {
   return render(raft.step(inputsOf(last)));
 }
 
-/** Starts node a from a store such as "voters 5 term 3 vote b commit 1 log 1 1 3", and runs `steps`. The term is 1 or the log's if not said. */
+/**
+ * Starts node a from a store such as "voters 5 term 3 vote b commit 1 log 1 1 3", and runs `steps`.
+ * The term is 1 or the log's if not said.
+ */
 function startFrom(store: string, steps = ""): { raft: Raft } {
   const number = (word: string, otherwise: number): number =>
     Number(new RegExp(`\\b${word} (\\d+)`).exec(store)?.[1] ?? otherwise);
@@ -619,7 +662,8 @@ function startFrom(store: string, steps = ""): { raft: Raft } {
     term,
     data: Uint8Array.of(offset),
   }));
-  const raft = createRaft({ ...config, voters }, { hardState, entries }, 7);
+  const electionTicks = number("election", config.electionTicks);
+  const raft = createRaft({ ...config, voters, electionTicks }, { hardState, entries }, 7);
   for (const step of steps.split("; ").filter((text) => text !== "")) raft.step(inputsOf(step));
   return { raft };
 }

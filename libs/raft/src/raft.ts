@@ -1,24 +1,28 @@
 /**
- * One member of the consensus group: inputs in, effects out. Pure: no clock, no chance but the seed, no I/O.
+ * One member of the consensus group: inputs in, effects out. Pure: no clock, no chance but the
+ * seed, no I/O.
  *
- * The caller's part, per `step`: (1) make `install`, `hardState` and `append` durable in one atomic batch, (2) send
- * `messages`, (3) take `install` as the state machine and apply `committed`, and only then call `step` again. `step([])`
- * right after the start hands out what the store said was committed after its snapshot; the state machine is rebuilt
- * from both. A Ready whose `append` is empty and whose `hardState`
- * differs in `commit` alone needs no fsync: nothing rests on it. Messages may be lost, repeated, reordered and late.
+ * The caller's part, per `step`: (1) make `install`, `hardState` and `append` durable in one atomic
+ * batch, (2) send `messages`, (3) take `install` as the state machine and apply `committed`, and
+ * only then call `step` again. `step([])` right after the start hands out what the store said was
+ * committed after its snapshot; the state machine is rebuilt from both. A Ready whose `append` is
+ * empty and whose `hardState` differs in `commit` alone needs no fsync: nothing rests on it.
+ * Messages may be lost, repeated, reordered and late.
  *
- * Why a leader may count itself for the commit before its entry is on disk: with more than one voter an index commits
- * only when others acknowledged it, so it was sent, so it was stored before (2) of an earlier step. With a single voter
- * `committed` may hold entries of the same Ready's `append`; they are applied in (3), after (1) stored them. Either way
- * nothing is applied or told to anybody before a majority has it on disk.
+ * Why a leader may count itself for the commit before its entry is on disk: with more than one
+ * voter an index commits only when others acknowledged it, so it was sent, so it was stored before
+ * (2) of an earlier step. With a single voter `committed` may hold entries of the same Ready's
+ * `append`; they are applied in (3), after (1) stored them. Either way nothing is applied or told
+ * to anybody before a majority has it on disk.
  *
- * Why inputs may be given in a batch: its messages leave after all of its state is stored, which is what the network
- * could have done by delay to messages of single steps.
+ * Why inputs may be given in a batch: its messages leave after all of its state is stored, which is
+ * what the network could have done by delay to messages of single steps.
  *
- * Safety: one leader per term (a vote is stored before it is told); logs that share an entry share all before it; a
- * committed entry is in every later leader's log; so members apply the same entries in the same order. Leases only
- * spare needless elections: they are lost in a restart, and none of this rests on them.
- * Sources: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm"; Ongaro's thesis; etcd-io/raft.
+ * Safety: one leader per term (a vote is stored before it is told); logs that share an entry share
+ * all before it; a committed entry is in every later leader's log; so members apply the same
+ * entries in the same order. Leases only spare needless elections: they are lost in a restart, and
+ * none of this rests on them. Sources: Ongaro and Ousterhout, "In Search of an Understandable
+ * Consensus Algorithm"; Ongaro's thesis; etcd-io/raft.
  */
 import { type LogIndex, type NodeName, Prng, assert } from "@quorate/core";
 import { beginDoubt } from "./doubt.ts";
@@ -41,10 +45,16 @@ import type {
 } from "./types.ts";
 
 export interface Raft {
-  /** Takes the inputs in order and gives the effects of all of them together. Cost: O(inputs + peers + entries moved). */
+  /**
+   * Takes the inputs in order and gives the effects of all of them together. Cost: O(inputs + peers
+   * + entries moved).
+   */
   step(inputs: readonly Input[]): Ready;
   status(): RaftStatus;
-  /** Null for an index that the log does not hold. Entries above `status().commit` may still be replaced. */
+  /**
+   * Null for an index that the log does not hold. Entries above `status().commit` may still be
+   * replaced.
+   */
   entry(index: LogIndex): Entry | null;
   lastIndex(): LogIndex;
   /** A leader only: the member answers, and lacks no more than what may be on its way. */
@@ -54,8 +64,9 @@ export interface Raft {
 }
 
 /**
- * A member that starts, as a follower, from what its store holds. `seed` varies its election time-outs and must differ
- * between members and between starts. The caller bounds its proposals: a leader that is cut off takes them until check-quorum ends it.
+ * A member that starts, as a follower, from what its store holds. `seed` varies its election
+ * time-outs and must differ between members and between starts. The caller bounds its proposals: a
+ * leader that is cut off takes them until check-quorum ends it.
  */
 export function createRaft(config: RaftConfig, stored: StoredState, seed: number): Raft {
   checkConfig(config);
@@ -202,6 +213,7 @@ function startState(
     elapsedTicks: 0,
     timeoutTicks: 0,
     incoming: null,
+    told: null,
     ...noEffects(),
   };
   follow(state, hardState.term, null);

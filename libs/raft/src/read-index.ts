@@ -1,18 +1,13 @@
 /**
- * Reads that miss nothing which was acknowledged before they began. The leader answers a question with
- * its commit index, once a majority has answered something that it sent after the question came: until
- * then another leader may have committed more. Whoever asked reads when it has applied that entry.
- * A question that is lost, or comes to nobody who leads, is not answered. Source: Ongaro's thesis 6.4.
+ * Reads that miss nothing which was acknowledged before they began. The leader answers a question
+ * with its commit index, once a majority has answered something that it sent after the question
+ * came: until then another leader may have committed more. Whoever asked reads when it has applied
+ * that entry. A question that is lost, or comes to nobody who leads, is not answered. Source:
+ * Ongaro's thesis 6.4.
  */
 import type { NodeName } from "@quorate/core";
 import type { Leading, RaftState } from "./state.ts";
 import type { Message } from "./types.ts";
-
-export interface ReadRequest {
-  readonly id: number;
-  /** Tick of the leader's term at which it came. */
-  readonly tick: number;
-}
 
 /** Questions of one node that may wait; who asks more often is answered for the older ones. */
 const WAITING_MAX = 16;
@@ -33,8 +28,8 @@ export function receiveRead(
 }
 
 /**
- * The questions before are kept: on a slow network they are answered later than they are asked again,
- * and the newest alone would never be.
+ * The questions before are kept: on a slow network they are answered later than they are asked
+ * again, and the newest alone would never be.
  */
 function take({ reads, ticks }: Leading, node: NodeName, id: number): void {
   const waiting = reads.get(node) ?? [];

@@ -1,20 +1,13 @@
-/** The other end of send-snapshot.ts: a follower gathers the parts, and begins anew from the whole. */
+/**
+ * The other end of send-snapshot.ts: a follower gathers the parts, and begins again from the whole.
+ */
 import { crc32 } from "./checksum.ts";
 import { ownDoubt } from "./doubt.ts";
 import { answerAppend, followSender } from "./follower.ts";
-import type { RaftState } from "./state.ts";
-import type { LogPosition, Message } from "./types.ts";
+import type { IncomingSnapshot, RaftState } from "./state.ts";
+import type { Message } from "./types.ts";
 
 type Part = Extract<Message, { kind: "snapshot" }>;
-
-/** What has arrived of a snapshot. Lost with the process: the leader is told, and begins anew. */
-export interface IncomingSnapshot {
-  readonly at: LogPosition;
-  readonly size: number;
-  readonly checksum: number;
-  readonly parts: Uint8Array[];
-  held: number;
-}
 
 export function receiveSnapshot(state: RaftState, part: Part): void {
   followSender(state, part.from);
@@ -26,7 +19,8 @@ export function receiveSnapshot(state: RaftState, part: Part): void {
     log.commitTo(at.index);
     return answerAppend(state, part, { accepted: true, index: at.index });
   }
-  // It is older than this node's own snapshot: nothing would lead on from it. The next comparison finds what is left.
+  // It is older than this node's own snapshot: nothing would lead on from it. The next comparison
+  // finds what is left.
   if (isHeld && at.index < log.start.index) return answerPart(state, part, part.size);
   const incoming = goOn(state.incoming, part);
   state.incoming = incoming;

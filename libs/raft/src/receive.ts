@@ -1,9 +1,11 @@
 /**
- * Messages from other members: who may speak, whose term rules, and who handles it.
- * Terms (Raft paper 5.1, etcd-io/raft `Step`):
- * - newer: adopted, but not from a pre-vote or its grant (they speak of a term that is not in use yet), and not from a
+ * Messages from other members: who may speak, whose term rules, and who handles it. Terms (Raft
+ * paper 5.1, etcd-io/raft `Step`):
+ * - newer: adopted, but not from a pre-vote or its grant (they speak of a term that is not in use
+ *  yet), and not from a
  *   (pre-)vote while a leader's lease holds: that is not even answered.
- * - older: a request is answered with this node's term, so that its sender catches up; an answer is dropped.
+ * - older: a request is answered with this node's term, so that its sender catches up; an answer is
+ *  dropped.
  */
 import { answerVote, inLease, receiveVote, receiveVoteReply } from "./election.ts";
 import { answerAppend, receiveAppend, receiveTimeoutNow } from "./follower.ts";

@@ -1,11 +1,12 @@
 /**
- * Random clusters, random faults, one seed each. Messages are lost, repeated, reordered and cut by partitions; a node
- * works on a Ready in three parts (store, send, apply) with others in between, and a crash before the first loses it.
- * Members make snapshots and forget what these hold; who lags behind gets one, in parts that are lost like the rest.
- * In every other world voters come and go as well. In a third of them a store comes back that is older than what it
- * promised, one at a time, while its last messages are still on their way.
- * After every event the properties of Raft paper figure 3 are checked against all that ever happened; at the end faults
- * heal and the cluster must go on. A failing test names its seed: run it with `-t "seed N"`.
+ * Random clusters, random faults, one seed each. Messages are lost, repeated, reordered and cut by
+ * partitions; a node works on a Ready in three parts (store, send, apply) with others in between,
+ * and a crash before the first loses it. Members make snapshots and forget what these hold; who
+ * lags behind gets one, in parts that are lost like the rest. In every other world voters come and
+ * go as well. In a third of them a store comes back that is older than what it promised, one at a
+ * time, while its last messages are still on their way. After every event the properties of Raft
+ * paper figure 3 are checked against all that ever happened; at the end faults heal and the cluster
+ * must go on. A failing test names its seed: run it with `-t "seed N"`.
  */
 import { type NodeName, Prng, assert } from "@quorate/core";
 import { expect, test } from "vitest";
@@ -23,7 +24,10 @@ import type {
 
 const ELECTION_TICKS = 6;
 const IN_FLIGHT_NETWORK_MAX = 120;
-/** Voters by seed: mostly the usual sizes, sometimes one where half is not a majority, or one that is its own. */
+/**
+ * Voters by seed: mostly the usual sizes, sometimes one where half is not a majority, or one that
+ * is its own.
+ */
 const SIZES = [3, 5, 3, 5, 3, 5, 2, 4, 1];
 const seeds = Array.from({ length: 400 }, (_, seed) => seed);
 
@@ -36,7 +40,8 @@ test.each(seeds)(
   },
 );
 
-// With clocks that run equally fast and without restarts, a leader that holds its lease is the only one.
+// With clocks that run equally fast and without restarts, a leader that holds its lease is the only
+// one.
 test.each(seeds.slice(0, 150))("a held lease excludes another leader: seed %i", (seed) => {
   const world = new World(seed);
   for (let round = 0; round < 200; round += 1) {
@@ -125,7 +130,10 @@ class World {
   readonly #founders: Members;
   readonly #changes: boolean;
   readonly #restores: boolean;
-  /** What stands before an entry and what it carries, by index and term: equal logs up to it (log matching). */
+  /**
+   * What stands before an entry and what it carries, by index and term: equal logs up to it (log
+   * matching).
+   */
   readonly #entries = new Map<string, string>();
   /** Term in which each committed entry was first applied by somebody. */
   readonly #committedIn: number[] = [];
@@ -144,7 +152,8 @@ class World {
     this.#founders = { voters: this.#names.slice(0, size), learners: [] };
     this.#restartOneIn = this.#any([8, 40, 200]);
     this.#contestOneIn = this.#any([40, 100, 10_000]);
-    // With one entry in flight, entries of older terms reach a majority before those of the leader's own (figure 8).
+    // With one entry in flight, entries of older terms reach a majority before those of the
+    // leader's own (figure 8).
     const limits = { appendBytesMax: 12, inFlightMax: this.#any([1, 1, 2, 5]) };
     this.#members = this.#names.map((node) => ({
       config: {
@@ -255,8 +264,8 @@ class World {
   }
 
   /**
-   * Not a second one before the first is a voter again: what only these two had would be lost. Nor one
-   * with another list of members than the present one: the caller of Raft sees to that.
+   * Not a second one before the first is a voter again: what only these two had would be lost. Nor
+   * one with another list of members than the present one: the caller of Raft sees to that.
    */
   #copyOrRestore(member: Member): void {
     const { disk, copy } = member;
@@ -328,7 +337,10 @@ class World {
     return { voters: voters!, learners: learners! };
   }
 
-  /** One voter comes or goes. A leader does that when the first entry of its term and the last change are applied. */
+  /**
+   * One voter comes or goes. A leader does that when the first entry of its term and the last
+   * change are applied.
+   */
   #changeMembers(member: Member): void {
     const { raft, applied, pending, inbox } = member;
     if (
@@ -381,7 +393,10 @@ class World {
     if (crashed.length > 0) this.#start(this.#any(crashed));
   }
 
-  /** No lease holds, and one or two nodes campaign: leaders change often, in the middle of what they were doing. */
+  /**
+   * No lease holds, and one or two nodes campaign: leaders change often, in the middle of what they
+   * were doing.
+   */
   #contest(): void {
     for (const member of this.#members) {
       for (const node of this.#names) this.#give(member, { kind: "peerDead", node });
@@ -390,7 +405,9 @@ class World {
       this.#give(this.#any(this.#members), { kind: "campaign" });
   }
 
-  /** What was said must be remembered: right after it was said is the worst moment to lose memory. */
+  /**
+   * What was said must be remembered: right after it was said is the worst moment to lose memory.
+   */
   #restart(member: Member): void {
     this.#crash(member);
     this.#start(member);
@@ -482,7 +499,10 @@ class World {
     }
   }
 
-  /** Election safety, and leader completeness: what was committed in an older term is in the new leader's log. */
+  /**
+   * Election safety, and leader completeness: what was committed in an older term is in the new
+   * leader's log.
+   */
   #checkLeader({ config, disk }: Member, raft: Raft): void {
     const { role, term } = raft.status();
     if (role !== "leader") return;
@@ -502,7 +522,10 @@ class World {
     }
   }
 
-  /** Log matching: an entry of one index and term has the same data and the same entry before it in every log. */
+  /**
+   * Log matching: an entry of one index and term has the same data and the same entry before it in
+   * every log.
+   */
   #checkEntry(disk: Disk, entry: Entry): void {
     const { snapshot } = disk;
     const before =
@@ -521,7 +544,10 @@ class World {
     this.#entries.set(key, value);
   }
 
-  /** State machine safety, in order and without gap; and what is applied for the first time is on a majority of disks. */
+  /**
+   * State machine safety, in order and without gap; and what is applied for the first time is on a
+   * majority of disks.
+   */
   #apply(member: Member, entry: Entry): void {
     const { node } = member.config;
     assert(
@@ -536,7 +562,9 @@ class World {
     assert(same, `${node} applies another entry ${entry.index} than was applied before`);
   }
 
-  /** Applied for the first time. With members that change, who they were is the leader's to know. */
+  /**
+   * Applied for the first time. With members that change, who they were is the leader's to know.
+   */
   #commit(member: Member, entry: Entry): void {
     const { node } = member.config;
     const holders = this.#members.filter(

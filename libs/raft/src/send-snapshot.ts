@@ -1,7 +1,7 @@
 /**
- * Snapshots from a leader to followers that need entries which the log has forgotten. They travel in
- * parts, one at a time for each follower; a part that is not answered is sent again. Heartbeats go on
- * beside them, and ask whether the follower has the place from which on the log is there.
+ * Snapshots from a leader to followers that need entries which the log has forgotten. They travel
+ * in parts, one at a time for each follower; a part that is not answered is sent again. Heartbeats
+ * go on beside them, and ask whether the follower has the place from which on the log is there.
  * Source: Raft paper 7.
  */
 import { type LogIndex, type NodeName, assert } from "@quorate/core";
@@ -10,30 +10,17 @@ import { heed } from "./doubt.ts";
 import { isVoter } from "./members.ts";
 import type { Progress } from "./progress.ts";
 import type { Leading, RaftState } from "./state.ts";
-import type { LogPosition, Message } from "./types.ts";
+import type { Message } from "./types.ts";
 
-export interface OutgoingSnapshot {
-  readonly at: LogPosition;
-  readonly data: Uint8Array;
-  readonly checksum: number;
-}
-
-/** Of one follower. */
-export interface SnapshotTransfer {
-  /** Place of the snapshot. */
-  readonly index: LogIndex;
-  /** So many bytes have arrived there. */
-  held: number;
-  /** Tick at which the part after them was sent; null: it was not. */
-  sentTick: number | null;
-  /** Tick at which `held` last grew. */
-  grownTick: number;
-}
-
-/** A transfer that stood still for so many election time-outs does not keep the log from forgetting. */
+/**
+ * A transfer that stood still for so many election time-outs does not keep the log from forgetting.
+ */
 const STANDSTILL_TIMEOUTS = 10;
 
-/** A learner without any entry gets the state even while the log has all of them: it may not know how that began. */
+/**
+ * A learner without any entry gets the state even while the log has all of them: it may not know
+ * how that began.
+ */
 export function needsSnapshot(
   state: RaftState,
   node: NodeName,
@@ -139,7 +126,9 @@ export function dropSnapshot(state: RaftState, standing: Leading): void {
   if (!isNeeded) standing.snapshot = null;
 }
 
-/** How far the log may forget: a snapshot on its way is of use only while the log goes on from it. */
+/**
+ * How far the log may forget: a snapshot on its way is of use only while the log goes on from it.
+ */
 export function forgettable({ config }: RaftState, standing: Leading, index: LogIndex): LogIndex {
   const { snapshot, followers, ticks } = standing;
   if (snapshot === null) return index;

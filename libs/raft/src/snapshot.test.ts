@@ -1,4 +1,6 @@
-/** What safety.test.ts does not say of snapshots: how they travel, and what the log keeps meanwhile. */
+/**
+ * What safety.test.ts does not say of snapshots: how they travel, and what the log keeps meanwhile.
+ */
 import { describe, expect, test } from "vitest";
 import { crc32 } from "./checksum.ts";
 import { type Raft, createRaft } from "./raft.ts";
@@ -74,7 +76,7 @@ test("a follower that lags behind the log gets a snapshot in parts, and then ent
   expect(cluster.parts).toHaveLength(4);
 });
 
-test("a member whose state differs gets it anew; entries that came meanwhile are stored and applied again", () => {
+test("a member whose state differs gets it again; entries that came meanwhile are stored and applied again", () => {
   const cluster = new Cluster();
   cluster.way = (message) => message;
   cluster.tick(4);

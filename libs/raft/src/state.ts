@@ -1,14 +1,12 @@
 /**
- * The state of one member, and the two things that every part does with it: follow, and restart the election timer.
- * What only makes sense in one role lives in `standing`, so that it ends with the role.
+ * The state of one member, and the two things that every part does with it: follow, and restart the
+ * election timer. What only makes sense in one role lives in `standing`, so that it ends with the
+ * role.
  */
-import { type NodeName, type Prng, assert } from "@quorate/core";
+import { type LogIndex, type NodeName, type Prng, assert } from "@quorate/core";
 import type { RaftLog } from "./log.ts";
 import type { Progress } from "./progress.ts";
-import type { ReadRequest } from "./read-index.ts";
-import type { IncomingSnapshot } from "./receive-snapshot.ts";
-import type { OutgoingSnapshot } from "./send-snapshot.ts";
-import type { Members, Message, RaftConfig, ReadIndex, Snapshot } from "./types.ts";
+import type { LogPosition, Members, Message, RaftConfig, ReadIndex, Snapshot } from "./types.ts";
 
 export interface Following {
   readonly role: "follower";
@@ -33,6 +31,8 @@ export interface Leading {
   /** Ticks since this term's election was won; sent as `round`. */
   ticks: number;
   heartbeatDue: boolean;
+  /** Tick of the last heartbeat. */
+  heartbeatTick: number;
   readonly followers: Map<NodeName, Progress>;
   transfer: Transfer | null;
   /** For followers that need what the log has forgotten; null while none does. */
@@ -47,6 +47,27 @@ export interface Transfer {
   readonly endTick: number;
   /** `timeoutNow` was sent; heartbeats repeat it. */
   told: boolean;
+}
+
+export interface OutgoingSnapshot {
+  readonly at: LogPosition;
+  readonly data: Uint8Array;
+  readonly checksum: number;
+}
+
+export interface ReadRequest {
+  readonly id: number;
+  /** Tick of the leader's term at which it came. */
+  readonly tick: number;
+}
+
+/** What has arrived of a snapshot. Lost with the process: the leader is told, and begins again. */
+export interface IncomingSnapshot {
+  readonly at: LogPosition;
+  readonly size: number;
+  readonly checksum: number;
+  readonly parts: Uint8Array[];
+  held: number;
 }
 
 export interface RaftState {
@@ -65,6 +86,8 @@ export interface RaftState {
   timeoutTicks: number;
   /** Not leading: what has arrived of a snapshot. */
   incoming: IncomingSnapshot | null;
+  /** What this node answered last to entries of a leader that it accepted. */
+  told: { readonly term: number; readonly round: number; readonly index: LogIndex } | null;
   /** Effects since the last Ready, from here on. */
   install: Snapshot | null;
   snapshotWanted: boolean;

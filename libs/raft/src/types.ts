@@ -1,6 +1,7 @@
 /**
- * What goes into and comes out of the consensus core. Shape after etcd-io/raft: `step` in, `Ready` out.
- * The caller must make `hardState` and `append` durable (fsync) before it sends any of `messages`.
+ * What goes into and comes out of the consensus core. Shape after etcd-io/raft: `step` in, `Ready`
+ * out. The caller must make `hardState` and `append` durable (fsync) before it sends any of
+ * `messages`.
  */
 import type { LogIndex, NodeName } from "@quorate/core";
 
@@ -35,7 +36,7 @@ export interface HardState {
   readonly term: number;
   readonly votedFor: NodeName | null;
   readonly commit: LogIndex;
-  /** Number of the doubt that this store is in (doubt.ts). Absent: it is in none. */
+  /** Number of the doubt that this store is in (doubt.ts). If absent, it is in none. */
   readonly doubt?: number;
 }
 
@@ -70,7 +71,9 @@ export type Message = { readonly from: NodeName; readonly to: NodeName; readonly
       readonly doubt?: number;
     }
   | { readonly kind: "timeoutNow" }
-  /** A part of the leader's snapshot, for a follower that needs entries which the log has forgotten. */
+  /**
+   * A part of the leader's snapshot, for a follower that needs entries which the log has forgotten.
+   */
   | {
       readonly kind: "snapshot";
       /** Place of the snapshot. */
@@ -82,12 +85,15 @@ export type Message = { readonly from: NodeName; readonly to: NodeName; readonly
       readonly offset: number;
       readonly data: Uint8Array;
       readonly round: number;
-      /** It takes the place of what the follower made of the same entries: see `differs` in progress.ts. */
+      /**
+       * It takes the place of what the follower made of the same entries: see `differs` in
+       * progress.ts.
+       */
       readonly anew?: true;
     }
   /**
-   * `held`: so many bytes of it have arrived without a gap. The last part is answered by `appendReply`,
-   * but for one with `anew`.
+   * `held`: so many bytes of it have arrived without a gap. The last part is answered by
+   * `appendReply`, but for one with `anew`.
    */
   | {
       readonly kind: "snapshotReply";
@@ -117,9 +123,14 @@ export type Input =
   | { readonly kind: "members"; readonly members: Members }
   /** A durable snapshot has what the entries up to `index` made: the log may forget them. */
   | { readonly kind: "compact"; readonly index: LogIndex }
-  /** The answer to `Ready.snapshotWanted`: the state machine after entry `index`, which was applied. */
+  /**
+   * The answer to `Ready.snapshotWanted`: the state machine after entry `index`, which was applied.
+   */
   | { readonly kind: "snapshot"; readonly index: LogIndex; readonly data: Uint8Array }
-  /** A leader only: what this member made of the log is not what the others did. It gets the state anew. */
+  /**
+   * A leader only: what this member made of the log is not what the others did. It gets the state
+   * anew.
+   */
   | { readonly kind: "differs"; readonly node: NodeName }
   /** This store may be older than what it promised: see doubt.ts. */
   | { readonly kind: "doubt" }
@@ -132,19 +143,28 @@ export interface ReadIndex {
   readonly index: LogIndex;
 }
 
-/** Effects of one or more inputs, in the order they must be performed: persist, then send, then apply. */
+/**
+ * Effects of one or more inputs, in the order they must be performed: persist, then send, then
+ * apply.
+ */
 export interface Ready {
-  /** Set when it changed. Written with `append` in one atomic batch, so that `commit` never passes the stored log. */
+  /**
+   * Set when it changed. Written with `append` in one atomic batch, so that `commit` never passes
+   * the stored log.
+   */
   readonly hardState: HardState | null;
   /**
-   * Stored first, in place of the whole log and of the snapshot that was there; and the state machine
-   * is this before `committed` is applied.
+   * Stored first, in place of the whole log and of the snapshot that was there; and the state
+   * machine is this before `committed` is applied.
    */
   readonly install: Snapshot | null;
   /** Entries to append; the stored log from `append[0].index` on is replaced by them. */
   readonly append: readonly Entry[];
   readonly messages: readonly Message[];
-  /** Newly committed entries in order, each exactly once per life of the process; after `install` those that follow it. */
+  /**
+   * Newly committed entries in order, each exactly once per life of the process; after `install`
+   * those that follow it.
+   */
   readonly committed: readonly Entry[];
   /** Stored entries before this one are not needed any more. Need not be durable. */
   readonly forget: LogIndex | null;
@@ -153,7 +173,9 @@ export interface Ready {
   readonly reads: readonly ReadIndex[];
   /** Set when role, leader or term changed. */
   readonly status: RaftStatus | null;
-  /** Proposals that were not taken (no leader, transfer under way): the caller answers its client. */
+  /**
+   * Proposals that were not taken (no leader, transfer under way): the caller answers its client.
+   */
   readonly rejected: readonly Uint8Array[];
 }
 
@@ -162,7 +184,10 @@ export interface RaftStatus {
   readonly term: number;
   readonly leader: NodeName | null;
   readonly commit: LogIndex;
-  /** A leader only: a majority answered what it sent less than `electionTicks` ago. A hint, never a proof. */
+  /**
+   * A leader only: a majority answered what it sent less than `electionTicks` ago. A hint, never a
+   * proof.
+   */
   readonly leaseHeld: boolean;
   /** This member's word does not count: its store may be an old one. */
   readonly isInDoubt: boolean;
@@ -176,7 +201,10 @@ export interface RaftConfig {
   readonly learners?: readonly NodeName[];
   /** Ticks without a leader before a campaign: drawn from [electionTicks, 2 * electionTicks). */
   readonly electionTicks: number;
-  /** Ticks between heartbeats of a leader; < electionTicks / 2. */
+  /**
+   * Ticks between heartbeats of a leader; < electionTicks / 2. While every follower has everything,
+   * a quarter of `electionTicks` if that is longer.
+   */
   readonly heartbeatTicks: number;
   /** Bytes of entry data in one append message at most (one entry always fits). */
   readonly appendBytesMax: number;

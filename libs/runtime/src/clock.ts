@@ -2,7 +2,10 @@
 import type { MonotonicMs, WallMs } from "@quorate/core";
 
 export interface Clock {
-  /** Monotonic milliseconds with a fraction; only differences mean anything. Every timeout and age is computed with it. */
+  /**
+   * Monotonic milliseconds with a fraction; only differences mean anything. Every timeout and age
+   * is computed with it.
+   */
   nowMs(): MonotonicMs;
   /** Milliseconds since the Unix epoch, for what people read and what the CIB stores. */
   wallMs(): WallMs;

@@ -9,7 +9,10 @@ function isErrno(error: unknown, code: string): boolean {
   return error instanceof Error && (error as NodeJS.ErrnoException).code === code;
 }
 
-/** UTF-8 text of a file. @throws QuorateError QUORATE_NOT_FOUND when it does not exist; other I/O errors as they are. */
+/**
+ * UTF-8 text of a file. @throws QuorateError QUORATE_NOT_FOUND when it does not exist; other I/O
+ * errors as they are.
+ */
 export async function readText(path: string): Promise<string> {
   try {
     return await readFile(path, "utf8");
@@ -21,8 +24,8 @@ export async function readText(path: string): Promise<string> {
 }
 
 /**
- * Replaces a file so that after a power cut either the old or the new content is there, whole: written beside it, fsynced,
- * renamed, directory fsynced. `mode` is that of the new file.
+ * Replaces a file so that after a power cut either the old or the new content is there, whole:
+ * written beside it, fsynced, renamed, directory fsynced. `mode` is that of the new file.
  */
 export async function writeDurable(
   path: string,
@@ -51,14 +54,20 @@ export async function writeDurable(
   }
 }
 
-/** The identity of this life of the kernel. @throws QuorateError QUORATE_NOT_FOUND when absent or empty. */
+/**
+ * The identity of this life of the kernel. @throws QuorateError QUORATE_NOT_FOUND when absent or
+ * empty.
+ */
 export async function readBootId(path: string): Promise<BootId> {
   const bootId = (await readText(path)).trim();
   if (bootId === "") throw new QuorateError("QUORATE_NOT_FOUND", `${path}: holds no boot id`);
   return bootId;
 }
 
-/** A password or key from its file, without the trailing line end. @throws QuorateError QUORATE_NOT_FOUND; its text never holds the secret. */
+/**
+ * A password or key from its file, without the trailing line end. @throws QuorateError
+ * QUORATE_NOT_FOUND; its text never holds the secret.
+ */
 export async function readSecret(path: string): Promise<string> {
   return (await readText(path)).replace(/\r?\n$/, "");
 }

@@ -1,7 +1,8 @@
 import { QuorateError } from "@quorate/core";
 
 /**
- * Splits "host:port" or "[ipv6]:port"; a link-local IPv6 address has a zone, as in "[fe80::1%eth0]:7694". @throws QuorateError QUORATE_CONFIG_INVALID when it is neither.
+ * Splits "host:port" or "[ipv6]:port"; a link-local IPv6 address has a zone, as in
+ * "[fe80::1%eth0]:7694". @throws QuorateError QUORATE_CONFIG_INVALID when it is neither.
  */
 export function parseHostPort(text: string): { readonly host: string; readonly port: number } {
   const match = /^(?:\[([0-9a-fA-F:.]+(?:%[\w.-]+)?)\]|([^:\s]+)):(\d{1,5})$/.exec(text);

@@ -1,6 +1,6 @@
 /** Structured logs: one JSON object per line on stdout, for the journal. */
 import { pino } from "pino";
-import type { LogLevel } from "./config-schema.ts";
+import type { LogLevel } from "./config/config-schema.ts";
 
 export interface Logger {
   trace(fields: Record<string, unknown>, message: string): void;
@@ -55,8 +55,8 @@ const REDACTED_PATHS = SECRET_KEYS.flatMap((key) => [
 ]);
 
 /**
- * A logger whose every line carries `service` and `node`, and no name twice. Errors are given under `error` (or `err`) and are written with
- * stack, code and cause. `level` defaults to "info".
+ * A logger whose every line carries `service` and `node`, and no name twice. Errors are given under
+ * `error` (or `err`) and are written with stack, code and cause. `level` defaults to "info".
  */
 export function createLogger(options: {
   service: string;
@@ -72,12 +72,16 @@ export function createLogger(options: {
     timestamp: pino.stdTimeFunctions.isoTime,
     formatters: { level: (label: string) => ({ level: label }) },
     serializers: { error: pino.stdSerializers.errWithCause, err: pino.stdSerializers.errWithCause },
-    redact: { paths: REDACTED_PATHS, censor: "[redacted]" },
   };
   const own = { level: "", time: "", message: "", ...settings.base };
-  const inner = pino(settings, options.destination ?? standardOutput());
+  const destination = options.destination ?? standardOutput();
+  const redact = { paths: REDACTED_PATHS, censor: "[redacted]" };
+  const writers = {
+    plain: pino(settings, destination),
+    careful: pino({ ...settings, redact }, destination),
+  };
   return {
-    ...withDistinctNames(inner, own, threshold),
+    ...withDistinctNames(writers, own, threshold),
     setLevel: (level) => void (threshold.level = level),
   };
 }
@@ -92,15 +96,34 @@ const RANKS: Readonly<Record<string, number>> = pino.levels.values;
 type Fields = Readonly<Record<string, unknown>>;
 
 /**
+ * Looking for secrets costs several times what the rest of a line does: `plain` does not, and gets
+ * the lines that have no place for any.
+ */
+interface Writers {
+  readonly plain: Logger;
+  readonly careful: Logger;
+}
+
+const SECRET_NAMES: ReadonlySet<string> = new Set(SECRET_KEYS);
+
+function writerFor({ plain, careful }: Writers, fields: Fields): Logger {
+  const isPlain = Object.entries(fields).every(
+    ([name, value]) => (typeof value !== "object" || value === null) && !SECRET_NAMES.has(name),
+  );
+  return isPlain ? plain : careful;
+}
+
+/**
  * pino writes a field beside a binding of the same name, and readers of JSON then take either. Here
  * the binding keeps its name, and the field is about something else: `node` becomes `aboutNode`.
  */
-function withDistinctNames(inner: Logger, bound: Fields, threshold: Threshold): Logger {
+function withDistinctNames(writers: Writers, bound: Fields, threshold: Threshold): Logger {
   const write = (level: LogLevel): Logger[LogLevel] => {
     const rank = RANKS[level] ?? 0;
     return (fields, message) => {
       if (rank < (RANKS[threshold.level] ?? Infinity)) return;
-      inner[level](distinct(fields, bound), message);
+      const named = distinct(fields, bound);
+      writerFor(writers, named)[level](named, message);
     };
   };
   return {
@@ -112,7 +135,10 @@ function withDistinctNames(inner: Logger, bound: Fields, threshold: Threshold): 
     fatal: write("fatal"),
     child(fields) {
       const named = distinct(fields, bound);
-      return withDistinctNames(inner.child(named), { ...bound, ...named }, threshold);
+      const careful = writers.careful.child(named);
+      const plain =
+        writerFor(writers, named) === writers.plain ? writers.plain.child(named) : careful;
+      return withDistinctNames({ plain, careful }, { ...bound, ...named }, threshold);
     },
   };
 }
@@ -134,8 +160,8 @@ function freeName(name: string, taken: Fields): string {
 }
 
 /**
- * Lines wait in memory while the journal does not read, and are dropped beyond the bound: a stalled reader must never stop a beat.
- * What waits is written out at exit, and after each fatal line.
+ * Lines wait in memory while the journal does not read, and are dropped beyond the bound: a stalled
+ * reader must never stop a beat. What waits is written out at exit, and after each fatal line.
  */
 function standardOutput(): LogDestination {
   return pino.destination({ fd: 1, sync: false, maxLength: WAITING_BYTES_MAX });

@@ -30,8 +30,9 @@ const CANNOT_BE_NUMBERED: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Members of groups in clones that ask for globally-unique but do not get it, because another member's agent cannot tell
- * instances apart: the reference prints the last instance of these with its number.
+ * Members of groups in clones that ask for globally-unique but do not get it, because another
+ * member's agent cannot tell instances apart: the reference prints the last instance of these with
+ * its number.
  */
 function halfNumbered(root: XmlElement): ReadonlySet<string> {
   const found = new Set<string>();
@@ -55,7 +56,7 @@ function halfNumbered(root: XmlElement): ReadonlySet<string> {
 }
 
 /** `@seconds`, or a date as rules write them (1-state A11). */
-export function caseTime(now: string): number {
+function caseTime(now: string): number {
   if (now.startsWith("@")) return Number(now.slice(1)) * 1000;
   const time = parseDate(now, 0);
   if (time === null) throw new Error(`${now} is no date`);

@@ -1,11 +1,12 @@
 /**
- * Compares the policy engine with the reference on random CIBs.
+ * Compares the scheduler with the reference on random CIBs.
  *   npm run differential -- [--seeds N] [--start S] [--features all|a,b,c] [--rounds R] [--out DIR] [--shrink]
  *   npm run differential -- --cibs DIR          the same on a folder of CIBs that carry their time
- * Counts what agrees, by level; lists the seeds that differ, and writes their CIBs to `--out`. `--shrink` shows each with what
- * does not matter left out. What differs while the reference's graph goes round in a circle is listed apart: its answer may be
- * arbitrary there. Exit code 0 when something was compared and nothing else differs.
- * `--rounds`: how often a case goes on from what the reference made of it, with a new trouble each time: histories that are its own.
+ * Counts what agrees, by level; lists the seeds that differ, and writes their CIBs to `--out`.
+ * `--shrink` shows each with what does not matter left out. What differs while the reference's
+ * graph goes round in a circle is listed apart: its answer may be arbitrary there. Exit code 0 when
+ * something was compared and nothing else differs. `--rounds`: how often a case goes on from what
+ * the reference made of it, with a new trouble each time: histories that are its own.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

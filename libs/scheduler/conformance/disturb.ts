@@ -1,4 +1,7 @@
-/** A new trouble for a cluster that has come to rest: a node that is lost, goes or comes, a failure, a changed wish. */
+/**
+ * A new trouble for a cluster that has come to rest: a node that is lost, goes or comes, a failure,
+ * a changed wish.
+ */
 import type { XmlElement } from "@quorate/cib";
 import { children, makeElement, parseXml, serializeXml, withAttributes } from "@quorate/cib";
 import { Dice } from "./dice.ts";

@@ -1,4 +1,6 @@
-/** A CIB while it is being generated: what the parts of the generator have to know of each other. */
+/**
+ * A CIB while it is being generated: what the parts of the generator have to know of each other.
+ */
 import type { XmlElement } from "@quorate/cib";
 import { makeElement } from "@quorate/cib";
 import type { Dice } from "./dice.ts";

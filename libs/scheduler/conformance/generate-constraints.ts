@@ -1,4 +1,7 @@
-/** Constraints of a generated CIB. Order and colocation follow one rank of resources, so that they close no circle. */
+/**
+ * Constraints of a generated CIB. Order and colocation follow one rank of resources, so that they
+ * close no circle.
+ */
 import type { XmlElement } from "@quorate/cib";
 import type { Draft } from "./draft.ts";
 import { NOW, uniqueId, xml } from "./draft.ts";
@@ -187,10 +190,10 @@ function order(draft: Draft, field: Field): XmlElement | null {
   const chosen = pair(draft, field);
   if (chosen === null) return null;
   const [first, then] = chosen;
-  // oxlint-disable-next-line no-thenable -- the name that the schema gives it
   const attributes: Record<string, string | undefined> = {
     id: uniqueId(draft, "order"),
     first,
+    // oxlint-disable-next-line no-thenable -- the name that the schema gives it
     then,
   };
   attributes["kind"] = dice.weighted([

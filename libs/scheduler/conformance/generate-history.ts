@@ -1,4 +1,7 @@
-/** The history of one resource on one node of a generated CIB: what was done there, and what came of it. */
+/**
+ * The history of one resource on one node of a generated CIB: what was done there, and what came of
+ * it.
+ */
 import type { XmlElement } from "@quorate/cib";
 import { operationDigest } from "@quorate/ocf";
 import type { Draft, PrimitiveDraft } from "./draft.ts";

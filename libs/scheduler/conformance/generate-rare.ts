@@ -1,4 +1,7 @@
-/** What most clusters do without: templates, tags, seldom options, unfencing, locks of resources that wait for their node, fencing topology. */
+/**
+ * What most clusters do without: templates, tags, seldom options, unfencing, locks of resources
+ * that wait for their node, fencing topology.
+ */
 import type { XmlElement } from "@quorate/cib";
 import { withChildren } from "@quorate/cib";
 import type { Draft } from "./draft.ts";

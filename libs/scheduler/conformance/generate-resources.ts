@@ -1,4 +1,7 @@
-/** Resources of a generated CIB: fence devices, primitives, groups, clones, promotable clones, remote and guest nodes, bundles. */
+/**
+ * Resources of a generated CIB: fence devices, primitives, groups, clones, promotable clones,
+ * remote and guest nodes, bundles.
+ */
 import type { XmlElement } from "@quorate/cib";
 import type { Draft, OperationDraft, TopDraft } from "./draft.ts";
 import { pairs, uniqueId, xml } from "./draft.ts";

@@ -1,4 +1,7 @@
-/** Status of a generated CIB: node states, and histories that tell what runs where and what failed. Bundles start afresh. */
+/**
+ * Status of a generated CIB: node states, and histories that tell what runs where and what failed.
+ * Bundles start afresh.
+ */
 import type { XmlElement } from "@quorate/cib";
 import type { Draft, NodeDraft, PrimitiveDraft, TopDraft } from "./draft.ts";
 import { NOW, pairs, xml } from "./draft.ts";

@@ -1,6 +1,7 @@
 /**
- * Random CIBs for comparing the policy engine with the reference: same seed and features, same document.
- * `generateCib(seed, features)` gives XML text that carries its own time (`execution-date`).
+ * Random CIBs for comparing the scheduler with the reference: same seed and features, same
+ * document. `generateCib(seed, features)` gives XML text that carries its own time
+ * (`execution-date`).
  */
 import type { XmlElement } from "@quorate/cib";
 import { serializeXml } from "@quorate/cib";
@@ -30,7 +31,10 @@ export function parseFeatures(text: string): ReadonlySet<Feature> {
 
 const PLAIN: ReadonlySet<Feature> = new Set(["primitives", "groups", "clones"]);
 
-/** Of all features each CIB has some beside the plain ones: where everything comes together hardly anything can run. */
+/**
+ * Of all features each CIB has some beside the plain ones: where everything comes together hardly
+ * anything can run.
+ */
 export function generateCib(seed: number, wanted: ReadonlySet<Feature>): string {
   const dice = new Dice(seed);
   const features =

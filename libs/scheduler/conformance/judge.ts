@@ -1,4 +1,4 @@
-/** What the policy engine and the reference make of one CIB, side by side. */
+/** What the scheduler and the reference make of one CIB, side by side. */
 import { compareCase, differences, LEVELS } from "./compare.ts";
 import type { Level } from "./compare.ts";
 import { decideCase } from "./decide-case.ts";
@@ -11,13 +11,13 @@ export interface Verdict {
   /** Levels that differ; empty when the two agree. */
   readonly wrong: readonly Level[];
   readonly trouble: OracleAnswer["trouble"];
-  /** The lines in which they differ: `-` only the reference has it, `+` only the policy engine. */
+  /** The lines in which they differ: `-` only the reference has it, `+` only the scheduler. */
   readonly lines: readonly string[];
   /** The cluster as the reference leaves it. */
   readonly cibAfter: string;
 }
 
-/** Null when the reference refuses the CIB. Throws when the policy engine does. */
+/** Null when the reference refuses the CIB. Throws when the scheduler does. */
 export async function judge(xml: string): Promise<Verdict | null> {
   const answer = await askOracle(xml);
   if (answer === null) return null;

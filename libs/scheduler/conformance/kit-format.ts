@@ -1,4 +1,6 @@
-/** A decision in the format of the conformance kit, so that it can be compared with the reference's. */
+/**
+ * A decision in the format of the conformance kit, so that it can be compared with the reference's.
+ */
 import type { ClusterState, Decision } from "@quorate/scheduler";
 import type { Action } from "@quorate/transition";
 
@@ -116,7 +118,10 @@ function lastInstances(state: ClusterState, numbered: ReadonlySet<string>): Read
   );
 }
 
-/** The reference does not show a group or clone that is active only in members that nobody manages, on nodes that are gone. */
+/**
+ * The reference does not show a group or clone that is active only in members that nobody manages,
+ * on nodes that are gone.
+ */
 function hiddenMembers(state: ClusterState): ReadonlySet<string> {
   const online = new Set(state.nodes.filter((node) => node.online).map((node) => node.name));
   const active = new Set<string>(),
@@ -180,7 +185,10 @@ function comparePairs(a: readonly [number, number], b: readonly [number, number]
   return a[0] - b[0] || a[1] - b[1];
 }
 
-/** Transitive reduction of the order of the actions that are not pseudo; what is in a circle or waits for one has no place in it. */
+/**
+ * Transitive reduction of the order of the actions that are not pseudo; what is in a circle or
+ * waits for one has no place in it.
+ */
 export function reduceOrder(
   actions: readonly Pick<Action, "id" | "kind" | "after">[],
 ): [number, number][] {
@@ -206,7 +214,10 @@ export function reduceOrder(
   return order.toSorted(comparePairs);
 }
 
-/** Each after all that it waits for; without those that wait for each other, and whoever waits for them. */
+/**
+ * Each after all that it waits for; without those that wait for each other, and whoever waits for
+ * them.
+ */
 export function sortActions(actions: readonly Pick<Action, "id" | "after">[]): {
   readonly sorted: readonly number[];
   readonly successors: readonly (readonly number[])[];

@@ -1,6 +1,7 @@
 /**
- * Asks the reference (`crm_simulate` of pacemaker-cli-utils) what it decides about a CIB, in the format of the conformance kit.
- * Throws a plain sentence when the program is missing; a CIB that it refuses gives null.
+ * Asks the reference (`crm_simulate` of pacemaker-cli-utils) what it decides about a CIB, in the
+ * format of the conformance kit. Throws a plain sentence when the program is missing; a CIB that it
+ * refuses gives null.
  */
 // oxlint-disable-next-line no-restricted-imports -- a tool of the tests, no part of the library: the reference is another program
 import { execFile, execFileSync } from "node:child_process";

@@ -1,14 +1,19 @@
 /**
- * The same cluster told in other words: another order of what has no order, another way to write the text. No decision may change.
- * Held against the reference, whose answers do not change either. What has a meaning keeps its order: resources and their members,
- * constraints, sets of one name, resources of a set, entries of a history, and states of nodes, in whose order instances are numbered.
+ * The same cluster told in other words: another order of what has no order, another way to write
+ * the text. No decision may change. Held against the reference, whose answers do not change either.
+ * What has a meaning keeps its order: resources and their members, constraints, sets of one name,
+ * resources of a set, entries of a history, and states of nodes, in whose order instances are
+ * numbered.
  */
 import type { XmlElement } from "@quorate/cib";
 import { parseIntervalMs } from "@quorate/cib";
 import type { Prng } from "@quorate/core";
 import { groupedBy } from "../src/model/grouped.ts";
 
-/** `kinds`: elements of different names below one parent, such as the operations and the parameters of a resource. */
+/**
+ * `kinds`: elements of different names below one parent, such as the operations and the parameters
+ * of a resource.
+ */
 export const ORDERLESS = [
   "attributes",
   "nvpairs",
@@ -97,7 +102,10 @@ function shuffle<T>(items: readonly T[], prng: Prng): T[] {
 const SPACES = [" ", "\n", "\t ", "\r\n", "  "];
 const BETWEEN = ["", "", "\n", " <!-- a remark with <tags> & signs -->", "<?tool said='so'?>"];
 
-/** A text that reads back to the same tree: with other quotes, white space, remarks, references, and no short form of empty elements. */
+/**
+ * A text that reads back to the same tree: with other quotes, white space, remarks, references, and
+ * no short form of empty elements.
+ */
 export function writeLoosely(element: XmlElement, prng: Prng): string {
   const any = (items: readonly string[]): string => items[prng.below(items.length)]!;
   const attributes = Object.entries(element.attributes).map(([name, value]) => {

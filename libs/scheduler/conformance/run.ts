@@ -1,8 +1,9 @@
 /**
- * Runs the policy engine over the conformance kit and counts what agrees with the reference.
+ * Runs the scheduler over the conformance kit and counts what agrees with the reference.
  *   npm run --silent conformance -- --xml DIR --expected DIR [--out DIR] [--tier N] [--case ID] [--verbose]
- * `--out` gets one JSON per case in the kit's format, for its own compare.py. Exit code 0 when every case passes that is expected to (all but those
- * of known-differences.ts), and none of those does: then it is time to strike it out there.
+ * `--out` gets one JSON per case in the kit's format, for its own compare.py. Exit code 0 when
+ * every case passes that is expected to (all but those of known-differences.ts), and none of those
+ * does: then it is time to strike it out there.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -27,7 +28,10 @@ const xmlDir = values.xml,
 const onlyTier = values.tier === undefined ? null : whole("--tier", values.tier, 1);
 if (values.out !== undefined) mkdirSync(values.out, { recursive: true });
 
-/** The kit's levels: L0 the state before, L1 what is decided, L2 the actions of the graph, L3 their order. */
+/**
+ * The kit's levels: L0 the state before, L1 what is decided, L2 the actions of the graph, L3 their
+ * order.
+ */
 const KIT_LEVELS = {
   L0: ["before"],
   L1: ["fencing", "plan", "after"],

@@ -1,11 +1,14 @@
 /**
- * Makes a CIB in which the policy engine differs from the reference as small as it gets: elements and attributes are left out
- * as long as the difference stays, so that what is left shows the rule.
+ * Makes a CIB in which the scheduler differs from the reference as small as it gets: elements
+ * and attributes are left out as long as the difference stays, so that what is left shows the rule.
  */
 import type { XmlElement } from "@quorate/cib";
 import { parseXml, serializeXml, withAttribute, withChildren } from "@quorate/cib";
 
-/** Elements whose attributes belong together: with some of them the reference would read something else. */
+/**
+ * Elements whose attributes belong together: with some of them the reference would read something
+ * else.
+ */
 const WHOLE: ReadonlySet<string> = new Set([
   "cib",
   "node",

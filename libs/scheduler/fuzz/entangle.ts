@@ -1,4 +1,7 @@
-/** Spoils what elements say about each other, and how many there are: references in circles, wrong parents, extreme settings, masses. */
+/**
+ * Spoils what elements say about each other, and how many there are: references in circles, wrong
+ * parents, extreme settings, masses.
+ */
 import type { XmlElement } from "@quorate/cib";
 import { descendants } from "@quorate/cib";
 import type { Prng } from "@quorate/core";
@@ -103,7 +106,10 @@ function withValue(element: XmlElement, name: string, value: string): XmlElement
   return { ...element, attributes: { ...element.attributes, [name]: value } };
 }
 
-/** A reference, an existing one if there is one, names something else of the document, or the element itself. */
+/**
+ * A reference, an existing one if there is one, names something else of the document, or the
+ * element itself.
+ */
 function pointAt(element: XmlElement, other: XmlElement, prng: Prng): XmlElement {
   const kinds = [
     "id-ref",

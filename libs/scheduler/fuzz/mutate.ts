@@ -1,4 +1,7 @@
-/** Spoils CIBs: bytes or characters of the text, or elements and attributes of the tree. One seed, one way to spoil. */
+/**
+ * Spoils CIBs: bytes or characters of the text, or elements and attributes of the tree. One seed,
+ * one way to spoil.
+ */
 import type { XmlElement } from "@quorate/cib";
 import { parseXml, serializeXml } from "@quorate/cib";
 import type { Prng } from "@quorate/core";
@@ -117,8 +120,10 @@ export function spoil(text: string, prng: Prng): string {
   return parsed?.ok === true ? spoilTree(parsed.value, prng) : spoilText(text, prng);
 }
 
-/** As a file that is cut off, holds what is no character, or is in another encoding than it says. */
-export function spoilBytes(text: string, prng: Prng): string {
+/**
+ * As a file that is cut off, holds what is no character, or is in another encoding than it says.
+ */
+function spoilBytes(text: string, prng: Prng): string {
   const bytes = Buffer.from(
     prng.below(3) === 0
       ? `<?xml version="1.0" encoding="${ENCODINGS[prng.below(ENCODINGS.length)]!}"?>${text}`
@@ -142,7 +147,7 @@ export function spoilBytes(text: string, prng: Prng): string {
 }
 
 /** `text` with a few characters added, removed, repeated or replaced. */
-export function spoilText(text: string, prng: Prng): string {
+function spoilText(text: string, prng: Prng): string {
   let spoilt = text;
   for (let times = 1 + prng.below(4); times > 0; times--) {
     const at = prng.below(spoilt.length + 1);
@@ -162,8 +167,9 @@ export function spoilText(text: string, prng: Prng): string {
 const SIZE_MAX = 30_000;
 
 /**
- * The document with a few elements or attributes lost, doubled, moved, renamed or given strange values. Half of them say that they
- * want no schema, so that what the schema would refuse comes before the scheduler.
+ * The document with a few elements or attributes lost, doubled, moved, renamed or given strange
+ * values. Half of them say that they want no schema, so that what the schema would refuse comes
+ * before the scheduler.
  */
 export function spoilTree(root: XmlElement, prng: Prng): string {
   let spoilt =

@@ -1,6 +1,8 @@
 /**
- * `npm run fuzz -- --dir FOLDER [--count N] [--start SEED] [--keep FOLDER]`: spoils the CIBs of a folder, one seed after the other, and asks for
- * a decision about each. Good is a decision, or an error that says something. Bad is anything thrown, more than 5 s of processor time, or a heap of more than 500 MB.
+ * `npm run fuzz -- --dir FOLDER [--count N] [--start SEED] [--keep FOLDER]`: spoils the CIBs of a
+ * folder, one seed after the other, and asks for a decision about each. Good is a decision, or an
+ * error that says something. Bad is anything thrown, more than 5 s of processor time, or a heap of
+ * more than 500 MB.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,7 @@
-/** The same input gives the same decision, byte for byte: however the CIB is written, whatever was decided before, wherever it runs. */
+/**
+ * The same input gives the same decision, byte for byte: however the CIB is written, whatever was
+ * decided before, wherever it runs.
+ */
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import type { Cib, XmlElement } from "@quorate/cib";
@@ -26,7 +29,10 @@ const NOW_MS = NOW * 1000;
 const PATIENCE_MS = 60_000;
 const SEEDS = Array.from({ length: 12 }, (_, seed) => seed + 1);
 
-/** Nodes that are let in one after the other, operations that begin at the same time, a rule about the hour: what the random ones lack. */
+/**
+ * Nodes that are let in one after the other, operations that begin at the same time, a rule about
+ * the hour: what the random ones lack.
+ */
 const LET_IN = `<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1"><configuration><crm_config/>
   <nodes>${["n1", "n2", "n3", "n4"].map((node) => `<node id="${node}" uname="${node}"/>`).join("")}</nodes>
   <resources><primitive id="device" class="stonith" type="fence_scsi"><meta_attributes id="m"><nvpair id="m-p" name="provides" value="unfencing"/></meta_attributes></primitive>
@@ -109,7 +115,8 @@ test(
     const before = texts.map(decide);
     for (const [at, text] of texts.entries()) {
       const cib = read(text);
-      // Shares most of its elements with the other, as one state of a running cluster does with the next
+      // Shares most of its elements with the other, as one state of a running cluster does with the
+      // next
       const next = updateStatus(cib, (status) => withChildren(status, status.children.slice(1)));
       schedule(next, NOW_MS);
       schedule(cib, NOW_MS + 3_600_000);
@@ -145,7 +152,10 @@ test(
   PATIENCE_MS,
 );
 
-/** By a patch, as administrators do; and a node is in another state, as the cluster itself writes it. */
+/**
+ * By a patch, as administrators do; and a node is in another state, as the cluster itself writes
+ * it.
+ */
 function changeOption(cib: Cib, round: number): Cib {
   const xml = `<cluster_property_set id="patched"><nvpair id="patched-${round}" name="${["symmetric-cluster", "stop-all-resources"][round]}" value="${round === 0}"/></cluster_property_set>`;
   const patched = applyOperation(cib, {

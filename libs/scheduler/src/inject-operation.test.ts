@@ -1,4 +1,6 @@
-/** What a pretended failure leads to has to be what the failure would lead to in a running cluster. */
+/**
+ * What a pretended failure leads to has to be what the failure would lead to in a running cluster.
+ */
 import { type Cib, parseCib } from "@quorate/cib";
 import { describe, expect, test } from "vitest";
 import { injectOperation, schedule, simulateGraph } from "./index.ts";

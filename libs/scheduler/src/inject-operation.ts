@@ -1,6 +1,6 @@
 /**
- * Pretended results of operations: written into the status section as an executor and the DC would write them, with the fail count
- * of a failure. For `quorate simulate`. Pure.
+ * Pretended results of operations: written into the status section as an executor and the DC would
+ * write them, with the fail count of a failure. For `quorate simulate`. Pure.
  */
 import {
   type Cib,
@@ -17,10 +17,10 @@ import {
 } from "@quorate/cib";
 import { type Result, err, ok } from "@quorate/core";
 import { failCountAfter } from "./fail-count.ts";
-import { findNode } from "./model/cluster.ts";
-import { presentDigest } from "./read/digests.ts";
-import { hasPlainFailCounts } from "./read/fail-counts.ts";
-import { readCluster } from "./read/state.ts";
+import { findNode } from "./model/find-node.ts";
+import { presentDigest } from "./read/history/digests.ts";
+import { hasPlainFailCounts } from "./read/history/fail-counts.ts";
+import { readCluster } from "./read/history/state.ts";
 import { didYouMean } from "./why/near-names.ts";
 
 export interface PretendedResult {
@@ -57,7 +57,10 @@ function namesIn({ root }: Cib, section: "nodes" | "resources"): string[] {
   );
 }
 
-/** `nowMs`: wall time of the result. The error names the node or the resource that the CIB does not have. */
+/**
+ * `nowMs`: wall time of the result. The error names the node or the resource that the CIB does not
+ * have.
+ */
 export function injectOperation(
   cib: Cib,
   result: PretendedResult,
@@ -143,7 +146,10 @@ function operationEntry(
   });
 }
 
-/** That of the parameters that are configured now: with them it would be done. Null for what is not known, as an orphan. */
+/**
+ * That of the parameters that are configured now: with them it would be done. Null for what is not
+ * known, as an orphan.
+ */
 function digestOf(
   cib: Cib,
   { resource, task, intervalMs, node }: PretendedResult,

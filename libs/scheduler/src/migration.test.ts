@@ -6,7 +6,10 @@ import { readState, schedule, simulateGraph } from "./index.ts";
 
 const NOW_MS = Date.UTC(2026, 0, 1, 0, 1);
 
-/** One operation of a history: `start`, `stop!1` (failed with rc 1), `migrate_to>n2`, `migrate_from<n1?` (pending). */
+/**
+ * One operation of a history: `start`, `stop!1` (failed with rc 1), `migrate_to>n2`,
+ * `migrate_from<n1?` (pending).
+ */
 function operation(text: string, id: string, node: string, call: number): string {
   const [, task = "", direction = "", other = "", rc = "", pending = ""] =
     /^(\w+)(?:([<>])(\w+))?(?:!(\d+))?(\?)?$/.exec(text) ?? [];
@@ -24,7 +27,10 @@ function operation(text: string, id: string, node: string, call: number): string
 interface Sketch {
   /** `n1 n2~`: `~` is in standby, `!` lost. */
   readonly nodes: string;
-  /** `vm=n1: start 1, n2: monitor 2`: a resource and its history; `*` before the name: live migration is allowed. */
+  /**
+   * `vm=n1: start 1, n2: monitor 2`: a resource and its history; `*` before the name: live
+   * migration is allowed.
+   */
   readonly resources: readonly string[];
   readonly constraints?: string;
   readonly meta?: string;
@@ -33,7 +39,10 @@ interface Sketch {
   readonly full?: boolean;
 }
 
-/** Numbers order events of all nodes; each resource stands alone, `g(a,b)` groups what is listed before. */
+/**
+ * Numbers order events of all nodes; each resource stands alone, `g(a,b)` groups what is listed
+ * before.
+ */
 function sketch({
   nodes,
   resources,
@@ -349,7 +358,7 @@ test("of two that change places one does not wait for the other's room (3-action
   expect(places(simulateGraph(cib, { graph }, NOW_MS).after)).toBe("a Started n2; b Started n1");
 });
 
-test("remove-after-stop forgets the history of what stops, and what is left of a migration makes it start anew", () => {
+test("remove-after-stop forgets the history of what stops, and what is left of a migration makes it restart", () => {
   const cib = sketch({
     nodes: "n1 n2",
     resources: [

@@ -1,4 +1,7 @@
-/** Whether a move has arrived, is on its way, or leads nowhere: what the scheduler makes of the CIB. Pure. */
+/**
+ * Whether a move has arrived, is on its way, or leads nowhere: what the scheduler makes of the CIB.
+ * Pure.
+ */
 import type { Cib, MoveWish } from "@quorate/cib";
 import { readState, schedule } from "./schedule.ts";
 import type { Assignment, ClusterState, ResourceTree } from "./types.ts";
@@ -7,8 +10,8 @@ export type MoveGoal = Omit<MoveWish, "endMs">;
 
 export interface MoveOutlook {
   /**
-   * `there`: it runs where it was sent, and nothing more is to be done with it. `coming`: the cluster
-   * brings it there. `refused`: it does not. `disabled`: it runs nowhere, and is not to.
+   * `there`: it runs where it was sent, and nothing more is to be done with it. `coming`: the
+   * cluster brings it there. `refused`: it does not. `disabled`: it runs nowhere, and is not to.
    */
   readonly kind: "coming" | "disabled" | "refused" | "there";
   /** Where it is to run; empty: nowhere. */
@@ -39,7 +42,10 @@ export function moveOutlook(cib: Cib, nowMs: number, goal: MoveGoal): MoveOutloo
   return { ...outlook("coming"), progress: progressOf(own) };
 }
 
-/** What a move of the resource moves: of a promotable clone the promoted instance; and where that is now. */
+/**
+ * What a move of the resource moves: of a promotable clone the promoted instance; and where that is
+ * now.
+ */
 export function moveSubject(
   cib: Cib,
   nowMs: number,

@@ -1,4 +1,7 @@
-/** A stop whose agent could not be run: neither is its node fenced for it, nor does the resource start elsewhere. */
+/**
+ * A stop whose agent could not be run: neither is its node fenced for it, nor does the resource
+ * start elsewhere.
+ */
 import { parseCib } from "@quorate/cib";
 import { expect, test } from "vitest";
 import { schedule } from "./schedule.ts";

@@ -69,7 +69,9 @@ function sketch({ nodes, running, meta = "notify=true" }: Sketch): Cib {
   return parsed.value.cib;
 }
 
-/** What the actions of `p` and `q` wait for at last: `start p n3 < pre-start p n1, pre-start p n2`. */
+/**
+ * What the actions of `p` and `q` wait for at last: `start p n3 < pre-start p n1, pre-start p n2`.
+ */
 function order(given: Sketch): string[] {
   const { actions } = schedule(sketch(given), NOW_MS).graph;
   const name = ({ task, resource, node, meta }: Action): string =>

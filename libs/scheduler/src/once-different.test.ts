@@ -7,7 +7,10 @@ import { NOW } from "../conformance/draft.ts";
 import { judge } from "../conformance/judge.ts";
 import { oracleIsInstalled } from "../conformance/oracle.ts";
 
-/** Random clusters that were once decided otherwise than by the reference, each cut down to what the difference was about. */
+/**
+ * Random clusters that were once decided otherwise than by the reference, each cut down to what the
+ * difference was about.
+ */
 const FOLDER = join(import.meta.dirname, "../testdata/once-different");
 const NAMES = readdirSync(FOLDER)
   .filter((file) => file.endsWith(".cib"))

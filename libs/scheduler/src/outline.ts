@@ -1,4 +1,7 @@
-/** A decision in lines that can be kept and compared: what is fenced, done, put where, and in which order. Pure. */
+/**
+ * A decision in lines that can be kept and compared: what is fenced, done, put where, and in which
+ * order. Pure.
+ */
 import type { Decision } from "./types.ts";
 
 export interface DecisionOutline {
@@ -6,7 +9,10 @@ export interface DecisionOutline {
   /** What people see of it. */
   readonly actions: readonly string[];
   readonly places: readonly string[];
-  /** One line per action of the graph, with what it waits for; without parameters, which may be secret. */
+  /**
+   * One line per action of the graph, with what it waits for; without parameters, which may be
+   * secret.
+   */
   readonly graph: readonly string[];
   readonly warnings: readonly string[];
 }

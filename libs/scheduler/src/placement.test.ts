@@ -5,7 +5,10 @@ import type { Decision } from "./index.ts";
 
 const NOW_MS = Date.UTC(2026, 0, 1);
 
-/** `n1(cpu=4) n2(cpu=8,mem=2)`: nodes with capacity; resources alike, with `@n1` where they run; `g[a(cpu=1) b]` is a group, `c*[a(cpu=1)]` a clone. */
+/**
+ * `n1(cpu=4) n2(cpu=8,mem=2)`: nodes with capacity; resources alike, with `@n1` where they run;
+ * `g[a(cpu=1) b]` is a group, `c*[a(cpu=1)]` a clone.
+ */
 interface Sketch {
   readonly nodes: string;
   readonly resources: string;

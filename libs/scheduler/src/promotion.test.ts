@@ -5,7 +5,10 @@ import type { Decision } from "./index.ts";
 
 const NOW_MS = Date.UTC(2026, 0, 1, 0, 1);
 
-/** A promotable clone `c` of `p`, or of a group of `p` and `r`; and a plain resource `q`, which runs nowhere. */
+/**
+ * A promotable clone `c` of `p`, or of a group of `p` and `r`; and a plain resource `q`, which runs
+ * nowhere.
+ */
 interface Sketch {
   /** `n1+10 n2!`: nodes with their promotion score; `!` is lost, `~` in standby. */
   readonly nodes: string;
@@ -93,14 +96,12 @@ function xmlOf({
       .filter((item) => item !== "")
       .map((item) => [item.slice(0, 2), item.slice(2)]),
   );
-  const parts = nodes
-    .split(" ")
-    .map((item) => ({
-      name: item.slice(0, 2),
-      lost: item.includes("!"),
-      standby: item.includes("~"),
-      score: /[+-]\w+/.exec(item)?.[0]?.replace("+", ""),
-    }));
+  const parts = nodes.split(" ").map((item) => ({
+    name: item.slice(0, 2),
+    lost: item.includes("!"),
+    standby: item.includes("~"),
+    score: /[+-]\w+/.exec(item)?.[0]?.replace("+", ""),
+  }));
   const primitive = (id: string, more: string): string =>
     `<primitive id="${id}" ${AGENT}>${more}<operations><op id="${id}-m" name="monitor" interval="9s" role="Promoted" ${monitor}/></operations></primitive>`;
   const inner =

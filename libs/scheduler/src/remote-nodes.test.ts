@@ -11,13 +11,15 @@ interface Sketch {
   /** `n1 n2!`: cluster nodes; `!` is lost. */
   readonly nodes: string;
   /**
-   * `r:remote@n1`: the connection to remote node r, on n1. `vm>g@n1`: container vm with guest node g, both on n1.
-   * `a@g`: plain resource on node g; `a`: it runs nowhere and is known everywhere. `a<vm`: it stands in container vm.
-   * A `!` behind the place: the monitor has failed there.
+   * `r:remote@n1`: the connection to remote node r, on n1. `vm>g@n1`: container vm with guest node
+   * g, both on n1. `a@g`: plain resource on node g; `a`: it runs nowhere and is known everywhere.
+   * `a<vm`: it stands in container vm. A `!` behind the place: the monitor has failed there.
    */
   readonly resources: string;
   readonly options?: string;
-  /** `r.target-role=Stopped a.requires=nothing`: meta attributes; parameters with a `$` for the dot. */
+  /**
+   * `r.target-role=Stopped a.requires=nothing`: meta attributes; parameters with a `$` for the dot.
+   */
   readonly meta?: string;
   /** `g.shutdown=1`: transient attributes of nodes. */
   readonly attributes?: string;
@@ -444,7 +446,7 @@ describe("order", () => {
       next: "a_stop_0",
     },
     {
-      name: "a container starts anew when its guest is gone",
+      name: "a container restarts when its guest is gone",
       given: LOST,
       first: "stonith-g-reboot",
       next: "vm_start_0",

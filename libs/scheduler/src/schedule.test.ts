@@ -414,7 +414,10 @@ function randomCluster(random: Prng): Cib {
   });
 }
 
-/** Nothing starts on a node that cannot hold it, and whatever leaves a lost node waits for its fencing. */
+/**
+ * Nothing starts on a node that cannot hold it, and whatever leaves a lost node waits for its
+ * fencing.
+ */
 function expectSafe(decision: Decision): void {
   const usable = new Set(
     decision.state.nodes

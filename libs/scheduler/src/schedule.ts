@@ -1,7 +1,8 @@
 /**
- * The policy engine: CIB and time in; graph, assignments and reasons out. Pure; same input, same output, byte for byte.
- * The phases stand here in their order; each works on one `Cluster` that lives only as long as the call.
- * Rules: Pacemaker's scheduler, of which this is a reimplementation from described behaviour.
+ * The scheduler: CIB and time in; graph, assignments and reasons out. Pure; same input, same
+ * output, byte for byte. The phases stand here in their order; each works on one `Cluster` that
+ * lives only as long as the call. Rules: Pacemaker's scheduler, of which this is a reimplementation
+ * from described behaviour.
  */
 import type { Cib } from "@quorate/cib";
 import { child } from "@quorate/cib";
@@ -20,9 +21,9 @@ import { addInternalOrderings } from "./order/internal-orderings.ts";
 import { breakLoadLoops } from "./order/load-loops.ts";
 import { blockFromStart, propagate } from "./order/propagate.ts";
 import { reportState } from "./read/report-state.ts";
-import { recordDevices } from "./read/device-digests.ts";
+import { recordDevices } from "./read/history/device-digests.ts";
 import { recordLocks } from "./read/shutdown-locks.ts";
-import { readCluster } from "./read/state.ts";
+import { readCluster } from "./read/history/state.ts";
 import { reportAssignments } from "./report/assignments.ts";
 import { reportFindings } from "./report/findings.ts";
 import { buildGraph } from "./report/graph.ts";
@@ -37,8 +38,9 @@ export function readState(cib: Cib, nowMs: number): ClusterState {
 }
 
 /**
- * `nowMs`: wall time, against which dates, timeouts of failures and rules are held. `ranked`: whose candidates are told; `acted`: only of those
- * that something is done with, for in a large cluster nearly everything stays where it is.
+ * `nowMs`: wall time, against which dates, timeouts of failures and rules are held. `ranked`: whose
+ * candidates are told; `acted`: only of those that something is done with, for in a large cluster
+ * nearly everything stays where it is.
  */
 export function schedule(cib: Cib, nowMs: number, ranked: "all" | "acted" = "all"): Decision {
   const { cluster, histories } = readCluster(cib, nowMs);

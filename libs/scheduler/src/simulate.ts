@@ -1,6 +1,7 @@
 /**
- * What the cluster would look like after a decision, if every action succeeded: for `quorate simulate` and the conformance tests.
- * Pure. Results are written into the status section as an executor would write them.
+ * What the cluster would look like after a decision, if every action succeeded: for `quorate
+ * simulate` and the conformance tests. Pure. Results are written into the status section as an
+ * executor would write them.
  */
 import type { Cib, XmlElement } from "@quorate/cib";
 import { child, makeCib } from "@quorate/cib";
@@ -13,7 +14,10 @@ export interface Simulation {
   /** One line per action, in the order in which they were done: `rsc start node`. */
   readonly executed: readonly string[];
   readonly after: Cib;
-  /** The action that was pretended to fail, with what that changed; null when none was. Nothing was done after it. */
+  /**
+   * The action that was pretended to fail, with what that changed; null when none was. Nothing was
+   * done after it.
+   */
   readonly failure: {
     readonly action: Action;
     readonly rc: number;
@@ -41,8 +45,8 @@ const WITHOUT_HISTORY: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * `nowMs`: wall time of the results; without it they bear none, and nothing can be told to be older.
- * `failures`: the first of these that is due fails, and the simulation ends there.
+ * `nowMs`: wall time of the results; without it they bear none, and nothing can be told to be
+ * older. `failures`: the first of these that is due fails, and the simulation ends there.
  */
 export function simulateGraph(
   cib: Cib,
@@ -100,7 +104,10 @@ function failAt(
   return { executed, after, failure: { action, rc, attributes } };
 }
 
-/** An action after all it waits for; resources in their order, and of one resource first what was planned last. A cycle is never carried out. */
+/**
+ * An action after all it waits for; resources in their order, and of one resource first what was
+ * planned last. A cycle is never carried out.
+ */
 function inOrder(cib: Cib, graph: Graph): Action[] {
   const actions = wholesFirst(cib, newestFirst(graph.actions));
   const done = new Set<number>();
@@ -117,7 +124,10 @@ function inOrder(cib: Cib, graph: Graph): Action[] {
   return sorted;
 }
 
-/** In a graph the actions of one resource stand together, the oldest first. Monitors that are to end do so before anything else. */
+/**
+ * In a graph the actions of one resource stand together, the oldest first. Monitors that are to end
+ * do so before anything else.
+ */
 function newestFirst(actions: readonly Action[]): readonly Action[] {
   const ends = (action: Action): number => Number(action.task === "cancel");
   return runsOf(actions, (action) => action.resource).flatMap((run) =>
@@ -125,7 +135,10 @@ function newestFirst(actions: readonly Action[]): readonly Action[] {
   );
 }
 
-/** In a graph members stand before their group, and that before its clone; here it is the other way round. */
+/**
+ * In a graph members stand before their group, and that before its clone; here it is the other way
+ * round.
+ */
 function wholesFirst(cib: Cib, actions: readonly Action[]): readonly Action[] {
   const places = new Map<string, { readonly top: string; readonly depth: number }>();
   const note = (element: XmlElement, top: string, depth: number): void => {
@@ -241,11 +254,15 @@ function nodeState(root: Draft, name: string): Draft | undefined {
   return made;
 }
 
-/** A result replaces the entry of the same id, as the executor keeps one for the last operation and one per recurring one. */
+/**
+ * A result replaces the entry of the same id, as the executor keeps one for the last operation and
+ * one per recurring one.
+ */
 function recordResult(state: Draft, action: Action, resource: string, nowMs: number | null): void {
   const lrm = childOf(state, "lrm", { id: state.attributes["id"] ?? "" });
   const list = childOf(lrm, "lrm_resources");
-  // What is cancelled is in the key; the cancel itself counts as a result like any other, as the reference has it
+  // What is cancelled is in the key; the cancel itself counts as a result like any other, as the
+  // reference has it
   const cancelled = action.task === "cancel" ? action.meta["operation"] : undefined;
   const intervalMs =
     cancelled === undefined ? action.intervalMs : Number(action.meta["interval"] ?? 0);
@@ -291,7 +308,10 @@ function recordResult(state: Draft, action: Action, resource: string, nowMs: num
   else entry.children[at] = made;
 }
 
-/** Of two entries for one resource neither is taken, as where ids are looked up: the result gets an entry of its own. */
+/**
+ * Of two entries for one resource neither is taken, as where ids are looked up: the result gets an
+ * entry of its own.
+ */
 function onlyOne(list: Draft, id: string): Draft | undefined {
   const found = list.children.filter((one) => one.attributes["id"] === id);
   return found.length === 1 ? found[0] : undefined;

@@ -1,4 +1,6 @@
-/** What the import of Heartbeat 2 documents promises: a lost node's resources go to the idle spare. */
+/**
+ * What the import of Heartbeat 2 documents promises: a lost node's resources go to the idle spare.
+ */
 import { child, makeCib, makeElement, parseCib, withSection } from "@quorate/cib";
 import type { Cib } from "@quorate/cib";
 import { describe, expect, test } from "vitest";

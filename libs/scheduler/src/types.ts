@@ -1,10 +1,13 @@
-/** What the policy engine answers. `schedule(cib, nowMs)` is pure: same input, same output, byte for byte (decision D7). */
+/**
+ * What the scheduler answers. `schedule(cib, nowMs)` is pure: same input, same output, byte for
+ * byte (decision D7).
+ */
 import type { Finding, NodeName, ResourceId } from "@quorate/core";
 import type { Action, Graph } from "@quorate/transition";
 
 export type Role = "Unknown" | "Stopped" | "Started" | "Unpromoted" | "Promoted";
 
-/** A node as the policy engine reads it from the status section, before anything is decided. */
+/** A node as the scheduler reads it from the status section, before anything is decided. */
 export interface NodeState {
   readonly name: NodeName;
   readonly kind: "member" | "remote" | "guest";
@@ -35,7 +38,10 @@ export interface ResourceState {
   };
   readonly role: Role;
   readonly runningOn: readonly NodeName[];
-  /** An instance of a clone whose instances cannot be told apart: people see `configId`, and so does the history of a node. */
+  /**
+   * An instance of a clone whose instances cannot be told apart: people see `configId`, and so does
+   * the history of a node.
+   */
   readonly anonymous: boolean;
   readonly orphan: boolean;
   readonly managed: boolean;
@@ -93,7 +99,10 @@ export interface ClusterState {
 
 /** One term of a score: where it comes from and how much it adds. */
 export interface ScoreTerm {
-  /** `location`, `stickiness`, `colocation`, `failcount`, `utilization`, `node-state`, `symmetric`, `tie-break`, ... */
+  /**
+   * `location`, `stickiness`, `colocation`, `failcount`, `utilization`, `node-state`, `symmetric`,
+   * `tie-break`, ...
+   */
   readonly source: string;
   /** Constraint id, attribute or setting that gives it; "" when there is none. */
   readonly id: string;
@@ -135,7 +144,10 @@ export interface Assignment {
   readonly promotion?: Promotion;
 }
 
-/** What happens to a resource, as `crm_simulate` words it: Start Stop Move Restart Recover Reload Promote Demote Migrate Leave ... */
+/**
+ * What happens to a resource, as `crm_simulate` words it: Start Stop Move Restart Recover Reload
+ * Promote Demote Migrate Leave ...
+ */
 export interface SummaryAction {
   readonly task: string;
   readonly resource: ResourceId;
@@ -181,13 +193,18 @@ export interface UtilizationReport {
 export interface Decision {
   readonly state: ClusterState;
   readonly graph: Graph;
-  /** Required, but each waits for something that will never be done: left out of the graph, which could not end otherwise. */
+  /**
+   * Required, but each waits for something that will never be done: left out of the graph, which
+   * could not end otherwise.
+   */
   readonly stuck?: readonly Action[];
   readonly assignments: readonly Assignment[];
   readonly utilization?: UtilizationReport;
   readonly fencing: readonly FencingDecision[];
   readonly actions: readonly SummaryAction[];
-  /** Things an administrator should know: ignored values, cycles broken, nothing can be fenced ... */
+  /**
+   * Things an administrator should know: ignored values, cycles broken, nothing can be fenced ...
+   */
   readonly warnings: readonly string[];
   /** What is still wrong when all of it is done. */
   readonly findings?: readonly Finding[];

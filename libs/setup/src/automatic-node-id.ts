@@ -1,6 +1,6 @@
 /**
- * The number that Corosync gives to a node without `nodeid`: its first IPv4 address. Release 1 on x86
- * has the bytes in the other order, and `clear_node_high_bit` takes the highest bit away.
+ * The number that Corosync gives to a node without `nodeid`: its first IPv4 address. Release 1 on
+ * x86 has the bytes in the other order, and `clear_node_high_bit` takes the highest bit away.
  */
 import { isIpv4 } from "./address-text.ts";
 

@@ -1,4 +1,6 @@
-/** quorate.yaml of a node whose addresses and keys belong to the cluster: `quorate init` and `join`. */
+/**
+ * quorate.yaml of a node whose addresses and keys belong to the cluster: `quorate init` and `join`.
+ */
 import type { NodeName } from "@quorate/core";
 import { yamlScalar } from "./yaml-scalar.ts";
 

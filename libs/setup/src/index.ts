@@ -1,4 +1,4 @@
-export { isIpv4, isLoopbackAddress, isNumericAddress } from "./address-text.ts";
+export { isIpv4, isNumericAddress } from "./address-text.ts";
 export { readAuthkeys } from "./authkeys.ts";
 export type { AuthKey } from "./authkeys.ts";
 export { readCorosyncConf } from "./corosync-conf.ts";

@@ -26,12 +26,14 @@ export interface NatsUser {
   readonly password: string;
   /**
    * "node" may do what all services together may; "observer" is for outsiders, who read events;
-   * "jetstream" tells JetStream which servers are gone for good, and exists with `observersApart` only.
+   * "jetstream" tells JetStream which servers are gone for good, and exists with `observersApart`
+   * only.
    */
   readonly role: NatsRole;
   /**
-   * Answers arrive below `_INBOX.<inbox>`. With it a service may always answer the policy-engines; by
-   * default it may answer whoever asked, which a server forgets when it reads its configuration again.
+   * Answers arrive below `_INBOX.<inbox>`. With it a service may always answer the policy-engines;
+   * by default it may answer whoever asked, which a server forgets when it reads its configuration
+   * again.
    */
   readonly inbox?: string;
 }
@@ -53,8 +55,9 @@ export interface NatsServerOptions {
   /** Without users everybody may do everything (loopback only). */
   readonly users?: readonly NatsUser[];
   /**
-   * Observers get an account of their own. Else whoever may ask JetStream anything can have the answer
-   * sent to any subject: NATS checks no permission for that. All servers of a mesh must agree.
+   * Observers get an account of their own. Else whoever may ask JetStream anything can have the
+   * answer sent to any subject: NATS checks no permission for that. All servers of a mesh must
+   * agree.
    */
   readonly observersApart?: boolean;
   /** Shared by the servers of the mesh. */
@@ -81,7 +84,10 @@ const KEEPING = ["INFO", "CREATE", "UPDATE", "DELETE", "MSG.GET"];
 const READING = ["INFO", "MSG.GET"];
 /** Which servers JetStream counts for its majority, and that one of them is gone for good. */
 const SERVERS_API = ["$SYS.REQ.SERVER.PING.JSZ", "$JS.API.SERVER.REMOVE"];
-/** As clients give it to JetStream's own libraries. $JS.API would also be that of the observers' account. */
+/**
+ * As clients give it to JetStream's own libraries. $JS.API would also be that of the observers'
+ * account.
+ */
 const OBSERVERS_API = "EVENTS.API";
 
 /** Calls of JetStream for the stream of this cluster's events. */
@@ -121,8 +127,8 @@ export function natsServerConfig(options: NatsServerOptions): string {
   const lines = [
     `server_name: ${quote(options.name)}`,
     `listen: ${quote(options.listen)}`,
-    // Notices a dead route in seconds when it is idle. Servers before 2.9.16 hold the ping off while
-    // they send on the route.
+    // Notices a dead route in seconds when it is idle. Servers before 2.9.16 hold the ping off
+    // while they send on the route.
     `ping_interval: "1s"`,
     `ping_max: 2`,
     `write_deadline: "2s"`,

@@ -1,6 +1,8 @@
 /** Settings that administrators add to a nats-server.conf that Quorate writes. */
 
-/** They decide who is let in, and whom the server finds. A second one replaces the first as a whole. */
+/**
+ * They decide who is let in, and whom the server finds. A second one replaces the first as a whole.
+ */
 const OWN: ReadonlySet<string> = new Set([
   "accounts",
   "authorization",

@@ -1,4 +1,6 @@
-/** The text of quorate.yaml for a new cluster with several nodes. What has its default is left out. */
+/**
+ * The text of quorate.yaml for a new cluster with several nodes. What has its default is left out.
+ */
 import { withPort } from "./address-text.ts";
 import { clusterYaml } from "./cluster-yaml.ts";
 import type { NodeSetup, SetupLink, SetupNode } from "./node-setup.ts";

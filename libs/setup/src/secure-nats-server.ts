@@ -1,6 +1,6 @@
 /**
- * The nats-server of a node in a cluster with `secure: true`. TLS everywhere: other servers show the
- * certificate of a node, so no user can open a route; clients log in with a password.
+ * The nats-server of a node in a cluster with `secure: true`. TLS everywhere: other servers show
+ * the certificate of a node, so no user can open a route; clients log in with a password.
  */
 import { type ClusterNetwork, QuorateError } from "@quorate/core";
 import { isLoopbackAddress, withPort } from "./address-text.ts";
@@ -40,7 +40,7 @@ export const NATS_ROLES: readonly NatsLogin["role"][] = [
 ];
 
 /** @throws QuorateError QUORATE_CONFIG_INVALID when the network does not have the node. */
-export function secureNatsServer(server: SecureNatsServer): NatsServerOptions {
+function secureNatsServer(server: SecureNatsServer): NatsServerOptions {
   const { cluster, node, network, logins } = server;
   const { nodes, ports } = network;
   const own = nodes.find(({ name }) => name === node);
@@ -71,8 +71,8 @@ export function secureNatsConfig(server: SecureNatsServer): string {
 }
 
 /**
- * All interfaces, so that a new address needs no restart. Nodes that share one machine have a loopback
- * address each.
+ * All interfaces, so that a new address needs no restart. Nodes that share one machine have a
+ * loopback address each.
  */
 function listenHost(address: string): string {
   if (isLoopbackAddress(address)) return address;

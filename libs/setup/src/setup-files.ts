@@ -6,7 +6,7 @@ import { NATS_PORT, NATS_ROUTE_PORT, NATS_USER } from "./places.ts";
 import { plainYaml, secureYaml } from "./quorate-yaml.ts";
 
 /** What all nodes must share, and nobody else may know. */
-export const SECRET_PURPOSES = [
+const SECRET_PURPOSES = [
   "cluster key",
   "nats password",
   "nats route password",
@@ -37,8 +37,8 @@ export function secureFiles(
 }
 
 /**
- * Scripts written for earlier versions copy these two by their names, and add to the first one. The path
- * is that of the unit.
+ * Scripts written for earlier versions copy these two by their names, and add to the first one. The
+ * path is that of the unit.
  */
 const NATS_OF_QUORATE = `# Quorate writes the configuration of this node's nats-server itself. Settings of your own belong in
 # nats-server-more.conf, beside this file.

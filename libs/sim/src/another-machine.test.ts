@@ -1,11 +1,11 @@
 /**
- * A node is silent, and no device confirms that it is off. What speaks under its name after a new start
- * is the proof that its resources ended only if it is the same machine: another one may have been set up
- * with its configuration, while the old one still runs.
+ * A node is silent, and no device confirms that it is off. What speaks under its name after a new
+ * start is the proof that its resources ended only if it is the same machine: another one may have
+ * been set up with its configuration, while the old one still runs.
  */
 import type { NodeName } from "@quorate/core";
 import { expect, test } from "vitest";
-import type { Mutation } from "./mutation.ts";
+import type { Mutation } from "./trouble/mutation.ts";
 import { World } from "./world.ts";
 
 class Cluster {

@@ -71,7 +71,7 @@ test.each(SEEDS)("a split that stays: fenced once, when the delay is over (%i)",
   const split = new Split(seed);
   split.world.network.part(new Set(["n2"]), split.world.names);
   split.run(DELAY_MS / 2);
-  // A new decision does not begin the wait anew
+  // A new decision does not begin the wait again
   split.world.nodes.get("n1")!.kill("g0-fs");
   split.run(2 * DELAY_MS);
   expect(split.shots).toMatchObject([{ node: "n2" }]);

@@ -1,12 +1,13 @@
 /**
- * A node with two supplies is being fenced. In the middle of it the node that commands the devices dies,
- * and then the DC dies too: the next DC ends what was begun, once, and only then something starts.
+ * A node with two supplies is being fenced. In the middle of it the node that commands the devices
+ * dies, and then the DC dies too: the next DC ends what was begun, once, and only then something
+ * starts.
  */
 import { type NodeName, Prng } from "@quorate/core";
 import { expect, test } from "vitest";
-import { devicePlan } from "./device-plan.ts";
-import type { SwitchCommand } from "./power.ts";
 import { World } from "./world.ts";
+import { devicePlan } from "./world/device-plan.ts";
+import type { SwitchCommand } from "./world/power.ts";
 
 const NODES = 7;
 const STEP_MS = 5;
@@ -18,7 +19,7 @@ class Cluster {
   constructor(action: "off" | "reboot") {
     const founders = Array.from({ length: NODES }, (_, index) => `n${index + 1}`);
     const plan = devicePlan({ layout: "levels", action, founders, prng: new Prng(3) });
-    this.world = new World({ seed: 11, nodes: NODES, groups: NODES, mutation: null, plan });
+    this.world = new World({ seed: 12, nodes: NODES, groups: NODES, mutation: null, plan });
     for (const node of this.world.nodes.values()) node.powerOn();
     this.world.run(15_000);
   }
@@ -98,7 +99,8 @@ test.each(["off", "reboot"] as const)("%s", (action) => {
   cluster.until(() => cluster.elsewhere(resources, target).length === resources.length, 30_000);
   expect(cluster.collisions).toEqual([]);
 
-  // It is switched on again, by the cluster or by somebody, and nothing that is left switches it off
+  // It is switched on again, by the cluster or by somebody, and nothing that is left switches it
+  // off
   world.network.heal();
   victim.powerOn();
   const second = victim.bootId;

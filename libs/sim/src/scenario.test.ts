@@ -1,6 +1,6 @@
 import { expect, test, vi } from "vitest";
-import { PROFILES } from "./profile.ts";
 import { runScenario } from "./scenario.ts";
+import { PROFILES } from "./trouble/profile.ts";
 
 /** Whole clusters on a busy machine. */
 vi.setConfig({ testTimeout: 60_000 });
@@ -99,7 +99,7 @@ test.each([
   {
     seed: 630_006_695,
     profile: "path",
-    why: "a DC knew only the fenced life of a member, left it out of the view without a word, and ordered it to start things again and again",
+    why: "a DC knew only the fenced life of a member, left it out of the view silently, and ordered it to start things again and again",
   },
   {
     seed: 71_000_929,
@@ -109,7 +109,7 @@ test.each([
   {
     seed: 72_009_687,
     profile: "clocks",
-    why: "a leader stood still as it was elected, and declared a node lost that had started anew meanwhile",
+    why: "a leader stood still as it was elected, and declared a node lost that had restarted meanwhile",
   },
   {
     seed: 74_000_307,
@@ -125,6 +125,11 @@ test.each([
     seed: 680_003_620,
     profile: "clocks",
     why: "an order to leave waited in a node that stood still, reached the next life, and nobody started that node again",
+  },
+  {
+    seed: 20_000_584,
+    profile: "disks",
+    why: "nobody started a policy-engine again whose first start failed on a full disk",
   },
 ] as const)("seed $seed: $why", ({ seed, profile }) => {
   expect(runScenario({ seed, profile }).violation).toBeNull();

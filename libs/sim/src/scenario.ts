@@ -1,17 +1,21 @@
-/** One seed: a cluster comes up, suffers, is healed and must come to rest with everything running once. */
+/**
+ * One seed: a cluster comes up, suffers, is healed and must come to rest with everything running
+ * once.
+ */
 import { Prng } from "@quorate/core";
-import { Administrator } from "./administrator.ts";
-import { spoilOneConfig } from "./bad-config.ts";
-import { Clients } from "./clients.ts";
-import { withUnfencing } from "./cluster-cib.ts";
-import { converge } from "./converge.ts";
-import { type Layout, drawPlan } from "./device-plan.ts";
-import { editOneList } from "./edited-list.ts";
-import type { Mutation } from "./mutation.ts";
-import type { DeviceFault } from "./power.ts";
-import { PROFILES, type Profile, suffer } from "./profile.ts";
-import { Violation } from "./violation.ts";
+import { converge } from "./checks/converge.ts";
+import { Violation } from "./checks/violation.ts";
+import { Administrator } from "./trouble/administrator.ts";
+import { spoilOneConfig } from "./trouble/bad-config.ts";
+import { Clients } from "./trouble/clients.ts";
+import { editOneList } from "./trouble/edited-list.ts";
+import type { Mutation } from "./trouble/mutation.ts";
+import { PROFILES, type Profile } from "./trouble/profile.ts";
+import { suffer } from "./trouble/trouble.ts";
 import { World } from "./world.ts";
+import { withUnfencing } from "./world/cluster-cib.ts";
+import { drawPlan } from "./world/device-plan.ts";
+import type { FencingWish } from "./world/power.ts";
 
 export interface ScenarioResult {
   readonly seed: number;
@@ -35,13 +39,6 @@ export interface ScenarioOptions {
   readonly unfencing?: boolean;
   /** What is not given the seed draws. */
   readonly fencing?: FencingWish;
-}
-
-/** For a closer look at one kind of fence devices. */
-export interface FencingWish {
-  readonly layout?: Layout;
-  /** Whenever a device fails, it is this. */
-  readonly fault?: DeviceFault;
 }
 
 const FAULTS_MS = 30_000;
@@ -103,7 +100,10 @@ export function runScenario({
   }
 }
 
-/** In some runs, beside the other faults. From a source of its own, so that other runs stay as they are. */
+/**
+ * In some runs, beside the other faults. From a source of its own, so that other runs stay as they
+ * are.
+ */
 function employed(
   world: World,
   { seed, profile }: { seed: number; profile: Profile },

@@ -1,4 +1,6 @@
-/** Two nodes and a witness: either of the two may be lost, and the witness too, but not two at once. */
+/**
+ * Two nodes and a witness: either of the two may be lost, and the witness too, but not two at once.
+ */
 import type { NodeName } from "@quorate/core";
 import { expect, test } from "vitest";
 import { World } from "./world.ts";

@@ -1,29 +1,29 @@
 /** A simulated cluster: nodes, network, power, clock and chance, all from one seed. */
 import type {
-  EngineInput,
+  GatewayAnswer,
   OutgoingRequest,
   Packet,
   SnapshotLimits,
-  Time,
-} from "@quorate/controller";
-import { type BootId, type NodeName, Prng } from "@quorate/core";
-import type { ExecutorReport, ExecutorRequest } from "@quorate/execution";
-import type { FenceReply, FenceRequest } from "@quorate/fencing";
+} from "@quorate/policy-engine";
+import { type BootId, type LogFields, type NodeName, Prng, type Time } from "@quorate/core";
+import type { ExecutorReply, ExecutorReport, ExecutorRequest } from "@quorate/executor";
+import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
 import type { Beat, MembershipEffect } from "@quorate/membership";
-import { Audience } from "./audience.ts";
-import { Checker, WALL_START_MS } from "./checker.ts";
-import { simulatedCib } from "./cluster-cib.ts";
-import { type DevicePlan, devicePlan } from "./device-plan.ts";
-import { EventQueue } from "./event-queue.ts";
-import { Health } from "./health.ts";
-import { HeardNodes } from "./heard-nodes.ts";
-import type { Mutation } from "./mutation.ts";
-import { NaiveGateway } from "./naive-gateway.ts";
-import { Network } from "./network.ts";
-import { FenceDevices } from "./power.ts";
-import { Promises } from "./promises.ts";
+import { Audience } from "./checks/audience.ts";
+import { Checker, WALL_START_MS } from "./checks/checker.ts";
+import { Health } from "./checks/health.ts";
+import { HeardNodes } from "./checks/heard-nodes.ts";
+import { Promises } from "./checks/promises.ts";
+import { Violation } from "./checks/violation.ts";
 import { SimNode } from "./sim-node.ts";
-import { Violation } from "./violation.ts";
+import type { Surroundings } from "./surroundings.ts";
+import type { Mutation } from "./trouble/mutation.ts";
+import { simulatedCib } from "./world/cluster-cib.ts";
+import { type DevicePlan, devicePlan } from "./world/device-plan.ts";
+import { EventQueue } from "./world/event-queue.ts";
+import { NaiveGateway } from "./world/naive-gateway.ts";
+import { Network } from "./world/network.ts";
+import { FenceDevices } from "./world/power.ts";
 
 const NOTES_MAX = 400;
 const BOOT_MS = { least: 500, more: 6_000 };
@@ -49,7 +49,7 @@ export interface WorldOptions {
   readonly plan?: DevicePlan;
 }
 
-export class World {
+export class World implements Surroundings {
   readonly queue: EventQueue = new EventQueue();
   readonly prng: Prng;
   readonly network: Network;
@@ -72,17 +72,23 @@ export class World {
   readonly snapshots: SnapshotLimits;
   readonly groups: number;
   readonly watchdogs: boolean;
-  /** What happened, for a failing seed. The last ones are kept. */
-  readonly notes: string[] = [];
+  /** Each is written when somebody reads it: most runs do not fail. */
+  #notes: (() => string)[] = [];
   /** In thousandths: an agent's start or stop fails. */
   agentFaults = 0;
   /** Every stop fails. */
   stopsFail = false;
   /** In thousandths: what feeds a watchdog is held up between its decision and the device. */
   heldUp = 0;
-  /** What a scenario does the moment a node becomes leader, before anything it sends then is on its way. */
+  /**
+   * What a scenario does the moment a node becomes leader, before anything it sends then is on its
+   * way.
+   */
   onLeader: (node: NodeName) => void = () => {};
-  /** A node that the fence device switched off comes back after this long; null: somebody else sees to it. */
+  /**
+   * A node that the fence device switched off comes back after this long; null: somebody else sees
+   * to it.
+   */
   repairMs: { readonly least: number; readonly most: number } | null = null;
   readonly #mutation: Mutation | null;
   readonly #health: Health;
@@ -186,12 +192,38 @@ export class World {
     return this.#mutation === mutation;
   }
 
-  note(text: string): void {
-    this.notes.push(`${this.queue.nowMs.toFixed(0).padStart(7)} ${text}`);
-    if (this.notes.length > 2 * NOTES_MAX) this.notes.splice(0, NOTES_MAX);
+  /** What happened, for a failing seed. The last ones are kept. */
+  get notes(): readonly string[] {
+    return this.#notes.map((note) => note());
   }
 
-  /** Runs until the virtual time `untilMs`. More than `STORM` happenings for each pair in a second are messages that breed messages. */
+  note(text: string): void {
+    this.#keep(() => text);
+  }
+
+  /** What a service writes to its log. Events are noted once, where they are published. */
+  noteLog(node: NodeName, fields: LogFields, message: string): void {
+    if (fields["event"] !== undefined) return;
+    this.#keep(() => `${node}: ${message} ${JSON.stringify(fields)}`);
+  }
+
+  #keep(note: () => string): void {
+    const { nowMs } = this.queue;
+    this.#notes.push(() => `${nowMs.toFixed(0).padStart(7)} ${note()}`);
+    if (this.#notes.length > 2 * NOTES_MAX) this.#notes.splice(0, NOTES_MAX);
+  }
+
+  /** A service has crashed, or an invariant does not hold: it ends the run, whoever is calling. */
+  fail(error: unknown): void {
+    this.queue.after(0, () => {
+      throw error;
+    });
+  }
+
+  /**
+   * Runs until the virtual time `untilMs`. More than `STORM` happenings for each pair in a second
+   * are messages that breed messages.
+   */
   run(untilMs: number): void {
     let secondEndsMs = this.queue.nowMs + 1_000;
     let happened = 0;
@@ -248,16 +280,19 @@ export class World {
     );
   }
 
-  sendExecutorRequest(from: NodeName, { node, token, request }: OutgoingRequest): void {
+  sendExecutorRequest(
+    from: NodeName,
+    { node, request }: OutgoingRequest,
+    onReply: (reply: ExecutorReply) => void,
+  ): void {
     if (this.mutated("start-before-claim") && request.kind === "claim")
-      return this.#forgeClaim(from, { node, token, request });
+      return this.#forgeClaim(node, request, onReply);
     const target = this.nodes.get(node)!;
     const { engine } = this.nodes.get(from)!;
     if (engine !== null) {
       this.checker.commanded(node, request, engine.replica);
       this.promises.commanded(request, engine.replica);
     }
-    const answer = this.#answerTo(from);
     const deliver = (): void =>
       target.onExecutorRequest(request, (reply) => {
         const passedBy =
@@ -266,31 +301,32 @@ export class World {
           (this.mutated("start-before-claim") ||
             (this.mutated("stale-term-obeyed") && reply.reason === "stale-authority"));
         if (passedBy) target.forceRun(request.operation, request.authority);
-        this.network.send(
-          node,
-          from,
-          () => answer({ kind: "executorReply", node, token, reply }),
-          "command",
-        );
+        this.network.send(node, from, () => onReply(reply), "command");
       });
     this.network.send(from, node, deliver, "command");
   }
 
-  sendFenceRequest(from: NodeName, asked: NodeName, request: FenceRequest): void {
+  sendFenceRequest(
+    from: NodeName,
+    asked: NodeName,
+    request: FenceRequest,
+    { onReply, onSilence }: GatewayAnswer,
+  ): void {
     const gateway = this.mutated("one-gateway") ? this.#firstGateway(asked, request) : asked;
     const { engine } = this.nodes.get(from)!;
     if (engine !== null) this.promises.asked(request, engine.replica);
     let answered = false;
-    const tell = this.#answerTo(from);
-    const answer = (reply: FenceReply): void => {
+    const answer = (reply: FenceReply | null): void => {
       if (answered) return;
       answered = true;
       const what = request.action === "on" ? "switch on" : "fence";
       this.note(
-        `${what} ${request.target ?? ""} via ${gateway}: ${reply.outcome} (${reply.detail})`,
+        `${what} ${request.target ?? ""} via ${gateway}: ${reply?.outcome ?? "unknown"} (${reply?.detail ?? "no answer"})`,
       );
+      if (reply === null && this.mutated("silence-is-success")) return onReply(trusted(request));
+      if (reply === null) return onSilence("no answer");
       this.#checkFenced(request, reply);
-      tell({ kind: "fenceReply", reply });
+      onReply(reply);
     };
     const deliver = (): void =>
       this.nodes
@@ -299,17 +335,7 @@ export class World {
           this.network.send(gateway, from, () => answer(reply), "command"),
         );
     this.network.send(from, gateway, deliver, "command");
-    this.queue.after(request.timeoutMs + FENCE_SLACK_MS, () =>
-      answer({
-        fenceId: request.fenceId,
-        outcome: "unknown",
-        device: null,
-        detail: "no answer",
-        powered: null,
-        targets: [],
-        elapsedMs: 0,
-      }),
-    );
+    this.queue.after(request.timeoutMs + FENCE_SLACK_MS, () => answer(null));
   }
 
   #firstGateway(asked: NodeName, { fenceId }: FenceRequest): NodeName {
@@ -328,35 +354,16 @@ export class World {
     if (!this.power.liedAbout(targetBootId, [device])) this.checker.fenced(node, targetBootId);
   }
 
-  /** Takes the answer to a request back to the process that asked. One that was started since knows nothing of it: it has an inbox of its own. */
-  #answerTo(from: NodeName): (input: EngineInput) => void {
-    const node = this.nodes.get(from)!;
-    const asker = node.engineSession;
-    return (input) => {
-      if (node.engineSession === asker) node.onInput(input);
-    };
-  }
-
   /** A fault of the program: the DC goes on as if the executor had answered. */
   #forgeClaim(
-    from: NodeName,
-    {
-      node,
-      token,
-      request: { authority },
-    }: { node: NodeName; token: number; request: Extract<ExecutorRequest, { kind: "claim" }> },
+    node: NodeName,
+    { authority }: Extract<ExecutorRequest, { kind: "claim" }>,
+    onReply: (reply: ExecutorReply) => void,
   ): void {
     const { session, bootId } = this.nodes.get(node)!;
     if (session === null) return;
     this.queue.after(0.2, () =>
-      this.nodes
-        .get(from)!
-        .onInput({
-          kind: "executorReply",
-          node,
-          token,
-          reply: { kind: "claimed", node, bootId, session, authority, history: [], inFlight: [] },
-        }),
+      onReply({ kind: "claimed", node, bootId, session, authority, history: [], inFlight: [] }),
     );
   }
 
@@ -367,9 +374,10 @@ export class World {
   }
 
   /** A watchdog was not fed: the machine boots again. */
-  resetByWatchdog(node: SimNode): void {
-    this.note(`the watchdog of ${node.name} resets it`);
-    this.#health.onReset(node.name);
+  resetByWatchdog(name: NodeName): void {
+    const node = this.nodes.get(name)!;
+    this.note(`the watchdog of ${name} resets it`);
+    this.#health.onReset(name);
     node.powerOff();
     this.queue.after(BOOT_MS.least + this.prng.below(BOOT_MS.more), () => node.powerOn());
   }
@@ -383,4 +391,11 @@ export class World {
         () => node.powerOn(),
       );
   }
+}
+
+/** A fault of the program: whoever does not answer has done it. */
+function trusted({ fenceId, devices }: FenceRequest): FenceReply {
+  const [device] = devices;
+  const nothing = { detail: "no answer", powered: null, targets: [], elapsedMs: 0 };
+  return { fenceId, outcome: "succeeded", device: device?.id ?? null, ...nothing };
 }

@@ -23,9 +23,10 @@ export function withoutActions(graph: Graph, left: ReadonlySet<ActionId>): Graph
 }
 
 /**
- * What one node may do of a graph when it acts alone, without quorum (decision D6).
- * Keeps this node's own stop, demote and cancel actions and the order among them (taken through what is left out).
- * Everything else of the graph is dropped: other nodes cannot be commanded, and nothing starts without quorum.
+ * What one node may do of a graph when it acts alone, without quorum (decision D6). Keeps this
+ * node's own stop, demote and cancel actions and the order among them (taken through what is left
+ * out). Everything else of the graph is dropped: other nodes cannot be commanded, and nothing
+ * starts without quorum.
  */
 export function restrictToNode(graph: Graph, node: NodeName): Graph {
   const kept = graph.actions.filter(
@@ -37,7 +38,8 @@ export function restrictToNode(graph: Graph, node: NodeName): Graph {
     collectKeptBefore(graph, action, { newId, after, seen: new Set() });
     return { ...action, id: index, after: [...after].sort((a, b) => a - b) };
   });
-  // Who has lost quorum stops in a hurry: others count on it, and node-action-limit is for work that can wait
+  // Who has lost quorum stops in a hurry: others count on it, and node-action-limit is for work
+  // that can wait
   return { actions, batchLimit: graph.batchLimit, recheckAtMs: graph.recheckAtMs };
 }
 

@@ -4,7 +4,8 @@ import type { Action, Graph } from "./graph.ts";
 import { restrictToNode, withoutActions } from "./restrict.ts";
 import { Walk, type WalkEffect } from "./walk.ts";
 
-// "b<a" reads "b after a"; a name that begins with "_" is a pseudo action, one with "?" may fail, "b@n2<a" runs on n2.
+// "b<a" reads "b after a"; a name that begins with "_" is a pseudo action, one with "?" may fail,
+// "b@n2<a" runs on n2.
 test.each([
   {
     name: "a chain runs one by one",
@@ -179,7 +180,10 @@ function realBefore(actions: readonly Action[], action: Action): number[] {
   );
 }
 
-/** Runs `graph` with batch limit 2. Replay "a+ b-" reads "a succeeds, b fails"; steps are joined by " | ". */
+/**
+ * Runs `graph` with batch limit 2. Replay "a+ b-" reads "a succeeds, b fails"; steps are joined by
+ * " | ".
+ */
 function trace(graph: string, replay: string): string {
   const walk = walkOf(graph);
   const steps = [render(walk.begin())];

@@ -1,9 +1,10 @@
 /**
- * Walks one transition graph: given what has finished, says what may start.
- * Pure. The DC reports each result and performs the returned effects in order; pseudo actions are passed through here.
- * Invariants: no action starts before everything in its `after` succeeded; at most `batchLimit` are in flight, and `nodeLimit` on one node;
- * after the first failure of an action that may not fail nothing starts any more; `ended` comes
- * exactly once, when nothing is in flight. Source: Pacemaker Administration, "How transitions work".
+ * Walks one transition graph: given what has finished, says what may start. Pure. The DC reports
+ * each result and performs the returned effects in order; pseudo actions are passed through here.
+ * Invariants: no action starts before everything in its `after` succeeded; at most `batchLimit` are
+ * in flight, and `nodeLimit` on one node; after the first failure of an action that may not fail
+ * nothing starts any more; `ended` comes exactly once, when nothing is in flight. Source: Pacemaker
+ * Administration, "How transitions work".
  */
 import type { NodeName } from "@quorate/core";
 import type { Action, ActionId, Graph } from "./graph.ts";
@@ -15,7 +16,7 @@ export type WalkEffect =
   | { readonly kind: "ended"; readonly outcome: WalkOutcome; readonly detail: string };
 
 /** Actions in flight when the graph names no limit of its own. */
-export const BATCH_LIMIT_DEFAULT = 32;
+const BATCH_LIMIT_DEFAULT = 32;
 
 type State = "waiting" | "inFlight" | "postponed" | "succeeded" | "failed";
 
@@ -67,7 +68,10 @@ export class Walk {
     return this.#advance();
   }
 
-  /** Results may arrive twice or late (at-least-once bus): one for an action not in flight changes nothing. */
+  /**
+   * Results may arrive twice or late (at-least-once bus): one for an action not in flight changes
+   * nothing.
+   */
   succeeded(id: ActionId): readonly WalkEffect[] {
     if (this.#state[id] !== "inFlight") return [];
     this.#count(this.graph.actions[id]!, -1);

@@ -1,35 +1,37 @@
-/** What is missing or not known is refused by name; only what the proto documents as tolerated is. */
+/**
+ * What is missing or not known is refused by name; only what the proto documents as tolerated is.
+ */
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
 import { type QuorateError, type ClusterEvent, isQuorateError } from "@quorate/core";
-import type { ExecutorReply, Operation, OperationResult } from "@quorate/execution";
-import type { FenceReply, FenceRequest } from "@quorate/fencing";
+import type { ExecutorReply, Operation, OperationResult } from "@quorate/executor";
+import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
 import type { Beat, PeerReport } from "@quorate/membership";
 import { describe, expect, test } from "vitest";
-import { CibOperationProto } from "./gen/quorate/cib/v1/cib.ts";
-import { ClusterEventProto } from "./gen/quorate/events/v1/event.ts";
 import {
   ExecutorReplyProto,
   ExecutorReportProto,
   ExecutorRequestProto,
 } from "./gen/quorate/executor/v1/executor.ts";
 import { FenceRequestProto, FenceResponseProto } from "./gen/quorate/fencing/v1/fencing.ts";
-import { BeatProto, MembershipReportProto } from "./gen/quorate/membership/v1/membership.ts";
+import { BeatProto } from "./gen/quorate/membership/v1/membership.ts";
 import { CommandEnvelopeProto } from "./gen/quorate/policy/v1/command.ts";
-import { EntryProto, MessageProto } from "./gen/quorate/raft/v1/raft.ts";
+import { EntryProto } from "./gen/quorate/raft/v1/raft.ts";
 import { RaftPacketProto } from "./gen/quorate/raft/v1/packet.ts";
-import { beatToProto } from "./beat.ts";
-import { cibOperationToProto, cibSectionFromProto, issueFromProto } from "./cib-operation.ts";
-import { clusterEventToProto } from "./cluster-event.ts";
-import { commandToProto } from "./command.ts";
-import { executorReplyToProto, executorReportToProto } from "./executor-reply.ts";
-import { executorRequestToProto } from "./executor-request.ts";
-import { fenceRecordFromProto, fenceRecordToProto } from "./fence-record.ts";
-import { fenceReplyToProto, fenceRequestToProto } from "./fencing.ts";
+import { beatToProto } from "./services/beat.ts";
 import {
-  WIRE_BYTES_MAX,
+  cibOperationFromProto,
+  cibOperationToProto,
+  cibSectionFromProto,
+  issueFromProto,
+} from "./log/cib-operation.ts";
+import { clusterEventFromProto, clusterEventToProto } from "./events/cluster-event.ts";
+import { commandToProto } from "./log/command.ts";
+import { executorReplyToProto, executorReportToProto } from "./services/executor-reply.ts";
+import { executorRequestToProto } from "./services/executor-request.ts";
+import { fenceRecordFromProto, fenceRecordToProto } from "./services/fence-record.ts";
+import { fenceReplyToProto, fenceRequestToProto } from "./services/fencing.ts";
+import {
   decodeBeat,
-  decodeCibOperation,
-  decodeClusterEvent,
   decodeCommand,
   decodeEntry,
   decodeExecutorReply,
@@ -37,18 +39,20 @@ import {
   decodeExecutorRequest,
   decodeFenceReply,
   decodeFenceRequest,
-  decodeMembershipReport,
-  decodeMessage,
   decodeRaftPacket,
   encodeBeat,
   encodeCommand,
   encodeEntry,
   encodeFenceRequest,
-  encodeOperation,
   partFromProto,
 } from "./index.ts";
-import { membershipReportToProto } from "./membership-report.ts";
-import type { ProtoCodec } from "./wire-field.ts";
+import {
+  membershipReportFromProto,
+  membershipReportToProto,
+} from "./services/membership-report.ts";
+import { operationToProto } from "./services/operation.ts";
+import { messageFromProto } from "./log/raft-message.ts";
+import { type ProtoCodec, WIRE_BYTES_MAX } from "./wire-field.ts";
 
 const UNKNOWN = 99 as never;
 const packet = {
@@ -244,12 +248,12 @@ describe("refused, naming message and field", () => {
     },
     {
       name: "raft message without sender",
-      read: () => decodeMessage(bytes(MessageProto, { from: "", to: "b", term: 1, body: vote })),
+      read: () => messageFromProto({ from: "", to: "b", term: 1, body: vote }),
       field: "Message.from",
     },
     {
       name: "raft message without body",
-      read: () => decodeMessage(bytes(MessageProto, { from: "a", to: "b", term: 1, body: null })),
+      read: () => messageFromProto({ from: "a", to: "b", term: 1, body: null }),
       field: "Message.body",
     },
     {
@@ -257,9 +261,7 @@ describe("refused, naming message and field", () => {
       read: () => {
         const entries = [{ index: 9, term: 1, data: new Uint8Array() }];
         const value = { prevIndex: 7, prevTerm: 1, entries, commit: 0, round: 0, endsDoubt: 0 };
-        return decodeMessage(
-          bytes(MessageProto, { from: "a", to: "b", term: 1, body: { $case: "append", value } }),
-        );
+        return messageFromProto({ from: "a", to: "b", term: 1, body: { $case: "append", value } });
       },
       field: "Message.entries",
     },
@@ -307,12 +309,10 @@ describe("refused, naming message and field", () => {
     {
       name: "peer in an unknown state",
       read: () =>
-        decodeMembershipReport(
-          bytes(MembershipReportProto, {
-            ...reportProto,
-            peers: [{ ...reportProto.peers[0]!, state: UNKNOWN }],
-          }),
-        ),
+        membershipReportFromProto({
+          ...reportProto,
+          peers: [{ ...reportProto.peers[0]!, state: UNKNOWN }],
+        }),
       field: "PeerReport.state",
     },
     {
@@ -413,17 +413,17 @@ describe("refused, naming message and field", () => {
     },
     {
       name: "CIB change of no kind",
-      read: () => decodeCibOperation(bytes(CibOperationProto, { ...cibProto, kind: null })),
+      read: () => cibOperationFromProto({ ...cibProto, kind: null }),
       field: "CibOperation.kind",
     },
     {
       name: "CIB change of no section",
-      read: () => decodeCibOperation(bytes(CibOperationProto, { ...cibProto, section: 0 })),
+      read: () => cibOperationFromProto({ ...cibProto, section: 0 }),
       field: "CibOperation.section",
     },
     {
       name: "CIB change without text",
-      read: () => decodeCibOperation(bytes(CibOperationProto, { ...cibProto, xml: "" })),
+      read: () => cibOperationFromProto({ ...cibProto, xml: "" }),
       field: "CibOperation.xml",
     },
     {
@@ -433,8 +433,7 @@ describe("refused, naming message and field", () => {
     },
     {
       name: "event without index",
-      read: () =>
-        decodeClusterEvent(bytes(ClusterEventProto, { ...clusterEventToProto(event), index: 0 })),
+      read: () => clusterEventFromProto({ ...clusterEventToProto(event), index: 0 }),
       field: "ClusterEvent.index",
     },
     {
@@ -455,9 +454,12 @@ describe("refused, naming message and field", () => {
           round: 1,
           anew: false,
         };
-        return decodeMessage(
-          bytes(MessageProto, { from: "a", to: "b", term: 1, body: { $case: "snapshot", value } }),
-        );
+        return messageFromProto({
+          from: "a",
+          to: "b",
+          term: 1,
+          body: { $case: "snapshot", value },
+        });
       },
       field: "SnapshotPart.data",
     },
@@ -522,12 +524,12 @@ describe("refused, naming message and field", () => {
     },
     {
       name: "written: a time that is not a number",
-      read: () => encodeOperation({ ...operation, timeoutMs: Number.NaN }),
+      read: () => operationToProto({ ...operation, timeoutMs: Number.NaN }),
       field: "Operation.timeout_ms",
     },
     {
       name: "written: an exit code beyond 32 bits",
-      read: () => encodeOperation({ ...operation, targetRc: 2 ** 31 }),
+      read: () => operationToProto({ ...operation, targetRc: 2 ** 31 }),
       field: "Operation.target_rc",
     },
     {
@@ -567,7 +569,7 @@ describe("tolerated, as the proto says", () => {
 
   test("an event of unknown severity is kept as a warning", () => {
     const proto = { ...clusterEventToProto(event), severity: UNKNOWN };
-    expect(decodeClusterEvent(bytes(ClusterEventProto, proto))).toStrictEqual({
+    expect(clusterEventFromProto(proto)).toStrictEqual({
       ...event,
       severity: "warning",
     });
@@ -641,7 +643,7 @@ describe("limits", () => {
 
   test("values of fields never stand in an error", () => {
     const secret = { ...operation, parameters: { password: "hunter2" }, task: "" };
-    expect(errorOf(() => encodeOperation(secret)).message).not.toContain("hunter2");
+    expect(errorOf(() => operationToProto(secret)).message).not.toContain("hunter2");
   });
 
   test("the data of an entry is a copy: it does not keep, or follow, the buffer it came in", () => {
@@ -653,7 +655,10 @@ describe("limits", () => {
   });
 });
 
-/** Logs on disk and nodes that are not upgraded yet hold these bytes: they must be read for ever as they are read today. */
+/**
+ * Logs on disk and nodes that are not upgraded yet hold these bytes: they must be read for ever as
+ * they are read today.
+ */
 describe("old messages", () => {
   test("entry", () => {
     const entry = { index: 5, term: 3, data: new Uint8Array([1, 2, 3]) };

@@ -1,7 +1,10 @@
-/** What is written is read again as it was, whatever it is; and reading never fails in another way than QUORATE_WIRE_INVALID. */
+/**
+ * What is written is read again as it was, whatever it is; and reading never fails in another way
+ * than QUORATE_WIRE_INVALID.
+ */
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
 import type { CibOperation, CibSection } from "@quorate/cib";
-import type { Command, Packet } from "@quorate/controller";
+import type { Command, Packet } from "@quorate/policy-engine";
 import { EVENT_SEVERITIES, type Authority, type ClusterEvent, isQuorateError } from "@quorate/core";
 import type {
   ExecutorReply,
@@ -9,17 +12,22 @@ import type {
   ExecutorRequest,
   Operation,
   OperationResult,
-} from "@quorate/execution";
-import type { FenceReply, FenceRequest } from "@quorate/fencing";
+} from "@quorate/executor";
+import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
 import type { Beat, MembershipReport, Progress } from "@quorate/membership";
 import type { Entry, HardState, Message } from "@quorate/raft";
 import fc, { type Arbitrary } from "fast-check";
 import { describe, expect, test } from "vitest";
+import { cibOperationFromProto, cibOperationToProto } from "./log/cib-operation.ts";
+import { clusterEventFromProto, clusterEventToProto } from "./events/cluster-event.ts";
+import { CibOperationProto } from "./gen/quorate/cib/v1/cib.ts";
+import { ClusterEventProto } from "./gen/quorate/events/v1/event.ts";
+import { OperationProto, OperationResultProto } from "./gen/quorate/executor/v1/operation.ts";
+import { MembershipReportProto } from "./gen/quorate/membership/v1/membership.ts";
+import { ClusterStatusProto } from "./gen/quorate/policy/v1/status.ts";
+import { MessageProto } from "./gen/quorate/raft/v1/raft.ts";
 import {
   decodeBeat,
-  decodeCibOperation,
-  decodeClusterEvent,
-  decodeClusterStatus,
   decodeCommand,
   decodeEntry,
   decodeExecutorReply,
@@ -28,15 +36,8 @@ import {
   decodeFenceReply,
   decodeFenceRequest,
   decodeHardState,
-  decodeMembershipReport,
-  decodeMessage,
-  decodeOperation,
-  decodeOperationResult,
   decodeRaftPacket,
   encodeBeat,
-  encodeCibOperation,
-  encodeClusterEvent,
-  encodeClusterStatus,
   encodeCommand,
   encodeEntry,
   decodeAddressClients,
@@ -47,10 +48,6 @@ import {
   encodeFenceReply,
   encodeFenceRequest,
   encodeHardState,
-  encodeMembershipReport,
-  encodeMessage,
-  encodeOperation,
-  encodeOperationResult,
   encodeRaftPacket,
   type AddressClients,
   type ClusterStatus,
@@ -58,6 +55,19 @@ import {
   type NodeStatus,
   type ResourceStatus,
 } from "./index.ts";
+import {
+  membershipReportFromProto,
+  membershipReportToProto,
+} from "./services/membership-report.ts";
+import {
+  operationFromProto,
+  operationResultFromProto,
+  operationResultToProto,
+  operationToProto,
+} from "./services/operation.ts";
+import { messageFromProto, messageToProto } from "./log/raft-message.ts";
+import { clusterStatusFromProto, clusterStatusToProto } from "./status/status-conversion.ts";
+import { type ProtoCodec, decodeWire, encodeWire } from "./wire-field.ts";
 
 /** Plain objects, as programs make them. */
 function record<T>(fields: { [K in keyof T]: Arbitrary<T[K]> }): Arbitrary<T> {
@@ -180,6 +190,12 @@ const message: Arbitrary<Message> = fc.oneof(
     doubt: number,
   }),
 );
+/** The program's version is absent where it is not known. */
+function maybeWithVersion<T extends object>(value: T): Arbitrary<T> {
+  return name
+    .map((version) => ({ ...value, version }))
+    .chain((told) => fc.constantFrom(value, told));
+}
 const hello = record({
   node: name,
   storeId: name,
@@ -241,7 +257,7 @@ const beat: Arbitrary<Beat> = record({
   suspectedLives: values,
   progress,
   state: fc.constantFrom("up", "leaving", "daemon-down"),
-});
+}).chain(maybeWithVersion);
 const reportWithoutStrangers: Arbitrary<MembershipReport> = record({
   node: name,
   bootId: name,
@@ -265,9 +281,9 @@ const reportWithoutStrangers: Arbitrary<MembershipReport> = record({
           record({ link: name, silentMs: maybeNat, up: flag, lost: fromOne }),
         ),
       ),
-    }),
+    }).chain(maybeWithVersion),
   ),
-});
+}).chain(maybeWithVersion);
 const membershipReport: Arbitrary<MembershipReport> = fc
   .tuple(
     reportWithoutStrangers,
@@ -554,7 +570,7 @@ const node: Arbitrary<NodeStatus> = record({
   links: few(record({ name, up: flag, silentMs: maybeNat })),
   resourceCount: nat32,
   attributes: values,
-});
+}).chain(maybeWithVersion);
 const leaf = {
   id: name,
   kind: fc.constantFrom("primitive", "group", "clone", "bundle", "unknown"),
@@ -641,7 +657,11 @@ const clusterStatus: Arbitrary<ClusterStatus> = record({
       sinceMs: nat,
     }),
   ),
-});
+}).chain((status) =>
+  fromOne.map((level) =>
+    level % 2 ** 31 === 0 ? status : { ...status, featureLevelKnown: level % 2 ** 31 },
+  ),
+);
 
 interface WireType {
   readonly name: string;
@@ -659,6 +679,28 @@ function wireType<T>(
   return { name: type, arbitrary, encode: (value) => encode(value as T), decode };
 }
 
+/** Of what only stands within other messages. */
+function part<T, P>(
+  type: string,
+  arbitrary: Arbitrary<T>,
+  {
+    codec,
+    to,
+    from,
+  }: {
+    readonly codec: ProtoCodec<P>;
+    readonly to: (value: T) => P;
+    readonly from: (proto: P) => T;
+  },
+): WireType {
+  return wireType(
+    type,
+    arbitrary,
+    (value) => encodeWire(type, codec, to(value)),
+    (encoded) => from(decodeWire(type, codec, encoded)),
+  );
+}
+
 const address = fc.constantFrom("0a000005", "20010db8000000000000000000000005");
 const port = fc.nat(65_535);
 const addressClients: Arbitrary<AddressClients> = record({
@@ -670,21 +712,45 @@ const TYPES: readonly WireType[] = [
   wireType("AddressClients", addressClients, encodeAddressClients, decodeAddressClients),
   wireType("Entry", entry, encodeEntry, decodeEntry),
   wireType("HardState", hardState, encodeHardState, decodeHardState),
-  wireType("Message", message, encodeMessage, decodeMessage),
+  part("Message", message, { codec: MessageProto, to: messageToProto, from: messageFromProto }),
   wireType("RaftPacket", raftPacket, encodeRaftPacket, decodeRaftPacket),
   wireType("Beat", beat, encodeBeat, decodeBeat),
-  wireType("MembershipReport", membershipReport, encodeMembershipReport, decodeMembershipReport),
-  wireType("Operation", operation, encodeOperation, decodeOperation),
-  wireType("OperationResult", result, encodeOperationResult, decodeOperationResult),
+  part("MembershipReport", membershipReport, {
+    codec: MembershipReportProto,
+    to: membershipReportToProto,
+    from: membershipReportFromProto,
+  }),
+  part("Operation", operation, {
+    codec: OperationProto,
+    to: operationToProto,
+    from: operationFromProto,
+  }),
+  part("OperationResult", result, {
+    codec: OperationResultProto,
+    to: operationResultToProto,
+    from: operationResultFromProto,
+  }),
   wireType("ExecutorRequest", executorRequest, encodeExecutorRequest, decodeExecutorRequest),
   wireType("ExecutorReply", executorReply, encodeExecutorReply, decodeExecutorReply),
   wireType("ExecutorReport", executorReport, encodeExecutorReport, decodeExecutorReport),
   wireType("FenceRequest", fenceRequest, encodeFenceRequest, decodeFenceRequest),
   wireType("FenceReply", fenceReply, encodeFenceReply, decodeFenceReply),
-  wireType("CibOperation", cibOperation, encodeCibOperation, decodeCibOperation),
-  wireType("ClusterEvent", clusterEvent, encodeClusterEvent, decodeClusterEvent),
+  part("CibOperation", cibOperation, {
+    codec: CibOperationProto,
+    to: cibOperationToProto,
+    from: cibOperationFromProto,
+  }),
+  part("ClusterEvent", clusterEvent, {
+    codec: ClusterEventProto,
+    to: clusterEventToProto,
+    from: clusterEventFromProto,
+  }),
   wireType("Command", command, encodeCommand, decodeCommand),
-  wireType("ClusterStatus", clusterStatus, encodeClusterStatus, decodeClusterStatus),
+  part("ClusterStatus", clusterStatus, {
+    codec: ClusterStatusProto,
+    to: clusterStatusToProto,
+    from: clusterStatusFromProto,
+  }),
 ];
 
 describe.each(TYPES)("$name", ({ arbitrary, encode, decode }) => {

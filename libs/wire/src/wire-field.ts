@@ -1,6 +1,7 @@
 /**
- * The checks that every conversion shares. Whatever is wrong with a message, on its way out or in, is one error:
- * QUORATE_WIRE_INVALID with `details.message` (the proto message) and `details.field`; values never stand in it, they may be secret.
+ * The checks that every conversion shares. Whatever is wrong with a message, on its way out or in,
+ * is one error: QUORATE_WIRE_INVALID with `details.message` (the proto message) and
+ * `details.field`; values never stand in it, they may be secret.
  */
 import { QuorateError } from "@quorate/core";
 import type { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
@@ -65,7 +66,9 @@ export function signed32(value: number, at: Field): number {
   return value;
 }
 
-/** Milliseconds on their way out. Clocks give fractions, the wire has none: rounded to the nearest. */
+/**
+ * Milliseconds on their way out. Clocks give fractions, the wire has none: rounded to the nearest.
+ */
 export function milliseconds(value: number, at: Field): number {
   return count(Math.round(value), at);
 }
@@ -77,7 +80,10 @@ export function optionalMilliseconds(value: number | null, at: Field): number | 
 /** Both directions of one enumeration; the table must name every value of the domain type. */
 export interface EnumTable<D extends string, P extends number> {
   toProto(value: D, at: Field): P;
-  /** A value that is not in the table, 0 included, is an error, or `fallback` where that is documented in the proto. */
+  /**
+   * A value that is not in the table, 0 included, is an error, or `fallback` where that is
+   * documented in the proto.
+   */
   fromProto(value: P, at: Field, fallback?: D): D;
 }
 
@@ -132,7 +138,10 @@ export function encodeWire<P>(name: string, codec: ProtoCodec<P>, message: P): U
   return bytes;
 }
 
-/** Reads bytes that may come from anywhere: too many, cut off or not protobuf at all is QUORATE_WIRE_INVALID like any other defect. */
+/**
+ * Reads bytes that may come from anywhere: too many, cut off or not protobuf at all is
+ * QUORATE_WIRE_INVALID like any other defect.
+ */
 export function decodeWire<P>(name: string, codec: ProtoCodec<P>, bytes: Uint8Array): P {
   const whole = { message: name, field: "" };
   if (bytes.length > WIRE_BYTES_MAX)

@@ -1,5 +1,8 @@
-/** gRPC for this node's own services: submit a request, watch results. Source: proto/quorate/executor/v1/executor_service.proto. */
-import type { ExecutorReply, ExecutorRequest, OperationResult } from "@quorate/execution";
+/**
+ * gRPC for this node's own services: submit a request, watch results. Source:
+ * proto/quorate/executor/v1/executor_service.proto.
+ */
+import type { ExecutorReply, ExecutorRequest, OperationResult } from "@quorate/executor";
 import {
   type Logger,
   type RpcService,

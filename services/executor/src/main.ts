@@ -1,4 +1,6 @@
-/** Executor: runs the resource agents of this node. Read next: service.ts, then @quorate/execution. */
+/**
+ * Executor: runs the resource agents of this node. Read next: service.ts, then @quorate/executor.
+ */
 import { runUntilSignal, startService, systemClock } from "@quorate/runtime";
 import { createExecutor } from "./service.ts";
 

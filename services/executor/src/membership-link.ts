@@ -1,6 +1,10 @@
-/** This node's membership service: says whether there is connected quorum, and hears that the executor makes progress. */
+/**
+ * This node's membership service: says whether there is connected quorum, and hears that the
+ * executor makes progress.
+ */
 import { reasonOf } from "@quorate/core";
 import {
+  type LifeSigns,
   type Logger,
   createRpcClient,
   followStream,
@@ -15,7 +19,10 @@ import {
 } from "@quorate/wire";
 
 export interface MembershipLink {
-  /** Called by the loop for each thing it has done; passed on each 500 ms. A loop that hangs is so seen by the whole cluster. */
+  /**
+   * Called by the loop for each thing it has done; passed on each 500 ms. A loop that hangs is so
+   * seen by the whole cluster.
+   */
   progress(): void;
   close(): void;
 }
@@ -27,17 +34,21 @@ const CALL_TIMEOUT_MS = 1_000;
 export function followMembership({
   run,
   log,
+  signs,
   onQuorum,
   onState,
 }: {
   run: string;
   log: Logger;
+  /** Of a membership in the same process; null: it is told by gRPC. */
+  signs: LifeSigns | null;
   onQuorum: (connected: boolean) => void;
   onState: (open: boolean) => void;
 }): MembershipLink {
   const client = createRpcClient(MembershipServiceClient, serviceAddress(run, "membership"));
   let toldAtMs = Number.NEGATIVE_INFINITY;
   let quorum: boolean | null = null;
+  let isClosed = false;
   const stream = followStream<WatchResponseProto>({
     open: () => client.watch({ signIntervalMs: 0, part: partToProto("executor") }),
     onMessage: ({ report }) => {
@@ -52,8 +63,9 @@ export function followMembership({
   });
   return {
     progress() {
-      if (performance.now() - toldAtMs < PROGRESS_MS) return;
+      if (isClosed || performance.now() - toldAtMs < PROGRESS_MS) return;
       toldAtMs = performance.now();
+      if (signs !== null) return signs.give("executor");
       unaryCall(client, "reportProgress", { part: partToProto("executor") }, CALL_TIMEOUT_MS).catch(
         (error: unknown) => {
           log.debug({ why: reasonOf(error) }, "membership did not take the progress report");
@@ -61,6 +73,7 @@ export function followMembership({
       );
     },
     close() {
+      isClosed = true;
       stream.close();
       client.close();
     },

@@ -1,14 +1,17 @@
-/** An agent that cannot be run says nothing of its resource, and its node is not to be fenced for it. */
+/**
+ * An agent that cannot be run says nothing of its resource, and its node is not to be fenced for
+ * it.
+ */
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Operation, RunOutcome } from "@quorate/execution";
+import type { Operation, RunOutcome } from "@quorate/executor";
 import type { RunOptions, RunningProcess } from "@quorate/runtime";
 import { runProcess } from "@quorate/runtime";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { outcomeOf } from "./agent-run.ts";
-import { createOcfRunner } from "./ocf-agent.ts";
-import { runPatiently } from "./patient-run.ts";
+import { outcomeOf } from "./agents/agent-run.ts";
+import { createOcfRunner } from "./agents/ocf-agent.ts";
+import { runPatiently } from "./agents/patient-run.ts";
 
 const NEVER_RUN = 192;
 let dir: string;

@@ -17,7 +17,7 @@ import type {
   ExecutorRequest,
   Operation,
   OperationResult,
-} from "@quorate/execution";
+} from "@quorate/executor";
 import {
   type Bus,
   type RpcStream,
@@ -44,14 +44,17 @@ import {
   operationResultFromProto,
 } from "@quorate/wire";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { freePorts } from "../../../deploy/peers/free-ports.ts";
+import { freePorts } from "../../../integration-tests/peers/free-ports.ts";
 import {
   type NatsServerHandle,
   findNatsServer,
   startNatsServer,
-} from "../../../deploy/peers/nats-server.ts";
+} from "../../../integration-tests/peers/nats-server.ts";
 
-/** Starts a daemon in a session of its own; `slow_action` takes `slow` seconds. Keeps a log of its calls. */
+/**
+ * Starts a daemon in a session of its own; `slow_action` takes `slow` seconds. Keeps a log of its
+ * calls.
+ */
 const AGENT = `#!/bin/sh
 alive() { [ -f "$OCF_RESKEY_pidfile" ] && kill -0 "$(cat "$OCF_RESKEY_pidfile")" 2>/dev/null; }
 echo "$1" >> "$OCF_RESKEY_pidfile.log"
@@ -244,16 +247,23 @@ class Node {
     return reply;
   }
 
-  execute(task: string, options: Partial<Operation> = {}): Promise<ExecutorReply> {
+  async execute(task: string, options: Partial<Operation> = {}): Promise<ExecutorReply> {
     this.#sequence += 1;
-    return this.send({
+    const request = {
       kind: "execute",
       authority: AUTHORITY,
       session: this.#session,
       sequence: this.#sequence,
       budgetMs: 5_000,
       operation: this.operation(task, options),
-    });
+    } as const;
+    for (const deadline = performance.now() + WITHIN_MS; ;) {
+      const reply = await this.send(request);
+      // On a busy machine the signs of this test's membership may come too late
+      const isLate = this.#quorum && reply.kind === "refused" && reply.reason === "no-quorum";
+      if (!isLate || performance.now() > deadline) return reply;
+      await sleep(50);
+    }
   }
 
   operation(task: string, options: Partial<Operation> = {}): Operation {

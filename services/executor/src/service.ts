@@ -1,12 +1,13 @@
 /**
- * Executor: runs resource agents for the DC, repeats monitors, remembers what runs here. Wires the pure core of
- * `@quorate/execution` to disk, bus, gRPC and processes. Read next: executor-loop.ts, agent-run.ts.
+ * Executor: runs resource agents for the DC, repeats monitors, remembers what runs here. Wires the
+ * pure core of `@quorate/executor` to disk, bus, gRPC and processes. Read next: executor-host.ts,
+ * agent-run.ts.
  */
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { busSubjects } from "@quorate/core";
-import { type Operation, createExecutorCore } from "@quorate/execution";
+import { type ExecutorLoop, type Operation, createExecutorCore } from "@quorate/executor";
 import {
   type Bus,
   type Logger,
@@ -28,20 +29,20 @@ import {
   encodeExecutorReply,
   encodeExecutorReport,
 } from "@quorate/wire";
-import { shareClients } from "./address-clients.ts";
-import { type AgentHelpers, NO_HELPERS, createAgentHelpers } from "./agent-helpers.ts";
-import { type AgentRunner, notInstalled } from "./agent-run.ts";
-import { createAgentTools } from "./agent-tools.ts";
-import { awaitAgents, knownAgents } from "./await-agent.ts";
-import { ExecutorLoop, storedRecords } from "./executor-loop.ts";
+import { shareClients } from "./clients/address-clients.ts";
+import { type AgentHelpers, NO_HELPERS, createAgentHelpers } from "./tools/agent-helpers.ts";
+import { type AgentRunner, notInstalled } from "./agents/agent-run.ts";
+import { createAgentTools } from "./tools/agent-tools.ts";
+import { awaitAgents, knownAgents } from "./agents/await-agent.ts";
+import { type ExecutorHost, hostExecutor, storedRecords } from "./executor-host.ts";
 import { createExecutorService } from "./executor-service.ts";
-import { createFenceDeviceRunner } from "./fence-device-agent.ts";
-import { BOOTED_MARK, createInitRunners } from "./init-agent.ts";
+import { createFenceDeviceRunner } from "./agents/fence-device-agent.ts";
+import { BOOTED_MARK, createInitRunners } from "./agents/init-agent.ts";
 import { followMembership } from "./membership-link.ts";
-import { createOcfRunner } from "./ocf-agent.ts";
-import { stopAsStarted } from "./stop-as-started.ts";
-import { serveToolCalls } from "./tool-calls.ts";
-import { UnitOverrides, knownUnits } from "./unit-overrides.ts";
+import { createOcfRunner } from "./agents/ocf-agent.ts";
+import { stopAsStarted } from "./agents/stop-as-started.ts";
+import { serveToolCalls } from "./tools/tool-calls.ts";
+import { UnitOverrides, knownUnits } from "./agents/unit-overrides.ts";
 
 export interface Executor {
   start(): Promise<void>;
@@ -58,12 +59,10 @@ export interface Executor {
 type Closer = () => Promise<void> | void;
 
 interface Started {
-  readonly loop: ExecutorLoop;
+  readonly host: ExecutorHost;
   readonly bus: Bus;
 }
 
-/** Precision of intervals, budgets and repeated reports. */
-const TICK_MS = 100;
 const CLOSE_DEADLINE_MS = 1_000;
 /** For claims, runs and results on a full disk. */
 const RESERVE_BYTES = 4 * 1_048_576;
@@ -81,21 +80,25 @@ export function createExecutor(options: ServiceOptions): Executor {
     },
     useNetwork: async ({ nats }) => started?.bus.useServers(nats.servers),
     stopIntake,
-    settle: async () => started?.loop.settle(options.config.executor.shutdownDeadlineMs / 2),
+    settle: async () => started?.host.settle(options.config.executor.shutdownDeadlineMs / 2),
     close: async () => {
       await stopIntake();
-      await started?.loop.stop();
+      await started?.host.stop();
       for (const close of closers.splice(0).toReversed()) await close();
     },
   };
 }
 
-/** The lock first: a second executor must find out before it kills what it takes for leftovers of a former life. */
+/**
+ * The lock first: a second executor must find out before it kills what it takes for leftovers of a
+ * former life.
+ */
 async function startExecutor({
   config,
   log,
   clock,
   locked,
+  signs,
   intake,
   closers,
 }: ServiceOptions & { intake: Closer[]; closers: Closer[] }): Promise<Started> {
@@ -133,12 +136,11 @@ async function startExecutor({
   const runners = stopAsStarted(patient, store);
   const service = createExecutorService({
     log,
-    request: (request, answer) => loop.request(request, "local", answer),
+    request: (request, answer) => host.loop.request(request, "local", answer),
   });
   const subjects = busSubjects(config.cluster);
-  const loop: ExecutorLoop = new ExecutorLoop({
+  const host: ExecutorHost = hostExecutor({
     core,
-    session,
     store,
     clock,
     log,
@@ -147,7 +149,6 @@ async function startExecutor({
     report: (to, report) => bus.publish(subjects.policy(to), encodeExecutorReport(report)),
     progress: () => membership.progress(),
   });
-  loop.post({ kind: "restored" });
 
   const clients = shareClients({
     folder: join(agentState(config), "clients"),
@@ -160,11 +161,14 @@ async function startExecutor({
   const membership = followMembership({
     run: config.paths.run,
     log,
-    onQuorum: (connected) => loop.quorum(connected),
+    signs: signs ?? null,
+    onQuorum: (connected) => host.loop.quorum(connected),
     onState: (open) => readiness.set("membership", open, "membership is not heard"),
   });
   intake.push(() => membership.close());
-  const subscription = listen(bus, subjects.executor(config.node), { loop, log });
+  host.loop.start();
+  intake.unshift(() => host.loop.stopTicks());
+  const subscription = listen(bus, subjects.executor(config.node), { loop: host.loop, log });
   intake.push(() => subscription.unsubscribe());
   const rpc = await serveRpc({
     addresses: [serviceAddress(config.paths.run, "executor")],
@@ -178,13 +182,14 @@ async function startExecutor({
   const toolCalls = await serveToolCalls({ run: config.paths.run, log });
   intake.push(() => toolCalls?.close());
   readiness.set("rpc", true, "");
-  const ticker = setInterval(() => loop.tick(), TICK_MS);
-  intake.unshift(() => clearInterval(ticker));
   log.info({ session }, "executor started");
-  return { loop, bus };
+  return { host, bus };
 }
 
-/** A payload that does not decode is dropped and said (by the bus); it is never half obeyed. One too many is not answered: the DC repeats it. */
+/**
+ * A payload that does not decode is dropped and said (by the bus); it is never half obeyed. One too
+ * many is not answered: the DC repeats it.
+ */
 function listen(
   bus: Bus,
   subject: string,
@@ -257,7 +262,10 @@ function agentHelpers({ paths }: QuorateConfig, shipped: string | null, log: Log
   return NO_HELPERS;
 }
 
-/** Per node, and cleared by a reboot like everything below the run directory: nodes of a test share one file system. */
+/**
+ * Per node, and cleared by a reboot like everything below the run directory: nodes of a test share
+ * one file system.
+ */
 function agentState(config: QuorateConfig): string {
   return join(config.paths.run, "agents");
 }

@@ -1,17 +1,17 @@
 /** All device adapters as one: the agent's name picks the adapter. */
 import { QuorateError } from "@quorate/core";
-import { whyUseless } from "@quorate/fencing";
+import { whyUseless } from "@quorate/fencing-gateway";
 import { runProcess } from "@quorate/runtime";
-import { driveApcMenu } from "./apc-menu.ts";
-import { createApcPduSnmp } from "./apc-pdu-snmp.ts";
-import { driveBaytech } from "./baytech-menu.ts";
+import { driveApcMenu } from "./apc/apc-menu.ts";
+import { createApcPduSnmp } from "./apc/apc-pdu-snmp.ts";
+import { driveBaytech } from "./apc/baytech-menu.ts";
 import type { DeviceAdapter } from "./device-adapter.ts";
-import { createExternalPlugins } from "./external-plugin.ts";
-import { createFenceAgents } from "./fence-agent.ts";
-import { createHybrid } from "./hybrid-device.ts";
-import { keepHosts } from "./kept-hosts.ts";
+import { createExternalPlugins } from "./agents/external-plugin.ts";
+import { createFenceAgents } from "./agents/fence-agent.ts";
+import { createHybrid } from "./agents/hybrid-device.ts";
+import { keepHosts } from "./ssh/kept-hosts.ts";
 import { withSecretFiles } from "./secrets.ts";
-import { createSshDevice } from "./ssh-device.ts";
+import { createSshDevice } from "./ssh/ssh-device.ts";
 
 const SECRET_SCRIPT_MS = 5_000;
 const SECRETS = "/etc/quorate/secrets";

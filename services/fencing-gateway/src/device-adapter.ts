@@ -1,5 +1,8 @@
-/** How one kind of fence device is driven. An adapter only translates: what to do, how often and what it means is @quorate/fencing's. */
-import type { DeviceResult, DeviceRun } from "@quorate/fencing";
+/**
+ * How one kind of fence device is driven. An adapter only translates: what to do, how often and
+ * what it means is @quorate/fencing-gateway's.
+ */
+import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
 
 export interface DeviceAdapter {
   /** Answers within `run.timeoutMs`; never rejects. Details hold no secret. */

@@ -1,6 +1,9 @@
-/** The gateway's durable memory: the newest authority it obeyed and the ledger. JSON records; they hold no secrets. */
+/**
+ * The gateway's durable memory: the newest authority it obeyed and the ledger. JSON records; they
+ * hold no secrets.
+ */
 import type { Authority } from "@quorate/core";
-import type { LedgerEntry, PersistEffect, StoredFencing } from "@quorate/fencing";
+import type { LedgerEntry, PersistEffect, StoredFencing } from "@quorate/fencing-gateway";
 import type { Store } from "@quorate/runtime";
 
 const AUTHORITY_KEY = "authority";

@@ -1,4 +1,7 @@
-/** Fencing-gateway: switches nodes off for the DC and says only what the devices confirmed. Read next: service.ts, then @quorate/fencing. */
+/**
+ * Fencing-gateway: switches nodes off for the DC and says only what the devices confirmed. Read
+ * next: service.ts, then @quorate/fencing-gateway.
+ */
 import { runUntilSignal, startService, systemClock } from "@quorate/runtime";
 import { createFencingGateway } from "./service.ts";
 

@@ -1,7 +1,7 @@
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { DeviceResult } from "@quorate/fencing";
+import type { DeviceResult } from "@quorate/fencing-gateway";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { withSecretFiles } from "./secrets.ts";
 

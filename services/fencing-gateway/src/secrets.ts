@@ -1,11 +1,11 @@
 /**
- * Secrets that are not in the CIB, where everybody who may read it sees them: `passwd=secret:apc` stands
- * for the first line of a file `apc`, from the credentials that systemd gave this service, or from
- * `/etc/quorate/secrets`, where nobody but its owner may read it.
+ * Secrets that are not in the CIB, where everybody who may read it sees them: `passwd=secret:apc`
+ * stands for the first line of a file `apc`, from the credentials that systemd gave this service,
+ * or from `/etc/quorate/secrets`, where nobody but its owner may read it.
  */
 import { readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
-import type { DeviceResult, DeviceRun } from "@quorate/fencing";
+import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
 import type { DeviceAdapter } from "./device-adapter.ts";
 
 const REFERENCE = /^secret:(.*)$/s;

@@ -2,7 +2,7 @@
 import { chmod, mkdtemp, readFile, readdir, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type FenceReply, type FenceRequest, requestTimes } from "@quorate/fencing";
+import { type FenceReply, type FenceRequest, requestTimes } from "@quorate/fencing-gateway";
 import {
   type Bus,
   type Logger,
@@ -23,13 +23,16 @@ import {
   fenceRequestToProto,
 } from "@quorate/wire";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from "vitest";
-import { freePorts } from "../../../deploy/peers/free-ports.ts";
+import { freePorts } from "../../../integration-tests/peers/free-ports.ts";
 import {
   type NatsServerHandle,
   findNatsServer,
   startNatsServer,
-} from "../../../deploy/peers/nats-server.ts";
-import { type PduEmulator, startPduEmulator } from "../../../deploy/peers/pdu-emulator.ts";
+} from "../../../integration-tests/peers/nats-server.ts";
+import {
+  type PduEmulator,
+  startPduEmulator,
+} from "../../../integration-tests/peers/pdu-emulator.ts";
 import { type FencingGateway, createFencingGateway } from "./service.ts";
 
 let nats: NatsServerHandle;
@@ -199,7 +202,9 @@ esac
   expect(await reboot({ pcmk_reboot_timeout: "8s" })).toMatchObject({ outcome: "succeeded" });
 });
 
-/** Their own status is all that these agents have; `state` holds a line for each plug that is off. */
+/**
+ * Their own status is all that these agents have; `state` holds a line for each plug that is off.
+ */
 const withoutList = (parameters: string): string => `#!/bin/sh
 while IFS='=' read -r key value; do
   case "$key" in action|port|state) eval "$key=\\$value";; esac
@@ -246,7 +251,10 @@ test.each([
   );
 });
 
-/** The agent of the field, here without its ipmitool: what the DC makes of the configuration reaches it. */
+/**
+ * The agent of the field, here without its ipmitool: what the DC makes of the configuration reaches
+ * it.
+ */
 test("reboot over gRPC: answered when off is verified, power comes back", async () => {
   expect(await byRpc(request({ action: "reboot" }))).toMatchObject({ outcome: "succeeded" });
   await gateway.stopIntake();

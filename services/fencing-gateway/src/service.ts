@@ -1,11 +1,11 @@
 /**
- * Fencing-gateway: drives fence devices for the DC. Wires the core of @quorate/fencing to NATS, gRPC, the ledger's store and the
- * device adapters; decides nothing itself.
+ * Fencing-gateway: drives fence devices for the DC. Wires the core of @quorate/fencing-gateway to
+ * NATS, gRPC, the ledger's store and the device adapters; decides nothing itself.
  */
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { busSubjects } from "@quorate/core";
-import { createFencingCore } from "@quorate/fencing";
+import { createFencingCore } from "@quorate/fencing-gateway";
 import {
   type Bus,
   type Logger,
@@ -32,7 +32,7 @@ import {
   fenceRequestFromProto,
 } from "@quorate/wire";
 import { createAdapters } from "./adapters.ts";
-import { GatewayLoop } from "./gateway-loop.ts";
+import { type Gateway, createGateway } from "./gateway.ts";
 import { loadFencing } from "./ledger-store.ts";
 
 export interface FencingGateway {
@@ -41,7 +41,10 @@ export interface FencingGateway {
   useNetwork(config: QuorateConfig): Promise<void>;
   /** No new requests are taken. */
   stopIntake(): Promise<void>;
-  /** Waits, within a bound, until what was begun has its outcome; what has none by then is `unknown` to the next life. */
+  /**
+   * Waits, within a bound, until what was begun has its outcome; what has none by then is `unknown`
+   * to the next life.
+   */
   settle(): Promise<void>;
   close(): Promise<void>;
   ready(): ReadinessState;
@@ -62,7 +65,7 @@ export function createFencingGateway({
   const { fenceAgents: agentDirectories, agentEnvironment: environment } = config.paths;
   const adapters = createAdapters({ agentDirectories, environment });
   let lock: ServiceLock | null = null;
-  let parts: { store: Store; loop: GatewayLoop; bus: Bus; rpc: RpcServer } | null = null;
+  let parts: { store: Store; gateway: Gateway; bus: Bus; rpc: RpcServer } | null = null;
   return {
     async start() {
       // First: a second gateway must find out before it takes commands to the power
@@ -70,26 +73,26 @@ export function createFencingGateway({
       const store = openStore(join(config.paths.data, "fencing"), { reserveBytes: RESERVE_BYTES });
       const core = createFencingCore({ node: config.node, stored: loadFencing(store) });
       readiness.set("store", true, "");
-      const loop = new GatewayLoop({ core, store, adapters, log, clock });
+      const gateway = createGateway({ core, store, adapters, log, clock });
       const bus = await connectServiceBus({ service: "fencing-gateway", config, log });
       bus.onStatus(({ connected }) => readiness.set("bus", connected, "no nats-server answers"));
       if (bus.connected()) readiness.set("bus", true, "");
       bus.subscribe(busSubjects(config.cluster).fencing(config.node), (payload, { reply }) => {
         const request = decodeFenceRequest(payload);
-        void loop.ask(request).then((answer) => reply?.(encodeFenceReply(answer)));
+        void gateway.ask(request).then((answer) => reply?.(encodeFenceReply(answer)));
       });
-      const rpc = await serve(config, loop, log);
+      const rpc = await serve(config, gateway, log);
       readiness.set("rpc", true, "");
-      parts = { store, loop, bus, rpc };
+      parts = { store, gateway, bus, rpc };
     },
     useNetwork: async ({ nats }) => parts?.bus.useServers(nats.servers),
     async stopIntake() {
       readiness.stopping();
-      parts?.loop.refuseNew();
+      parts?.gateway.refuseNew();
     },
-    settle: async () => parts?.loop.settle(SETTLE_MS),
+    settle: async () => parts?.gateway.settle(SETTLE_MS),
     async close() {
-      await parts?.loop.stop();
+      await parts?.gateway.stop();
       adapters.close();
       if (parts === null) return;
       await parts.rpc.close(CLOSE_DEADLINE_MS);
@@ -101,11 +104,11 @@ export function createFencingGateway({
   };
 }
 
-async function serve(config: QuorateConfig, loop: GatewayLoop, log: Logger): Promise<RpcServer> {
+async function serve(config: QuorateConfig, gateway: Gateway, log: Logger): Promise<RpcServer> {
   await mkdir(config.paths.run, { recursive: true });
   const implementation: FencingGatewayServiceServer = {
     fence: rpcHandler(
-      async (request) => fenceReplyToProto(await loop.ask(fenceRequestFromProto(request))),
+      async (request) => fenceReplyToProto(await gateway.ask(fenceRequestFromProto(request))),
       log,
     ),
   };

@@ -6,7 +6,7 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type FenceRequest, createFencingCore } from "@quorate/fencing";
+import { type FenceRequest, createFencingCore } from "@quorate/fencing-gateway";
 import { type Store, openStore } from "@quorate/runtime";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { loadFencing, persistFencing } from "./ledger-store.ts";

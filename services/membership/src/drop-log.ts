@@ -3,7 +3,10 @@ import type { MonotonicMs } from "@quorate/core";
 import type { LinkName } from "@quorate/membership";
 import type { Logger } from "@quorate/runtime";
 
-/** `size`, `signature`, `malformed`: see packet.ts. `cluster`, `link`: signed, but for another cluster or another way. */
+/**
+ * `size`, `signature`, `malformed`: see packet.ts. `cluster`, `link`: signed, but for another
+ * cluster or another way.
+ */
 export type DropReason = "size" | "signature" | "malformed" | "cluster" | "link";
 
 const LOG_INTERVAL_MS = 1_000;

@@ -1,6 +1,7 @@
 /**
- * Under which keys beats leave and are taken (key-ring.ts of @quorate/runtime), and who has the key of
- * this node. When everybody has it, the former one is dropped: decided here, as this process hears all.
+ * Under which keys beats leave and are taken (key-ring.ts of @quorate/runtime), and who has the key
+ * of this node. When everybody has it, the former one is dropped: decided here, as this process
+ * hears all.
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import { type KeyReport, KeySpread, type MembershipReport } from "@quorate/membership";
@@ -27,7 +28,9 @@ export interface KeyDesk {
   close(): void;
 }
 
-/** Packets may come from anybody, in any number: so many are looked into at once, and in a second. */
+/**
+ * Packets may come from anybody, in any number: so many are looked into at once, and in a second.
+ */
 const CLAIMS_BURST = 40;
 const CLAIMS_PER_MS = 0.4;
 

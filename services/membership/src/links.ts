@@ -1,4 +1,7 @@
-/** The ways beats travel: datagrams to each peer, and one subject of the bus that every membership service reads. */
+/**
+ * The ways beats travel: datagrams to each peer, and one subject of the bus that every membership
+ * service reads.
+ */
 import { QuorateError, busSubjects } from "@quorate/core";
 import type { NodeName } from "@quorate/core";
 import type { LinkName } from "@quorate/membership";
@@ -39,7 +42,10 @@ export function ownLinks({ node, membership }: QuorateConfig): readonly LinkConf
   return membership.links.filter(({ addresses }) => addresses[node] !== undefined);
 }
 
-/** Names of all links of this node. @throws QuorateError QUORATE_CONFIG_INVALID when it has none, or a name is taken. */
+/**
+ * Names of all links of this node. @throws QuorateError QUORATE_CONFIG_INVALID when it has none, or
+ * a name is taken.
+ */
 export function linkNames(config: QuorateConfig): readonly LinkName[] {
   const names = [
     ...ownLinks(config).map(({ name }) => name),
@@ -54,9 +60,9 @@ export function linkNames(config: QuorateConfig): readonly LinkName[] {
   return names;
 }
 
-/** The bus may be away at any time; then this link is silent. Our own beats come back from the subject and are passed over by the core. */
+/** The bus may be away at any time; then this link is silent. */
 export async function openNatsLink({ config, log, onPacket }: LinkContext): Promise<NatsLink> {
-  const bus = await connectServiceBus({ service: "membership", config, log });
+  const bus = await connectServiceBus({ service: "membership", config, log, noEcho: true });
   const subject = busSubjects(config.cluster).beat;
   bus.subscribe(subject, (packet) => onPacket(packet, NATS_LINK));
   return {

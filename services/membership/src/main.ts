@@ -4,7 +4,10 @@ import { Renewable, runUntilSignal, startService, systemClock } from "@quorate/r
 import { createMembershipService } from "./service.ts";
 
 const STOP_DEADLINE_MS = 5_000;
-/** Beats must not wait for whoever else is busy. Real-time scheduling (SCHED_RR) is for the systemd unit: Node cannot ask for it. */
+/**
+ * Beats must not wait for whoever else is busy. Real-time scheduling (SCHED_RR) is for the systemd
+ * unit: Node cannot ask for it.
+ */
 const PRIORITY = -20;
 
 const { config, log, settings } = startService("membership");

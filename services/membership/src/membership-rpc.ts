@@ -1,10 +1,14 @@
-/** The gRPC side: the other services of this node watch reports, say that they make progress, and say whom to expect. */
+/**
+ * The gRPC side: the other services of this node watch reports, say that they make progress, and
+ * say whom to expect.
+ */
 import type { NodeName } from "@quorate/core";
 import type { MembershipInput, MembershipReport } from "@quorate/membership";
 import {
   type Logger,
   type RpcService,
   type RpcStream,
+  every,
   rpcHandler,
   rpcStreamHandler,
 } from "@quorate/runtime";
@@ -103,12 +107,11 @@ export function createMembershipRpc({
 }
 
 /**
- * On the loop that sends the beats: when they cannot leave, neither can these. The first one comes at
- * once, so that whoever watches knows what to miss.
+ * On the loop that sends the beats: when they cannot leave, neither can these. The first one comes
+ * at once, so that whoever watches knows what to miss.
  */
 function sendSigns(stream: RpcStream<WatchResponseProto>, intervalMs: number): void {
   const send = (): void => void stream.send({ report: null });
   send();
-  const timer = setInterval(send, intervalMs);
-  stream.onClose(() => clearInterval(timer));
+  stream.onClose(every(intervalMs, send));
 }

@@ -1,4 +1,6 @@
-/** Says in the log what changed from one report to the next: peers, their links, connected quorum. */
+/**
+ * Says in the log what changed from one report to the next: peers, their links, connected quorum.
+ */
 import type { MembershipReport, PeerReport } from "@quorate/membership";
 import type { Logger } from "@quorate/runtime";
 

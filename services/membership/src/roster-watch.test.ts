@@ -19,7 +19,7 @@ import {
   partToProto,
 } from "@quorate/wire";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { freePorts } from "../../../deploy/peers/free-ports.ts";
+import { freePorts } from "../../../integration-tests/peers/free-ports.ts";
 import { createMembershipService } from "./service.ts";
 
 const PATIENCE = { timeout: 30_000 };

@@ -1,4 +1,7 @@
-/** Five real processes on 127.0.0.x and one real nats-server: crash, pause, restart, forged packets, the bus gone. */
+/**
+ * Five real processes on 127.0.0.x and one real nats-server: crash, pause, restart, forged packets,
+ * the bus gone.
+ */
 import { type ChildProcess, spawn } from "node:child_process";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
@@ -12,6 +15,7 @@ import {
   createRingSeal,
   createRpcClient,
   followStream,
+  programVersion,
   silentLogger,
   unaryCall,
 } from "@quorate/runtime";
@@ -22,12 +26,12 @@ import {
   partToProto,
 } from "@quorate/wire";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { freePorts } from "../../../deploy/peers/free-ports.ts";
+import { freePorts } from "../../../integration-tests/peers/free-ports.ts";
 import {
   type NatsServerHandle,
   findNatsServer,
   startNatsServer,
-} from "../../../deploy/peers/nats-server.ts";
+} from "../../../integration-tests/peers/nats-server.ts";
 import { PACKET_BYTES_MAX, sealBeat } from "./packet.ts";
 
 const DEAD_MS = 600;
@@ -176,7 +180,10 @@ function mutualFor(observers: readonly Node[]): boolean {
   );
 }
 
-/** Starts the process again and waits until all know it as the new one: reports of before look just as good. */
+/**
+ * Starts the process again and waits until all know it as the new one: reports of before look just
+ * as good.
+ */
 async function relaunch(node: Node): Promise<void> {
   const before = node.last()!.session;
   node.launch();
@@ -234,6 +241,15 @@ describe("five nodes", () => {
       bootId: "boot-n2",
       links: [{ link: "udp:lan" }, { link: "nats" }],
     });
+  });
+
+  test("each tells the version of its program", () => {
+    const version = programVersion();
+    expect(version).toMatch(/^\d+\.\d+\.\d+/);
+    expect(nodes.map((node) => node.last()!.version)).toEqual(NAMES.map(() => version));
+    expect(nodes[0]!.last()!.peers.map((peer) => peer.version)).toEqual(
+      NAMES.slice(1).map(() => version),
+    );
   });
 
   test("progress of a part reaches the others; an unknown part is refused", async () => {
@@ -456,10 +472,10 @@ test("hosted on a thread: it beats while the main thread is busy, and closes", a
     "suspicion of n1",
   );
   const script = `
-    import { loadConfig, silentLogger } from ${JSON.stringify(join(import.meta.dirname, "../../../libs/runtime/src/index.ts"))};
+    import { LifeSigns, loadConfig, silentLogger } from ${JSON.stringify(join(import.meta.dirname, "../../../libs/runtime/src/index.ts"))};
     import { startMembershipWorker } from ${JSON.stringify(join(import.meta.dirname, "worker.ts"))};
     const config = loadConfig({ file: process.env.QUORATE_CONFIG, env: {} });
-    const membership = startMembershipWorker({ config, log: silentLogger });
+    const membership = startMembershipWorker({ config, log: silentLogger, signs: new LifeSigns() });
     await membership.start();
     console.log("started");
     await new Promise((resolve) => setTimeout(resolve, 1_500));

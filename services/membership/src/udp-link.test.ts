@@ -1,6 +1,6 @@
 import { silentLogger } from "@quorate/runtime";
 import { afterEach, expect, test } from "vitest";
-import { freePorts } from "../../../deploy/peers/free-ports.ts";
+import { freePorts } from "../../../integration-tests/peers/free-ports.ts";
 import type { BeatLink } from "./links.ts";
 import { UdpLink } from "./udp-link.ts";
 

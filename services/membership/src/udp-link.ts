@@ -1,7 +1,7 @@
 /**
- * One network for beats. Its addresses may change while it is used: each node learns of a new address
- * at another moment, and the machine itself gets it before or after that. So for some minutes beats go
- * to the former addresses as well, and are received there.
+ * One network for beats. Its addresses may change while it is used: each node learns of a new
+ * address at another moment, and the machine itself gets it before or after that. So for some
+ * minutes beats go to the former addresses as well, and are received there.
  */
 import type { NodeName } from "@quorate/core";
 import { type LinkConfig, type Logger, type UdpSocket, openUdp } from "@quorate/runtime";
@@ -13,7 +13,9 @@ export interface UdpLinkContext {
   readonly onPacket: PacketHandler;
 }
 
-/** An address that the machine does not have yet must be used before the peers miss a beat too many. */
+/**
+ * An address that the machine does not have yet must be used before the peers miss a beat too many.
+ */
 const REBIND_MS = 100;
 /** How long people may take to give a machine its new address. */
 const FORMER_MS = 600_000;

@@ -2,13 +2,18 @@
 import { setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
 import { isQuorateError } from "@quorate/core";
-import { type QuorateConfig, createLogger, systemClock } from "@quorate/runtime";
+import { LifeSigns, createLogger, systemClock } from "@quorate/runtime";
 import { createMembershipService } from "./service.ts";
-import type { ThreadReply, ThreadRequest } from "./worker.ts";
+import type { MembershipThreadData, ThreadReply, ThreadRequest } from "./worker.ts";
 
-const { config } = workerData as { readonly config: QuorateConfig };
+const { config, signs } = workerData as MembershipThreadData;
 const log = createLogger({ service: "membership", node: config.node, level: config.log.level });
-const membership = createMembershipService({ config, log, clock: systemClock });
+const membership = createMembershipService({
+  config,
+  log,
+  clock: systemClock,
+  signs: new LifeSigns(signs),
+});
 const say = (reply: ThreadReply): void => parentPort?.postMessage(reply);
 
 try {

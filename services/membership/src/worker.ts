@@ -1,7 +1,11 @@
-/** Membership on a thread of its own inside a larger process, so that nothing the process does delays a beat. */
+/**
+ * Membership on a thread of its own inside a larger process, so that nothing the process does
+ * delays a beat.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { QuorateError, type QuorateErrorCode, assert } from "@quorate/core";
 import {
+  type LifeSigns,
   type LogLevel,
   type Logger,
   type QuorateConfig,
@@ -16,6 +20,11 @@ export type ThreadRequest =
   | { readonly kind: "network"; readonly config: QuorateConfig }
   | { readonly kind: "logLevel"; readonly level: LogLevel };
 
+export interface MembershipThreadData {
+  readonly config: QuorateConfig;
+  readonly signs: LifeSigns["counts"];
+}
+
 export type ThreadReply =
   | { readonly kind: "started" }
   | { readonly kind: "refused"; readonly code: QuorateErrorCode; readonly message: string }
@@ -24,20 +33,31 @@ export type ThreadReply =
 export interface MembershipWorkerOptions {
   readonly config: QuorateConfig;
   readonly log: Logger;
-  /** The thread ended by itself after its start. Default: the process crashes, as it would when membership ran in its main thread. */
+  /** Of the services in the same process. */
+  readonly signs: LifeSigns;
+  /**
+   * The thread ended by itself after its start. Default: the process crashes, as it would when
+   * membership ran in its main thread.
+   */
   readonly onExit?: (exit: WorkerExit) => void;
 }
 
+/** Beats are small. */
+const YOUNG_MB = 3;
 const CLOSE_MS_MAX = 3_000;
 
 export interface MembershipThread extends MembershipService {
   setLogLevel(level: LogLevel): void;
 }
 
-/** The same service as `createMembershipService`; the thread makes its own logger from the configuration. */
+/**
+ * The same service as `createMembershipService`; the thread makes its own logger from the
+ * configuration.
+ */
 export function startMembershipWorker({
   config,
   log,
+  signs,
   onExit = crash,
 }: MembershipWorkerOptions): MembershipThread {
   let worker: WorkerHandle<ThreadRequest> | null = null;
@@ -49,7 +69,9 @@ export function startMembershipWorker({
       let started = false;
       worker = startWorker<ThreadRequest, ThreadReply>({
         url: threadModule(),
-        data: { config },
+        name: "membership",
+        youngMb: YOUNG_MB,
+        data: { config, signs: signs.counts } satisfies MembershipThreadData,
         onMessage(reply) {
           switch (reply.kind) {
             case "started":

@@ -117,7 +117,7 @@ test.each(SERVICES)("%s: SIGHUP takes what can change, or nothing", async (servi
   expect(await started.stop()).toBe(0);
 });
 
-test("membership and the notifier begin anew within their process", async () => {
+test("membership and the notifier begin again within their process", async () => {
   const node = await startWell("node");
   const sink = "{ name: a, kind: webhook, url: 'http://127.0.0.1:1/' }";
   const text = `${good()}membership: { deadTimeMs: 900 }\nnotifier: { sinks: [ ${sink} ] }\n`;

@@ -1,4 +1,7 @@
-/** quorate-node: all services of a node in one process. Read next: service.ts, then each service's own. */
+/**
+ * quorate-node: all services of a node in one process. Read next: service.ts, then each service's
+ * own.
+ */
 import {
   type Notify,
   notifySystemd,

@@ -3,13 +3,26 @@
  * ha_cluster_exporter (dashboards/grafana-ha-cluster-details.json) finds data for its panels.
  */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  closeSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { hostname, tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { findDebianProgram } from "../../../deploy/peers/debian-programs.ts";
-import { freePorts } from "../../../deploy/peers/free-ports.ts";
-import { findNatsServer, startNatsServer } from "../../../deploy/peers/nats-server.ts";
+import { findDebianProgram } from "../../../integration-tests/peers/debian-programs.ts";
+import { freePorts } from "../../../integration-tests/peers/free-ports.ts";
+import { findNatsServer, startNatsServer } from "../../../integration-tests/peers/nats-server.ts";
+import {
+  type Prometheus,
+  type Sample,
+  startPrometheus,
+} from "../../../integration-tests/peers/prometheus.ts";
 
 const PATIENCE = { timeout: 120_000, interval: 100 };
 const SECRET = "only-the-fence-device-knows";
@@ -43,12 +56,18 @@ esac
 
 let dir = "";
 let metricsPort = 0;
-let prometheusPort = 0;
+let answers: Prometheus | null = null;
 const cleanups: (() => Promise<unknown> | void)[] = [];
 
+const errorsOf = (program: string): string => join(dir, `${basename(program)}.errors`);
+
 function run(program: string, args: readonly string[], env: NodeJS.ProcessEnv = {}): ChildProcess {
-  const options = { env: { PATH: process.env["PATH"], ...env }, stdio: "ignore" } as const;
-  const child = spawn(program, args, options);
+  const errors = openSync(errorsOf(program), "a");
+  const child = spawn(program, args, {
+    env: { PATH: process.env["PATH"], ...env },
+    stdio: ["ignore", "ignore", errors],
+  });
+  closeSync(errors);
   const ended = new Promise((resolve) => child.once("exit", resolve));
   cleanups.push(() => {
     child.kill("SIGTERM");
@@ -57,7 +76,7 @@ function run(program: string, args: readonly string[], env: NodeJS.ProcessEnv = 
   return child;
 }
 
-async function startNode(): Promise<void> {
+async function startNode(): Promise<ChildProcess> {
   const [bus] = await freePorts(1);
   const server = await startNatsServer({
     binary: await findNatsServer(join(project, ".cache")),
@@ -87,7 +106,7 @@ async function startNode(): Promise<void> {
   };
   writeFileSync(join(dir, "quorate.yaml"), JSON.stringify(config));
   const main = join(import.meta.dirname, "main.ts");
-  run(process.execPath, ["--conditions=@quorate/source", main], {
+  return run(process.execPath, ["--conditions=@quorate/source", main], {
     NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"],
     QUORATE_CONFIG: join(dir, "quorate.yaml"),
   });
@@ -99,11 +118,6 @@ const metrics = (): Promise<string> =>
     () => "",
   );
 
-interface Found {
-  readonly metric: Readonly<Record<string, string>>;
-  readonly value: readonly [number, string];
-}
-
 interface Board {
   readonly panels: readonly {
     readonly title: string;
@@ -111,35 +125,30 @@ interface Board {
   }[];
 }
 
-async function ask(query: string): Promise<readonly Found[]> {
-  const url = `http://127.0.0.1:${prometheusPort}/api/v1/query?query=${encodeURIComponent(query)}`;
-  const answer = await fetch(url).catch(() => null);
-  if (answer === null || answer.status === 503) return []; // it is still starting
-  const { data, error } = (await answer.json()) as { data?: { result: Found[] }; error?: string };
-  if (data === undefined) throw new Error(`${query}: ${error}`);
-  return data.result;
-}
+const ask = (query: string): Promise<readonly Sample[]> =>
+  answers?.ask(query) ?? Promise.resolve([]);
 
 describe.skipIf(prometheus === null || promtool === null || exporter === null)("metrics", () => {
   beforeAll(async () => {
     dir = mkdtempSync(join(tmpdir(), "quorate-metrics-"));
     cleanups.push(() => rmSync(dir, { recursive: true, force: true }));
     const [own = 0, other = 0, machines = 0] = await freePorts(3);
-    [metricsPort, prometheusPort] = [own, other];
-    await startNode();
+    metricsPort = own;
+    const node = await startNode();
     const uname = ["--collector.disable-defaults", "--collector.uname"];
     run(exporter ?? "", [...uname, `--web.listen-address=127.0.0.1:${machines}`]);
-    const targets = [`127.0.0.1:${metricsPort}`, `127.0.0.1:${machines}`];
-    const jobs = [{ job_name: "web", static_configs: [{ targets }] }];
-    const config = { global: { scrape_interval: "1s" }, scrape_configs: jobs };
-    writeFileSync(join(dir, "prometheus.yml"), JSON.stringify(config));
-    run(prometheus ?? "", [
-      `--config.file=${join(dir, "prometheus.yml")}`,
-      `--storage.tsdb.path=${join(dir, "tsdb")}`,
-      `--web.listen-address=127.0.0.1:${prometheusPort}`,
-    ]);
+    const targets = [metricsPort, machines].map((port) => ({ address: `127.0.0.1:${port}` }));
+    const listen = `127.0.0.1:${other}`;
+    const place = { binary: prometheus ?? "", dir: join(dir, "prometheus"), listen };
+    const started = startPrometheus({ ...place, job: "web", targets });
+    cleanups.push(() => started.close());
+    answers = started;
     const runs = 'resource="web",role="started"';
-    await vi.waitUntil(async () => (await metrics()).includes(runs), PATIENCE);
+    await vi.waitUntil(async () => {
+      if (node.exitCode !== null)
+        throw new Error(`the node has ended: ${readFileSync(errorsOf(process.execPath), "utf8")}`);
+      return (await metrics()).includes(runs);
+    }, PATIENCE);
   }, PATIENCE.timeout);
 
   afterAll(async () => {

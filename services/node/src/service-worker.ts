@@ -1,8 +1,17 @@
-/** One service in a thread of quorate-node. Entry module of the worker; see service-thread.ts for the other end. */
+/**
+ * One service in a thread of quorate-node. Entry module of the worker; see service-thread.ts for
+ * the other end.
+ */
 import { getPriority, setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
 import { type QuorateErrorCode, isQuorateError, reasonOf } from "@quorate/core";
-import { type LogLevel, type QuorateConfig, createLogger, systemClock } from "@quorate/runtime";
+import {
+  LifeSigns,
+  type LogLevel,
+  type QuorateConfig,
+  createLogger,
+  systemClock,
+} from "@quorate/runtime";
 
 export type HostedService = "executor" | "notifier";
 
@@ -31,19 +40,29 @@ type Hosted = Readonly<Partial<Record<ServiceStep, () => Promise<void>>>> & {
   useNetwork(config: QuorateConfig): Promise<void>;
 };
 
-const { service: name, config } = workerData as {
+export interface ServiceThreadData {
   readonly service: HostedService;
   readonly config: QuorateConfig;
-};
+  readonly signs: LifeSigns["counts"];
+}
+
+const { service: name, config, signs } = workerData as ServiceThreadData;
 const log = createLogger({ service: name, node: config.node, level: config.log.level });
-const context = { config, log, clock: systemClock, locked: true };
+const context = {
+  config,
+  log,
+  clock: systemClock,
+  locked: true,
+  signs: new LifeSigns(signs),
+};
 /** Loaded only where it runs: a thread has modules of its own. */
 const service: Hosted =
   name === "executor"
     ? (await import("@quorate/service-executor")).createExecutor(context)
     : (await import("@quorate/service-notifier")).createNotifier(context);
 
-// What decides may be more urgent than the rest of the machine; agents, and the daemons they start, inherit from this thread and must not be
+// What decides may be more urgent than the rest of the machine; agents, and the daemons they start,
+// inherit from this thread and must not be
 if (getPriority() < 0) setPriority(0);
 
 parentPort?.on("message", (request: ServiceRequest) => {

@@ -1,6 +1,10 @@
-/** All five services of a node in one process (of a witness: the two that vote), from the same modules as the separate programs. */
+/**
+ * All five services of a node in one process (of a witness: the two that vote), from the same
+ * modules as the separate programs.
+ */
 import {
   type Clock,
+  LifeSigns,
   type Notify,
   type QuorateConfig,
   type ReloadPlan,
@@ -9,7 +13,7 @@ import {
   type ServiceLogger,
   changesNetwork,
   createLogger,
-  lockService,
+  lockServices,
   witnessesOf,
 } from "@quorate/runtime";
 import { createFencingGateway } from "@quorate/service-fencing-gateway";
@@ -42,10 +46,11 @@ const SERVICES = [
 ] as const;
 
 /**
- * Membership has a thread of its own so that nothing delays a beat; the notifier and the executor so that they delay nothing: to start an agent
- * blocks a thread of a process of this size for 5 to 100 ms, and a DC that starts many in a row would lose its term over it.
- * Order of start: who is heard, then who acts, then who decides. Stop in the opposite order. The locks of all come first: a second process,
- * or one beside the separate services, ends before anything of it is heard.
+ * Membership has a thread of its own so that nothing delays a beat; the notifier and the executor
+ * so that they delay nothing: to start an agent blocks a thread of a process of this size for 5 to
+ * 100 ms, and a DC that starts many in a row would lose its term over it. Order of start: who is
+ * heard, then who acts, then who decides. Stop in the opposite order. The locks of all come first:
+ * a second process, or one beside the separate services, ends before anything of it is heard.
  */
 export function createNode({ config, clock, ...rest }: NodeOptions): HostedNode {
   const logs = new Map<string, ServiceLogger>();
@@ -55,21 +60,22 @@ export function createNode({ config, clock, ...rest }: NodeOptions): HostedNode 
     logs.set(service, log);
     return log;
   };
+  const signs = new LifeSigns();
   const membership = new Renewable({
     config,
-    make: (changed) => startMembershipWorker({ config: changed, log: logOf("membership") }),
+    make: (changed) => startMembershipWorker({ config: changed, log: logOf("membership"), signs }),
     start: (service) => service.start(),
     end: (service) => service.close(),
     useNetwork: (service, changed) => service.useNetwork(changed),
   });
   const notifier = new Renewable({
     config,
-    make: (changed) => serviceThread("notifier", changed),
+    make: (changed) => serviceThread("notifier", changed, signs),
     start: (service) => service.run("start"),
     end: (service) => service.run("retire"),
     useNetwork: (service, changed) => service.useNetwork(changed),
   });
-  const executor = serviceThread("executor", config);
+  const executor = serviceThread("executor", config, signs);
   const fencingGateway = createFencingGateway({
     config,
     log: logOf("fencing-gateway"),
@@ -81,15 +87,14 @@ export function createNode({ config, clock, ...rest }: NodeOptions): HostedNode 
     log: logOf("policy-engine"),
     clock,
     locked: true,
+    signs,
     ...rest,
   });
   const isWitness = witnessesOf(config).includes(config.node);
-  let locks: readonly ServiceLock[] = [];
+  let locks: ServiceLock | null = null;
   return {
     async start() {
-      locks = await Promise.all(
-        SERVICES.map((service) => lockService({ service, config, log: logOf(service) })),
-      );
+      locks = await lockServices({ services: SERVICES, config, log: logOf("node") });
       await membership.current.start();
       if (!isWitness) await Promise.all([executor.run("start"), fencingGateway.start()]);
       await policyEngine.start();
@@ -111,7 +116,8 @@ export function createNode({ config, clock, ...rest }: NodeOptions): HostedNode 
       ["notifier intake", () => notifier.current.run("stopIntake")],
       ["policy-engine intake", () => policyEngine.stopIntake()], // no new decisions
       ["executor intake", () => executor.run("stopIntake")],
-      // An off that was begun gets its outcome recorded. Side by side: one after the other they could take all the time there is
+      // An off that was begun gets its outcome recorded. Side by side: one after the other they
+      // could take all the time there is
       [
         "settle",
         async () =>
@@ -132,7 +138,7 @@ export function createNode({ config, clock, ...rest }: NodeOptions): HostedNode 
           ])),
       ],
       ["membership", () => membership.current.close()],
-      ["locks", async () => locks.forEach((lock) => lock.release())],
+      ["locks", async () => locks?.release()],
     ],
   };
 }

@@ -1,4 +1,7 @@
-/** Notifier: tells people and programs what happened in the cluster. Read next: service.ts, then @quorate/delivery. */
+/**
+ * Notifier: tells people and programs what happened in the cluster. Read next: service.ts, then
+ * @quorate/notifier.
+ */
 import { Renewable, runUntilSignal, startService, systemClock } from "@quorate/runtime";
 import { createNotifier } from "./service.ts";
 

@@ -1,9 +1,10 @@
 /**
- * Notifier: tells people and programs what happened in the cluster. Wires the core of @quorate/delivery to the outbox of the
- * policy-engine and to the sinks; decides nothing itself. Every node runs one; the one beside the DC delivers.
+ * Notifier: tells people and programs what happened in the cluster. Wires the core of
+ * @quorate/notifier to the outbox of the policy-engine and to the sinks; decides nothing itself.
+ * Every node runs one; the one beside the DC delivers.
  */
 import { mkdir } from "node:fs/promises";
-import { DELIVERY_DEFAULTS, type EventSink, createDeliveryCore } from "@quorate/delivery";
+import { DELIVERY_DEFAULTS, type EventSink, createDeliveryCore } from "@quorate/notifier";
 import {
   type Logger,
   type QuorateConfig,
@@ -22,18 +23,19 @@ import {
   NotifierServiceService,
   type NotifierStatusResponseProto,
 } from "@quorate/wire";
-import { ActivePart } from "./active-part.ts";
-import { watchActive } from "./active-watch.ts";
-import { agentEnvironment } from "./agent-environment.ts";
-import { createClusterClient } from "./cluster-client.ts";
+import { ActivePart } from "./cluster/active-part.ts";
+import { watchActive } from "./cluster/active-watch.ts";
+import { agentEnvironment } from "./programs/agent-environment.ts";
+import { createClusterClient } from "./cluster/cluster-client.ts";
 import { DeliveryDesk } from "./delivery-desk.ts";
-import { watchFormerServers } from "./former-servers.ts";
-import { JETSTREAM_SINK, createJetStreamSink } from "./jetstream-sink.ts";
-import { createOutboxClient } from "./outbox-client.ts";
-import { ProgramRuns } from "./program-runs.ts";
-import { RecipientBook } from "./recipient-book.ts";
-import { type Recipient, recipientsOf } from "./sink-kinds.ts";
-import { sinkStatuses } from "./sink-status.ts";
+import { watchFormerServers } from "./bus/former-servers.ts";
+import { JETSTREAM_SINK, createJetStreamSink } from "./bus/jetstream-sink.ts";
+import { createOutboxClient } from "./cluster/outbox-client.ts";
+import { ProgramRuns } from "./programs/program-runs.ts";
+import { RecipientBook } from "./recipients/recipient-book.ts";
+import type { Recipient } from "./recipients/recipient.ts";
+import { recipientsOf } from "./recipients/sink-kinds.ts";
+import { sinkStatuses } from "./recipients/sink-status.ts";
 
 export interface Notifier {
   start(): Promise<void>;
@@ -41,10 +43,15 @@ export interface Notifier {
   useNetwork(config: QuorateConfig): Promise<void>;
   /** Nothing more is read or delivered. */
   stopIntake(): Promise<void>;
-  /** Waits, within a bound, for deliveries under way, so that few are repeated by the next active instance. */
+  /**
+   * Waits, within a bound, for deliveries under way, so that few are repeated by the next active
+   * instance.
+   */
   settle(): Promise<void>;
   close(): Promise<void>;
-  /** All of that in a process that goes on, with another notifier: systemd is not told of a stop. */
+  /**
+   * All of that in a process that goes on, with another notifier: systemd is not told of a stop.
+   */
   retire(): Promise<void>;
   ready(): ReadinessState;
 }
@@ -68,10 +75,10 @@ export function createNotifier(options: ServiceOptions): Notifier {
   let useNetwork: UseNetwork | null = null;
   const endIntake = async (isReplaced: boolean): Promise<void> => {
     for (const stop of intake) await stop();
-    await desk?.drain({ isReplaced });
+    desk?.drain({ isReplaced });
   };
   const close = async (): Promise<void> => {
-    await desk?.stop();
+    desk?.stop();
     for (const closer of closers.toReversed()) await closer();
   };
   return {

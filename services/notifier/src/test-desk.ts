@@ -1,12 +1,12 @@
 /**
- * Tests of recipients: each is tried once and at once, beside all that waits for the recipient, and the
- * cluster is told what came of it.
+ * Tests of recipients: each is tried once and at once, beside all that waits for the recipient, and
+ * the cluster is told what came of it.
  */
 import { type ClusterEvent, eventId, reasonOf } from "@quorate/core";
-import type { Alarm, DeliveryOutcome } from "@quorate/delivery";
+import type { Alarm, DeliveryOutcome } from "@quorate/notifier";
 import type { Clock, Logger } from "@quorate/runtime";
-import type { OutboxClient } from "./outbox-client.ts";
-import type { Recipient } from "./sink-kinds.ts";
+import type { OutboxClient } from "./cluster/outbox-client.ts";
+import type { Recipient } from "./recipients/recipient.ts";
 
 export interface TestDeskParts {
   /** Those to whom this notifier delivers now. */
@@ -53,7 +53,9 @@ export class TestDesk {
     }
   }
 
-  /** A recipient's next event was tried. When that fails the test after it need not be waited for. */
+  /**
+   * A recipient's next event was tried. When that fails the test after it need not be waited for.
+   */
   tried(recipient: string, event: ClusterEvent, outcome: DeliveryOutcome): void {
     const isTest = event.type === "notifier.test" && event.data["recipient"] === recipient;
     if (!isTest && outcome.kind === "delivered") return;

@@ -2,9 +2,9 @@
 import { createHash, randomBytes, randomInt } from "node:crypto";
 import { availableParallelism } from "node:os";
 import { emptyCib } from "@quorate/cib";
-import { Engine, type EngineConfig, type EngineStored } from "@quorate/controller";
+import { Engine, type EngineConfig, type EngineStored } from "@quorate/policy-engine";
 import { type Clock, type QuorateConfig, configHash, witnessesOf } from "@quorate/runtime";
-import { logCodec } from "./log-codec.ts";
+import { logCodec } from "./store/log-codec.ts";
 
 /** Times that no operator needs to tune. */
 const FIXED = {

@@ -1,5 +1,6 @@
+import type { LifeEnds } from "@quorate/policy-engine";
 import { QuorateError } from "@quorate/core";
-import { silentLogger } from "@quorate/runtime";
+import { silentLogger, systemClock } from "@quorate/runtime";
 import { expect, test } from "vitest";
 import { type Life, createLives } from "./lives.ts";
 
@@ -16,7 +17,7 @@ function rehearse(failures: readonly (Error | null)[] = []): {
   const story: string[] = [];
   const renewals: (() => void)[] = [];
   const tell: ((error: unknown) => void)[] = [];
-  const begin = (onFailure: (error: unknown) => void, onRenewal: () => void): Life => {
+  const begin = ({ onFailure, onRenewal }: LifeEnds): Life => {
     renewals.push(onRenewal);
     const number = tell.push(onFailure);
     const say = (what: string): Promise<void> =>
@@ -32,7 +33,13 @@ function rehearse(failures: readonly (Error | null)[] = []): {
     };
   };
   const crash = (error: unknown): void => void story.push(`crash: ${String(error)}`);
-  const lives = createLives({ log: silentLogger, begin, crash, pauseMs: PAUSE_MS });
+  const lives = createLives({
+    log: silentLogger,
+    clock: systemClock,
+    begin,
+    crash,
+    pauseMs: PAUSE_MS,
+  });
   return { lives, story, fail: (error) => tell.at(-1)!(error), renew: () => renewals.at(-1)!() };
 }
 

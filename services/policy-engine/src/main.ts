@@ -1,4 +1,7 @@
-/** Policy-engine: consensus, the CIB, the outbox, and the DC where it leads. Read next: service.ts, then @quorate/controller. */
+/**
+ * Policy-engine: consensus, the CIB, the outbox, and the DC where it leads. Read next: service.ts,
+ * then @quorate/policy-engine.
+ */
 import { rebootThisMachine, runUntilSignal, startService, systemClock } from "@quorate/runtime";
 import { createPolicyEngine } from "./service.ts";
 

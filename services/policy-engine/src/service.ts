@@ -1,12 +1,19 @@
 /**
- * Policy-engine: the Raft log, the CIB, the outbox, and on the leader's node the DC. Wires `Engine` to disk, bus, gRPC
- * and the scheduler's thread. Read next: engine-loop.ts, then @quorate/controller.
+ * Policy-engine: the Raft log, the CIB, the outbox, and on the leader's node the DC. Wires `Engine`
+ * to disk, bus, gRPC and the scheduler's thread. Read next: policy-loop.ts of
+ * @quorate/policy-engine.
  */
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
-import type { EngineEffect, EngineInput, EngineStored } from "@quorate/controller";
-import { busSubjects, reasonOf } from "@quorate/core";
-import type { Snapshot } from "@quorate/raft";
+import {
+  type EngineInput,
+  type EngineStored,
+  type LifeEnds,
+  type PersistEffect,
+  PolicyLoop,
+  RosterKeeper,
+} from "@quorate/policy-engine";
+import { type Written, busSubjects, reasonOf } from "@quorate/core";
 import {
   type Bus,
   type Logger,
@@ -19,6 +26,7 @@ import {
   configFileOf,
   connectServiceBus,
   createReadiness,
+  every,
   lockService,
   openKeyRing,
   openStore,
@@ -28,7 +36,9 @@ import {
   serveRpc,
   serviceAddress,
   storePlace,
+  systemTimers,
   witnessesOf,
+  writeRoster,
 } from "@quorate/runtime";
 import {
   CibServiceService,
@@ -36,55 +46,53 @@ import {
   PolicyServiceService,
   decodeExecutorReport,
 } from "@quorate/wire";
-import type { CallerOf } from "./access-guard.ts";
-import { answerAttributeCall } from "./attribute-calls.ts";
-import { createAttributeDesk } from "./attribute-desk.ts";
-import { createBusKeeper } from "./bus-keeper.ts";
-import { createBusServer } from "./bus-server.ts";
-import { createCibService } from "./cib-service.ts";
-import { controlAddresses, openControlDoors } from "./control-doors.ts";
-import { openDecisionStore } from "./decision-store.ts";
-import { createDetours } from "./detours.ts";
-import { createDiskWatch } from "./disk-watch.ts";
-import { createDocumentService } from "./document-service.ts";
+import type { CallerOf } from "./doors/access-guard.ts";
+import { answerAttributeCall } from "./calls/attribute-calls.ts";
+import { createAttributeDesk } from "./calls/attribute-desk.ts";
+import { createBusKeeper } from "./bus/bus-keeper.ts";
+import { createBusServer } from "./bus/bus-server.ts";
+import { createCibService } from "./calls/cib-service.ts";
+import { controlAddresses, openControlDoors } from "./doors/control-doors.ts";
+import { openDecisionStore } from "./store/decision-store.ts";
+import { createDetours } from "./bus/detours.ts";
+import { createDiskWatch } from "./store/disk-watch.ts";
+import { createDocumentService } from "./calls/document-service.ts";
 import { createEngine } from "./create-engine.ts";
-import { EngineLoop, type EngineLoopOptions } from "./engine-loop.ts";
-import { createEventService } from "./event-service.ts";
-import { createNotifyService } from "./notify-service.ts";
-import { createOperateService } from "./operate-service.ts";
-import { type KeyExchange, createKeyExchange } from "./key-exchange.ts";
-import { createJoinService } from "./join-service.ts";
-import { createKeyService } from "./key-service.ts";
-import { readInitialCib } from "./initial-cib.ts";
-import { configNotes } from "./config-notes.ts";
-import { LiveConfig, listedNodes } from "./live-config.ts";
+import { createEventService } from "./calls/event-service.ts";
+import { createNotifyService } from "./calls/notify-service.ts";
+import { createOperateService } from "./calls/operate-service.ts";
+import { type KeyExchange, createKeyExchange } from "./bus/key-exchange.ts";
+import { createJoinService } from "./calls/join-service.ts";
+import { createKeyService } from "./calls/key-service.ts";
+import { readInitialCib } from "./store/initial-cib.ts";
+import { configNotes } from "./node/config-notes.ts";
+import { LiveConfig, listedNodes } from "./node/live-config.ts";
 import { type Life, createLives } from "./lives.ts";
-import { createLogStore } from "./log-store.ts";
-import { createLoginService } from "./login-service.ts";
+import { createLogStore } from "./store/log-store.ts";
+import { createLoginService } from "./calls/login-service.ts";
 import type { NodeMetrics, NodeMetricsOptions } from "./metrics/node-metrics.ts";
-import { createNeighbours } from "./neighbours.ts";
-import { createNetworkKeeper } from "./network-keeper.ts";
-import { createOutbox } from "./outbox.ts";
-import { ownFindings } from "./own-findings.ts";
-import { readPeerPacket } from "./peer-packet.ts";
-import { askGateway, createPerformer } from "./performer.ts";
-import { createPermanentAttributes } from "./permanent-attributes.ts";
-import { createPolicyService } from "./policy-service.ts";
-import { type Preflight, createPreflight } from "./preflight.ts";
-import { createPreflightService } from "./preflight-service.ts";
-import { type ProblemKeeper, createProblemKeeper } from "./problem-keeper.ts";
-import { createProofKeeper } from "./proof-keeper.ts";
-import { createRecoveryService } from "./recovery-service.ts";
-import { type RehearseCallParts, proveAll } from "./rehearse-call.ts";
-import { resign } from "./resign.ts";
-import { createRequests } from "./requests.ts";
-import { createRosterKeeper } from "./roster-keeper.ts";
-import { createSchedulerDesk } from "./scheduler-desk.ts";
-import { CLUSTER, tellStanding } from "./standing.ts";
-import { type BusState, closedAddressText } from "./status-warnings.ts";
-import { createStatusReader } from "./status-reader.ts";
-import { createStandIn } from "./stand-in.ts";
-import { createWatchdogService } from "./watchdog-service.ts";
+import { createNeighbours } from "./node/neighbours.ts";
+import { createNetworkKeeper } from "./bus/network-keeper.ts";
+import { askGateway, createNodePort } from "./bus/node-port.ts";
+import { ownFindings } from "./node/own-findings.ts";
+import { readPeerPacket } from "./bus/peer-packet.ts";
+import { createPermanentAttributes } from "./calls/permanent-attributes.ts";
+import { createPolicyService } from "./calls/policy-service.ts";
+import { type Preflight, createPreflight } from "./node/preflight.ts";
+import { createPreflightService } from "./calls/preflight-service.ts";
+import { type ProblemKeeper, createProblemKeeper } from "./node/problem-keeper.ts";
+import { createProofKeeper } from "./leader/proof-keeper.ts";
+import { rebootMachine } from "./node/reboot-machine.ts";
+import { createRecoveryService } from "./calls/recovery-service.ts";
+import { type RehearseCallParts, proveAll } from "./calls/rehearse-call.ts";
+import { resign } from "./leader/resign.ts";
+import { createRequests } from "./calls/requests.ts";
+import { createSchedulerDesk } from "./scheduler/scheduler-desk.ts";
+import { CLUSTER, tellStanding } from "./status/standing.ts";
+import { type BusState, closedAddressText } from "./status/status-warnings.ts";
+import { createStatusReader } from "./status/status-reader.ts";
+import { createStandIn } from "./node/stand-in.ts";
+import { createWatchdogService } from "./calls/watchdog-service.ts";
 
 export interface PolicyEngine {
   start(): Promise<void>;
@@ -110,16 +118,19 @@ const PROBLEM_TICK_MS = 1_000;
 /** Of one decision. The largest clusters take a second. */
 const SCHEDULE_TIMEOUT_MS = 60_000;
 
-/** The lock first: two processes that vote from one store would make two leaders. It is held from life to life. */
+/**
+ * The lock first: two processes that vote from one store would make two leaders. It is held from
+ * life to life.
+ */
 export function createPolicyEngine(options: PolicyEngineOptions): PolicyEngine {
   const { config, log, locked } = options;
   const live = new LiveConfig(config);
   let lock: ServiceLock | null = null;
   const lives = createLives({
     log,
+    clock: options.clock,
     crash: (error) => crash(log, error),
-    begin: (onFailure, onRenewal) =>
-      createLife({ ...options, config: live.present, live, onFailure, onRenewal }),
+    begin: (ends) => createLife({ ...options, config: live.present, live, ...ends }),
   });
   return {
     useNetwork: async (changed) => live.use(changed),
@@ -136,16 +147,14 @@ export function createPolicyEngine(options: PolicyEngineOptions): PolicyEngine {
 }
 
 export interface PolicyEngineOptions extends ServiceOptions {
-  /** Ends this node when it cannot stop what it runs without quorum. Absent: it is only said. */
+  /** Ends this node when it cannot stop what it runs without quorum. If absent, only logged. */
   readonly reboot?: () => Promise<void>;
   /** Tells the service manager; see `createReadiness`. */
   readonly notify?: Notify;
 }
 
-interface LifeOptions extends PolicyEngineOptions {
+interface LifeOptions extends PolicyEngineOptions, LifeEnds {
   readonly live: LiveConfig;
-  readonly onFailure: (error: unknown) => void;
-  readonly onRenewal: () => void;
 }
 
 function createLife(options: LifeOptions): Life {
@@ -184,6 +193,7 @@ async function startPolicyEngine({
   clock,
   reboot,
   notify,
+  signs,
   onFailure,
   onRenewal,
   closers,
@@ -204,9 +214,18 @@ async function startPolicyEngine({
     : await readInitialCib(config.policyEngine.initialCib);
   const stored = await logStore.load();
   const engine = createEngine({ config, initialCib, stored, clock });
-  const roster = createRosterKeeper({ paths: config.paths, log });
+  const { electorate } = engine;
+  const timers = systemTimers(clock);
+  const roster = new RosterKeeper(
+    {
+      timers,
+      log,
+      writeRoster: (names, written) =>
+        void writeRoster(config.paths, names).then(() => written(null), written),
+    },
+    { names: electorate.roster, learners: electorate.learners },
+  );
   closers.push(() => roster.close());
-  roster.tell({ names: engine.electorate.roster, learners: engine.electorate.learners });
   const ring = await openKeyRing({ paths: config.paths, log });
   closers.push(() => ring.close());
   if (config.secure) {
@@ -231,7 +250,6 @@ async function startPolicyEngine({
     usesOwn = isOwn;
   });
 
-  const outbox = createOutbox(engine.replica);
   const post = (input: EngineInput): void => loop.post(input);
   const decisions = await openDecisionStore({ folder: join(config.paths.data, "decisions"), log });
   closers.push(() => decisions.close());
@@ -270,77 +288,75 @@ async function startPolicyEngine({
   const neighbours = createNeighbours({
     config,
     log,
-    standIn: createStandIn({ config, bus, seal: ring, clock, log }),
+    standIn: createStandIn({ config, bus, seal: ring, clock, log, signs: signs ?? null }),
+    signs: signs ?? null,
     onReport: (report) => detours.onReport(report),
     post,
   });
   closers.push(() => neighbours.close());
-  const requests = createRequests(post);
-  const keepSnapshot = (snapshot: Snapshot): void => {
-    const { index } = snapshot;
-    const told = logStore.keep(snapshot).then((isStored) => {
-      if (!isStored)
-        log.warn({ index }, "no snapshot was stored: the log goes on growing until the next one");
-      post({ kind: "snapshotDone", index, isStored });
-    });
-    told.catch(onFailure);
-  };
-  const save: EngineLoopOptions["save"] = (effect) => logStore.save(effect);
+  const save = (effect: PersistEffect, written: Written): void =>
+    logStore.log.save(effect, written);
   const metrics = await loadMetrics({ config, engine, save, clock, log });
   const onStanding = (): void => tellStanding(engine, config.node, readiness);
-  const performer = createPerformer({
-    config,
-    log,
-    bus,
-    detours,
-    subjects: busSubjects(config.cluster),
-    scheduler,
-    neighbours,
-    requests,
-    outbox,
-    roster,
-    onStanding,
-    restoredIndex: lastIndexOf(stored),
-    post,
-    keepSnapshot,
-    beginAgain: onRenewal,
-    ...(reboot === undefined ? {} : { reboot }),
-  });
-  const loop: EngineLoop = new EngineLoop({
-    ...(metrics?.measured ?? { engine, save }),
-    clock,
-    perform: (effect: Exclude<EngineEffect, { kind: "persist" }>) => performer.perform(effect),
-    onCrash: onFailure,
-  });
-  intake.push(() => loop.stop());
+  const subjects = busSubjects(config.cluster);
+  const nodePort = { bus, detours, subjects, log };
+  const loop = new PolicyLoop(
+    {
+      engine,
+      tickMs: config.policyEngine.tickMs,
+      restoredIndex: lastIndexOf(stored),
+      ...(metrics === null ? {} : { stepper: metrics.measured.stepper }),
+    },
+    {
+      timers,
+      soon: (begin) => void setImmediate(begin),
+      log,
+      store: {
+        save: metrics?.measured.save ?? save,
+        keep: (snapshot, onKept) =>
+          void logStore.keep(snapshot).then(
+            (isStored) => onKept(null, isStored),
+            (error: unknown) => onKept(error, false),
+          ),
+      },
+      roster,
+      nodes: createNodePort(nodePort),
+      seed: (members) => neighbours.seed(members),
+      executeLocal: (operation) => neighbours.executeLocal(operation),
+      schedule: ({ token, cib, wallMs, about = null }) => scheduler.ask(token, cib, wallMs, about),
+      reboot: (why) => void rebootMachine({ reboot, why, log }),
+      onStatus: onStanding,
+      beginAgain: onRenewal,
+      onCrash: onFailure,
+    },
+  );
+  const { outbox } = loop;
+  const requests = createRequests(loop);
+  intake.push(() => new Promise<void>((resolve) => loop.stop(resolve)));
 
   hear(bus);
+  loop.start();
   const network = createNetworkKeeper({ config, engine, requests, clock, log });
   closers.push(() => network.close());
-  const ticker = setInterval(() => post({ kind: "tick" }), config.policyEngine.tickMs);
-  const standing = setInterval(onStanding, STANDING_MS);
+  const stopStanding = every(STANDING_MS, onStanding);
   let seen = 0;
-  const rehearsals = setInterval(() => {
+  const stopRehearsals = every(REHEARSE_MS, () => {
     const { applied, cib } = engine.replica;
     const isCalm = applied === seen && engine.raftStatus.leader !== null;
     seen = applied;
     if (isCalm) scheduler.rehearse(cib, clock.wallMs());
-  }, REHEARSE_MS);
-  intake.unshift(
-    () => clearInterval(ticker),
-    () => clearInterval(standing),
-    () => clearInterval(rehearsals),
-  );
+  });
+  intake.unshift(stopStanding, stopRehearsals);
   const disk = createDiskWatch({ path: config.paths.data, node: config.node, log });
   closers.push(() => disk.close());
   const parts = { config, engine, requests, outbox, decisions, clock, log };
   const askFencing: RehearseCallParts["askGateway"] = (gateway, request) =>
-    askGateway({ detours, subjects: busSubjects(config.cluster), log }, gateway, request);
+    askGateway(nodePort, gateway, request);
   const preflight: Preflight = createPreflight({
     ...parts,
     live,
     detours,
-    subjects: busSubjects(config.cluster),
+    subjects,
     askFenceDevices: () => proveAll({ engine, askGateway: askFencing, newId: randomUUID }, null),
   });
   const desk = createAttributeDesk(parts);
@@ -364,8 +380,7 @@ async function startPolicyEngine({
         configTrouble: () => readConfigTrouble(config.paths),
       }),
   });
-  const problemTicks = setInterval(() => void problems.tick(), PROBLEM_TICK_MS);
-  intake.unshift(() => clearInterval(problemTicks));
+  intake.unshift(every(PROBLEM_TICK_MS, () => void problems.tick()));
   const status = createStatusReader({
     config,
     engine,
@@ -384,8 +399,7 @@ async function startPolicyEngine({
     askGateway: askFencing,
     newId: randomUUID,
   });
-  const prover = setInterval(() => void proofs.tick(), PROOF_TICK_MS);
-  intake.unshift(() => clearInterval(prover));
+  intake.unshift(every(PROOF_TICK_MS, () => void proofs.tick()));
   const servicesFor = (callerOf?: CallerOf): RpcService[] => {
     const who = callerOf === undefined ? {} : { callerOf };
     const changing = { engine, requests, disk, clock, log, ...who };
@@ -399,7 +413,7 @@ async function startPolicyEngine({
   };
   const services = servicesFor();
   const recovery = createRecoveryService({ engine, requests, bus, clock, log });
-  const watchdog = createWatchdogService({ node, engine, requests, post, clock, log });
+  const watchdog = createWatchdogService({ node, loop, clock, log });
   const permanent = createPermanentAttributes(parts);
   const attributes = { node, nodes: () => new Set(engine.replica.nodes.keys()), desk, permanent };
   const lines = await serveLines({
@@ -467,7 +481,10 @@ function lastIndexOf({ entries, snapshot }: EngineStored): number {
   return entries.at(-1)?.index ?? snapshot?.index ?? 0;
 }
 
-/** What arrives on the bus. A payload that does not decode is dropped and said: it is never half obeyed. */
+/**
+ * What arrives on the bus. A payload that does not decode is dropped and said: it is never half
+ * obeyed.
+ */
 function listen({
   config,
   bus,

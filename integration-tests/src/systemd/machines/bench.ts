@@ -1,27 +1,31 @@
 /**
- * Debian machines as users have them: systemd, a network card, a disk and a power supply each, a power
- * switch, and a disk that all see. They are gone with the process that made them, however it ends.
+ * Debian machines as users have them: systemd, a network card, a disk and a power supply each, a
+ * power switch, and a disk that all see. They are gone with the process that made them, however it
+ * ends.
  */
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { reasonOf } from "@quorate/core";
-import { FENCE_AGENT, type Images, images, serverLayers } from "./images.ts";
+import { type Images, images, serverLayers } from "./images.ts";
 import { type DebianMachine, type Movable, makeMachine } from "./machine.ts";
 import { TEST_ADDRESS, makeNetwork, removeNetwork } from "./network.ts";
 import { type PowerSwitch, startPowerSwitch } from "./power-switch.ts";
 import { makeSharedDisk } from "./shared-disk.ts";
 
 const DISK_MB = 1_500;
+/** Of the power switch, on all machines. */
+const FENCE_AGENT = "usr/sbin/fence_test_power";
+const FENCE_AGENT_SOURCE = join(import.meta.dirname, "fence-agent.pl");
 
 /** False where this machine cannot make others; then the runner has said why. */
 export const HAS_MACHINES: boolean = images() !== null;
 
 export interface BenchOptions {
   readonly machines: number;
-  /** False: a Debian on which nothing was installed, with the package in /root. Default: true. */
-  readonly installed?: boolean;
+  /** A Debian on which nothing was installed has that package in /root. Default: `installed`. */
+  readonly quorate?: "installed" | "npm package" | "Debian package";
   /** With databases and file servers. Default: false. */
   readonly servers?: boolean;
   /** Default: 1500. */
@@ -57,9 +61,9 @@ export async function makeBench(options: BenchOptions): Promise<Bench> {
     cleanups.push(() => rmSync(dir, { recursive: true, force: true }));
     await makeNetwork();
     cleanups.push(removeNetwork);
-    const isBare = options.installed === false;
-    const layer = mountLayer(dir, made, isBare);
-    const base = isBare ? made.bare : made.debian;
+    const { quorate = "installed" } = options;
+    const layer = mountLayer(dir, made, quorate);
+    const base = quorate === "installed" ? made.debian : made.bare;
     cleanups.push(() => void execFileSync("umount", ["--lazy", layer]));
     const sharedDisk = makeSharedDisk(dir);
     cleanups.push(() => sharedDisk.remove());
@@ -97,13 +101,23 @@ function find(machines: ReadonlyMap<string, DebianMachine>, name: string): Debia
   return found;
 }
 
-/** What is installed on all machines. On a bare one that is the package and what npm needs to install it. */
-function mountLayer(dir: string, { installed }: Images, isBare: boolean): string {
+/** What all machines have beside Debian's files. */
+function mountLayer(dir: string, made: Images, quorate: BenchOptions["quorate"]): string {
   const layer = join(dir, "installed");
+  const home = join(layer, "root");
   mkdirSync(layer);
   execFileSync("mount", ["-t", "tmpfs", "-o", "mode=0755", "tmpfs", layer]);
-  const part = isBare ? ["./root", `./${FENCE_AGENT}`] : [];
-  const from = ["--extract", "--xattrs", "--xattrs-include=*", "--file", installed];
-  execFileSync("tar", [...from, "--directory", layer, ...part]);
+  if (quorate === "Debian package") {
+    mkdirSync(home, { mode: 0o700 });
+    copyFileSync(made.debianPackage, join(home, basename(made.debianPackage)));
+  } else {
+    // With what npm downloaded, as machines have no way out
+    const part = quorate === "npm package" ? ["./root"] : [];
+    const from = ["--extract", "--xattrs", "--xattrs-include=*", "--file", made.installed];
+    execFileSync("tar", [...from, "--directory", layer, ...part]);
+  }
+  mkdirSync(join(layer, dirname(FENCE_AGENT)), { recursive: true });
+  copyFileSync(FENCE_AGENT_SOURCE, join(layer, FENCE_AGENT));
+  chmodSync(join(layer, FENCE_AGENT), 0o755);
   return layer;
 }

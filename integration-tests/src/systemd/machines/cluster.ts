@@ -1,4 +1,7 @@
-/** A cluster on Debian machines: an address, a disk and a web server, set up as deploy/README.md says. */
+/**
+ * A cluster on Debian machines: an address, a disk and a web server, set up as deploy/README.md
+ * says.
+ */
 import { type BenchOptions, makeBench } from "./bench.ts";
 import { SITE, clusterFiles, secureFiles } from "./files.ts";
 import { type ObservedCluster, observe } from "./observe.ts";

@@ -1,4 +1,6 @@
-/** The control group of a run of tests: systemd needs one for each machine, and it is no namespace. */
+/**
+ * The control group of a run of tests: systemd needs one for each machine, and it is no namespace.
+ */
 import {
   existsSync,
   mkdirSync,

@@ -1,4 +1,6 @@
-/** Makes the Debian of the machines. Another content of this file makes other images (images.ts). */
+/**
+ * Makes the Debian of the machines. Another content of this file makes other images (images.ts).
+ */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { debianRoot } from "../../bare-machine/debian-root.ts";

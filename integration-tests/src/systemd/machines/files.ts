@@ -10,7 +10,10 @@ import { TEST_ADDRESS } from "./network.ts";
 
 /** Where the clustered web server answers. */
 export const ADDRESS = "10.77.0.100";
-/** In the syntax of crmsh. With a stickiness, as pcs gives new clusters one, nothing moves without need. */
+/**
+ * In the syntax of crmsh. With a stickiness, as pcs gives new clusters one, nothing moves without
+ * need.
+ */
 export const SITE = `property stonith-enabled=true
 rsc_defaults resource-stickiness=1
 primitive power stonith:fence_test_power params ip=${TEST_ADDRESS} op monitor interval=60s

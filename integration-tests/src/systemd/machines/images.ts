@@ -9,16 +9,14 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { installation } from "../../testbed/installation.ts";
 import { withoutNpm } from "./image-shell.ts";
-import { LAYER } from "./server-packages.ts";
+import { LAYER } from "./layer.ts";
 
 /** Names the folder of the images for the tests. */
 const IMAGES = "QUORATE_MACHINE_IMAGES";
 const PROGRAM = join(import.meta.dirname, "make-images.ts");
 const DEBIAN = join(import.meta.dirname, "debian-images.ts");
 const SERVERS = join(import.meta.dirname, "server-packages.ts");
-const FENCE_AGENT_SOURCE = join(import.meta.dirname, "fence-agent.pl");
-/** Of the power switch of the tests, on all machines. */
-export const FENCE_AGENT = "usr/sbin/fence_test_power";
+const LINTIAN = join(import.meta.dirname, "lintian.ts");
 /** Nothing that they start or mount outlives their first process. */
 const NAMESPACES = [
   "--mount",
@@ -30,28 +28,34 @@ const NAMESPACES = [
   "--mount-proc",
 ];
 
-/** All machines read them, none writes to them. */
+/** All machines read them, none writes to them. What no test of this run needs is not made. */
 export interface Images {
   /** Folder with the files of a Debian 12 under systemd, on which nothing was installed. */
   readonly bare: string;
   /** The same with the Debian packages that a cluster needs. */
   readonly debian: string;
-  /** Folder with a layer for `debian`: databases and file servers. Made for the tests of them. */
+  /** Folder with a layer for `debian`: databases and file servers. */
   readonly servers: string;
-  /** Archive of what the installation of Quorate changed there. */
+  /** Folder with a layer for `bare`: lintian. */
+  readonly lintian: string;
+  /** Archive of what the installation of the npm package changed in `debian`. */
   readonly installed: string;
+  /** The Debian package. */
+  readonly debianPackage: string;
 }
 
 /** Another recipe makes other images. */
-export function imagesFor(tarball: string): Images {
+function imagesFor(tarball: string, debianPackage: string): Images {
   const cacheDir = join(process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "quorate");
   const recipe = hashOf(DEBIAN);
-  const version = hashOf(PROGRAM, DEBIAN, FENCE_AGENT_SOURCE, tarball);
+  const version = tarball === "" ? "" : hashOf(PROGRAM, DEBIAN, tarball);
   return {
     bare: join(cacheDir, `debian-systemd-${recipe}`),
     debian: join(cacheDir, `debian-cluster-${recipe}`),
     servers: join(cacheDir, `debian-servers-${hashOf(DEBIAN, SERVERS)}`),
+    lintian: join(cacheDir, `debian-lintian-${hashOf(DEBIAN, LINTIAN)}`),
     installed: join(installation.cacheDir, "machines", `${version}.tar`),
+    debianPackage,
   };
 }
 
@@ -75,22 +79,27 @@ export function serverLayers({ servers, debian }: Images): readonly string[] {
 export interface ImageOptions {
   /** Work folder, which does not exist yet. */
   readonly dir: string;
+  /** Whether tests run on machines with the npm package. */
+  readonly withNpmPackage: boolean;
   /** Whether tests of servers run, too. */
   readonly withServers: boolean;
+  /** Whether the Debian package is tested. */
+  readonly withDebianPackage: boolean;
 }
 
 /** Needs root and a network. Processes that are started later find the images. */
-export function makeImages({ dir, withServers }: ImageOptions): void {
+export function makeImages(options: ImageOptions): void {
+  const { dir, withNpmPackage, withServers, withDebianPackage } = options;
   mkdirSync(dir);
-  const tarball = packProject(dir);
-  const made = imagesFor(tarball);
-  const options = { tarball, fenceAgent: FENCE_AGENT_SOURCE, images: made, withServers };
-  const node = [process.execPath, "--conditions=@quorate/source", PROGRAM, JSON.stringify(options)];
+  const tarball = withNpmPackage ? packProject(dir) : "";
+  const made = imagesFor(tarball, withDebianPackage ? makeDebianPackage(dir) : "");
+  const recipe = { tarball, images: made, withServers, withLintian: withDebianPackage };
+  const node = [process.execPath, "--conditions=@quorate/source", PROGRAM, JSON.stringify(recipe)];
   const { status } = spawnSync("unshare", [...NAMESPACES, "--", ...node], { stdio: "inherit" });
   if (status !== 0) throw new Error("the disks of the machines cannot be made");
   // Another run in this checkout may replace the kept one
   const installed = join(dir, "installed.tar");
-  copyFileSync(made.installed, installed);
+  if (withNpmPackage) copyFileSync(made.installed, installed);
   process.env[IMAGES] = JSON.stringify({ ...made, installed });
 }
 
@@ -101,4 +110,14 @@ function packProject(dir: string): string {
   const packed = spawnSync("npm", pack, { cwd: installation.root, encoding: "utf8", env });
   if (packed.status !== 0) throw new Error(`npm pack:\n${packed.stdout}${packed.stderr}`);
   return join(dir, packed.stdout.trim().split("\n").at(-1) ?? "");
+}
+
+/** As `npm run package` does. */
+function makeDebianPackage(dir: string): string {
+  const script = join(installation.root, "scripts", "package.mjs");
+  const env = withoutNpm(process.env);
+  const options = { cwd: installation.root, encoding: "utf8", env } as const;
+  const { status, stdout, stderr } = spawnSync(process.execPath, [script, "--to", dir], options);
+  if (status !== 0) throw new Error(`npm run package:\n${stdout}${stderr}`);
+  return stdout.trim().split("\n").at(-1) ?? "";
 }

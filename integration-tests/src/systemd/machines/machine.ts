@@ -1,9 +1,12 @@
-/** A Debian machine of its own: systemd is its first process, and it has a power supply that can be cut. */
+/**
+ * A Debian machine of its own: systemd is its first process, and it has a power supply that can be
+ * cut.
+ */
 import { rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Host, makeDisk } from "./disk.ts";
-import { makePowerSupply } from "./power-supply.ts";
+import { type PowerSupplyOptions, makePowerSupply } from "./power-supply.ts";
 import { type Result, runInside } from "./shell.ts";
 
 const COMMAND_MS = 5 * 60_000;
@@ -39,7 +42,10 @@ export interface DebianMachine extends Host {
   hasMoved(address: string): void;
   /** A new disk, as installed, without its keys and data. The machine must be off. */
   replaceDisk(): Promise<void>;
-  /** Copies /var/lib/quorate as a backup does, in a moment in which nothing is written. Gives its name. */
+  /**
+   * Copies /var/lib/quorate as a backup does, in a moment in which nothing is written. Gives its
+   * name.
+   */
   saveDataDir(): Promise<string>;
   /** The machine must be off. */
   restoreDataDir(backup: string): Promise<void>;
@@ -47,14 +53,9 @@ export interface DebianMachine extends Host {
   remove(): Promise<void>;
 }
 
-export interface MachineOptions {
+export interface MachineOptions extends PowerSupplyOptions {
   /** One of `hosts`. */
   readonly host: Movable;
-  /** Work folder of the bench. */
-  readonly dir: string;
-  /** Layers of its disk, the upper one first. */
-  readonly layers: readonly string[];
-  readonly sharedDisk: string;
   readonly diskMb: number;
   /** All machines, for /etc/hosts. */
   readonly hosts: readonly Host[];

@@ -1,38 +1,41 @@
-/** Makes the images that `images.ts` names, where they are missing. Runs in namespaces of its own. */
-import {
-  chmodSync,
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  renameSync,
-  rmSync,
-} from "node:fs";
+/**
+ * Makes the images that `images.ts` names, where they are missing. Runs in namespaces of its own.
+ */
+import { copyFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { installPackages, makeBare } from "./debian-images.ts";
 import { run, typeInto } from "./image-shell.ts";
 import type { Images } from "./images.ts";
+import { installLintian } from "./lintian.ts";
 import { installServers } from "./server-packages.ts";
 
 interface Options {
-  /** Of the npm package. */
+  /** Of the npm package; empty where no machine needs it. */
   readonly tarball: string;
-  readonly fenceAgent: string;
   readonly images: Images;
   readonly withServers: boolean;
+  readonly withLintian: boolean;
 }
 
-const { tarball, fenceAgent, images, withServers } = JSON.parse(process.argv[2] ?? "") as Options;
+const options = JSON.parse(process.argv[2] ?? "") as Options;
+const { tarball, images, withServers, withLintian } = options;
 await once(images.bare, "a Debian 12 with systemd", makeBare);
-await once(images.debian, "the same with Debian's packages for a cluster", (root) =>
-  installPackages(images.bare, root),
-);
+if (withLintian) {
+  await once(images.lintian, "a layer with lintian", (place) => installLintian(images.bare, place));
+}
+if (tarball !== "" || withServers) {
+  await once(images.debian, "a Debian 12 with what a cluster needs", (root) =>
+    installPackages(images.bare, root),
+  );
+}
 if (withServers) {
   await once(images.servers, "a layer with databases and file servers", (place) =>
     installServers(images.debian, place),
   );
 }
-await once(images.installed, "an installation of this package", installQuorate);
+if (tarball !== "") {
+  await once(images.installed, "an installation of this package", installQuorate);
+}
 
 /** Several may do so at once: all make the same. */
 async function once(
@@ -61,8 +64,6 @@ function installQuorate(archive: string): void {
   const layers = `lowerdir=${images.debian},upperdir=${disk}/upper,workdir=${disk}/work`;
   run("mount", ["-t", "overlay", "-o", layers, "overlay", join(disk, "root")]);
   copyFileSync(tarball, join(disk, "root/root", basename(tarball)));
-  copyFileSync(fenceAgent, join(disk, "root/usr/sbin/fence_test_power"));
-  chmodSync(join(disk, "root/usr/sbin/fence_test_power"), 0o755);
   typeInto(
     join(disk, "root"),
     `npm install --silent -g --prefix /usr/lib/quorate-versions/new /root/${basename(tarball)}

@@ -22,7 +22,9 @@ export async function removeNetwork(): Promise<void> {
   await ip("link", "del", SECOND_BRIDGE).catch(() => undefined); // nobody needed it
 }
 
-/** The card vanishes with the machine; what is left of its cable is taken away before the next one. */
+/**
+ * The card vanishes with the machine; what is left of its cable is taken away before the next one.
+ */
 export async function plugIn(name: string, pid: number): Promise<void> {
   await ip("link", "del", name).catch(() => undefined);
   const peer = ["peer", "name", "eth0", "netns", String(pid)];
@@ -31,8 +33,8 @@ export async function plugIn(name: string, pid: number): Promise<void> {
 }
 
 /**
- * A second network, until the machine is switched off. `root`: its file system as seen from here, which
- * names its first process.
+ * A second network, until the machine is switched off. `root`: its file system as seen from here,
+ * which names its first process.
  */
 export async function plugIntoSecond(name: string, root: string, address: string): Promise<void> {
   const pid = /\/proc\/(\d+)\//.exec(readlinkSync(root))?.[1];

@@ -1,4 +1,7 @@
-/** What somebody sees who looks at a cluster of Debian machines: its status, events, power and client. */
+/**
+ * What somebody sees who looks at a cluster of Debian machines: its status, events, power and
+ * client.
+ */
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type QuorateClient, connectClient } from "@quorate/client";

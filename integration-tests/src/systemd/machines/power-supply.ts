@@ -1,11 +1,13 @@
-/** Starts the first process of a machine, again after each reboot, and ends it with all others at once. */
+/**
+ * Starts the first process of a machine, again after each reboot, and ends it with all others at
+ * once.
+ */
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { makeControlGroup } from "./control-group.ts";
-import type { Disk } from "./disk.ts";
-import type { MachineOptions } from "./machine.ts";
+import type { Disk, Host } from "./disk.ts";
 import { plugIn } from "./network.ts";
 
 const FIRST_PROCESS = join(import.meta.dirname, "first-process.sh");
@@ -14,6 +16,15 @@ const NAMESPACES = ["--mount", "--propagation", "private", "--pid", "--net", "--
 const REBOOT = "SIGHUP";
 const FIRMWARE_MS = 1_000;
 const POLL_MS = 10;
+
+export interface PowerSupplyOptions {
+  readonly host: Pick<Host, "name">;
+  /** Work folder of the bench. */
+  readonly dir: string;
+  /** Layers of the machine's disk, the upper one first. */
+  readonly layers: readonly string[];
+  readonly sharedDisk: string;
+}
 
 export interface PowerSupply {
   isOn(): boolean;
@@ -27,7 +38,7 @@ export interface PowerSupply {
   remove(): void;
 }
 
-export function makePowerSupply(options: MachineOptions, disk: Disk): PowerSupply {
+export function makePowerSupply(options: PowerSupplyOptions, disk: Disk): PowerSupply {
   const { dir, layers, sharedDisk } = options;
   const { name } = options.host;
   const group = makeControlGroup(name);

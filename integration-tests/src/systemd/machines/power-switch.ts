@@ -1,4 +1,7 @@
-/** The power switch that the cluster fences with: HTTP on the test's address. It notes who was switched. */
+/**
+ * The power switch that the cluster fences with: HTTP on the test's address. It notes who was
+ * switched.
+ */
 import { createServer } from "node:http";
 import type { DebianMachine } from "./machine.ts";
 import { TEST_ADDRESS } from "./network.ts";

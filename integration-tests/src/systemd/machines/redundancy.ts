@@ -2,7 +2,10 @@
 import type { ClusterStatus, ResourceStatus } from "@quorate/wire";
 import type { DebianMachine } from "./machine.ts";
 
-/** What is missing, in words; null when every machine says that all vote, and each resource runs once. */
+/**
+ * What is missing, in words; null when every machine says that all vote, and each resource runs
+ * once.
+ */
 export async function redundancyLack(
   machines: readonly DebianMachine[],
   status: (node: string) => Promise<ClusterStatus>,

@@ -1,4 +1,7 @@
-/** A client of the clustered service: asks its address again and again, and notes for how long no answer came. */
+/**
+ * A client of the clustered service: asks its address again and again, and notes for how long no
+ * answer came.
+ */
 import { get } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 

@@ -1,4 +1,6 @@
-/** Each thing that happens to a machine in a year, done as its administrator does it, to the end. */
+/**
+ * Each thing that happens to a machine in a year, done as its administrator does it, to the end.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Prng } from "@quorate/core";
 import type { DebianCluster } from "../machines/cluster.ts";

@@ -1,4 +1,6 @@
-/** Does one step of the year, waits until the cluster has come to rest, and says what went wrong. */
+/**
+ * Does one step of the year, waits until the cluster has come to rest, and says what went wrong.
+ */
 import { Prng, reasonOf } from "@quorate/core";
 import type { DebianCluster } from "../machines/cluster.ts";
 import type { DebianMachine } from "../machines/machine.ts";

@@ -27,7 +27,9 @@ export interface Step {
 
 const TARGETS: readonly Target[] = ["server", "other", "last"];
 
-/** A longer year of the same seed begins like a shorter one. `only`: what may happen; default: all. */
+/**
+ * A longer year of the same seed begins like a shorter one. `only`: what may happen; default: all.
+ */
 export function planYear(options: {
   readonly seed: number;
   readonly steps: number;

@@ -1,6 +1,7 @@
 /**
- * A year of ordinary administration on three machines, drawn by a seed: no healthy machine is switched
- * off, the client gets its page, and after each step nothing is missing. Only with `npm run endurance -- --year`.
+ * A year of ordinary administration on three machines, drawn by a seed: no healthy machine is
+ * switched off, the client gets its page, and after each step nothing is missing. Only with `npm
+ * run endurance -- --year`.
  */
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,7 +1,10 @@
-/** The location constraint that a move leaves, under the id and in the form that crm_resource gives it. Pure. */
-import { attribute, child, children, descendants, findById, makeElement } from "../element.ts";
-import { serializeXml } from "../serialize-xml.ts";
+/**
+ * The location constraint that a move leaves, under the id and in the form that crm_resource gives
+ * it. Pure.
+ */
 import type { CibOperation, XmlElement } from "../types.ts";
+import { attribute, child, children, descendants, findById, makeElement } from "../xml/element.ts";
+import { serializeXml } from "../xml/serialize-xml.ts";
 import { BAN_PREFIX, PREFER_PREFIX } from "./small-edits.ts";
 
 export interface MoveWish {

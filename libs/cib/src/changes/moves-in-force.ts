@@ -1,6 +1,6 @@
 /** What moves have left in the CIB. Pure. */
-import { attribute, child, children } from "../element.ts";
 import type { XmlElement } from "../types.ts";
+import { attribute, child, children } from "../xml/element.ts";
 import { endOfMove, nodeOfMove } from "./move-constraint.ts";
 import { BAN_PREFIX, PREFER_PREFIX } from "./small-edits.ts";
 

@@ -13,7 +13,10 @@ import {
 import { movesInForce } from "./moves-in-force.ts";
 import { metaAttributeXml, movesOf } from "./small-edits.ts";
 
-/** The new wish first, so that nothing moves twice; then what older moves say against it, or once said. */
+/**
+ * The new wish first, so that nothing moves twice; then what older moves say against it, or once
+ * said.
+ */
 export function moveOperations(
   root: XmlElement,
   wish: MoveWish,

@@ -1,11 +1,12 @@
 /**
- * Small changes of the CIB that commands make: one attribute of a node, one meta attribute of a resource.
- * Pure: the present document in, XML for a `modify` out. A pair that exists already is changed where it stands, whatever its ids.
+ * Small changes of the CIB that commands make: one attribute of a node, one meta attribute of a
+ * resource. Pure: the present document in, XML for a `modify` out. A pair that exists already is
+ * changed where it stands, whatever its ids.
  */
-import { attribute, child, descendants, findById, makeElement } from "../element.ts";
 import { pairIn } from "../pair-edit.ts";
-import { serializeXml } from "../serialize-xml.ts";
 import type { XmlElement } from "../types.ts";
+import { attribute, child, descendants, findById, makeElement } from "../xml/element.ts";
+import { serializeXml } from "../xml/serialize-xml.ts";
 
 const RESOURCE_NAMES: ReadonlySet<string> = new Set([
   "primitive",
@@ -21,7 +22,10 @@ interface MetaSetting {
   readonly value: string;
 }
 
-/** The resource with the meta attribute, for section `resources`; null when there is no such resource. */
+/**
+ * The resource with the meta attribute, for section `resources`; null when there is no such
+ * resource.
+ */
 export function metaAttributeXml(root: XmlElement, setting: MetaSetting): string | null {
   const resource = findResource(root, setting.resource);
   if (resource === null) return null;

@@ -1,16 +1,17 @@
-/** Pseudo actions of groups and clones: points in the order that stand for all members (3-actions I25, I26). */
+/**
+ * Pseudo actions of groups and clones: points in the order that stand for all members (3-actions
+ * I25, I26).
+ */
 import { ORDER } from "../model/action.ts";
-import type { PlannedAction } from "../model/action.ts";
-import type { BundleSettings } from "../model/bundle.ts";
 import { partsOf } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Resource } from "../model/resource.ts";
+import type { BundleSettings, PlannedAction, Resource } from "../model/objects.ts";
 import { leavesOf } from "../model/resource.ts";
 import { INFINITY } from "../model/score.ts";
 import { attach } from "../order/attach.ts";
 import { isPromotableGroup } from "../order/role-orderings.ts";
-import { findAction, requestPseudo } from "./action-table.ts";
 import { orderNotificationRounds, planNotificationPoints } from "./notification-points.ts";
+import { findAction, requestPseudo } from "./request-action.ts";
 import { planPrimitive } from "./role-changes.ts";
 
 export function planActions(cluster: Cluster, resource: Resource): void {
@@ -58,7 +59,10 @@ function planClone(cluster: Cluster, clone: Resource): void {
   orderNotificationRounds(clone);
 }
 
-/** Its containers count; what runs inside has its clone, whose turn comes after that of the containers. */
+/**
+ * Its containers count; what runs inside has its clone, whose turn comes after that of the
+ * containers.
+ */
 function planBundle(cluster: Cluster, bundle: Resource, { inner, replicas }: BundleSettings): void {
   for (const { address, container, connection } of replicas) {
     for (const part of [address, container, connection])

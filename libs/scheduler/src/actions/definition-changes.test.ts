@@ -14,7 +14,9 @@ interface Past {
   readonly more?: string;
 }
 
-/** `db` was started on n1, with this result; there is one node, or a second one without a history. */
+/**
+ * `db` was started on n1, with this result; there is one node, or a second one without a history.
+ */
 function decide({ rc, digest, failCount, more = "" }: Past, nodes: readonly string[]): Decision {
   const count =
     failCount === undefined

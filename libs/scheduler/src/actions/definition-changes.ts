@@ -1,21 +1,19 @@
 /** History against configuration: what is gone, changed or no longer wanted (3-actions C). */
-import type { PlannedAction } from "../model/action.ts";
 import { ORDER, tell } from "../model/action.ts";
 import { isAddressedByHost } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { groupedBy } from "../model/grouped.ts";
-import type { Node } from "../model/node.ts";
 import { isAvailable } from "../model/node.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Node, PlannedAction, Resource } from "../model/objects.ts";
 import { storeOrdering } from "../order/stored-orderings.ts";
 import { agentChanged } from "../read/definition.ts";
-import { compareDigests, isCompared } from "../read/digests.ts";
-import { effectiveFailCount } from "../read/fail-counts.ts";
-import { clearFailCount } from "../read/failure-expiry.ts";
-import type { NodeHistory } from "../read/history.ts";
-import type { HistoryEntry } from "../read/history-entry.ts";
-import type { RecordedHistory } from "../read/recorded-history.ts";
-import { requestAction } from "./action-table.ts";
+import { compareDigests, isCompared } from "../read/history/digests.ts";
+import { effectiveFailCount } from "../read/history/fail-counts.ts";
+import { clearFailCount } from "../read/history/failure-expiry.ts";
+import type { HistoryEntry } from "../read/history/history-entry.ts";
+import type { NodeHistory } from "../read/history/history.ts";
+import type { RecordedHistory } from "../read/history/recorded-history.ts";
+import { requestAction } from "./request-action.ts";
 import { noteDeviceChange } from "./unfencing.ts";
 
 /** The history does not tell with which parameters an operation was done. */
@@ -49,7 +47,10 @@ function runningByNode(cluster: Cluster): ReadonlyMap<Node, ReadonlySet<number>>
   return running;
 }
 
-/** Where instances are alike an entry of the history stands for every one that goes by its name: the own one, the one in the history, or the configured one (1-state G1). */
+/**
+ * Where instances are alike an entry of the history stands for every one that goes by its name: the
+ * own one, the one in the history, or the configured one (1-state G1).
+ */
 function instancesByName(cluster: Cluster): ReadonlyMap<string, readonly Resource[]> {
   const named = new Map<string, Resource[]>();
   for (const resource of cluster.allResources) {
@@ -92,7 +93,10 @@ function compareHistory(
   if (active) compareOperations(cluster, resource, node, recorded);
 }
 
-/** Forgets the history of a resource on a node: between its stop and its next start; `optional`: only if it is stopped (3-actions C7). */
+/**
+ * Forgets the history of a resource on a node: between its stop and its next start; `optional`:
+ * only if it is stopped (3-actions C7).
+ */
 export function planCleanup(
   cluster: Cluster,
   resource: Resource,
@@ -161,7 +165,7 @@ function compareParameters(
   node: Node,
   { entry, again }: Compared,
 ): void {
-  // An expired failure of a monitor that has no other entry: it is set up anew
+  // An expired failure of a monitor that has no other entry: it is set up again
   const expired =
     !again &&
     cluster.expiredMonitors.has(entry.element) &&

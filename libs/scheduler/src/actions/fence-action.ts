@@ -1,9 +1,11 @@
-/** The fencing of one node as an action: made when something first refers to it, required only once it is decided (3-actions N3). */
-import type { PlannedAction } from "../model/action.ts";
+/**
+ * The fencing of one node as an action: made when something first refers to it, required only once
+ * it is decided (3-actions N3).
+ */
 import { tell } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Node } from "../model/node.ts";
-import { blankAction } from "./action-table.ts";
+import type { Node, PlannedAction } from "../model/objects.ts";
+import { blankAction } from "./request-action.ts";
 
 export type FenceOperation = "off" | "reboot" | "on";
 

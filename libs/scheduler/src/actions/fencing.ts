@@ -1,18 +1,16 @@
 /** Fencing and shutdown of nodes, and what they mean for the resources there (3-actions N, S). */
-import type { PlannedAction } from "../model/action.ts";
 import { ORDER, tell } from "../model/action.ts";
 import { runsInBundle } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { anyManaged, canFence } from "../model/cluster.ts";
-import type { Node } from "../model/node.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Node, PlannedAction, Resource } from "../model/objects.ts";
 import { requiresFencing, topOf } from "../model/resource.ts";
 import { attach } from "../order/attach.ts";
 import { storeOrdering } from "../order/stored-orderings.ts";
 import { delayByPriority } from "../read/node-priorities.ts";
-import { planFencingNotification } from "./notifications.ts";
-import { blankAction, findAction } from "./action-table.ts";
 import { fenceAction } from "./fence-action.ts";
+import { planFencingNotification } from "./notifications.ts";
+import { blankAction, findAction } from "./request-action.ts";
 
 export function planFencingAndShutdown(cluster: Cluster): void {
   const fences: PlannedAction[] = [],
@@ -67,7 +65,10 @@ function planFence(cluster: Cluster, node: Node): PlannedAction {
   return fence;
 }
 
-/** A guest is fenced with its container, so nobody has to do it: a point in the order only (3-actions N16). */
+/**
+ * A guest is fenced with its container, so nobody has to do it: a point in the order only
+ * (3-actions N16).
+ */
 function planGuestFence(cluster: Cluster, node: Node): void {
   const container = node.connection?.container ?? null;
   const stop = container === null ? null : findAction(container, "stop", null);
@@ -162,7 +163,10 @@ function implyDemotes(resource: Resource, fence: PlannedAction, node: Node): voi
   }
 }
 
-/** A leave: what runs there stops first. What is merely unmanaged does not hold it up; what is blocked does. */
+/**
+ * A leave: what runs there stops first. What is merely unmanaged does not hold it up; what is
+ * blocked does.
+ */
 function planShutdown(cluster: Cluster, node: Node): PlannedAction {
   const shutdown = cluster.actions.add(
     blankAction(cluster, {

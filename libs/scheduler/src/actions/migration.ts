@@ -1,14 +1,14 @@
 /** Live migration of a running resource to another node (3-actions R3, R4, V1 to V4). */
-import type { PlannedAction } from "../model/action.ts";
 import { ORDER, tell } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Node } from "../model/node.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Node, PlannedAction, Resource } from "../model/objects.ts";
 import { storeOrdering } from "../order/stored-orderings.ts";
-import { requestAction } from "./action-table.ts";
 import { planCleanup } from "./definition-changes.ts";
+import { requestAction } from "./request-action.ts";
 
-/** Whether a move from `current` may be a live one; orderings can still turn it into stop and start. */
+/**
+ * Whether a move from `current` may be a live one; orderings can still turn it into stop and start.
+ */
 export function mayMigrate(resource: Resource, current: Node | null): boolean {
   if (!resource.mayMigrate || !resource.managed || resource.failed || resource.startPending)
     return false;
@@ -17,7 +17,10 @@ export function mayMigrate(resource: Resource, current: Node | null): boolean {
   );
 }
 
-/** A migration found half done goes on only if nothing has changed since; otherwise it is forgotten (3-actions R4). */
+/**
+ * A migration found half done goes on only if nothing has changed since; otherwise it is forgotten
+ * (3-actions R4).
+ */
 export function continuePartialMigration(resource: Resource, current: Node | null): boolean {
   const partial = resource.partialMigration;
   if (partial === null) return false;
@@ -39,7 +42,10 @@ export function planDanglingStops(cluster: Cluster, resource: Resource): void {
   }
 }
 
-/** Stop and start exist already; the migration puts itself between them, and the start becomes a point in the order. */
+/**
+ * Stop and start exist already; the migration puts itself between them, and the start becomes a
+ * point in the order.
+ */
 export function planMigration(
   cluster: Cluster,
   resource: Resource,

@@ -1,11 +1,13 @@
-/** Clones whose instances are told of what the others do: the points in the order around each task (3-actions T1 to T3). */
-import type { NotifiedTask, Notification, PlannedAction } from "../model/action.ts";
+/**
+ * Clones whose instances are told of what the others do: the points in the order around each task
+ * (3-actions T1 to T3).
+ */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Notification, NotifiedTask, PlannedAction, Resource } from "../model/objects.ts";
 import { INFINITY } from "../model/score.ts";
 import { attach } from "../order/attach.ts";
-import { actionKey, blankAction } from "./action-table.ts";
+import { actionKey, blankAction } from "./request-action.ts";
 
 /** One round of notifications is over before the next begins. */
 const ROUNDS: readonly (readonly [first: string, next: string])[] = [

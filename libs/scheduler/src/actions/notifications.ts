@@ -1,17 +1,24 @@
 /** Which instances of a clone are told what the others do, and when (3-actions T4 to T9). */
-import { isTrue } from "@quorate/cib";
-import type { NotifiedTask, Notification, PlannedAction } from "../model/action.ts";
+import { readMeta } from "@quorate/cib";
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Node } from "../model/node.ts";
-import type { Resource } from "../model/resource.ts";
+import type {
+  Node,
+  Notification,
+  NotifiedTask,
+  PlannedAction,
+  Resource,
+} from "../model/objects.ts";
 import { cloneOf, leavesOf } from "../model/resource.ts";
 import { attach } from "../order/attach.ts";
 import { viewOf } from "../order/collective-view.ts";
-import { actionKey, findAction, requestAction } from "./action-table.ts";
 import { addNotificationPseudo } from "./notification-points.ts";
+import { actionKey, findAction, requestAction } from "./request-action.ts";
 
-/** Once it is known what is done: nobody is told of what does not happen, and telling changes nothing of the plan. */
+/**
+ * Once it is known what is done: nobody is told of what does not happen, and telling changes
+ * nothing of the plan.
+ */
 export function planNotifications(cluster: Cluster): void {
   for (const clone of cluster.allResources) {
     if (clone.notifiedTasks.length === 0) continue;
@@ -51,7 +58,10 @@ function tellOfEnd(cluster: Cluster, instance: Resource, told: NotifiedTask): vo
   }
 }
 
-/** Whoever will be active hears of starts and promotions; one that is starting itself only afterwards. */
+/**
+ * Whoever will be active hears of starts and promotions; one that is starting itself only
+ * afterwards.
+ */
 function tellOfBeginning(cluster: Cluster, instance: Resource, told: NotifiedTask): void {
   const node = instance.assigned;
   if (instance.nextRole === "Stopped" || instance.nextRole === "Unknown" || node === null) return;
@@ -112,7 +122,10 @@ function tellAfterwards(cluster: Cluster, instance: Resource, node: Node, round:
   }
 }
 
-/** Fencing has stopped an instance: those that live on elsewhere are told, as they are of any other stop (3-actions T9). */
+/**
+ * Fencing has stopped an instance: those that live on elsewhere are told, as they are of any other
+ * stop (3-actions T9).
+ */
 export function planFencingNotification(
   cluster: Cluster,
   instance: Resource,
@@ -120,7 +133,7 @@ export function planFencingNotification(
 ): void {
   const clone = cloneOf(instance);
   // Its own setting counts, which need not be that of the clone
-  if (clone === null || !isTrue(instance.meta.get("notify") ?? null)) return;
+  if (clone === null || !readMeta("notify", instance.meta.get("notify"))) return;
   const about: Pick<Notification, "task" | "operation"> = { task: "stop", operation: "stonith" };
   const point = addNotificationPseudo(cluster, instance, { type: "post", ...about }, false);
   const confirmed = addNotificationPseudo(

@@ -1,19 +1,19 @@
-/** Probes: what is not known of a resource on a node is asked before anything is started (3-actions B). */
+/**
+ * Probes: what is not known of a resource on a node is asked before anything is started (3-actions
+ * B).
+ */
 import { isTrue } from "@quorate/cib";
+import { wholePlace } from "../assign/colocation-scores.ts";
 import { ORDER, tell } from "../model/action.ts";
-import type { PlannedAction } from "../model/action.ts";
-import type { Replica } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { markForFencing } from "../model/cluster.ts";
-import type { Node } from "../model/node.ts";
 import { isRemote } from "../model/node.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Node, PlannedAction, Replica, Resource } from "../model/objects.ts";
 import { guestOf, isFenceDevice, leavesOf, topOf } from "../model/resource.ts";
 import { DISCOVERY } from "../model/score-table.ts";
-import { wholePlace } from "../assign/colocation-scores.ts";
 import { connectionFate } from "../order/remote-orderings.ts";
 import { storeOrdering } from "../order/stored-orderings.ts";
-import { blankAction, requestAction } from "./action-table.ts";
+import { blankAction, requestAction } from "./request-action.ts";
 import { orderAfterUnfencing } from "./unfencing.ts";
 
 export function planProbes(cluster: Cluster): void {
@@ -126,7 +126,10 @@ function probePrimitive(cluster: Cluster, resource: Resource, node: Node): Plann
   return action;
 }
 
-/** Containers that cannot share a node wait for each other's probes: one may run where another is to start (3-actions B8). */
+/**
+ * Containers that cannot share a node wait for each other's probes: one may run where another is to
+ * start (3-actions B8).
+ */
 function probeReplica(
   cluster: Cluster,
   { address, inside, node: own, container, connection }: Replica,
@@ -158,7 +161,10 @@ function isKeptOffRemotes(resource: Resource, node: Node): boolean {
   );
 }
 
-/** False when the guest is not there now, or goes away: then its end comes before the start, in place of the probe (3-actions B3). */
+/**
+ * False when the guest is not there now, or goes away: then its end comes before the start, in
+ * place of the probe (3-actions B3).
+ */
 function guestCanBeAsked(cluster: Cluster, starter: Resource, node: Node): boolean {
   const container = node.connection?.container ?? null;
   if (container === null) return true;

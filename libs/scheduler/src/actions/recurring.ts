@@ -1,12 +1,11 @@
 /** Recurring monitors: which are to run, which end (3-actions M). */
 import { ORDER } from "../model/action.ts";
-import type { PlannedAction } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Node } from "../model/node.ts";
-import type { OperationConfig, Resource } from "../model/resource.ts";
+import type { OperationConfig } from "../model/definition.ts";
+import type { Node, PlannedAction, Resource } from "../model/objects.ts";
 import { storeOrdering } from "../order/stored-orderings.ts";
-import { isPlannedAs, requestAction } from "./action-table.ts";
 import { turnIntoCancel } from "./definition-changes.ts";
+import { isPlannedAs, requestAction } from "./request-action.ts";
 
 const NOT_RECURRING: ReadonlySet<string> = new Set([
   "start",

@@ -1,12 +1,12 @@
-/** Actions of a primitive: from where and what it is to where and what it is to be (3-actions R). */
+/**
+ * Actions of a primitive: from where and what it is to where and what it is to be (3-actions R).
+ */
 import type { Cluster } from "../model/cluster.ts";
-import type { Node } from "../model/node.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Node, Resource } from "../model/objects.ts";
 import { currentNode } from "../model/resource.ts";
 import { rank } from "../model/role.ts";
+import { isMultiplyActive } from "../read/history/active.ts";
 import type { Role } from "../types.ts";
-import { isMultiplyActive } from "../read/active.ts";
-import { requestAction } from "./action-table.ts";
 import { planCleanup } from "./definition-changes.ts";
 import {
   continuePartialMigration,
@@ -15,6 +15,7 @@ import {
   planMigration,
 } from "./migration.ts";
 import { planRecurring } from "./recurring.ts";
+import { requestAction } from "./request-action.ts";
 import { orderAfterUnfencing, orderBeforeUnfencing } from "./unfencing.ts";
 
 interface Need {

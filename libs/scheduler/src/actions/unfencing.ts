@@ -1,17 +1,16 @@
 /**
- * Unfencing: fence devices that cut a node off, instead of its power, have to let it back in (`on`) before anything that
- * requires it starts there (1-state C3, G7, 3-actions N18 to N20, I23, R10, B10).
+ * Unfencing: fence devices that cut a node off, instead of its power, have to let it back in (`on`)
+ * before anything that requires it starts there (1-state C3, G7, 3-actions N18 to N20, I23, R10,
+ * B10).
  */
 import { ORDER } from "../model/action.ts";
-import type { PlannedAction } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { canFence } from "../model/cluster.ts";
-import type { Node } from "../model/node.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Node, PlannedAction, Resource } from "../model/objects.ts";
 import { isFenceDevice } from "../model/resource.ts";
 import { attach } from "../order/attach.ts";
 import { storeOrdering } from "../order/stored-orderings.ts";
-import { devicesDiffer } from "../read/device-digests.ts";
+import { devicesDiffer } from "../read/history/device-digests.ts";
 import { fenceAction, findFence } from "./fence-action.ts";
 
 /** The `on` of a node: one action, not required until something asks for it. */
@@ -40,7 +39,7 @@ function concerns(cluster: Cluster, resource: Resource): boolean {
   return cluster.unfencing && (isFenceDevice(resource) || resource.requires === "unfencing");
 }
 
-/** A start or probe comes after the node was let in; a start again when that is done anew. */
+/** A start or probe comes after the node was let in; a start again when that is done again. */
 export function orderAfterUnfencing(cluster: Cluster, action: PlannedAction): void {
   const { resource, node } = action;
   if (resource === null || node === null || !concerns(cluster, resource)) return;
@@ -52,7 +51,7 @@ export function orderAfterUnfencing(cluster: Cluster, action: PlannedAction): vo
   if (!isUnfenced(node)) require(cluster, node, `required by ${resource.id} ${action.task}`);
 }
 
-/** What needs the node let in is stopped before that is done anew. */
+/** What needs the node let in is stopped before that is done again. */
 export function orderBeforeUnfencing(cluster: Cluster, stop: PlannedAction): void {
   if (stop.node === null || stop.resource?.requires !== "unfencing") return;
   attach(stop, unfencingOf(cluster, stop.node), ORDER.impliesFirst);

@@ -1,17 +1,18 @@
 /** The replicas of a bundle over the nodes, and what runs inside them (2-assignment H5). */
 import { addThisWith, addWithThis } from "../constraints/colocation.ts";
-import type { Replica } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Node } from "../model/node.ts";
 import { isRemote } from "../model/node.ts";
-import type { Colocation, Resource } from "../model/resource.ts";
+import type { Colocation, Node, Replica, Resource } from "../model/objects.ts";
 import { INFINITY } from "../model/score.ts";
 import type { Assign } from "./assign-clone.ts";
 import { distribute } from "./assign-clone.ts";
 import { thresholdReached } from "./criteria.ts";
 import { sortInstances } from "./instance-order.ts";
 
-/** Containers like instances of a clone; next, replica by replica, what belongs to each; at last the clone of what runs inside. */
+/**
+ * Containers like instances of a clone; next, replica by replica, what belongs to each; at last the
+ * clone of what runs inside.
+ */
 export function assignBundle(cluster: Cluster, bundle: Resource, assign: Assign): null {
   const settings = bundle.bundle;
   if (settings === null || !bundle.provisional || bundle.assigning) return null;

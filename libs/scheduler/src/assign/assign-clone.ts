@@ -1,12 +1,11 @@
 /** Instances of a clone over the nodes (2-assignment E3 to E9). */
-import type { Cluster } from "../model/cluster.ts";
-import type { Node } from "../model/node.ts";
-import { isAvailable } from "../model/node.ts";
-import type { Colocation, Resource } from "../model/resource.ts";
-import { INFINITY, scoreFactor } from "../model/score.ts";
-import type { ScoreTable } from "../model/score-table.ts";
-import { addNodeScore, ban } from "../read/resources.ts";
 import { addThisWith, addWithThis } from "../constraints/colocation.ts";
+import type { Cluster } from "../model/cluster.ts";
+import { isAvailable } from "../model/node.ts";
+import type { Colocation, Node, Resource } from "../model/objects.ts";
+import type { ScoreTable } from "../model/score-table.ts";
+import { INFINITY, scoreFactor } from "../model/score.ts";
+import { addNodeScore, ban } from "../read/resources.ts";
 import { hasInfluence, mergeWishes } from "./colocation-scores.ts";
 import { instancePlace, sortInstances } from "./instance-order.ts";
 import { addPromotionScores } from "./promotion-scores.ts";
@@ -115,7 +114,10 @@ function keepInPlace(
   if (tryInstance(cluster, plan, instance, node)) plan.assigned++;
 }
 
-/** True when it got a node that counts. What fails on another node than the preferred one is taken back. */
+/**
+ * True when it got a node that counts. What fails on another node than the preferred one is taken
+ * back.
+ */
 function tryInstance(
   cluster: Cluster,
   plan: Distribution,

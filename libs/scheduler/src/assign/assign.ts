@@ -1,11 +1,12 @@
 /**
- * Assignment: every resource gets a node or none, one after the other; what it is colocated with comes first (2-assignment B).
- * The order of work is the order of the reference, because later choices see earlier ones.
+ * Assignment: every resource gets a node or none, one after the other; what it is colocated with
+ * comes first (2-assignment B). The order of work is the order of the reference, because later
+ * choices see earlier ones.
  */
+import { addThisWith, addWithThis } from "../constraints/colocation.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Node } from "../model/node.ts";
 import { isAvailable } from "../model/node.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Node, Resource } from "../model/objects.ts";
 import { currentNode, displayId } from "../model/resource.ts";
 import { rank } from "../model/role.ts";
 import { INFINITY, scoreFactor } from "../model/score.ts";
@@ -20,12 +21,11 @@ import {
   noteDifference,
   sortNodes,
 } from "./colocation-scores.ts";
-import { addThisWith, addWithThis } from "../constraints/colocation.ts";
 import { explainChoice } from "./explain-choice.ts";
+import { sortByPlacement } from "./placement-order.ts";
 import { connectionsFirst, mayBeChosen, settleRemoteNode } from "./remote-assignment.ts";
 import { settle } from "./settle.ts";
 import { banFullNodes } from "./utilization.ts";
-import { sortByPlacement } from "./placement-order.ts";
 
 export function assignAll(cluster: Cluster): void {
   for (const resource of connectionsFirst(cluster, sortByPlacement(cluster))) {
@@ -148,7 +148,10 @@ function choose(cluster: Cluster, resource: Resource, preferred: Node | null): v
   );
 }
 
-/** The preferred node when it is as good as the best; else the best, or where it is when that is equally good. */
+/**
+ * The preferred node when it is as good as the best; else the best, or where it is when that is
+ * equally good.
+ */
 function pick(resource: Resource, sorted: readonly Node[], preferred: Node | null): Node | null {
   const best = sorted[0] ?? null;
   if (best === null) return null;

@@ -1,15 +1,16 @@
-/** How colocations act on score tables: wishes of dependents, and the pull of a primary that has its place (2-assignment D4 to D10). */
-import { compareCapacity } from "../model/capacity.ts";
-import type { BundleSettings } from "../model/bundle.ts";
+/**
+ * How colocations act on score tables: wishes of dependents, and the pull of a primary that has its
+ * place (2-assignment D4 to D10).
+ */
 import { isInterleaved, partsOf, perNodeMax } from "../model/bundle.ts";
+import { compareCapacity } from "../model/capacity.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Node } from "../model/node.ts";
 import { mergeSort } from "../model/merge-sort.ts";
 import { compareBytes, isAvailable, isRemote } from "../model/node.ts";
-import type { Colocation, Resource } from "../model/resource.ts";
+import type { BundleSettings, Colocation, Node, Resource } from "../model/objects.ts";
 import { displayId, leavesOf } from "../model/resource.ts";
-import { INFINITY, addScores, scoreFactor } from "../model/score.ts";
 import type { ScoreTable } from "../model/score-table.ts";
+import { INFINITY, addScores, scoreFactor } from "../model/score.ts";
 import type { ScoreTerm } from "../types.ts";
 import { inHashOrder } from "./hash-order.ts";
 import { drawToRole } from "./promoted-place.ts";
@@ -27,7 +28,10 @@ export interface MergeFlags {
 /** Mark of a node that a dependent's wish has made unusable. */
 const UNUSABLE = -100 * INFINITY;
 
-/** The value by which nodes are compared; the node itself by default. Text compares without case, absent equals absent. */
+/**
+ * The value by which nodes are compared; the node itself by default. Text compares without case,
+ * absent equals absent.
+ */
 export function colocationValue(node: Node, attribute: string): string | undefined {
   if (attribute !== "#uname" && attribute !== "#id")
     return node.attributes.get(attribute)?.toLowerCase();
@@ -47,7 +51,10 @@ export function hasUsableNode(cluster: Cluster, table: ScoreTable): boolean {
   return false;
 }
 
-/** Adds to `table` what `resource`, and all that goes along with it, would like. Returns a new table. */
+/**
+ * Adds to `table` what `resource`, and all that goes along with it, would like. Returns a new
+ * table.
+ */
 export function mergeWishes(
   cluster: Cluster,
   resource: Resource,
@@ -124,7 +131,10 @@ function addWishes(
   }
 }
 
-/** What the resource would give for a node: its best score among the usable ones that are alike, which is mostly that node alone. */
+/**
+ * What the resource would give for a node: its best score among the usable ones that are alike,
+ * which is mostly that node alone.
+ */
 function wishes(cluster: Cluster, resource: Resource, attribute: string): (node: Node) => number {
   const { scores } = resource;
   if ((attribute === "#uname" || attribute === "#id") && cluster.nodes.every(hasName))
@@ -158,7 +168,10 @@ function weigh(wish: number, factor: number): number {
   return factor > 0 ? 1 : -1;
 }
 
-/** A dependent counts for its primary unless it is told not to; then only while the primary is not active. */
+/**
+ * A dependent counts for its primary unless it is told not to; then only while the primary is not
+ * active.
+ */
 export function hasInfluence(colocation: Colocation, primary: Resource): boolean {
   if (
     isConnectionOf(colocation.dependent, primary) &&

@@ -1,19 +1,21 @@
-/** What the nodes are worth to each resource before anything is assigned (2-assignment C3 to C13, D7). */
+/**
+ * What the nodes are worth to each resource before anything is assigned (2-assignment C3 to C13,
+ * D7).
+ */
+import { findAction } from "../actions/request-action.ts";
 import { addColocation } from "../constraints/colocation.ts";
 import { applyLocations } from "../constraints/location.ts";
-import { findAction } from "../actions/action-table.ts";
 import { placedParts } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Node } from "../model/node.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Node, Resource } from "../model/objects.ts";
 import { cloneOf, guestOf, leavesOf } from "../model/resource.ts";
-import { addScores, INFINITY } from "../model/score.ts";
 import { DISCOVERY } from "../model/score-table.ts";
-import { countsFailures, effectiveFailCount } from "../read/fail-counts.ts";
-import { bannedWhole } from "../read/history-resource.ts";
-import { addContainerCriteria } from "./remote-assignment.ts";
+import { addScores, INFINITY } from "../model/score.ts";
+import { countsFailures, effectiveFailCount } from "../read/history/fail-counts.ts";
+import { bannedWhole } from "../read/history/history-resource.ts";
 import { addNodeScore, ban } from "../read/resources.ts";
 import { applyShutdownLocks } from "../read/shutdown-locks.ts";
+import { addContainerCriteria } from "./remote-assignment.ts";
 
 export function applyCriteria(cluster: Cluster): void {
   applyShutdownLocks(cluster);
@@ -129,7 +131,10 @@ export function addInternalColocations(cluster: Cluster, resource: Resource): vo
   for (const child of resource.children) addInternalColocations(cluster, child);
 }
 
-/** A connection would like to be where its container is, but can speak to it from elsewhere; an address cannot be elsewhere. */
+/**
+ * A connection would like to be where its container is, but can speak to it from elsewhere; an
+ * address cannot be elsewhere.
+ */
 const CONNECTION_SCORE = 10_000;
 
 function colocateReplicas(cluster: Cluster, bundle: Resource): void {

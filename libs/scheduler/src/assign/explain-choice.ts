@@ -1,9 +1,12 @@
-/** Why a node was chosen, in words. What is named as the cause is what decided, not just something that speaks for the node. */
+/**
+ * Why a node was chosen, in words. What is named as the cause is what decided, not just something
+ * that speaks for the node.
+ */
+import { readMeta } from "@quorate/cib";
 import { compareCapacity } from "../model/capacity.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Node } from "../model/node.ts";
 import { isAvailable } from "../model/node.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Node, Resource } from "../model/objects.ts";
 import { INFINITY, scoreText } from "../model/score.ts";
 import type { ScoreTerm } from "../types.ts";
 import { exclusionText, groupedReasons } from "./reason-text.ts";
@@ -12,7 +15,9 @@ interface Choice {
   /** The nodes of its table, best first, before the choice is counted. */
   readonly sorted: readonly Node[];
   readonly chosen: Node | null;
-  /** It was preferred for its free capacity, as no node has room for all that has to be together. */
+  /**
+   * It was preferred for its free capacity, as no node has room for all that has to be together.
+   */
   readonly roomiest: boolean;
 }
 
@@ -67,7 +72,10 @@ function names(nodes: readonly Node[]): string {
   return nodes.map((node) => node.name).join(", ");
 }
 
-/** What makes most of the difference to the next best node: something for this one, or something against that one. */
+/**
+ * What makes most of the difference to the next best node: something for this one, or something
+ * against that one.
+ */
 function whyHigher(resource: Resource, chosen: Node, usable: readonly Node[]): string {
   const next = usable.find((node) => node !== chosen);
   if (next === undefined) return "";
@@ -105,7 +113,10 @@ function whyNotElsewhere(cluster: Cluster, resource: Resource, chosen: Node): st
   return ` (${groupedReasons(reasons)})`;
 }
 
-/** The colocation that alone rules out all nodes that could be used, in words; null when it is not as simple as that. */
+/**
+ * The colocation that alone rules out all nodes that could be used, in words; null when it is not
+ * as simple as that.
+ */
 function commonLeader(resource: Resource, others: readonly Node[]): string | null {
   const terms: (ScoreTerm | undefined)[] = [];
   for (const { node, term } of resource.terms) if (term.score <= -INFINITY) terms[node] ??= term;
@@ -126,7 +137,7 @@ function rulingOut(resource: Resource, node: Node): ScoreTerm | undefined {
 
 function explainNone(resource: Resource, sorted: readonly Node[]): string {
   if (resource.orphan) return "it is not configured any more";
-  if (resource.meta.get("target-role")?.toLowerCase() === "stopped")
+  if (readMeta("target-role", resource.meta.get("target-role")) === "Stopped")
     return "it is to be stopped (target-role)";
   const reasons = sorted
     .map((node) => excludedBecause(resource, node))

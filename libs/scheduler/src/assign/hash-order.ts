@@ -1,8 +1,8 @@
 /**
- * The order in which the reference meets the nodes of a score table when nothing else tells them apart: that of its hash
- * table, which depends on the ids alone (2-assignment A9).
+ * The order in which the reference meets the nodes of a score table when nothing else tells them
+ * apart: that of its hash table, which depends on the ids alone (2-assignment A9).
  */
-import type { Node } from "../model/node.ts";
+import type { Node } from "../model/objects.ts";
 
 const SIZE_MIN = 8;
 

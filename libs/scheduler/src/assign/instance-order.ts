@@ -1,12 +1,11 @@
 /** In which order instances of a clone choose (2-assignment E4, E5). */
 import type { Cluster } from "../model/cluster.ts";
 import { mergeSort } from "../model/merge-sort.ts";
-import type { Node } from "../model/node.ts";
 import { isAvailable } from "../model/node.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Node, Resource } from "../model/objects.ts";
 import { currentNode } from "../model/resource.ts";
-import { INFINITY, scoreFactor } from "../model/score.ts";
 import { ScoreTable } from "../model/score-table.ts";
+import { INFINITY, scoreFactor } from "../model/score.ts";
 import { hasInfluence, mergeWishes } from "./colocation-scores.ts";
 
 /** Where an instance is now; a group's is where the group was found first. */
@@ -14,7 +13,10 @@ export function instancePlace(instance: Resource): Node | null {
   return instance.kind === "primitive" ? currentNode(instance) : (instance.runningOn[0] ?? null);
 }
 
-/** A stable merge sort: the comparison is not transitive in rare cases, and the outcome must be the same always. */
+/**
+ * A stable merge sort: the comparison is not transitive in rare cases, and the outcome must be the
+ * same always.
+ */
 export function sortInstances(
   cluster: Cluster,
   clone: Resource,

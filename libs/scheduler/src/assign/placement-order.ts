@@ -2,17 +2,17 @@
 import { compareCapacity } from "../model/capacity.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { mergeSort } from "../model/merge-sort.ts";
-import type { Node } from "../model/node.ts";
 import { compareBytes, isAvailable } from "../model/node.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Node, Resource } from "../model/objects.ts";
 import { currentNode } from "../model/resource.ts";
-import { INFINITY } from "../model/score.ts";
 import type { ScoreTable } from "../model/score-table.ts";
+import { INFINITY } from "../model/score.ts";
 import { hasUsableNode, mergeFurther } from "./colocation-scores.ts";
 
 /**
- * As configured by default; else priority, then who gains most on its own node, then who gains most on the best nodes.
- * Sorts the cluster's own list, as later phases have to go by it too: which of several actions is newer decides for instance which loop is broken (3-actions U22).
+ * As configured by default; else priority, then who gains most on its own node, then who gains most
+ * on the best nodes. Sorts the cluster's own list, as later phases have to go by it too: which of
+ * several actions is newer decides for instance which loop is broken (3-actions U22).
  */
 export function sortByPlacement(cluster: Cluster): readonly Resource[] {
   if (cluster.options.placement === "default") return cluster.resources;

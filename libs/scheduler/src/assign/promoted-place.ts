@@ -1,7 +1,6 @@
 /** Where instances in a role draw what is to be with them (2-assignment E15). */
 import type { Cluster } from "../model/cluster.ts";
-import type { Node } from "../model/node.ts";
-import type { Colocation, Resource } from "../model/resource.ts";
+import type { Colocation, Node, Resource } from "../model/objects.ts";
 import { leavesOf } from "../model/resource.ts";
 import { INFINITY, addScores } from "../model/score.ts";
 
@@ -11,7 +10,10 @@ export interface RolePull {
   readonly placeOf: (instance: Resource) => Node | undefined;
 }
 
-/** Changes the table of `dependent`, which has no node yet. Two clones that are promoted together only agree on roles, later. */
+/**
+ * Changes the table of `dependent`, which has no node yet. Two clones that are promoted together
+ * only agree on roles, later.
+ */
 export function drawToRole(
   cluster: Cluster,
   dependent: Resource,
@@ -48,7 +50,10 @@ export function drawToRole(
   }
 }
 
-/** What the node was worth to the member that came there first; one that nobody manages did not choose it. */
+/**
+ * What the node was worth to the member that came there first; one that nobody manages did not
+ * choose it.
+ */
 function scoreOfPlace(instance: Resource, place: Node): number {
   const leaf = leavesOf(instance).find((one) => one.assigned === place) ?? instance;
   if (!leaf.managed) return place.baseScore;

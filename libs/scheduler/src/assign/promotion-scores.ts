@@ -1,13 +1,18 @@
-/** What the promotion attributes of the nodes are worth to an instance of a promotable clone (2-assignment E11, E16). */
+/**
+ * What the promotion attributes of the nodes are worth to an instance of a promotable clone
+ * (2-assignment E11, E16).
+ */
 import { attributesFor } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Node } from "../model/node.ts";
 import { isAvailable } from "../model/node.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Node, Resource } from "../model/objects.ts";
 import { leavesOf } from "../model/resource.ts";
 import { parseScore } from "@quorate/cib";
 
-/** Before the instances get their nodes: what would be promoted there is drawn there, and chooses first. */
+/**
+ * Before the instances get their nodes: what would be promoted there is drawn there, and chooses
+ * first.
+ */
 export function addPromotionScores(cluster: Cluster, clone: Resource): void {
   for (const instance of clone.children) {
     const promotion = { priority: instance.settings.priority, index: 0, terms: [], choice: null };
@@ -33,8 +38,8 @@ export function addPromotionScores(cluster: Cluster, clone: Resource): void {
 }
 
 /**
- * Null when no attribute says anything, or what it says is not about this instance. A group's is the sum of its members', in which no infinity
- * beats the rest.
+ * Null when no attribute says anything, or what it says is not about this instance. A group's is
+ * the sum of its members', in which no infinity beats the rest.
  */
 export function promotionScore(
   cluster: Cluster,
@@ -71,7 +76,9 @@ export function attributeName(instance: Resource): string {
     .join(" ");
 }
 
-/** Instances that are alike share the attributes of a node: they belong to the one that is there. */
+/**
+ * Instances that are alike share the attributes of a node: they belong to the one that is there.
+ */
 function concerns(cluster: Cluster, clone: Resource, leaf: Resource, node: Node): boolean {
   if (!leaf.unique) {
     const alike = leavesOf(clone).filter((other) => other.configId === leaf.configId);

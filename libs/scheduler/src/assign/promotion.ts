@@ -1,10 +1,12 @@
-/** Which instances of a promotable clone are promoted, once they have their nodes (2-assignment E12, E13, E17, E18). */
-import type { LocationConstraint } from "../constraints/location.ts";
-import type { Cluster } from "../model/cluster.ts";
+/**
+ * Which instances of a promotable clone are promoted, once they have their nodes (2-assignment E12,
+ * E13, E17, E18).
+ */
+import type { Cluster, LocationConstraint } from "../model/cluster.ts";
+import type { CloneSettings } from "../model/definition.ts";
 import { mergeSort } from "../model/merge-sort.ts";
-import type { Node } from "../model/node.ts";
 import { isAvailable } from "../model/node.ts";
-import type { CloneSettings, PromotionState, Resource } from "../model/resource.ts";
+import type { Node, PromotionState, Resource } from "../model/objects.ts";
 import { leavesOf } from "../model/resource.ts";
 import { rank } from "../model/role.ts";
 import { INFINITY, addScores, scoreFactor, scoreText } from "../model/score.ts";
@@ -29,7 +31,8 @@ export function chooseRoles(cluster: Cluster, clone: Resource): void {
   const contenders = clone.children.map((instance) =>
     rateInstance(cluster, clone, instance, locations),
   );
-  // From here on, unlike while instances get their nodes, the clone's own wishes do not come back to it
+  // From here on, unlike while instances get their nodes, the clone's own wishes do not come back
+  // to it
   clone.merging = true;
   addCloneWishes(cluster, clone, contenders);
   const sorted = mergeSort(
@@ -62,7 +65,10 @@ function highest(roles: readonly Role[]): Role {
   return roles.reduce((a, b) => (rank(b) > rank(a) ? b : a), "Unknown");
 }
 
-/** What the node, the constraints with a role and those it is colocated with say about promoting it where it is put. */
+/**
+ * What the node, the constraints with a role and those it is colocated with say about promoting it
+ * where it is put.
+ */
 function rateInstance(
   cluster: Cluster,
   clone: Resource,
@@ -131,7 +137,10 @@ function setStart({ instance, promotion }: Contender, nextRole: Role, score: num
   }
 }
 
-/** The clone's own table takes part: plain locations, and what is to be with promoted instances or they with it. */
+/**
+ * The clone's own table takes part: plain locations, and what is to be with promoted instances or
+ * they with it.
+ */
 function addCloneWishes(cluster: Cluster, clone: Resource, contenders: readonly Contender[]): void {
   for (const { promotion, node } of contenders) {
     if (promotion.index >= 0 && node !== null)

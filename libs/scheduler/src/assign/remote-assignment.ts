@@ -1,14 +1,19 @@
-/** What remote and guest nodes mean for assignment: who may not be there, what goes with its container, and when a node comes up. */
+/**
+ * What remote and guest nodes mean for assignment: who may not be there, what goes with its
+ * container, and when a node comes up.
+ */
 import { addColocation } from "../constraints/colocation.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { isRemote } from "../model/node.ts";
-import type { Node } from "../model/node.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Node, Resource } from "../model/objects.ts";
 import { guestOf, isFenceDevice } from "../model/resource.ts";
 import { INFINITY } from "../model/score.ts";
 import { ban } from "../read/resources.ts";
 
-/** Bans and colocations that connections and containers bring with them; managed primitives only (2-assignment C13, D12). */
+/**
+ * Bans and colocations that connections and containers bring with them; managed primitives only
+ * (2-assignment C13, D12).
+ */
 export function addContainerCriteria(cluster: Cluster, resource: Resource): void {
   if (!resource.managed) return;
   if (resource.container !== null && resource.remoteNode?.inBundle !== true)
@@ -27,7 +32,10 @@ export function addContainerCriteria(cluster: Cluster, resource: Resource): void
     );
 }
 
-/** A container that is, or holds, a remote node is where the resource runs; any other only goes along with it. */
+/**
+ * A container that is, or holds, a remote node is where the resource runs; any other only goes
+ * along with it.
+ */
 function stayWithContainer(cluster: Cluster, resource: Resource, container: Resource): void {
   const inside = container.remoteNode ?? guestOf(container);
   if (inside !== null && resource.remoteNode === null) {
@@ -59,7 +67,10 @@ function banFrom(
   }
 }
 
-/** Connections come before all others: what follows has to know which nodes will be there (2-assignment B9). */
+/**
+ * Connections come before all others: what follows has to know which nodes will be there
+ * (2-assignment B9).
+ */
 export function connectionsFirst(
   cluster: Cluster,
   resources: readonly Resource[],
@@ -71,7 +82,10 @@ export function connectionsFirst(
   ];
 }
 
-/** A connection has its place, so its node will be there; or it has none, and the node leaves (2-assignment H3). */
+/**
+ * A connection has its place, so its node will be there; or it has none, and the node leaves
+ * (2-assignment H3).
+ */
 export function settleRemoteNode(connection: Resource): void {
   const node = connection.remoteNode;
   if (node === null) return;

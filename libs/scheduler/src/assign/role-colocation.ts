@@ -1,7 +1,10 @@
-/** What colocation constraints with roles say about promoting an instance that has its node (2-assignment E14). */
+/**
+ * What colocation constraints with roles say about promoting an instance that has its node
+ * (2-assignment E14).
+ */
 import { partsOf } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Colocation, Resource } from "../model/resource.ts";
+import type { Colocation, Resource } from "../model/objects.ts";
 import { rank } from "../model/role.ts";
 import { INFINITY, addScores } from "../model/score.ts";
 import {
@@ -13,7 +16,10 @@ import {
 } from "./colocation-scores.ts";
 import { loseNode } from "./settle.ts";
 
-/** `dependent`: an instance of a promotable clone; `primary` is what it is colocated with, or a part of that. */
+/**
+ * `dependent`: an instance of a promotable clone; `primary` is what it is colocated with, or a part
+ * of that.
+ */
 export function applyRoleColocation(
   cluster: Cluster,
   dependent: Resource,

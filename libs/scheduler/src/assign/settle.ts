@@ -1,7 +1,6 @@
 /** The end of an assignment, and its taking back (2-assignment B7, B8). */
 import { giveCapacityBack, takeCapacity } from "../model/capacity.ts";
-import type { Node } from "../model/node.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Node, Resource } from "../model/objects.ts";
 import { leavesOf } from "../model/resource.ts";
 
 /** Makes the choice final. Without a node its stop becomes necessary and its start impossible. */

@@ -1,21 +1,21 @@
 /**
- * Capacity in the choice of a node: nodes without room for a resource, or for all that has to be with it, are ruled out
- * (2-assignment F4, F5).
+ * Capacity in the choice of a node: nodes without room for a resource, or for all that has to be
+ * with it, are ruled out (2-assignment F4, F5).
  */
 import type { Capacity, Shortage } from "../model/capacity.ts";
 import { addNeeds, compareCapacity, shortageOf } from "../model/capacity.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Node } from "../model/node.ts";
 import { isAvailable } from "../model/node.ts";
-import type { Colocation, Resource } from "../model/resource.ts";
+import type { Colocation, Node, Resource } from "../model/objects.ts";
 import { leavesOf } from "../model/resource.ts";
 import { INFINITY } from "../model/score.ts";
 import { roleApplies } from "./colocation-scores.ts";
 import { inHashOrder } from "./hash-order.ts";
 
 /**
- * Rules out what has no room for the resource together with what must be on its node; when no node has room for all of
- * that, what has no room for it alone. Then the node with most room is returned: it is preferred among the best.
+ * Rules out what has no room for the resource together with what must be on its node; when no node
+ * has room for all of that, what has no room for it alone. Then the node with most room is
+ * returned: it is preferred among the best.
  */
 export function banFullNodes(cluster: Cluster, resource: Resource): Node | null {
   const usable = inHashOrder(
@@ -70,7 +70,10 @@ function shortageText(
   return `not enough ${name}: ${subject} ${needs}, ${node.name} has ${has} left`;
 }
 
-/** What must be on the same node and has no place yet, in the order found; never the resource itself. */
+/**
+ * What must be on the same node and has no place yet, in the order found; never the resource
+ * itself.
+ */
 function companionsOf(resource: Resource): Resource[] {
   const found = new Set<Resource>([resource]);
   collect(resource, resource, found);
@@ -109,7 +112,10 @@ function include(resource: Resource, origin: Resource, found: Set<Resource>): vo
   collect(resource, origin, found);
 }
 
-/** Every leaf once; a bundle adds its first container, counted or not; a clone counts as one instance, unless instances are among the rest. */
+/**
+ * Every leaf once; a bundle adds its first container, counted or not; a clone counts as one
+ * instance, unless instances are among the rest.
+ */
 function totalNeeds(resource: Resource, companions: readonly Resource[]): Capacity {
   const sum: Capacity = new Map(resource.utilization);
   const counted = new Set<Resource>([resource]);

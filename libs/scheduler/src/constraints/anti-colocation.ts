@@ -1,10 +1,13 @@
-/** Resources that must never share a node hand it over in order: one leaves before the other comes (3-actions U21). */
+/**
+ * Resources that must never share a node hand it over in order: one leaves before the other comes
+ * (3-actions U21).
+ */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Colocation, Resource } from "../model/resource.ts";
+import type { Colocation, Resource } from "../model/objects.ts";
 import { INFINITY } from "../model/score.ts";
-import type { Role } from "../types.ts";
 import { storeOrdering } from "../order/stored-orderings.ts";
+import type { Role } from "../types.ts";
 
 export function orderAntiColocated(
   cluster: Cluster,

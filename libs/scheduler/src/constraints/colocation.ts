@@ -3,13 +3,13 @@ import type { XmlElement } from "@quorate/cib";
 import { parseBoolean, parseScore } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
 import { compareBytes } from "../model/node.ts";
-import type { Colocation, Resource } from "../model/resource.ts";
+import type { Colocation, Resource } from "../model/objects.ts";
 import { parseRole } from "../model/role.ts";
 import type { Role } from "../types.ts";
+import { orderAntiColocated } from "./anti-colocation.ts";
 import { expandReference, findConstrained, readSetsOf } from "./constrained-resources.ts";
 import type { ResourceSet } from "./constrained-resources.ts";
 import { lifetimePasses } from "./location.ts";
-import { orderAntiColocated } from "./anti-colocation.ts";
 
 const KIND_RANK: Readonly<Record<Resource["kind"], number>> = {
   bundle: 3,

@@ -1,8 +1,11 @@
-/** Which resources a constraint speaks of: an id, a tag, a template or a resource set (2-assignment C7, D3). */
+/**
+ * Which resources a constraint speaks of: an id, a tag, a template or a resource set (2-assignment
+ * C7, D3).
+ */
 import type { XmlElement } from "@quorate/cib";
-import { child, descendants } from "@quorate/cib";
+import { child, descendants, findTag } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Resource } from "../model/objects.ts";
 import { topOf } from "../model/resource.ts";
 import { parseRole } from "../model/role.ts";
 import type { Role } from "../types.ts";
@@ -15,7 +18,10 @@ export function findConstrained(cluster: Cluster, id: string): Resource | null {
   return renamed === undefined ? null : topOf(renamed);
 }
 
-/** Several resources when the id names a tag or a template; then `several` is true, even for a list of one. */
+/**
+ * Several resources when the id names a tag or a template; then `several` is true, even for a list
+ * of one.
+ */
 export function expandReference(
   cluster: Cluster,
   id: string,
@@ -23,15 +29,8 @@ export function expandReference(
   if (findConstrained(cluster, id) !== null) return { ids: [id], several: false };
   const configuration = child(cluster.root, "configuration");
   if (configuration === null) return { ids: [], several: false };
-  const tag = child(configuration, "tags")?.children.find(
-    (element) => element.name === "tag" && element.attributes["id"] === id,
-  );
-  if (tag !== undefined) {
-    const ids = tag.children.flatMap((reference) =>
-      reference.name === "obj_ref" ? (reference.attributes["id"] ?? []) : [],
-    );
-    return { ids: [...new Set(ids)], several: true };
-  }
+  const tagged = findTag(configuration, id);
+  if (tagged !== null) return { ids: tagged, several: true };
   const resources = child(configuration, "resources");
   const ids =
     resources === null

@@ -1,32 +1,24 @@
-/** Location constraints, node health as one, and how they enter the score tables (2-assignment C3 to C8, G4). */
-import type { XmlElement } from "@quorate/cib";
-import { compilePattern, isTrue, parseScore, parseWord } from "@quorate/cib";
+/**
+ * Location constraints, node health as one, and how they enter the score tables (2-assignment C3 to
+ * C8, G4).
+ */
+import { type XmlElement, compilePattern, parseScore, parseWord, readMeta } from "@quorate/cib";
 import { attributesFor, placedParts } from "../model/bundle.ts";
-import type { Cluster } from "../model/cluster.ts";
-import { findNode, nodeContext } from "../model/cluster.ts";
+import type { Cluster, LocationConstraint } from "../model/cluster.ts";
+import { nodeContext } from "../model/cluster.ts";
+import { plainContext, noteRecheck } from "../model/cluster.ts";
+import { findNode } from "../model/find-node.ts";
 import { inNameOrder } from "../model/name-order.ts";
-import type { Node } from "../model/node.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Node, Resource } from "../model/objects.ts";
 import { parseRole } from "../model/role.ts";
-import { INFINITY, addScores } from "../model/score.ts";
 import { DISCOVERY } from "../model/score-table.ts";
 import type { Discovery } from "../model/score-table.ts";
+import { INFINITY, addScores } from "../model/score.ts";
 import { resourceParameters } from "../read/operations.ts";
 import { anyRulePasses, expand, rulePasses } from "../read/rules.ts";
 import type { RuleContext } from "../read/rules.ts";
-import { plainContext, noteRecheck } from "../model/cluster.ts";
 import type { Role } from "../types.ts";
 import { expandReference, findConstrained, readSetsOf } from "./constrained-resources.ts";
-
-export interface LocationConstraint {
-  readonly id: string;
-  readonly resource: Resource;
-  readonly scores: readonly { readonly node: Node; readonly score: number }[];
-  /** `Unknown`: whatever the role. */
-  readonly role: Role;
-  readonly discovery: Discovery;
-  readonly text: string;
-}
 
 /** Health of the nodes as scores of every top-level resource; made first, so applied last. */
 export function addHealthLocations(cluster: Cluster): void {
@@ -38,7 +30,8 @@ export function addHealthLocations(cluster: Cluster): void {
       if (name.startsWith("#health")) sum = addScores(sum, parseScore(value, health));
     if (sum === 0) continue;
     for (const resource of cluster.resources) {
-      if (sum < 0 && isTrue(resource.meta.get("allow-unhealthy-nodes") ?? null)) continue;
+      if (sum < 0 && readMeta("allow-unhealthy-nodes", resource.meta.get("allow-unhealthy-nodes")))
+        continue;
       cluster.locations.push({
         id: strategy,
         resource,
@@ -165,7 +158,10 @@ function readDiscovery(text: string | undefined): Discovery {
   return DISCOVERY[parseWord(text, ["never", "exclusive"]) ?? "always"];
 }
 
-/** Holds even where the constraint itself does nothing, for its role or because no node fits: then every node is ruled out. */
+/**
+ * Holds even where the constraint itself does nothing, for its role or because no node fits: then
+ * every node is ruled out.
+ */
 function noteExclusive(resource: Resource, discovery: Discovery): void {
   if (discovery === DISCOVERY.exclusive) resource.exclusiveDiscovery = true;
 }

@@ -1,11 +1,10 @@
 /** Order constraints and sets of them, as orderings between actions (3-actions O2 to O10). */
 import type { XmlElement } from "@quorate/cib";
 import { parseBoolean, parseScore, parseWord } from "@quorate/cib";
-import { blankAction } from "../actions/action-table.ts";
-import type { PlannedAction } from "../model/action.ts";
+import { blankAction } from "../actions/request-action.ts";
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Resource } from "../model/resource.ts";
+import type { PlannedAction, Resource } from "../model/objects.ts";
 import { storeOrdering } from "../order/stored-orderings.ts";
 import type { Side } from "../order/stored-orderings.ts";
 import { expandReference, findConstrained, readSetsOf } from "./constrained-resources.ts";

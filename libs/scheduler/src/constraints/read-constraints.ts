@@ -1,13 +1,15 @@
-/** The constraints section, in document order. */
+/** The constraints section, in document order, behind what options say about places. */
 import type { XmlElement } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
 import { readColocation } from "./colocation.ts";
 import { addHealthLocations, readLocation } from "./location.ts";
 import { readOrder } from "./order.ts";
+import { addTagPreferences } from "./preferred-tags.ts";
 import { readTicket } from "./ticket.ts";
 
 export function readConstraints(cluster: Cluster, section: XmlElement | null): void {
   addHealthLocations(cluster);
+  addTagPreferences(cluster);
   for (const element of section?.children ?? []) {
     switch (element.name) {
       case "rsc_location":

@@ -1,9 +1,12 @@
-/** Tickets: what a cluster may only run while its site holds a ticket (1-state D12, 2-assignment G3, 3-actions O17). */
+/**
+ * Tickets: what a cluster may only run while its site holds a ticket (1-state D12, 2-assignment G3,
+ * 3-actions O17).
+ */
 import type { XmlElement } from "@quorate/cib";
 import { child, isTrue, parseWord } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
 import { markForFencing } from "../model/cluster.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Resource } from "../model/objects.ts";
 import { leavesOf } from "../model/resource.ts";
 import { parseRole } from "../model/role.ts";
 import { ban, banEverywhere } from "../read/resources.ts";

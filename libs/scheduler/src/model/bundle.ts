@@ -1,31 +1,8 @@
-/** A bundle: containers that are alike, each with its address, its connection and what runs inside (1-state J). */
-import type { Node } from "./node.ts";
-import type { Resource } from "./resource.ts";
-
-/** One container and what belongs to it. */
-export interface Replica {
-  /** From 0. */
-  readonly number: number;
-  readonly container: Resource;
-  readonly address: Resource | null;
-  /** The connection to the node inside; only where something runs inside. */
-  readonly connection: Resource | null;
-  readonly node: Node | null;
-  /** The instance of the inner clone that belongs there. */
-  readonly inside: Resource | null;
-}
-
-export interface BundleSettings {
-  readonly image: string;
-  /** Wanted number of replicas. */
-  readonly max: number;
-  readonly perHost: number;
-  readonly interleave: boolean;
-  /** The clone of what runs inside. */
-  readonly inner: Resource | null;
-  /** By number. */
-  readonly replicas: readonly Replica[];
-}
+/**
+ * A bundle: containers that are alike, each with its address, its connection and what runs inside
+ * (1-state J).
+ */
+import type { Node, Replica, Resource } from "./objects.ts";
 
 /** The bundle that a resource is part of. */
 export function bundleOf(resource: Resource): Resource | null {
@@ -53,7 +30,10 @@ export function placedParts(bundle: Resource): Resource[] {
   );
 }
 
-/** What does a task of a clone or bundle: roles are a matter of what runs inside, everything else of the containers. */
+/**
+ * What does a task of a clone or bundle: roles are a matter of what runs inside, everything else of
+ * the containers.
+ */
 export function instancesFor(whole: Resource, task: string): readonly Resource[] {
   if (whole.bundle === null) return whole.children;
   const { inner, replicas } = whole.bundle;
@@ -82,7 +62,10 @@ export function hasParts(resource: Resource): boolean {
   return resource.kind === "clone" || resource.kind === "bundle";
 }
 
-/** Inside a replica is what is promoted and demoted there; a stop of the container is over when it has stopped. */
+/**
+ * Inside a replica is what is promoted and demoted there; a stop of the container is over when it
+ * has stopped.
+ */
 export function actorOf(
   whole: Resource,
   part: Resource,
@@ -93,7 +76,10 @@ export function actorOf(
   return whole.bundle?.replicas.find(({ container }) => container === part)?.inside ?? part;
 }
 
-/** The connection of a replica without an address: what it connects to is known once the container has its place. */
+/**
+ * The connection of a replica without an address: what it connects to is known once the container
+ * has its place.
+ */
 export function isAddressedByHost(resource: Resource): boolean {
   if (resource.remoteNode?.inBundle !== true) return false;
   return (
@@ -105,7 +91,10 @@ export function isAddressedByHost(resource: Resource): boolean {
 
 const NO_ATTRIBUTES: ReadonlyMap<string, string> = new Map();
 
-/** What a node says about a resource: inside a container that can be what its host says (1-state D4). */
+/**
+ * What a node says about a resource: inside a container that can be what its host says (1-state
+ * D4).
+ */
 export function attributesFor(resource: Resource, node: Node): ReadonlyMap<string, string> {
   if (
     node.kind !== "guest" ||

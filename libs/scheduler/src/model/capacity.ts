@@ -1,6 +1,6 @@
 /**
- * Capacity: what nodes offer and resources need, by name (cpu, memory ...). Amounts are 32-bit integers (2-assignment F1 to F3).
- * A name that a node does not have counts as 0.
+ * Capacity: what nodes offer and resources need, by name (cpu, memory ...). Amounts are 32-bit
+ * integers (2-assignment F1 to F3). A name that a node does not have counts as 0.
  */
 export type Capacity = Map<string, number>;
 

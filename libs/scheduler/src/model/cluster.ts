@@ -1,20 +1,34 @@
-/** Everything one decision works on. Made anew for every call; nothing of it outlives the call. */
+/** Everything one decision works on. Made again for every call; nothing of it outlives the call. */
 import type { XmlElement } from "@quorate/cib";
-import type { ActionTable } from "../actions/action-table.ts";
-import type { LocationConstraint } from "../constraints/location.ts";
 import type { IdIndex } from "../read/attribute-sets.ts";
-import type { Definitions } from "../read/definition.ts";
-import type { HistoryIndex } from "../read/migration-history.ts";
+import type { HistoryIndex } from "../read/history/history-index.ts";
 import type { Options } from "../read/options.ts";
 import type { RuleContext } from "../read/rules.ts";
-import type { ShutdownLock } from "../read/shutdown-locks.ts";
-import type { FailedOperation, ScoreTerm } from "../types.ts";
+import type { FailedOperation, Role, ScoreTerm } from "../types.ts";
+import type { ActionTable } from "./action-table.ts";
 import type { StoredOrdering } from "./action.ts";
+import type { Definitions } from "./definition.ts";
 import type { KnownPlaces } from "./known-places.ts";
-import type { Node } from "./node.ts";
 import { compareNodeNames } from "./node.ts";
-import type { Resource } from "./resource.ts";
+import type { Node, Resource } from "./objects.ts";
+import type { Discovery } from "./score-table.ts";
 import type { WishBudget } from "./wish-budget.ts";
+
+export interface LocationConstraint {
+  readonly id: string;
+  readonly resource: Resource;
+  readonly scores: readonly { readonly node: Node; readonly score: number }[];
+  /** `Unknown`: whatever the role. */
+  readonly role: Role;
+  readonly discovery: Discovery;
+  readonly text: string;
+}
+
+export interface ShutdownLock {
+  readonly node: Node;
+  /** Seconds since the epoch: when the node was asked to leave. */
+  readonly since: number;
+}
 
 export interface Cluster {
   readonly root: XmlElement;
@@ -48,7 +62,7 @@ export interface Cluster {
   /** Entries of all nodes, for what only two of them together tell. */
   readonly history: HistoryIndex;
   readonly failedOperations: FailedOperation[];
-  /** Failed monitors that expired: they are set up anew as if their parameters had changed. */
+  /** Failed monitors that expired: they are set up again as if their parameters had changed. */
   readonly expiredMonitors: Set<XmlElement>;
   /** Comparisons that need to know where containers are put: made when everything has its place. */
   readonly deferred: (() => void)[];
@@ -58,15 +72,6 @@ export interface Cluster {
   readonly unfencing: boolean;
   readonly warnings: string[];
   recheckAtMs: number | null;
-}
-
-export function findNode(cluster: Cluster, name: string): Node | null {
-  const wanted = name.toLowerCase();
-  return (
-    cluster.nodes.find((node) => node.name.toLowerCase() === wanted) ??
-    cluster.nodes.find((node) => node.id.toLowerCase() === wanted) ??
-    null
-  );
 }
 
 /** Behind those of the same name or a smaller one. Most come in this order already. */
@@ -120,7 +125,10 @@ export function canFence(cluster: Cluster, node: Node, inside: readonly Node[] =
   return cluster.haveQuorum || cluster.options.noQuorumPolicy === "ignore" || node.online;
 }
 
-/** Marks a node for fencing; the first reason given stays. For a guest that means to restart its container (1-state D7). */
+/**
+ * Marks a node for fencing; the first reason given stays. For a guest that means to restart its
+ * container (1-state D7).
+ */
 export function markForFencing(node: Node, reason: string, cause: string | null = null): void {
   const { connection } = node;
   if (node.kind === "guest") {

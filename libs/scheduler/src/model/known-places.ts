@@ -1,6 +1,8 @@
-/** On which nodes the state of each resource is known: no probe there. Kept by node, for a node tells of thousands of resources at once. */
-import type { Node } from "./node.ts";
-import type { Resource } from "./resource.ts";
+/**
+ * On which nodes the state of each resource is known: no probe there. Kept by node, for a node
+ * tells of thousands of resources at once.
+ */
+import type { Node, Resource } from "./objects.ts";
 
 export class KnownPlaces {
   /** By `Node.index`, then by `Resource.index`; what lies beyond the end is not known. */

@@ -1,4 +1,7 @@
-/** A stable merge sort that cuts in the middle: where a comparison is not transitive, the outcome depends on the way of sorting (2-assignment E4). */
+/**
+ * A stable merge sort that cuts in the middle: where a comparison is not transitive, the outcome
+ * depends on the way of sorting (2-assignment E4).
+ */
 export function mergeSort<T>(items: readonly T[], compare: (a: T, b: T) => number): T[] {
   if (items.length < 2) return [...items];
   const half = Math.floor(items.length / 2);

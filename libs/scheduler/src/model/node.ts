@@ -1,49 +1,5 @@
-import type { Capacity } from "./capacity.ts";
-import type { Resource } from "./resource.ts";
-
-/** A node while a decision is being made. Only the phase named beside a field writes it. */
-export interface Node {
-  /** Dense number, place in every score table. */
-  readonly index: number;
-  /** `id` attribute of the `<node>` element. */
-  readonly id: string;
-  readonly name: string;
-  /** A remote node has a connection resource; a guest is one whose connection stands in a container. */
-  kind: "member" | "remote" | "guest" | "ping";
-  readonly isDc: boolean;
-  readonly attributes: Map<string, string>;
-  /** Written by the status readers. */
-  online: boolean;
-  unclean: boolean;
-  pending: boolean;
-  standby: boolean;
-  standbyOnFail: boolean;
-  maintenance: boolean;
-  shutdown: boolean;
-  /** No `node_state` entry: never heard of. */
-  unseen: boolean;
-  /** Remote and guest nodes: the resource that is the connection to it; null when the configuration has none. */
-  connection: Resource | null;
-  /** Remote and guest nodes: lost in a way that only a reset mends. */
-  requiresReset: boolean;
-  /** Remote nodes: fenced since its connection was lost (`node_fenced`). */
-  fenced: boolean;
-  /** Inside a container of a bundle: only the one instance made for it may run there. */
-  inBundle: boolean;
-  /** False: nothing is probed there (`resource-discovery-enabled`). */
-  probesAllowed: boolean;
-  /** Score every table starts with; -INFINITY when offline or shutting down. */
-  baseScore: number;
-  health: "green" | "yellow" | "red";
-  /** Why it must be fenced: the first reason given, which is the one shown. */
-  fenceReason: string | null;
-  /** What is known of the cause behind that, for people; null: nothing. */
-  fenceCause: string | null;
-  /** Primitives assigned to it so far (assignment). */
-  assignedCount: number;
-  /** Capacity that is not taken yet (assignment); all of it before. */
-  readonly free: Capacity;
-}
+/** What nodes can be used for, and in which order they stand. */
+import type { Node } from "./objects.ts";
 
 /** Remote and guest nodes: they run no cluster services, a member speaks for them. */
 export function isRemote(node: Node): boolean {

@@ -1,6 +1,7 @@
 /**
- * The nodes a resource is allowed on, with their scores. Nodes are dense integers (`Node.index`), so a table is a plain
- * array of numbers; a node that is not listed cannot be used unless something adds it.
+ * The nodes a resource is allowed on, with their scores. Nodes are dense integers (`Node.index`),
+ * so a table is a plain array of numbers; a node that is not listed cannot be used unless something
+ * adds it.
  */
 import { addScores } from "./score.ts";
 
@@ -14,7 +15,10 @@ const ABSENT = -0x4000_0000;
 export class ScoreTable {
   /** By `Node.index`; what lies beyond the end is not listed. */
   #scores: number[];
-  /** Made when it is asked for; copies share it, since mostly the scores change and not who is listed. */
+  /**
+   * Made when it is asked for; copies share it, since mostly the scores change and not who is
+   * listed.
+   */
   #listed: readonly number[] | null = null;
   /** Null while all of it is `always`. */
   #discovery: Discovery[] | null = null;

@@ -8,7 +8,9 @@ export function scoreText(score: number): string {
   return score <= -INFINITY ? "-INFINITY" : String(score);
 }
 
-/** Nearest 32-bit float: colocation factors are single precision in the reference (2-assignment A8). */
+/**
+ * Nearest 32-bit float: colocation factors are single precision in the reference (2-assignment A8).
+ */
 export function scoreFactor(score: number): number {
   return Math.fround(score / INFINITY);
 }

@@ -1,9 +1,9 @@
 /** Stored orderings become connections between the actions that exist (3-actions O1, B12). */
-import { actionsOf, requestAction } from "../actions/action-table.ts";
-import type { Ordering, PlannedAction, StoredOrdering } from "../model/action.ts";
+import { actionsOf, requestAction } from "../actions/request-action.ts";
+import type { StoredOrdering } from "../model/action.ts";
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Ordering, PlannedAction, Resource } from "../model/objects.ts";
 import { attach } from "./attach.ts";
 import { findPair } from "./pairing.ts";
 
@@ -22,7 +22,10 @@ function applyStored(cluster: Cluster, ordering: StoredOrdering): void {
   }
 }
 
-/** An action that nobody plans still blocks what waits for it: it is made, cannot run, and is not required. */
+/**
+ * An action that nobody plans still blocks what waits for it: it is made, cannot run, and is not
+ * required.
+ */
 function firstActions(
   cluster: Cluster,
   { firstAction, firstResource, firstTask: task, nextResource }: StoredOrdering,
@@ -101,7 +104,10 @@ function continues(
   return findPair(cluster, collective, probe.resource, false) === to.resource;
 }
 
-/** What waits for a stop waits for the probes of the same resource too: it may turn out to run elsewhere. */
+/**
+ * What waits for a stop waits for the probes of the same resource too: it may turn out to run
+ * elsewhere.
+ */
 function orderBeforeFollowers(ordering: StoredOrdering): void {
   const resource = ordering.firstResource;
   if (resource === null || resource.kind !== "primitive" || resource === ordering.nextResource)

@@ -1,7 +1,9 @@
 /** Connects two actions (3-actions U1 to U3). */
-import type { PlannedAction } from "../model/action.ts";
+import type { PlannedAction } from "../model/objects.ts";
 
-/** False when nothing was done: no effect named, or one of the same kind between the two already. */
+/**
+ * False when nothing was done: no effect named, or one of the same kind between the two already.
+ */
 export function attach(first: PlannedAction, next: PlannedAction, flags: number): boolean {
   if (flags === 0 || first === next) return false;
   // It stands in both lists: a fencing may be before thousands, each of which waits for a few

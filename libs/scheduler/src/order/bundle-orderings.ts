@@ -1,8 +1,10 @@
-/** Orderings that a bundle brings with it: around its containers, and with the clone of what runs inside (3-actions I19 to I22). */
+/**
+ * Orderings that a bundle brings with it: around its containers, and with the clone of what runs
+ * inside (3-actions I19 to I22).
+ */
 import { ORDER } from "../model/action.ts";
-import type { BundleSettings, Replica } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Resource } from "../model/resource.ts";
+import type { BundleSettings, Replica, Resource } from "../model/objects.ts";
 import { storeOrdering } from "./stored-orderings.ts";
 
 const { optional, impliesFirst, runnableLeft, printFirst, printThen, keep } = ORDER;

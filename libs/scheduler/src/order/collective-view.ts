@@ -1,9 +1,10 @@
-/** How an action looks from outside: a group's or clone's is the sum of its members' (3-actions U5, U15, U16). */
-import { findAction } from "../actions/action-table.ts";
-import type { PlannedAction } from "../model/action.ts";
-import type { Node } from "../model/node.ts";
+/**
+ * How an action looks from outside: a group's or clone's is the sum of its members' (3-actions U5,
+ * U15, U16).
+ */
+import { findAction } from "../actions/request-action.ts";
 import { instancesFor } from "../model/bundle.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Node, PlannedAction, Resource } from "../model/objects.ts";
 
 export interface View {
   readonly optional: boolean;
@@ -39,7 +40,10 @@ export function memberTask({
   return notification?.task ?? MEMBER_TASK[task] ?? task;
 }
 
-/** As seen by an action on `node`: a clone is required there or not, but runnable when it is anywhere. A bundle looks the same from everywhere. */
+/**
+ * As seen by an action on `node`: a clone is required there or not, but runnable when it is
+ * anywhere. A bundle looks the same from everywhere.
+ */
 export function viewFrom(action: PlannedAction, node: Node | null): View {
   if (action.resource === null) return action;
   const anywhere = viewOf(action.resource, action, null);

@@ -1,12 +1,13 @@
-/** What one ordering does to its two actions (3-actions U8 to U18). Flags mostly fall, so that propagation ends. */
-import { findAction } from "../actions/action-table.ts";
+/**
+ * What one ordering does to its two actions (3-actions U8 to U18). Flags mostly fall, so that
+ * propagation ends.
+ */
+import { findAction } from "../actions/request-action.ts";
 import { loseNode } from "../assign/settle.ts";
-import type { Ordering, PlannedAction } from "../model/action.ts";
 import { ORDER } from "../model/action.ts";
 import { actorOf, hasParts, partsOf } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Node } from "../model/node.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Node, Ordering, PlannedAction, Resource } from "../model/objects.ts";
 import { highestRole } from "../model/resource.ts";
 import { rank } from "../model/role.ts";
 import { attach } from "./attach.ts";
@@ -17,7 +18,10 @@ import { findPair, interleaves } from "./pairing.ts";
 /** Looks again at what comes before an action. */
 type Visit = (cluster: Cluster, action: PlannedAction) => void;
 
-/** What changed. What happens to members is followed up at once, in the midst of the effect, by `visit`. */
+/**
+ * What changed. What happens to members is followed up at once, in the midst of the effect, by
+ * `visit`.
+ */
 export interface Change {
   readonly cluster: Cluster;
   first: boolean;
@@ -134,7 +138,10 @@ export function applyOrdering(
 
 const NOTHING = { first: false, next: false };
 
-/** Most visits find nothing to pass on. With clones and bundles it is not that simple: pairing has effects of its own. */
+/**
+ * Most visits find nothing to pass on. With clones and bundles it is not that simple: pairing has
+ * effects of its own.
+ */
 function isIdle(flag: number, first: PlannedAction, view: View, next: PlannedAction): boolean {
   if (next.resource !== null && hasParts(next.resource)) return false;
   switch (flag) {
@@ -178,7 +185,10 @@ function countReady(next: PlannedAction): void {
   if (next.ready >= next.minimum) next.runnable = true;
 }
 
-/** A move that takes something else down, wherever, is no live one (3-actions V6): for the resource of `first`, and its members. */
+/**
+ * A move that takes something else down, wherever, is no live one (3-actions V6): for the resource
+ * of `first`, and its members.
+ */
 function loseMigration(first: PlannedAction, next: PlannedAction, change: Change): void {
   if (!next.optional && !next.migratable && clearMigratable(first, next)) change.first = true;
   for (const member of first.resource?.children ?? []) {
@@ -343,7 +353,10 @@ function applyAsymmetrical(next: PlannedAction, { first, view }: Effect): void {
   clearRunnable(next, first);
 }
 
-/** Stop and start of one resource, or stops along a group: what has to be done again pulls the other. */
+/**
+ * Stop and start of one resource, or stops along a group: what has to be done again pulls the
+ * other.
+ */
 function applyRestart(next: PlannedAction, first: PlannedAction): void {
   if (first.resource?.kind !== "primitive" || next.resource?.kind !== "primitive") return;
   const triggered =

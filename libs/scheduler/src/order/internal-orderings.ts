@@ -2,7 +2,7 @@
 import { orderAroundUnfencing } from "../actions/unfencing.ts";
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Resource } from "../model/objects.ts";
 import { cloneOf, guestOf } from "../model/resource.ts";
 import { rank } from "../model/role.ts";
 import { orderBundle } from "./bundle-orderings.ts";
@@ -61,7 +61,10 @@ function orderPrimitive(cluster: Cluster, resource: Resource): void {
   orderByLoad(cluster, resource);
 }
 
-/** It starts inside of its container, and stops before that. What is put on a guest node is ordered by the connection. */
+/**
+ * It starts inside of its container, and stops before that. What is put on a guest node is ordered
+ * by the connection.
+ */
 function orderWithContainer(cluster: Cluster, resource: Resource): void {
   const { container, remoteNode } = resource;
   if (
@@ -101,7 +104,8 @@ function orderGroup(cluster: Cluster, group: Resource): void {
       [group, "running"],
       runnableLeft | impliesThen | printThen,
     );
-    // Comes too late for members whose start is there already, as in the reference: those start by themselves
+    // Comes too late for members whose start is there already, as in the reference: those start by
+    // themselves
     if (!ordered)
       storeOrdering(
         cluster,

@@ -1,10 +1,11 @@
 /**
- * Guests that change places would wait for each other for ever: each for the capacity that another has to free (3-actions U22).
- * Of every such circle one migration does not wait; for that while its target holds more than it should.
+ * Guests that change places would wait for each other for ever: each for the capacity that another
+ * has to free (3-actions U22). Of every such circle one migration does not wait; for that while its
+ * target holds more than it should.
  */
-import type { Ordering, PlannedAction } from "../model/action.ts";
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
+import type { Ordering, PlannedAction } from "../model/objects.ts";
 import { isKept, merged } from "../report/graph.ts";
 
 /** Newest first, as the reference does: that decides which one goes ahead. */

@@ -1,10 +1,10 @@
-/** Where capacity counts, what leaves a node leaves before anything new comes (3-actions I4, U22). */
-import { blankAction } from "../actions/action-table.ts";
-import type { PlannedAction } from "../model/action.ts";
+/**
+ * Where capacity counts, what leaves a node leaves before anything new comes (3-actions I4, U22).
+ */
+import { blankAction } from "../actions/request-action.ts";
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Node } from "../model/node.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Node, PlannedAction, Resource } from "../model/objects.ts";
 import { storeOrdering } from "./stored-orderings.ts";
 
 /** Through one point per node, at which all that was to leave has left. */

@@ -1,10 +1,8 @@
 /** Interleaved clones: which instance goes with which (3-actions O14, O15). */
-import type { PlannedAction } from "../model/action.ts";
 import { assignedPlaces, sortNodes } from "../assign/colocation-scores.ts";
 import { hasParts, isInterleaved, partsOf } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Node } from "../model/node.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Node, PlannedAction, Resource } from "../model/objects.ts";
 import { leavesOf } from "../model/resource.ts";
 
 export function interleaves(first: PlannedAction, next: PlannedAction): boolean {
@@ -20,7 +18,10 @@ export function interleaves(first: PlannedAction, next: PlannedAction): boolean 
   return isInterleaved(goingDown ? first.resource : next.resource);
 }
 
-/** The instance of the other clone on the same node; one that is nowhere yet is paired where it may go. */
+/**
+ * The instance of the other clone on the same node; one that is nowhere yet is paired where it may
+ * go.
+ */
 export function findPair(
   cluster: Cluster,
   clone: Resource,
@@ -44,7 +45,10 @@ function matching(clone: Resource, node: Node, current: boolean): Resource | nul
   return parts.get(node) ?? null;
 }
 
-/** Of several on one node the first; what is blocked, or not on one node as a whole, is nobody's partner. */
+/**
+ * Of several on one node the first; what is blocked, or not on one node as a whole, is nobody's
+ * partner.
+ */
 function partsByNode(clone: Resource, current: boolean): ReadonlyMap<Node, Resource> {
   const parts = new Map<Node, Resource>();
   for (const part of partsOf(clone)) {

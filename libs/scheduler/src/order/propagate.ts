@@ -1,17 +1,16 @@
 /**
- * Propagation: what is required or cannot run spreads along the orderings until nothing changes (3-actions U4 to U7, U20).
- * Every visit only takes flags away, so it ends; the order of visits is that of the reference.
+ * Propagation: what is required or cannot run spreads along the orderings until nothing changes
+ * (3-actions U4 to U7, U20). Every visit only takes flags away, so it ends; the order of visits is
+ * that of the reference.
  */
-import { isTrue } from "@quorate/cib";
-import { findAction } from "../actions/action-table.ts";
-import type { Ordering, PlannedAction } from "../model/action.ts";
+import { readMeta } from "@quorate/cib";
+import { findAction } from "../actions/request-action.ts";
+import { wholePlace } from "../assign/colocation-scores.ts";
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Node } from "../model/node.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Node, Ordering, PlannedAction, Resource } from "../model/objects.ts";
 import { isAncestor, topOf, wholeOf } from "../model/resource.ts";
 import { INFINITY } from "../model/score.ts";
-import { wholePlace } from "../assign/colocation-scores.ts";
 import { attach } from "./attach.ts";
 import { viewFrom } from "./collective-view.ts";
 import { applyOrdering, clearRunnable } from "./effects.ts";
@@ -97,17 +96,21 @@ function placeOf(action: PlannedAction): Node | null {
   return wholePlace(action.resource);
 }
 
-/** Whoever waits for a group or clone from outside waits for its completion. Null when nothing is to be replaced. */
+/**
+ * Whoever waits for a group or clone from outside waits for its completion. Null when nothing is to
+ * be replaced.
+ */
 function completionOf(first: PlannedAction, next: PlannedAction): PlannedAction | null {
   const resource = first.resource;
   if (resource === null || next.resource === null || resource.kind === "primitive") return null;
   if (resource === next.resource || isAncestor(resource, next.resource)) return null;
   const task = COMPLETED.has(first.task) ? first.task : COMPLETION[first.task];
   if (task === undefined || first.notification !== null) return null;
-  // Instances that are told of it have to be told before anybody else goes on; what says so without telling anybody is never over, as in the reference
+  // Instances that are told of it have to be told before anybody else goes on; what says so without
+  // telling anybody is never over, as in the reference
   const tells =
     topOf(resource) === resource &&
-    (resource.clone?.notify ?? isTrue(resource.meta.get("notify") ?? null));
+    (resource.clone?.notify ?? readMeta("notify", resource.meta.get("notify")));
   const completion = tells
     ? (resource.notifiedTasks.find((one) => COMPLETION[one.task] === task)?.postConfirmed ?? null)
     : findAction(resource, task, null);

@@ -1,11 +1,12 @@
-/** Actions on remote and guest nodes go through the connection: what of it has to be done before, what after (3-actions Q). */
-import type { PlannedAction } from "../model/action.ts";
+/**
+ * Actions on remote and guest nodes go through the connection: what of it has to be done before,
+ * what after (3-actions Q).
+ */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { markForFencing } from "../model/cluster.ts";
 import { isRemote } from "../model/node.ts";
-import type { Node } from "../model/node.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Node, PlannedAction, Resource } from "../model/objects.ts";
 import { currentNode } from "../model/resource.ts";
 import { storeOrdering } from "./stored-orderings.ts";
 
@@ -164,7 +165,10 @@ function orderOnGuest(path: Path): void {
   }
 }
 
-/** What is done on a guest cannot wait for, nor hold up, the container that holds it, unless fencing says so (3-actions U22). */
+/**
+ * What is done on a guest cannot wait for, nor hold up, the container that holds it, unless fencing
+ * says so (3-actions U22).
+ */
 export function voidOrderingsOfHeld(cluster: Cluster): void {
   for (const action of cluster.actions.all) {
     const container =

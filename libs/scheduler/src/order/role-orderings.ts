@@ -1,15 +1,18 @@
-/** Orderings of promotion and demotion that promotable clones and the groups in them bring with them (3-actions I12, I16 to I18). */
-import { isTrue } from "@quorate/cib";
+/**
+ * Orderings of promotion and demotion that promotable clones and the groups in them bring with them
+ * (3-actions I12, I16 to I18).
+ */
+import { readMeta } from "@quorate/cib";
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Resource } from "../model/objects.ts";
 import { storeOrdering } from "./stored-orderings.ts";
 
 const { optional, impliesThen, runnableLeft, printFirst, printThen } = ORDER;
 
 /** A group has promotions of its own when its meta attributes say that it can be promoted. */
 export function isPromotableGroup(group: Resource): boolean {
-  return isTrue(group.meta.get("promotable") ?? null);
+  return readMeta("promotable", group.meta.get("promotable"));
 }
 
 export function orderMemberRoles(
@@ -25,7 +28,8 @@ export function orderMemberRoles(
     first ? printFirst | optional : printFirst,
   );
   storeOrdering(cluster, [member, "demote"], [group, "demoted"], first ? impliesThen : printThen);
-  // This one first: it makes the promotion of a member that has none, which then blocks what follows
+  // This one first: it makes the promotion of a member that has none, which then blocks what
+  // follows
   storeOrdering(
     cluster,
     [member, "promote"],

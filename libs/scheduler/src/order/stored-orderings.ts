@@ -1,10 +1,16 @@
-/** Orderings are noted while actions are still being made, and applied afterwards (3-actions P7, O1). */
-import type { PlannedAction, StoredOrdering } from "../model/action.ts";
+/**
+ * Orderings are noted while actions are still being made, and applied afterwards (3-actions P7,
+ * O1).
+ */
+import type { StoredOrdering } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Resource } from "../model/resource.ts";
+import type { PlannedAction, Resource } from "../model/objects.ts";
 import { migrationOrderings } from "./migration-orderings.ts";
 
-/** One side: an action that exists, or a task of a resource that may match several when the time comes. */
+/**
+ * One side: an action that exists, or a task of a resource that may match several when the time
+ * comes.
+ */
 export type Side = PlannedAction | readonly [resource: Resource, task: string];
 
 function isTask(side: Side): side is readonly [resource: Resource, task: string] {

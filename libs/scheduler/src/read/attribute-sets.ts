@@ -1,4 +1,7 @@
-/** Sets of name and value pairs: which sets count, in which order, and which value wins (1-state B1 to B4). */
+/**
+ * Sets of name and value pairs: which sets count, in which order, and which value wins (1-state B1
+ * to B4).
+ */
 import type { XmlElement } from "@quorate/cib";
 import { anyRulePasses } from "./rules.ts";
 import type { RuleContext } from "./rules.ts";
@@ -14,7 +17,9 @@ export class IdIndex {
     this.#root = root;
   }
 
-  /** The element that `id-ref` names, or the element itself; null when the reference leads nowhere. */
+  /**
+   * The element that `id-ref` names, or the element itself; null when the reference leads nowhere.
+   */
   resolve(element: XmlElement): XmlElement | null {
     const reference = element.attributes["id-ref"];
     if (reference === undefined) return element;

@@ -41,11 +41,16 @@ export interface BundleConfig {
   readonly addHost: boolean;
   readonly ports: readonly PortMapping[];
   readonly mounts: readonly Mount[];
-  /** What runs inside, once in each container; null: only the containers themselves are looked after. */
+  /**
+   * What runs inside, once in each container; null: only the containers themselves are looked
+   * after.
+   */
   readonly primitive: XmlElement | null;
 }
 
-/** Null when nothing can be made of it: no container, or a resource inside that nobody could reach. */
+/**
+ * Null when nothing can be made of it: no container, or a resource inside that nobody could reach.
+ */
 export function readBundleConfig(root: XmlElement, bundle: XmlElement): BundleConfig | null {
   const launcher = LAUNCHERS.find((name) => child(bundle, name) !== null);
   const container = launcher === undefined ? null : child(bundle, launcher);
@@ -68,7 +73,8 @@ export function readBundleConfig(root: XmlElement, bundle: XmlElement): BundleCo
     container.attributes["promoted-max"] ?? container.attributes["masters"],
     0,
   );
-  // Without addresses of their own the connections to two replicas on one host would fight for the port
+  // Without addresses of their own the connections to two replicas on one host would fight for the
+  // port
   const shareable = given === null || firstAddress !== null || controlPort === null;
   return {
     id: bundle.attributes["id"] ?? "",

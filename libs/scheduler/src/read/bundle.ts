@@ -1,11 +1,12 @@
-/** A bundle becomes resources: containers, addresses, connections, and a clone of what runs inside (1-state J2, J3, J5, J6). */
-import type { XmlElement } from "@quorate/cib";
-import type { Replica } from "../model/bundle.ts";
+/**
+ * A bundle becomes resources: containers, addresses, connections, and a clone of what runs inside
+ * (1-state J2, J3, J5, J6).
+ */
+import { type XmlElement, readMeta } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
-import type { Node } from "../model/node.ts";
-import type { Resource } from "../model/resource.ts";
-import { INFINITY } from "../model/score.ts";
+import type { Node, Replica, Resource } from "../model/objects.ts";
 import { DISCOVERY, ScoreTable } from "../model/score-table.ts";
+import { INFINITY } from "../model/score.ts";
 import { CONTROL_PORT, HOST_ADDRESS, readBundleConfig, replicaAddresses } from "./bundle-config.ts";
 import type { BundleConfig } from "./bundle-config.ts";
 import { containerParameters } from "./container-parameters.ts";
@@ -52,7 +53,7 @@ export function readBundle(cluster: Cluster, element: XmlElement): Resource | nu
     image: config.image,
     max: config.replicas,
     perHost: config.perHost,
-    interleave: isTrue(meta.get("interleave")),
+    interleave: readMeta("interleave", meta.get("interleave")),
     inner,
     replicas,
   };
@@ -67,7 +68,10 @@ export function readBundle(cluster: Cluster, element: XmlElement): Resource | nu
   return bundle;
 }
 
-/** Ordered, one instance for each replica. What the resource inside says of notifications counts for the clone. */
+/**
+ * Ordered, one instance for each replica. What the resource inside says of notifications counts for
+ * the clone.
+ */
 function innerClone(config: BundleConfig, primitive: XmlElement): XmlElement {
   const { id, promotedMax, replicas, perHost } = config;
   const promotable =
@@ -167,7 +171,10 @@ function createPart(cluster: Cluster, bundle: Resource, made: XmlElement): Resou
   });
 }
 
-/** The node inside: nothing but the one instance is for it, neither what was there before nor what comes after (2-assignment H4). */
+/**
+ * The node inside: nothing but the one instance is for it, neither what was there before nor what
+ * comes after (2-assignment H4).
+ */
 function claimNode(cluster: Cluster, name: string): Node {
   const node = ensureRemoteNode(cluster, name);
   node.inBundle = true;

@@ -1,18 +1,10 @@
-/** What a glance at all resources of the configuration tells: read once for each, like definitions. */
+/**
+ * What a glance at all resources of the configuration tells: read once for each, like definitions.
+ */
 import type { XmlElement } from "@quorate/cib";
 import { child } from "@quorate/cib";
-import type { Definitions } from "./definition.ts";
+import type { ConfigurationOutline, Definitions } from "../model/definition.ts";
 import { connectionElement } from "./remote-nodes.ts";
-
-export interface ConfigurationOutline {
-  readonly hasFenceDevice: boolean;
-  /** Written as such: rules and references are not looked at. */
-  readonly usesUnfencing: boolean;
-  /** Names of the remote and guest nodes that resources stand for, in document order. */
-  readonly remoteNodes: readonly string[];
-  /** The connections that guests need, in document order: nobody has configured them (1-state D2). */
-  readonly connections: readonly XmlElement[];
-}
 
 export function outlineOf(
   definitions: Definitions,
@@ -89,7 +81,10 @@ function isRemotePrimitive({ name, attributes }: XmlElement): boolean {
   );
 }
 
-/** The connection to the guest that a primitive holds; null when it holds none. Only what is literally in its own sets counts. */
+/**
+ * The connection to the guest that a primitive holds; null when it holds none. Only what is
+ * literally in its own sets counts.
+ */
 function guestConnection(primitive: XmlElement, taken: ReadonlySet<string>): XmlElement | null {
   if (primitive.name !== "primitive") return null;
   const meta = new Map<string, string>();

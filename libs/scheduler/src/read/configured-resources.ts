@@ -4,7 +4,10 @@ import type { Cluster } from "../model/cluster.ts";
 import { readBundle } from "./bundle.ts";
 import { readResource } from "./resources.ts";
 
-/** Fills `cluster.resources`: document order, next the connections to guests that nobody has configured; then priority. */
+/**
+ * Fills `cluster.resources`: document order, next the connections to guests that nobody has
+ * configured; then priority.
+ */
 export function readResources(
   cluster: Cluster,
   section: XmlElement,

@@ -41,7 +41,7 @@ test.each([
     command: "/usr/sbin/pacemaker-remoted",
   },
   {
-    name: "podman is spelt like docker, without a word about restarts",
+    name: "podman is spelt like docker, without a message about restarts",
     xml: `<podman image="i" replicas="2" network="net1"/>${MAPPED}`,
     options:
       " -h b-0 -e PCMK_stderr=1 --net=net1 -e PCMK_remote_port=99 -v /a:/b:ro -v /c/b-0:/var/log -v /etc/pacemaker/authkey:/etc/pacemaker/authkey" +

@@ -1,4 +1,7 @@
-/** Parameters of the container resources of a bundle: they decide about restarts, so they are spelt as the reference spells them (1-state J4). */
+/**
+ * Parameters of the container resources of a bundle: they decide about restarts, so they are spelt
+ * as the reference spells them (1-state J4).
+ */
 import { CONTROL_PORT } from "./bundle-config.ts";
 import type { BundleConfig, Launcher, Mount } from "./bundle-config.ts";
 

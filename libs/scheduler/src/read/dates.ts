@@ -1,4 +1,7 @@
-/** Date tests of rules (1-state B14, B15, A11). Everything is UTC; times are milliseconds since the epoch. */
+/**
+ * Date tests of rules (1-state B14, B15, A11). Everything is UTC; times are milliseconds since the
+ * epoch.
+ */
 import type { XmlElement } from "@quorate/cib";
 
 const DAY_MS = 86_400_000;
@@ -82,8 +85,8 @@ function addDuration(startMs: number, duration: XmlElement): number {
 }
 
 /**
- * Null when absent or not a date. The time stands after the first `T` or blank, the zone after the next blank; what follows
- * is passed over. `nowMs` gives the day of a text that is only a time.
+ * Null when absent or not a date. The time stands after the first `T` or blank, the zone after the
+ * next blank; what follows is passed over. `nowMs` gives the day of a text that is only a time.
  */
 export function parseDate(text: string | undefined, nowMs: number): number | null {
   if (text === undefined || text === "") return null;

@@ -1,60 +1,31 @@
 /**
- * What the configuration says of a resource by itself: the state of the cluster takes no part in it. It stands as long as the
- * configuration does, so that a decision after a mere change of the status does not read it again.
+ * What the configuration says of a resource by itself: the state of the cluster takes no part in
+ * it. It stands as long as the configuration does, so that a decision after a mere change of the
+ * status does not read it again.
  */
-import type { XmlElement } from "@quorate/cib";
 import {
+  type MetaName,
+  type MetaValue,
+  type XmlElement,
   child,
   descendants,
-  parseBoolean,
-  parseIntervalMs,
-  parseScore,
-  parseWord,
+  readMeta,
 } from "@quorate/cib";
-import type { Capacity } from "../model/capacity.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { noteRecheck, plainContext } from "../model/cluster.ts";
-import type {
-  Agent,
-  OperationConfig,
-  OperationOptions,
-  Resource,
-  Settings,
-} from "../model/resource.ts";
+import type { Agent, Definition, Definitions, Settings } from "../model/definition.ts";
+import type { Resource } from "../model/objects.ts";
 import { isConnectionAgent } from "../model/resource.ts";
 import { readSets } from "./attribute-sets.ts";
 import { readOperations } from "./operations.ts";
-import type { ConfigurationOutline } from "./configuration-outline.ts";
-import type { Roster } from "./roster.ts";
+import { wholeSeconds } from "./options.ts";
 import { expandTemplate } from "./templates.ts";
 import { readUtilization } from "./utilization.ts";
 
-export interface Definition {
-  /** With its template, when it names one. */
-  readonly element: XmlElement;
-  readonly agent: Agent;
-  readonly meta: ReadonlyMap<string, string>;
-  readonly settings: Settings;
-  readonly operations: readonly OperationConfig[];
-  /** What it takes of the capacity of its node. */
-  readonly utilization: Capacity;
-  /** By task and interval, as they are asked for. */
-  readonly options: Map<string, OperationOptions>;
-  /** Instance parameters where no rule makes them differ from node to node; null as long as nobody asked. */
-  parameters: ReadonlyMap<string, string> | null;
-  /** Digests of these, by task and interval. */
-  readonly digests: Map<string, string>;
-}
-
-export interface Definitions {
-  readonly ofElement: WeakMap<XmlElement, Definition | null>;
-  /** The resources of the last decision. */
-  roster: Roster | null;
-  /** Null: not read yet. */
-  outline: ConfigurationOutline | null;
-}
-
-/** By `configuration` element; null when what it says depends on the date or on other parts of the document. */
+/**
+ * By `configuration` element; null when what it says depends on the date or on other parts of the
+ * document.
+ */
 const STANDING = new WeakMap<XmlElement, Definitions | null>();
 
 /** What was read before, when the configuration is the same. */
@@ -97,7 +68,7 @@ export function readDefinition(
 ): Definition {
   const context = plainContext(cluster, (atMs) => noteRecheck(cluster, atMs));
   const agent = agentOf(element),
-    meta = readMeta(cluster, element, parent);
+    meta = readMetaSets(cluster, element, parent);
   return {
     element,
     agent,
@@ -111,8 +82,11 @@ export function readDefinition(
   };
 }
 
-/** What wins: the element's own XML attributes, its sets, its parents' sets, `rsc_defaults`, the parent's table (1-state B5). */
-function readMeta(
+/**
+ * What wins: the element's own XML attributes, its sets, its parents' sets, `rsc_defaults`, the
+ * parent's table (1-state B5).
+ */
+function readMetaSets(
   cluster: Cluster,
   element: XmlElement,
   parent: Resource | null,
@@ -135,25 +109,18 @@ function readMeta(
 }
 
 function readSettings(agent: Agent, meta: ReadonlyMap<string, string>): Settings {
-  const threshold = meta.get("migration-threshold");
-  const thresholdScore = parseScore(threshold ?? "INFINITY");
-  const multiple = parseWord(meta.get("multiple-active"), [
-    "stop_only",
-    "block",
-    "stop_unexpected",
-  ]);
-  const stickiness = meta.get("resource-stickiness");
+  const read = <N extends MetaName>(name: N): MetaValue<N> => readMeta(name, meta.get(name));
   return {
-    priority: parseScore(meta.get("priority") ?? "0"),
-    critical: parseBoolean(meta.get("critical") ?? "") ?? true,
-    stickiness: stickiness === undefined || stickiness === "default" ? 0 : parseScore(stickiness),
-    migrationThreshold: thresholdScore < 0 ? 1 : thresholdScore,
-    failureTimeoutMs: Math.floor(parseIntervalMs(meta.get("failure-timeout") ?? "0") / 1000) * 1000,
-    multipleActive: multiple ?? "stop_start",
-    allowMigrate:
-      parseBoolean(meta.get("allow-migrate") ?? "") ??
-      (!meta.has("allow-migrate") && isConnectionAgent(agent) && !meta.has("container")),
-    container: meta.get("container") ?? null,
+    priority: read("priority"),
+    critical: read("critical"),
+    stickiness: read("resource-stickiness"),
+    migrationThreshold: read("migration-threshold"),
+    failureTimeoutMs: wholeSeconds(read("failure-timeout")),
+    multipleActive: read("multiple-active"),
+    allowMigrate: meta.has("allow-migrate")
+      ? read("allow-migrate")
+      : isConnectionAgent(agent) && !meta.has("container"),
+    container: read("container"),
   };
 }
 

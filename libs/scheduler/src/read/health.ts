@@ -1,4 +1,7 @@
-/** Health of nodes as people see it; what it is worth to resources is a location constraint (1-state D9). */
+/**
+ * Health of nodes as people see it; what it is worth to resources is a location constraint (1-state
+ * D9).
+ */
 import { parseScore } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
 

@@ -1,6 +1,6 @@
 /**
- * How many instances of a clone or a bundle are made. Those for which there is no room would only cost time: a slip of the pen
- * (clone-max=99999999) must not keep the cluster from deciding.
+ * How many instances of a clone or a bundle are made. Those for which there is no room would only
+ * cost time: a typing mistake (clone-max=99999999) must not keep the cluster from deciding.
  */
 import type { Cluster } from "../model/cluster.ts";
 

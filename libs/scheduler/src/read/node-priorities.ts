@@ -1,16 +1,18 @@
 /**
- * Which side should survive when a cluster splits (option `priority-fencing-delay`): the fencing of the node that runs what
- * matters most is delayed, so that it may fence the others first (1-state D8, 3-actions N17).
+ * Which side should survive when a cluster splits (option `priority-fencing-delay`): the fencing of
+ * the node that runs what matters most is delayed, so that it may fence the others first (1-state
+ * D8, 3-actions N17).
  */
-import type { PlannedAction } from "../model/action.ts";
 import { tell } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Node } from "../model/node.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Node, PlannedAction, Resource } from "../model/objects.ts";
 import { addScores } from "../model/score.ts";
 import type { Role } from "../types.ts";
 
-/** Something is found active on a node without a failure; what is promoted counts a little more. What a guest runs counts for its hosts too. */
+/**
+ * Something is found active on a node without a failure; what is promoted counts a little more.
+ * What a guest runs counts for its hosts too.
+ */
 export function addNodePriority(
   cluster: Cluster,
   node: Node,
@@ -28,7 +30,10 @@ export function addNodePriority(
   }
 }
 
-/** Only a member that was lost can be on the other side of a split; every other fencing is done at once. */
+/**
+ * Only a member that was lost can be on the other side of a split; every other fencing is done at
+ * once.
+ */
 export function delayByPriority(cluster: Cluster, fence: PlannedAction, node: Node): void {
   const { priorityFencingDelayMs: delayMs } = cluster.options;
   if (delayMs === 0 || node.fenceReason !== "peer is no longer part of the cluster") return;

@@ -1,9 +1,12 @@
-/** Nodes: which exist, their attributes, and what the status section says about each (1-state D). */
+/**
+ * Nodes: which exist, their attributes, and what the status section says about each (1-state D).
+ */
 import type { XmlElement } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
-import { addNode, findNode, markForFencing, noteRecheck, plainContext } from "../model/cluster.ts";
-import type { Node } from "../model/node.ts";
+import { addNode, markForFencing, noteRecheck, plainContext } from "../model/cluster.ts";
+import { nodeOfEntry } from "../model/find-node.ts";
 import { compareBytes, compareNodeNames, isRemote } from "../model/node.ts";
+import type { Node } from "../model/objects.ts";
 import { INFINITY } from "../model/score.ts";
 import { readSets } from "./attribute-sets.ts";
 import type { IdIndex } from "./attribute-sets.ts";
@@ -117,7 +120,7 @@ export function addAutomaticAttributes(node: Node, options: Options): void {
   if (options.clusterName !== null) node.attributes.set("#cluster-name", options.clusterName);
 }
 
-export function addSiteName(node: Node, options: Options): void {
+function addSiteName(node: Node, options: Options): void {
   const site = node.attributes.get("site-name") ?? options.clusterName;
   if (site !== null && !node.attributes.has("#site-name")) node.attributes.set("#site-name", site);
 }
@@ -168,15 +171,6 @@ export function readTransientAttributes(cluster: Cluster, node: Node, entry: Xml
 export function askedToLeave(node: Node): boolean {
   const shutdown = node.attributes.get("shutdown");
   return shutdown !== undefined && shutdown !== "0";
-}
-
-export function nodeOfEntry(cluster: Cluster, entry: XmlElement): Node | null {
-  const { id, uname } = entry.attributes;
-  if (id === undefined) return null;
-  return (
-    cluster.nodes.find((node) => node.id === id) ??
-    (uname === undefined ? null : findNode(cluster, uname))
-  );
 }
 
 function readMemberState(cluster: Cluster, node: Node, entry: XmlElement): void {

@@ -1,34 +1,37 @@
-/** Operations of a resource: which are configured, and what applies to one action (1-state E8, E9, F5). */
-import type { XmlElement } from "@quorate/cib";
+/**
+ * Operations of a resource: which are configured, and what applies to one action (1-state E8, E9,
+ * F5).
+ */
+import { type XmlElement, child, readOperationOption } from "@quorate/cib";
 import { isAddressedByHost } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Node } from "../model/node.ts";
-import { compareBytes } from "../model/node.ts";
 import { noteRecheck, plainContext } from "../model/cluster.ts";
-import type { OperationConfig, OperationOptions, Resource } from "../model/resource.ts";
+import type { OperationConfig, OperationOptions } from "../model/definition.ts";
+import { compareBytes } from "../model/node.ts";
+import type { Node, Resource } from "../model/objects.ts";
 import { isFenceDevice } from "../model/resource.ts";
 import { parseRole } from "../model/role.ts";
 import { readSets } from "./attribute-sets.ts";
 import { HOST_ADDRESS } from "./bundle-config.ts";
 import type { RuleContext } from "./rules.ts";
 import { settleStartDelay } from "./start-delay.ts";
-import { child, parseBoolean, parseIntervalMs, parseTimeoutMs, parseWord } from "@quorate/cib";
 
-const TIMEOUT_DEFAULT_MS = 20_000;
-
-/** By interval and name, for their order in the CIB has no meaning; of two that are alike the first in the CIB stands first. */
+/**
+ * By interval and name, for their order in the CIB has no meaning; of two that are alike the first
+ * in the CIB stands first.
+ */
 export function readOperations(cluster: Cluster, primitive: XmlElement): OperationConfig[] {
   const operations: OperationConfig[] = [];
   for (const holder of primitive.children) {
     const block = holder.name === "operations" ? cluster.ids.resolve(holder) : null;
     for (const element of block?.children ?? []) {
-      const { name, interval = "0", role, enabled = "true" } = element.attributes;
+      const { name, interval, role, enabled } = element.attributes;
       if (element.name !== "op" || name === undefined) continue;
       operations.push({
         name,
-        intervalMs: parseIntervalMs(interval),
+        intervalMs: readOperationOption("interval", interval),
         role: role === undefined ? null : parseRole(role),
-        enabled: parseBoolean(enabled) ?? true,
+        enabled: readOperationOption("enabled", enabled),
         element,
       });
     }
@@ -57,7 +60,10 @@ function findOperation(
   );
 }
 
-/** Meta options of one action. Later beats earlier: op_defaults, the probe's monitor timeout, the op's own. */
+/**
+ * Meta options of one action. Later beats earlier: op_defaults, the probe's monitor timeout, the
+ * op's own.
+ */
 export function operationOptions(
   cluster: Cluster,
   resource: Resource,
@@ -129,9 +135,7 @@ function timeoutOf(
     isFenceDevice(resource) && (task === "start" || isProbe)
       ? resourceParameters(cluster, resource, null).get("pcmk_monitor_timeout")
       : undefined;
-  const given = device ?? meta.get("timeout");
-  if (given === undefined) return TIMEOUT_DEFAULT_MS;
-  return parseTimeoutMs(given);
+  return readOperationOption("timeout", device ?? meta.get("timeout"));
 }
 
 function shortestMonitor(resource: Resource): OperationConfig | null {
@@ -143,7 +147,10 @@ function shortestMonitor(resource: Resource): OperationConfig | null {
   return shortest;
 }
 
-/** Instance parameters, evaluated for a node or for none: own sets, the parents', then `rsc_defaults`. */
+/**
+ * Instance parameters, evaluated for a node or for none: own sets, the parents', then
+ * `rsc_defaults`.
+ */
 export function resourceParameters(
   cluster: Cluster,
   resource: Resource,
@@ -182,7 +189,10 @@ function haveRulesAbove(resource: Resource): boolean {
   );
 }
 
-/** Rules of parameters are asked once without a node, if only to learn when they next change (1-state B5, B16). */
+/**
+ * Rules of parameters are asked once without a node, if only to learn when they next change
+ * (1-state B5, B16).
+ */
 export function askParameterRules(cluster: Cluster, resource: Resource): void {
   if (
     haveRules(resource.element) ||
@@ -208,19 +218,6 @@ export type OnFail =
   | "standby"
   | "fence";
 
-const ON_FAIL = [
-  "ignore",
-  "nothing",
-  "block",
-  "fence",
-  "migrate",
-  "restart",
-  "standby",
-  "stop",
-  "demote",
-  "restart-container",
-] as const;
-
 /** What a failure of an operation leads to, from its configuration or by default. */
 export function onFailOf(
   cluster: Cluster,
@@ -229,7 +226,7 @@ export function onFailOf(
   intervalMs: number,
 ): OnFail {
   const text = operationOptions(cluster, resource, task, intervalMs).meta.get("on-fail");
-  const given = text === undefined ? undefined : parseWord(text, ON_FAIL);
+  const given = text === undefined ? undefined : readOperationOption("on-fail", text);
   const { fencingEnabled } = cluster.options;
   const isStop = task === "stop";
   switch (given) {

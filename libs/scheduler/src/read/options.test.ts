@@ -44,6 +44,15 @@ test.each([
   expect(read({ "stonith-timeout": value }).fencingTimeoutMs).toBe(want);
 });
 
+test.each([
+  { options: { "no-quorum-policy": "Freeze" }, want: { noQuorumPolicy: "freeze" } },
+  { options: { "no-quorum-policy": "STOP" }, want: { noQuorumPolicy: "stop" } },
+  { options: { "no-quorum-policy": "frozen" }, want: { noQuorumPolicy: "stop" } },
+  { options: { "maintenance-mode": "True" }, want: { maintenanceMode: true } },
+  { options: { "symmetric-cluster": "perhaps" }, want: { symmetricCluster: true } },
+  { options: { "stonith-timeout": " 10 s" }, want: { fencingTimeoutMs: 10_000 } },
+])("$options: $want", ({ options, want }) => expect(read(options)).toMatchObject(want));
+
 test("the names of Pacemaker 3 count, and beat the older ones", () => {
   const options = read({
     "stop-removed-resources": "no",

@@ -1,17 +1,16 @@
-/** Cluster options: typed, with defaults; a value that is not valid counts as not given (1-state C). */
-import type { XmlElement } from "@quorate/cib";
+/**
+ * Cluster options: typed, with defaults; a value that is not valid counts as not given (1-state C).
+ */
+import {
+  type ClusterOptionName,
+  type ClusterValue,
+  NEWER_NAMES,
+  type XmlElement,
+  readClusterOption,
+} from "@quorate/cib";
 import { readSets } from "./attribute-sets.ts";
 import type { IdIndex } from "./attribute-sets.ts";
 import type { RuleContext } from "./rules.ts";
-import {
-  isNumber,
-  parseBoolean,
-  parseIntervalMs,
-  parseScore,
-  readClusterWord,
-  readIntervalMs,
-} from "@quorate/cib";
-import type { ClusterWord, ClusterWordName } from "@quorate/cib";
 
 export type NoQuorumPolicy = "stop" | "freeze" | "ignore" | "demote" | "suicide";
 
@@ -35,7 +34,7 @@ export interface Options {
   readonly shutdownLock: boolean;
   /** 0: for as long as the node is away. */
   readonly shutdownLockLimitMs: number;
-  readonly placement: "default" | "utilization" | "minimal" | "balanced";
+  readonly placement: ClusterValue<"placement-strategy">;
   readonly batchLimit: number;
   /** 0: not set. */
   readonly nodeActionLimit: number;
@@ -49,17 +48,6 @@ export interface Options {
   };
 }
 
-const FENCING_TIMEOUT_MS = 60_000;
-
-/** Names of Pacemaker 3 for what 2.1 calls otherwise; when both are given they count. */
-const NEWER_NAMES: readonly (readonly [newer: string, name: string])[] = [
-  ["fencing-enabled", "stonith-enabled"],
-  ["fencing-action", "stonith-action"],
-  ["fencing-timeout", "stonith-timeout"],
-  ["stop-removed-resources", "stop-orphan-resources"],
-  ["stop-removed-actions", "stop-orphan-actions"],
-];
-
 /** As written, defaults not filled in; what has a newer name stands under the older one, too. */
 export function readOptionValues(
   crmConfig: XmlElement,
@@ -72,7 +60,7 @@ export function readOptionValues(
     context,
     options: { first: "cib-bootstrap-options" },
   });
-  for (const [newer, name] of NEWER_NAMES) {
+  for (const [name, newer] of NEWER_NAMES) {
     const value = values.get(newer);
     if (value !== undefined) values.set(name, value);
   }
@@ -81,64 +69,55 @@ export function readOptionValues(
 
 /** `panicAllowed`: whether `suicide` may act; else it is `stop` (1-state C2). */
 export function typedOptions(values: ReadonlyMap<string, string>, panicAllowed: boolean): Options {
-  const flag = (name: string, fallback: boolean): boolean =>
-    parseBoolean(values.get(name) ?? "") ?? fallback;
-  const word = <N extends ClusterWordName>(name: N): ClusterWord<N> =>
-    readClusterWord(name, values.get(name));
-  const score = (name: string, fallback: number): number => {
-    const text = values.get(name);
-    return text !== undefined && isNumber(text) ? parseScore(text) : fallback;
-  };
-  const fencingEnabled = flag("stonith-enabled", true);
-  const policy = word("no-quorum-policy");
+  const read = <N extends ClusterOptionName>(name: N): ClusterValue<N> =>
+    readClusterOption(name, values.get(name));
+  const fencingEnabled = read("stonith-enabled");
+  const policy = read("no-quorum-policy");
   const isPanic = policy === "suicide" && fencingEnabled && panicAllowed;
   return {
     noQuorumPolicy: policy === "fence" || (policy === "suicide" && !isPanic) ? "stop" : policy,
-    symmetricCluster: flag("symmetric-cluster", true),
-    maintenanceMode: flag("maintenance-mode", false),
-    stopAllResources: flag("stop-all-resources", false),
-    startupProbes: flag("enable-startup-probes", true),
-    concurrentFencing: flag("concurrent-fencing", false),
+    symmetricCluster: read("symmetric-cluster"),
+    maintenanceMode: read("maintenance-mode"),
+    stopAllResources: read("stop-all-resources"),
+    startupProbes: read("enable-startup-probes"),
+    concurrentFencing: read("concurrent-fencing"),
     fencingEnabled,
-    startupFencing: flag("startup-fencing", true),
-    haveWatchdog: flag("have-watchdog", false),
-    fencingAction: word("stonith-action") === "reboot" ? "reboot" : "off",
-    fencingTimeoutMs: readIntervalMs(values.get("stonith-timeout") ?? null) ?? FENCING_TIMEOUT_MS,
-    stopOrphanResources: flag("stop-orphan-resources", true),
-    stopOrphanActions: flag("stop-orphan-actions", true),
-    removeAfterStop: flag("remove-after-stop", false),
-    priorityFencingDelayMs: wholeSeconds(values.get("priority-fencing-delay")),
-    shutdownLock: flag("shutdown-lock", false),
-    shutdownLockLimitMs: wholeSeconds(values.get("shutdown-lock-limit")),
-    placement: word("placement-strategy"),
-    batchLimit: Math.max(0, parseScore(values.get("batch-limit") ?? "0")),
-    nodeActionLimit: Math.max(0, parseScore(values.get("node-action-limit") ?? "0")),
-    clusterName: values.get("cluster-name") ?? null,
-    health: healthOptions(values, word("node-health-strategy"), score),
+    startupFencing: read("startup-fencing"),
+    haveWatchdog: read("have-watchdog"),
+    fencingAction: read("stonith-action") === "reboot" ? "reboot" : "off",
+    fencingTimeoutMs: read("stonith-timeout"),
+    stopOrphanResources: read("stop-orphan-resources"),
+    stopOrphanActions: read("stop-orphan-actions"),
+    removeAfterStop: read("remove-after-stop"),
+    priorityFencingDelayMs: wholeSeconds(read("priority-fencing-delay")),
+    shutdownLock: read("shutdown-lock"),
+    shutdownLockLimitMs: wholeSeconds(read("shutdown-lock-limit")),
+    placement: read("placement-strategy"),
+    batchLimit: Math.max(0, read("batch-limit")),
+    nodeActionLimit: Math.max(0, read("node-action-limit")),
+    clusterName: read("cluster-name"),
+    health: healthOptions(read),
   };
 }
 
-function wholeSeconds(text: string | undefined): number {
-  return Math.floor(parseIntervalMs(text ?? "0") / 1000) * 1000;
+/** As Pacemaker keeps some times. */
+export function wholeSeconds(ms: number): number {
+  return Math.floor(ms / 1000) * 1000;
 }
 
 function healthOptions(
-  values: ReadonlyMap<string, string>,
-  strategy: string,
-  score: (name: string, fallback: number) => number,
+  read: <N extends ClusterOptionName>(name: N) => ClusterValue<N>,
 ): Options["health"] {
+  const strategy = read("node-health-strategy");
   if (strategy === "migrate-on-red")
     return { strategy, base: 0, red: -1_000_000, yellow: 0, green: 0 };
   if (strategy === "only-green")
     return { strategy, base: 0, red: -1_000_000, yellow: -1_000_000, green: 0 };
   return {
     strategy,
-    base:
-      strategy === "progressive" && values.has("node-health-base")
-        ? score("node-health-base", 0)
-        : 0,
-    red: score("node-health-red", -1_000_000),
-    yellow: score("node-health-yellow", 0),
-    green: score("node-health-green", 0),
+    base: strategy === "progressive" ? read("node-health-base") : 0,
+    red: read("node-health-red"),
+    yellow: read("node-health-yellow"),
+    green: read("node-health-green"),
   };
 }

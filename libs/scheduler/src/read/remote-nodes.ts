@@ -1,16 +1,21 @@
-/** Remote and guest nodes: which the configuration brings with it, and what connects and holds them (1-state D1, D2, D5, I6). */
+/**
+ * Remote and guest nodes: which the configuration brings with it, and what connects and holds them
+ * (1-state D1, D2, D5, I6).
+ */
 import type { XmlElement } from "@quorate/cib";
 import { parseIntervalMs } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
 import { addNode } from "../model/cluster.ts";
-import type { Node } from "../model/node.ts";
 import { isRemote } from "../model/node.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Node, Resource } from "../model/objects.ts";
 import { isConnectionAgent } from "../model/resource.ts";
-import { resourceParameters } from "./operations.ts";
 import { createNode } from "./nodes.ts";
+import { resourceParameters } from "./operations.ts";
 
-/** The node of that name; made when nothing has named it before. It has no attributes, not even its name, before the status tells of it. */
+/**
+ * The node of that name; made when nothing has named it before. It has no attributes, not even its
+ * name, before the status tells of it.
+ */
 export function ensureRemoteNode(cluster: Cluster, name: string): Node {
   const known = cluster.nodes.find((node) => node.name === name);
   if (known !== undefined) return known;
@@ -83,7 +88,7 @@ export function linkRemoteNodes(cluster: Cluster): void {
   }
 }
 
-export function linkContainer(cluster: Cluster, resource: Resource): void {
+function linkContainer(cluster: Cluster, resource: Resource): void {
   const name = resource.settings.container;
   if (resource.kind !== "primitive" || name === null || resource.container !== null) return;
   const container = cluster.byId.get(name);
@@ -93,7 +98,7 @@ export function linkContainer(cluster: Cluster, resource: Resource): void {
 }
 
 /** A node whose connection stands in a container is a guest. */
-export function linkConnection(cluster: Cluster, resource: Resource): void {
+function linkConnection(cluster: Cluster, resource: Resource): void {
   if (resource.kind !== "primitive" || !isConnectionAgent(resource.agent)) return;
   const node = cluster.nodes.find((one) => isRemote(one) && one.name === resource.id);
   if (node === undefined || node.connection !== null) return;
@@ -112,7 +117,10 @@ function readReconnectInterval(cluster: Cluster, connection: Resource): void {
     connection.failureTimeoutMs = Math.floor(connection.reconnectMs / 1000) * 1000;
 }
 
-/** Nodes that only the history knows: one in order has hardly any, one that repeats itself would cost the memory. */
+/**
+ * Nodes that only the history knows: one in order has hardly any, one that repeats itself would
+ * cost the memory.
+ */
 const LEFT_OVER_MAX = 100;
 
 /** A connection that only the history knows still has its node, which is to leave (1-state F3). */

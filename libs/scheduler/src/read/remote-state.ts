@@ -1,9 +1,12 @@
-/** Whether a remote or guest node is there: that follows from its connection and its container (1-state I1 to I3). */
+/**
+ * Whether a remote or guest node is there: that follows from its connection and its container
+ * (1-state I1 to I3).
+ */
 import type { XmlElement } from "@quorate/cib";
 import { parseBoolean } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
-import type { Node } from "../model/node.ts";
 import { isRemote } from "../model/node.ts";
+import type { Node } from "../model/objects.ts";
 import { addAutomaticAttributes, askedToLeave, readTransientAttributes } from "./nodes.ts";
 import { isTrue } from "./rules.ts";
 

@@ -1,8 +1,8 @@
 /** The known state as others see it: plain values, in a fixed order. */
+import { readMeta } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
 import { inNameOrder } from "../model/name-order.ts";
-import type { Node } from "../model/node.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Node, Resource } from "../model/objects.ts";
 import { cloneOf, displayId, isActive, leavesOf } from "../model/resource.ts";
 import type {
   ClusterState,
@@ -12,7 +12,7 @@ import type {
   ResourceTree,
   Role,
 } from "../types.ts";
-import { countsFailures, effectiveFailCount } from "./fail-counts.ts";
+import { countsFailures, effectiveFailCount } from "./history/fail-counts.ts";
 
 const PENDING_NAMES: Readonly<Record<string, string>> = {
   start: "Starting",
@@ -40,7 +40,9 @@ export function reportState(cluster: Cluster): ClusterState {
   };
 }
 
-/** Of what is not wanted any more only what still runs; but a clone of none shows that it is there. */
+/**
+ * Of what is not wanted any more only what still runs; but a clone of none shows that it is there.
+ */
 function isShown(leaf: Resource): boolean {
   return (
     !leaf.orphan ||
@@ -89,7 +91,7 @@ function reportResource(resource: Resource): ResourceState {
     managed: resource.managed,
     blocked: resource.blocked,
     failed: resource.failed,
-    disabled: resource.meta.get("target-role")?.toLowerCase() === "stopped",
+    disabled: readMeta("target-role", resource.meta.get("target-role")) === "Stopped",
     pendingTask: resource.pending === null ? null : (PENDING_NAMES[resource.pending.task] ?? null),
   };
 }

@@ -1,17 +1,30 @@
-/** Resources of the configuration: templates, meta attributes, settings and clone instances (1-state E). */
-import type { XmlElement } from "@quorate/cib";
+/**
+ * Resources of the configuration: templates, meta attributes, settings and clone instances (1-state
+ * E).
+ */
+import {
+  type MetaName,
+  type MetaValue,
+  type XmlElement,
+  readMeta,
+  descendants,
+} from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
-import type { Agent, CloneSettings, GroupSettings, Requires, Resource } from "../model/resource.ts";
+import type {
+  Agent,
+  CloneSettings,
+  Definition,
+  GroupSettings,
+  Requires,
+} from "../model/definition.ts";
+import type { Resource } from "../model/objects.ts";
 import { isConnectionAgent } from "../model/resource.ts";
-import { INFINITY } from "../model/score.ts";
 import { ScoreTable } from "../model/score-table.ts";
+import { INFINITY } from "../model/score.ts";
 import type { ScoreTerm } from "../types.ts";
 import { define } from "./definition.ts";
-import type { Definition } from "./definition.ts";
 import { instanceCount } from "./instance-count.ts";
-import { isTrue } from "./rules.ts";
 import { expandTemplate } from "./templates.ts";
-import { descendants, parseBoolean, parseWord } from "@quorate/cib";
 
 const KINDS: Readonly<Record<string, Exclude<Resource["kind"], "bundle">>> = {
   primitive: "primitive",
@@ -29,7 +42,10 @@ const WITHOUT_INSTANCES: ReadonlySet<string> = new Set([
   "nagios",
 ]);
 
-/** Null when there is nothing to make of it: an unknown template, a clone of nothing. `instance` numbers a clone's child. */
+/**
+ * Null when there is nothing to make of it: an unknown template, a clone of nothing. `instance`
+ * numbers a clone's child.
+ */
 export function readResource(
   cluster: Cluster,
   given: XmlElement,
@@ -100,8 +116,9 @@ export function createResource(
   const { element, agent, meta, settings, operations, options, utilization } = definition;
   const clone = kind === "clone" ? readCloneSettings(cluster, element, meta) : null;
   const configId = element.attributes["id"] ?? "";
-  const maintenance = cluster.options.maintenanceMode || isTrue(meta.get("maintenance"));
-  const managed = !maintenance && (parseBoolean(meta.get("is-managed") ?? "") ?? true);
+  const maintenance =
+    cluster.options.maintenanceMode || readMeta("maintenance", meta.get("maintenance"));
+  const managed = !maintenance && readMeta("is-managed", meta.get("is-managed"));
   const unique = kind === "clone" ? (clone?.unique ?? false) : (parent?.unique ?? true);
   const wantedRole = readTargetRole(meta, clone ?? parent?.clone ?? parent?.parent?.clone ?? null);
   const resource: Resource = {
@@ -181,7 +198,9 @@ export function baseTable(cluster: Cluster, meta: ReadonlyMap<string, string>): 
     : new ScoreTable();
 }
 
-/** Every node with its base score. What comes after a bundle does not know the nodes of that at all. */
+/**
+ * Every node with its base score. What comes after a bundle does not know the nodes of that at all.
+ */
 export function fullTable(cluster: Cluster): ScoreTable {
   const table = new ScoreTable();
   for (const node of cluster.nodeByIndex)
@@ -194,9 +213,10 @@ function readTargetRole(
   meta: ReadonlyMap<string, string>,
   clone: CloneSettings | null,
 ): Resource["nextRole"] {
-  const wanted = parseWord(meta.get("target-role"), ["Stopped", "Unpromoted", "Slave"]);
+  const wanted = readMeta("target-role", meta.get("target-role"));
   if (wanted === "Stopped") return "Stopped";
-  return clone?.promotable === true && wanted !== null ? "Unpromoted" : "Unknown";
+  const isUnpromoted = wanted === "Unpromoted" || wanted === "Slave";
+  return clone?.promotable === true && isUnpromoted ? "Unpromoted" : "Unknown";
 }
 
 function readRequires(
@@ -207,7 +227,7 @@ function readRequires(
 ): Requires {
   const { fencingEnabled, noQuorumPolicy } = cluster.options;
   const isDevice = agent.class === "stonith";
-  const given = parseWord(text, ["nothing", "quorum", "fencing", "unfencing"]);
+  const given = readMeta("requires", text);
   if (given === "unfencing") return isDevice || !fencingEnabled ? "quorum" : "unfencing";
   if (given !== null) return given;
   if (isDevice || (kind === "primitive" && isConnectionAgent(agent))) return "quorum";
@@ -217,12 +237,10 @@ function readRequires(
 
 function readGroupSettings(meta: ReadonlyMap<string, string>): GroupSettings {
   return {
-    ordered: parseBoolean(meta.get("ordered") ?? "") ?? true,
-    colocated: parseBoolean(meta.get("collocated") ?? "") ?? true,
+    ordered: readMeta("ordered", meta.get("ordered")) ?? true,
+    colocated: readMeta("collocated", meta.get("collocated")),
   };
 }
-
-const COUNT_MAX = 2 ** 31 - 1;
 
 /** An anonymous clone has one instance on a node, whatever clone-node-max says. */
 function readCloneSettings(
@@ -230,37 +248,36 @@ function readCloneSettings(
   element: XmlElement,
   meta: ReadonlyMap<string, string>,
 ): CloneSettings {
-  const count = (names: readonly string[], fallback: number, floor: number): number => {
-    const given = names.map((name) => meta.get(name)).find((value) => value !== undefined);
-    return given === undefined
-      ? fallback
-      : Math.max(floor, Math.min(COUNT_MAX, Number.parseInt(given, 10) || 0));
-  };
+  const read = <N extends MetaName>(name: N): MetaValue<N> => readMeta(name, meta.get(name));
   const nodeCount = Math.max(1, cluster.nodeByIndex.length);
   const incapable = [...descendants(element)].some(
     (item) =>
       item.name === "primitive" &&
       WITHOUT_INSTANCES.has(expandTemplate(cluster.root, item)?.attributes["class"] ?? ""),
   );
-  const asked = isTrue(meta.get("globally-unique"));
+  const asked = read("globally-unique");
   const unique = asked && !incapable;
-  const max = count(["clone-max"], nodeCount, 0);
+  const max = read("clone-max") ?? nodeCount;
+  const nodeMax = read("clone-node-max");
   return {
     max: asked && incapable ? Math.min(max, nodeCount) : max,
-    nodeMax: unique ? count(["clone-node-max"], 1, 0) : 1,
-    nodeMaxWritten: count(["clone-node-max"], 1, 0),
-    min: count(["clone-min"], 0, 0),
+    nodeMax: unique ? nodeMax : 1,
+    nodeMaxWritten: nodeMax,
+    min: read("clone-min"),
     unique,
-    ordered: isTrue(meta.get("ordered")),
-    interleave: isTrue(meta.get("interleave")),
-    promotable: element.name === "master" || isTrue(meta.get("promotable")),
-    promotedMax: count(["promoted-max", "master-max"], 1, 0),
-    promotedNodeMax: count(["promoted-node-max", "master-node-max"], 1, 0),
-    notify: isTrue(meta.get("notify")),
+    ordered: read("ordered") ?? false,
+    interleave: read("interleave"),
+    promotable: element.name === "master" || read("promotable"),
+    promotedMax: read(meta.has("promoted-max") ? "promoted-max" : "master-max"),
+    promotedNodeMax: read(meta.has("promoted-node-max") ? "promoted-node-max" : "master-node-max"),
+    notify: read("notify"),
   };
 }
 
-/** Adds a score to a resource and all below it; a node not listed starts from the cluster node's own base. */
+/**
+ * Adds a score to a resource and all below it; a node not listed starts from the cluster node's own
+ * base.
+ */
 export function addNodeScore(
   cluster: Cluster,
   resource: Resource,

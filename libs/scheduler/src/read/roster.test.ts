@@ -6,7 +6,10 @@ import type { Decision } from "../types.ts";
 const NOW_MS = 1_700_003_600_000;
 const NODES = ["n1", "n2"];
 
-/** `p` runs on n1. n2 recorded that it did not find it there, with this agent; `elsewhere`: and what more. */
+/**
+ * `p` runs on n1. n2 recorded that it did not find it there, with this agent; `elsewhere`: and what
+ * more.
+ */
 function clusterWith({
   elsewhere = "",
   agent = "Dummy",

@@ -1,20 +1,13 @@
 /**
- * Which resources there are, from one decision to the next. A large cluster records that each resource is not on each node: thousands of
- * entries that mean the same every time. As long as the resources are the same, their numbers are too, and these entries need not be looked up.
+ * Which resources there are, from one decision to the next. A large cluster records that each
+ * resource is not on each node: thousands of entries that mean the same every time. As long as the
+ * resources are the same, their numbers are too, and these entries need not be looked up.
  */
 import type { Cluster } from "../model/cluster.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Roster } from "../model/definition.ts";
+import type { Resource } from "../model/objects.ts";
 import { agentChanged } from "./definition.ts";
-import type { Definition } from "./definition.ts";
-import type { NodeRecord, RecordedHistory } from "./recorded-history.ts";
-
-/** One object as long as the configured resources stay the same, in the same order. */
-export interface Roster {
-  readonly members: readonly {
-    readonly definition: Definition;
-    readonly instance: number | null;
-  }[];
-}
+import type { NodeRecord, RecordedHistory } from "./history/recorded-history.ts";
 
 /** That of the last decision when they are the same. */
 export function rosterOf({ definitions, allResources }: Cluster): Roster {
@@ -35,7 +28,10 @@ function isRosterOf({ members }: Roster, resources: readonly Resource[]): boolea
   );
 }
 
-/** For each history of a node the number of its resource, if all that it says is that the resource is not there, and it is defined as it was; else -1. */
+/**
+ * For each history of a node the number of its resource, if all that it says is that the resource
+ * is not there, and it is defined as it was; else -1.
+ */
 export function absencesIn(cluster: Cluster, record: NodeRecord, roster: Roster): Int32Array {
   if (record.absences?.roster !== roster) {
     record.absences = {
@@ -66,8 +62,9 @@ function absentIn(
 }
 
 /**
- * Resources for which it means nothing more that they are not on one node more, beside that this is known. Found by number, because to ask
- * thousands of objects takes longer than all else that is to be done.
+ * Resources for which it means nothing more that they are not on one node more, beside that this is
+ * known. Found by number, because to ask thousands of objects takes longer than all else that is to
+ * be done.
  */
 export class Settled {
   readonly #cluster: Cluster;
@@ -104,7 +101,10 @@ export class Settled {
   }
 }
 
-/** Such an entry withdraws the stop on its node, ends a migration, and gives back the role that is asked for: see `concludeAbsence`. */
+/**
+ * Such an entry withdraws the stop on its node, ends a migration, and gives back the role that is
+ * asked for: see `concludeAbsence`.
+ */
 function isSettled(resource: Resource): boolean {
   return (
     isPlain(resource) &&

@@ -15,7 +15,10 @@ export interface RuleContext {
     readonly type: string;
   } | null;
   readonly operation: { readonly name: string; readonly intervalMs: number } | null;
-  /** For `value-source`: instance parameters and meta attributes of the resource (location rules only). */
+  /**
+   * For `value-source`: instance parameters and meta attributes of the resource (location rules
+   * only).
+   */
   readonly parameter: ((name: string) => string | undefined) | null;
   readonly meta: ((name: string) => string | undefined) | null;
   /** Submatches of `rsc-pattern`, for `%0` to `%9`. */
@@ -122,7 +125,10 @@ function wantedValue(element: XmlElement, context: RuleContext): string | undefi
 
 const TYPES: ReadonlySet<string> = new Set(["string", "integer", "number", "version"]);
 
-/** Numbers that cannot be read are compared as text; of a type that does not exist all values are equal. */
+/**
+ * Numbers that cannot be read are compared as text; of a type that does not exist all values are
+ * equal.
+ */
 function compareTyped(a: string, b: string, given: string): number {
   const type = given.toLowerCase();
   if (!TYPES.has(type)) return 0;
@@ -145,7 +151,10 @@ function leadingNumber(text: string, type: "integer" | "number"): bigint | numbe
   return value > 9223372036854775807n || value < -9223372036854775808n ? null : value;
 }
 
-/** As the reference reads it: decimal or hexadecimal, `inf`, and `nan`, which is neither less nor more than any other; but no negative zero. */
+/**
+ * As the reference reads it: decimal or hexadecimal, `inf`, and `nan`, which is neither less nor
+ * more than any other; but no negative zero.
+ */
 function leadingFloat(text: string): number | null {
   const [, sign, hex, special] = /^\s*([-+]?)(?:0x([\da-f]+)|(inf|nan))/i.exec(text) ?? [];
   const factor = sign === "-" ? -1 : 1;

@@ -8,7 +8,10 @@ const NOW_S = 1_767_225_600;
 interface Leave {
   /** State of n1; n2 is always there. */
   readonly n1: "leaving" | "away" | "back";
-  /** What the history of n1 knows of `p`: it runs, or a clean stop with a lock of that age in seconds. */
+  /**
+   * What the history of n1 knows of `p`: it runs, or a clean stop with a lock of that age in
+   * seconds.
+   */
   readonly history: "runs" | number;
   readonly options?: string;
   /** `p` runs on n2. */

@@ -1,22 +1,15 @@
 /**
- * Shutdown locks (option `shutdown-lock`): what ran on a node that was shut down cleanly stays there, stopped, until the node
- * is back or the lock expires (1-state H, 2-assignment G2).
+ * Shutdown locks (option `shutdown-lock`): what ran on a node that was shut down cleanly stays
+ * there, stopped, until the node is back or the lock expires (1-state H, 2-assignment G2).
  */
 import type { XmlElement } from "@quorate/cib";
-import { requestAction } from "../actions/action-table.ts";
+import { requestAction } from "../actions/request-action.ts";
 import { tell } from "../model/action.ts";
-import type { Cluster } from "../model/cluster.ts";
+import type { Cluster, ShutdownLock } from "../model/cluster.ts";
 import { noteRecheck } from "../model/cluster.ts";
-import type { Node } from "../model/node.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Node, Resource } from "../model/objects.ts";
 import { isConnectionAgent, isFenceDevice, leavesOf } from "../model/resource.ts";
 import { addNodeScore, ban } from "./resources.ts";
-
-export interface ShutdownLock {
-  readonly node: Node;
-  /** Seconds since the epoch: when the node was asked to leave. */
-  readonly since: number;
-}
 
 /** The lock that the history of a node has kept; one that is too old is deleted instead. */
 export function readShutdownLock(
@@ -81,7 +74,9 @@ function applyLock(cluster: Cluster, leaf: Resource): void {
   if (limitMs > 0) noteRecheck(cluster, lock.since * 1000 + limitMs + 1000);
 }
 
-/** Connections to remote nodes go where they are needed; those to guests are as bound as the guest. */
+/**
+ * Connections to remote nodes go where they are needed; those to guests are as bound as the guest.
+ */
 function canBeLocked(leaf: Resource): boolean {
   return !isFenceDevice(leaf) && !(isConnectionAgent(leaf.agent) && leaf.container === null);
 }
@@ -96,7 +91,10 @@ function newLock(cluster: Cluster, leaf: Resource): ShutdownLock | null {
   };
 }
 
-/** Tells whoever carries out an action on the lock's node since when the resource is locked, so that the history keeps it (3-actions G9). */
+/**
+ * Tells whoever carries out an action on the lock's node since when the resource is locked, so that
+ * the history keeps it (3-actions G9).
+ */
 export function recordLocks(cluster: Cluster): void {
   for (const [resource, { node, since }] of cluster.locks) {
     for (const action of resource.actions) {

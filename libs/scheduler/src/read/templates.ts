@@ -1,4 +1,7 @@
-/** Templates: a primitive that names one is the template with its own children behind the template's (1-state E2). */
+/**
+ * Templates: a primitive that names one is the template with its own children behind the template's
+ * (1-state E2).
+ */
 import type { XmlElement } from "@quorate/cib";
 
 /** Null when the template does not exist. */

@@ -1,4 +1,7 @@
-/** Utilization attributes of nodes and resources; their rules may look at the date only (1-state B8, 2-assignment F1). */
+/**
+ * Utilization attributes of nodes and resources; their rules may look at the date only (1-state B8,
+ * 2-assignment F1).
+ */
 import type { XmlElement } from "@quorate/cib";
 import type { Capacity } from "../model/capacity.ts";
 import { parseAmount } from "../model/capacity.ts";

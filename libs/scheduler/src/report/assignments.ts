@@ -1,9 +1,9 @@
 /** Where everything is put, and the arithmetic behind it. */
+import { sortNodes } from "../assign/colocation-scores.ts";
 import { excludedBecause } from "../assign/explain-choice.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Resource } from "../model/objects.ts";
 import { leavesOf, promotionOf } from "../model/resource.ts";
-import { sortNodes } from "../assign/colocation-scores.ts";
 import type { Assignment, Candidate, ScoreTerm } from "../types.ts";
 
 /** `ranked`: ids of the resources whose candidates are told; null: all. */

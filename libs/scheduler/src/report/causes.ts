@@ -2,11 +2,9 @@
 import { UNKNOWN_PARAMETERS } from "../actions/definition-changes.ts";
 import { findFence } from "../actions/fence-action.ts";
 import { isDone } from "../actions/notifications.ts";
-import type { PlannedAction } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Node } from "../model/node.ts";
 import { isAvailable } from "../model/node.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Node, PlannedAction, Resource } from "../model/objects.ts";
 import { cloneOf, currentNode, displayId, leavesOf, promotionOf } from "../model/resource.ts";
 import { INFINITY } from "../model/score.ts";
 
@@ -74,7 +72,10 @@ const VERBS: Readonly<Record<string, string>> = {
   migrate_from: "migrate",
 };
 
-/** A gate opens when enough of what stands before it has started: one of a set, or so many instances of a clone. */
+/**
+ * A gate opens when enough of what stands before it has started: one of a set, or so many instances
+ * of a clone.
+ */
 function gateText({ key, runnable }: PlannedAction): string {
   const id = key.slice(key.indexOf(":") + 1);
   if (key.startsWith("clone"))
@@ -94,7 +95,7 @@ function ownFact(action: PlannedAction): string | null {
       return "the cluster has no quorum";
     case "quorum freeze":
       return "the cluster has no quorum and no-quorum-policy is freeze";
-    // Changed parameters are a reason to start it anew, not to stop it for good
+    // Changed parameters are a reason to start it again, not to stop it for good
     case "resource definition change":
       return hasPlace(action) ? `the parameters of ${name} were changed` : null;
     case UNKNOWN_PARAMETERS:
@@ -177,7 +178,10 @@ function isUnfencing(action: PlannedAction): boolean {
   return action.extraMeta?.get("stonith_action") === "on";
 }
 
-/** Fence devices that cut a node off have to let it in before anything that requires it starts there. */
+/**
+ * Fence devices that cut a node off have to let it in before anything that requires it starts
+ * there.
+ */
 function unfencingText({ node, reason }: PlannedAction): string {
   return `${node?.name ?? ""} is to be let in by its fence devices (unfencing): ${reason ?? "the parameters of a fence device were changed"}`;
 }

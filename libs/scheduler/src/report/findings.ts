@@ -1,15 +1,17 @@
 /**
- * What the decision leaves to be wrong: once everything is done that it asks for, something still does
- * not run though it should, or may not run where it could. What an administrator wanted is not wrong:
- * target-role, location constraints, tickets, standby, maintenance.
+ * What the decision leaves to be wrong: once everything is done that it asks for, something still
+ * does not run though it should, or may not run where it could. What an administrator wanted is not
+ * wrong: target-role, location constraints, tickets, standby, maintenance.
  */
+import { readMeta } from "@quorate/cib";
 import type { Finding } from "@quorate/core";
 import { thresholdReached } from "../assign/criteria.ts";
 import type { Cluster } from "../model/cluster.ts";
-import { type Node, isAvailable } from "../model/node.ts";
-import { type Resource, displayId, leavesOf } from "../model/resource.ts";
+import { isAvailable } from "../model/node.ts";
+import type { Node, Resource } from "../model/objects.ts";
+import { displayId, leavesOf } from "../model/resource.ts";
 import { INFINITY } from "../model/score.ts";
-import { countsFailures } from "../read/fail-counts.ts";
+import { countsFailures } from "../read/history/fail-counts.ts";
 import { blockedText } from "../why/obstacles.ts";
 
 /** A resource that is down for one reason has one finding. */
@@ -71,7 +73,7 @@ function isNowhere({ assigned }: Resource): boolean {
 }
 
 function isToBeStopped({ targetRole, meta }: Resource): boolean {
-  return targetRole === "Stopped" || meta.get("target-role")?.toLowerCase() === "stopped";
+  return targetRole === "Stopped" || readMeta("target-role", meta.get("target-role")) === "Stopped";
 }
 
 /** An administrator's word, or what follows from it. */

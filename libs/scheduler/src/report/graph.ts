@@ -1,22 +1,24 @@
 /** The transition graph: what is required and can be done, and in which order (3-actions G). */
 import type { Action, ActionKind, Graph } from "@quorate/transition";
-import { actionKey } from "../actions/action-table.ts";
-import type { Ordering, PlannedAction } from "../model/action.ts";
+import { actionKey } from "../actions/request-action.ts";
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { nodeContext } from "../model/cluster.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Ordering, PlannedAction, Resource } from "../model/objects.ts";
 import { cloneOf, displayId } from "../model/resource.ts";
 import { viewOf } from "../order/collective-view.ts";
 import { resourceParameters } from "../read/operations.ts";
 import { explainAction } from "./causes.ts";
-import { downedBy, routerOf } from "./routing.ts";
 import { NotifyMeta } from "./notify-meta.ts";
+import { downedBy, routerOf } from "./routing.ts";
 
 /** Actions the DC performs itself. */
 const DC_TASKS: ReadonlySet<string> = new Set(["do_shutdown", "clear_failcount", "lrm_delete"]);
 
-/** `stuck`: what waits for something that will never be done; numbered after the graph, and no part of it. */
+/**
+ * `stuck`: what waits for something that will never be done; numbered after the graph, and no part
+ * of it.
+ */
 export function buildGraph(cluster: Cluster): {
   readonly graph: Graph;
   readonly stuck: readonly Action[];
@@ -50,7 +52,10 @@ export function buildGraph(cluster: Cluster): {
   return { graph, stuck: actions.slice(possible.length) };
 }
 
-/** What waits for something that will not be done can never be done, nor what waits for that. It is left out, with a warning. */
+/**
+ * What waits for something that will not be done can never be done, nor what waits for that. It is
+ * left out, with a warning.
+ */
 function withoutStuck(
   cluster: Cluster,
   emitted: readonly PlannedAction[],

@@ -1,10 +1,11 @@
-/** What the agents of a clone's instances are told: `notify_*` values of its actions, by the names that agents read (3-actions T10). */
+/**
+ * What the agents of a clone's instances are told: `notify_*` values of its actions, by the names
+ * that agents read (3-actions T10).
+ */
 import { isDone } from "../actions/notifications.ts";
-import type { PlannedAction } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { compareBytes, compareNodeNames } from "../model/node.ts";
-import type { Node } from "../model/node.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Node, PlannedAction, Resource } from "../model/objects.ts";
 import { cloneOf, currentNode, leavesOf } from "../model/resource.ts";
 import { DISCOVERY } from "../model/score-table.ts";
 
@@ -100,7 +101,10 @@ function collect(cluster: Cluster, clone: Resource): Map<string, string> {
   return values;
 }
 
-/** Instances in containers that look at the attributes of their hosts know the hosts too: one per node, as often as it hosts any. */
+/**
+ * Instances in containers that look at the attributes of their hosts know the hosts too: one per
+ * node, as often as it hosts any.
+ */
 function speaksOfHosts(instance: Resource): boolean {
   return instance.meta.get("container-attribute-target")?.toLowerCase() === "host";
 }

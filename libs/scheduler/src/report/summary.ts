@@ -1,9 +1,7 @@
 /** What happens to each resource, worded as `crm_simulate` words it (3-actions Z). */
 import { isMoving } from "../actions/role-changes.ts";
-import type { PlannedAction } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Node } from "../model/node.ts";
-import type { Resource } from "../model/resource.ts";
+import type { Node, PlannedAction, Resource } from "../model/objects.ts";
 import { currentNode, leavesOf } from "../model/resource.ts";
 import { rank } from "../model/role.ts";
 import type { FencingDecision, Role, SummaryAction } from "../types.ts";

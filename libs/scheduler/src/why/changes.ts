@@ -1,8 +1,19 @@
 /**
- * Single changes that could make a resource run on a node: what an administrator could do, smallest first. Pure. Whether one helps is
- * for what-if.ts to find out; here only those are made that have something to do with the resource or the node.
+ * Single changes that could make a resource run on a node: what an administrator could do, smallest
+ * first. Pure. Whether one helps is for what-if.ts to find out; here only those are made that have
+ * something to do with the resource or the node.
  */
-import { type Cib, attribute, child } from "@quorate/cib";
+import {
+  type Cib,
+  PREFER_TAG,
+  attribute,
+  child,
+  isTrue,
+  ownMeta,
+  pathTo,
+  readClusterOption,
+  readMeta,
+} from "@quorate/cib";
 import type { NodeState } from "../types.ts";
 import { type Change, type ChangeContext, MOVE_IDS, modifyCommand } from "./change.ts";
 import {
@@ -34,13 +45,15 @@ import { shortagesOn } from "./shortages.ts";
 const INFINITY = 1_000_000;
 
 /**
- * Smallest first: forgetting what is over, taking back what was meant to be temporary, one setting of this resource, one constraint,
- * settings of the whole cluster, then what needs hands (capacity, nodes), and last a new preference, which only hides the cause.
+ * Smallest first: forgetting what is over, taking back what was meant to be temporary, one setting
+ * of this resource, one constraint, settings of the whole cluster, then what needs hands (capacity,
+ * nodes), and last a new preference, which only hides the cause.
  */
 export function possibleChanges(context: ChangeContext): Change[] {
   return [
     ...repairs(context),
     ...scores(context),
+    ...preferredTags(context),
     ...thresholds(context),
     ...instanceCounts(context),
     ...neededPromotions(context),
@@ -167,7 +180,7 @@ function resourceSettings({ cib, decision: { state }, relations }: ChangeContext
   ];
   return [...new Set(ids)]
     .flatMap((id): Change[] => {
-      const set = (name: string): string | null => ownMeta(cib, id, name);
+      const set = (name: string): string | null => writtenMeta(cib, id, name);
       const role = set("target-role");
       const wrong = role !== null && !/^(?:started|promoted|master)$/i.test(role);
       return [
@@ -180,7 +193,7 @@ function resourceSettings({ cib, decision: { state }, relations }: ChangeContext
               },
             ]
           : []),
-        ...(isNo(set("is-managed"))
+        ...(!readMeta("is-managed", set("is-managed"))
           ? [
               {
                 text: `Let ${id} be managed again (its is-managed is false)`,
@@ -189,7 +202,7 @@ function resourceSettings({ cib, decision: { state }, relations }: ChangeContext
               },
             ]
           : []),
-        ...(isYes(set("maintenance"))
+        ...(readMeta("maintenance", set("maintenance"))
           ? [
               {
                 text: `End the maintenance of ${id}`,
@@ -214,12 +227,12 @@ function defaultSettings(
   { relations, disabled }: { readonly relations: Relations; readonly disabled: boolean },
 ): Change[] {
   const { id, chain, primitives } = relations;
-  const set = (name: string): string | null =>
-    pairBelow(child(child(cib.root, "configuration") ?? cib.root, "rsc_defaults"), name);
+  const defaults = child(child(cib.root, "configuration") ?? cib.root, "rsc_defaults");
+  const set = (name: string): string | null => (defaults === null ? null : ownMeta(defaults, name));
   const role = set("target-role");
   return [
     ...(disabled &&
-    [...chain, ...primitives].every((one) => ownMeta(cib, one, "target-role") === null)
+    [...chain, ...primitives].every((one) => writtenMeta(cib, one, "target-role") === null)
       ? [
           {
             text: `Enable ${id} (${role === null ? "its template or a rule sets target-role to Stopped" : `rsc_defaults set target-role to ${role}`})`,
@@ -228,7 +241,7 @@ function defaultSettings(
           },
         ]
       : []),
-    ...(isNo(set("is-managed"))
+    ...(!readMeta("is-managed", set("is-managed"))
       ? [
           {
             text: `Let ${id} be managed (rsc_defaults set is-managed to false)`,
@@ -237,7 +250,7 @@ function defaultSettings(
           },
         ]
       : []),
-    ...(isYes(set("maintenance"))
+    ...(readMeta("maintenance", set("maintenance"))
       ? [
           {
             text: `End the maintenance of ${id} (rsc_defaults set it)`,
@@ -252,10 +265,10 @@ function defaultSettings(
 function clusterSettings({ cib, decision: { state, warnings } }: ChangeContext): Change[] {
   const { options } = state;
   return [
-    ...(isYes(options["maintenance-mode"] ?? null)
+    ...(readClusterOption("maintenance-mode", options["maintenance-mode"])
       ? [option(cib, "maintenance-mode", "End the maintenance of the cluster")]
       : []),
-    ...(isYes(options["stop-all-resources"] ?? null)
+    ...(readClusterOption("stop-all-resources", options["stop-all-resources"])
       ? [option(cib, "stop-all-resources", "Do not stop all resources any more")]
       : []),
     ...(warnings.some((text) => text.includes("no fence device is configured"))
@@ -296,8 +309,8 @@ function tickets({ cib, relations }: ChangeContext): Change[] {
   );
   return [...new Set(named)].flatMap((ticket): Change[] => {
     const state = states.get(ticket);
-    const granted = state !== undefined && isYes(attribute(state, "granted"));
-    if (granted && !isYes(attribute(state, "standby"))) return [];
+    const granted = state !== undefined && isTrue(attribute(state, "granted"));
+    if (granted && !isTrue(attribute(state, "standby"))) return [];
     return [
       {
         text: granted
@@ -333,11 +346,25 @@ function thresholds(context: ChangeContext): Change[] {
   });
 }
 
+function preferredTags({ cib, relations: { chain } }: ChangeContext): Change[] {
+  return chain.flatMap((id): Change[] => {
+    const tag = writtenMeta(cib, id, PREFER_TAG) ?? "";
+    if (tag === "") return [];
+    return [
+      {
+        text: `Let ${id} prefer no tag (its ${PREFER_TAG} is ${tag})`,
+        command: `quorate resource set-meta ${id} ${PREFER_TAG} ""`,
+        edit: withMeta(id, PREFER_TAG, ""),
+      },
+    ];
+  });
+}
+
 /** A clone of which every instance has a better place needs one more. */
 function instanceCounts({ cib, decision, relations, node }: ChangeContext): Change[] {
-  const clone = relations.chain.find((id) => ownMeta(cib, id, "clone-max") !== null);
+  const clone = relations.chain.find((id) => writtenMeta(cib, id, "clone-max") !== null);
   const own = decision.assignments.filter(({ resource }) => isPartOf(relations, resource));
-  const max = clone === undefined ? 0 : Number(ownMeta(cib, clone, "clone-max"));
+  const max = clone === undefined ? 0 : Number(writtenMeta(cib, clone, "clone-max"));
   if (
     clone === undefined ||
     (node === null && max > 0) ||
@@ -428,34 +455,12 @@ export function absences({ decision: { state }, node }: ChangeContext): Change[]
   ];
 }
 
-/** The value that a resource sets itself. Sets with rules are left out: what holds only now and then is no setting to change. */
-export function ownMeta(cib: Cib, resource: string, name: string): string | null {
-  const open = [
-    ...(child(child(cib.root, "configuration") ?? cib.root, "resources")?.children ?? []),
-  ];
-  for (let element = open.shift(); element !== undefined; element = open.shift()) {
-    if (attribute(element, "id") === resource) return pairBelow(element, name);
-    open.push(...element.children);
-  }
-  return null;
-}
-
-function pairBelow(
-  owner: { readonly children: Cib["root"]["children"] } | null,
-  name: string,
-): string | null {
-  for (const set of owner?.children ?? []) {
-    if (set.name !== "meta_attributes" || child(set, "rule") !== null) continue;
-    const pair = set.children.find((one) => attribute(one, "name") === name);
-    if (pair !== undefined) return attribute(pair, "value");
-  }
-  return null;
-}
-
-function isYes(value: string | null): boolean {
-  return value !== null && /^(?:true|yes|on|y|1)$/i.test(value);
-}
-
-function isNo(value: string | null): boolean {
-  return value !== null && /^(?:false|no|off|n|0)$/i.test(value);
+/**
+ * The value that a resource sets itself. Sets with rules are left out: what holds only now and then
+ * is no setting to change.
+ */
+export function writtenMeta({ root }: Cib, resource: string, name: string): string | null {
+  const resources = child(child(root, "configuration") ?? root, "resources");
+  const element = resources === null ? undefined : pathTo(resources, resource)?.at(-1);
+  return element === undefined ? null : ownMeta(element, name);
 }

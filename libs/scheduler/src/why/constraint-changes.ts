@@ -36,7 +36,10 @@ export function scores(context: ChangeContext): Change[] {
   });
 }
 
-/** The score that a location constraint gives to one node; null when it is none of this node, or cannot be raised. */
+/**
+ * The score that a location constraint gives to one node; null when it is none of this node, or
+ * cannot be raised.
+ */
 function finiteScoreFor({ element }: ConstraintLink, node: string): number | null {
   if (element.name !== "rsc_location") return null;
   const single = attribute(element, "node");
@@ -56,7 +59,10 @@ function finiteScoreFor({ element }: ConstraintLink, node: string): number | nul
   return score === null || Math.abs(score) >= INFINITY ? null : score;
 }
 
-/** How much more the node would need to be the best one; null when it is ruled out, or already the best. */
+/**
+ * How much more the node would need to be the best one; null when it is ruled out, or already the
+ * best.
+ */
 function scoreLack({ decision, relations, node }: ChangeContext): number | null {
   for (const { candidates, to } of decision.assignments.filter(({ resource }) =>
     isPartOf(relations, resource),

@@ -1,7 +1,7 @@
 /**
- * Constraints that keep data whole: without one, a file system would be mounted where its disk is not,
- * a database would start without its file system, or a stale replica would be promoted. No advice may
- * take them away. Pure.
+ * Constraints that keep data whole: without one, a file system would be mounted where its disk is
+ * not, a database would start without its file system, or a stale replica would be promoted. No
+ * advice may take them away. Pure.
  */
 import { type XmlElement, attribute, parseScore } from "@quorate/cib";
 import { isMandatory } from "./needs.ts";

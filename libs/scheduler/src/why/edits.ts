@@ -1,4 +1,7 @@
-/** Small changes of a CIB, to see what would follow from them. Pure; what is changed need not be pretty, only right. */
+/**
+ * Small changes of a CIB, to see what would follow from them. Pure; what is changed need not be
+ * pretty, only right.
+ */
 import {
   type Cib,
   type XmlElement,
@@ -19,7 +22,10 @@ export type Edit = (cib: Cib) => Cib;
 /** Ids of sets that an edit makes; no administrator would name one so. */
 const MADE = "what-if";
 
-/** Every element below (and the root) as `change` makes it; null removes it. Shares what stays the same. */
+/**
+ * Every element below (and the root) as `change` makes it; null removes it. Shares what stays the
+ * same.
+ */
 function mapTree(
   element: XmlElement,
   change: (element: XmlElement) => XmlElement | null,
@@ -73,7 +79,10 @@ export function withOption(name: string, value: string): Edit {
     });
 }
 
-/** Sets a meta attribute of one resource above all that sets it there, or with null removes it there. */
+/**
+ * Sets a meta attribute of one resource above all that sets it there, or with null removes it
+ * there.
+ */
 export function withMeta(resource: string, name: string, value: string | null): Edit {
   const change = (element: XmlElement): XmlElement => {
     if (attribute(element, "id") !== resource || !RESOURCES.has(element.name)) return element;
@@ -159,7 +168,7 @@ export function withFenceDevice(cib: Cib): Cib {
 }
 
 /** The `id` of a node; its name when the configuration does not have it. */
-export function nodeIdOf(cib: Cib, name: string): string {
+function nodeIdOf(cib: Cib, name: string): string {
   return attribute(findNode(cib, name) ?? makeElement("node"), "id") ?? name;
 }
 
@@ -297,7 +306,10 @@ export function withTicket(ticket: string): Edit {
     );
 }
 
-/** Fail counts and failed operations of a resource are forgotten; what else its history says stays. `node` null: everywhere. */
+/**
+ * Fail counts and failed operations of a resource are forgotten; what else its history says stays.
+ * `node` null: everywhere.
+ */
 export function withoutFailures(resource: string, node: string | null): Edit {
   return (cib) => {
     const id = node === null ? null : nodeIdOf(cib, node);

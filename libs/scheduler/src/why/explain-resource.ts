@@ -1,6 +1,7 @@
 /**
- * Why a resource is where it is, or is not where it was expected: its state, what is decided about it and the arithmetic behind it, what
- * is in the way, and the smallest single change that would make it run on a named node. Pure: everything comes from the CIB and the time.
+ * Why a resource is where it is, or is not where it was expected: its state, what is decided about
+ * it and the arithmetic behind it, what is in the way, and the smallest single change that would
+ * make it run on a named node. Pure: everything comes from the CIB and the time.
  */
 import type { Cib } from "@quorate/cib";
 import { type Result, err, ok } from "@quorate/core";

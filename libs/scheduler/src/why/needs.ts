@@ -1,4 +1,7 @@
-/** What has to run before or beside a resource so that it can: earlier members of its group, and what mandatory constraints name. Pure. */
+/**
+ * What has to run before or beside a resource so that it can: earlier members of its group, and
+ * what mandatory constraints name. Pure.
+ */
 import { type Cib, type XmlElement, attribute, child, parseScore, parseWord } from "@quorate/cib";
 import { type Relations, relationsOf } from "./relations.ts";
 
@@ -77,7 +80,10 @@ function namedByPair(element: XmlElement, own: ReadonlySet<string>): Named[] {
     : [];
 }
 
-/** Members of an order wait for all that stand before them; those of a colocation are together with all others. */
+/**
+ * Members of an order wait for all that stand before them; those of a colocation are together with
+ * all others.
+ */
 function namedBySets(element: XmlElement, own: ReadonlySet<string>): Named[] {
   const named = element.children.flatMap((set) =>
     set.children.flatMap((reference) => attribute(reference, "id") ?? []),

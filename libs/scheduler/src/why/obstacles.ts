@@ -1,13 +1,13 @@
 /**
- * What is in the way of a resource, in words an administrator knows, the root cause first: facts of the cluster, of the resource, of what
- * it depends on, and of the nodes. Pure.
+ * What is in the way of a resource, in words an administrator knows, the root cause first: facts of
+ * the cluster, of the resource, of what it depends on, and of the nodes. Pure.
  */
-import { type Cib, isTrue, parseBoolean, readClusterWord } from "@quorate/cib";
+import { type Cib, readClusterOption, readMeta } from "@quorate/cib";
 import { OCF_EXIT, ocfExitName } from "@quorate/ocf";
 import { type NodeReason, exclusionText, groupedReasons } from "../assign/reason-text.ts";
 import { scoreText } from "../model/score.ts";
 import type { Assignment, Candidate, Decision, FailedOperation, ScoreTerm } from "../types.ts";
-import { ownMeta } from "./changes.ts";
+import { writtenMeta } from "./changes.ts";
 import { needsOf } from "./needs.ts";
 import { plainClone } from "./promotable-clones.ts";
 import { type Relations, isPartOf, plainId } from "./relations.ts";
@@ -22,7 +22,10 @@ export interface ObstacleContext {
   readonly promoted: boolean;
 }
 
-/** Most general first, then the root cause before what follows from it. Empty when nothing is in the way. */
+/**
+ * Most general first, then the root cause before what follows from it. Empty when nothing is in the
+ * way.
+ */
 export function obstaclesOf(context: ObstacleContext): string[] {
   const own = resourceObstacles(context);
   const told = [
@@ -44,7 +47,10 @@ export function obstaclesOf(context: ObstacleContext): string[] {
   return [...new Set([...found, ...waitObstacles(context, found.length > 0)])];
 }
 
-/** What is worth knowing of a resource that is where it is to be: it is left alone, or an instance is missing somewhere. */
+/**
+ * What is worth knowing of a resource that is where it is to be: it is left alone, or an instance
+ * is missing somewhere.
+ */
 export function notesOf(context: ObstacleContext): string[] {
   const {
     relations,
@@ -68,19 +74,19 @@ const NO_QUORUM: Readonly<Record<string, string>> = {
 
 function clusterObstacles({ decision: { state, warnings } }: ObstacleContext): string[] {
   const { options } = state;
-  const policy = readClusterWord("no-quorum-policy", options["no-quorum-policy"]);
+  const policy = readClusterOption("no-quorum-policy", options["no-quorum-policy"]);
   return [
     ...(state.haveQuorum || policy === "ignore"
       ? []
       : [
           `The cluster has no quorum, for not more than half of the nodes are there: ${NO_QUORUM[policy] ?? `no-quorum-policy is ${policy}`}`,
         ]),
-    ...(isTrue(options["maintenance-mode"] ?? null)
+    ...(readClusterOption("maintenance-mode", options["maintenance-mode"])
       ? [
           "The whole cluster is in maintenance (maintenance-mode=true): nothing is started, stopped or moved",
         ]
       : []),
-    ...(isTrue(options["stop-all-resources"] ?? null)
+    ...(readClusterOption("stop-all-resources", options["stop-all-resources"])
       ? ["All resources are to be stopped (stop-all-resources=true)"]
       : []),
     ...warnings.filter((text) => text.includes("no fence device is configured")),
@@ -99,16 +105,16 @@ function resourceObstacles({
     ...relations.chain,
     ...relations.primitives.filter((one) => !relations.chain.includes(one)),
   ]) {
-    const role = ownMeta(cib, id, "target-role");
-    if (role !== null && /^stopped$/i.test(role))
-      lines.push(`${id} is disabled: its target-role is ${role}`);
-    if (promoted && role !== null && /^(?:unpromoted|slave)$/i.test(role))
+    const role = writtenMeta(cib, id, "target-role");
+    const wanted = readMeta("target-role", role);
+    if (wanted === "Stopped") lines.push(`${id} is disabled: its target-role is ${role}`);
+    if (promoted && (wanted === "Unpromoted" || wanted === "Slave"))
       lines.push(`${id} is not to be promoted: its target-role is ${role}`);
-    if (ownMeta(cib, id, "clone-max") === "0")
+    if (writtenMeta(cib, id, "clone-max") === "0")
       lines.push(`${id} is to have no instance: its clone-max is 0`);
-    if (parseBoolean(ownMeta(cib, id, "is-managed")) === false)
+    if (!readMeta("is-managed", writtenMeta(cib, id, "is-managed")))
       lines.push(`${id} is not managed (is-managed=false): it is left as it is`);
-    if (isTrue(ownMeta(cib, id, "maintenance")))
+    if (readMeta("maintenance", writtenMeta(cib, id, "maintenance")))
       lines.push(`${id} is in maintenance: it is left as it is`);
   }
   for (const own of state.resources.filter(({ id }) => isPartOf(relations, id))) {
@@ -135,7 +141,7 @@ function resourceObstacles({
 function isFreeToRun({ options, nodes, resources }: Decision["state"]): boolean {
   const maintained = nodes.some(({ maintenance }) => maintenance);
   return (
-    !isTrue(options["maintenance-mode"] ?? null) &&
+    !readClusterOption("maintenance-mode", options["maintenance-mode"]) &&
     !maintained &&
     resources.some(({ managed }) => managed)
   );
@@ -172,7 +178,10 @@ export function failureText({
   return `${what} of ${plainId(resource)} on ${node} ${late ? "timed out" : "failed"}${exitReason === "" ? "" : `: ${exitReason}`}${late ? "" : ` (rc=${rc}, ${ocfExitName(rc)})`}`;
 }
 
-/** Something of it has no place (on the node that was asked about), or may not start or is stuck there. */
+/**
+ * Something of it has no place (on the node that was asked about), or may not start or is stuck
+ * there.
+ */
 function isHeldUp({
   decision: { assignments, actions, state },
   relations,
@@ -245,7 +254,10 @@ function promotionObstacles({
   return reasons.length === 0 ? [] : [reasonText(reasons)];
 }
 
-/** Nodes to be fenced first: where it may still run, and any other as long as the decision waits for it. */
+/**
+ * Nodes to be fenced first: where it may still run, and any other as long as the decision waits for
+ * it.
+ */
 function fencingObstacles({ decision, relations }: ObstacleContext): string[] {
   const { state, fencing, warnings } = decision;
   const own = state.resources.filter(({ id }) => isPartOf(relations, id));
@@ -268,7 +280,10 @@ function fencingObstacles({ decision, relations }: ObstacleContext): string[] {
     });
 }
 
-/** Why the node that was asked about is out of the question, or not the best; without one, why every node is. */
+/**
+ * Why the node that was asked about is out of the question, or not the best; without one, why every
+ * node is.
+ */
 function placeObstacles(context: ObstacleContext, tiesAreTold: boolean): string[] {
   const {
     decision: { assignments, state },
@@ -440,7 +455,10 @@ function reasonText(reasons: readonly NodeReason[]): string {
     : groupedReasons(reasons);
 }
 
-/** It follows another, of which the reason is told and says more; or an instance of the same clone is there. */
+/**
+ * It follows another, of which the reason is told and says more; or an instance of the same clone
+ * is there.
+ */
 function isTie(
   candidate: Candidate,
   { primitives, chain }: Relations,
@@ -460,7 +478,10 @@ function rulingTerm({ excluded, node, terms }: Candidate): ScoreTerm | undefined
   return terms.find(({ text }) => excluded === `${node}: ${text}`);
 }
 
-/** A resource that moves although nothing is wrong surprises: what holds others where they are is missing. */
+/**
+ * A resource that moves although nothing is wrong surprises: what holds others where they are is
+ * missing.
+ */
 function looseness({ decision: { actions, assignments }, relations }: ObstacleContext): string[] {
   return actions
     .filter(({ task, resource }) => task === "Move" && isPartOf(relations, resource))
@@ -480,7 +501,10 @@ function looseness({ decision: { actions, assignments }, relations }: ObstacleCo
     });
 }
 
-/** It has its place, and what is to come before it is missing. What has been said better is not said again. */
+/**
+ * It has its place, and what is to come before it is missing. What has been said better is not said
+ * again.
+ */
 function waitObstacles({ decision, relations }: ObstacleContext, isTold: boolean): string[] {
   const waiting = isTold
     ? []

@@ -1,5 +1,8 @@
-/** Which resources and constraints have to do with one resource: what it is part of, what it holds, and what it is tied to. Pure. */
-import { type Cib, type XmlElement, attribute, child, descendants } from "@quorate/cib";
+/**
+ * Which resources and constraints have to do with one resource: what it is part of, what it holds,
+ * and what it is tied to. Pure.
+ */
+import { type Cib, type XmlElement, attribute, child, descendants, readTags } from "@quorate/cib";
 import { RESOURCES } from "./edits.ts";
 
 export interface ConstraintLink {
@@ -7,7 +10,10 @@ export interface ConstraintLink {
   readonly id: string;
   /** Ids of the resources that it names, also by a tag or a template. */
   readonly resources: readonly string[];
-  /** Steps from the resource asked about: 0 when the constraint names it, or what it is part of or holds. */
+  /**
+   * Steps from the resource asked about: 0 when the constraint names it, or what it is part of or
+   * holds.
+   */
   readonly distance: number;
 }
 
@@ -23,7 +29,10 @@ export interface Relations {
   readonly primitives: readonly string[];
   /** Everything in the same top-level resource, that one included. */
   readonly family: ReadonlySet<string>;
-  /** What is tied to it by constraints or stands before it in its group, nearest first, with all their primitives. */
+  /**
+   * What is tied to it by constraints or stands before it in its group, nearest first, with all
+   * their primitives.
+   */
   readonly tied: readonly {
     readonly id: string;
     readonly primitives: readonly string[];
@@ -37,7 +46,9 @@ export interface Relations {
 const DISTANCE_MAX = 3;
 const TIED_MAX = 40;
 
-/** Null when the configuration has no such resource. Instances of clones go by the configured id. */
+/**
+ * Null when the configuration has no such resource. Instances of clones go by the configured id.
+ */
 export function relationsOf(cib: Cib, resource: string): Relations | null {
   const configuration = child(cib.root, "configuration") ?? cib.root;
   const id = plainId(resource);
@@ -137,12 +148,7 @@ function familyOf(trees: readonly XmlElement[], id: string): string[] {
 }
 
 function readLinks(configuration: XmlElement): Omit<ConstraintLink, "distance">[] {
-  const tags = new Map(
-    (child(configuration, "tags")?.children ?? []).map((tag) => [
-      attribute(tag, "id") ?? "",
-      tag.children.flatMap((reference) => attribute(reference, "id") ?? []),
-    ]),
-  );
+  const tags = new Map(readTags(configuration));
   for (const one of descendants(child(configuration, "resources") ?? configuration)) {
     const { id = "", template } = one.attributes;
     if (one.name === "primitive" && template !== undefined)

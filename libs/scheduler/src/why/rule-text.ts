@@ -1,4 +1,7 @@
-/** Location constraints with a rule are told with what the rule asks for: their id alone says little. Pure. */
+/**
+ * Location constraints with a rule are told with what the rule asks for: their id alone says
+ * little. Pure.
+ */
 import { type XmlElement, attribute } from "@quorate/cib";
 import type { Assignment } from "../types.ts";
 import type { ConstraintLink } from "./relations.ts";

@@ -7,7 +7,10 @@ import { plainId } from "./relations.ts";
 /** More candidates, or instances, than this tell nothing new. */
 export const CANDIDATES_MAX = 16;
 
-/** The nodes for the one that decides for all: the first that is not to run, or that is not where it was asked about. */
+/**
+ * The nodes for the one that decides for all: the first that is not to run, or that is not where it
+ * was asked about.
+ */
 export function candidateLines(assignments: readonly Assignment[], node: string | null): string[] {
   const asked = node === null ? undefined : assignments.find(({ to }) => to === node);
   const told = assignments.find(({ to }) => to === null) ?? asked ?? assignments[0];

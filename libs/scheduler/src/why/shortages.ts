@@ -4,7 +4,7 @@ import {
   attribute,
   child,
   descendants,
-  readClusterWord,
+  readClusterOption,
   readNvpairs,
 } from "@quorate/cib";
 import type { Decision } from "../types.ts";
@@ -23,7 +23,7 @@ export function shortagesOn(
   { utilization, state }: Decision,
   { primitives, node }: { readonly primitives: readonly string[]; readonly node: string },
 ): Shortage[] {
-  if (readClusterWord("placement-strategy", state.options["placement-strategy"]) === "default")
+  if (readClusterOption("placement-strategy", state.options["placement-strategy"]) === "default")
     return [];
   const place = utilization?.nodes.find((one) => one.node === node);
   if (place === undefined) return [];

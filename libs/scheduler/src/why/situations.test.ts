@@ -1,6 +1,6 @@
 /**
- * Questions that administrators ask, and what they are told: testdata/why/<name>.txt. Each answer has to name the cause in words
- * that they know; those words stand here beside the situation.
+ * Questions that administrators ask, and what they are told: testdata/why/<name>.txt. Each answer
+ * has to name the cause in words that they know; those words stand here beside the situation.
  */
 import { join } from "node:path";
 import { type Cib, parseCib } from "@quorate/cib";

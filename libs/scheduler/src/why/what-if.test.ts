@@ -36,6 +36,7 @@ interface Parts {
   readonly n2?: string;
   readonly states?: string;
   readonly defaults?: string;
+  readonly tags?: string;
 }
 
 /** Two nodes, n1 and n2; `states` in place of both being members that know that nothing runs. */
@@ -47,13 +48,14 @@ function document({
   n2 = "",
   states,
   defaults = "",
+  tags = "",
 }: Parts): Cib {
   const state = (node: string): string => `<node_state id="${node}" uname="${node}" ${UP}/>`;
   const loaded =
     parseCib(`<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1"><configuration>
     <crm_config><cluster_property_set id="cib-bootstrap-options">${pair("o", options)}</cluster_property_set></crm_config>
     <nodes><node id="n1" uname="n1">${n1}</node><node id="n2" uname="n2">${n2}</node></nodes><resources>${resources}</resources><constraints>${constraints}</constraints>
-    <rsc_defaults>${metaSet("rsc", defaults)}</rsc_defaults></configuration><status>${states ?? state("n1") + state("n2")}</status></cib>`);
+    <rsc_defaults>${metaSet("rsc", defaults)}</rsc_defaults><tags>${tags}</tags></configuration><status>${states ?? state("n1") + state("n2")}</status></cib>`);
   if (!loaded.ok) throw new Error(JSON.stringify(loaded.error.issues));
   return loaded.value.cib;
 }
@@ -115,6 +117,15 @@ test.each<{
     name: "no fence device",
     given: { resources: primitive("a"), options: "stonith-enabled=true" },
     want: "Configure a fence device: without one nothing is started while fencing is enabled",
+  },
+  {
+    name: "it avoids a tag of the node",
+    given: {
+      resources: primitive("a", "quorate-prefer-tag=hdd:-INFINITY"),
+      tags: `<tag id="hdd"><obj_ref id="n1"/></tag>`,
+    },
+    node: "n1",
+    want: "Let a prefer no tag (its quorate-prefer-tag is hdd:-INFINITY)",
   },
   {
     name: "its node is in standby",

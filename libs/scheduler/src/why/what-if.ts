@@ -1,6 +1,7 @@
 /**
- * Finds the smallest single change that would make a resource run, on a named node or anywhere: possible changes are tried one after the
- * other, each by deciding anew and carrying the decision out in mind. Pure, bounded, and always in the same order.
+ * Finds the smallest single change that would make a resource run, on a named node or anywhere:
+ * possible changes are tried one after the other, each by deciding again and simulating the
+ * decision. Pure, bounded, and always in the same order.
  */
 import type { Cib } from "@quorate/cib";
 import { readState, schedule } from "../schedule.ts";
@@ -17,7 +18,10 @@ export interface FoundChange {
   readonly text: string;
   /** The command that does it; null when no command does. */
   readonly command: string | null;
-  /** Resources of other groups and clones that would then be put elsewhere than they will be without the change. */
+  /**
+   * Resources of other groups and clones that would then be put elsewhere than they will be without
+   * the change.
+   */
   readonly alsoMoves: readonly {
     readonly resource: string;
     readonly from: string | null;
@@ -28,7 +32,10 @@ export interface FoundChange {
 export interface WhatIf {
   /** Smallest first; empty when no single change was found. */
   readonly found: readonly FoundChange[];
-  /** When no single change helps: changes that do together, none of which can be left out. Empty when none were found. */
+  /**
+   * When no single change helps: changes that do together, none of which can be left out. Empty
+   * when none were found.
+   */
   readonly together: readonly FoundChange[];
   readonly tried: number;
   /** There were more to try than the bound lets. */
@@ -36,7 +43,7 @@ export interface WhatIf {
 }
 
 /** Trials: each is a decision, which takes a quarter of a second in the largest clusters. */
-export const TRIALS_MAX = 60;
+const TRIALS_MAX = 60;
 /** One answer and two more to choose from. */
 const FOUND_MAX = 3;
 /** More repairs than this are no advice any more. */
@@ -95,7 +102,10 @@ function findDate(context: ChangeContext): FoundChange[] {
   return [];
 }
 
-/** All repairs at once, then with a preference too, then with what is asked for only at last; and what is not needed is taken out again. */
+/**
+ * All repairs at once, then with a preference too, then with what is asked for only at last; and
+ * what is not needed is taken out again.
+ */
 function findTogether(context: ChangeContext, nowMs: number): FoundChange[] {
   const all = [...repairs(context), ...absences(context)];
   const wish = preferences(context).slice(0, 1);
@@ -142,7 +152,10 @@ function isPlaced(
   );
 }
 
-/** What is wanted may still wait for something that will never happen: only when it runs at the end it counts. */
+/**
+ * What is wanted may still wait for something that will never happen: only when it runs at the end
+ * it counts.
+ */
 export function comesToRun(
   cib: Cib,
   decision: Decision,
@@ -158,7 +171,10 @@ export function comesToRun(
   return false;
 }
 
-/** All of a group on the node, or one instance of a clone. What is active in two places, or on a lost node, does not run as it should. */
+/**
+ * All of a group on the node, or one instance of a clone. What is active in two places, or on a
+ * lost node, does not run as it should.
+ */
 export function runs(
   state: ClusterState,
   { relations, node, promoted }: Pick<ChangeContext, "relations" | "node" | "promoted">,
@@ -188,7 +204,10 @@ export function runs(
   return treesOf(state.tree, relations.id).some(runsWhole);
 }
 
-/** The parts of the tree that the configured id stands for: one, or all instances of a member of a clone. */
+/**
+ * The parts of the tree that the configured id stands for: one, or all instances of a member of a
+ * clone.
+ */
 function treesOf(trees: readonly ResourceTree[], id: string): ResourceTree[] {
   return trees.flatMap((tree) => (plainId(tree.id) === id ? [tree] : treesOf(tree.children, id)));
 }

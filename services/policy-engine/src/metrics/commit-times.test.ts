@@ -1,37 +1,41 @@
-import type { PersistEffect } from "@quorate/controller";
+import type { PersistEffect } from "@quorate/policy-engine";
 import { expect, test } from "vitest";
 import { withCommitTimes } from "./commit-times.ts";
 
 const entries = (index: number): PersistEffect =>
   ({ kind: "persist", append: [{ index, term: 1, data: new Uint8Array() }] }) as never;
 
-test("from the leader's disk until a majority has the entry", async () => {
+test("from the leader's disk until a majority has the entry", () => {
   const replica = { applied: 0 };
   const raftStatus = { role: "leader" };
   const times: number[] = [];
   let nowMs = 0;
-  const { engine, save } = withCommitTimes({
+  const { stepper, save: saveMeasured } = withCommitTimes({
     engine: { replica, raftStatus, pending: false, step: () => [] },
     clock: { nowMs: () => nowMs },
-    save: async () => void (nowMs += 10),
+    save: (_effect, written) => {
+      nowMs += 10;
+      written(null);
+    },
     observe: (seconds) => times.push(seconds),
   });
+  const save = (effect: PersistEffect): void => saveMeasured(effect, () => {});
   const apply = (atMs: number, index: number): void => {
     replica.applied = index;
-    engine.step([], { nowMs: (nowMs = atMs), wallMs: 0 });
+    stepper.step([], { nowMs: (nowMs = atMs), wallMs: 0 });
   };
-  await save(entries(1));
-  await save(entries(3));
+  save(entries(1));
+  save(entries(3));
   apply(50, 1);
   expect(times).toEqual([0.05]);
   apply(110, 3);
   expect(times).toEqual([0.05, 0.1]);
 
   replica.applied = 4;
-  await save(entries(4));
+  save(entries(4));
   expect(times.at(-1), "a single node is a majority").toBe(0.01);
 
-  await save(entries(5));
+  save(entries(5));
   raftStatus.role = "follower"; // what becomes of it, another leader decides
   apply(400, 4);
   raftStatus.role = "leader";

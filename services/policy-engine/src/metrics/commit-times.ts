@@ -1,28 +1,36 @@
-/** How long it takes until a majority has an entry of the leader. Looks only when the log has grown. */
-import type { EngineEffect, EngineInput, Time } from "@quorate/controller";
+/**
+ * How long it takes until a majority has an entry of the leader. Looks only when the log has grown.
+ */
+import type { PersistEffect, PolicyLoopOptions } from "@quorate/policy-engine";
+import type { Written } from "@quorate/core";
 import type { Clock } from "@quorate/runtime";
-import type { EngineLoopOptions, LoopEngine } from "../engine-loop.ts";
 
-export interface CommittingEngine extends LoopEngine {
+type Stepper = NonNullable<PolicyLoopOptions["stepper"]>;
+type Save = (effect: PersistEffect, written: Written) => void;
+
+export interface CommittingEngine extends Stepper {
   readonly replica: { readonly applied: number };
   readonly raftStatus: { readonly role: string };
 }
 
-export interface CommitTimesOptions extends Pick<EngineLoopOptions, "save"> {
+export interface CommitTimesOptions {
   readonly engine: CommittingEngine;
+  readonly save: Save;
   readonly clock: Pick<Clock, "nowMs">;
   /** Gets the time of each batch of entries. */
   readonly observe: (seconds: number) => void;
 }
 
+/** What the loop is to use instead of the engine and the disk. */
+export interface Measured {
+  readonly stepper: Stepper;
+  readonly save: Save;
+}
+
 /** Beyond it, as without a majority, the newest are not measured. */
 const WAITING_MAX = 1_000;
 
-/** What the loop is to use instead of the engine and the disk. */
-export function withCommitTimes(
-  options: CommitTimesOptions,
-): Pick<EngineLoopOptions, "engine" | "save"> {
-  const { engine, clock, save, observe } = options;
+export function withCommitTimes({ engine, clock, save, observe }: CommitTimesOptions): Measured {
   const waiting: { readonly index: number; readonly sinceMs: number }[] = [];
 
   function look(nowMs: number): void {
@@ -33,23 +41,26 @@ export function withCommitTimes(
   }
 
   return {
-    engine: {
+    stepper: {
       get pending() {
         return engine.pending;
       },
-      step(inputs: readonly EngineInput[], time: Time): readonly EngineEffect[] {
+      step(inputs, time) {
         const effects = engine.step(inputs, time);
         if (waiting.length > 0) look(time.nowMs);
         return effects;
       },
     },
-    async save(effect) {
+    save(effect, written) {
       const index = effect.append.at(-1)?.index;
       const sinceMs = clock.nowMs();
-      await save(effect);
-      if (index === undefined || waiting.length >= WAITING_MAX) return;
-      waiting.push({ index, sinceMs });
-      look(clock.nowMs()); // a single node is a majority
+      save(effect, (failure) => {
+        if (failure === null && index !== undefined && waiting.length < WAITING_MAX) {
+          waiting.push({ index, sinceMs });
+          look(clock.nowMs()); // a single node is a majority
+        }
+        written(failure);
+      });
     },
   };
 }

@@ -21,7 +21,7 @@ test("one answer for all who ask within a second; nothing but the metrics", asyn
   await expect(fetch(`${at}/metrics`)).rejects.toThrow();
 });
 
-test("an answer that fails is made anew for the next who asks", async () => {
+test("an answer that fails is made again for the next who asks", async () => {
   const results = [Promise.reject(new Error("broken")), Promise.resolve("well\n")];
   results[0]?.catch(() => {});
   const door = await openMetricsDoor({

@@ -127,6 +127,7 @@ const SOURCE: QuorateSource = {
   term: 5,
   applied: 40,
   outbox: [failover(1_000, "900"), failover(2_000, "110")],
+  resourceCounts: { starts: new Map([["ip", 4]]), failures: new Map([["ip", 3]]) },
   recipients: [
     { route: { name: "ops", match: ["*"], severityMin: "info" }, waiting: 3, state: "failing" },
   ],
@@ -172,6 +173,9 @@ test("what Quorate knows beyond that", async () => {
     'quorate_recipient_failing{recipient="ops"} 1',
     'quorate_dead_letters{recipient="ops"} 2',
     "quorate_elections_total 5",
+    'quorate_resource_starts_total{resource="ip"} 4',
+    'quorate_resource_failures_total{resource="ip"} 3',
+    'quorate_resource_failures_total{resource="fs"} 0',
   ]) {
     expect(text.split("\n")).toContain(line);
   }

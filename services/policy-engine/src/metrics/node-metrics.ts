@@ -1,25 +1,25 @@
 /** All metrics of a node. They are put together when somebody asks, and cost nothing in between. */
-import { type Engine, proofOf } from "@quorate/controller";
+import { type Engine, proofOf } from "@quorate/policy-engine";
 import type { Clock, Logger, QuorateConfig } from "@quorate/runtime";
 import type { ClusterStatus } from "@quorate/wire";
 import { Histogram, Registry } from "prom-client";
-import type { EngineLoopOptions } from "../engine-loop.ts";
-import { recipientReports } from "../notify-service.ts";
-import { withCommitTimes } from "./commit-times.ts";
+import { recipientReports } from "../calls/notify-service.ts";
+import { type CommitTimesOptions, type Measured, withCommitTimes } from "./commit-times.ts";
 import type { MetricFamily } from "./family.ts";
 import { type MetricsDoor, openMetricsDoor } from "./metrics-door.ts";
 import { pacemakerMetrics } from "./pacemaker-metrics.ts";
 import { quorateMetrics } from "./quorate-metrics.ts";
+import { type ResourceCounts, createResourceCounter } from "./resource-counts.ts";
 import { serviceMetrics } from "./service-usage.ts";
 import { writeMetrics } from "./write-metrics.ts";
 
 export interface NodeMetrics {
   /** Engine and disk as they are to be used, so that commits are measured. */
-  readonly measured: Pick<EngineLoopOptions, "engine" | "save">;
+  readonly measured: Measured;
   open(status: () => ClusterStatus): Promise<MetricsDoor>;
 }
 
-export interface NodeMetricsOptions extends Pick<EngineLoopOptions, "save"> {
+export interface NodeMetricsOptions extends Pick<CommitTimesOptions, "save"> {
   readonly address: string;
   readonly config: Pick<QuorateConfig, "node" | "nodes" | "paths" | "metrics">;
   readonly engine: Engine;
@@ -39,6 +39,7 @@ export function createNodeMetrics(options: NodeMetricsOptions): NodeMetrics {
     buckets: COMMIT_BUCKETS,
     registers: [registry],
   });
+  const countResources = createResourceCounter(clock.wallMs());
   return {
     measured: withCommitTimes({
       engine,
@@ -52,7 +53,11 @@ export function createNodeMetrics(options: NodeMetricsOptions): NodeMetrics {
         log,
         render: async () => {
           const families = [
-            ...clusterMetrics(engine, status(), clock.wallMs()),
+            ...clusterMetrics(engine, {
+              status: status(),
+              wallMs: clock.wallMs(),
+              resourceCounts: countResources(engine.replica.outbox),
+            }),
             ...(await serviceMetrics(config)),
           ];
           return (await writeMetrics(families)) + (await registry.metrics());
@@ -61,10 +66,15 @@ export function createNodeMetrics(options: NodeMetricsOptions): NodeMetrics {
   };
 }
 
+interface Now {
+  readonly status: ClusterStatus;
+  readonly wallMs: number;
+  readonly resourceCounts: ResourceCounts;
+}
+
 function clusterMetrics(
   engine: Engine,
-  status: ClusterStatus,
-  wallMs: number,
+  { status, wallMs, resourceCounts }: Now,
 ): readonly MetricFamily[] {
   const { replica, report, raftStatus } = engine;
   const proofs = replica.view.members.flatMap(({ node }) => {
@@ -80,6 +90,7 @@ function clusterMetrics(
       term: raftStatus.term,
       applied: replica.applied,
       outbox: replica.outbox,
+      resourceCounts,
       recipients: recipientReports(replica, wallMs),
       deadLetters: replica.deadLetters.map(({ recipient }) => recipient),
       proofs: new Map(proofs),

@@ -12,6 +12,7 @@ import {
   effectiveMeta,
   isSecretName,
   parseScore,
+  readMeta,
 } from "@quorate/cib";
 import type { ClusterStatus, NodeStatus, ResourceStatus } from "@quorate/wire";
 import { type MetricFamily, gauge, untyped } from "./family.ts";
@@ -105,7 +106,7 @@ function failureRecords(
     failed.some((one) => one.node === node && one.resource === id);
   const well = instances.flatMap(({ resource: { id, nodes } }) => {
     const text = effectiveMeta(cib, id.replace(/:\d+$/, ""), "migration-threshold");
-    const threshold = text === null ? INFINITY_SCORE : Math.abs(parseScore(text));
+    const threshold = readMeta("migration-threshold", text);
     const places = nodes.filter((node) => !isFailed(node, id));
     return places.map((node) => ({ node, resource: id, count: 0, threshold }));
   });

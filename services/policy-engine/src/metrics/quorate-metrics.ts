@@ -1,10 +1,12 @@
 /** What Quorate knows beyond the names of ha_cluster_exporter. Pure. */
 import type { ClusterEvent, WallMs } from "@quorate/core";
-import type { RecipientReport } from "@quorate/delivery";
-import type { FenceProof } from "@quorate/fencing";
+import type { RecipientReport } from "@quorate/notifier";
+import type { FenceProof } from "@quorate/fencing-gateway";
 import type { PeerReport } from "@quorate/membership";
-import type { ClusterStatus } from "@quorate/wire";
+import { configuredId } from "@quorate/policy-engine";
+import type { ClusterStatus, ResourceStatus } from "@quorate/wire";
 import { type MetricFamily, counter, gauge } from "./family.ts";
+import type { ResourceCounts } from "./resource-counts.ts";
 
 export interface QuorateSource {
   readonly status: ClusterStatus;
@@ -15,6 +17,7 @@ export interface QuorateSource {
   /** Entries of the log that were applied here. */
   readonly applied: number;
   readonly outbox: readonly ClusterEvent[];
+  readonly resourceCounts: ResourceCounts;
   readonly recipients: readonly Pick<RecipientReport, "route" | "waiting" | "state">[];
   /** Name of the recipient of each. */
   readonly deadLetters: readonly string[];
@@ -40,6 +43,7 @@ export function quorateMetrics(source: QuorateSource): readonly MetricFamily[] {
       ]),
     ),
     ...linkMetrics(source),
+    ...resourceMetrics(source),
     ...failoverMetrics(source.outbox),
     ...fencingMetrics(source),
     ...deliveryMetrics(source),
@@ -62,6 +66,28 @@ function linkMetrics({ peers }: QuorateSource): readonly MetricFamily[] {
       links.map(({ labels, lost }) => [labels, lost]),
     ),
   ];
+}
+
+/** Also those that never started or failed have a 0: `increase()` misses a series that is new. */
+function resourceMetrics({ status, resourceCounts }: QuorateSource): readonly MetricFamily[] {
+  const { starts, failures } = resourceCounts;
+  const ids = [...new Set(status.resources.flatMap(primitivesOf))];
+  return [
+    counter(
+      "quorate_resource_starts_total",
+      "Successful starts of the resource since this node's service runs",
+      ids.map((resource) => [{ resource }, starts.get(resource) ?? 0]),
+    ),
+    counter(
+      "quorate_resource_failures_total",
+      "Failed operations of the resource since this node's service runs",
+      ids.map((resource) => [{ resource }, failures.get(resource) ?? 0]),
+    ),
+  ];
+}
+
+function primitivesOf({ id, kind, children }: ResourceStatus): readonly string[] {
+  return kind === "primitive" ? [configuredId(id)] : children.flatMap(primitivesOf);
 }
 
 const PHASES = { silence: "silentMs", fencing: "fencingMs", start: "startMs" } as const;

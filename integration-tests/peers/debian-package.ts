@@ -1,0 +1,100 @@
+/** Programs of Debian for machines that do not have them installed. */
+import { execFile } from "node:child_process";
+import { existsSync } from "node:fs";
+import { mkdir, mkdtemp, readdir, rename, rm } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { promisify } from "node:util";
+
+const run = promisify(execFile);
+/** For each step. What hangs is the network, and that has its own limit below. */
+const STEP_MS = 600_000;
+/** Without a network nobody waits for long. */
+const BOUNDS = ["-o", "Acquire::http::Timeout=20", "-o", "Acquire::Retries=1"];
+
+export interface Unpacking {
+  /** Also what the package depends on and this machine lacks. */
+  readonly withDependencies?: boolean;
+  /** Called with the unpacked files before they are in their place. */
+  readonly prepare?: (root: string) => Promise<void>;
+}
+
+/**
+ * Downloads a package and unpacks it into the folder `home`, without root and without installing
+ * it. `apt-get download` works as any user when the package lists are there; otherwise lists of our
+ * own are fetched first. Several processes may do so at once. Rejects with the last line of what
+ * failed.
+ */
+export async function unpackDebianPackage(
+  name: string,
+  home: string,
+  { withDependencies = false, prepare }: Unpacking = {},
+): Promise<void> {
+  const isBroken = existsSync(home); // or nobody would ask
+  await mkdir(dirname(home), { recursive: true });
+  const work = await mkdtemp(`${home}.`);
+  const apt: Apt = async (...args) => {
+    const options = { cwd: work, timeout: STEP_MS };
+    return (await run("apt-get", [...BOUNDS, ...args], options)).stdout;
+  };
+  const download = async (...lists: readonly string[]): Promise<void> => {
+    const needed = withDependencies ? await missingPackages(apt, lists, name) : [];
+    await apt(...lists, "download", ...new Set([name, ...needed]));
+  };
+  const ownState = [
+    "-o",
+    `Dir::State::lists=${work}/apt/lists`,
+    "-o",
+    `Dir::Cache=${work}/apt/cache`,
+  ];
+  try {
+    try {
+      await download();
+    } catch {
+      await mkdir(join(work, "apt", "lists", "partial"), { recursive: true });
+      await mkdir(join(work, "apt", "cache", "archives", "partial"), { recursive: true });
+      await apt(...ownState, "update");
+      await download(...ownState);
+    }
+    const archives = (await readdir(work)).filter((file) => file.endsWith(".deb"));
+    if (archives.length === 0) throw new Error("apt-get downloaded nothing");
+    for (const archive of archives) {
+      await run("dpkg-deb", ["-x", archive, "root"], { cwd: work, timeout: STEP_MS });
+    }
+    await prepare?.(join(work, "root"));
+    if (isBroken) await rm(home, { recursive: true, force: true });
+    await rename(join(work, "root"), home).catch((error: unknown) => {
+      if (!isTaken(error)) throw error; // another process was first
+    });
+  } catch (error) {
+    throw new Error(lastLine(error), { cause: error });
+  } finally {
+    await rm(work, { recursive: true, force: true });
+  }
+}
+
+type Apt = (...args: readonly string[]) => Promise<string>;
+
+/** What apt would install for a package: it says so without root. */
+async function missingPackages(
+  apt: Apt,
+  lists: readonly string[],
+  name: string,
+): Promise<readonly string[]> {
+  const plan = await apt(...lists, "--simulate", "--no-install-recommends", "install", name);
+  return [...plan.matchAll(/^Inst (\S+)/gm)].map(([, needed = ""]) => needed);
+}
+
+function isTaken(error: unknown): boolean {
+  const { code } = error as NodeJS.ErrnoException;
+  return code === "ENOTEMPTY" || code === "EEXIST";
+}
+
+function lastLine(error: unknown): string {
+  const { stderr, message, killed } = error as {
+    readonly stderr?: string;
+    readonly message?: string;
+    readonly killed?: boolean;
+  };
+  if (killed === true) return `no end within ${STEP_MS / 1_000} s`;
+  return (stderr || message || String(error)).trim().split("\n").at(-1) ?? "";
+}

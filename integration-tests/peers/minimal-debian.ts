@@ -1,0 +1,75 @@
+/**
+ * A minimal Debian 12 as an archive, made with debootstrap: the machine's own, or Debian's package
+ * unpacked, as it is a shell script. Needs root.
+ */
+import { spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
+import { homedir, tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { unpackDebianPackage } from "./debian-package.ts";
+
+export const SUITE = "bookworm";
+const MIRROR = "http://deb.debian.org/debian";
+/** A slow mirror and a busy machine; it takes a minute on a quiet one. */
+const LIMIT_MS = 30 * 60_000;
+/** In memory, as its post-installation scripts flush every file. What is mounted ends with it. */
+const MAKE = `mount -t tmpfs -o mode=0755 tmpfs "$1" &&
+"$2" --variant=minbase ${SUITE} "$1" ${MIRROR} &&
+tar --create --numeric-owner --exclude='./proc/*' --exclude='./sys/*' --file "$3" --directory "$1" .`;
+
+/** For what tests make once for all checkouts: each CI run has a new one. */
+export function debianCache(): string {
+  return join(process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "quorate");
+}
+
+/**
+ * The archive that tests share: made once, then kept.
+ * @throws Error with the end of debootstrap's output when there is none and none can be made.
+ */
+export async function keptMinimalDebian(): Promise<string> {
+  const archive = join(debianCache(), `debian-${SUITE}.tar`);
+  if (!existsSync(archive)) await makeMinimalDebian(archive);
+  return archive;
+}
+
+/** @throws Error with the end of debootstrap's output. */
+export async function makeMinimalDebian(archive: string): Promise<void> {
+  process.stderr.write(`Making a minimal Debian 12 (${archive}) ...\n`);
+  mkdirSync(dirname(archive), { recursive: true });
+  const work = mkdtempSync(join(tmpdir(), "quorate-debian-"));
+  try {
+    const { program, env } = await findDebootstrap(join(work, "debootstrap"));
+    const root = join(work, "root");
+    mkdirSync(root);
+    const unfinished = `${archive}.${process.pid}`;
+    const alone = ["--mount", "--propagation", "private", "sh", "-c", MAKE, "sh"];
+    const done = spawnSync("unshare", [...alone, root, program, unfinished], {
+      encoding: "utf8",
+      env: { ...process.env, ...env },
+      maxBuffer: 64 * 1024 * 1024,
+      timeout: LIMIT_MS,
+    });
+    if (done.status !== 0) {
+      rmSync(unfinished, { force: true });
+      const lines = `${done.stdout ?? ""}${done.stderr ?? ""}`.trim().split("\n").slice(-5);
+      throw new Error(`debootstrap: ${done.error?.message ?? lines.join("\n")}`);
+    }
+    renameSync(unfinished, archive);
+  } finally {
+    rmSync(work, { recursive: true, force: true });
+  }
+}
+
+interface Debootstrap {
+  readonly program: string;
+  readonly env: Readonly<Record<string, string>>;
+}
+
+async function findDebootstrap(home: string): Promise<Debootstrap> {
+  if (spawnSync("debootstrap", ["--version"]).status === 0) {
+    return { program: "debootstrap", env: {} };
+  }
+  await unpackDebianPackage("debootstrap", home);
+  const env = { DEBOOTSTRAP_DIR: join(home, "usr", "share", "debootstrap") };
+  return { program: join(home, "usr", "sbin", "debootstrap"), env };
+}

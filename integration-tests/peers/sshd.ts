@@ -1,0 +1,137 @@
+/**
+ * OpenSSH's own server on 127.0.0.1, which lets one key in and runs one command, whatever is asked
+ * for.
+ */
+import { type ChildProcess, execFileSync, spawn } from "node:child_process";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { connect } from "node:net";
+import { userInfo } from "node:os";
+import { dirname, join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+
+const READY_MS = 20_000;
+const RUN = "/run/sshd";
+const USERS = "/etc/passwd";
+
+export interface Sshd {
+  readonly user: string;
+  /** Of the private key that is let in. */
+  readonly keyFile: string;
+  /** `SHA256:…` of the server's key. */
+  readonly hostKey: string;
+  close(): Promise<void>;
+}
+
+export async function startSshd(options: {
+  /** Path of `sshd`. */
+  readonly program: string;
+  readonly dir: string;
+  readonly port: number;
+  readonly command: string;
+  /** As on a machine where nobody installed it. Default: where it has no user `sshd`. */
+  readonly ownUsers?: boolean;
+}): Promise<Sshd> {
+  const { program, dir, port, command, ownUsers = !hasUser() } = options;
+  mkdirSync(dir, { recursive: true, mode: 0o700 });
+  const ownKeygen = join(dirname(program), "ssh-keygen");
+  const keygen = existsSync(ownKeygen) ? ownKeygen : "ssh-keygen";
+  const [hostKey, userKey] = ["host", "user"].map((name) => {
+    const file = join(dir, name);
+    execFileSync(keygen, ["-q", "-t", "ed25519", "-N", "", "-f", file]);
+    return file;
+  }) as [string, string];
+  const config = join(dir, "sshd_config");
+  const lines = [
+    `Port ${port}`,
+    "ListenAddress 127.0.0.1",
+    `HostKey ${hostKey}`,
+    `AuthorizedKeysFile ${userKey}.pub`,
+    "StrictModes no",
+    "UsePAM no",
+    "PasswordAuthentication no",
+    "PermitRootLogin prohibit-password",
+    "PidFile none",
+    "PrintMotd no",
+    "PrintLastLog no",
+    "SetEnv SHLVL=2", // or bash would first read the user's own files, whatever they do
+    `ForceCommand ${command}`,
+    ...helpersOf(program),
+  ];
+  writeFileSync(config, `${lines.join("\n")}\n`);
+  const server = [program, "-D", "-e", "-f", config];
+  const isRoot = process.getuid?.() === 0;
+  if (isRoot && !ownUsers) mkdirSync(RUN, { recursive: true });
+  const [first = "", ...args] = isRoot && ownUsers ? withOwnUsers(dir, server) : server;
+  const child = spawn(first, args, { stdio: ["ignore", "ignore", "pipe"] });
+  await isReady(child, port);
+  const printed = execFileSync(keygen, ["-l", "-f", `${hostKey}.pub`], { encoding: "utf8" });
+  readFileSync(userKey);
+  return {
+    user: userInfo().username,
+    keyFile: userKey,
+    hostKey: printed.split(" ")[1] ?? "",
+    async close() {
+      const exited = new Promise((resolve) => child.once("exit", resolve));
+      child.kill("SIGTERM");
+      await exited;
+    },
+  };
+}
+
+/** OpenSSH 9.8 and later is in several programs, and looks for them where it would be installed. */
+function helpersOf(program: string): readonly string[] {
+  const unpacked = join(dirname(program), "..", "usr", "lib", "openssh");
+  const helpers = [
+    { option: "SshdSessionPath", file: join(unpacked, "sshd-session") },
+    { option: "SshdAuthPath", file: join(unpacked, "sshd-auth") },
+  ];
+  return helpers
+    .filter(({ file }) => existsSync(file))
+    .map(({ option, file }) => `${option} ${file}`);
+}
+
+function hasUser(): boolean {
+  return /^sshd:/m.test(readFileSync(USERS, "utf8"));
+}
+
+/**
+ * Root's sshd wants a user of its own, with a home. It gets both in a mount namespace, so the
+ * machine's files stay as they are.
+ */
+function withOwnUsers(dir: string, server: readonly string[]): readonly string[] {
+  const users = join(dir, "passwd");
+  const others = readFileSync(USERS, "utf8").replaceAll(/^sshd:.*\n/gm, "");
+  writeFileSync(users, `${others}sshd:x:65533:65534::${RUN}:/usr/sbin/nologin\n`);
+  const script = [
+    `mount --bind ${users} ${USERS}`,
+    "mount -t tmpfs -o mode=755 tmpfs /run",
+    `mkdir ${RUN}`,
+    'exec "$@"',
+  ];
+  return ["unshare", "--mount", "sh", "-c", script.join(" && "), "sh", ...server];
+}
+
+async function isReady(child: ChildProcess, port: number): Promise<void> {
+  let said = "";
+  child.stderr!.on("data", (part: Buffer) => (said += part.toString()));
+  const limit = performance.now() + READY_MS;
+  while (!(await answers(port))) {
+    if (child.exitCode !== null || performance.now() > limit) {
+      child.kill("SIGKILL");
+      throw new Error(`sshd does not start: ${said.trim()}`);
+    }
+    await sleep(20);
+  }
+}
+
+function answers(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = connect({ host: "127.0.0.1", port });
+    const end = (isThere: boolean): void => {
+      socket.destroy();
+      resolve(isThere);
+    };
+    socket.once("data", () => end(true));
+    socket.once("error", () => end(false));
+  });
+}

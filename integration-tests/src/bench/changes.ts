@@ -1,0 +1,153 @@
+/**
+ * What a change of the configuration costs, as a program in namespaces of its own (started with
+ * `runPrivately`): `node changes.ts --seconds N --many N`. Writers of a cluster of five nodes change
+ * options through the API, each waiting for its answer before the next change. One line of JSON per
+ * measurement.
+ */
+import { readdirSync, readlinkSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type QuorateClient, connectClient } from "@quorate/client";
+import { readToolOptions, whole } from "../../../scripts/tool-options.ts";
+import { installation } from "../testbed/installation.ts";
+import { startTestCluster } from "../testbed/test-cluster.ts";
+import { nodeMemories } from "./node-memory.ts";
+import { isProgram, processorSecondsOf } from "./rest-cost.ts";
+
+export type ChangesSample =
+  | {
+      readonly kind: "changes";
+      /** Changes that are under way at a time. */
+      readonly writers: number;
+      readonly perSecond: number;
+      readonly p50Ms: number;
+      readonly p99Ms: number;
+      /** Processor time of a node for one change, without its nats-server. */
+      readonly leaderMs: number;
+      readonly followerMs: number;
+    }
+  /** Of each node, after so many changes since its start. */
+  | { readonly kind: "memory"; readonly changes: number; readonly megabytes: readonly number[] };
+
+const NODES = 5;
+const GROUPS = 4;
+/** A policy-engine rehearses decisions for a while after its start. */
+const CALM_MS = 20_000;
+/** Who writes many changes. */
+const WRITERS_OF_MANY = 8;
+const LOOKS = 4;
+
+interface Outcome {
+  readonly seconds: number;
+  readonly timesMs: readonly number[];
+}
+
+const values = readToolOptions({
+  seconds: { type: "string", default: "10" },
+  many: { type: "string", default: "0" },
+  writers: { type: "string", default: "1,8,32" },
+});
+const seconds = whole("--seconds", values.seconds, 1);
+const many = whole("--many", values.many, 0);
+const crowds = values.writers.split(",").map((text) => whole("--writers", text, 1));
+
+const cluster = await startTestCluster({ nodes: NODES, groups: GROUPS, logLevel: "info" });
+const clients: QuorateClient[] = [];
+let done = 0;
+try {
+  cluster.owners.stop();
+  cluster.events.close();
+  await sleep(CALM_MS);
+  const { dc } = await cluster.status();
+  const pids = await nodeProcesses();
+  const [leader, ...followers] = [...pids].toSorted(
+    ([a], [b]) => Number(b === dc) - Number(a === dc),
+  );
+  for (const name of pids.keys()) clients.push(connectTo(name));
+  for (const writers of crowds) {
+    const costs = (): number[] => [leader!, ...followers].map(([, pid]) => processorSecondsOf(pid));
+    const before = costs();
+    const { timesMs, seconds: took } = await write(writers, (_, ms) => ms >= seconds * 1_000);
+    const each = costs().map((cost, at) => (1_000 * (cost - before[at]!)) / timesMs.length);
+    print({
+      kind: "changes",
+      writers,
+      perSecond: timesMs.length / took,
+      p50Ms: quantile(timesMs, 0.5),
+      p99Ms: quantile(timesMs, 0.99),
+      leaderMs: each[0]!,
+      followerMs: each.slice(1).reduce((sum, ms) => sum + ms, 0) / followers.length,
+    });
+  }
+  const memory = (): void =>
+    print({ kind: "memory", changes: done, megabytes: nodeMemories(installation.program("node")) });
+  memory();
+  for (let look = 1; many > 0 && look <= LOOKS; look += 1) {
+    const share = Math.ceil(many / LOOKS);
+    const { seconds: took } = await write(WRITERS_OF_MANY, (asked) => asked >= share);
+    process.stderr.write(`${Math.round(share / took)} changes a second\n`);
+    memory();
+  }
+} finally {
+  for (const client of clients) client.close();
+  await cluster.close();
+}
+process.exit(0);
+
+/** Each writer has a node and an option of its own. */
+async function write(
+  writers: number,
+  isEnough: (asked: number, ms: number) => boolean,
+): Promise<Outcome> {
+  const timesMs: number[] = [];
+  const startedMs = performance.now();
+  let asked = 0;
+  const writer = async (number: number): Promise<void> => {
+    const client = clients[number % clients.length]!;
+    while (!isEnough(asked, performance.now() - startedMs)) {
+      asked += 1;
+      const beganMs = performance.now();
+      await change(client, number, asked);
+      timesMs.push(performance.now() - beganMs);
+    }
+  };
+  await Promise.all(Array.from({ length: writers }, (_, number) => writer(number)));
+  done += timesMs.length;
+  return { seconds: (performance.now() - startedMs) / 1_000, timesMs };
+}
+
+async function change(client: QuorateClient, writer: number, value: number): Promise<void> {
+  const nvpair = `<nvpair id="load-${writer}" name="load-${writer}" value="${value}"/>`;
+  const xml = `<crm_config><cluster_property_set id="load">${nvpair}</cluster_property_set></crm_config>`;
+  const operation = { kind: "modify", section: "crm_config", xml, allowCreate: true } as const;
+  await client.cibApply(operation, "the benchmark");
+}
+
+function connectTo(node: string): QuorateClient {
+  const { dir } = cluster.machine(node).place;
+  return connectClient({ address: `unix:${dir}/run/policy-engine.sock` });
+}
+
+/** The quorate-node of each machine: it lives in the network of the machine. */
+async function nodeProcesses(): Promise<ReadonlyMap<string, number>> {
+  const program = installation.program("node");
+  const running = readdirSync("/proc").filter(
+    (name) => /^\d+$/.test(name) && isProgram(name, program),
+  );
+  const found = new Map<string, number>();
+  for (const [name, machine] of cluster.machines) {
+    const { stdout } = await machine.run("readlink /proc/self/ns/net");
+    const pid = running.find((one) => readlinkSync(`/proc/${one}/ns/net`) === stdout.trim());
+    if (pid === undefined) throw new Error(`${name} runs no quorate-node`);
+    found.set(name, Number(pid));
+  }
+  return found;
+}
+
+function quantile(numbers: readonly number[], part: number): number {
+  const sorted = numbers.toSorted((a, b) => a - b);
+  return sorted[Math.floor(part * (sorted.length - 1))] ?? Number.NaN;
+}
+
+function print(sample: ChangesSample): void {
+  process.stdout.write(`${JSON.stringify(sample)}\n`);
+}

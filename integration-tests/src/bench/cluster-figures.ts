@@ -1,0 +1,54 @@
+/** What `npm run bench:cluster` measures: its rows, and the figures that each of them has. */
+
+/** At least or at most so much is wanted. */
+export interface Goal {
+  readonly most?: number;
+  readonly least?: number;
+  /** `most` is a part of what the peer takes in the same run. */
+  readonly ofPeer?: boolean;
+}
+
+export interface Figure {
+  /** The row to which it belongs: what can be chosen with `--rows`. */
+  readonly row: string;
+  readonly title: string;
+  readonly digits?: number;
+  readonly goal?: Goal;
+}
+
+export const FIGURES = {
+  crash: { row: "crash", title: "crash: all runs again, ms", goal: { most: 900 } },
+  noticed: { row: "crash", title: "  the loss is noticed", goal: { most: 500 } },
+  fenced: { row: "crash", title: "  ... confirmed as off", goal: { most: 80 } },
+  started: { row: "crash", title: "  ... address, disk, server", goal: { most: 300 } },
+  cold: { row: "cold", title: "cold start: all runs, ms", goal: { most: 10_000 } },
+  rest: { row: "rest", title: "a node at rest, % of a core", digits: 1, goal: { most: 2 } },
+  memory: { row: "memory", title: "memory of a node, MB", goal: { most: 130 } },
+  change: { row: "change", title: "a change of the CIB, ms", digits: 1, goal: { most: 8 } },
+  slowChange: { row: "change", title: "  ... 99 of 100 within", digits: 1, goal: { most: 25 } },
+  writers: { row: "writers", title: "changes/s, 32 writers", goal: { least: 1_000 } },
+  status: { row: "status", title: "quorate status -1, ms", goal: { most: 150 } },
+  simulate: {
+    row: "simulate",
+    title: "simulate 16 x 1,000, CPU ms",
+    goal: { most: 0.3, ofPeer: true },
+  },
+  dummies: { row: "dummies", title: "500 Dummy resources run, s", digits: 1, goal: { most: 25 } },
+  many: { row: "many", title: "1 of 64 at rest, % of a core", digits: 1, goal: { most: 5 } },
+  manyLeads: { row: "many", title: "  ... while it is the DC", digits: 1 },
+  manyLost: { row: "many", title: "  ... it tells of a loss, ms" },
+} as const satisfies Readonly<Record<string, Figure>>;
+
+export type FigureName = keyof typeof FIGURES;
+export type RowName = (typeof FIGURES)[FigureName]["row"];
+
+export const FIGURE_NAMES: readonly FigureName[] = Object.keys(FIGURES) as FigureName[];
+export const ROW_NAMES: readonly RowName[] = [
+  ...new Set(FIGURE_NAMES.map((name) => FIGURES[name].row)),
+];
+
+/** One measured value of a figure. */
+export interface Value {
+  readonly figure: FigureName;
+  readonly value: number;
+}

@@ -1,0 +1,120 @@
+/** Who measures the rows of `npm run bench:cluster`. */
+import type { ChangesSample } from "./changes.ts";
+import type { RowName, Value } from "./cluster-figures.ts";
+import { measurePeer } from "./failover-peer.ts";
+import type { Sample } from "./failover-table.ts";
+import type { ManyPeersSample } from "./many-peers/main.ts";
+import type { ManyStarted } from "./many-resources.ts";
+import { runPrivately } from "./private-program.ts";
+import { simulateOurs, simulatePeer } from "./simulate.ts";
+
+/** Writers at a time. */
+const MANY = 32;
+
+/** What one turn has to measure. */
+export interface Turn {
+  readonly rows: ReadonlySet<RowName>;
+  readonly runs: number;
+  readonly colds: number;
+}
+
+export interface Source {
+  readonly rows: readonly RowName[];
+  ours(turn: Turn): Promise<readonly Value[]>;
+  /** If absent, the peer has nothing to compare with. `dir`: the folder that makes its clusters. */
+  peer?(turn: Turn, dir: string): Promise<readonly Value[]>;
+}
+
+/** Five nodes with their groups. */
+const fiveNodes: Source = {
+  rows: ["crash", "cold", "rest", "memory", "status"],
+  async ours(turn) {
+    const looks = (["rest", "memory", "status"] as const).filter((row) => turn.rows.has(row));
+    const options = { ...countsOf(turn), look: looks.join(",") };
+    const words = Object.entries(options).flatMap(([name, value]) => [`--${name}`, String(value)]);
+    return (await runPrivately<Sample>("failover-ours.ts", words)).flatMap(valuesOf);
+  },
+  async peer(turn, dir) {
+    const watched = turn.rows.has("rest") || turn.rows.has("memory");
+    const counts = countsOf(turn);
+    if (!watched && counts.runs + counts.colds === 0) return [];
+    return measurePeer({ dir, ...counts, watched }).flatMap(valuesOf);
+  },
+};
+
+/** A decision from a file. */
+const simulate: Source = {
+  rows: ["simulate"],
+  ours: async () => (await simulateOurs()).map((value) => ({ figure: "simulate", value })),
+  peer: async () => (await simulatePeer()).map((value) => ({ figure: "simulate", value })),
+};
+
+/** Writers of the configuration. */
+const changes: Source = {
+  rows: ["change", "writers"],
+  async ours({ rows }) {
+    const writers = [...(rows.has("change") ? [1] : []), ...(rows.has("writers") ? [MANY] : [])];
+    const words = ["--writers", writers.join(",")];
+    const samples = await runPrivately<ChangesSample>("changes.ts", words);
+    return samples.flatMap((sample): Value[] => {
+      if (sample.kind !== "changes") return [];
+      if (sample.writers > 1) return [{ figure: "writers", value: sample.perSecond }];
+      return [
+        { figure: "change", value: sample.p50Ms },
+        { figure: "slowChange", value: sample.p99Ms },
+      ];
+    });
+  },
+};
+
+const dummies: Source = {
+  rows: ["dummies"],
+  async ours() {
+    const samples = await runPrivately<ManyStarted>("many-resources.ts", []);
+    return samples.map(({ allMs }) => ({ figure: "dummies", value: allMs / 1_000 }));
+  },
+};
+
+/** One real node among 63 that are emulated. */
+const manyPeers: Source = {
+  rows: ["many"],
+  async ours() {
+    const samples = await runPrivately<ManyPeersSample>("many-peers/main.ts", []);
+    return samples.map((sample) => {
+      switch (sample.kind) {
+        case "follows":
+          return { figure: "many", value: sample.percent };
+        case "leads":
+          return { figure: "manyLeads", value: sample.percent };
+        case "lost":
+          return { figure: "manyLost", value: sample.noticedMs };
+      }
+    });
+  },
+};
+
+export const SOURCES: readonly Source[] = [fiveNodes, changes, simulate, dummies, manyPeers];
+
+function countsOf({ rows, runs, colds }: Turn): { runs: number; colds: number } {
+  return { runs: rows.has("crash") ? runs : 0, colds: rows.has("cold") ? colds : 0 };
+}
+
+function valuesOf(sample: Sample): Value[] {
+  switch (sample.kind) {
+    case "failover":
+      return [
+        { figure: "crash", value: sample.lastMs },
+        { figure: "noticed", value: sample.noticedMs },
+        { figure: "fenced", value: sample.confirmedMs - sample.noticedMs },
+        { figure: "started", value: sample.lastMs - sample.confirmedMs },
+      ];
+    case "cold":
+      return [{ figure: "cold", value: sample.runningMs }];
+    case "rest":
+      return [{ figure: "rest", value: sample.daemonsPercent }];
+    case "memory":
+      return [{ figure: "memory", value: sample.megabytes }];
+    case "status":
+      return [{ figure: "status", value: sample.tookMs }];
+  }
+}

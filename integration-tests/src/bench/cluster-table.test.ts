@@ -1,0 +1,37 @@
+import { expect, test } from "vitest";
+import { FIGURE_NAMES, type FigureName, type Value } from "./cluster-figures.ts";
+import { linesOf, renderLines } from "./cluster-table.ts";
+
+const values = (figure: FigureName, ...found: readonly number[]): Value[] =>
+  found.map((value) => ({ figure, value }));
+
+test("what was measured has a line each: median, spread, goal; a missed goal is marked", () => {
+  const ours = [...values("crash", 950, 800, 870), ...values("rest", 8.84, 7.5)];
+  const peer = [...values("crash", 12_823), ...values("rest", 1.2)];
+  expect(`\n${renderLines(linesOf(ours, peer))}\n`).toBe(`
+median (least-most)                       quorate           pacemaker       goal
+crash: all runs again, ms           870 (800-950)               12823   <= 900
+a node at rest, % of a core         8.2 (7.5-8.8)                 1.2     <= 2 !
+`);
+});
+
+test.each([
+  { name: "met", ours: 290, peer: 1_000, isMet: true },
+  { name: "missed", ours: 310, peer: 1_000, isMet: false },
+  { name: "unknown without the peer", ours: 290, peer: null, isMet: null },
+])("a goal that is a part of what the peer takes: $name", ({ ours, peer, isMet }) => {
+  const theirs = peer === null ? [] : values("simulate", peer);
+  expect(linesOf(values("simulate", ours), theirs)).toMatchObject([{ isMet }]);
+});
+
+test("a value that could not be read does not count", () => {
+  const [line] = linesOf(values("cold", Number.NaN, 9_000), []);
+  expect(line).toMatchObject({ ours: { median: 9_000, count: 1 }, peer: null });
+});
+
+test("large figures fit into 80 columns", () => {
+  const large = FIGURE_NAMES.flatMap((figure) => values(figure, 12_345, 9_876, 23_456));
+  const lines = renderLines(linesOf(large, large)).split("\n");
+  expect(lines).toHaveLength(FIGURE_NAMES.length + 1);
+  expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(80);
+});

@@ -1,0 +1,88 @@
+/** The table of `npm run bench:cluster`, of at most 80 columns, and the same as data. */
+import {
+  FIGURES,
+  FIGURE_NAMES,
+  type Figure,
+  type FigureName,
+  type Value,
+} from "./cluster-figures.ts";
+import { median } from "./failover-table.ts";
+
+export interface Side {
+  readonly median: number;
+  readonly least: number;
+  readonly most: number;
+  readonly count: number;
+}
+
+export interface Line {
+  readonly figure: FigureName;
+  readonly title: string;
+  /** Null: not measured. */
+  readonly ours: Side | null;
+  readonly peer: Side | null;
+  /** Null: without the peer, or without a goal, nobody can say. */
+  readonly isMet: boolean | null;
+}
+
+const WIDTHS = { title: 29, side: 20, goal: 11 } as const;
+
+/** Those of which something was measured, in the order of the figures. */
+export function linesOf(ours: readonly Value[], peer: readonly Value[]): readonly Line[] {
+  return FIGURE_NAMES.flatMap((figure) => {
+    const sides = { ours: sideOf(figure, ours), peer: sideOf(figure, peer) };
+    if (sides.ours === null && sides.peer === null) return [];
+    const { title }: Figure = FIGURES[figure];
+    return [{ figure, title: title.trim(), ...sides, isMet: isMet(figure, sides) }];
+  });
+}
+
+export function renderLines(lines: readonly Line[]): string {
+  const head = renderCells(["median (least-most)", "quorate", "pacemaker", "goal"]);
+  return [head, ...lines.map(renderLine)].join("\n");
+}
+
+function renderLine({ figure, ours, peer, isMet: met }: Line): string {
+  const { title, digits = 0 }: Figure = FIGURES[figure];
+  const goal = `${goalText(figure)}${met === false ? " !" : "  "}`;
+  return renderCells([title, spread(ours, digits), spread(peer, digits), goal]);
+}
+
+function renderCells([title, ours, peer, goal]: readonly [string, string, string, string]): string {
+  const sides = [ours, peer].map((cell) => cell.padStart(WIDTHS.side));
+  return [title.padEnd(WIDTHS.title), ...sides, goal.padStart(WIDTHS.goal)].join("").trimEnd();
+}
+
+function sideOf(figure: FigureName, values: readonly Value[]): Side | null {
+  const found = values
+    .filter((one) => one.figure === figure && Number.isFinite(one.value))
+    .map(({ value }) => value);
+  if (found.length === 0) return null;
+  const [least, most] = [Math.min(...found), Math.max(...found)];
+  return { median: median(found), least, most, count: found.length };
+}
+
+function isMet(figure: FigureName, { ours, peer }: Pick<Line, "ours" | "peer">): boolean | null {
+  const { goal }: Figure = FIGURES[figure];
+  if (goal === undefined || ours === null) return null;
+  const whole = goal.ofPeer === true ? peer?.median : 1;
+  if (whole === undefined) return null;
+  const { most = Number.POSITIVE_INFINITY, least = 0 } = goal;
+  return ours.median <= most * whole && ours.median >= least;
+}
+
+function goalText(figure: FigureName): string {
+  const { goal }: Figure = FIGURES[figure];
+  if (goal === undefined) return "";
+  const { most, least, ofPeer = false } = goal;
+  if (most === undefined) return `>= ${least}`;
+  return `<= ${ofPeer ? `${most} x` : most}`;
+}
+
+function spread(side: Side | null, digits: number): string {
+  if (side === null) return "-";
+  const [middle, least, most] = [side.median, side.least, side.most].map((value) =>
+    value.toFixed(value < 100 ? digits : 0),
+  );
+  return side.count === 1 ? `${middle}` : `${middle} (${least}-${most})`;
+}

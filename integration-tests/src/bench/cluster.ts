@@ -1,0 +1,71 @@
+/**
+ * `npm run bench:cluster [-- --rows rest,memory --runs 10 --colds 4 --json --peer DIR]`: what a
+ * cluster costs and how fast it is, beside a real Pacemaker where the folder that makes one is
+ * there. Both sides take turns, because a machine has better and worse minutes. Needs root.
+ */
+import { availableParallelism, cpus } from "node:os";
+import { findNatsServer } from "../../peers/nats-server.ts";
+import { oneOf, readToolOptions, usage, whole } from "../../../scripts/tool-options.ts";
+import { bundlePrograms, installation } from "../testbed/installation.ts";
+import { findResourceAgents } from "../testbed/resource-agents.ts";
+import { ROW_NAMES, type RowName, type Value } from "./cluster-figures.ts";
+import { SOURCES, type Turn } from "./cluster-sources.ts";
+import { linesOf, renderLines } from "./cluster-table.ts";
+import { PEER_DIR, isPeerReady } from "./failover-peer.ts";
+
+const TURNS = 2;
+
+const values = readToolOptions({
+  rows: { type: "string", default: ROW_NAMES.join(",") },
+  runs: { type: "string", default: "10" },
+  colds: { type: "string", default: "4" },
+  json: { type: "boolean", default: false },
+  peer: { type: "string", default: PEER_DIR },
+  "no-peer": { type: "boolean", default: false },
+});
+const rows = new Set(values.rows.split(",").map(rowOf));
+const runs = whole("--runs", values.runs, 1);
+const colds = whole("--colds", values.colds, 1);
+if (process.getuid?.() !== 0) usage("nodes are namespaces, which need root");
+const withPeer = !values["no-peer"] && isPeerReady(values.peer);
+await Promise.all([
+  findNatsServer(installation.cacheDir),
+  findResourceAgents(installation.cacheDir),
+]);
+
+bundlePrograms();
+const ours: Value[] = [];
+const peer: Value[] = [];
+for (let turn = 0; turn < TURNS; turn++) await measureAll(turn);
+const machine = `${availableParallelism()} cores, ${cpus()[0]?.model.trim() ?? "unknown processor"}`;
+const lines = linesOf(ours, peer);
+process.stdout.write(
+  values.json
+    ? `${JSON.stringify({ machine, lines }, null, 2)}\n`
+    : `\n${machine}. !: the goal is missed.\n\n${renderLines(lines)}\n`,
+);
+
+function rowOf(name: string): RowName {
+  return oneOf("--rows", name, ROW_NAMES) ?? usage("--rows names none");
+}
+
+async function measureAll(number: number): Promise<void> {
+  const part: Turn = { rows, runs: shareOf(runs, number), colds: shareOf(colds, number) };
+  for (const source of SOURCES) {
+    const wanted = source.rows.filter((row) => rows.has(row));
+    if (wanted.length === 0) continue;
+    const say = (who: string): void => {
+      const round = `${number + 1} of ${TURNS}`;
+      process.stderr.write(`${round}, ${who}: ${wanted.join(", ")}\n`);
+    };
+    say("quorate");
+    ours.push(...(await source.ours(part)));
+    if (!withPeer || source.peer === undefined) continue;
+    say("pacemaker");
+    peer.push(...(await source.peer(part, values.peer)));
+  }
+}
+
+function shareOf(count: number, turn: number): number {
+  return Math.floor((count + TURNS - 1 - turn) / TURNS);
+}

@@ -1,0 +1,126 @@
+/**
+ * The policy-engines and executors of all nodes but one, as far as a healthy cluster needs them: they
+ * found it with the real node, vote for it, have on their disks what it sends, and run nothing.
+ * Then one of them can lead instead.
+ */
+import { type NodeName, busSubjects } from "@quorate/core";
+import type { Packet } from "@quorate/policy-engine";
+import type { Message } from "@quorate/raft";
+import type { Bus } from "@quorate/runtime";
+import {
+  decodeExecutorRequest,
+  decodeRaftPacket,
+  encodeExecutorReply,
+  encodeRaftPacket,
+} from "@quorate/wire";
+import { bootIdOf, sessionOf } from "./emulated-members.ts";
+
+export interface EnginesOptions {
+  readonly cluster: string;
+  readonly real: NodeName;
+  readonly peers: readonly NodeName[];
+  readonly bus: Bus;
+}
+
+type Append = Extract<Message, { kind: "append" }>;
+
+/** Default of the program: two ticks of 50 ms. */
+const HEARTBEAT_MS = 100;
+
+export class EmulatedEngines {
+  readonly #options: EnginesOptions;
+  /** What the real node said last as the leader. */
+  #last: { readonly packet: Packet; readonly append: Append } | null = null;
+  #leading: NodeJS.Timeout | undefined;
+
+  constructor(options: EnginesOptions) {
+    this.#options = options;
+  }
+
+  start(): void {
+    const { bus, peers, cluster } = this.#options;
+    const subjects = busSubjects(cluster);
+    for (const node of peers) {
+      bus.subscribe(subjects.raft(node), (payload) => this.#take(node, decodeRaftPacket(payload)));
+      bus.subscribe(subjects.executor(node), (payload, { reply }) =>
+        reply?.(answerOf(node, payload)),
+      );
+    }
+  }
+
+  stop(): void {
+    clearInterval(this.#leading);
+  }
+
+  /** From now on this node leads, and the real one follows. */
+  lead(node: NodeName): void {
+    const { packet, append } = this.#last!;
+    const at = append.entries.at(-1);
+    const place = {
+      prevIndex: at?.index ?? append.prevIndex,
+      prevTerm: at?.term ?? append.prevTerm,
+    };
+    const term = append.term + 1;
+    let round = 0;
+    this.#leading = setInterval(() => {
+      round += 1;
+      const heartbeat = { kind: "append", term, ...place, entries: [], round } as const;
+      const { real: to } = this.#options;
+      this.#say(node, packet, { ...heartbeat, from: node, to, commit: place.prevIndex });
+    }, HEARTBEAT_MS);
+  }
+
+  #take(node: NodeName, packet: Packet): void {
+    if (packet.kind === "hello") return this.#greet(node, packet);
+    if (packet.kind !== "raft") return;
+    const { message } = packet;
+    const head = { from: node, to: message.from, term: message.term };
+    if (message.kind === "preVote" || message.kind === "vote")
+      return this.#say(node, packet, { ...head, kind: `${message.kind}Reply`, granted: true });
+    if (message.kind !== "append" || this.#leading !== undefined) return;
+    this.#last = { packet, append: message };
+    const { prevIndex, entries, round } = message;
+    const index = prevIndex + entries.length;
+    this.#say(node, packet, { ...head, kind: "appendReply", accepted: true, index, round });
+  }
+
+  #greet(node: NodeName, { hello, ...head }: Extract<Packet, { kind: "hello" }>): void {
+    if (hello.initialised) return;
+    const own = { ...hello, node, storeId: storeOf(node) };
+    this.#send({ ...headOf(node, head), kind: "hello", hello: own });
+  }
+
+  #say(node: NodeName, heard: Packet, message: Message): void {
+    this.#send({ ...headOf(node, heard), kind: "raft", message });
+  }
+
+  #send(packet: Packet): void {
+    const { bus, cluster, real } = this.#options;
+    bus.publish(busSubjects(cluster).raft(real), encodeRaftPacket(packet));
+  }
+}
+
+function headOf(
+  node: NodeName,
+  {
+    clusterId,
+    featureLevel = 1,
+    changedAt,
+  }: Pick<Packet, "clusterId" | "featureLevel" | "changedAt">,
+): Pick<Packet, "clusterId" | "featureLevel" | "changedAt" | "storeId"> {
+  const storeId = storeOf(node);
+  return { clusterId, featureLevel, storeId, ...(changedAt === undefined ? {} : { changedAt }) };
+}
+
+function storeOf(node: NodeName): string {
+  return `store-${node}`;
+}
+
+/** Of an executor that has nothing to do. */
+function answerOf(node: NodeName, payload: Uint8Array): Uint8Array {
+  const request = decodeExecutorRequest(payload);
+  if (request.kind !== "claim") return encodeExecutorReply({ kind: "accepted", sequence: 0 });
+  const { authority } = request;
+  const who = { node, bootId: bootIdOf(node), session: sessionOf(node) };
+  return encodeExecutorReply({ kind: "claimed", ...who, authority, history: [], inFlight: [] });
+}

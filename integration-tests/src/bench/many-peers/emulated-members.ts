@@ -1,0 +1,135 @@
+/**
+ * The membership services of all nodes but one, in one process, as the real node hears them: signed
+ * beats of each on every link, which say what healthy nodes say of each other. When one is switched
+ * off, the others suspect it after the dead time.
+ */
+import type { NodeName, SessionId } from "@quorate/core";
+import type { Beat, LinkName } from "@quorate/membership";
+import { type Bus, type PacketSeal, type UdpSocket, openUdp } from "@quorate/runtime";
+import { decodeBeat, encodeBeat } from "@quorate/wire";
+import { BEAT_PORT, type Place } from "../../testbed/layout.ts";
+
+export interface MembersOptions {
+  readonly cluster: string;
+  readonly real: Place;
+  readonly peers: readonly Place[];
+  readonly seal: PacketSeal;
+  readonly bus: Bus;
+  /** Subject of the beats. */
+  readonly subject: string;
+}
+
+const UDP: LinkName = "udp:lan";
+const NATS: LinkName = "nats";
+/** Defaults of the program. */
+const BEAT_MS = 100;
+const DEAD_MS = 600;
+/** Not all nodes beat at the same moment. */
+const PHASES = 10;
+/** What services of a healthy node show. */
+const PROGRESS = { policyEngineAgeMs: 200, executorAgeMs: 200 };
+
+export class EmulatedMembers {
+  readonly #options: MembersOptions;
+  readonly #sockets = new Map<NodeName, UdpSocket>();
+  readonly #offAtMs = new Map<NodeName, number>();
+  /** Of the real node, once it was heard. */
+  #session: SessionId | null = null;
+  #sequence = 0;
+  #beating: NodeJS.Timeout | undefined;
+
+  constructor(options: MembersOptions) {
+    this.#options = options;
+  }
+
+  async start(): Promise<void> {
+    const { peers } = this.#options;
+    for (const { name, address } of peers) {
+      const socket = await openUdp({ bind: `${address}:${BEAT_PORT}` });
+      // Each gets a copy on each link; to read one is enough
+      socket.onMessage(name === peers[0]!.name ? (packet) => this.#receive(packet) : () => {});
+      this.#sockets.set(name, socket);
+    }
+    this.#beating = setInterval(() => {
+      this.#sequence += 1;
+      for (const [at, { name }] of peers.entries()) {
+        if ((at + this.#sequence) % PHASES === 0 && !this.#offAtMs.has(name)) this.#beat(name);
+      }
+    }, BEAT_MS / PHASES);
+  }
+
+  get #round(): number {
+    return Math.floor(this.#sequence / PHASES);
+  }
+
+  /** The machine loses its power. */
+  switchOff(node: NodeName): void {
+    this.#offAtMs.set(node, performance.now());
+  }
+
+  /** It is heard on the bus first, or the real node would look for another way to its bus. */
+  switchOn(node: NodeName): void {
+    this.#beat(node, [NATS]);
+    setTimeout(() => this.#offAtMs.delete(node), BEAT_MS);
+  }
+
+  async stop(): Promise<void> {
+    clearInterval(this.#beating);
+    await Promise.all([...this.#sockets.values()].map((socket) => socket.close()));
+  }
+
+  #receive(packet: Uint8Array): void {
+    const body = this.#options.seal.open(packet);
+    if (body === null) return;
+    const { from, session } = decodeBeat(body);
+    if (from === this.#options.real.name) this.#session = session;
+  }
+
+  /** The bus gets every second beat. */
+  #beat(node: NodeName, links: readonly LinkName[] = this.#round % 2 === 0 ? [UDP, NATS] : [UDP]) {
+    const { real, seal, bus, subject } = this.#options;
+    const content = this.#contentOf(node);
+    for (const link of links) {
+      const linkSequence = Math.ceil((this.#round + 1) / (link === NATS ? 2 : 1));
+      const packet = seal.seal(encodeBeat({ ...content, link, linkSequence }));
+      if (link === NATS) bus.publish(subject, packet);
+      else this.#sockets.get(node)!.send(packet, real.address, BEAT_PORT);
+    }
+  }
+
+  #contentOf(node: NodeName): Omit<Beat, "link"> {
+    const { peers, cluster, real } = this.#options;
+    const others = peers.map(({ name }) => name).filter((name) => name !== node);
+    const suspects = others.filter((name) => this.#isSuspected(name)).toSorted();
+    const sessions = others.map((name) => [name, sessionOf(name)] as const);
+    const ofReal = this.#session === null ? [] : [[real.name, this.#session] as const];
+    const heard = [...sessions, ...ofReal].map(([name]) => name).toSorted();
+    return {
+      clusterId: cluster,
+      from: node,
+      bootId: bootIdOf(node),
+      session: sessionOf(node),
+      sequence: this.#round,
+      echoes: Object.fromEntries([...sessions, ...ofReal]),
+      hears: heard.filter((name) => !suspects.includes(name)),
+      suspects,
+      suspectedLives: Object.fromEntries(suspects.map((name) => [name, bootIdOf(name)])),
+      progress: PROGRESS,
+      state: "up",
+    };
+  }
+
+  #isSuspected(node: NodeName): boolean {
+    const offAtMs = this.#offAtMs.get(node);
+    return offAtMs !== undefined && performance.now() - offAtMs >= DEAD_MS;
+  }
+}
+
+export function bootIdOf(node: NodeName): string {
+  return `boot-${node}`;
+}
+
+/** As long as real ones. */
+export function sessionOf(node: NodeName): SessionId {
+  return node.padEnd(16, "-");
+}

@@ -1,0 +1,99 @@
+/**
+ * One real node among many that are emulated, as a program in namespaces of its own (started with
+ * `runPrivately`): `node main.ts --nodes 64 --seconds 20`. What the real one takes of a processor
+ * while nothing happens, as the DC and as a node that follows another; and how soon it tells, as the
+ * DC, that one of the others is lost. One line of JSON per measurement.
+ */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { busSubjects } from "@quorate/core";
+import { connectBus, createLogger, createPacketSeal } from "@quorate/runtime";
+import { readToolOptions, whole } from "../../../../scripts/tool-options.ts";
+import { installation } from "../../testbed/installation.ts";
+import { processorShares } from "../rest-cost.ts";
+import { EmulatedEngines } from "./emulated-engines.ts";
+import { EmulatedMembers } from "./emulated-members.ts";
+import { CLUSTER, startOneOf } from "./one-node.ts";
+
+export type ManyPeersSample =
+  | { readonly kind: "leads" | "follows"; readonly percent: number }
+  /** Since the node fell silent. */
+  | { readonly kind: "lost"; readonly noticedMs: number };
+
+/** The first decisions are over, and the compiler has seen the code. */
+const CALM_MS = 20_000;
+const START_MS = 120_000;
+/** So many are lost, one after the other. */
+const LOST = 5;
+const LOST_PAUSE_MS = 2_000;
+
+const values = readToolOptions({
+  nodes: { type: "string", default: "64" },
+  seconds: { type: "string", default: "20" },
+});
+const nodes = whole("--nodes", values.nodes, 3);
+const watchedMs = 1_000 * whole("--seconds", values.seconds, 1);
+
+const { cluster, real, peers, busUrl, stop } = await startOneOf(
+  nodes,
+  process.env["QUORATE_TEST_DIR"]!,
+);
+const log = createLogger({ service: "emulated", node: "others", level: "warn" });
+const bus = await connectBus({ servers: [busUrl], log, name: "emulated" });
+const seal = createPacketSeal(readFileSync(join(real.dir, "cluster.key"), "utf8").trim());
+const subject = busSubjects(CLUSTER).beat;
+const members = new EmulatedMembers({ cluster: CLUSTER, real, peers, seal, bus, subject });
+const names = peers.map(({ name }) => name);
+const engines = new EmulatedEngines({ cluster: CLUSTER, real: real.name, peers: names, bus });
+engines.start();
+await members.start();
+const client = cluster.client(real.name);
+await cluster.until(
+  `all ${nodes} nodes to be online`,
+  async () => (await client.status()).nodes.filter(({ online }) => online).length === nodes,
+  START_MS,
+);
+await watch("leads");
+for (const name of names.slice(-LOST)) await lose(name);
+engines.lead(names[0]!);
+await cluster.until(
+  "another leader",
+  async () => (await client.status()).dc !== real.name,
+  START_MS,
+);
+await watch("follows");
+engines.stop();
+await members.stop();
+await cluster.machine(real.name).stopProgram("node");
+await bus.close();
+await stop();
+process.exit(0);
+
+async function watch(kind: "leads" | "follows"): Promise<void> {
+  await sleep(CALM_MS);
+  const [percent = Number.NaN] = await processorShares(installation.program("node"), watchedMs);
+  print({ kind, percent });
+}
+
+async function lose(name: string): Promise<void> {
+  let toldMs: number | null = null;
+  const events = client.followEvents({
+    live: true,
+    onEvent({ type, node }) {
+      if (type === "node.lost" && node === name) toldMs = performance.now();
+    },
+    onError: (error, willRetry) => void (willRetry || process.stderr.write(`${error.message}\n`)),
+  });
+  await sleep(LOST_PAUSE_MS);
+  const silentMs = performance.now();
+  members.switchOff(name);
+  const atMs = await cluster.until(`${name} to be lost`, () => Promise.resolve(toldMs), START_MS);
+  print({ kind: "lost", noticedMs: atMs - silentMs });
+  members.switchOn(name);
+  events.close();
+}
+
+function print(sample: ManyPeersSample): void {
+  process.stdout.write(`${JSON.stringify(sample)}\n`);
+}

@@ -1,0 +1,113 @@
+/** A real node in a namespace of its own, whose cluster has many others that are not there yet. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { natsServerConfig } from "@quorate/setup";
+import {
+  type NatsServerHandle,
+  findNatsServer,
+  startNatsServer,
+} from "../../../peers/nats-server.ts";
+import { type Cluster, makeNetwork, startCluster } from "../../testbed/cluster.ts";
+import { installation } from "../../testbed/installation.ts";
+import {
+  type Layout,
+  NATS_PORT,
+  type Place,
+  ROUTE_PORT,
+  makeLayout,
+} from "../../testbed/layout.ts";
+import { BRIDGE } from "../../testbed/namespace-machine.ts";
+import { runProcess } from "@quorate/runtime";
+
+export const CLUSTER = "many";
+const COMMAND_MS = 10_000;
+const SERVERS = 3;
+
+export interface OneNode {
+  readonly cluster: Cluster;
+  readonly real: Place;
+  readonly peers: readonly Place[];
+  /** Where the others are on the bus. */
+  readonly busUrl: string;
+  readonly stop: () => Promise<void>;
+}
+
+/** Nothing runs but what must: no resources, no fence devices. */
+const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9">
+  <configuration>
+    <crm_config><cluster_property_set id="options">
+      <nvpair id="fencing" name="stonith-enabled" value="false"/>
+    </cluster_property_set></crm_config>
+    <nodes/><resources/><constraints/>
+  </configuration>
+  <status/>
+</cib>
+`;
+
+export async function startOneOf(nodes: number, dir: string): Promise<OneNode> {
+  const layout = makeLayout({ cluster: CLUSTER, dir, network: "10.77.0", nodes, groups: 0 });
+  const natsServer = await findNatsServer(installation.cacheDir);
+  await makeNetwork(layout, "namespaces");
+  const cluster = await startCluster(
+    {
+      layout,
+      kind: "namespaces",
+      programs: { nodeBinary: process.execPath, natsServer, layout: "node" },
+      settings: {
+        ocfRoot: "/usr/lib/ocf",
+        ocfAgents: ["/usr/lib/ocf/resource.d"],
+        fenceAgents: ["/usr/sbin"],
+        sinks: [],
+        initialDeadTimeMs: 60_000,
+        logLevel: "info",
+        firstLeader: "node1",
+      },
+      initialCib: () => CIB,
+    },
+    (text) => {
+      writeFileSync(join(dir, "cib.xml"), text);
+      return join(dir, "cib.xml");
+    },
+  );
+  const [real, ...peers] = layout.nodes;
+  await addAddresses(peers, layout);
+  const buses = await startBuses(layout, natsServer);
+  await cluster.machine(real!.name).powerOn();
+  const stop = async (): Promise<void> => {
+    await Promise.all(buses.map((bus) => bus.stop()));
+    await cluster.stop();
+  };
+  return { cluster, real: real!, peers, busUrl: buses[0]!.url, stop };
+}
+
+/** All others live on this machine. */
+async function addAddresses(peers: readonly Place[], { networkBits }: Layout): Promise<void> {
+  const lines = peers.map(({ address }) => `addr add ${address}/${networkBits} dev ${BRIDGE}`);
+  const args = ["-c", `echo '${lines.join("\n")}' | ip -batch -`];
+  const env = { PATH: process.env["PATH"] ?? "" };
+  const { code } = await runProcess({ command: "sh", args, env, timeoutMs: COMMAND_MS }).result;
+  if (code !== 0) throw new Error("the addresses of the other nodes cannot be added");
+}
+
+/**
+ * Servers of the real node and of two others, so that JetStream has a majority; the emulated nodes
+ * use the first of these two.
+ */
+async function startBuses(layout: Layout, binary: string): Promise<readonly NatsServerHandle[]> {
+  const places = layout.nodes.slice(0, SERVERS);
+  const [real, ...others] = places.map((place) => ({
+    name: `${layout.cluster}-${place.name}`,
+    cluster: layout.cluster,
+    listen: `${place.address}:${NATS_PORT}`,
+    clusterListen: `${place.address}:${ROUTE_PORT}`,
+    routes: places.map(({ address }) => `${address}:${ROUTE_PORT}`),
+    storeDir: join(place.dir, "nats"),
+  }));
+  writeFileSync(join(layout.nodes[0]!.dir, "nats.conf"), natsServerConfig(real!));
+  return Promise.all(
+    others.map((options, at) => {
+      const dir = join(layout.nodes[at + 1]!.dir, "log");
+      return startNatsServer({ ...options, binary, dir });
+    }),
+  );
+}

@@ -1,0 +1,63 @@
+/**
+ * Many small resources that are added at once, as a program in namespaces of its own (runPrivately
+ * starts it): `node many-resources.ts --resources N`. Three nodes find out that none of them runs
+ * yet, and start all. Prints one line of JSON.
+ */
+import { readToolOptions, whole } from "../../../scripts/tool-options.ts";
+import { installation } from "../testbed/installation.ts";
+import { startTestCluster } from "../testbed/test-cluster.ts";
+import { processorSeconds } from "./rest-cost.ts";
+
+/** Times since the configuration was changed. */
+export interface ManyStarted {
+  readonly resources: number;
+  readonly halfMs: number;
+  readonly allMs: number;
+  /** Processor time of our programs on all nodes, without agents. */
+  readonly servicesS: number;
+}
+
+const NODES = 3;
+const PATIENCE_MS = 300_000;
+/** A policy-engine rehearses decisions for a while after its start. */
+const CALM_MS = 20_000;
+
+const values = readToolOptions({ resources: { type: "string", default: "500" } });
+const resources = whole("--resources", values.resources, 1);
+
+const cluster = await startTestCluster({ nodes: NODES, groups: 1, logLevel: "info" });
+try {
+  // Looking who holds what costs the processor more than the cluster does
+  cluster.owners.stop();
+  await new Promise((resolve) => setTimeout(resolve, CALM_MS));
+  process.stdout.write(`${JSON.stringify(await startMany())}\n`);
+} finally {
+  await cluster.close();
+}
+process.exit(0);
+
+async function startMany(): Promise<ManyStarted> {
+  const word = installation.program("node");
+  const after = cluster.events.mark();
+  const secondsBefore = processorSeconds(word);
+  const addedMs = Date.now();
+  const xml = `<resources>${Array.from({ length: resources }, (_, at) => primitive(at)).join("")}</resources>`;
+  const change = { kind: "modify", section: "resources", xml, allowCreate: true } as const;
+  await cluster.client("node1").cibApply(change, "benchmark");
+  const started = (): readonly number[] =>
+    cluster.events
+      .find({ type: "resource.started", resource: "dummy*", after })
+      .map(({ atMs }) => atMs - addedMs);
+  await cluster.until(
+    `${resources} resources to run`,
+    () => Promise.resolve(started().length >= resources),
+    PATIENCE_MS,
+  );
+  const servicesS = processorSeconds(word) - secondsBefore;
+  const times = started().toSorted((a, b) => a - b);
+  return { resources, halfMs: times[resources >> 1]!, allMs: times.at(-1)!, servicesS };
+}
+
+function primitive(at: number): string {
+  return `<primitive id="dummy${at}" class="ocf" provider="heartbeat" type="Dummy"/>`;
+}

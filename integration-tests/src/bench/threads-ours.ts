@@ -1,0 +1,80 @@
+/**
+ * What each thread of a node takes at rest, as a program in namespaces of its own (threads.ts
+ * starts it): `node threads-ours.ts --nodes N --seconds N`. One line of JSON per thread of each
+ * node.
+ */
+import { readFileSync, readdirSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { readToolOptions, whole } from "../../../scripts/tool-options.ts";
+import { installation } from "../testbed/installation.ts";
+import { startTestCluster } from "../testbed/test-cluster.ts";
+import { isProgram } from "./rest-cost.ts";
+
+export interface ThreadCost {
+  /** Of the process. Threads of the same name, such as V8's, are counted together. */
+  readonly pid: number;
+  readonly thread: string;
+  /** Of one core. */
+  readonly percent: number;
+  /** How often a second it was woken. */
+  readonly wakes: number;
+}
+
+interface Count {
+  readonly ns: number;
+  readonly wakes: number;
+}
+
+const GROUPS = 4;
+/** A policy-engine rehearses decisions for a while after its start. */
+const CALM_MS = 35_000;
+
+const values = readToolOptions({
+  nodes: { type: "string", default: "5" },
+  seconds: { type: "string", default: "20" },
+});
+const nodes = whole("--nodes", values.nodes, 2);
+const seconds = whole("--seconds", values.seconds, 1);
+const cluster = await startTestCluster({ nodes, groups: GROUPS, logLevel: "info" });
+try {
+  cluster.owners.stop();
+  cluster.events.close();
+  await sleep(CALM_MS);
+  const program = installation.program("node");
+  const pids = readdirSync("/proc").filter(
+    (name) => /^\d+$/.test(name) && isProgram(name, program),
+  );
+  const before = pids.map(countThreads);
+  const startedMs = performance.now();
+  await sleep(seconds * 1_000);
+  const took = (performance.now() - startedMs) / 1_000;
+  for (const [at, pid] of pids.entries()) {
+    for (const [thread, { ns, wakes }] of countThreads(pid)) {
+      const was = before[at]!.get(thread) ?? { ns: 0, wakes: 0 };
+      const cost: ThreadCost = {
+        pid: Number(pid),
+        thread,
+        percent: (ns - was.ns) / took / 1e7,
+        wakes: (wakes - was.wakes) / took,
+      };
+      process.stdout.write(`${JSON.stringify(cost)}\n`);
+    }
+  }
+} finally {
+  await cluster.close();
+}
+process.exit(0);
+
+function countThreads(pid: string): ReadonlyMap<string, Count> {
+  const counts = new Map<string, Count>();
+  for (const task of readdirSync(`/proc/${pid}/task`)) {
+    const folder = `/proc/${pid}/task/${task}`;
+    const name = readFileSync(`${folder}/comm`, "utf8").trim();
+    const [ns = "0"] = readFileSync(`${folder}/schedstat`, "utf8").split(" ");
+    const status = readFileSync(`${folder}/status`, "utf8");
+    const [, slept = "0"] = /^voluntary_ctxt_switches:\s+(\d+)/m.exec(status) ?? [];
+    const known = counts.get(name) ?? { ns: 0, wakes: 0 };
+    counts.set(name, { ns: known.ns + Number(ns), wakes: known.wakes + Number(slept) });
+  }
+  return counts;
+}

@@ -1,0 +1,55 @@
+/**
+ * `npm run bench:threads [-- --nodes N --seconds N]`: what each thread of a node takes of the
+ * processor when nothing happens, and how often it is woken. Needs root.
+ */
+import { availableParallelism, cpus } from "node:os";
+import { findNatsServer } from "../../peers/nats-server.ts";
+import { readToolOptions, usage, whole } from "../../../scripts/tool-options.ts";
+import { bundlePrograms, installation } from "../testbed/installation.ts";
+import { median } from "./failover-table.ts";
+import { runPrivately } from "./private-program.ts";
+import type { ThreadCost } from "./threads-ours.ts";
+
+/** Of one core. */
+const SHOWN_PERCENT = 0.02;
+
+const values = readToolOptions({
+  nodes: { type: "string", default: "5" },
+  seconds: { type: "string", default: "20" },
+});
+const nodes = whole("--nodes", values.nodes, 2);
+const seconds = whole("--seconds", values.seconds, 1);
+if (process.getuid?.() !== 0) usage("nodes are namespaces, which need root");
+await findNatsServer(installation.cacheDir);
+bundlePrograms();
+const words = ["--nodes", String(nodes), "--seconds", String(seconds)];
+const costs = await runPrivately<ThreadCost>("threads-ours.ts", words);
+
+const total = median([...new Set(costs.map(({ pid }) => pid))].map(totalOf));
+const rows = [...new Set(costs.map(({ thread }) => thread))]
+  .map((thread) => {
+    const those = costs.filter((cost) => cost.thread === thread);
+    return {
+      thread,
+      percent: median(those.map(({ percent }) => percent)),
+      wakes: median(those.map(({ wakes }) => wakes)),
+    };
+  })
+  .filter(({ percent }) => percent >= SHOWN_PERCENT)
+  .toSorted((a, b) => b.percent - a.percent);
+const lines = rows.map(
+  ({ thread, percent, wakes }) =>
+    `${thread.padEnd(16)} ${percent.toFixed(2).padStart(6)} %   ${wakes.toFixed(0).padStart(5)}`,
+);
+const model = cpus()[0]?.model.trim() ?? "unknown processor";
+process.stdout.write(`
+A node of ${nodes} at rest, median. ${availableParallelism()} cores, ${model}.
+
+thread           of a core   wakes a second
+${lines.join("\n")}
+all              ${total.toFixed(2).padStart(6)} %
+`);
+
+function totalOf(pid: number): number {
+  return costs.filter((cost) => cost.pid === pid).reduce((sum, { percent }) => sum + percent, 0);
+}

@@ -1,0 +1,83 @@
+/**
+ * Constraints that tie resources together one after the other. A decision follows such a chain to
+ * its end, for each of its resources.
+ */
+import type { XmlElement } from "../types.ts";
+import { parseBoolean } from "../values.ts";
+import { attribute, children } from "../xml/element.ts";
+import type { IssueList, Position } from "./issue-list.ts";
+
+const CHAIN_MAX = 500;
+
+/** By constraint: the attributes that name the two resources. */
+const ENDS: Readonly<Record<string, readonly [string, string]>> = {
+  rsc_colocation: ["rsc", "with-rsc"],
+  rsc_order: ["first", "then"],
+};
+
+/** `position`: the section of the constraints. */
+export function checkChains(position: Position, issues: IssueList): void {
+  for (const [name, ends] of Object.entries(ENDS)) {
+    const constraints = children(position.element, name);
+    const { length, from } = longestChain(readTies(constraints, ends));
+    if (length > CHAIN_MAX)
+      issues.add(
+        "error",
+        position,
+        `<${name}> ties ${length} resources in one chain, from ${from} on; at most ${CHAIN_MAX} are accepted`,
+      );
+  }
+}
+
+type Ties = ReadonlyMap<string, readonly string[]>;
+
+function readTies(
+  constraints: readonly XmlElement[],
+  [one, other]: readonly [string, string],
+): Ties {
+  const ties = new Map<string, string[]>();
+  for (const constraint of constraints) {
+    const listed = children(constraint, "resource_set").flatMap(readRow);
+    const row =
+      listed.length > 0 ? listed : [attribute(constraint, one), attribute(constraint, other)];
+    for (const [at, from] of row.slice(0, -1).entries()) {
+      const to = row[at + 1] ?? null;
+      if (from === null || to === null) continue;
+      const known = ties.get(from);
+      if (known === undefined) ties.set(from, [to]);
+      else known.push(to);
+    }
+  }
+  return ties;
+}
+
+/** Members of a set that is not sequential stand beside each other: one is as good as all. */
+function readRow(set: XmlElement): (string | null)[] {
+  const ids = children(set, "resource_ref").map((reference) => attribute(reference, "id"));
+  return parseBoolean(attribute(set, "sequential")) === false ? ids.slice(0, 1) : ids;
+}
+
+/**
+ * Each resource is looked at once, so that in a circle this is one way round it and not always the
+ * longest.
+ */
+function longestChain(ties: Ties): { readonly length: number; readonly from: string } {
+  const lengths = new Map<string, number>();
+  let longest = { length: 0, from: "" };
+  for (const start of ties.keys()) {
+    const open = lengths.has(start) ? [] : [start];
+    for (let at = open.at(-1); at !== undefined; at = open.at(-1)) {
+      const next: readonly string[] = ties.get(at) ?? [];
+      if (!lengths.has(at)) {
+        lengths.set(at, 0);
+        open.push(...next.filter((one) => !lengths.has(one)));
+        continue;
+      }
+      open.pop();
+      const length = 1 + next.reduce((most, one) => Math.max(most, lengths.get(one) ?? 0), 0);
+      lengths.set(at, length);
+      if (length > longest.length) longest = { length, from: at };
+    }
+  }
+  return longest;
+}

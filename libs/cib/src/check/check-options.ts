@@ -1,0 +1,134 @@
+/**
+ * Names and values of options: cluster options, meta-attributes of resources, of operations and of
+ * alerts.
+ */
+import { editDistance } from "@quorate/core";
+import {
+  LEGACY_CLUSTER_OPTIONS,
+  LEGACY_META_ATTRIBUTES,
+  LEGACY_OPERATION_OPTIONS,
+  OPTIONS_WITHOUT_EFFECT,
+} from "../options/option-names.ts";
+import {
+  ALERT_OPTIONS,
+  CLUSTER_OPTIONS,
+  META_ATTRIBUTES,
+  OPERATION_OPTIONS,
+  type OptionKind,
+  type OptionTable,
+} from "../options/option-table.ts";
+import { expectedOption } from "../options/read-option.ts";
+import { attribute } from "../xml/element.ts";
+import type { IssueList, Position } from "./issue-list.ts";
+
+interface Names {
+  readonly what: string;
+  readonly known: OptionTable;
+  readonly legacy: ReadonlySet<string>;
+}
+
+const NONE: ReadonlySet<string> = new Set();
+const CLUSTER: Names = {
+  what: "cluster option",
+  known: CLUSTER_OPTIONS,
+  legacy: LEGACY_CLUSTER_OPTIONS,
+};
+const RESOURCE: Names = {
+  what: "meta-attribute",
+  known: META_ATTRIBUTES,
+  legacy: LEGACY_META_ATTRIBUTES,
+};
+const OPERATION: Names = {
+  what: "operation option",
+  known: OPERATION_OPTIONS,
+  legacy: LEGACY_OPERATION_OPTIONS,
+};
+const ALERT: Names = { what: "alert option", known: ALERT_OPTIONS, legacy: NONE };
+
+/** Kinds of meta-attributes of which an unreadable value is 0, whatever the default is. */
+const COUNTS_AS_ZERO: ReadonlySet<OptionKind> = new Set(["integer", "score", "threshold", "time"]);
+
+const PARENTS: Readonly<Record<string, Names>> = {
+  crm_config: CLUSTER,
+  rsc_defaults: RESOURCE,
+  op_defaults: OPERATION,
+  op: OPERATION,
+  alert: ALERT,
+  recipient: ALERT,
+  primitive: RESOURCE,
+  template: RESOURCE,
+  group: RESOURCE,
+  clone: RESOURCE,
+  master: RESOURCE,
+  bundle: RESOURCE,
+};
+
+/**
+ * Agents and administrators may keep names of their own there, so by default an unknown one is a
+ * warning.
+ */
+export interface OptionCheck {
+  readonly issues: IssueList;
+  readonly unknownNames: "warning" | "error";
+}
+
+/** Checks one set of options; elements that are none are passed over. */
+export function checkOptionSet(position: Position, check: OptionCheck): void {
+  const { element, above } = position;
+  if (
+    above === null ||
+    (element.name !== "cluster_property_set" && element.name !== "meta_attributes")
+  )
+    return;
+  const names = PARENTS[above.element.name];
+  if (names === undefined) return;
+  for (const pair of element.children) {
+    if (pair.name === "nvpair") checkOption({ element: pair, above: position }, names, check);
+  }
+}
+
+function checkOption(position: Position, names: Names, check: OptionCheck): void {
+  const name = attribute(position.element, "name");
+  if (name === null) return;
+  const kind = Object.hasOwn(names.known, name) ? names.known[name]?.kind : undefined;
+  if (kind === undefined) {
+    const severity = names.legacy.has(name) ? "warning" : check.unknownNames;
+    check.issues.add(severity, position, unknownName(name, names));
+    return;
+  }
+  const value = attribute(position.element, "value");
+  if (value === null || value.toLowerCase() === "#default") return;
+  const expected = expectedOption(kind, value);
+  const instead =
+    names === RESOURCE && COUNTS_AS_ZERO.has(kind) ? "it counts as 0" : "the default is used";
+  if (expected !== null)
+    check.issues.add(
+      "warning",
+      position,
+      `${name}=${JSON.stringify(value.slice(0, 60))}: expected ${expected}; ${instead}`,
+    );
+  const replacement = names === CLUSTER ? OPTIONS_WITHOUT_EFFECT.get(name) : undefined;
+  if (replacement !== undefined)
+    check.issues.add(
+      "warning",
+      position,
+      `cluster option ${name} has no effect${replacement === "" ? "" : `: ${replacement}`}`,
+    );
+}
+
+function unknownName(name: string, names: Names): string {
+  if (names.legacy.has(name)) return `${names.what} ${name} is of the past and has no effect`;
+  const similar = Object.keys(names.known).find((known) => isSimilar(known, name));
+  return `unknown ${names.what} ${name}${similar === undefined ? "" : `; did you mean ${similar}?`}`;
+}
+
+/** A misspelling: `_` for `-`, another case, or one or two letters wrong, missing or too many. */
+function isSimilar(known: string, given: string): boolean {
+  const plain = given.toLowerCase().replaceAll("_", "-");
+  return (
+    known === plain ||
+    (known.length > 5 &&
+      Math.abs(known.length - plain.length) <= 2 &&
+      editDistance(known, plain) <= 2)
+  );
+}

@@ -1,0 +1,48 @@
+/**
+ * Sizes far beyond those of any cluster: a decision about them would take minutes, and the cluster
+ * would stand still.
+ */
+import { checkChains } from "./check-chains.ts";
+import type { IssueList, Position } from "./issue-list.ts";
+
+interface SizeLimit {
+  readonly item: string;
+  readonly most: number;
+}
+
+/**
+ * By parent. Every node costs every resource a look; the members of a group all depend on each
+ * other.
+ */
+const LIMITS: Readonly<Record<string, SizeLimit>> = {
+  nodes: { item: "node", most: 500 },
+  group: { item: "primitive", most: 500 },
+};
+
+/** Looks where nodes and resources stand, whatever the schema says. */
+export function checkSizes(position: Position, issues: IssueList): void {
+  const { element } = position;
+  const limit = Object.hasOwn(LIMITS, element.name) ? LIMITS[element.name] : undefined;
+  if (limit !== undefined) {
+    const count = element.children.filter(({ name }) => name === limit.item).length;
+    if (count > limit.most)
+      issues.add(
+        "error",
+        position,
+        `<${element.name}> has ${count} <${limit.item}>; at most ${limit.most} are accepted`,
+      );
+  }
+  if (element.name === "constraints") checkChains(position, issues);
+  for (const inner of element.children)
+    if (WAYS.has(inner.name)) checkSizes({ element: inner, above: position }, issues);
+}
+
+const WAYS: ReadonlySet<string> = new Set([
+  "configuration",
+  "nodes",
+  "resources",
+  "constraints",
+  "group",
+  "clone",
+  "master",
+]);

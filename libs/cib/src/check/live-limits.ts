@@ -1,0 +1,116 @@
+/**
+ * What a valid CIB may ask for and a running cluster does not do in this release (docs/limits.md).
+ * Said by `cib verify`; with `--live` these are errors, and a policy-engine takes no document with
+ * them.
+ */
+import type { Issue } from "@quorate/core";
+import { makeCib } from "../cib.ts";
+import { clusterValue } from "../options/read-option.ts";
+import type { XmlElement } from "../types.ts";
+import { parseBoolean, parseWord } from "../values.ts";
+import { attribute, child, descendants } from "../xml/element.ts";
+import { remembered } from "../xml/remembered.ts";
+import { liveIssue } from "./live-issue.ts";
+import { sizeErrors } from "./live-sizes.ts";
+import { promotionWarnings } from "./promotion-warnings.ts";
+
+/** Agents that need the membership of Corosync, by provider and type. */
+const OF_COROSYNC: ReadonlySet<string> = new Set([
+  "pacemaker controld",
+  "pacemaker o2cb",
+  "ocfs2 o2cb",
+  "heartbeat clvm",
+  "lvm2 clvmd",
+  "heartbeat lvmlockd",
+]);
+
+/** Warnings that hold for every CIB that is to run, in document order. */
+export function runtimeWarnings(root: XmlElement): Issue[] {
+  const configuration = child(root, "configuration") ?? root;
+  const ofAgents = [...descendants(configuration)].flatMap((element) => {
+    const agent = `${attribute(element, "provider") ?? ""} ${attribute(element, "type") ?? ""}`;
+    if (element.name !== "primitive" || !OF_COROSYNC.has(agent)) return [];
+    const message =
+      "the lock manager of the kernel (DLM) needs Corosync, which this cluster does not run: this will not start. GFS2, OCFS2 and shared LVM need it";
+    return [liveIssue("warning", element, message)];
+  });
+  return [...quorumWarnings(root), ...ofAgents, ...promotionWarnings(root)];
+}
+
+function quorumWarnings(root: XmlElement): Issue[] {
+  if (clusterValue(makeCib(root), "no-quorum-policy") !== "ignore") return [];
+  const pair = [...descendants(root)].find(
+    (element) =>
+      element.name === "nvpair" &&
+      attribute(element, "name") === "no-quorum-policy" &&
+      parseWord(attribute(element, "value"), ["ignore"]) !== null,
+  );
+  const message =
+    "no-quorum-policy=ignore is accepted for simulation only: a running cluster treats it as freeze, because ignoring quorum can run a resource twice. Two nodes need a witness to fail over: see deploy/README.md";
+  return [
+    {
+      severity: "warning",
+      path: "/cib/configuration/crm_config",
+      place: pair?.place ?? null,
+      message,
+    },
+  ];
+}
+
+/** Errors for a CIB that is to be loaded into a running cluster, in document order. */
+export function liveErrors(root: XmlElement): Issue[] {
+  return [...unknownIn(child(root, "configuration") ?? root), ...sizeErrors(root)];
+}
+
+const unknownIn = remembered((element): readonly Issue[] => {
+  const problem = liveProblem(element);
+  const below = element.children.flatMap(unknownIn);
+  if (problem === null) return below;
+  const message = `${problem}; this release knows it in simulation only`;
+  return [liveIssue("error", element, message), ...below];
+});
+
+/**
+ * Errors besides, for a cluster in which older programs may still decide: they would unfence a node
+ * again and again. In document order.
+ */
+export function earlyErrors(root: XmlElement): Issue[] {
+  const configuration = child(root, "configuration") ?? root;
+  const message =
+    "nodes are unfenced only after all of them are upgraded and `quorate upgrade finish`";
+  return [...descendants(configuration)]
+    .filter((element) => {
+      const name = attribute(element, "name");
+      const isMeant = name === "provides" || name === "requires";
+      const isUnfencing = parseWord(attribute(element, "value"), ["unfencing"]) !== null;
+      return element.name === "nvpair" && isMeant && isUnfencing;
+    })
+    .map((element) => liveIssue("error", element, message));
+}
+
+function liveProblem(element: XmlElement): string | null {
+  const is = (name: string, value: string): boolean => attribute(element, name) === value;
+  switch (element.name) {
+    case "bundle":
+      return "bundles cannot run in a live cluster yet";
+    case "primitive":
+      if (is("class", "stonith") && (is("type", "external/sbd") || is("type", "fence_sbd"))) {
+        return "sbd would call a node switched off that runs on, because its daemon does not run with this cluster";
+      }
+      return is("class", "ocf") && is("provider", "pacemaker") && is("type", "remote")
+        ? "remote nodes cannot run in a live cluster yet"
+        : null;
+    case "nvpair":
+      if (is("name", "shutdown-lock") && parseBoolean(attribute(element, "value") ?? "") === true)
+        return "shutdown locks are not kept in a live cluster yet";
+      return is("name", "remote-node")
+        ? "guest nodes (meta attribute remote-node) cannot run in a live cluster yet"
+        : null;
+    case "node":
+      return is("type", "remote") ? "remote nodes cannot run in a live cluster yet" : null;
+    case "rsc_ticket":
+      return "tickets are not granted or revoked in a live cluster yet";
+    default:
+      return null;
+  }
+}

@@ -1,0 +1,93 @@
+/**
+ * How long the operations of a resource may take, against what its agent advises in its meta-data.
+ */
+import type { Issue } from "@quorate/core";
+import { readNvpairs } from "../nvpair.ts";
+import type { XmlElement } from "../types.ts";
+import { DEFAULT_TIMEOUT_MS, parseIntervalMs, readIntervalMs, parseWord } from "../values.ts";
+import { attribute, child, children, descendants, findById } from "../xml/element.ts";
+import { liveIssue } from "./live-issue.ts";
+
+/** One `<action>` of the meta-data; what it does not say is null. */
+export interface AdvisedOperation {
+  readonly name: string;
+  readonly timeoutMs: number | null;
+  readonly intervalMs: number | null;
+  readonly role: string | null;
+  /**
+   * Of a monitor: more than 0 for thorough checks, which are only run where somebody wants them.
+   */
+  readonly depth: number;
+}
+
+/** Null: nobody knows. `resource`: a primitive or template that names its agent. */
+export type Advice = (resource: XmlElement) => readonly AdvisedOperation[] | null;
+
+/** Of `op_defaults`, for every resource and at any time; null when it has none. */
+export function defaultTimeoutMs(root: XmlElement): number | null {
+  const configuration = child(root, "configuration");
+  const defaults = configuration === null ? null : child(configuration, "op_defaults");
+  const plain = (defaults === null ? [] : children(defaults, "meta_attributes")).filter(
+    (set) => child(set, "rule") === null,
+  );
+  const written = plain.flatMap((set) => readNvpairs(set).get("timeout") ?? []);
+  return readIntervalMs(written[0] ?? null);
+}
+
+/** One warning for each resource some of whose operations have less time than advised. */
+export function timeoutWarnings(root: XmlElement, advice: Advice): Issue[] {
+  const usualMs = defaultTimeoutMs(root) ?? DEFAULT_TIMEOUT_MS;
+  const resources = child(child(root, "configuration") ?? root, "resources");
+  const primitives = [...descendants(resources ?? root)].filter(({ name }) => name === "primitive");
+  return primitives.flatMap((primitive) => {
+    const template = findById(root, attribute(primitive, "template") ?? "");
+    const advised = advice(template ?? primitive) ?? [];
+    const own = [primitive, ...(template === null ? [] : [template])].flatMap(operationsOf);
+    const short = advised.flatMap((one) => shortText(one, own, usualMs) ?? []);
+    if (short.length === 0) return [];
+    const message =
+      `the agent of ${attribute(primitive, "id")} advises ${[...new Set(short)].join(", ")}: what ` +
+      "takes longer counts as failed, and a node where a stop fails is fenced";
+    return [liveIssue("warning", primitive, message)];
+  });
+}
+
+const ALWAYS: ReadonlySet<string> = new Set(["start", "stop"]);
+
+/** `60 s for stop, which has 20 s`. */
+function shortText(
+  advised: AdvisedOperation,
+  operations: readonly XmlElement[],
+  usualMs: number,
+): string | null {
+  const { name, timeoutMs, depth } = advised;
+  const given = operations.filter((op) => attribute(op, "name") === name && isMeant(op, advised));
+  if (timeoutMs === null || depth > 0 || (given.length === 0 && !ALWAYS.has(name))) return null;
+  const times = given.map((op) => readIntervalMs(timeoutOf(op)) ?? usualMs);
+  const leastMs = times.length === 0 ? usualMs : Math.min(...times);
+  if (leastMs >= timeoutMs) return null;
+  return `${timeoutMs / 1_000} s for ${name}, which has ${leastMs / 1_000} s`;
+}
+
+/** Monitors of one role may have other time-outs than those of the other. */
+function isMeant(operation: XmlElement, { role }: AdvisedOperation): boolean {
+  const own = attribute(operation, "role");
+  if (role === null || own === null) return true;
+  const isPromoted = (word: string): boolean => parseWord(word, ["Promoted", "Master"]) !== null;
+  return isPromoted(own) === isPromoted(role);
+}
+
+function operationsOf(resource: XmlElement): readonly XmlElement[] {
+  return children(resource, "operations").flatMap((list) => children(list, "op"));
+}
+
+/** As an attribute, or among the options of the operation. */
+export function timeoutOf(operation: XmlElement): string | null {
+  const options = children(operation, "meta_attributes").map((set) => readNvpairs(set));
+  const inside = options.flatMap((pairs) => pairs.get("timeout") ?? []);
+  return attribute(operation, "timeout") ?? inside[0] ?? null;
+}
+
+export function isRecurring(operation: XmlElement): boolean {
+  return parseIntervalMs(attribute(operation, "interval") ?? "0") > 0;
+}

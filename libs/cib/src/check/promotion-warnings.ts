@@ -1,0 +1,101 @@
+/**
+ * Clones of which an instance is to be promoted, and that lack the meta attribute `promotable`.
+ * None of their instances is ever promoted, and what waits for that, such as a file system on DRBD,
+ * never starts.
+ */
+import type { Issue } from "@quorate/core";
+import type { XmlElement } from "../types.ts";
+import { parseBoolean, parseWord } from "../values.ts";
+import { attribute, child, descendants } from "../xml/element.ts";
+import { liveIssue } from "./live-issue.ts";
+
+/** Meta attributes that only promotable clones have. */
+const OF_PROMOTABLE: ReadonlySet<string> = new Set([
+  "master-max",
+  "master-node-max",
+  "promoted-max",
+  "promoted-node-max",
+]);
+
+/** One for each clone, in document order. */
+export function promotionWarnings(root: XmlElement): Issue[] {
+  const configuration = child(root, "configuration") ?? root;
+  const defaults = child(configuration, "rsc_defaults");
+  if (defaults !== null && isPromotable(defaults)) return [];
+  const asked = askedByConstraints(child(configuration, "constraints"));
+  const resources = child(configuration, "resources")?.children ?? [];
+  return resources.flatMap((clone) => {
+    if (clone.name !== "clone" || isPromotable(clone)) return [];
+    const why = reasonOf(clone, asked);
+    if (why === null) return [];
+    const id = attribute(clone, "id") ?? "";
+    const message =
+      `${id} is not promotable, and ${why}: none of its instances is ever promoted. ` +
+      `Set its meta attribute promotable to true`;
+    return [liveIssue("warning", clone, message)];
+  });
+}
+
+/** Of a clone, or of all resources. */
+function isPromotable(owner: XmlElement): boolean {
+  return metaPairs(owner).some(
+    (pair) =>
+      attribute(pair, "name") === "promotable" &&
+      parseBoolean(attribute(pair, "value") ?? "") === true,
+  );
+}
+
+function metaPairs(owner: XmlElement): readonly XmlElement[] {
+  return owner.children.flatMap((set) => (set.name === "meta_attributes" ? set.children : []));
+}
+
+/** Constraints first: without them the clone runs as well as it is. */
+function reasonOf(clone: XmlElement, asked: ReadonlyMap<string, string>): string | null {
+  const parts = [...descendants(clone)];
+  const ids = [clone, ...parts].flatMap((part) => attribute(part, "id") ?? []);
+  const constraint = ids.map((id) => asked.get(id)).find((found) => found !== undefined);
+  if (constraint !== undefined) return `constraint ${constraint} counts on a promoted instance`;
+  const option = metaPairs(clone).map((pair) => attribute(pair, "name") ?? "");
+  const only = option.find((name) => OF_PROMOTABLE.has(name));
+  if (only !== undefined) return `its ${only} is for promotable clones only`;
+  const monitor = parts.find((part) => part.name === "op" && isPromoted(attribute(part, "role")));
+  if (monitor === undefined) return null;
+  return `operation ${attribute(monitor, "id") ?? ""} is for its promoted instance`;
+}
+
+/** By the id of each resource that a constraint wants promoted: the constraint's. */
+function askedByConstraints(constraints: XmlElement | null): ReadonlyMap<string, string> {
+  const asked = new Map<string, string>();
+  for (const constraint of constraints?.children ?? []) {
+    for (const resource of promotedBy(constraint)) {
+      if (!asked.has(resource)) asked.set(resource, attribute(constraint, "id") ?? "");
+    }
+  }
+  return asked;
+}
+
+function promotedBy(constraint: XmlElement): readonly string[] {
+  const { rsc, "with-rsc": withRsc, first, then } = constraint.attributes;
+  const is = (name: string): boolean => isPromoted(attribute(constraint, name));
+  const does = (name: string): boolean => isPromotion(attribute(constraint, name));
+  const named = [
+    is("rsc-role") || is("role") ? rsc : undefined,
+    is("with-rsc-role") ? withRsc : undefined,
+    does("first-action") ? first : undefined,
+    does("then-action") ? then : undefined,
+  ];
+  const ofParts = constraint.children.flatMap((part) => {
+    if (part.name === "rule") return isPromoted(attribute(part, "role")) ? [rsc] : [];
+    const isAsked = isPromoted(attribute(part, "role")) || isPromotion(attribute(part, "action"));
+    return isAsked ? part.children.map((reference) => attribute(reference, "id")) : [];
+  });
+  return [...named, ...ofParts].filter((id) => id !== undefined && id !== null);
+}
+
+function isPromoted(role: string | null): boolean {
+  return parseWord(role, ["Promoted", "Master"]) !== null;
+}
+
+function isPromotion(action: string | null): boolean {
+  return parseWord(action, ["promote", "demote"]) !== null;
+}

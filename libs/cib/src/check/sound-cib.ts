@@ -1,0 +1,103 @@
+/**
+ * Whether a changed document has errors, at the price of what changed: elements are never modified,
+ * so what was found to be sound stays so, and is remembered. The rules are those of check-cib.ts,
+ * which says what is wrong.
+ */
+import { CONFIGURATION_SCHEMA, definesId } from "../schema/schema-configuration.ts";
+import type { XmlElement } from "../types.ts";
+import { attribute } from "../xml/element.ts";
+import { remembered } from "../xml/remembered.ts";
+import { checkSizes } from "./check-sizes.ts";
+import { checkStructure } from "./check-structure.ts";
+import { IssueList } from "./issue-list.ts";
+
+/** What the elements below one say of ids. */
+interface Ids {
+  /** Name of the element by id. */
+  readonly defined: ReadonlyMap<string, string>;
+  /** Templates that primitives are made from. */
+  readonly templates: ReadonlySet<string>;
+  /** No id is defined twice. */
+  readonly areUnique: boolean;
+}
+
+/**
+ * True: `checkCib` finds no error in it, the status section aside. False: it may find one.
+ */
+export function isSoundCib(root: XmlElement): boolean {
+  if (root.name !== "cib" || attribute(root, "validate-with") === "none") return false;
+  if (!hasSoundSizes(root) || !isSoundAlone(root)) return false;
+  if (!root.children.every(isSoundTree)) return false;
+  const parts = root.children.filter(({ name }) => name === "configuration");
+  return parts.length === 1 && hasSoundIds(parts[0]!.children);
+}
+
+/** The limits hold for what stands in one section. */
+function hasSoundSizes(root: XmlElement): boolean {
+  return root.children.every(
+    ({ name, children }) => name !== "configuration" || children.every(isSoundSize),
+  );
+}
+
+const isSoundSize = remembered((section): boolean => {
+  const issues = new IssueList();
+  checkSizes({ element: section, above: null }, issues);
+  return issues.errors === 0;
+});
+
+function isSoundAlone(element: XmlElement): boolean {
+  const issues = new IssueList();
+  const options = { issues, lenient: false, stopAt: "status", isFlat: true };
+  checkStructure({ element, above: null }, CONFIGURATION_SCHEMA, options);
+  return issues.errors === 0;
+}
+
+function isSoundTree(element: XmlElement): boolean {
+  if (element.name === "status") return true;
+  return element.children.length === 0 ? isSoundAlone(element) : isSoundParent(element);
+}
+
+const isSoundParent = remembered(
+  (element): boolean => isSoundAlone(element) && element.children.every(isSoundTree),
+);
+
+function hasSoundIds(sections: readonly XmlElement[]): boolean {
+  const all = sections.map(idsOf);
+  if (!all.every(({ areUnique }) => areUnique)) return false;
+  const areApart = sections.every((section, at) =>
+    sections.slice(at + 1).every((other) => isApart(section)(other)),
+  );
+  if (!areApart) return false;
+  const isTemplate = (id: string): boolean =>
+    all.some(({ defined }) => defined.get(id) === "template");
+  return all.every(({ templates }) => [...templates].every(isTemplate));
+}
+
+/** Whether two sections define no id both. */
+const isApart = remembered((section) =>
+  remembered((other): boolean => {
+    const [few, many] = [idsOf(section).defined, idsOf(other).defined].toSorted(
+      (a, b) => a.size - b.size,
+    );
+    for (const id of few!.keys()) if (many!.has(id)) return false;
+    return true;
+  }),
+);
+
+const idsOf = remembered((section): Ids => {
+  const defined = new Map<string, string>();
+  const templates = new Set<string>();
+  let count = 0;
+  const visit = (element: XmlElement): void => {
+    const id = definesId(element.name) ? attribute(element, "id") : null;
+    if (id !== null) {
+      defined.set(id, element.name);
+      count += 1;
+    }
+    const template = element.name === "primitive" ? attribute(element, "template") : null;
+    if (template !== null) templates.add(template);
+    for (const inner of element.children) visit(inner);
+  };
+  visit(section);
+  return { defined, templates, areUnique: defined.size === count };
+});

@@ -1,0 +1,148 @@
+/**
+ * The one reader of options: for the scheduler, the policy-engine, `cib verify` and the commands.
+ * Letter case never matters in words and booleans, and a value that means nothing counts as not
+ * given, as in Pacemaker (1-state A1 to A9, C1).
+ */
+import { clusterOption } from "../nvpair.ts";
+import type { Cib } from "../types.ts";
+import {
+  isNumber,
+  leadingInteger,
+  parseBoolean,
+  parseIntervalMs,
+  parseScore,
+  parseTimeMs,
+  parseTimeoutMs,
+  parseWord,
+  readIntervalMs,
+} from "../values.ts";
+import {
+  CLUSTER,
+  type ClusterOptionName,
+  META,
+  type MetaName,
+  NEWER_NAMES,
+  OPERATION,
+  type OperationOptionName,
+  type Option,
+  type OptionKind,
+} from "./option-table.ts";
+
+type Text = string | null | undefined;
+
+type MeaningOf<O extends Option> =
+  | Extract<O["usual"], null>
+  | (O["kind"] extends "boolean"
+      ? boolean
+      : O["kind"] extends "text"
+        ? string
+        : O["kind"] extends readonly (infer Word)[]
+          ? Word
+          : number)
+  | (O extends { readonly older: readonly (infer Word)[] } ? Word : never);
+
+export type ClusterValue<N extends ClusterOptionName> = MeaningOf<(typeof CLUSTER)[N]>;
+export type MetaValue<N extends MetaName> = MeaningOf<(typeof META)[N]>;
+export type OperationValue<N extends OperationOptionName> = MeaningOf<(typeof OPERATION)[N]>;
+
+/** As in force by `clusterOption`, under its newer name or the older one. */
+export function clusterValue<N extends ClusterOptionName>(cib: Cib, name: N): ClusterValue<N> {
+  const newer = NEWER_NAMES.get(name);
+  const written = newer === undefined ? null : clusterOption(cib, newer);
+  return readClusterOption(name, written ?? clusterOption(cib, name));
+}
+
+/** Times are in milliseconds. */
+export function readClusterOption<N extends ClusterOptionName>(
+  name: N,
+  text: Text,
+): ClusterValue<N> {
+  return read(CLUSTER[name], text) as ClusterValue<N>;
+}
+
+export function readMeta<N extends MetaName>(name: N, text: Text): MetaValue<N> {
+  return read(META[name], text) as MetaValue<N>;
+}
+
+export function readOperationOption<N extends OperationOptionName>(
+  name: N,
+  text: Text,
+): OperationValue<N> {
+  return read(OPERATION[name], text) as OperationValue<N>;
+}
+
+function read({ kind, usual, older = [] }: Option, text: Text): Option["usual"] {
+  if (text === null || text === undefined) return usual;
+  return parseOption(kind, text) ?? parseWord(text, older) ?? usual;
+}
+
+/** Pacemaker keeps counts and delays in 31 bits. */
+const INT_MAX = 2 ** 31 - 1;
+
+/** Null: the text means nothing. */
+function parseOption(kind: OptionKind, text: string): Option["usual"] {
+  if (typeof kind !== "string") return parseWord(text, kind);
+  switch (kind) {
+    case "text":
+      return text;
+    case "boolean":
+      return parseBoolean(text);
+    case "time":
+      return readIntervalMs(text) === null ? null : parseIntervalMs(text);
+    case "timeout":
+      return parseTimeMs(text) === null ? null : parseTimeoutMs(text);
+    case "wait":
+      return Math.min(parseTimeMs(text) ?? 0, INT_MAX);
+    case "delay":
+      return /^\s*-\s*\d/.test(text) ? -1 : readIntervalMs(text);
+    case "score":
+      return parseScore(text);
+    case "threshold":
+      return parseScore(text) < 0 ? 1 : parseScore(text);
+    case "integer":
+      return Math.max(0, Math.min(INT_MAX, Number.parseInt(text, 10) || 0));
+    case "number":
+      return isNumber(text) ? parseScore(text) : null;
+    case "positive":
+      return isNumber(text) && parseScore(text) > 0 ? parseScore(text) : null;
+    case "percentage":
+      return /^\s*\+?\d+%/.test(text) ? leadingInteger(text) : null;
+  }
+}
+
+/** What the value should be, or null when it means something. */
+export function expectedOption(kind: OptionKind, value: string): string | null {
+  if (typeof kind !== "string") {
+    return parseWord(value, kind) === null ? `one of ${kind.join(", ")}` : null;
+  }
+  const isGood = kind === "score" || kind === "threshold" ? isScore(value) : isKind(kind, value);
+  return isGood ? null : EXPECTED[kind];
+}
+
+function isKind(kind: OptionKind, value: string): boolean {
+  if (kind === "integer") return leadingInteger(value) !== null;
+  if (kind === "wait") return parseTimeMs(value) !== null;
+  return parseOption(kind, value) !== null;
+}
+
+function isScore(value: string): boolean {
+  return isNumber(value) || /^(?:red|yellow|green|default)$/i.test(value);
+}
+
+const NUMBER = "an integer, INFINITY or -INFINITY";
+const TIME = "a time such as 10s";
+
+const EXPECTED: Readonly<Record<Extract<OptionKind, string>, string>> = {
+  text: "a text",
+  boolean: "true or false",
+  time: TIME,
+  timeout: TIME,
+  wait: TIME,
+  delay: `${TIME}, or a negative number`,
+  score: NUMBER,
+  threshold: NUMBER,
+  integer: "an integer",
+  number: NUMBER,
+  positive: "an integer from 1, or INFINITY",
+  percentage: "a percentage such as 80%",
+};

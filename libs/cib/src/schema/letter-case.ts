@@ -1,0 +1,35 @@
+/**
+ * Attributes whose value is one of some words, in any letter case: `on-fail="Block"`,
+ * `role="master"`. Pacemaker's engine reads them so, and its schema does not. They are brought to
+ * the usual form before a document is checked, and before a change is sent: what is stored is good
+ * for both.
+ */
+import type { XmlElement } from "../types.ts";
+import { parseWord } from "../values.ts";
+import { CONFIGURATION_SCHEMA } from "./schema-configuration.ts";
+import { WORDS, isWordKind } from "./schema-notation.ts";
+
+/** The same element when nothing is to be changed. */
+export function withUsualCase(element: XmlElement): XmlElement {
+  if (element.name === "status") return element;
+  const changes = changesOf(element);
+  const children = element.children.map(withUsualCase);
+  const isSame = children.every((child, at) => child === element.children[at]);
+  if (changes.length === 0 && isSame) return element;
+  const attributes = { ...element.attributes, ...Object.fromEntries(changes) };
+  return { ...element, attributes, children: isSame ? element.children : children };
+}
+
+function changesOf({ name, attributes }: XmlElement): readonly (readonly [string, string])[] {
+  const rules = CONFIGURATION_SCHEMA.get(name)?.attributes;
+  if (rules === undefined) return [];
+  return Object.entries(attributes).flatMap(([key, value]) => {
+    const usual = usualForm(rules.get(key)?.kind ?? "text", value);
+    return usual === null || usual === value ? [] : [[key, usual] as const];
+  });
+}
+
+function usualForm(kind: string, value: string): string | null {
+  if (kind === "boolean") return parseWord(value.trim(), ["true", "false"]);
+  return isWordKind(kind) ? parseWord(value, WORDS[kind]) : null;
+}

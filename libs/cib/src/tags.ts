@@ -1,0 +1,23 @@
+/** Tags: each is a name for several resources or nodes. */
+import type { XmlElement } from "./types.ts";
+import { attribute, child, children } from "./xml/element.ts";
+
+/** What each tag names. `root`: of a CIB, or its `configuration`. */
+export function readTags(root: XmlElement): ReadonlyMap<string, readonly string[]> {
+  return new Map(tagsOf(root).map((tag) => [attribute(tag, "id") ?? "", namesIn(tag)]));
+}
+
+/** What the tag names; null: there is no such tag. */
+export function findTag(root: XmlElement, id: string): readonly string[] | null {
+  const tag = tagsOf(root).find((one) => attribute(one, "id") === id);
+  return tag === undefined ? null : namesIn(tag);
+}
+
+function tagsOf(root: XmlElement): readonly XmlElement[] {
+  const tags = child(child(root, "configuration") ?? root, "tags");
+  return tags === null ? [] : children(tags, "tag");
+}
+
+function namesIn(tag: XmlElement): readonly string[] {
+  return [...new Set(children(tag, "obj_ref").flatMap((one) => attribute(one, "id") ?? []))];
+}

@@ -1,0 +1,311 @@
+/**
+ * A quick reader for plain documents: elements and attributes in ASCII names, no references, no
+ * text, comments or declarations beyond the XML one. That is what machines write. It reads only
+ * what it is sure of; for everything else, ill-formed or merely unusual, it gives null, and the
+ * strict parser decides. What it does read, it reads exactly as that parser would (tested side by
+ * side). Source: ADR 0015.
+ */
+import type { Place } from "@quorate/core";
+import type { XmlElement } from "../types.ts";
+
+export interface PlainLimits {
+  readonly depthMax: number;
+  readonly sizeMax: number;
+}
+
+/**
+ * What the last element of a name looked like: mostly the next has the same attributes in the same
+ * order.
+ */
+interface Shape {
+  readonly keys: readonly string[];
+  /** How each of them begins in the text, with the blank before it. */
+  readonly openings: readonly string[];
+  /**
+   * The last value of each. Most come again, and are then neither looked through nor kept a second
+   * time.
+   */
+  readonly values: string[];
+  /**
+   * Those of the last one, to be copied with their values: that is cheaper than an object made step
+   * by step.
+   */
+  attributes: Readonly<Record<string, string>>;
+}
+
+/** An element that gets its children when its end tag is read. */
+interface Open extends XmlElement {
+  children: readonly XmlElement[];
+}
+
+/** Most elements have none: one array serves for all of them. */
+const NO_CHILDREN: readonly XmlElement[] = [];
+
+const DECLARATION =
+  /^<\?xml version="1\.0"(?: encoding="[Uu][Tt][Ff]-8")?(?: standalone="(?:yes|no)")? ?\?>/;
+const [TAB, FEED, RETURN, BLANK, QUOTE, SLASH, LESS, EQUALS, GREATER] = [
+  0x09, 0x0a, 0x0d, 0x20, 0x22, 0x2f, 0x3c, 0x3d, 0x3e,
+] as const;
+
+/** What a character below 128 may be: bits of `NAME_START`, `NAME`, `VALUE`. */
+const NAME_START = 1,
+  NAME = 2,
+  VALUE = 4;
+const KIND = Uint8Array.from({ length: 128 }, (_, code) => {
+  const char = String.fromCharCode(code);
+  return (
+    (/[A-Za-z_]/.test(char) ? NAME_START : 0) |
+    (/[\w.-]/.test(char) ? NAME : 0) |
+    (code >= BLANK && code < 127 && !`"&<`.includes(char) ? VALUE : 0)
+  );
+});
+
+/** The document element; null when the text is not plain, exceeds a limit or is not well-formed. */
+export function readPlainXml(text: string, limits: PlainLimits): XmlElement | null {
+  return new PlainReader(text, limits).read();
+}
+
+class PlainReader {
+  readonly #text: string;
+  readonly #limits: PlainLimits;
+  readonly #open: Open[] = [];
+  /** For each open element, how many of `#closed` are none of its children. */
+  readonly #before: number[] = [];
+  /**
+   * What still waits for the end of its parent. Parents then get an array of the right length: one
+   * that grows has room for 16 more, and most elements have one child.
+   */
+  readonly #closed: XmlElement[] = [];
+  /** By hash; of two with the same hash the later one. */
+  readonly #names: Map<number, string> = new Map();
+  #at: number;
+  #size = 0;
+  #line = 1;
+  #lineStart = 0;
+  #feed: number;
+  #root: XmlElement | null = null;
+  readonly #shapes: Map<string, Shape> = new Map();
+  /**
+   * Attributes of the element that is being read: the first `#count` of these. An array that is
+   * emptied would have to grow again each time.
+   */
+  readonly #keys: string[] = [];
+  readonly #values: string[] = [];
+  #count = 0;
+
+  constructor(text: string, limits: PlainLimits) {
+    this.#text = text;
+    this.#limits = limits;
+    this.#at = DECLARATION.exec(text)?.[0].length ?? 0;
+    this.#feed = text.indexOf("\n");
+  }
+
+  read(): XmlElement | null {
+    while (this.#root === null) {
+      this.#passSpace();
+      if (this.#code() !== LESS) return null;
+      const going =
+        this.#text.charCodeAt(this.#at + 1) === SLASH ? this.#readEnd() : this.#readStart();
+      if (!going) return null;
+    }
+    this.#passSpace();
+    return this.#at === this.#text.length ? this.#root : null;
+  }
+
+  #code(): number {
+    return this.#text.charCodeAt(this.#at); // NaN at the end
+  }
+
+  #passSpace(): boolean {
+    const from = this.#at;
+    for (
+      let code = this.#code();
+      code === BLANK || code === FEED || code === TAB || code === RETURN;
+      code = this.#code()
+    )
+      this.#at += 1;
+    return this.#at > from;
+  }
+
+  /** "" when there is none. Names come again and again: one string serves for all of them. */
+  #readName(): string {
+    const text = this.#text;
+    const from = this.#at;
+    let code = text.charCodeAt(from);
+    if (((KIND[code] ?? 0) & NAME_START) === 0) return "";
+    let to = from;
+    let hash = 0;
+    for (; ((KIND[code] ?? 0) & NAME) !== 0; code = text.charCodeAt(to)) {
+      hash = (Math.imul(hash, 31) + code) | 0;
+      to += 1;
+    }
+    this.#at = to;
+    const known = this.#names.get(hash);
+    if (known !== undefined && known.length === to - from && text.startsWith(known, from))
+      return known;
+    const name = text.slice(from, to);
+    this.#names.set(hash, name);
+    return name;
+  }
+
+  #readStart(): boolean {
+    const place = this.#place();
+    this.#at += 1;
+    const name = this.#readName();
+    if (name === "" || this.#open.length >= this.#limits.depthMax) return false;
+    this.#count = 0;
+    const shape = this.#shapes.get(name);
+    if (shape !== undefined && !this.#readExpected(shape)) return false;
+    const expected = this.#count;
+    let spaced = this.#passSpace();
+    while (this.#code() !== SLASH && this.#code() !== GREATER) {
+      if (!spaced || !this.#readAttribute()) return false;
+      spaced = this.#passSpace();
+    }
+    const isAlike = expected === this.#count && expected === shape?.keys.length;
+    const attributes = isAlike ? this.#copyOf(shape) : this.#attributesOf(name);
+    if (attributes === null) return false;
+    this.#size += 1 + this.#count;
+    if (this.#size > this.#limits.sizeMax) return false;
+    const element: Open = { name, attributes, children: NO_CHILDREN, place };
+    const empty = this.#code() === SLASH;
+    if (empty) this.#at += 1;
+    if (this.#code() !== GREATER) return false;
+    this.#at += 1;
+    if (empty) this.#add(element);
+    else {
+      this.#open.push(element);
+      this.#before.push(this.#closed.length);
+    }
+    return true;
+  }
+
+  /**
+   * As many attributes as stand here as they did in the last element of that name. False when the
+   * strict parser has to judge a value.
+   */
+  #readExpected({ keys, openings, values }: Shape): boolean {
+    const text = this.#text;
+    for (let at = 0; at < keys.length; at += 1) {
+      const opening = openings[at]!;
+      if (!text.startsWith(opening, this.#at)) break;
+      this.#at += opening.length;
+      const last = values[at]!;
+      const value = this.#isNext(last) ? last : this.#readValue();
+      if (value === null) return false;
+      this.#take(keys[at]!, value);
+    }
+    return true;
+  }
+
+  #readAttribute(): boolean {
+    const text = this.#text;
+    const key = this.#readName();
+    if (
+      key === "" ||
+      text.charCodeAt(this.#at) !== EQUALS ||
+      text.charCodeAt(this.#at + 1) !== QUOTE
+    )
+      return false;
+    this.#at += 2;
+    const value = this.#readValue();
+    if (value === null) return false;
+    this.#take(key, value);
+    return true;
+  }
+
+  #take(key: string, value: string): void {
+    this.#keys[this.#count] = key;
+    this.#values[this.#count] = value;
+    this.#count += 1;
+    this.#at += value.length + 1;
+  }
+
+  /** Whether that value stands here, up to its end. */
+  #isNext(value: string): boolean {
+    const text = this.#text;
+    const at = this.#at;
+    return text.charCodeAt(at + value.length) === QUOTE && text.startsWith(value, at);
+  }
+
+  /** Up to the next quotation mark; null when the strict parser has to judge it. */
+  #readValue(): string | null {
+    const text = this.#text;
+    const from = this.#at;
+    let to = from;
+    for (let code = text.charCodeAt(to); code !== QUOTE; code = text.charCodeAt(++to)) {
+      if (code < 128 ? (KIND[code]! & VALUE) === 0 : !isWideValueCode(code)) return null;
+    }
+    return text.slice(from, to);
+  }
+
+  /** What was read last, for an element with the attributes of the last one of its name. */
+  #copyOf(shape: Shape): Record<string, string> {
+    const attributes: Record<string, string> = { ...shape.attributes };
+    for (let at = 0; at < this.#count; at += 1) {
+      const value = this.#values[at]!;
+      if (value === shape.values[at]) continue;
+      attributes[shape.keys[at]!] = value;
+      shape.values[at] = value;
+    }
+    shape.attributes = attributes;
+    return attributes;
+  }
+
+  /**
+   * What was read last, for an element of that name; null when a name was given twice, or is one
+   * that every object has.
+   */
+  #attributesOf(element: string): Record<string, string> | null {
+    const attributes: Record<string, string> = {};
+    for (let at = 0; at < this.#count; at += 1) {
+      const key = this.#keys[at]!;
+      if (key in attributes) return null;
+      attributes[key] = this.#values[at]!;
+    }
+    const keys = Object.keys(attributes);
+    this.#shapes.set(element, {
+      keys,
+      openings: keys.map((key) => ` ${key}="`),
+      values: Object.values(attributes),
+      attributes,
+    });
+    return attributes;
+  }
+
+  #readEnd(): boolean {
+    this.#at += 2;
+    const name = this.#readName();
+    this.#passSpace();
+    const element = this.#open.pop();
+    if (element === undefined || element.name !== name || this.#code() !== GREATER) return false;
+    this.#at += 1;
+    const before = this.#before.pop()!;
+    if (before < this.#closed.length) element.children = this.#closed.splice(before);
+    this.#add(element);
+    return true;
+  }
+
+  #add(element: XmlElement): void {
+    if (this.#open.length === 0) this.#root = element;
+    else this.#closed.push(element);
+  }
+
+  /** Of where it stands now; asked in the order of the text, so that all places cost one pass. */
+  #place(): Place {
+    while (this.#feed >= 0 && this.#feed < this.#at) {
+      this.#line += 1;
+      this.#lineStart = this.#feed + 1;
+      this.#feed = this.#text.indexOf("\n", this.#lineStart);
+    }
+    return { line: this.#line, column: this.#at - this.#lineStart + 1 };
+  }
+}
+
+/**
+ * Line ends and tabs in values are normalized by the strict parser, so they are left to it; so are
+ * surrogates.
+ */
+function isWideValueCode(code: number): boolean {
+  return code < 0xd800 ? code >= 0xa0 : code >= 0xe000 && code <= 0xfffd;
+}

@@ -1,0 +1,81 @@
+import { expect, test } from "vitest";
+import fc from "fast-check";
+import type { XmlElement } from "../types.ts";
+import { makeElement, withAttribute } from "./element.ts";
+import { differenceOf, withDifference } from "./tree-difference.ts";
+
+const leaf = (id: string): XmlElement => makeElement("op", { id });
+const tree = makeElement("cib", { epoch: "1" }, [
+  makeElement("lrm", {}, ["a", "b", "c", "d", "e"].map(leaf)),
+  makeElement("tags"),
+]);
+const copyOf = (element: XmlElement): XmlElement => structuredClone(element);
+
+/** `tree` with other children in its first child. */
+function changed(change: (children: readonly XmlElement[]) => readonly XmlElement[]): XmlElement {
+  const [lrm, ...rest] = tree.children as [XmlElement, XmlElement];
+  return {
+    ...tree,
+    attributes: { epoch: "2" },
+    children: [{ ...lrm, children: change(lrm.children) }, ...rest],
+  };
+}
+
+test.each([
+  { name: "nothing", after: tree },
+  { name: "attributes", after: { ...tree, attributes: { num_updates: "7" } } },
+  {
+    name: "one child",
+    after: changed((all) => all.with(2, withAttribute(all[2]!, "rc-code", "1"))),
+  },
+  {
+    name: "two children apart",
+    after: changed((all) => all.with(0, leaf("x")).with(3, leaf("y"))),
+  },
+  { name: "a new child in the middle", after: changed((all) => all.toSpliced(2, 0, leaf("n"))) },
+  { name: "a child less", after: changed((all) => all.toSpliced(1, 1)) },
+  { name: "other order", after: changed((all) => all.toReversed()) },
+  { name: "no children left", after: changed(() => []) },
+  { name: "a child of another name", after: changed((all) => all.with(1, makeElement("rule"))) },
+  { name: "another document", after: makeElement("html") },
+])("a copy becomes a copy of the second tree: $name", ({ after }) =>
+  expect(withDifference(copyOf(tree), differenceOf(tree, after))).toEqual(after),
+);
+
+test("what stays is neither in the difference nor copied", () => {
+  const after = changed((all) => all.with(4, leaf("z")));
+  const difference = differenceOf(tree, after),
+    copy = copyOf(tree),
+    result = withDifference(copy, difference);
+  expect(JSON.stringify(difference)).not.toContain(`"b"`);
+  expect(result.children[1]).toBe(copy.children[1]);
+  expect(result.children[0]?.children[3]).toBe(copy.children[0]?.children[3]);
+});
+
+// Goal: a thread that is only ever told differences has the same document as the one that tells
+// them, whatever the changes.
+test("any sequence of changes", () => {
+  const step = fc.record({ at: fc.nat(6), kind: fc.constantFrom("drop", "add", "set", "swap") });
+  fc.assert(
+    fc.property(fc.array(step, { maxLength: 20 }), (steps) => {
+      let own = tree,
+        theirs = copyOf(tree);
+      steps.forEach(({ at, kind }, number) => {
+        const list = own.children[0]!,
+          all = list.children;
+        const next =
+          kind === "drop"
+            ? all.toSpliced(at, 1)
+            : kind === "add"
+              ? all.toSpliced(at, 0, leaf(`n${number}`))
+              : kind === "set" && at < all.length
+                ? all.with(at, withAttribute(all[at]!, "set", String(number)))
+                : all.toSorted((a, b) => (a.attributes["id"]! < b.attributes["id"]! ? -1 : 1));
+        const after = { ...own, children: own.children.with(0, { ...list, children: next }) };
+        theirs = withDifference(theirs, structuredClone(differenceOf(own, after)));
+        own = after;
+        expect(theirs).toEqual(own);
+      });
+    }),
+  );
+});

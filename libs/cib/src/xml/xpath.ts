@@ -1,0 +1,289 @@
+/**
+ * The part of XPath 1.0 that administrators use on a CIB: paths with `/`, `//`, `*`, `.`, `..` and
+ * `|`; conditions with attributes, paths, numbers, `=`, `!=`, `and`, `or`, `not`, `contains`,
+ * `starts-with`, `position` and `last`. Anything else is an error that names it. Pure.
+ */
+import type { XmlElement } from "../types.ts";
+import { attribute } from "./element.ts";
+
+export class XpathError extends Error {
+  override readonly name = "XpathError";
+}
+
+export interface XpathMatch {
+  readonly element: XmlElement;
+  readonly parent: XpathMatch | null;
+}
+
+/** In the order of the document, each once. @throws XpathError */
+export function findByXpath(root: XmlElement, text: string): readonly XpathMatch[] {
+  const reader = new Reader(tokensOf(text));
+  const paths = [readPath(reader)];
+  while (reader.take("|")) paths.push(readPath(reader));
+  reader.expectEnd();
+  const top: XpathMatch = { element: root, parent: null };
+  const found = new Set(paths.flatMap((path) => walk(path, top)).map(({ element }) => element));
+  return below(top).filter(({ element }) => found.has(element));
+}
+
+/**
+ * The path as access lists mean it, where one to an attribute stands for the elements that have it,
+ * and `/` for the whole document.
+ */
+export function elementPath(text: string): string {
+  const path = text.trim();
+  if (path === "/") return "/*";
+  return path.replace(/\/\/@([\w-]+)$/, "//*[@$1]").replace(/\/@([\w-]+)$/, "[@$1]");
+}
+
+/** `/cib/configuration/nodes/node[@id='1']`. */
+export function pathOf({ element, parent }: XpathMatch): string {
+  const id = attribute(element, "id");
+  const step = `/${element.name}${id === null ? "" : `[@id='${id}']`}`;
+  return parent === null ? step : pathOf(parent) + step;
+}
+
+type Condition = (match: XpathMatch, place: Place) => Value;
+type Value = string | number | boolean | readonly string[];
+
+interface Place {
+  readonly position: number;
+  readonly last: number;
+}
+
+interface Step {
+  /** `//` before it. */
+  readonly isDeep: boolean;
+  readonly name: string;
+  readonly conditions: readonly Condition[];
+}
+
+interface Path {
+  readonly isAbsolute: boolean;
+  readonly steps: readonly Step[];
+  /** `@name` at its end; "": none. */
+  readonly attribute: string;
+}
+
+const TOKEN = /\s*(\/\/|\.\.|!=|[/|[\]()=,@.*]|'[^']*'|"[^"]*"|\d+|[A-Za-z_][\w-]*(?::[\w-]+)?)/y;
+
+function tokensOf(text: string): string[] {
+  const tokens: string[] = [];
+  TOKEN.lastIndex = 0;
+  let at = 0;
+  while (text.slice(at).trim() !== "") {
+    TOKEN.lastIndex = at;
+    const token = TOKEN.exec(text)?.[1];
+    if (token === undefined) throw new XpathError(`"${text.slice(at)}" is not understood`);
+    tokens.push(token);
+    at = TOKEN.lastIndex;
+  }
+  return tokens;
+}
+
+class Reader {
+  private at = 0;
+  private readonly tokens: readonly string[];
+
+  constructor(tokens: readonly string[]) {
+    this.tokens = tokens;
+  }
+
+  peek(ahead = 0): string {
+    return this.tokens[this.at + ahead] ?? "";
+  }
+
+  next(): string {
+    this.at += 1;
+    return this.tokens[this.at - 1] ?? "";
+  }
+
+  take(token: string): boolean {
+    const isNext = this.peek() === token;
+    if (isNext) this.at += 1;
+    return isNext;
+  }
+
+  expect(token: string): void {
+    if (!this.take(token)) throw new XpathError(`expected ${token} before "${this.rest()}"`);
+  }
+
+  expectEnd(): void {
+    if (this.peek() !== "") throw new XpathError(`"${this.rest()}" is not understood`);
+  }
+
+  rest(): string {
+    return this.tokens.slice(this.at).join("");
+  }
+}
+
+const NAME = /^[A-Za-z_]/;
+
+function readPath(reader: Reader): Path {
+  const steps: Step[] = [];
+  const isAbsolute = reader.peek().startsWith("/");
+  let isDeep = false;
+  if (isAbsolute) isDeep = reader.next() === "//";
+  for (;;) {
+    if (reader.take("@")) return { isAbsolute, steps, attribute: reader.next() };
+    const name = reader.next();
+    if (!NAME.test(name) && !["*", ".", ".."].includes(name)) {
+      throw new XpathError(`expected the name of an element before "${name}${reader.rest()}"`);
+    }
+    const conditions: Condition[] = [];
+    while (reader.take("[")) {
+      conditions.push(readOr(reader));
+      reader.expect("]");
+    }
+    steps.push({ isDeep, name, conditions });
+    if (!reader.peek().startsWith("/")) return { isAbsolute, steps, attribute: "" };
+    isDeep = reader.next() === "//";
+  }
+}
+
+function readOr(reader: Reader): Condition {
+  let left = readAnd(reader);
+  while (reader.take("or")) {
+    const [one, other] = [left, readAnd(reader)];
+    left = (match, place) => isTrue(one(match, place)) || isTrue(other(match, place));
+  }
+  return left;
+}
+
+function readAnd(reader: Reader): Condition {
+  let left = readComparison(reader);
+  while (reader.take("and")) {
+    const [one, other] = [left, readComparison(reader)];
+    left = (match, place) => isTrue(one(match, place)) && isTrue(other(match, place));
+  }
+  return left;
+}
+
+function readComparison(reader: Reader): Condition {
+  const left = readValue(reader);
+  const isEqual = reader.peek() === "=";
+  if (!isEqual && reader.peek() !== "!=") return left;
+  reader.next();
+  const right = readValue(reader);
+  return (match, place) => {
+    const [some, others] = [listOf(left(match, place)), listOf(right(match, place))];
+    return some.some((one) => others.some((other) => (one === other) === isEqual));
+  };
+}
+
+function readValue(reader: Reader): Condition {
+  const token = reader.peek();
+  if (reader.take("(")) {
+    const inner = readOr(reader);
+    reader.expect(")");
+    return inner;
+  }
+  if (/^['"]/.test(token)) {
+    reader.next();
+    return () => token.slice(1, -1);
+  }
+  if (/^\d/.test(token)) {
+    reader.next();
+    return () => Number(token);
+  }
+  if (NAME.test(token) && reader.peek(1) === "(") return readCall(reader);
+  const path = readPath(reader);
+  return (match) => valuesOf(path, match);
+}
+
+function readCall(reader: Reader): Condition {
+  const name = reader.next();
+  reader.expect("(");
+  const given: Condition[] = [];
+  while (reader.peek() !== ")" && reader.peek() !== "") {
+    given.push(readOr(reader));
+    reader.take(",");
+  }
+  reader.expect(")");
+  const [first, second] = given;
+  if (name === "position") return (_, { position }) => position;
+  if (name === "last") return (_, { last }) => last;
+  if (name === "name") return ({ element }) => element.name;
+  if (name === "not" && first !== undefined) {
+    return (match, place) => !isTrue(first(match, place));
+  }
+  if (["contains", "starts-with"].includes(name) && first !== undefined && second !== undefined) {
+    return (match, place) => {
+      const [text, part] = [first, second].map((one) => listOf(one(match, place))[0] ?? "");
+      return name === "contains" ? text!.includes(part!) : text!.startsWith(part!);
+    };
+  }
+  throw new XpathError(`the function ${name}() is not supported`);
+}
+
+function isTrue(value: Value): boolean {
+  if (typeof value === "object") return value.length > 0;
+  return typeof value === "string" ? value !== "" : Boolean(value);
+}
+
+function listOf(value: Value): readonly string[] {
+  return typeof value === "object" ? value : [String(value)];
+}
+
+/** Of attributes their values; of elements that there are some. */
+function valuesOf(path: Path, match: XpathMatch): readonly string[] {
+  const found = walk({ ...path, attribute: "" }, match);
+  if (path.attribute === "") return found.map(() => "");
+  return found.flatMap(({ element }) => {
+    if (path.attribute === "*") return Object.values(element.attributes);
+    return attribute(element, path.attribute) ?? [];
+  });
+}
+
+function walk(path: Path, from: XpathMatch): readonly XpathMatch[] {
+  if (path.attribute !== "") {
+    throw new XpathError(`@${path.attribute} is an attribute: name its element`);
+  }
+  let top = from;
+  while (path.isAbsolute && top.parent !== null) top = top.parent;
+  let found: readonly XpathMatch[] = [top];
+  for (const [at, step] of path.steps.entries()) {
+    const isFirst = at === 0 && path.isAbsolute;
+    found = found.flatMap((match) => filtered(candidates(match, step, isFirst), step));
+  }
+  return found;
+}
+
+function candidates(
+  match: XpathMatch,
+  { isDeep, name }: Step,
+  isFirst: boolean,
+): readonly XpathMatch[] {
+  if (name === ".") return isDeep ? below(match) : [match];
+  if (name === "..") return match.parent === null ? [] : [match.parent];
+  // Above the outermost element there is the document, whose only child it is
+  const all = isDeep ? below(match).slice(isFirst ? 0 : 1) : isFirst ? [match] : childrenOf(match);
+  return name === "*" ? all : all.filter(({ element }) => element.name === name);
+}
+
+function filtered(all: readonly XpathMatch[], { conditions }: Step): readonly XpathMatch[] {
+  return conditions.reduce<readonly XpathMatch[]>(
+    (left, condition) =>
+      left.filter((match, at) => {
+        const value = condition(match, { position: at + 1, last: left.length });
+        return typeof value === "number" ? value === at + 1 : isTrue(value);
+      }),
+    all,
+  );
+}
+
+const known = new WeakMap<XpathMatch, readonly XpathMatch[]>();
+
+/** The same objects each time: a match is told from another by itself. */
+function childrenOf(match: XpathMatch): readonly XpathMatch[] {
+  const found = known.get(match);
+  if (found !== undefined) return found;
+  const made = match.element.children.map((element): XpathMatch => ({ element, parent: match }));
+  known.set(match, made);
+  return made;
+}
+
+/** The match and all below it. */
+function below(match: XpathMatch): XpathMatch[] {
+  return [match, ...childrenOf(match).flatMap(below)];
+}

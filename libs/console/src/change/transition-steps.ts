@@ -1,0 +1,118 @@
+/**
+ * What a decision does, short enough for people: groups that move as a whole are one step. Pure.
+ */
+import type { Decision, FencingDecision, ResourceTree, SummaryAction } from "@quorate/scheduler";
+
+export interface Step {
+  /**
+   * As `crm_simulate` words it: Start, Stop, Move, Migrate, Restart, Recover, Reload, Promote,
+   * Demote.
+   */
+  readonly task: string;
+  /** A primitive, an instance of a clone, or a group. */
+  readonly resource: string;
+  readonly from: string | null;
+  readonly to: string | null;
+  /** It would have to be done, and cannot. */
+  readonly blocked: boolean;
+  /** The nearest cause; null: it is what was asked for. */
+  readonly cause: string | null;
+}
+
+export type FencingStep = Pick<FencingDecision, "node" | "op" | "reason">;
+
+/** In CIB order; what is not configured any more comes last. */
+export function stepsOf({ actions, state }: Pick<Decision, "actions" | "state">): readonly Step[] {
+  const active = new Set(
+    state.resources.flatMap(({ id, runningOn }) => (runningOn.length > 0 ? [id] : [])),
+  );
+  const anonymous = new Map(
+    state.resources.flatMap(({ id, anonymous: is, configId }) => (is ? [[id, configId]] : [])),
+  );
+  const disabled = new Set(state.resources.flatMap(({ id, disabled: is }) => (is ? [id] : [])));
+  const ofLeaf = (id: string): readonly Step[] =>
+    actions
+      .filter(({ resource }) => resource === id)
+      .map((action) => stepOf(action, anonymous.get(id) ?? id))
+      .map((step) => (disabled.has(id) && !step.blocked ? { ...step, cause: null } : step));
+  const visit = (tree: ResourceTree): readonly Step[] => {
+    if (tree.kind === "primitive") return ofLeaf(tree.id);
+    const inner = tree.children.map(visit);
+    const steps = inner.flat();
+    const isPartial = tree.children.some(({ id }, at) => inner[at]?.length === 0 && active.has(id));
+    const [first] = steps;
+    const isWhole = tree.kind === "group" && !isPartial && steps.length > 1;
+    if (first === undefined || !isWhole || !steps.every((one) => isSame(one, first))) return steps;
+    return [{ ...first, resource: tree.id.replace(/:\d+$/, "") }];
+  };
+  const configured = new Set(state.tree.flatMap(leavesOf));
+  const left = actions.filter(({ resource }) => !configured.has(resource));
+  return [...state.tree.flatMap(visit), ...left.map((action) => stepOf(action, action.resource))];
+}
+
+function leavesOf({ id, kind, children }: ResourceTree): readonly string[] {
+  return kind === "primitive" ? [id] : children.flatMap(leavesOf);
+}
+
+function stepOf({ task, from, to, blocked, causes }: SummaryAction, resource: string): Step {
+  return { task, resource, from, to, blocked, cause: causes[0] ?? null };
+}
+
+function isSame(a: Step, b: Step): boolean {
+  return a.task === b.task && a.from === b.from && a.to === b.to && a.blocked === b.blocked;
+}
+
+/** `stop server0 on node1, start it on node5`. `fenced`: nodes that are switched off first. */
+export function stepTexts(steps: readonly Step[], fenced: ReadonlySet<string>): readonly string[] {
+  const rows: { readonly step: Step; readonly places: string[] }[] = [];
+  for (const step of steps) {
+    const last = rows.at(-1);
+    const place = step.to ?? step.from ?? "";
+    if (last !== undefined && isRepeated(last.step, step)) last.places.push(place);
+    else rows.push({ step, places: [place] });
+  }
+  return rows.map(({ step, places }) => {
+    const { blocked, cause, task } = step;
+    const why = (blocked || task === "Stop") && cause !== null ? ` (${cause})` : "";
+    const text = stepText(step, places.join(", "), fenced);
+    return `${text}${blocked ? ", which is blocked" : ""}${why}`;
+  });
+}
+
+/** The same on another node, as with instances of a clone. */
+function isRepeated(a: Step, b: Step): boolean {
+  const isSameThing = a.task === b.task && a.resource === b.resource && a.blocked === b.blocked;
+  return isSameThing && !hasTwoPlaces(a) && !hasTwoPlaces(b);
+}
+
+function hasTwoPlaces({ from, to }: Step): boolean {
+  return from !== null && to !== null && from !== to;
+}
+
+function stepText(step: Step, place: string, fenced: ReadonlySet<string>): string {
+  const { task, resource, from, to } = step;
+  switch (task) {
+    case "Move":
+    case "Recover":
+      if (from === null || from === to) return `restart ${resource} on ${place}`;
+      if (fenced.has(from)) return `start ${resource} on ${place}`;
+      return `stop ${resource} on ${from}, start it on ${place}`;
+    case "Migrate":
+      return `migrate ${resource} from ${from} to ${to}`;
+    case "Re-promote":
+      return `demote ${resource} on ${place}, and promote it again`;
+    default:
+      return `${task.toLowerCase()} ${resource} on ${place}`;
+  }
+}
+
+export function fencingText({ node, op }: FencingStep): string {
+  switch (op) {
+    case "reboot":
+      return `fence ${node} (off and on again)`;
+    case "off":
+      return `fence ${node} (off, and it stays off)`;
+    case "on":
+      return `let ${node} use the fenced storage again`;
+  }
+}

@@ -1,0 +1,72 @@
+/**
+ * The connection that an address means: to this machine, or to a cluster that the user has logged
+ * in to.
+ */
+import { lookup } from "node:dns/promises";
+import { isIP } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { QuorateClient } from "@quorate/client";
+import { CommandFailure, EXIT } from "../failure/exit-code.ts";
+import { type ClusterContext, readContexts } from "./context-file.ts";
+import type { EnvironmentVariables } from "../environment/variables.ts";
+import { findContext, hostAndPort, isHostAlone, withPort } from "./find-context.ts";
+
+export async function connectTo(
+  address: string,
+  env: EnvironmentVariables,
+): Promise<QuorateClient> {
+  const { connectAsOwnUser, connectClient } = await import("@quorate/client"); // loaded when it is needed
+  if (address.startsWith("unix:")) return connectAsOwnUser(address);
+  const context = findContext(await readContexts(env), address);
+  if (context !== null)
+    return connectClient({ address: await targetOf(context, address), tls: tlsOf(context) });
+  if (!isHostAlone(address)) return connectClient({ address });
+  const advice = `\`quorate user add NAME --role ROLE\` on a node of its cluster prints the command for that`;
+  throw new CommandFailure(EXIT.usage, `you have not logged in to ${address}. ${advice}`);
+}
+
+function tlsOf({ ca, certificate, key }: Pick<ClusterContext, "ca" | "certificate" | "key">): {
+  readonly ca: Uint8Array;
+  readonly certificate: Uint8Array;
+  readonly key: Uint8Array;
+  readonly isAnyName: true;
+} {
+  const [authority, own, secret] = [ca, certificate, key].map((pem) => Buffer.from(pem));
+  return { ca: authority!, certificate: own!, key: secret!, isAnyName: true };
+}
+
+/** Who has no name server need not wait for it. */
+const LOOKUP_MS = 2_000;
+
+/**
+ * A cluster by its name is reached through whichever node answers; a host that was named is that
+ * host.
+ */
+async function targetOf({ addresses }: ClusterContext, address: string): Promise<string> {
+  const named = withPort(address).toLowerCase();
+  if (addresses.some((one) => one.toLowerCase() === named)) return named;
+  const numbers = (await Promise.all(addresses.map(numberOf))).filter((one) => one !== null);
+  const [first] = numbers;
+  if (first === undefined) return addresses[0] ?? "";
+  // gRPC takes a list of one family only
+  const alike = numbers.filter(({ family }) => family === first.family).map(({ text }) => text);
+  return `ipv${first.family}:${[...new Set(alike)].join(",")}`;
+}
+
+interface NumberedAddress {
+  readonly family: number;
+  /** With its port. */
+  readonly text: string;
+}
+
+/** Null: the name of the host does not resolve. */
+async function numberOf(address: string): Promise<NumberedAddress | null> {
+  const { host, port } = hostAndPort(address);
+  const found =
+    isIP(host) === 0
+      ? await Promise.race([lookup(host).catch(() => null), sleep(LOOKUP_MS, null, { ref: false })])
+      : { address: host, family: isIP(host) };
+  if (found === null) return null;
+  const { family } = found;
+  return { family, text: `${family === 6 ? `[${found.address}]` : found.address}:${port}` };
+}

@@ -1,0 +1,30 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { readAsciiFile } from "./read-ascii-file.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "quorate-read-"));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const LONG = `<cib>${"<a/>\n".repeat(300_000)}</cib>`;
+
+test.each([
+  { name: "a long document", bytes: Buffer.from(LONG), want: LONG },
+  { name: "an empty file", bytes: Buffer.alloc(0), want: "" },
+  { name: "a letter beyond ASCII far behind", bytes: Buffer.from(`${LONG}é`), want: null },
+  { name: "a NUL", bytes: Buffer.from("<cib>\0</cib>"), want: null },
+  { name: "something packed", bytes: Buffer.from("BZh91AY"), want: null },
+  { name: "more than is accepted", bytes: Buffer.from(`<${" ".repeat(2_000_000)}`), want: null },
+])("$name", ({ bytes, want }) => {
+  const file = join(folder, "file");
+  writeFileSync(file, bytes);
+  expect(readAsciiFile(file, 2_000_000) === want).toBe(true);
+});
+
+test("what is no regular file is left to others", () => {
+  expect([readAsciiFile(folder, 99), readAsciiFile(join(folder, "none"), 99)]).toEqual([
+    null,
+    null,
+  ]);
+});

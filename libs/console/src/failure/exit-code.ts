@@ -1,0 +1,77 @@
+/** Exit codes of every command: Pacemaker's where it has one (its manual, "Exit codes"). */
+import { QUORATE_ERRORS, type QuorateErrorCode } from "@quorate/core";
+
+export const EXIT = {
+  ok: 0,
+  error: 1,
+  usage: 64,
+  badData: 65,
+  noInput: 66,
+  unavailable: 69,
+  cannotCreate: 73,
+  configuration: 78,
+  disconnected: 102,
+  old: 103,
+  notFound: 105,
+  noQuorum: 106,
+  unsafe: 107,
+  exists: 108,
+  multiple: 109,
+  indeterminate: 112,
+  timeout: 124,
+  /** As a shell tells of a program that Ctrl-C has ended. */
+  interrupted: 130,
+} as const;
+
+export function exitOfCode(code: QuorateErrorCode): number {
+  return QUORATE_ERRORS[code].exit;
+}
+
+/**
+ * Of failures that no service reports; docs/errors.md explains them. Their meaning never changes.
+ */
+export const COMMAND_CODES = {
+  QUORATE_FAILED: 1,
+  QUORATE_DATA_INVALID: 65,
+  QUORATE_NO_INPUT: 66,
+  QUORATE_UNAVAILABLE: 69,
+  QUORATE_CANNOT_WRITE: 73,
+  QUORATE_AMBIGUOUS: 109,
+  QUORATE_OUTCOME_UNKNOWN: 112,
+} as const;
+
+export type CommandErrorCode = QuorateErrorCode | keyof typeof COMMAND_CODES;
+
+const CODE_OF_EXIT: ReadonlyMap<number, CommandErrorCode> = new Map<number, CommandErrorCode>([
+  ...Object.entries(COMMAND_CODES).map(([code, exit]) => [exit, code as CommandErrorCode] as const),
+  [EXIT.usage, "QUORATE_USAGE"],
+  [EXIT.configuration, "QUORATE_CONFIG_INVALID"],
+  [EXIT.disconnected, "QUORATE_DISCONNECTED"],
+  [EXIT.old, "QUORATE_CIB_STALE"],
+  [EXIT.notFound, "QUORATE_NOT_FOUND"],
+  [EXIT.noQuorum, "QUORATE_NO_QUORUM"],
+  [EXIT.unsafe, "QUORATE_UNSAFE"],
+  [EXIT.exists, "QUORATE_EXISTS"],
+  [EXIT.timeout, "QUORATE_TIMEOUT"],
+]);
+
+export function codeOfExit(exit: number): CommandErrorCode {
+  return CODE_OF_EXIT.get(exit) ?? "QUORATE_FAILED";
+}
+
+/**
+ * A command that cannot do what was asked, for a reason on this side of the connection. The message
+ * says what to do. `errorCode`: where the exit code tells too little.
+ */
+export class CommandFailure extends Error {
+  override readonly name = "CommandFailure";
+  readonly exit: number;
+  /** Not `code`: that is how errors of services are told. */
+  readonly errorCode: CommandErrorCode;
+
+  constructor(exit: number, message: string, errorCode?: CommandErrorCode) {
+    super(message);
+    this.exit = exit;
+    this.errorCode = errorCode ?? codeOfExit(exit);
+  }
+}

@@ -1,0 +1,27 @@
+/** The status, printed once: what `quorate status -1` does, in whichever process. */
+import { type Cli, type OutputAs } from "../cli.ts";
+import { columnsOf } from "../environment/environment.ts";
+import { foldText } from "../render/layout.ts";
+import { hasColours, paintStatus } from "../render/paint-status.ts";
+import { withProofs } from "../render/render-proofs.ts";
+import { renderStatus } from "../render/render-status.ts";
+import { LOCAL_TIMES } from "../render/time-text.ts";
+import { fetchView } from "./cluster-view.ts";
+
+export interface StatusOptions {
+  /** With resources that run nowhere. */
+  readonly inactive: boolean;
+  readonly outputAs: OutputAs;
+}
+
+export async function printStatus(cli: Cli, { inactive, outputAs }: StatusOptions): Promise<void> {
+  const { environment } = cli;
+  const { status, moves } = await fetchView(await cli.client());
+  if (outputAs === "json") {
+    cli.printJson({ ...withProofs(status), moves });
+    return;
+  }
+  const fold = hasColours(environment.env, environment.isTerminal) ? paintStatus : foldText;
+  const text = renderStatus(status, { inactive, moves, ...LOCAL_TIMES });
+  environment.write(fold(text, columnsOf(environment)));
+}

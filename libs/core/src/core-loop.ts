@@ -1,0 +1,158 @@
+/**
+ * The loop of a daemon: hands inputs to a pure core, and performs the core's effects in order. What
+ * is persisted is on disk before any effect after it happens. Inputs that arrive meanwhile wait.
+ * Services and the simulation run this code.
+ */
+import { QuorateError } from "./errors.ts";
+import type { Written } from "./ports.ts";
+
+interface AnyEffect {
+  readonly kind: string;
+}
+
+type Persist<E extends AnyEffect> = Extract<E, { readonly kind: "persist" }>;
+type Other<E extends AnyEffect> = Exclude<E, { readonly kind: "persist" }>;
+
+export interface CoreLoopParts<Input, Effect extends AnyEffect> {
+  readonly step: (inputs: readonly Input[]) => readonly Effect[];
+  readonly persist: (effect: Persist<Effect>, written: Written) => void;
+  readonly perform: (effect: Other<Effect>) => void;
+  /** The core has more to do, although nothing has arrived. */
+  readonly isPending?: () => boolean;
+  /**
+   * When the first step after a rest begins: what comes until then goes into it too. Default: at
+   * once.
+   */
+  readonly soon?: (begin: () => void) => void;
+  /** All effects of a step are done. */
+  readonly onStepDone?: () => void;
+  /** A write failed, or the program is wrong. Nothing more is done then. */
+  readonly onCrash: (error: unknown) => void;
+  /** Inputs that may wait. */
+  readonly waitingMax: number;
+  /** Inputs that one step takes. */
+  readonly perStep: number;
+}
+
+export class CoreLoop<Input, Effect extends AnyEffect> {
+  readonly #parts: CoreLoopParts<Input, Effect>;
+  #waiting: Input[] = [];
+  /** Of the present step, in order; those before `#next` are done. */
+  #effects: readonly Effect[] = [];
+  #next = 0;
+  #isInStep = false;
+  #isRunning = false;
+  #isWriting = false;
+  #isStopped = false;
+  #isCalled = false;
+  #whenIdle: (() => void)[] = [];
+
+  constructor(parts: CoreLoopParts<Input, Effect>) {
+    this.#parts = parts;
+  }
+
+  /** Inputs that wait, and the step that is under way. */
+  get size(): number {
+    return this.#waiting.length + (this.isIdle ? 0 : 1);
+  }
+
+  get isIdle(): boolean {
+    return !this.#isRunning && !this.#isWriting;
+  }
+
+  /** @throws QuorateError QUORATE_OVERLOADED when too many wait. */
+  post(input: Input): void {
+    if (this.#isStopped) return;
+    const { waitingMax } = this.#parts;
+    if (this.#waiting.length >= waitingMax)
+      throw new QuorateError("QUORATE_OVERLOADED", `${waitingMax} inputs wait`);
+    this.#waiting.push(input);
+    this.#call();
+  }
+
+  /** Takes no more inputs. The step under way is finished. */
+  stop(): void {
+    this.#isStopped = true;
+    this.#waiting = [];
+  }
+
+  /** The process is gone: not even the step under way is finished. */
+  abandon(): void {
+    this.stop();
+    this.#isInStep = false;
+    this.#effects = [];
+  }
+
+  /** Calls `act` when nothing waits and no step is under way. */
+  onceIdle(act: () => void): void {
+    if (this.isIdle && !this.#isCalled) act();
+    else this.#whenIdle.push(act);
+  }
+
+  #call(): void {
+    const { soon } = this.#parts;
+    if (soon === undefined) return this.#run();
+    if (this.#isCalled || !this.isIdle) return;
+    this.#isCalled = true;
+    soon(() => {
+      this.#isCalled = false;
+      this.#run();
+    });
+  }
+
+  #run(): void {
+    if (!this.isIdle) return;
+    this.#isRunning = true;
+    try {
+      while (!this.#isWriting && this.#takeTurn());
+    } catch (error) {
+      this.#crash(error);
+    }
+    this.#isRunning = false;
+    if (this.isIdle) for (const act of this.#whenIdle.splice(0)) act();
+  }
+
+  /** One effect, the end of a step, or the next one. False when there is nothing to do. */
+  #takeTurn(): boolean {
+    const { step, perform, perStep, isPending, onStepDone } = this.#parts;
+    const effect = this.#effects[this.#next];
+    if (effect !== undefined) {
+      this.#next += 1;
+      if (isPersist(effect)) this.#persist(effect);
+      else perform(effect as Other<Effect>);
+      return true;
+    }
+    if (this.#isInStep) {
+      this.#isInStep = false;
+      this.#effects = [];
+      onStepDone?.();
+      return true;
+    }
+    const isDue = this.#waiting.length > 0 || isPending?.() === true;
+    if (this.#isStopped || !isDue) return false;
+    const inputs = this.#waiting;
+    this.#waiting = inputs.length > perStep ? inputs.splice(perStep) : [];
+    this.#isInStep = true;
+    this.#next = 0;
+    this.#effects = step(inputs);
+    return true;
+  }
+
+  #persist(effect: Persist<Effect>): void {
+    this.#isWriting = true;
+    this.#parts.persist(effect, (failure) => {
+      this.#isWriting = false;
+      if (failure !== null) this.#crash(failure);
+      this.#run();
+    });
+  }
+
+  #crash(error: unknown): void {
+    this.abandon();
+    this.#parts.onCrash(error);
+  }
+}
+
+function isPersist<E extends AnyEffect>(effect: E): effect is Persist<E> {
+  return effect.kind === "persist";
+}

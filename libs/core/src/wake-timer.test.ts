@@ -1,0 +1,38 @@
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import type { Timers } from "./ports.ts";
+import { WakeTimer } from "./wake-timer.ts";
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+/** Times from the start at which it woke. */
+function woken(use: (timer: WakeTimer, clock: { nowMs(): number }) => void): number[] {
+  const startMs = Date.now();
+  const nowMs = (): number => Date.now() - startMs;
+  const after: Timers["after"] = (delayMs, act) => {
+    const timer = setTimeout(act, delayMs);
+    return () => clearTimeout(timer);
+  };
+  const clock: Timers = { nowMs, wallMs: nowMs, after, every: after };
+  const times: number[] = [];
+  use(new WakeTimer(clock, () => void times.push(clock.nowMs())), clock);
+  vi.advanceTimersByTime(10_000);
+  return times;
+}
+
+test.each([
+  { name: "wakes once, never early", set: [500], want: [501] },
+  { name: "a time that is past is now", set: [-3], want: [1] },
+  { name: "the last time that was set counts", set: [500, 900], want: [901] },
+  { name: "null: it does not wake", set: [500, null], want: [] },
+])("$name", ({ set, want }) => {
+  expect(woken((timer) => set.forEach((wakeMs) => timer.set(wakeMs)))).toEqual(want);
+});
+
+test("stopped it does not wake", () => {
+  const times = woken((timer) => {
+    timer.set(500);
+    timer.stop();
+  });
+  expect(times).toEqual([]);
+});

@@ -1,0 +1,148 @@
+/**
+ * What an agent advises in its meta-data is written into the configuration, where the text does not
+ * say it: time-outs, and a monitor. Pacemaker itself takes 20 s for every operation, and never
+ * looks after a resource without a monitor.
+ */
+import {
+  type AdvisedOperation,
+  type Advice,
+  type XmlElement,
+  attribute,
+  child,
+  children,
+  defaultTimeoutMs,
+  descendants,
+  isRecurring,
+  makeElement,
+  parseWord,
+  timeoutOf,
+  withChildren,
+  withSection,
+} from "@quorate/cib";
+import { completeIds } from "./complete-ids.ts";
+
+const WRITTEN: ReadonlySet<string> = new Set([
+  "start",
+  "stop",
+  "monitor",
+  "promote",
+  "demote",
+  "migrate_to",
+  "migrate_from",
+]);
+const INTERVAL_MS = 60_000;
+const ROLES = ["Promoted", "Unpromoted", "Master", "Slave", "Started", "Stopped"] as const;
+
+/**
+ * `after` with the advice for what is new in it. A definition that took the place of an old one
+ * keeps the advice that the old one had, so the same text can be applied again and changes nothing.
+ */
+export function withAdvisedOperations(
+  before: XmlElement,
+  after: XmlElement,
+  advice: Advice,
+): XmlElement {
+  const configuration = child(after, "configuration");
+  const resources = configuration === null ? null : child(configuration, "resources");
+  if (configuration === null || resources === null) return after;
+  const old = new Map(definitionsOf(before).map((one) => [attribute(one, "id"), one]));
+  const usualMs = defaultTimeoutMs(after);
+  const advise = (element: XmlElement): XmlElement => {
+    const known = old.get(attribute(element, "id")) ?? null;
+    if (known === element) return element;
+    if (isDefinition(element)) {
+      const advised = (advice(element) ?? []).map((one) => ofUse(one, usualMs));
+      return withOperations(element, advised, known === null ? null : operationsOf(known));
+    }
+    const inside = element.children.map(advise);
+    const isSame = inside.every((inner, at) => inner === element.children[at]);
+    return isSame ? element : withChildren(element, inside);
+  };
+  const changed = advise(resources);
+  if (changed === resources) return after;
+  return withSection(after, completeIds(withSection(configuration, changed)));
+}
+
+/**
+ * Resources and templates that name their agent and are not in `before`, or not as they are now.
+ */
+export function changedDefinitions(before: XmlElement, after: XmlElement): readonly XmlElement[] {
+  const old = new Set(definitionsOf(before));
+  return definitionsOf(after).filter((one) => !old.has(one));
+}
+
+function definitionsOf(root: XmlElement): readonly XmlElement[] {
+  const resources = child(child(root, "configuration") ?? root, "resources");
+  return resources === null ? [] : [...descendants(resources)].filter(isDefinition);
+}
+
+function isDefinition({ name, attributes }: XmlElement): boolean {
+  return (name === "primitive" || name === "template") && attributes["type"] !== undefined;
+}
+
+function operationsOf(resource: XmlElement): readonly XmlElement[] {
+  return children(resource, "operations").flatMap((list) => children(list, "op"));
+}
+
+/** A longer time-out for all operations of the cluster is the user's word on it. */
+function ofUse(advised: AdvisedOperation, usualMs: number | null): AdvisedOperation {
+  const isCovered = usualMs !== null && usualMs >= (advised.timeoutMs ?? 0);
+  return isCovered ? { ...advised, timeoutMs: null } : advised;
+}
+
+/** `old`: operations of the definition that this one takes the place of; null: it is new. */
+function withOperations(
+  resource: XmlElement,
+  advised: readonly AdvisedOperation[],
+  old: readonly XmlElement[] | null,
+): XmlElement {
+  const list = child(resource, "operations") ?? makeElement("operations");
+  if (advised.length === 0 || attribute(list, "id-ref") !== null) return resource;
+  const isKept = (op: XmlElement): boolean => old === null || old.some((one) => isEqual(one, op));
+  const given = list.children.map((op) => {
+    const timed = op.name === "op" ? withTimeout(op, advised) : op;
+    return timed !== op && isKept(timed) ? timed : op;
+  });
+  const added = advised
+    .filter(({ name, depth }) => WRITTEN.has(name) && depth === 0)
+    .flatMap((one) => newOperation(one, given) ?? [])
+    .filter(isKept);
+  const operations = [...given, ...added];
+  const isSame = operations.every((op, at) => op === list.children[at]);
+  return isSame ? resource : withSection(resource, withChildren(list, operations));
+}
+
+function isEqual(one: XmlElement, other: XmlElement): boolean {
+  const keys = ["name", "interval", "role", "timeout"];
+  return keys.every((key) => attribute(one, key) === attribute(other, key));
+}
+
+function withTimeout(op: XmlElement, advised: readonly AdvisedOperation[]): XmlElement {
+  if (timeoutOf(op) !== null) return op;
+  const own = advised.filter(({ name }) => name === attribute(op, "name"));
+  const role = attribute(op, "role");
+  const fit = own.find((one) => one.role !== null && parseWord(one.role, [role ?? ""]) !== null);
+  const timeoutMs = (fit ?? own[0])?.timeoutMs ?? null;
+  if (timeoutMs === null) return op;
+  return { ...op, attributes: { ...op.attributes, timeout: timeText(timeoutMs) } };
+}
+
+/** Null: the text has one, or there is nothing to say. */
+function newOperation(advised: AdvisedOperation, given: readonly XmlElement[]): XmlElement | null {
+  const { name, timeoutMs, intervalMs, role } = advised;
+  const own = given.filter((op) => attribute(op, "name") === name);
+  const isMonitor = name === "monitor";
+  if (isMonitor ? own.some(isRecurring) : own.length > 0 || timeoutMs === null) return null;
+  const timeout = own.map(timeoutOf)[0] ?? (timeoutMs === null ? null : timeText(timeoutMs));
+  const known = parseWord(role, ROLES);
+  return makeElement("op", {
+    name,
+    interval: isMonitor ? timeText(intervalMs || INTERVAL_MS) : "0",
+    ...(timeout === null ? {} : { timeout }),
+    ...(known === null ? {} : { role: known }),
+  });
+}
+
+function timeText(ms: number): string {
+  return ms % 1_000 === 0 ? `${ms / 1_000}s` : `${ms}ms`;
+}

@@ -1,0 +1,83 @@
+/** Statements applied to a document, all or none. Pure: checks of the result are the caller's. */
+import {
+  type CibError,
+  type XmlElement,
+  attribute,
+  child,
+  children,
+  descendants,
+  makeElement,
+  withAttribute,
+  withChildren,
+  withSection,
+  withUsualCase,
+} from "@quorate/cib";
+import { type Issue, type Result, err, ok } from "@quorate/core";
+import { type ChangeMode, ConfigurationDraft } from "./configuration-draft.ts";
+import type { Statement } from "../read/read-statements.ts";
+
+/** `root`: the whole document. Only its configuration changes. */
+export function changeConfiguration(
+  root: XmlElement,
+  statements: readonly Statement[],
+  mode: ChangeMode,
+): Result<XmlElement, CibError> {
+  const draft = new ConfigurationDraft(
+    child(root, "configuration") ?? makeElement("configuration"),
+    mode,
+  );
+  // Fencing levels may be for all nodes, and a monitor may stand before its resource
+  const isLate = (statement: Statement): boolean =>
+    statement.kind === "monitor" ||
+    (statement.kind === "define" && statement.element.name === "fencing-topology");
+  for (const statement of [
+    ...statements.filter((one) => !isLate(one)),
+    ...statements.filter(isLate),
+  ]) {
+    if (statement.kind === "define") draft.define(statement.element, statement.word);
+    else if (statement.kind === "delete") draft.delete(statement.ids);
+    else if (statement.kind === "regroup") draft.regroup(statement.change);
+    else if (statement.kind === "set") draft.setPairs(statement.change);
+    else draft.addMonitor(statement.resource, statement.operation);
+  }
+  const changed = withReferences(draft.finish(), draft.issues);
+  if (draft.issues.length > 0) return err({ code: draft.code, issues: draft.issues });
+  return ok(withSection(root, withUsualCase(changed)));
+}
+
+/** Their id is that of another element. */
+const NAMING: ReadonlySet<string> = new Set(["resource_ref", "obj_ref", "role"]);
+
+/**
+ * `$id-ref` may name a resource or constraint in place of its set: the id of the set is put there.
+ */
+function withReferences(configuration: XmlElement, issues: Issue[]): XmlElement {
+  const references = [...descendants(configuration)].filter(
+    (element) => attribute(element, "id-ref") !== null && element.name !== "nvpair",
+  );
+  if (references.length === 0) return configuration;
+  const owners = [...descendants(configuration)].filter(({ name }) => !NAMING.has(name));
+  const byId = new Map(owners.map((element) => [attribute(element, "id") ?? "", element]));
+  const resolved = new Map<XmlElement, XmlElement>();
+  for (const element of references) {
+    const id = attribute(element, "id-ref") ?? "";
+    const target = byId.get(id);
+    if (target === undefined || target.name === element.name) continue;
+    const [inner] = children(target, element.name).flatMap((set) => attribute(set, "id") ?? []);
+    if (inner !== undefined) {
+      resolved.set(element, withAttribute(element, "id-ref", inner));
+    } else {
+      const message = `$id-ref=${id}: ${id} has no ${element.name} with an id`;
+      issues.push({ severity: "error", path: "", place: element.place, message });
+    }
+  }
+  return resolved.size === 0 ? configuration : replaced(configuration, resolved);
+}
+
+function replaced(element: XmlElement, by: ReadonlyMap<XmlElement, XmlElement>): XmlElement {
+  const found = by.get(element);
+  if (found !== undefined) return found;
+  const inside = element.children.map((inner) => replaced(inner, by));
+  const isSame = inside.every((inner, at) => inner === element.children[at]);
+  return isSame ? element : withChildren(element, inside);
+}

@@ -1,0 +1,87 @@
+/** Ids for elements that a text defines without them, after the pattern that crmsh uses. */
+import { type XmlElement, attribute, descendants } from "@quorate/cib";
+
+/** What the id of an element is made of, behind the one of the element around it. */
+const SUFFIXES: Readonly<Record<string, (element: XmlElement) => string>> = {
+  instance_attributes: () => "instance_attributes",
+  meta_attributes: () => "meta_attributes",
+  utilization: () => "utilization",
+  nvpair: (pair) => attribute(pair, "name") ?? "pair",
+  op: (op) => `${attribute(op, "name") ?? "op"}-${attribute(op, "interval") ?? "0"}`,
+  rule: () => "rule",
+  expression: () => "expression",
+  date_expression: () => "expression",
+  duration: () => "duration",
+  date_spec: () => "date_spec",
+  resource_set: () => "set",
+  recipient: () => "recipient",
+  attribute: (one) => attribute(one, "name") ?? "attribute",
+  "fencing-level": (level) => `${targetOf(level)}-${attribute(level, "index") ?? ""}`,
+};
+
+/** The tree with an id for every element that needs one. */
+export function completeIds(root: XmlElement): XmlElement {
+  const taken = new Set<string>();
+  for (const element of descendants(root)) {
+    const id = attribute(element, "id");
+    if (id !== null) taken.add(id);
+  }
+  return complete(root, "", taken);
+}
+
+function complete(element: XmlElement, around: string, taken: Set<string>): XmlElement {
+  const suffix = SUFFIXES[element.name];
+  const id = attribute(element, "id");
+  const needsId = suffix !== undefined && id === null && attribute(element, "id-ref") === null;
+  const made = needsId ? freeId(`${around}-${suffix(element)}`, taken) : id;
+  const attributes = needsId ? { id: made ?? "", ...element.attributes } : element.attributes;
+  const owner = made ?? (element.name === "fencing-topology" ? "fencing" : around);
+  const children = element.children.map((inner) => complete(inner, owner, taken));
+  const isSame = !needsId && children.every((inner, at) => inner === element.children[at]);
+  return isSame ? element : { ...element, attributes, children };
+}
+
+export function freeId(wanted: string, taken: Set<string>): string {
+  const plain = wanted
+    .replace(/[^\w.\u{80}-\u{10FFFF}-]/gu, "_")
+    .replace(/^(?![A-Za-z_\u{80}-\u{10FFFF}])/u, "_");
+  let id = plain;
+  for (let number = 1; taken.has(id); number += 1) id = `${plain}-${number}`;
+  taken.add(id);
+  return id;
+}
+
+/** What a text defines again keeps the ids of what it had before. */
+export function withOldIds(element: XmlElement, old: XmlElement): XmlElement {
+  const left = [...old.children];
+  const children = element.children.map((inner) => {
+    const at = left.findIndex((one) => isSamePart(one, inner));
+    const [match] = at < 0 ? [] : left.splice(at, 1);
+    return match === undefined ? inner : withOldIds(inner, match);
+  });
+  const id = attribute(old, "id");
+  const takesId =
+    id !== null && attribute(element, "id") === null && attribute(element, "id-ref") === null;
+  const attributes = takesId ? { id, ...element.attributes } : element.attributes;
+  return { ...element, attributes, children };
+}
+
+const KEYS: Readonly<Record<string, readonly string[]>> = {
+  nvpair: ["name"],
+  op: ["name", "interval", "role"],
+  recipient: ["value"],
+  attribute: ["name"],
+};
+
+function isSamePart(old: XmlElement, element: XmlElement): boolean {
+  if (old.name !== element.name) return false;
+  const id = attribute(element, "id");
+  if (id !== null) return id === attribute(old, "id");
+  const keys = KEYS[element.name] ?? [];
+  return keys.every((key) => attribute(old, key) === attribute(element, key));
+}
+
+export function targetOf(level: XmlElement): string {
+  const names = ["target", "target-pattern", "target-attribute", "target-value"];
+  return names.flatMap((name) => attribute(level, name) ?? []).join("-");
+}

@@ -1,0 +1,375 @@
+/** A configuration while statements change it: lists of what stands in each section. */
+import {
+  type CibError,
+  type XmlElement,
+  attribute,
+  child,
+  children,
+  makeElement,
+  withChildren,
+  withSection,
+} from "@quorate/cib";
+import type { Issue, Place } from "@quorate/core";
+import { completeIds, freeId, targetOf, withOldIds } from "./complete-ids.ts";
+import { withoutReferences } from "./delete-references.ts";
+import { membersOf, nested, sideBySide } from "./members.ts";
+import { changedPairs, isPlainSet, withPair, withPairs } from "./merge-pairs.ts";
+import { referencedIds, sameMeaning } from "../print/same-meaning.ts";
+import type { GroupChange, PairChange } from "../read/read-statements.ts";
+import { redirectConstraint } from "./redirect-constraints.ts";
+import { regroup } from "./regroup.ts";
+import { type Word, nearestWord } from "../read/word.ts";
+
+/**
+ * create: only what is new can be defined. update: a definition takes the place of the old one, and
+ * what the text does not name stays. replace: nothing stays but the nodes.
+ */
+export type ChangeMode = "create" | "update" | "replace";
+
+/** In which section an element stands. The sections of options and levels take them themselves. */
+const HOMES: Readonly<Record<string, string>> = {
+  primitive: "resources",
+  template: "resources",
+  group: "resources",
+  clone: "resources",
+  master: "resources",
+  bundle: "resources",
+  rsc_location: "constraints",
+  rsc_colocation: "constraints",
+  rsc_order: "constraints",
+  rsc_ticket: "constraints",
+  tag: "tags",
+  acl_target: "acls",
+  acl_group: "acls",
+  acl_role: "acls",
+  alert: "alerts",
+};
+
+/** Where options go that name no set. */
+const OPTION_SETS: Readonly<Record<string, string>> = {
+  crm_config: "cib-bootstrap-options",
+  rsc_defaults: "rsc-options",
+  op_defaults: "op-options",
+};
+
+/**
+ * Meta-attributes that commands set to stop a resource or to leave it alone: an update keeps them.
+ */
+const OF_OPERATORS: ReadonlySet<string> = new Set(["target-role", "is-managed", "maintenance"]);
+
+export class ConfigurationDraft {
+  readonly issues: Issue[] = [];
+  code: CibError["code"] = "QUORATE_CIB_INVALID";
+  readonly #before: XmlElement;
+  readonly #mode: ChangeMode;
+  readonly #old = new Map<string, readonly XmlElement[]>();
+  readonly #sections = new Map<string, readonly XmlElement[]>();
+  readonly #indexes = new WeakMap<readonly XmlElement[], Map<string, number>>();
+  readonly #referenced: Set<string>;
+  readonly #defined = new Map<string, Place | null>();
+
+  constructor(configuration: XmlElement, mode: ChangeMode) {
+    this.#before = configuration;
+    this.#mode = mode;
+    this.#referenced = new Set(referencedIds(configuration));
+    for (const section of configuration.children) {
+      const entries =
+        section.name === "resources" ? sideBySide(section.children) : section.children;
+      this.#old.set(section.name, entries);
+      const stays = mode !== "replace" || section.name === "nodes";
+      this.#sections.set(section.name, stays ? entries : []);
+    }
+  }
+
+  define(element: XmlElement, word: Word): void {
+    const { name } = element;
+    for (const id of referencedIds(element)) this.#referenced.add(id);
+    if (name === "node") this.#setNode(element);
+    else if (name === "cluster_property_set") this.#setOptions("crm_config", element);
+    else if (name === "fencing-topology") this.#setLevels(element);
+    else if (Object.hasOwn(OPTION_SETS, name) && name !== "crm_config") {
+      for (const set of element.children) this.#setOptions(name, set);
+    } else if (Object.hasOwn(HOMES, name) && attribute(element, "id") !== null) {
+      const home = HOMES[name] ?? "";
+      const entries = home === "resources" ? sideBySide([element]) : [element];
+      for (const entry of entries) this.#put(home, entry, word);
+    } else {
+      const expected = "expected one element with an id, such as <primitive id=...>";
+      this.complain(`${expected}, found <${name}>`, word.place);
+    }
+  }
+
+  /** Takes what refers to them with them; a group or clone goes with its last member. */
+  delete(ids: readonly Word[]): void {
+    const gone = new Set<string>();
+    const isTopology = ({ text }: Word): boolean => /^fencing[_-]topology$/i.test(text);
+    if (ids.some(isTopology)) this.#sections.set("fencing-topology", []);
+    for (const { text: id, place } of ids.filter((word) => !isTopology(word))) {
+      const home = this.#homeOf(id);
+      if (home === "nodes") {
+        this.complain(`${id} is a node: quorate node remove ${id}`, place);
+      } else if (home === null) {
+        const known = [...this.#sections.values()].flat().map((one) => attribute(one, "id") ?? "");
+        const nearest = nearestWord(id, known);
+        const hint = nearest === null ? "" : `; did you mean ${nearest}?`;
+        this.complain(`there is no ${id}${hint}`, place, "QUORATE_NOT_FOUND");
+      } else {
+        gone.add(id);
+      }
+    }
+    const result = withoutReferences(this.#sections, gone);
+    for (const { device, target } of result.devices) {
+      const message = `${device} is a way to fence ${target}: change fencing_topology first`;
+      this.complain(message, ids.find(({ text }) => text === device)?.place ?? null);
+    }
+    for (const [name, entries] of result.sections) this.#sections.set(name, entries);
+  }
+
+  addMonitor({ text: id, place }: Word, operation: XmlElement): void {
+    const resources = this.#entries("resources");
+    const resource = resources.find((one) => attribute(one, "id") === id);
+    if (resource === undefined || !["primitive", "template"].includes(resource.name)) {
+      const nearest = nearestWord(
+        id,
+        resources.map((one) => attribute(one, "id") ?? ""),
+      );
+      const hint = nearest === null || nearest === id ? "" : `; did you mean ${nearest}?`;
+      this.complain(`there is no primitive ${id}${hint}`, place, "QUORATE_NOT_FOUND");
+      return;
+    }
+    const list = child(resource, "operations") ?? makeElement("operations");
+    const isSame = (op: XmlElement): boolean =>
+      ["name", "interval", "role"].every((key) => attribute(op, key) === attribute(operation, key));
+    const operations = [...list.children.filter((op) => !isSame(op)), operation];
+    const changed = withSection(resource, withChildren(list, operations));
+    this.#sections.set(
+      "resources",
+      resources.map((one) => (one === resource ? changed : one)),
+    );
+  }
+
+  setPairs({ resource: id, set, pairs }: PairChange): void {
+    if (id === null) {
+      const wanted = { name: set, id: OPTION_SETS["crm_config"] ?? null };
+      this.#sections.set("crm_config", changedPairs(this.#entries("crm_config"), pairs, wanted));
+      return;
+    }
+    const resources = this.#entries("resources");
+    const at = resources.findIndex((one) => attribute(one, "id") === id);
+    const old = resources[at];
+    if (old === undefined) {
+      const known = resources.map((one) => attribute(one, "id") ?? "");
+      const nearest = nearestWord(id, known);
+      const hint = nearest === null ? "" : `; did you mean ${nearest}?`;
+      this.complain(`there is no resource ${id}${hint}`, null, "QUORATE_NOT_FOUND");
+      return;
+    }
+    const changed = withChildren(old, changedPairs(old.children, pairs, { name: set, id: null }));
+    this.#sections.set("resources", resources.with(at, changed));
+  }
+
+  regroup(change: GroupChange): void {
+    const { resources, problem } = regroup(this.#entries("resources"), change);
+    if (problem !== null) this.complain(problem.message, problem.word.place, "QUORATE_NOT_FOUND");
+    this.#sections.set("resources", resources);
+  }
+
+  complain(message: string, place: Place | null, code?: CibError["code"]): void {
+    if (this.issues.length === 0 && code !== undefined) this.code = code;
+    this.issues.push({ severity: "error", path: "", place, message });
+  }
+
+  /** The configuration with all of it; look at the issues first. */
+  finish(): XmlElement {
+    let result = this.#before;
+    for (const [name, entries] of this.#sections) {
+      const settled = entries.map((entry) => this.#settled(name, entry));
+      const inside = name === "resources" ? nested(settled, this.issues) : settled;
+      const section = child(result, name) ?? makeElement(name);
+      const isNew = child(result, name) === null;
+      if (!isNew || inside.length > 0) result = withSection(result, withChildren(section, inside));
+    }
+    return completeIds(result);
+  }
+
+  /** What says the same as before is left as it was. */
+  #settled(section: string, entry: XmlElement): XmlElement {
+    const id = attribute(entry, "id");
+    const entries = this.#old.get(section) ?? [];
+    const old = id === null ? undefined : entries[this.#indexOf(entries).get(id) ?? -1];
+    if (old === undefined || old === entry) return entry;
+    const withIds = withOldIds(entry, old);
+    return sameMeaning(withIds, old, this.#referenced) ? old : withIds;
+  }
+
+  #entries(section: string): readonly XmlElement[] {
+    return this.#sections.get(section) ?? [];
+  }
+
+  #homeOf(id: string): string | null {
+    for (const [name, entries] of this.#sections) {
+      if (entries.some((entry) => attribute(entry, "id") === id)) return name;
+    }
+    const isNode = this.#entries("nodes").some((node) => attribute(node, "uname") === id);
+    return isNode ? "nodes" : null;
+  }
+
+  #put(section: string, element: XmlElement, word: Word): void {
+    const id = attribute(element, "id") ?? "";
+    if (this.#defined.has(id)) {
+      const line = this.#defined.get(id)?.line;
+      const where = line === undefined ? "" : `, first in line ${line}`;
+      this.complain(`${id} is defined twice${where}`, word.place);
+      return;
+    }
+    this.#defined.set(id, word.place);
+    const entries = this.#entries(section);
+    const index = this.#indexOf(entries);
+    const at = index.get(id) ?? -1;
+    const old = entries[at];
+    if (old === undefined) {
+      index.set(id, entries.length);
+      const grown = [...entries, element];
+      this.#indexes.set(grown, index);
+      this.#sections.set(section, grown);
+      if (section === "resources") this.#redirectTo(element);
+    } else if (this.#mode === "create") {
+      const instead = "`load update` changes it, `delete` removes it";
+      this.complain(`${id} exists already: ${instead}`, word.place, "QUORATE_EXISTS");
+    } else {
+      const kept = this.#mode === "update" ? withSettingsOfOperators(element, old) : element;
+      const changed = entries.with(at, kept);
+      this.#indexes.set(changed, index);
+      this.#sections.set(section, changed);
+    }
+  }
+
+  /** A new group or clone takes over what was said about its members. */
+  #redirectTo(holder: XmlElement): void {
+    const members = new Set(this.#insideOf(holder));
+    if (members.size === 0) return;
+    const id = attribute(holder, "id") ?? "";
+    const constraints = this.#entries("constraints").flatMap((constraint) => {
+      // The text that makes a group may well speak of one of its members
+      const isMeant =
+        holder.name === "group" && this.#defined.has(attribute(constraint, "id") ?? "");
+      return isMeant ? [constraint] : redirectConstraint(constraint, members, id);
+    });
+    const isSame = constraints.every((one, at) => one === this.#entries("constraints")[at]);
+    if (!isSame || constraints.length !== this.#entries("constraints").length) {
+      this.#sections.set("constraints", constraints);
+    }
+  }
+
+  #insideOf(holder: XmlElement): readonly string[] {
+    const members = membersOf(holder);
+    if (holder.name === "group") return members;
+    const resources = this.#entries("resources");
+    const inner = resources.filter((one) => members.includes(attribute(one, "id") ?? ""));
+    return [...members, ...inner.flatMap((one) => membersOf(one))];
+  }
+
+  /** Positions by id. A list that grew out of another one takes its index over. */
+  #indexOf(entries: readonly XmlElement[]): Map<string, number> {
+    const known = this.#indexes.get(entries);
+    if (known !== undefined) return known;
+    const index = new Map(entries.map((entry, at) => [attribute(entry, "id") ?? "", at]));
+    this.#indexes.set(entries, index);
+    return index;
+  }
+
+  #setOptions(section: string, set: XmlElement): void {
+    const entries = this.#entries(section);
+    const id = attribute(set, "id");
+    const at = entries.findIndex((entry) => id !== null && attribute(entry, "id") === id);
+    const old = entries[at];
+    if (id === null && isPlainSet(set)) {
+      const wanted = { name: set.name, id: OPTION_SETS[section] ?? null };
+      this.#sections.set(section, withPairs(entries, set.children, wanted));
+    } else if (old === undefined) {
+      const taken = new Set(
+        [...this.#sections.values()].flat().map((one) => attribute(one, "id") ?? ""),
+      );
+      const own = id ?? freeId(`${OPTION_SETS[section] ?? section}-rule`, taken);
+      const named = { ...set, attributes: { id: own, ...set.attributes } };
+      this.#sections.set(section, [...entries, named]);
+    } else {
+      const isMerged = isPlainSet(set) && isPlainSet(old);
+      const next = isMerged ? set.children.reduce(withPair, old) : set;
+      this.#sections.set(section, entries.with(at, next));
+    }
+  }
+
+  /** Nodes are the cluster's: what the text does not say of one stays as it is. */
+  #setNode(node: XmlElement): void {
+    const nodes = this.#entries("nodes");
+    const name = attribute(node, "uname") ?? attribute(node, "id") ?? "";
+    const at = nodes.findIndex((one) => (attribute(one, "uname") ?? attribute(one, "id")) === name);
+    const old = nodes[at];
+    if (old === undefined) {
+      const attributes = { id: name, ...node.attributes };
+      this.#sections.set("nodes", [...nodes, { ...node, attributes }]);
+      return;
+    }
+    if (sameMeaning({ ...node, attributes: old.attributes }, old, this.#referenced)) return;
+    let sets = [...old.children];
+    for (const set of node.children) {
+      const isKnown = sets.some((one) =>
+        sameMeaning(
+          { ...set, attributes: { ...set.attributes, id: attribute(one, "id") ?? "" } },
+          one,
+          this.#referenced,
+        ),
+      );
+      if (isKnown) continue;
+      sets = isPlainSet(set)
+        ? withPairs(sets, set.children, { name: set.name, id: null })
+        : [...sets, set];
+    }
+    this.#sections.set("nodes", nodes.with(at, withChildren(old, sets)));
+  }
+
+  /** The levels of each target that is named take the place of its old ones. */
+  #setLevels(topology: XmlElement): void {
+    const names = this.#entries("nodes").map((node) => attribute(node, "uname") ?? "");
+    const levels = children(topology, "fencing-level").flatMap((level) =>
+      targetOf(level) === ""
+        ? names.map((target) => ({ ...level, attributes: { target, ...level.attributes } }))
+        : [level],
+    );
+    if (levels.length === 0) {
+      this.complain("no node is known yet: write NODE: before the devices", topology.place);
+    }
+    const targets = new Set(levels.map(targetOf));
+    const old = this.#old.get("fencing-topology") ?? [];
+    const stays = this.#entries("fencing-topology").filter(
+      (level) => !targets.has(targetOf(level)),
+    );
+    const placed = levels.map((level) => {
+      const same = old.find((one) => keyOf(one) === keyOf(level));
+      return same === undefined ? level : withOldIds(level, same);
+    });
+    const position = (level: XmlElement): number => {
+      const at = old.findIndex((one) => keyOf(one) === keyOf(level));
+      return at < 0 ? old.length : at;
+    };
+    const all = [...stays, ...placed].toSorted((a, b) => position(a) - position(b));
+    this.#sections.set("fencing-topology", all);
+  }
+}
+
+function keyOf(level: XmlElement): string {
+  return `${attribute(level, "index") ?? ""} ${targetOf(level)}`;
+}
+
+function withSettingsOfOperators(element: XmlElement, old: XmlElement): XmlElement {
+  const pairsOf = (resource: XmlElement): XmlElement[] =>
+    children(resource, "meta_attributes").flatMap((set) => children(set, "nvpair"));
+  const named = new Set(pairsOf(element).map((pair) => attribute(pair, "name")));
+  const kept = pairsOf(old).filter((pair) => {
+    const name = attribute(pair, "name") ?? "";
+    return OF_OPERATORS.has(name) && !named.has(name);
+  });
+  const sets = withPairs(element.children, kept, { name: "meta_attributes", id: null });
+  return kept.length === 0 ? element : withChildren(element, sets);
+}

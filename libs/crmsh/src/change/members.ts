@@ -1,0 +1,77 @@
+/**
+ * Resources side by side: a group or clone names its members in place of holding them, as in crmsh.
+ * So each can be defined, changed and removed by itself, in any order.
+ */
+import { type XmlElement, attribute } from "@quorate/cib";
+import type { Issue } from "@quorate/core";
+import { MEMBER, elementAt } from "../read/element-at.ts";
+import { nearestWord } from "../read/word.ts";
+
+const CONTAINERS: ReadonlySet<string> = new Set(["group", "clone", "master", "bundle"]);
+const MEMBERS: ReadonlySet<string> = new Set(["primitive", "group"]);
+
+/** Each resource, what is inside of it behind it. */
+export function sideBySide(resources: readonly XmlElement[]): XmlElement[] {
+  return resources.flatMap((resource) => {
+    if (!CONTAINERS.has(resource.name)) return [resource];
+    const inside = resource.children.filter(({ name }) => MEMBERS.has(name));
+    const children = resource.children.map((inner) => {
+      const attributes = { id: attribute(inner, "id") };
+      return MEMBERS.has(inner.name)
+        ? elementAt(MEMBER, { attributes, place: inner.place })
+        : inner;
+    });
+    return [{ ...resource, children }, ...sideBySide(inside)];
+  });
+}
+
+export function membersOf({ children }: XmlElement): readonly string[] {
+  return children
+    .filter(({ name }) => name === MEMBER)
+    .map((inner) => attribute(inner, "id") ?? "");
+}
+
+/** Members inside of what names them; the others keep their order. What cannot be is told. */
+export function nested(resources: readonly XmlElement[], issues: Issue[]): XmlElement[] {
+  const byId = new Map(resources.map((resource) => [attribute(resource, "id") ?? "", resource]));
+  const holders = new Map<string, string>();
+  const complain = (member: XmlElement, message: string): void => {
+    issues.push({ severity: "error", path: "", place: member.place, message });
+  };
+  for (const holder of resources) {
+    const holderId = attribute(holder, "id") ?? "";
+    for (const member of holder.children.filter(({ name }) => name === MEMBER)) {
+      const id = attribute(member, "id") ?? "";
+      const other = holders.get(id);
+      if (!byId.has(id)) {
+        const nearest = nearestWord(id, byId.keys());
+        const hint = nearest === null ? ": define it too" : `; did you mean ${nearest}?`;
+        complain(member, `${holderId}: there is no resource ${id}${hint}`);
+      } else if (other !== undefined) {
+        complain(member, `${id} cannot be in ${other} and in ${holderId}`);
+      }
+      holders.set(id, holderId);
+    }
+  }
+  const circle = resources.find((resource) => isInItself(attribute(resource, "id") ?? "", holders));
+  if (circle !== undefined)
+    complain(circle, `${attribute(circle, "id") ?? ""} would be inside of itself`);
+  if (issues.some(({ severity }) => severity === "error")) return [];
+  const inside = (resource: XmlElement): XmlElement => {
+    if (!resource.children.some(({ name }) => name === MEMBER)) return resource;
+    const children = resource.children.map((inner) =>
+      inner.name === MEMBER ? inside(byId.get(attribute(inner, "id") ?? "") as XmlElement) : inner,
+    );
+    return { ...resource, children };
+  };
+  return resources.filter((one) => !holders.has(attribute(one, "id") ?? "")).map(inside);
+}
+
+function isInItself(id: string, holders: ReadonlyMap<string, string>): boolean {
+  const seen = new Set<string>();
+  for (let at = holders.get(id); at !== undefined && !seen.has(at); at = holders.get(at)) {
+    if (at === id) return true;
+    seen.add(at);
+  }
+  return false;
+}

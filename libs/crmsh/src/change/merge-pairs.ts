@@ -1,0 +1,76 @@
+/**
+ * Single pairs that are set in what exists: options of the cluster, defaults, attributes of nodes.
+ */
+import { type XmlElement, attribute, makeElement } from "@quorate/cib";
+
+/** A set that always counts: no rule, no reference to another one. */
+export function isPlainSet(set: XmlElement): boolean {
+  return attribute(set, "id-ref") === null && set.children.every(({ name }) => name === "nvpair");
+}
+
+interface Wanted {
+  /** Name of the sets. */
+  readonly name: string;
+  /**
+   * The set for new names, when there is a choice, and its id when it has to be made; null: any.
+   */
+  readonly id: string | null;
+}
+
+/** Each pair is changed where its name stands already; new ones go into one of the plain sets. */
+export function withPairs(
+  sets: readonly XmlElement[],
+  pairs: readonly XmlElement[],
+  { name, id }: Wanted,
+): XmlElement[] {
+  const result = [...sets];
+  const isOpen = (set: XmlElement): boolean => set.name === name && isPlainSet(set);
+  for (const pair of pairs) {
+    const known = result.findIndex((set) => isOpen(set) && pairNamed(set, pair) !== undefined);
+    const preferred = result.findIndex((set) => isOpen(set) && attribute(set, "id") === id);
+    const at = [known, preferred, result.findIndex(isOpen)].find((found) => found >= 0) ?? -1;
+    const set = result[at];
+    if (set !== undefined) result[at] = withPair(set, pair);
+    else result.push(makeElement(name, id === null ? {} : { id }, [pair]));
+  }
+  return result;
+}
+
+export function withPair(set: XmlElement, pair: XmlElement): XmlElement {
+  const old = pairNamed(set, pair);
+  if (old === undefined) return { ...set, children: [...set.children, pair] };
+  if (attribute(old, "value") === attribute(pair, "value")) return set;
+  const changed = {
+    ...old,
+    attributes: { ...old.attributes, ...pair.attributes },
+    place: pair.place,
+  };
+  return { ...set, children: set.children.map((inner) => (inner === old ? changed : inner)) };
+}
+
+/** The sets with these pairs. One without a value goes, and a set with its last pair. */
+export function changedPairs(
+  sets: readonly XmlElement[],
+  pairs: readonly (readonly [name: string, value: string])[],
+  wanted: Wanted,
+): XmlElement[] {
+  const gone = new Set(pairs.flatMap(([name, value]) => (value === "" ? [name] : [])));
+  const kept = sets.flatMap((one) =>
+    one.name === wanted.name && isPlainSet(one) ? withoutPairs(one, gone) : [one],
+  );
+  const added = pairs
+    .filter(([, value]) => value !== "")
+    .map(([name, value]) => makeElement("nvpair", { name, value }));
+  return withPairs(kept, added, wanted);
+}
+
+function withoutPairs(set: XmlElement, names: ReadonlySet<string>): XmlElement[] {
+  const children = set.children.filter((pair) => !names.has(attribute(pair, "name") ?? ""));
+  if (children.length === set.children.length) return [set];
+  return children.length === 0 ? [] : [{ ...set, children }];
+}
+
+function pairNamed(set: XmlElement, pair: XmlElement): XmlElement | undefined {
+  const name = attribute(pair, "name");
+  return set.children.find((inner) => inner.name === "nvpair" && attribute(inner, "name") === name);
+}

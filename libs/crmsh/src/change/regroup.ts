@@ -1,0 +1,57 @@
+/** `modgroup`: one resource comes into a group, or leaves it. */
+import { type XmlElement, attribute, withChildren } from "@quorate/cib";
+import { MEMBER, elementAt } from "../read/element-at.ts";
+import { membersOf } from "./members.ts";
+import type { GroupChange } from "../read/read-statements.ts";
+import { type Word, nearestWord } from "../read/word.ts";
+
+export interface Regrouped {
+  readonly resources: readonly XmlElement[];
+  /** Why nothing is changed; null: it is. */
+  readonly problem: { readonly message: string; readonly word: Word } | null;
+}
+
+/** `resources`: side by side. */
+export function regroup(resources: readonly XmlElement[], change: GroupChange): Regrouped {
+  const { group, member, isAdded, beside } = change;
+  const fail = (message: string, word: Word): Regrouped => ({
+    resources,
+    problem: { message, word },
+  });
+  const groups = resources.filter(({ name }) => name === "group");
+  const found = groups.find((one) => attribute(one, "id") === group.text);
+  if (found === undefined) return fail(missing("group", group, groups), group);
+  const members = membersOf(found);
+  if (isAdded === members.includes(member.text)) {
+    return fail(`${member.text} is ${isAdded ? "already" : "not"} in ${group.text}`, member);
+  }
+  if (!isAdded && members.length === 1) {
+    return fail(`${group.text} would be empty: delete ${group.text}`, member);
+  }
+  if (beside !== null && !members.includes(beside.member.text)) {
+    return fail(`${beside.member.text} is not in ${group.text}`, beside.member);
+  }
+  const isOf =
+    (id: string) =>
+    (inner: XmlElement): boolean =>
+      inner.name === MEMBER && attribute(inner, "id") === id;
+  const children = [...found.children];
+  if (isAdded) {
+    const added = elementAt(MEMBER, { attributes: { id: member.text }, place: member.place });
+    const last = beside?.member.text ?? members.at(-1) ?? "";
+    const at = children.findIndex(isOf(last));
+    children.splice(beside?.side === "before" ? at : at + 1, 0, added);
+  } else {
+    children.splice(children.findIndex(isOf(member.text)), 1);
+  }
+  const changed = resources.map((one) => (one === found ? withChildren(found, children) : one));
+  return { resources: changed, problem: null };
+}
+
+function missing(what: string, { text }: Word, known: readonly XmlElement[]): string {
+  const nearest = nearestWord(
+    text,
+    known.map((one) => attribute(one, "id") ?? ""),
+  );
+  return `there is no ${what} ${text}${nearest === null ? "" : `; did you mean ${nearest}?`}`;
+}

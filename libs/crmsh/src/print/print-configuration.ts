@@ -1,0 +1,154 @@
+/**
+ * A configuration in the words of crmsh. Each statement is read again before it is used: what the
+ * words do not say in full is printed as `xml <...>`, so nothing of a CIB is lost.
+ */
+import {
+  type XmlElement,
+  attribute,
+  child,
+  children,
+  makeElement,
+  serializeXml,
+  withChildren,
+} from "@quorate/cib";
+import { targetOf } from "../change/complete-ids.ts";
+import { describeElement } from "./describe-element.ts";
+import { sideBySide } from "../change/members.ts";
+import { readStatements } from "../read/read-statements.ts";
+import { referencedIds, sameMeaning } from "./same-meaning.ts";
+import { layOut } from "./statement-words.ts";
+
+interface Printed {
+  /** Ids by which somebody may ask for it. */
+  readonly ids: readonly string[];
+  readonly text: string;
+}
+
+const SECTIONS: readonly string[] = [
+  "nodes",
+  "resources",
+  "constraints",
+  "tags",
+  "fencing-topology",
+  "acls",
+  "alerts",
+  "crm_config",
+  "rsc_defaults",
+  "op_defaults",
+];
+
+export interface PrintedConfiguration {
+  readonly text: string;
+  /** All that can be asked for. */
+  readonly ids: readonly string[];
+  /** Of those asked for, which do not exist. */
+  readonly unknown: readonly string[];
+}
+
+/** `root`: the whole document. `ids`: only these; none means all. */
+export function printConfiguration(
+  root: XmlElement,
+  ids: readonly string[] = [],
+): PrintedConfiguration {
+  const configuration = child(root, "configuration") ?? makeElement("configuration");
+  const referenced = referencedIds(configuration);
+  const statements = SECTIONS.flatMap((name) => {
+    const section = child(configuration, name);
+    return section === null ? [] : printSection(section, referenced);
+  });
+  const known = new Set(statements.flatMap((statement) => statement.ids));
+  const isWanted = (one: Printed): boolean =>
+    ids.length === 0 || one.ids.some((id) => ids.includes(id));
+  return {
+    text: statements
+      .filter(isWanted)
+      .map(({ text }) => text)
+      .join(""),
+    ids: [...known],
+    unknown: ids.filter((id) => !known.has(id)),
+  };
+}
+
+function printSection(section: XmlElement, referenced: ReadonlySet<string>): Printed[] {
+  const { name } = section;
+  if (name === "resources")
+    return section.children.flatMap((one) => printResource(one, referenced));
+  if (name === "fencing-topology") {
+    const text = section.children.length === 0 ? "" : printElement(section, section, referenced);
+    return [{ ids: ["fencing_topology", name], text }];
+  }
+  if (name === "rsc_defaults" || name === "op_defaults") {
+    return section.children.map((set) => {
+      const one = withChildren(section, [set]);
+      return { ids: [attribute(set, "id") ?? "", name], text: printElement(one, one, referenced) };
+    });
+  }
+  return section.children.map((entry) => ({
+    ids: [
+      attribute(entry, "uname") ?? attribute(entry, "id") ?? "",
+      ...(name === "crm_config" ? ["property"] : []),
+    ],
+    text: printElement(entry, entry, referenced),
+  }));
+}
+
+/** What is inside of a group or clone stands before it. */
+function printResource(resource: XmlElement, referenced: ReadonlySet<string>): Printed[] {
+  const [alone = resource, ...others] = sideBySide([resource]);
+  const words = describedText(alone, referenced);
+  if (words === null) {
+    const ids = [alone, ...others].map((one) => attribute(one, "id") ?? "");
+    return [{ ids, text: xmlText(resource) }];
+  }
+  const inside = resource.children.filter(({ name }) => name === "primitive" || name === "group");
+  const isContainer = alone !== resource;
+  const before = isContainer ? inside.flatMap((inner) => printResource(inner, referenced)) : [];
+  return [...before, { ids: [attribute(resource, "id") ?? ""], text: words }];
+}
+
+function printElement(
+  element: XmlElement,
+  whole: XmlElement,
+  referenced: ReadonlySet<string>,
+): string {
+  return describedText(element, referenced) ?? xmlText(whole);
+}
+
+function xmlText(element: XmlElement): string {
+  return `xml ${serializeXml(element, { indent: true }).trimEnd().replaceAll("\n", " \\\n    ")}\n`;
+}
+
+/** Null: the words would say less than the element, or something else. */
+function describedText(element: XmlElement, referenced: ReadonlySet<string>): string | null {
+  const parts = describeElement(element, referenced);
+  if (parts === null) return null;
+  const text = layOut(parts);
+  const { statements, issues } = readStatements(text);
+  const [statement, ...others] = statements;
+  const isRead = others.length === 0 && issues.every(({ severity }) => severity === "warning");
+  if (!isRead || statement?.kind !== "define") return null;
+  return isSame(statement.element, element, referenced) ? text : null;
+}
+
+function isSame(read: XmlElement, element: XmlElement, referenced: ReadonlySet<string>): boolean {
+  if (element.name === "node") {
+    const attributes = { id: attribute(read, "uname") ?? "", ...read.attributes };
+    return sameMeaning({ ...read, attributes }, element, referenced);
+  }
+  if (element.name === "fencing-topology") {
+    return sameMeaning(inOrder(read), inOrder(element), referenced);
+  }
+  const [set, own] = [read.children[0], element.children[0]];
+  const isDefaults = element.name === "rsc_defaults" || element.name === "op_defaults";
+  if (isDefaults && set !== undefined && own !== undefined)
+    return sameMeaning(set, own, referenced);
+  return sameMeaning(read, element, referenced);
+}
+
+/** Levels of different targets do not depend on each other. */
+function inOrder(topology: XmlElement): XmlElement {
+  const key = (level: XmlElement): string =>
+    `${targetOf(level)} ${(attribute(level, "index") ?? "").padStart(9, "0")}`;
+  const levels = children(topology).toSorted((a, b) => (key(a) < key(b) ? -1 : 1));
+  return withChildren(topology, levels);
+}

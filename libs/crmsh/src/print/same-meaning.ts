@@ -1,0 +1,102 @@
+/**
+ * Whether two elements say the same to the cluster. Ids that nothing refers to do not count, nor
+ * does what is said by leaving it out, nor the order of parts that have none.
+ */
+import { type XmlElement, attribute, descendants, equalElements } from "@quorate/cib";
+
+/** Elements whose ids are made, not chosen. */
+const WITH_MADE_ID: ReadonlySet<string> = new Set([
+  "instance_attributes",
+  "meta_attributes",
+  "utilization",
+  "cluster_property_set",
+  "nvpair",
+  "operations",
+  "op",
+  "rule",
+  "expression",
+  "date_expression",
+  "duration",
+  "date_spec",
+  "rsc_expression",
+  "op_expression",
+  "resource_set",
+  "fencing-level",
+  "recipient",
+  "attribute",
+]);
+
+const DEFAULTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  node: { type: "member" },
+  rule: { "boolean-op": "and" },
+  resource_set: { sequential: "true", "require-all": "true" },
+};
+
+/** Without content these say nothing. */
+const LISTS: ReadonlySet<string> = new Set([
+  "instance_attributes",
+  "meta_attributes",
+  "utilization",
+  "operations",
+]);
+
+/** Their children of different names can stand in any order. */
+const MIXED: ReadonlySet<string> = new Set([
+  "node",
+  "primitive",
+  "template",
+  "group",
+  "clone",
+  "master",
+  "op",
+  "rsc_location",
+  "alert",
+  "recipient",
+  "instance_attributes",
+  "meta_attributes",
+  "utilization",
+  "cluster_property_set",
+]);
+
+/** `referenced`: ids that other elements refer to. The id of the two themselves always counts. */
+export function sameMeaning(
+  a: XmlElement,
+  b: XmlElement,
+  referenced: ReadonlySet<string>,
+): boolean {
+  if (attribute(a, "id") !== attribute(b, "id")) return false;
+  return equalElements(plainForm(a, referenced), plainForm(b, referenced));
+}
+
+/** Ids that something in the document refers to: those of made ids have to stay then. */
+export function referencedIds(root: XmlElement): ReadonlySet<string> {
+  const ids = new Set<string>();
+  for (const element of descendants(root)) {
+    const names = element.name === "obj_ref" ? ["id"] : ["id-ref", "reference"];
+    for (const name of names) {
+      const id = attribute(element, name);
+      if (id !== null) ids.add(id);
+    }
+  }
+  return ids;
+}
+
+function plainForm(element: XmlElement, referenced: ReadonlySet<string>): XmlElement {
+  const { name } = element;
+  const isMade = (id: string): boolean => WITH_MADE_ID.has(name) && !referenced.has(id);
+  const attributes = Object.entries(element.attributes).filter(
+    ([key, value]) => !(key === "id" && isMade(value)) && DEFAULTS[name]?.[key] !== value,
+  );
+  const children = element.children
+    .map((inner) => plainForm(inner, referenced))
+    .filter((inner) => !isEmptyList(inner));
+  const order = (one: XmlElement): string => (MIXED.has(name) ? one.name : "");
+  const sorted = children.toSorted((a, b) =>
+    order(a) < order(b) ? -1 : Number(order(a) > order(b)),
+  );
+  return { ...element, attributes: Object.fromEntries(attributes), children: sorted };
+}
+
+function isEmptyList({ name, attributes, children }: XmlElement): boolean {
+  return LISTS.has(name) && children.length === 0 && Object.keys(attributes).length === 0;
+}

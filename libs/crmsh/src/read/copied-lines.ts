@@ -1,0 +1,141 @@
+/**
+ * Lines as they are copied from pages and terminals: with the prompts of shells and of crmsh, with
+ * the command in front, with here-documents, with other commands between them.
+ */
+import { STATEMENT_WORDS } from "./word.ts";
+
+export type CopiedLine =
+  /** What stood before the statement is blank, so that columns are those of the text. */
+  | { readonly kind: "statement"; readonly text: string }
+  /** A command that is none of `configure`. */
+  | { readonly kind: "command"; readonly text: string; readonly column: number }
+  /** `hidden`: without its `#` it would be a statement. */
+  | { readonly kind: "comment"; readonly hidden: boolean };
+
+/** `[root@n1 ~]#`, `root@n1:~#`, `n1:~ #`, `root #`, `~$`, `$`: bounded, as a line may be long. */
+const SHELL_PROMPT =
+  /^\s{0,80}(?:\[[^\]]{1,80}\]|[\w.-]{1,80}@[\w.:~/ -]{1,80}|[\w.-]{0,80}:[\w.~/-]{1,80}|~[\w./-]{0,80}|root)?\s{0,8}[#$]\s+/;
+const SHELL_CALL =
+  /^\s*(?:sudo\s+)?(?:crm|quorate)(?=[\s<]|$)(?:\s+(?:-[FRDdw]+|--(?:force|wait))(?=\s|$))*\s*/;
+/** crmsh takes the beginning of a word for the word. */
+const CONFIGURE = /^conf(?:i(?:g(?:u(?:re?)?)?)?)?(?=[\s<]|$)\s*/;
+const HERE_DOCUMENT = /^<<-?\s*(["']?)(\w+)\1/;
+/** `crm(live)configure#`, `crm(live/n1)node#`: the word is the level at which a line is typed. */
+const CRM_PROMPT = /^\s*crm\([^()]*\)\s?([\w-]*)[\w/ -]{0,80}#\s?/;
+/** What crmsh says between the lines. */
+const ANSWER = /^(?:INFO|WARNING|ERROR): /;
+/** Levels of crmsh beside `configure`, and its own name where a session begins. */
+const OTHER_LEVEL =
+  /^\s*(?:cib|resource|ra|cluster|corosync|site|options|history|script|report|status|crm)(?=\s|$)/;
+
+/** Reads the lines of one text, in their order. */
+export class CopiedLines {
+  readonly #lines: readonly string[];
+  /** `# crm configure ...` is typed by root; beside bare statements it is a comment. */
+  readonly #isHashPrompt: boolean;
+  #hereEnd: string | null = null;
+
+  constructor(lines: readonly string[]) {
+    this.#lines = lines;
+    this.#isHashPrompt = lines.some(isHashCall) && !hasBareStatement(lines);
+  }
+
+  /** `at`: a line that no `\` joins to the one before. */
+  read(at: number): CopiedLine {
+    const line = this.#lines[at] ?? "";
+    if (this.#hereEnd !== null) {
+      if (line.trim() === this.#hereEnd) {
+        this.#hereEnd = null;
+        return { kind: "statement", text: "" };
+      }
+      return readComment(line) ?? { kind: "statement", text: line };
+    }
+    const typed = CRM_PROMPT.exec(line);
+    if (typed !== null) return readTyped(line, typed[0].length, typed[1] ?? "");
+    const prompt = SHELL_PROMPT.exec(line)?.[0] ?? "";
+    const call = SHELL_CALL.exec(line.slice(prompt.length))?.[0] ?? "";
+    // Whatever else is typed where a machine is named
+    if (call === "") return prompt.includes("@") ? commandIn(line, prompt.length) : readBare(line);
+    const read = this.#readCall(line, { from: prompt.length, length: call.length });
+    if (!isHashCall(line) || this.#isHashPrompt) return read;
+    return { kind: "comment", hidden: read.kind === "statement" && read.text.trim() !== "" };
+  }
+
+  #readCall(line: string, call: { readonly from: number; readonly length: number }): CopiedLine {
+    const start = call.from + call.length;
+    if (line.slice(start).trim() === "") return statementIn(line, line.length); // a session begins
+    const configure = CONFIGURE.exec(line.slice(start))?.[0];
+    if (configure === undefined) return commandIn(line, call.from);
+    const rest = line.slice(start + configure.length);
+    const end = HERE_DOCUMENT.exec(rest)?.[2];
+    if (end === undefined) return statementIn(line, line.length - rest.length);
+    this.#hereEnd = end;
+    return { kind: "statement", text: "" };
+  }
+}
+
+/** What was typed at the prompt of crmsh. */
+function readTyped(line: string, from: number, level: string): CopiedLine {
+  const text = line.slice(from);
+  const configure = CONFIGURE.exec(text)?.[0];
+  if (configure !== undefined) return statementIn(line, from + configure.length);
+  if (level.startsWith("conf")) return readBare(blanked(line, from));
+  const [word = ""] = /\S+/.exec(text) ?? [];
+  if (/^(?:quit|exit|bye|up|end|cd)?$/.test(word)) return statementIn(line, line.length);
+  // There `node` takes nodes out of service
+  const isStatement =
+    level === "" && word !== "node" && STATEMENT_WORDS.includes(word.toLowerCase());
+  return isStatement ? statementIn(line, from) : commandIn(line, from);
+}
+
+function readBare(line: string): CopiedLine {
+  if (ANSWER.test(line)) return { kind: "comment", hidden: false };
+  const comment = readComment(line);
+  if (comment !== null) return comment;
+  const configure = /^\s*configure(?=\s)/.exec(line)?.[0];
+  if (configure !== undefined) return statementIn(line, configure.length);
+  if (!OTHER_LEVEL.test(line)) return { kind: "statement", text: line };
+  return line.trim() === "crm" ? { kind: "statement", text: "" } : commandIn(line, 0);
+}
+
+function readComment(line: string): CopiedLine | null {
+  return /^\s*#/.test(line) ? { kind: "comment", hidden: false } : null;
+}
+
+function statementIn(line: string, from: number): CopiedLine {
+  return { kind: "statement", text: blanked(line, from) };
+}
+
+function commandIn(line: string, from: number): CopiedLine {
+  const text = line.slice(from);
+  const column = from + text.length - text.trimStart().length + 1;
+  return { kind: "command", text: text.trim(), column };
+}
+
+function blanked(line: string, length: number): string {
+  return " ".repeat(length) + line.slice(length);
+}
+
+function isHashCall(line: string): boolean {
+  const [hash = ""] = /^\s*#\s+/.exec(line) ?? [];
+  return hash !== "" && SHELL_CALL.test(line.slice(hash.length));
+}
+
+/** Outside of here-documents. */
+function hasBareStatement(lines: readonly string[]): boolean {
+  const ends = new Set(lines.map((line) => line.trim()));
+  let end: string | null = null;
+  let isJoined = false;
+  for (const line of lines) {
+    const wasJoined: boolean = isJoined;
+    isJoined = /\\\s*$/.test(line);
+    if (end !== null) {
+      if (line.trim() === end) end = null;
+      continue;
+    }
+    const opened = /<<-?\s*(["']?)(\w+)\1/.exec(line)?.[2];
+    if (opened !== undefined && ends.has(opened)) end = opened;
+    else if (!wasJoined && line.trim() !== "" && !/^\s*#/.test(line)) return true;
+  }
+  return false;
+}

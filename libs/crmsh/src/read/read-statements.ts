@@ -1,0 +1,242 @@
+/**
+ * Statements in the words of crmsh, as elements of a CIB. Ids that nobody gave are missing in them,
+ * and groups and clones name their members only: `changeConfiguration` puts them into a document.
+ */
+import { type XmlElement, parseXml } from "@quorate/cib";
+import type { Issue, Place } from "@quorate/core";
+import { elementAt } from "./element-at.ts";
+import { readAlert } from "./read-alert.ts";
+import { readColocation, readLocation, readOrder, readTicket } from "./read-constraint.ts";
+import { readMonitor } from "./read-operation.ts";
+import { readNode, readOptionSet, readTag, readTopology } from "./read-options.ts";
+import { readReference, ROLE } from "./read-resource-sets.ts";
+import { readContainer, readPrimitive } from "./read-resource.ts";
+import { type StatementText, splitText, wordsOfArguments } from "./split-text.ts";
+import { pcsIssue } from "./pcs-lines.ts";
+import { StatementError, WordReader, unknownStatement } from "./word-reader.ts";
+import type { Word } from "./word.ts";
+
+export type Statement =
+  | { readonly kind: "define"; readonly element: XmlElement; readonly word: Word }
+  | { readonly kind: "delete"; readonly ids: readonly Word[] }
+  /** Adds an operation to a primitive. */
+  | { readonly kind: "monitor"; readonly resource: Word; readonly operation: XmlElement }
+  | { readonly kind: "regroup"; readonly change: GroupChange }
+  /** Has no words: commands make it. */
+  | { readonly kind: "set"; readonly change: PairChange };
+
+/**
+ * Changes single parameters or meta-attributes of a resource that exists, or options of the
+ * cluster.
+ */
+export interface PairChange {
+  /** Null: the cluster. */
+  readonly resource: string | null;
+  readonly set: "cluster_property_set" | "instance_attributes" | "meta_attributes";
+  /** Value "": the pair goes. */
+  readonly pairs: readonly (readonly [name: string, value: string])[];
+}
+
+/** A resource comes into a group, or leaves it. */
+export interface GroupChange {
+  readonly group: Word;
+  readonly member: Word;
+  readonly isAdded: boolean;
+  /** Null: behind all others. */
+  readonly beside: { readonly side: "after" | "before"; readonly member: Word } | null;
+}
+
+export interface ReadStatements {
+  readonly statements: readonly Statement[];
+  /**
+   * All that is wrong, one error for each statement; without an error the statements are complete.
+   */
+  readonly issues: readonly Issue[];
+}
+
+/** More than a running cluster takes as one change. */
+const LENGTH_MAX = 1_048_576;
+
+export function readStatements(text: string): ReadStatements {
+  if (text.length > LENGTH_MAX) {
+    const message = `the text has ${text.length} characters; at most ${LENGTH_MAX} are read`;
+    return { statements: [], issues: [{ severity: "error", path: "", place: null, message }] };
+  }
+  const ofPcs = pcsIssue(text);
+  if (ofPcs !== null) return { statements: [], issues: [ofPcs] };
+  const split = splitText(text);
+  return readAll(split.statements, split.issues);
+}
+
+/**
+ * One statement as arguments of a command. One that is a whole statement by itself is read as text.
+ */
+export function readArguments(args: readonly string[]): ReadStatements {
+  const [first = "", ...others] = args;
+  if (first === "pcs") return readStatements(args.join(" "));
+  if (others.length === 0 && /\s/.test(first.trim())) return readStatements(first);
+  const words = wordsOfArguments(args);
+  const isXml = first.toLowerCase() === "xml";
+  return readAll([{ words, xml: isXml ? others.join(" ") : null }], []);
+}
+
+/** Statements whose words are split already. They may hold any character. */
+export function readWords(lines: readonly (readonly string[])[]): ReadStatements {
+  return readAll(
+    lines.map((words) => ({ words: wordsOfArguments(words), xml: null })),
+    [],
+  );
+}
+
+/** After so many the text is none in these words. */
+const ERRORS_MAX = 20;
+
+function readAll(texts: readonly StatementText[], found: readonly Issue[]): ReadStatements {
+  const issues = found.slice(0, ERRORS_MAX);
+  const statements: Statement[] = [];
+  for (const text of texts) {
+    if (issues.filter(({ severity }) => severity === "error").length >= ERRORS_MAX) break;
+    if (text.xml !== null) {
+      statements.push(...readXml(text.words[0] as Word, text.xml, issues));
+      continue;
+    }
+    const words = new WordReader(text.words);
+    try {
+      const statement = readStatement(words);
+      issues.push(...words.warnings);
+      if (statement !== null) statements.push(statement);
+    } catch (error) {
+      if (!(error instanceof StatementError)) throw error;
+      issues.push(error.issue());
+    }
+  }
+  return { statements, issues };
+}
+
+/** They mean something at the prompt of crmsh only: here everything is one step. */
+const SESSION_WORDS = /^(?:configure|commit|verify|show|up|end|cd|exit|quit|bye|eof)$/i;
+
+/** What crmsh does at its prompt, and how it is done here. */
+const ELSEWHERE: Readonly<Record<string, string>> = {
+  edit: "print all with show, change it, and load it with load push",
+  rename: "print all with show, change the name there, and load it with load push",
+  erase: "delete names what is to go; load push leaves nothing but what its file has",
+  save: "print it into a file: configure show > FILE",
+  load: "it is a form of its own: configure load update FILE",
+  filter: "print all with show, change it, and load it with load push",
+  set: "write the whole statement, and load it with load update",
+  ptest: "quorate simulate shows what would happen",
+  simulate: "quorate simulate shows what would happen",
+  upgrade: "a running cluster always has the newest grammar",
+};
+
+/** crmsh has words for them, and `xml` does it here. */
+const AS_XML: Readonly<Record<string, string>> = {
+  bundle: "bundle",
+  acl_target: "acl_target",
+  acl_group: "acl_group",
+  role: "acl_role",
+  user: "acl_target",
+};
+
+function readStatement(words: WordReader): Statement | null {
+  const word = words.take("a statement");
+  const name = word.text.toLowerCase();
+  if (name === "configure" && words.peek() !== null) return readStatement(words);
+  if (SESSION_WORDS.test(name)) return null;
+  const define = (element: XmlElement): Statement => {
+    words.end("the end of the statement");
+    return { kind: "define", element, word };
+  };
+  switch (name) {
+    case "primitive":
+      return define(readPrimitive(words, "primitive"));
+    case "rsc_template":
+      return define(readPrimitive(words, "template"));
+    case "group":
+    case "clone":
+    case "master":
+      return define(readContainer(words, name));
+    case "ms":
+      return define(readContainer(words, "master"));
+    case "location":
+      return define(readLocation(words));
+    case "colocation":
+    case "collocation":
+      return define(readColocation(words));
+    case "order":
+      return define(readOrder(words));
+    case "rsc_ticket":
+      return define(readTicket(words));
+    case "node":
+      return define(readNode(words));
+    case "property":
+      return define(readOptionSet(words, "cluster_property_set"));
+    case "rsc_defaults":
+    case "op_defaults": {
+      const set = readOptionSet(words, "meta_attributes");
+      return define(elementAt(name, { children: [set], place: set.place }));
+    }
+    case "alert":
+      return define(readAlert(words));
+    case "tag":
+      return define(readTag(words));
+    case "fencing_topology":
+    case "fencing-topology":
+      return define(readTopology(words));
+    case "monitor":
+      return readMonitorStatement(words);
+    case "modgroup":
+      return { kind: "regroup", change: readGroupChange(words) };
+    case "delete":
+      return { kind: "delete", ids: [words.take("the id of what is to go"), ...words.takeAll()] };
+    case "xml":
+      return words.fail("an element such as <primitive ...> behind xml");
+    default:
+      if (Object.hasOwn(ELSEWHERE, name)) {
+        throw new StatementError(`${name} is no statement here: ${ELSEWHERE[name]}`, word.place);
+      }
+      if (!Object.hasOwn(AS_XML, name)) throw unknownStatement(word);
+      throw new StatementError(
+        `${name} is not read here: write xml <${AS_XML[name]} ...>`,
+        word.place,
+      );
+  }
+}
+
+function readMonitorStatement(words: WordReader): Statement {
+  const resource = words.take("RESOURCE or RESOURCE:ROLE");
+  const { id, qualifier } = readReference(resource, ROLE);
+  const operation = readMonitor(words, qualifier);
+  words.end("the end of the statement");
+  return { kind: "monitor", resource: { ...resource, text: id }, operation };
+}
+
+function readGroupChange(words: WordReader): GroupChange {
+  const group = words.take("the id of a group");
+  const isAdded = words.takeWord("add");
+  if (!isAdded && !words.takeWord("remove")) words.fail("add or remove", ["add", "remove"]);
+  const member = words.take("the id of a resource");
+  let beside: GroupChange["beside"] = null;
+  for (const side of ["after", "before"] as const) {
+    if (beside !== null || !isAdded || !words.takeWord(side)) continue;
+    beside = { side, member: words.take("the id of a resource in the group") };
+  }
+  words.end("the end of the statement");
+  return { group, member, isAdded, beside };
+}
+
+function readXml(word: Word, xml: string, issues: Issue[]): Statement[] {
+  const parsed = parseXml(xml);
+  const above = (word.place?.line ?? 1) - 1;
+  const moved = (place: Place | null): Place | null =>
+    place === null ? null : { ...place, line: place.line + above };
+  const movedElement = (element: XmlElement): XmlElement => ({
+    ...element,
+    children: element.children.map(movedElement),
+    place: moved(element.place),
+  });
+  if (parsed.ok) return [{ kind: "define", element: movedElement(parsed.value), word }];
+  issues.push(...parsed.error.map((issue) => ({ ...issue, place: moved(issue.place) })));
+  return [];
+}

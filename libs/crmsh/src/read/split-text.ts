@@ -1,0 +1,140 @@
+/**
+ * Text to statements: one a line, a `\` at the end of a line continues it, `#` begins a comment.
+ * Quotes are those of the shell.
+ */
+import type { Issue } from "@quorate/core";
+import { CopiedLines } from "./copied-lines.ts";
+import type { Word } from "./word.ts";
+
+export interface StatementText {
+  readonly words: readonly Word[];
+  /** What stands behind `xml`, in the same columns; null: it is no such statement. */
+  readonly xml: string | null;
+}
+
+export interface SplitText {
+  readonly statements: readonly StatementText[];
+  readonly issues: readonly Issue[];
+}
+
+interface Line {
+  readonly number: number;
+  readonly text: string;
+}
+
+export function splitText(text: string): SplitText {
+  const issues: Issue[] = [];
+  const statements = joinedLines(text, issues).flatMap((lines): StatementText[] => {
+    const first = lines[0] as Line;
+    const before = /^\s*xml(?=\s*<)/i.exec(first.text)?.[0];
+    if (before !== undefined) return [xmlStatement(lines, before.length)];
+    const words = wordsOf(lines, issues);
+    return words.length === 0 ? [] : [{ words, xml: null }];
+  });
+  return { statements, issues };
+}
+
+/** Arguments of a command: the shell has split them. */
+export function wordsOfArguments(args: readonly string[]): readonly Word[] {
+  return args.map((text) => ({ text, place: null, startsLine: false }));
+}
+
+const CONTINUED = /(?:^|[^\\])\\\s*$/;
+
+function joinedLines(text: string, issues: Issue[]): Line[][] {
+  const statements: Line[][] = [];
+  let open: Line[] | null = null;
+  const lines = text.replace(/^\u{FEFF}/u, "").split(/\r\n|\n|\r/);
+  const copied = new CopiedLines(lines);
+  for (const [at, given] of lines.entries()) {
+    const line = open === null ? firstLine(copied, at, issues) : given;
+    const isComment = open !== null && /^\s*#(?:\s|$)/.test(line);
+    if (isComment || (open === null && line.trim() === "")) continue;
+    const isContinued = CONTINUED.test(line);
+    open ??= [];
+    open.push({ number: at + 1, text: isContinued ? line.replace(/\\\s*$/, "") : line });
+    if (isContinued) continue;
+    statements.push(open);
+    open = null;
+  }
+  if (open !== null) statements.push(open);
+  return statements;
+}
+
+/** Of a statement; "" where none begins. */
+function firstLine(copied: CopiedLines, at: number, issues: Issue[]): string {
+  const line = copied.read(at);
+  if (line.kind === "statement") return line.text;
+  const warn = (column: number, message: string): void => {
+    issues.push({ severity: "warning", path: "", place: { line: at + 1, column }, message });
+  };
+  if (line.kind === "command") {
+    const command = line.text.length > 60 ? `${line.text.slice(0, 57)}...` : line.text;
+    warn(line.column, `left out, as it is a command of its own: ${command}`);
+  } else if (line.hidden) {
+    warn(1, "taken for a comment, because other lines have no # before them");
+  }
+  return "";
+}
+
+function xmlStatement(lines: readonly Line[], from: number): StatementText {
+  const [first, ...others] = lines as [Line, ...Line[]];
+  let xml = " ".repeat(from) + first.text.slice(from);
+  let last = first.number;
+  for (const { number, text } of others) {
+    xml += "\n".repeat(number - last) + text;
+    last = number;
+  }
+  const place = { line: first.number, column: from - "xml".length + 1 };
+  return { words: [{ text: "xml", place, startsLine: true }], xml };
+}
+
+/** Word processors and web pages put them in place of plain ones. */
+const TYPOGRAPHIC = /[\u{201C}-\u{201F}\u{2018}\u{2019}\u{2033}\u{AB}\u{BB}]/u;
+
+function wordsOf(lines: readonly Line[], issues: Issue[]): Word[] {
+  const words: Word[] = [];
+  const complain = (line: number, column: number, message: string): void => {
+    issues.push({ severity: "error", path: "", place: { line, column }, message });
+  };
+  let word: { text: string; line: number; column: number; startsLine: boolean } | null = null;
+  let quote: { mark: string; line: number; column: number } | null = null;
+  const endWord = (): void => {
+    if (word === null) return;
+    const { text, line, column, startsLine } = word;
+    words.push({ text, place: { line, column }, startsLine });
+    word = null;
+  };
+  for (const { number: line, text } of lines) {
+    for (let at = 0; at < text.length; at += 1) {
+      const mark = text[at] as string;
+      const next = text[at + 1] ?? "";
+      if (quote === null && /\s/.test(mark)) {
+        endWord();
+        continue;
+      }
+      if (word === null && mark === "#" && /^\s?$/.test(next)) break;
+      word ??= { text: "", line, column: at + 1, startsLine: text.slice(0, at).trim() === "" };
+      if (quote === null && (mark === '"' || mark === "'")) {
+        quote = { mark, line, column: at + 1 };
+      } else if (quote?.mark === mark) {
+        quote = null;
+      } else if (mark === "\\" && (quote === null || (quote.mark === '"' && /["\\]/.test(next)))) {
+        word.text += next;
+        at += 1;
+      } else {
+        if (quote === null && TYPOGRAPHIC.test(mark)) {
+          complain(line, at + 1, `${mark} is no quote here: write a plain " or '`);
+        }
+        word.text += mark;
+      }
+    }
+    if (quote === null) endWord();
+  }
+  if (quote !== null) {
+    const { line, column, mark } = quote;
+    complain(line, column, `the ${mark} has no counterpart: expected another one on this line`);
+    return [];
+  }
+  return words;
+}

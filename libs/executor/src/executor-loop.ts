@@ -1,0 +1,196 @@
+/**
+ * The loop of the executor: requests and what becomes of agents go into the core, and its effects
+ * to the store, the agents and the DC. It decides nothing. Read next: executor-core.ts.
+ */
+import { CoreLoop, type Log, QuorateError, type Timers, type Written } from "@quorate/core";
+import type { ExecutorEffect, ExecutorInput, RunOutcome, StoredRecord } from "./effect.ts";
+import type { ExecutorCore } from "./executor-core.ts";
+import { isFailure } from "./failure.ts";
+import type { ExecutorReply, ExecutorReport, ExecutorRequest, OperationResult } from "./types.ts";
+
+export type SpawnRequest = Extract<ExecutorEffect, { readonly kind: "spawn" }>;
+export type ReapRequest = Extract<ExecutorEffect, { readonly kind: "reap" }>;
+
+export interface RunningAgent {
+  /** Ends its process group; `onEnded` follows. */
+  kill(): void;
+  /** Nothing runs, and it is enough to begin again later. */
+  mayBeLeft(): boolean;
+}
+
+/** What becomes of an agent. Nothing of it is told before `run` has returned. */
+export interface AgentListener {
+  /** It has a process. `startTime`: with the pid it names the process for ever. */
+  readonly onSpawned: (pid: number, startTime: string | null) => void;
+  /** Once. `isLingering`: processes of it are still alive, and `onGone` follows. */
+  readonly onEnded: (outcome: RunOutcome, isLingering: boolean) => void;
+  readonly onGone: () => void;
+}
+
+export interface AgentPort {
+  run(request: SpawnRequest, listener: AgentListener): RunningAgent;
+  /** Ends what a former life of the executor may have left, then calls `onGone`. */
+  reap(request: ReapRequest, onGone: () => void): void;
+}
+
+export interface ExecutorPorts {
+  readonly timers: Timers;
+  readonly log: Log;
+  readonly store: { write(records: readonly StoredRecord[], written: Written): void };
+  readonly agents: AgentPort;
+  /** To the DC. What is lost is repeated. */
+  readonly report: (to: string, report: ExecutorReport) => void;
+  readonly result: (result: OperationResult) => void;
+  /** Called whenever something was done, which is at least once per tick. */
+  readonly progress: () => void;
+  readonly onCrash: (error: unknown) => void;
+}
+
+/** Requests that may wait; a further one is to come again. Other inputs are bounded by the runs. */
+const REQUESTS_MAX = 500;
+const INPUTS_MAX = 10_000;
+/** Precision of intervals, budgets and repeated reports. */
+const TICK_MS = 100;
+
+type From = "bus" | "local";
+
+export class ExecutorLoop {
+  readonly #core: ExecutorCore;
+  readonly #ports: ExecutorPorts;
+  readonly #loop: CoreLoop<ExecutorInput, ExecutorEffect>;
+  readonly #runs = new Map<number, RunningAgent>();
+  readonly #answers = new Map<number, (reply: ExecutorReply) => void>();
+  #lastToken = 0;
+  #isStopped = false;
+  #stopTicks = (): void => {};
+
+  constructor(core: ExecutorCore, ports: ExecutorPorts) {
+    this.#core = core;
+    this.#ports = ports;
+    const { timers } = ports;
+    this.#loop = new CoreLoop({
+      step: (inputs) => {
+        const time = { nowMs: timers.nowMs(), wallMs: timers.wallMs() };
+        return inputs.flatMap((input) => core.step(input, time));
+      },
+      persist: ({ records }, written) => ports.store.write(records, written),
+      perform: (effect) => this.#perform(effect),
+      onStepDone: () => ports.progress(),
+      onCrash: (error) => ports.onCrash(error),
+      waitingMax: INPUTS_MAX,
+      perStep: 1,
+    });
+  }
+
+  /** What ran before is found, and time begins to count. */
+  start(): void {
+    this.#post({ kind: "restored" });
+    this.#stopTicks = this.#ports.timers.every(TICK_MS, () => this.#tick());
+  }
+
+  /** Known at once, and not when its turn comes: a start may be waiting for the disk. */
+  quorum(isConnected: boolean): void {
+    if (this.#isStopped) return;
+    this.#core.noteQuorum(isConnected, this.#ports.timers.nowMs());
+    this.#post({ kind: "tick" });
+  }
+
+  /** `answer` is called when the core answers. @throws QuorateError QUORATE_OVERLOADED */
+  request(request: ExecutorRequest, from: From, answer: (reply: ExecutorReply) => void): void {
+    if (this.#isStopped) return;
+    const { size } = this.#loop;
+    if (size >= REQUESTS_MAX) throw new QuorateError("QUORATE_OVERLOADED", `${size} requests wait`);
+    this.#lastToken += 1;
+    const token = this.#lastToken;
+    this.#answers.set(token, answer);
+    this.#post({ kind: "request", token, from, request });
+  }
+
+  /** Something is to be done, or an agent runs whose result would be lost. */
+  get isBusy(): boolean {
+    return !this.#loop.isIdle || [...this.#runs.values()].some((run) => !run.mayBeLeft());
+  }
+
+  /** Monitors are not repeated any more. */
+  stopTicks(): void {
+    this.#stopTicks();
+  }
+
+  /** Takes nothing more. `onStopped`: the step under way is done, and the store may be closed. */
+  stop(onStopped: () => void): void {
+    this.#isStopped = true;
+    this.#stopTicks();
+    this.#loop.stop();
+    this.#loop.onceIdle(onStopped);
+  }
+
+  /** The process is gone. */
+  abandon(): void {
+    this.#isStopped = true;
+    this.#loop.abandon();
+  }
+
+  #post(input: ExecutorInput): void {
+    if (!this.#isStopped) this.#loop.post(input);
+  }
+
+  /** Ticks do not queue up behind a slow disk. */
+  #tick(): void {
+    if (this.#loop.isIdle) this.#post({ kind: "tick" });
+  }
+
+  #perform(effect: Exclude<ExecutorEffect, { readonly kind: "persist" }>): void {
+    switch (effect.kind) {
+      case "reply": {
+        const answer = this.#answers.get(effect.token);
+        this.#answers.delete(effect.token);
+        return answer?.(effect.reply);
+      }
+      case "spawn":
+        return this.#spawn(effect);
+      case "kill":
+        return this.#runs.get(effect.callId)?.kill();
+      case "reap":
+        return this.#ports.agents.reap(effect, () =>
+          this.#post({ kind: "gone", callId: effect.callId }),
+        );
+      case "report":
+        return this.#ports.report(effect.to, effect.report);
+      case "result":
+        this.#logResult(effect.result);
+        return this.#ports.result(effect.result);
+    }
+  }
+
+  #spawn(request: SpawnRequest): void {
+    const { callId, operation } = request;
+    const { agents, timers } = this.#ports;
+    if (!this.#core.mayBegin(operation, timers.nowMs()))
+      return this.#post({ kind: "withheld", callId });
+    const run = agents.run(request, {
+      onSpawned: (pid, startTime) => {
+        if (this.#runs.has(callId)) this.#post({ kind: "spawned", callId, pid, startTime });
+      },
+      onEnded: (outcome, lingering) => {
+        this.#runs.delete(callId);
+        this.#post({ kind: "ended", callId, outcome, lingering });
+      },
+      onGone: () => this.#post({ kind: "gone", callId }),
+    });
+    this.#runs.set(callId, run);
+  }
+
+  /** Parameters are never logged: some are secrets. */
+  #logResult(result: OperationResult): void {
+    const { operation, callId, status, rc, exitReason, execMs, queueMs } = result;
+    const { resource, task, intervalMs } = operation;
+    const outcome = { callId, status, rc, exitReason, execMs, queueMs };
+    this.#ports.log[levelOf(result)]({ resource, task, intervalMs, ...outcome }, "operation ended");
+  }
+}
+
+/** What recurring monitors find as it should be comes again and again. */
+export function levelOf(result: Parameters<typeof isFailure>[0]): "warn" | "debug" | "info" {
+  if (isFailure(result)) return "warn";
+  return result.operation.intervalMs > 0 ? "debug" : "info";
+}

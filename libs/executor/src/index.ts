@@ -1,0 +1,25 @@
+export type { ExecutorEffect, ExecutorInput, RunOutcome, StoredRecord } from "./effect.ts";
+export { createExecutorCore } from "./executor-core.ts";
+export type { ExecutorConfig, ExecutorCore, ExecutorCoreOptions } from "./executor-core.ts";
+export { ExecutorLoop, levelOf } from "./executor-loop.ts";
+export type {
+  AgentListener,
+  AgentPort,
+  ExecutorPorts,
+  ReapRequest,
+  RunningAgent,
+  SpawnRequest,
+} from "./executor-loop.ts";
+export { isDefinite, isFailure } from "./failure.ts";
+export { changesState } from "./history.ts";
+export { isPutOff, startDelayMs } from "./start-delay.ts";
+export { recordedAuthority } from "./stored.ts";
+export type {
+  AgentName,
+  ExecutorReply,
+  ExecutorReport,
+  ExecutorRequest,
+  Operation,
+  OperationResult,
+  RefusalReason,
+} from "./types.ts";

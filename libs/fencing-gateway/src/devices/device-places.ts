@@ -1,0 +1,170 @@
+/**
+ * On which nodes the location constraints let a fence device run: those that are meant to reach it.
+ * Only what names nodes is read; what depends on attributes or on the time may change any minute.
+ * Source: Pacemaker Explained, "Deciding Which Nodes a Resource Can Run On".
+ */
+import {
+  type XmlElement,
+  addScores,
+  attribute,
+  child,
+  children,
+  clusterValue,
+  compilePattern,
+  findById,
+  makeCib,
+  parseScore,
+  readTags,
+} from "@quorate/cib";
+import type { NodeName } from "@quorate/core";
+import type { ConfiguredDevice } from "./configured-devices.ts";
+import { plugFor } from "./targets.ts";
+
+/** The nodes that are left when one is lost are to reach its device. */
+export function placeProblems(
+  root: XmlElement,
+  { device, element }: ConfiguredDevice,
+  nodes: readonly NodeName[],
+): readonly string[] {
+  const places = nodes.length < 2 ? null : placesOf(root, element, nodes);
+  if (places === null) return [];
+  const [only, ...others] = places.nodes;
+  const by = places.constraints.length === 0 ? "" : ` (${places.constraints.join(", ")})`;
+  if (only === undefined) {
+    return [
+      `may run on no node${by}: nobody sees whether it answers before it is needed. ` +
+        "Allow the nodes that reach it",
+    ];
+  }
+  if (others.length > 0 || plugFor(only, device) === null) return [];
+  return [
+    `may run nowhere but on ${only}${by}, which it switches: when ${only} is lost, ` +
+      "no other node is known to reach it. Allow another node that does",
+  ];
+}
+
+interface DevicePlaces {
+  readonly nodes: readonly NodeName[];
+  /** Ids of the constraints that speak of the device. */
+  readonly constraints: readonly string[];
+}
+
+type Scores = ReadonlyMap<NodeName, number>;
+
+/** Null when the constraints do not say it by name. */
+function placesOf(
+  root: XmlElement,
+  device: XmlElement,
+  nodes: readonly NodeName[],
+): DevicePlaces | null {
+  const configuration = child(root, "configuration");
+  if (configuration === null) return null;
+  const section = child(configuration, "constraints");
+  const names = namesOf(configuration, device);
+  const scores = new Map<NodeName, number>();
+  const constraints: string[] = [];
+  for (const constraint of section === null ? [] : children(section, "rsc_location")) {
+    const meaning = meaningOf(constraint, names);
+    if (meaning === null) continue;
+    const own = readScores(configuration, constraint, { ...meaning, nodes });
+    if (own === null) return null;
+    for (const [node, score] of own) scores.set(node, addScores(scores.get(node) ?? 0, score));
+    constraints.push(attribute(constraint, "id") ?? "");
+  }
+  const isOpen = clusterValue(makeCib(root), "symmetric-cluster");
+  const allowed = nodes.filter((node) => (scores.get(node) ?? (isOpen ? 0 : -1)) >= 0);
+  return { nodes: allowed, constraints };
+}
+
+interface Names {
+  /** The resource that stands alone, in which the device may be: patterns are held against it. */
+  readonly top: string;
+  /** By any of them a constraint may mean the device: its own, of what holds it, of their tags. */
+  readonly all: ReadonlySet<string>;
+}
+
+function namesOf(configuration: XmlElement, device: XmlElement): Names {
+  const resources = child(configuration, "resources");
+  const way = resources === null ? [] : (wayTo(resources, device)?.slice(1) ?? []);
+  const ids = way.map((element) => attribute(element, "id") ?? "");
+  const tagged = [...readTags(configuration)].flatMap(([tag, names]) =>
+    names.some((name) => ids.includes(name)) ? [tag] : [],
+  );
+  return { top: ids[0] ?? "", all: new Set([...ids, ...tagged]) };
+}
+
+/** From `holder` to `wanted`, with both; null when it is not below. */
+function wayTo(holder: XmlElement, wanted: XmlElement): readonly XmlElement[] | null {
+  if (holder === wanted) return [holder];
+  for (const element of holder.children) {
+    const way = wayTo(element, wanted);
+    if (way !== null) return [holder, ...way];
+  }
+  return null;
+}
+
+/** Null when the constraint means others. `score` null: its rules have it. */
+function meaningOf(
+  constraint: XmlElement,
+  { top, all }: Names,
+): { readonly score: string | null } | null {
+  const score = attribute(constraint, "score");
+  const pattern = attribute(constraint, "rsc-pattern");
+  if (pattern !== null) {
+    const isInverted = pattern.startsWith("!");
+    const match = compilePattern(isInverted ? pattern.slice(1) : pattern)?.match(top);
+    return match === undefined || (match === null) !== isInverted ? null : { score };
+  }
+  const isMeant = (element: XmlElement, name: string): boolean =>
+    all.has(attribute(element, name) ?? "");
+  if (isMeant(constraint, "rsc")) return { score };
+  const set = children(constraint, "resource_set").find((one) =>
+    children(one, "resource_ref").some((reference) => isMeant(reference, "id")),
+  );
+  return set === undefined ? null : { score: attribute(set, "score") ?? score };
+}
+
+function readScores(
+  configuration: XmlElement,
+  constraint: XmlElement,
+  { score, nodes }: { readonly score: string | null; readonly nodes: readonly NodeName[] },
+): Scores | null {
+  if (child(constraint, "lifetime") !== null) return null;
+  // A fence device has no other role
+  if (!["started", ""].includes(attribute(constraint, "role")?.toLowerCase() ?? ""))
+    return new Map();
+  const node = attribute(constraint, "node");
+  if (node !== null && score !== null) return new Map([[node, parseScore(score)]]);
+  const scores = new Map<NodeName, number>();
+  for (const written of children(constraint, "rule")) {
+    const rule = findById(configuration, attribute(written, "id-ref") ?? "") ?? written;
+    const ruleScore = attribute(rule, "score");
+    if (ruleScore === null) return null;
+    for (const name of nodes) {
+      const holds = passes(rule, name);
+      if (holds === null) return null;
+      if (holds) scores.set(name, addScores(scores.get(name) ?? 0, parseScore(ruleScore)));
+    }
+  }
+  return scores;
+}
+
+/** Null when it depends on more than the node's name. */
+function passes(rule: XmlElement, node: NodeName): boolean | null {
+  const parts = rule.children.map((part) =>
+    part.name === "rule" ? passes(part, node) : isNamed(part, node),
+  );
+  if (parts.includes(null)) return null;
+  const isEither = attribute(rule, "boolean-op")?.toLowerCase() === "or";
+  return isEither ? parts.includes(true) : !parts.includes(false);
+}
+
+function isNamed(expression: XmlElement, node: NodeName): boolean | null {
+  if (expression.name !== "expression" || attribute(expression, "attribute") !== "#uname") {
+    return null;
+  }
+  const isSame = attribute(expression, "value")?.toLowerCase() === node.toLowerCase();
+  const operation = attribute(expression, "operation");
+  if (operation === "eq") return isSame;
+  return operation === "ne" ? !isSame : null;
+}

@@ -1,0 +1,122 @@
+/**
+ * What is wrong with the fence devices of a valid CIB: devices that are never used, and those that
+ * may switch another machine than the one that is meant. Said early: when a node must be fenced, it
+ * is too late.
+ */
+import { type XmlElement, attribute, clusterValue, makeCib } from "@quorate/cib";
+import type { Issue, NodeName } from "@quorate/core";
+import { type AgentActions, NOTHING_TOLD, agentProblems } from "./agent-facts.ts";
+import { clusterNodes, nameOfNode } from "./cluster-nodes.ts";
+import { type ConfiguredDevice, configuredDevices } from "./configured-devices.ts";
+import { type DeviceOptions, readDeviceOptions } from "./device-options.ts";
+import { placeProblems } from "./device-places.ts";
+import { switchesOneMachine } from "./one-machine.ts";
+import { isSelfFencing } from "../watchdog/self-fencing.ts";
+import { sharedOutlets } from "./shared-outlets.ts";
+import { devicesFor, isAsked, sameName } from "./targets.ts";
+import type { FenceDevice } from "../types.ts";
+
+/**
+ * Warnings about nodes, then about devices, each in CIB order; none when fencing is disabled.
+ * `told`: what the agents themselves say that they can do, where they could be asked.
+ */
+export function fencingWarnings(root: XmlElement, told: AgentActions = NOTHING_TOLD): Issue[] {
+  if (!isFencingEnabled(root)) return [];
+  const nodes = clusterNodes(root);
+  const names = nodes.map(nameOfNode);
+  const configured = configuredDevices(root);
+  const devices = configured.map(({ device }) => device);
+  const shared = sharedOutlets(configured, names);
+  const problemsOf = (one: ConfiguredDevice): readonly string[] => {
+    const { device, element } = one;
+    const options = readDeviceOptions(device);
+    const never = isHomeless(device, options) ? WHICH_MACHINE : whyNeverUsed(options, names);
+    if (never !== null) return [`is never used: ${never}`];
+    return [
+      ...plugProblems(options, names),
+      ...shared.filter((one) => one.element === element).map(({ text }) => text),
+      ...agentProblems(device, told),
+      ...placeProblems(root, { device, element }, names),
+    ];
+  };
+  const ofDevices = configured.flatMap((one) =>
+    problemsOf(one).map((problem) =>
+      issueAt(one.element, "resources//primitive", `fence device ${one.device.id} ${problem}`),
+    ),
+  );
+  // Which nodes a device feeds that is asked, nobody knows before
+  const isUnfed = (element: XmlElement): boolean =>
+    !devices.some((device) => isAsked(device)) &&
+    devicesFor(nameOfNode(element), devices).length === 0 &&
+    !isSelfFencing(root, nameOfNode(element));
+  const unfed = nodes.filter(isUnfed);
+  // Without any device there is nothing to say of single nodes
+  if (configured.length === 0) return ofDevices;
+  return [...unfed.map(unfedNode), ...ofDevices];
+}
+
+const WHICH_MACHINE =
+  "it switches one machine, and does not say which node that is. Name it in pcmk_host_list";
+
+/**
+ * Its board answers for any node. By elimination it might be taken for that of a node that it does
+ * not feed: a healthy machine would be switched off, and the lost one count as fenced.
+ */
+function isHomeless({ agent }: FenceDevice, options: DeviceOptions): boolean {
+  const { hostCheck, hostMap, hostList } = options;
+  return switchesOneMachine(agent) && hostCheck !== "none" && hostMap.size + hostList.length === 0;
+}
+
+function unfedNode(element: XmlElement): Issue {
+  const message =
+    `no fence device can switch ${nameOfNode(element)}: ` +
+    "when it is lost, nothing of it is started elsewhere. " +
+    "Name it in pcmk_host_map or pcmk_host_list of the device that feeds it";
+  return issueAt(element, "nodes/node", message);
+}
+
+export function isFencingEnabled(root: XmlElement): boolean {
+  return clusterValue(makeCib(root), "stonith-enabled");
+}
+
+function whyNeverUsed(options: DeviceOptions, nodes: readonly NodeName[]): string | null {
+  const { hostCheck } = options;
+  if (hostCheck !== "static-list") return null;
+  const named = namedNodes(options);
+  if (named.length === 0) {
+    return "pcmk_host_check=static-list, and neither pcmk_host_list nor pcmk_host_map names a node";
+  }
+  if (nodes.length === 0 || named.some((name) => sameName(nodes, name) !== null)) return null;
+  return `it names ${named.join(", ")}, and no node of the cluster is called so`;
+}
+
+/** Whichever node is meant, the fixed plug is switched. */
+function plugProblems(options: DeviceOptions, nodes: readonly NodeName[]): readonly string[] {
+  const { fixedPlug } = options.hostArgument;
+  if (fixedPlug === null) return [];
+  const fed = options.hostCheck === "none" ? nodes : namedNodes(options);
+  if (fed.length > 1) {
+    return [
+      `always switches plug ${fixedPlug}, whichever of ${fed.join(", ")} is to be fenced: ` +
+        "a node would count as off while another one is. " +
+        "Name the plug of each node in pcmk_host_map, and remove the fixed one",
+    ];
+  }
+  const mapped = [...options.hostMap.values()].find((plug) => plug !== fixedPlug);
+  if (mapped === undefined) return [];
+  return [`switches plug ${fixedPlug}, which is fixed, and not plug ${mapped} of pcmk_host_map`];
+}
+
+function namedNodes({ hostMap, hostList }: DeviceOptions): readonly NodeName[] {
+  return [...new Set([...hostMap.keys(), ...hostList])];
+}
+
+function issueAt(element: XmlElement, path: string, message: string): Issue {
+  const id = attribute(element, "id");
+  return {
+    severity: "warning",
+    path: `/cib/configuration/${path}${id === null ? "" : `[@id="${id}"]`}`,
+    place: element.place,
+    message,
+  };
+}

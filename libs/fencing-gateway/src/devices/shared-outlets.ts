@@ -1,0 +1,97 @@
+/**
+ * Nodes that hang on one outlet by what the configuration says: whoever fences one of them
+ * switches the other off as well, or only the other.
+ */
+import { type XmlElement, isTrue } from "@quorate/cib";
+import type { NodeName } from "@quorate/core";
+import type { ConfiguredDevice } from "./configured-devices.ts";
+import { readDeviceOptions } from "./device-options.ts";
+import { switchesOneMachine } from "./one-machine.ts";
+import { plugFor } from "./targets.ts";
+import type { FenceDevice } from "../types.ts";
+
+export interface DeviceProblem {
+  /** The device that it is said of. */
+  readonly element: XmlElement;
+  readonly device: FenceDevice;
+  readonly text: string;
+}
+
+/** One node at one outlet. */
+interface Feed {
+  readonly configured: ConfiguredDevice;
+  readonly node: NodeName;
+  /** Null: the device has none, and switches its one machine. */
+  readonly outlet: string | null;
+}
+
+/** One problem for each outlet, told of the device that comes later in the CIB. */
+export function sharedOutlets(
+  devices: readonly ConfiguredDevice[],
+  nodes: readonly NodeName[],
+): readonly DeviceProblem[] {
+  const byOutlet = new Map<string, Feed[]>();
+  for (const configured of devices) {
+    for (const [place, feed] of feedsOf(configured, nodes)) {
+      byOutlet.set(place, [...(byOutlet.get(place) ?? []), feed]);
+    }
+  }
+  return [...byOutlet.values()].flatMap((feeds) => problemOf(feeds) ?? []);
+}
+
+function feedsOf(
+  configured: ConfiguredDevice,
+  nodes: readonly NodeName[],
+): readonly (readonly [string, Feed])[] {
+  const { device } = configured;
+  const isOneMachine = switchesOneMachine(device.agent);
+  return nodes.flatMap((node) => {
+    const plug = plugFor(node, device);
+    if (plug === null) return [];
+    const at = addressOf(device, plug);
+    const outlets = isOneMachine ? [null] : plug.split(",").map((outlet) => outlet.trim());
+    return outlets.map((outlet) => {
+      const place = JSON.stringify([at, outlet]);
+      return [place, { configured, node, outlet }] as const;
+    });
+  });
+}
+
+function addressOf(device: FenceDevice, plug: string): string {
+  return isTrue(device.parameters["port_as_ip"] ?? null) ? plug : boxOf(device);
+}
+
+/** Which box is switched; without an address every device is one of its own. */
+function boxOf({ id, parameters }: FenceDevice): string {
+  const { ip, ipaddr, ipport, udpport, ssh_port: sshPort } = parameters;
+  const address = ip ?? ipaddr ?? "";
+  return address === "" ? `#${id}` : [address, ipport ?? udpport ?? sshPort ?? ""].join(" ");
+}
+
+function problemOf(feeds: readonly Feed[]): DeviceProblem | null {
+  const first = feeds[0]!;
+  const other = feeds.find(({ node }) => node !== first.node);
+  if (other === undefined) return null;
+  const { element, device } = other.configured;
+  const about = (text: string): DeviceProblem => ({ element, device, text });
+  const before = first.configured.device;
+  if (before.id !== device.id) {
+    const what = other.outlet === null ? "the same machine" : `the same plug ${other.outlet}`;
+    return about(
+      `switches ${what} for ${other.node} as ${before.id} does for ${first.node}: ` +
+        "fencing one of them would switch off the other. Correct the address or the plug of one",
+    );
+  }
+  // A fixed plug has a warning of its own
+  if (readDeviceOptions(device).hostArgument.fixedPlug !== null) return null;
+  if (other.outlet === null) {
+    return about(
+      `switches one machine, whichever of ${first.node}, ${other.node} is to be fenced: a node ` +
+        "would count as off while another one is. Configure a device for each node",
+    );
+  }
+  return about(
+    `switches plug ${other.outlet} for ${first.node} and for ${other.node}: fencing one of them ` +
+      "switches off the other as well. Correct the plugs in pcmk_host_map",
+  );
+}

@@ -1,0 +1,132 @@
+/**
+ * The loop of the fencing-gateway: orders and what devices say go into the core, and its effects to
+ * the ledger, the devices and whoever asked. It decides nothing. Read next: core.ts.
+ */
+import { CoreLoop, type Log, type Timers, WakeTimer, type Written } from "@quorate/core";
+import type { FencingCore, FencingEffect, FencingInput, PersistEffect } from "./core.ts";
+import type { DeviceResult, DeviceRun } from "./device-run.ts";
+import type { FenceReply, FenceRequest } from "../types.ts";
+
+export interface GatewayPorts {
+  readonly timers: Timers;
+  readonly log: Log;
+  readonly store: { write(change: PersistEffect, written: Written): void };
+  /** Answers once, within the time limit of the run, and never before it has returned. */
+  readonly devices: { run(run: DeviceRun, onResult: (result: DeviceResult) => void): void };
+  /** In [0, 1), another one each time. */
+  readonly chance: () => number;
+  readonly onCrash: (error: unknown) => void;
+}
+
+const WAITING_MAX = 1_000;
+
+export class GatewayLoop {
+  readonly #ports: GatewayPorts;
+  readonly #loop: CoreLoop<FencingInput, FencingEffect>;
+  readonly #timer: WakeTimer;
+  /** Who asked, by token. */
+  readonly #answers = new Map<number, (reply: FenceReply) => void>();
+  #lastToken = 0;
+  #runs = 0;
+  #isAccepting = true;
+  #isStopped = false;
+
+  constructor(core: FencingCore, ports: GatewayPorts) {
+    this.#ports = ports;
+    this.#timer = new WakeTimer(ports.timers, () => this.#post({ kind: "tick" }));
+    this.#loop = new CoreLoop({
+      step: (inputs) => inputs.flatMap((input) => core.step(input, ports.timers.nowMs())),
+      persist: (effect, written) => ports.store.write(effect, written),
+      perform: (effect) => this.#perform(effect),
+      onStepDone: () => this.#timer.set(core.nextWakeMs()),
+      onCrash: (error) => ports.onCrash(error),
+      waitingMax: WAITING_MAX,
+      perStep: 1,
+    });
+  }
+
+  /** What the former life left open is closed. */
+  start(): void {
+    this.#post({ kind: "start" });
+  }
+
+  ask(request: FenceRequest, answer: (reply: FenceReply) => void): void {
+    if (!this.#isAccepting) return answer(refusal(request, "the fencing-gateway is stopping"));
+    this.#lastToken += 1;
+    const token = this.#lastToken;
+    this.#answers.set(token, answer);
+    try {
+      this.#loop.post({ kind: "request", token, request, chance: this.#ports.chance() });
+    } catch {
+      this.#answers.delete(token);
+      answer(refusal(request, "the fencing-gateway is overloaded"));
+    }
+  }
+
+  refuseNew(): void {
+    this.#isAccepting = false;
+  }
+
+  /** Somebody waits for an answer, or a device runs. */
+  get isBusy(): boolean {
+    return !this.#loop.isIdle || this.#answers.size > 0 || this.#runs > 0;
+  }
+
+  /** Nothing more is done; what devices say later is dropped. */
+  stop(onStopped: () => void): void {
+    this.#isAccepting = false;
+    this.#isStopped = true;
+    this.#timer.stop();
+    this.#loop.stop();
+    this.#loop.onceIdle(onStopped);
+  }
+
+  /** The process is gone. */
+  abandon(): void {
+    this.#isStopped = true;
+    this.#loop.abandon();
+  }
+
+  #post(input: FencingInput): void {
+    if (!this.#isStopped) this.#loop.post(input);
+  }
+
+  #perform(effect: Exclude<FencingEffect, PersistEffect>): void {
+    const { log } = this.#ports;
+    const { outcome, detail } = effect.kind === "runDevice" ? NO_OUTCOME : effect.reply;
+    const level = outcome === "succeeded" ? "info" : "warn";
+    switch (effect.kind) {
+      case "runDevice":
+        return this.#run(effect.runId, effect.run);
+      case "reply": {
+        log[level]({ ...effect.reply }, "fencing answered");
+        const answer = this.#answers.get(effect.token);
+        this.#answers.delete(effect.token);
+        return answer?.(effect.reply);
+      }
+      case "poweredOn":
+        return log[level]({ target: effect.target, outcome, detail }, "power-on after reboot");
+    }
+  }
+
+  /** Parameters of the device are never logged. */
+  #run(runId: number, run: DeviceRun): void {
+    const { devices, log } = this.#ports;
+    const { device, actionName: action, target, plug, timeoutMs } = run;
+    const fields = { device: device.id, agent: device.agent, action, target, plug };
+    log.info({ ...fields, timeoutMs }, "device asked");
+    this.#runs += 1;
+    devices.run(run, (result) => {
+      this.#runs -= 1;
+      log.info({ ...fields, result: result.kind, detail: result.detail }, "device answered");
+      this.#post({ kind: "deviceResult", runId, result });
+    });
+  }
+}
+
+const NO_OUTCOME = { outcome: null, detail: "" } as const;
+
+function refusal({ fenceId }: FenceRequest, detail: string): FenceReply {
+  const nothing = { device: null, powered: null, targets: [], elapsedMs: 0 };
+  return { fenceId, outcome: "refused", detail, ...nothing };
+}

@@ -1,0 +1,102 @@
+/**
+ * The loop of the watchdog service: time and what the cluster answers go into the keeper, and its
+ * effects to the device, at once and in order. It decides nothing. Read next: watchdog-keeper.ts.
+ */
+import { type Log, type MonotonicMs, type Timers, reasonOf } from "@quorate/core";
+import {
+  type KeeperConfig,
+  type KeeperEffect,
+  type KeeperInput,
+  type NodeStanding,
+  WatchdogKeeper,
+  type WatchdogWord,
+} from "./watchdog-keeper.ts";
+
+export interface WatchdogVerdict {
+  readonly standing: NodeStanding;
+  /** What the cluster was told of the watchdog; null: nothing. */
+  readonly announcedMs: number | null;
+}
+
+export interface WatchdogPorts {
+  readonly timers: Timers;
+  readonly log: Log;
+  readonly device: {
+    /**
+     * `failure` null: it runs, with this time-out. `timeoutMs` null: it may run already, and keeps
+     * what it has.
+     */
+    arm(timeoutMs: number | null, onArmed: (failure: unknown, actualMs: number) => void): void;
+    pet(): void;
+    disarm(): void;
+  };
+  /** Asks the policy-engine of this node. Without an answer in time `onVerdict` is not called. */
+  readonly ask: (word: WatchdogWord, onVerdict: (verdict: WatchdogVerdict) => void) => void;
+}
+
+/** Signs of life per time-out: some may come late on a busy machine. */
+const PETS = 10;
+const PET_MS_MAX = 500;
+
+export class WatchdogLoop {
+  readonly #ports: WatchdogPorts;
+  readonly #keeper: WatchdogKeeper;
+  readonly #everyMs: number;
+  #standing: NodeStanding = "out";
+  #stopTicks = (): void => {};
+
+  constructor(config: KeeperConfig, ports: WatchdogPorts) {
+    this.#ports = ports;
+    this.#keeper = new WatchdogKeeper(config);
+    this.#everyMs = Math.min(PET_MS_MAX, config.timeoutMs / PETS);
+  }
+
+  /** Whether the machine is reset when this process goes. */
+  get isArmed(): boolean {
+    return this.#keeper.isArmed;
+  }
+
+  /** As the cluster said last. */
+  get standing(): NodeStanding {
+    return this.#standing;
+  }
+
+  start(): void {
+    this.#stopTicks = this.#ports.timers.every(this.#everyMs, () => this.#feed({ kind: "tick" }));
+  }
+
+  stop(): void {
+    this.#stopTicks();
+  }
+
+  #feed(input: KeeperInput): void {
+    for (const effect of this.#keeper.step(input, this.#ports.timers.nowMs()))
+      this.#perform(effect);
+  }
+
+  #perform(effect: KeeperEffect): void {
+    const { device, log } = this.#ports;
+    switch (effect.kind) {
+      case "pet":
+        return device.pet();
+      case "disarm":
+        return device.disarm();
+      case "arm":
+        return device.arm(effect.timeoutMs, (failure, timeoutMs) => {
+          if (failure === null) this.#feed({ kind: "armed", timeoutMs });
+          else this.#feed({ kind: "notArmed", why: reasonOf(failure) });
+        });
+      case "ask":
+        return this.#ask(effect.askedAtMs, effect.word);
+      case "log":
+        return log[effect.level]({}, effect.message);
+    }
+  }
+
+  #ask(askedAtMs: MonotonicMs, word: WatchdogWord): void {
+    this.#ports.ask(word, (verdict) => {
+      this.#standing = verdict.standing;
+      this.#feed({ kind: "answer", askedAtMs, ...verdict });
+    });
+  }
+}

@@ -1,0 +1,206 @@
+/**
+ * The loop of the notifier: events and what recipients answer go into the core, and its effects to
+ * the recipients and to the policy-engine of the node, side by side. It decides nothing. Read next:
+ * core.ts.
+ */
+import {
+  type ClusterEvent,
+  CoreLoop,
+  type Log,
+  type Timers,
+  type WallMs,
+  WakeTimer,
+  eventId,
+  reasonOf,
+} from "@quorate/core";
+import type { Alarm } from "./alarm.ts";
+import type { DeliveryCore, DeliveryEffect, DeliveryInput } from "./core.ts";
+import type { Position } from "./position.ts";
+import type { Delivery, DeliveryOutcome } from "./sink.ts";
+
+/** The policy-engine of this node. Each call is answered once, within a time limit. */
+export interface OutboxPort {
+  /**
+   * Events after `from()`, which is asked each time that the stream has to be opened again. Returns
+   * its end.
+   */
+  follow(from: () => Position, onEvent: (event: ClusterEvent) => void): () => void;
+  /** `isElsewhere`: the DC is on another node. */
+  commit(
+    recipient: string,
+    position: Position,
+    onDone: (failure: unknown, isElsewhere: boolean) => void,
+  ): void;
+  raise(alarm: Alarm, onDone: (failure: unknown) => void): void;
+}
+
+export interface DeliveryPorts {
+  readonly timers: Timers;
+  readonly log: Log;
+  readonly outbox: OutboxPort;
+  /** Answers once, within a time limit. */
+  readonly deliver: (
+    recipient: string,
+    delivery: Delivery,
+    onOutcome: (outcome: DeliveryOutcome) => void,
+  ) => void;
+  /** Another instance may be the active one by now. */
+  readonly onDoubt: () => void;
+  /** Told of every try. */
+  readonly onTried: (recipient: string, event: ClusterEvent, outcome: DeliveryOutcome) => void;
+  readonly onCrash: (error: unknown) => void;
+}
+
+type Of<K extends DeliveryEffect["kind"]> = Extract<DeliveryEffect, { readonly kind: K }>;
+
+/** Far above what recipients hold: handling is quicker than reading, so more means a fault. */
+const INPUTS_MAX = 100_000;
+/** Of an event's type, in a line of the log. */
+const TYPE_SHOWN_MAX = 200;
+
+export class DeliveryLoop {
+  readonly #core: DeliveryCore;
+  readonly #ports: DeliveryPorts;
+  readonly #loop: CoreLoop<DeliveryInput, DeliveryEffect>;
+  readonly #timer: WakeTimer;
+  /** Ends the reading for a recipient. */
+  readonly #following = new Map<string, () => void>();
+  readonly #deliveredAtMs = new Map<string, WallMs>();
+  #underWay = 0;
+
+  constructor(core: DeliveryCore, ports: DeliveryPorts) {
+    this.#core = core;
+    this.#ports = ports;
+    const { timers } = ports;
+    this.#timer = new WakeTimer(timers, () => this.post({ kind: "tick" }));
+    this.#loop = new CoreLoop({
+      step: (inputs) =>
+        inputs.flatMap((input) => core.step(input, timers.nowMs(), timers.wallMs())),
+      persist: (_nothing: never, written) => written(null),
+      perform: (effect) => this.#perform(effect),
+      onStepDone: () => this.#timer.set(core.nextWakeMs()),
+      onCrash: (error) => ports.onCrash(error),
+      waitingMax: INPUTS_MAX,
+      perStep: 1,
+    });
+  }
+
+  post(input: DeliveryInput): void {
+    this.#loop.post(input);
+  }
+
+  /** When a recipient last got something, by this instance. */
+  deliveredAtMs(recipient: string): WallMs | null {
+    return this.#deliveredAtMs.get(recipient) ?? null;
+  }
+
+  /** A delivery or a commit is under way. */
+  get isBusy(): boolean {
+    return this.#underWay > 0;
+  }
+
+  stop(): void {
+    this.post({ kind: "deactivate" });
+    this.#loop.stop();
+    this.#timer.stop();
+  }
+
+  #perform(effect: DeliveryEffect): void {
+    switch (effect.kind) {
+      case "follow":
+        return this.#follow(effect);
+      case "unfollow":
+        this.#following.get(effect.recipient)?.();
+        this.#following.delete(effect.recipient);
+        return;
+      case "deliver":
+        return this.#deliver(effect);
+      case "commitCursor":
+        return this.#commit(effect);
+      case "keepLetter":
+        return this.#keepLetter(effect);
+      case "raiseAlarm":
+        return this.#raise(effect.alarm, (ok) => {
+          const { type } = effect.alarm;
+          if (!ok) this.#ports.log.error({ type }, "an alarm could not be raised");
+        });
+    }
+  }
+
+  #follow({ recipient, followId }: Of<"follow">): void {
+    this.#following.get(recipient)?.();
+    const end = this.#ports.outbox.follow(
+      () => this.#core.position(recipient),
+      (event) => this.post({ kind: "event", recipient, followId, event }),
+    );
+    this.#following.set(recipient, end);
+  }
+
+  #deliver({ recipient, deliveryId, event, after, next }: Of<"deliver">): void {
+    const { timers, deliver, onTried } = this.#ports;
+    const startedMs = timers.nowMs();
+    const id = eventId(event);
+    this.#underWay += 1;
+    const delivery = { event, id, after, ...(next === undefined ? {} : { next }) };
+    deliver(recipient, delivery, (outcome) => {
+      const tookMs = Math.round(timers.nowMs() - startedMs);
+      const fields = { sink: recipient, event: id, type: event.type.slice(0, TYPE_SHOWN_MAX) };
+      this.#logOutcome(outcome, { ...fields, tookMs });
+      if (outcome.kind === "delivered") this.#deliveredAtMs.set(recipient, timers.wallMs());
+      onTried(recipient, event, outcome);
+      const more = outcome.kind === "delivered" ? (outcome.more ?? 0) : 0;
+      for (const one of next?.slice(0, more) ?? []) onTried(recipient, one, outcome);
+      this.#end({ kind: "answered", recipient, deliveryId, outcome });
+    });
+  }
+
+  #logOutcome(outcome: DeliveryOutcome, fields: object): void {
+    const { log } = this.#ports;
+    if (outcome.kind === "delivered") {
+      const { more = 0 } = outcome;
+      return log.info(more === 0 ? { ...fields } : { ...fields, more }, "delivered");
+    }
+    if (outcome.kind === "behind")
+      return log.warn(
+        { ...fields, from: outcome.after },
+        "it has lost events, and gets them again",
+      );
+    const { reason } = outcome;
+    if (outcome.kind === "off") return log.debug({ ...fields, reason }, "passed");
+    log.warn({ ...fields, reason }, `not delivered: ${outcome.kind}`);
+  }
+
+  #commit({ recipient, position }: Of<"commitCursor">): void {
+    const { outbox, log, onDoubt } = this.#ports;
+    this.#underWay += 1;
+    outbox.commit(recipient, position, (failure, isElsewhere) => {
+      const ok = failure === null;
+      if (!ok) log.debug({ sink: recipient, reason: reasonOf(failure) }, "cursor not committed");
+      if (!ok || isElsewhere) onDoubt();
+      this.#end({ kind: "committed", recipient, position, ok });
+    });
+  }
+
+  /** Until the log has it the event counts as not delivered. */
+  #keepLetter({ recipient, letterId, alarm }: Of<"keepLetter">): void {
+    this.#raise(alarm, (ok) => this.post({ kind: "recorded", recipient, letterId, ok }));
+  }
+
+  #raise(alarm: Alarm, onRaised: (ok: boolean) => void): void {
+    const { outbox, log } = this.#ports;
+    const { type, message, data } = alarm;
+    log.warn({ ...data, type }, message);
+    this.#underWay += 1;
+    outbox.raise(alarm, (failure) => {
+      if (failure !== null) log.debug({ type, reason: reasonOf(failure) }, "not recorded");
+      onRaised(failure === null);
+      this.#underWay -= 1;
+    });
+  }
+
+  /** What comes of it may begin more, such as the commit after a delivery. */
+  #end(input: DeliveryInput): void {
+    this.post(input);
+    this.#underWay -= 1;
+  }
+}

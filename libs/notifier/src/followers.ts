@@ -1,0 +1,81 @@
+/**
+ * Cursors that go along with recipients of other names: that of a sink with several addresses,
+ * which is where the last of them is, and those of recipients that are not configured any more.
+ */
+import type { MonotonicMs } from "@quorate/core";
+import { type CommitEffect, Cursor } from "./cursor.ts";
+import type { KeptCursor } from "./first-place.ts";
+import { BEGINNING, type Position, comparePositions } from "./position.ts";
+import type { Recipient } from "./recipient.ts";
+import type { Route } from "./routing.ts";
+
+interface Follower {
+  readonly cursor: Cursor;
+  readonly place: () => Position;
+}
+
+/**
+ * A recipient that was removed would hold old events in the log, and get them all when it comes
+ * back. Configurations are changed node by node, which takes a while.
+ */
+const REMOVED_AFTER_MS = 600_000;
+
+export class Followers {
+  /** By the name of a sink. */
+  readonly #sinks = new Map<string, Follower>();
+  readonly #removed = new Map<string, Follower>();
+
+  constructor(options: {
+    readonly routes: readonly Route[];
+    readonly recipients: ReadonlyMap<string, Recipient>;
+    readonly cursors: readonly KeptCursor[];
+    readonly intervalMs: number;
+    readonly nowMs: MonotonicMs;
+  }) {
+    const { routes, recipients, cursors, intervalMs, nowMs } = options;
+    const recipientsOf = (isMeant: (route: Route) => boolean): readonly Recipient[] =>
+      routes.filter(isMeant).flatMap(({ name }) => recipients.get(name) ?? []);
+    for (const name of new Set(routes.flatMap(({ sink }) => sink ?? []))) {
+      const members = recipientsOf(({ sink }) => sink === name);
+      const kept = cursors.find(({ recipient }) => recipient === name);
+      const position = kept?.position ?? BEGINNING;
+      const cursor = new Cursor({ name, position, intervalMs });
+      this.#sinks.set(name, { cursor, place: () => placesOf(members)[0] ?? BEGINNING });
+    }
+    for (const { recipient: name, position } of cursors) {
+      if (recipients.has(name) || this.#sinks.has(name)) continue;
+      const heirs = recipientsOf(({ alias }) => alias === name);
+      const others = heirs.length > 0 ? heirs : [...recipients.values()];
+      const times = { intervalMs: REMOVED_AFTER_MS, fromMs: nowMs + REMOVED_AFTER_MS };
+      const cursor = new Cursor({ name, position, ...times });
+      this.#removed.set(name, { cursor, place: () => placesOf(others).at(-1) ?? BEGINNING });
+    }
+  }
+
+  committed(name: string, position: Position, { ok, nowMs }: { ok: boolean; nowMs: number }): void {
+    const follower = this.#sinks.get(name) ?? this.#removed.get(name);
+    follower?.cursor.committed(position, ok, nowMs);
+  }
+
+  /** The end is near. */
+  hurry(): void {
+    for (const { cursor } of this.#sinks.values()) cursor.hurry();
+  }
+
+  advance(nowMs: MonotonicMs): readonly CommitEffect[] {
+    return this.#all().flatMap(({ cursor, place }) => cursor.advance(place(), nowMs));
+  }
+
+  wakesMs(): readonly (MonotonicMs | null)[] {
+    return this.#all().map(({ cursor, place }) => cursor.wakeMs(place()));
+  }
+
+  #all(): readonly Follower[] {
+    return [...this.#sinks.values(), ...this.#removed.values()];
+  }
+}
+
+/** The one that is furthest behind first. */
+function placesOf(recipients: readonly Recipient[]): readonly Position[] {
+  return recipients.map(({ done }) => done).toSorted(comparePositions);
+}

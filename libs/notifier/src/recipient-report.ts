@@ -1,0 +1,88 @@
+/**
+ * How it goes with each recipient, from what every node has: events, cursors, dead letters. Pure.
+ */
+import type { ClusterEvent, WallMs } from "@quorate/core";
+import type { KeptCursor } from "./first-place.ts";
+import type { ListedRecipient } from "./listed-recipients.ts";
+import { type Position, comparePositions, positionOf } from "./position.ts";
+import { type Route, isNamed, wants } from "./routing.ts";
+import { inForce } from "./silence-list.ts";
+import { type Silence, isSilencing } from "./silence.ts";
+
+export interface Known {
+  readonly recipients: readonly ListedRecipient[];
+  readonly cursors: readonly KeptCursor[];
+  readonly outbox: readonly ClusterEvent[];
+  /** Names of those for whom an event was given up, once for each. */
+  readonly givenUpFor: readonly string[];
+  readonly silences: readonly Silence[];
+  readonly nowMs: WallMs;
+}
+
+/** `failing`: it gets nothing now. `ended`: it wants no more events. */
+export type RecipientState = "ok" | "failing" | "ended";
+
+export interface RecipientReport extends ListedRecipient {
+  readonly state: RecipientState;
+  /** Since when, and why; null: it is well. */
+  readonly trouble: { readonly sinceMs: WallMs; readonly reason: string } | null;
+  readonly waiting: number;
+  readonly deadLetters: number;
+  readonly silences: readonly Silence[];
+}
+
+const STATES: Readonly<Record<string, RecipientState>> = {
+  "notifier.delivery-failing": "failing",
+  "notifier.delivery-recovered": "ok",
+  "notifier.recipient-ended": "ended",
+  "notifier.test-ended": "failing",
+};
+
+export function reportRecipients(known: Known): readonly RecipientReport[] {
+  const news = known.outbox.filter(({ type }) => Object.hasOwn(STATES, type));
+  return known.recipients.map(({ kind, route }) => {
+    const last = news.findLast(({ data }) => data["recipient"] === route.name);
+    const isOver = last === undefined || (isTest(last) && hasPassed(route, last, known));
+    const state = isOver ? "ok" : (STATES[last.type] ?? "ok");
+    const isWell = state === "ok" || last === undefined;
+    return {
+      kind,
+      route,
+      state,
+      trouble: isWell ? null : { sinceMs: last.atMs, reason: last.data["reason"] ?? "" },
+      waiting: state === "ended" ? 0 : waitingFor(route, known),
+      deadLetters: known.givenUpFor.filter((name) => isNamed(route, name)).length,
+      silences: known.silences.filter(
+        (silence) => inForce(silence, known.nowMs) && isSilencing(silence, route),
+      ),
+    };
+  });
+}
+
+function isTest({ type }: ClusterEvent): boolean {
+  return type === "notifier.test-ended";
+}
+
+/** It took the test, or an event after it. */
+function hasPassed(route: Route, test: ClusterEvent, { cursors, outbox }: Known): boolean {
+  if (test.data["outcome"] === "delivered") return true;
+  const place = placeOf(route, cursors);
+  if (place === null) return false;
+  return outbox.some((event) => {
+    const at = positionOf(event);
+    const isBetween =
+      comparePositions(at, positionOf(test)) > 0 && comparePositions(at, place) <= 0;
+    return isBetween && wants(route, event);
+  });
+}
+
+function waitingFor(route: Route, { cursors, outbox }: Known): number {
+  const place = placeOf(route, cursors);
+  if (place === null) return 0; // the notifier has not begun with it
+  const later = outbox.filter((event) => comparePositions(positionOf(event), place) > 0);
+  return later.filter((event) => wants(route, event)).length;
+}
+
+function placeOf({ name }: Route, cursors: readonly KeptCursor[]): Position | null {
+  return cursors.find(({ recipient }) => recipient === name)?.position ?? null;
+}

@@ -1,0 +1,72 @@
+/**
+ * The document `silences` of a cluster. Those that are over stay in it for a while: whoever
+ * delivers next must know what they held back, until it was told. Pure.
+ */
+import type { WallMs } from "@quorate/core";
+import type { Silence } from "./silence.ts";
+
+export const SILENCES_DOCUMENT = "silences";
+export const SILENCES_MAX = 200;
+const KEPT_MS = 86_400_000;
+
+/** `text` null: there are none. What cannot be read silences nobody. */
+export function parseSilences(text: string | null): readonly Silence[] {
+  if (text === null) return [];
+  try {
+    const read: unknown = JSON.parse(text);
+    return Array.isArray(read) ? read.filter(isSilence) : [];
+  } catch {
+    return [];
+  }
+}
+
+export function silencesText(silences: readonly Silence[]): string {
+  return `${JSON.stringify(silences, null, 2)}\n`;
+}
+
+export function inForce({ fromMs, untilMs }: Silence, nowMs: WallMs): boolean {
+  return fromMs <= nowMs && nowMs < untilMs;
+}
+
+/** One of the same recipients about the same events goes on, with the new end. */
+export function withSilence(
+  silences: readonly Silence[],
+  added: Silence,
+  nowMs: WallMs,
+): readonly Silence[] {
+  const kept = silences.filter(({ untilMs }) => untilMs > nowMs - KEPT_MS);
+  const isSame = (one: Silence): boolean =>
+    inForce(one, nowMs) && subjectOf(one) === subjectOf(added);
+  const present = kept.find(isSame);
+  if (present === undefined) return [...kept, added];
+  const { id, fromMs } = present;
+  return kept.map((one) => (one === present ? { ...added, id, fromMs } : one));
+}
+
+/** Those that are meant end now. */
+export function endSilences(
+  silences: readonly Silence[],
+  isMeant: (silence: Silence) => boolean,
+  nowMs: WallMs,
+): readonly Silence[] {
+  return silences.map((one) =>
+    inForce(one, nowMs) && isMeant(one) ? { ...one, untilMs: nowMs } : one,
+  );
+}
+
+function subjectOf({ recipients, types, nodes, resources }: Silence): string {
+  return JSON.stringify([recipients, types ?? [], nodes ?? [], resources ?? []]);
+}
+
+function isSilence(value: unknown): value is Silence {
+  const { id, recipients, fromMs, untilMs, types, nodes, resources } = (value ??
+    {}) as Partial<Silence>;
+  const lists = [types, nodes, resources];
+  return (
+    typeof id === "string" &&
+    Array.isArray(recipients) &&
+    typeof fromMs === "number" &&
+    typeof untilMs === "number" &&
+    lists.every((list) => list === undefined || Array.isArray(list))
+  );
+}

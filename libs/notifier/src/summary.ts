@@ -1,0 +1,92 @@
+/**
+ * Several events told as one: how many there were of what, since when, and how bad the worst was.
+ */
+import {
+  type ClusterEvent,
+  EVENT_SEVERITIES,
+  type EventSeverity,
+  type WallMs,
+  eventPlace,
+} from "@quorate/core";
+import type { Alarm } from "./alarm.ts";
+import { type Position, comparePositions, positionOf } from "./position.ts";
+import type { Route } from "./routing.ts";
+
+export type HoldReason = "quiet hours" | "silence" | "limit" | "repeats";
+
+interface Line {
+  count: number;
+  /** Of the last one. */
+  message: string;
+}
+
+const SEEN: Readonly<Record<HoldReason, string>> = {
+  "quiet hours": "in quiet hours",
+  silence: "during a silence",
+  limit: "in a short time",
+  repeats: "again and again",
+};
+/** Kinds that are named, each with one message; the others are counted. */
+const LINES_MAX = 20;
+const MESSAGE_MAX = 200;
+const NAMED_MAX = 3;
+
+export class Gathered {
+  readonly #lines = new Map<string, Line>();
+  #count = 0;
+  #others = 0;
+  #severity: EventSeverity = "info";
+  #firstAtMs: WallMs = 0;
+  #lastAtMs: WallMs = 0;
+  #last: Position | null = null;
+
+  add(event: ClusterEvent): void {
+    const { type, node, resource, severity, atMs, message } = event;
+    if (this.#count === 0) this.#firstAtMs = atMs;
+    this.#count += 1;
+    this.#lastAtMs = atMs;
+    this.#last = positionOf(event);
+    if (rank(severity) > rank(this.#severity)) this.#severity = severity;
+    const about = [node, resource].filter((one) => one !== null).join(" ");
+    const key = about === "" ? type : `${type} (${about})`;
+    const line = this.#lines.get(key);
+    const text = message.slice(0, MESSAGE_MAX);
+    if (line !== undefined) Object.assign(line, { count: line.count + 1, message: text });
+    else if (this.#lines.size < LINES_MAX) this.#lines.set(key, { count: 1, message: text });
+    else this.#others += 1;
+  }
+
+  /** None of them comes after that place in the log. */
+  isWithin(place: Position): boolean {
+    return this.#last === null || comparePositions(this.#last, place) <= 0;
+  }
+
+  alarm({ name, sink = name }: Route, why: HoldReason, period: string): Alarm {
+    const kinds = [...this.#lines].toSorted(([, a], [, b]) => b.count - a.count);
+    const named = kinds.slice(0, NAMED_MAX).map(([key, { count }]) => `${count} x ${key}`);
+    const more = kinds.length > NAMED_MAX || this.#others > 0 ? ", and others" : "";
+    const lines = kinds.map(([key, { count, message }]) => `${count} x ${key}: ${message}`);
+    const rest = this.#others === 0 ? [] : [`and ${this.#others} others`];
+    const events = this.#count === 1 ? "1 event" : `${this.#count} events`;
+    return {
+      type: "notifier.summary",
+      severity: this.#severity,
+      message: `${events} ${SEEN[why]}: ${named.join(", ")}${more}`,
+      data: {
+        sink,
+        recipient: name,
+        why,
+        count: String(this.#count),
+        from: new Date(this.#firstAtMs).toISOString(),
+        to: new Date(this.#lastAtMs).toISOString(),
+        events: [...lines, ...rest].join("\n"),
+        period,
+        last: this.#last === null ? "" : eventPlace(this.#last),
+      },
+    };
+  }
+}
+
+function rank(severity: EventSeverity): number {
+  return EVENT_SEVERITIES.indexOf(severity);
+}

@@ -1,0 +1,615 @@
+/**
+ * The policy-engine as one pure machine. `step` takes what happened and gives what is to be done, in
+ * order. The caller performs all effects of one step (a `persist` is durable before anything after
+ * it is done) before it steps again; `pending` says that it should at once.
+ *
+ * It says who hears of what, and when. What is done then, its parts know: the store's place among
+ * the others (members/own-store.ts), a cluster that is not there yet (members/founding.ts), Raft
+ * (consensus.ts), changes and reads (requests/intake.ts), the replicated state
+ * (state/replica-keeper.ts), the DC (dc.ts), and what a node does alone (transition/alone.ts).
+ */
+import { type Cib, serializeCib } from "@quorate/cib";
+import {
+  DOUBT_LEVEL,
+  FEATURE_LEVEL,
+  type LogIndex,
+  type NodeName,
+  type Time,
+  assert,
+} from "@quorate/core";
+import type { OperationResult } from "@quorate/executor";
+import type { MembershipReport } from "@quorate/membership";
+import type { Entry, Message, RaftStatus, Ready, Snapshot } from "@quorate/raft";
+import { Consensus } from "./consensus.ts";
+import { Dc } from "./dc.ts";
+import type {
+  CommandCodec,
+  EngineConfig,
+  EngineEffect,
+  EngineInput,
+  EngineStored,
+} from "./engine-io.ts";
+import { DeviceWatch } from "./fencing/device-watch.ts";
+import type { StoredIdentity } from "./members/bootstrap.ts";
+import { Doubts } from "./members/doubts.ts";
+import { Founding } from "./members/founding.ts";
+import { MemberDesk } from "./members/member-desk.ts";
+import { membersOf } from "./members/members.ts";
+import { OwnStore, senderOf } from "./members/own-store.ts";
+import { LEAP, recoverState, tidingsFor } from "./members/recovered-state.ts";
+import { type RecoveryPlan, planRecovery } from "./members/recovery.ts";
+import { SpokenStores, mayStillRun } from "./members/spoken-stores.ts";
+import type { Electorate } from "./members/voters.ts";
+import { Witness } from "./members/witness.ts";
+import type { Packet } from "./packet.ts";
+import { Intake } from "./requests/intake.ts";
+import { Situation } from "./situation.ts";
+import { INITIAL_CIB_REQUEST } from "./state/apply-cib.ts";
+import { applyCommand } from "./state/apply.ts";
+import { FIRST_LEVEL_REQUEST, KnownLevels } from "./state/feature-level.ts";
+import { type Outlook, outlookOf } from "./explain/outlook.ts";
+import { ReplicaKeeper } from "./state/replica-keeper.ts";
+import { restoreReplica } from "./state/replica-state.ts";
+import { type Replica, createReplica, resetNodes } from "./state/replica.ts";
+import { StepOutput } from "./step-output.ts";
+import { Alone } from "./transition/alone.ts";
+import { LifeSigns } from "./view/life-signs.ts";
+
+export interface ListedNodes extends Required<Pick<EngineConfig, "voters" | "witnesses">> {
+  /** They come from the cluster, and not from a file of this node. */
+  readonly isOfCluster: boolean;
+}
+
+export interface EngineOptions {
+  readonly config: EngineConfig;
+  readonly codec: CommandCodec;
+  readonly stored: EngineStored;
+  readonly emptyCib: Cib;
+  readonly seed: number;
+  readonly hash: (text: string) => string;
+  readonly time: Time;
+}
+
+export class Engine {
+  readonly replica: Replica;
+  /** The parts read the same object: `list` changes it. */
+  readonly #config: { -readonly [Key in keyof EngineConfig]: EngineConfig[Key] };
+  readonly #codec: CommandCodec;
+  readonly #out: StepOutput = new StepOutput();
+  readonly #situation: Situation;
+  readonly #store: OwnStore;
+  readonly #founding: Founding;
+  readonly #doubts: Doubts;
+  readonly #consensus: Consensus;
+  readonly #intake: Intake;
+  readonly #keeper: ReplicaKeeper;
+  readonly #dc: Dc;
+  readonly #alone: Alone;
+  readonly #members: MemberDesk = new MemberDesk();
+  readonly #levels: KnownLevels = new KnownLevels();
+  readonly #signs: LifeSigns = new LifeSigns();
+  /** The same of nodes that speak as members of another cluster. */
+  readonly #foreignSigns: LifeSigns = new LifeSigns();
+  readonly #stores: SpokenStores = new SpokenStores();
+  readonly #devices: DeviceWatch = new DeviceWatch();
+  #witness: Witness;
+  /** Last operation of each resource on this node that is no recurring one. */
+  readonly #ownResults = new Map<string, OperationResult>();
+  /** Of its next question to the scheduler. Those of the DC are positive. */
+  #aloneToken = -1;
+  /** Whom membership was told to hear. */
+  #seeded = "";
+  #hasWarnedOfList = false;
+  #answeredStrangerAtMs = Number.NEGATIVE_INFINITY;
+  /** Events up to this entry were told: a state that came anew makes some of them again. */
+  #toldUpTo: LogIndex = 0;
+  /** The store is not what this engine knows any more: it does nothing, see effect `beginAgain`. */
+  #isOver = false;
+
+  constructor({ config: given, codec, stored, emptyCib, seed, hash, time }: EngineOptions) {
+    const config = { ...given };
+    const out = this.#out;
+    this.#config = config;
+    this.#codec = codec;
+    const store = new OwnStore({ config, stored, hash, out });
+    this.#store = store;
+    const replica = createReplica(stored.identity.founders ?? store.electorate.voters, emptyCib);
+    this.replica = replica;
+    if (stored.snapshot !== undefined)
+      restoreReplica(replica, codec.decodeState(stored.snapshot.data));
+    const consensus = new Consensus({ config, store, stored, seed, out });
+    this.#consensus = consensus;
+    const situation = new Situation(consensus.status);
+    this.#situation = situation;
+    this.#founding = new Founding({ config, store, situation, out });
+    const { hardState: saved } = stored;
+    this.#doubts = new Doubts({ config, store, founding: this.#founding, situation, saved });
+    const shared = { config, codec, replica, store, consensus, situation, out };
+    this.#keeper = new ReplicaKeeper(shared);
+    this.#intake = new Intake({
+      ...shared,
+      levels: this.#levels,
+      signs: this.#signs,
+      members: this.#members,
+      seed,
+      isDc: () => this.#dc.leading,
+    });
+    this.#dc = new Dc({ config, replica, stores: this.#stores, startedAtMs: time.nowMs });
+    const { node, session, aloneGraceMs: graceMs, commandDeadTimeMs: retryMs } = config;
+    this.#alone = new Alone({ node, session, graceMs, retryMs }, time.nowMs);
+    this.#witness = new Witness(node, config.witnesses);
+    if (stored.isCopy === true && this.clusterUuid !== null) store.doubt(0);
+    // A snapshot may have been stored when the members that it knows were not
+    store.takeRoster(replica.roster);
+  }
+
+  /** The configuration lists other nodes now. Who votes, the roster says. */
+  list({ voters, witnesses, isOfCluster }: ListedNodes): void {
+    this.#config.voters = voters;
+    this.#config.witnesses = witnesses;
+    this.electorate.list(voters, isOfCluster);
+    this.#witness = new Witness(this.#config.node, witnesses);
+  }
+
+  // What this node knows.
+
+  get electorate(): Electorate {
+    return this.#store.electorate;
+  }
+
+  /** Whether another step is due at once: proposals that came up while effects were made. */
+  get pending(): boolean {
+    return this.#out.hasRaftInputs;
+  }
+
+  get raftStatus(): RaftStatus {
+    return this.#situation.raft;
+  }
+
+  get connectedQuorum(): boolean {
+    return this.report?.connectedQuorum ?? false;
+  }
+
+  get report(): MembershipReport | null {
+    return this.#situation.report;
+  }
+
+  /** What this node can say of the cluster now. */
+  get outlook(): Outlook {
+    const { replica, report } = this;
+    const own = this.#ownResults.values();
+    return outlookOf({ replica, node: this.#config.node, report, own });
+  }
+
+  /** Nodes a cold start waits for, as the DC on this node sees it. */
+  get awaited(): readonly NodeName[] {
+    return this.#dc.awaited;
+  }
+
+  get clusterUuid(): string | null {
+    return this.#store.clusterUuid;
+  }
+
+  /** Why this store has no part in a cluster; "" when it has. */
+  get bootstrapWhy(): string {
+    return this.clusterUuid === null ? this.#founding.why : this.#store.removedWhy;
+  }
+
+  /** Why this node's word does not count in the cluster now; "" when it does. */
+  get doubtWhy(): string {
+    return this.#doubts.why;
+  }
+
+  /** Nodes that say the same of theirs. */
+  get inDoubt(): readonly NodeName[] {
+    return this.#doubts.others;
+  }
+
+  /**
+   * Nodes whose store has no part in the cluster, or not yet: they cannot vote, though they are
+   * heard.
+   */
+  get storeless(): readonly NodeName[] {
+    const members = membersOf(this.#store.identity) ?? {};
+    // A founder was heard without a cluster a moment ago, and has the store that is known
+    const applicants = [...this.#members.applicants(this.#situation.tickedAtMs)].filter(
+      ([node, { storeId }]) => members[node]?.storeId !== storeId,
+    );
+    return applicants.map(([node]) => node);
+  }
+
+  /** Nodes of this recovered cluster that speak for another one: two were made of one. */
+  get elsewhere(): readonly NodeName[] {
+    if (this.#store.identity.former === undefined || !this.#store.hasPart) return [];
+    const { tickedAtMs } = this.#situation;
+    const names = [...this.replica.nodes.keys()];
+    return names.filter((name) => this.#foreignSigns.isSpeaking(name, tickedAtMs));
+  }
+
+  /** Nodes whose name another machine may have taken, while their own may still run resources. */
+  get doubtful(): readonly NodeName[] {
+    const heard = (this.report?.peers ?? []).filter(({ state }) => state === "alive");
+    const { tickedAtMs } = this.#situation;
+    return heard
+      .filter((peer) => peer.bootId !== null && mayStillRun(this.replica, peer))
+      .map(({ node }) => node)
+      .filter((node) => this.#stores.of(node, tickedAtMs) === "other");
+  }
+
+  /** What `recover` would do, and why it cannot be done now. */
+  recoveryPlan(nowMs: number): RecoveryPlan {
+    const { replica, bootstrapWhy, storeless, report } = this;
+    const { cluster, node } = this.#config;
+    const names = [...replica.nodes.keys()];
+    return planRecovery({
+      cluster,
+      node,
+      isWitness: this.#witness.isWitness,
+      replica,
+      bootstrapWhy,
+      leader: this.raftStatus.leader,
+      report,
+      listenedMs: this.#situation.listenedMs(nowMs) ?? 0,
+      speaking: names.filter((name) => this.#signs.isSpeaking(name, nowMs)),
+      storeless,
+    });
+  }
+
+  // What happens.
+
+  step(inputs: readonly EngineInput[], time: Time): readonly EngineEffect[] {
+    for (const input of inputs) if (!this.#isOver) this.#take(input, time);
+    if (!this.#isOver) {
+      const raftInputs = this.#out.takeRaftInputs();
+      if (this.clusterUuid !== null && raftInputs.length > 0)
+        this.#onReady(this.#consensus.step(raftInputs), time);
+      this.#collect();
+    }
+    return this.#out.takeEffects(); // the first ones are of the start
+  }
+
+  #take(input: EngineInput, time: Time): void {
+    switch (input.kind) {
+      case "tick":
+        return this.#tick(time);
+      case "packet":
+        return this.#onPacket(input.packet, time);
+      case "membership":
+        return this.#onMembership(input.report, time);
+      case "executorReply":
+        this.#signs.note(input.node, time.nowMs);
+        return this.#dc.onExecutorReply(input, time);
+      case "executorReport":
+        this.#signs.note(input.report.node, time.nowMs);
+        return this.#dc.onExecutorReport(input.report, time);
+      case "fenceReply":
+        return this.#dc.onFenceReply(input.reply, time);
+      case "localResult":
+        this.#alone.onResult(input.result, time);
+        return this.#noteOwn(input.result);
+      case "scheduled":
+        if (input.token < 0) this.#alone.onScheduled(input.token, input.decision, time);
+        else this.#dc.onScheduled(input.token, input.decision, time);
+        return;
+      case "scheduleFailed":
+        if (input.token < 0) this.#alone.onScheduleFailed(input.token, input.why, time);
+        else this.#dc.onScheduleFailed(input.token, input.why, time);
+        return;
+      case "request":
+        return this.#intake.take(input.requestId, input.command, this.#outsideWhy, time);
+      case "read":
+        return this.#intake.read(input.requestId, this.bootstrapWhy, time.nowMs);
+      case "recover":
+        return this.#recover(input, time);
+      case "snapshotDone":
+        return this.#keeper.onSnapshotDone(input.index, input.isStored);
+      case "resign":
+        return this.#resign();
+    }
+  }
+
+  /** Why nobody takes a change from here; "": the cluster has a part for this store, or may have. */
+  get #outsideWhy(): string {
+    const isOutside = this.clusterUuid === null ? this.#founding.isRefused : !this.#store.hasPart;
+    return isOutside ? this.bootstrapWhy : "";
+  }
+
+  /** Proposals become inputs of the next step; everything else goes out now. */
+  #collect(): void {
+    for (const effect of [...this.#dc.drain(), ...this.#alone.drain()]) {
+      if (effect.kind === "transferLeadership") this.#out.raft({ kind: "transfer", to: effect.to });
+      else if (effect.kind === "propose")
+        this.#consensus.propose(this.#codec.encode(effect.command));
+      else this.#out.effect(effect);
+    }
+  }
+
+  #end(): void {
+    this.#isOver = true;
+    this.#out.takeRaftInputs();
+    this.#out.effect({ kind: "beginAgain" });
+  }
+
+  #noteOwn(result: OperationResult): void {
+    const { resource, intervalMs } = result.operation;
+    if (intervalMs === 0 && result.status !== "cancelled") this.#ownResults.set(resource, result);
+  }
+
+  // Time passes.
+
+  #tick(time: Time): void {
+    const { nowMs } = time;
+    this.#situation.tickedAtMs = nowMs;
+    if (this.clusterUuid === null) {
+      const identity = this.#founding.tick(nowMs);
+      if (identity !== null) this.#found(identity);
+      return;
+    }
+    this.#warnOfList();
+    const mayCampaign = this.#doubts.whyNotCampaign(nowMs) === null;
+    this.#consensus.tick(mayCampaign);
+    for (const alarm of this.#doubts.tell(time)) this.#intake.add(alarm.requestId, alarm, nowMs);
+    this.#consensus.proposeAgain(this.#situation.leads);
+    this.#consensus.campaignIfDue(nowMs, () => mayCampaign);
+    this.#store.persistPromises(nowMs);
+    this.#intake.forwardDue(time);
+    this.#intake.expire(time);
+    this.#intake.askToRead(nowMs);
+    if (this.#situation.leads) this.#lead(time);
+    this.#dc.tick(time);
+    for (const message of this.#dc.leading ? this.#devices.news(this.replica.cib, nowMs) : []) {
+      this.#out.log("warn", message);
+    }
+    if (this.report !== null && !this.report.connectedQuorum) this.#actAlone(this.report, time);
+  }
+
+  #warnOfList(): void {
+    if (this.#hasWarnedOfList) return;
+    this.#hasWarnedOfList = true;
+    const message = this.electorate.listWarning;
+    if (message !== "") this.#out.log("warn", message);
+  }
+
+  /** Nothing was applied or voted for yet: both begin with the roster. */
+  #found(identity: StoredIdentity): void {
+    this.#store.bootstrap.initialised(identity);
+    this.#store.learn(identity);
+    resetNodes(this.replica, identity.founders ?? this.electorate.voters);
+    this.#consensus.restart();
+  }
+
+  /** What the leader does, whether it is the DC or not. */
+  #lead(time: Time): void {
+    const alarm = this.#keeper.mend(time);
+    if (alarm !== null) this.#intake.forward([alarm], time);
+    const successor = this.#witness.successor(this.report, time.nowMs);
+    if (successor !== null) this.#out.raft({ kind: "transfer", to: successor });
+    this.#promoteLearners(time);
+  }
+
+  /** A member that was made a voter catches up first, so that it holds up nobody. */
+  #promoteLearners(time: Time): void {
+    // Until Raft has taken the last change it may speak of a store that is gone
+    if (!this.#dc.leading || this.#out.isChangingMembers || this.#members.isChanging) return;
+    const node = this.electorate.learners.find((name) => this.#consensus.isUpToDate(name));
+    if (node === undefined) return;
+    const requestId = `promote-${node}-${this.replica.applied}`;
+    const what = { kind: "members", change: "promote", node, by: "the cluster" } as const;
+    this.#intake.forward([{ ...what, atMs: time.wallMs, requestId }], time);
+  }
+
+  #actAlone({ node, bootId }: MembershipReport, time: Time): void {
+    const { cib, nodes } = this.replica;
+    const isThisLife = nodes.get(node)?.bootId === bootId;
+    if (this.#alone.tick(cib, this.#aloneToken, time, isThisLife)) this.#aloneToken -= 1;
+  }
+
+  // Others are heard.
+
+  #onMembership(report: MembershipReport, time: Time): void {
+    const { nowMs } = time;
+    this.#situation.onReport(report, nowMs);
+    this.#stores.onReport(report, nowMs);
+    this.#alone.onQuorum(report.connectedQuorum);
+    const { replica } = this;
+    if (this.#consensus.leaderMayBeDead(report, this.#situation, { replica, nowMs }))
+      this.#consensus.campaignIfDue(nowMs, () => this.#doubts.whyNotCampaign(nowMs) === null);
+    this.#dc.onMembership(report, time);
+  }
+
+  #onPacket(packet: Packet, time: Time): void {
+    const sender = senderOf(packet);
+    const { nowMs } = time;
+    this.#signs.note(sender, nowMs);
+    this.#levels.note(sender, packet.featureLevel);
+    this.#store.recall(packet.remembered);
+    const speaker = this.#store.speakerOf(packet);
+    if (speaker !== "known") this.#stores.note(sender, speaker, nowMs);
+    if (packet.kind !== "hello") {
+      const isOurs = packet.clusterId === this.clusterUuid && this.#store.isFromMember(packet);
+      if (!isOurs || !this.#store.hearPromises(packet, nowMs)) return this.#answerStranger(packet);
+    }
+    if (speaker === "known") this.#stores.note(sender, speaker, nowMs);
+    switch (packet.kind) {
+      case "hello":
+        return this.#onHello(packet.hello, nowMs);
+      case "raft":
+        this.#members.forget(sender);
+        return this.#out.raft({ kind: "message", message: packet.message });
+      case "propose":
+        if (this.#situation.leads) this.#intake.takeOn(packet, time);
+        return;
+      case "digest":
+        // Another version may keep more in its state
+        if (packet.featureLevel === FEATURE_LEVEL) this.#keeper.hear(packet);
+        return;
+    }
+  }
+
+  #onHello(hello: Extract<Packet, { kind: "hello" }>["hello"], nowMs: number): void {
+    this.#store.bootstrap.receive(hello);
+    // Whoever led those that were cut off with this node leads no more
+    if (this.#store.isRemovedBy(hello)) this.#end();
+    if (!hello.initialised) this.#members.note(hello, nowMs);
+    if (hello.isOld === true) this.#doubts.note(hello.node, nowMs);
+    // Somebody who starts needs the word of a member; two running nodes have nothing to say to each
+    // other here.
+    if (!hello.initialised && this.#store.hasPart && hello.node !== this.#config.node)
+      this.#store.sendHello(hello.node);
+  }
+
+  /** It still takes itself for a member: it is told who the members are. */
+  #answerStranger(packet: Packet): void {
+    const { tickedAtMs } = this.#situation;
+    const isQuiet = tickedAtMs - this.#answeredStrangerAtMs < this.#config.helloIntervalMs;
+    const tidings = tidingsFor(packet.clusterId, this.#store.identity);
+    if (tidings === null) this.#foreignSigns.note(senderOf(packet), tickedAtMs);
+    if (tidings === null || isQuiet) return;
+    this.#answeredStrangerAtMs = tickedAtMs;
+    this.#store.sendHello(senderOf(packet), tidings);
+  }
+
+  // Raft is ready with something.
+
+  #onReady(ready: Ready, time: Time): void {
+    const { hardState, install, messages, status, committed, snapshotWanted } = ready;
+    if (hardState !== null) this.#doubts.onHardState(hardState);
+    this.#store.persistReady(ready);
+    for (const message of messages) this.#send(message);
+    if (status !== null) this.#onStatus(status);
+    if (install !== null) this.#install(install);
+    for (const entry of committed) this.#apply(entry, time);
+    this.#intake.answerReads(ready);
+    if (snapshotWanted) this.#out.raft({ kind: "snapshot", ...this.#keeper.make() });
+    else this.#keeper.keepSnapshot();
+  }
+
+  /** A program that does not know of doubts would count the answer of this node. */
+  #send(message: Message): void {
+    const isInDoubt = "doubt" in message && message.doubt !== undefined;
+    if (isInDoubt && (this.#levels.of(message.to) ?? DOUBT_LEVEL) < DOUBT_LEVEL) return;
+    const head = this.#store.head(this.clusterUuid!, message.to);
+    this.#out.send(message.to, { ...head, kind: "raft", message });
+  }
+
+  #onStatus(status: RaftStatus): void {
+    const isNewLeader = status.leader !== this.raftStatus.leader;
+    this.#situation.raft = status;
+    if (isNewLeader) this.#keeper.onLeader();
+    if (status.leader !== null) this.#consensus.onLeader();
+    if (status.role !== "leader" && this.#dc.leading) this.#dc.stepDown();
+    if (status.role !== "leader") this.#members.settled();
+    this.#out.effect({ kind: "raftStatus", status });
+    this.#seed();
+  }
+
+  /** What was missed is told as if its entries had come: events, answers, members. */
+  #install(snapshot: Snapshot): void {
+    this.#toldUpTo = Math.max(this.#toldUpTo, this.replica.applied);
+    const events = this.#keeper.install(snapshot, this.#toldUpTo);
+    if (events.length > 0) this.#out.effect({ kind: "events", events });
+    this.#intake.settle(snapshot.index);
+    this.#store.takeRoster(this.replica.roster);
+    this.#seed();
+  }
+
+  #apply(entry: Entry, time: Time): void {
+    const { replica } = this;
+    const { index, data, term } = entry;
+    assert(index === replica.applied + 1, `entry ${index} follows ${replica.applied}`);
+    if (data.length === 0) replica.applied = index;
+    else this.#applyCommand(entry, time);
+    this.#keeper.compare();
+    const isOwnTerm = this.#situation.leads && term === this.raftStatus.term;
+    if (isOwnTerm && !this.#dc.leading && !this.#witness.isWitness) this.#takeOver(term, time);
+  }
+
+  #applyCommand({ index, data }: Entry, time: Time): void {
+    const command = this.#codec.decode(data);
+    this.#keeper.onApplied(data.byteLength);
+    const outcome = applyCommand(this.replica, index, command);
+    if (command.kind === "members") {
+      this.#members.settled();
+      this.#store.takeRoster(this.replica.roster);
+    }
+    const { events } = outcome;
+    if (events.length > 0 && index > this.#toldUpTo) this.#out.effect({ kind: "events", events });
+    if ("requestId" in command && this.#intake.isApplied(command.requestId))
+      this.#out.answer(command.requestId, outcome);
+    if (this.#dc.leading) this.#dc.onApplied(index, command, outcome, time);
+    if (command.kind === "view") this.#seed();
+  }
+
+  /** Whom membership should hear. */
+  #seed(): void {
+    const { leader } = this.raftStatus;
+    const members = leader === null ? [] : this.replica.view.members.map(({ node }) => node);
+    const text = members.join(" ");
+    if (members.length === 0 || text === this.#seeded) return;
+    this.#seeded = text;
+    this.#out.effect({ kind: "seed", members });
+  }
+
+  // Leadership begins and ends.
+
+  #takeOver(term: number, time: Time): void {
+    this.#dc.lead(term, time);
+    this.#beginWithLevel(time);
+    if (this.replica.lastChange.atMs > 0) return;
+    const { node, initialCib } = this.#config;
+    const xml = initialCib ?? serializeCib(this.replica.cib);
+    const operation = { kind: "replace", section: "all", xml, force: true } as const;
+    const by = `the initial CIB of ${node}`;
+    const requestId = INITIAL_CIB_REQUEST;
+    const command = { kind: "cib", atMs: time.wallMs, requestId, by, operation } as const;
+    this.#intake.add(requestId, command, time.nowMs);
+    this.#intake.forwardDue(time);
+  }
+
+  /** A cluster that was just made has what its nodes have in common. */
+  #beginWithLevel({ wallMs }: Time): void {
+    const level = this.#store.bootstrap.foundingLevel;
+    if (level <= this.replica.featureLevel) return;
+    const requestId = FIRST_LEVEL_REQUEST;
+    const what = { kind: "featureLevel", level, by: "a new cluster" } as const;
+    const data = [this.#codec.encode({ ...what, atMs: wallMs, requestId })];
+    this.#out.raft({ kind: "propose", data });
+  }
+
+  #resign(): void {
+    if (!this.#situation.leads) return;
+    const { node } = this.#config;
+    const others = this.electorate.voters.filter((name) => name !== node);
+    this.#consensus.handOver(others.filter((name) => !this.#witness.has(name)));
+  }
+
+  /**
+   * Entries that the store holds beyond what it knows to be committed are kept: the lost majority
+   * may have acknowledged them, and of all others nobody was told that they would not be applied.
+   */
+  #recover(asked: Extract<EngineInput, { kind: "recover" }>, { nowMs, wallMs }: Time): void {
+    const { requestId, clusterUuid, by } = asked;
+    const { replica } = this;
+    const { node, cluster } = this.#config;
+    const refused =
+      asked.cluster === cluster
+        ? this.recoveryPlan(nowMs).refused
+        : `the cluster of ${node} is ${cluster}, not ${asked.cluster}`;
+    if (refused !== null)
+      return this.#out.refuse(requestId, { code: "QUORATE_UNSAFE", message: refused });
+    const next = (): Entry | null => this.#consensus.entry(replica.applied + 1);
+    for (let entry = next(); entry !== null; entry = next()) {
+      replica.applied = entry.index;
+      if (entry.data.length > 0) applyCommand(replica, entry.index, this.#codec.decode(entry.data));
+    }
+    const about = { node, clusterUuid, by, atMs: wallMs };
+    const identity = recoverState(replica, this.#store.identity, about);
+    const term = this.#consensus.status.term + LEAP;
+    const { index, data } = this.#keeper.make();
+    const hardState = { term, votedFor: null, commit: index };
+    this.#store.persist({ hardState, install: { index, term, data }, identity });
+    this.#out.log("warn", replica.outbox.at(-1)!.message, { term });
+    this.#out.done(requestId, index);
+    this.#end();
+  }
+}

@@ -1,0 +1,22 @@
+/** Results that a node saw itself, put into a document whose log may never say them. */
+import { type Cib, attribute } from "@quorate/cib";
+import type { NodeName } from "@quorate/core";
+import type { OperationResult } from "@quorate/executor";
+import { recordResult } from "../state/history.ts";
+import { changeNodeState, changeResourceHistory } from "../state/status-section.ts";
+
+/** What the document has of the same resource and is as new stays. */
+export function withResults(cib: Cib, node: NodeName, results: Iterable<OperationResult>): Cib {
+  const all = [...results];
+  if (all.length === 0) return cib;
+  return changeNodeState(cib, node, (state) =>
+    all.reduce((known, result) => {
+      const { resource } = result.operation;
+      return changeResourceHistory(known, resource, (history) => {
+        const callIds = (history?.children ?? []).map((op) => attribute(op, "call-id") ?? "0");
+        const newest = Math.max(0, ...callIds.map(Number));
+        return newest >= result.callId ? history : recordResult(history, result);
+      });
+    }, state),
+  );
+}

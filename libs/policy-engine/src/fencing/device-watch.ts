@@ -1,0 +1,26 @@
+/** Tells the log what is wrong with the fence devices: once, and again only when that changes. */
+import { type Cib, type XmlElement, child } from "@quorate/cib";
+import type { MonotonicMs } from "@quorate/core";
+import { fencingWarnings } from "@quorate/fencing-gateway";
+
+/** Many changes in a row are looked at together. */
+const LOOK_MS = 1_000;
+
+export class DeviceWatch {
+  /** The configuration that was looked at last. */
+  #seen: XmlElement | null = null;
+  #lookedAtMs = Number.NEGATIVE_INFINITY;
+  #told: ReadonlySet<string> = new Set();
+
+  /** Warnings that were not there before. Cheap while the configuration stays the same. */
+  news(cib: Cib, nowMs: MonotonicMs): readonly string[] {
+    const configuration = child(cib.root, "configuration");
+    if (configuration === this.#seen || nowMs - this.#lookedAtMs < LOOK_MS) return [];
+    this.#lookedAtMs = nowMs;
+    this.#seen = configuration;
+    const warnings = fencingWarnings(cib.root).map(({ message }) => message);
+    const fresh = warnings.filter((message) => !this.#told.has(message));
+    this.#told = new Set(warnings);
+    return fresh;
+  }
+}

@@ -1,0 +1,76 @@
+/**
+ * How long it may take by the configuration until a node is fenced, and which time-outs on the way
+ * do not fit into each other. The times are those by which the DC waits (dc-fencing.ts) and the
+ * fencing-gateway works (libs/fencing-gateway/src/gateway/device-times.ts).
+ */
+import { type Cib, clusterValue } from "@quorate/cib";
+import type { NodeName } from "@quorate/core";
+import {
+  type ActionAsked,
+  type FenceAction,
+  type FenceDevice,
+  fenceDevices,
+  isFencingEnabled,
+  requestTimes,
+  timeProblems,
+} from "@quorate/fencing-gateway";
+import { fencePlan } from "./fence-plan.ts";
+
+/** One request to a gateway: any one of the devices is enough. */
+export interface FenceStep {
+  readonly devices: readonly string[];
+  /** Steps of one level must all succeed; the next level is tried when one of them does not. */
+  readonly level: number;
+  readonly maxMs: number;
+}
+
+export interface FenceBudget {
+  readonly node: NodeName;
+  /** In the order in which they are tried; empty: nothing can switch the node. */
+  readonly steps: readonly FenceStep[];
+  /** Of one fencing. What fails is tried again, after a pause, until it succeeds. */
+  readonly maxMs: number;
+}
+
+export interface BudgetWarning {
+  /** Id of what it is about. */
+  readonly about: string;
+  readonly message: string;
+}
+
+export interface FencingBudgets {
+  /** Null: fencing is disabled. */
+  readonly nodes: readonly FenceBudget[] | null;
+  readonly warnings: readonly BudgetWarning[];
+}
+
+export function fencingBudgets(cib: Cib, nodes: readonly NodeName[]): FencingBudgets {
+  if (!isFencingEnabled(cib.root)) return { nodes: null, warnings: [] };
+  const devices = fenceDevices(cib.root);
+  const deviceTimeoutMs = clusterValue(cib, "stonith-timeout");
+  /** By device: what is said of it once. */
+  const problems = new Map<string, readonly string[]>();
+  const stepOf = (part: readonly FenceDevice[], level: number, asked: ActionAsked): FenceStep => {
+    for (const device of part) {
+      if (!problems.has(device.id)) problems.set(device.id, timeProblems(device, asked));
+    }
+    const { timeoutMs: maxMs } = requestTimes(part, asked);
+    return { devices: part.map(({ id }) => id), level, maxMs };
+  };
+  const budgets = nodes.map((node): FenceBudget => {
+    const steps = fencePlan({ cib, target: node, devices }).flatMap((level, at) => {
+      const action = level.length > 1 ? "off" : fencingAction(cib);
+      const asked = { action, target: node, deviceTimeoutMs } as const;
+      return level.map((part) => stepOf(part, at + 1, asked));
+    });
+    return { node, steps, maxMs: steps.reduce((sum, { maxMs }) => sum + maxMs, 0) };
+  });
+  const warnings = [...problems].flatMap(([about, texts]) =>
+    texts.map((text) => ({ about, message: `fence device ${about} ${text}` })),
+  );
+  return { nodes: budgets, warnings };
+}
+
+function fencingAction(cib: Cib): FenceAction {
+  return clusterValue(cib, "stonith-action") === "reboot" ? "reboot" : "off";
+}

@@ -1,0 +1,101 @@
+/**
+ * Fencing that somebody asks for. The transient attribute `terminate` makes the scheduler plan
+ * it, as in Pacemaker; beside it stands how the node is to be fenced, and who asked.
+ */
+import { type XmlElement, attribute, parseBoolean } from "@quorate/cib";
+import {
+  type FenceAction,
+  devicesFor,
+  fenceDevices,
+  isAsked,
+  isFencingEnabled,
+  isSelfFencing,
+} from "@quorate/fencing-gateway";
+import type { NodeName } from "@quorate/core";
+import type { Command, FenceOrder } from "../state/command.ts";
+import type { NodeCondition, Replica } from "../state/replica.ts";
+import {
+  changeNodeState,
+  nodeAttribute,
+  transientAttributes,
+  withFenceReason,
+  withTransientAttributes,
+} from "../state/status-section.ts";
+
+type AttributeChange = Extract<Command, { kind: "attribute" }>;
+
+export const FENCE_REQUEST = "terminate";
+
+/** The command as the log gets it. An older program that applies it fences by `stonith-action`. */
+export function fenceRequest(
+  order: FenceOrder,
+  about: Pick<AttributeChange, "atMs" | "requestId" | "node">,
+): AttributeChange {
+  return { kind: "attribute", ...about, name: FENCE_REQUEST, value: "true", order };
+}
+
+/** Keeps the order until the node is fenced, or the attribute is taken back. */
+export function applyFenceRequest(replica: Replica, command: AttributeChange): void {
+  const record = replica.nodes.get(command.node);
+  if (record === undefined || command.name !== FENCE_REQUEST) return;
+  const { order: _old, ...rest } = record;
+  const order = command.value === null ? undefined : command.order;
+  replica.nodes.set(command.node, order === undefined ? rest : { ...rest, order });
+  const reason = order === undefined ? null : `fencing was asked for by ${order.by}`;
+  replica.cib = changeNodeState(replica.cib, command.node, (state) =>
+    attribute(state, "in_ccm") === "true"
+      ? withFenceReason(state, reason)
+      : withoutFenceRequest(state),
+  );
+}
+
+/**
+ * Only a member needs the attribute to be fenced. Of a node that is gone the scheduler would take
+ * it, as Pacemaker does, for the sign that it was shot already: what runs there would start twice.
+ */
+export function withoutFenceRequest(state: XmlElement): XmlElement {
+  const values = transientAttributes(state);
+  if (!values.has(FENCE_REQUEST)) return state;
+  return withTransientAttributes(
+    state,
+    new Map([...values].filter(([name]) => name !== FENCE_REQUEST)),
+  );
+}
+
+/**
+ * What is done with the node: what was asked for, else what was planned. A node in standby is not
+ * switched on again: it was taken out of service, and somebody may have it open.
+ */
+export function orderedAction(
+  { cib, nodes }: Replica,
+  node: NodeName,
+  planned: FenceAction,
+): FenceAction {
+  if (planned === "on") return planned;
+  const asked = nodes.get(node)?.order?.action;
+  if (asked !== undefined) return asked;
+  return parseBoolean(nodeAttribute(cib, node, "standby") ?? "") === true ? "off" : planned;
+}
+
+/** Why a request would come to nothing; null: the scheduler will plan the fencing. */
+export function whyNotFenced(replica: Replica, node: NodeName): string | null {
+  const record = replica.nodes.get(node);
+  const absence = record === undefined ? "is no node of the cluster" : ABSENT[record.condition];
+  if (absence !== null) return `${node} ${absence}`;
+  const { root } = replica.cib;
+  if (!isFencingEnabled(root)) return "fencing is disabled (stonith-enabled=false)";
+  const devices = fenceDevices(root);
+  if (devices.some((device) => isAsked(device)) || devicesFor(node, devices).length > 0)
+    return null;
+  if (isSelfFencing(root, node)) return null;
+  return `no fence device can switch ${node}: none names it in pcmk_host_list or pcmk_host_map`;
+}
+
+const ABSENT: Readonly<Record<NodeCondition, string | null>> = {
+  pending: "was never seen",
+  member: null,
+  lost: null,
+  fencing: null,
+  fenced: "was fenced and has not joined again: nothing of it runs in the cluster",
+  left: "left the cluster and has not joined again: nothing of it runs in the cluster",
+};

@@ -1,0 +1,214 @@
+/**
+ * Keeps the way to fence each member proven, while this node is the DC: soon after it was elected,
+ * after a change of the devices, and then once in every interval, spread over it. One device is
+ * asked at a time, and none while a node is being fenced. What came of it stands in an attribute of
+ * the node (libs/fencing-gateway/src/devices/fence-proof.ts), and an event tells when it changes.
+ */
+import { type XmlElement, child } from "@quorate/cib";
+import type { MonotonicMs, NodeName, Time } from "@quorate/core";
+import {
+  type FenceDevice,
+  type FenceProof,
+  PROOF_ATTRIBUTE,
+  canConfirm,
+  fenceDevices,
+  isFencingEnabled,
+  proofText,
+  readProof,
+} from "@quorate/fencing-gateway";
+import type { Command } from "../state/command.ts";
+import { ownAlarm } from "../outbox/event-draft.ts";
+import { type FenceLevel, fencePlan } from "./fence-plan.ts";
+import { type FencingProof, type RehearsalStep, planRehearsal } from "./rehearse.ts";
+import type { Replica } from "../state/replica.ts";
+import { nodeState, transientAttributes } from "../state/status-section.ts";
+
+type CommandOf<K extends Command["kind"]> = Extract<Command, { readonly kind: K }>;
+type WithoutId<C> = Omit<C, "requestId">;
+/** To be put into the log in this order, each with an id of its own. */
+export type ProofChange = WithoutId<CommandOf<"alarm">> | WithoutId<CommandOf<"attribute">>;
+
+/** After an election, or a change of the devices: both seldom come alone. */
+const SETTLE_MS = 10_000;
+/** Between two nodes that are not to wait for their turn. */
+const PAUSE_MS = 2_000;
+const RETRY_MS = 30_000;
+const RETRY_MS_MAX = 300_000;
+/** One answer that does not come may be chance. */
+const FAILURES_MIN = 2;
+
+interface Trial {
+  readonly node: NodeName;
+  readonly plan: readonly FenceLevel[];
+  readonly left: RehearsalStep[];
+  readonly proofs: FencingProof[];
+}
+
+export class ProofWatch {
+  readonly #intervalMs: number;
+  /** When each member is due; who is not in it is due at once. */
+  #dueMs = new Map<NodeName, MonotonicMs>();
+  #failures = new Map<NodeName, number>();
+  #notBeforeMs: MonotonicMs | null = null;
+  #trial: Trial | null = null;
+  /** The configuration that was looked at last, and what it says of devices. */
+  #seen: XmlElement | null = null;
+  #devices = "";
+
+  constructor({ intervalMs }: { readonly intervalMs: number }) {
+    this.#intervalMs = intervalMs;
+  }
+
+  /** This node is not the DC, or not any more. */
+  rest(): void {
+    this.#dueMs = new Map();
+    this.#failures = new Map();
+    this.#notBeforeMs = null;
+    this.#trial = null;
+  }
+
+  /** The question that is due; null: none is. Each is answered by `onProof` before the next. */
+  next(replica: Replica, { nowMs }: Time): RehearsalStep | null {
+    this.#notBeforeMs ??= nowMs + SETTLE_MS;
+    if (this.#haveDevicesChanged(replica)) {
+      this.#dueMs = new Map();
+      this.#trial = null;
+      this.#notBeforeMs = nowMs + SETTLE_MS;
+    }
+    if (nowMs < this.#notBeforeMs || !isFencingEnabled(replica.cib.root)) return null;
+    if (replica.fences.some(({ outcome }) => outcome === "pending")) return null;
+    this.#trial ??= this.#begin(replica, nowMs);
+    return this.#trial?.left[0] ?? null;
+  }
+
+  /** What the answer changes; most change nothing. */
+  onProof(replica: Replica, proof: FencingProof, time: Time): readonly ProofChange[] {
+    const trial = this.#trial;
+    if (trial === null || trial.left[0]?.target !== proof.node) return [];
+    trial.left.shift();
+    trial.proofs.push(proof);
+    if (trial.left.length > 0) return [];
+    this.#trial = null;
+    this.#notBeforeMs = time.nowMs + PAUSE_MS;
+    return this.#judge(replica, trial, time);
+  }
+
+  #begin(replica: Replica, nowMs: MonotonicMs): Trial | null {
+    const members = replica.view.members.map(({ node }) => node);
+    const dueOf = (node: NodeName): number => this.#dueMs.get(node) ?? Number.NEGATIVE_INFINITY;
+    const [node] = members
+      .filter((one) => dueOf(one) <= nowMs)
+      .toSorted((a, b) => dueOf(a) - dueOf(b));
+    if (node === undefined) return null;
+    const { cib } = replica;
+    const plan = fencePlan({ cib, target: node, devices: fenceDevices(cib.root) });
+    const left = planRehearsal(replica, null).steps.filter(
+      ({ target, device }) => target === node && canConfirm(device),
+    );
+    if (left.length > 0) return { node, plan, left, proofs: [] };
+    // Nothing can switch it or say so, or nobody is there to ask: warnings tell that
+    this.#dueMs.set(node, nowMs + RETRY_MS_MAX);
+    return null;
+  }
+
+  #judge(replica: Replica, { node, plan, proofs }: Trial, time: Time): readonly ProofChange[] {
+    const before = proofOf(replica, node);
+    // What cannot be proven is not held against the node: it is believed when it fences, too
+    const isProven = (device: FenceDevice): boolean =>
+      !canConfirm(device) || proofs.some((one) => one.device === device.id && one.isProven);
+    const works = plan.some((level) => level.every((part) => part.some(isProven)));
+    if (works) {
+      this.#failures.delete(node);
+      this.#dueMs.set(node, time.nowMs + this.#turnMs(replica, node));
+      return this.#tellProven({ node, before, proofs }, time);
+    }
+    const count = (this.#failures.get(node) ?? 0) + 1;
+    this.#failures.set(node, count);
+    const pauseMs = Math.min(RETRY_MS * 2 ** (count - 1), RETRY_MS_MAX, this.#intervalMs);
+    this.#dueMs.set(node, time.nowMs + pauseMs);
+    const isKnown = before !== null && before.failedSinceMs !== null;
+    return count < FAILURES_MIN || isKnown ? [] : tellFailed({ node, before, proofs }, time);
+  }
+
+  /** The first time each gets its place in the interval, and keeps it from then on. */
+  #turnMs({ view }: Replica, node: NodeName): number {
+    if (this.#dueMs.has(node)) return this.#intervalMs;
+    const place = view.members.findIndex((member) => member.node === node);
+    return (this.#intervalMs * (place + 1)) / view.members.length;
+  }
+
+  #tellProven({ node, before, proofs }: Told, { wallMs: atMs }: Time): readonly ProofChange[] {
+    const hasFailed = before !== null && before.failedSinceMs !== null;
+    const ageMs = atMs - (before?.provenAtMs ?? Number.NEGATIVE_INFINITY);
+    // What is written costs every node a place in its log
+    if (!hasFailed && ageMs >= 0 && ageMs < this.#intervalMs / 2) return [];
+    const attribute = attributeOf(
+      node,
+      { provenAtMs: atMs, failedSinceMs: null, detail: "" },
+      atMs,
+    );
+    if (!hasFailed) return [attribute];
+    const message = `${node} can be fenced again: ${wordsOf(proofs, true)}`;
+    const head = {
+      kind: "alarm",
+      atMs,
+      severity: "info",
+      ...ownAlarm("fencing.proven", {}),
+    } as const;
+    return [{ ...head, node, resource: null, message }, attribute];
+  }
+
+  #haveDevicesChanged({ cib }: Replica): boolean {
+    const configuration = child(cib.root, "configuration");
+    if (configuration === this.#seen) return false;
+    this.#seen = configuration;
+    const topology = configuration === null ? null : child(configuration, "fencing-topology");
+    const before = this.#devices;
+    // Where they stand in the document may change
+    const withoutPlaces = (key: string, value: unknown): unknown =>
+      key === "place" ? null : value;
+    this.#devices = JSON.stringify([fenceDevices(cib.root), topology], withoutPlaces);
+    return this.#devices !== before;
+  }
+}
+
+interface Told {
+  readonly node: NodeName;
+  readonly before: FenceProof | null;
+  readonly proofs: readonly FencingProof[];
+}
+
+function tellFailed(
+  { node, before, proofs }: Told,
+  { wallMs: atMs }: Time,
+): readonly ProofChange[] {
+  const detail = wordsOf(proofs, false);
+  const message =
+    `${node} cannot be fenced at present: ${detail}. ` +
+    "If it is lost, nothing of it is started elsewhere until a device confirms that it is off";
+  const event = ownAlarm("fencing.unproven", {});
+  const head = { kind: "alarm", atMs, severity: "error", ...event } as const;
+  const proof = { provenAtMs: before?.provenAtMs ?? null, failedSinceMs: atMs, detail };
+  return [{ ...head, node, resource: null, message }, attributeOf(node, proof, atMs)];
+}
+
+function attributeOf(node: NodeName, proof: FenceProof, atMs: number): ProofChange {
+  return { kind: "attribute", atMs, node, name: PROOF_ATTRIBUTE, value: proofText(proof) };
+}
+
+function wordsOf(proofs: readonly FencingProof[], isProven: boolean): string {
+  return proofs
+    .filter((proof) => proof.isProven === isProven)
+    .map(({ device, gateway, detail }) => `${device} by ${gateway}: ${detail}`)
+    .join("; ");
+}
+
+export function proofOf({ cib }: Pick<Replica, "cib">, node: NodeName): FenceProof | null {
+  const state = nodeState(cib, node);
+  return state === null ? null : readProof(transientAttributes(state).get(PROOF_ATTRIBUTE));
+}
+
+/** It is news for people: nothing has to be decided again, and nothing that is under way ends. */
+export function isProofNote(command: Command): boolean {
+  return command.kind === "attribute" && command.name === PROOF_ATTRIBUTE;
+}

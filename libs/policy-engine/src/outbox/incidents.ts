@@ -1,0 +1,93 @@
+/**
+ * Which events belong together: a lost node, its fencing, and the start of its resources elsewhere;
+ * a resource that fails, and what is done about it. All name the event with which it began.
+ */
+import {
+  type ClusterEvent,
+  DOCUMENTS_LEVEL,
+  type NodeName,
+  type ResourceId,
+  type WallMs,
+  eventPlace,
+} from "@quorate/core";
+import type { Incident, Replica } from "../state/replica.ts";
+import { configuredId, resourceIndex } from "../state/resource-index.ts";
+
+/** After so long what happens is another matter. */
+const LASTS_MS = 3_600_000;
+const INCIDENTS_MAX = 500;
+
+/** The event with its incident, if it belongs to one; notes which begin and end with it. */
+export function withIncident(replica: Replica, event: ClusterEvent): ClusterEvent {
+  if (replica.featureLevel < DOCUMENTS_LEVEL) return event; // older programs would not note it
+  const { type, node, resource } = event;
+  const [family] = type.split(".");
+  const top = resource === null ? null : topOf(replica, resource);
+  if (type === "transition.completed") forgetFailures(replica);
+  if (type === "node.lost" && node !== null) return withLoss(replica, node, event);
+  if (type === "resource.failed" && top !== null) return began(replica, [ofResource(top)], event);
+  if (type === "fencing.started" && node !== null) return began(replica, [ofNode(node)], event);
+  const isAboutNode = family === "fencing" || family === "node";
+  const subject =
+    isAboutNode && node !== null ? ofNode(node) : top === null ? null : ofResource(top);
+  const found = subject === null ? null : openIncident(replica, subject, event.atMs);
+  if (subject === null || found === null) return event;
+  if (type === "node.joined" || type === "group.failover-completed") {
+    replica.incidents.delete(subject);
+  }
+  return { ...event, incident: found.began };
+}
+
+/** Nodes that are lost together, with one switch for example, are one incident. */
+function withLoss(replica: Replica, node: NodeName, event: ClusterEvent): ClusterEvent {
+  const displaced = [...replica.displaced].filter(([, { from }]) => from === node);
+  const subjects = [ofNode(node), ...displaced.map(([resource]) => ofResource(resource))];
+  const isOfEntry = ({ began: place }: Incident): boolean => place.startsWith(`${event.index}.`);
+  const common = [...replica.incidents.values()].find(isOfEntry);
+  return began(replica, subjects, event, common);
+}
+
+function began(
+  replica: Replica,
+  subjects: readonly string[],
+  event: ClusterEvent,
+  common?: Incident,
+): ClusterEvent {
+  const present = subjects.map((subject) => openIncident(replica, subject, event.atMs));
+  const known = common ?? present.find((incident) => incident !== null);
+  const incident = known ?? { began: eventPlace(event), atMs: event.atMs };
+  for (const subject of subjects) replica.incidents.set(subject, incident);
+  for (const subject of replica.incidents.keys()) {
+    if (replica.incidents.size <= INCIDENTS_MAX) break;
+    replica.incidents.delete(subject);
+  }
+  return { ...event, incident: incident.began };
+}
+
+function openIncident(replica: Replica, subject: string, nowMs: WallMs): Incident | null {
+  const found = replica.incidents.get(subject);
+  if (found === undefined) return null;
+  if (Math.abs(nowMs - found.atMs) < LASTS_MS) return found;
+  replica.incidents.delete(subject);
+  return null;
+}
+
+/** All has been done that could be done. What a lost node ran is waited for. */
+function forgetFailures({ incidents, displaced }: Replica): void {
+  const awaited = new Set([...displaced.keys()].map(ofResource));
+  for (const subject of incidents.keys()) {
+    if (subject.startsWith(ofResource("")) && !awaited.has(subject)) incidents.delete(subject);
+  }
+}
+
+function topOf(replica: Replica, resource: ResourceId): ResourceId {
+  return resourceIndex(replica).topOf.get(configuredId(resource)) ?? resource;
+}
+
+function ofNode(node: NodeName): string {
+  return `node ${node}`;
+}
+
+function ofResource(resource: ResourceId): string {
+  return `resource ${resource}`;
+}

@@ -1,0 +1,76 @@
+/** What the loop makes of answers, and of none. The rest is run by the simulation. */
+import type { ClusterEvent, Log } from "@quorate/core";
+import type { FenceReply } from "@quorate/fencing-gateway";
+import { expect, test } from "vitest";
+import type { Engine } from "./engine.ts";
+import type { EngineEffect, EngineInput } from "./engine-io.ts";
+import { type GatewayAnswer, PolicyLoop, type PolicyPorts } from "./policy-loop.ts";
+
+const REQUEST = {
+  authority: { term: 1, view: 1 },
+  fenceId: "f1",
+  action: "off",
+  target: "n3",
+  targetBootId: "b3",
+  devices: [],
+  timeoutMs: 1_000,
+} as const;
+const ORDER = { kind: "fenceRequest", gateway: "n2", request: REQUEST } as const;
+
+interface Bench {
+  readonly loop: PolicyLoop;
+  /** Inputs of the engine after the first, and lines of the log. */
+  readonly story: string[];
+  readonly gateway: () => GatewayAnswer;
+}
+
+/** An engine that has these effects once. */
+function bench(effects: readonly EngineEffect[]): Bench {
+  const story: string[] = [];
+  const left = [...effects];
+  let gateway: GatewayAnswer | null = null;
+  const step = (inputs: readonly EngineInput[]): readonly EngineEffect[] => {
+    for (const input of inputs) if (input.kind !== "tick") story.push(shown(input));
+    return left.splice(0);
+  };
+  const engine = { step, pending: false, replica: { outbox: [] } } as unknown as Engine;
+  const log = { info: (_: object, text: string) => void story.push(text), debug: () => {} };
+  const askGateway: PolicyPorts["nodes"]["askGateway"] = (_to, _request, on) => void (gateway = on);
+  const timers = { nowMs: () => 0, wallMs: () => 0, after: never, every: never };
+  const ports = { timers, log: log as unknown as Log, nodes: { askGateway } };
+  const options = { engine, tickMs: 50, restoredIndex: 7 };
+  const loop = new PolicyLoop(options, ports as unknown as PolicyPorts);
+  return { loop, story, gateway: () => gateway! };
+}
+
+const never = (): (() => void) => () => {};
+
+function shown(input: EngineInput): string {
+  return input.kind === "fenceReply"
+    ? `${input.reply.fenceId}: ${input.reply.outcome}`
+    : input.kind;
+}
+
+test("a fencing without an answer has an unknown outcome: it may have reached its gateway", () => {
+  const { loop, story, gateway } = bench([ORDER]);
+  loop.post({ kind: "tick" });
+  gateway().onSilence("the connection broke");
+  expect(story).toEqual(["f1: unknown"]);
+});
+
+test("an answer does not reach a loop whose process has ended", () => {
+  const { loop, story, gateway } = bench([ORDER]);
+  loop.post({ kind: "tick" });
+  loop.abandon();
+  gateway().onReply({ fenceId: "f1", outcome: "succeeded" } as FenceReply);
+  expect(story).toEqual([]);
+});
+
+test("events of before the start are not logged as new, but reach who follows them", () => {
+  const event = (index: number): ClusterEvent =>
+    ({ index, ordinal: 0, type: "node.up", message: `event ${index}` }) as ClusterEvent;
+  const { loop, story } = bench([{ kind: "events", events: [event(6), event(7), event(8)] }]);
+  loop.outbox.follow((events) => void story.push(`${events.length} published`));
+  loop.post({ kind: "tick" });
+  expect(story).toEqual(["event 8", "3 published"]);
+});

@@ -1,0 +1,247 @@
+/**
+ * The loop of the policy-engine: what arrives goes into the engine, and its effects to the disk,
+ * the other nodes and the other services of this one. It decides nothing, and nothing here waits:
+ * answers come back as inputs. Read next: engine.ts.
+ */
+import {
+  type ClusterEvent,
+  CoreLoop,
+  type Log,
+  type LogIndex,
+  type NodeName,
+  QuorateError,
+  type Timers,
+  type Written,
+} from "@quorate/core";
+import type { ExecutorReply, Operation } from "@quorate/executor";
+import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
+import type { Snapshot } from "@quorate/raft";
+import type { CommandOutcome } from "./state/command.ts";
+import type { Engine } from "./engine.ts";
+import type { EngineEffect, EngineInput, PersistEffect } from "./engine-io.ts";
+import type { OutgoingRequest } from "./transition/executor-link.ts";
+import { Outbox } from "./outbox.ts";
+import type { Packet } from "./packet.ts";
+import type { RosterKeeper } from "./roster-keeper.ts";
+
+type Of<K extends EngineEffect["kind"]> = Extract<EngineEffect, { readonly kind: K }>;
+
+export interface PolicyPorts {
+  readonly timers: Timers;
+  /** See CoreLoop. What arrives together then leaves in few messages. */
+  readonly soon?: (begin: () => void) => void;
+  readonly log: Log;
+  readonly store: {
+    save(change: PersistEffect, written: Written): void;
+    keep(snapshot: Snapshot, onKept: (failure: unknown, isStored: boolean) => void): void;
+  };
+  readonly roster: Pick<RosterKeeper, "tell">;
+  /** The other nodes, and this one's services that the DC commands. */
+  readonly nodes: {
+    send(to: NodeName, packet: Packet): void;
+    /** Without an answer `onReply` is not called: the DC asks again, and counts the silence. */
+    askExecutor(request: OutgoingRequest, onReply: (reply: ExecutorReply) => void): void;
+    /** Calls one of them, once. */
+    askGateway(gateway: NodeName, request: FenceRequest, on: GatewayAnswer): void;
+  };
+  /** Whom this node's membership service should hear. */
+  readonly seed: (members: readonly NodeName[]) => void;
+  /** For this node's executor. */
+  readonly executeLocal: (operation: Operation) => void;
+  /** Answered by input `scheduled` or `scheduleFailed`. */
+  readonly schedule: (question: Of<"schedule">) => void;
+  /** This machine is to end itself. */
+  readonly reboot: (why: string) => void;
+  /** This node may have founded the cluster, or lost it, or follows another leader. */
+  readonly onStatus: (status: Of<"raftStatus">["status"]) => void;
+  /** Another life is to begin with what is stored now. */
+  readonly beginAgain: () => void;
+  readonly onCrash: (error: unknown) => void;
+}
+
+export interface GatewayAnswer {
+  readonly onReply: (reply: FenceReply) => void;
+  /** Nothing came in time, or the connection broke. */
+  readonly onSilence: (why: string) => void;
+}
+
+export interface PolicyLoopOptions {
+  readonly engine: Engine;
+  readonly tickMs: number;
+  /**
+   * Last entry of the log that was there at the start: a former life has told the events up to it.
+   */
+  readonly restoredIndex: LogIndex;
+  /** Takes the steps. Default: the engine. */
+  readonly stepper?: Pick<Engine, "step" | "pending">;
+}
+
+type OnOutcome = (outcome: CommandOutcome) => void;
+
+/** Inputs that may wait for one step. Whoever sent more over the bus repeats them. */
+const INPUTS_MAX = 20_000;
+const REQUESTS_MAX = 1_000;
+
+export class PolicyLoop {
+  readonly engine: Engine;
+  readonly outbox: Outbox;
+  readonly #ports: PolicyPorts;
+  readonly #loop: CoreLoop<EngineInput, EngineEffect>;
+  readonly #restoredIndex: LogIndex;
+  readonly #tickMs: number;
+  /** Who waits for what became of a request, by its id. */
+  readonly #asking = new Map<string, OnOutcome>();
+  #stopTicks = (): void => {};
+
+  constructor(
+    { engine, tickMs, restoredIndex, stepper = engine }: PolicyLoopOptions,
+    ports: PolicyPorts,
+  ) {
+    this.engine = engine;
+    this.outbox = new Outbox(engine.replica);
+    this.#ports = ports;
+    this.#tickMs = tickMs;
+    this.#restoredIndex = restoredIndex;
+    const { timers } = ports;
+    this.#loop = new CoreLoop({
+      step: (inputs) => stepper.step(inputs, { nowMs: timers.nowMs(), wallMs: timers.wallMs() }),
+      isPending: () => stepper.pending,
+      persist: (effect, written) => ports.store.save(effect, written),
+      perform: (effect) => this.#perform(effect),
+      onCrash: (error) => ports.onCrash(error),
+      waitingMax: INPUTS_MAX,
+      perStep: Infinity,
+      ...(ports.soon === undefined ? {} : { soon: ports.soon }),
+    });
+  }
+
+  start(): void {
+    this.#stopTicks = this.#ports.timers.every(this.#tickMs, () => this.post({ kind: "tick" }));
+  }
+
+  /** @throws QuorateError QUORATE_OVERLOADED */
+  post(input: EngineInput): void {
+    this.#loop.post(input);
+  }
+
+  /**
+   * Posts a question that the engine answers by the id of its request. `onOutcome` is not called
+   * when this process ends before it knows. @throws QuorateError QUORATE_OVERLOADED
+   */
+  ask(input: EngineInput & { readonly requestId: string }, onOutcome: OnOutcome): void {
+    if (this.#asking.size >= REQUESTS_MAX)
+      throw new QuorateError("QUORATE_OVERLOADED", `${REQUESTS_MAX} requests wait already`);
+    this.#asking.set(input.requestId, onOutcome);
+    try {
+      this.post(input);
+    } catch (error) {
+      this.#asking.delete(input.requestId);
+      throw error;
+    }
+  }
+
+  /** Takes nothing more. `onStopped`: the step under way is done, and the store may be closed. */
+  stop(onStopped: () => void): void {
+    this.#stopTicks();
+    this.#loop.stop();
+    this.#loop.onceIdle(onStopped);
+  }
+
+  /** The process is gone. */
+  abandon(): void {
+    this.#loop.abandon();
+  }
+
+  #perform(effect: Exclude<EngineEffect, PersistEffect>): void {
+    const { nodes, log } = this.#ports;
+    const ports = this.#ports;
+    switch (effect.kind) {
+      case "send":
+        return nodes.send(effect.to, effect.packet);
+      case "executorRequest":
+        return this.#askExecutor(effect);
+      case "fenceRequest":
+        return this.#askGateway(effect.gateway, effect.request);
+      case "answer":
+        return this.#answer(effect.answer);
+      case "events":
+        return this.#publish(effect.events);
+      case "seed":
+        return ports.seed(effect.members);
+      case "roster":
+        return ports.roster.tell({ names: effect.names, learners: effect.learners });
+      case "snapshot":
+        return this.#keep(effect.snapshot);
+      case "beginAgain":
+        return ports.beginAgain();
+      case "raftStatus": {
+        const { role, term, leader } = effect.status;
+        log.info({ role, term, leader: leader ?? "" }, "raft");
+        return ports.onStatus(effect.status);
+      }
+      case "rebootMachine":
+        log.error({ why: effect.why }, "this machine is rebooted");
+        return ports.reboot(effect.why);
+      case "schedule":
+        return ports.schedule(effect);
+      case "executeLocal":
+        return ports.executeLocal(effect.operation);
+      case "log":
+        return log[effect.level](effect.fields, effect.message);
+    }
+  }
+
+  #askExecutor(request: OutgoingRequest): void {
+    const { node, token } = request;
+    this.#ports.nodes.askExecutor(request, (reply) =>
+      this.post({ kind: "executorReply", node, token, reply }),
+    );
+  }
+
+  #askGateway(gateway: NodeName, request: FenceRequest): void {
+    const tell = (reply: FenceReply): void => this.post({ kind: "fenceReply", reply });
+    this.#ports.nodes.askGateway(gateway, request, {
+      onReply: tell,
+      onSilence: (why) => tell(unanswered(gateway, request, why)),
+    });
+  }
+
+  #answer({ requestId, outcome }: Of<"answer">["answer"]): void {
+    const onOutcome = this.#asking.get(requestId);
+    this.#asking.delete(requestId);
+    onOutcome?.(outcome);
+  }
+
+  #publish(events: readonly ClusterEvent[]): void {
+    for (const { type, message, index } of events) {
+      const level = index <= this.#restoredIndex ? "debug" : "info";
+      this.#ports.log[level]({ event: type, index }, message);
+    }
+    this.outbox.publish(events);
+  }
+
+  #keep(snapshot: Snapshot): void {
+    const { index } = snapshot;
+    const { store, log, onCrash } = this.#ports;
+    store.keep(snapshot, (failure, isStored) => {
+      if (failure !== null) return onCrash(failure);
+      const message = "no snapshot was stored: the log goes on growing until the next one";
+      if (!isStored) log.warn({ index }, message);
+      this.post({ kind: "snapshotDone", index, isStored });
+    });
+  }
+}
+
+/**
+ * Whether the order reached the gateway is not known: a broken connection tells no more than
+ * silence.
+ */
+export function unanswered(
+  gateway: NodeName,
+  { fenceId }: Pick<FenceRequest, "fenceId">,
+  why: string,
+): FenceReply {
+  const detail = `fencing-gateway on ${gateway}: ${why}`;
+  const nothing = { device: null, powered: null, targets: [], elapsedMs: 0 };
+  return { fenceId, outcome: "unknown", detail, ...nothing };
+}

@@ -1,0 +1,32 @@
+/** What is wrong with the cluster's power to fence, as the DC finds it in the log. */
+import type { Finding, NodeName } from "@quorate/core";
+import { isFencingEnabled } from "@quorate/fencing-gateway";
+import { proofOf } from "../fencing/proof-watch.ts";
+import type { Replica } from "../state/replica.ts";
+
+export function clusterFindings(replica: Replica): readonly Finding[] {
+  if (!isFencingEnabled(replica.cib.root)) return [];
+  return [...replica.nodes.keys()].flatMap((node) => {
+    const text = unfencedText(replica, node) ?? unprovenText(replica, node);
+    return text === null ? [] : [{ kind: "fencing", node, resource: null, ...text }];
+  });
+}
+
+type Judgement = Pick<Finding, "severity" | "text"> | null;
+
+/** It is lost, and no device has switched it off. */
+function unfencedText({ nodes, fences }: Replica, node: NodeName): Judgement {
+  const condition = nodes.get(node)?.condition;
+  if (condition !== "lost" && condition !== "fencing") return null;
+  const last = fences.findLast(({ target, outcome }) => target === node && outcome !== "pending");
+  if (last === undefined || (last.outcome !== "failed" && last.outcome !== "unknown")) return null;
+  const text = `${node} is lost and could not be fenced: nothing of it is started elsewhere`;
+  return { severity: "critical", text };
+}
+
+function unprovenText(replica: Replica, node: NodeName): Judgement {
+  if (!replica.view.members.some((member) => member.node === node)) return null;
+  if ((proofOf(replica, node)?.failedSinceMs ?? null) === null) return null;
+  const text = `${node} could not be fenced now: its fence device does not answer as it should`;
+  return { severity: "warning", text };
+}

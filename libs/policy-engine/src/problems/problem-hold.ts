@@ -1,0 +1,108 @@
+/**
+ * What counts as a problem among the findings of each moment: it must last a little before it
+ * counts, and be gone for a while before it is over. Whatever comes back soon is held longer each
+ * time, so that a problem that flaps is one problem.
+ */
+import { type Finding, type MonotonicMs, type Problem, type Time, problemKey } from "@quorate/core";
+
+/** `sinceMs`: somebody else found it then. */
+type Found = Finding & Partial<Problem>;
+
+export interface HoldTimes {
+  /** How long it must last before it counts. */
+  readonly beginMs: number;
+  /** How long it must be gone before it is over. */
+  readonly endMs: number;
+}
+
+interface Entry {
+  problem: Problem;
+  /** Since when it is found without a break; null: it is gone. */
+  foundSinceMs: MonotonicMs | null;
+  /** When it was found last, and last as bad as `problem` says. */
+  foundAtMs: MonotonicMs;
+  worstAtMs: MonotonicMs;
+  counts: boolean;
+  hasCounted: boolean;
+  /** How often it came back. */
+  returns: number;
+}
+
+const END_MS_MAX = 300_000;
+/** Who has come back so often is said to come and go. */
+const RETURNS_TOLD = 2;
+/** After this time without it a problem that comes is a new one. */
+const FORGET_MS = 600_000;
+
+export class ProblemHold {
+  readonly #times: HoldTimes;
+  readonly #entries = new Map<string, Entry>();
+
+  /** `known`: what counted before, in the word of whoever looked after it. */
+  constructor(times: HoldTimes, known: readonly Problem[], nowMs: MonotonicMs) {
+    this.#times = times;
+    for (const problem of known) {
+      const seen = { foundSinceMs: null, foundAtMs: nowMs, worstAtMs: nowMs };
+      const entry = { problem, ...seen, counts: true, hasCounted: true, returns: 0 };
+      this.#entries.set(problemKey(problem), entry);
+    }
+  }
+
+  /** What counts now, given what is found now. */
+  update(found: readonly Found[], time: Time): readonly Problem[] {
+    const present = new Set(found.map(problemKey));
+    for (const finding of found) this.#find(finding, time);
+    for (const [key, entry] of this.#entries) {
+      if (!present.has(key)) this.#miss(key, entry, time.nowMs);
+    }
+    const counting = [...this.#entries.values()].filter(({ counts }) => counts);
+    return counting.map(({ problem, returns }) =>
+      returns < RETURNS_TOLD
+        ? problem
+        : { ...problem, text: `${problem.text} (it comes and goes)` },
+    );
+  }
+
+  #find(finding: Found, { nowMs, wallMs }: Time): void {
+    const key = problemKey(finding);
+    const known = this.#entries.get(key);
+    if (known !== undefined) this.#findAgain(known, finding, { nowMs, wallMs });
+    const entry = known ?? {
+      problem: { sinceMs: wallMs, ...finding },
+      foundSinceMs: nowMs,
+      foundAtMs: nowMs,
+      worstAtMs: nowMs,
+      counts: false,
+      hasCounted: false,
+      returns: 0,
+    };
+    this.#entries.set(key, entry);
+    entry.counts ||= nowMs - (entry.foundSinceMs ?? nowMs) >= this.#times.beginMs;
+    entry.hasCounted ||= entry.counts;
+  }
+
+  #findAgain(entry: Entry, finding: Found, { nowMs, wallMs }: Time): void {
+    if (entry.foundSinceMs === null) {
+      entry.foundSinceMs = nowMs;
+      // One that was taken over may have been there all the time
+      if (nowMs > entry.foundAtMs) entry.returns += 1;
+      if (!entry.counts) entry.problem = { sinceMs: wallMs, ...finding };
+    }
+    entry.foundAtMs = nowMs;
+    const isBetter = finding.severity === "warning" && entry.problem.severity === "critical";
+    if (!isBetter) entry.worstAtMs = nowMs;
+    else if (nowMs - entry.worstAtMs < this.#endMs(entry)) return;
+    entry.problem = { ...finding, sinceMs: entry.problem.sinceMs };
+  }
+
+  #miss(key: string, entry: Entry, nowMs: MonotonicMs): void {
+    entry.foundSinceMs = null;
+    const goneMs = nowMs - entry.foundAtMs;
+    if (goneMs >= this.#endMs(entry)) entry.counts = false;
+    if (!entry.hasCounted || goneMs >= FORGET_MS) this.#entries.delete(key);
+  }
+
+  #endMs({ returns }: Entry): number {
+    return Math.min(this.#times.endMs * 2 ** returns, END_MS_MAX);
+  }
+}

@@ -1,0 +1,294 @@
+/**
+ * Changes on their way into the log: from clients of this node to the leader, and on the leader into
+ * an entry, or into a refusal. And reads, which wait until this node has what the cluster has.
+ */
+import {
+  DOCUMENTS_LEVEL,
+  type LogIndex,
+  type MonotonicMs,
+  type NodeName,
+  SNAPSHOTS_LEVEL,
+  type Time,
+  isQuorateError,
+} from "@quorate/core";
+import type { Ready } from "@quorate/raft";
+import type { Consensus } from "../consensus.ts";
+import type { CommandCodec, EngineConfig } from "../engine-io.ts";
+import type { MemberDesk } from "../members/member-desk.ts";
+import { membersOf } from "../members/members.ts";
+import type { OwnStore } from "../members/own-store.ts";
+import { mayStillRun } from "../members/spoken-stores.ts";
+import type { Packet } from "../packet.ts";
+import type { Situation } from "../situation.ts";
+import type { Command, CommandOutcome } from "../state/command.ts";
+import { documentsRefusal } from "../state/documents.ts";
+import type { KnownLevels } from "../state/feature-level.ts";
+import type { Replica } from "../state/replica.ts";
+import type { StepOutput } from "../step-output.ts";
+import { type LifeSigns, refusedConfirmation } from "../view/life-signs.ts";
+import { ReadDesk } from "./read-desk.ts";
+import { refusalOf } from "./refusal.ts";
+import { type RequestCommand, RequestDesk } from "./request-desk.ts";
+
+export interface IntakeOptions {
+  readonly config: Pick<EngineConfig, "node" | "requestTimeoutMs">;
+  readonly codec: CommandCodec;
+  readonly replica: Replica;
+  readonly store: OwnStore;
+  readonly consensus: Consensus;
+  readonly situation: Readonly<Situation>;
+  readonly levels: KnownLevels;
+  readonly signs: LifeSigns;
+  readonly members: MemberDesk;
+  readonly seed: number;
+  readonly out: StepOutput;
+  /** This node is the DC: an entry of its own term is committed. */
+  readonly isDc: () => boolean;
+}
+
+/** A change travels in one message of the bus, which holds a mebibyte. */
+const REQUEST_BYTES_MAX = 768 * 1024;
+/** Text of `initialCib`: the rest of its change takes much less than is left here. */
+export const INITIAL_CIB_BYTES_MAX: number = REQUEST_BYTES_MAX - 4 * 1024;
+
+export class Intake {
+  readonly #options: IntakeOptions;
+  readonly #requests: RequestDesk;
+  readonly #readers: ReadDesk;
+
+  constructor(options: IntakeOptions) {
+    const { config, seed } = options;
+    this.#options = options;
+    this.#requests = new RequestDesk(config.requestTimeoutMs);
+    this.#readers = new ReadDesk(config.requestTimeoutMs, seed);
+  }
+
+  /** A client asks for it. `outsideWhy`: why nobody takes a change from here; "": somebody does. */
+  take(requestId: string, command: RequestCommand, outsideWhy: string, time: Time): void {
+    const { out } = this.#options;
+    const error = this.#flawOf(command) ?? this.#dangerousIf(this.#whyNot(command, time));
+    if (error !== null) return out.refuse(requestId, error);
+    if (command.kind === "cursor") return this.#forwardCursor(requestId, command, time);
+    if (outsideWhy !== "")
+      return out.refuse(requestId, { code: "QUORATE_UNSAFE", message: outsideWhy });
+    this.add(requestId, command, time.nowMs);
+    this.forwardDue(time);
+  }
+
+  /** To be forwarded until it was applied here. */
+  add(requestId: string, command: Command, nowMs: MonotonicMs): void {
+    this.#requests.add(requestId, command, nowMs);
+  }
+
+  forwardDue(time: Time): void {
+    this.forward(this.#requests.due(time.nowMs, this.#options.situation.raft.leader), time);
+  }
+
+  /** Nobody has taken them in time. */
+  expire({ nowMs }: Time): void {
+    const { config, out } = this.#options;
+    const within = `within ${config.requestTimeoutMs} ms`;
+    for (const requestId of this.#requests.expire(nowMs)) {
+      const message = `no majority took the change ${within}; it may still be applied later`;
+      out.refuse(requestId, { code: "QUORATE_NO_QUORUM", message });
+    }
+    for (const requestId of this.#readers.expire(nowMs)) {
+      const message = `no majority said ${within} how far the log goes: what this node has may be old`;
+      out.refuse(requestId, { code: "QUORATE_NO_QUORUM", message });
+    }
+  }
+
+  /** Its entry was applied here; false when nobody on this node waits for it. */
+  isApplied(requestId: string): boolean {
+    return this.#requests.done(requestId);
+  }
+
+  /** A snapshot has taken the place of entries: what became of the requests among them. */
+  settle(index: LogIndex): void {
+    const { replica, out } = this.#options;
+    for (const requestId of this.#requests.settled(replica.requests)) {
+      const error = replica.requests.get(requestId) ?? null;
+      out.answer(requestId, { index, error, events: [] });
+    }
+  }
+
+  // Reads.
+
+  /** `outsideWhy`: as for `take`. */
+  read(requestId: string, outsideWhy: string, nowMs: MonotonicMs): void {
+    const { config, situation, levels, out } = this.#options;
+    const { leader } = situation.raft;
+    const isElsewhere = leader !== null && leader !== config.node;
+    const why = outsideWhy || (isElsewhere && levels.against(SNAPSHOTS_LEVEL, [leader]));
+    if (why) return out.refuse(requestId, { code: "QUORATE_UNSAFE", message: why });
+    this.#readers.add(requestId, nowMs);
+    this.askToRead(nowMs);
+  }
+
+  askToRead(nowMs: MonotonicMs): void {
+    const id = this.#readers.due(nowMs);
+    if (id !== null) this.#options.out.raft({ kind: "read", id });
+  }
+
+  answerReads({ reads }: Ready): void {
+    const { replica, out } = this.#options;
+    for (const read of reads) this.#readers.answered(read);
+    for (const requestId of this.#readers.ready(replica.applied))
+      out.done(requestId, replica.applied);
+  }
+
+  // To the leader, and on it.
+
+  forward(commands: readonly Command[], time: Time): void {
+    const { config, codec, store, situation, out } = this.#options;
+    if (commands.length === 0 || store.clusterUuid === null) return;
+    const { node } = config;
+    const { role, leader } = situation.raft;
+    if (role === "leader") {
+      const checked = commands.map((command) => this.#checked(command, node, time));
+      const data = checked.flatMap((command) => (command === null ? [] : [codec.encode(command)]));
+      if (data.length > 0) out.raft({ kind: "propose", data });
+      return;
+    }
+    if (leader === null) return;
+    for (const data of inMessages(commands.map((command) => codec.encode(command)))) {
+      const head = store.head(store.clusterUuid, leader);
+      out.send(leader, { ...head, kind: "propose", from: node, data });
+    }
+  }
+
+  /**
+   * What a follower hands over for its clients. What is not refused stays as it is, byte for byte.
+   */
+  takeOn({ from, data }: Extract<Packet, { readonly kind: "propose" }>, time: Time): void {
+    const { codec, out } = this.#options;
+    const checked = data.flatMap((bytes) => {
+      const command = codec.peek?.(bytes) ?? codec.decode(bytes);
+      const safe = this.#checked(command, from, time);
+      if (safe === null) return [];
+      return [safe === command ? bytes : codec.encode(safe)];
+    });
+    if (checked.length > 0) out.raft({ kind: "propose", data: checked });
+  }
+
+  /**
+   * Cursors are sent once and not waited for: a lost one costs a repeated delivery, never a lost
+   * event.
+   */
+  #forwardCursor(requestId: string, command: Command, time: Time): void {
+    const { situation, out } = this.#options;
+    const hasLeader = situation.raft.leader !== null;
+    this.forward(hasLeader ? [command] : [], time);
+    if (hasLeader) return out.done(requestId, 0);
+    const message = "there is no leader to take the cursor";
+    out.refuse(requestId, { code: "QUORATE_NO_QUORUM", message });
+  }
+
+  /**
+   * As the leader writes it. A refusal becomes an entry too: that is the answer which the client
+   * waits for. Null: another leader is to write it, and the client's node asks again.
+   */
+  #checked(command: Command, askedOn: NodeName, time: Time): Command | null {
+    const { config, store, levels, replica } = this.#options;
+    if (command.kind === "members") return this.#decideMembers(command, time);
+    if (command.kind === "featureLevel") {
+      const others = store.electorate.voters.filter((name) => name !== config.node);
+      const refused = levels.against(command.level, others);
+      return refused === null ? command : refusalOf(command, refused);
+    }
+    if (command.kind === "document" || command.kind === "letters") {
+      const refused = documentsRefusal(replica);
+      return refused === null ? command : refusalOf(command, refused);
+    }
+    if (command.kind !== "fenceConfirmed") return command;
+    const danger = this.#dangerOf(command, askedOn, time);
+    return danger === null ? command : refusedConfirmation(command, danger);
+  }
+
+  /**
+   * Not before an entry of this leader's own term is committed: until then it may not know the last
+   * change, and two changes at once could make two majorities (members.ts of @quorate/raft).
+   */
+  #decideMembers(command: Extract<Command, { kind: "members" }>, { nowMs }: Time): Command | null {
+    const { config, store, consensus, situation, replica, isDc } = this.#options;
+    if (!isDc()) return null;
+    const { node } = command;
+    const bootId = situation.report?.peers.find((peer) => peer.node === node)?.bootId ?? null;
+    const known = {
+      replica,
+      members: membersOf(store.identity) ?? {},
+      isAnswering: node === config.node || consensus.isUpToDate(node),
+      mayStillRun: mayStillRun(replica, { node, bootId }),
+    };
+    return this.#options.members.decide(command, known, nowMs);
+  }
+
+  // What is refused at once.
+
+  /**
+   * What clients write is checked here: an entry that cannot be written, or sent, would end this
+   * process and then every leader that has it.
+   */
+  #flawOf(command: RequestCommand): CommandOutcome["error"] {
+    const least = command.kind === "cib" ? command.operation.xml.length : 0; // the codec has a limit of its own
+    if (least > REQUEST_BYTES_MAX) return tooLarge(command, least);
+    try {
+      const { byteLength } = this.#options.codec.encode(command);
+      return byteLength > REQUEST_BYTES_MAX ? tooLarge(command, byteLength) : null;
+    } catch (error) {
+      if (isQuorateError(error) && error.code === "QUORATE_WIRE_INVALID")
+        return { code: error.code, message: error.message };
+      throw error;
+    }
+  }
+
+  #dangerousIf(message: string | null): CommandOutcome["error"] {
+    return message === null ? null : { code: "QUORATE_UNSAFE", message };
+  }
+
+  #whyNot(command: Command, time: Time): string | null {
+    return (
+      this.#dangerOf(command, this.#options.config.node, time) ?? this.#unknownToLeader(command)
+    );
+  }
+
+  /** Why a node that somebody vouches for cannot count as off, as far as this node can tell. */
+  #dangerOf(command: Command, askedOn: NodeName, { nowMs }: Time): string | null {
+    if (command.kind !== "fenceConfirmed" || command.refused !== undefined) return null;
+    const { situation, signs } = this.#options;
+    const listener = { report: situation.report, leads: situation.leads };
+    return signs.against({ target: command.target, askedOn }, listener, nowMs);
+  }
+
+  /** An older leader does not know what is asked. */
+  #unknownToLeader(command: Command): string | null {
+    const { situation, levels } = this.#options;
+    const { leader, role } = situation.raft;
+    if (role === "leader" || leader === null) return null;
+    if (command.kind === "members") return levels.against(SNAPSHOTS_LEVEL, [leader]);
+    if (command.kind === "document" || command.kind === "letters")
+      return levels.against(DOCUMENTS_LEVEL, [leader]);
+    return command.kind === "featureLevel" ? levels.against(command.level, [leader]) : null;
+  }
+}
+
+function tooLarge({ kind }: RequestCommand, bytes: number): CommandOutcome["error"] {
+  const message = `the change is too large: it has ${bytes} bytes, and ${REQUEST_BYTES_MAX} are the most`;
+  if (kind !== "cib") return { code: "QUORATE_WIRE_INVALID", message };
+  return { code: "QUORATE_CIB_INVALID", message: `${message}. Make it in several steps` };
+}
+
+/** As many together as one message of the bus takes; each alone fits. */
+function inMessages(encoded: readonly Uint8Array[]): Uint8Array[][] {
+  const messages: Uint8Array[][] = [];
+  let bytes = Number.POSITIVE_INFINITY;
+  for (const one of encoded) {
+    bytes += one.byteLength;
+    if (bytes <= REQUEST_BYTES_MAX) messages.at(-1)!.push(one);
+    else {
+      messages.push([one]);
+      bytes = one.byteLength;
+    }
+  }
+  return messages;
+}

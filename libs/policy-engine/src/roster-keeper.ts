@@ -1,0 +1,58 @@
+/**
+ * Tells this node's membership service who votes. What cannot be written is written again later.
+ */
+import type { KnownRoster, Log, Timers, Written } from "@quorate/core";
+
+export interface RosterPorts {
+  readonly timers: Timers;
+  readonly log: Log;
+  readonly writeRoster: (roster: KnownRoster, written: Written) => void;
+}
+
+const RETRY_MS = 1_000;
+
+export class RosterKeeper {
+  readonly #ports: RosterPorts;
+  #wanted: KnownRoster | null = null;
+  #isWriting = false;
+  #hasWarned = false;
+  #isClosed = false;
+  #cancelRetry = (): void => {};
+
+  /** `known`: what the store says, which is told at once. */
+  constructor(ports: RosterPorts, known: KnownRoster) {
+    this.#ports = ports;
+    this.tell(known);
+  }
+
+  /** Takes the place of what was told before. */
+  tell(roster: KnownRoster): void {
+    this.#wanted = roster;
+    this.#write();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#cancelRetry();
+  }
+
+  #write(): void {
+    const roster = this.#wanted;
+    if (roster === null || this.#isWriting || this.#isClosed) return;
+    const { timers, log, writeRoster } = this.#ports;
+    this.#cancelRetry();
+    this.#isWriting = true;
+    writeRoster(roster, (failure) => {
+      this.#isWriting = false;
+      if (failure === null) {
+        this.#hasWarned = false;
+        if (this.#wanted === roster) this.#wanted = null;
+        return this.#write();
+      }
+      if (!this.#hasWarned)
+        log.error({ error: failure }, "membership cannot be told who votes; it is tried again");
+      this.#hasWarned = true;
+      this.#cancelRetry = timers.after(RETRY_MS, () => this.#write());
+    });
+  }
+}

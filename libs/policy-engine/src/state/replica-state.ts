@@ -1,0 +1,129 @@
+/**
+ * The replicated state as plain data, and back: what a snapshot holds. Replicas that applied the
+ * same entries give the same. What is stored stays readable: a later version may add fields, and
+ * reads those of this one.
+ */
+import { type XmlElement, makeCib } from "@quorate/cib";
+import { QuorateError } from "@quorate/core";
+import type { Replica } from "./replica.ts";
+
+/** Name, attributes, children. */
+type Tree = readonly [string, Readonly<Record<string, string>>, readonly Tree[]];
+
+type Entries<M> = M extends ReadonlyMap<infer K, infer V> ? readonly (readonly [K, V])[] : never;
+type Kept =
+  | "applied"
+  | "featureLevel"
+  | "roster"
+  | "view"
+  | "fences"
+  | "outbox"
+  | "transition"
+  | "lastChange";
+type Listed = "nodes" | "cursors" | "decisions" | "displaced" | "failureRows" | "requests";
+
+/** Nothing in it but what JSON has. */
+export type ReplicaState = Readonly<Pick<Replica, Kept>> & {
+  readonly [K in Listed]: Entries<Replica[K]>;
+} & {
+  readonly format: typeof FORMAT;
+  readonly cib: Tree;
+  readonly fencedBootIds: readonly string[];
+  readonly unreached: readonly string[];
+  /** These are absent in snapshots of versions before feature level 4. */
+  readonly founding?: string;
+  readonly documents?: Entries<Replica["documents"]>;
+  readonly incidents?: Entries<Replica["incidents"]>;
+  readonly deadLetters?: Replica["deadLetters"];
+};
+
+const FORMAT = 1;
+
+/** Shares what is in it with the replica: to be written down before the next entry is applied. */
+export function stateOf(replica: Replica): ReplicaState {
+  const { applied, featureLevel, roster, view, fences, outbox, transition, lastChange } = replica;
+  const { founding, deadLetters } = replica;
+  return {
+    format: FORMAT,
+    applied,
+    featureLevel,
+    ...(founding === null ? {} : { founding }),
+    roster,
+    cib: treeOf(replica.cib.root),
+    view,
+    nodes: [...replica.nodes],
+    fences,
+    fencedBootIds: [...replica.fencedBootIds],
+    outbox,
+    cursors: [...replica.cursors],
+    decisions: [...replica.decisions],
+    displaced: [...replica.displaced],
+    unreached: [...replica.unreached],
+    failureRows: [...replica.failureRows],
+    documents: [...replica.documents],
+    incidents: [...replica.incidents],
+    ...(deadLetters.length === 0 ? {} : { deadLetters }),
+    transition,
+    lastChange,
+    requests: [...replica.requests],
+  };
+}
+
+/**
+ * Everything that was in the replica is replaced. Others hold on to it, so it stays the same
+ * object.
+ */
+export function restoreReplica(replica: Replica, state: ReplicaState): void {
+  const { format }: { readonly format: number } = state;
+  if (format !== FORMAT) {
+    const message = `the snapshot has format ${format}, and this version reads ${FORMAT}: upgrade it`;
+    throw new QuorateError("QUORATE_WIRE_INVALID", message);
+  }
+  const { applied, featureLevel, roster, view, transition, lastChange } = state;
+  const { founding = null } = state;
+  const cib = makeCib(elementOf(state.cib));
+  Object.assign(replica, {
+    applied,
+    featureLevel,
+    founding,
+    roster,
+    cib,
+    view,
+    transition,
+    lastChange,
+    index: null,
+  });
+  replica.fences.splice(0, Infinity, ...state.fences);
+  replica.deadLetters.splice(0, Infinity, ...(state.deadLetters ?? []));
+  replica.outbox.length = 0;
+  for (const event of state.outbox) replica.outbox.push(event); // too many for one call
+  refill(replica.nodes, state.nodes);
+  refill(replica.cursors, state.cursors);
+  refill(replica.decisions, state.decisions);
+  refill(replica.displaced, state.displaced);
+  refill(replica.failureRows, state.failureRows);
+  refill(replica.requests, state.requests);
+  refill(replica.documents, state.documents ?? []);
+  refill(replica.incidents, state.incidents ?? []);
+  reset(replica.fencedBootIds, state.fencedBootIds);
+  reset(replica.unreached, state.unreached);
+}
+
+function refill<K, V>(map: Map<K, V>, entries: readonly (readonly [K, V])[]): void {
+  map.clear();
+  for (const [key, value] of entries) map.set(key, value);
+}
+
+function reset<T>(set: Set<T>, values: readonly T[]): void {
+  set.clear();
+  for (const value of values) set.add(value);
+}
+
+/** Places are of the text that an element was read from, and end with it. */
+function treeOf({ name, attributes, children }: XmlElement): Tree {
+  return [name, attributes, children.map(treeOf)];
+}
+
+function elementOf([name, attributes, children]: Tree): XmlElement {
+  return { name, attributes, children: children.map(elementOf), place: null };
+}

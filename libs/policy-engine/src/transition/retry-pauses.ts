@@ -1,0 +1,41 @@
+/**
+ * Pauses before what failed for a node is tried again: each is twice as long as the one before.
+ * Where several can try, they grow only when all of them had their turn.
+ */
+import type { MonotonicMs, NodeName } from "@quorate/core";
+
+const FIRST_MS = 500;
+
+interface Row {
+  readonly count: number;
+  readonly notBeforeMs: MonotonicMs;
+}
+
+export class RetryPauses {
+  readonly #longestMs: number;
+  readonly #rows = new Map<NodeName, Row>();
+
+  constructor(longestMs: number) {
+    this.#longestMs = longestMs;
+  }
+
+  /** Failures in a row. */
+  count(node: NodeName): number {
+    return this.#rows.get(node)?.count ?? 0;
+  }
+
+  isOver(node: NodeName, nowMs: MonotonicMs): boolean {
+    return (this.#rows.get(node)?.notBeforeMs ?? 0) <= nowMs;
+  }
+
+  failed(node: NodeName, nowMs: MonotonicMs, turns: number = 1): void {
+    const count = this.count(node) + 1;
+    const rounds = Math.floor((count - 1) / Math.max(1, turns));
+    const pauseMs = Math.min(FIRST_MS * 2 ** rounds, this.#longestMs);
+    this.#rows.set(node, { count, notBeforeMs: nowMs + pauseMs });
+  }
+
+  succeeded(node: NodeName): void {
+    this.#rows.delete(node);
+  }
+}

@@ -1,0 +1,40 @@
+/** Since when this node hears each other one in its present life, and since when it knows of it. */
+import type { BootId, MonotonicMs, NodeName } from "@quorate/core";
+import type { MembershipReport } from "@quorate/membership";
+
+export class HeardSince {
+  readonly #lives = new Map<NodeName, { readonly bootId: BootId; readonly sinceMs: MonotonicMs }>();
+
+  /** Null: the first report is still to come. */
+  #known: Map<NodeName, MonotonicMs> | null = null;
+
+  onReport(
+    { peers }: MembershipReport,
+    nodes: ReadonlyMap<NodeName, unknown>,
+    nowMs: MonotonicMs,
+  ): void {
+    const sinceMs = this.#known === null ? Number.NEGATIVE_INFINITY : nowMs;
+    this.#known ??= new Map();
+    // One that is removed, and added again, is new again
+    for (const node of this.#known.keys()) if (!nodes.has(node)) this.#known.delete(node);
+    for (const node of nodes.keys()) if (!this.#known.has(node)) this.#known.set(node, sinceMs);
+    for (const { node, bootId, state } of peers) {
+      if (bootId === null || state === "suspected") this.#lives.delete(node);
+      else if (this.#lives.get(node)?.bootId !== bootId) {
+        this.#lives.set(node, { bootId, sinceMs: nowMs });
+      }
+    }
+  }
+
+  /**
+   * When this process learned that a node was added to the cluster; long ago, if that was at its
+   * start.
+   */
+  addedAt(node: NodeName): MonotonicMs {
+    return this.#known?.get(node) ?? Number.NEGATIVE_INFINITY;
+  }
+
+  of(node: NodeName): MonotonicMs {
+    return this.#lives.get(node)?.sinceMs ?? Number.NEGATIVE_INFINITY;
+  }
+}

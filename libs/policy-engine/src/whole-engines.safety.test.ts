@@ -1,0 +1,727 @@
+/**
+ * Three whole engines on a perfect network: what must hold while leadership is handed over, when
+ * the hand-over comes to nothing, and when nobody can decide.
+ */
+import { parseCib } from "@quorate/cib";
+import type { ExecutorReply, ExecutorRequest, OperationResult } from "@quorate/executor";
+import type { Decision } from "@quorate/scheduler";
+import { describe, expect, test } from "vitest";
+import { activeOn } from "./transition/activity.ts";
+import { applyCommand } from "./state/apply.ts";
+import type { Command } from "./state/command.ts";
+import type { ReplicaState } from "./state/replica-state.ts";
+import { Engine } from "./engine.ts";
+import type { EngineEffect, EngineInput } from "./engine-io.ts";
+import { refusedConfirmation } from "./view/life-signs.ts";
+import { privateName } from "./state/private-attributes.ts";
+import { createReplica } from "./state/replica.ts";
+
+const NAMES = ["n1", "n2", "n3"];
+const TICK_MS = 50;
+const RESOURCES = Array.from({ length: 40 }, (_, index) => `r${index + 1}`);
+const DEVICE = `<primitive id="pdu" class="stonith" type="fence_x"><instance_attributes id="pdu-i"><nvpair id="pdu-h" name="pcmk_host_list" value="n1 n2 n3"/></instance_attributes></primitive>`;
+const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/><resources>${RESOURCES.map((id) => `<primitive id="${id}" class="ocf" provider="heartbeat" type="Dummy"/>`).join("")}${DEVICE}</resources><constraints/></configuration><status/></cib>`;
+const NOTHING: Decision = {
+  graph: { actions: [], batchLimit: 0, recheckAtMs: null },
+  warnings: [],
+} as unknown as Decision;
+const utf8 = {
+  encode: (command: Command): Uint8Array => new TextEncoder().encode(JSON.stringify(command)),
+  decode: (data: Uint8Array): Command => JSON.parse(new TextDecoder().decode(data)) as Command,
+  encodeState: (state: ReplicaState): Uint8Array => new TextEncoder().encode(JSON.stringify(state)),
+  decodeState: (data: Uint8Array): ReplicaState =>
+    JSON.parse(new TextDecoder().decode(data)) as ReplicaState,
+};
+
+const NEVER_HEARD = {
+  state: "pending",
+  bootId: null,
+  session: null,
+  mutual: false,
+  progress: null,
+} as const;
+
+class Cluster {
+  nowMs = 0;
+  /** Nodes whose executors do not answer. */
+  readonly mute = new Set<string>();
+  /** Nodes whose requests reach no executor but their own. */
+  readonly confined = new Set<string>();
+  /** `from>to`: requests of this node do not reach that executor. */
+  readonly broken = new Set<string>();
+  /** Nodes that a majority suspects. */
+  readonly silent = new Set<string>();
+  /** Nodes whose membership has not heard of the executor yet. */
+  readonly starting = new Set<string>();
+  /** Gateways that were asked to switch a node off. */
+  readonly gateways: string[] = [];
+  /** Nodes whose packets are lost both ways. */
+  readonly cut = new Set<string>();
+  /** What every scheduler decides. */
+  decision: Decision;
+  /** Keys of the operations that executors were told. */
+  readonly ordered: string[] = [];
+  /** Why every scheduler fails; null: it decides. */
+  failing: string | null = null;
+  /** When schedulers were asked. */
+  readonly askedAtMs: number[] = [];
+  /** Types of the events of the first node. */
+  readonly told: string[] = [];
+  /** Nobody takes over. */
+  transfersFail = false;
+  readonly transfers: string[] = [];
+  /** Whether membership of one node hears another. */
+  hears = (_node: string, _other: string): boolean => true;
+  /** False: the list is empty, as the wire gives it. */
+  saysWhoHears = true;
+  /** `node>other`: membership there has never heard the other one; the rest hear it. */
+  readonly unknown = new Set<string>();
+  /** What clients were told, by request id. */
+  readonly answers = new Map<string, string>();
+  readonly engines: ReadonlyMap<string, Engine>;
+  readonly #queue: (() => void)[] = [];
+  #sequence = 0;
+
+  constructor(decision: Decision = NOTHING) {
+    this.decision = decision;
+    const parsed = parseCib(CIB);
+    if (!parsed.ok) throw new Error("the document is valid");
+    const config = {
+      cluster: "c",
+      voters: NAMES,
+      configHash: "h",
+      electionTicks: 20,
+      heartbeatTicks: 2,
+      campaignStaggerMs: 60,
+      helloIntervalMs: 200,
+      requestTimeoutMs: 10_000,
+      aloneGraceMs: 10_000,
+      initialCib: CIB,
+      commandDeadTimeMs: 5_000,
+      admitProgressMs: 2_000,
+      initialDeadTimeMs: 8_000,
+      claimTimeoutMs: 5_000,
+      nodeActionLimit: 4,
+    };
+    this.engines = new Map(
+      NAMES.map((node, index) => [
+        node,
+        new Engine({
+          config: { ...config, node, session: `s${node}` },
+          codec: utf8,
+          emptyCib: parsed.value.cib,
+          seed: index,
+          hash: (text) => text.slice(0, 8),
+          time: { nowMs: 0, wallMs: 1_000 },
+          stored: {
+            hardState: { term: 0, votedFor: null, commit: 0 },
+            entries: [],
+            identity: { storeId: node, clusterUuid: null, roster: null },
+          },
+        }),
+      ]),
+    );
+  }
+
+  get leader(): string {
+    return NAMES.find((name) => this.engines.get(name)!.raftStatus.role === "leader") ?? "";
+  }
+
+  /**
+   * One step per input, close together as behind a slow disk: what a step leaves for the next one
+   * is taken with the next input.
+   */
+  give(node: string, ...inputs: readonly EngineInput[]): void {
+    const engine = this.engines.get(node)!;
+    const time = { nowMs: this.nowMs, wallMs: 1_000 + this.nowMs };
+    for (const input of inputs)
+      for (const effect of engine.step([input], time)) this.#perform(node, effect);
+    while (engine.pending) for (const effect of engine.step([], time)) this.#perform(node, effect);
+  }
+
+  /** One step of time. `before` reaches the leader just before it. */
+  tick(before: readonly EngineInput[] = []): void {
+    const { leader } = this;
+    this.nowMs += TICK_MS;
+    for (const node of NAMES) {
+      this.#sequence += 1;
+      const peers = NAMES.filter((name) => name !== node).map((name) => ({
+        node: name,
+        state:
+          this.silent.has(name) || !this.hears(node, name)
+            ? ("suspected" as const)
+            : ("alive" as const),
+        bootId: `boot-${name}`,
+        session: name,
+        suspectedBy: this.silent.has(name) ? NAMES.filter((one) => one !== name) : [],
+        majoritySuspects: this.silent.has(name),
+        mutual: !this.silent.has(name),
+        progress: { policyEngineAgeMs: 1, executorAgeMs: this.starting.has(name) ? null : 1 },
+        links: [],
+        ...(this.saysWhoHears ? {} : { heardBy: [] }),
+        ...(this.unknown.has(`${node}>${name}`)
+          ? { ...NEVER_HEARD, heardBy: NAMES.filter((one) => one !== node && one !== name) }
+          : {}),
+      }));
+      this.give(node, {
+        kind: "membership",
+        report: {
+          node,
+          bootId: `boot-${node}`,
+          session: node,
+          sequence: this.#sequence,
+          connectedQuorum: true,
+          peers,
+        },
+      });
+      this.give(node, ...(node === leader ? before : []), { kind: "tick" });
+    }
+    this.drain();
+  }
+
+  runUntil(what: () => boolean, ticksMax = 600): void {
+    for (let ticks = 0; ticks < ticksMax && !what(); ticks++) this.tick();
+    expect(what()).toBe(true);
+  }
+
+  /** Delivers everything, one thing after the other: a step is finished before the next begins. */
+  drain(): void {
+    for (let act = this.#queue.shift(); act !== undefined; act = this.#queue.shift()) act();
+  }
+
+  #perform(node: string, effect: EngineEffect): void {
+    if (effect.kind === "send") {
+      const handsOver =
+        effect.packet.kind === "raft" && effect.packet.message.kind === "timeoutNow";
+      if (handsOver) this.transfers.push(effect.to);
+      const lost =
+        this.cut.has(node) || this.cut.has(effect.to) || (handsOver && this.transfersFail);
+      if (!lost)
+        this.#queue.push(() => this.give(effect.to, { kind: "packet", packet: effect.packet }));
+    }
+    if (effect.kind === "executorRequest" && effect.request.kind === "execute")
+      this.ordered.push(effect.request.operation.transitionKey);
+    if (
+      effect.kind === "executorRequest" &&
+      !this.mute.has(effect.node) &&
+      !this.broken.has(`${node}>${effect.node}`) &&
+      (effect.node === node || !this.confined.has(node))
+    ) {
+      this.#queue.push(() =>
+        this.give(node, {
+          kind: "executorReply",
+          node: effect.node,
+          token: effect.token,
+          reply: answer(effect.node, effect.request),
+        }),
+      );
+    }
+    if (effect.kind === "answer") {
+      const { requestId, outcome } = effect.answer;
+      this.answers.set(
+        requestId,
+        outcome.error === null ? "ok" : `${outcome.error.code}: ${outcome.error.message}`,
+      );
+    }
+    if (effect.kind === "events" && node === NAMES[0])
+      this.told.push(...effect.events.map(({ type }) => type));
+    if (effect.kind === "fenceRequest") this.gateways.push(effect.gateway);
+    if (effect.kind !== "schedule") return;
+    const { failing, decision } = this;
+    this.askedAtMs.push(this.nowMs);
+    this.#queue.push(() =>
+      this.give(
+        node,
+        failing === null
+          ? { kind: "scheduled", token: effect.token, decision }
+          : { kind: "scheduleFailed", token: effect.token, why: failing },
+      ),
+    );
+  }
+}
+
+function answer(node: string, request: ExecutorRequest): ExecutorReply {
+  if (request.kind === "claim")
+    return {
+      kind: "claimed",
+      node,
+      bootId: `boot-${node}`,
+      session: `x-${node}`,
+      authority: request.authority,
+      history: [],
+      inFlight: [],
+    };
+  return { kind: "accepted", sequence: 0 };
+}
+
+function startOf(resource: string, callId: number): OperationResult {
+  return {
+    operation: {
+      transitionKey: "9:9:0:x",
+      resource,
+      agent: { class: "ocf", provider: "heartbeat", type: "Dummy" },
+      task: "start",
+      intervalMs: 0,
+      timeoutMs: 20_000,
+      targetRc: 0,
+      parameters: {},
+      meta: {},
+    },
+    callId,
+    status: "done",
+    rc: 0,
+    exitReason: "",
+    startedAtMs: 0,
+    rcChangedAtMs: 0,
+    execMs: 5,
+    queueMs: 0,
+  };
+}
+
+/** A start, once the actions `after` have succeeded. `id`: its place in the graph. */
+function startAction(id: number, node: string, after: readonly number[] = []): object {
+  const resource = RESOURCES[id]!;
+  return {
+    id,
+    kind: "rsc",
+    task: "start",
+    key: `${resource}_start_0`,
+    resource,
+    node,
+    intervalMs: 0,
+    timeoutMs: 20_000,
+    targetRc: 0,
+    canFail: false,
+    priority: 0,
+    parameters: {},
+    meta: {},
+    agent: { class: "ocf", provider: "heartbeat", type: "Dummy" },
+    after,
+    reason: "",
+  };
+}
+
+function decided(actions: readonly object[], recheckAtMs: number | null): Decision {
+  const graph = { actions, batchLimit: 0, recheckAtMs };
+  return { graph, assignments: [], actions: [], warnings: [] } as unknown as Decision;
+}
+
+/** A cluster whose DC has the histories of all nodes. */
+function ready(cluster: Cluster = new Cluster()): Cluster {
+  cluster.runUntil(
+    () =>
+      cluster.leader !== "" &&
+      cluster.engines.get(cluster.leader)!.replica.nodes.get("n3")!.session !== null &&
+      cluster.engines.get(cluster.leader)!.replica.nodes.get("n2")!.session !== null,
+  );
+  for (let ticks = 0; ticks < 20; ticks++) cluster.tick();
+  return cluster;
+}
+
+test("a DC whose own executor does not answer asks again, and others, until somebody leads", () => {
+  const cluster = ready();
+  const { leader } = cluster;
+  cluster.transfersFail = true;
+  cluster.mute.add(leader);
+  for (let ticks = 0; ticks < 400; ticks++) cluster.tick();
+  expect(cluster.leader).toBe(leader);
+  expect(new Set(cluster.transfers)).toEqual(new Set(NAMES.filter((name) => name !== leader)));
+  cluster.transfersFail = false;
+  cluster.runUntil(() => cluster.leader !== "" && cluster.leader !== leader, 200);
+});
+
+test("reports that came while a hand-over came to nothing reach the log in their order, and none is lost", () => {
+  const cluster = ready();
+  const { leader } = cluster;
+  const engine = cluster.engines.get(leader)!;
+  const other = NAMES.find((name) => name !== leader)!;
+  cluster.transfersFail = true;
+  cluster.mute.add(leader);
+  const report = (sequence: number): EngineInput => {
+    const known = engine.replica.nodes.get(other)!;
+    const results = RESOURCES.slice(known.reportSequence, sequence).map((resource, index) =>
+      startOf(resource, known.reportSequence + index + 1),
+    );
+    return {
+      kind: "executorReport",
+      report: {
+        node: other,
+        bootId: `boot-${other}`,
+        session: `x-${other}`,
+        authority: { term: 1, view: 1 },
+        sequence,
+        results: results.slice(-32),
+      },
+    };
+  };
+  let sequence = 0;
+  cluster.runUntil(() => cluster.transfers.length > 0, 300);
+  while (sequence < RESOURCES.length) {
+    cluster.tick([report((sequence += 1))]);
+    cluster.give(leader, report((sequence += 1)));
+  }
+  for (let ticks = 0; ticks < 100; ticks++) cluster.tick();
+  const { replica } = engine;
+  expect(replica.nodes.get(other)!.reportSequence).toBe(RESOURCES.length);
+  expect(RESOURCES.filter((resource) => !activeOn(replica, resource).includes(other))).toEqual([]);
+});
+
+test("a DC that leads again never gives an operation the name of one that it ordered before", () => {
+  const cluster = ready(new Cluster(decided([], 30_000)));
+  const { leader } = cluster;
+  const starting = decided([startAction(0, leader)], null);
+  cluster.runUntil(() => cluster.nowMs >= 28_900);
+  cluster.cut.add(leader); // what it writes from now on is lost with its leadership; what it orders is not
+  cluster.decision = starting;
+  cluster.runUntil(() => cluster.ordered.length > 0);
+  const before = cluster.ordered[0]!;
+  cluster.decision = NOTHING;
+  cluster.runUntil(() => cluster.engines.get(leader)!.raftStatus.role !== "leader");
+  cluster.cut.clear();
+  for (let rounds = 0; rounds < 20 && cluster.leader !== leader; rounds++) {
+    cluster.runUntil(() => cluster.leader !== "");
+    const now = cluster.leader;
+    for (const name of NAMES) if (name !== leader) cluster.mute.add(name);
+    cluster.runUntil(() => cluster.leader !== now);
+  }
+  cluster.mute.clear();
+  cluster.decision = starting;
+  cluster.ordered.length = 0;
+  cluster.runUntil(() => cluster.ordered.length > 0);
+  const after = cluster.ordered[0]!;
+  expect(before.split(":").slice(0, 3)).toEqual(after.split(":").slice(0, 3)); // the numbers are the same
+  expect(before).not.toBe(after);
+});
+
+test("a DC that was held up itself holds it against nobody that it heard nothing meanwhile", () => {
+  const cluster = ready();
+  const { leader } = cluster;
+  cluster.nowMs += 8_000; // stopped, swapped out or starved: answers of that time are still to be read
+  for (let ticks = 0; ticks < 100; ticks++) cluster.tick();
+  expect([cluster.leader, cluster.told.filter((type) => type === "node.lost")]).toEqual([
+    leader,
+    [],
+  ]);
+  const silent = NAMES.find((name) => name !== leader)!;
+  cluster.mute.add(silent);
+  cluster.runUntil(() => cluster.told.includes("node.lost"), 300);
+});
+
+test("a DC that gets through to no other executor takes nobody for lost, and lets another lead", () => {
+  const cluster = ready();
+  const { leader } = cluster;
+  cluster.confined.add(leader);
+  cluster.runUntil(() => cluster.leader !== "" && cluster.leader !== leader, 300);
+  for (let ticks = 0; ticks < 300; ticks++) cluster.tick();
+  expect([cluster.leader === leader, cluster.told.filter((type) => type === "node.lost")]).toEqual([
+    false,
+    [],
+  ]);
+});
+
+test("that their executors fell silent one after the other makes no difference", () => {
+  const cluster = ready();
+  const { leader } = cluster;
+  for (const node of NAMES.filter((name) => name !== leader)) {
+    cluster.mute.add(node);
+    for (let ticks = 0; ticks < 20; ticks++) cluster.tick();
+  }
+  cluster.runUntil(() => cluster.transfers.length > 0, 300);
+  cluster.mute.clear();
+  for (let ticks = 0; ticks < 300; ticks++) cluster.tick();
+  expect(cluster.told.filter((type) => type === "node.lost")).toEqual([]);
+});
+
+test("a DC whose way to the others is open again before anybody took over goes on as before", () => {
+  const cluster = ready();
+  const { leader } = cluster;
+  cluster.transfersFail = true;
+  cluster.confined.add(leader);
+  cluster.runUntil(() => cluster.transfers.length > 0, 300);
+  cluster.confined.clear();
+  cluster.runUntil(() => cluster.nowMs > 30_000, 600);
+  const asked = cluster.transfers.length;
+  for (let ticks = 0; ticks < 300; ticks++) cluster.tick();
+  expect([
+    cluster.leader,
+    cluster.transfers.length - asked,
+    cluster.told.filter((type) => type === "node.lost"),
+  ]).toEqual([leader, 0, []]);
+});
+
+test("a scheduler that fails is asked again after a pause, nothing is done meanwhile, and administrators are told once", () => {
+  const cluster = new Cluster();
+  cluster.failing = "out of order";
+  cluster.runUntil(() => cluster.askedAtMs.length >= 3, 2_000);
+  const [first = 0, second = 0, third = 0] = cluster.askedAtMs.slice(-3);
+  expect(
+    [second - first, third - second].every((pause) => pause >= 10_000 && pause <= 10_200),
+  ).toBe(true);
+  expect([cluster.ordered, cluster.told.filter((type) => type === "policy.undecided")]).toEqual([
+    [],
+    ["policy.undecided"],
+  ]);
+  cluster.failing = null;
+  const asked = cluster.askedAtMs.length;
+  cluster.runUntil(() => cluster.nowMs > third + 30_000, 1_000);
+  expect(cluster.askedAtMs.length).toBe(asked + 1);
+});
+
+test("a node that only the DC does not reach is not lost: another leads, and the record of it is closed", () => {
+  const cluster = ready();
+  const { leader } = cluster;
+  const other = NAMES.find((name) => name !== leader)!;
+  cluster.broken.add(`${leader}>${other}`);
+  cluster.runUntil(() => cluster.leader !== "" && cluster.leader !== leader, 300);
+  for (let ticks = 0; ticks < 300; ticks++) cluster.tick();
+  expect(cluster.told.filter((type) => type === "node.lost")).toEqual([]);
+  expect(cluster.told.filter((type) => type === "dc.unreached")).toEqual(["dc.unreached"]);
+  expect(cluster.engines.get(leader)!.replica.unreached.size).toBe(0);
+});
+
+test("nor is one that the DC has never heard: the path may have been broken before it led", () => {
+  const cluster = ready();
+  const { leader } = cluster;
+  const other = NAMES.find((name) => name !== leader)!;
+  cluster.broken.add(`${leader}>${other}`);
+  cluster.unknown.add(`${leader}>${other}`);
+  cluster.runUntil(() => cluster.leader !== "" && cluster.leader !== leader, 300);
+  expect(cluster.told.filter((type) => type === "node.lost")).toEqual([]);
+});
+
+test("nor when membership does not say who hears a node, as in version 0.1.0", () => {
+  const cluster = ready();
+  const { leader } = cluster;
+  const other = NAMES.find((name) => name !== leader)!;
+  cluster.broken.add(`${leader}>${other}`);
+  cluster.saysWhoHears = false;
+  cluster.runUntil(() => cluster.leader !== "" && cluster.leader !== leader, 300);
+  expect(cluster.told.filter((type) => type === "node.lost")).toEqual([]);
+});
+
+test("a node that no DC reaches is lost after one hand-over", () => {
+  const cluster = ready();
+  const other = NAMES.find((name) => name !== cluster.leader)!;
+  cluster.mute.add(other);
+  cluster.runUntil(() => cluster.told.includes("node.lost"), 300);
+  expect(cluster.transfers).toHaveLength(1);
+  expect(cluster.nowMs).toBeLessThan(20_000);
+});
+
+test("a node whose services are being restarted is waited for, and another DC would be no help", () => {
+  const cluster = ready();
+  const other = NAMES.find((name) => name !== cluster.leader)!;
+  cluster.mute.add(other);
+  cluster.starting.add(other);
+  for (let ticks = 0; ticks < 240; ticks++) cluster.tick();
+  expect([cluster.transfers, cluster.told.filter((type) => type === "node.lost")]).toEqual([
+    [],
+    [],
+  ]);
+  cluster.runUntil(() => cluster.told.includes("node.lost"), 400);
+});
+
+test("an executor that answers a moment after its membership knows of it costs no hand-over", () => {
+  const cluster = ready();
+  const other = NAMES.find((name) => name !== cluster.leader)!;
+  cluster.mute.add(other);
+  cluster.starting.add(other);
+  for (let ticks = 0; ticks < 140; ticks++) cluster.tick();
+  cluster.starting.clear();
+  for (let ticks = 0; ticks < 20; ticks++) cluster.tick();
+  cluster.mute.clear();
+  for (let ticks = 0; ticks < 200; ticks++) cluster.tick();
+  expect([
+    cluster.transfers,
+    cluster.told.filter((type) => /node.lost|unreached/.test(type)),
+  ]).toEqual([[], []]);
+});
+
+test("when nobody takes over, the node that is not reached is lost in the end", () => {
+  const cluster = ready();
+  cluster.transfersFail = true;
+  cluster.mute.add(NAMES.find((name) => name !== cluster.leader)!);
+  cluster.runUntil(() => cluster.told.includes("node.lost"), 500);
+});
+
+test("a node is fenced through one of the view, whether or not its executor has answered the new claim", () => {
+  const fence = {
+    id: 0,
+    kind: "fence",
+    task: "off",
+    key: "stonith-n3-off",
+    node: "n3",
+    resource: null,
+    intervalMs: 0,
+    timeoutMs: 5_000,
+    targetRc: 0,
+    canFail: false,
+    priority: 0,
+    parameters: {},
+    meta: {},
+    agent: null,
+    after: [],
+    reason: "lost",
+  };
+  const cluster = ready();
+  cluster.decision = {
+    graph: { actions: [fence], batchLimit: 0, recheckAtMs: null },
+    assignments: [],
+    actions: [],
+    warnings: [],
+  } as unknown as Decision;
+  if (cluster.leader === "n3") throw new Error("another node leads with these seeds");
+  cluster.silent.add("n3");
+  for (const name of NAMES) cluster.mute.add(name);
+  cluster.runUntil(() => cluster.gateways.length > 0, 20);
+});
+
+describe("to vouch that a node is off", () => {
+  /** A node that lives but does not obey: it is out of the view, and its device failed. */
+  function withLostNode(): { cluster: Cluster; lost: string; other: string } {
+    const cluster = ready();
+    const { leader } = cluster;
+    const [lost = "", other = ""] = NAMES.filter((name) => name !== leader).toReversed();
+    cluster.mute.add(lost);
+    const about = { target: lost, bootId: `boot-${lost}`, gateway: leader, devices: ["pdu"] };
+    write(cluster, other, [
+      { kind: "fenceStarted", atMs: 1, fenceId: "f", ...about, action: "off", reason: "silent" },
+      { kind: "fenceEnded", atMs: 2, fenceId: "f", outcome: "failed", device: null, detail: "" },
+    ]);
+    const { replica } = cluster.engines.get(leader)!;
+    cluster.runUntil(() => replica.view.members.every(({ node }) => node !== lost), 300);
+    return { cluster, lost, other };
+  }
+
+  /** Gives the leader what the node `from` hands over. */
+  function write(cluster: Cluster, from: string, commands: readonly Command[]): void {
+    const clusterId = cluster.engines.get(cluster.leader)!.clusterUuid!;
+    const packet = { clusterId, kind: "propose", from, data: commands.map(utf8.encode) } as const;
+    cluster.give(cluster.leader, { kind: "packet", packet });
+  }
+
+  const confirm = (requestId: string, target: string) =>
+    ({ kind: "fenceConfirmed", atMs: 1, requestId, target, by: "root" }) as const;
+
+  /** As a client of `node`; what it is told. */
+  function ask(cluster: Cluster, node: string, target: string): string | undefined {
+    const requestId = `q${cluster.answers.size}`;
+    cluster.give(node, { kind: "request", requestId, command: confirm(requestId, target) });
+    cluster.runUntil(() => cluster.answers.has(requestId));
+    return cluster.answers.get(requestId);
+  }
+
+  const conditions = (cluster: Cluster, node: string): (string | undefined)[] =>
+    [...cluster.engines.values()].map(({ replica }) => replica.nodes.get(node)?.condition);
+
+  test("is refused on that node itself, and wherever it is heard", () => {
+    const { cluster, lost, other } = withLostNode();
+    const { leader } = cluster;
+    expect(ask(cluster, lost, lost)).toMatch(/^QUORATE_UNSAFE: n\d cannot vouch for itself/);
+    expect(ask(cluster, other, lost)).toMatch(/^QUORATE_UNSAFE: n\d is heard by/);
+    expect(ask(cluster, leader, lost)).toMatch(/^QUORATE_UNSAFE: n\d is heard by/);
+    expect(conditions(cluster, lost)).toEqual(["fencing", "fencing", "fencing"]);
+  });
+
+  test("is refused by the leader when only the leader hears the node, and the client is told why", () => {
+    const { cluster, lost, other } = withLostNode();
+    cluster.hears = (node, name) => node !== other || name !== lost;
+    for (let ticks = 0; ticks < 80; ticks++) cluster.tick();
+    expect(ask(cluster, other, lost)).toBe(
+      `QUORATE_UNSAFE: ${lost} is heard by ${cluster.leader}, so it is not off. ` +
+        "If it was switched off just now, try again in a few seconds",
+    );
+    expect(conditions(cluster, lost)).toEqual(["fencing", "fencing", "fencing"]);
+  });
+
+  test("is refused by the leader though an older program on that node hands it over", () => {
+    const { cluster, lost } = withLostNode();
+    cluster.hears = (_, name) => name !== lost;
+    write(cluster, lost, [confirm("old", lost)]);
+    for (let ticks = 0; ticks < 20; ticks++) cluster.tick();
+    const { replica } = cluster.engines.get(cluster.leader)!;
+    expect(replica.requests.get("old")).toMatchObject({ code: "QUORATE_UNSAFE" });
+    expect(conditions(cluster, lost)).toEqual(["fencing", "fencing", "fencing"]);
+  });
+
+  test("is refused while membership hears nothing of it, but its other services speak", () => {
+    const { cluster, lost, other } = withLostNode();
+    cluster.hears = (_, name) => name !== lost;
+    cluster.tick();
+    expect(ask(cluster, other, lost)).toMatch(/^QUORATE_UNSAFE: n\d is heard by/);
+  });
+
+  test("is possible a few seconds after it fell silent", () => {
+    const { cluster, lost, other } = withLostNode();
+    cluster.hears = (_, name) => name !== lost;
+    cluster.cut.add(lost);
+    for (let ticks = 0; ticks < 80; ticks++) cluster.tick();
+    expect(ask(cluster, other, lost)).toBe("ok");
+    const { replica } = cluster.engines.get(cluster.leader)!;
+    expect(replica.nodes.get(lost)?.condition).toBe("fenced");
+  });
+});
+
+test("a program that does not know why a confirmation is refused refuses it all the same", () => {
+  const parsed = parseCib(CIB);
+  if (!parsed.ok) throw new Error("the document is valid");
+  const command = {
+    kind: "fenceConfirmed",
+    atMs: 1,
+    requestId: "q",
+    target: "n3",
+    by: "root",
+  } as const;
+  const { refused: _unknown, ...old } = refusedConfirmation(command, "n3 is heard by n1");
+  expect(applyCommand(createReplica(NAMES, parsed.value.cib), 1, old).error).toEqual({
+    code: "QUORATE_NOT_FOUND",
+    message: "no node n3 that is off: n3 is heard by n1",
+  });
+});
+
+test("what is known of the way to fence a node, or private to agents, costs no decision and ends no transition", () => {
+  const cluster = ready();
+  const { leader } = cluster;
+  const set = (name: string, requestId: string): number => {
+    const before = cluster.askedAtMs.length;
+    const head = { kind: "attribute", atMs: 1, requestId, node: "n2" } as const;
+    const command = { ...head, name, value: "proven=1" };
+    cluster.give(leader, { kind: "request", requestId, command });
+    for (let ticks = 0; ticks < 20; ticks++) cluster.tick();
+    expect(cluster.answers.get(requestId)).toBe("ok");
+    return cluster.askedAtMs.length - before;
+  };
+  expect(set("fencing-proof", "q1")).toBe(0);
+  expect(set(privateName("lsn"), "q3")).toBe(0);
+  expect(set("site", "q2")).toBe(1);
+});
+
+test("nothing that was decided before a change of the CIB begins after it", () => {
+  const cluster = ready();
+  const { leader } = cluster;
+  const engine = cluster.engines.get(leader)!;
+  const request = (requestId: string, command: object): void => {
+    const whole = { atMs: 1, requestId, ...command } as Command;
+    cluster.give(leader, { kind: "request", requestId, command: whole } as EngineInput);
+    cluster.drain();
+    expect(cluster.answers.get(requestId)).toBe("ok");
+  };
+  cluster.decision = decided([startAction(0, leader), startAction(1, leader, [0])], null);
+  request("q1", { kind: "attribute", node: "n2", name: "site", value: "a" });
+  expect(cluster.ordered).toHaveLength(1);
+  cluster.decision = NOTHING;
+  const xml = `<crm_config><cluster_property_set id="o"><nvpair id="m" name="maintenance-mode" value="true"/></cluster_property_set></crm_config>`;
+  request("q2", { kind: "cib", by: "root", operation: { kind: "modify", section: "all", xml } });
+  const { operation, ...rest } = startOf("r1", 1);
+  const result = { ...rest, operation: { ...operation, transitionKey: cluster.ordered[0]! } };
+  const report = { node: leader, bootId: `boot-${leader}`, session: `x-${leader}`, sequence: 1 };
+  const authority = { term: 1, view: 1 };
+  cluster.give(leader, {
+    kind: "executorReport",
+    report: { ...report, authority, results: [result] },
+  });
+  cluster.drain();
+  for (let ticks = 0; ticks < 20; ticks++) cluster.tick();
+  expect(activeOn(engine.replica, "r1")).toEqual([leader]);
+  expect(new Set(cluster.ordered).size).toBe(1);
+});

@@ -1,0 +1,90 @@
+/**
+ * What nats-server reads on a node of a cluster with `secure: true`: its configuration and its
+ * certificates, in `paths.data`. Its unit copies them to where nats-server may read them
+ * (bin/quorate-bus-files). Paths in the configuration are relative, so that it
+ * works in both places.
+ */
+import { dirname, join, relative } from "node:path";
+import type { ClusterNetwork } from "@quorate/core";
+import { NATS_ROLES, type NatsLogin, secureNatsConfig } from "@quorate/setup";
+import type { QuorateConfig } from "../config/config-schema.ts";
+import { readText, writeDurable } from "../files.ts";
+import { natsLogin, validKeysOf } from "../keys/derived-keys.ts";
+import type { KeyRing } from "../keys/key-ring.ts";
+import { tlsFilesOf, writeTlsFiles } from "../keys/tls-files.ts";
+
+export interface BusFilesOptions {
+  readonly paths: Pick<QuorateConfig["paths"], "data">;
+  readonly cluster: string;
+  readonly node: string;
+  readonly network: ClusterNetwork;
+  readonly ring: KeyRing;
+  /**
+   * The former key that ended just now: for some seconds others may still use it. Default: none.
+   */
+  readonly retired?: string | null;
+  readonly now: Date;
+  /** Settings of the administrator's own, in the grammar of nats-server. Default: none. */
+  readonly more?: string;
+}
+
+/** What a nats-server that runs must do to take what was written. */
+export type BusChange = "none" | "reload" | "restart";
+
+/**
+ * Keys that nats-server reads at its start only, and the first line of what makes it one of many.
+ */
+const FIXED = /^\s*(?:(?:server_name|listen|store_dir):.*|cluster \{)$/gm;
+
+export function busConfigOf({ data }: Pick<QuorateConfig["paths"], "data">): string {
+  return join(data, "nats-server.conf");
+}
+
+/**
+ * Writes what is missing or has changed. Call it before the first start of nats-server, and
+ * whenever keys, addresses or time may ask for it.
+ * @throws QuorateError QUORATE_CONFIG_INVALID when the node is not in the network
+ */
+export async function writeBusFiles(options: BusFilesOptions): Promise<BusChange> {
+  const { paths, network, node, more = "" } = options;
+  const text = `${HEAD}${configText(options)}${more}`;
+  const file = busConfigOf(paths);
+  const present = await readText(file).catch(() => null);
+  const addresses = [
+    ...network.nodes.filter(({ name }) => name === node).map(({ address }) => address),
+    ...network.links.flatMap((link) => link.addresses[node] ?? []),
+  ];
+  const hasNewCertificates = await writeTlsFiles({ ...options, addresses });
+  if (present === text) return hasNewCertificates ? "reload" : "none";
+  await writeDurable(file, text, 0o600);
+  return present === null || fixedPart(present) !== fixedPart(text) ? "restart" : "reload";
+}
+
+const HEAD = `# Written by Quorate, and again whenever keys or addresses change. Settings of your own belong in
+# nats-server-more.conf, beside quorate.yaml. Holds passwords.
+`;
+
+function configText({ paths, cluster, node, network, ...keys }: BusFilesOptions): string {
+  const { caFile, certFile, keyFile } = tlsFilesOf(paths);
+  const inside = (file: string): string => relative(paths.data, file);
+  return secureNatsConfig({
+    cluster,
+    node,
+    network,
+    logins: loginsOf(keys),
+    tls: { caFile: inside(caFile), certFile: inside(certFile), keyFile: inside(keyFile) },
+    storeDir: join(dirname(paths.data), "quorate-nats"),
+  });
+}
+
+function loginsOf({
+  ring,
+  retired = null,
+}: Pick<BusFilesOptions, "ring" | "retired">): NatsLogin[] {
+  const keys = new Set([...validKeysOf(ring), ...(retired === null ? [] : [retired])]);
+  return [...keys].flatMap((key) => NATS_ROLES.map((role) => ({ role, ...natsLogin(key, role) })));
+}
+
+function fixedPart(text: string): string {
+  return (text.match(FIXED) ?? []).join("\n");
+}

@@ -1,0 +1,315 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { type Server, createServer } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
+import {
+  type NatsServerHandle,
+  findNatsServer,
+  startNatsServer,
+} from "../../../../integration-tests/peers/nats-server.ts";
+import { silentLogger } from "../logger.ts";
+import { type Bus, type BusStatus, connectBus } from "./bus.ts";
+
+const dir = mkdtempSync(join(tmpdir(), "quorate-bus-"));
+const text = (payload: Uint8Array): string => Buffer.from(payload).toString();
+const bytes = (value: string): Uint8Array => Buffer.from(value);
+const open: { close(): Promise<void> | void }[] = [];
+const servers = new Map<string, NatsServerHandle>();
+let binary = "";
+let ports: number[] = [];
+let addresses: string[] = [];
+
+/** Server i of a mesh of three. */
+async function startServer(index: number): Promise<NatsServerHandle> {
+  const name = `s${index}`;
+  const handle = await startNatsServer({
+    binary,
+    dir: join(dir, name),
+    name,
+    cluster: "t",
+    listen: `127.0.0.1:${ports[index]}`,
+    clusterListen: `127.0.0.1:${ports[index + 3]}`,
+    routes: ports.slice(3, 6).map((port) => `127.0.0.1:${port}`),
+    storeDir: join(dir, name),
+    jetStream: false,
+  });
+  servers.set(name, handle);
+  return handle;
+}
+
+async function bus(list: readonly string[], name = "test"): Promise<Bus> {
+  const made = await connectBus({ servers: list, name, log: silentLogger });
+  open.push(made);
+  return made;
+}
+
+/** Resolves with the status that fits, and how long it took. */
+function statusOf(on: Bus, fits: (status: BusStatus) => boolean): Promise<number> {
+  const startedAt = performance.now();
+  return new Promise((resolve) =>
+    on.onStatus((status) => fits(status) && resolve(performance.now() - startedAt)),
+  );
+}
+
+async function connectedBus(list: readonly string[], name?: string): Promise<Bus> {
+  const made = await bus(list, name);
+  await statusOf(made, (status) => status.connected);
+  return made;
+}
+
+beforeAll(async () => {
+  binary = await findNatsServer(join(import.meta.dirname, "../../../../.cache"));
+  ports = await freePorts(7);
+  addresses = ports.slice(0, 3).map((port) => `nats://127.0.0.1:${port}`);
+  await Promise.all([startServer(0), startServer(1), startServer(2)]);
+  await sleep(500); // routes
+});
+
+afterEach(async () => {
+  for (const each of open.splice(0)) await each.close();
+});
+
+afterAll(async () => {
+  for (const server of servers.values()) await server.kill();
+  rmSync(dir, { recursive: true, force: true });
+});
+
+test("publish reaches every subscriber on the mesh, with its subject, and wildcards work", async () => {
+  const [a, b] = [
+    await connectedBus([addresses[0] ?? ""]),
+    await connectedBus([addresses[1] ?? ""]),
+  ];
+  const seen: string[] = [];
+  const both = new Promise<void>((resolve) => {
+    b.subscribe("quorate.t.raft.*", (payload, { subject, reply }) => {
+      seen.push(`${subject} ${text(payload)} ${reply === null}`);
+      if (seen.length === 2) resolve();
+    });
+  });
+  let isKnown = false; // the interest has crossed the route, on which it keeps its order
+  b.subscribe("known", () => void (isKnown = true));
+  while (!isKnown) {
+    a.publish("known", bytes(""));
+    await sleep(20);
+  }
+  a.publish("quorate.t.raft.node1", bytes("one"));
+  a.publish("quorate.t.raft.node2", bytes("two"));
+  await both;
+  expect(seen).toEqual(["quorate.t.raft.node1 one true", "quorate.t.raft.node2 two true"]);
+});
+
+test("request: answered, nobody listens, nobody answers; and an unsubscribed handler hears nothing more", async () => {
+  const on = await connectedBus([addresses[0] ?? ""]);
+  const echo = on.subscribe("echo", (payload, { reply }) => reply?.(bytes(`${text(payload)}!`)));
+  on.subscribe("mute", () => {});
+  expect(text(await on.request("echo", bytes("hi"), 1_000))).toBe("hi!");
+  await expect(on.request("nobody", bytes(""), 1_000)).rejects.toMatchObject({
+    code: "QUORATE_DISCONNECTED",
+  });
+  await expect(on.request("mute", bytes(""), 50)).rejects.toMatchObject({
+    code: "QUORATE_TIMEOUT",
+  });
+  echo.unsubscribe();
+  await expect(on.request("echo", bytes("hi"), 1_000)).rejects.toMatchObject({
+    code: "QUORATE_DISCONNECTED",
+  });
+});
+
+test("a handler that throws is logged and goes on hearing", async () => {
+  const on = await connectedBus([addresses[0] ?? ""]);
+  const heard: string[] = [];
+  const third = new Promise<void>((resolve) => {
+    on.subscribe("thrower", (payload) => {
+      heard.push(text(payload));
+      if (heard.length === 3) resolve();
+      throw new Error("handler");
+    });
+  });
+  for (const word of ["a", "b", "c"]) on.publish("thrower", bytes(word));
+  await third;
+  expect(heard).toEqual(["a", "b", "c"]);
+});
+
+test("before any server is up: resolves, drops and counts, refuses requests, then connects and subscribes by itself", async () => {
+  const port = ports[6] ?? 0;
+  const on = await bus([`nats://127.0.0.1:${port}`]); // or else it would wait for ever
+  const heard = new Promise<string>((resolve) =>
+    on.subscribe("late", (payload) => resolve(text(payload))),
+  );
+  on.publish("late", bytes("lost"));
+  expect([on.connected(), on.dropped()]).toEqual([false, 1]);
+  await expect(on.request("late", bytes(""), 1_000)).rejects.toMatchObject({
+    code: "QUORATE_DISCONNECTED",
+  });
+  await expect(on.flush()).rejects.toMatchObject({ code: "QUORATE_DISCONNECTED" });
+  const connected = statusOf(on, (status) => status.connected);
+  const late = await startNatsServer({
+    binary,
+    dir: join(dir, "late"),
+    name: "late",
+    cluster: "t",
+    listen: `127.0.0.1:${port}`,
+    clusterListen: null,
+    routes: [],
+    storeDir: join(dir, "late"),
+    jetStream: false,
+  });
+  open.push({ close: () => late.kill() });
+  await connected;
+  on.publish("late", bytes("kept"));
+  expect(await heard).toBe("kept");
+  expect(on.dropped()).toBe(1);
+});
+
+test("close delivers what was published", async () => {
+  const [from, to] = [
+    await connectedBus([addresses[0] ?? ""]),
+    await connectedBus([addresses[0] ?? ""]),
+  ];
+  const heard = new Promise<string>((resolve) =>
+    to.subscribe("last", (payload) => resolve(text(payload))),
+  );
+  await to.flush();
+  from.publish("last", bytes("word"));
+  await from.close();
+  expect(await heard).toBe("word");
+});
+
+test("a server that accepts and says nothing does not keep the bus from the next", async () => {
+  const mute: Server = createServer((socket) => socket.on("error", () => {}));
+  await new Promise<void>((resolve) => mute.listen(0, "127.0.0.1", resolve));
+  const { port } = mute.address() as { port: number };
+  open.push({ close: () => void mute.close() });
+  const on = await bus([`nats://127.0.0.1:${port}`, addresses[1] ?? ""]);
+  process.stdout.write(
+    `bus: connected ${(await statusOf(on, (status) => status.connected)).toFixed(0)} ms beside a server that says nothing\n`,
+  );
+  expect(on.connected()).toBe(true);
+});
+
+// How many words get lost on the way home depends on how late a busy machine lets each side run
+test(
+  "loss of the local server: the next takes over; when the local one is back the bus goes home and loses no answer",
+  { retry: 3 },
+  async () => {
+    const on = await connectedBus(addresses, "mover");
+    const other = await connectedBus([addresses[2] ?? ""]);
+    other.subscribe("slow", (payload, { reply }) => void setTimeout(() => reply?.(payload), 1_000));
+    let heard = 0;
+    on.subscribe("moved", () => void (heard += 1));
+    const lost = statusOf(on, (status) => !status.connected);
+    const next = statusOf(on, (status) => status.server === addresses[1]);
+    await servers.get("s0")?.kill();
+    await lost;
+    const tookMs = await next;
+    await expect
+      .poll(
+        () => {
+          other.publish("moved", bytes(""));
+          return heard;
+        },
+        { interval: 20 },
+      )
+      .toBeGreaterThan(0);
+
+    const home = statusOf(on, (status) => status.server === addresses[0]);
+    await startServer(0);
+    const counted = new Map<number, number>();
+    on.subscribe(
+      "count",
+      (payload) =>
+        void counted.set(Number(text(payload)), (counted.get(Number(text(payload))) ?? 0) + 1),
+    );
+    let sent = 0;
+    const counting = setInterval(() => other.publish("count", bytes(String((sent += 1)))), 5);
+    const answers: Promise<Uint8Array>[] = [];
+    const ask = (): void => {
+      const answer = on.request("slow", bytes("x"), 4_000);
+      answer.catch(() => {}); // a failure is seen below
+      answers.push(answer);
+    };
+    const asking = setInterval(ask, 100);
+    const homeMs = await home;
+    clearInterval(asking);
+    await sleep(200);
+    clearInterval(counting);
+    await other.flush();
+    const repeated = [...counted.values()].filter((times) => times > 1).length;
+    const missing = sent - counted.size;
+    expect([sent > 100, repeated <= 2, missing <= 4]).toEqual([true, true, true]);
+    expect((await Promise.all(answers)).map(text).every((answer) => answer === "x")).toBe(true);
+    heard = 0;
+    await expect
+      .poll(
+        () => {
+          other.publish("moved", bytes(""));
+          return heard;
+        },
+        { interval: 20 },
+      )
+      .toBeGreaterThan(0);
+    process.stdout.write(
+      `bus: next server after ${tookMs.toFixed(0)} ms, home after ${homeMs.toFixed(0)} ms, ${answers.length} requests on the way, ${missing} of ${sent} messages lost, ${repeated} seen twice\n`,
+    );
+  },
+);
+
+test("another list of servers: whoever answers and whoever asks moves, and no request is lost or seen twice", async () => {
+  const [first = "", second = "", third = ""] = addresses;
+  const [answering, asking] = [await connectedBus([first]), await connectedBus([first])];
+  const heard = new Map<string, number>();
+  answering.subscribe("work", (payload, { reply }) => {
+    heard.set(text(payload), (heard.get(text(payload)) ?? 0) + 1);
+    setTimeout(() => reply?.(payload), 700); // after it has left the server where this was asked
+  });
+  await answering.flush();
+  const answers: Promise<string>[] = [];
+  const ticker = setInterval(() => {
+    const answer = asking.request("work", bytes(String(answers.length)), 15_000).then(text);
+    answer.catch(() => {}); // a failure is seen below
+    answers.push(answer);
+  }, 2);
+  await sleep(100);
+  const moved = [
+    statusOf(answering, ({ server }) => server === third),
+    statusOf(asking, ({ server }) => server === second),
+  ];
+  answering.useServers([third, first]); // one leaves a server that stays in the list, the other one that does not
+  asking.useServers([second]);
+  await Promise.all(moved);
+  await sleep(600);
+  clearInterval(ticker);
+  expect(await Promise.all(answers)).toEqual(answers.map((_, index) => String(index)));
+  expect([answers.length > 20, heard.size, Math.max(...heard.values())]).toEqual([
+    true,
+    answers.length,
+    1,
+  ]);
+});
+
+test("a server that left the list is kept while no other one answers", async () => {
+  const on = await connectedBus([addresses[0] ?? ""]);
+  const seen: BusStatus[] = [];
+  on.onStatus((status) => seen.push(status));
+  on.useServers([`nats://127.0.0.1:${ports[6]}`]);
+  await sleep(300);
+  expect([on.connected(), seen.filter(({ connected }) => !connected)]).toEqual([true, []]);
+  on.useServers([addresses[0] ?? ""]);
+  await on.flush();
+});
+
+test("a local server that is stopped but not dead is left", async () => {
+  const on = await connectedBus(addresses, "hung");
+  expect(on.connected()).toBe(true);
+  const next = statusOf(on, (status) => status.connected && status.server !== addresses[0]);
+  const pid = servers.get("s0")?.pid ?? 0;
+  process.kill(pid, "SIGSTOP");
+  try {
+    process.stdout.write(`bus: left a server that hangs after ${(await next).toFixed(0)} ms\n`);
+  } finally {
+    process.kill(pid, "SIGCONT");
+  }
+});

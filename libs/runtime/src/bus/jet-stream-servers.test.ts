@@ -1,0 +1,118 @@
+/** JetStream on the servers of a cluster with `secure: true`, of which some go for good. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type StreamInfo, jetstreamManager } from "@nats-io/jetstream";
+import { type ClusterNetwork, eventStreamName } from "@quorate/core";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
+import {
+  type NatsServerHandle,
+  findNatsServer,
+  runNatsServer,
+} from "../../../../integration-tests/peers/nats-server.ts";
+import { writeDurable } from "../files.ts";
+import { natsLogin } from "../keys/derived-keys.ts";
+import { tlsFilesOf } from "../keys/tls-files.ts";
+import { silentLogger } from "../logger.ts";
+import { busConfigOf, writeBusFiles } from "./bus-files.ts";
+import { type Bus, connectBus, connectionOf } from "./bus.ts";
+import { type ForgottenServers, forgetServers } from "./jet-stream-servers.ts";
+import { type EventStream, ensureEventStream } from "./jet-stream.ts";
+
+const KEY = "the key of this cluster";
+const CLUSTER = "web";
+const dir = mkdtempSync(join(tmpdir(), "quorate-js-servers-"));
+const pathsOf = (node: string) => ({ data: join(dir, node), keyFile: join(dir, "key") });
+const servers = new Map<string, NatsServerHandle>();
+let bus: Bus;
+
+async function start(node: string, network: ClusterNetwork): Promise<void> {
+  const { data } = pathsOf(node);
+  const ring = { key: KEY, former: null };
+  const more = `jetstream { store_dir: "${join(dir, "js", node)}" }\n`;
+  const files = { paths: { data }, cluster: CLUSTER, node, network, ring, more };
+  await writeBusFiles({ ...files, now: new Date() });
+  const binary = await findNatsServer(join(import.meta.dirname, "../../../../.cache"));
+  const place = { file: busConfigOf({ data }), dir: data, cwd: data };
+  servers.set(node, await runNatsServer({ binary, ...place, name: node, listen: node }));
+}
+
+afterAll(async () => {
+  await bus?.close();
+  await Promise.all([...servers.values()].map((server) => server.kill()));
+  rmSync(dir, { recursive: true, force: true });
+});
+
+const names = ["n1", "n2", "n3", "n4", "n5"];
+const PATIENCE = { timeout: 30_000, interval: 500 };
+let network: ClusterNetwork;
+let urls: readonly string[];
+
+beforeAll(async () => {
+  const [nats, routes, control] = (await freePorts(3)) as [number, number, number];
+  const nodes = names.map((name, at) => ({ name, address: `127.0.0.${at + 1}`, witness: false }));
+  network = { nodes, links: [], ports: { nats, routes, control } };
+  urls = nodes.map(({ address }) => `tls://${address}:${nats}`);
+  await writeDurable(pathsOf("n1").keyFile, `${KEY}\n`, 0o600);
+  await Promise.all(names.map((name) => start(name, network)));
+  const { user, password } = natsLogin(KEY, "notifier");
+  const tls = { caFile: tlsFilesOf(pathsOf("n1")).caFile };
+  const login = { user, password, inbox: "notifier", tls };
+  bus = await connectBus({ servers: urls, name: "test", log: silentLogger, ...login });
+  await vi.waitFor(() => expect(bus.connected()).toBe(true), PATIENCE);
+});
+
+/** As with three nodes, to which others have come since. */
+const open = (): Promise<EventStream> =>
+  ensureEventStream({ bus, cluster: CLUSTER, servers: 3, timeoutMs: 5_000 });
+const publish = async (id: string): Promise<number> =>
+  (await open()).publishEvent(`quorate.${CLUSTER}.events.node.lost`, id, Buffer.from("{}"));
+const forget = (nodes: readonly string[], silentMsMin?: number): Promise<ForgottenServers> => {
+  const options = { servers: urls, paths: pathsOf("n1"), nodes };
+  return forgetServers({ ...options, ...(silentMsMin === undefined ? {} : { silentMsMin }) });
+};
+
+async function streamInfo(): Promise<StreamInfo> {
+  const manager = await jetstreamManager(connectionOf(bus)!, { checkAPI: false });
+  return manager.streams.info(eventStreamName(CLUSTER));
+}
+
+test("a stream that lost most of its servers for good gets others, with its events", async () => {
+  await vi.waitFor(() => publish("1.0"), PATIENCE);
+  const { cluster } = await streamInfo();
+  const replicas = (cluster?.replicas ?? []).map(({ name }) => name);
+  const holders = [cluster?.leader ?? "", ...replicas];
+  const lost = holders.filter((name) => name !== "n1").slice(0, 2);
+  for (const name of lost) await servers.get(name)?.kill();
+  await expect(publish("2.0")).rejects.toThrow();
+
+  const left = names.filter((name) => !lost.includes(name));
+  const early = await vi.waitFor(() => forget(left), PATIENCE);
+  expect([early.forgotten, early.others.toSorted()], "they may join").toEqual([
+    [],
+    lost.toSorted(),
+  ]);
+  const forgotten: string[] = [];
+  // One at a time, where the copies take longer
+  while (forgotten.length < lost.length) forgotten.push(...(await forget(left, 0)).forgotten);
+  expect(forgotten.toSorted()).toEqual(lost.toSorted());
+  await vi.waitFor(() => publish("2.0"), PATIENCE);
+  expect((await streamInfo()).state.messages).toBe(2);
+  expect(await forget(left)).toEqual({ forgotten: [], others: [] });
+
+  // After a restart of all nobody has heard of a third one
+  // The oldest event may be only where it was from the beginning: that server stays
+  const keeper = holders.find((name) => !lost.includes(name));
+  const gone = left.findLast((name) => name !== "n1" && name !== keeper)!;
+  const rest = left.filter((name) => name !== gone);
+  for (const name of left) await servers.get(name)?.kill();
+  await Promise.all(rest.map((name) => start(name, network)));
+  expect(await vi.waitFor(() => forget(left), PATIENCE), "it may come back").toMatchObject({
+    others: [],
+  });
+  expect((await forget(rest)).forgotten).toHaveLength(1);
+  await vi.waitFor(() => publish("3.0"), PATIENCE);
+  // nats-server may lose an old event when it ends while another one still copies it
+  expect((await streamInfo()).state.messages).toBeGreaterThan(1);
+});

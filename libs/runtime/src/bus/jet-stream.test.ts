@@ -1,0 +1,172 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { jetstreamManager } from "@nats-io/jetstream";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { type Bus, connectBus, connectionOf } from "./bus.ts";
+import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
+import { eventStreamName } from "@quorate/core";
+import { ensureEventStream } from "./jet-stream.ts";
+import { silentLogger } from "../logger.ts";
+import {
+  type NatsServerHandle,
+  findNatsServer,
+  startNatsServer,
+} from "../../../../integration-tests/peers/nats-server.ts";
+
+const dir = mkdtempSync(join(tmpdir(), "quorate-js-"));
+const servers: NatsServerHandle[] = [];
+const buses: Bus[] = [];
+let binary = "";
+
+async function start(
+  name: string,
+  more: { port: number; clusterListen?: string; routes?: readonly string[]; jetStream?: boolean },
+): Promise<Bus> {
+  const server = await startNatsServer({
+    binary,
+    dir: join(dir, name),
+    name,
+    cluster: "t",
+    listen: `127.0.0.1:${more.port}`,
+    clusterListen: more.clusterListen ?? null,
+    routes: more.routes ?? [],
+    storeDir: join(dir, name),
+    jetStream: more.jetStream ?? true,
+  });
+  servers.push(server);
+  const bus = await connectBus({ servers: [server.url], name, log: silentLogger });
+  buses.push(bus);
+  await new Promise<void>((resolve) => bus.onStatus((status) => status.connected && resolve()));
+  return bus;
+}
+
+beforeAll(async () => {
+  binary = await findNatsServer(join(import.meta.dirname, "../../../../.cache"));
+});
+afterAll(async () => {
+  for (const bus of buses) await bus.close();
+  for (const server of servers) await server.kill();
+  rmSync(dir, { recursive: true, force: true });
+});
+
+test("an event published twice is stored once, and bounds of the stream may change", async () => {
+  const [port = 0] = await freePorts(1);
+  const bus = await start("single", { port });
+  const stream = await ensureEventStream({ bus, cluster: "pvfs2-ha", servers: 1 });
+  expect(await stream.lastEventId()).toBeNull();
+  const seen: string[] = [];
+  bus.subscribe("quorate.pvfs2-ha.events.>", (_, { subject }) => void seen.push(subject));
+  await stream.publishEvent("quorate.pvfs2-ha.events.node.lost", "17.0", Buffer.from("{}"));
+  await stream.publishEvent("quorate.pvfs2-ha.events.fencing.started", "18.0", Buffer.from("{}"));
+  await stream.publishEvent("quorate.pvfs2-ha.events.node.lost", "17.0", Buffer.from("{}"));
+  expect(await stream.lastEventId()).toBe("18.0");
+  const again = await ensureEventStream({
+    bus,
+    cluster: "pvfs2-ha",
+    servers: 1,
+    maxBytes: 1_000_000,
+  });
+  await again.publishEvent("quorate.pvfs2-ha.events.fencing.succeeded", "19.0", Buffer.from("{}"));
+  expect(await stream.lastEventId()).toBe("19.0");
+  expect(seen.length).toBe(4); // core subscribers see what is published, the stream keeps it once
+});
+
+test("an event that no server will ever take is told from one that has to wait", async () => {
+  const [port = 0] = await freePorts(1);
+  const bus = await start("strict", { port });
+  const stream = await ensureEventStream({ bus, cluster: "t", servers: 1 });
+  const small = Buffer.from("{}");
+  const wrong = [
+    ["a b", small],
+    ["a..b", small],
+    ["x".repeat(700_000), small],
+    ["a", Buffer.alloc(1_048_576)],
+  ] as const;
+  for (const [type, payload] of wrong) {
+    await expect(
+      stream.publishEvent(`quorate.t.events.${type}`, "1.0", payload),
+    ).rejects.toMatchObject({ code: "QUORATE_WIRE_INVALID" });
+  }
+  await stream.publishEvent("quorate.t.events.a", "2.0", Buffer.alloc(1_000_000));
+  expect([bus.connected(), await stream.lastEventId()]).toEqual([true, "2.0"]);
+});
+
+test("JetStream off, and no server at all, are errors within the limit", async () => {
+  const [port = 0] = await freePorts(1);
+  const bus = await start("core", { port, jetStream: false });
+  const startedAt = performance.now();
+  await expect(
+    ensureEventStream({ bus, cluster: "t", servers: 1, timeoutMs: 500 }),
+  ).rejects.toMatchObject({ code: "QUORATE_NOT_FOUND" });
+  await servers.at(-1)?.kill();
+  await expect.poll(() => bus.connected()).toBe(false);
+  await expect(
+    ensureEventStream({ bus, cluster: "t", servers: 1, timeoutMs: 500 }),
+  ).rejects.toMatchObject({ code: "QUORATE_DISCONNECTED" });
+  expect(performance.now() - startedAt).toBeLessThan(4_500);
+});
+
+test("one server of three alone has no JetStream, which is an error within the limit", async () => {
+  const ports = await freePorts(4);
+  const bus = await start("lonely", {
+    port: ports[0] ?? 0,
+    clusterListen: `127.0.0.1:${ports[1]}`,
+    routes: ports.slice(1).map((port) => `127.0.0.1:${port}`),
+  });
+  const startedAt = performance.now();
+  await expect(
+    ensureEventStream({ bus, cluster: "t", servers: 3, timeoutMs: 400 }),
+  ).rejects.toMatchObject({ code: expect.stringMatching(/QUORATE_(DISCONNECTED|TIMEOUT)/) });
+  expect(performance.now() - startedAt).toBeLessThan(4_000);
+});
+
+test(
+  "two of five servers are lost, and events are stored all the same",
+  { timeout: 60_000 },
+  async () => {
+    const ports = await freePorts(10);
+    const routes = ports.slice(5).map((port) => `127.0.0.1:${port}`);
+    const mesh: Bus[] = [];
+    for (const at of [0, 1, 2, 3])
+      mesh.push(
+        await start(`five-${at}`, { port: ports[at]!, clusterListen: routes[at]!, routes }),
+      );
+    const [bus] = mesh as [Bus];
+    const open = (): ReturnType<typeof ensureEventStream> =>
+      ensureEventStream({ bus, cluster: "five", servers: 5, timeoutMs: 5_000 });
+    // The fifth is missing at first
+    const early = await vi.waitFor(open, { timeout: 20_000, interval: 500 });
+    await early.publishEvent("quorate.five.events.node.lost", "1.0", Buffer.from("{}"));
+    await start("five-4", { port: ports[4]!, clusterListen: routes[4]!, routes });
+    const copies = async (): Promise<number> =>
+      (await (await jetstreamManager(connectionOf(bus)!)).streams.info(eventStreamName("five")))
+        .config.num_replicas;
+    await vi.waitFor(
+      async () => {
+        await open();
+        expect(await copies()).toBe(5);
+      },
+      { timeout: 20_000, interval: 500 },
+    );
+    for (const server of servers.slice(-2)) await server.kill();
+    const publish = (): Promise<number> =>
+      early.publishEvent("quorate.five.events.node.lost", "2.0", Buffer.from("{}"));
+    await vi.waitFor(publish, { timeout: 20_000, interval: 500 });
+    expect(await early.lastEventId()).toBe("2.0");
+  },
+);
+
+test("one server for all nodes keeps one copy", async () => {
+  const [port = 0] = await freePorts(1);
+  const bus = await start("shared", { port });
+  const stream = await ensureEventStream({ bus, cluster: "t", servers: 3 });
+  await stream.publishEvent("quorate.t.events.a", "1.0", Buffer.from("{}"));
+  await ensureEventStream({ bus, cluster: "t", servers: 5 });
+  expect(await stream.lastEventId()).toBe("1.0");
+});
+
+test("names of streams have no characters that NATS forbids there", () => {
+  expect(eventStreamName("pvfs2-ha")).toBe("QUORATE_EVENTS_pvfs2-ha");
+  expect(eventStreamName("a.b *")).toBe("QUORATE_EVENTS_a_b__");
+});

@@ -1,0 +1,103 @@
+/** The bus as the configuration of a node describes it for its services. */
+import type { QuorateConfig } from "../config/config-schema.ts";
+import type { ServiceName } from "../config/named-files.ts";
+import { readSecret } from "../files.ts";
+import { natsLogin, validKeysOf } from "../keys/derived-keys.ts";
+import type { KeyRing } from "../keys/key-ring.ts";
+import { openKeyRing } from "../keys/ring-seal.ts";
+import { tlsFilesOf } from "../keys/tls-files.ts";
+import type { Logger } from "../logger.ts";
+import { connectAlsoTo } from "./both-buses.ts";
+import { type BusLogin, openFirst } from "./bus-link.ts";
+import { type Bus, type BusOptions, connectBus } from "./bus.ts";
+import { readFormerBus } from "./former-bus.ts";
+
+export interface ServiceBusOptions {
+  readonly service: ServiceName;
+  readonly config: Pick<QuorateConfig, "nats" | "node" | "paths" | "secure">;
+  readonly log: Logger;
+  /** See `LinkOptions`. */
+  readonly noEcho?: boolean;
+}
+
+const ASKING: ServiceName = "policy-engine";
+
+/**
+ * Connects under the name `<service>.<node>`, which the nats-server shows.
+ * @throws QuorateError QUORATE_NOT_FOUND when the file of the password does not exist,
+ * QUORATE_CONFIG_INVALID when a secure cluster has no good key.
+ */
+export async function connectServiceBus({
+  service,
+  config,
+  log,
+  noEcho = false,
+}: ServiceBusOptions): Promise<Bus> {
+  const { servers } = config.nats;
+  const echo = noEcho ? { noEcho } : {};
+  const common = { servers, name: `${service}.${config.node}`, log, ...echo };
+  // Whoever gives the services a user of his own runs his own nats-server
+  if (config.secure && config.nats.user === "")
+    return connectSecurely(common, service, config.paths);
+  const { user, passwordFile, tls } = config.nats;
+  const password = passwordFile === null ? null : await readSecret(passwordFile);
+  return connectBus({
+    ...common,
+    ...(user === "" ? {} : { user }),
+    ...(password === null ? {} : { password }),
+    ...(tls === undefined ? {} : { tls }),
+  });
+}
+
+export interface SecureServers {
+  readonly servers: readonly string[];
+  readonly paths: Pick<QuorateConfig["paths"], "data">;
+  readonly ring: KeyRing;
+}
+
+/**
+ * Whether one of these servers takes what services of a cluster with `secure: true` log in with.
+ */
+export async function isSecureBus({ servers, paths, ring }: SecureServers): Promise<boolean> {
+  if (servers.length === 0) return false;
+  const logins = validKeysOf(ring).map((key) => natsLogin(key, ASKING));
+  const tls = { caFile: tlsFilesOf(paths).caFile };
+  const options = { name: "look", logins: () => logins, inbox: ASKING, tls };
+  const link = await openFirst(servers, options).catch(() => null);
+  await link?.connection.close();
+  return link !== null;
+}
+
+/**
+ * As the service's own user, with what follows from the cluster key, and again when that changes.
+ */
+async function connectSecurely(
+  options: BusOptions,
+  service: ServiceName,
+  paths: QuorateConfig["paths"],
+): Promise<Bus> {
+  let logins: readonly BusLogin[] = [];
+  const ring = await openKeyRing({
+    paths,
+    log: { info: () => undefined, warn: options.log.warn.bind(options.log) }, // the key's owners tell
+    // The last login stays as a way in: other nodes may learn later that it has ended
+    onChange: (next) => (logins = [...loginsOf(next), ...logins.slice(0, 1)]),
+  });
+  function loginsOf(keys: typeof ring.ring): readonly BusLogin[] {
+    return validKeysOf(keys).map((key) => natsLogin(key, service));
+  }
+  logins = loginsOf(ring.ring);
+  const tls = { caFile: tlsFilesOf(paths).caFile };
+  const secure = { ...options, logins: () => logins, inbox: service, tls };
+  const former = await readFormerBus(paths);
+  const bus = await (former === null
+    ? connectBus(secure)
+    : connectAlsoTo(former, { options: secure, paths }));
+  const close = bus.close.bind(bus);
+  return Object.assign(bus, {
+    close: async () => {
+      ring.close();
+      await close();
+    },
+  });
+}

@@ -1,0 +1,94 @@
+/** What a service starts with: the file, or the last good one in place of what cannot be used. */
+import { readdirSync } from "node:fs";
+import { type ConfigProblem, isError, problemText } from "./config-problem.ts";
+import type { ConfigReading, ConfigSourceText, Environment } from "./config-reading.ts";
+import type { QuorateConfig } from "./config-schema.ts";
+import { invalidConfig } from "./config.ts";
+import { type GoodConfig, type LastGood, overridesOf } from "./last-good.ts";
+import type { ServiceName } from "./named-files.ts";
+import { verifyConfig, verifyText } from "./verify-config.ts";
+
+export interface Chosen {
+  readonly config: QuorateConfig;
+  /** Of the file as it is now. */
+  readonly problems: readonly ConfigProblem[];
+  /** Why the file is not used, or not all that it names. Empty: all is in order. */
+  readonly troubles: readonly string[];
+  /** What `config` was read from. */
+  readonly used: ConfigSourceText;
+  /** The same, to be kept once the service runs; null with troubles. */
+  readonly source: GoodConfig | null;
+  /** Where the last good one is, if that is used. */
+  readonly place: string | null;
+}
+
+interface Options {
+  readonly service: ServiceName;
+  readonly file: string;
+  readonly env: Environment;
+}
+
+/** @throws QuorateError QUORATE_CONFIG_INVALID when there is nothing to start with. */
+export function chooseConfig({ service, file, env }: Options, lastGood: LastGood): Chosen {
+  const current = verifyConfig({ service, file, env, copies: lastGood });
+  const { problems, config, text, missed } = current;
+  const kept = readKept(service, lastGood);
+  const network = current.reading?.network.source ?? null;
+  const source = text === null ? null : { text, env: overridesOf(env), network };
+  const refusal = source === null ? null : lastGood.takeRefusal(source);
+  const flaws = [refusal, kept === null || config === null ? null : leftData(config, kept.config)];
+  const troubles = [
+    ...problems.filter(isError).map(problemText),
+    ...flaws.filter((flaw) => flaw !== null).map((flaw) => `${file}: ${flaw}`),
+  ];
+  if (troubles.length > 0 && kept !== null && isSameNode(current.reading, kept.config)) {
+    const { place } = lastGood;
+    return { config: kept.config, problems, troubles, used: kept.used, source: null, place };
+  }
+  if (config === null) throw invalidConfig(problems.filter(isError));
+  const isWhole = missed.length === 0;
+  const used = { file, text: text ?? "", env };
+  return { config, problems, troubles: missed, used, source: isWhole ? source : null, place: null };
+}
+
+/** Without its data a node is a stranger to its cluster: a misspelt path must not make it one. */
+function leftData(config: QuorateConfig, kept: QuorateConfig): string | null {
+  const { data } = config.paths;
+  const before = kept.paths.data;
+  if (data === before || !isEmptyFolder(data) || isEmptyFolder(before)) return null;
+  return `paths.data: ${data} is empty, and this node has its data in ${before}; move them first`;
+}
+
+function isEmptyFolder(folder: string): boolean {
+  try {
+    return readdirSync(folder).every((name) => name === "lost+found");
+  } catch {
+    return true; // it is not there
+  }
+}
+
+interface Kept {
+  readonly config: QuorateConfig;
+  readonly used: ConfigSourceText;
+}
+
+function readKept(service: ServiceName, lastGood: LastGood): Kept | null {
+  const good = lastGood.read();
+  if (good === null) return null;
+  const used = { file: lastGood.place, text: good.text, env: good.env };
+  const { config } = verifyText({ ...used, service, copies: lastGood });
+  return config === null ? null : { config, used };
+}
+
+/**
+ * A file that names another node or cluster is meant for something else: the old configuration
+ * would take part where this machine no longer belongs.
+ */
+function isSameNode(reading: ConfigReading | null, kept: QuorateConfig): boolean {
+  const named = reading?.config ?? null;
+  if (reading === null || named === null) return true;
+  const isListed = named.nodes.some(({ name }) => name === named.node); // else it is misspelt
+  const isOther = (key: "cluster" | "node"): boolean =>
+    reading.holds([key]) && named[key] !== kept[key];
+  return !isOther("cluster") && !(isListed && isOther("node"));
+}

@@ -1,0 +1,140 @@
+/**
+ * What people write for what they mean: keys in another letter case, numbers in quotes, `yes`, one
+ * text where a list belongs; and the key that was probably meant by one that does not exist.
+ */
+import { editDistance } from "@quorate/core";
+import { z } from "zod";
+import type { EnvKind } from "./config-leaves.ts";
+import { type ConfigPath, dottedPath } from "./config-path.ts";
+
+type Schema = z.core.$ZodType;
+type Shape = Readonly<Record<string, Schema>>;
+
+/** The same value as the schema takes it. What cannot be understood is left for the schema. */
+export function asMeant(schema: Schema, value: unknown): unknown {
+  const kind = z.globalRegistry.get(schema)?.["env"] as EnvKind | undefined;
+  if (kind !== undefined) return scalarAsMeant(kind, value);
+  const inner = unwrapped(schema);
+  if (inner !== schema) return asMeant(inner, value);
+  if (inner instanceof z.ZodArray) {
+    return Array.isArray(value) ? value.map((item) => asMeant(inner.element, item)) : value;
+  }
+  const shape = shapeOf(inner);
+  if (shape === null || !isMapping(value)) return value;
+  const entries = Object.entries(value).map(([key, child]) => {
+    const known = keyAsMeant(shape, key, value);
+    return [known, shape[known] === undefined ? child : asMeant(shape[known], child)];
+  });
+  return Object.fromEntries(entries) as unknown;
+}
+
+function scalarAsMeant(kind: EnvKind, value: unknown): unknown {
+  if (typeof value !== "string") return value;
+  if (kind !== "list") return envValue(kind, value);
+  return value === "" ? value : [value];
+}
+
+/** The value that a text stands for, or the text itself: the schema then says what is wrong. */
+export function envValue(kind: EnvKind, text: string): unknown {
+  switch (kind) {
+    case "integer":
+      return /^-?\d{1,15}$/.test(text) ? Number(text) : text;
+    case "flag":
+      if (/^(?:true|yes|on)$/i.test(text)) return true;
+      return /^(?:false|no|off)$/i.test(text) ? false : text;
+    case "nullable":
+      return text === "" || text === "null" ? null : text;
+    case "list":
+      return text.split(",").map((item) => item.trim());
+    case "word":
+      return text.toLowerCase();
+    case "text":
+      return text;
+  }
+}
+
+/** In another letter case, unless both are there. */
+function keyAsMeant(shape: Shape, key: string, siblings: Readonly<Record<string, unknown>>) {
+  if (Object.hasOwn(shape, key)) return key;
+  const small = key.toLowerCase();
+  const known = Object.keys(shape).find((name) => name.toLowerCase() === small);
+  return known === undefined || Object.hasOwn(siblings, known) ? key : known;
+}
+
+/** What to write instead of the unknown key at `path`: `; did you mean "deadTimeMs"?`. */
+export function keyAdvice(schema: Schema, path: ConfigPath): string {
+  const key = String(path.at(-1));
+  const section = path.slice(0, -1).filter((part) => typeof part === "string");
+  const here = Object.keys(shapeAt(schema, section) ?? {});
+  if (here.includes(key)) return " for an entry of this kind";
+  const near = nearestKey(key, here);
+  if (near !== null) return `; did you mean "${near}"?`;
+  const elsewhere = allKeys(schema).filter((known) => known.at(-1) === key);
+  const [place] = elsewhere;
+  if (place !== undefined && elsewhere.length === 1) {
+    return `; it belongs to ${dottedPath(place.slice(0, -1)) || "the top of the file"}`;
+  }
+  return here.length === 0 ? "" : `; known here: ${here.join(", ")}`;
+}
+
+function nearestKey(given: string, known: readonly string[]): string | null {
+  const plain = given.toLowerCase().replaceAll(/[_-]/g, "");
+  const [nearest] = known
+    .map((key) => ({ key, distance: distanceOf(plain, key.toLowerCase()) }))
+    .filter(({ key, distance }) => distance <= Math.max(1, Math.floor(key.length / 3)))
+    .toSorted((a, b) => a.distance - b.distance);
+  return nearest?.key ?? null;
+}
+
+/**
+ * The beginning or the end of a key, or letters in another order, are as near as one wrong letter.
+ */
+function distanceOf(given: string, key: string): number {
+  const [short, long] = given.length < key.length ? [given, key] : [key, given];
+  const isPart = short.length > 2 && (long.startsWith(short) || long.endsWith(short));
+  const isMixed = lettersOf(given) === lettersOf(key);
+  return isPart || isMixed ? Math.min(1, editDistance(given, key)) : editDistance(given, key);
+}
+
+function lettersOf(word: string): string {
+  return word.split("").toSorted().join("");
+}
+
+function shapeAt(schema: Schema, section: readonly string[]): Shape | null {
+  const inner = unwrapped(schema);
+  if (inner instanceof z.ZodArray) return shapeAt(inner.element, section);
+  const shape = shapeOf(inner);
+  const [key, ...rest] = section;
+  if (key === undefined || shape === null) return shape;
+  const child = shape[key];
+  return child === undefined ? null : shapeAt(child, rest);
+}
+
+/** Of entries that may be of several kinds: the keys of all. */
+function shapeOf(schema: Schema): Shape | null {
+  if (schema instanceof z.ZodObject) return schema.shape as Shape;
+  if (!(schema instanceof z.ZodDiscriminatedUnion)) return null;
+  const shapes = (schema.options as readonly Schema[]).map((option) => shapeOf(option) ?? {});
+  return Object.assign({}, ...shapes) as Shape;
+}
+
+function unwrapped(schema: Schema): Schema {
+  const isWrapper =
+    schema instanceof z.ZodDefault ||
+    schema instanceof z.ZodPrefault ||
+    schema instanceof z.ZodOptional;
+  return isWrapper ? unwrapped(schema.def.innerType) : schema;
+}
+
+function allKeys(schema: Schema, above: readonly string[] = []): (readonly string[])[] {
+  const inner = unwrapped(schema);
+  if (inner instanceof z.ZodArray) return allKeys(inner.element, above);
+  return Object.entries(shapeOf(inner) ?? {}).flatMap(([key, child]) => {
+    const path = [...above, key];
+    return [path, ...allKeys(child, path)];
+  });
+}
+
+function isMapping(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}

@@ -1,0 +1,199 @@
+/**
+ * Addresses, links, ports and times that quorate.yaml leaves to the cluster's network
+ * (network-file.ts).
+ */
+import { type ClusterNetwork, type NetworkNode, checkNetwork, networkText } from "@quorate/core";
+import type { ConfigPath } from "./config-path.ts";
+import type { ConfigProblem } from "./config-problem.ts";
+import { DATA_FOLDER } from "./config-schema.ts";
+import { withValue } from "./config-source.ts";
+import { findNetwork, networkFileOf, networkOf } from "./network-file.ts";
+
+interface FilledValue {
+  readonly value: unknown;
+  /** Keys that came from the network. */
+  readonly filled: readonly ConfigPath[];
+}
+
+export interface NetworkUse extends FilledValue {
+  readonly file: string;
+  /** For later starts; null: nothing was taken from it. */
+  readonly source: NetworkCopy | null;
+  /** `lost`: it is needed, and neither it nor a copy can be used. */
+  readonly state: "whole" | "absent" | "lost" | "copied";
+  /** What is wrong with the file. */
+  readonly problem: ConfigProblem | null;
+}
+
+/** A network that was good once. */
+export interface NetworkCopy {
+  /** It is nobody else's. */
+  readonly cluster: string;
+  readonly node: string;
+  readonly text: string;
+}
+
+/**
+ * Fills a configuration that was not checked yet. `copy` stands in for a file that is lost or
+ * damaged.
+ */
+export function useNetwork(value: unknown, copy: NetworkCopy | null): NetworkUse {
+  const folder = valueAt(value, ["paths", "data"]);
+  const paths = { data: typeof folder === "string" ? folder : DATA_FOLDER };
+  const file = networkFileOf(paths);
+  const { network, flaw } = findNetwork(paths);
+  if (network !== null) return filledFrom(network, { value, file, state: "whole", problem: null });
+  const say = (severity: ConfigProblem["severity"], message: string): ConfigProblem => ({
+    severity,
+    source: file,
+    line: null,
+    field: "",
+    message,
+  });
+  const nothing = { value, filled: [], file, source: null };
+  if (needsNetwork(value)) {
+    const why = flaw ?? "is not there";
+    const kept = isOwnCopy(copy, value) ? networkOf(copy.text).network : null;
+    if (kept !== null) {
+      const problem = say("warning", `${why}; its last good copy is used`);
+      return filledFrom(kept, { value, file, state: "copied", problem });
+    }
+    if (flaw === null) return useInitial(value, file);
+    return { ...nothing, state: "lost", problem: say("error", `${why}; ${COPY_ADVICE}`) };
+  }
+  if (flaw === null) return { ...nothing, state: "absent", problem: null };
+  return { ...nothing, state: "absent", problem: say("warning", `${flaw}; ${COPY_ADVICE}`) };
+}
+
+/** A cluster that has not begun has its addresses in quorate.yaml of each node, if anywhere. */
+function useInitial(value: unknown, file: string): NetworkUse {
+  const nothing = { value, filled: [], file, source: null, problem: null };
+  const initial = valueAt(value, ["initialNetwork"]);
+  if (initial === undefined) return { ...nothing, state: "absent" };
+  const checked = checkNetwork(initial);
+  if (!checked.ok) return { ...nothing, state: "lost" }; // the schema says what is wrong
+  return { ...nothing, ...withNetwork(value, checked.value), state: "whole" };
+}
+
+const COPY_ADVICE = "copy the file from another node, where it is the same";
+
+function filledFrom(
+  network: ClusterNetwork,
+  { value, ...use }: Pick<NetworkUse, "value" | "file" | "state" | "problem">,
+): NetworkUse {
+  const whole = withNetwork(value, network);
+  const [cluster, node] = [valueAt(value, ["cluster"]), valueAt(value, ["node"])];
+  const isUsed = whole.filled.length > 0 && typeof cluster === "string" && typeof node === "string";
+  const source = isUsed ? { cluster, node, text: networkText(network) } : null;
+  return { ...use, ...whole, source };
+}
+
+function isOwnCopy(copy: NetworkCopy | null, value: unknown): copy is NetworkCopy {
+  return (
+    copy !== null &&
+    copy.cluster === valueAt(value, ["cluster"]) &&
+    copy.node === valueAt(value, ["node"])
+  );
+}
+
+/** A key that the value has stays as it is. */
+export function withNetwork(value: unknown, network: ClusterNetwork): FilledValue {
+  const filled: ConfigPath[] = [];
+  let whole = value;
+  const fill = (path: readonly [string, ...string[]], content: unknown): void => {
+    if (!isMissing(whole, path)) return;
+    whole = withValue(whole, path, content);
+    filled.push(path);
+  };
+  fill(["nodes"], network.nodes.map(asListed));
+  const nodes = nodesOf(whole);
+  const isSecure = valueAt(whole, ["secure"]) === true;
+  const own = nodes.find(({ name }) => name === valueAt(whole, ["node"]));
+  fill(["nats", "servers"], serversOf({ nodes, own, isSecure, port: network.ports.nats }));
+  fill(["membership", "links"], linksOf(network, nodes));
+  const times = Object.entries(network.times ?? {});
+  // Some of them alone may not fit those of the file
+  if (times.every(([key]) => isMissing(value, ["membership", key]))) {
+    for (const [key, ms] of times) fill(["membership", key], ms);
+  }
+  if (isSecure) {
+    const everywhere = own?.address.includes(":") === true ? "[::]" : "0.0.0.0";
+    fill(["rpc", "listen"], `${everywhere}:${network.ports.control}`);
+  }
+  return { value: whole, filled };
+}
+
+/** Whether a service cannot do without the network. */
+function needsNetwork(value: unknown): boolean {
+  return isMissing(value, ["nodes"]) || isMissing(value, ["nats", "servers"]);
+}
+
+type Listed = Pick<NetworkNode, "name" | "address">;
+
+function asListed({ name, address, witness }: NetworkNode): object {
+  return { name, address, ...(witness ? { witness } : {}) };
+}
+
+interface ServersOptions {
+  readonly nodes: readonly Listed[];
+  readonly own: Listed | undefined;
+  readonly isSecure: boolean;
+  readonly port: number;
+}
+
+/**
+ * This node's own server first. Services reach it over the loopback interface, so that a new
+ * address of the machine does not cut them off; where nodes share one machine, each has an address
+ * there.
+ */
+function serversOf({ nodes, own, isSecure, port }: ServersOptions): string[] {
+  const scheme = isSecure ? "tls" : "nats";
+  const urlOf = (address: string): string =>
+    `${scheme}://${address.includes(":") ? `[${address}]` : address}:${port}`;
+  const others = nodes.filter((node) => node !== own).map(({ address }) => urlOf(address));
+  if (own === undefined) return others;
+  const isShared = own.address.startsWith("127.");
+  return [urlOf(isShared ? own.address : "127.0.0.1"), ...others];
+}
+
+/** Without nodes that quorate.yaml does not list: it would be refused for them. */
+function linksOf({ links }: ClusterNetwork, nodes: readonly Listed[]): object[] {
+  const names = new Set(nodes.map(({ name }) => name));
+  return links.map(({ addresses, ...link }) => ({
+    ...link,
+    addresses: Object.fromEntries(Object.entries(addresses).filter(([name]) => names.has(name))),
+  }));
+}
+
+/** What is there need not be a list of nodes: the schema has not seen it yet. */
+function nodesOf(value: unknown): readonly Listed[] {
+  const nodes = valueAt(value, ["nodes"]);
+  if (!Array.isArray(nodes)) return [];
+  return nodes.filter(
+    (node: unknown): node is Listed =>
+      typeof valueAt(node, ["name"]) === "string" && typeof valueAt(node, ["address"]) === "string",
+  );
+}
+
+/** `nats:` without anything below it counts as nothing. */
+function isMissing(value: unknown, path: readonly string[]): boolean {
+  return valueAt(value, path) === undefined && isOpen(value, path);
+}
+
+function isOpen(value: unknown, path: readonly string[]): boolean {
+  return path.every((_, depth) => {
+    const above = valueAt(value, path.slice(0, depth));
+    return above === undefined || above === null || isMapping(above);
+  });
+}
+
+function valueAt(value: unknown, path: readonly string[]): unknown {
+  return path.reduce<unknown>(
+    (above, key) => (isMapping(above) && Object.hasOwn(above, key) ? above[key] : undefined),
+    value,
+  );
+}
+
+function isMapping(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}

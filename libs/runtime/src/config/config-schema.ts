@@ -1,0 +1,384 @@
+/**
+ * The shape, the ranges and the defaults of quorate.yaml. docs of each key: deploy/quorate.yaml.
+ */
+import {
+  BUS_LINK,
+  type ClusterNetwork,
+  LINKS_MAX,
+  LINK_NAME as LABEL,
+  LINK_PORT,
+  MULTICAST_GROUP,
+  MULTICAST_GROUP_TEXT,
+  NETWORK_ADDRESS as HOST,
+  NODES_MAX,
+  NODE_NAME,
+  NODE_NAME_TEXT,
+  TIME_RANGES,
+  checkNetwork,
+  linkFlaws,
+  nodeFlaws,
+  strangerFlaws,
+} from "@quorate/core";
+import { z } from "zod";
+import type { BusTlsFiles, TlsFiles } from "../bus/bus-link.ts";
+import {
+  flag,
+  integer,
+  list,
+  nullable,
+  path,
+  pathOrNull,
+  paths,
+  secretFile,
+  text,
+  word,
+} from "./config-leaves.ts";
+import { type SinkConfig, sinkFlaws, sinkSchema } from "./sinks/kinds.ts";
+
+/** Everything below an object or a list is readonly too. */
+export type DeepReadonly<T> = T extends readonly (infer E)[]
+  ? readonly DeepReadonly<E>[]
+  : T extends object
+    ? { readonly [K in keyof T]: DeepReadonly<T[K]> }
+    : T;
+
+export interface LinkConfig {
+  readonly name: string;
+  readonly port: number;
+  /** Numeric address of each node on this link; a node that is not on it is left out. */
+  readonly addresses: Readonly<Record<string, string>>;
+  /**
+   * Beats go to this IPv4 group, out of the interface with the node's address. If absent, to each
+   * node by itself.
+   */
+  readonly multicast?: string | undefined;
+}
+
+export interface QuorateConfig {
+  readonly cluster: string;
+  /** This node's name. */
+  readonly node: string;
+  /**
+   * All connections between nodes are encrypted, with keys that are derived from `paths.keyFile`.
+   */
+  readonly secure: boolean;
+  /** All full nodes; every one votes. */
+  readonly nodes: readonly {
+    readonly name: string;
+    readonly address: string;
+    /** Votes, and runs nothing. */ readonly witness?: boolean | undefined;
+  }[];
+  /** Addresses of a new cluster, used until it has its own. */
+  readonly initialNetwork?: ClusterNetwork | undefined;
+  readonly paths: {
+    readonly data: string;
+    readonly run: string;
+    readonly bootId: string;
+    readonly keyFile: string;
+    readonly ocfRoot: string;
+    readonly ocfAgents: readonly string[];
+    readonly fenceAgents: readonly string[];
+    readonly agentEnvironment: string;
+  };
+  readonly nats: {
+    readonly servers: readonly string[];
+    readonly user: string;
+    readonly passwordFile: string | null;
+    readonly tls?: BusTlsFiles | undefined;
+  };
+  readonly rpc: { readonly listen: string | null; readonly tls?: TlsFiles | undefined };
+  readonly membership: {
+    readonly beatIntervalMs: number;
+    readonly deadTimeMs: number;
+    readonly commandDeadTimeMs: number;
+    readonly links: readonly LinkConfig[];
+    readonly natsLink: boolean;
+  };
+  readonly policyEngine: {
+    readonly tickMs: number;
+    readonly electionTicks: number;
+    readonly heartbeatTicks: number;
+    readonly claimTimeoutMs: number;
+    readonly initialDeadTimeMs: number;
+    readonly initialCib: string | null;
+  };
+  readonly executor: {
+    readonly parallelMax: number;
+    readonly membershipLossMs: number;
+    readonly shutdownDeadlineMs: number;
+  };
+  readonly fencing: {
+    /** How often the way to fence each node is proven; 0: never by itself. */
+    readonly rehearsalMinutes: number;
+  };
+  /** `device` null: this node has none that is to be used. */
+  readonly watchdog: {
+    readonly device: string | null;
+    readonly leaseMs: number;
+    readonly timeoutMs: number;
+  };
+  readonly notifier: {
+    readonly sinks: readonly SinkConfig[];
+    readonly retryMs: { readonly first: number; readonly max: number };
+    readonly timeoutMs: number;
+  };
+  readonly metrics: {
+    /** Address on which Prometheus gets the metrics of this node; null: none. */
+    readonly listen: string | null;
+  };
+  readonly log: { readonly level: LogLevel };
+}
+
+export type LogLevel = "trace" | "debug" | "info" | "warn" | "error" | "fatal";
+const LOG_LEVELS: readonly LogLevel[] = ["trace", "debug", "info", "warn", "error", "fatal"];
+
+const HOST_PORT = /^(\[[0-9a-fA-F:.]+(?:%[\w.-]+)?\]|[^:\s]+):\d{1,5}$/;
+const nodeName = (): z.ZodCustom<string, string> =>
+  text(`node name of ${NODE_NAME_TEXT}`, NODE_NAME);
+const tls = z.strictObject({ caFile: path(), certFile: path(), keyFile: path() }).optional();
+/** A server that knows its clients by their passwords wants no certificate of them. */
+const busTls = z
+  .strictObject({ caFile: path(), certFile: path().optional(), keyFile: path().optional() })
+  .optional();
+
+/** By the rules for the cluster's own document. */
+const network = z.unknown().transform((value, context): ClusterNetwork => {
+  const checked = checkNetwork(value);
+  if (checked.ok) return checked.value;
+  for (const message of checked.error) context.addIssue({ code: "custom", message });
+  return z.NEVER;
+});
+
+export const DATA_FOLDER = "/var/lib/quorate";
+
+export const configSchema: z.ZodType<QuorateConfig> = z.strictObject({
+  cluster: text("name of letters, digits and '-'", /^[A-Za-z0-9][A-Za-z0-9-]{0,31}$/),
+  node: nodeName(),
+  secure: flag().default(false),
+  nodes: z
+    .array(
+      z.strictObject({
+        name: nodeName(),
+        address: text("address", HOST),
+        witness: flag().optional(),
+      }),
+    )
+    .min(1)
+    .max(NODES_MAX),
+  initialNetwork: network.optional(),
+  paths: z
+    .strictObject({
+      data: path().default(DATA_FOLDER),
+      run: path().default("/run/quorate"),
+      bootId: path().default("/proc/sys/kernel/random/boot_id"),
+      keyFile: path().default("/etc/quorate/keys/cluster.key"),
+      ocfRoot: path().default("/usr/lib/ocf"),
+      ocfAgents: paths(1).default(["/usr/lib/ocf/resource.d"]),
+      fenceAgents: paths(1).default(["/usr/sbin"]),
+      agentEnvironment: path().default("/etc/default/quorate"),
+    })
+    .prefault({}),
+  nats: z.strictObject({
+    servers: list("NATS URLs", /^(nats|tls):\/\/[^\s@]+:\d{1,5}$/, 1),
+    user: text("user name", /^[A-Za-z0-9_-]*$/).default(""),
+    passwordFile: secretFile().default(null),
+    tls: busTls,
+  }),
+  rpc: z.strictObject({ listen: nullable("host:port", HOST_PORT).default(null), tls }).prefault({}),
+  membership: z
+    .strictObject({
+      beatIntervalMs: integer(...TIME_RANGES.beatIntervalMs).default(100),
+      deadTimeMs: integer(...TIME_RANGES.deadTimeMs).default(600),
+      commandDeadTimeMs: integer(...TIME_RANGES.commandDeadTimeMs).default(5_000),
+      links: z
+        .array(
+          z.strictObject({
+            name: text("name", LABEL),
+            port: integer(1, 65_535).default(LINK_PORT),
+            addresses: z.record(nodeName(), text("address", HOST)),
+            multicast: text(MULTICAST_GROUP_TEXT, MULTICAST_GROUP).optional(),
+          }),
+        )
+        .max(LINKS_MAX)
+        .default([]),
+      natsLink: flag().default(true),
+    })
+    .prefault({}),
+  policyEngine: z
+    .strictObject({
+      tickMs: integer(5, 1_000).default(50),
+      electionTicks: integer(3, 1_000).default(20),
+      heartbeatTicks: integer(1, 100).default(2),
+      claimTimeoutMs: integer(500, 600_000).default(5_000),
+      initialDeadTimeMs: integer(0, 3_600_000).default(60_000),
+      initialCib: pathOrNull().default(null),
+    })
+    .prefault({}),
+  executor: z
+    .strictObject({
+      parallelMax: integer(1, 1_000).default(16),
+      membershipLossMs: integer(500, 600_000).default(5_000),
+      shutdownDeadlineMs: integer(1_000, 3_600_000).default(30_000),
+    })
+    .prefault({}),
+  fencing: z.strictObject({ rehearsalMinutes: integer(0, 10_080).default(60) }).prefault({}),
+  watchdog: z
+    .strictObject({
+      device: pathOrNull().default(null),
+      leaseMs: integer(2_000, 600_000).default(10_000),
+      timeoutMs: integer(2_000, 600_000).default(5_000),
+    })
+    .prefault({}),
+  notifier: z
+    .strictObject({
+      sinks: z.array(sinkSchema).max(64).default([]),
+      retryMs: z
+        .strictObject({
+          first: integer(10, 600_000).default(500),
+          max: integer(10, 3_600_000).default(30_000),
+        })
+        .prefault({}),
+      timeoutMs: integer(100, 600_000).default(10_000),
+    })
+    .prefault({}),
+  metrics: z.strictObject({ listen: nullable("host:port", HOST_PORT).default(null) }).prefault({}),
+  log: z
+    .strictObject({
+      level: word(LOG_LEVELS).default("info"),
+    })
+    .prefault({}),
+});
+
+/** Recipient of the copy of all events on JetStream. */
+const JETSTREAM_SINK = "jetstream";
+
+/** What one key alone cannot show. */
+export interface CrossFieldProblem {
+  readonly path: readonly (string | number)[];
+  readonly message: string;
+  /** Sections and keys that it depends on, besides `path`. */
+  readonly reads: readonly (readonly string[])[];
+}
+
+/** In the order of the file's sections. */
+export function crossFieldProblems(config: QuorateConfig): CrossFieldProblem[] {
+  const problems: CrossFieldProblem[] = [];
+  const demand = (
+    holds: boolean,
+    path: (string | number)[],
+    message: string,
+    ...reads: string[][]
+  ): void => {
+    if (!holds) problems.push({ path, message, reads });
+  };
+  const known = new Set(config.nodes.map((node) => node.name));
+  const repeated = (values: readonly string[], section: (string | number)[], key: string): void => {
+    for (const [index, value] of values.entries())
+      demand(
+        values.indexOf(value) === index,
+        [...section, index, key],
+        `"${value}" is there twice`,
+      );
+  };
+  const listed = `(${[...known].join(", ")})`;
+  demand(known.has(config.node), ["node"], `"${config.node}" is not among nodes ${listed}`, [
+    "nodes",
+  ]);
+  for (const { path, message } of nodeFlaws(config.nodes)) {
+    demand(false, ["nodes", ...path], message);
+  }
+  const { membership, policyEngine, notifier, watchdog } = config;
+  demand(
+    watchdog.timeoutMs % 1_000 === 0,
+    ["watchdog", "timeoutMs"],
+    `must be whole seconds, as devices count, got ${watchdog.timeoutMs}`,
+  );
+  demand(
+    membership.deadTimeMs >= 3 * membership.beatIntervalMs,
+    ["membership", "deadTimeMs"],
+    `must be at least 3 * beatIntervalMs (${3 * membership.beatIntervalMs}), got ${membership.deadTimeMs}`,
+    ["membership", "beatIntervalMs"],
+  );
+  demand(
+    membership.commandDeadTimeMs >= membership.deadTimeMs,
+    ["membership", "commandDeadTimeMs"],
+    `must be at least deadTimeMs (${membership.deadTimeMs}), got ${membership.commandDeadTimeMs}`,
+    ["membership", "deadTimeMs"],
+  );
+  linkProblems(config, demand);
+  for (const { path, message } of linkFlaws(membership.links)) {
+    demand(false, ["membership", "links", ...path], message);
+  }
+  for (const { path, message } of strangerFlaws(membership.links, config.nodes)) {
+    demand(false, ["membership", "links", ...path], message, ["nodes"]);
+  }
+  demand(
+    policyEngine.electionTicks > 2 * policyEngine.heartbeatTicks,
+    ["policyEngine", "electionTicks"],
+    `must be more than 2 * heartbeatTicks (${2 * policyEngine.heartbeatTicks}), got ${policyEngine.electionTicks}`,
+    ["policyEngine", "heartbeatTicks"],
+  );
+  repeated(
+    notifier.sinks.map((sink) => sink.name),
+    ["notifier", "sinks"],
+    "name",
+  );
+  for (const [index, sink] of notifier.sinks.entries())
+    demand(
+      sink.name !== JETSTREAM_SINK,
+      ["notifier", "sinks", index, "name"],
+      `"${JETSTREAM_SINK}" is the notifier's own`,
+    );
+  for (const { path, message } of sinkFlaws(notifier.sinks)) {
+    demand(false, ["notifier", "sinks", ...path], message);
+  }
+  demand(
+    notifier.retryMs.max >= notifier.retryMs.first,
+    ["notifier", "retryMs", "max"],
+    `must be at least first (${notifier.retryMs.first}), got ${notifier.retryMs.max}`,
+    ["notifier", "retryMs", "first"],
+  );
+  demand(
+    config.nats.passwordFile === null || config.nats.user !== "",
+    ["nats", "passwordFile"],
+    "needs nats.user",
+    ["nats", "user"],
+  );
+  const own = config.nats.tls;
+  demand(
+    (own?.certFile === undefined) === (own?.keyFile === undefined),
+    ["nats", "tls"],
+    "needs both certFile and keyFile, or neither",
+  );
+  return problems;
+}
+
+type Demand = (
+  holds: boolean,
+  path: (string | number)[],
+  message: string,
+  ...reads: string[][]
+) => void;
+
+/** A node needs a way for its beats, and each way a name. */
+function linkProblems({ node, membership }: QuorateConfig, demand: Demand): void {
+  const { links, natsLink } = membership;
+  const section = ["membership", "links"];
+  if (natsLink) {
+    for (const [index, { name }] of links.entries())
+      demand(
+        name !== BUS_LINK,
+        [...section, index, "name"],
+        `"${BUS_LINK}" is the name of the link over the bus`,
+      );
+  } else if (links.length === 0) {
+    demand(false, ["membership"], "needs at least one link, or natsLink: true", section);
+  } else {
+    demand(
+      links.some(({ addresses }) => addresses[node] !== undefined),
+      section,
+      `${node} has an address on none of them, and natsLink is false`,
+      ["node"],
+    );
+  }
+}

@@ -1,0 +1,152 @@
+/** Where a configuration value came from: a line of the YAML file, or an environment variable. */
+import {
+  type Document,
+  LineCounter,
+  type Pair,
+  type YAMLMap,
+  isMap,
+  isScalar,
+  isSeq,
+  parseDocument,
+} from "yaml";
+import { z } from "zod";
+import type { EnvKind } from "./config-leaves.ts";
+import type { ConfigPath } from "./config-path.ts";
+
+export interface ConfigText {
+  /** Empty when the text is no YAML. */
+  readonly value: unknown;
+  /** What the parser makes of it all the same. */
+  readonly guess: unknown;
+  /** Problems of the text itself, with their lines. */
+  readonly problems: readonly string[];
+  /** Line of the deepest part of the path that the file has; null when it has none. */
+  lineOf(path: ConfigPath): number | null;
+}
+
+/** `failsafe`: every value is the text that was written, so that 007 keeps its noughts. */
+export type YamlSchema = "core" | "failsafe";
+
+/** The rest of the text means what it says. */
+const HARMLESS: ReadonlySet<string> = new Set(["DUPLICATE_KEY", "MULTIPLE_DOCS"]);
+
+/** Reads YAML 1.2. An empty file is an empty mapping. */
+export function parseConfigText(source: string, schema: YamlSchema = "core"): ConfigText {
+  const text = source.includes("\n") ? source : source.replaceAll("\r", "\n");
+  const lines = new LineCounter();
+  const document = parseDocument(text, {
+    lineCounter: lines,
+    prettyErrors: false,
+    schema,
+    logLevel: "error",
+  });
+  const problems = [...document.errors, ...document.warnings].map(
+    (error) => `${lines.linePos(error.pos[0]).line}: ${error.message}`,
+  );
+  if (document.errors.length > 0) problems.unshift(...strangeSpaces(text));
+  const isYaml = document.errors.every(({ code }) => HARMLESS.has(code));
+  const guess = isYaml ? valueOf(document) : guessOf(document);
+  return {
+    value: isYaml ? guess : {},
+    guess,
+    problems,
+    lineOf: (path) => lineOf(document, lines, path),
+  };
+}
+
+function valueOf(document: Document): unknown {
+  return (document.toJS({ maxAliasCount: 100 }) as unknown) ?? {};
+}
+
+function guessOf(document: Document): unknown {
+  try {
+    return valueOf(document);
+  } catch {
+    return {}; // the parser has said what is wrong
+  }
+}
+
+/** Spaces that look right and are none in YAML: what the parser says of them leads nowhere. */
+function strangeSpaces(text: string): string[] {
+  return text.split("\n").flatMap((line, index) => {
+    const at = index + 1;
+    if (/^ *\t/.test(line)) return [`${at}: begins with a tab; YAML is indented with spaces only`];
+    if (!line.includes("\u00a0")) return [];
+    return [`${at}: has a no-break space (U+00A0); YAML takes ordinary spaces only`];
+  });
+}
+
+function lineOf(document: Document, lines: LineCounter, path: ConfigPath): number | null {
+  let node: unknown = document.contents;
+  let offset: number | null = null;
+  for (const key of path) {
+    if (isMap(node)) {
+      const named = (isKey: (name: string) => boolean): Pair | undefined =>
+        (node as YAMLMap).items.find((item) => isScalar(item.key) && isKey(String(item.key.value)));
+      const small = String(key).toLowerCase();
+      const pair = named((name) => name === key) ?? named((name) => name.toLowerCase() === small);
+      if (pair === undefined || !isScalar(pair.key)) break;
+      offset = pair.key.range?.[0] ?? offset;
+      node = pair.value;
+    } else if (isSeq(node) && typeof key === "number") {
+      const item = node.items[key] as { range?: readonly number[] } | undefined;
+      if (item === undefined) break;
+      offset = item.range?.[0] ?? offset;
+      node = item;
+    } else break;
+  }
+  return offset === null ? null : lines.linePos(offset).line;
+}
+
+export interface EnvKey {
+  readonly path: readonly string[];
+  readonly kind: EnvKind;
+}
+
+/**
+ * Variable names for every key that is one value or a list of strings: `membership.deadTimeMs` is
+ * QUORATE_MEMBERSHIP_DEAD_TIME_MS.
+ */
+export function envKeys(schema: z.ZodType): ReadonlyMap<string, EnvKey> {
+  const keys = new Map<string, EnvKey>();
+  collect(schema, [], keys);
+  return keys;
+}
+
+function collect(
+  schema: z.core.$ZodType,
+  path: readonly string[],
+  keys: Map<string, EnvKey>,
+): void {
+  const env = z.globalRegistry.get(schema)?.["env"] as EnvKind | undefined;
+  if (env !== undefined) {
+    keys.set(envName(path), { path, kind: env });
+  } else if (schema instanceof z.ZodObject) {
+    for (const [key, child] of Object.entries(schema.shape as Record<string, z.core.$ZodType>))
+      collect(child, [...path, key], keys);
+  } else if (
+    schema instanceof z.ZodDefault ||
+    schema instanceof z.ZodPrefault ||
+    schema instanceof z.ZodOptional
+  ) {
+    collect(schema.def.innerType, path, keys);
+  }
+}
+
+function envName(path: readonly string[]): string {
+  return `QUORATE_${path.map((part) => part.replaceAll(/([A-Z])/g, "_$1").toUpperCase()).join("_")}`;
+}
+
+/**
+ * A copy of `root` with the value at `path`. Mappings are made on the way; anything else in the way
+ * is left for the schema to report.
+ */
+export function withValue(root: unknown, path: readonly string[], value: unknown): unknown {
+  const [key, ...rest] = path;
+  if (key === undefined) return value;
+  if (root !== undefined && root !== null && (typeof root !== "object" || Array.isArray(root)))
+    return root;
+  const copy: Record<string, unknown> = { ...(root as Record<string, unknown> | null | undefined) };
+  copy[key] = withValue(copy[key], rest, value);
+  return copy;
+}

@@ -1,0 +1,180 @@
+/**
+ * The configuration that a service last started with, and the keys, passwords and certificates that
+ * it names. Only the owner can read the copies, and they stay on the disk of the original.
+ */
+import { createHash } from "node:crypto";
+import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { readFile, readdir, rm, stat } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import { writeDurable } from "../files.ts";
+import type { NetworkCopy } from "./config-network.ts";
+import { type Environment, FILE_VARIABLE } from "./config-reading.ts";
+import type { ServiceName } from "./named-files.ts";
+
+export interface GoodConfig {
+  readonly text: string;
+  /** The QUORATE_* variables of then. */
+  readonly env: Environment;
+  /** The cluster's network of then; null: the text has its own. */
+  readonly network: NetworkCopy | null;
+}
+
+export interface LastGoodOptions {
+  /** The configuration file. */
+  readonly file: string;
+  readonly env: Environment;
+  readonly service: ServiceName;
+}
+
+/** Beside the text: what else made it what it was, and for whom. */
+interface Context {
+  readonly env: Environment;
+  /** A copy of the folder on another machine is no configuration of that one. */
+  readonly machine: string;
+  /** Of the text: the two files are not written at one moment. */
+  readonly digest: string;
+  /** If absent, of a version that knew none. */
+  readonly network?: NetworkCopy | null;
+}
+
+/** Of an environment only what overrides keys. */
+export function overridesOf(env: Environment): Environment {
+  const isOverride = (name: string): boolean =>
+    name.startsWith("QUORATE_") && name !== FILE_VARIABLE;
+  return Object.fromEntries(Object.entries(env).filter(([name]) => isOverride(name)));
+}
+
+interface Refusal {
+  readonly digest: string;
+  readonly why: string;
+}
+
+const CONTEXT = "context.json";
+const REFUSED = "refused.json";
+const MACHINE_ID = "/etc/machine-id";
+
+export class LastGood {
+  /** Where the text is kept, for people to compare. */
+  readonly place: string;
+  readonly #folder: string;
+  readonly #service: ServiceName;
+
+  constructor({ file, env, service }: LastGoodOptions) {
+    this.#service = service;
+    this.#folder = join(homeOf(file, env), `${basename(file)}.last-good`, service);
+    this.place = join(this.#folder, basename(file));
+  }
+
+  /** Null: none is kept, or not of this machine. */
+  read(): GoodConfig | null {
+    try {
+      const text = readFileSync(this.place, "utf8");
+      const context = JSON.parse(readFileSync(join(this.#folder, CONTEXT), "utf8")) as Context;
+      const isWhole = context.digest === digestOf(text) && context.machine === machineId();
+      const { env, network = null } = context;
+      return isWhole ? { text, env, network } : null;
+    } catch {
+      return null; // whoever asks says what is wrong with the file itself
+    }
+  }
+
+  get network(): NetworkCopy | null {
+    return this.read()?.network ?? null;
+  }
+
+  /** Where the copy of a file would be. */
+  copyOf(file: string): string {
+    return join(this.#folder, `copy-${digestOf(file).slice(0, 16)}`);
+  }
+
+  /** The service could not start with this: once more it would only fail again. */
+  refuse(config: GoodConfig, why: string): void {
+    const known = this.read();
+    if (known === null || digestOfConfig(known) === digestOfConfig(config)) return;
+    const refusal: Refusal = { digest: digestOfConfig(config), why };
+    writeFileSync(join(this.#folder, REFUSED), JSON.stringify(refusal), { mode: 0o600 });
+  }
+
+  /** Why the last start with it failed, told once: by the next start the cause may be gone. */
+  takeRefusal(config: GoodConfig): string | null {
+    const file = join(this.#folder, REFUSED);
+    try {
+      const refusal = JSON.parse(readFileSync(file, "utf8")) as Refusal;
+      rmSync(file);
+      return refusal.digest === digestOfConfig(config) ? refusal.why : null;
+    } catch {
+      return null; // there was none
+    }
+  }
+
+  /** Writes only what has changed. @throws the system's error */
+  async keep({ text, env, network }: GoodConfig, named: readonly string[]): Promise<void> {
+    mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
+    const device = statSync(this.#folder).dev;
+    const copies = new Set<string>();
+    for (const file of named) {
+      const isHere = (await stat(file).catch(() => null))?.dev === device;
+      if (!isHere) continue;
+      const copy = this.copyOf(file);
+      copies.add(basename(copy));
+      await replaceIfOther(copy, await readFile(file));
+    }
+    const context: Context = { env, machine: machineId(), digest: digestOf(text), network };
+    await replaceIfOther(this.place, Buffer.from(text));
+    await replaceIfOther(join(this.#folder, CONTEXT), Buffer.from(`${JSON.stringify(context)}\n`));
+    for (const name of await readdir(this.#folder)) {
+      const isOld = name.startsWith("copy-") && !copies.has(name);
+      if (isOld) await rm(join(this.#folder, name), { force: true });
+    }
+    for (const other of replacedBy(this.#service)) {
+      await rm(join(dirname(this.#folder), other), { recursive: true, force: true });
+    }
+  }
+}
+
+/** The state directory that systemd gives to the service, where it is on the disk of the file. */
+function homeOf(file: string, env: Environment): string {
+  const beside = dirname(file);
+  const [state = ""] = (env["STATE_DIRECTORY"] ?? "").split(":");
+  if (state === "") return beside;
+  try {
+    return statSync(state).dev === statSync(beside).dev ? state : beside;
+  } catch {
+    return beside;
+  }
+}
+
+const SEPARATE: readonly ServiceName[] = [
+  "membership",
+  "policy-engine",
+  "executor",
+  "fencing-gateway",
+  "notifier",
+];
+
+/** A node has either quorate-node or the separate services: what the others had grows old. */
+function replacedBy(service: ServiceName): readonly ServiceName[] {
+  if (service === "node") return SEPARATE;
+  return SEPARATE.includes(service) ? ["node"] : [];
+}
+
+async function replaceIfOther(path: string, content: Buffer): Promise<void> {
+  const known = await readFile(path).catch(() => null);
+  if (known?.equals(content) !== true) await writeDurable(path, content, 0o600);
+}
+
+function digestOf(text: string): string {
+  return createHash("sha256").update(text).digest("hex");
+}
+
+function digestOfConfig({ text, env }: GoodConfig): string {
+  return digestOf(JSON.stringify([text, env]));
+}
+
+function machineId(): string {
+  try {
+    return readFileSync(MACHINE_ID, "utf8").trim();
+  } catch {
+    return "";
+  }
+}

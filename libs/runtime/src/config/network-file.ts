@@ -1,0 +1,62 @@
+/**
+ * The cluster's network as this node last knew it. Its policy-engine writes the file when the
+ * replicated document changes; services read there what quorate.yaml does not say.
+ */
+import { readFileSync } from "node:fs";
+import { stat } from "node:fs/promises";
+import { join } from "node:path";
+import { type ClusterNetwork, networkText, parseNetwork } from "@quorate/core";
+import { readText, writeDurable } from "../files.ts";
+import type { QuorateConfig } from "./config-schema.ts";
+
+type Paths = Pick<QuorateConfig["paths"], "data">;
+
+export function networkFileOf({ data }: Paths): string {
+  return join(data, "network.json");
+}
+
+export interface FoundNetwork {
+  /** Null: there is none that can be used. */
+  readonly network: ClusterNetwork | null;
+  /** What is wrong with the file; null: nothing, or there is none. */
+  readonly flaw: string | null;
+}
+
+/** Never throws. */
+export function findNetwork(paths: Paths): FoundNetwork {
+  try {
+    return networkOf(readFileSync(networkFileOf(paths), "utf8"));
+  } catch (error) {
+    const { code = "error" } = error as NodeJS.ErrnoException;
+    const isThere = code !== "ENOENT" && code !== "ENOTDIR";
+    return { network: null, flaw: isThere ? `cannot be read (${code})` : null };
+  }
+}
+
+export function networkOf(text: string): FoundNetwork {
+  const parsed = parseNetwork(text);
+  return parsed.ok
+    ? { network: parsed.value, flaw: null }
+    : { network: null, flaw: parsed.error.join("; ") };
+}
+
+/** Another text when the file may be another one; "" when there is none. */
+export async function networkState(paths: Paths): Promise<string> {
+  try {
+    const { ino, size, mtimeMs } = await stat(networkFileOf(paths));
+    return [ino, size, mtimeMs].join(" ");
+  } catch {
+    return "";
+  }
+}
+
+/**
+ * Durable when it resolves. Writes nothing when the file says so already. @throws the system's
+ * error
+ */
+export async function writeNetwork(paths: Paths, network: ClusterNetwork): Promise<void> {
+  const file = networkFileOf(paths);
+  const text = networkText(network);
+  const known = await readText(file).catch(() => null);
+  if (known !== text) await writeDurable(file, text, 0o644);
+}

@@ -1,0 +1,137 @@
+/** What a running service can take from a changed configuration, and what needs a restart. Pure. */
+import type { QuorateConfig } from "./config-schema.ts";
+import type { ServiceName } from "./named-files.ts";
+
+export interface ReloadPlan {
+  /** What runs now, with what is taken. */
+  readonly config: QuorateConfig;
+  /** Changed keys, as `membership.deadTimeMs`. */
+  readonly taken: readonly string[];
+  /** Changed keys that this service reads at its start only. */
+  readonly waiting: readonly string[];
+}
+
+interface Use {
+  /** Sections or keys that the service reads. */
+  readonly reads: readonly string[];
+  /** Those of them that it takes while it runs. */
+  readonly takes: readonly string[];
+}
+
+const COMMON = ["cluster", "node", "secure", "nats", "paths.run", "paths.data", "log"];
+const BEATS = ["beatIntervalMs", "deadTimeMs", "links", "natsLink"].map(
+  (key) => `membership.${key}`,
+);
+
+/** Addresses may change at any time: no service needs more than to be told. */
+const NETWORK = ["nodes", "nats.servers", "membership.links"];
+
+const DECIDES = ["nodes", "policyEngine", "rpc", "membership", "fencing", "metrics"];
+
+const USES: Readonly<Record<ServiceName, Use>> = {
+  membership: {
+    reads: [...COMMON, ...BEATS, "nodes", "paths.keyFile", "paths.bootId"],
+    takes: ["log", ...BEATS, ...NETWORK],
+  },
+  "policy-engine": {
+    reads: [...COMMON, ...DECIDES, "paths.keyFile"],
+    takes: ["log", ...NETWORK],
+  },
+  executor: {
+    reads: [
+      ...COMMON,
+      "executor",
+      "paths.bootId",
+      "paths.ocfRoot",
+      "paths.ocfAgents",
+      "paths.agentEnvironment",
+    ],
+    takes: ["log", ...NETWORK],
+  },
+  "fencing-gateway": {
+    reads: [...COMMON, "paths.fenceAgents", "paths.agentEnvironment"],
+    takes: ["log", ...NETWORK],
+  },
+  notifier: { reads: [...COMMON, "nodes", "notifier"], takes: ["log", "notifier", ...NETWORK] },
+  watchdog: { reads: [...COMMON, "watchdog", "paths.bootId"], takes: ["log", ...NETWORK] },
+  node: {
+    reads: [...COMMON, ...DECIDES, "paths", "executor", "notifier"],
+    takes: ["log", ...BEATS, "notifier", ...NETWORK],
+  },
+};
+
+export function planReload(options: {
+  readonly service: ServiceName;
+  readonly running: QuorateConfig;
+  readonly next: QuorateConfig;
+}): ReloadPlan {
+  const { running, next } = options;
+  const { reads, takes } = USES[options.service];
+  const changed = changedKeys(running, next).filter((key) => isWithin(key, reads));
+  const taken = changed.filter((key) => isWithin(key, takes));
+  return {
+    config: taken.reduce((config, key) => withKey(config, key, next), running),
+    taken,
+    waiting: changed.filter((key) => !taken.includes(key)),
+  };
+}
+
+/**
+ * What a service takes when the network of the cluster has changed, and its file was not read
+ * again.
+ */
+export function planNetwork(options: Parameters<typeof planReload>[0]): ReloadPlan {
+  const { running, next } = options;
+  const changed = NETWORK.reduce((config, key) => withKey(config, key, next), running);
+  return planReload({ ...options, next: changed });
+}
+
+/** Whether addresses, links or servers are among the keys that were taken. */
+export function changesNetwork({ taken }: Pick<ReloadPlan, "taken">): boolean {
+  return taken.some(isOfNetwork);
+}
+
+export function isOfNetwork(key: string): boolean {
+  return NETWORK.includes(key);
+}
+
+type Section = Readonly<Record<string, unknown>>;
+
+function sectionsOf(config: QuorateConfig): Section {
+  return { ...config };
+}
+
+/** `config` with the value that `next` has for the key. */
+function withKey(config: QuorateConfig, key: string, next: QuorateConfig): QuorateConfig {
+  const [section = "", name = ""] = key.split(".");
+  const before = sectionsOf(config)[section];
+  const after = sectionsOf(next)[section];
+  const isPart = name !== "" && isSection(before) && isSection(after);
+  return { ...config, [section]: isPart ? { ...before, [name]: after[name] } : after };
+}
+
+function isWithin(key: string, sections: readonly string[]): boolean {
+  return sections.some((section) => key === section || key.startsWith(`${section}.`));
+}
+
+/** Down to the keys of a section. */
+function changedKeys(running: QuorateConfig, next: QuorateConfig): string[] {
+  return Object.keys({ ...running, ...next }).flatMap((section) => {
+    const before = sectionsOf(running)[section];
+    const after = sectionsOf(next)[section];
+    if (isSame(before, after)) return [];
+    if (!isSection(before) || !isSection(after)) return [section];
+    return Object.keys({ ...before, ...after })
+      .filter((key) => !isSame(before[key], after[key]))
+      .map((key) => `${section}.${key}`);
+  });
+}
+
+function isSection(value: unknown): value is Section {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+/** Both were made by one schema, so their keys have one order. */
+function isSame(a: unknown, b: unknown): boolean {
+  return JSON.stringify(a) === JSON.stringify(b);
+}

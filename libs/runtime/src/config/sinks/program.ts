@@ -1,0 +1,40 @@
+/** `kind: program`: a program of the user on each node. */
+import { z } from "zod";
+import { integer, list, text, word } from "../config-leaves.ts";
+import { type CommonSinkConfig, type SinkKind, commonKeys, kindKey } from "./common.ts";
+
+const PROGRAM_STYLES = ["json", "pacemaker", "fs-instance-alarm"] as const;
+export type ProgramStyle = (typeof PROGRAM_STYLES)[number];
+
+export interface ProgramSinkConfig extends CommonSinkConfig {
+  readonly kind: "program";
+  /** The program, by its absolute path, and its first arguments. */
+  readonly command: readonly string[];
+  /** How it is told of an event. */
+  readonly style: ProgramStyle;
+  /** For `pacemaker`: becomes CRM_alert_recipient. */
+  readonly recipient?: string | undefined;
+  /** Of one call. If absent, that of all recipients. */
+  readonly timeoutMs?: number | undefined;
+}
+
+export const programKind: SinkKind<ProgramSinkConfig> = {
+  schema: z.strictObject({
+    kind: kindKey("program"),
+    ...commonKeys,
+    command: list("words, first the path of the program", /^[^\0]*$/, 1),
+    style: word(PROGRAM_STYLES).default("json"),
+    recipient: text("text", /^[^\0]*$/).optional(),
+    timeoutMs: integer(100, 600_000).optional(),
+  }),
+  files: () => [],
+  flaws({ command: [program = ""], style, recipient }) {
+    const isPath = program.startsWith("/");
+    const aboutPath = `expected the absolute path of a program first, got ${JSON.stringify(program)}`;
+    const isUnused = recipient !== undefined && style !== "pacemaker";
+    return [
+      ...(isPath ? [] : [{ path: ["command"], message: aboutPath }]),
+      ...(isUnused ? [{ path: ["recipient"], message: "is for style: pacemaker only" }] : []),
+    ];
+  },
+};

@@ -1,0 +1,89 @@
+/** `kind: webhook`. */
+import { z } from "zod";
+import { flag, isText, leaf, secretFile, text } from "../config-leaves.ts";
+import {
+  type CommonSinkConfig,
+  type SinkFlaw,
+  type SinkKind,
+  commonKeys,
+  kindKey,
+} from "./common.ts";
+
+export interface WebhookSinkConfig extends CommonSinkConfig {
+  readonly kind: "webhook";
+  readonly url: string;
+  /** How the event looks: one of `FORMS`, or the file of a form. If absent, cloudevents. */
+  readonly form?: string | undefined;
+  /** File of a token that the form names. */
+  readonly tokenFile?: string | null | undefined;
+  /** Files of the values of more headers, by their names. */
+  readonly headers?: Readonly<Record<string, string | null>> | undefined;
+  /** Key of the signature; null: not signed. */
+  readonly secretFile: string | null;
+  /**
+   * URL, or "none". If absent, as `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY` of the service say.
+   */
+  readonly proxy?: string | undefined;
+  /** Whether it may be at an address that is good on one link only. */
+  readonly allowLinkLocal?: boolean | undefined;
+}
+
+const FORMS = [
+  "cloudevents",
+  "cloudevents-binary",
+  "slack",
+  "teams",
+  "mattermost",
+  "pagerduty",
+  "alertmanager",
+  "otlp",
+] as const;
+
+/** Not shown when wrong: it may hold a token. */
+const url = leaf<string>(
+  "text",
+  "http or https URL",
+  (value) => isText(value, /^https?:\/\/\S+$/),
+  false,
+);
+const form = text(
+  `one of ${FORMS.join(", ")}, or the absolute path of a form`,
+  new RegExp(`^(?:${FORMS.join("|")}|/\\S*)$`),
+);
+const header = text("name of a header", /^[\w!#$%&'*+.^`|~-]+$/);
+/** The notifier writes them itself. */
+const OWN_HEADERS = /^(?:content-(?:length|type)|host|connection|transfer-encoding)$/i;
+
+export const webhookKind: SinkKind<WebhookSinkConfig> = {
+  schema: z.strictObject({
+    kind: kindKey("webhook"),
+    ...commonKeys,
+    url,
+    form: form.optional(),
+    tokenFile: secretFile().optional(),
+    headers: z.record(header, secretFile()).optional(),
+    secretFile: secretFile().default(null),
+    proxy: text('http or https URL, or "none"', /^(?:none|https?:\/\/\S+)$/).optional(),
+    allowLinkLocal: flag().optional(),
+  }),
+  files: (sink) => [
+    { path: ["secretFile"], file: sink.secretFile, kind: "secret" },
+    { path: ["tokenFile"], file: sink.tokenFile, kind: "secret" },
+    ...Object.entries(sink.headers ?? {}).map(([name, file]) => {
+      return { path: ["headers", name], file, kind: "secret" } as const;
+    }),
+    { path: ["form"], file: sink.form?.startsWith("/") ? sink.form : null, kind: "webhook form" },
+  ],
+  flaws(sink) {
+    const flaws: SinkFlaw[] = [];
+    if (sink.form === "pagerduty" && typeof sink.tokenFile !== "string") {
+      const message = "is missing; expected the file of the integration key of PagerDuty";
+      flaws.push({ path: ["tokenFile"], message });
+    }
+    for (const name of Object.keys(sink.headers ?? {})) {
+      if (!OWN_HEADERS.test(name)) continue;
+      flaws.push({ path: ["headers", name], message: "is written by the notifier itself" });
+    }
+    return flaws;
+  },
+};

@@ -1,0 +1,168 @@
+/**
+ * Certificates of a cluster with `secure: true`. Each node makes its own, signed with the
+ * authority's key, which it works out from the cluster key.
+ */
+import { type KeyObject, X509Certificate, createPrivateKey, createPublicKey } from "node:crypto";
+import { mkdir } from "node:fs/promises";
+import { isIP } from "node:net";
+import { join } from "node:path";
+import { isQuorateError } from "@quorate/core";
+import type { TlsFiles } from "../bus/bus-link.ts";
+import type { QuorateConfig } from "../config/config-schema.ts";
+import { readText, writeDurable } from "../files.ts";
+import type { Authority } from "./certificates.ts";
+import { authorityKey, commonKeyOf, pinOf, shortKeyId, validKeysOf } from "./derived-keys.ts";
+import type { KeyRing } from "./key-ring.ts";
+
+export interface TlsFilesOptions {
+  readonly paths: Pick<QuorateConfig["paths"], "data">;
+  readonly ring: KeyRing;
+  /** The former key that ended just now: for some seconds others may still use it. */
+  readonly retired?: string | null;
+  readonly cluster: string;
+  readonly node: string;
+  /** Addresses and names under which this node is reached, besides its own name and localhost. */
+  readonly addresses: readonly string[];
+  readonly now: Date;
+}
+
+const DAY_MS = 86_400_000;
+const LIFE_MS = 365 * DAY_MS;
+const LOCAL = ["localhost", "127.0.0.1", "::1"];
+const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
+
+/**
+ * `ca.pem` has the authorities that count: one, or two while a new cluster key goes round.
+ * `node.pem` has this node's certificate, that of its authority and the private key in one file, so
+ * that after a power cut there is never one without the other.
+ */
+export function tlsFilesOf({ data }: Pick<QuorateConfig["paths"], "data">): TlsFiles {
+  const own = join(data, "tls", "node.pem");
+  return { caFile: join(data, "tls", "ca.pem"), certFile: own, keyFile: own };
+}
+
+/**
+ * Makes the files, or renews them when keys, addresses or their age ask for it. True: something was
+ * written, and whoever uses the files must read them again.
+ */
+export async function writeTlsFiles(options: TlsFilesOptions): Promise<boolean> {
+  const { paths, ring } = options;
+  const files = tlsFilesOf(paths);
+  const steps: (() => Promise<boolean>)[] = [
+    () => renewAuthorities(files.caFile, options),
+    () => renewNode(files.certFile, options),
+  ];
+  // Nothing that is in use is signed by an authority that is not trusted
+  if (ring.former === null) steps.reverse();
+  await mkdir(join(paths.data, "tls"), { recursive: true, mode: 0o700 });
+  let isChanged = false;
+  for (const step of steps) isChanged = (await step()) || isChanged;
+  return isChanged;
+}
+
+async function renewAuthorities(file: string, options: TlsFilesOptions): Promise<boolean> {
+  const { ring, retired = null, cluster } = options;
+  const keys = new Set([...validKeysOf(ring), ...(retired === null ? [] : [retired])]);
+  const authorities = [...keys].map((key) => authorityOf(key, cluster));
+  const wanted = authorities.map(({ key }) => pinOf(createPublicKey(key)).toString("hex"));
+  const present = certificatesIn(await textOf(file)).map((one) => one.pin);
+  if (present.toSorted().join() === wanted.toSorted().join()) return false;
+  const { authorityCertificate } = await import("./certificates.ts");
+  const made = await Promise.all(authorities.map(authorityCertificate));
+  await writeDurable(file, made.join(""), 0o644);
+  return true;
+}
+
+async function renewNode(file: string, options: TlsFilesOptions): Promise<boolean> {
+  const { ring, cluster, node, now } = options;
+  const authority = authorityOf(commonKeyOf(ring), cluster);
+  const hosts = hostsOf(options);
+  const present = await textOf(file);
+  if (isGood(present, { issuer: createPublicKey(authority.key), hosts, now })) return false;
+  const { authorityCertificate, issueCertificate } = await import("./certificates.ts");
+  const { certificate, key } = await issueCertificate(authority, {
+    name: node,
+    hosts,
+    notBefore: new Date(now.getTime() - DAY_MS),
+    notAfter: new Date(now.getTime() + LIFE_MS),
+  });
+  await writeDurable(file, certificate + (await authorityCertificate(authority)) + key, 0o600);
+  return true;
+}
+
+/** With the key's id in its name nobody takes a certificate of one key for one of another. */
+function authorityOf(key: string, cluster: string): Authority {
+  return { key: authorityKey(key), name: `Quorate ${cluster} ${shortKeyId(key)}` };
+}
+
+interface Hosts {
+  readonly names: readonly string[];
+  readonly addresses: readonly string[];
+}
+
+function hostsOf({ node, addresses }: TlsFilesOptions): Hosts {
+  // The zone of a link-local address is this machine's own affair
+  const all = [node, ...addresses, ...LOCAL].map((host) => host.replace(/%.*$/, "").toLowerCase());
+  const hosts = [...new Set(all)];
+  return {
+    names: hosts.filter((host) => isIP(host) === 0),
+    addresses: hosts.filter((host) => isIP(host) !== 0),
+  };
+}
+
+interface Wanted {
+  readonly issuer: KeyObject;
+  readonly hosts: Hosts;
+  readonly now: Date;
+}
+
+function isGood(text: string, { issuer, hosts, now }: Wanted): boolean {
+  const certificate = certificatesIn(text)[0]?.certificate;
+  if (certificate === undefined || !certificate.verify(issuer)) return false;
+  const [from, until] = [certificate.validFrom, certificate.validTo].map((date) =>
+    Date.parse(date),
+  );
+  if (now.getTime() < from! || now.getTime() > (from! + until!) / 2) return false;
+  const named = certificate.subjectAltName?.split(", ").length ?? 0;
+  return (
+    named === hosts.names.length + hosts.addresses.length &&
+    hosts.names.every((name) => certificate.checkHost(name) !== undefined) &&
+    hosts.addresses.every((address) => certificate.checkIP(address) !== undefined) &&
+    hasKeyOf(text, certificate)
+  );
+}
+
+function hasKeyOf(text: string, certificate: X509Certificate): boolean {
+  try {
+    return certificate.checkPrivateKey(createPrivateKey(text));
+  } catch {
+    return false;
+  }
+}
+
+interface Found {
+  readonly certificate: X509Certificate;
+  /** Hexadecimal. */
+  readonly pin: string;
+}
+
+/** None when one of them cannot be read: they are made again then. */
+function certificatesIn(text: string): readonly Found[] {
+  try {
+    return [...text.matchAll(CERTIFICATE)].map(([pem]) => {
+      const certificate = new X509Certificate(pem);
+      return { certificate, pin: pinOf(certificate.publicKey).toString("hex") };
+    });
+  } catch {
+    return [];
+  }
+}
+
+async function textOf(file: string): Promise<string> {
+  try {
+    return await readText(file);
+  } catch (error) {
+    if (isQuorateError(error) && error.code === "QUORATE_NOT_FOUND") return "";
+    throw error;
+  }
+}

@@ -1,0 +1,25 @@
+/**
+ * What a person shows who controls a cluster from elsewhere. The cluster knows the key, whoever
+ * signed it.
+ */
+import { generateKeyPairSync } from "node:crypto";
+import type { IssuedCertificate } from "./certificates.ts";
+
+const DAY_MS = 86_400_000;
+/** It ends when the user is removed from the cluster, not on a day. */
+const LIFE_MS = 100 * 365 * DAY_MS;
+
+export async function makeUserCertificate(name: string): Promise<IssuedCertificate> {
+  const { issueCertificate } = await import("./certificates.ts");
+  const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+  const nowMs = Date.now();
+  return issueCertificate(
+    { key: privateKey, name: `Quorate user ${name}` },
+    {
+      name,
+      hosts: { names: [], addresses: [] },
+      notBefore: new Date(nowMs - DAY_MS),
+      notAfter: new Date(nowMs + LIFE_MS),
+    },
+  );
+}

@@ -1,0 +1,85 @@
+/** What a starter does beside starting (spawn.test.ts has that, for it and for Node.js alike). */
+import { readFileSync, readdirSync } from "node:fs";
+import { expect, test, vi } from "vitest";
+import { silentLogger } from "../logger.ts";
+import { groupAlive } from "./process-group.ts";
+import { createProcessStarter } from "./process-starter.ts";
+
+const env = { PATH: process.env["PATH"] ?? "/usr/bin:/bin" };
+const shell = (script: string) => ({ command: "sh", args: ["-c", script], env, timeoutMs: 30_000 });
+
+/** The helper of the one starter that is open. Those of earlier tests may still be ending. */
+async function findHelper(): Promise<number> {
+  await vi.waitUntil(() => helpers().length === 1);
+  return helpers()[0]!;
+}
+
+function helpers(): number[] {
+  return readdirSync("/proc")
+    .filter((name) => /^\d+$/.test(name))
+    .map(Number)
+    .filter((pid) => {
+      try {
+        const isOurs = new RegExp(`\\) [^ZX] ${process.pid} `).test(
+          readFileSync(`/proc/${pid}/stat`, "latin1"),
+        );
+        return isOurs && readFileSync(`/proc/${pid}/cmdline`, "latin1").startsWith("perl\0");
+      } catch {
+        return false;
+      }
+    });
+}
+
+test("when the helper dies, what it started is ended, and the next process starts", async () => {
+  const starter = createProcessStarter(silentLogger);
+  const daemon = starter.run(shell("sleep 60 & true"));
+  expect(await daemon.result).toMatchObject({ code: 0 });
+  const agent = starter.run(shell("sleep 60 & sleep 60"));
+  await agent.started;
+  const helper = await findHelper();
+  process.kill(helper, "SIGKILL");
+  expect(await agent.result).toMatchObject({ code: null, signal: "SIGKILL", timedOut: false });
+  expect([groupAlive(agent.pid), groupAlive(daemon.pid)]).toEqual([false, true]);
+  daemon.kill();
+  expect(await starter.run(shell("echo next")).result).toMatchObject({ stdout: "next\n" });
+  starter.close();
+});
+
+test("what waits for a helper that dies never runs, and may be tried again", async () => {
+  const starter = createProcessStarter(silentLogger);
+  expect(await starter.run(shell("true")).result).toMatchObject({ code: 0 });
+  const helper = await findHelper();
+  process.kill(helper, "SIGSTOP");
+  const waiting = starter.run(shell("echo never"));
+  process.kill(helper, "SIGKILL");
+  const result = { code: null, stdout: "", spawnError: expect.stringContaining("EAGAIN") };
+  expect(await waiting.result).toMatchObject(result);
+  starter.close();
+});
+
+test("time is over before the helper has begun: it never runs", async () => {
+  const starter = createProcessStarter(silentLogger);
+  expect(await starter.run(shell("true")).result).toMatchObject({ code: 0 });
+  const helper = await findHelper();
+  process.kill(helper, "SIGSTOP");
+  const late = starter.run({ ...shell("sleep 60"), timeoutMs: 50 });
+  setTimeout(() => process.kill(helper, "SIGCONT"), 300);
+  expect(await late.result).toMatchObject({ code: null, timedOut: true, stdout: "" });
+  expect(groupAlive(late.pid)).toBe(false);
+  starter.close();
+});
+
+test("values of any form arrive as they are, and many processes run at once", async () => {
+  const starter = createProcessStarter(silentLogger);
+  const odd = { ...env, "a-b.c": "x=y\n'z' \"ü\"", EMPTY: "" };
+  const printed = starter.run({ ...shell(""), command: "env", args: [], env: odd });
+  const { stdout } = await printed.result;
+  expect(stdout).toContain(`a-b.c=x=y\n'z' "ü"\n`);
+  expect(stdout).toContain("EMPTY=\n");
+  const runs = Array.from({ length: 100 }, (_, at) => starter.run(shell(`echo ${at}; exit ${at}`)));
+  const results = await Promise.all(runs.map(({ result }) => result));
+  expect(results.map(({ code, stdout: text }) => [code, text])).toEqual(
+    runs.map((_, at) => [at, `${at}\n`]),
+  );
+  starter.close();
+});

@@ -1,0 +1,241 @@
+/**
+ * Starts processes through a small helper. Node.js itself copies its whole address space for each
+ * (fork), and waits until the new process has come to life: in a service that takes tens of
+ * milliseconds, on a busy machine a second, in which nobody gets an answer. The helper costs one.
+ * What is started is supervised as by `runProcess`.
+ */
+import { type ChildProcess, spawn } from "node:child_process";
+import { constants } from "node:os";
+import { PassThrough } from "node:stream";
+import { getSystemErrorName } from "node:util";
+import { deferred } from "../deferred.ts";
+import type { Logger } from "../logger.ts";
+import { killGroup } from "./process-group.ts";
+import { runProcess } from "./spawn.ts";
+import { STARTER_PROGRAM } from "./starter-program.ts";
+import {
+  type Exit,
+  type RunOptions,
+  type RunningProcess,
+  type Spawned,
+  groupGone,
+  supervise,
+} from "./supervise-process.ts";
+
+export interface ProcessStarter {
+  /** As `runProcess`; standard input is empty. */
+  readonly run: (options: Omit<RunOptions, "stdin">) => RunningProcess;
+  /** What runs goes on, and is heard no more. */
+  close(): void;
+}
+
+const HEAD_BYTES = 9;
+const PATH = "/usr/sbin:/usr/bin:/sbin:/bin";
+const SIGNALS = new Map(Object.entries(constants.signals).map(([name, number]) => [number, name]));
+
+export function createProcessStarter(log: Logger): ProcessStarter {
+  const starter = new Starter(log);
+  return { run: (options) => starter.run(options), close: () => starter.close() };
+}
+
+interface Message {
+  readonly letter: string;
+  readonly id: number;
+  readonly data: Buffer;
+}
+
+class Run implements Spawned {
+  readonly stdout: PassThrough = new PassThrough();
+  readonly stderr: PassThrough = new PassThrough();
+  readonly exited: Promise<Exit>;
+  readonly started: Promise<number>;
+  readonly end: (exit: Exit) => void;
+  readonly #start: (pid: number) => void;
+  #pid = 0;
+  #ended = false;
+  #unwanted = false;
+
+  constructor() {
+    const exited = deferred<Exit>();
+    const started = deferred<number>();
+    this.exited = exited.promise;
+    this.started = started.promise;
+    this.#start = started.resolve;
+    this.end = (exit) => {
+      this.#ended = true;
+      if (exit.spawnError !== undefined) this.#pid = 0;
+      started.resolve(0);
+      exited.resolve(exit);
+    };
+  }
+
+  pid(): number {
+    return this.#pid;
+  }
+
+  /** It exists, and waits. False: it is not to run any more. */
+  begin(pid: number): boolean {
+    this.#pid = pid;
+    this.#start(pid);
+    if (this.#unwanted) this.kill();
+    return !this.#unwanted;
+  }
+
+  /** Nobody will tell its end. What waited to be started never runs. */
+  async abandon(): Promise<void> {
+    if (!this.#ended) {
+      this.kill();
+      if (this.#pid !== 0) await groupGone(this.#pid);
+      this.end(this.#pid === 0 ? neverRan("EAGAIN") : { code: null, signal: "SIGKILL" });
+    }
+    this.stdout.end();
+    this.stderr.end();
+  }
+
+  /** It has ended, and nothing can be heard of what it left running. */
+  get over(): boolean {
+    return this.#ended && this.stdout.writableEnded && this.stderr.writableEnded;
+  }
+
+  kill(): void {
+    this.#unwanted = true;
+    if (this.#pid === 0) return;
+    killGroup(this.#pid);
+    if (!this.#ended) killSingle(this.#pid);
+  }
+}
+
+class Starter {
+  readonly #log: Logger;
+  readonly #runs = new Map<number, Run>();
+  #helper: ChildProcess | null = null;
+  #lastId = 0;
+  /** This machine has no perl, or none that works. */
+  #isUnusable = false;
+  #isClosed = false;
+
+  constructor(log: Logger) {
+    this.#log = log;
+    this.#helper = this.#launch();
+  }
+
+  run(options: RunOptions): RunningProcess {
+    const { command, args, env, cwd = "/" } = options;
+    const words = [command, ...args];
+    const variables = Object.entries(env).map(([name, value]) => `${name}=${value}`);
+    const fields = [cwd, String(words.length), ...words, ...variables];
+    // Such a command is refused by everybody; the reason is then Node's
+    const isOdd = fields.some((field) => field.includes("\0"));
+    if (this.#isUnusable || this.#isClosed || isOdd) return runProcess(options);
+    this.#helper ??= this.#launch();
+    this.#lastId += 1;
+    const run = new Run();
+    this.#runs.set(this.#lastId, run);
+    this.#send("S", this.#lastId, fields.join("\0"));
+    return supervise(run, options, performance.now());
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#helper?.stdin?.end();
+  }
+
+  #launch(): ChildProcess {
+    const helper = spawn("perl", ["-e", STARTER_PROGRAM], {
+      env: { PATH },
+      stdio: ["pipe", "pipe", "inherit"],
+      detached: true,
+    });
+    let heard = false;
+    let received: Buffer = Buffer.alloc(0);
+    helper.stdout.on("data", (part: Buffer) => {
+      heard = true;
+      received = this.#take(received.length === 0 ? part : Buffer.concat([received, part]));
+    });
+    helper.stdin.on("error", () => {}); // its end tells
+    helper.on("error", (error) => this.#onEnd(helper, error.message, heard));
+    helper.on("close", (code, signal) => {
+      this.#onEnd(helper, `it ended with ${signal ?? `code ${code}`}`, heard);
+    });
+    return helper;
+  }
+
+  /** Returns what is left of the last message. */
+  #take(received: Buffer): Buffer {
+    let at = 0;
+    while (received.length - at >= HEAD_BYTES) {
+      const end = at + 4 + received.readUInt32BE(at);
+      if (received.length < end) break;
+      const letter = String.fromCharCode(received[at + 4]!);
+      const id = received.readUInt32BE(at + 5);
+      this.#onMessage(letter, id, received.subarray(at + HEAD_BYTES, end));
+      at = end;
+    }
+    return received.subarray(at);
+  }
+
+  #onMessage(letter: string, id: number, data: Buffer): void {
+    const run = this.#runs.get(id);
+    if (run === undefined) return;
+    this.#tell(run, { letter, id, data });
+    if (run.over) this.#runs.delete(id);
+  }
+
+  #tell(run: Run, { letter, id, data }: Message): void {
+    switch (letter) {
+      case "P":
+        if (run.begin(Number(data.toString()))) this.#send("G", id, "");
+        return;
+      case "O":
+        return void run.stdout.write(data);
+      case "R":
+        return void run.stderr.write(data);
+      case "C":
+        return void run.stdout.end();
+      case "D":
+        return void run.stderr.end();
+      case "X":
+        return run.end(exitOf(Number(data.toString())));
+      case "E":
+        return run.end(neverRan(getSystemErrorName(-Number(data.toString()))));
+    }
+  }
+
+  #send(letter: string, id: number, text: string): void {
+    const data = Buffer.from(text, "utf8");
+    const head = Buffer.alloc(HEAD_BYTES);
+    head.writeUInt32BE(HEAD_BYTES - 4 + data.length, 0);
+    head.write(letter, 4, "latin1");
+    head.writeUInt32BE(id, 5);
+    this.#helper?.stdin?.write(Buffer.concat([head, data]));
+  }
+
+  /** Nobody would tell how its processes end: they are ended. Others are started by the next. */
+  #onEnd(helper: ChildProcess, why: string, heard: boolean): void {
+    if (this.#helper !== helper) return;
+    this.#helper = null;
+    this.#isUnusable = !heard;
+    if (!this.#isClosed) this.#log.warn({ why }, "the helper that starts agents is gone");
+    for (const run of this.#runs.values()) void run.abandon();
+    this.#runs.clear();
+  }
+}
+
+function exitOf(status: number): Exit {
+  const signal = status & 0x7f;
+  if (signal === 0) return { code: status >> 8, signal: null };
+  return { code: null, signal: SIGNALS.get(signal) ?? `signal ${signal}` };
+}
+
+function neverRan(why: string): Exit {
+  return { code: null, signal: null, spawnError: `spawn ${why}` };
+}
+
+/** One that has no group of its own yet. */
+function killSingle(pid: number): void {
+  try {
+    process.kill(pid, "SIGKILL");
+  } catch {
+    // It is gone
+  }
+}

@@ -1,0 +1,145 @@
+/**
+ * The program of process-starter.ts, in Perl: it is small, so that a fork costs little, and on
+ * every Debian. It loads nothing that is not in the Essential package perl-base.
+ *
+ * Messages in both directions are a length (32 bits, big endian), a letter, the number of the run
+ * (32 bits) and data. It gets S: make a process (folder, number of words, words, environment,
+ * joined by NUL); G: it may run. It says P: pid; O, R: output, errors; C, D: output, errors closed;
+ * X: status of wait(2); E: it could not be run, errno.
+ *
+ * Memory that is written after a fork has to be copied, by the helper as by the new process, which
+ * takes longer than the fork itself. So what can be done before is done before.
+ */
+export const STARTER_PROGRAM: string = String.raw`
+use strict;
+use warnings;
+use POSIX ();
+
+my (%run, %stream);
+my ($received, $unsaid) = ('', '');
+open(my $nothing, '<', '/dev/null') or exit 1;
+# What has a handler here is as usual in a new program, what is ignored would be ignored there.
+# HUP asks services to read their configuration; who signals the whole unit must not end this
+$SIG{$_} = sub { } for qw(CHLD HUP PIPE);
+
+for (;;) {
+    say_all();
+    my $ready = '';
+    vec($ready, $_, 1) = 1 for 0, keys %stream;
+    # The end of a process may come just before select, which then does not notice.
+    my $count = select($ready, undef, undef, %run ? 0.05 : undef);
+    if ($count > 0) {
+        relay($_) for grep { vec($ready, $_, 1) } keys %stream;
+        receive() if vec($ready, 0, 1);
+    }
+    while ((my $pid = waitpid(-1, POSIX::WNOHANG())) > 0) {
+        ended($pid, $?);
+    }
+}
+
+sub say_frame {
+    my ($letter, $id, $data) = @_;
+    $unsaid .= pack('N a N', 5 + length $data, $letter, $id) . $data;
+    say_all() if length $unsaid > 1 << 16;
+}
+
+# Together, so that the service wakes up once for the end of a process and of its output.
+sub say_all {
+    while ($unsaid ne '') {
+        my $count = syswrite(STDOUT, $unsaid);
+        next if !defined $count && $!{EINTR};
+        exit 0 if !defined $count;
+        substr($unsaid, 0, $count, '');
+    }
+}
+
+sub receive {
+    my $count = sysread(STDIN, $received, 1 << 20, length $received);
+    return if !defined $count && $!{EINTR};
+    exit 0 if !$count;
+    while (length $received >= 4) {
+        my $length = unpack('N', $received);
+        last if length $received < 4 + $length;
+        my ($letter, $id, $data) = unpack('x4 a N a*', substr($received, 0, 4 + $length, ''));
+        start($id, split(/\0/, $data, -1)) if $letter eq 'S';
+        go($id) if $letter eq 'G';
+    }
+}
+
+sub start {
+    my ($id, $folder, $count, @rest) = @_;
+    my @words = splice(@rest, 0, $count);
+    set_environment(@rest);
+    pipe(my $out, my $out_in) && pipe(my $err, my $err_in) && pipe(my $flaw, my $flaw_in)
+        && pipe(my $go, my $go_in)
+        or return say_frame('E', $id, $! + 0);
+    my $pid = fork();
+    return say_frame('E', $id, $! + 0) if !defined $pid;
+    if ($pid == 0) {
+        close $go_in;
+        # Nothing is run of which nobody knows. A signal is no end of the waiting.
+        my $count = sysread($go, my $word, 1);
+        $count = sysread($go, $word, 1) while !defined $count && $!{EINTR};
+        POSIX::_exit(127) if !$count;
+        POSIX::setsid();
+        POSIX::dup2(fileno $nothing, 0);
+        POSIX::dup2(fileno $out_in, 1);
+        POSIX::dup2(fileno $err_in, 2);
+        if (chdir $folder) {
+            no warnings 'exec';
+            exec { $words[0] } @words;
+        }
+        syswrite($flaw_in, $! + 0);
+        POSIX::_exit(127);
+    }
+    say_frame('P', $id, $pid);
+    $run{$pid} = { id => $id, flaw => $flaw, go => $go_in, streams => [fileno $out, fileno $err] };
+    $stream{fileno $out} = { id => $id, file => $out, letter => 'O', end => 'C' };
+    $stream{fileno $err} = { id => $id, file => $err, letter => 'R', end => 'D' };
+}
+
+# The same as before but for a few variables, mostly.
+sub set_environment {
+    my %wanted = map { /^([^=]*)=(.*)\z/s } @_;
+    exists $wanted{$_} or delete $ENV{$_} for keys %ENV;
+    for (keys %wanted) {
+        $ENV{$_} = $wanted{$_} if !defined $ENV{$_} || $ENV{$_} ne $wanted{$_};
+    }
+}
+
+sub go {
+    my ($id) = @_;
+    my ($run) = grep { $_->{id} == $id } values %run;
+    syswrite(delete $run->{go}, '.') if $run && $run->{go};
+}
+
+# What a process wrote comes before its end.
+sub ended {
+    my ($pid, $status) = @_;
+    my $run = delete $run{$pid} or return;
+    for my $number (@{ $run->{streams} }) {
+        # As much as a pipe holds; a daemon that was left behind may go on writing.
+        for (1 .. 16) {
+            last if !exists $stream{$number} || $stream{$number}{id} != $run->{id};
+            my $ready = '';
+            vec($ready, $number, 1) = 1;
+            last if select($ready, undef, undef, 0) <= 0;
+            relay($number);
+        }
+    }
+    my $errno = '';
+    sysread($run->{flaw}, $errno, 16);
+    return say_frame('E', $run->{id}, $errno) if $errno ne '';
+    say_frame('X', $run->{id}, $status);
+}
+
+sub relay {
+    my ($number) = @_;
+    my $stream = $stream{$number} or return;
+    my $count = sysread($stream->{file}, my $data, 65536);
+    return if !defined $count && $!{EINTR};
+    return say_frame($stream->{letter}, $stream->{id}, $data) if $count;
+    delete $stream{$number};
+    say_frame($stream->{end}, $stream->{id}, '');
+}
+`;

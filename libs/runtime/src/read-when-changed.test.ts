@@ -1,0 +1,53 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { readFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { afterAll, expect, test } from "vitest";
+import { readWhenChanged } from "./read-when-changed.ts";
+
+const dir = mkdtempSync(join(tmpdir(), "quorate-changed-"));
+afterAll(() => rmSync(dir, { recursive: true, force: true }));
+
+function watched(name: string): {
+  readonly file: string;
+  count: number;
+  readonly ask: () => Promise<string>;
+} {
+  const file = join(dir, name);
+  const read = readWhenChanged([file], async () => {
+    found.count += 1;
+    return readFile(file, "utf8");
+  });
+  const found = { file, count: 0, ask: read };
+  return found;
+}
+
+test("is read once when it does not change, and again when it has", async () => {
+  const { file, ask } = watched("a");
+  writeFileSync(file, "one");
+  await sleep(1_100);
+  const texts = [await ask(), await ask()];
+  writeFileSync(file, "two"); // the same file, as long as before
+  texts.push(await ask(), await ask());
+  expect(texts).toEqual(["one", "one", "two", "two"]);
+});
+
+test("a file that was written just now is read each time", async () => {
+  const { file, ask } = watched("b");
+  for (const text of ["a", "b", "c", "d", "e"]) {
+    writeFileSync(file, text);
+    expect(await ask()).toBe(text);
+  }
+});
+
+test("is not read while it stays as it is; a file that is missing is asked for again", async () => {
+  const one = watched("c");
+  await expect(one.ask()).rejects.toThrow("ENOENT");
+  await expect(one.ask()).rejects.toThrow("ENOENT");
+  expect(one.count).toBe(2);
+  writeFileSync(one.file, "there");
+  await sleep(1_100);
+  for (let look = 0; look < 5; look++) expect(await one.ask()).toBe("there");
+  expect(one.count).toBe(3);
+});

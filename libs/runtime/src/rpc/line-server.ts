@@ -1,0 +1,75 @@
+/**
+ * One line answers one line, on a unix socket: for programs that cannot wait for a gRPC client to
+ * start.
+ */
+import { chmodSync, rmSync } from "node:fs";
+import { type Socket, createServer } from "node:net";
+import { reasonOf } from "@quorate/core";
+import type { Logger } from "../logger.ts";
+import { SOCKET_MODE, removeStaleSocket } from "./rpc-server.ts";
+
+export interface LineServer {
+  close(): Promise<void>;
+}
+
+export interface LineServerOptions {
+  readonly path: string;
+  /** The answer, without its line end. It ends with the connection, and may have more lines. */
+  readonly answer: (line: string) => Promise<string>;
+  readonly log: Logger;
+  /** Who may connect. Default: as for gRPC. */
+  readonly mode?: number;
+}
+
+const CONNECTIONS_MAX = 256;
+const LINE_MAX = 1_048_576;
+/** A client says its line at once; the answer may wait for a majority. */
+const IDLE_MS = 30_000;
+
+/** @throws QuorateError QUORATE_EXISTS when another process serves the socket. */
+export async function serveLines({
+  path,
+  answer,
+  log,
+  mode = SOCKET_MODE,
+}: LineServerOptions): Promise<LineServer> {
+  await removeStaleSocket(path);
+  const open = new Set<Socket>();
+  const server = createServer((socket) => {
+    open.add(socket);
+    let heard = "";
+    socket.setEncoding("utf8");
+    socket.setTimeout(IDLE_MS, () => socket.destroy());
+    socket.on("error", (error) =>
+      log.debug({ why: reasonOf(error) }, "a client of the socket went"),
+    );
+    socket.on("close", () => open.delete(socket));
+    socket.on("data", (part: string) => {
+      heard += part;
+      const end = heard.indexOf("\n");
+      if (end < 0 && heard.length > LINE_MAX) socket.destroy();
+      if (end < 0) return;
+      socket.pause();
+      void answer(heard.slice(0, end))
+        .then((text) => socket.end(`${text}\n`))
+        .catch((error: unknown) => {
+          log.error({ error }, "a line could not be answered");
+          socket.destroy();
+        });
+    });
+  });
+  server.maxConnections = CONNECTIONS_MAX;
+  await new Promise<void>((resolve, reject) => {
+    server.once("error", reject).listen(path, resolve);
+  });
+  server.on("error", (error) => log.warn({ why: reasonOf(error) }, "the socket has an error"));
+  chmodSync(path, mode);
+  return {
+    async close() {
+      const closed = new Promise<void>((resolve) => server.close(() => resolve()));
+      for (const socket of open) socket.destroy();
+      await closed;
+      rmSync(path, { force: true });
+    },
+  };
+}

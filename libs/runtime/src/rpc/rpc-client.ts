@@ -1,0 +1,145 @@
+/** Calling gRPC services: one call, or a stream that is opened again for ever. */
+import {
+  type ChannelCredentials,
+  type ChannelOptions,
+  type ClientReadableStream,
+  Metadata,
+  type ServiceError,
+  credentials,
+} from "@grpc/grpc-js";
+import { type RpcProof, proofInterceptor } from "./rpc-proof.ts";
+import { quorateErrorOf } from "./rpc-status.ts";
+
+/**
+ * A whole CIB with its history can be large. Reconnection is quick: the peers are daemons that
+ * restart in a fraction of a second.
+ */
+export const rpcChannelOptions: ChannelOptions = {
+  "grpc.max_receive_message_length": 64 * 1_048_576,
+  "grpc.max_send_message_length": 64 * 1_048_576,
+  "grpc.initial_reconnect_backoff_ms": 100,
+  "grpc.max_reconnect_backoff_ms": 500,
+  "grpc.keepalive_time_ms": 10_000,
+  "grpc.keepalive_timeout_ms": 5_000,
+  "grpc.enable_http_proxy": 0,
+};
+
+/** PEM files as they are read. */
+export interface RpcCertificates {
+  readonly ca: Uint8Array;
+  /** With its key: what this side shows. */
+  readonly certificate?: Uint8Array;
+  readonly key?: Uint8Array;
+  /** The authority signs for one cluster only: whatever name the server has, it belongs there. */
+  readonly isAnyName?: boolean;
+}
+
+export type RpcClientConstructor<C> = new (
+  address: string,
+  credentials: ChannelCredentials,
+  options?: Partial<ChannelOptions>,
+) => C;
+
+/**
+ * A client of the class that ts-proto generated. Nothing is dialled before the first call. Close it
+ * with `client.close()`. Certificates are for TCP addresses; without them the connection is plain.
+ */
+export function createRpcClient<C>(
+  ClientConstructor: RpcClientConstructor<C>,
+  address: string,
+  tls?: RpcCertificates,
+  proof?: RpcProof,
+): C {
+  const interceptors = proof === undefined ? {} : { interceptors: [proofInterceptor(proof)] };
+  // TLS has no names for addresses, and grpc-js would send one all the same
+  const named = tls?.isAnyName === true ? { "grpc.ssl_target_name_override": "quorate" } : {};
+  const options = { ...rpcChannelOptions, ...named, ...interceptors };
+  return new ClientConstructor(address, channelCredentials(address, tls), options);
+}
+
+function channelCredentials(address: string, tls?: RpcCertificates): ChannelCredentials {
+  if (tls === undefined || address.startsWith("unix:")) return credentials.createInsecure();
+  const { ca, key, certificate, isAnyName = false } = tls;
+  const own = [key, certificate].map((file) => (file === undefined ? null : Buffer.from(file)));
+  const check = isAnyName ? { checkServerIdentity: () => undefined } : {};
+  return credentials.createSsl(Buffer.from(ca), own[0], own[1], check);
+}
+
+/** A method of a generated client. */
+export type UnaryMethod<Req, Res> = (
+  request: Req,
+  metadata: Metadata,
+  options: { deadline: number },
+  callback: (error: ServiceError | null, response: Res) => void,
+) => unknown;
+
+type Unary<Method> =
+  Method extends UnaryMethod<infer Req, infer Res> ? { request: Req; response: Res } : never;
+
+/**
+ * One call of `method`. Rejects with the QuorateError of the server, or with QUORATE_TIMEOUT or
+ * QUORATE_DISCONNECTED, after which the outcome is unknown. `name`: of the call, in errors.
+ */
+export function unaryCall<C, M extends keyof C & string>(
+  client: C,
+  method: M,
+  request: Unary<C[M]>["request"],
+  timeoutMs: number,
+  name: string = method,
+): Promise<Unary<C[M]>["response"]> {
+  const call = client[method] as UnaryMethod<typeof request, Unary<C[M]>["response"]>;
+  const options = { deadline: Date.now() + timeoutMs };
+  return new Promise((resolve, reject) => {
+    call.call(client, request, new Metadata(), options, (error, response) => {
+      if (error === null) resolve(response);
+      else reject(quorateErrorOf(error, name));
+    });
+  });
+}
+
+/**
+ * Follows a server stream. "open" is reported when the server has accepted it, "closed" when it
+ * ended; then it is opened again after `retryMs`.
+ */
+export function followStream<Res>(options: {
+  open: () => ClientReadableStream<Res>;
+  onMessage(message: Res): void;
+  onState(state: "open" | "closed"): void;
+  retryMs: number;
+}): { close(): void } {
+  let stopped = false;
+  let current: ClientReadableStream<Res> | null = null;
+  let retry: NodeJS.Timeout | null = null;
+  const start = (): void => {
+    const stream = options.open();
+    current = stream;
+    let state: "opening" | "open" | "closed" = "opening";
+    const opened = (): void => {
+      if (stopped || state !== "opening") return;
+      state = "open";
+      options.onState("open");
+    };
+    const closed = (): void => {
+      if (state === "closed") return;
+      const wasOpen = state === "open";
+      state = "closed";
+      if (stopped) return;
+      if (wasOpen) options.onState("closed");
+      retry = setTimeout(start, options.retryMs);
+    };
+    stream.on("metadata", opened);
+    stream.on("data", (message: Res) => {
+      opened();
+      if (!stopped && state === "open") options.onMessage(message);
+    });
+    stream.on("error", closed).on("end", closed).on("close", closed);
+  };
+  start();
+  return {
+    close() {
+      stopped = true;
+      if (retry !== null) clearTimeout(retry);
+      current?.cancel();
+    },
+  };
+}

@@ -1,0 +1,187 @@
+/**
+ * gRPC over TLS for callers who are told apart by their certificate, or have none. grpc-js by
+ * itself refuses all whose certificate no authority has signed, so the connections are taken here.
+ */
+import { X509Certificate } from "node:crypto";
+import { readFile } from "node:fs/promises";
+import type { AddressInfo } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type SecureContextOptions, type TLSSocket, createServer } from "node:tls";
+import { Server, ServerCredentials } from "@grpc/grpc-js";
+import { QuorateError, reasonOf } from "@quorate/core";
+import type { TlsFiles } from "../bus/bus-link.ts";
+import { deferred } from "../deferred.ts";
+import { parseHostPort } from "../host-port.ts";
+import { pinOf } from "../keys/derived-keys.ts";
+import type { Logger } from "../logger.ts";
+import { rpcChannelOptions } from "./rpc-client.ts";
+import { type GuardedCall, type RpcGuard, guardServices } from "./rpc-guard.ts";
+import type { RpcService } from "./rpc-service.ts";
+
+/** Whoever is at the other end has the key of this certificate. */
+export interface PeerCertificate {
+  /** SHA-256 of the public key, as SPKI, in hexadecimal. */
+  readonly pin: string;
+  /** Signed by the cluster's authority, and valid now. */
+  readonly isOfCluster: boolean;
+  /** Its common name. */
+  readonly name: string;
+}
+
+export interface TlsRpcOptions {
+  /** `HOST:PORT`; port 0 asks for a free one. */
+  readonly address: string;
+  readonly files: TlsFiles;
+  readonly services: readonly RpcService[];
+  /** `peer` null: the caller showed no certificate. */
+  readonly guard: (call: GuardedCall, peer: PeerCertificate | null) => Promise<void> | void;
+  /** Whether the connection may send large messages and stay. */
+  readonly isKnown: (peer: PeerCertificate) => boolean;
+  readonly log: Logger;
+}
+
+export interface TlsRpcServer {
+  readonly port: number;
+  /** Reads the files again: new connections get the new certificate. */
+  renew(): Promise<void>;
+  /**
+   * To be called when rights have changed: ends streams and connections that are not allowed any
+   * more.
+   */
+  recheck(): Promise<void>;
+  close(deadlineMs: number): Promise<void>;
+}
+
+const CONNECTIONS_MAX = 1_000;
+const HANDSHAKE_MS = 10_000;
+/** Strangers have something to ask at once, and it is short. */
+const STRANGER_MS = 60_000;
+const STRANGERS_MAX = 100;
+const STRANGER_BYTES_MAX = 65_536;
+
+interface Connection {
+  readonly socket: TLSSocket;
+  readonly certificate: PeerCertificate | null;
+  readonly isKnown: boolean;
+}
+
+/**
+ * @throws QuorateError QUORATE_EXISTS when the port is taken, QUORATE_CONFIG_INVALID when it cannot
+ * be used.
+ */
+export async function serveTlsRpc(options: TlsRpcOptions): Promise<TlsRpcServer> {
+  const { address, files, services, isKnown, log } = options;
+  const connections = new Map<string, Connection>();
+  const guard: RpcGuard = (call) => {
+    const connection = connections.get(call.peer);
+    if (connection === undefined)
+      throw new QuorateError("QUORATE_FORBIDDEN", "the connection has ended");
+    return options.guard(call, connection.certificate);
+  };
+  const guarded = guardServices(services, guard);
+  const entrance = (
+    bytesMax: number | null,
+  ): { server: Server; take: (socket: TLSSocket) => void } => {
+    const limits = bytesMax === null ? {} : { "grpc.max_receive_message_length": bytesMax };
+    const server = new Server({ ...rpcChannelOptions, ...limits });
+    for (const { definition, implementation } of guarded.services)
+      server.addService(definition, implementation);
+    const injector = server.createConnectionInjector(ServerCredentials.createInsecure());
+    return { server, take: (socket) => injector.injectConnection(socket) };
+  };
+  const known = entrance(null);
+  const strangers = entrance(STRANGER_BYTES_MAX);
+
+  const listener = createServer({
+    ...(await contextOf(files)),
+    requestCert: true,
+    rejectUnauthorized: false,
+    handshakeTimeout: HANDSHAKE_MS,
+    ALPNProtocols: ["h2"],
+  });
+  listener.maxConnections = CONNECTIONS_MAX;
+  listener.on("tlsClientError", (error) =>
+    log.debug({ why: reasonOf(error) }, "no TLS connection"),
+  );
+  listener.on("secureConnection", (socket) => {
+    socket.on("error", (error) => log.debug({ why: reasonOf(error) }, "a connection broke"));
+    const certificate = certificateOf(socket);
+    const connection = {
+      socket,
+      certificate,
+      isKnown: certificate !== null && isKnown(certificate),
+    };
+    const peer = `${socket.remoteAddress}:${socket.remotePort}`;
+    const others = [...connections.values()].filter((one) => !one.isKnown).length;
+    if (!connection.isKnown && others >= STRANGERS_MAX) return void socket.destroy();
+    connections.set(peer, connection);
+    const limit = connection.isKnown ? null : setTimeout(() => socket.destroy(), STRANGER_MS);
+    socket.on("close", () => {
+      if (limit !== null) clearTimeout(limit);
+      if (connections.get(peer) === connection) connections.delete(peer);
+    });
+    (connection.isKnown ? known : strangers).take(socket);
+  });
+
+  const listening = deferred<void>();
+  listener.once("error", (error) => listening.reject(listenError(address, error)));
+  listener.listen(parseHostPort(address), () => listening.resolve());
+  await listening.promise;
+  listener.on("error", (error) => log.error({ error }, "the control port has an error"));
+  return {
+    port: (listener.address() as AddressInfo).port,
+    async renew() {
+      listener.setSecureContext(await contextOf(files));
+      // Whoever has a certificate of an authority that has ended must show a new one
+      for (const { socket, certificate } of connections.values()) {
+        if (certificate?.isOfCluster === true) socket.destroy();
+      }
+    },
+    async recheck() {
+      await guarded.recheck();
+      for (const { socket, certificate, isKnown: wasKnown } of connections.values()) {
+        if (wasKnown && certificate !== null && !isKnown(certificate)) socket.destroy();
+      }
+    },
+    async close(deadlineMs) {
+      listener.close();
+      const stop = new AbortController();
+      const ended = [known, strangers].map(
+        ({ server }) => new Promise<void>((resolve) => server.tryShutdown(() => resolve())),
+      );
+      await Promise.race([
+        Promise.all(ended),
+        sleep(deadlineMs, undefined, { signal: stop.signal }),
+      ]);
+      stop.abort();
+      for (const { server } of [known, strangers]) server.forceShutdown();
+      for (const { socket } of connections.values()) socket.destroy();
+    },
+  };
+}
+
+async function contextOf({ caFile, certFile, keyFile }: TlsFiles): Promise<SecureContextOptions> {
+  const [ca, cert, key] = await Promise.all(
+    [caFile, certFile, keyFile].map((file) => readFile(file)),
+  );
+  return { ca: ca!, cert: cert!, key: key!, minVersion: "TLSv1.3" };
+}
+
+function certificateOf(socket: TLSSocket): PeerCertificate | null {
+  const { raw } = socket.getPeerCertificate();
+  if (raw === undefined) return null;
+  const certificate = new X509Certificate(raw);
+  const pin = pinOf(certificate.publicKey).toString("hex");
+  const name = /^CN=(.*)$/m.exec(certificate.subject)?.[1] ?? "";
+  return { pin, isOfCluster: socket.authorized, name };
+}
+
+function listenError(address: string, cause: Error): QuorateError {
+  const isTaken = (cause as NodeJS.ErrnoException).code === "EADDRINUSE";
+  const message = isTaken ? "another process listens on this port" : cause.message;
+  return new QuorateError(
+    isTaken ? "QUORATE_EXISTS" : "QUORATE_CONFIG_INVALID",
+    `control port ${address}: ${message}`,
+    { cause },
+  );
+}

@@ -1,0 +1,59 @@
+/** A service that takes another configuration by beginning again within its process. */
+import type { QuorateConfig } from "../config/config-schema.ts";
+import { type ReloadPlan, changesNetwork, isOfNetwork } from "../config/plan-reload.ts";
+
+export interface RenewableOptions<Service> {
+  readonly config: QuorateConfig;
+  readonly make: (config: QuorateConfig) => Service;
+  readonly start: (service: Service) => Promise<void>;
+  /** In good order, as for a restart. */
+  readonly end: (service: Service) => Promise<void>;
+  /** Takes other addresses, links and servers without beginning again. */
+  readonly useNetwork: (service: Service, config: QuorateConfig) => Promise<void>;
+}
+
+export class Renewable<Service> {
+  readonly #options: RenewableOptions<Service>;
+  #config: QuorateConfig;
+  #current: Service;
+
+  constructor(options: RenewableOptions<Service>) {
+    this.#options = options;
+    this.#config = options.config;
+    this.#current = options.make(options.config);
+  }
+
+  get current(): Service {
+    return this.#current;
+  }
+
+  /**
+   * Begins again when something in its section of the configuration has changed, other than
+   * addresses.
+   */
+  async take(plan: ReloadPlan, section: string): Promise<void> {
+    const { config, taken } = plan;
+    if (taken.some((key) => key.startsWith(`${section}.`) && !isOfNetwork(key))) {
+      await this.renew(config);
+    } else if (changesNetwork(plan)) {
+      await this.#options.useNetwork(this.#current, config);
+      this.#config = config;
+    }
+  }
+
+  /** When it does not start with the new one, it goes on with the old one, and this rejects. */
+  async renew(config: QuorateConfig): Promise<void> {
+    const { make, start, end } = this.#options;
+    await end(this.#current);
+    this.#current = make(config);
+    try {
+      await start(this.#current);
+      this.#config = config;
+    } catch (error) {
+      await end(this.#current);
+      this.#current = make(this.#config);
+      await start(this.#current);
+      throw error;
+    }
+  }
+}

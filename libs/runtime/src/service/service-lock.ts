@@ -1,0 +1,120 @@
+/**
+ * One process per service and node. A second one must find out before it opens a store, votes or
+ * kills leftovers. The lock is the kernel's (flock) and ends with the process, however it ends.
+ * Node has no call for it, so `flock` of util-linux takes it on the open file that is handed to it.
+ */
+import { spawn } from "node:child_process";
+import { closeSync, ftruncateSync, mkdirSync, openSync, readFileSync, writeSync } from "node:fs";
+import { join } from "node:path";
+import { QuorateError } from "@quorate/core";
+import type { QuorateConfig } from "../config/config-schema.ts";
+import { deferred } from "../deferred.ts";
+import type { Logger } from "../logger.ts";
+import { socketAnswers } from "../rpc/rpc-server.ts";
+
+export interface ServiceLock {
+  /** The end of the process does the same. */
+  release(): void;
+}
+
+interface LockOptions {
+  readonly config: Pick<QuorateConfig, "node" | "paths">;
+  readonly log: Logger;
+}
+
+export interface ServiceLockOptions extends LockOptions {
+  /** As in `<service>.sock`. */
+  readonly service: string;
+}
+
+export interface ServiceLocksOptions extends LockOptions {
+  readonly services: readonly string[];
+}
+
+/**
+ * Takes the locks one after the other, on open files from 3 on. Its exit code says which one
+ * somebody else has: `flock -n` ends with 1 then.
+ */
+const TAKE_ALL = `for fd; do
+  flock -x -n "$fd"
+  case $? in 0) ;; 1) exit $((100 + fd)) ;; *) exit 99 ;; esac
+done`;
+const [FIRST_FD, TAKEN] = [3, 100];
+const FLOCK_TIMEOUT_MS = 5_000;
+const PATH = "/usr/sbin:/usr/bin:/sbin:/bin";
+
+/**
+ * Takes the lock of a service, or changes nothing.
+ * @throws QuorateError QUORATE_EXISTS when another process has it or answers on the socket.
+ */
+export function lockService({ service, ...rest }: ServiceLockOptions): Promise<ServiceLock> {
+  return lockServices({ services: [service], ...rest });
+}
+
+/**
+ * The same for all services of a process, with one child: to start one takes this process long while
+ * the machine is busy, as it is after its boot.
+ */
+export async function lockServices({
+  services,
+  config,
+  log,
+}: ServiceLocksOptions): Promise<ServiceLock> {
+  const { paths } = config;
+  const runsAlready = (service: string, proof: string): QuorateError => {
+    const { node } = config;
+    const message = `the ${service} of ${node} runs already: ${proof}. This one changed nothing`;
+    return new QuorateError("QUORATE_EXISTS", message, { details: { service, node } });
+  };
+  const sockets = services.map((service) => join(paths.run, `${service}.sock`));
+  const served = (await Promise.all(sockets.map(socketAnswers))).indexOf(true);
+  if (served >= 0) throw runsAlready(services[served]!, `a process serves ${sockets[served]}`);
+  const files = services.map((service) => join(paths.data, `${service}.lock`));
+  const open: number[] = [];
+  const release = (): void => {
+    for (const fd of open.splice(0)) closeSync(fd);
+  };
+  try {
+    mkdirSync(paths.data, { recursive: true, mode: 0o700 });
+    for (const file of files) open.push(openSync(file, "a+", 0o600));
+    const taken = await takeLocks(open);
+    if (taken !== null) throw runsAlready(services[taken]!, holderOf(files[taken]!));
+    for (const fd of open) noteHolder(fd);
+  } catch (error) {
+    if (error instanceof QuorateError) {
+      release();
+      throw error;
+    }
+    // What cannot be written here is for the store to tell; the socket still keeps others out.
+    const file = files.join(", ");
+    log.warn({ file, why: String(error) }, "the service runs without its lock");
+  }
+  return { release };
+}
+
+/** Which of them another process has; null: they are all this process's. */
+async function takeLocks(open: readonly number[]): Promise<number | null> {
+  const { promise, resolve, reject } = deferred<number | null>();
+  const numbers = open.map((_, at) => String(FIRST_FD + at));
+  spawn("/bin/sh", ["-c", TAKE_ALL, "sh", ...numbers], {
+    env: { PATH },
+    stdio: ["ignore", "ignore", "ignore", ...open],
+    timeout: FLOCK_TIMEOUT_MS,
+  })
+    .on("error", reject)
+    .on("exit", resolve);
+  const code = await promise;
+  if (code === 0) return null;
+  if (code === null || code < TAKEN) throw new Error(`flock ended with code ${code}`);
+  return code - TAKEN - FIRST_FD;
+}
+
+function holderOf(file: string): string {
+  const holder = readFileSync(file, "utf8").trim();
+  return `${holder === "" ? "a process" : `process ${holder}`} holds ${file}`;
+}
+
+function noteHolder(fd: number): void {
+  ftruncateSync(fd);
+  writeSync(fd, `${process.pid}\n`);
+}

@@ -1,0 +1,82 @@
+/** A service whose addresses are those of the cluster, while these change. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type ClusterNetwork, networkText, withAddress, withLink } from "@quorate/core";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { LastGood } from "../config/last-good.ts";
+import type { ReloadPlan } from "../config/plan-reload.ts";
+import { ServiceSettings } from "./service-settings.ts";
+
+const NETWORK: ClusterNetwork = {
+  nodes: [
+    { name: "n1", address: "127.0.0.1", witness: false },
+    { name: "n2", address: "127.0.0.2", witness: false },
+  ],
+  links: [],
+  ports: { nats: 4_222, routes: 6_222, control: 7_421 },
+};
+
+let dir = "";
+beforeEach(() => {
+  vi.spyOn(process.stdout, "write").mockReturnValue(true);
+  dir = mkdtempSync(join(tmpdir(), "quorate-settings-"));
+  writeFileSync(join(dir, "key"), "key-of-the-cluster", { mode: 0o600 });
+  write(NETWORK);
+});
+afterEach(() => {
+  vi.restoreAllMocks();
+  rmSync(dir, { recursive: true, force: true });
+});
+
+function write(network: ClusterNetwork): void {
+  writeFileSync(join(dir, "network.json"), networkText(network));
+}
+
+function changed(change: ReturnType<typeof withAddress>): ClusterNetwork {
+  if (!change.ok) throw new Error(change.error);
+  write(change.value);
+  return change.value;
+}
+
+function configure(more = ""): string {
+  const file = join(dir, "q.yaml");
+  const paths = `{ data: ${dir}, run: ${dir}, keyFile: ${dir}/key, bootId: ${dir}/key }`;
+  writeFileSync(file, `cluster: c\nnode: n1\npaths: ${paths}\n${more}`);
+  return file;
+}
+
+test("each new network is taken once, and nothing else that quorate.yaml says meanwhile", async () => {
+  const options = { service: "membership", file: configure(), env: {} } as const;
+  const settings = new ServiceSettings(options);
+  await settings.started();
+  const plans: ReloadPlan[] = [];
+  const look = async (): Promise<readonly string[] | undefined> => {
+    const before = plans.length;
+    await settings.takeNetwork(async (plan) => void plans.push(plan));
+    return plans.at(before)?.taken;
+  };
+  expect(await look()).toBeUndefined();
+  configure("membership: { deadTimeMs: 900 }\n"); // somebody is still writing it
+  const addresses = { n1: "127.0.1.1", n2: "127.0.1.2" };
+  const more = changed(withLink(NETWORK, { name: "san", port: 7_694, addresses }));
+  expect(await look()).toEqual(["membership.links"]);
+  expect(settings.config.membership).toMatchObject({ deadTimeMs: 600, links: [{ name: "san" }] });
+  changed(withAddress(more, { node: "n2", address: "127.0.0.9", link: null }));
+  expect([await look(), await look()]).toEqual([["nodes", "nats.servers"], undefined]);
+  expect(settings.config.nats.servers).toContain("nats://127.0.0.9:4222");
+  expect(new LastGood(options).network?.text).toContain("127.0.0.9");
+  // Half a file, and one without this node
+  for (const text of ["{", networkText(NETWORK).replace('"n1"', '"n7"')]) {
+    writeFileSync(join(dir, "network.json"), text);
+    expect(await look()).toBeUndefined();
+  }
+  expect(settings.config.nodes).toHaveLength(2);
+});
+
+test("a service that cannot take it goes on as it was", async () => {
+  const settings = new ServiceSettings({ service: "executor", file: configure(), env: {} });
+  changed(withAddress(NETWORK, { node: "n2", address: "127.0.0.9", link: null }));
+  await settings.takeNetwork(() => Promise.reject(new Error("no")));
+  expect(settings.config.nats.servers).toContain("nats://127.0.0.2:4222");
+});

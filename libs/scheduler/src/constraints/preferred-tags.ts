@@ -1,0 +1,40 @@
+/**
+ * `quorate-prefer-tag` as location constraints: one score for each node that has the tag. Pacemaker
+ * has nothing like it.
+ */
+import { PREFER_TAG, findTag, parsePreferredTag } from "@quorate/cib";
+import type { Cluster } from "../model/cluster.ts";
+import { findNode } from "../model/find-node.ts";
+import type { Node, Resource } from "../model/objects.ts";
+import { DISCOVERY } from "../model/score-table.ts";
+
+export function addTagPreferences(cluster: Cluster): void {
+  for (const resource of cluster.resources) addPreference(cluster, resource, undefined);
+}
+
+/** What is inside of a resource inherits its value, and has a preference only by its own. */
+function addPreference(cluster: Cluster, resource: Resource, inherited: string | undefined): void {
+  const value = resource.meta.get(PREFER_TAG);
+  const preferred =
+    value === undefined || value === inherited || resource.orphan ? null : parsePreferredTag(value);
+  const nodes = preferred === null ? [] : taggedNodes(cluster, preferred.tag);
+  if (preferred !== null && nodes.length > 0) {
+    const { tag, score } = preferred;
+    const verb = score < 0 ? "avoids" : "prefers";
+    cluster.locations.push({
+      id: PREFER_TAG,
+      resource,
+      scores: nodes.map((node) => ({ node, score })),
+      role: "Unknown",
+      discovery: DISCOVERY.always,
+      text: `${resource.configId} ${verb} nodes with tag ${tag} (${PREFER_TAG})`,
+    });
+  }
+  // What is inside of a bundle runs on nodes of the bundle's own
+  if (resource.kind === "bundle") return;
+  for (const inner of resource.children) addPreference(cluster, inner, value);
+}
+
+function taggedNodes(cluster: Cluster, id: string): readonly Node[] {
+  return (findTag(cluster.root, id) ?? []).flatMap((name) => findNode(cluster, name) ?? []);
+}

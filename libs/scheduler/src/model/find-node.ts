@@ -1,0 +1,26 @@
+/** Nodes by the names that others give them. */
+import type { XmlElement } from "@quorate/cib";
+import type { Node } from "./objects.ts";
+
+export interface WithNodes {
+  readonly nodes: readonly Node[];
+}
+
+export function findNode({ nodes }: WithNodes, name: string): Node | null {
+  const wanted = name.toLowerCase();
+  return (
+    nodes.find((node) => node.name.toLowerCase() === wanted) ??
+    nodes.find((node) => node.id.toLowerCase() === wanted) ??
+    null
+  );
+}
+
+/** Of a `node_state`. */
+export function nodeOfEntry(cluster: WithNodes, entry: XmlElement): Node | null {
+  const { id, uname } = entry.attributes;
+  if (id === undefined) return null;
+  return (
+    cluster.nodes.find((node) => node.id === id) ??
+    (uname === undefined ? null : findNode(cluster, uname))
+  );
+}

@@ -1,0 +1,175 @@
+/**
+ * Whether an operation of the history ran with the parameters that are configured now (1-state G4,
+ * G5).
+ */
+import { operationDigest } from "@quorate/ocf";
+import type { Cluster } from "../../model/cluster.ts";
+import { nodeContext } from "../../model/cluster.ts";
+import type { OperationOptions } from "../../model/definition.ts";
+import type { Node, Resource } from "../../model/objects.ts";
+import { isFenceDevice } from "../../model/resource.ts";
+import { isProbe } from "./history-entry.ts";
+import type { HistoryEntry } from "./history-entry.ts";
+import { operationOptions, optionsKey, resourceParameters } from "../operations.ts";
+
+export type DigestVerdict = "same" | "changed" | "restart" | "unknown";
+
+/**
+ * Tools that show CIBs without secrets drop the parameters named in `op-secure-params`; then that
+ * digest has to do. Not so, as in the reference, when it is asked whether a failure is still about
+ * the present parameters (`withSecrets`).
+ */
+export function compareDigests(
+  cluster: Cluster,
+  resource: Resource,
+  node: Node,
+  entry: HistoryEntry,
+  withSecrets = false,
+): DigestVerdict {
+  const recorded = entry.element.attributes;
+  if (
+    recorded["op-restart-digest"] === undefined &&
+    recorded["op-digest"] === standingDigest(cluster, resource, entry)
+  )
+    return "same";
+  const options = operationOptions(cluster, resource, entry.task, entry.intervalMs);
+  const parameters = operationParameters(
+    resourceParameters(cluster, resource, nodeContext(cluster, node)),
+    options,
+  );
+  const present: Present = {
+    parameters,
+    options,
+    recurringTimeoutMs: recurringTimeout(entry, options),
+  };
+  const verdict = compareRecorded(entry, present);
+  if (verdict === "same" || withSecrets) return verdict;
+  return matchesSecurely(resource, entry, present) ? "same" : verdict;
+}
+
+/** What an operation would be done with now. */
+interface Present {
+  readonly parameters: Readonly<Record<string, string>>;
+  readonly options: OperationOptions;
+  readonly recurringTimeoutMs: number | null;
+}
+
+function compareRecorded(
+  entry: HistoryEntry,
+  { parameters, options, recurringTimeoutMs }: Present,
+): DigestVerdict {
+  const recorded = entry.element.attributes;
+  const restart = recorded["op-restart-digest"];
+  if (restart !== undefined) {
+    const names = recorded["op-force-restart"];
+    const only =
+      names === undefined ? undefined : new Set(names.split(" ").filter((name) => name !== ""));
+    const digest = operationDigest(
+      parameters,
+      only === undefined ? { recurringTimeoutMs } : { recurringTimeoutMs, only },
+    );
+    if (digest !== restart) return "restart";
+  }
+  if (recorded["op-digest"] === undefined) return "unknown";
+  if (operationDigest(parameters, { recurringTimeoutMs }) === recorded["op-digest"]) return "same";
+  return entry.intervalMs === 0 && options.parameters.size > 0 ? "restart" : "changed";
+}
+
+/** The digest of an operation that is done with the parameters of now. */
+export function presentDigest(
+  cluster: Cluster,
+  resource: Resource,
+  {
+    task,
+    intervalMs,
+    node,
+  }: { readonly task: string; readonly intervalMs: number; readonly node: Node | null },
+): string {
+  const options = operationOptions(cluster, resource, task, intervalMs);
+  const parameters = operationParameters(
+    resourceParameters(cluster, resource, nodeContext(cluster, node)),
+    options,
+  );
+  return operationDigest(parameters, {
+    recurringTimeoutMs: intervalMs > 0 ? options.timeoutMs : null,
+  });
+}
+
+/**
+ * The digest where no rule makes the parameters differ from node to node; null when nobody has
+ * asked for them yet, or one does.
+ */
+function standingDigest(cluster: Cluster, resource: Resource, entry: HistoryEntry): string | null {
+  const { parameters, digests } = resource.definition;
+  if (parameters === null) return null;
+  const key = optionsKey(entry.task, entry.intervalMs);
+  let digest = digests.get(key);
+  if (digest === undefined) {
+    const options = operationOptions(cluster, resource, entry.task, entry.intervalMs);
+    digests.set(
+      key,
+      (digest = operationDigest(operationParameters(parameters, options), {
+        recurringTimeoutMs: recurringTimeout(entry, options),
+      })),
+    );
+  }
+  return digest;
+}
+
+/** Those of the resource, and what only the `<op>` sets. */
+function operationParameters(
+  own: ReadonlyMap<string, string>,
+  { parameters }: OperationOptions,
+): Readonly<Record<string, string>> {
+  return Object.fromEntries([...parameters, ...own]);
+}
+
+/** The time-out is part of the digest of what recurs. */
+function recurringTimeout(
+  { intervalMs }: HistoryEntry,
+  { timeoutMs }: OperationOptions,
+): number | null {
+  return intervalMs > 0 ? timeoutMs : null;
+}
+
+function matchesSecurely(
+  resource: Resource,
+  entry: HistoryEntry,
+  { parameters, recurringTimeoutMs }: Present,
+): boolean {
+  const { "op-secure-digest": digest, "op-secure-params": hidden = "" } = entry.element.attributes;
+  if (digest === undefined) return false;
+  const names = new Set(hidden.split(" ").filter((name) => name !== ""));
+  const old = featureSetBefore(entry.element.attributes["crm_feature_set"] ?? "", [3, 16, 0]);
+  const kept = Object.entries(parameters).filter(([name]) => {
+    if (names.has(name)) return false;
+    return !(
+      old &&
+      isFenceDevice(resource) &&
+      (name.startsWith("pcmk_") || name === "provides" || name === "stonith-timeout")
+    );
+  });
+  return (
+    operationDigest(Object.fromEntries(kept), {
+      recurringTimeoutMs: old ? null : recurringTimeoutMs,
+    }) === digest
+  );
+}
+
+export function featureSetBefore(text: string, version: readonly number[]): boolean {
+  const parts = text.split(".").map((part) => Number.parseInt(part, 10) || 0);
+  for (let i = 0; i < version.length; i++) {
+    const difference = (parts[i] ?? 0) - (version[i] ?? 0);
+    if (difference !== 0) return difference < 0;
+  }
+  return false;
+}
+
+/** Operations whose parameters decide about a restart. */
+export function isCompared(entry: HistoryEntry): boolean {
+  return (
+    entry.intervalMs > 0 ||
+    isProbe(entry) ||
+    ["start", "promote", "migrate_from"].includes(entry.task)
+  );
+}

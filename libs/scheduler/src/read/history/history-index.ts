@@ -1,0 +1,39 @@
+import { type XmlElement, children } from "@quorate/cib";
+import { type WithNodes, nodeOfEntry } from "../../model/find-node.ts";
+import type { Node } from "../../model/objects.ts";
+import { type HistoryEntry, historyElements, readHistoryEntry } from "./history-entry.ts";
+
+/**
+ * Entries of the whole status section by node and `lrm_resource` id, also of nodes whose history is
+ * not (or not yet) read.
+ */
+export class HistoryIndex {
+  readonly #status: XmlElement | null;
+  /** Made when it is first asked for: without migrations nobody does. */
+  #entries: Map<string, HistoryEntry[]> | null = null;
+
+  constructor(status: XmlElement | null) {
+    this.#status = status;
+  }
+
+  of(cluster: WithNodes, node: Node, id: string): readonly HistoryEntry[] {
+    this.#entries ??= readAll(cluster, this.#status);
+    return this.#entries.get(`${node.index} ${id}`) ?? [];
+  }
+}
+
+function readAll(cluster: WithNodes, status: XmlElement | null): Map<string, HistoryEntry[]> {
+  const all = new Map<string, HistoryEntry[]>();
+  for (const state of status === null ? [] : children(status, "node_state")) {
+    const node = nodeOfEntry(cluster, state);
+    if (node === null) continue;
+    for (const element of historyElements(state)) {
+      const key = `${node.index} ${element.attributes["id"] ?? ""}`;
+      const entries = children(element, "lrm_rsc_op").flatMap(
+        (item) => readHistoryEntry(item) ?? [],
+      );
+      all.set(key, [...(all.get(key) ?? []), ...entries]);
+    }
+  }
+  return all;
+}

@@ -1,0 +1,322 @@
+/** Operation histories of the status section: from entries to roles (1-state F1 to F5, F10). */
+import type { XmlElement } from "@quorate/cib";
+import { requestAction } from "../../actions/request-action.ts";
+import type { Cluster } from "../../model/cluster.ts";
+import { markForFencing } from "../../model/cluster.ts";
+import type { Roster } from "../../model/definition.ts";
+import { nodeOfEntry } from "../../model/find-node.ts";
+import { isRemote } from "../../model/node.ts";
+import type { Node, Resource } from "../../model/objects.ts";
+import { rank } from "../../model/role.ts";
+import { addActive } from "./active.ts";
+import { STATUS } from "./history-entry.ts";
+import { resourceOfHistory } from "./history-resource.ts";
+import { addNodePriority } from "../node-priorities.ts";
+import { applyOperation } from "./operation-result.ts";
+import { recordOf } from "./recorded-history.ts";
+import type { RecordedHistory } from "./recorded-history.ts";
+import { linkOrphanToContainer } from "../remote-nodes.ts";
+import { concludeRemotes, judgeRemote, readRemoteEntry } from "../remote-state.ts";
+import type { Replay } from "./replay.ts";
+import { addNodeScore, ban } from "../resources.ts";
+import { Settled, absencesIn, isPlain, rosterOf } from "../roster.ts";
+import { readShutdownLock } from "../shutdown-locks.ts";
+
+/** What one node recorded, with the resources that it was found to be about. */
+export interface NodeHistory {
+  readonly node: Node;
+  readonly recorded: readonly RecordedHistory[];
+  /** One for each; null for what tells nothing. */
+  readonly resources: readonly (Resource | null)[];
+  /** See `absencesIn`; null: each is to be looked at. */
+  readonly absences: Int32Array | null;
+}
+
+/**
+ * In passes, because remote and guest nodes become known through the histories of other nodes
+ * (1-state F1). What no pass could read is read at the end when fencing is enabled, for what may be
+ * active there; else not at all.
+ */
+export function readHistories(cluster: Cluster, status: XmlElement): NodeHistory[] {
+  const histories: NodeHistory[] = [];
+  // A lock is in the history of what is not there, too
+  const roster = cluster.options.shutdownLock ? null : rosterOf(cluster);
+  const settled = new Settled(cluster);
+  const read = new Set<Node>();
+  let open = status.children.filter((entry) => entry.name === "node_state");
+  const pass = (isDue: (node: Node) => boolean): boolean => {
+    const before = open.length;
+    open = open.filter((entry) => {
+      // The node of a connection that is not configured any more comes with the history of that
+      // connection
+      const node = nodeOfEntry(cluster, entry);
+      if (node === null || node.kind === "ping" || !isDue(node)) return true;
+      read.add(node);
+      histories.push(readNodeHistory(cluster, node, entry, { roster, settled }));
+      return false;
+    });
+    return open.length < before;
+  };
+  while (pass((node) => isReadable(cluster, node))) continue;
+  if (cluster.options.fencingEnabled) pass(() => true);
+  concludeRemotes(cluster, read);
+  return histories;
+}
+
+function isReadable(cluster: Cluster, node: Node): boolean {
+  const { connection } = node;
+  if (node.kind === "guest")
+    return connection?.role === "Started" && connection.container?.role === "Started";
+  if (node.kind === "remote") return connection?.role === "Started" || cluster.options.shutdownLock;
+  return node.online || cluster.options.fencingEnabled || cluster.options.shutdownLock;
+}
+
+interface Before {
+  /** Null: each history is to be looked at. */
+  readonly roster: Roster | null;
+  readonly settled: Settled;
+}
+
+function readNodeHistory(
+  cluster: Cluster,
+  node: Node,
+  entry: XmlElement,
+  { roster, settled }: Before,
+): NodeHistory {
+  if (isRemote(node)) {
+    judgeRemote(node);
+    readRemoteEntry(cluster, node, entry);
+  }
+  const record = recordOf(entry),
+    recorded = record.histories;
+  const absences = roster === null ? null : absencesIn(cluster, record, roster);
+  const orphans: number[] = [];
+  const resources = recorded.map((history, at) => {
+    const absent = absences === null ? -1 : absences[at]!;
+    const found = absent === -1 ? null : cluster.allResources[absent]!;
+    if (found !== null && settled.has(absent)) {
+      cluster.known.add(absent, node);
+      return found;
+    }
+    const resource =
+      found !== null && isPlain(found)
+        ? concludeAbsence(cluster, found, node)
+        : readResourceHistory(cluster, node, history);
+    if (resource !== null) settled.judge(resource);
+    if (resource?.orphan === true) orphans.push(at);
+    return resource;
+  });
+  for (const at of orphans)
+    linkOrphanToContainer(cluster, resources[at]!, recorded[at]!.element.attributes["container"]);
+  return { node, recorded, resources, absences };
+}
+
+/** The resource that it is about; null when it tells nothing. */
+function readResourceHistory(
+  cluster: Cluster,
+  node: Node,
+  recorded: RecordedHistory,
+): Resource | null {
+  const { element, entries } = recorded;
+  if (recorded.empty && !cluster.options.shutdownLock) return null;
+  const resource = resourceOfHistory(cluster, node, element);
+  if (resource === null) return null;
+  readShutdownLock(cluster, element, resource, node);
+  if (recorded.plainAbsence && isPlain(resource)) return concludeAbsence(cluster, resource, node);
+  const replay: Replay = {
+    cluster,
+    resource,
+    node,
+    entries,
+    role: "Unknown",
+    onFail: "ignore",
+    lastFailure: null,
+    failedHere: null,
+  };
+  const before = resource.role;
+  for (const entry of entries) applyOperation(replay, entry);
+  if (node.online) rememberMonitors(cluster, resource, node, recorded);
+  conclude(replay);
+  resource.role =
+    rank(before) > rank(replay.role) ? before : replay.role === "Unknown" ? before : replay.role;
+  restoreSource(resource, node);
+  return resource;
+}
+
+/** The source of a migration has stopped it already, but the target has it. */
+function restoreSource(resource: Resource, node: Node): void {
+  if (
+    resource.role === "Stopped" &&
+    resource.partialMigration?.source === node &&
+    resource.runningOn.length > 0
+  )
+    resource.role = "Started";
+}
+
+/** What `conclude` comes to after a probe that found nothing. */
+function concludeAbsence(cluster: Cluster, resource: Resource, node: Node): Resource {
+  resource.nextRole = "Unknown";
+  markKnown(cluster, resource, node);
+  makeStopsOptional(resource, node);
+  applyTargetRole(resource);
+  if (rank(resource.role) < rank("Stopped")) resource.role = "Stopped";
+  restoreSource(resource, node);
+  return resource;
+}
+
+/** Recurring operations that run there are known as optional actions. */
+function rememberMonitors(
+  cluster: Cluster,
+  resource: Resource,
+  node: Node,
+  { entries, startIndex, stopIndex }: RecordedHistory,
+): void {
+  entries.forEach((entry, index) => {
+    if (entry.intervalMs === 0 || entry.status === STATUS.pending || index < startIndex) return;
+    if (startIndex < stopIndex && index <= stopIndex) return;
+    requestAction(cluster, {
+      resource,
+      task: entry.task,
+      intervalMs: entry.intervalMs,
+      node,
+      optional: true,
+    });
+  });
+}
+
+/** What the whole entry means for the resource (1-state F10). */
+function conclude(replay: Replay): void {
+  const { cluster, resource, node } = replay;
+  if (replay.role !== "Unknown") markKnown(cluster, resource, node);
+  const active = rank(replay.role) > rank("Stopped");
+  if (active && !node.online && !node.maintenance && resource.managed)
+    loseActive(cluster, resource, node);
+  const onFail = node.unclean ? "ignore" : replay.onFail;
+  react(replay, onFail, active);
+  // What its connection has lost does not come back by itself
+  if (resource.failed && resource.remoteNode?.unclean === true) resource.remoteNode.unseen = false;
+  if (active) {
+    addActive(cluster, resource, node);
+    if (replay.onFail === "ignore") addNodePriority(cluster, node, resource, replay.role);
+    if (onFail === "demote" || onFail === "block") resource.failed = true;
+    else if (onFail !== "ignore") fail(resource);
+  } else {
+    makeStopsOptional(resource, node);
+  }
+  applyTargetRole(resource);
+}
+
+function makeStopsOptional(resource: Resource, node: Node): void {
+  for (const action of resource.actions)
+    if (action.task === "stop" && action.node === node) action.optional = true;
+}
+
+function applyTargetRole(resource: Resource): void {
+  const target = resource.targetRole;
+  if (
+    target !== "Unknown" &&
+    (resource.nextRole === "Unknown" || rank(resource.nextRole) > rank(target))
+  )
+    resource.nextRole = target;
+}
+
+/**
+ * It runs on a node that is not there. A remote node may come back with its connection: until then
+ * it counts as not seen.
+ */
+function loseActive(cluster: Cluster, resource: Resource, node: Node): void {
+  if (node.kind === "guest") fail(resource);
+  else if (!cluster.options.fencingEnabled) return;
+  if (node.kind === "remote" && node.connection?.failed !== true) node.unseen = true;
+  markForFencing(node, `${resource.id} is thought to be active there`);
+}
+
+function fail(resource: Resource): void {
+  resource.failed = true;
+  resource.mustStop = true;
+}
+
+function react(replay: Replay, onFail: Replay["onFail"], active: boolean): void {
+  const { cluster, resource, node } = replay;
+  switch (onFail) {
+    case "ignore":
+      return;
+    case "demote":
+      resource.failed = true;
+      requestAction(cluster, { resource, task: "demote", node, optional: false });
+      return;
+    case "fence":
+      markForFencing(node, `${resource.id} failed there`, replay.failedHere);
+      return;
+    case "standby":
+      node.standby = true;
+      node.standbyOnFail = true;
+      return;
+    case "block":
+      resource.managed = false;
+      resource.blocked = true;
+      return;
+    case "migrate":
+      addNodeScore(
+        cluster,
+        resource,
+        node.index,
+        ban("failcount", `${replay.failedHere ?? "it failed there"} and on-fail is migrate`),
+      );
+      return;
+    case "stop":
+      resource.nextRole = "Stopped";
+      return;
+    case "restart-container":
+      restartContainer(replay, active);
+      return;
+    case "reset-remote":
+      resetRemote(replay, active);
+      return;
+    case "restart":
+      if (!active) return;
+      fail(resource);
+      requestAction(cluster, { resource, task: "stop", node, optional: false });
+      return;
+  }
+}
+
+/** What holds it is restarted; without that, it itself. */
+function restartContainer({ cluster, resource, node }: Replay, active: boolean): void {
+  fail(resource);
+  // In a bundle the connection need not be where the container is
+  const place = resource.remoteNode?.inBundle === true ? null : node;
+  if (resource.container !== null)
+    requestAction(cluster, {
+      resource: resource.container,
+      task: "stop",
+      node: place,
+      optional: false,
+    });
+  else if (active) requestAction(cluster, { resource, task: "stop", node, optional: false });
+}
+
+/** The connection is lost: only a reset tells what the remote node does. */
+function resetRemote({ cluster, resource, node }: Replay, active: boolean): void {
+  fail(resource);
+  if (
+    cluster.options.fencingEnabled &&
+    resource.remoteNode !== null &&
+    !resource.remoteNode.fenced
+  ) {
+    markForFencing(resource.remoteNode, "remote connection is unrecoverable");
+  }
+  if (active) requestAction(cluster, { resource, task: "stop", node, optional: false });
+  if (resource.reconnectMs > 0) resource.nextRole = "Stopped";
+}
+
+/**
+ * Known there, so that no probe is needed; for members of a group in a clone the instance is
+ * enough.
+ */
+function markKnown(cluster: Cluster, resource: Resource, node: Node): void {
+  for (let at: Resource | null = resource; at !== null; at = at.parent) {
+    cluster.known.add(at.index, node);
+    if (at.unique) return;
+  }
+}

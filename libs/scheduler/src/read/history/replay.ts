@@ -1,0 +1,18 @@
+import type { Cluster } from "../../model/cluster.ts";
+import type { Node, Resource } from "../../model/objects.ts";
+import type { Role } from "../../types.ts";
+import type { HistoryEntry } from "./history-entry.ts";
+import type { OnFail } from "../operations.ts";
+
+/** The state of reading one `lrm_resource`. */
+export interface Replay {
+  readonly cluster: Cluster;
+  readonly resource: Resource;
+  readonly node: Node;
+  readonly entries: readonly HistoryEntry[];
+  role: Role;
+  onFail: OnFail;
+  lastFailure: HistoryEntry | null;
+  /** In words. */
+  failedHere: string | null;
+}

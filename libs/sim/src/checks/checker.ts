@@ -1,0 +1,403 @@
+/**
+ * The safety invariants of docs/decisions.md, looked at whenever something happens. The first
+ * violation ends the run.
+ */
+import {
+  type Command,
+  type Engine,
+  type MemberList,
+  type Packet,
+  type Replica,
+  activeOn,
+  replicaDigest,
+} from "@quorate/policy-engine";
+import {
+  type Authority,
+  type BootId,
+  type ClusterEvent,
+  type NodeName,
+  compareAuthority,
+} from "@quorate/core";
+import type { ExecutorRequest, Operation } from "@quorate/executor";
+import type { MembershipReport } from "@quorate/membership";
+import type { Machine } from "../machine.ts";
+import { decode } from "../world/codec.ts";
+import type { Health } from "./health.ts";
+import { MemberLists } from "./member-lists.ts";
+import { Violation } from "./violation.ts";
+
+/** Wall time at virtual time 0. */
+export const WALL_START_MS = 1_700_000_000_000;
+/** Suspicion that is older than this does not carry a view any more. */
+const SUSPICION_MEMORY_MS = 5_000;
+/** From the gate's answer to the run of the agent, a disk write in between. */
+const SPAWN_LAG_MS = 200;
+/** Replicas are compared at every so many entries. */
+const COMPARE_EVERY = 8;
+const MAY_ALONE: ReadonlySet<string> = new Set(["stop", "demote", "monitor"]);
+
+/** Whether these devices, or any, showed a life to be over that went on: see promises.ts. */
+type LiedAbout = (bootId: BootId | null, devices?: readonly string[]) => boolean;
+
+/** Before the first claim. */
+const NOBODY: Authority = { term: 0, view: 0 };
+
+export class Checker {
+  readonly #now: () => number;
+  readonly #health: Health;
+  readonly #nodes: () => readonly Machine[];
+  readonly #leaders = new Map<number, NodeName>();
+  /** `store/term` -> the candidate it voted for. */
+  readonly #votes = new Map<string, NodeName>();
+  /** Committed entries by index, as the first node applied them. */
+  readonly #log = new Map<number, string>();
+  /** By the term in which they were applied first: the newest of them. */
+  readonly #newestIn = new Map<number, number>();
+  readonly lists: MemberLists;
+  /** Nothing starts on a node before its fence device has let it in. */
+  needsLettingIn = false;
+  /** A change of the CIB stands in the log. */
+  onChange: (requestId: string, index: number) => void = () => {};
+  /**
+   * When a view was proposed, by its text, and then by its index: the clocks of nodes are not to be
+   * trusted.
+   */
+  readonly #proposedAtMs = new Map<string, number>();
+  readonly #decidedAtMs = new Map<number, number>();
+  readonly #states = new Map<number, Readonly<Record<string, string>>>();
+  readonly #events = new Map<string, string>();
+  readonly #sentences = new Map<
+    string,
+    { readonly target: NodeName; readonly bootId: BootId | null }
+  >();
+  /** What each executor's disk holds. */
+  readonly #claimed = new Map<NodeName, Authority>();
+  /** `observer>target` -> when it was last suspected. */
+  readonly #suspected = new Map<string, number>();
+
+  readonly #liedAbout: LiedAbout;
+
+  constructor(options: {
+    now: () => number;
+    nodes: () => readonly Machine[];
+    health: Health;
+    founders: MemberList;
+    liedAbout?: LiedAbout;
+  }) {
+    this.#liedAbout = options.liedAbout ?? (() => false);
+    this.lists = new MemberLists(options.founders, options.now);
+    this.#health = options.health;
+    this.#now = options.now;
+    this.#nodes = options.nodes;
+  }
+
+  get entries(): number {
+    return this.#log.size;
+  }
+
+  /** Invariant 1: at most one leader per term. True when the node has just become one. */
+  afterEngineStep(node: NodeName, engine: Engine): boolean {
+    const { role, term } = engine.raftStatus;
+    if (role !== "leader") return false;
+    const known = this.#leaders.get(term);
+    this.#leaders.set(term, known ?? node);
+    if (known !== undefined && known !== node)
+      throw new Violation(`invariant 1: ${known} and ${node} both lead term ${term}`);
+    if (known === undefined) this.#checkElection(node, term);
+    return known === undefined;
+  }
+
+  /**
+   * Invariant 1: more than half of those elected it that vote by a list which was committed, the
+   * newest that it knows, each with the store of that list. And it has every entry that anybody
+   * applied, except in later terms: a node that stood still may learn late that it was elected. Its
+   * own vote is not sent.
+   */
+  #checkElection(node: NodeName, term: number): void {
+    const { log } = this.#nodes().find(({ name }) => name === node)!.disk;
+    const { storeId, changedAt = 0 } = log.identity;
+    const members = this.lists.madeAt(changedAt);
+    if (members === undefined)
+      throw new Violation(
+        `invariant 1: ${node} leads term ${term} by a list of members that no entry made`,
+      );
+    const voters = Object.entries(members).filter(([, { votes }]) => votes);
+    const voted = ([name, member]: (typeof voters)[number]): boolean =>
+      name === node
+        ? member.storeId === storeId
+        : this.#votes.get(`${member.storeId}/${term}`) === node;
+    const by = voters.filter(voted).map(([name]) => name);
+    if (by.length * 2 <= voters.length)
+      throw new Violation(
+        `invariant 1: ${node} leads term ${term} by the votes of ${by.join(", ")} alone`,
+      );
+    const newest = Math.max(
+      0,
+      ...[...this.#newestIn].map(([appliedIn, index]) => (appliedIn <= term ? index : 0)),
+    );
+    const entry = log.entry(newest);
+    const isOther =
+      entry !== null &&
+      (entry.data.length === 0 || decode(entry.data).text !== this.#log.get(newest));
+    if (log.lastIndex < newest || isOther)
+      throw new Violation(
+        `invariant 1: ${node} leads term ${term} without entry ${newest}, which was committed`,
+      );
+  }
+
+  /** Invariant 1: at most one vote per store and term. */
+  sent(packet: Packet): void {
+    if (packet.kind !== "raft" || packet.message.kind !== "voteReply" || !packet.message.granted)
+      return;
+    if (packet.message.doubt !== undefined) return; // nobody counts it
+    const { from, to, term } = packet.message;
+    const key = `${packet.storeId ?? from}/${term}`;
+    const known = this.#votes.get(key) ?? to;
+    if (known !== to)
+      throw new Violation(`invariant 1: ${from} voted for ${known} and for ${to} in term ${term}`);
+    this.#votes.set(key, to);
+  }
+
+  /** Called when a leader makes an entry of it. */
+  proposed(command: Command): void {
+    if (command.kind === "view") this.#proposedAtMs.set(JSON.stringify(command), this.#now());
+  }
+
+  /**
+   * Invariant 1: a committed entry is never lost or changed, and replicas that applied the same
+   * entries are equal. Called before `index` is applied.
+   */
+  applying(
+    node: NodeName,
+    {
+      index,
+      term,
+      command,
+      text,
+      replica,
+    }: { index: number; term: number; command: Command; text: string; replica: Replica },
+  ): void {
+    const known = this.#log.get(index);
+    if (known === undefined) {
+      this.#log.set(index, text);
+      this.#newestIn.set(term, Math.max(this.#newestIn.get(term) ?? 0, index));
+      if (command.kind === "cib") this.onChange(command.requestId, index);
+      this.lists.committed(index, command, replica);
+      if (command.kind === "view")
+        this.#decidedAtMs.set(index, this.#proposedAtMs.get(text) ?? this.#now());
+      this.#committed(command);
+    } else if (known !== text)
+      throw new Violation(`invariant 1: entry ${index} on ${node} ${difference(text, known)}`);
+    if (index % COMPARE_EVERY === 0) this.#compare(node, replica);
+  }
+
+  #compare(node: NodeName, replica: Replica): void {
+    const { applied, roster, nodes, fences, fencedBootIds, cursors, displaced, requests } = replica;
+    const parts = {
+      roster,
+      nodes: [...nodes],
+      fences,
+      fencedBootIds: [...fencedBootIds],
+      cursors: [...cursors],
+      displaced: [...displaced],
+      requests: [...requests],
+    };
+    const state = {
+      digest: replicaDigest(replica),
+      ...Object.fromEntries(
+        Object.entries(parts).map(([name, part]) => [name, JSON.stringify(part)]),
+      ),
+    };
+    const known = this.#states.get(applied);
+    this.#states.set(applied, known ?? state);
+    const other = Object.entries(state).find(
+      ([name, text]) => known !== undefined && known[name] !== text,
+    );
+    if (other === undefined) return;
+    const [name, text] = other;
+    throw new Violation(
+      `invariant 1: at entry ${applied} ${name} of the replica of ${node} ${difference(text, known![name]!)}`,
+    );
+  }
+
+  /** Invariant 3: what the log calls fenced is off, or runs a new life. */
+  #committed(command: Command): void {
+    if (command.kind === "fenceStarted") {
+      this.#sentences.set(command.fenceId, command);
+      this.#health.onSentence(command.target);
+    }
+    if (command.kind !== "fenceEnded" || command.outcome !== "succeeded") return;
+    const sentence = this.#sentences.get(command.fenceId);
+    const node = this.#nodes().find(({ name }) => name === sentence?.target);
+    if (this.#liedAbout(sentence?.bootId ?? null, command.device?.split(",") ?? [])) return;
+    if (sentence !== undefined && node?.powered === true && node.bootId === sentence.bootId) {
+      throw new Violation(
+        `invariant 3: fencing of ${node.name} is in the log as succeeded, and it runs on`,
+      );
+    }
+  }
+
+  /** Invariant 2: an exclusive resource runs on at most one node, whatever anybody believes. */
+  activity(): void {
+    const where = new Map<string, NodeName>();
+    for (const node of this.#nodes()) {
+      if (!node.powered || this.#liedAbout(node.bootId)) continue;
+      for (const resource of node.active) {
+        if (!/^g\d/.test(resource)) continue;
+        const other = where.get(resource);
+        if (other !== undefined)
+          throw new Violation(`invariant 2: ${resource} runs on ${other} and on ${node.name}`);
+        where.set(resource, node.name);
+      }
+    }
+  }
+
+  /**
+   * Invariant 3, by what the DC knows: nothing starts that may run on a node which is not confirmed
+   * off.
+   */
+  commanded(to: NodeName, request: ExecutorRequest, replica: Replica): void {
+    if (
+      request.kind !== "execute" ||
+      request.operation.task !== "start" ||
+      request.operation.agent.class === "stonith"
+    )
+      return;
+    const { resource } = request.operation;
+    for (const node of activeOn(replica, resource)) {
+      const condition = replica.nodes.get(node)?.condition;
+      if (node !== to && (condition === "lost" || condition === "fencing"))
+        throw new Violation(
+          `invariant 3: start of ${resource} on ${to} while ${node}, where it ran, is ${condition}`,
+        );
+    }
+  }
+
+  /**
+   * Invariant 4: what an executor durably obeys never goes back. Called when the claim is on its
+   * disk, answered or not.
+   */
+  claimed(node: NodeName, authority: Authority): void {
+    const known = this.#claimed.get(node) ?? NOBODY;
+    if (compareAuthority(authority, known) < 0)
+      throw new Violation(
+        `invariant 4: ${node} went back to ${shown(authority)}, claimed is ${shown(known)}`,
+      );
+    this.#claimed.set(node, authority);
+  }
+
+  /** The machine has another disk, and was off meanwhile. */
+  otherDisk(node: NodeName, authority: Authority | null): void {
+    this.#claimed.set(node, authority ?? NOBODY);
+  }
+
+  /** Invariant 4: the DC rests on the answer, so the claim must outlive a crash by then. */
+  claimAnswered(node: NodeName, authority: Authority): void {
+    const known = this.#claimed.get(node) ?? NOBODY;
+    if (compareAuthority(authority, known) !== 0)
+      throw new Violation(
+        `invariant 4: ${node} answers a claim for ${shown(authority)}, on its disk is ${shown(known)}`,
+      );
+  }
+
+  /**
+   * Invariant 4: nothing is done in the name of an authority that did not claim, or that is older
+   * than one that did; without connected quorum a node only stops and looks; operations on one
+   * resource never overlap on a node.
+   */
+  spawned(
+    node: Machine,
+    { operation, authority }: { readonly operation: Operation; readonly authority: Authority },
+  ): void {
+    const what = `${operation.task} of ${operation.resource} on ${node.name}`;
+    if (this.needsLettingIn && operation.task === "start" && !node.isLetIn) {
+      throw new Violation(`${what} before its unfencing`);
+    }
+    const busy = node.runningOn(operation.resource);
+    if (busy !== null) throw new Violation(`invariant 4: ${what} while ${busy} still works on it`);
+    if (!MAY_ALONE.has(operation.task) && node.quorumLostForMs > SPAWN_LAG_MS)
+      throw new Violation(`invariant 4: ${what} without quorum`);
+    if (operation.transitionKey.includes("alone-")) {
+      if (!MAY_ALONE.has(operation.task))
+        throw new Violation(`invariant 4: ${what}, decided alone`);
+      return;
+    }
+    const claimed = this.#claimed.get(node.name) ?? NOBODY;
+    if (compareAuthority(authority, claimed) !== 0)
+      throw new Violation(
+        `invariant 4: ${what} for ${shown(authority)}, claimed is ${shown(claimed)}`,
+      );
+  }
+
+  suspicions(observer: NodeName, report: MembershipReport): void {
+    for (const { node, state } of report.peers)
+      if (state === "suspected") this.#suspected.set(`${observer}>${node}`, this.#now());
+  }
+
+  /**
+   * What a node says in its beats counts, though it has not reported to its own policy-engine yet.
+   */
+  accused(observer: NodeName, suspects: readonly NodeName[]): void {
+    for (const node of suspects) this.#suspected.set(`${observer}>${node}`, this.#now());
+  }
+
+  /**
+   * Invariant 6: an event is the same wherever it is derived. And a node is lost for its silence
+   * only when a majority found it silent.
+   */
+  events(events: readonly ClusterEvent[]): void {
+    for (const event of events) {
+      const id = `${event.index}.${event.ordinal}`;
+      const text = `${event.type}: ${event.message}`;
+      const known = this.#events.get(id);
+      if (known !== undefined && known !== text)
+        throw new Violation(`invariant 6: event ${id} is "${text}", and was "${known}"`);
+      this.#events.set(id, text);
+      // Nothing here damages the memory of a node
+      if (event.type === "quorum.replica-differed")
+        throw new Violation(`invariant 1: ${event.message}`);
+      if (known === undefined && event.type === "node.lost" && event.node !== null)
+        this.#onLost(event.node, event);
+    }
+  }
+
+  /** It may have been committed much later than it was decided, by another leader. */
+  #onLost(node: NodeName, { index, message }: ClusterEvent): void {
+    const decidedAtMs = this.#decidedAtMs.get(index) ?? this.#now();
+    this.#health.onLost({ node, atMs: decidedAtMs }, message);
+    if (/silent on|not heard by/.test(message)) this.#checkLoss(node, decidedAtMs);
+  }
+
+  /** Invariant 3: a gateway that says so has made sure. */
+  fenced(node: Machine, bootId: string | null): void {
+    if (node.powered && node.bootId === bootId)
+      throw new Violation(
+        `invariant 3: fencing of ${node.name} is said to have succeeded, and it runs on`,
+      );
+  }
+
+  #checkLoss(node: NodeName, decidedAtMs: number): void {
+    const since = decidedAtMs - SUSPICION_MEMORY_MS;
+    const names = this.#nodes().map(({ name }) => name);
+    const witnesses = names.filter(
+      (observer) =>
+        (this.#suspected.get(`${observer}>${node}`) ?? Number.NEGATIVE_INFINITY) >= since,
+    );
+    if (!this.lists.isMajority(witnesses, since))
+      throw new Violation(
+        `view by minority: ${node} was declared lost on the word of ${witnesses.join(", ")} alone`,
+      );
+  }
+}
+
+/** Where two texts part. */
+function difference(text: string, known: string): string {
+  let at = 0;
+  while (at < text.length && text[at] === known[at]) at += 1;
+  const from = Math.max(0, at - 20);
+  return `says ${text.slice(from, from + 60)}, and elsewhere ${known.slice(from, from + 60)}`;
+}
+
+function shown({ term, view }: Authority): string {
+  return `term ${term} view ${view}`;
+}

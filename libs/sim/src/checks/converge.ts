@@ -1,0 +1,148 @@
+/**
+ * After the faults: invariants 5 and 7. The cluster must come to rest, with everything running once
+ * and nothing acknowledged lost.
+ */
+import { replicaDigest } from "@quorate/policy-engine";
+import type { Administrator } from "../trouble/administrator.ts";
+import { valuesOf } from "../trouble/clients.ts";
+import type { World } from "../world.ts";
+import type { CibHistory } from "./cib-history.ts";
+import { outOfReach } from "./out-of-reach.ts";
+
+/**
+ * Four times what the slowest of many seeds needed. A policy-engine whose disk was full may pause
+ * for 30 s.
+ */
+const CONVERGE_MS = 60_000;
+/** For the chore that was begun last: it waits for the cluster. */
+const CHORE_MS = 120_000;
+const LOOK_MS = 500;
+/** The rest must last: looks in a row that find everything as it should be. */
+const LOOKS = 4;
+/**
+ * Transitions that may be needed once nothing fails any more; failures of before expire in the
+ * meantime.
+ */
+const TRANSITIONS_MAX = 100;
+
+export interface Healed {
+  readonly world: World;
+  readonly history: CibHistory;
+  readonly administrator: Administrator | null;
+}
+
+export interface Rest {
+  /** What went wrong; null when the cluster came to rest. */
+  readonly violation: string | null;
+  /** Time that it took. */
+  readonly afterMs: number;
+}
+
+/** Whoever is off is switched on again, as an operator would. */
+export function converge(healed: Healed): Rest {
+  const { world, administrator } = healed;
+  const healedAtMs = world.queue.nowMs;
+  while (administrator !== null && administrator.chore !== "") {
+    if (world.queue.nowMs > healedAtMs + CHORE_MS)
+      return failed(`the administrator still ${administrator.chore}`, CHORE_MS);
+    look(world);
+  }
+  return rest(healed);
+}
+
+function rest(healed: Healed): Rest {
+  const { world, administrator } = healed;
+  const beganAtMs = world.queue.nowMs;
+  const before = transitions(world);
+  let looks = 0;
+  let last = before;
+  let missing = "";
+  while (world.queue.nowMs < beganAtMs + CONVERGE_MS) {
+    for (const node of administrator?.takeLateLeavers() ?? []) {
+      world.note(`${node.name} is restarted: it was told to leave long ago, and left now`);
+      node.powerOff();
+    }
+    look(world);
+    missing = unrest(healed);
+    const now = transitions(world);
+    if (now - before > TRANSITIONS_MAX)
+      return failed(`${now - before} transitions after the faults`, world.queue.nowMs - beganAtMs);
+    looks = missing === "" && now === last ? looks + 1 : 0;
+    last = now;
+    const afterMs = world.queue.nowMs - beganAtMs - (LOOKS - 1) * LOOK_MS;
+    if (looks >= LOOKS) return { violation: brokenPromise(healed), afterMs };
+  }
+  return failed(`within ${CONVERGE_MS / 1000} s after the faults: ${missing}`, CONVERGE_MS);
+}
+
+/** Invariant 5: what clients were told of the CIB is true. */
+function brokenPromise({ world, history }: Healed): string | null {
+  const { requests } = world.nodes.get(world.names[0]!)!.engine!.replica;
+  const outcomes = new Map([...requests].map(([id, error]) => [id, error?.code ?? null]));
+  const broken = history.verdict(outcomes);
+  return broken === "" ? null : `invariant 5: ${broken}`;
+}
+
+function failed(why: string, afterMs: number): Rest {
+  return { violation: `invariant 7: no rest: ${why}`, afterMs };
+}
+
+function look(world: World): void {
+  for (const node of world.promises.toRestart) {
+    world.note(`${node.name} is restarted: it lives on after its fencing`);
+    node.powerOff();
+  }
+  for (const node of outOfReach(world)) {
+    world.note(`${node.name} is restarted: nobody who is left can fence it`);
+    node.powerOff();
+  }
+  for (const name of world.names) {
+    const node = world.nodes.get(name)!;
+    if (!node.powered) node.powerOn();
+    else if (!node.up) node.start();
+  }
+  retryLetters(world);
+  world.run(world.queue.nowMs + LOOK_MS);
+}
+
+/** `quorate notify retry --all`, on any node. */
+function retryLetters(world: World): void {
+  const node = world.nodes.get(world.names[0]!)!;
+  const letters = node.engine?.replica.deadLetters ?? [];
+  if (letters.length === 0) return;
+  const requestId = `retry-${world.nextNumber()}`;
+  const { wallMs: atMs } = node.time();
+  const ids = letters.map(({ id }) => id);
+  const command = { kind: "letters", atMs, requestId, ids, forget: false, by: "somebody" } as const;
+  node.request(requestId, command, () => {});
+}
+
+function transitions(world: World): number {
+  const known = [...world.nodes.values()].map(({ engine }) => engine?.replica.transition ?? 0);
+  return Math.max(0, ...known);
+}
+
+/** What is not as it should be; "" when all is. */
+function unrest({ world, history }: Healed): string {
+  for (let group = 0; group < world.groups; group++) {
+    for (const part of ["ip", "fs"]) {
+      const on = [...world.nodes.values()].filter(({ active }) => active.has(`g${group}-${part}`));
+      if (on.length !== 1) return `g${group}-${part} runs on ${on.length} nodes`;
+    }
+  }
+  const engines = world.names.map((name) => world.nodes.get(name)!.engine);
+  const [first = null] = engines;
+  if (first === null) return `the policy-engine of ${world.names[0]} is down`;
+  const applied = new Set(engines.map((engine) => engine?.replica.applied ?? -1));
+  if (applied.size !== 1) return `replicas lag: ${[...applied].join(" ")}`;
+  const digests = new Set(
+    engines.map((engine) => (engine === null ? "down" : replicaDigest(engine.replica))),
+  );
+  if (digests.size !== 1) return `replicas differ: ${[...digests].join(" | ")}`;
+  const { replica } = first;
+  const members = replica.view.members.map(({ node }) => node);
+  if (members.toSorted().join(" ") !== world.names.toSorted().join(" "))
+    return `the view holds ${members.join(" ")}`;
+  history.looked("at rest", { applied: replica.applied, values: valuesOf(replica.cib) });
+  return world.audience.missing;
+}

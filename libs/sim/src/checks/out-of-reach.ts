@@ -1,0 +1,37 @@
+/** Machines that the cluster wants off, and that none of its members can switch off. */
+import type { NodeName } from "@quorate/core";
+import { fenceDevices } from "@quorate/fencing-gateway";
+import type { SimNode } from "../sim-node.ts";
+import type { World } from "../world.ts";
+
+/**
+ * Whoever looks after the machines must restart them by hand: no cluster gets out of that alone.
+ */
+export function outOfReach(world: World): readonly SimNode[] {
+  const replicas = world.names.flatMap((name) => world.nodes.get(name)!.engine?.replica ?? []);
+  const [newest] = replicas.toSorted((a, b) => b.applied - a.applied);
+  if (newest === undefined) return [];
+  const members = newest.view.members.map(({ node }) => node);
+  const hasDevices = fenceDevices(newest.cib.root).length > 0;
+  /** The status says of these that somebody must look after them. */
+  const doubtful = world.names.flatMap((name) => world.nodes.get(name)!.engine?.doubtful ?? []);
+  return world.names
+    .map((name) => world.nodes.get(name)!)
+    .filter(({ name, bootId, powered }) => {
+      const known = newest.nodes.get(name);
+      const isSentenced = known?.condition === "fencing" && known.bootId === bootId;
+      if (powered && doubtful.includes(name) && !hasDevices) return true;
+      return powered && isSentenced && !canSwitchOff(world, name, members);
+    });
+}
+
+/** One circuit without power is enough, and it has none when all that feeds it is off. */
+function canSwitchOff({ power }: World, target: NodeName, members: readonly NodeName[]): boolean {
+  const { circuits, devices } = power.plan;
+  const isReached = (id: string): boolean =>
+    members.some((node) => node !== target && power.isReachedFrom(node, id));
+  return circuits.some((ids) => {
+    const own = devices.filter(({ id, feeds }) => ids.includes(id) && feeds.includes(target));
+    return own.length > 0 && own.every(({ id }) => isReached(id));
+  });
+}

@@ -1,0 +1,113 @@
+/** The loop of the executor on simulated agents and a simulated disk. */
+import {
+  type AgentPort,
+  ExecutorLoop,
+  type ExecutorPorts,
+  type StoredRecord,
+  createExecutorCore,
+  recordedAuthority,
+} from "@quorate/executor";
+import type { Machine } from "../machine.ts";
+import type { Surroundings } from "../surroundings.ts";
+import type { Process } from "./process.ts";
+import { Writer } from "./writer.ts";
+
+export interface ExecutorParts extends Pick<ExecutorPorts, "result" | "progress"> {
+  readonly node: Machine;
+  readonly world: Surroundings;
+  readonly process: Process;
+}
+
+export interface SimExecutor {
+  readonly loop: ExecutorLoop;
+  /** The process is gone. */
+  end(): void;
+}
+
+/** Until a process that was killed is gone. */
+const REAPED_MS = 50;
+
+export function startExecutor({
+  node,
+  world,
+  process,
+  result,
+  progress,
+}: ExecutorParts): SimExecutor {
+  const { name, bootId, disk } = node;
+  const { checker, prng } = world;
+  const writer = new Writer(process, disk, prng);
+  const losesInput = (): boolean => world.mutated("executor-loses-input") && writer.isBusy;
+
+  /** A claim holds from here on, although nobody may live to answer it. */
+  function save(records: readonly StoredRecord[]): null {
+    disk.saveExecutor(records);
+    for (const authority of records.map(recordedAuthority)) {
+      if (authority !== null) checker.claimed(name, authority);
+    }
+    return null;
+  }
+
+  const core = createExecutorCore({
+    node: name,
+    bootId,
+    session: node.session ?? "",
+    config: { parallelMax: 8, membershipLossMs: 5_000 },
+    stored: [...disk.executor].map(([key, value]) => ({ key, value })),
+  });
+  const loop = new ExecutorLoop(core, {
+    timers: process.timers(() => node.time(), prng),
+    log: node.log,
+    store: {
+      write(records, written) {
+        const isHasty = world.mutated("executor-answers-early");
+        writer.write(() => save(records), isHasty ? () => {} : written);
+        if (isHasty) written(null);
+      },
+    },
+    agents: agentsOf({ node, world, process, losesInput }),
+    report: (to, report) => world.sendReport(name, to, report),
+    result: (found) => process.after(0.2, () => result(found)),
+    progress,
+    onCrash: (error) => world.fail(error),
+  });
+  loop.start();
+  return {
+    loop,
+    end() {
+      loop.abandon();
+      writer.end();
+    },
+  };
+}
+
+interface AgentParts extends Pick<ExecutorParts, "node" | "world" | "process"> {
+  /** A fault of the program. */
+  readonly losesInput: () => boolean;
+}
+
+function agentsOf({ node, world, process, losesInput }: AgentParts): AgentPort {
+  const { agents } = node;
+  return {
+    run(request, { onSpawned, onEnded }) {
+      const { callId, session, operation } = request;
+      world.checker.spawned(node, request);
+      const key = `${session}/${callId}`;
+      process.after(0, () => onSpawned(callId, "1"));
+      const fault = (): number | null => world.agentFault(operation.task);
+      agents.run({ key, operation }, fault, (rc) => {
+        world.checker.activity();
+        process.do(() => {
+          if (!losesInput()) onEnded({ status: "done", rc, exitReason: "" }, false);
+        });
+      });
+      // They end by themselves within their time limit
+      return { kill: () => {}, mayBeLeft: () => false };
+    },
+    /** An agent outlives its executor: until this it went on. */
+    reap({ operation, session, callId }, onGone) {
+      agents.kill(operation.resource, `${session}/${callId}`);
+      process.after(world.prng.below(REAPED_MS), onGone);
+    },
+  };
+}

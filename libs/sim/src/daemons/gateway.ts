@@ -1,0 +1,64 @@
+/** The loop of the fencing-gateway on simulated devices and a simulated disk. */
+import {
+  type DeviceRun,
+  GatewayLoop,
+  type StoredFencing,
+  createFencingCore,
+} from "@quorate/fencing-gateway";
+import { Violation } from "../checks/violation.ts";
+import type { Machine } from "../machine.ts";
+import type { Surroundings } from "../surroundings.ts";
+import type { Process } from "./process.ts";
+import { Writer } from "./writer.ts";
+
+export interface SimGateway {
+  readonly loop: GatewayLoop;
+  /** The process is gone. */
+  end(): void;
+}
+
+const CHANCES = 1_000;
+
+export function startGateway(node: Machine, world: Surroundings, process: Process): SimGateway {
+  const { name, disk } = node;
+  const { prng } = world;
+  const writer = new Writer(process, disk, prng);
+  const loop = new GatewayLoop(createFencingCore({ node: name, stored: disk.fencing }), {
+    timers: process.timers(() => node.time(), prng),
+    log: node.log,
+    store: {
+      write(change, written) {
+        const save = (): null => {
+          disk.saveFencing(change);
+          return null;
+        };
+        const isHasty = world.mutated("gateway-answers-early");
+        writer.write(save, isHasty ? () => {} : written);
+        if (isHasty) written(null);
+      },
+    },
+    devices: {
+      run(run, onResult) {
+        checkLedger(disk.fencing, run);
+        world.gateways.run(name, run, (result) => process.do(() => onResult(result)));
+      },
+    },
+    chance: () => prng.below(CHANCES) / CHANCES,
+    onCrash: (error) => world.fail(error),
+  });
+  loop.start();
+  return {
+    loop,
+    end() {
+      loop.abandon();
+      writer.end();
+    },
+  };
+}
+
+/** The next life of a gateway must know what it may have switched off. */
+function checkLedger({ ledger }: StoredFencing, { action, target }: DeviceRun): void {
+  const isOff = action === "off" || action === "reboot";
+  if (!isOff || ledger.some((entry) => entry.target === target && entry.reply === null)) return;
+  throw new Violation(`${action} of ${target} before it is in the ledger of the gateway`);
+}

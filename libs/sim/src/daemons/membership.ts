@@ -1,0 +1,83 @@
+/** The loop of membership on the simulated network. */
+import type { NodeName } from "@quorate/core";
+import {
+  type MembershipEffect,
+  MembershipLoop,
+  type MembershipReport,
+  createMembership,
+} from "@quorate/membership";
+import type { Machine } from "../machine.ts";
+import type { Surroundings } from "../surroundings.ts";
+import type { Process } from "./process.ts";
+
+const BEAT_MS = 100;
+const DEAD_MS = 600;
+/** Coarser than in the service: most of a run is ticks. */
+const TICK_MS = 50;
+const LINKS = ["udp:lan", "nats"] as const;
+
+export interface MembershipParts {
+  readonly node: Machine;
+  readonly world: Surroundings;
+  readonly process: Process;
+  /** The other services of the node are told. */
+  readonly onReport: (report: MembershipReport) => void;
+}
+
+type SendBeat = Extract<MembershipEffect, { readonly kind: "sendBeat" }>;
+
+export function startMembership({
+  node,
+  world,
+  process,
+  onReport,
+}: MembershipParts): MembershipLoop {
+  const { name, bootId, disk, listed } = node;
+  const { roster: known } = disk.log;
+  const names = known?.names ?? null;
+  const voters = world.mutated("voters-from-list") ? listed : (names ?? listed);
+  const config = { node: name, voters, learners: known?.learners ?? [], founded: names !== null };
+  const times = { beatIntervalMs: BEAT_MS, deadTimeMs: DEAD_MS, tickMs: TICK_MS };
+  const self = { bootId, session: node.session ?? "" };
+  const core = createMembership(
+    { ...config, ...times, clusterId: "sim", links: [...LINKS], spareLinks: ["nats"] },
+    self,
+    world.queue.nowMs,
+  );
+  const isReached = ({ link, to }: SendBeat): boolean => link === "nats" || listed.includes(to);
+  const loop = new MembershipLoop(
+    core,
+    {
+      timers: process.timers(() => node.time(), world.prng),
+      log: node.log,
+      sendBeat(effect) {
+        if (!process.isAlive || !isReached(effect)) return;
+        world.checker.accused(name, effect.beat.suspects);
+        world.sendBeat(name, effect);
+      },
+      report: (report) => void (process.isAlive && onReport(report)),
+      readRoster: (onRead) => onRead(world.mutated("roster-not-read") ? known : disk.log.roster),
+    },
+    known,
+  );
+  loop.start();
+  return loop;
+}
+
+/** A fault of the program: one node's suspicion counts as a majority's. */
+export function minorityReport(report: MembershipReport): MembershipReport {
+  const peers = report.peers.map((peer) =>
+    peer.state === "suspected" ? { ...peer, majoritySuspects: true } : peer,
+  );
+  return { ...report, connectedQuorum: true, peers };
+}
+
+/** A fault of the program: nobody listens for lives that were fenced. */
+export function withoutFenced(
+  report: MembershipReport,
+  fenced: ReadonlySet<string>,
+): MembershipReport {
+  const isHeard = ({ node, bootId }: { node: NodeName; bootId: string | null }): boolean =>
+    !fenced.has(`${bootId} ${node}`);
+  return { ...report, peers: report.peers.filter(isHeard) };
+}

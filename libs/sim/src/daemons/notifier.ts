@@ -1,0 +1,186 @@
+/**
+ * The loop of the notifier on simulated recipients. The one beside the DC delivers; it reads the
+ * outbox of its own node's policy-engine.
+ */
+import { type ClusterEvent, QuorateError } from "@quorate/core";
+import {
+  ActiveWatch,
+  type Alarm,
+  DELIVERY_DEFAULTS,
+  type DeliveryCore,
+  DeliveryLoop,
+  type DeliveryPorts,
+  type OutboxPort,
+  type Position,
+  createDeliveryCore,
+  positionOf,
+} from "@quorate/notifier";
+import { SINKS } from "../checks/audience.ts";
+import type { EngineCalls, Machine } from "../machine.ts";
+import type { Surroundings } from "../surroundings.ts";
+import type { Process } from "./process.ts";
+
+const REOPEN_MS = 500;
+/** A call to the policy-engine that is not answered. */
+const CALL_MS = 3_000;
+/**
+ * As an administrator may set it, so that a run need not last for minutes after the last failure.
+ */
+const RETRY_MS = { first: 500, max: 4_000 };
+
+export class Notifier {
+  readonly #node: Machine;
+  readonly #world: Surroundings;
+  readonly #process: Process;
+  readonly #core: DeliveryCore = createDeliveryCore({
+    routes: SINKS,
+    limits: { ...DELIVERY_DEFAULTS, retryMs: RETRY_MS },
+  });
+  readonly #loop: DeliveryLoop;
+
+  constructor(node: Machine, world: Surroundings, process: Process) {
+    this.#node = node;
+    this.#world = world;
+    this.#process = process;
+    const timers = process.timers(() => node.time(), world.prng);
+    const { log } = node;
+    const watch = new ActiveWatch(node.name, {
+      timers,
+      log,
+      dc: (onAnswer) => this.#askDc(onAnswer),
+      isOnline: (name, onAnswer) => {
+        const record = node.reachableEngine?.engine?.replica.nodes.get(name);
+        process.after(0.2, () => onAnswer(record?.condition === "member"));
+      },
+      onChange: (isActive, onDone) => onDone(this.#change(isActive)),
+    });
+    this.#loop = new DeliveryLoop(this.#core, {
+      timers,
+      log,
+      outbox: this.#outbox(),
+      deliver: (...delivery) => this.#deliver(...delivery),
+      onDoubt: () => watch.check(),
+      onTried: () => {},
+      onCrash: (error) => world.fail(error),
+    });
+    process.after(world.prng.below(1_000), () => watch.check());
+  }
+
+  #askDc(onAnswer: (failure: unknown, dc: string | null) => void): void {
+    const engine = this.#node.reachableEngine?.engine ?? null;
+    if (engine === null) {
+      const isGone = this.#node.engine === null;
+      const code = isGone ? "QUORATE_DISCONNECTED" : "QUORATE_TIMEOUT";
+      const failure = new QuorateError(code, "no answer");
+      return this.#process.after(isGone ? 0.2 : CALL_MS, () => onAnswer(failure, null));
+    }
+    const { replica, raftStatus, connectedQuorum } = engine;
+    const { dc } = replica.view;
+    const isKnown = connectedQuorum && raftStatus.leader === dc;
+    this.#process.after(0.2, () => onAnswer(null, isKnown ? dc : null));
+  }
+
+  /** Gives why it cannot be done now; null: it is done. */
+  #change(isActive: boolean): unknown {
+    const engine = this.#node.reachableEngine?.engine ?? null;
+    if (!isActive) this.#loop.post({ kind: "deactivate" });
+    else if (engine === null) return new Error("no answer");
+    else this.#loop.post({ kind: "activate", cursors: this.#cursors(engine.replica) });
+    return null;
+  }
+
+  #cursors({
+    outbox,
+    cursors,
+  }: {
+    readonly outbox: readonly ClusterEvent[];
+    readonly cursors: ReadonlyMap<string, Position>;
+  }): { recipient: string; position: Position }[] {
+    if (this.#world.mutated("only-new-events-told")) {
+      const last = outbox.at(-1);
+      const position = last === undefined ? { index: 0, ordinal: 0 } : positionOf(last);
+      return SINKS.map(({ name }) => ({ recipient: name, position }));
+    }
+    return [...cursors].map(([recipient, position]) => ({ recipient, position }));
+  }
+
+  #outbox(): OutboxPort {
+    return {
+      follow: (from, onEvent) => this.#follow(from, onEvent),
+      commit: (recipient, position, onDone) => this.#commit(recipient, position, onDone),
+      raise: (alarm, onDone) => this.#raise(alarm, onDone),
+    };
+  }
+
+  /** A stream that broke is opened again from where the reading is. */
+  #follow(from: () => Position, onEvent: (event: ClusterEvent) => void): () => void {
+    let isOver = false;
+    let end = (): void => {};
+    const take = (events: readonly ClusterEvent[]): void => {
+      for (const event of events) this.#process.after(0.2, () => void (isOver || onEvent(event)));
+    };
+    const open = (): void => {
+      if (isOver) return;
+      const engine: EngineCalls | null = this.#node.reachableEngine;
+      if (engine !== null) end = engine.follow(from(), take);
+      const isOpen = (): boolean => engine !== null && engine.process.isAlive;
+      const watch = (): void => {
+        if (isOver) return;
+        if (isOpen()) this.#process.after(REOPEN_MS, watch);
+        else open();
+      };
+      this.#process.after(REOPEN_MS, watch);
+    };
+    this.#process.after(0.2, open);
+    return () => {
+      isOver = true;
+      end();
+    };
+  }
+
+  #deliver(...[recipient, { event }, onOutcome]: Parameters<DeliveryPorts["deliver"]>): void {
+    const { audience, prng } = this.#world;
+    if (this.#world.mutated("cursor-before-delivery"))
+      this.#commit(recipient, positionOf(event), () => {});
+    this.#process.after(5 + prng.below(40), () => {
+      const outcome = audience.deliver(recipient, event);
+      this.#process.after(prng.below(20), () => onOutcome(outcome));
+    });
+  }
+
+  #commit(
+    recipient: string,
+    position: Position,
+    onDone: (failure: unknown, isElsewhere: boolean) => void,
+  ): void {
+    const requestId = `cursor-${this.#world.nextNumber()}`;
+    const done = this.#once((failure) => {
+      const { view } = this.#node.engine?.replica ?? {};
+      onDone(failure, view?.dc !== this.#node.name);
+    });
+    const command = { kind: "cursor", recipient, ...position } as const;
+    this.#node.reachableEngine?.request(requestId, command, ({ error }) => done(error));
+  }
+
+  #raise({ type, severity, message, data }: Alarm, onDone: (failure: unknown) => void): void {
+    const requestId = `alarm-${this.#world.nextNumber()}`;
+    const { name } = this.#node;
+    const { wallMs } = this.#node.time();
+    const what = { type, severity, message, data, node: name, resource: null };
+    const command = { kind: "alarm", atMs: wallMs, requestId, ...what } as const;
+    const done = this.#once(onDone);
+    this.#node.reachableEngine?.request(requestId, command, ({ error }) => done(error));
+  }
+
+  /** Called with the first answer, or when a call has had none for too long. */
+  #once(take: (failure: unknown) => void): (failure: unknown) => void {
+    let isDone = false;
+    const done = (failure: unknown): void => {
+      if (isDone) return;
+      isDone = true;
+      this.#process.after(0.2, () => take(failure));
+    };
+    this.#process.after(CALL_MS, () => done(new QuorateError("QUORATE_TIMEOUT", "no answer")));
+    return done;
+  }
+}

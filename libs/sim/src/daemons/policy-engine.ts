@@ -1,0 +1,329 @@
+/** One life of the policy-engine: its loop on the simulated disk and network. */
+import {
+  type Answer,
+  type Command,
+  type CommandCodec,
+  Engine,
+  type EngineConfig,
+  type EngineInput,
+  type EngineStored,
+  type LifeEnds,
+  type LogStore,
+  type PersistEffect,
+  PolicyLoop,
+  type PolicyPorts,
+  type RecordChange,
+  type ReplicaState,
+  type RequestCommand,
+  RosterKeeper,
+} from "@quorate/policy-engine";
+import {
+  type ClusterEvent,
+  type LogIndex,
+  type NodeName,
+  QuorateError,
+  type SessionId,
+  type Written,
+} from "@quorate/core";
+import type { Position } from "@quorate/notifier";
+import type { Operation } from "@quorate/executor";
+import { schedule } from "@quorate/scheduler";
+import type { Machine } from "../machine.ts";
+import type { Surroundings } from "../surroundings.ts";
+import { EMPTY_CIB } from "../world/cluster-cib.ts";
+import { codec, decode } from "../world/codec.ts";
+import { Process } from "./process.ts";
+import { restoreNodes, withRosterOf } from "./voters-from-list.ts";
+import { Writer } from "./writer.ts";
+
+const TICK_MS = 50;
+/** Entries after which replicas are compared, as in a cluster that runs for long. */
+const COMPARED_EVERY = 10;
+
+/** What membership and the executor of this node are asked, if they run. */
+export interface EngineNeighbours {
+  readonly seed: (members: readonly NodeName[]) => void;
+  readonly executeLocal: (operation: Operation) => void;
+}
+
+export interface EngineHost extends LifeEnds, EngineNeighbours {
+  readonly node: Machine;
+  readonly world: Surroundings;
+}
+
+type Outcome = Answer["outcome"];
+
+export class PolicyEngine {
+  readonly session: SessionId;
+  readonly process: Process;
+  readonly #host: EngineHost;
+  readonly #writer: Writer;
+  readonly #store: LogStore;
+  #loop: PolicyLoop | null = null;
+
+  constructor(host: EngineHost) {
+    const { node, world } = host;
+    this.#host = host;
+    this.session = `engine-${node.name}-${world.nextNumber()}`;
+    this.process = new Process(world.queue);
+    this.#writer = new Writer(this.process, node.disk, world.prng);
+    this.#store = node.disk.log.open(
+      (batch, written) => this.#write(batch, written),
+      () => !node.disk.isFull,
+    );
+  }
+
+  /** Null before it has read its store. */
+  get engine(): Engine | null {
+    return this.#loop?.engine ?? null;
+  }
+
+  /** Only for who knows that it has. */
+  get running(): Engine {
+    const { engine } = this;
+    if (engine === null) throw new Error("the store is being read");
+    return engine;
+  }
+
+  /** @throws QuorateError QUORATE_STORE_CORRUPT */
+  start(onStarted: (failure: unknown) => void): void {
+    this.#store.load((failure, stored) => {
+      if (failure === null) this.#begin(stored);
+      onStarted(failure);
+    });
+  }
+
+  post(input: EngineInput): void {
+    const isLost = this.#writer.isBusy && this.#host.world.mutated("engine-loses-input");
+    if (!isLost) this.#loop?.post(input);
+  }
+
+  /** `onAnswer` is not called when this process ends before it knows. */
+  request(requestId: string, command: RequestCommand, onAnswer: (outcome: Outcome) => void): void {
+    this.#loop?.ask({ kind: "request", requestId, command }, onAnswer);
+  }
+
+  /**
+   * Events after the given place, and all that are committed from now on; returns the end of it.
+   */
+  follow(from: Position, onEvents: (events: readonly ClusterEvent[]) => void): () => void {
+    const outbox = this.#loop?.outbox;
+    if (outbox === undefined) return () => {};
+    onEvents(outbox.after(from));
+    return outbox.follow(onEvents);
+  }
+
+  /** Of the calls that other services of the node make. */
+  get loop(): PolicyLoop | null {
+    return this.#loop;
+  }
+
+  /** The process is gone. */
+  end(): void {
+    this.process.end();
+    this.#loop?.abandon();
+    this.#writer.end();
+  }
+
+  #begin(found: EngineStored): void {
+    const { node, world, seed, executeLocal, onRenewal, onFailure } = this.#host;
+    const { disk } = node;
+    const engine = new Engine({
+      config: engineConfig(node, world, this.session),
+      codec: this.#codec(),
+      stored: this.#asRead(found),
+      emptyCib: EMPTY_CIB,
+      seed: world.prng.below(2 ** 31),
+      hash: (text) => `uuid-${text.length}-${text.slice(-40)}`,
+      time: node.time(),
+    });
+    if (world.mutated("voters-from-list") && !disk.log.hasSnapshot)
+      restoreNodes(engine.replica, world.founders);
+    const timers = this.process.timers(() => node.time(), world.prng);
+    const { log } = node;
+    const { roster: names, learners } = engine.electorate;
+    const writeRoster = this.#writeRoster.bind(this);
+    const roster = new RosterKeeper({ timers, log, writeRoster }, { names, learners });
+    const restoredIndex = found.entries.at(-1)?.index ?? found.snapshot?.index ?? 0;
+    const options = { engine, tickMs: TICK_MS, restoredIndex, stepper: this.#observed(engine) };
+    const loop = new PolicyLoop(options, {
+      timers,
+      log,
+      store: { save: this.#save.bind(this), keep: this.#store.keep.bind(this.#store) },
+      roster,
+      nodes: this.#nodes(),
+      seed,
+      executeLocal: (operation) => this.process.after(0.2, () => executeLocal(operation)),
+      schedule: (question) => this.#schedule(question),
+      reboot: () => node.reboot(),
+      onStatus: () => {},
+      beginAgain: onRenewal,
+      onCrash: onFailure,
+    });
+    this.#loop = loop;
+    loop.outbox.follow((events) => {
+      world.checker.events(events);
+      for (const event of events) world.audience.committed(event);
+      if (engine.raftStatus.role !== "leader") return;
+      for (const event of events) world.note(`event ${event.type}: ${event.message}`);
+    });
+    loop.start();
+  }
+
+  /** The engine, with somebody who looks at each of its steps. */
+  #observed(engine: Engine): Pick<Engine, "step" | "pending"> {
+    const { node, world } = this.#host;
+    return {
+      get pending() {
+        return engine.pending;
+      },
+      step(inputs, time) {
+        const reports = inputs.flatMap((input) =>
+          input.kind === "membership" ? input.report : [],
+        );
+        // What it decides on the first of them does not rest on the last
+        for (const report of reports.slice(0, 1)) world.heard.read(node.name, report);
+        const effects = engine.step(inputs, time);
+        for (const report of reports.slice(-1)) world.heard.read(node.name, report);
+        if (world.checker.afterEngineStep(node.name, engine)) world.onLeader(node.name);
+        return effects;
+      },
+    };
+  }
+
+  #nodes(): PolicyPorts["nodes"] {
+    const { node, world } = this.#host;
+    const { name } = node;
+    return {
+      send: (to, packet) => world.sendPacket(name, to, packet),
+      askExecutor: (request, onReply) =>
+        world.sendExecutorRequest(name, request, (reply) =>
+          this.process.receive(() => onReply(reply)),
+        ),
+      askGateway: (gateway, request, { onReply, onSilence }) =>
+        world.sendFenceRequest(name, gateway, request, {
+          onReply: (reply) => this.process.receive(() => onReply(reply)),
+          onSilence: (why) => this.process.do(() => onSilence(why)),
+        }),
+    };
+  }
+
+  // The disk.
+
+  #write(batch: readonly RecordChange[], written: Written): void {
+    const { node, world } = this.#host;
+    const { disk } = node;
+    const apply = (): unknown => {
+      // Whether a write that failed is on the disk is not known
+      if (!disk.isFull || world.prng.below(2) === 0) disk.log.apply(batch);
+      const isNoticed = disk.isFull && !world.mutated("refused-write-ignored");
+      return isNoticed ? new QuorateError("QUORATE_STORE_FAILED", "the disk is full") : null;
+    };
+    const isHasty = world.mutated("engine-answers-early");
+    this.#writer.write(apply, isHasty ? () => {} : written);
+    if (isHasty) written(null);
+  }
+
+  #save(effect: PersistEffect, written: Written): void {
+    const { append, identity, install, forget } = effect;
+    const isVoteAlone =
+      append.length === 0 && [identity, install, forget].every((part) => part === null);
+    if (isVoteAlone && this.#host.world.mutated("vote-not-synced")) return written(null);
+    this.#store.save(effect, written);
+  }
+
+  #writeRoster(roster: Parameters<RosterKeeper["tell"]>[0], written: Written): void {
+    const { node, world } = this.#host;
+    const { disk } = node;
+    this.process.after(disk.syncMs(world.prng), () => {
+      if (!disk.isFull) disk.log.roster = roster;
+      written(disk.isFull ? new Error("the disk is full") : null);
+    });
+  }
+
+  #asRead(stored: EngineStored): EngineStored {
+    const { node, world } = this.#host;
+    if (world.mutated("old-store-votes")) {
+      const { promises: _, isCopy: __, ...forgetful } = stored;
+      return forgetful;
+    }
+    if (!world.mutated("voters-from-list")) return stored;
+    return { ...stored, identity: withRosterOf(stored.identity, node.listed) };
+  }
+
+  // What is said in the log.
+
+  #codec(): CommandCodec {
+    const { node, world } = this.#host;
+    return {
+      encode: (command) => {
+        world.heard.proposed(node.name, command, this.running.replica);
+        world.checker.proposed(command);
+        return codec.encode(command);
+      },
+      decode: (bytes) => this.#observe(bytes),
+      peek: (bytes) => codec.decode(bytes),
+      encodeState: (state) => codec.encodeState(state),
+      decodeState: (bytes) => this.#restore(bytes),
+    };
+  }
+
+  #restore(bytes: Uint8Array): ReplicaState {
+    const state = codec.decodeState(bytes);
+    const { world } = this.#host;
+    if (world.mutated("snapshot-without-members")) return { ...state, roster: null };
+    return world.mutated("snapshot-incomplete") ? { ...state, fencedBootIds: [] } : state;
+  }
+
+  /** Entries are decoded once each, in order, just before they are applied. */
+  #observe(bytes: Uint8Array): Command {
+    const { command, text } = decode(bytes);
+    const { replica, raftStatus } = this.running;
+    const { node, world } = this.#host;
+    const index: LogIndex = replica.applied + 1;
+    const { term } = raftStatus;
+    world.checker.applying(node.name, { index, term, command, text, replica });
+    return command;
+  }
+
+  #schedule({ cib, token, wallMs }: Parameters<PolicyPorts["schedule"]>[0]): void {
+    const { world } = this.#host;
+    const decide = (): void => {
+      if (world.mutated("transition-first") && world.busy) this.process.after(50, decide);
+      else this.post({ kind: "scheduled", token, decision: schedule(cib, wallMs) });
+    };
+    this.process.after(2 + world.prng.below(10), decide);
+  }
+}
+
+/** Times as services/policy-engine has them, but for some that would only make a run longer. */
+function engineConfig(
+  { name, listed }: Machine,
+  world: Surroundings,
+  session: SessionId,
+): EngineConfig {
+  return {
+    node: name,
+    session,
+    cluster: "sim",
+    witnesses: world.witnesses,
+    voters: listed,
+    configHash: "same",
+    foundingListenMs: listed === world.founders ? 0 : 3_000,
+    electionTicks: 20,
+    heartbeatTicks: 2,
+    campaignStaggerMs: 60,
+    helloIntervalMs: 200,
+    requestTimeoutMs: 10_000,
+    aloneGraceMs: 10_000,
+    initialCib: world.cibText,
+    snapshots: world.snapshots,
+    // Each comparison writes down the state of every node
+    comparedEvery: COMPARED_EVERY * Math.ceil(world.founders.length / 8),
+    commandDeadTimeMs: 5_000,
+    admitProgressMs: 2_000,
+    initialDeadTimeMs: 8_000,
+    claimTimeoutMs: 5_000,
+    nodeActionLimit: 4,
+  };
+}

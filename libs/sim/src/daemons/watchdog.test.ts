@@ -1,0 +1,101 @@
+/** A cluster without a fence device, whose nodes are reset by their watchdogs. */
+import type { NodeName } from "@quorate/core";
+import { expect, test, vi } from "vitest";
+import type { SimNode } from "../sim-node.ts";
+import type { Mutation } from "../trouble/mutation.ts";
+import { World } from "../world.ts";
+
+/** Whole clusters on a busy machine. */
+vi.setConfig({ testTimeout: 60_000 });
+
+interface Started {
+  readonly world: World;
+  /** It runs the group, and does not lead. */
+  readonly node: SimNode;
+}
+
+function start(mutation: Mutation | null = null): Started {
+  const options = { seed: 3, nodes: 3, groups: 3, mutation, watchdogs: true, fenceDevice: false };
+  const world = new World(options);
+  for (const node of world.nodes.values()) node.powerOn();
+  world.run(12_000);
+  const node = [...world.nodes.values()].find(
+    ({ engine, active }) => engine?.raftStatus.role !== "leader" && active.size > 0,
+  );
+  if (node === undefined) throw new Error(`nothing runs:\n${world.notes.join("\n")}`);
+  return { world, node };
+}
+
+function resets(world: World): readonly string[] {
+  return world.notes.filter((note) => / the watchdog of n\d resets it$/.test(note));
+}
+
+function cutOff({ world, node }: Started): void {
+  world.network.part(new Set([node.name]), world.names);
+}
+
+function placesOf(world: World, resource: string): readonly NodeName[] {
+  return [...world.nodes.values()].flatMap(({ name, active }) =>
+    active.has(resource) ? [name] : [],
+  );
+}
+
+test("a node that is cut off is reset, and only then the others start what it ran", () => {
+  const started = start();
+  const { world, node } = started;
+  const [resource = ""] = [...node.active];
+  const { bootId } = node;
+  cutOff(started);
+  world.run(world.queue.nowMs + 2_000);
+  expect([node.bootId, placesOf(world, resource)]).toEqual([bootId, [node.name]]);
+  // It boots, and is cut off still
+  world.run(world.queue.nowMs + 9_000);
+  expect(resets(world)).toHaveLength(1);
+  expect(placesOf(world, resource)).toHaveLength(1);
+  expect(placesOf(world, resource)).not.toContain(node.name);
+});
+
+test("a DC that does not wait long enough is found", () => {
+  const started = start("watchdog-counted-early");
+  cutOff(started);
+  expect(() => started.world.run(started.world.queue.nowMs + 10_000)).toThrow(
+    /^invariant 3: fencing of n\d is in the log as succeeded, and it runs on$/,
+  );
+});
+
+test("a policy-engine that hangs costs its node the watchdog", () => {
+  const { world, node } = start();
+  node.reachableEngine?.process.standStill();
+  world.run(world.queue.nowMs + 5_000);
+  expect(resets(world)).toHaveLength(1);
+});
+
+test("a node that leaves disarms its watchdog, and arms it when it is back", () => {
+  const { world, node } = start();
+  const { bootId } = node;
+  const ask = (value: string | null): void => {
+    const requestId = `leave-${value}`;
+    const atMs = world.time().wallMs;
+    const command = { kind: "attribute", atMs, requestId, node: node.name } as const;
+    node.request(requestId, { ...command, name: "shutdown", value }, () => {});
+  };
+  ask("1");
+  world.run(world.queue.nowMs + 6_000);
+  expect(node.active.size).toBe(0);
+  node.crash();
+  world.run(world.queue.nowMs + 6_000);
+  expect([node.bootId, resets(world)]).toEqual([bootId, []]);
+  node.start();
+  world.run(world.queue.nowMs + 3_000);
+  ask(null);
+  world.run(world.queue.nowMs + 4_000);
+  node.crash();
+  world.run(world.queue.nowMs + 6_000);
+  expect(resets(world)).toHaveLength(1);
+});
+
+test("nothing happens for a minute in which nothing goes wrong", () => {
+  const { world } = start();
+  world.run(world.queue.nowMs + 60_000);
+  expect(resets(world)).toEqual([]);
+});

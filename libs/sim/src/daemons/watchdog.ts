@@ -1,0 +1,134 @@
+/**
+ * The watchdog of a simulated machine, and the loop of the service that feeds it. The device goes
+ * on counting when the process is gone, stands still, or writes too late.
+ */
+import { type PolicyLoop, answerWatchdog } from "@quorate/policy-engine";
+import { WatchdogLoop, type WatchdogPorts, resetsWithinMs } from "@quorate/fencing-gateway";
+import type { Machine } from "../machine.ts";
+import type { Surroundings } from "../surroundings.ts";
+import { Process } from "./process.ts";
+
+const LEASE_MS = 3_000;
+const TIMEOUT_MS = 1_000;
+/** Devices count in coarse steps. */
+const LATE_MS_MAX = 500;
+
+interface Question {
+  readonly process: Process;
+  readonly session: string;
+  readonly word: Parameters<WatchdogPorts["ask"]>[0];
+  readonly onVerdict: Parameters<WatchdogPorts["ask"]>[1];
+}
+
+export class Watchdog {
+  readonly #node: Machine;
+  readonly #world: Surroundings;
+  /** Null: it does not run. */
+  #resetsAtMs: number | null = null;
+  #process: Process | null = null;
+
+  constructor(node: Machine, world: Surroundings) {
+    this.#node = node;
+    this.#world = world;
+  }
+
+  get process(): Process | null {
+    return this.#process;
+  }
+
+  start(): void {
+    const process = new Process(this.#world.queue);
+    this.#process = process;
+    const { prng } = this.#world;
+    const session = `watchdog-${this.#world.nextNumber()}`;
+    const loop = new WatchdogLoop(
+      { leaseMs: LEASE_MS, timeoutMs: TIMEOUT_MS },
+      {
+        timers: process.timers(() => this.#node.time(), prng),
+        log: this.#node.log,
+        device: {
+          arm: (_timeoutMs, onArmed) => {
+            this.#countAnew();
+            onArmed(null, TIMEOUT_MS);
+          },
+          pet: () => this.#pet(),
+          disarm: () => void (this.#resetsAtMs = null),
+        },
+        ask: (word, onVerdict) => this.#ask({ process, session, word, onVerdict }),
+      },
+    );
+    loop.start();
+  }
+
+  /** The device is not disarmed. */
+  crash(): void {
+    this.#process?.end();
+    this.#process = null;
+  }
+
+  losePower(): void {
+    this.#resetsAtMs = null;
+  }
+
+  #pet(): void {
+    const { prng, queue } = this.#world;
+    const process = this.#process;
+    if (process === null || prng.below(1_000) >= this.#world.heldUp) return this.#countAnew();
+    process.standStill();
+    const { bootId } = this.#node;
+    queue.after(prng.below(2 * TIMEOUT_MS), () => {
+      if (process.isAlive && this.#node.bootId === bootId) this.#countAnew();
+      process.goOn();
+    });
+  }
+
+  #countAnew(): void {
+    const { queue, prng } = this.#world;
+    const resetsAtMs = queue.nowMs + TIMEOUT_MS + prng.below(LATE_MS_MAX);
+    this.#resetsAtMs = resetsAtMs;
+    queue.after(resetsAtMs - queue.nowMs, () => {
+      if (this.#resetsAtMs === resetsAtMs) this.#world.resetByWatchdog(this.#node.name);
+    });
+  }
+
+  #ask({ process, session, word, onVerdict }: Question): void {
+    const loop = this.#node.reachableEngine?.loop ?? null;
+    if (loop === null) return;
+    const { name: node, bootId } = this.#node;
+    const question = {
+      requestId: `lives-${node}-${this.#world.nextNumber()}`,
+      life: { node, bootId },
+      session,
+      word,
+      wallMs: () => this.#node.time().wallMs,
+    };
+    answerWatchdog(this.#spoilt(loop), question, (failure, { standing, announcedMs }) => {
+      if (failure !== null) return;
+      process.after(this.#world.prng.below(5), () =>
+        onVerdict({ standing, announcedMs: this.#heardBack(announcedMs) }),
+      );
+    });
+  }
+
+  /** A fault: the cluster is told of a third of the time. */
+  #spoilt(loop: PolicyLoop): Pick<PolicyLoop, "ask" | "post" | "engine"> {
+    if (!this.#world.mutated("watchdog-counted-early")) return loop;
+    return {
+      engine: loop.engine,
+      ask: (input, onOutcome) => loop.ask(input, onOutcome),
+      post(input) {
+        if (input.kind !== "request" || input.command.kind !== "attribute") return;
+        const [time = ""] = input.command.value?.split("ms/") ?? [];
+        const value = input.command.value?.replace(time, String(Math.round(Number(time) / 3)));
+        loop.post({ ...input, command: { ...input.command, value: value ?? null } });
+      },
+    };
+  }
+
+  #heardBack(announcedMs: number | null): number | null {
+    const isSpoilt = this.#world.mutated("watchdog-counted-early");
+    return announcedMs === null || !isSpoilt
+      ? announcedMs
+      : resetsWithinMs({ leaseMs: LEASE_MS, timeoutMs: TIMEOUT_MS });
+  }
+}

@@ -1,0 +1,51 @@
+/** What one process writes to its disk, one thing after the other. */
+import type { Prng, Written } from "@quorate/core";
+import type { NodeDisk } from "../world/disk.ts";
+import type { Process } from "./process.ts";
+
+/** Puts it on the disk. Gives null, or why the disk refuses it. */
+export type Apply = () => unknown;
+
+interface Write {
+  readonly apply: Apply;
+  readonly written: Written;
+}
+
+export class Writer {
+  readonly #process: Process;
+  readonly #disk: NodeDisk;
+  readonly #prng: Prng;
+  /** The first one is under way. */
+  #writes: Write[] = [];
+
+  constructor(process: Process, disk: NodeDisk, prng: Prng) {
+    this.#process = process;
+    this.#disk = disk;
+    this.#prng = prng;
+  }
+
+  get isBusy(): boolean {
+    return this.#writes.length > 0;
+  }
+
+  write(apply: Apply, written: Written): void {
+    this.#writes.push({ apply, written });
+    if (this.#writes.length === 1) this.#begin();
+  }
+
+  /** The process is gone. What it was just writing is on the disk, or is not. */
+  end(): void {
+    const [current] = this.#writes.splice(0);
+    if (current !== undefined && this.#prng.below(2) === 0) current.apply();
+  }
+
+  #begin(): void {
+    this.#process.after(this.#disk.syncMs(this.#prng), () => {
+      const write = this.#writes.shift();
+      if (write === undefined) return;
+      const failure = write.apply();
+      if (this.#writes.length > 0) this.#begin();
+      write.written(failure);
+    });
+  }
+}

@@ -1,0 +1,114 @@
+/**
+ * Clients that change the CIB and read it, several at once, on any node: cib-history.ts says what
+ * they may count on.
+ */
+import { attribute, findById, serializeXml, withChildren } from "@quorate/cib";
+import type { Cib, CibOperation } from "@quorate/cib";
+import type { Replica } from "@quorate/policy-engine";
+import type { Prng } from "@quorate/core";
+import { type Change, type ChangeKind, CibHistory, type Values } from "../checks/cib-history.ts";
+import type { PolicyEngine } from "../daemons/policy-engine.ts";
+import type { World } from "../world.ts";
+
+/** So few that they get in each other's way. */
+const NAMES = ["a", "b", "c"] as const;
+const KINDS: readonly ChangeKind[] = ["create", "create", "modify", "delete", "swap"];
+const CLIENTS = 3;
+const PAUSE_MS = 5_000;
+/** Of the cluster's options: nobody else writes there. */
+const SET = "clients";
+
+export class Clients {
+  readonly history: CibHistory = new CibHistory();
+  readonly #world: World;
+  readonly #prng: Prng;
+  #isWorking = true;
+
+  constructor(world: World, prng: Prng) {
+    this.#world = world;
+    this.#prng = prng;
+    world.checker.onChange = (id, index) => this.history.committed(id, index);
+    for (let client = 0; client < CLIENTS; client++) this.#pause();
+  }
+
+  stop(): void {
+    this.#isWorking = false;
+  }
+
+  #pause(): void {
+    this.#world.queue.after(1 + this.#prng.below(PAUSE_MS), () => {
+      if (!this.#isWorking) return;
+      // Now and then two at the same moment, who know nothing of each other
+      for (let together = this.#prng.below(3) === 0 ? 2 : 1; together > 0; together--) this.#act();
+      this.#pause();
+    });
+  }
+
+  #act(): void {
+    const { names, nodes } = this.#world;
+    const node = nodes.get(names[this.#prng.below(names.length)]!)!;
+    const engine = node.reachableEngine;
+    if (engine === null || engine.running.replica.lastChange.atMs === 0) return;
+    this.#look(engine);
+    const { replica } = engine.running;
+    const id = `change-${this.#world.nextNumber()}`;
+    const change: Change = {
+      id,
+      kind: KINDS[this.#prng.below(KINDS.length)]!,
+      name: NAMES[this.#prng.below(NAMES.length)]!,
+      value: id,
+      readAt: replica.applied,
+      askedAtMs: this.#world.queue.nowMs,
+    };
+    this.history.asked(change);
+    const operation = operationOf(change, replica.cib);
+    const command = { kind: "cib", requestId: id, by: "a client", operation } as const;
+    const { wallMs } = node.time();
+    engine.request(id, { ...command, atMs: wallMs }, ({ error }) => {
+      if (error?.code === "QUORATE_NO_QUORUM") return; // it may still be applied
+      const answer = { refusal: error?.code ?? null, atMs: this.#world.queue.nowMs };
+      this.history.answered(id, engine.session, answer);
+      this.#look(engine);
+    });
+  }
+
+  #look({ session, running }: PolicyEngine): void {
+    const { applied, cib }: Replica = running.replica;
+    this.history.looked(session, { applied, values: valuesOf(cib) });
+  }
+}
+
+export function valuesOf({ root }: Cib): Values {
+  const pairs = findById(root, SET)?.children ?? [];
+  return Object.fromEntries(
+    pairs.map((pair) => [attribute(pair, "name") ?? "", attribute(pair, "value") ?? ""]),
+  );
+}
+
+function operationOf({ kind, name, value }: Change, cib: Cib): CibOperation {
+  const xml = `<nvpair id="${name}" name="${name}" value="${value}"/>`;
+  switch (kind) {
+    case "create":
+      return { kind, section: "crm_config", xml, parentId: SET };
+    case "modify":
+      return { kind, section: "crm_config", xml, allowCreate: false };
+    case "delete":
+      return { kind, section: "crm_config", xml };
+    case "swap":
+      return { kind: "replace", section: "all", xml: withValue(cib, { name, xml }), force: false };
+  }
+}
+
+/** What somebody sends who has edited the document. */
+function withValue({ root }: Cib, { name, xml }: { name: string; xml: string }): string {
+  const configuration = root.children.filter((section) => section.name !== "status");
+  const document = serializeXml(withChildren(root, configuration));
+  const old = new RegExp(`<nvpair id="${name}"[^>]*/>`);
+  if (old.test(document)) return document.replace(old, xml);
+  return document
+    .replace(
+      new RegExp(`<cluster_property_set id="${SET}"/>`),
+      `<cluster_property_set id="${SET}"></cluster_property_set>`,
+    )
+    .replace(new RegExp(`(<cluster_property_set id="${SET}">)`), `$1${xml}`);
+}

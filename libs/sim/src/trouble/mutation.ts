@@ -1,0 +1,200 @@
+/**
+ * Deliberate faults of the program: each must be found by the checkers, or the checkers are worth
+ * nothing. `profile` is the kind of trouble that shows the fault soonest.
+ */
+import type { FencingWish } from "../world/power.ts";
+import type { Profile } from "./profile.ts";
+
+interface Fault {
+  readonly fault: string;
+  readonly profile: Profile;
+  readonly fencing?: FencingWish;
+}
+
+export type Mutation =
+  | "vote-not-synced"
+  | "stale-term-obeyed"
+  | "fence-timeout-is-success"
+  | "failure-is-success"
+  | "command-believed"
+  | "unread-status-is-off"
+  | "off-already"
+  | "one-supply-is-enough"
+  | "one-gateway"
+  | "fenced-is-off"
+  | "start-before-claim"
+  | "view-by-minority"
+  | "suspicion-outlives-life"
+  | "transition-first"
+  | "no-hand-over"
+  | "voters-from-list"
+  | "any-store-votes"
+  | "old-store-votes"
+  | "damage-unnoticed"
+  | "synced-too-early"
+  | "refused-write-ignored"
+  | "engine-answers-early"
+  | "engine-loses-input"
+  | "executor-answers-early"
+  | "executor-loses-input"
+  | "gateway-answers-early"
+  | "silence-is-success"
+  | "roster-not-read"
+  | "cursor-before-delivery"
+  | "only-new-events-told"
+  | "snapshot-without-members"
+  | "snapshot-incomplete"
+  | "watchdog-counted-early"
+  | "bad-config-ends-service";
+
+const FAULTS: Readonly<Record<Mutation, Fault>> = {
+  "vote-not-synced": {
+    fault: "a vote leaves before it is on the disk",
+    profile: "elections",
+  },
+  "stale-term-obeyed": {
+    fault: "an executor obeys an authority that is older than the one it knows",
+    profile: "deposed",
+  },
+  "fence-timeout-is-success": {
+    fault: "a fence device that did not answer counts as done",
+    profile: "fence",
+  },
+  "failure-is-success": {
+    fault: "a fence agent that ended counts as done, whatever it said",
+    profile: "fence",
+    fencing: { fault: "login" },
+  },
+  "command-believed": {
+    fault: "a fence device that took the command is not asked what came of it",
+    profile: "fence",
+    fencing: { fault: "idle" },
+  },
+  "unread-status-is-off": {
+    fault: "a status that cannot be read counts as off",
+    profile: "fence",
+    fencing: { fault: "garbage" },
+  },
+  "off-already": {
+    fault: "a node whose status says off is not switched off",
+    profile: "fence",
+    fencing: { fault: "stale", layout: "one" },
+  },
+  "one-supply-is-enough": {
+    fault: "of two devices that feed a node, one is enough",
+    profile: "fence",
+    fencing: { layout: "pair" },
+  },
+  "one-gateway": {
+    fault: "one node commands all devices of a fencing, also those that it does not reach",
+    profile: "fence",
+    fencing: { layout: "pair" },
+  },
+  "fenced-is-off": {
+    fault: "nobody listens for a node that was fenced",
+    profile: "fence",
+    fencing: { fault: "crossed" },
+  },
+  "start-before-claim": {
+    fault: "the DC commands executors that did not answer its claim",
+    profile: "fence",
+  },
+  "view-by-minority": {
+    fault: "a node is removed from the view on the word of less than a majority",
+    profile: "mixed",
+  },
+  "suspicion-outlives-life": {
+    fault: "who was missed before a reboot counts as missed after it",
+    profile: "late",
+  },
+  "transition-first": {
+    fault: "nothing is decided while an agent works anywhere",
+    profile: "slow",
+  },
+  "no-hand-over": {
+    fault: "a DC that does not reach a node never lets another lead",
+    profile: "path",
+  },
+  "voters-from-list": {
+    fault: "the node list in its configuration tells a node who votes",
+    profile: "mixed",
+  },
+  "any-store-votes": {
+    fault: "a vote counts by the name of its node, whatever store it comes from",
+    profile: "members",
+  },
+  "old-store-votes": {
+    fault: "a store from a backup votes as if it remembered what it promised",
+    profile: "backups",
+  },
+  "damage-unnoticed": {
+    fault: "a store does not compare checksums",
+    profile: "members",
+  },
+  "synced-too-early": {
+    fault: "a write counts as synced while a power cut can still undo it",
+    profile: "power",
+  },
+  "refused-write-ignored": {
+    fault: "a policy-engine goes on although its disk refused a write",
+    profile: "disks",
+  },
+  "engine-answers-early": {
+    fault: "the loop of the policy-engine does not wait for the disk",
+    profile: "power",
+  },
+  "engine-loses-input": {
+    fault: "the loop of the policy-engine loses what arrives while it writes",
+    profile: "disks",
+  },
+  "executor-answers-early": {
+    fault: "the loop of the executor does not wait for the disk",
+    profile: "power",
+  },
+  "executor-loses-input": {
+    fault: "the loop of the executor loses what arrives while it writes",
+    profile: "disks",
+  },
+  "gateway-answers-early": {
+    fault: "the loop of the fencing-gateway does not wait for the disk",
+    profile: "fence",
+  },
+  "silence-is-success": {
+    fault: "a fencing-gateway that does not answer counts as done",
+    profile: "fence",
+  },
+  "roster-not-read": {
+    fault: "the loop of membership does not read who votes now",
+    profile: "members",
+  },
+  "cursor-before-delivery": {
+    fault: "an event counts as told before it has arrived",
+    profile: "mail",
+  },
+  "only-new-events-told": {
+    fault: "a notifier that takes over begins with the next event",
+    profile: "mail",
+  },
+  "snapshot-without-members": {
+    fault: "a snapshot lacks who belongs to the cluster",
+    profile: "members",
+  },
+  "snapshot-incomplete": {
+    fault: "a snapshot lacks which lives were sentenced",
+    profile: "fence",
+  },
+  "watchdog-counted-early": {
+    fault: "the DC waits for a watchdog for a third of the time that it needs",
+    profile: "watchdog",
+  },
+  "bad-config-ends-service": {
+    fault: "a service does not start with a configuration that it cannot use",
+    profile: "mixed",
+  },
+};
+
+export const MUTATIONS: readonly Mutation[] = Object.keys(FAULTS) as Mutation[];
+
+export function faultOf(mutation: Mutation): Fault {
+  return FAULTS[mutation];
+}

@@ -1,0 +1,61 @@
+/** One seed for each deliberate fault; `npm run sim -- --mutations` looks for others. */
+import { expect, test, vi } from "vitest";
+import { runScenario } from "../scenario.ts";
+import { MUTATIONS, faultOf } from "./mutation.ts";
+
+/** Whole clusters on a busy machine. */
+vi.setConfig({ testTimeout: 60_000 });
+
+const FOUND = [
+  { mutation: "vote-not-synced", seed: 5, want: /^invariant 1: n\d voted for n\d and for n\d in/ },
+  { mutation: "stale-term-obeyed", seed: 5, want: /^invariant 4: .* claimed is term \d+ view/ },
+  {
+    mutation: "fence-timeout-is-success",
+    seed: 3,
+    want: /^invariant 3: .* succeeded, and it runs/,
+  },
+  { mutation: "failure-is-success", seed: 3, want: /^invariant 3: .* succeeded, and it runs/ },
+  { mutation: "command-believed", seed: 3, want: /^invariant 3: .* succeeded, and it runs/ },
+  { mutation: "unread-status-is-off", seed: 3, want: /^invariant 3: .* succeeded, and it runs/ },
+  { mutation: "off-already", seed: 9, want: /^invariant 3: .* succeeded, and it runs/ },
+  { mutation: "one-supply-is-enough", seed: 2, want: /^invariant 3: .* succeeded, and it runs/ },
+  { mutation: "one-gateway", seed: 4, want: /^invariant 7: no rest: / },
+  { mutation: "fenced-is-off", seed: 9, want: /^invariant 3: n\d lives on after its fencing/ },
+  { mutation: "start-before-claim", seed: 1, want: /^invariant 4: .* claimed is term 0 view 0/ },
+  { mutation: "view-by-minority", seed: 11, want: /^view by minority: n\d was declared lost on/ },
+  { mutation: "suspicion-outlives-life", seed: 4, want: /^heard node lost: n\d hears n\d, and/ },
+  { mutation: "transition-first", seed: 53, want: /^invariant 9: n\d was lost, and not fenced/ },
+  { mutation: "no-hand-over", seed: 4, want: /^invariant 8: n\d is lost: its executor did not/ },
+  { mutation: "voters-from-list", seed: 279, want: /^invariant 1: n\d and n\d both lead term/ },
+  { mutation: "any-store-votes", seed: 52, want: /^invariant 7: no rest: / },
+  { mutation: "old-store-votes", seed: 42, want: /^invariant 1: n\d leads term \d+ by/ },
+  { mutation: "damage-unnoticed", seed: 5, want: /^invariant 1: entry \d+ on n\d says/ },
+  { mutation: "synced-too-early", seed: 1, want: /^invariant 1: n\d leads term \d+ without/ },
+  { mutation: "refused-write-ignored", seed: 3, want: /^invariant 7: no rest: .* replicas lag/ },
+  { mutation: "engine-answers-early", seed: 52, want: /^heard node lost: n\d hears n\d, and/ },
+  { mutation: "engine-loses-input", seed: 13, want: /^invariant 7: no rest: .* runs on 0 nodes/ },
+  { mutation: "executor-answers-early", seed: 1, want: /^invariant 4: n\d answers a claim for/ },
+  { mutation: "executor-loses-input", seed: 1, want: /^invariant 7: no rest: .* on 0 nodes/ },
+  { mutation: "gateway-answers-early", seed: 1, want: /^off of n\d before it is in the ledger/ },
+  { mutation: "silence-is-success", seed: 131, want: /^invariant 3: .* succeeded, and it runs/ },
+  { mutation: "roster-not-read", seed: 9, want: /^invariant 7: no rest: the administrator/ },
+  { mutation: "cursor-before-delivery", seed: 1, want: /^invariant 6: \w+ is notified of event/ },
+  { mutation: "only-new-events-told", seed: 1, want: /^invariant 6: \w+ is notified of event/ },
+  { mutation: "snapshot-without-members", seed: 2, want: /^invariant 1: at entry \d+ roster of/ },
+  { mutation: "snapshot-incomplete", seed: 1, want: /^invariant 1: .* fencedBootIds of the/ },
+  { mutation: "watchdog-counted-early", seed: 4, want: /^invariant 3: .* succeeded, and it runs/ },
+  { mutation: "bad-config-ends-service", seed: 15, want: /^invariant 7: no rest: / },
+] as const;
+
+test("every deliberate fault has a seed here", () => {
+  expect(FOUND.map(({ mutation }) => mutation)).toEqual(MUTATIONS);
+});
+
+test.each(FOUND)(
+  "$mutation: seed $seed fails for this reason, and holds without the fault",
+  ({ mutation, seed, want }) => {
+    const { profile, fencing = {} } = faultOf(mutation);
+    expect(runScenario({ seed, profile, fencing, mutation }).violation).toMatch(want);
+    expect(runScenario({ seed, profile, fencing }).violation).toBeNull();
+  },
+);

@@ -1,0 +1,83 @@
+/**
+ * Commands as bytes and back. What was encoded here is decoded once, and frozen: replicas share it,
+ * and none may change it.
+ */
+import type { Command, CommandCodec, LogStoreOptions, ReplicaState } from "@quorate/policy-engine";
+import type { Entry } from "@quorate/raft";
+import { decodeEntry, decodeHardState, encodeEntry, encodeHardState } from "@quorate/wire";
+
+interface Decoded {
+  readonly command: Command;
+  readonly text: string;
+}
+
+const known = new WeakMap<Uint8Array, Decoded>();
+
+export const codec: CommandCodec = {
+  encode(command: Command): Uint8Array {
+    const text = JSON.stringify(command);
+    const bytes = bytesOf(text);
+    known.set(bytes, decoded(text));
+    return bytes;
+  },
+  decode: (bytes) => decode(bytes).command,
+  encodeState: (state) => bytesOf(JSON.stringify(state)),
+  decodeState: (bytes) => freeze(JSON.parse(textOf(bytes)) as ReplicaState),
+};
+
+const read = new WeakMap<Uint8Array, Entry>();
+
+/** Records of the log as services write them. Each is decoded once. */
+export const storeCodec: LogStoreOptions["codec"] = {
+  encodeEntry(entry) {
+    const record = encodeEntry(entry);
+    read.set(record, entry);
+    return record;
+  },
+  decodeEntry(record) {
+    const known = read.get(record) ?? decodeEntry(record);
+    read.set(record, known);
+    return known;
+  },
+  encodeHardState,
+  decodeHardState,
+  encodeText: bytesOf,
+  decodeText: textOf,
+};
+
+/** Two bytes for each UTF-16 unit: reversible, and needs nothing from outside the language. */
+function bytesOf(text: string): Uint8Array {
+  const bytes = new Uint8Array(text.length * 2);
+  for (let i = 0; i < text.length; i++) {
+    const unit = text.charCodeAt(i);
+    bytes[2 * i] = unit & 255;
+    bytes[2 * i + 1] = unit >> 8;
+  }
+  return bytes;
+}
+
+function textOf(bytes: Uint8Array): string {
+  let text = "";
+  for (let i = 0; i < bytes.length; i += 2)
+    text += String.fromCharCode(bytes[i]! | (bytes[i + 1]! << 8));
+  return text;
+}
+
+/** The command, and the text that two equal entries have in common. */
+export function decode(bytes: Uint8Array): Decoded {
+  const before = known.get(bytes);
+  if (before !== undefined) return before;
+  const fresh = decoded(textOf(bytes));
+  known.set(bytes, fresh);
+  return fresh;
+}
+
+function decoded(text: string): Decoded {
+  return { text, command: freeze(JSON.parse(text) as Command) };
+}
+
+function freeze<T>(value: T): T {
+  if (typeof value !== "object" || value === null) return value;
+  for (const part of Object.values(value)) freeze(part);
+  return Object.freeze(value);
+}

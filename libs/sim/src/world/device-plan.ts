@@ -1,0 +1,88 @@
+/**
+ * How the machines of a simulated cluster are fed, which fence devices switch that, and who reaches
+ * them.
+ */
+import { type NodeName, Prng } from "@quorate/core";
+
+/**
+ * `one`: a device switches all. `each`: every founder has its own. `pair`: two supplies, each with
+ * a device of its own, and hardly any node reaches both. `levels`: two supplies, and behind them
+ * the management board of the machine, which is the second level.
+ */
+export type Layout = "one" | "each" | "pair" | "levels";
+
+export interface PlannedDevice {
+  readonly id: string;
+  /** Machines that it feeds, by the configuration. */
+  readonly feeds: readonly NodeName[];
+  /** Founders from which no way leads to it. */
+  readonly unreachedFrom: ReadonlySet<NodeName>;
+}
+
+export interface DevicePlan {
+  readonly layout: Layout;
+  /** What the cluster does to a lost node: `stonith-action`. */
+  readonly action: "off" | "reboot";
+  readonly devices: readonly PlannedDevice[];
+  /** A machine has power while in each of these at least one device feeds it. */
+  readonly circuits: readonly (readonly string[])[];
+}
+
+/** There is an outlet for each machine that may come. */
+const MACHINES: readonly NodeName[] = Array.from({ length: 64 }, (_, index) => `n${index + 1}`);
+
+export interface DevicePlanOptions {
+  readonly layout: Layout;
+  readonly action: "off" | "reboot";
+  readonly founders: readonly NodeName[];
+  readonly prng: Prng;
+}
+
+export function devicePlan({ layout, action, founders, prng }: DevicePlanOptions): DevicePlan {
+  const far = (): ReadonlySet<NodeName> => someOf(founders, prng);
+  switch (layout) {
+    case "one": {
+      const pdu = { id: "pdu", feeds: MACHINES, unreachedFrom: new Set<NodeName>() };
+      return { layout, action, devices: [pdu], circuits: [["pdu"]] };
+    }
+    case "each": {
+      const own = founders.map((node) => ({
+        id: `board-${node}`,
+        feeds: [node],
+        unreachedFrom: far(),
+      }));
+      const rest = MACHINES.filter((node) => !founders.includes(node));
+      const devices = [...own, { id: "board-rest", feeds: rest, unreachedFrom: far() }];
+      return { layout, action, devices, circuits: [devices.map(({ id }) => id)] };
+    }
+    case "pair": {
+      const half = Math.floor(founders.length / 2);
+      const left = { id: "left", feeds: MACHINES, unreachedFrom: new Set(founders.slice(0, half)) };
+      const others = new Set(founders.slice(half, 2 * half));
+      const devices = [left, { id: "right", feeds: MACHINES, unreachedFrom: others }];
+      return { layout, action, devices, circuits: [["left", "right"]] };
+    }
+    case "levels": {
+      const ids = ["left", "right", "board"];
+      const devices = ids.map((id) => ({ id, feeds: MACHINES, unreachedFrom: far() }));
+      return { layout, action, devices, circuits: [["left", "right"], ["board"]] };
+    }
+  }
+}
+
+/** Drawn by the seed, from a source of its own. */
+export function drawPlan(seed: number, nodes: number, wanted?: Layout): DevicePlan {
+  const founders = MACHINES.slice(0, nodes);
+  const prng = new Prng(seed ^ 0x8_a79);
+  const drawn = (["one", "one", "each", "pair", "levels"] as const)[prng.below(5)]!;
+  const layout = wanted ?? drawn;
+  const action = prng.below(3) === 0 ? "reboot" : "off";
+  return devicePlan({ layout, action, founders, prng });
+}
+
+/** Fewer than half of the founders, and perhaps none. */
+function someOf(founders: readonly NodeName[], prng: Prng): ReadonlySet<NodeName> {
+  const left = [...founders];
+  const count = prng.below(Math.ceil(founders.length / 2));
+  return new Set(Array.from({ length: count }, () => left.splice(prng.below(left.length), 1)[0]!));
+}

@@ -1,0 +1,59 @@
+/**
+ * The disk of one node: what survives. A write that was not synced when the power went is there or
+ * is not. Each service has a store of its own on it.
+ */
+import type { Prng } from "@quorate/core";
+import type { StoredRecord } from "@quorate/executor";
+import type { LedgerEntry, StoredFencing } from "@quorate/fencing-gateway";
+import type { RecordDisk } from "./record-disk.ts";
+
+export class NodeDisk {
+  /** The directory of the policy-engine; another one when somebody moved it away. */
+  log: RecordDisk;
+  readonly executor: Map<string, string> = new Map();
+  fencing: StoredFencing = { authority: null, ledger: [] };
+  /** Most that a write takes while the disk is slow; 0: it is not. */
+  slowMs = 0;
+  /** The policy-engine has used up what it had set aside: its writes fail. */
+  isFull = false;
+
+  constructor(log: RecordDisk) {
+    this.log = log;
+  }
+
+  /** A backup of all that is there. As in `copy` of record-disk.ts. */
+  copy(isNoticed: boolean): NodeDisk {
+    const copy = new NodeDisk(this.log.copy(isNoticed));
+    for (const [key, value] of this.executor) copy.executor.set(key, value);
+    copy.fencing = this.fencing;
+    return copy;
+  }
+
+  /** How long a write takes until it is synced. */
+  syncMs(prng: Prng): number {
+    if (this.slowMs > 0 && prng.below(3) === 0) return 1 + prng.below(this.slowMs);
+    return prng.below(40) === 0 ? 20 + prng.below(60) : 0.5 + prng.below(30) / 10;
+  }
+
+  saveExecutor(records: readonly StoredRecord[]): void {
+    for (const { key, value } of records) {
+      if (value === null) this.executor.delete(key);
+      else this.executor.set(key, value);
+    }
+  }
+
+  saveFencing({
+    authority,
+    put,
+    remove,
+  }: {
+    readonly authority: StoredFencing["authority"];
+    readonly put: readonly LedgerEntry[];
+    readonly remove: readonly string[];
+  }): void {
+    const ledger = new Map(this.fencing.ledger.map((entry) => [entry.fenceId, entry]));
+    for (const entry of put) ledger.set(entry.fenceId, entry);
+    for (const fenceId of remove) ledger.delete(fenceId);
+    this.fencing = { authority: authority ?? this.fencing.authority, ledger: [...ledger.values()] };
+  }
+}

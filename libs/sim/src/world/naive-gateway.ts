@@ -1,0 +1,79 @@
+/**
+ * Deliberate faults of the program between a fencing-gateway and its devices: each trusts a device
+ * in a way that looks reasonable, and that one of the faults in power.ts makes wrong.
+ */
+import type { NodeName } from "@quorate/core";
+import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
+import type { Mutation } from "../trouble/mutation.ts";
+import type { FenceDevices } from "./power.ts";
+
+export interface NaiveGatewayOptions {
+  readonly devices: FenceDevices;
+  readonly mutated: (mutation: Mutation) => boolean;
+}
+
+export class NaiveGateway {
+  readonly #options: NaiveGatewayOptions;
+  /** What devices last said they have done, by gateway, device and target. */
+  readonly #taken = new Map<string, boolean>();
+
+  constructor(options: NaiveGatewayOptions) {
+    this.#options = options;
+  }
+
+  run(gateway: NodeName, run: DeviceRun, answer: (result: DeviceResult) => void): void {
+    const { devices, mutated } = this.#options;
+    const key = `${gateway}/${run.device.id}/${run.target ?? ""}`;
+    const ask = (asked: DeviceRun, take: (result: DeviceResult) => void): void =>
+      devices.run(gateway, asked, take);
+    if (mutated("command-believed")) return this.#believe(key, run, { ask, answer });
+    if (mutated("failure-is-success")) {
+      return ask(run, (result) => {
+        const hasEnded = result.kind === "failed" || result.kind === "unverified";
+        answer(hasEnded ? isOff(result.detail) : result);
+      });
+    }
+    if (mutated("unread-status-is-off") && run.action === "status") {
+      return ask(run, (result) => answer(isRead(result) ? result : isOff("nothing is heard")));
+    }
+    if (mutated("off-already") && run.action === "off") {
+      return ask({ ...run, action: "status" }, (result) => {
+        if (result.kind === "done" && result.powered === false) answer(result);
+        else ask(run, answer);
+      });
+    }
+    ask(run, answer);
+  }
+
+  /** Who said "done" is not asked what came of it. */
+  #believe(
+    key: string,
+    run: DeviceRun,
+    {
+      ask,
+      answer,
+    }: {
+      ask: (run: DeviceRun, take: (result: DeviceResult) => void) => void;
+      answer: (result: DeviceResult) => void;
+    },
+  ): void {
+    const taken = this.#taken.get(key);
+    this.#taken.delete(key);
+    if (run.action === "status" && taken !== undefined) {
+      return answer({ kind: "done", powered: taken, targets: [], detail: "" });
+    }
+    ask(run, (result) => {
+      if (run.action !== "status" && result.kind === "done")
+        this.#taken.set(key, run.action === "on");
+      answer(result);
+    });
+  }
+}
+
+function isRead(result: DeviceResult): boolean {
+  return result.kind === "done" && result.powered !== null;
+}
+
+function isOff(detail: string): DeviceResult {
+  return { kind: "done", powered: false, targets: [], detail };
+}

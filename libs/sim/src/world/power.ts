@@ -1,0 +1,237 @@
+/** The fence devices of the simulated cluster, which fail and lie as real ones do. */
+import type { BootId, NodeName, Prng } from "@quorate/core";
+import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
+import type { DevicePlan, Layout } from "./device-plan.ts";
+import type { EventQueue } from "./event-queue.ts";
+import { Outlets, type PowerSwitch } from "./outlets.ts";
+
+/**
+ * `login`: refuses whoever asks, at once. `unreachable`: no answer, and nothing is done. `hangs`:
+ * not even its adapter answers. `drops`: the connection breaks midway; the command was carried out
+ * or not. `idle`: says that it is done, and does nothing. `late`: no answer in time, and the outlet
+ * changes seconds after that. `garbage`: answers what nobody can read. `stale`: its status is some
+ * seconds old. `crossed`: it switches, and looks at, the outlet of another machine than it says.
+ * `slow`: takes seconds.
+ */
+export const DEVICE_FAULTS = [
+  "login",
+  "unreachable",
+  "hangs",
+  "drops",
+  "idle",
+  "late",
+  "garbage",
+  "stale",
+  "crossed",
+  "slow",
+] as const;
+export type DeviceFault = (typeof DEVICE_FAULTS)[number];
+
+/** For a closer look at one kind of fence devices. */
+export interface FencingWish {
+  readonly layout?: Layout;
+  /** Whenever a device fails, it is this. */
+  readonly fault?: DeviceFault;
+}
+
+/** One command that switches, from the moment when a device gets it to its answer. */
+export interface SwitchCommand {
+  readonly device: string;
+  readonly target: NodeName;
+  readonly action: "off" | "on";
+  readonly gateway: NodeName;
+  readonly atMs: number;
+  /** Null while there is no answer. */
+  endedAtMs: number | null;
+}
+
+type Answer = (result: DeviceResult) => void;
+
+const COMMANDS_MAX = 1_000;
+const STALE_MS = { least: 1_000, most: 8_000 };
+const LATE_MS_MAX = 8_000;
+
+export class FenceDevices {
+  readonly #queue: EventQueue;
+  readonly #prng: Prng;
+  readonly #machines: PowerSwitch;
+  readonly #outlets: Outlets;
+  readonly #faults = new Map<string, DeviceFault>();
+  readonly #staleMs = new Map<string, number>();
+  /** Lives that go on though a device showed them to be over, and which devices did. */
+  readonly #liars = new Map<BootId, Set<string>>();
+  readonly plan: DevicePlan;
+  /** Null: a device may fail in every way. */
+  onlyFault: DeviceFault | null = null;
+  /** Nodes whose outlets never answer. */
+  readonly hung: Set<NodeName> = new Set();
+  /** The last ones, for tests. */
+  readonly commands: SwitchCommand[] = [];
+  /** What a scenario does when a device gets a command. */
+  onCommand: (command: SwitchCommand) => void = () => {};
+  readonly #inService: () => readonly NodeName[];
+
+  constructor(options: {
+    queue: EventQueue;
+    prng: Prng;
+    plan: DevicePlan;
+    machines: PowerSwitch;
+    inService: () => readonly NodeName[];
+  }) {
+    const { queue, plan, machines } = options;
+    this.#queue = queue;
+    this.#prng = options.prng;
+    this.#machines = machines;
+    this.#inService = options.inService;
+    this.plan = plan;
+    this.#outlets = new Outlets({ plan, machines, now: () => queue.nowMs });
+  }
+
+  get isFaulty(): boolean {
+    return this.#faults.size > 0;
+  }
+
+  fail(device: string, fault: DeviceFault): void {
+    this.#faults.set(device, fault);
+    const { least, most } = STALE_MS;
+    if (fault === "stale") this.#staleMs.set(device, least + this.#prng.below(most - least));
+  }
+
+  heal(device: string): void {
+    this.#faults.delete(device);
+  }
+
+  healAll(): void {
+    this.#faults.clear();
+  }
+
+  /** Somebody switches the machine on: both of its supplies, and whatever else it needs. */
+  plugIn(node: NodeName): void {
+    this.#outlets.plugIn(node);
+  }
+
+  /**
+   * Whether these devices vouched for the end of a life that went on, as none of their answers
+   * could show.
+   */
+  liedAbout(bootId: BootId | null, devices: readonly string[] | null = null): boolean {
+    const liars = bootId === null ? undefined : this.#liars.get(bootId);
+    return liars !== undefined && (devices === null || devices.some((id) => liars.has(id)));
+  }
+
+  /** The outlet of the machine at this device is off. */
+  isOff(device: string, node: NodeName): boolean {
+    return !this.#outlets.isOn(device, node);
+  }
+
+  /**
+   * Not every node has a way to every device; but whoever takes machines out of use leaves two that
+   * have.
+   */
+  isReachedFrom(gateway: NodeName, device: string): boolean {
+    const far = this.plan.devices.find(({ id }) => id === device)?.unreachedFrom;
+    if (far?.has(gateway) !== true) return true;
+    return this.#inService().filter((node) => !far.has(node)).length < 2;
+  }
+
+  run(gateway: NodeName, run: DeviceRun, reply: Answer): void {
+    const answer = this.#noted(gateway, run, reply);
+    const isHung = run.target !== null && this.hung.has(run.target);
+    const isReached = this.isReachedFrom(gateway, run.device.id);
+    const fault = isHung || !isReached ? "unreachable" : this.#faults.get(run.device.id);
+    const after = (delayMs: number, act: () => void): void => this.#queue.after(delayMs, act);
+    const soonMs = fault === "slow" ? 500 + this.#prng.below(2_500) : 5 + this.#prng.below(20);
+    const silent = (): void => after(run.timeoutMs, () => answer(unknown("no answer")));
+    const isDone = (): boolean => this.#prng.below(2) === 0;
+    switch (fault) {
+      case undefined:
+      case "slow":
+      case "stale":
+      case "crossed":
+        return after(soonMs, () => answer(done(this.#act(run))));
+      case "login":
+        return after(soonMs, () => answer(this.#refusal()));
+      case "unreachable":
+        return silent();
+      case "hangs":
+        return;
+      case "drops":
+        if (isDone()) after(soonMs, () => this.#act(run));
+        if (isDone()) return silent();
+        return after(soonMs, () => answer(unknown("the connection was closed")));
+      case "idle":
+        return after(soonMs, () => answer(done(run.action === "status" ? this.#act(run) : null)));
+      case "late":
+        if (run.action === "status") return after(soonMs, () => answer(done(this.#act(run))));
+        after(run.timeoutMs + this.#prng.below(LATE_MS_MAX), () => this.#act(run));
+        return silent();
+      case "garbage":
+        if (isDone()) after(soonMs, () => this.#act(run));
+        return after(soonMs, () => answer(isDone() ? done(null) : unknown("%$&#")));
+    }
+  }
+
+  #noted(gateway: NodeName, { device, target, action }: DeviceRun, reply: Answer): Answer {
+    if (target === null || (action !== "off" && action !== "on")) return reply;
+    const atMs = this.#queue.nowMs;
+    const command: SwitchCommand = {
+      device: device.id,
+      target,
+      action,
+      gateway,
+      atMs,
+      endedAtMs: null,
+    };
+    this.commands.push(command);
+    if (this.commands.length > COMMANDS_MAX) this.commands.shift();
+    this.onCommand(command);
+    return (result) => {
+      command.endedAtMs = this.#queue.nowMs;
+      reply(result);
+    };
+  }
+
+  #refusal(): DeviceResult {
+    const detail = "wrong user or password";
+    return this.#prng.below(2) === 0 ? { kind: "failed", detail } : { kind: "unverified", detail };
+  }
+
+  /** Does it, and gives what the status says then. */
+  #act({ device, target, action }: DeviceRun): boolean | null {
+    if (target === null) return null;
+    const isCrossed = this.#faults.get(device.id) === "crossed";
+    const meant = isCrossed ? neighbourOf(target) : target;
+    const id = isCrossed ? this.#feederOf(meant, device.id) : device.id;
+    if (action === "on") this.#machines.letIn(meant);
+    if (action === "off" || action === "on") this.#outlets.set(id, meant, action === "on");
+    const isStale = this.#faults.get(device.id) === "stale";
+    const isOn = this.#outlets.isOn(id, meant, isStale ? this.#staleMs.get(device.id) : 0);
+    const bootId = this.#machines.life(target);
+    const isLie = isCrossed && !isOn && bootId !== null && this.#outlets.isOn(device.id, target);
+    if (isLie) this.#liars.set(bootId, (this.#liars.get(bootId) ?? new Set()).add(device.id));
+    return isOn;
+  }
+
+  /** Of the devices that do the same work for other machines. */
+  #feederOf(node: NodeName, like: string): string {
+    const { circuits, devices } = this.plan;
+    const circuit = circuits.find((ids) => ids.includes(like)) ?? [];
+    const feeds = (id: string): boolean =>
+      devices.some((device) => device.id === id && device.feeds.includes(node));
+    return feeds(like) ? like : (circuit.find(feeds) ?? like);
+  }
+}
+
+/** Whose cable is where that of this one should be: n1 and n2, n3 and n4. */
+function neighbourOf(node: NodeName): NodeName {
+  const number = Number(node.slice(1));
+  return `n${number % 2 === 1 ? number + 1 : number - 1}`;
+}
+
+function done(powered: boolean | null): DeviceResult {
+  return { kind: "done", powered, targets: [], detail: "" };
+}
+
+function unknown(detail: string): DeviceResult {
+  return { kind: "unknown", detail };
+}

@@ -1,0 +1,174 @@
+/**
+ * The directory of a policy-engine: records as lmdb keeps them. A batch is there whole or not at
+ * all, and a record that is not what was written is found when somebody reads it.
+ */
+import { LogStore, type RecordChange, type StoredIdentity } from "@quorate/policy-engine";
+import {
+  type KnownRoster,
+  type LogIndex,
+  type Prng,
+  QuorateError,
+  type Written,
+} from "@quorate/core";
+import type { Entry, Snapshot } from "@quorate/raft";
+import type { Mutation } from "../trouble/mutation.ts";
+import { storeCodec } from "./codec.ts";
+
+type Write = (batch: readonly RecordChange[], written: Written) => void;
+
+const LOG_PREFIX = "raft/log/";
+const SNAPSHOT = "raft/snapshot";
+const IDENTITY = "raft/identity";
+const PLACE = "raft/place";
+
+export interface RecordDiskOptions {
+  /** What tells these files from a copy of them. */
+  readonly place: string;
+  readonly newStoreId: () => string;
+  readonly isMutated: (mutation: Mutation) => boolean;
+}
+
+export class RecordDisk {
+  readonly #options: RecordDiskOptions;
+  #records = new Map<string, Uint8Array>();
+  /** Keys of records that are not what was written. */
+  readonly #spoilt = new Set<string>();
+  /** What the last batch has changed, as it was. */
+  #before: [key: string, value: Uint8Array | undefined][] = [];
+  /** What the policy-engine tells membership; null: nothing was told yet. */
+  roster: KnownRoster | null = null;
+
+  constructor(options: RecordDiskOptions) {
+    this.#options = options;
+    this.open((batch, written) => {
+      this.apply(batch);
+      written(null);
+    }).load(() => {});
+  }
+
+  /** The store in it. `write` says how long it takes, and what becomes of it. */
+  open(write: Write, hasRoom: () => boolean = () => true): LogStore {
+    const { place, newStoreId } = this.#options;
+    return new LogStore({
+      records: {
+        get: (key) => this.#get(key),
+        range: (prefix) => this.#range(prefix),
+        hasRoom,
+        write,
+      },
+      codec: storeCodec,
+      place: () => place,
+      newStoreId,
+      advice: "",
+    });
+  }
+
+  apply(batch: readonly RecordChange[]): void {
+    this.#before = [];
+    for (const change of batch) {
+      const key = "put" in change ? change.put : change.remove;
+      this.#before.push([key, this.#records.get(key)]);
+      this.#spoilt.delete(key);
+      if ("put" in change) this.#records.set(key, change.value);
+      else this.#records.delete(key);
+    }
+  }
+
+  /** What was synced stays. */
+  losePower(): void {
+    if (!this.#options.isMutated("synced-too-early")) return;
+    for (const [key, value] of this.#before.splice(0).toReversed()) {
+      if (value === undefined) this.#records.delete(key);
+      else this.#records.set(key, value);
+    }
+  }
+
+  /** As it is now. `isNoticed`: a start finds that the files are others than they were. */
+  copy(isNoticed: boolean): RecordDisk {
+    const { place } = this.#options;
+    const copy = new RecordDisk({
+      ...this.#options,
+      place: isNoticed ? `${place}, copied` : place,
+    });
+    copy.#records = new Map(this.#records);
+    copy.roster = this.roster;
+    return copy;
+  }
+
+  /** A bit flips in an entry. False: there is none yet. */
+  spoil(prng: Prng): boolean {
+    const keys = [...this.#records.keys()].filter((key) => key.startsWith(LOG_PREFIX));
+    const key = keys[prng.below(Math.max(1, keys.length))];
+    if (key === undefined) return false;
+    this.#spoilt.add(key);
+    this.#records.set(key, withFlippedBit(this.#records.get(key)!, prng));
+    return true;
+  }
+
+  /** What a start finds wrong; null: nothing. */
+  get damage(): string | null {
+    try {
+      this.open(() => {}).load(() => {});
+      return null;
+    } catch (error) {
+      return String(error);
+    }
+  }
+
+  get identity(): StoredIdentity {
+    return JSON.parse(this.#text(IDENTITY)) as StoredIdentity;
+  }
+
+  /** A start finds that the files are others than they were, and the store does not say so yet. */
+  get isCopy(): boolean {
+    const { place, isMutated } = this.#options;
+    return this.#text(PLACE) !== place && !isMutated("old-store-votes");
+  }
+
+  get hasSnapshot(): boolean {
+    return this.#records.has(SNAPSHOT);
+  }
+
+  /** Of the last entry, or of the snapshot where there is none behind it. */
+  get lastIndex(): LogIndex {
+    const keys = [...this.#records.keys()].filter((key) => key.startsWith(LOG_PREFIX));
+    const indexes = keys.map((key) => Number(key.slice(LOG_PREFIX.length)));
+    if (indexes.length > 0) return Math.max(...indexes);
+    return this.hasSnapshot ? (JSON.parse(this.#text(SNAPSHOT)) as Snapshot).index : 0;
+  }
+
+  /** Null: it has none of that index. */
+  entry(index: LogIndex): Entry | null {
+    const record = this.#records.get(`${LOG_PREFIX}${String(index).padStart(16, "0")}`);
+    return record === undefined ? null : storeCodec.decodeEntry(record);
+  }
+
+  #text(key: string): string {
+    return storeCodec.decodeText(this.#records.get(key)!);
+  }
+
+  #get(key: string): Uint8Array | null {
+    const isNoticed = this.#spoilt.has(key) && !this.#options.isMutated("damage-unnoticed");
+    if (isNoticed)
+      throw new QuorateError("QUORATE_STORE_CORRUPT", `the checksum of ${key} differs`);
+    return this.#records.get(key) ?? null;
+  }
+
+  *#range(prefix: string): Iterable<[string, Uint8Array]> {
+    const keys = [...this.#records.keys()].filter((key) => key.startsWith(prefix));
+    for (const key of keys.toSorted()) yield [key, this.#get(key)!];
+  }
+}
+
+/** In a digit of the command, so that it can still be read, and says something else. */
+function withFlippedBit(record: Uint8Array, prng: Prng): Uint8Array {
+  const flipped = Uint8Array.from(record);
+  const digits = [...flipped.keys()].filter((at) => isDigit(flipped[at]!) && flipped[at + 1] === 0);
+  const at = digits[prng.below(Math.max(1, digits.length))];
+  if (at !== undefined) flipped[at]! ^= 1;
+  return flipped;
+}
+
+function isDigit(byte: number): boolean {
+  return byte >= 0x30 && byte <= 0x39;
+}

@@ -1,0 +1,32 @@
+/** A change of a document that the cluster keeps, as entries say it. */
+import type { Command } from "@quorate/policy-engine";
+import type { WallMs } from "@quorate/core";
+import type { DocumentChangedProto } from "../gen/quorate/policy/v1/command.ts";
+import { count, fieldsOf, text } from "../wire-field.ts";
+
+type ChangeDocument = Extract<Command, { kind: "document" }>;
+
+const at = fieldsOf("DocumentChanged");
+
+export function documentToProto(command: ChangeDocument): DocumentChangedProto {
+  const { requestId, name, expected, text: content, by } = command;
+  return {
+    requestId: text(requestId, at("request_id")),
+    name: text(name, at("name")),
+    expected: count(expected, at("expected")),
+    text: content,
+    by,
+  };
+}
+
+export function documentFromProto(proto: DocumentChangedProto, atMs: WallMs): ChangeDocument {
+  return {
+    kind: "document",
+    atMs,
+    requestId: text(proto.requestId, at("request_id")),
+    name: text(proto.name, at("name")),
+    expected: proto.expected,
+    text: proto.text,
+    by: proto.by,
+  };
+}

@@ -1,0 +1,25 @@
+/** What becomes of dead letters, as entries say it. */
+import type { Command } from "@quorate/policy-engine";
+import type { WallMs } from "@quorate/core";
+import type { LettersTakenProto } from "../gen/quorate/policy/v1/command.ts";
+import { countFromOne, fieldsOf, text } from "../wire-field.ts";
+
+type TakeLetters = Extract<Command, { kind: "letters" }>;
+
+const at = fieldsOf("LettersTaken");
+
+export function lettersToProto({ requestId, ids, forget, by }: TakeLetters): LettersTakenProto {
+  const known = ids.map((id) => countFromOne(id, at("ids")));
+  return { requestId: text(requestId, at("request_id")), ids: known, forget, by };
+}
+
+export function lettersFromProto(proto: LettersTakenProto, atMs: WallMs): TakeLetters {
+  return {
+    kind: "letters",
+    atMs,
+    requestId: text(proto.requestId, at("request_id")),
+    ids: proto.ids.map((id) => countFromOne(id, at("ids"))),
+    forget: proto.forget,
+    by: proto.by,
+  };
+}

@@ -1,0 +1,192 @@
+/**
+ * Commands: the data of log entries. Every replica must read the same from the same bytes, so
+ * nothing is tolerated here: what is not known is an error, and the replica stops applying instead
+ * of going on with a state that differs.
+ */
+import type { Command } from "@quorate/policy-engine";
+import { FEATURE_LEVEL, FIRST_LEVEL } from "@quorate/core";
+import { CommandEnvelopeProto, type CommandProto } from "../gen/quorate/policy/v1/command.ts";
+import {
+  fenceConfirmedFromProto,
+  fenceConfirmedToProto,
+  fenceEndedFromProto,
+  fenceEndedToProto,
+  fenceStartedFromProto,
+  fenceStartedToProto,
+} from "./command-fencing.ts";
+import { documentFromProto, documentToProto } from "./command-document.ts";
+import { lettersFromProto, lettersToProto } from "./command-letters.ts";
+import { membersFromProto, membersToProto } from "./command-members.ts";
+import {
+  joinedFromProto,
+  joinedToProto,
+  resultsFromProto,
+  resultsToProto,
+  viewFromProto,
+  viewToProto,
+} from "./command-node.ts";
+import {
+  alarmFromProto,
+  alarmToProto,
+  attributeFromProto,
+  attributeToProto,
+  cibFromProto,
+  cibToProto,
+  cleanupFromProto,
+  cleanupToProto,
+  cursorFromProto,
+  cursorToProto,
+  featureLevelFromProto,
+  featureLevelToProto,
+} from "./command-request.ts";
+import {
+  transitionEndedFromProto,
+  transitionEndedToProto,
+  transitionStartedFromProto,
+  transitionStartedToProto,
+} from "./command-transition.ts";
+import {
+  count32,
+  countFromOne,
+  decodeWire,
+  encodeWire,
+  fieldsOf,
+  invalid,
+  milliseconds,
+  present,
+} from "../wire-field.ts";
+
+/** Kinds that version 0.1.0 cannot apply, with the feature level that their cluster has. */
+const NEWER_KINDS: ReadonlyMap<Command["kind"], number> = new Map([
+  ["featureLevel", 2],
+  ["members", 2],
+  ["document", 4],
+  ["letters", 4],
+]);
+
+/** A command with the feature level needed to apply it. */
+export interface CommandEnvelope {
+  readonly featureLevel: number;
+  readonly command: Command;
+}
+
+const at = fieldsOf("Command");
+const inEnvelope = fieldsOf("CommandEnvelope");
+
+/** Data of a log entry. `featureLevel`: the least with which it can be applied. */
+export function encodeCommand(
+  command: Command,
+  featureLevel: number = NEWER_KINDS.get(command.kind) ?? FIRST_LEVEL,
+): Uint8Array {
+  const level = countFromOne(
+    count32(featureLevel, inEnvelope("feature_level")),
+    inEnvelope("feature_level"),
+  );
+  return encodeWire("CommandEnvelope", CommandEnvelopeProto, {
+    featureLevel: level,
+    command: commandToProto(command),
+  });
+}
+
+/** The empty data of a new leader's first entry is not a command: the caller asks before. */
+export function decodeCommand(bytes: Uint8Array): Command {
+  return decodeCommandEnvelope(bytes).command;
+}
+
+function decodeCommandEnvelope(bytes: Uint8Array): CommandEnvelope {
+  const { featureLevel, command } = decodeWire("CommandEnvelope", CommandEnvelopeProto, bytes);
+  if (countFromOne(featureLevel, inEnvelope("feature_level")) > FEATURE_LEVEL) {
+    throw invalid(
+      inEnvelope("feature_level"),
+      `is ${featureLevel}, this program knows up to ${FEATURE_LEVEL}: upgrade it`,
+    );
+  }
+  return { featureLevel, command: commandFromProto(command) };
+}
+
+export function commandToProto(command: Command): CommandProto {
+  return {
+    atMs: command.kind === "cursor" ? 0 : milliseconds(command.atMs, at("at_ms")),
+    kind: kindToProto(command),
+  };
+}
+
+function kindToProto(command: Command): NonNullable<CommandProto["kind"]> {
+  switch (command.kind) {
+    case "view":
+      return { $case: "view", value: viewToProto(command) };
+    case "joined":
+      return { $case: "joined", value: joinedToProto(command) };
+    case "results":
+      return { $case: "results", value: resultsToProto(command) };
+    case "cib":
+      return { $case: "cib", value: cibToProto(command) };
+    case "fenceStarted":
+      return { $case: "fenceStarted", value: fenceStartedToProto(command) };
+    case "fenceEnded":
+      return { $case: "fenceEnded", value: fenceEndedToProto(command) };
+    case "fenceConfirmed":
+      return { $case: "fenceConfirmed", value: fenceConfirmedToProto(command) };
+    case "transitionStarted":
+      return { $case: "transitionStarted", value: transitionStartedToProto(command) };
+    case "transitionEnded":
+      return { $case: "transitionEnded", value: transitionEndedToProto(command) };
+    case "cleanup":
+      return { $case: "cleanup", value: cleanupToProto(command) };
+    case "attribute":
+      return { $case: "attribute", value: attributeToProto(command) };
+    case "alarm":
+      return { $case: "alarm", value: alarmToProto(command) };
+    case "members":
+      return { $case: "members", value: membersToProto(command) };
+    case "featureLevel":
+      return { $case: "featureLevel", value: featureLevelToProto(command) };
+    case "document":
+      return { $case: "document", value: documentToProto(command) };
+    case "letters":
+      return { $case: "letters", value: lettersToProto(command) };
+    case "cursor":
+      return { $case: "cursor", value: cursorToProto(command) };
+  }
+}
+
+function commandFromProto(proto: CommandProto | null | undefined): Command {
+  const { atMs, kind } = present(proto, at(""));
+  const known = present(kind, at("kind"));
+  switch (known.$case) {
+    case "view":
+      return viewFromProto(known.value, atMs);
+    case "joined":
+      return joinedFromProto(known.value, atMs);
+    case "results":
+      return resultsFromProto(known.value, atMs);
+    case "cib":
+      return cibFromProto(known.value, atMs);
+    case "fenceStarted":
+      return fenceStartedFromProto(known.value, atMs);
+    case "fenceEnded":
+      return fenceEndedFromProto(known.value, atMs);
+    case "fenceConfirmed":
+      return fenceConfirmedFromProto(known.value, atMs);
+    case "transitionStarted":
+      return transitionStartedFromProto(known.value, atMs);
+    case "transitionEnded":
+      return transitionEndedFromProto(known.value, atMs);
+    case "cleanup":
+      return cleanupFromProto(known.value, atMs);
+    case "attribute":
+      return attributeFromProto(known.value, atMs);
+    case "alarm":
+      return alarmFromProto(known.value, atMs);
+    case "members":
+      return membersFromProto(known.value, atMs);
+    case "featureLevel":
+      return featureLevelFromProto(known.value, atMs);
+    case "document":
+      return documentFromProto(known.value, atMs);
+    case "letters":
+      return lettersFromProto(known.value, atMs);
+    case "cursor":
+      return cursorFromProto(known.value);
+  }
+}

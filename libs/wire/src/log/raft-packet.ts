@@ -1,0 +1,150 @@
+/**
+ * What travels on `quorate.<cluster>.raft.<node>`: consensus, the greeting of nodes that start, and
+ * proposals on their way to the leader.
+ */
+import type { Hello, Packet } from "@quorate/policy-engine";
+import { RaftPacketProto, type HelloProto } from "../gen/quorate/raft/v1/packet.ts";
+import { messageFromProto, messageToProto } from "./raft-message.ts";
+import {
+  countFromOne,
+  decodeWire,
+  encodeWire,
+  fieldsOf,
+  invalid,
+  mapFromProto,
+  mapToProto,
+  present,
+  text,
+} from "../wire-field.ts";
+
+const inPacket = fieldsOf("RaftPacket");
+const inHello = fieldsOf("Hello");
+const inDigest = fieldsOf("StateDigest");
+const inPropose = fieldsOf("ForwardedProposal");
+
+export function encodeRaftPacket(packet: Packet): Uint8Array {
+  return encodeWire("RaftPacket", RaftPacketProto, raftPacketToProto(packet));
+}
+
+export function decodeRaftPacket(bytes: Uint8Array): Packet {
+  return raftPacketFromProto(decodeWire("RaftPacket", RaftPacketProto, bytes));
+}
+
+function raftPacketToProto(packet: Packet): RaftPacketProto {
+  return {
+    clusterId: text(packet.clusterId, inPacket("cluster_id")),
+    body: bodyToProto(packet),
+    featureLevel: packet.featureLevel ?? 0,
+    storeId: packet.storeId ?? "",
+    changedAt: packet.changedAt ?? 0,
+    promises: packet.promises ?? 0,
+    remembered: packet.remembered ?? null,
+  };
+}
+
+function bodyToProto(packet: Packet): NonNullable<RaftPacketProto["body"]> {
+  switch (packet.kind) {
+    case "raft":
+      return { $case: "message", value: messageToProto(packet.message) };
+    case "hello":
+      return { $case: "hello", value: helloToProto(packet.hello) };
+    case "propose":
+      return {
+        $case: "propose",
+        value: { from: text(packet.from, inPropose("from")), data: someData(packet.data) },
+      };
+    case "digest": {
+      const from = text(packet.from, inDigest("from"));
+      const index = countFromOne(packet.index, inDigest("index"));
+      return { $case: "digest", value: { from, index, digest: packet.digest } };
+    }
+  }
+}
+
+function raftPacketFromProto(proto: RaftPacketProto): Packet {
+  const clusterId = text(proto.clusterId, inPacket("cluster_id"));
+  const { storeId } = proto;
+  const head = {
+    clusterId,
+    ...levelOf(proto),
+    ...(storeId === "" ? {} : { storeId }),
+    ...changeOf(proto),
+    ...promisesOf(proto),
+  };
+  const body = present(proto.body, inPacket("body"));
+  switch (body.$case) {
+    case "message":
+      return { ...head, kind: "raft", message: messageFromProto(body.value) };
+    case "hello":
+      return { ...head, kind: "hello", hello: helloFromProto(body.value) };
+    case "propose": {
+      const data = someData(body.value.data).map((item) => new Uint8Array(item));
+      return { ...head, kind: "propose", from: text(body.value.from, inPropose("from")), data };
+    }
+    case "digest": {
+      const { from, index, digest } = body.value;
+      const at = countFromOne(index, inDigest("index"));
+      return { ...head, kind: "digest", from: text(from, inDigest("from")), index: at, digest };
+    }
+  }
+}
+
+/** Version 0.1.0 does not tell. */
+function levelOf({ featureLevel }: { featureLevel: number }): { readonly featureLevel?: number } {
+  return featureLevel === 0 ? {} : { featureLevel };
+}
+
+/** A version that keeps no account of promises tells none. */
+function promisesOf({
+  promises,
+  remembered,
+}: RaftPacketProto): Pick<Packet, "promises" | "remembered"> {
+  return {
+    ...(promises === 0 ? {} : { promises }),
+    ...(remembered === null ? {} : { remembered }),
+  };
+}
+
+/** If absent, the members are those with which the cluster was made. */
+function changeOf({ changedAt }: { changedAt: number }): { readonly changedAt?: number } {
+  return changedAt === 0 ? {} : { changedAt };
+}
+
+function someData(data: readonly Uint8Array[]): readonly Uint8Array[] {
+  if (data.length === 0) throw invalid(inPropose("data"), "is empty");
+  return data;
+}
+
+function helloToProto(hello: Hello): HelloProto {
+  return {
+    node: text(hello.node, inHello("node")),
+    storeId: text(hello.storeId, inHello("store_id")),
+    initialised: hello.initialised,
+    configHash: text(hello.configHash, inHello("config_hash")),
+    clusterUuid: hello.clusterUuid,
+    roster: hello.roster === null ? null : { storeIds: mapToProto(hello.roster) },
+    featureLevel: hello.featureLevel ?? 0,
+    foundingLevel: hello.foundingLevel ?? 0,
+    learners: hello.learners === undefined ? null : { storeIds: mapToProto(hello.learners) },
+    changedAt: hello.changedAt ?? 0,
+    founders: [...(hello.founders ?? [])],
+    isOld: hello.isOld ?? false,
+  };
+}
+
+function helloFromProto(proto: HelloProto): Hello {
+  return {
+    node: text(proto.node, inHello("node")),
+    storeId: text(proto.storeId, inHello("store_id")),
+    initialised: proto.initialised,
+    configHash: text(proto.configHash, inHello("config_hash")),
+    clusterUuid: proto.clusterUuid ?? null,
+    roster: proto.roster === null ? null : mapFromProto(proto.roster.storeIds),
+    ...levelOf(proto),
+    ...(proto.foundingLevel === 0 ? {} : { foundingLevel: proto.foundingLevel }),
+    ...(proto.learners === null ? {} : { learners: mapFromProto(proto.learners.storeIds) }),
+    ...changeOf(proto),
+    ...(proto.founders.length === 0 ? {} : { founders: proto.founders }),
+    ...(proto.isOld ? { isOld: true } : {}),
+  };
+}

@@ -1,0 +1,70 @@
+/** What `quorate preflight` tells, and what policy-engines ask each other for it. */
+import type { PreflightLevel, PreflightRow } from "@quorate/preflight";
+import {
+  PreflightAnswerProto,
+  PreflightLevelProto,
+  PreflightQuestionProto,
+  type PreflightResponseProto,
+  type PreflightRowProto,
+} from "../gen/quorate/policy/v1/preflight_service.ts";
+import { decodeWire, encodeWire, enumTable, fieldsOf, text } from "../wire-field.ts";
+
+export interface PreflightReport {
+  readonly cluster: string;
+  /** All that were asked, sorted. */
+  readonly nodes: readonly string[];
+  /** Worst first. */
+  readonly rows: readonly PreflightFinding[];
+}
+
+/** `check`: a newer server may have others. */
+export type PreflightFinding = Omit<PreflightRow, "check"> & { readonly check: string };
+
+const at = fieldsOf("PreflightRow");
+const levels = enumTable<PreflightLevel, PreflightLevelProto>({
+  ok: PreflightLevelProto.OK,
+  warning: PreflightLevelProto.WARNING,
+  error: PreflightLevelProto.ERROR,
+});
+
+export function preflightReportToProto(report: PreflightReport): PreflightResponseProto {
+  return { ...report, nodes: [...report.nodes], rows: report.rows.map(rowToProto) };
+}
+
+export function preflightReportFromProto(proto: PreflightResponseProto): PreflightReport {
+  return { ...proto, rows: proto.rows.map(rowFromProto) };
+}
+
+function rowToProto(row: PreflightFinding): PreflightRowProto {
+  return {
+    ...row,
+    check: text(row.check, at("check")),
+    level: levels.toProto(row.level, at("level")),
+  };
+}
+
+function rowFromProto({ node, level, remedy, ...row }: PreflightRowProto): PreflightFinding {
+  return {
+    check: row.check,
+    node: node ?? null,
+    level: levels.fromProto(level, at("level"), "warning"),
+    text: row.text,
+    remedy: remedy ?? null,
+  };
+}
+
+export function encodePreflightQuestion(question: PreflightQuestionProto): Uint8Array {
+  return encodeWire("PreflightQuestion", PreflightQuestionProto, question);
+}
+
+export function decodePreflightQuestion(bytes: Uint8Array): PreflightQuestionProto {
+  return decodeWire("PreflightQuestion", PreflightQuestionProto, bytes);
+}
+
+export function encodePreflightAnswer(answer: PreflightAnswerProto): Uint8Array {
+  return encodeWire("PreflightAnswer", PreflightAnswerProto, answer);
+}
+
+export function decodePreflightAnswer(bytes: Uint8Array): PreflightAnswerProto {
+  return decodeWire("PreflightAnswer", PreflightAnswerProto, bytes);
+}

@@ -1,0 +1,165 @@
+/** Who is notified of events and how that goes, as a policy-engine answers it. */
+import type { ClusterEvent, EventSeverity, LogIndex, WallMs } from "@quorate/core";
+import {
+  type DeadLetterProto,
+  type EventFilterProto,
+  type RecipientProto,
+  RecipientStateProto,
+  type SilenceProto,
+} from "../gen/quorate/policy/v1/notify_service.ts";
+import {
+  clusterEventFromProto,
+  clusterEventToProto,
+  eventSeverityFromProto,
+  eventSeverityToProto,
+} from "../events/cluster-event.ts";
+import {
+  type EnumTable,
+  count32,
+  countFromOne,
+  enumTable,
+  fieldsOf,
+  milliseconds,
+  optionalMilliseconds,
+  text,
+} from "../wire-field.ts";
+
+/** Lists that are empty leave nothing out. In all texts `*` stands for any text. */
+export interface EventFilter {
+  readonly match: readonly string[];
+  readonly severityMin: EventSeverity;
+  readonly nodes: readonly string[];
+  /** Groups and clones too. */
+  readonly resources: readonly string[];
+}
+
+export interface SilenceStatus {
+  /** A recipient, or a sink with all of its recipients. */
+  readonly recipient: string;
+  readonly untilMs: WallMs;
+  readonly events: EventFilter;
+  readonly reason: string;
+  readonly by: string;
+  readonly atMs: WallMs;
+}
+
+export interface RecipientStatus {
+  readonly name: string;
+  /** Its name in `notifier.sinks`. */
+  readonly sink: string;
+  readonly kind: string;
+  readonly gets: EventFilter;
+  /** `failing`: it gets nothing now. `ended`: it has said that it wants no more events. */
+  readonly state: "ok" | "failing" | "ended";
+  /** Null while it is well. */
+  readonly sinceMs: WallMs | null;
+  readonly reason: string;
+  readonly waiting: number;
+  readonly deadLetters: number;
+  /** What of it comes later, in a summary: quiet hours, limits. For people. */
+  readonly later: readonly string[];
+  /** Those in force. */
+  readonly silences: readonly SilenceStatus[];
+}
+
+/** An event that a recipient did not take. */
+export interface DeadLetterStatus {
+  readonly id: LogIndex;
+  readonly recipient: string;
+  readonly reason: string;
+  /** When it was given up. */
+  readonly atMs: WallMs;
+  readonly event: ClusterEvent;
+}
+
+const at = fieldsOf("Recipient");
+const inFilter = fieldsOf("EventFilter");
+const inSilence = fieldsOf("Silence");
+const inLetter = fieldsOf("DeadLetter");
+
+const states: EnumTable<RecipientStatus["state"], RecipientStateProto> = enumTable({
+  ok: RecipientStateProto.OK,
+  failing: RecipientStateProto.FAILING,
+  ended: RecipientStateProto.ENDED,
+});
+
+export function eventFilterToProto(filter: EventFilter): EventFilterProto {
+  const severityMin = eventSeverityToProto(filter.severityMin, inFilter("severity_min"));
+  const { match, nodes, resources } = filter;
+  return { match: [...match], severityMin, nodes: [...nodes], resources: [...resources] };
+}
+
+/** If absent, all events. */
+export function eventFilterFromProto(proto: EventFilterProto | null | undefined): EventFilter {
+  const { match = [], nodes = [], resources = [], severityMin = 0 } = proto ?? {};
+  const isGiven = severityMin !== 0;
+  return {
+    match,
+    severityMin: isGiven ? eventSeverityFromProto(severityMin, inFilter("severity_min")) : "info",
+    nodes,
+    resources,
+  };
+}
+
+export function recipientStatusToProto(status: RecipientStatus): RecipientProto {
+  return {
+    name: text(status.name, at("name")),
+    sink: text(status.sink, at("sink")),
+    kind: text(status.kind, at("kind")),
+    gets: eventFilterToProto(status.gets),
+    state: states.toProto(status.state, at("state")),
+    sinceMs: optionalMilliseconds(status.sinceMs, at("since_ms")),
+    reason: status.reason,
+    waiting: count32(status.waiting, at("waiting")),
+    deadLetters: count32(status.deadLetters, at("dead_letters")),
+    silences: status.silences.map(silenceToProto),
+    later: [...status.later],
+  };
+}
+
+export function recipientStatusFromProto(proto: RecipientProto): RecipientStatus {
+  return {
+    name: text(proto.name, at("name")),
+    sink: text(proto.sink, at("sink")),
+    kind: text(proto.kind, at("kind")),
+    gets: eventFilterFromProto(proto.gets),
+    state: states.fromProto(proto.state, at("state"), "failing"),
+    sinceMs: proto.sinceMs ?? null,
+    reason: proto.reason,
+    waiting: proto.waiting,
+    deadLetters: proto.deadLetters,
+    silences: proto.silences.map(silenceFromProto),
+    later: proto.later,
+  };
+}
+
+function silenceToProto(silence: SilenceStatus): SilenceProto {
+  return {
+    recipient: text(silence.recipient, inSilence("recipient")),
+    untilMs: milliseconds(silence.untilMs, inSilence("until_ms")),
+    events: eventFilterToProto(silence.events),
+    reason: silence.reason,
+    by: silence.by,
+    atMs: milliseconds(silence.atMs, inSilence("at_ms")),
+  };
+}
+
+function silenceFromProto(proto: SilenceProto): SilenceStatus {
+  const { recipient, untilMs, events, reason, by, atMs } = proto;
+  return { recipient, untilMs, events: eventFilterFromProto(events), reason, by, atMs };
+}
+
+export function deadLetterToProto(letter: DeadLetterStatus): DeadLetterProto {
+  return {
+    id: countFromOne(letter.id, inLetter("id")),
+    recipient: text(letter.recipient, inLetter("recipient")),
+    reason: letter.reason,
+    atMs: milliseconds(letter.atMs, inLetter("at_ms")),
+    event: clusterEventToProto(letter.event),
+  };
+}
+
+export function deadLetterFromProto(proto: DeadLetterProto): DeadLetterStatus {
+  const { id, recipient, reason, atMs, event } = proto;
+  return { id, recipient, reason, atMs, event: clusterEventFromProto(event) };
+}

@@ -1,0 +1,23 @@
+/** The build makes all packages, and the programs in bin/ find what it made for them. */
+import { existsSync, globSync, readdirSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { expect, test } from "vitest";
+import { PROJECT, readText } from "./project-files.ts";
+
+test("programs of a built checkout have a module", () => {
+  const modules = readdirSync(join(PROJECT, "bin")).flatMap((program) =>
+    [...readText(join("bin", program)).matchAll(/^find_main \S+ (\S+)$/gm)].map(
+      ([, path]) => path!,
+    ),
+  );
+  expect(modules).toContain("services/node/dist/main.js");
+  expect(modules.filter((path) => !existsSync(join(PROJECT, path)))).toEqual([]);
+});
+
+test("every package is compiled", () => {
+  const { references } = JSON.parse(readText("tsconfig.json")) as {
+    references: { path: string }[];
+  };
+  const packages = globSync("{libs,services}/*/tsconfig.json", { cwd: PROJECT }).map(dirname);
+  expect(references.map(({ path }) => join(path)).toSorted()).toEqual(packages.toSorted());
+});

@@ -1,0 +1,66 @@
+// Imports from a package of the project become imports from the files that define the names. Else
+// whoever needs one name of a package loads all that any program needs of it, for the bundler puts
+// modules into files by what imports them, and an index.ts imports all. A plug-in for rolldown.
+import { readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+
+const IMPORT = /^import \{([^}]*)\} from "(@quorate\/[^"]+)";/gm;
+const EXPORT = /^export \{([^}]*)\} from "(\.[^"]+)";/gm;
+
+/** @typedef {{ from: string, file: string }} Definition the name in the file that has it */
+
+/** @param {{ projectDir: string }} options @returns {import("rolldown").Plugin} */
+export function directImports({ projectDir }) {
+  /** @type {Map<string, Map<string, Definition>>} */
+  const known = new Map();
+
+  /** By the names that a package exports. @param {string} name @returns {Map<string, Definition>} */
+  function definitionsOf(name) {
+    const definitions = known.get(name) ?? readDefinitions(name);
+    known.set(name, definitions);
+    return definitions;
+  }
+
+  /** @param {string} name @returns {Map<string, Definition>} */
+  function readDefinitions(name) {
+    const [scope, folder, ...rest] = name.split("/");
+    const home = join(projectDir, "node_modules", scope, folder);
+    const { exports: entries } = JSON.parse(readFileSync(join(home, "package.json"), "utf8"));
+    const index = join(home, entries[[".", ...rest].join("/")]["@quorate/source"]);
+    const lists = [...readFileSync(index, "utf8").matchAll(EXPORT)];
+    return new Map(
+      lists.flatMap(([, names, file]) =>
+        wordsOf(names).map(({ from, to }) => [to, { from, file: join(dirname(index), file) }]),
+      ),
+    );
+  }
+
+  return {
+    name: "direct-imports",
+    transform: {
+      filter: { id: /\.ts$/, code: /from "@quorate\// },
+      handler: (code) =>
+        code.replaceAll(IMPORT, (whole, names, name) => {
+          const definitions = definitionsOf(name);
+          return wordsOf(names)
+            .map(({ from, to }) => {
+              const found = definitions.get(from) ?? { from, file: name };
+              return `import { ${found.from} as ${to} } from ${JSON.stringify(found.file)};`;
+            })
+            .join(" ");
+        }),
+    },
+  };
+}
+
+/** `a, type B, c as d`, without the types. @param {string} names */
+function wordsOf(names) {
+  return names
+    .split(",")
+    .map((word) => word.trim())
+    .filter((word) => word !== "" && !word.startsWith("type "))
+    .map((word) => {
+      const [from, to = from] = word.split(" as ");
+      return { from, to };
+    });
+}

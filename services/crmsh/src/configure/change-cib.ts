@@ -1,0 +1,376 @@
+/** Statements become one change of the CIB: checked as a whole, and done beside no other change. */
+import {
+  type Cib,
+  SCHEMA_NAME,
+  type XmlElement,
+  agentWarnings,
+  attribute,
+  changedResources,
+  child,
+  defaultTimeoutMs,
+  descendants,
+  equalElements,
+  formatVersion,
+  loadCib,
+  makeElement,
+  serializeXml,
+  upgradeCib,
+  withAttribute,
+  withSection,
+  withoutPlaces,
+} from "@quorate/cib";
+import {
+  type Cli,
+  CommandFailure,
+  EXIT,
+  type OutputAs,
+  type ToldEffect,
+  askAgents,
+  changesBetween,
+  countText,
+  fetchCib,
+  issueLine,
+  pretendedCluster,
+  programWarnings,
+  refusals,
+  tellEffect,
+  visibleLine,
+} from "@quorate/console";
+import { type Issue, QuorateError, isQuorateError } from "@quorate/core";
+import {
+  type ChangeMode,
+  type ReadStatements,
+  changeConfiguration,
+  changedDefinitions,
+  withAdvisedOperations,
+} from "@quorate/crmsh";
+import { readState } from "@quorate/scheduler";
+import { checkCib } from "@quorate/service-pacemaker-tools";
+import type { Target } from "./target.ts";
+
+export interface CibChange {
+  readonly read: ReadStatements;
+  readonly mode: ChangeMode;
+  /** Of the text, for messages. */
+  readonly name: string;
+  readonly dryRun: boolean;
+  /** With `dryRun`. Default: text. */
+  readonly outputAs?: OutputAs;
+  /**
+   * Typed as a command of its own: what is wrong with it is refused, unless `force` is set. Scripts
+   * rely on it that the other ways in only warn.
+   */
+  readonly typed?: { readonly force: boolean };
+}
+
+/** Others may change the CIB between our look at it and our change; then we look again. */
+export const ATTEMPTS_MAX = 10;
+
+export async function changeCib(cli: Cli, target: Target, change: CibChange): Promise<number> {
+  const { read, name, dryRun, outputAs = "text" } = change;
+  tell(cli, read.issues, change, target);
+  if (read.statements.length === 0) {
+    throw new CommandFailure(EXIT.badData, `${name} has no statement: nothing was changed`);
+  }
+  let plan: Plan | null = null;
+  for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt += 1) {
+    const present = await fetchCib(target.client, { latest: attempt > 1 && target.file === null });
+    const isCurrent: boolean =
+      plan !== null && equalElements(plan.before, configurationOf(present.root));
+    if (plan === null || !isCurrent) plan = await planOf(cli, target, { present, change });
+    if (dryRun) return tellPlan(cli, target, { present, plan, outputAs });
+    if (plan.changes.length === 0) {
+      cli.print("Nothing is to be changed");
+      return EXIT.ok;
+    }
+    const version = await replaceCib(cli, target, withSection(present.root, plan.after));
+    if (version === null) continue;
+    for (const line of plan.changes) cli.printLine(`  * ${line}`);
+    cli.print(`CIB version is now ${formatVersion(version)}`);
+    return EXIT.ok;
+  }
+  const message = "others change the CIB all the time: nothing was changed. Try again";
+  throw new CommandFailure(EXIT.error, message);
+}
+
+interface Planned {
+  readonly present: Cib;
+  readonly plan: Plan;
+  readonly outputAs: OutputAs;
+}
+
+/** What would change in the configuration, and what the cluster would do then. */
+async function tellPlan(
+  cli: Cli,
+  target: Target,
+  { present, plan, outputAs }: Planned,
+): Promise<number> {
+  const told = plan.changes.length === 0 ? null : await whatFollows(cli, target, { present, plan });
+  if (outputAs === "json") {
+    const effect = told?.effect ?? { fencing: [], actions: [], dropped: [] };
+    cli.printJson({ configuration: plan.changes, changes: told?.lines ?? [], ...effect });
+    return EXIT.ok;
+  }
+  for (const line of plan.changes) cli.printLine(`  * ${line}`);
+  if (told !== null) {
+    const none = "Nothing would start, stop or move";
+    cli.print(told.lines.length === 0 ? none : "What the cluster would do:");
+    for (const line of told.lines) cli.printLine(`  * ${line}`);
+  }
+  const isNothing = plan.changes.length === 0;
+  cli.print(isNothing ? "Nothing is to be changed" : "Nothing was changed: this is what would be");
+  return EXIT.ok;
+}
+
+/** Null: of a file that no cluster has run, nothing follows. */
+async function whatFollows(
+  cli: Cli,
+  target: Target,
+  { present, plan }: Pick<Planned, "plan" | "present">,
+): Promise<ToldEffect | null> {
+  const nowMs = cli.environment.wallMs();
+  if (!readState(present, nowMs).nodes.some(({ online }) => online)) return null;
+  const tried = pretendedCluster(target.client, present, nowMs);
+  const root = withSection(present.root, plan.after);
+  await replaceCib(cli, { ...target, client: tried.client }, root);
+  return tellEffect(present, tried, nowMs);
+}
+
+/**
+ * Holds as long as the configuration is the one that it was made for, whatever becomes of the
+ * status.
+ */
+interface Plan {
+  readonly before: XmlElement;
+  readonly after: XmlElement;
+  readonly changes: readonly string[];
+}
+
+async function planOf(
+  cli: Cli,
+  target: Target,
+  { present, change }: { readonly present: Cib; readonly change: CibChange },
+): Promise<Plan> {
+  const before = withoutPlaces(present.root);
+  const { root, issues, mistakes } = await changedRoot(cli, target, { before, change });
+  const isRefused = ({ severity, message }: Issue): boolean =>
+    change.typed?.force === false && severity === "warning" && mistakes.has(message);
+  const refused = issues.filter(isRefused);
+  const others = issues.filter((issue) => !isRefused(issue));
+  writeIssues(cli, refused.map(asError), change, target);
+  tell(cli, others, change, target);
+  if (refused.length > 0) {
+    const message = "nothing was changed. Correct it, or store it all the same with --force";
+    throw new CommandFailure(EXIT.badData, message);
+  }
+  const [was, is] = [configurationOf(before), configurationOf(root)];
+  return { before: was, after: is, changes: changesBetween(before, root) };
+}
+
+function asError(issue: Issue): Issue {
+  return { ...issue, severity: "error" };
+}
+
+export function configurationOf(root: XmlElement): XmlElement {
+  return child(root, "configuration") ?? makeElement("configuration");
+}
+
+/**
+ * Null: somebody else was quicker. The document has the version that it was made of, so no change
+ * is lost. Its status is not sent: the cluster keeps its own.
+ */
+export async function replaceCib(
+  cli: Cli,
+  { client }: Target,
+  root: XmlElement,
+): Promise<Cib["version"] | null> {
+  const operation = {
+    kind: "replace",
+    section: "all",
+    xml: serializeXml(withSection(root, makeElement("status"))),
+    force: false,
+  } as const;
+  try {
+    return (await client.cibApply(operation, cli.environment.user)).version;
+  } catch (error) {
+    if (isQuorateError(error) && error.code === "QUORATE_CIB_STALE") return null;
+    throw error;
+  }
+}
+
+interface Upgraded {
+  readonly root: XmlElement;
+  readonly issues: readonly Issue[];
+}
+
+interface Changed extends Upgraded {
+  /** What the change brings with it, not what was wrong before. */
+  readonly issues: readonly Issue[];
+  /** Messages of warnings about what was written, and not about what becomes of it. */
+  readonly mistakes: ReadonlySet<string>;
+}
+
+async function changedRoot(
+  cli: Cli,
+  target: Target,
+  { before, change }: { readonly before: XmlElement; readonly change: CibChange },
+): Promise<Changed> {
+  const changed = changeConfiguration(before, change.read.statements, change.mode);
+  if (!changed.ok) {
+    const { code, issues } = changed.error;
+    const [only] = issues;
+    if (issues.length === 1 && only?.place === null) {
+      // What it advises besides are words of `configure`
+      const isKnown = change.typed !== undefined && code === "QUORATE_EXISTS";
+      throw new QuorateError(code, isKnown ? only.message.replace(/:.*/s, "") : only.message);
+    }
+    writeIssues(cli, issues, change, target);
+    throw new QuorateError(code, `${change.name} cannot be applied (${countText(issues)})`);
+  }
+  const asked = await askAgents(cli.environment, changedDefinitions(before, changed.value));
+  const advised = withAdvisedOperations(before, changed.value, asked.advice);
+  const { root, issues: notes } = upgraded(before, advised);
+  const isLive = target.file === null;
+  const strangers = isLive ? await unknownNodes(target, before, root) : [];
+  const touched = touchedBy(before, root);
+  const found = (await checkCib(cli, root, isLive, touched)).issues;
+  // Of a cluster that ran nothing yet, everything is news
+  const isFirst = resourcesOf(before).length === 0;
+  const old =
+    found.length === 0 || isFirst ? [] : (await checkCib(cli, before, isLive, touched)).issues;
+  const known = new Set(old.map(keyOf));
+  const own = found.filter((issue) => !known.has(keyOf(issue)));
+  const changedOnes = changedResources(before, root);
+  const programs = isLive ? await programWarnings(cli.environment, root, changedOnes) : [];
+  const isValidated = isLive && change.typed !== undefined;
+  const { wrong, doubtful } = isValidated
+    ? await refusals(cli.environment, root, changedOnes)
+    : { wrong: [], doubtful: [] };
+  const silent = asked.silent.map(silentAgent);
+  const loaded = loadCib(root);
+  const written = [
+    ...(loaded.ok ? loaded.value.issues : []),
+    ...agentWarnings(root, changedOnes, asked.factsOf),
+    ...programs,
+    ...wrong,
+    ...silent,
+  ];
+  return {
+    root,
+    issues: [
+      ...notes,
+      ...strangers,
+      ...own,
+      ...silent,
+      ...unwatched(before, root),
+      ...programs,
+      ...wrong,
+      ...doubtful,
+    ],
+    mistakes: new Set(written.map(({ message }) => message)),
+  };
+}
+
+/** Only their agents are asked, for there may be hundreds; a new default concerns all of them. */
+function touchedBy(before: XmlElement, after: XmlElement): ReadonlySet<string> | undefined {
+  if (defaultTimeoutMs(before) !== defaultTimeoutMs(after)) return undefined;
+  return new Set(changedResources(before, after).flatMap((one) => attribute(one, "id") ?? []));
+}
+
+function silentAgent(name: string): Issue {
+  const message =
+    `${name} cannot be asked here for its parameters, which are not checked, and the time-outs ` +
+    "that it advises: operations without one have 20 s";
+  return { severity: "warning", path: "", place: null, message };
+}
+
+/** Where the agent could not be asked. */
+function unwatched(before: XmlElement, after: XmlElement): Issue[] {
+  const known = new Set(resourcesOf(before).map((one) => attribute(one, "id")));
+  const added = resourcesOf(after).filter(
+    (one) =>
+      !known.has(attribute(one, "id")) &&
+      attribute(one, "class") !== "stonith" &&
+      attribute(one, "template") === null &&
+      ![...descendants(one)].some(
+        ({ name, attributes }) => name === "op" && attributes["name"] === "monitor",
+      ),
+  );
+  if (added.length === 0) return [];
+  const names = added.map((one) => attribute(one, "id")).join(", ");
+  const message = `${names}: a failure is not noticed without op monitor interval=10s`;
+  return [{ severity: "warning", path: "", place: null, message }];
+}
+
+function resourcesOf(root: XmlElement): readonly XmlElement[] {
+  const resources = child(configurationOf(root), "resources");
+  return resources === null
+    ? []
+    : [...descendants(resources)].filter(({ name }) => name === "primitive");
+}
+
+function keyOf({ severity, path, message }: Issue): string {
+  return [severity, path, message].join("\n");
+}
+
+/**
+ * How-tos have options of Pacemaker 1 too: they are upgraded as in a CIB of that age, where that
+ * would leave the rest as it is.
+ */
+function upgraded(before: XmlElement, after: XmlElement): Upgraded {
+  const asOld = (root: XmlElement): Upgraded =>
+    upgradeCib(withAttribute(root, "validate-with", "pacemaker-2.10"));
+  const isCurrent = attribute(before, "validate-with") === SCHEMA_NAME;
+  const isStable = isCurrent && equalElements(asOld(before).root, before);
+  return isStable ? asOld(after) : { root: after, issues: [] };
+}
+
+/** A how-to names its own nodes. A node joins by `quorate node add`, not by a line in the CIB. */
+async function unknownNodes(
+  { client }: Target,
+  before: XmlElement,
+  after: XmlElement,
+): Promise<Issue[]> {
+  const nodesOf = (root: XmlElement): readonly XmlElement[] =>
+    child(configurationOf(root), "nodes")?.children ?? [];
+  const nameOf = (node: XmlElement): string => attribute(node, "uname") ?? "";
+  const known = new Set(nodesOf(before).map(nameOf));
+  const added = nodesOf(after).filter((node) => !known.has(nameOf(node)));
+  if (added.length === 0) return [];
+  const members = (await client.status()).nodes.map(({ name }) => name);
+  const have = `the cluster has ${members.join(", ")}`;
+  return added
+    .filter((node) => !members.includes(nameOf(node)))
+    .map(({ place, ...node }) => {
+      const message = `no node is called ${nameOf({ place, ...node })}: ${have}`;
+      return { severity: "error", path: "", place, message };
+    });
+}
+
+/** @throws QuorateError when there are errors among them. */
+function tell(cli: Cli, issues: readonly Issue[], change: CibChange, target: Target): void {
+  writeIssues(cli, issues, change, target);
+  if (issues.every(({ severity }) => severity === "warning")) return;
+  throw new QuorateError(
+    "QUORATE_CIB_INVALID",
+    `${change.name} is not valid (${countText(issues)})`,
+  );
+}
+
+function writeIssues(
+  cli: Cli,
+  issues: readonly Issue[],
+  { name, typed }: CibChange,
+  { file }: Target,
+): void {
+  for (const issue of issues) {
+    const isOfText = issue.place !== null || issue.path === "";
+    const place = isOfText ? name : (file ?? "live CIB");
+    // Who typed one line knows where it is
+    const line =
+      typed === undefined
+        ? issueLine(place, issue)
+        : visibleLine(`${issue.severity}: ${issue.message}`);
+    cli.environment.writeError(`${line}\n`);
+  }
+}

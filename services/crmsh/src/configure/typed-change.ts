@@ -1,0 +1,111 @@
+/**
+ * Commands that change the configuration in the words of pcs: `quorate resource create web nginx`.
+ */
+import type { XmlElement } from "@quorate/cib";
+import {
+  type Cli,
+  CommandFailure,
+  EXIT,
+  type OutputAs,
+  fetchCib,
+  tellChange,
+  tellFailure,
+  withChangeFormat,
+} from "@quorate/console";
+import { type ReadStatements, type Statement, readWords } from "@quorate/crmsh";
+import type { Command } from "commander";
+import { pairOf } from "../pcs/meaning.ts";
+import { translatePcs } from "../pcs/translate.ts";
+import { changeCib } from "./change-cib.ts";
+import { targetOf } from "./target.ts";
+
+interface TypedOptions {
+  readonly force?: boolean;
+  readonly dryRun?: boolean;
+  readonly outputAs?: OutputAs;
+}
+
+export interface TypedWords {
+  /** As behind `pcs`: `resource create ...`. */
+  readonly words: readonly string[];
+  /** What the command is called here, for messages. */
+  readonly usage: string;
+}
+
+/** What pcs has no single change for. */
+export interface TypedStatements {
+  readonly statements: readonly Statement[];
+  readonly name: string;
+}
+
+/**
+ * Makes the change that `wordsOf` words the action of the command, with the options that all have.
+ */
+export function addTypedChange<Args extends readonly unknown[]>(
+  cli: Cli,
+  command: Command,
+  wordsOf: (isForced: boolean, ...args: Args) => Promise<TypedStatements | TypedWords>,
+): void {
+  withChangeFormat(cli, command)
+    .option("--force", "store it in spite of mistakes that are found in it")
+    .option("--dry-run", "only say what the cluster would do, and change nothing")
+    .action(
+      cli.action((...args: Args) => {
+        const options = command.opts<TypedOptions>();
+        const { dryRun = false, force = false, outputAs = "text" } = options;
+        const work = async (on: Cli): Promise<number> =>
+          change(on, await wordsOf(force, ...args), options);
+        if (dryRun) return tellFailure(cli, outputAs, () => work(cli));
+        return tellChange(cli, outputAs, work);
+      }),
+    );
+}
+
+async function change(
+  cli: Cli,
+  typed: TypedStatements | TypedWords,
+  { force = false, dryRun = false, outputAs = "text" }: TypedOptions,
+): Promise<number> {
+  const target = await targetOf(cli, undefined);
+  const isReady = "statements" in typed;
+  if (!isReady) refuseRepeated(typed.words);
+  const read = isReady
+    ? { statements: typed.statements, issues: [] }
+    : statementsOf(typed, (await fetchCib(target.client)).root);
+  const name = isReady ? typed.name : typed.words.slice(0, 2).join(" ");
+  const how = { mode: "create", name, dryRun, outputAs, typed: { force } } as const;
+  return changeCib(cli, target, { read, ...how });
+}
+
+/** Of two values for one name nobody knows which was meant. */
+function refuseRepeated(words: readonly string[]): void {
+  let part = new Map<string, string>();
+  for (const word of words) {
+    const pair = pairOf(word);
+    if (pair === null) part = new Map();
+    const [name = "", value = ""] = pair ?? [];
+    const known = part.get(name);
+    if (known !== undefined && known !== value) {
+      throw new CommandFailure(EXIT.usage, `${name} is given twice, with different values`);
+    }
+    if (pair !== null) part.set(name, value);
+  }
+}
+
+/** @throws CommandFailure when the words do not fit. */
+function statementsOf({ words, usage }: TypedWords, root: XmlElement): ReadStatements {
+  const meaning = translatePcs(words, root);
+  switch (meaning.kind) {
+    case "statements":
+      return readWords(meaning.lines);
+    case "usage": {
+      const [problem = ""] = meaning.problem.split(/;? ?(?:usage: )?pcs /);
+      const told = problem === "" ? "" : `${problem}; `;
+      throw new CommandFailure(EXIT.usage, `${told}usage: quorate ${usage}`);
+    }
+    case "refused":
+      throw new CommandFailure(EXIT.usage, meaning.instead);
+    case "calls":
+      throw new CommandFailure(EXIT.usage, `usage: quorate ${usage}`);
+  }
+}

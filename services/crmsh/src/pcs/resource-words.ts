@@ -1,0 +1,173 @@
+/** `pcs resource ...` and `pcs stonith ...`. Pure. */
+import type { XmlElement } from "@quorate/cib";
+import { translate } from "../translate.ts";
+import { cloneWords, createResource, groupLines } from "./create-words.ts";
+import {
+  type PcsMeaning,
+  type PcsWord,
+  type PcsWords,
+  calls,
+  pairsOf,
+  refused,
+  statements,
+  usage,
+} from "./meaning.ts";
+import { showSection } from "./show-section.ts";
+
+/** `prefix`: the class that pcs leaves out. Flags change how much pcs tells. */
+function agents(verb: "describe" | "list", prefix = ""): PcsWord {
+  return (args) => {
+    const names = args.filter((word) => !word.startsWith("--"));
+    const [name] = names;
+    if (names.length > 1 || (verb === "describe" && name === undefined)) {
+      return usage(`pcs resource ${verb} ${verb === "list" ? "[CLASS[:PROVIDER]]" : "AGENT"}`);
+    }
+    if (verb === "list" && prefix !== "") return calls(["agent", "list", prefix]);
+    return calls(["agent", verb, ...names.map((one) => (prefix ? `${prefix}:${one}` : one))]);
+  };
+}
+
+/** They change how pcs asks and waits. */
+const IGNORED = /^--(?:force|wait(?:=\S*)?)$/;
+
+/** What crmsh has too, by its word there. */
+function asInCrmsh(verb: string, word = verb): PcsWord {
+  return (args) => {
+    const meant = translate(["resource", verb, ...args.filter((word) => !IGNORED.test(word))]);
+    if (meant === null) return usage(`pcs resource ${word} RESOURCE`);
+    if (meant.kind !== "usage") return meant;
+    return usage(meant.problem.replace(`crm resource ${verb}`, `pcs resource ${word}`));
+  };
+}
+
+function removal(ids: readonly string[]): PcsMeaning {
+  const named = ids.filter((word) => !IGNORED.test(word));
+  return named.length === 0
+    ? usage("pcs resource delete RESOURCE ...")
+    : calls(["configure", "delete", ...named]);
+}
+
+/** `RESOURCE NAME=VALUE ...`; without a value it goes. */
+function setting(word: string, ...flags: readonly string[]): PcsWord {
+  return ([id, ...rest]) => {
+    const pairs = pairsOf(rest.filter((one) => !IGNORED.test(one)));
+    if (id === undefined || pairs === null)
+      return usage(`pcs resource ${word} RESOURCE NAME=VALUE ...`);
+    const change = (name: string, value: string): readonly string[] =>
+      value === "" ? ["-d", name] : ["-p", name, "-v", value];
+    return calls(
+      ...pairs.map((pair) => ["crm", "crm_resource", "-r", id, ...flags, ...change(...pair)]),
+    );
+  };
+}
+
+/** Sections, and the statements that change them. */
+const DEFAULTS = {
+  op_defaults: "op_defaults",
+  rsc_defaults: "rsc_defaults",
+  crm_config: "property",
+};
+
+/** `[update|set] NAME=VALUE ...`; without a value one goes. Alone it shows them. */
+export function defaultsOf(section: keyof typeof DEFAULTS): PcsWord {
+  return (args, root) => {
+    const [first = ""] = args;
+    const words = ["update", "set"].includes(first) ? args.slice(1) : args;
+    const pairs = pairsOf(words.filter((word) => !IGNORED.test(word)));
+    if (pairs?.some(([, value]) => value === "") === true) {
+      const change = (value: string): readonly string[] => (value === "" ? ["-D"] : ["-v", value]);
+      const attribute = ["crm", "crm_attribute", "-t", section, "-n"];
+      return calls(...pairs.map(([name, value]) => [...attribute, name, ...change(value)]));
+    }
+    if (pairs !== null) {
+      return statements([DEFAULTS[section], ...pairs.map((pair) => pair.join("="))]);
+    }
+    const isAsked = args.length === 0 || ["config", "list", "show"].includes(first);
+    return isAsked ? showSection(root, section) : usage("expected NAME=VALUE ...");
+  };
+}
+
+function cloneOf(word: string): PcsWord {
+  return ([first, ...rest]) => {
+    if (first === undefined) return usage(`pcs resource ${word} RESOURCE [ID] [NAME=VALUE ...]`);
+    // In older versions the name of the new one was first
+    const [second = ""] = rest;
+    const isOld = word === "master" && second !== "" && !second.includes("=") && second !== "meta";
+    if (isOld) return statements(cloneWords(second, word, [first, ...rest.slice(1)]));
+    return statements(cloneWords(first, word, rest));
+  };
+}
+
+function group([verb = "", name, ...members]: readonly string[], root: XmlElement): PcsMeaning {
+  const named = members.filter((word) => !IGNORED.test(word));
+  if (name === undefined || named.length === 0 || named.some((word) => word.startsWith("--"))) {
+    return usage("pcs resource group add|remove GROUP RESOURCE ...");
+  }
+  if (verb === "add") return statements(...groupLines(name, named, { root, place: [] }));
+  if (verb !== "remove" && verb !== "delete")
+    return usage("pcs resource group add|remove GROUP RESOURCE ...");
+  return statements(...named.map((one) => ["modgroup", name, "remove", one]));
+}
+
+function operation([verb = "", ...rest]: readonly string[], root: XmlElement): PcsMeaning {
+  if (verb === "defaults") return defaultsOf("op_defaults")(rest, root);
+  const instead =
+    "print the resource with `quorate configure show ID`, change its op there, and load it with load update";
+  return { kind: "refused", instead };
+}
+
+const SHOW: PcsWord = (ids) =>
+  ids.length === 0 ? calls(["crm", "crm_mon", "-1", "-r"]) : calls(["configure", "show", ...ids]);
+
+export const RESOURCE_WORDS: PcsWords = {
+  "": SHOW,
+  status: () => calls(["crm", "crm_mon", "-1", "-r"]),
+  show: SHOW,
+  config: (ids) => calls(["configure", "show", ...ids]),
+  create: (args, root) => createResource(args, root),
+  delete: removal,
+  remove: removal,
+  update: setting("update"),
+  meta: setting("meta", "-m"),
+  utilization: setting("utilization", "-z"),
+  defaults: defaultsOf("rsc_defaults"),
+  op: operation,
+  group,
+  clone: cloneOf("clone"),
+  promotable: cloneOf("promotable"),
+  master: cloneOf("master"),
+  enable: asInCrmsh("start", "enable"),
+  disable: asInCrmsh("stop", "disable"),
+  restart: asInCrmsh("restart"),
+  manage: asInCrmsh("manage"),
+  unmanage: asInCrmsh("unmanage"),
+  move: asInCrmsh("move"),
+  ban: asInCrmsh("ban"),
+  clear: asInCrmsh("clear"),
+  cleanup: asInCrmsh("cleanup"),
+  refresh: asInCrmsh("refresh"),
+  list: agents("list"),
+  describe: agents("describe"),
+  agents: agents("list"),
+};
+
+function onNode(flag: string): PcsWord {
+  return ([node, ...more]) =>
+    node === undefined || more.some((word) => word !== "--off")
+      ? usage("pcs stonith fence NODE [--off]")
+      : calls(["crm", "stonith_admin", more.includes("--off") ? "-F" : flag, node]);
+}
+
+export const STONITH_WORDS: PcsWords = {
+  ...RESOURCE_WORDS,
+  create: (args, root) => createResource(args, root, "stonith:"),
+  fence: onNode("-B"),
+  confirm: ([node]) =>
+    node === undefined ? usage("pcs stonith confirm NODE") : calls(["fence", "confirm", node]),
+  history: () => calls(["crm", "stonith_admin", "-H", "*"]),
+  level: refused(
+    "write fencing_topology in the words of crmsh: quorate configure fencing_topology NODE: DEVICE,DEVICE DEVICE",
+  ),
+  list: agents("list", "stonith"),
+  describe: agents("describe", "stonith"),
+};

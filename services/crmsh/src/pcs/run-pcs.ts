@@ -1,0 +1,71 @@
+/** `quorate pcs ...`: the commands of how-tos for Red Hat's systems. */
+import {
+  type CliEnvironment,
+  CommandFailure,
+  EXIT,
+  createCli,
+  explainError,
+  fetchCib,
+  visibleText,
+  writeOutputFile,
+} from "@quorate/console";
+import { readWords } from "@quorate/crmsh";
+import { changeCib } from "../configure/change-cib.ts";
+import { targetOf } from "../configure/target.ts";
+import { runCrmsh } from "../run-crmsh.ts";
+import type { ToolCall } from "../tool-call.ts";
+import { translatePcs } from "./translate.ts";
+
+/** They change how pcs asks and waits. */
+const IGNORED = /^--(?:force|debug|yes|request-timeout(?:=.*)?)$/;
+
+/** `run`: one command line of `quorate`. */
+export async function runPcs(
+  { args, connect }: ToolCall,
+  outside: CliEnvironment,
+  run: (args: readonly string[], environment: CliEnvironment) => Promise<number>,
+): Promise<number> {
+  const writeError = (text: string): void => outside.writeError(visibleText(text));
+  const { file, words } = fileOf(args);
+  const env = file === null ? outside.env : { ...outside.env, CIB_file: file };
+  const environment = { ...outside, env, writeError };
+  const cli = createCli(environment, () => connect);
+  try {
+    if (words === null) throw new CommandFailure(EXIT.usage, "-f needs a file");
+    const target = await targetOf(cli, undefined);
+    const [level, verb, path] = words;
+    if (level === "cluster" && (verb === "cib" || verb === "cib-push")) {
+      const name = path ?? "-";
+      if (verb === "cib-push") return await run(["cib", "replace", name], outside);
+      await writeOutputFile(name, (await target.client.cibQuery("all")).xml, environment);
+      return EXIT.ok;
+    }
+    const { root } = await fetchCib(target.client);
+    const meaning = translatePcs(words, root);
+    if (meaning.kind === "usage" || meaning.kind === "refused") {
+      const text = meaning.kind === "usage" ? meaning.problem : meaning.instead;
+      throw new CommandFailure(EXIT.usage, text);
+    }
+    if (meaning.kind === "calls") {
+      return await runCrmsh(meaning, environment, (call) => run(call, environment));
+    }
+    const read = readWords(meaning.lines);
+    return await changeCib(cli, target, { read, mode: "create", name: "pcs", dryRun: false });
+  } catch (error) {
+    return await explainError(error, { program: "quorate pcs", command: "configure", cli });
+  } finally {
+    await cli.close();
+  }
+}
+
+/** `words` null: a flag lacks its value. */
+function fileOf(args: readonly string[]): {
+  readonly file: string | null;
+  readonly words: readonly string[] | null;
+} {
+  const from = args.findIndex((word) => !IGNORED.test(word));
+  const [first = "", ...rest] = from < 0 ? [] : args.slice(from);
+  if (first !== "-f") return { file: null, words: first === "" ? [] : [first, ...rest] };
+  const [file, ...words] = rest;
+  return file === undefined ? { file: null, words: null } : { file, words };
+}

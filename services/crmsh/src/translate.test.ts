@@ -1,0 +1,76 @@
+/** Command lines as how-tos have them, and what they are here. */
+import { processEnvironment } from "@quorate/console";
+import { describe, expect, test } from "vitest";
+import { runCrmsh } from "./run-crmsh.ts";
+import { translate } from "./translate.ts";
+
+function meaningOf(line: string): string {
+  const meant = translate(line.split(" "));
+  if (meant === null) return "no word of crmsh";
+  if (meant.kind === "usage") return meant.problem;
+  if (meant.kind === "refused") return `refused: ${meant.instead}`;
+  return meant.calls.map((args) => args.join(" ")).join("; ");
+}
+
+test("what is left undone after a failure is told", async () => {
+  let told = "";
+  const environment = {
+    ...processEnvironment(),
+    agentDirectories: [],
+    writeError: (text: string) => void (told += text),
+  };
+  const code = await runCrmsh(
+    translate(["resource", "restart", "web"])!,
+    environment,
+    async (args) => (args.includes("--wait") ? 124 : 0),
+  );
+  expect([code, told]).toEqual([
+    124,
+    "Not done:\n  quorate crm crm_resource -r web -m -p target-role -v Started\n",
+  ]);
+});
+
+describe("crm", () => {
+  test.each([
+    ["status", "crm crm_mon -1"],
+    ["status bynode inactive", "crm crm_mon -1 -n -r"],
+    ["-F configure primitive a Dummy", "configure primitive a Dummy"],
+    ["conf show", "configure show"],
+    ["ra list ocf heartbeat", "agent list ocf:heartbeat"],
+    ["ra info ocf:heartbeat:nginx", "agent describe ocf:heartbeat:nginx"],
+    ["resource start web", "crm crm_resource -r web -m -p target-role -v Started"],
+    ["resource status", "crm crm_resource -L"],
+    ["resource status web", "crm crm_resource -W -r web"],
+    ["resource migrate web n2 PT1H", "crm crm_resource -M -r web -N n2 -u PT1H"],
+    ["resource move web n2 force", "crm crm_resource -M -r web -N n2 --force"],
+    ["resource unmigrate web", "crm crm_resource -U -r web"],
+    ["resource cleanup web n1", "crm crm_resource -C -r web -N n1"],
+    ["resource meta web set is-managed false", "crm crm_resource -r web -m -p is-managed -v false"],
+    ["resource param vip show ip", "crm crm_resource -r vip -g ip"],
+    ["resource failcount web set n1 0", "crm crm_failcount -D -r web -N n1"],
+    [
+      "resource restart web",
+      "crm crm_resource -r web -m -p target-role -v Stopped; crm crm_resource --wait; " +
+        "crm crm_resource -r web -m -p target-role -v Started",
+    ],
+    ["node standby", "crm crm_standby -v on"],
+    ["node standby n1 reboot", "crm crm_standby -v on -N n1 -l reboot"],
+    ["node online n1", "crm crm_standby -v off -N n1"],
+    ["node ready n1", "crm crm_attribute -N n1 -t nodes -n maintenance -v false"],
+    ["node attribute n1 set rack 4", "crm crm_attribute -N n1 -l forever -n rack -v 4"],
+    ["cib new test", "crm crm_shadow -c test"],
+    ["cib new test empty", "crm crm_shadow -e test"],
+    ["cib commit test", "crm crm_shadow -C test --force"],
+    ["crm_mon -1", "no word of crmsh"],
+    ["cibadmin -Q", "no word of crmsh"],
+  ])("%s", (line, want) => expect(meaningOf(line)).toBe(want));
+
+  test.each([
+    ["resource web stop", "crm resource takes one of status, show"],
+    ["resource move", "usage: crm resource move RESOURCE [NODE] [LIFETIME] [force]"],
+    ["node standby n1 n2", "usage: crm node standby [NODE] [reboot|forever]"],
+    ["cib list", "crm cib takes one of new, reset, use, commit"],
+    ["ra list", "usage: crm ra list CLASS"],
+    ["status nix", "usage: crm status ["],
+  ])("%s: says what to type", (line, want) => expect(meaningOf(line).startsWith(want)).toBe(true));
+});

@@ -1,0 +1,467 @@
+import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Operation, RunOutcome } from "@quorate/executor";
+import {
+  ProgramAbsences,
+  type RpcServer,
+  type RunningProcess,
+  deferred,
+  groupAlive,
+  processStartTime,
+  rpcHandler,
+  runProcess,
+  serveRpc,
+  silentLogger,
+} from "@quorate/runtime";
+import {
+  type FencingGatewayServiceServer,
+  FencingGatewayServiceService,
+  type FenceRequestProto,
+  type FenceResponseProto,
+  fenceReplyToProto,
+  fenceRequestFromProto,
+} from "@quorate/wire";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import type { AgentRunner } from "./agent-run.ts";
+import { awaitAgents } from "./await-agent.ts";
+import { createFenceDeviceRunner } from "./fence-device-agent.ts";
+import { createInitRunners } from "./init-agent.ts";
+import { reap, runMarker } from "./leftover.ts";
+import { createOcfRunner } from "./ocf-agent.ts";
+import { redact } from "./redact.ts";
+
+let dir: string;
+beforeAll(() => void (dir = mkdtempSync(join(tmpdir(), "quorate-classes-"))));
+afterAll(() => rmSync(dir, { recursive: true, force: true }));
+
+function script(path: string, text: string): string {
+  mkdirSync(join(path, ".."), { recursive: true });
+  writeFileSync(path, `#!/bin/sh\n${text}\n`);
+  chmodSync(path, 0o755);
+  return path;
+}
+
+function operation(
+  task: string,
+  agent: Operation["agent"],
+  more: Partial<Operation> = {},
+): Operation {
+  return {
+    transitionKey: "k",
+    resource: "r:0",
+    agent,
+    task,
+    intervalMs: 0,
+    timeoutMs: 20_000,
+    targetRc: 0,
+    parameters: {},
+    meta: {},
+    ...more,
+  };
+}
+
+async function run(runner: AgentRunner, what: Operation, active = false): Promise<RunOutcome> {
+  const { outcome } = await runner({
+    kind: "spawn",
+    callId: 7,
+    session: "s",
+    authority: { term: 3, view: 4 },
+    operation: what,
+    active,
+  }).ended;
+  return outcome;
+}
+
+describe("class ocf", () => {
+  const host = { node: "n", ocfRoot: "/usr/lib/ocf", stateDirectory: "/tmp" };
+  const ocf = { class: "ocf", provider: "p", type: "t" };
+
+  test("agents get the variables of the administrator's file, as it is at each run", async () => {
+    script(join(dir, "env/p/t"), `[ "$https_proxy" = "$OCF_RESKEY_want" ] || exit 1`);
+    const environment = join(dir, "default");
+    const runner = createOcfRunner({ directories: [join(dir, "env")], host, environment });
+    const codes: number[] = [];
+    for (const want of ["http://proxy:1", "http://proxy:2"]) {
+      writeFileSync(environment, `https_proxy=${want}\n`);
+      codes.push((await run(runner, operation("monitor", ocf, { parameters: { want } }))).rc);
+    }
+    expect(codes).toEqual([0, 0]);
+  });
+
+  test("the first directory that has the agent wins; a name never leads out of them", async () => {
+    script(join(dir, "one/p/t"), "exit 8");
+    script(join(dir, "two/p/t"), "exit 0");
+    script(join(dir, "two/p/u"), "exit 9");
+    script(join(dir, "outside"), "exit 0");
+    const runner = createOcfRunner({ directories: [join(dir, "one"), join(dir, "two")], host });
+    expect(await run(runner, operation("monitor", ocf))).toMatchObject({ status: "done", rc: 8 });
+    expect(await run(runner, operation("monitor", { ...ocf, type: "u" }))).toMatchObject({
+      status: "done",
+      rc: 9,
+    });
+    for (const agent of [
+      { ...ocf, provider: "..", type: "outside" },
+      { ...ocf, type: "../../outside" },
+      { ...ocf, type: "" },
+    ]) {
+      expect(await run(runner, operation("monitor", agent))).toMatchObject({
+        status: "done",
+        rc: 5,
+      });
+    }
+  });
+
+  test.each([
+    {
+      name: "a signal is an error",
+      text: "kill -SEGV $$",
+      want: { status: "error", rc: 1, exitReason: "the agent was ended by SIGSEGV" },
+    },
+    {
+      name: "time over is a timeout",
+      text: "sleep 60",
+      timeoutMs: 100,
+      want: { status: "timeout", rc: 1, exitReason: "monitor did not end within 100 ms" },
+    },
+    {
+      name: "what it said last tells where it hung",
+      text: "echo waiting for the lock >&2; sleep 60",
+      timeoutMs: 400,
+      want: {
+        status: "timeout",
+        exitReason: "monitor did not end within 400 ms; it last said: waiting for the lock",
+      },
+    },
+    {
+      name: "a last line is no reason when all is well",
+      text: "echo chatter >&2; exit 7",
+      want: { status: "done", rc: 7, exitReason: "" },
+    },
+    {
+      name: "a command that is missing is named",
+      text: "no-such-command; exit 127",
+      want: {
+        status: "done",
+        rc: 127,
+        exitReason: expect.stringMatching(/no-such-command: not found$/),
+      },
+    },
+    {
+      name: "a missing interpreter is not installed",
+      text: "",
+      first: "#!/nowhere/sh",
+      want: { status: "done", rc: 5 },
+    },
+    {
+      name: "a file that is no program may not be executed",
+      text: "",
+      mode: 0o644,
+      want: { status: "done", rc: 4 },
+    },
+  ])("$name", async ({ text, first, mode, timeoutMs, want }) => {
+    const path = script(join(dir, "odd/p/t"), text);
+    if (first !== undefined) writeFileSync(path, `${first}\n`);
+    chmodSync(path, mode ?? 0o755);
+    const runner = createOcfRunner({ directories: [join(dir, "odd")], host });
+    expect(
+      await run(runner, operation("monitor", ocf, timeoutMs === undefined ? {} : { timeoutMs })),
+    ).toMatchObject(want);
+  });
+});
+
+describe("classes lsb and service", () => {
+  const agent = (type: string, cls = "lsb"): Operation["agent"] => ({
+    class: cls,
+    provider: null,
+    type,
+  });
+
+  test("an init script's status is mapped; what it does not know is unimplemented; an absent one is not installed", async () => {
+    const { lsb } = createInitRunners({ scripts: join(dir, "init.d") });
+    script(
+      join(dir, "init.d/web"),
+      `case $1 in status) exit 3;; start) exit 0;; stop) exit 1;; esac`,
+    );
+    const codes = [];
+    for (const task of ["monitor", "start", "stop", "promote"])
+      codes.push((await run(lsb, operation(task, agent("web")))).rc);
+    expect(codes).toEqual([7, 0, 1, 3]);
+    expect(await run(lsb, operation("monitor", agent("../init.d/web")))).toMatchObject({ rc: 5 });
+    expect(await run(lsb, operation("monitor", agent("absent")))).toMatchObject({ rc: 5 });
+  });
+
+  test("an init script that left a pid or lock file behind does not run; one that does not know is an error", async () => {
+    const { lsb } = createInitRunners({ scripts: join(dir, "init.d") });
+    for (const [code, rc] of [
+      [0, 0],
+      [1, 7],
+      [2, 7],
+      [3, 7],
+      [4, 1],
+    ] as const) {
+      script(join(dir, "init.d/left"), `case $1 in status) exit ${code};; esac`);
+      for (const intervalMs of [0, 10_000]) {
+        expect(
+          await run(lsb, operation("monitor", agent("left"), { intervalMs })),
+          `status ${code}`,
+        ).toMatchObject({ status: "done", rc });
+      }
+    }
+  });
+
+  test("class service prefers the init script", async () => {
+    const systemctl = script(join(dir, "systemctl"), `case "$*" in is-active*) echo active;; esac`);
+    script(join(dir, "init.d/both"), "exit 6");
+    const { service } = createInitRunners({ scripts: join(dir, "init.d"), systemctl });
+    expect(await run(service, operation("start", agent("both", "service")))).toMatchObject({
+      rc: 6,
+    });
+    expect(await run(service, operation("start", agent("only-a-unit", "service")))).toMatchObject({
+      rc: 0,
+    });
+  });
+});
+
+describe("class stonith", () => {
+  const serveGateway = (fence: FencingGatewayServiceServer["fence"]): Promise<RpcServer> =>
+    serveRpc({
+      addresses: [`unix:${dir}/fencing-gateway.sock`],
+      services: [{ definition: FencingGatewayServiceService, implementation: { fence } }],
+      log: silentLogger,
+    });
+  const agent = { class: "stonith", provider: null, type: "apc-pdu-snmp" };
+
+  test("start and monitor ask the gateway for the device; a probe of what was not started does not", async () => {
+    const asked: ReturnType<typeof fenceRequestFromProto>[] = [];
+    let outcome: "succeeded" | "failed" = "succeeded";
+    const fence = rpcHandler<FenceRequestProto, FenceResponseProto>((message) => {
+      const request = fenceRequestFromProto(message);
+      asked.push(request);
+      return fenceReplyToProto({
+        fenceId: request.fenceId,
+        outcome,
+        device: null,
+        detail: "no answer from 10.0.0.9",
+        powered: null,
+        targets: [],
+        elapsedMs: 1,
+      });
+    });
+    const gateway = await serveGateway(fence);
+    const devices = createFenceDeviceRunner({ run: dir, node: "n1" });
+    expect(await run(devices.runner, operation("monitor", agent))).toMatchObject({ rc: 7 });
+    expect(await run(devices.runner, operation("stop", agent))).toMatchObject({ rc: 0 });
+    expect(asked).toEqual([]);
+    expect(
+      await run(devices.runner, operation("start", agent, { parameters: { ip: "10.0.0.9" } })),
+    ).toMatchObject({ rc: 0 });
+    expect(asked).toMatchObject([
+      {
+        authority: { term: 3, view: 4 },
+        action: "monitor",
+        target: null,
+        devices: [{ id: "r", agent: "apc-pdu-snmp", parameters: { ip: "10.0.0.9" } }],
+        timeoutMs: 20_000,
+      },
+    ]);
+    outcome = "failed";
+    expect(await run(devices.runner, operation("monitor", agent), true)).toMatchObject({
+      status: "done",
+      rc: 1,
+      exitReason: "no answer from 10.0.0.9",
+    });
+    await gateway.close(0);
+    expect(await run(devices.runner, operation("start", agent, { timeoutMs: 200 }))).toMatchObject({
+      rc: 1,
+      exitReason: expect.stringContaining("did not answer"),
+    });
+    devices.close();
+  });
+
+  test("pcmk_monitor_timeout takes the place of the operation's time-out", async () => {
+    const asked: number[] = [];
+    const fence = rpcHandler<FenceRequestProto, FenceResponseProto>((message) => {
+      const { fenceId, timeoutMs } = fenceRequestFromProto(message);
+      asked.push(timeoutMs);
+      return fenceReplyToProto({
+        fenceId,
+        outcome: "succeeded",
+        device: null,
+        detail: "",
+        powered: null,
+        targets: [],
+        elapsedMs: 1,
+      });
+    });
+    const gateway = await serveGateway(fence);
+    const devices = createFenceDeviceRunner({ run: dir, node: "n1" });
+    const parameters = { pcmk_monitor_timeout: "50" };
+    await run(devices.runner, operation("start", agent, { parameters }));
+    await run(devices.runner, operation("monitor", agent, { parameters }), true);
+    expect(asked).toEqual([50_000, 50_000]);
+    devices.close();
+    await gateway.close(0);
+  });
+
+  test("a device that hangs is named, not the gateway, which answers when the time is over", async () => {
+    const fence = rpcHandler<FenceRequestProto, FenceResponseProto>(async (message) => {
+      const { fenceId, timeoutMs } = fenceRequestFromProto(message);
+      await sleep(timeoutMs);
+      return fenceReplyToProto({
+        fenceId,
+        outcome: "unknown",
+        device: "r",
+        detail: "r: killed",
+        powered: null,
+        targets: [],
+        elapsedMs: timeoutMs,
+      });
+    });
+    const gateway = await serveGateway(fence);
+    const devices = createFenceDeviceRunner({ run: dir, node: "n1" });
+    expect(
+      await run(devices.runner, operation("monitor", agent, { timeoutMs: 500 }), true),
+    ).toMatchObject({ rc: 1, exitReason: "r: killed" });
+    devices.close();
+    await gateway.close(0);
+  });
+
+  test("a monitor of a device may be left when the executor stops; a start may not", async () => {
+    const devices = createFenceDeviceRunner({ run: dir, node: "n1" });
+    const runner = awaitAgents(devices.runner, {
+      log: silentLogger,
+      absences: new ProgramAbsences(),
+      mayBegin: () => true,
+    });
+    const runs = ["monitor", "start"].map((task) =>
+      runner({
+        kind: "spawn",
+        callId: 7,
+        session: "s",
+        authority: { term: 3, view: 4 },
+        operation: operation(task, agent),
+        active: true,
+      }),
+    );
+    expect(runs.map((run) => run.mayBeLeft?.())).toEqual([true, false]);
+    for (const run of runs) run.kill();
+    await Promise.all(runs.map((run) => run.ended));
+    devices.close();
+  });
+
+  test("a monitor that is not wanted any more waits for no device", async () => {
+    const asked = deferred<void>();
+    const gateway = await serveGateway(() => asked.resolve());
+    const devices = createFenceDeviceRunner({ run: dir, node: "n1" });
+    const what = operation("monitor", agent, { intervalMs: 10_000, timeoutMs: 60_000 });
+    const monitor = devices.runner({
+      kind: "spawn",
+      callId: 7,
+      session: "s",
+      authority: { term: 3, view: 4 },
+      operation: what,
+      active: true,
+    });
+    await asked.promise;
+    monitor.kill();
+    expect(await Promise.race([monitor.ended, sleep(5_000, "it waits")])).toMatchObject({
+      lingeringGroup: null,
+    });
+    devices.close();
+    await gateway.close(0);
+  });
+
+  test("a gateway that restarts, or is stopping, is no failure of the device", async () => {
+    let refusals = 2;
+    const fence = rpcHandler<FenceRequestProto, FenceResponseProto>((message) => {
+      const outcome = refusals > 0 ? "refused" : "succeeded";
+      refusals -= 1;
+      return fenceReplyToProto({
+        fenceId: fenceRequestFromProto(message).fenceId,
+        outcome,
+        device: null,
+        detail: "the fencing-gateway is stopping",
+        powered: null,
+        targets: [],
+        elapsedMs: 1,
+      });
+    });
+    const devices = createFenceDeviceRunner({ run: dir, node: "n1" });
+    const monitor = run(devices.runner, operation("monitor", agent, { timeoutMs: 20_000 }), true);
+    await sleep(300);
+    const gateway = await serveGateway(fence);
+    expect(await monitor).toEqual({ status: "done", rc: 0, exitReason: "" });
+    expect(refusals).toBe(-1);
+    devices.close();
+    await gateway.close(0);
+  });
+});
+
+describe("what is left of a former life", () => {
+  const slow = operation("start", { class: "ocf", provider: "p", type: "slow" });
+  const effect = {
+    kind: "reap",
+    session: "former",
+    operation: slow,
+    pid: null,
+    startTime: null,
+  } as const;
+  const signal = new AbortController().signal;
+
+  function leftover(callId: number): RunningProcess {
+    const command = script(join(dir, "left/p/slow"), "sleep 733 & sleep 733");
+    return runProcess({
+      command,
+      args: ["start"],
+      env: { PATH: "/usr/bin:/bin", ...runMarker({ session: "former", callId }) },
+      timeoutMs: 60_000,
+    });
+  }
+
+  test("a run without a known pid is found by its marker, and killed with all that it started", async () => {
+    const process = leftover(11);
+    await expect.poll(() => readFileSync(`/proc/${process.pid}/cmdline`, "utf8")).toContain("slow");
+    await reap({ ...effect, callId: 12 }, signal);
+    expect(groupAlive(process.pid)).toBe(true);
+    await reap({ ...effect, callId: 11 }, signal);
+    expect(groupAlive(process.pid)).toBe(false);
+    await process.result;
+  });
+
+  test("a pid that was given to another process since is left alone", async () => {
+    const process = leftover(13);
+    await reap({ ...effect, callId: 13, pid: process.pid, startTime: "1" }, signal);
+    expect(groupAlive(process.pid)).toBe(true);
+    await reap(
+      { ...effect, callId: 13, pid: process.pid, startTime: processStartTime(process.pid) },
+      signal,
+    );
+    expect(groupAlive(process.pid)).toBe(false);
+    await process.result;
+  });
+
+  test("a daemon that a finished agent left behind is not the agent", async () => {
+    const daemon = runProcess({
+      command: "sleep",
+      args: ["734"],
+      env: { PATH: "/usr/bin:/bin", ...runMarker({ session: "former", callId: 14 }) },
+      timeoutMs: 60_000,
+    });
+    await reap({ ...effect, callId: 14 }, signal);
+    expect(groupAlive(daemon.pid)).toBe(true);
+    daemon.kill();
+    await daemon.result;
+  });
+});
+
+test("values of parameters that look secret are not repeated", () => {
+  expect(
+    redact("login admin with hunter22 failed: hunter22", {
+      passwd: "hunter22",
+      login: "admin",
+      snmp_community: "",
+    }),
+  ).toBe("login admin with [redacted] failed: [redacted]");
+});

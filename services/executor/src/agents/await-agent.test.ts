@@ -1,0 +1,161 @@
+/** An agent that goes for a moment, as when its package is replaced, and comes back. */
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Operation, OperationResult } from "@quorate/executor";
+import { ProgramAbsences, silentLogger } from "@quorate/runtime";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import type { AgentRun, AgentRunner } from "./agent-run.ts";
+import { awaitAgents, knownAgents } from "./await-agent.ts";
+import { createInitRunners } from "./init-agent.ts";
+import { createOcfRunner } from "./ocf-agent.ts";
+
+let dir: string;
+let mayBegin: boolean;
+let runner: AgentRunner;
+beforeEach(() => {
+  dir = mkdtempSync(join(tmpdir(), "quorate-await-"));
+  mkdirSync(join(dir, "p"));
+  writeAgent("exit 0");
+  mayBegin = true;
+  runner = makeRunner(new ProgramAbsences());
+});
+afterEach(() => rmSync(dir, { recursive: true, force: true }));
+
+function makeRunner(absences: ProgramAbsences): AgentRunner {
+  const host = { node: "n", ocfRoot: "/usr/lib/ocf", stateDirectory: dir };
+  const byClass: Readonly<Record<string, AgentRunner>> = {
+    ocf: createOcfRunner({ directories: [dir], host }),
+    ...createInitRunners({ scripts: join(dir, "p"), systemctl: join(dir, "p/t") }),
+  };
+  const run: AgentRunner = (request) => byClass[request.operation.agent.class]!(request);
+  return awaitAgents(run, { log: silentLogger, absences, mayBegin: () => mayBegin });
+}
+
+function writeAgent(text: string, first = "#!/bin/sh"): void {
+  writeFileSync(join(dir, "p/t"), `${first}\n${text}\n`);
+  chmodSync(join(dir, "p/t"), 0o755);
+}
+
+const away = (): void => renameSync(join(dir, "p/t"), join(dir, "t"));
+const back = (): void => renameSync(join(dir, "t"), join(dir, "p/t"));
+
+const MONITOR = { task: "monitor", intervalMs: 10_000 };
+const PROBE = { task: "monitor", intervalMs: 0 };
+
+function operationOf(given: Partial<Operation>): Operation {
+  const agent = { class: "ocf", provider: "p", type: "t" };
+  const rest = { timeoutMs: 20_000, targetRc: 0, parameters: {}, meta: {} };
+  return { transitionKey: "k", resource: "r", agent, task: "", intervalMs: 0, ...rest, ...given };
+}
+
+function begin(given: Partial<Operation>): AgentRun {
+  const request = {
+    kind: "spawn",
+    callId: 7,
+    session: "s",
+    authority: { term: 3, view: 4 },
+  } as const;
+  return runner({ ...request, operation: operationOf(given), active: true });
+}
+
+async function rcOf(run: AgentRun): Promise<number> {
+  return (await run.ended).outcome.rc;
+}
+
+const soon = (run: AgentRun): Promise<unknown> => Promise.race([run.ended, sleep(600, "it waits")]);
+
+const lsb = { agent: { class: "lsb", provider: null, type: "t" } };
+test.each([
+  { name: "a monitor", operation: MONITOR },
+  { name: "a stop", operation: { task: "stop" } },
+  { name: "a start", operation: { task: "start" } },
+  { name: "a probe of another resource", operation: { ...PROBE, resource: "other" } },
+  { name: "a monitor of an init script", operation: { ...MONITOR, ...lsb } },
+])("$name waits for an agent that worked, and then has its full time", async ({ operation }) => {
+  expect(await rcOf(begin({ ...MONITOR, ...operation, ...PROBE, resource: "r" }))).toBe(0);
+  away();
+  const run = begin({ ...operation, timeoutMs: 300 });
+  expect(await soon(run)).toBe("it waits");
+  back();
+  expect(await run.ended).toMatchObject({ outcome: { status: "done", rc: 0 } });
+  expect(await run.pid).toBeGreaterThan(0);
+});
+
+test.each([
+  { name: "its interpreter is missing", text: "exit 0", first: "#!/nowhere/sh" },
+  { name: "it may not be executed yet", text: "exit 0", mode: 0o644 },
+  { name: "it is empty", text: null },
+  { name: "dash finds no library", text: ". /nowhere/functions" },
+  { name: "Perl finds no library", text: "require '/nowhere/agent.pl';", first: "#!/usr/bin/perl" },
+  {
+    name: "the loader finds no library",
+    text: "echo 'ip: error while loading shared libraries: x.so' >&2; exit 1",
+  },
+  { name: "it finds no program", text: "no-such-program" },
+  { name: "it says that its software is not installed", text: "exit 5" },
+])("while $name, a monitor and a stop wait", async ({ text, first, mode }) => {
+  expect(await rcOf(begin(PROBE))).toBe(0);
+  if (text === null) writeFileSync(join(dir, "p/t"), "");
+  else writeAgent(text, first);
+  if (mode !== undefined) chmodSync(join(dir, "p/t"), mode);
+  const runs = [begin(MONITOR), begin({ task: "stop" })];
+  for (const run of runs) expect(await soon(run)).toBe("it waits");
+  writeAgent("exit 0");
+  for (const run of runs) expect(await rcOf(run)).toBe(0);
+});
+
+test("an agent that never worked here is not waited for; nor is one whose start lacks a program", async () => {
+  away();
+  expect(await soon(begin(PROBE))).toMatchObject({ outcome: { status: "done", rc: 5 } });
+  back();
+  expect(await rcOf(begin(PROBE))).toBe(0);
+  writeAgent("exit 5");
+  expect(await soon(begin({ task: "start" }))).toMatchObject({ outcome: { rc: 5 } });
+});
+
+test("a former life of the executor knew it", async () => {
+  const result = (rc: number): [string, Uint8Array] => {
+    const known: Partial<OperationResult> = { operation: operationOf(PROBE), status: "done", rc };
+    return ["history/r/monitor/0", Buffer.from(JSON.stringify(known))];
+  };
+  away();
+  runner = makeRunner(knownAgents({ range: () => [result(5)] }));
+  expect(await soon(begin(PROBE))).toMatchObject({ outcome: { rc: 5 } });
+  runner = makeRunner(knownAgents({ range: () => [result(7)] }));
+  const run = begin(PROBE);
+  expect(await soon(run)).toBe("it waits");
+  run.kill();
+  expect(await rcOf(run)).toBe(5);
+});
+
+test("a start that waited begins nothing when the quorum was lost meanwhile", async () => {
+  expect(await rcOf(begin(PROBE))).toBe(0);
+  away();
+  const run = begin({ task: "start" });
+  expect(await soon(run)).toBe("it waits");
+  writeFileSync(join(dir, "t"), `#!/bin/sh\ntouch ${dir}/started\n`);
+  mayBegin = false;
+  back();
+  expect((await run.ended).outcome).toMatchObject({ status: "error", rc: 1 });
+  expect(existsSync(join(dir, "started"))).toBe(false);
+});
+
+test("a monitor that waits may be left when the executor stops; a stop may not", async () => {
+  expect(await rcOf(begin(PROBE))).toBe(0);
+  expect(begin(MONITOR).mayBeLeft?.()).toBe(false);
+  away();
+  const [monitor, stop] = [begin(MONITOR), begin({ task: "stop" })];
+  await sleep(100);
+  expect([monitor.mayBeLeft?.(), stop.mayBeLeft?.()]).toEqual([true, false]);
+  for (const run of [monitor, stop]) run.kill();
+});

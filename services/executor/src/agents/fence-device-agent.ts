@@ -1,0 +1,119 @@
+/**
+ * Class `stonith`: a fence device as a resource. Nothing runs for it on this node; "started" means
+ * that this node watches that the device answers. The local fencing-gateway asks the device.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import { isQuorateError } from "@quorate/core";
+import type { RunOutcome } from "@quorate/executor";
+import { type FenceDevice, readActionOptions } from "@quorate/fencing-gateway";
+import { OCF_EXIT } from "@quorate/ocf";
+import {
+  createRpcClient,
+  deferred,
+  serviceAddress,
+  systemClock,
+  unaryCall,
+} from "@quorate/runtime";
+import {
+  FencingGatewayServiceClient,
+  fenceReplyFromProto,
+  fenceRequestToProto,
+} from "@quorate/wire";
+import { type AgentRunner, type SpawnRequest, settled } from "./agent-run.ts";
+
+const UP: RunOutcome = { status: "done", rc: OCF_EXIT.ok, exitReason: "" };
+const DOWN: RunOutcome = { status: "done", rc: OCF_EXIT.notRunning, exitReason: "" };
+const RETRY_MS = 100;
+/** The gateway tells what became of a device that hangs when the time of the device is over. */
+const ANSWER_MS = 2_000;
+
+interface Answer {
+  readonly outcome: RunOutcome;
+  /**
+   * It says nothing of the device: the gateway is not there, is stopping, or has too much to do.
+   */
+  readonly askAgain: boolean;
+}
+
+export function createFenceDeviceRunner({ run, node }: { run: string; node: string }): {
+  runner: AgentRunner;
+  close(): void;
+} {
+  const client = createRpcClient(
+    FencingGatewayServiceClient,
+    serviceAddress(run, "fencing-gateway"),
+  );
+
+  /** A gateway that restarts is no failure of the device: it is asked again while there is time. */
+  async function ask(request: SpawnRequest, wanted: () => boolean): Promise<RunOutcome> {
+    const own = readActionOptions(deviceOf(request), "monitor").timeoutMs;
+    const untilMs = systemClock.nowMs() + (own ?? request.operation.timeoutMs);
+    for (;;) {
+      const { outcome, askAgain } = await askOnce(
+        request,
+        Math.max(1, Math.round(untilMs - systemClock.nowMs())),
+      );
+      if (!askAgain || !wanted() || systemClock.nowMs() + RETRY_MS >= untilMs) return outcome;
+      await sleep(RETRY_MS);
+    }
+  }
+
+  async function askOnce(asked: SpawnRequest, timeoutMs: number): Promise<Answer> {
+    const { session, callId, authority } = asked;
+    const request = fenceRequestToProto({
+      authority,
+      fenceId: `${node}/${session}/${callId}`,
+      action: "monitor",
+      target: null,
+      targetBootId: null,
+      devices: [deviceOf(asked)],
+      timeoutMs,
+    });
+    try {
+      const response = await unaryCall(client, "fence", request, timeoutMs + ANSWER_MS);
+      const reply = fenceReplyFromProto(response);
+      if (reply.outcome === "succeeded") return { outcome: UP, askAgain: false };
+      return {
+        outcome: { status: "done", rc: OCF_EXIT.error, exitReason: reply.detail },
+        askAgain: reply.outcome === "refused",
+      };
+    } catch (error) {
+      if (!isQuorateError(error)) throw error;
+      const status = error.code === "QUORATE_TIMEOUT" ? "timeout" : "error";
+      return {
+        outcome: {
+          status,
+          rc: OCF_EXIT.error,
+          exitReason: `the fencing-gateway did not answer: ${error.message}`,
+        },
+        askAgain: error.code === "QUORATE_DISCONNECTED",
+      };
+    }
+  }
+
+  const runner: AgentRunner = (request) => {
+    const { task, intervalMs } = request.operation;
+    if (task === "stop") return settled(UP);
+    if (task === "monitor" && intervalMs === 0 && !request.active) return settled(DOWN);
+    if (task !== "start" && task !== "monitor")
+      return settled({ status: "done", rc: OCF_EXIT.unimplemented, exitReason: "" });
+    let wanted = true;
+    // What was asked changes nothing: its answer need not be awaited
+    const { promise: unwanted, resolve: giveUp } = deferred<RunOutcome>();
+    const kill = (): void => {
+      wanted = false;
+      giveUp({ status: "error", rc: OCF_EXIT.error, exitReason: "" });
+    };
+    const outcome = Promise.race([ask(request, () => wanted), unwanted]);
+    const ended = outcome.then((known) => ({ outcome: known, lingeringGroup: null }));
+    // The gateway may be stopping with this service: a monitor would wait for it until its time is
+    // over
+    return { pid: Promise.resolve(null), ended, mayBeLeft: () => task === "monitor", kill };
+  };
+  return { runner, close: () => client.close() };
+}
+
+function deviceOf({ operation }: SpawnRequest): FenceDevice {
+  const { resource, agent, parameters } = operation;
+  return { id: resource.replace(/:\d+$/, ""), agent: agent.type, parameters };
+}

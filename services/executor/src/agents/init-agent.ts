@@ -1,0 +1,75 @@
+/**
+ * What the system's own service manager runs: classes `lsb` (init scripts), `systemd` (units) and
+ * `service` (whichever there is).
+ */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import type { RunOutcome } from "@quorate/executor";
+import { AGENT_PATH, OCF_EXIT, ocfCodeOfLsb } from "@quorate/ocf";
+import { type AgentRunner, notInstalled, processRun, settled } from "./agent-run.ts";
+import { runMarker } from "./leftover.ts";
+import { runPatiently } from "./patient-run.ts";
+import { createSystemdRunner } from "./systemd-agent.ts";
+import type { UnitOverrides } from "./unit-overrides.ts";
+
+/** Where systemd is the service manager; it also reads units there. */
+export const BOOTED_MARK = "/run/systemd/system";
+
+const NAME = /^[A-Za-z0-9_][A-Za-z0-9_.@:\\+-]*$/;
+const LSB_ACTIONS: Readonly<Record<string, string>> = {
+  start: "start",
+  stop: "stop",
+  monitor: "status",
+  reload: "reload",
+};
+const UNIMPLEMENTED: RunOutcome = { status: "done", rc: OCF_EXIT.unimplemented, exitReason: "" };
+
+export interface InitRunners {
+  readonly lsb: AgentRunner;
+  readonly systemd: AgentRunner;
+  readonly service: AgentRunner;
+}
+
+export interface InitOptions {
+  readonly scripts?: string;
+  readonly systemctl?: string;
+  readonly bootedMark?: string;
+  readonly overrides?: UnitOverrides;
+}
+
+export function createInitRunners({
+  scripts = "/etc/init.d",
+  systemctl = "systemctl",
+  bootedMark = BOOTED_MARK,
+  overrides,
+}: InitOptions = {}): InitRunners {
+  const lsb: AgentRunner = (request) => {
+    const { operation } = request;
+    const { type } = operation.agent;
+    const command = join(scripts, type);
+    if (!NAME.test(type) || !existsSync(command))
+      return notInstalled(`init script ${type}`, request);
+    const action = LSB_ACTIONS[operation.task];
+    if (action === undefined) return settled(UNIMPLEMENTED);
+    const env = { PATH: AGENT_PATH, LC_ALL: "C", ...runMarker(request) };
+    const process = runPatiently({
+      command,
+      args: [action],
+      env,
+      timeoutMs: operation.timeoutMs,
+      cwd: "/",
+    });
+    return processRun(process, request, (code) => ocfCodeOfLsb(action, code));
+  };
+  const systemd = createSystemdRunner({
+    systemctl,
+    bootedMark,
+    ...(overrides === undefined ? {} : { overrides }),
+  });
+  return {
+    lsb,
+    systemd,
+    service: (request) =>
+      (existsSync(join(scripts, request.operation.agent.type)) ? lsb : systemd)(request),
+  };
+}

@@ -1,0 +1,225 @@
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Operation, RunOutcome } from "@quorate/executor";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { createSystemdRunner } from "./systemd-agent.ts";
+
+let dir: string;
+beforeEach(() => void (dir = mkdtempSync(join(tmpdir(), "quorate-systemd-"))));
+afterEach(() => rmSync(dir, { recursive: true, force: true }));
+
+/**
+ * A `systemctl` for one unit. `states`: what `is-active` prints, one word a call, the last one for
+ * ever; "-" prints nothing.
+ */
+function fakeSystemctl({
+  states,
+  start = 0,
+  stop = 0,
+  code = 3,
+}: {
+  states: string;
+  start?: number;
+  stop?: number;
+  code?: number;
+}): void {
+  writeFileSync(join(dir, "states"), `${states.split(" ").join("\n")}\n`);
+  const text = `#!/bin/sh
+echo "$*" >> ${dir}/calls
+case "$*" in
+  "is-active web.service")
+    state=$(head -n 1 ${dir}/states)
+    [ "$(wc -l < ${dir}/states)" -gt 1 ] && sed -i 1d ${dir}/states
+    if [ "$state" = - ]; then echo "Failed to connect to bus: Host is down" >&2
+    else echo "$state"; fi
+    exit ${code};;
+  "--no-ask-password start web.service" | "--no-ask-password reload web.service") exit ${start};;
+  "--no-ask-password stop web.service") exit ${stop};;
+esac
+exit 99`;
+  writeFileSync(join(dir, "systemctl"), text);
+  chmodSync(join(dir, "systemctl"), 0o755);
+}
+
+async function run(task: string, more: Partial<Operation> = {}): Promise<RunOutcome> {
+  const runner = createSystemdRunner({
+    systemctl: join(dir, "systemctl"),
+    bootedMark: join(dir, "booted"),
+  });
+  const agent = { class: "systemd", provider: null, type: "web" };
+  const operation = {
+    transitionKey: "k",
+    resource: "r",
+    agent,
+    task,
+    intervalMs: 0,
+    timeoutMs: 20_000,
+    targetRc: 0,
+    parameters: {},
+    meta: {},
+    ...more,
+  };
+  const authority = { term: 1, view: 1 };
+  const { outcome } = await runner({
+    kind: "spawn",
+    callId: 1,
+    session: "s",
+    authority,
+    operation,
+    active: false,
+  }).ended;
+  return outcome;
+}
+
+const done = (rc: number): object => ({ status: "done", rc });
+
+describe("a monitor, whether it recurs or is a probe", () => {
+  // systemctl(1) gives 0, 3 and 4 for is-active; 1 is any error. The word alone counts.
+  test.each([
+    { states: "active", rc: 0 },
+    { states: "reloading", rc: 0 },
+    { states: "refreshing", rc: 0 },
+    { states: "inactive", rc: 7 },
+    { states: "failed", rc: 7 },
+    { states: "maintenance", rc: 7 },
+    { states: "activating active", rc: 0 },
+    { states: "activating failed", rc: 7 },
+    { states: "deactivating inactive", rc: 7 },
+    { states: "- active", rc: 0 },
+    { states: "unknown inactive", rc: 7 },
+  ])("$states is $rc", async ({ states, rc }) => {
+    for (const [code, intervalMs] of [
+      [0, 0],
+      [4, 10_000],
+    ] as const) {
+      fakeSystemctl({ states, code });
+      expect(await run("monitor", { intervalMs }), `exit code ${code}`).toEqual({
+        status: "done",
+        rc,
+        exitReason: "",
+      });
+    }
+  });
+
+  test.each([
+    {
+      name: "no answer without a bus",
+      states: "-",
+      code: 1,
+      said: "Failed to connect to bus: Host is down",
+    },
+    {
+      name: "no answer that ends well",
+      states: "-",
+      code: 0,
+      said: "Failed to connect to bus: Host is down",
+    },
+    { name: "a state that systemd does not know", states: "unknown", code: 4, said: "unknown" },
+    { name: "a word that nobody knows", states: "constructor", code: 3, said: "constructor" },
+  ])("$name is an error: neither running nor stopped", async ({ states, code, said }) => {
+    fakeSystemctl({ states, code });
+    const exitReason = `it is not known whether web.service runs: systemctl said ${said}`;
+    expect(await run("monitor")).toEqual({ ...done(1), exitReason });
+  });
+
+  test("a unit that never settles, and a systemctl that hangs, are time-outs", async () => {
+    fakeSystemctl({ states: "deactivating" });
+    const outcome = await run("monitor", { timeoutMs: 3_000 });
+    expect(outcome).toEqual({
+      status: "timeout",
+      rc: 1,
+      exitReason: "web.service was still deactivating after 3000 ms",
+    });
+    writeFileSync(join(dir, "systemctl"), "#!/bin/sh\nsleep 735");
+    expect(await run("monitor", { timeoutMs: 200 })).toMatchObject({ status: "timeout", rc: 1 });
+  });
+});
+
+describe("start and stop count only when the state says so", () => {
+  test.each([
+    { task: "start", states: "active", exit: 0, want: done(0) },
+    { task: "start", states: "activating active", exit: 0, want: done(0) },
+    {
+      task: "start",
+      states: "failed",
+      exit: 0,
+      want: { ...done(1), exitReason: "web.service is failed after its start" },
+    },
+    {
+      task: "start",
+      states: "inactive",
+      exit: 0,
+      want: { ...done(1), exitReason: "web.service is inactive after its start" },
+    },
+    { task: "start", states: "-", exit: 0, want: done(1) },
+    { task: "start", states: "activating", exit: 0, timeoutMs: 700, want: { status: "timeout" } },
+    { task: "start", states: "active", exit: 1, want: done(1) },
+    { task: "start", states: "inactive", exit: 5, want: done(5) },
+    { task: "reload", states: "reloading", exit: 0, want: done(0) },
+    { task: "reload", states: "failed", exit: 0, want: done(1) },
+    { task: "stop", states: "inactive", exit: 0, want: done(0) },
+    { task: "stop", states: "failed", exit: 0, want: done(0) },
+    { task: "stop", states: "deactivating inactive", exit: 0, want: done(0) },
+    {
+      task: "stop",
+      states: "active",
+      exit: 0,
+      want: { ...done(1), exitReason: "web.service is active after its stop" },
+    },
+    { task: "stop", states: "-", exit: 0, want: done(1) },
+    { task: "stop", states: "deactivating", exit: 0, timeoutMs: 700, want: { status: "timeout" } },
+    { task: "stop", states: "inactive", exit: 1, want: done(1) },
+    { task: "stop", states: "inactive", exit: 5, want: done(0) },
+    { task: "stop", states: "-", exit: 5, want: done(1) },
+  ])(
+    "$task of a unit that is $states then (exit code $exit)",
+    async ({ task, states, exit, timeoutMs = 20_000, want }) => {
+      fakeSystemctl({ states, start: exit, stop: exit });
+      expect(await run(task, { timeoutMs })).toMatchObject(want);
+      expect(readFileSync(join(dir, "calls"), "utf8").split("\n")[0]).toBe(
+        `--no-ask-password ${task} web.service`,
+      );
+    },
+  );
+
+  test("what a unit cannot do is unimplemented", async () => {
+    expect(await run("promote")).toMatchObject(done(3));
+  });
+});
+
+test("without systemctl no unit runs here, unless systemd does; a stop never counts", async () => {
+  for (const task of ["monitor", "start"]) expect(await run(task)).toMatchObject(done(5));
+  expect(await run("stop")).toMatchObject(done(1));
+  mkdirSync(join(dir, "booted"));
+  for (const task of ["monitor", "start", "stop"]) {
+    const exitReason = "it is not known whether web.service runs: systemctl is not installed";
+    expect(await run(task)).toEqual({ ...done(1), exitReason });
+  }
+});
+
+test.skipIf(!existsSync("/usr/bin/systemctl"))(
+  "the real systemctl in a chroot ends well and does nothing: that is no success",
+  async () => {
+    writeFileSync(
+      join(dir, "systemctl"),
+      `#!/bin/sh\nSYSTEMD_OFFLINE=1 exec /usr/bin/systemctl "$@"`,
+    );
+    chmodSync(join(dir, "systemctl"), 0o755);
+    for (const task of ["monitor", "start", "stop"]) {
+      const outcome = await run(task);
+      expect(outcome).toEqual({
+        ...done(1),
+        exitReason: expect.stringContaining("it is not known whether web.service runs"),
+      });
+    }
+  },
+);

@@ -1,0 +1,162 @@
+/** Against a `systemctl` that reads the drop-ins as systemd does: at a reload. */
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Operation } from "@quorate/executor";
+import { silentLogger } from "@quorate/runtime";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { createSystemdRunner } from "./systemd-agent.ts";
+import { UnitOverrides, knownUnits } from "./unit-overrides.ts";
+
+let dir: string;
+let overrides: UnitOverrides;
+beforeEach(() => {
+  dir = mkdtempSync(join(tmpdir(), "quorate-overrides-"));
+  mkdirSync(join(dir, "system"));
+  mkdirSync(join(dir, "loaded"));
+  writeFileSync(join(dir, "state"), "inactive");
+  writeFileSync(join(dir, "calls"), "");
+  const text = `#!/bin/sh
+case "$*" in
+  daemon-reload)
+    sleep 0.1; rm -rf ${dir}/loaded; cp -r ${dir}/system ${dir}/loaded; echo reload >> ${dir}/calls;;
+  show*)
+    for unit; do :; done
+    file=$unit.d/50-quorate.conf
+    path=${dir}/system/$file
+    case $file in *x2d*) path=$(printf '"%s"' "$path" | sed 's/\\\\/&&/g');; esac
+    [ -e "${dir}/loaded/$file" ] && printf 'DropInPaths=/etc/x.conf %s\\n' "$path" || echo DropInPaths=
+    [ "$unit" = web.socket ] && echo "Triggers=web.service" || echo Triggers=;;
+  is-active*) cat ${dir}/state;;
+  *start*) ls ${dir}/loaded >> ${dir}/calls; echo start >> ${dir}/calls; echo active > ${dir}/state;;
+  *stop*) ls ${dir}/loaded >> ${dir}/calls; echo stop >> ${dir}/calls; echo inactive > ${dir}/state;;
+esac`;
+  writeFileSync(join(dir, "systemctl"), text);
+  chmodSync(join(dir, "systemctl"), 0o755);
+  overrides = another();
+});
+afterEach(() => rmSync(dir, { recursive: true, force: true }));
+
+/** That of the next life of the executor. */
+function another(): UnitOverrides {
+  const systemctl = join(dir, "systemctl");
+  return new UnitOverrides({ systemctl, folder: join(dir, "system"), log: silentLogger });
+}
+
+const calls = (): string[] => readFileSync(join(dir, "calls"), "utf8").split("\n").slice(0, -1);
+const loaded = (): string[] => readdirSync(join(dir, "loaded")).toSorted();
+const textOf = (unit: string): string =>
+  readFileSync(join(dir, "loaded", `${unit}.d`, "50-quorate.conf"), "utf8");
+
+async function run(task: string, intervalMs = 0): Promise<number> {
+  const runner = createSystemdRunner({
+    systemctl: join(dir, "systemctl"),
+    bootedMark: join(dir, "system"),
+    overrides,
+  });
+  const agent = { class: "systemd", provider: null, type: "web" };
+  const rest = { timeoutMs: 20_000, targetRc: 0, parameters: {}, meta: {} };
+  const operation: Operation = {
+    transitionKey: "k",
+    resource: "r",
+    agent,
+    task,
+    intervalMs,
+    ...rest,
+  };
+  const call = { callId: 1, session: "s", authority: { term: 1, view: 1 } };
+  const { outcome } = await runner({ kind: "spawn", ...call, operation, active: false }).ended;
+  return outcome.rc;
+}
+
+test("it comes after the start, stays while monitors look, and goes before the stop", async () => {
+  expect(await run("start")).toBe(0);
+  await expect.poll(loaded).toEqual(["web.service.d"]);
+  expect(textOf("web.service")).toMatch(/^Before=quorate-leave.service$/m);
+  expect(textOf("web.service")).toMatch(/^Restart=no$/m);
+  for (let count = 0; count < 3; count += 1) expect(await run("monitor", 1_000)).toBe(0);
+  expect(await run("stop")).toBe(0);
+  expect(calls()).toEqual(["start", "reload", "reload", "stop"]);
+  expect(readdirSync(join(dir, "system"))).toEqual([]);
+});
+
+test("what runs without one gets it from the next monitor, but not from a probe", async () => {
+  writeFileSync(join(dir, "state"), "active");
+  expect(await run("monitor")).toBe(0);
+  await overrides.release("other.service");
+  expect(loaded()).toEqual([]);
+  expect(await run("monitor", 1_000)).toBe(0);
+  await expect.poll(loaded).toEqual(["web.service.d"]);
+});
+
+test("units that change together need one reload, and one more for those that come during it", async () => {
+  const units = Array.from({ length: 10 }, (_, at) => `u${at}.service`);
+  await Promise.all(units.map((unit) => overrides.hold(unit)));
+  expect(loaded()).toHaveLength(10);
+  expect(calls().length).toBeLessThanOrEqual(3);
+});
+
+test("an executor that ended before the reload is made up for by the next", async () => {
+  writeFileSync(join(dir, "state"), "active");
+  await overrides.hold("web.service");
+  rmSync(join(dir, "loaded", "web.service.d"), { recursive: true });
+  overrides = another();
+  expect(await run("monitor", 1_000)).toBe(0);
+  await expect.poll(loaded).toEqual(["web.service.d"]);
+  await overrides.hold("web.service");
+  rmSync(join(dir, "system", "web.service.d"), { recursive: true });
+  overrides = another();
+  await overrides.release("web.service");
+  expect(loaded()).toEqual([]);
+  const before = calls().length;
+  await overrides.release("web.service");
+  expect(calls()).toHaveLength(before);
+});
+
+test("names with a backslash are understood", async () => {
+  const unit = "srv-my\\x2ddata.mount";
+  await overrides.hold(unit);
+  const before = calls().length;
+  overrides = another();
+  await overrides.hold(unit);
+  expect(calls()).toHaveLength(before);
+});
+
+test("a probe that finds nothing, and the next start of the executor, remove what was left", async () => {
+  for (const unit of ["web.service", "db@main.service", "gone.mount"]) await overrides.hold(unit);
+  overrides = another();
+  const operation = { agent: { class: "systemd", provider: null, type: "web" } };
+  const record = Buffer.from(JSON.stringify({ operation }));
+  const known = knownUnits({ range: () => [["history/r/start/0", record]] });
+  await overrides.releaseUnknown(known);
+  expect(loaded()).toEqual(["web.service.d"]);
+  expect(await run("monitor")).toBe(7);
+  await expect.poll(loaded).toEqual([]);
+});
+
+test("what a socket starts is stopped as late as the socket; only services have a Restart", async () => {
+  await overrides.hold("web.socket");
+  expect(loaded()).toEqual(["web.service.d", "web.socket.d"]);
+  for (const unit of loaded()) expect(textOf(unit.slice(0, -2))).not.toContain("Restart");
+  await overrides.release("web.socket");
+  expect(loaded()).toEqual([]);
+});
+
+test("files of others in the same folder stay, and a systemctl that fails stops nobody", async () => {
+  await overrides.hold("web.service");
+  writeFileSync(join(dir, "system/web.service.d/mine.conf"), "");
+  await overrides.release("web.service");
+  expect(existsSync(join(dir, "system/web.service.d/mine.conf"))).toBe(true);
+  rmSync(join(dir, "systemctl"));
+  await overrides.hold("web.service");
+  await overrides.release("web.service");
+});

@@ -1,0 +1,75 @@
+/** The loop of the executor (@quorate/executor) on real processes and a real disk. */
+import {
+  type ExecutorCore,
+  ExecutorLoop,
+  type ExecutorPorts,
+  type StoredRecord,
+} from "@quorate/executor";
+import {
+  type Clock,
+  type Logger,
+  type Store,
+  type StoreChange,
+  crash,
+  settle,
+  systemTimers,
+} from "@quorate/runtime";
+import { createAgentPort } from "./agents/agent-port.ts";
+import type { AgentRunner } from "./agents/agent-run.ts";
+
+export interface HostParts extends Pick<ExecutorPorts, "report" | "result" | "progress"> {
+  readonly core: ExecutorCore;
+  readonly store: Pick<Store, "write">;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly run: AgentRunner;
+}
+
+export interface ExecutorHost {
+  readonly loop: ExecutorLoop;
+  /**
+   * Waits for the agents that run, so that their results are written down; not longer than
+   * `withinMs`. What goes on is found again after the next start.
+   */
+  settle(withinMs: number): Promise<void>;
+  /** The store may be closed then. */
+  stop(): Promise<void>;
+}
+
+export function hostExecutor(parts: HostParts): ExecutorHost {
+  const { core, store, clock, log, run, report, result, progress } = parts;
+  const end = new AbortController();
+  const loop = new ExecutorLoop(core, {
+    timers: systemTimers(clock),
+    log,
+    store: {
+      write: (records, written) =>
+        void store.write(records.map(storeChange)).then(() => written(null), written),
+    },
+    agents: createAgentPort({ run, log, end: end.signal }),
+    report,
+    result,
+    progress,
+    onCrash: crash,
+  });
+  return {
+    loop,
+    settle: (withinMs) => settle(() => loop.isBusy, withinMs),
+    stop() {
+      end.abort();
+      return new Promise((resolve) => loop.stop(resolve));
+    },
+  };
+}
+
+function storeChange({ key, value }: StoredRecord): StoreChange {
+  return value === null ? { remove: key } : { put: key, value: Buffer.from(value, "utf8") };
+}
+
+/** Everything the store holds, as the core reads it. */
+export function storedRecords(store: Store): StoredRecord[] {
+  return Array.from(store.range(""), ([key, value]) => ({
+    key,
+    value: Buffer.from(value).toString("utf8"),
+  }));
+}

@@ -1,0 +1,151 @@
+/**
+ * Pacemaker's tools at the socket `tools.sock`, for agents and for whoever else calls them often.
+ * They answer in a thread that begins with the first call, and ends when none has come for a while:
+ * services/pacemaker-tools/src/calls. A thread that fails or hangs takes nothing else with it.
+ */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { QuorateError } from "@quorate/core";
+import {
+  type LineServer,
+  type Logger,
+  type WorkerHandle,
+  deferred,
+  serveLines,
+  startWorker,
+} from "@quorate/runtime";
+
+/** Beside a program of the npm package, and beside the services of a built tree. */
+const THREAD = ["tool-thread.js", "../../../pacemaker-tools/dist/tool-thread.js"];
+/** Root alone: a tool does what whoever calls it may do. */
+const MODE = 0o600;
+/** A change waits for a majority for so long; the socket is idle meanwhile. */
+const ANSWER_MS = 25_000;
+/** Longer than most monitors wait between two calls. */
+const IDLE_MS = 600_000;
+
+interface Request {
+  readonly id: number;
+  readonly line: string;
+}
+
+interface Reply {
+  readonly id: number;
+  readonly answer: string | null;
+  readonly why: string;
+}
+
+export interface ToolCallOptions {
+  /** `paths.run` */
+  readonly run: string;
+  readonly log: Logger;
+  /** Where the module of the thread is looked for. */
+  readonly programs?: string;
+  /** How long the thread stays, and keeps its memory, without a call. */
+  readonly idleMs?: number;
+}
+
+/** Null: the command is not here. Tools then start a process for each call. */
+export async function serveToolCalls({
+  run,
+  log,
+  programs = import.meta.dirname,
+  idleMs = IDLE_MS,
+}: ToolCallOptions): Promise<LineServer | null> {
+  const module = THREAD.map((path) => join(programs, path)).find((path) => existsSync(path));
+  if (module === undefined) return null;
+  const desk = new Desk(pathToFileURL(module), log, idleMs);
+  const answer = (line: string): Promise<string> => desk.ask(line);
+  const server = await serveLines({ path: join(run, "tools.sock"), answer, log, mode: MODE });
+  return {
+    async close() {
+      await server.close();
+      await desk.close();
+    },
+  };
+}
+
+interface Open {
+  readonly resolve: (answer: string) => void;
+  readonly reject: (error: Error) => void;
+  readonly timer: NodeJS.Timeout;
+}
+
+class Desk {
+  readonly #module: URL;
+  readonly #log: Logger;
+  readonly #idleMs: number;
+  readonly #open: Map<number, Open> = new Map();
+  #thread: WorkerHandle<Request> | null = null;
+  #last = 0;
+  #idle: NodeJS.Timeout | null = null;
+
+  constructor(module: URL, log: Logger, idleMs: number) {
+    this.#module = module;
+    this.#log = log;
+    this.#idleMs = idleMs;
+  }
+
+  ask(line: string): Promise<string> {
+    clearTimeout(this.#idle ?? undefined);
+    const id = ++this.#last;
+    const { promise, resolve, reject } = deferred<string>();
+    const late = (): void => this.#giveUp(`no answer within ${ANSWER_MS} ms`);
+    this.#open.set(id, { resolve, reject, timer: setTimeout(late, ANSWER_MS) });
+    this.#thread ??= this.#start();
+    this.#thread.post({ id, line });
+    return promise;
+  }
+
+  async close(): Promise<void> {
+    clearTimeout(this.#idle ?? undefined);
+    const thread = this.#thread;
+    this.#thread = null;
+    this.#end("the executor stops");
+    await thread?.terminate();
+  }
+
+  #start(): WorkerHandle<Request> {
+    const thread: WorkerHandle<Request> = startWorker<Request, Reply>({
+      url: this.#module,
+      name: "tools",
+      data: null,
+      onMessage: (reply) => this.#onReply(reply),
+      onExit: ({ code, error }) => {
+        if (this.#thread === thread) this.#giveUp(error?.message ?? `it ended with code ${code}`);
+      },
+    });
+    return thread;
+  }
+
+  #onReply({ id, answer, why }: Reply): void {
+    const open = this.#open.get(id);
+    if (open === undefined) return;
+    this.#open.delete(id);
+    clearTimeout(open.timer);
+    if (answer === null) open.reject(new QuorateError("QUORATE_DISCONNECTED", why));
+    else open.resolve(answer);
+    if (this.#open.size > 0) return;
+    this.#idle = setTimeout(() => void this.close(), this.#idleMs).unref();
+  }
+
+  #giveUp(why: string): void {
+    this.#log.warn(
+      { why },
+      "the thread of Pacemaker's tools is given up; the next call starts another",
+    );
+    const thread = this.#thread;
+    this.#thread = null;
+    this.#end(why);
+    void thread?.terminate();
+  }
+
+  #end(why: string): void {
+    for (const { reject, timer } of this.#open.values()) {
+      clearTimeout(timer);
+      reject(new QuorateError("QUORATE_DISCONNECTED", why));
+    }
+    this.#open.clear();
+  }
+}

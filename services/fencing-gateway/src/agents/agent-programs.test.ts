@@ -1,0 +1,61 @@
+/** A fence agent that goes for a moment, as when its package is replaced, and comes back. */
+import { chmodSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { DeviceResult, FenceAction } from "@quorate/fencing-gateway";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { createFenceAgents } from "./fence-agent.ts";
+
+let dir: string;
+let agents: ReturnType<typeof createFenceAgents>;
+beforeEach(() => {
+  dir = mkdtempSync(join(tmpdir(), "quorate-programs-"));
+  agents = createFenceAgents({ directories: [dir] });
+  writeAgent("exit 0");
+});
+afterEach(() => {
+  agents.close();
+  rmSync(dir, { recursive: true, force: true });
+});
+
+function writeAgent(text: string): void {
+  writeFileSync(join(dir, "new"), `#!/bin/sh\n${text}\n`);
+  chmodSync(join(dir, "new"), 0o755);
+  renameSync(join(dir, "new"), join(dir, "fence_test"));
+}
+
+function run(action: FenceAction, timeoutMs = 20_000): Promise<DeviceResult> {
+  const device = { id: "d", agent: "fence_test", parameters: {} };
+  return agents.run({ device, action, actionName: action, target: null, plug: "1", timeoutMs });
+}
+
+const soon = (result: Promise<DeviceResult>): Promise<unknown> =>
+  Promise.race([result, sleep(500, "it waits")]);
+
+test.each([
+  { name: "is gone", text: null },
+  { name: "has no interpreter", text: "#!/nowhere/python3" },
+  { name: "is empty", text: "" },
+  { name: "misses a library", text: "#!/bin/sh\necho ModuleNotFoundError: fencing >&2; exit 1" },
+])("while an agent that worked $name, the device is not failed", async ({ text }) => {
+  expect(await run("monitor")).toMatchObject({ kind: "done" });
+  if (text === null) rmSync(join(dir, "fence_test"));
+  else writeFileSync(join(dir, "fence_test"), text);
+  const results = [run("monitor"), run("on")];
+  for (const result of results) expect(await soon(result)).toBe("it waits");
+  writeAgent("exit 0");
+  for (const result of results) expect(await result).toMatchObject({ kind: "done" });
+});
+
+test("one that never worked here fails at once, and one that stays away after half of the time", async () => {
+  rmSync(join(dir, "fence_test"));
+  const missing = { kind: "failed", detail: `no fence agent fence_test in ${dir}` };
+  expect(await soon(run("monitor"))).toEqual(missing);
+  writeAgent("exit 0");
+  await run("monitor");
+  rmSync(join(dir, "fence_test"));
+  const startedMs = performance.now();
+  expect(await run("monitor", 2_000)).toEqual(missing);
+  expect(performance.now() - startedMs).toBeGreaterThan(900);
+});

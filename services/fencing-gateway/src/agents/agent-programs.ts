@@ -1,0 +1,98 @@
+/**
+ * The programs of fence agents and plug-ins. One that worked here and is missing for a moment, as
+ * while its package is replaced, is waited for: a device must not fail for that. The wait takes
+ * half of the run's time at most, so that the agent can still do its work in the rest.
+ */
+import { stat } from "node:fs/promises";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import {
+  ProgramAbsences,
+  type RunOptions,
+  type RunResult,
+  type RunningProcess,
+  readAgentEnvironment,
+  runProcess,
+  withAgentEnvironment,
+} from "@quorate/runtime";
+
+const LOOK_AGAIN_MS = 100;
+/** It, its interpreter or one of its libraries was not there or was being written. */
+const CANNOT_RUN = /\b(?:ENOENT|ENOTDIR|EACCES|ETXTBSY|ESTALE)\b/;
+const LACKS_LIBRARY = /error while loading shared libraries|ModuleNotFoundError|can't open file /;
+
+export interface AgentCall extends Omit<RunOptions, "command"> {
+  /** What is run on behalf of the agent. Default: the agent itself. */
+  readonly command?: string;
+}
+
+export class AgentPrograms {
+  readonly #directories: readonly string[];
+  readonly #absences = new ProgramAbsences();
+  readonly #under = new Set<RunningProcess>();
+  #isClosed = false;
+
+  readonly #environment: string;
+
+  /** `directories` are searched in order. `environment`: file with variables for all agents. */
+  constructor(directories: readonly string[], environment: string = "") {
+    this.#directories = directories;
+    this.#environment = environment;
+  }
+
+  /** Null: it is not here. */
+  async run(name: string, options: AgentCall): Promise<RunResult | null> {
+    const startedMs = performance.now();
+    for (;;) {
+      const elapsedMs = performance.now() - startedMs;
+      const timeoutMs = Math.max(1, Math.ceil(options.timeoutMs - elapsedMs));
+      const result = await this.#attempt(name, { ...options, timeoutMs });
+      if (result !== null && !isIncomplete(result)) {
+        this.#absences.noteWorked(name);
+        return result;
+      }
+      const nowMs = performance.now();
+      const isInTime = nowMs - startedMs < options.timeoutMs / 2;
+      if (this.#isClosed || !isInTime || !this.#absences.mayReturn(name, nowMs)) return result;
+      await sleep(LOOK_AGAIN_MS);
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const process of this.#under) process.kill();
+  }
+
+  async #attempt(name: string, options: AgentCall): Promise<RunResult | null> {
+    const agent = await this.#find(name);
+    if (agent === null) return null;
+    const env = withAgentEnvironment(options.env, readAgentEnvironment(this.#environment));
+    const process = runProcess({ command: agent, cwd: "/", ...options, env });
+    this.#under.add(process);
+    const result = await process.result;
+    this.#under.delete(process);
+    return result;
+  }
+
+  async #find(name: string): Promise<string | null> {
+    for (const directory of this.#directories) {
+      const file = join(directory, name);
+      if (await hasContent(file)) return file;
+    }
+    return null;
+  }
+}
+
+/** A shell takes an empty file, which a power cut can leave, for a program that succeeds. */
+async function hasContent(file: string): Promise<boolean> {
+  try {
+    return (await stat(file)).size > 0;
+  } catch {
+    return false;
+  }
+}
+
+function isIncomplete({ spawnError, code, stderr }: RunResult): boolean {
+  if (spawnError !== null) return CANNOT_RUN.test(spawnError);
+  return code !== null && code !== 0 && LACKS_LIBRARY.test(stderr);
+}

@@ -1,0 +1,162 @@
+/**
+ * Against a plug-in of our own that keeps the interface of cluster-glue, and those of Debian where
+ * they are installed.
+ */
+import { existsSync } from "node:fs";
+import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { DeviceResult, FenceAction } from "@quorate/fencing-gateway";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { createExternalPlugins } from "./external-plugin.ts";
+
+const PLUGIN = `#!/bin/sh
+echo "$* hostname=$hostname pcmk=$pcmk_host_list" >> "$state/calls"
+case "$behave" in
+  hang) sleep 60;;
+  lost) echo "cannot read $PWD/etc/pvfs2" >&2; sleep 60;;
+  place) pwd; exit 1;;
+  fail) echo "login as $userid with $passwd failed" >&2; exit 1;;
+esac
+case "$1" in
+  gethosts) echo $hostname;;
+  status|on|off|reset) ;;
+  *) exit 1;;
+esac
+`;
+const GLUE = "/usr/lib/stonith/plugins";
+
+let directory: string;
+let adapter: ReturnType<typeof createExternalPlugins>;
+beforeAll(async () => {
+  directory = await mkdtemp(join(tmpdir(), "quorate-plugin-"));
+  await mkdir(join(directory, "external"));
+  await writeFile(join(directory, "external", "test"), PLUGIN);
+  await chmod(join(directory, "external", "test"), 0o755);
+  adapter = createExternalPlugins({ directories: ["/nonexistent", directory] });
+});
+afterAll(() => rm(directory, { recursive: true }));
+
+interface Given {
+  readonly agent?: string;
+  readonly parameters?: Record<string, string>;
+  readonly timeoutMs?: number;
+}
+
+function run(action: FenceAction, given: Given = {}): Promise<DeviceResult> {
+  const { agent = "external/test", timeoutMs = 5_000 } = given;
+  const own = { state: directory, hostname: "node2", userid: "admin", passwd: "topsecret" };
+  const parameters = { ...own, pcmk_host_list: "node2", ...given.parameters };
+  const isOfNode = !["list", "monitor"].includes(action);
+  const target = isOfNode ? "node2" : null;
+  const device = { id: "d", agent, parameters };
+  return adapter.run({ device, action, actionName: action, target, plug: target, timeoutMs });
+}
+
+test("a plug-in is called by its own words, with its parameters and without the manager's", async () => {
+  for (const action of ["off", "on", "reboot", "monitor"] as const) {
+    expect(await run(action)).toMatchObject({ kind: "done", powered: null });
+  }
+  expect(await run("list")).toMatchObject({ kind: "done", targets: ["node2"] });
+  const calls = (await readFile(join(directory, "calls"), "utf8")).trimEnd().split("\n");
+  const words = ["off node2", "on node2", "reset node2", "status", "gethosts"];
+  expect(calls).toEqual(words.map((word) => `${word} hostname=node2 pcmk=`));
+});
+
+test.each<{ name: string; action: FenceAction; given: Given; want: object }>([
+  {
+    name: "exit 1, and no password",
+    action: "off",
+    given: { parameters: { behave: "fail" } },
+    want: { kind: "unverified", detail: "exit 1: login as admin with *** failed" },
+  },
+  {
+    name: "no answer in time",
+    action: "off",
+    given: { parameters: { behave: "hang" }, timeoutMs: 150 },
+    want: { kind: "unknown", detail: "external/test killed after 150 ms" },
+  },
+  {
+    name: "what it said before it was ended is kept",
+    action: "list",
+    given: { parameters: { behave: "lost" }, timeoutMs: 2_000 },
+    want: {
+      kind: "unknown",
+      detail: "external/test killed after 2000 ms: cannot read //etc/pvfs2",
+    },
+  },
+  {
+    name: "it runs in /, as resource agents do",
+    action: "off",
+    given: { parameters: { behave: "place" } },
+    want: { kind: "unverified", detail: "exit 1: /" },
+  },
+  {
+    name: "no host",
+    action: "list",
+    given: { parameters: { hostname: "" } },
+    want: { kind: "unverified", detail: "external/test names no host" },
+  },
+  {
+    name: "the power cannot be read",
+    action: "status",
+    given: {},
+    want: { kind: "failed", detail: "external/test cannot say whether a machine has power" },
+  },
+  {
+    name: "not installed",
+    action: "off",
+    given: { agent: "external/none" },
+    want: { kind: "failed", detail: expect.stringMatching(/^no external\/none in /) },
+  },
+  {
+    name: "a path is no name",
+    action: "off",
+    given: { agent: "external/../../bin/sh" },
+    want: { kind: "failed" },
+  },
+  {
+    name: "what the loader obeys is no parameter",
+    action: "off",
+    given: { parameters: { LD_PRELOAD: "x" } },
+    want: { kind: "failed", detail: "parameter LD_PRELOAD cannot be an environment variable" },
+  },
+])("$name", async ({ action, given, want }) => {
+  expect(await run(action, given)).toMatchObject(want);
+});
+
+test.each([
+  { name: "the password is no argument", given: {}, args: "-U admin -E", env: "topsecret" },
+  {
+    name: "the password is in a file",
+    given: { passwd_method: "file", passwd: "/etc/bmc", interface: "lanplus", priv: "OPERATOR" },
+    args: "-U admin -f /etc/bmc -L OPERATOR",
+    env: "",
+  },
+])("the BMC behind external/ipmi is asked: $name", async ({ given, args, env }) => {
+  const tool = join(directory, "ipmitool");
+  const script = `#!/bin/sh\necho "$* $IPMI_PASSWORD" > "$state/asked"\necho "Chassis Power is $power"\n`;
+  await writeFile(tool, script, { mode: 0o755 });
+  await writeFile(join(directory, "external", "ipmi"), PLUGIN, { mode: 0o755 });
+  const ask = (power: string): Promise<DeviceResult> => {
+    const parameters = { ipmitool: tool, ipaddr: "10.0.0.2", power, ...given };
+    return run("status", { agent: "external/ipmi", parameters });
+  };
+  expect(await ask("on")).toMatchObject({ kind: "done", powered: true });
+  const words = `-I ${given.interface ?? "lan"} -H 10.0.0.2 ${args} power status ${env}`;
+  expect(await readFile(join(directory, "asked"), "utf8")).toBe(`${words}\n`);
+  expect(await ask("off")).toMatchObject({ kind: "done", powered: false });
+  expect(await ask("officially unknown")).toMatchObject({ kind: "unknown" });
+});
+
+test.runIf(existsSync(join(GLUE, "external", "ssh")))(
+  "Debian's external/ssh, unmodified, names its hosts",
+  async () => {
+    const glue = createExternalPlugins({ directories: [GLUE] });
+    const device = { id: "d", agent: "external/ssh", parameters: { hostlist: "node1 node2" } };
+    const list = { device, action: "list", actionName: "list", target: null, plug: null } as const;
+    expect(await glue.run({ ...list, timeoutMs: 10_000 })).toMatchObject({
+      targets: ["node1", "node2"],
+    });
+  },
+);

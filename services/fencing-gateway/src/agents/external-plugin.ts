@@ -1,0 +1,93 @@
+/**
+ * STONITH plug-ins of cluster-glue (`external/ipmi`), and those that were written for Heartbeat:
+ * the action and the host are arguments, parameters are environment variables, 0 is success. They
+ * do not say whether a machine has power; of `external/ipmi` the BMC does. Source: cluster-glue,
+ * README.external.
+ */
+import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
+import type { RunResult } from "@quorate/runtime";
+import { OUTPUT_MAX, lastWords } from "./agent-output.ts";
+import { AgentPrograms } from "./agent-programs.ts";
+import type { DeviceAdapter } from "../device-adapter.ts";
+import { ipmiStatus, withPower } from "./ipmi-power.ts";
+
+const PLUGIN_NAME = /^external\/[A-Za-z0-9_-][A-Za-z0-9_.-]{0,63}$/;
+/** The last one has `ha_log.sh`, by which the plug-ins log. */
+const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/usr/share/cluster-glue";
+const VARIABLE = /^[A-Za-z_][A-Za-z0-9_]*$/;
+/** What the shell and the loader obey is no parameter. */
+const RESERVED = /^(?:PATH|IFS|ENV|BASH_ENV|SHELLOPTS|BASHOPTS|PS4|LD_.*|HA_LOGTAG)$/;
+
+/** What the plug-in calls what the manager means. */
+const ACTIONS: Readonly<Record<string, string>> = {
+  off: "off",
+  on: "on",
+  reboot: "reset",
+  list: "gethosts",
+  monitor: "status",
+};
+
+/** `directories` are searched in order for `external/NAME`. */
+export function createExternalPlugins(options: {
+  readonly directories: readonly string[];
+  readonly environment?: string;
+}): DeviceAdapter {
+  const programs = new AgentPrograms(options.directories, options.environment);
+  return {
+    async run(run) {
+      const { agent } = run.device;
+      const env = environment(run);
+      if (typeof env === "string") return { kind: "failed", detail: env };
+      const isQuestion = run.action === "status";
+      if (isQuestion && agent !== "external/ipmi") {
+        return { kind: "failed", detail: `${agent} cannot say whether a machine has power` };
+      }
+      const call = isQuestion ? ipmiStatus(run.device, env) : { args: words(run), env };
+      const bounds = { timeoutMs: run.timeoutMs, outputLimit: OUTPUT_MAX };
+      const result = PLUGIN_NAME.test(agent)
+        ? await programs.run(agent, { ...call, ...bounds })
+        : null;
+      if (result === null) {
+        return { kind: "failed", detail: `no ${agent} in ${options.directories.join(", ")}` };
+      }
+      const read = readResult(run, result);
+      return isQuestion ? withPower(read, result) : read;
+    },
+    close: () => programs.close(),
+  };
+}
+
+function words({ actionName, plug }: DeviceRun): readonly string[] {
+  const action = ACTIONS[actionName] ?? actionName;
+  return plug === null ? [action] : [action, plug];
+}
+
+/** A text says what is wrong. */
+function environment({ device }: DeviceRun): Record<string, string> | string {
+  const own = Object.entries(device.parameters).filter(([name]) => !name.startsWith("pcmk_"));
+  const wrong = own.find(([name]) => !VARIABLE.test(name) || RESERVED.test(name));
+  if (wrong !== undefined) return `parameter ${wrong[0]} cannot be an environment variable`;
+  if (own.some(([, value]) => value.includes("\0"))) return "a parameter holds a zero byte";
+  return { ...Object.fromEntries(own), PATH, LC_ALL: "C", HA_LOGTAG: `stonith ${device.id}` };
+}
+
+function readResult(run: DeviceRun, result: RunResult): DeviceResult {
+  const { agent } = run.device;
+  const { spawnError, timedOut, code, signal } = result;
+  if (spawnError !== null) {
+    return { kind: "failed", detail: `${agent} could not be started: ${spawnError}` };
+  }
+  if (timedOut) {
+    const detail = `${agent} killed after ${run.timeoutMs} ms${lastWords(run, result)}`;
+    return { kind: "unknown", detail };
+  }
+  if (code === null)
+    return { kind: "unknown", detail: `${agent} ended by ${signal ?? "a signal"}` };
+  if (code !== 0) return { kind: "unverified", detail: `exit ${code}${lastWords(run, result)}` };
+  const targets =
+    run.action === "list" ? result.stdout.split(/\s+/).filter((name) => name !== "") : [];
+  if (run.action === "list" && targets.length === 0) {
+    return { kind: "unverified", detail: `${agent} names no host` };
+  }
+  return { kind: "done", powered: null, targets, detail: "exit 0" };
+}

@@ -1,0 +1,155 @@
+/**
+ * Fence agents of the field (`fence_*`): parameters as `key=value` lines on stdin, the result in
+ * the exit code. Source: ClusterLabs FenceAgentAPI.
+ */
+import { type DeviceResult, type DeviceRun, agentArguments } from "@quorate/fencing-gateway";
+import type { RunResult } from "@quorate/runtime";
+import { OUTPUT_MAX, lastWords } from "./agent-output.ts";
+import { takesPlug } from "./agent-plugs.ts";
+import { AgentPrograms } from "./agent-programs.ts";
+import type { DeviceAdapter } from "../device-adapter.ts";
+import { judgeOff, needsList } from "./listed-outlets.ts";
+import { plugByPlug } from "./plug-by-plug.ts";
+
+const ENVIRONMENT = {
+  PATH: "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+  LC_ALL: "C",
+};
+const AGENT_NAME = /^fence_[A-Za-z0-9_-]{1,64}$/;
+
+/**
+ * How fence_xvm and fence_virt list a machine: `node1 4f1c3b1e-… on`. Source: fence-virt,
+ * do_read_hostlist.
+ */
+const VIRTUAL_MACHINE = /^(.+?)\s+([\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12})\s+(?:on|off)$/i;
+
+/** Characters of a list, which has a line for each virtual machine of a whole data centre. */
+const LIST_MAX = 4 * 1024 * 1024;
+
+/** What agents print, with exit code 0, whose device has no list. */
+const NO_LIST = /^(?:N\/A$|NOTICE: List option is not working)/m;
+
+const ONE_MACHINE =
+  "has no list, and no plugs: which node it switches must stand in pcmk_host_list";
+
+/** `directories` are searched in order for the agent. */
+export function createFenceAgents(options: {
+  readonly directories: readonly string[];
+  readonly environment?: string;
+}): DeviceAdapter {
+  const programs = new AgentPrograms(options.directories, options.environment);
+  async function call(run: DeviceRun): Promise<DeviceResult> {
+    const { agent } = run.device;
+    const stdin = agentInput(run);
+    if (stdin === null) return { kind: "failed", detail: "a parameter holds a line break" };
+    const { timeoutMs } = run;
+    const bounds = { timeoutMs, outputLimit: run.action === "list" ? LIST_MAX : OUTPUT_MAX };
+    const words = { args: [], env: ENVIRONMENT, stdin };
+    const result = AGENT_NAME.test(agent)
+      ? await programs.run(agent, { ...words, ...bounds })
+      : null;
+    if (result !== null) return readResult(run, result);
+    const detail = `no fence agent ${agent} in ${options.directories.join(", ")}`;
+    return { kind: "failed", detail };
+  }
+  /** An agent that is not there is told by the call that follows. */
+  async function knowsPlugs({ device, timeoutMs }: DeviceRun): Promise<boolean> {
+    if (!AGENT_NAME.test(device.agent)) return true;
+    const asked = { args: [], env: ENVIRONMENT, stdin: "action=metadata\n", timeoutMs };
+    const result = await programs.run(device.agent, asked);
+    const hostArgument = device.parameters["pcmk_host_argument"] ?? "";
+    return result === null || (result.code === 0 && takesPlug(result.stdout, hostArgument));
+  }
+  async function ask(run: DeviceRun): Promise<DeviceResult> {
+    const startedMs = performance.now();
+    if (run.identifies === true && !(await knowsPlugs(run))) {
+      return { kind: "failed", detail: `${run.device.agent} ${ONE_MACHINE}` };
+    }
+    const result = await call(run);
+    if (!needsList(run, result)) return result;
+    const timeoutMs = Math.max(1, Math.floor(run.timeoutMs - (performance.now() - startedMs)));
+    const question = { action: "list", actionName: "list", target: null, plug: null } as const;
+    return judgeOff(result, run, await call({ ...run, ...question, timeoutMs }));
+  }
+  return {
+    async run(run) {
+      const endMs = performance.now() + run.timeoutMs;
+      let result: DeviceResult = { kind: "failed", detail: "the plug names no outlet" };
+      for (const one of plugByPlug(run)) {
+        result = await ask({
+          ...one,
+          timeoutMs: Math.max(1, Math.ceil(endMs - performance.now())),
+        });
+        // A node has power while one of its outlets has
+        if (result.kind !== "done" || result.powered === true) break;
+      }
+      return result;
+    },
+    close: () => programs.close(),
+  };
+}
+
+/** Null when a value would end its line early and so inject another parameter. */
+function agentInput(run: DeviceRun): string | null {
+  const entries = Object.entries(agentArguments(run));
+  if (entries.some((entry) => entry.some((text) => /[\r\n\0]/.test(text)))) return null;
+  return entries.map(([name, value]) => `${name}=${value}\n`).join("");
+}
+
+function readResult(run: DeviceRun, result: RunResult): DeviceResult {
+  if (result.spawnError !== null)
+    return {
+      kind: "failed",
+      detail: `${run.device.agent} could not be started: ${result.spawnError}`,
+    };
+  if (result.timedOut)
+    return {
+      kind: "unknown",
+      detail: `${run.device.agent} killed after ${run.timeoutMs} ms${lastWords(run, result)}`,
+    };
+  if (result.code === null)
+    return {
+      kind: "unknown",
+      detail: `${run.device.agent} ended by ${result.signal ?? "a signal"}`,
+    };
+  const said = lastWords(run, result);
+  if (run.action === "list" && result.code === 0 && NO_LIST.test(result.stdout)) {
+    return { kind: "failed", detail: `${run.device.agent} has no list` };
+  }
+  if (run.action === "status") return readStatus(run, result.code, result, said);
+  if (result.code !== 0) return { kind: "unverified", detail: `exit ${result.code}${said}` };
+  const list = run.action === "list" ? readList(result.stdout) : { targets: [] };
+  return { kind: "done", powered: null, ...list, detail: "exit 0" };
+}
+
+/**
+ * 0 is on, 2 is off, anything else no answer. Exit code 2 is also what an interpreter gives when it
+ * cannot read the agent or its arguments, so an agent that talks must say "off" for it to be
+ * believed.
+ */
+function readStatus(
+  run: DeviceRun,
+  code: number,
+  { stdout, stderr }: RunResult,
+  said: string,
+): DeviceResult {
+  if (code === 0) return { kind: "done", powered: true, targets: [], detail: "on" };
+  if (code !== 2) return { kind: "unverified", detail: `exit ${code}${said}` };
+  const talks = `${stdout}${stderr}`.trim() !== "";
+  if (talks && !/\boff\b/i.test(stdout))
+    return { kind: "unverified", detail: `${run.device.agent} exit 2 without saying off${said}` };
+  return { kind: "done", powered: false, targets: [], detail: "off" };
+}
+
+/** Lines `plug,alias` (or `plug` alone), or virtual machines with their UUID for an alias. */
+function readList(
+  stdout: string,
+): Pick<Extract<DeviceResult, { kind: "done" }>, "targets" | "plugs"> {
+  const rows = stdout.split("\n").map((line) => {
+    const machine = VIRTUAL_MACHINE.exec(line.trim())?.slice(1);
+    return machine ?? line.split(",").map((part) => part.trim());
+  });
+  const targets = rows.map(([plug = ""]) => plug).filter((plug) => plug !== "");
+  const named = rows.filter(([plug = "", alias = ""]) => plug !== "" && alias !== "");
+  return { targets, plugs: Object.fromEntries(named.map(([plug, alias]) => [alias, plug])) };
+}

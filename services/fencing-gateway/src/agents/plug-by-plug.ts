@@ -1,0 +1,35 @@
+/**
+ * Agents that speak SNMP look their outlet up once: of `2,3`, a node with two supplies, most of
+ * them switch and read the first alone, and say that all is off. They are called for each outlet by
+ * itself. Source: fence-agents 4.12.
+ */
+import type { DeviceRun } from "@quorate/fencing-gateway";
+
+const AGENTS = new Set([
+  "fence_apc_snmp",
+  "fence_cisco_mds",
+  "fence_eaton_snmp",
+  "fence_emerson",
+  "fence_ibmblade",
+  "fence_ifmib",
+  "fence_intelmodular",
+  "fence_ipdu",
+  "fence_lindypdu",
+  "fence_tripplite_snmp",
+]);
+
+export function plugByPlug(run: DeviceRun): readonly DeviceRun[] {
+  const { device, plug } = run;
+  if (plug === null || !AGENTS.has(device.agent)) return [run];
+  const plugs = plug.split(device.parameters["plug_separator"] || ",");
+  if (plugs.length === 1) return [run];
+  return plugs.map((part) => {
+    const one = part.trim();
+    // A plug that the configuration fixes goes before the one that the manager names
+    const parameters = Object.entries(device.parameters).map(([name, value]) => {
+      const isFixed = value === plug && ["port", "plug"].includes(name);
+      return [name, isFixed ? one : value] as const;
+    });
+    return { ...run, plug: one, device: { ...device, parameters: Object.fromEntries(parameters) } };
+  });
+}

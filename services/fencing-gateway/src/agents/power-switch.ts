@@ -1,0 +1,71 @@
+/**
+ * What the power commands of the 2007 set-up do to devices. It is done as a fencing is: an outlet
+ * counts as off when its status says so. Anything but success is an error, with what the device
+ * said.
+ */
+import { randomUUID } from "node:crypto";
+import {
+  type FenceAction,
+  type FenceDevice,
+  type FenceReply,
+  createFencingCore,
+} from "@quorate/fencing-gateway";
+import { silentLogger, systemClock } from "@quorate/runtime";
+import { createAdapters } from "../adapters.ts";
+import { createGateway } from "../gateway.ts";
+
+export interface PowerSwitch {
+  turn(device: FenceDevice, target: string, action: "on" | "off" | "reboot"): Promise<void>;
+  /** Null: the device does not say. */
+  status(device: FenceDevice, target: string): Promise<boolean | null>;
+  /** Whether all of them answer. */
+  monitor(devices: readonly FenceDevice[]): Promise<void>;
+  close(): Promise<void>;
+}
+
+const TIMEOUT_MS = 120_000;
+
+export function createPowerSwitch(): PowerSwitch {
+  const adapters = createAdapters({ agentDirectories: ["/usr/sbin"] });
+  const gateway = createGateway({
+    core: createFencingCore({ node: "", stored: { authority: null, ledger: [] } }),
+    store: { write: () => Promise.resolve() },
+    adapters,
+    log: silentLogger,
+    clock: systemClock,
+  });
+
+  async function ask(
+    device: FenceDevice,
+    target: string | null,
+    action: FenceAction,
+  ): Promise<FenceReply> {
+    const reply = await gateway.ask({
+      authority: { term: 1, view: 1 },
+      fenceId: randomUUID(),
+      action,
+      target,
+      targetBootId: null,
+      devices: [device],
+      timeoutMs: TIMEOUT_MS,
+    });
+    if (reply.outcome === "succeeded") return reply;
+    throw new Error(`${action}: ${reply.outcome}: ${reply.detail}`);
+  }
+
+  return {
+    async turn(device, target, action) {
+      for (const one of action === "reboot" ? (["off", "on"] as const) : [action]) {
+        await ask(device, target, one);
+      }
+    },
+    status: async (device, target) => (await ask(device, target, "status")).powered,
+    async monitor(devices) {
+      await Promise.all(devices.map((device) => ask(device, null, "monitor")));
+    },
+    async close() {
+      await gateway.stop();
+      adapters.close();
+    },
+  };
+}

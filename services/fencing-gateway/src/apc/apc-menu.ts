@@ -1,0 +1,232 @@
+/**
+ * PDUs of APC over SSH: the menu of older firmware, and the command line (`apc>`) of newer one. A
+ * PDU takes one visitor at a time, so whoever comes in also logs out. Facts: APC's user's guides
+ * for the AP79xx and AP89xx; options are found by their names, as their numbers differ.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
+import type { Terminal } from "../ssh/ssh-terminal.ts";
+
+const ENTER = "\r";
+const TO_MAIN_MENU = "\u0003";
+const LEAVE_MS_MAX = 2_000;
+/** Steps down to the outlets, or up from them. */
+const STEPS_MAX = 8;
+const WAY_TO_OUTLETS = [
+  /^Device Manager/i,
+  /^Outlet Management/i,
+  /^Outlet Control/i,
+  /^Outlet Manager/i,
+];
+
+interface OutletRow {
+  readonly number: string;
+  readonly name: string;
+  readonly powered: boolean;
+}
+
+/** `plugs`: as the configuration names them. */
+export async function driveApcMenu(
+  terminal: Terminal,
+  { actionName }: DeviceRun,
+  plugs: readonly string[],
+): Promise<DeviceResult> {
+  const first = await terminal.read(isWaiting);
+  const way = /apc>\s*$/i.test(first) ? new CommandLine(terminal) : new Menu(terminal, first);
+  try {
+    if (actionName === "monitor") {
+      if (way instanceof CommandLine || leadsToOutlets(first)) return done({ detail: "answers" });
+      return { kind: "unverified", detail: "shows no menu of outlets" };
+    }
+    const rows = await way.outlets();
+    if (actionName === "list") {
+      if (rows.length > 0) return listed(rows);
+      return { kind: "unverified", detail: "no outlets in what it shows" };
+    }
+    const found: OutletRow[] = [];
+    for (const plug of plugs) {
+      const [row, ...others] = rowsOf(rows, plug);
+      if (row === undefined) return { kind: "failed", detail: `no outlet ${plug}` };
+      if (others.length > 0) {
+        const detail = `${others.length + 1} outlets have the name ${plug}`;
+        return { kind: "failed", detail };
+      }
+      found.push(row);
+    }
+    if (actionName === "status") {
+      const powered = found.some((row) => row.powered);
+      return done({ powered, detail: powered ? "on" : "off" });
+    }
+    if (actionName !== "on" && actionName !== "off") {
+      const detail = `action ${actionName} is none of on, off, status, list, monitor`;
+      return { kind: "failed", detail };
+    }
+    for (const row of found) {
+      if (await way.command(row, actionName)) continue;
+      return { kind: "unverified", detail: `outlet ${row.number}: the command was not accepted` };
+    }
+    return done({ detail: "accepted" });
+  } finally {
+    // The answer is known, and nobody waits for long
+    await Promise.race([way.leave().catch(() => undefined), sleep(LEAVE_MS_MAX)]);
+  }
+}
+
+function leadsToOutlets(screen: string): boolean {
+  const hasOption = WAY_TO_OUTLETS.some((label) => optionOf(screen, label) !== null);
+  return hasOption || menuRows(screen).length > 0;
+}
+
+/** A number goes before a name. More than one: the rest of them would keep its power. */
+function rowsOf(rows: readonly OutletRow[], plug: string): readonly OutletRow[] {
+  const numbered = rows.find(({ number }) => number === plug);
+  return numbered === undefined ? rows.filter(({ name }) => name === plug) : [numbered];
+}
+
+function done(said: { readonly powered?: boolean; readonly detail: string }): DeviceResult {
+  return { kind: "done", powered: null, targets: [], ...said };
+}
+
+function listed(rows: readonly OutletRow[]): DeviceResult {
+  const unique = rows.filter(({ name }) => rows.filter((row) => row.name === name).length === 1);
+  const plugs = Object.fromEntries(unique.map(({ name, number }) => [name, number]));
+  return {
+    ...done({ detail: `${rows.length} outlets` }),
+    targets: rows.map(({ number }) => number),
+    plugs,
+  } as DeviceResult;
+}
+
+/** It has said what it had to say, and waits for the user. */
+function isWaiting(screen: string): boolean {
+  return /(?:^|[\r\n])\s*(?:apc)?>\s*$/i.test(screen) || isPaused(screen);
+}
+
+function isPaused(screen: string): boolean {
+  return /to continue[^\r\n]*$/i.test(screen);
+}
+
+class Menu {
+  readonly #terminal: Terminal;
+  #screen: string;
+  /** The screen has the outlets, and a number chooses one. */
+  #isAtOutlets = false;
+
+  constructor(terminal: Terminal, screen: string) {
+    this.#terminal = terminal;
+    this.#screen = screen;
+  }
+
+  /** From the main menu. */
+  async outlets(): Promise<readonly OutletRow[]> {
+    for (let step = 0; step < STEPS_MAX; step += 1) {
+      const rows = menuRows(this.#screen);
+      this.#isAtOutlets = rows.length > 0;
+      if (this.#isAtOutlets) return rows;
+      const next = WAY_TO_OUTLETS.map((label) => optionOf(this.#screen, label)).find(
+        (option) => option !== null,
+      );
+      if (next === undefined) return [];
+      await this.#choose(next);
+    }
+    return [];
+  }
+
+  async command({ number }: OutletRow, action: "on" | "off"): Promise<boolean> {
+    if (!this.#isAtOutlets) {
+      await this.#toMainMenu();
+      await this.outlets();
+    }
+    if (!this.#isAtOutlets) return false;
+    this.#isAtOutlets = false;
+    await this.#choose(number);
+    const control = optionOf(this.#screen, /^Control/i);
+    if (control === null) return false;
+    await this.#choose(control);
+    const order = optionOf(this.#screen, action === "on" ? /^Immediate On/i : /^Immediate Off/i);
+    if (order === null) return false;
+    await this.#say(`${order}${ENTER}`);
+    if (!/yes/i.test(this.#screen)) return false;
+    await this.#say(`YES${ENTER}`);
+    const isAccepted = /success|issued/i.test(this.#screen);
+    if (isPaused(this.#screen)) await this.#say(ENTER);
+    return isAccepted;
+  }
+
+  async leave(): Promise<void> {
+    await this.#toMainMenu();
+    const logout = optionOf(this.#screen, /^Logout/i);
+    if (logout !== null) this.#terminal.send(`${logout}${ENTER}`);
+  }
+
+  async #toMainMenu(): Promise<void> {
+    for (let step = 0; step < STEPS_MAX; step += 1) {
+      if (optionOf(this.#screen, /^Logout/i) !== null) return;
+      await this.#say(TO_MAIN_MENU);
+    }
+  }
+
+  async #choose(option: string): Promise<void> {
+    await this.#say(`${option}${ENTER}`);
+    // A long list comes in pages
+    for (let page = 0; page < STEPS_MAX && isPaused(this.#screen); page += 1) {
+      const before = this.#screen;
+      await this.#say(ENTER);
+      this.#screen = `${before}\n${this.#screen}`;
+    }
+  }
+
+  async #say(text: string): Promise<void> {
+    this.#terminal.send(text);
+    this.#screen = await this.#terminal.read(isWaiting);
+  }
+}
+
+/** Rows `2- node2      ON`. The state is in capitals: `1- Immediate On` is an order. */
+function menuRows(screen: string): readonly OutletRow[] {
+  const rows = screen.matchAll(/^\s*(\d+)-\s+(.+?)\s+(ON|OFF)\*?\s*$/gm);
+  return [...rows].map(([, number = "", name = "", state = ""]) => ({
+    number,
+    name,
+    powered: state === "ON",
+  }));
+}
+
+/** The number of an option, by its name. */
+function optionOf(screen: string, label: RegExp): string | null {
+  const options = screen.matchAll(/^\s*(\d+)-\s+(.+?)\s*$/gm);
+  const found = [...options].find(([, , name = ""]) => label.test(name));
+  return found?.[1] ?? null;
+}
+
+class CommandLine {
+  readonly #terminal: Terminal;
+
+  constructor(terminal: Terminal) {
+    this.#terminal = terminal;
+  }
+
+  async outlets(): Promise<readonly OutletRow[]> {
+    const said = await this.#order("olStatus all");
+    const rows = said.matchAll(/^\s*(\d+):\s*(.*?)\s*:\s*(On|Off)\b/gim);
+    return [...rows].map(([, number = "", name = "", state = ""]) => ({
+      number,
+      name,
+      powered: state.toLowerCase() === "on",
+    }));
+  }
+
+  async command({ number }: OutletRow, action: "on" | "off"): Promise<boolean> {
+    return /^E000:/m.test(await this.#order(`${action === "on" ? "olOn" : "olOff"} ${number}`));
+  }
+
+  leave(): Promise<void> {
+    this.#terminal.send(`exit${ENTER}`);
+    return Promise.resolve();
+  }
+
+  async #order(command: string): Promise<string> {
+    this.#terminal.send(`${command}${ENTER}`);
+    return this.#terminal.read(isWaiting);
+  }
+}

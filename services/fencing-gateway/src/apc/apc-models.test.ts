@@ -1,0 +1,129 @@
+/** The outlet tables of APC's models, served by net-snmp's own agent. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { DeviceResult, FenceAction } from "@quorate/fencing-gateway";
+import { expect, test } from "vitest";
+import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
+import { findDebianProgram } from "../../../../integration-tests/peers/debian-programs.ts";
+import { startSnmpd } from "../../../../integration-tests/peers/snmpd.ts";
+import { createApcPduSnmp } from "./apc-pdu-snmp.ts";
+
+const MODELS = "1.3.6.1.4.1.318.1.3.4";
+
+interface Model {
+  readonly name: string;
+  readonly id: string;
+  /** Columns of control, state and name, and the rows of two outlets. */
+  readonly columns: readonly [control: string, status: string, names: string];
+  readonly places: readonly [string, string];
+  readonly on: number;
+  readonly off: number;
+  readonly command: number;
+  readonly plug: string;
+}
+
+const MODELS_KNOWN: readonly Model[] = [
+  {
+    name: "rPDU",
+    id: `${MODELS}.5`,
+    columns: ["12.3.3.1.1.4", "12.3.5.1.1.4", "12.3.5.1.1.2"],
+    places: ["1", "2"],
+    on: 1,
+    off: 2,
+    command: 2,
+    plug: "2",
+  },
+  {
+    name: "rPDU2, where 1 is off",
+    id: `${MODELS}.6`,
+    columns: ["26.9.2.4.1.5", "26.9.2.3.1.5", "26.9.2.3.1.3"],
+    places: ["1", "2"],
+    on: 2,
+    off: 1,
+    command: 2,
+    plug: "2",
+  },
+  {
+    name: "MasterSwitch",
+    id: `${MODELS}.1`,
+    columns: ["4.4.2.1.3", "4.4.2.1.3", "4.4.2.1.4"],
+    places: ["1", "2"],
+    on: 1,
+    off: 2,
+    command: 2,
+    plug: "2",
+  },
+  {
+    name: "MasterSwitch Plus",
+    id: `${MODELS}.4`,
+    columns: ["6.5.1.1.5", "6.7.1.1.5", "6.7.1.1.4"],
+    places: ["1.1.1", "1.1.2"],
+    on: 1,
+    off: 2,
+    command: 3,
+    plug: "1:2",
+  },
+];
+
+const USER = { name: "apc", auth: "authauthauth", priv: "privprivpriv" };
+const V3 = { snmp_version: "3", username: "apc", password: USER.auth, snmp_auth_prot: "SHA" };
+const WAYS: readonly Record<string, string>[] = [
+  { snmp_version: "1", community: "private" },
+  { snmp_version: "2c", community: "private" },
+  { ...V3, snmp_priv_passwd: USER.priv },
+];
+
+const program = await findDebianProgram({ package: "snmpd", name: "snmpd" });
+
+test.runIf(program).each(MODELS_KNOWN)("$name", async (model) => {
+  const [control, status, names] = model.columns;
+  const [first, second] = model.places;
+  const dir = mkdtempSync(join(tmpdir(), "quorate-snmpd-"));
+  const [port = 0] = await freePorts(1);
+  const rows = {
+    [`${control}.${first}`]: 1,
+    [`${control}.${second}`]: 1,
+    [`${status}.${first}`]: model.on,
+    [`${status}.${second}`]: model.on,
+    [`${names}.${first}`]: "node1",
+    [`${names}.${second}`]: "node2",
+  };
+  const agent = await startSnmpd({
+    program: program!,
+    dir,
+    port,
+    sysObjectId: model.id,
+    rows,
+    user: USER,
+  });
+  const adapter = createApcPduSnmp({ secretScript: () => Promise.resolve("") });
+  const ask = (action: FenceAction, plug: string | null, way = WAYS[0]): Promise<DeviceResult> => {
+    const parameters = { ip: "127.0.0.1", udpport: String(port), ...way };
+    const device = { id: "pdu", agent: "apc-pdu-snmp", parameters };
+    return adapter.run({
+      device,
+      action,
+      actionName: action,
+      target: null,
+      plug,
+      timeoutMs: 20_000,
+    });
+  };
+  try {
+    for (const way of WAYS) {
+      expect(await ask("status", model.plug, way)).toMatchObject({ powered: true });
+    }
+    expect(await ask("off", model.plug)).toMatchObject({ kind: "done" });
+    expect(agent.value(`${control}.${second}`)).toBe(String(model.command));
+    expect(agent.value(`${control}.${first}`), "and no other").toBe("1");
+    expect(await ask("status", "node1"), "by its name").toMatchObject({ powered: true });
+    expect(await ask("status", "node3")).toMatchObject({ kind: "failed" });
+    const list = await ask("list", null);
+    expect(list).toMatchObject({ plugs: { node2: model.plug } });
+  } finally {
+    adapter.close();
+    await agent.close();
+    rmSync(dir, { recursive: true, force: true });
+  }
+});

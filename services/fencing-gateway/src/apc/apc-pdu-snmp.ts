@@ -1,0 +1,194 @@
+/**
+ * Switched PDUs of APC by SNMP. A plug `2,3` is a node with two supplies: it has power while any of
+ * them has. Which table the model keeps its outlets in is found out once for each device.
+ */
+import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
+import {
+  type Outlet,
+  type OutletTable,
+  outletTables,
+  outletsOf,
+  placeOf,
+  plugAt,
+} from "./apc-outlets.ts";
+import type { DeviceAdapter, SecretScript } from "../device-adapter.ts";
+import { type SnmpTarget, readSnmpTarget } from "./snmp-parameters.ts";
+import { NoSuchObject, SnmpSession, isRefusal, resultOf } from "./snmp-session.ts";
+
+const SYS_OBJECT_ID = "1.3.6.1.2.1.1.2.0";
+
+interface Call {
+  readonly session: SnmpSession;
+  readonly run: DeviceRun;
+  readonly outlets: readonly Outlet[];
+}
+
+export function createApcPduSnmp(options: { readonly secretScript: SecretScript }): DeviceAdapter {
+  const under = new Set<() => void>();
+  /** By the device's address. */
+  const known = new Map<string, OutletTable>();
+  return {
+    async run(run) {
+      const { parameters: given } = run.device;
+      const parameters = await withSecrets(given, options.secretScript).catch(reason);
+      if (typeof parameters === "string") return { kind: "failed", detail: parameters };
+      const target = readSnmpTarget(parameters);
+      if (!target.ok) return { kind: "failed", detail: target.error };
+      const outlets = outletsOf(run);
+      if (outlets === null) return { kind: "failed", detail: "the plug names no outlet" };
+      return bounded(target.value, { run, outlets, known, under });
+    },
+    close: () => {
+      for (const stop of under) stop();
+    },
+  };
+}
+
+interface Bounds extends Omit<Call, "session"> {
+  readonly known: Map<string, OutletTable>;
+  readonly under: Set<() => void>;
+}
+
+/** Runs within the time of the run, whatever the device and the library do. */
+function bounded(
+  target: SnmpTarget,
+  { run, outlets, known, under }: Bounds,
+): Promise<DeviceResult> {
+  const session = new SnmpSession(target, run.timeoutMs);
+  const address = `${target.host} ${target.port}`;
+  return new Promise((resolve) => {
+    const end = (result: DeviceResult): void => {
+      clearTimeout(timer);
+      if (under.delete(stop)) session.close();
+      resolve(result);
+    };
+    const stop = (): void => end({ kind: "unknown", detail: "given up: the gateway stops" });
+    const late = { kind: "unknown", detail: `no answer within ${run.timeoutMs} ms` } as const;
+    const timer = setTimeout(() => end(late), run.timeoutMs);
+    under.add(stop);
+    const call = { session, run, outlets };
+    perform(call, known.get(address) ?? null)
+      .then(({ table, result }) => {
+        if (table !== null) known.set(address, table);
+        end(result);
+      })
+      .catch((error: unknown) => {
+        known.delete(address); // another model may have taken its place
+        end(resultOf(error, target));
+      });
+  });
+}
+
+interface Performed {
+  readonly table: OutletTable | null;
+  readonly result: DeviceResult;
+}
+
+async function perform(call: Call, known: OutletTable | null): Promise<Performed> {
+  const { session, run } = call;
+  const { actionName } = run;
+  if (actionName === "monitor") {
+    await session.get(SYS_OBJECT_ID);
+    return { table: known, result: done("answers") };
+  }
+  if (!["on", "off", "status", "list"].includes(actionName)) {
+    const detail = `action ${actionName} is none of on, off, status, list, monitor`;
+    return { table: known, result: { kind: "failed", detail } };
+  }
+  const table = known ?? (await findTable(call));
+  if (actionName === "list") return { table, result: await list(session, table) };
+  const places = await Promise.all(call.outlets.map((outlet) => findPlace(session, table, outlet)));
+  if (actionName === "status") return { table, result: await readPower(session, table, places) };
+  const command = table.commands[actionName === "on" ? "on" : "off"];
+  for (const place of places) await session.set(`${table.control}.${place}`, command);
+  return { table, result: done("accepted") };
+}
+
+function done(detail: string): DeviceResult {
+  return { kind: "done", powered: null, targets: [], detail };
+}
+
+/** The first table of the model that has an outlet: the one that is meant, if that is a number. */
+async function findTable({ session, outlets }: Call): Promise<OutletTable> {
+  const model = String(await session.get(SYS_OBJECT_ID));
+  const numbered = outlets.find((outlet) => outlet.kind === "number");
+  const meant = numbered ?? { kind: "number", switch: 1, outlet: 1 };
+  let refusal: unknown = new NoSuchObject("no such outlet");
+  for (const table of outletTables(model)) {
+    try {
+      await session.get(`${table.status}.${placeOf(table, meant)}`);
+      return table;
+    } catch (error) {
+      if (!isRefusal(error)) throw error;
+      refusal = error;
+    }
+  }
+  throw refusal;
+}
+
+async function findPlace(
+  session: SnmpSession,
+  table: OutletTable,
+  outlet: Outlet,
+): Promise<string> {
+  if (outlet.kind === "number") {
+    if (table.hasSwitches || outlet.switch === 1) return placeOf(table, outlet);
+    throw new NoSuchObject(
+      `no outlet ${outlet.switch}:${outlet.outlet}: the device has one switch`,
+    );
+  }
+  const rows = await session.column(table.names);
+  const found = rows.filter(({ value }) => String(value) === outlet.name);
+  if (found.length === 1) return found[0]!.place;
+  throw new NoSuchObject(`${found.length} outlets have the name ${outlet.name}`);
+}
+
+async function list(session: SnmpSession, table: OutletTable): Promise<DeviceResult> {
+  const rows = await session.column(table.names);
+  const plugs = rows.map(({ place, value }) => [String(value), plugAt(table, place)] as const);
+  // A name that several outlets have names none of them
+  const unique = plugs.filter(([name]) => plugs.filter(([other]) => other === name).length === 1);
+  return {
+    kind: "done",
+    powered: null,
+    targets: plugs.map(([, plug]) => plug),
+    plugs: Object.fromEntries(unique),
+    detail: `${rows.length} outlets`,
+  };
+}
+
+async function readPower(
+  session: SnmpSession,
+  table: OutletTable,
+  places: readonly string[],
+): Promise<DeviceResult> {
+  const values: unknown[] = [];
+  for (const place of places) values.push(await session.get(`${table.status}.${place}`));
+  const isOff = values.every((value) => value === table.states.off);
+  const powered = values.includes(table.states.on) ? true : isOff ? false : null;
+  const said = `says ${values.map(String).join(", ")}`;
+  const detail = powered === null ? said : powered ? "on" : "off";
+  return { kind: "done", powered, targets: [], detail };
+}
+
+/** Secrets that scripts print take the place of the ones given. */
+async function withSecrets(
+  parameters: Readonly<Record<string, string>>,
+  read: SecretScript,
+): Promise<Readonly<Record<string, string>>> {
+  const filled: Record<string, string> = { ...parameters };
+  const scripts = [
+    ["passwd_script", "password"],
+    ["password_script", "password"],
+    ["snmp_priv_passwd_script", "snmp_priv_passwd"],
+  ] as const;
+  for (const [script, name] of scripts) {
+    const path = parameters[script];
+    if (path !== undefined && path !== "") filled[name] = await read(path);
+  }
+  return filled;
+}
+
+function reason(error: unknown): string {
+  return error instanceof Error ? error.message : "a secret could not be read";
+}

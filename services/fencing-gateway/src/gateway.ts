@@ -1,0 +1,52 @@
+/** The loop of the fencing-gateway (@quorate/fencing-gateway) on real devices and a real disk. */
+import { randomInt } from "node:crypto";
+import {
+  type FenceReply,
+  type FenceRequest,
+  type FencingCore,
+  GatewayLoop,
+} from "@quorate/fencing-gateway";
+import { type Clock, type Logger, type Store, crash, settle, systemTimers } from "@quorate/runtime";
+import type { DeviceAdapter } from "./device-adapter.ts";
+import { persistFencing } from "./ledger-store.ts";
+
+export interface GatewayParts {
+  readonly core: FencingCore;
+  readonly store: Pick<Store, "write">;
+  readonly adapters: DeviceAdapter;
+  readonly log: Logger;
+  readonly clock: Clock;
+}
+
+export interface Gateway {
+  /** Never rejects. */
+  ask(request: FenceRequest): Promise<FenceReply>;
+  refuseNew(): void;
+  /** Resolves when nobody waits and no device runs, at the latest after `withinMs`. */
+  settle(withinMs: number): Promise<void>;
+  /** The store may be closed then. */
+  stop(): Promise<void>;
+}
+
+const CHANCES = 2 ** 30;
+
+export function createGateway({ core, store, adapters, log, clock }: GatewayParts): Gateway {
+  const loop = new GatewayLoop(core, {
+    timers: systemTimers(clock),
+    log,
+    store: {
+      write: (change, written) =>
+        void persistFencing(store, change).then(() => written(null), written),
+    },
+    devices: { run: (run, onResult) => void adapters.run(run).then(onResult) },
+    chance: () => randomInt(CHANCES) / CHANCES,
+    onCrash: crash,
+  });
+  loop.start();
+  return {
+    ask: (request) => new Promise((resolve) => loop.ask(request, resolve)),
+    refuseNew: () => loop.refuseNew(),
+    settle: (withinMs) => settle(() => loop.isBusy, withinMs),
+    stop: () => new Promise((resolve) => loop.stop(resolve)),
+  };
+}

@@ -1,0 +1,92 @@
+/**
+ * The power commands of the 2007 set-up: `quorate-power NAME ARGUMENTS…`. Exit code 0: it was done.
+ * Plug-ins ask for the hosts before each fencing, so what drives devices is loaded only to use one.
+ */
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { reasonOf } from "@quorate/core";
+import { type PowerFile, parsePowerFile } from "@quorate/fencing-gateway";
+import { OUTLET, type PowerOrder, readPowerOrder } from "./power-order.ts";
+import type { PowerSwitch } from "../agents/power-switch.ts";
+
+const FILE = "power.conf";
+const DEFAULT_FILE = `/etc/quorate/${FILE}`;
+const EXIT = { done: 0, failed: 1, usage: 64, configuration: 78 } as const;
+
+class Refused extends Error {
+  readonly exit: number;
+
+  constructor(message: string, exit: number) {
+    super(message);
+    this.exit = exit;
+  }
+}
+
+const [name = "", ...args] = process.argv.slice(2);
+process.exitCode = await main().catch((error: unknown) => {
+  process.stderr.write(`${reasonOf(error)}\n`);
+  return error instanceof Refused ? error.exit : EXIT.failed;
+});
+
+async function main(): Promise<number> {
+  const order = readPowerOrder(name, args);
+  if (!order.ok) throw new Refused(order.error, EXIT.usage);
+  return perform(order.value);
+}
+
+async function perform(order: PowerOrder): Promise<number> {
+  switch (order.kind) {
+    case "switch":
+      return useDevices((power) => power.turn(order.device, OUTLET, order.action));
+    case "switchNode": {
+      const device = (await readPower(order.dir)).deviceOf.get(order.node);
+      if (device === undefined) {
+        throw new Refused(`no outlet is known for ${order.node}`, EXIT.failed);
+      }
+      return useDevices((power) => power.turn(device, order.node, order.action));
+    }
+    case "status":
+      return useDevices(async (power) => {
+        const powered = await power.status(order.device, OUTLET);
+        process.stdout.write(`${powered === null ? "Unknown" : powered ? "On" : "Off"}\n`);
+      });
+    case "monitor":
+      return useDevices((power) => power.monitor([order.device]));
+    case "monitorAll": {
+      const { devices } = await readPower(order.dir);
+      return useDevices((power) => power.monitor(devices));
+    }
+    case "hosts": {
+      const { deviceOf } = await readPower(order.dir);
+      for (const node of deviceOf.keys()) process.stdout.write(`${node}\n`);
+      return EXIT.done;
+    }
+  }
+}
+
+async function useDevices(task: (power: PowerSwitch) => Promise<void>): Promise<number> {
+  const { createPowerSwitch } = await import("../agents/power-switch.ts");
+  const power = createPowerSwitch();
+  try {
+    await task(power);
+    return EXIT.done;
+  } finally {
+    await power.close();
+  }
+}
+
+/**
+ * `--conf-dir` is where those scripts had their configuration; ours lies beside it or in its own
+ * place.
+ */
+async function readPower(dir: string | null): Promise<PowerFile> {
+  const file = process.env["QUORATE_POWER_FILE"] ?? (dir === null ? DEFAULT_FILE : join(dir, FILE));
+  const text = await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
+    const why = `${file}: cannot be read (${error.code ?? "error"})`;
+    throw new Refused(`${why}; it says which outlet feeds which node`, EXIT.configuration);
+  });
+  const read = parsePowerFile(text);
+  if (read.ok) return read.value;
+  const problems = read.error.map(({ place, message }) => `${file}:${place?.line}: ${message}`);
+  throw new Refused(problems.join("\n"), EXIT.configuration);
+}

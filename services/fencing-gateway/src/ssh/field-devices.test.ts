@@ -1,0 +1,254 @@
+/**
+ * The agents and plug-ins of the field, as Debian has them, on devices that are not ours. Each is
+ * driven as the DC orders it, and the power that counts is the device's own.
+ */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import {
+  type FenceAction,
+  type FenceReply,
+  canConfirm,
+  createFencingCore,
+} from "@quorate/fencing-gateway";
+import { silentLogger, systemClock } from "@quorate/runtime";
+import { afterAll, expect, test } from "vitest";
+import { findDebianProgram } from "../../../../integration-tests/peers/debian-programs.ts";
+import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
+import { startIpmiSim } from "../../../../integration-tests/peers/ipmi-sim.ts";
+import { startPduEmulator } from "../../../../integration-tests/peers/pdu-emulator.ts";
+import { startSnmpd } from "../../../../integration-tests/peers/snmpd.ts";
+import { startSshd } from "../../../../integration-tests/peers/sshd.ts";
+import { createAdapters } from "../adapters.ts";
+import { createGateway } from "../gateway.ts";
+
+const DEPLOY = join(import.meta.dirname, "../../../../deploy");
+const PEERS = join(import.meta.dirname, "../../../../integration-tests/peers");
+/** Agents start a Python for every question. */
+const ORDER_MS = 120_000;
+const LOGIN = { user: "admin", password: "topsecret" };
+
+/** Unpacked, whatever this machine has installed: that way must work where nothing is. */
+const find = (name: string, from: string): Promise<string | null> =>
+  findDebianProgram({ package: from, name }, []);
+const agents = await find("fence_apc", "fence-agents");
+const glue = await find("external/ipmi", "cluster-glue");
+const ipmitool = await find("ipmitool", "ipmitool");
+const ipmiSim = await find("ipmi_sim", "openipmi");
+const snmpd = await find("snmpd", "snmpd");
+const snmpget = await find("snmpget", "snmp");
+const sshd = await find("sshd", "openssh-server");
+
+const agentDirectories = [
+  ...(agents === null ? [] : [dirname(agents)]),
+  ...(glue === null ? [] : [dirname(dirname(glue))]),
+  join(DEPLOY, "power"),
+];
+const adapters = createAdapters({ agentDirectories });
+const gateway = createGateway({
+  core: createFencingCore({ node: "node1", stored: { authority: null, ledger: [] } }),
+  store: { write: () => Promise.resolve() },
+  adapters,
+  log: silentLogger,
+  clock: systemClock,
+});
+const root = mkdtempSync(join(tmpdir(), "quorate-field-"));
+afterAll(async () => {
+  await gateway.stop();
+  adapters.close();
+  rmSync(root, { recursive: true, force: true });
+});
+
+/**
+ * A device that feeds node2, with where it is and who may switch it; the page's example says the
+ * rest.
+ */
+interface Device {
+  readonly parameters: Readonly<Record<string, string>>;
+  hasPower(): boolean;
+  close(): Promise<void>;
+}
+
+/** What docs/fence-devices.md has for a type, as administrators copy it. */
+function exampleOf(agent: string): Readonly<Record<string, string>> {
+  const page = readFileSync(join(DEPLOY, "..", "docs", "fence-devices.md"), "utf8");
+  const row = page.split("\n").find((line) => line.startsWith(`| \`${agent}\` |`)) ?? "";
+  const [, example = ""] = /`([^`]*=[^`]*)` \|$/.exec(row) ?? [];
+  return Object.fromEntries(
+    [...example.matchAll(/(\S+?)=(\S+)/g)].map(([, name = "", value = ""]) => [name, value]),
+  );
+}
+
+interface Place {
+  readonly dir: string;
+  readonly port: number;
+}
+
+async function bmc({ dir, port }: Place): Promise<Omit<Device, "parameters">> {
+  return startIpmiSim({ program: ipmiSim!, dir, port, ...LOGIN });
+}
+
+async function outletTable({ dir, port }: Place): Promise<Device> {
+  const [control, status] = ["12.3.3.1.1.4.2", "12.3.5.1.1.4.2"] as const;
+  const pdu = await startSnmpd({
+    program: snmpd!,
+    dir,
+    port,
+    sysObjectId: "1.3.6.1.4.1.318.1.3.4.5",
+    rows: { [control]: 1, [status]: 1, "12.3.5.1.1.2.2": "node2" },
+    effects: { [control]: status },
+  });
+  const tools = ["get", "set", "walk"].map((verb) => [
+    `snmp${verb}_path`,
+    join(dirname(snmpget!), `snmp${verb}`),
+  ]);
+  const place = { ip: "127.0.0.1", ipport: String(port), community: "private" };
+  return {
+    parameters: { ...place, ...Object.fromEntries(tools) },
+    hasPower: () => pdu.value(status) === "1",
+    close: () => pdu.close(),
+  };
+}
+
+async function menu(kind: string, { dir, port }: Place): Promise<Device> {
+  const table = join(dir, "..", `${kind}-outlets`);
+  writeFileSync(table, "1 node1 ON\n2 node2 ON\n");
+  const program = `${process.execPath} --disable-warning=ExperimentalWarning`;
+  const command = `${program} ${join(PEERS, "power-menu.ts")} ${kind} ${table}`;
+  const server = await startSshd({ program: sshd!, dir, port, command, ownUsers: true });
+  const login = { username: server.user, identity_file: server.keyFile };
+  // Each session starts a Node.js, which takes longer than a PDU when the machine is busy
+  const patience = { login_timeout: "60", shell_timeout: "60", power_timeout: "60" };
+  return {
+    parameters: {
+      ...login,
+      ...patience,
+      ip: "127.0.0.1",
+      ipport: String(port),
+      ssh_options: "-o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null",
+    },
+    hasPower: () => readFileSync(table, "utf8").includes("node2 ON"),
+    close: () => server.close(),
+  };
+}
+
+interface Case {
+  readonly agent: string;
+  readonly name: string;
+  readonly needs: readonly (string | null)[];
+  readonly start: (place: Place) => Promise<Device>;
+}
+
+const CASES: readonly Case[] = [
+  {
+    agent: "fence_ipmilan",
+    name: "a BMC",
+    needs: [agents, ipmitool, ipmiSim],
+    async start(place) {
+      const login = { username: LOGIN.user, password: LOGIN.password };
+      const address = { ip: "127.0.0.1", ipport: String(place.port), cipher: "3" };
+      const tool = { ipmitool_path: ipmitool!, power_wait: "0" };
+      return { ...(await bmc(place)), parameters: { ...login, ...address, ...tool } };
+    },
+  },
+  {
+    agent: "external/ipmi",
+    name: "a BMC",
+    needs: [glue, ipmitool, ipmiSim],
+    async start(place) {
+      // The plug-in has no parameter for the port
+      const tool = join(root, "ipmitool");
+      writeFileSync(tool, `#!/bin/sh\nexec ${ipmitool} -p ${place.port} "$@"\n`, { mode: 0o755 });
+      const login = { ipaddr: "127.0.0.1", userid: LOGIN.user, passwd: LOGIN.password };
+      return { ...(await bmc(place)), parameters: { ...login, ipmitool: tool } };
+    },
+  },
+  {
+    agent: "fence_apc_snmp",
+    name: "the outlets of snmpd",
+    needs: [agents, snmpd, snmpget],
+    start: outletTable,
+  },
+  {
+    agent: "fence_apc",
+    name: "the menu of a PDU",
+    needs: [agents, sshd],
+    start: (place) => menu("apc", place),
+  },
+  {
+    agent: "fence_apc",
+    name: "the command line of a PDU",
+    needs: [agents, sshd],
+    start: (place) => menu("apc-cli", place),
+  },
+  {
+    agent: "fence_dummy",
+    name: "a file",
+    needs: [agents],
+    start({ dir }) {
+      const file = `${dir}-status`;
+      writeFileSync(file, "on");
+      return Promise.resolve({
+        parameters: { status_file: file, pcmk_host_list: "node2" },
+        hasPower: () => readFileSync(file, "utf8") === "on",
+        close: () => Promise.resolve(),
+      });
+    },
+  },
+  {
+    agent: "external/pvfs2-stonith-plugin",
+    name: "a PDU by SNMP",
+    needs: [],
+    async start() {
+      const pdu = await startPduEmulator({ outlets: [{ number: 2, name: "node2" }] });
+      const parameters = `ip=127.0.0.1 udpport=${pdu.port} community=private`;
+      const lines = [`device pdu apc-pdu-snmp ${parameters}`, "node node2 pdu 2"];
+      writeFileSync(join(root, "power.conf"), lines.join("\n"), { mode: 0o600 });
+      return {
+        parameters: { fs_conf_dir: root },
+        hasPower: () => pdu.state()[2] === true,
+        close: () => pdu.close(),
+      };
+    },
+  },
+];
+
+for (const { agent, name, needs, start } of CASES) {
+  test.skipIf(needs.includes(null))(
+    `${agent}, ${name}: status, off, on, reboot`,
+    { timeout: 5 * ORDER_MS },
+    async () => {
+      const [port = 0] = await freePorts(1);
+      const dir = join(root, `${agent.replace("/", "-")}-${port}`);
+      const device = await start({ dir, port });
+      const parameters = { ...exampleOf(agent), ...device.parameters };
+      const ask = (action: FenceAction): Promise<FenceReply> =>
+        gateway.ask({
+          authority: { term: 1, view: 1 },
+          fenceId: `${dir} ${action} ${performance.now()}`,
+          action,
+          target: "node2",
+          targetBootId: null,
+          devices: [{ id: "device", agent, parameters }],
+          timeoutMs: ORDER_MS,
+        });
+      const saysPower = canConfirm({ id: "device", agent, parameters });
+      try {
+        const before = await ask("status");
+        expect(before).toMatchObject(saysPower ? { powered: true } : { outcome: "failed" });
+        expect(await ask("off")).toMatchObject({ outcome: "succeeded" });
+        expect(device.hasPower()).toBe(false);
+        if (saysPower) expect(await ask("status")).toMatchObject({ powered: false });
+        expect(await ask("on")).toMatchObject({ outcome: "succeeded" });
+        expect(device.hasPower()).toBe(true);
+        expect(await ask("reboot")).toMatchObject({ outcome: "succeeded" });
+        // Recovery begins now, and the power comes back by itself
+        if (saysPower) expect(device.hasPower()).toBe(false);
+        await expect.poll(() => device.hasPower(), { timeout: ORDER_MS }).toBe(true);
+        await gateway.settle(ORDER_MS);
+      } finally {
+        await device.close();
+      }
+    },
+  );
+}

@@ -1,0 +1,34 @@
+/**
+ * A plug-in is asked which hosts it switches before each fencing, which takes long on a busy
+ * machine. That of the 2007 set-up reads them from a file, and looks the host up there again to
+ * switch it: so its list is kept. Not those of others: a virtual machine may have moved, and its
+ * old host would report it as off.
+ */
+import { type DeviceResult, type DeviceRun, sameName } from "@quorate/fencing-gateway";
+import type { DeviceAdapter } from "../device-adapter.ts";
+
+const LISTS_MAX = 64;
+/** A parameter that only that plug-in has. */
+const OWN_PARAMETER = "fs_name";
+
+export function keepHosts(plugins: DeviceAdapter): DeviceAdapter {
+  const lists = new Map<string, DeviceResult>();
+
+  async function run(asked: DeviceRun): Promise<DeviceResult> {
+    const { agent, parameters } = asked.device;
+    if (parameters[OWN_PARAMETER] === undefined) return plugins.run(asked);
+    const key = JSON.stringify([agent, parameters]);
+    const known = lists.get(key);
+    if (asked.action === "list" && known !== undefined && names(known, asked.sought)) return known;
+    const result = await plugins.run(asked);
+    if (result.kind !== "done") lists.delete(key);
+    else if (asked.action === "list" && lists.size < LISTS_MAX) lists.set(key, result);
+    return result;
+  }
+
+  return { run, close: () => plugins.close() };
+}
+
+function names(list: DeviceResult, host: string | undefined): boolean {
+  return list.kind === "done" && host !== undefined && sameName(list.targets, host) !== null;
+}

@@ -1,0 +1,121 @@
+/**
+ * Devices that are driven through a terminal: who they are, how long they may take, what their
+ * errors mean.
+ */
+import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
+import { type Result, err, ok } from "@quorate/core";
+import { outletsOf } from "../apc/apc-outlets.ts";
+import type { DeviceAdapter, SecretScript } from "../device-adapter.ts";
+import { NotLetIn, type SshTarget, type Terminal, openTerminal } from "./ssh-terminal.ts";
+
+export type Dialogue = (
+  terminal: Terminal,
+  run: DeviceRun,
+  plugs: readonly string[],
+) => Promise<DeviceResult>;
+
+const PORT = "22";
+/** Of the time of a run, so much is for the way in. */
+const LOGIN_SHARE = 0.5;
+
+export function createSshDevice(
+  drive: Dialogue,
+  options: { readonly secretScript: SecretScript },
+): DeviceAdapter {
+  const under = new Set<() => void>();
+  return {
+    async run(run) {
+      if (outletsOf(run) === null) return { kind: "failed", detail: "the plug names no outlet" };
+      const target = await readTarget(run.device.parameters, options.secretScript);
+      if (!target.ok) return { kind: "failed", detail: target.error };
+      return bounded(run, (hold) => talk(drive, { run, target: target.value, hold }), under);
+    },
+    close: () => {
+      for (const stop of under) stop();
+    },
+  };
+}
+
+interface Talk {
+  readonly run: DeviceRun;
+  readonly target: SshTarget;
+  readonly hold: (terminal: Terminal) => void;
+}
+
+/** Before the device was told anything it was certainly not switched. */
+async function talk(drive: Dialogue, { run, target, hold }: Talk): Promise<DeviceResult> {
+  let terminal: Terminal;
+  try {
+    terminal = await openTerminal(target, Math.ceil(run.timeoutMs * LOGIN_SHARE));
+  } catch (error) {
+    const detail = error instanceof Error ? error.message : "the login failed";
+    return {
+      kind: "failed",
+      detail: error instanceof NotLetIn ? detail : `cannot be reached: ${detail}`,
+    };
+  }
+  hold(terminal);
+  const plugs = run.plug === null ? [] : run.plug.split(",").map((plug) => plug.trim());
+  try {
+    return await drive(terminal, run, plugs);
+  } catch (error) {
+    return { kind: "unknown", detail: error instanceof Error ? error.message : "the menu ended" };
+  } finally {
+    terminal.close();
+  }
+}
+
+function bounded(
+  run: DeviceRun,
+  work: (hold: (terminal: Terminal) => void) => Promise<DeviceResult>,
+  under: Set<() => void>,
+): Promise<DeviceResult> {
+  let held: Terminal | null = null;
+  return new Promise((resolve) => {
+    const end = (result: DeviceResult): void => {
+      clearTimeout(timer);
+      under.delete(stop);
+      held?.close();
+      resolve(result);
+    };
+    const stop = (): void => end({ kind: "unknown", detail: "given up: the gateway stops" });
+    const late = { kind: "unknown", detail: `no answer within ${run.timeoutMs} ms` } as const;
+    const timer = setTimeout(() => end(late), run.timeoutMs);
+    under.add(stop);
+    void work((terminal) => {
+      if (under.has(stop)) held = terminal;
+      else terminal.close(); // it came too late
+    }).then(end);
+  });
+}
+
+/** Parameters have the names of `fence_apc`. */
+async function readTarget(
+  parameters: Readonly<Record<string, string>>,
+  secretScript: SecretScript,
+): Promise<Result<SshTarget, string>> {
+  const first = (...names: readonly string[]): string | null =>
+    names.map((name) => parameters[name]).find((value) => value !== undefined && value !== "") ??
+    null;
+  const host = first("ip", "ipaddr");
+  const user = first("ssh_user", "username", "login");
+  const port = Number(first("ssh_port", "ipport") ?? PORT);
+  const keyFile = first("identity_file");
+  const script = first("passwd_script", "password_script");
+  const problems = [
+    ...(host === null ? ["ip is missing"] : []),
+    ...(user === null ? ["username is missing"] : []),
+    ...(Number.isInteger(port) && port > 0 && port < 65_536 ? [] : ["ipport is not a port"]),
+  ];
+  let password = first("ssh_pass", "password", "passwd");
+  if (script !== null) {
+    try {
+      password = await secretScript(script);
+    } catch (error) {
+      problems.push(error instanceof Error ? error.message : "the password could not be read");
+    }
+  }
+  if (password === null && keyFile === null) problems.push("password or identity_file is missing");
+  if (host === null || user === null || problems.length > 0) return err(problems.join("; "));
+  return ok({ host, port, user, password, keyFile, hostKey: first("hostkey") });
+}

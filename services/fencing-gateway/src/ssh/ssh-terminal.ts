@@ -1,0 +1,155 @@
+// oxlint-disable-next-line typescript/triple-slash-reference -- types of an untyped library, for whoever compiles this file from source
+/// <reference path="./ssh2.d.ts" />
+/**
+ * A terminal on a device by SSH, for menus that were made for people. The only importer of ssh2.
+ * Devices keep their firmware for decades, so old algorithms are taken when they have no better
+ * ones.
+ */
+import { createHash } from "node:crypto";
+import { readFile } from "node:fs/promises";
+import type { Duplex } from "node:stream";
+
+export interface SshTarget {
+  readonly host: string;
+  readonly port: number;
+  readonly user: string;
+  readonly password: string | null;
+  /** Path of a private key. */
+  readonly keyFile: string | null;
+  /** `SHA256:…` as ssh prints it; null: any key is taken. */
+  readonly hostKey: string | null;
+}
+
+export interface Terminal {
+  /** What the device has said since the last `send`, once that is complete. */
+  read(isComplete: (screen: string) => boolean): Promise<string>;
+  send(text: string): void;
+  close(): void;
+}
+
+/** The device does not let this user in, or is not the one that is meant. */
+export class NotLetIn extends Error {
+  override readonly name = "NotLetIn";
+}
+
+/** The connection broke. */
+class Disconnected extends Error {
+  override readonly name = "Disconnected";
+}
+
+const OLD = {
+  kex: { append: ["diffie-hellman-group14-sha1", "diffie-hellman-group1-sha1"] },
+  serverHostKey: { append: ["ssh-rsa", "ssh-dss"] },
+  cipher: { append: ["aes128-cbc", "aes256-cbc", "3des-cbc"] },
+  hmac: { append: ["hmac-sha1", "hmac-md5"] },
+} as const;
+
+/** A menu is shorter: what goes on for longer is none. */
+const SCREEN_MAX = 256 * 1024;
+// oxlint-disable-next-line no-control-regex -- terminals are driven by control characters
+const CONTROL = /\u001b\[[0-9;?]*[A-Za-z]|[\u0000\u0007]/g;
+
+/** Rejects with NotLetIn or Disconnected. `withinMs` bounds the way in. */
+export async function openTerminal(target: SshTarget, withinMs: number): Promise<Terminal> {
+  const { host, port, user: username, password, keyFile, hostKey } = target;
+  const key = keyFile === null ? {} : { privateKey: await readKey(keyFile) };
+  const { default: ssh2 } = await import("ssh2"); // most clusters never need it
+  const client = new ssh2.Client();
+  let isStranger = false;
+  let timer: NodeJS.Timeout | undefined;
+  const stream = await new Promise<Duplex>((resolve, reject) => {
+    // ssh2 waits for a shell for ever, and a PDU takes nobody else meanwhile
+    const late = new Disconnected(`no shell within ${withinMs} ms`);
+    timer = setTimeout(() => reject(late), withinMs);
+    client.on("ready", () => {
+      client.shell((error, shell) => (error === undefined ? resolve(shell) : reject(error)));
+    });
+    client.on("keyboard-interactive", (_name, _text, _language, prompts, finish) => {
+      finish(prompts.map(() => password ?? ""));
+    });
+    client.on("error", (error) => {
+      if (isStranger) reject(new NotLetIn("the host key is another one than hostkey says"));
+      else if (error.level === "client-authentication")
+        reject(new NotLetIn("the login is refused"));
+      else reject(new Disconnected(codeOf(error)));
+    });
+    client.on("close", () => reject(new Disconnected("the connection was closed")));
+    client.connect({
+      host,
+      port,
+      username,
+      ...(password === null ? {} : { password }),
+      ...key,
+      tryKeyboard: password !== null,
+      readyTimeout: withinMs,
+      algorithms: OLD,
+      hostVerifier: (found) => {
+        isStranger = hostKey !== null && hostKey !== fingerprint(found);
+        return !isStranger;
+      },
+    });
+  })
+    .catch((error: unknown) => {
+      client.destroy();
+      throw error;
+    })
+    .finally(() => clearTimeout(timer));
+  return new Screen(stream, () => client.destroy());
+}
+
+async function readKey(file: string): Promise<string> {
+  return readFile(file, "utf8").catch(() => {
+    throw new NotLetIn("the private key cannot be read");
+  });
+}
+
+function fingerprint(key: Buffer): string {
+  return `SHA256:${createHash("sha256").update(key).digest("base64").replace(/=+$/, "")}`;
+}
+
+/** Texts of ssh2's errors can name what was sent. */
+function codeOf(error: Error): string {
+  return "code" in error ? String(error.code) : "the connection failed";
+}
+
+class Screen implements Terminal {
+  readonly #stream: Duplex;
+  readonly #destroy: () => void;
+  #text = "";
+  #isClosed = false;
+  #onNews: () => void = () => {};
+
+  constructor(stream: Duplex, destroy: () => void) {
+    this.#stream = stream;
+    this.#destroy = destroy;
+    stream.on("data", (part: Buffer) => {
+      this.#text = `${this.#text}${part.toString("latin1")}`.replaceAll(CONTROL, "");
+      this.#onNews();
+    });
+    for (const event of ["close", "end", "error"]) {
+      stream.on(event, () => {
+        this.#isClosed = true;
+        this.#onNews();
+      });
+    }
+  }
+
+  async read(isComplete: (screen: string) => boolean): Promise<string> {
+    while (!isComplete(this.#text)) {
+      if (this.#isClosed) throw new Disconnected("the device ended the session");
+      if (this.#text.length > SCREEN_MAX)
+        throw new Disconnected("the device does not stop talking");
+      await new Promise<void>((resolve) => (this.#onNews = resolve));
+    }
+    return this.#text;
+  }
+
+  send(text: string): void {
+    this.#text = "";
+    if (!this.#isClosed) this.#stream.write(text);
+  }
+
+  close(): void {
+    this.#destroy();
+  }
+}

@@ -1,0 +1,61 @@
+/** What a service of the same process tells by its signs of life, and by the end of its stream. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { MembershipInput } from "@quorate/membership";
+import { LifeSigns, createRpcClient, serveRpc, silentLogger, systemClock } from "@quorate/runtime";
+import { MembershipServiceClient, partToProto } from "@quorate/wire";
+import { expect, test } from "vitest";
+import { BeatDesk } from "./beat-desk.ts";
+
+const TICK_MS = 250;
+
+test("a part that has ended is not taken for alive because of its last sign", async () => {
+  const dir = mkdtempSync(join(tmpdir(), "quorate-beat-desk-"));
+  const signs = new LifeSigns();
+  const heard: string[] = [];
+  const core = {
+    get nextTickMs() {
+      return performance.now() + TICK_MS;
+    },
+    step(input: MembershipInput) {
+      if ("part" in input) heard.push(`${input.kind} ${input.part}`);
+      return [];
+    },
+  };
+  const desk = new BeatDesk({
+    core,
+    signs,
+    clusterId: "t",
+    paths: { data: dir },
+    known: { names: ["n1"] },
+    log: silentLogger,
+    clock: systemClock,
+  } as unknown as ConstructorParameters<typeof BeatDesk>[0]);
+  const address = `unix:${dir}/s`;
+  const rpc = await serveRpc({
+    addresses: [address],
+    services: [desk.rpc.service],
+    log: silentLogger,
+  });
+  const client = createRpcClient(MembershipServiceClient, address);
+  try {
+    desk.start();
+    const stream = client.watch({ signIntervalMs: 50, part: partToProto("policyEngine") });
+    stream.on("error", () => {}); // it is cancelled
+    await new Promise((resolve) => stream.once("data", resolve));
+    signs.give("policyEngine");
+    await expect.poll(() => heard).toEqual(["progress policyEngine"]);
+    signs.give("policyEngine");
+    stream.cancel();
+    await expect.poll(() => heard).toContain("partEnded policyEngine");
+    await sleep(2 * TICK_MS);
+    expect(heard.at(-1)).toBe("partEnded policyEngine");
+  } finally {
+    desk.stop();
+    client.close();
+    await rpc.close(100);
+    rmSync(dir, { recursive: true, force: true });
+  }
+});

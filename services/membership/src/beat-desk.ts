@@ -1,0 +1,187 @@
+/** The loop of membership (@quorate/membership) on real links, with the seal of the cluster key. */
+import type { KnownRoster } from "@quorate/core";
+import {
+  type Beat,
+  type LinkName,
+  type Membership,
+  type MembershipEffect,
+  MembershipLoop,
+  type MembershipReport,
+} from "@quorate/membership";
+import {
+  type Clock,
+  type LifeSigns,
+  type Logger,
+  type QuorateConfig,
+  isMachineStopping,
+  createRosterReader,
+  systemTimers,
+} from "@quorate/runtime";
+import { BeatReader } from "@quorate/wire";
+import { DropLog } from "./drop-log.ts";
+import type { KeyDesk } from "./key-desk.ts";
+import type { BeatLink } from "./links.ts";
+import { type MembershipRpc, createMembershipRpc } from "./membership-rpc.ts";
+import { openPacket, sealBeat } from "./packet.ts";
+import { ReportLog } from "./report-log.ts";
+
+export interface BeatDeskOptions {
+  readonly core: Membership;
+  readonly keys: KeyDesk;
+  readonly clusterId: string;
+  readonly paths: QuorateConfig["paths"];
+  /** What was known of the voters at the start. */
+  readonly known: KnownRoster | null;
+  readonly log: Logger;
+  readonly clock: Clock;
+  /** Null: the other services are processes of their own. */
+  readonly signs: LifeSigns | null;
+}
+
+interface SealedBeat {
+  readonly packets: readonly Uint8Array[];
+  /** Shared links that have it already. */
+  readonly sent: Set<BeatLink>;
+}
+
+const PARTS = ["policyEngine", "executor"] as const;
+
+export class BeatDesk {
+  readonly #options: BeatDeskOptions;
+  readonly #readRoster: () => Promise<KnownRoster | null>;
+  readonly #loop: MembershipLoop;
+  readonly #links = new Map<LinkName, BeatLink>();
+  readonly #reader = new BeatReader();
+  readonly #drops: DropLog;
+  readonly #reports: ReportLog;
+  /** A beat goes to each peer on each link, and is sealed once. */
+  readonly #sealed = new WeakMap<Beat, SealedBeat>();
+  #hasWarned = false;
+  readonly rpc: MembershipRpc;
+
+  constructor(options: BeatDeskOptions) {
+    const { core, known, log, clock } = options;
+    this.#options = options;
+    this.#readRoster = createRosterReader(options.paths);
+    this.#drops = new DropLog(log);
+    this.#reports = new ReportLog(log);
+    const ports = {
+      timers: systemTimers(clock),
+      log,
+      sendBeat: (effect: SendBeat) => this.#send(effect),
+      report: (report: MembershipReport) => this.#tell(report),
+      readRoster: (onRead: (roster: KnownRoster | null) => void) => void this.#read().then(onRead),
+      onTick: () => this.#onTick(),
+    };
+    const loop = new MembershipLoop(core, ports, known);
+    this.#loop = loop;
+    this.rpc = createMembershipRpc({
+      present: () => {
+        const report = loop.report();
+        return report === null ? null : this.#withKey(report);
+      },
+      progress: (part) => loop.progress(part),
+      partEnded: (part) => {
+        options.signs?.heard(part); // its last one must not bring it back
+        loop.partEnded(part);
+      },
+      seed: (members) => loop.seed(members),
+      leave: async () => {
+        loop.leave();
+        await this.#flush();
+      },
+      log,
+    });
+  }
+
+  start(): void {
+    this.#loop.start();
+  }
+
+  stop(): void {
+    this.#loop.stop();
+  }
+
+  addLink(link: BeatLink): void {
+    this.#links.set(link.name, link);
+  }
+
+  useLinks(names: readonly LinkName[]): void {
+    for (const known of this.#links.keys()) if (!names.includes(known)) this.#links.delete(known);
+    this.#options.log.info({ links: names }, "links have changed");
+    this.#loop.useLinks(names);
+  }
+
+  onPacket(packet: Uint8Array, link: LinkName): void {
+    const { keys, clusterId } = this.#options;
+    const opened = openPacket(packet, keys.ring, this.#reader);
+    if (!opened.ok) {
+      const isExplained = opened.why === "signature" && keys.isExplained(packet);
+      return isExplained ? undefined : this.#drops.count(link, opened.why);
+    }
+    const { beat, isCurrent } = opened;
+    if (beat.clusterId !== clusterId) return this.#drops.count(link, "cluster");
+    if (beat.link !== link) return this.#drops.count(link, "link");
+    if (isCurrent) keys.hear(beat.from);
+    this.#loop.onBeat(link, beat);
+  }
+
+  /**
+   * The policy-engine stands in from now on; where it is restarted too, the peers wait. Not so when
+   * the machine goes down: then the others are to take over at once.
+   */
+  async pause(): Promise<void> {
+    this.rpc.end();
+    if (await isMachineStopping()) return;
+    this.#loop.pause();
+    await this.#flush();
+  }
+
+  /** Signs of life go with the beats: when those cannot leave, neither can these. */
+  #onTick(): void {
+    const { signs, clock } = this.#options;
+    this.#drops.flush(clock.nowMs());
+    if (signs === null) return;
+    signs.give("membership");
+    for (const part of PARTS) if (signs.heard(part)) this.#loop.progress(part);
+  }
+
+  async #flush(): Promise<void> {
+    await Promise.all([...this.#links.values()].map((link) => link.flush()));
+  }
+
+  #send({ link: name, beat, to }: SendBeat): void {
+    const link = this.#links.get(name);
+    if (link === undefined) return;
+    let sealed = this.#sealed.get(beat);
+    if (sealed === undefined) {
+      sealed = { packets: sealBeat(beat, this.#options.keys.ring), sent: new Set() };
+      this.#sealed.set(beat, sealed);
+    }
+    if (link.shared && sealed.sent.has(link)) return;
+    sealed.sent.add(link);
+    for (const packet of sealed.packets) link.send(packet, to);
+  }
+
+  #tell(report: MembershipReport): void {
+    this.#reports.note(report);
+    this.rpc.publish(this.#withKey(report));
+  }
+
+  #withKey(report: MembershipReport): MembershipReport {
+    return { ...report, key: this.#options.keys.report(report) };
+  }
+
+  async #read(): Promise<KnownRoster | null> {
+    const { log } = this.#options;
+    try {
+      return await this.#readRoster();
+    } catch (error) {
+      if (!this.#hasWarned) log.warn({ error }, "who votes cannot be read; it is tried again");
+      this.#hasWarned = true;
+      return null;
+    }
+  }
+}
+
+type SendBeat = Extract<MembershipEffect, { readonly kind: "sendBeat" }>;

@@ -1,0 +1,26 @@
+import type { Position } from "@quorate/notifier";
+import { expect, test } from "vitest";
+import { firstPlaces } from "./first-places.ts";
+
+const at = (index: number): Position => ({ index, ordinal: 0 });
+
+test("a place that could not be stored is given out again, though others are further by now", async () => {
+  const end = new AbortController();
+  const places = new Map<string, Position>();
+  let others = 4;
+  let tries = 0;
+  const outbox = {
+    cursors: async () => [{ recipient: "hook", position: at(others) }],
+    commit: async () => {
+      tries += 1;
+      throw new Error("no quorum");
+    },
+  };
+  const given = { routes: [{ name: "hook" }, { name: "ops" }], outbox, places, end: end.signal };
+  const first = await firstPlaces(given);
+  expect(first).toContainEqual({ recipient: "ops", position: at(4) });
+  others = 9;
+  expect(await firstPlaces(given)).toContainEqual({ recipient: "ops", position: at(4) });
+  expect(tries).toBe(1);
+  end.abort();
+});

@@ -1,0 +1,109 @@
+/** The copy of events on a real nats-server. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { jetstreamManager } from "@nats-io/jetstream";
+import { connect } from "@nats-io/transport-node";
+import { type ClusterEvent, eventId, eventStreamName } from "@quorate/core";
+import type { DeliveryOutcome, EventSink, Position } from "@quorate/notifier";
+import { type Bus, connectBus, ensureEventStream, silentLogger } from "@quorate/runtime";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
+import {
+  type NatsServerHandle,
+  findNatsServer,
+  startNatsServer,
+} from "../../../../integration-tests/peers/nats-server.ts";
+import { createJetStreamSink } from "./jetstream-sink.ts";
+
+const dir = mkdtempSync(join(tmpdir(), "quorate-jetstream-sink-"));
+let server: NatsServerHandle;
+let bus: Bus;
+
+beforeAll(async () => {
+  const binary = await findNatsServer(join(import.meta.dirname, "../../../../.cache"));
+  const [port = 0] = await freePorts(1);
+  const own = { name: "one", cluster: "web", clusterListen: null, routes: [], jetStream: true };
+  const place = { dir: join(dir, "one"), storeDir: dir, listen: `127.0.0.1:${port}` };
+  server = await startNatsServer({ binary, ...own, ...place });
+  bus = await connectBus({ servers: [server.url], name: "test", log: silentLogger });
+  await new Promise<void>((resolve) => bus.onStatus(({ connected }) => connected && resolve()));
+});
+afterAll(async () => {
+  await bus?.close();
+  await server?.kill();
+  rmSync(dir, { recursive: true, force: true });
+});
+
+const lost = (founding?: string): ClusterEvent => ({
+  index: 812,
+  ordinal: 1,
+  type: "node.lost",
+  severity: "critical",
+  atMs: 0,
+  node: "n2",
+  resource: null,
+  message: "n2 is lost",
+  data: {},
+  ...(founding === undefined ? {} : { founding }),
+});
+
+test("a cluster that is made again under its old name has events of its own", async () => {
+  const sink = createJetStreamSink({ bus, cluster: "web", servers: () => 1 });
+  const stream = await ensureEventStream({ bus, cluster: "web", servers: 1 });
+  const ids: (string | null)[] = [];
+  for (const event of [lost("mjf3k2a9"), lost("mjf3k2a9"), lost("mk00aaaa"), lost()]) {
+    await sink.deliver({ event, id: eventId(event) });
+    ids.push(await stream.lastEventId());
+  }
+  expect(ids).toEqual(["812.1-mjf3k2a9", "812.1-mjf3k2a9", "812.1-mk00aaaa", "812.1"]);
+});
+
+test("an old event that was asked for again is stored, and nothing begins again", async () => {
+  const open = (): EventSink => createJetStreamSink({ bus, cluster: "old", servers: () => 1 });
+  const place = (index: number): Position => ({ index, ordinal: Math.min(index, 1) });
+  const deliver = (sink: EventSink, index: number, after: number): Promise<DeliveryOutcome> => {
+    const event = { ...lost(), index };
+    return sink.deliver({ event, id: eventId(event), after: place(after) });
+  };
+  const sink = open();
+  const first = [await deliver(sink, 1, 0), await deliver(sink, 7, 1), await deliver(sink, 3, 7)];
+  expect(first).toEqual(first.map(() => ({ kind: "delivered" })));
+  const stream = await ensureEventStream({ bus, cluster: "old", servers: 1 });
+  expect(await stream.end()).toEqual({ sequence: 3, eventId: "again-3.1" });
+  expect(await deliver(open(), 8, 7)).toEqual({ kind: "delivered" });
+  expect(await stream.end()).toEqual({ sequence: 4, eventId: "8.1" });
+  expect(await deliver(open(), 10, 9), "it lacks one").toEqual({ kind: "behind", after: place(8) });
+});
+
+test("what waits is taken along in order, up to what cannot be stored", async () => {
+  const sink = createJetStreamSink({ bus, cluster: "many", servers: () => 1 });
+  const events = Array.from({ length: 40 }, (_, at) => ({ ...lost(), index: at + 1 }));
+  const [event, ...next] = events;
+  const deliver = (
+    first: ClusterEvent,
+    others: readonly ClusterEvent[],
+  ): Promise<DeliveryOutcome> => sink.deliver({ event: first, id: eventId(first), next: others });
+  expect(await deliver(event!, next)).toEqual({ kind: "delivered", more: 39 });
+  const stream = await ensureEventStream({ bus, cluster: "many", servers: 1 });
+  expect(await stream.end()).toEqual({ sequence: 40, eventId: "40.1" });
+  const [one, two, bad, four] = [41, 42, 43, 44].map((index) => ({ ...lost(), index }));
+  const unfit = { ...bad!, type: "no subject" };
+  expect(await deliver(one!, [two!, unfit, four!])).toEqual({ kind: "delivered", more: 1 });
+  expect(await stream.end(), "nothing behind a gap").toEqual({ sequence: 42, eventId: "42.1" });
+});
+
+test("events go on when somebody has deleted the last one", async () => {
+  const sink = createJetStreamSink({ bus, cluster: "gap", servers: () => 1 });
+  const deliver = (to: EventSink, index: number): Promise<DeliveryOutcome> => {
+    const event = { ...lost(), index };
+    return to.deliver({ event, id: eventId(event) });
+  };
+  for (const index of [1, 2]) await deliver(sink, index);
+  const connection = await connect({ servers: server.url });
+  const { streams } = await jetstreamManager(connection);
+  await streams.deleteMessage(eventStreamName("gap"), 2);
+  await connection.close();
+  const next = createJetStreamSink({ bus, cluster: "gap", servers: () => 1 });
+  expect(await deliver(next, 3)).toEqual({ kind: "delivered" });
+});

@@ -1,0 +1,143 @@
+/** Against a nats-server of its own, with accounts as others have them. */
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { ClusterEvent } from "@quorate/core";
+import type { DeliveryOutcome, EventSink } from "@quorate/notifier";
+import { type Bus, type NatsSinkConfig, connectBus, silentLogger } from "@quorate/runtime";
+import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
+import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
+import {
+  type NatsServerHandle,
+  findNatsServer,
+  runNatsServer,
+} from "../../../../integration-tests/peers/nats-server.ts";
+import { createNatsSink } from "./nats-sink.ts";
+
+const EVENT: ClusterEvent = {
+  index: 7,
+  ordinal: 0,
+  type: "node.lost",
+  severity: "error",
+  atMs: 0,
+  node: "node2",
+  resource: null,
+  message: "node2 is lost",
+  data: {},
+};
+
+let directory: string;
+let binary: string;
+let listen: string;
+let server: NatsServerHandle;
+let reader: Bus;
+let heard: string[];
+let sink: EventSink | null = null;
+
+beforeAll(async () => {
+  binary = await findNatsServer(join(import.meta.dirname, "../../../../.cache"));
+  directory = await mkdtemp(join(tmpdir(), "quorate-nats-sink-"));
+  const [port = 0] = await freePorts(1);
+  listen = `127.0.0.1:${port}`;
+  const users = [
+    `{ user: alerts, password: s3cret, permissions: { publish: ["ops.>", "kept.>"] } }`,
+    `{ user: reader, password: read }`,
+  ];
+  const accounts = `accounts { OPS { jetstream: enabled, users: [ ${users.join(", ")} ] } }`;
+  const lines = [`listen: "${listen}"`, `jetstream { store_dir: "${directory}/store" }`, accounts];
+  await writeFile(join(directory, "server.conf"), `${lines.join("\n")}\n`);
+  await writeFile(join(directory, "password"), "s3cret\n");
+  await start();
+});
+beforeEach(async () => {
+  heard = [];
+  const login = { user: "reader", password: "read", inbox: "" };
+  reader = await connectBus({ servers: [server.url], name: "reader", log: silentLogger, ...login });
+  reader.subscribe("ops.>", (payload, { subject }) => {
+    heard.push(
+      `${subject} ${(JSON.parse(new TextDecoder().decode(payload)) as { id: string }).id}`,
+    );
+  });
+  await expect.poll(() => reader.connected()).toBe(true);
+  await reader.flush();
+});
+afterEach(async () => {
+  await sink?.close?.();
+  await reader.close();
+});
+afterAll(async () => {
+  await server.kill();
+  await rm(directory, { recursive: true, force: true });
+});
+
+async function start(): Promise<void> {
+  const file = join(directory, "server.conf");
+  server = await runNatsServer({ binary, file, dir: directory, name: "other", listen });
+}
+
+function made(given: Partial<NatsSinkConfig> = {}): EventSink {
+  const login = { user: "alerts", passwordFile: join(directory, "password"), credsFile: null };
+  const common = { name: "ops", kind: "nats", match: ["*"], servers: [server.url] } as const;
+  const config = {
+    ...common,
+    ...login,
+    subject: "ops.{{cluster}}.{{type}}",
+    stream: false,
+    ...given,
+  };
+  sink = createNatsSink({ config, cluster: "web", timeoutMs: 5_000 });
+  return sink;
+}
+
+const tell = (to: EventSink): Promise<DeliveryOutcome> => to.deliver({ event: EVENT, id: "7.0" });
+
+test("another subject, in another account", async () => {
+  expect(await tell(made())).toEqual({ kind: "delivered" });
+  await expect.poll(() => heard).toEqual(["ops.web.node.lost 7.0"]);
+});
+
+test("what the user may not publish is not taken for delivered", async () => {
+  const outcome = await tell(made({ subject: "else.{{severity}}" }));
+  expect(outcome).toMatchObject({
+    kind: "misconfigured",
+    reason: expect.stringMatching(/else\.error/),
+  });
+});
+
+test("a wrong password is told, and not shown", async () => {
+  await writeFile(join(directory, "wrong"), "letmein\n");
+  const outcome = await tell(made({ passwordFile: join(directory, "wrong") }));
+  expect(outcome).toMatchObject({
+    kind: "failed",
+    reason: expect.stringMatching(/authori[sz]ation/i),
+  });
+  expect(JSON.stringify(outcome)).not.toContain("letmein");
+});
+
+test("with a stream, delivered is what it has kept, once", async () => {
+  const own = made({ stream: true, subject: "kept.{{type}}" });
+  const missing = { kind: "misconfigured", reason: "no stream listens to kept.node.lost" };
+  expect(await tell(own)).toEqual(missing);
+  const limits = { max_consumers: -1, max_msgs: -1, max_bytes: -1, max_age: 0, num_replicas: 1 };
+  const kept = { retention: "limits", storage: "file", discard: "old", ...limits };
+  await ask("$JS.API.STREAM.CREATE.OPS", { name: "OPS", subjects: ["kept.>"], ...kept });
+  expect([await tell(own), await tell(own)]).toEqual([
+    { kind: "delivered" },
+    { kind: "delivered" },
+  ]);
+  expect(await ask("$JS.API.STREAM.INFO.OPS", {})).toMatchObject({ state: { messages: 1 } });
+});
+
+test("a server that comes back gets what comes next", async () => {
+  const own = made();
+  await tell(own);
+  await server.kill();
+  expect(await tell(own)).toMatchObject({ kind: "failed" });
+  await start();
+  expect(await tell(own)).toEqual({ kind: "delivered" });
+});
+
+async function ask(subject: string, question: object): Promise<unknown> {
+  const payload = new TextEncoder().encode(JSON.stringify(question));
+  return JSON.parse(new TextDecoder().decode(await reader.request(subject, payload, 5_000)));
+}

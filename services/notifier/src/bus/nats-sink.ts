@@ -1,0 +1,65 @@
+/** Events on nats-servers that are not the cluster's own, in CloudEvents 1.0 JSON. */
+import { type ClusterEvent, isQuorateError, reasonOf } from "@quorate/core";
+import type { DeliveryOutcome, EventSink } from "@quorate/notifier";
+import { type NatsSinkConfig, type OtherNats, createOtherNats, readSecret } from "@quorate/runtime";
+import { eventToCloudEvent } from "@quorate/wire";
+import type { SinkContext } from "../recipients/recipient.ts";
+
+export interface NatsOptions extends Pick<SinkContext, "cluster" | "timeoutMs"> {
+  readonly config: NatsSinkConfig;
+}
+
+export function createNatsSink({ config, cluster, timeoutMs }: NatsOptions): EventSink {
+  let nats: OtherNats | null = null;
+  return {
+    async deliver({ event, id }) {
+      try {
+        nats ??= await connect(config);
+        const subject = subjectOf(config.subject, event, cluster);
+        const text = JSON.stringify(eventToCloudEvent(event, cluster));
+        const payload = new TextEncoder().encode(text);
+        await nats.publish({ subject, msgId: id, payload, timeoutMs });
+        return { kind: "delivered" };
+      } catch (error) {
+        const outcome = outcomeOf(error);
+        if (outcome.kind !== "refused") {
+          await nats?.close(); // a login may have changed
+          nats = null;
+        }
+        return outcome;
+      }
+    },
+    close: () => nats?.close(),
+  };
+}
+
+async function connect(config: NatsSinkConfig): Promise<OtherNats> {
+  const { name, servers, stream, user, passwordFile, credsFile, tls } = config;
+  const password = passwordFile === null ? "" : await readSecret(passwordFile);
+  return createOtherNats({
+    name: `quorate notifier, ${name}`,
+    servers,
+    isStored: stream,
+    user,
+    password,
+    inbox: "",
+    ...(credsFile !== null && { creds: await readSecret(credsFile) }),
+    ...(tls !== undefined && { tls }),
+  });
+}
+
+/** The type has dots, and each part of it is a token of the subject. */
+function subjectOf(pattern: string, { type, severity }: ClusterEvent, cluster: string): string {
+  return pattern
+    .replaceAll("{{cluster}}", () => cluster)
+    .replaceAll("{{severity}}", () => severity)
+    .replaceAll("{{type}}", () => type);
+}
+
+function outcomeOf(error: unknown): DeliveryOutcome {
+  const reason = reasonOf(error);
+  if (!isQuorateError(error)) return { kind: "failed", reason };
+  if (error.code === "QUORATE_WIRE_INVALID") return { kind: "refused", reason };
+  const isOfSettings = error.code === "QUORATE_FORBIDDEN" || error.code === "QUORATE_NOT_FOUND";
+  return { kind: isOfSettings ? "misconfigured" : "failed", reason };
+}

@@ -1,0 +1,30 @@
+/** Whether this notifier is the active one (@quorate/notifier), by what its policy-engine says. */
+import { ActiveWatch } from "@quorate/notifier";
+import { type Clock, type Logger, systemTimers } from "@quorate/runtime";
+import type { OutboxClient } from "./outbox-client.ts";
+
+export interface ActiveWatchOptions {
+  readonly outbox: Pick<OutboxClient, "dc" | "isOnline">;
+  readonly node: string;
+  readonly log: Logger;
+  readonly clock: Clock;
+  /** Called with the first answer and at each change. What rejects is tried again later. */
+  readonly onChange: (isActive: boolean) => Promise<void>;
+}
+
+export function watchActive(options: ActiveWatchOptions): ActiveWatch {
+  const { outbox, node, log, clock, onChange } = options;
+  const watch = new ActiveWatch(node, {
+    timers: systemTimers(clock),
+    log,
+    dc: (onAnswer) =>
+      void outbox.dc().then(
+        (dc) => onAnswer(null, dc),
+        (error: unknown) => onAnswer(error, null),
+      ),
+    isOnline: (name, onAnswer) => void outbox.isOnline(name).then(onAnswer, () => onAnswer(false)),
+    onChange: (isActive, onDone) => void onChange(isActive).then(() => onDone(null), onDone),
+  });
+  watch.check();
+  return watch;
+}

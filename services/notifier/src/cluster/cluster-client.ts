@@ -1,0 +1,52 @@
+/** What notifiers share through the cluster: documents, and what others were told of recipients. */
+import { createRpcClient, serviceAddress, unaryCall } from "@quorate/runtime";
+import {
+  DocumentServiceClient,
+  type GetDocumentResponseProto,
+  NotifyServiceClient,
+  PolicyServiceClient,
+  type PutDocumentRequestProto,
+  recipientStatusFromProto,
+} from "@quorate/wire";
+
+export interface ClusterClient {
+  /** Recipients of which the cluster was told last that they get nothing. */
+  troubled(): Promise<readonly string[]>;
+  featureLevel(): Promise<number>;
+  /** Version 0: there is none of this name. */
+  document(name: string): Promise<GetDocumentResponseProto>;
+  putDocument(change: PutDocumentRequestProto): Promise<void>;
+  close(): void;
+}
+
+const CALL_MS = 3_000;
+
+export function createClusterClient(runDirectory: string): ClusterClient {
+  const address = serviceAddress(runDirectory, "policy-engine");
+  const policy = createRpcClient(PolicyServiceClient, address);
+  const documents = createRpcClient(DocumentServiceClient, address);
+  const notify = createRpcClient(NotifyServiceClient, address);
+  return {
+    async troubled() {
+      try {
+        const { recipients } = await unaryCall(notify, "listRecipients", {}, CALL_MS);
+        const statuses = recipients.map(recipientStatusFromProto);
+        return statuses.filter(({ state }) => state !== "ok").map(({ name }) => name);
+      } catch {
+        return []; // the policy-engine is older: others are not told when it gets events again
+      }
+    },
+    async featureLevel() {
+      return (
+        (await unaryCall(policy, "status", { brief: true }, CALL_MS)).status?.featureLevel ?? 0
+      );
+    },
+    document: (name) => unaryCall(documents, "getDocument", { name }, CALL_MS),
+    async putDocument(change) {
+      await unaryCall(documents, "putDocument", change, CALL_MS);
+    },
+    close() {
+      for (const client of [policy, documents, notify]) client.close();
+    },
+  };
+}

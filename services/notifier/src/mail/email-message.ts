@@ -1,0 +1,89 @@
+/**
+ * The mail that tells an operator of an event: what happened, in words, with every fact that the
+ * event has.
+ */
+import { type ClusterEvent, eventId, incidentId } from "@quorate/core";
+import { composeHtml } from "./email-html.ts";
+import type { Fact } from "../cluster/readable-facts.ts";
+
+export interface EmailMessage {
+  readonly subject: string;
+  readonly text: string;
+  readonly html: string;
+  /**
+   * The same for every delivery of the same event, so that mail programs and people recognise a
+   * repetition.
+   */
+  readonly messageId: string;
+  /**
+   * Mail programs show all mails of one failover as a conversation. If absent, it is the first, or
+   * alone.
+   */
+  readonly inReplyTo?: string;
+  readonly references?: string;
+  readonly priority: "high" | "normal";
+  readonly headers: Readonly<Record<string, string>>;
+}
+
+const SUBJECT_MAX = 180;
+
+/** `from` gives the domain of the message id. */
+export function composeEmail(
+  event: ClusterEvent,
+  options: { readonly cluster: string; readonly from: string },
+): EmailMessage {
+  const { cluster } = options;
+  const domain = /@([A-Za-z0-9.-]+)/.exec(options.from)?.[1] ?? "localhost";
+  const id = eventId(event);
+  const first = incidentId(event) ?? id;
+  const messageId = (of: string): string => `<quorate.${cluster}.${of}@${domain}>`;
+  const thread = { inReplyTo: messageId(first), references: messageId(first) };
+  const facts = factsOf(event, cluster);
+  return {
+    subject: oneLine(`[quorate ${cluster}] ${event.severity} ${event.message}`).slice(
+      0,
+      SUBJECT_MAX,
+    ),
+    text: composeText(event, facts),
+    html: composeHtml(event, cluster, REPEATED),
+    messageId: messageId(id),
+    ...(first === id ? {} : thread),
+    priority: event.severity === "critical" || event.severity === "error" ? "high" : "normal",
+    headers: {
+      "List-Id": `Events of the cluster ${cluster} <${cluster}.quorate.${domain}>`,
+      "Auto-Submitted": "auto-generated",
+      "X-Quorate-Event": event.type.slice(0, SUBJECT_MAX),
+      "X-Quorate-Id": eventId(event),
+      "X-Quorate-Severity": event.severity,
+    },
+  };
+}
+
+const REPEATED = "This mail may come more than once; its event id tells.";
+
+function factsOf(event: ClusterEvent, cluster: string): readonly Fact[] {
+  const facts: readonly (readonly [string, string | null])[] = [
+    ["Cluster", cluster],
+    ["Event", event.type],
+    ["Severity", event.severity],
+    ["Time", new Date(event.atMs).toISOString()],
+    ["Node", event.node],
+    ["Resource", event.resource],
+    ...Object.entries(event.data).toSorted(([a], [b]) => (a < b ? -1 : 1)),
+    ["Event id", eventId(event)],
+  ];
+  return facts.filter((fact): fact is Fact => fact[1] !== null && fact[1] !== "");
+}
+
+function composeText({ message }: ClusterEvent, facts: readonly Fact[]): string {
+  const width = Math.max(...facts.map(([name]) => name.length)) + 2;
+  const lines = facts.map(
+    ([name, value]) =>
+      `${`${oneLine(name)}:`.padEnd(width)}${value.split("\n").join(`\n${" ".repeat(width)}`)}`,
+  );
+  return `${message}\n\n${lines.join("\n")}\n\n${REPEATED}\n`;
+}
+
+function oneLine(text: string): string {
+  return text.replaceAll(/\s+/g, " ").trim();
+}

@@ -1,0 +1,37 @@
+/** E-mail: each address is a recipient of its own. */
+import type { EmailSinkConfig } from "@quorate/runtime";
+import { composeEmail } from "./email-message.ts";
+import type { Recipient, SinkContext } from "../recipients/recipient.ts";
+import { SharedMail } from "./shared-mail.ts";
+import { routeOf } from "../recipients/sink-route.ts";
+import { mailboxesOf, sendBySmtp } from "./smtp-client.ts";
+import type { SmtpLimits } from "./smtp-limits.ts";
+
+export function emailRecipients(
+  config: EmailSinkConfig,
+  { cluster, timeoutMs }: Pick<SinkContext, "cluster" | "timeoutMs">,
+  limits?: SmtpLimits,
+): readonly Recipient[] {
+  const { name, from, to, smtp } = config;
+  const mailboxes = mailboxesOf(to);
+  const mail = new SharedMail({
+    size: mailboxes.length,
+    send({ event }, some) {
+      const message = composeEmail(event, { cluster, from });
+      return sendBySmtp({ ...message, from, to }, some, {
+        smtp,
+        timeoutMs,
+        ...(limits && { limits }),
+      });
+    },
+  });
+  return mailboxes.map((mailbox) => {
+    const own = `${name}/${mailbox}`;
+    const names = mailboxes.length === 1 ? { name, alias: own } : { name: own, sink: name };
+    return {
+      kind: "email",
+      route: routeOf(config, names),
+      sink: { deliver: (delivery) => mail.deliver(delivery, mailbox) },
+    };
+  });
+}

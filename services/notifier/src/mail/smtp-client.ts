@@ -1,0 +1,165 @@
+/**
+ * Sends a mail by SMTP, and says what came of it for each mailbox. The only importer of nodemailer.
+ */
+import { once } from "node:events";
+import { readFile } from "node:fs/promises";
+import { type Socket, connect } from "node:net";
+import { callbackify } from "node:util";
+import { reasonOf } from "@quorate/core";
+import type { DeliveryOutcome } from "@quorate/notifier";
+import { type EmailSinkConfig, isLoopback, readSecret } from "@quorate/runtime";
+import { type NodemailerError, createTransport } from "nodemailer";
+import MimeNode from "nodemailer/lib/mime-node";
+import type { EmailMessage } from "./email-message.ts";
+import { formsOfLogin, hideSecrets } from "../programs/hide-secrets.ts";
+import { addressLiteral, fullName } from "./own-name.ts";
+import type { OutcomeByMailbox } from "./shared-mail.ts";
+import { AnswerWatch, SMTP_LIMITS, type SmtpLimits } from "./smtp-limits.ts";
+import { smtpOutcome } from "./smtp-outcome.ts";
+
+export interface Mail extends EmailMessage {
+  readonly from: string;
+  /** Who is named in the mail. */
+  readonly to: readonly string[];
+}
+
+export interface SmtpOptions {
+  readonly smtp: EmailSinkConfig["smtp"];
+  /** For connecting: a machine that is off is no slow server. */
+  readonly timeoutMs: number;
+  readonly limits?: SmtpLimits;
+}
+
+/** As a server is told them, each once. */
+export function mailboxesOf(to: readonly string[]): readonly string[] {
+  const mailboxes = new MimeNode("text/plain").setEnvelope({ to: [...to] }).getEnvelope().to;
+  return mailboxes.length > 0 ? mailboxes : to;
+}
+
+/** Never rejects. */
+export async function sendBySmtp(
+  mail: Mail,
+  mailboxes: readonly string[],
+  options: SmtpOptions,
+): Promise<OutcomeByMailbox> {
+  const { passwordFile } = options.smtp;
+  let password: string | null = null;
+  let refused: readonly NodemailerError[] = [];
+  let failure: unknown = null;
+  try {
+    password = passwordFile === null ? null : await readSecret(passwordFile);
+    refused = (await converse(mail, mailboxes, { ...options, password })).rejectedErrors ?? [];
+  } catch (error) {
+    refused = (error as NodemailerError).rejectedErrors ?? [];
+    failure = error;
+  }
+  const outcomeFor = (mailbox: string): DeliveryOutcome => {
+    const error = refused.find(({ recipient }) => recipient === mailbox) ?? failure;
+    if (error === null) return { kind: "delivered" };
+    return outcomeOf(error, { smtp: options.smtp, password });
+  };
+  return new Map(mailboxes.map((mailbox) => [mailbox, outcomeFor(mailbox)]));
+}
+
+interface Login {
+  readonly smtp: EmailSinkConfig["smtp"];
+  readonly password: string | null;
+}
+
+const SPARE_MS = 10_000;
+
+type Sent = Pick<NodemailerError, "rejectedErrors">;
+
+async function converse(
+  { headers, ...mail }: Mail,
+  mailboxes: readonly string[],
+  { smtp, password, timeoutMs, limits = SMTP_LIMITS }: SmtpOptions & Login,
+): Promise<Sent> {
+  const { host, port, secure, user, caFile } = smtp;
+  const requireTLS = mustEncrypt(smtp, password);
+  // What may go out in clear is not kept back by a certificate that nobody can check, as many
+  // servers have
+  const tls = {
+    rejectUnauthorized: secure || requireTLS,
+    ...(caFile === undefined ? {} : { ca: await readFile(caFile) }),
+  };
+  const ownName = smtp.name ?? (await fullName());
+  const connecting = async (): Promise<{ readonly connection: Socket; readonly name: string }> => {
+    const connection = await connectTo(smtp, timeoutMs);
+    return { connection, name: ownName ?? addressLiteral(connection.localAddress ?? "") };
+  };
+  const watch = new AnswerWatch(limits);
+  const transport = createTransport({
+    host,
+    port,
+    secure,
+    ...(password === null ? {} : { auth: { user, pass: password } }),
+    requireTLS,
+    ignoreTLS: smtp.tls === "none",
+    // A server that offers it may not be able to do it
+    opportunisticTLS: !requireTLS,
+    tls,
+    getSocket: (_, done) => callbackify(connecting)(done),
+    // The watch is there for all of these, and comes first
+    connectionTimeout: 4 * limits.answerMs + SPARE_MS,
+    greetingTimeout: 2 * limits.answerMs + SPARE_MS,
+    socketTimeout: 2 * limits.acceptMs + SPARE_MS,
+    transactionLog: true,
+    logger: { log: (entry: object) => watch.heard(entry) },
+    disableFileAccess: true,
+    disableUrlAccess: true,
+  });
+  try {
+    return await transport.sendMail({
+      ...mail,
+      to: [...mail.to],
+      envelope: { from: mail.from, to: [...mailboxes] },
+      headers: { ...headers },
+      signal: watch.signal,
+    });
+  } catch (error) {
+    throw watch.signal.aborted ? watch.signal.reason : error;
+  } finally {
+    watch.end();
+    transport.close();
+  }
+}
+
+/** A password goes out in clear only where nobody but this machine can read it. */
+function mustEncrypt({ host, tls }: EmailSinkConfig["smtp"], password: string | null): boolean {
+  return tls === "required" || (password !== null && !isLoopback(host));
+}
+
+async function connectTo(
+  { host, port }: Pick<EmailSinkConfig["smtp"], "host" | "port">,
+  withinMs: number,
+): Promise<Socket> {
+  const socket = connect({ host, port });
+  const signal = AbortSignal.timeout(withinMs);
+  try {
+    await once(socket, "connect", { signal });
+    return socket;
+  } catch (cause) {
+    socket.on("error", () => {}).destroy();
+    const { code = reasonOf(cause) } = cause as NodeJS.ErrnoException;
+    const why = signal.aborted ? `no connection within ${withinMs} ms` : code;
+    throw new Error(`${host}:${port} cannot be reached: ${why}`, { cause });
+  }
+}
+
+/** Answers of the server are passed on, but for what is secret in them. */
+function outcomeOf(error: unknown, { smtp, password }: Login): DeliveryOutcome {
+  const { host, port, secure, user } = smtp;
+  const { code, command, responseCode } = error as NodemailerError;
+  const secrets = password === null ? [] : formsOfLogin(user, password);
+  // What a refused login repeats is the login; elsewhere the name may be an address that matters
+  const said = hideSecrets(reasonOf(error), code === "EAUTH" ? [...secrets, user] : secrets);
+  if (code !== "ETLS" || secure || !mustEncrypt(smtp, password)) {
+    return smtpOutcome({ code, command, responseCode }, said);
+  }
+  const what = password === null ? "TLS is required" : "a password is not sent without it";
+  const reason =
+    `${host}:${port} offers no working TLS, and ${what} (${said}). ` +
+    "Let it offer STARTTLS, or use its TLS port with secure: true";
+  return { kind: "misconfigured", reason };
+}

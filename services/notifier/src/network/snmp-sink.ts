@@ -1,0 +1,168 @@
+// oxlint-disable-next-line typescript/triple-slash-reference -- types of an untyped library, for whoever compiles this file from source
+/// <reference path="../../../fencing-gateway/src/net-snmp.d.ts" />
+/**
+ * Events as SNMP notifications, as deploy/notify/QUORATE-MIB.txt has them. An inform is delivered
+ * when the receiver acknowledges it, a trap when it is sent. Source: RFC 3416, 4.2.6 and 4.2.7.
+ */
+import { lookup } from "node:dns/promises";
+import { type ClusterEvent, EVENT_SEVERITIES } from "@quorate/core";
+import type { DeliveryOutcome, EventSink } from "@quorate/notifier";
+import { type SnmpSinkConfig, readSecret } from "@quorate/runtime";
+import snmp, { type Session, type User, type Varbind } from "net-snmp";
+import type { SinkContext } from "../recipients/recipient.ts";
+
+export interface SnmpOptions extends Pick<SinkContext, "cluster" | "timeoutMs" | "wallMs"> {
+  readonly config: SnmpSinkConfig;
+}
+
+/** `quorate` in the MIB. */
+const ROOT = "1.3.6.1.4.1.32473.7421";
+/** As the MIB allows. */
+const TEXT_BYTES_MAX = 1_024;
+const PACKETS = 3;
+/** The same for every notifier; the seconds since then fit until 2088. */
+const ENGINE_STARTED_MS = Date.UTC(2020);
+
+export function createSnmpSink({ config, cluster, timeoutMs, wallMs }: SnmpOptions): EventSink {
+  return {
+    async deliver({ event, id }) {
+      const session = await openSession(config, timeoutMs);
+      try {
+        const severity = EVENT_SEVERITIES.indexOf(event.severity) + 1;
+        const varbinds = varbindsOf(event, { id, cluster, severity });
+        await new Promise<void>((resolve, reject) => {
+          const done = (error: Error | null): void => (error === null ? resolve() : reject(error));
+          session.on("error", reject);
+          const oid = `${ROOT}.0.${severity}`;
+          if (config.version === "v3" && !config.inform) withEngineTime(session, wallMs());
+          if (config.inform) session.inform(oid, varbinds, done);
+          else session.trap(oid, varbinds, done);
+        });
+        return { kind: "delivered" };
+      } catch (error) {
+        return outcomeOf(error, timeoutMs);
+      } finally {
+        session.close();
+      }
+    },
+  };
+}
+
+/**
+ * Whoever sends a trap of v3 says how long it has run. The library always says that it has just
+ * started, which a receiver takes for a replay after 150 s. Time runs on when another node
+ * delivers. Source: RFC 3414, 3.2, step 7b.
+ */
+function withEngineTime(session: Session, wallMs: number): void {
+  const send = session.send.bind(session);
+  session.send = (request, noWait) => {
+    const { msgSecurityParameters: engine } = request.message;
+    engine.msgAuthoritativeEngineBoots = 1;
+    engine.msgAuthoritativeEngineTime = Math.floor((wallMs - ENGINE_STARTED_MS) / 1_000);
+    return send(request, noWait);
+  };
+}
+
+/** In the order of the MIB. */
+function varbindsOf(
+  event: ClusterEvent,
+  {
+    id,
+    cluster,
+    severity,
+  }: { readonly id: string; readonly cluster: string; readonly severity: number },
+): readonly Varbind[] {
+  const { Integer, OctetString } = snmp.ObjectType;
+  const facts = Object.entries(event.data).map(([name, value]) => `${name}: ${value}`);
+  const values: readonly (string | number | Buffer)[] = [
+    id,
+    event.type,
+    severity,
+    event.message,
+    dateAndTime(event.atMs),
+    cluster,
+    event.node ?? "",
+    event.resource ?? "",
+    facts.join("\n"),
+  ];
+  return values.map((value, at) => {
+    const type = typeof value === "number" ? Integer : OctetString;
+    return {
+      oid: `${ROOT}.1.${at + 1}.0`,
+      type,
+      value: typeof value === "string" ? cut(value) : value,
+    };
+  });
+}
+
+/** No half character at the end. */
+function cut(text: string): Buffer {
+  const bytes = Buffer.from(text);
+  if (bytes.length <= TEXT_BYTES_MAX) return bytes;
+  let end = TEXT_BYTES_MAX;
+  while (((bytes[end] ?? 0) & 0xc0) === 0x80) end -= 1;
+  return bytes.subarray(0, end);
+}
+
+/** In UTC. Source: RFC 2579, DateAndTime. */
+function dateAndTime(atMs: number): Buffer {
+  const at = new Date(atMs);
+  const year = at.getUTCFullYear();
+  const tenths = Math.floor(at.getUTCMilliseconds() / 100);
+  const day = [at.getUTCMonth() + 1, at.getUTCDate()];
+  const time = [at.getUTCHours(), at.getUTCMinutes(), at.getUTCSeconds(), tenths];
+  return Buffer.from([year >> 8, year & 0xff, ...day, ...time, "+".charCodeAt(0), 0, 0]);
+}
+
+/** For each event again: a receiver that restarted is met afresh, and may have another address. */
+async function openSession(config: SnmpSinkConfig, timeoutMs: number): Promise<Session> {
+  const { host, port, version, communityFile, engineId } = config;
+  const { address, family } = await lookup(host);
+  const common = {
+    port,
+    trapPort: port,
+    ...(engineId !== undefined && { engineID: engineId }),
+    retries: PACKETS - 1,
+    timeout: Math.floor(timeoutMs / PACKETS),
+    transport: family === 6 ? "udp6" : "udp4",
+  } as const;
+  if (version === "v3") {
+    return snmp.createV3Session(address, await userOf(config), {
+      ...common,
+      version: snmp.Version3,
+    });
+  }
+  const community = communityFile === null ? "public" : await readSecret(communityFile);
+  return snmp.createSession(address, community, { ...common, version: snmp.Version2c });
+}
+
+async function userOf({ user: name, auth, privacy }: SnmpSinkConfig): Promise<User> {
+  const { noAuthNoPriv, authNoPriv, authPriv } = snmp.SecurityLevel;
+  if (typeof auth?.passwordFile !== "string") return { name, level: noAuthNoPriv };
+  const authProtocol = snmp.AuthProtocols[auth.protocol];
+  const known = { name, authProtocol, authKey: await readSecret(auth.passwordFile) };
+  if (typeof privacy?.passwordFile !== "string") return { ...known, level: authNoPriv };
+  const privProtocol = snmp.PrivProtocols[privacy.protocol];
+  const privKey = await readSecret(privacy.passwordFile);
+  return { ...known, level: authPriv, privProtocol, privKey };
+}
+
+/** Texts of net-snmp's errors can hold a community or a digest, so none of them is passed on. */
+function outcomeOf(error: unknown, timeoutMs: number): DeliveryOutcome {
+  if (error instanceof snmp.RequestTimedOutError) {
+    return { kind: "failed", reason: `no answer to ${PACKETS} informs within ${timeoutMs} ms` };
+  }
+  if (error instanceof snmp.RequestFailedError) {
+    const status = snmp.ErrorStatus[error.status] ?? "error";
+    return { kind: "failed", reason: `answered with ${status}`, isOfEvent: true };
+  }
+  if (error instanceof snmp.ResponseInvalidError) {
+    const why = snmp.ResponseInvalidCode[error.code] ?? "invalid";
+    return { kind: "misconfigured", reason: `the receiver does not know the user: ${why}` };
+  }
+  const isOfSystem = error instanceof Error && "code" in error;
+  return {
+    kind: "failed",
+    reason: isOfSystem ? `cannot be reached: ${String(error.code)}` : "no session",
+  };
+}

@@ -1,0 +1,67 @@
+/**
+ * An event as a message of syslog. Source: RFC 5424, "Syslog Message Format"; RFC 5426, 3.2, for
+ * the length. Pure.
+ */
+import { type EventSeverity, eventId, incidentId } from "@quorate/core";
+import type { ClusterEvent } from "@quorate/core";
+import { SYSLOG_FACILITIES, type SyslogFacility } from "@quorate/runtime";
+
+export interface SyslogOrigin {
+  readonly cluster: string;
+  /** Name of this machine. */
+  readonly host: string;
+  readonly facility: SyslogFacility;
+}
+
+const SYSLOG_SEVERITIES: Readonly<Record<EventSeverity, number>> = {
+  critical: 2,
+  error: 3,
+  warning: 4,
+  info: 6,
+};
+
+/** The number of RFC 5612, for those who have none of their own. */
+const ELEMENT = "quorate@32473";
+const HOST_LENGTH_MAX = 255;
+const TYPE_LENGTH_MAX = 32;
+/** What the usual servers take as one message. */
+const BYTES_MAX = 8_192;
+
+/** Without the frame that a stream needs. */
+export function syslogMessage(
+  event: ClusterEvent,
+  { cluster, host, facility }: SyslogOrigin,
+): Buffer {
+  const priority = SYSLOG_FACILITIES[facility] * 8 + SYSLOG_SEVERITIES[event.severity];
+  const time = new Date(event.atMs).toISOString();
+  const type = word(event.type, TYPE_LENGTH_MAX);
+  const head = `<${priority}>1 ${time} ${word(host, HOST_LENGTH_MAX)} quorate - ${type}`;
+  const { node, resource, group } = event;
+  const about = { id: eventId(event), cluster, node, resource, group, incident: incidentId(event) };
+  const values = Object.entries(about).flatMap(([name, value]) =>
+    value === null || value === undefined ? [] : [` ${name}="${escaped(value)}"`],
+  );
+  const text = `${head} [${ELEMENT}${values.join("")}] ${plain(event.message)}`;
+  return cut(Buffer.from(text));
+}
+
+/** One line: some servers take what follows for another message. */
+export function plain(text: string): string {
+  return text.replaceAll(/\p{Cc}+/gu, " ").trim();
+}
+
+/** Printable ASCII without blanks; "-" stands for nothing. */
+function word(text: string, lengthMax: number): string {
+  return text.replaceAll(/[^!-~]/g, "_").slice(0, lengthMax) || "-";
+}
+
+function escaped(value: string): string {
+  return plain(value).replaceAll(/["\\\]]/g, "\\$&");
+}
+
+/** Not within a character. */
+function cut(text: Buffer): Buffer {
+  let end = Math.min(text.length, BYTES_MAX);
+  while (end < text.length && (text[end]! & 0xc0) === 0x80) end -= 1;
+  return text.subarray(0, end);
+}

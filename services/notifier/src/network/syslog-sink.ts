@@ -1,0 +1,99 @@
+/** Writes events into the log of this machine, or of a server that collects logs. */
+import { createSocket } from "node:dgram";
+import { lookup } from "node:dns/promises";
+import { connect } from "node:net";
+import { hostname } from "node:os";
+import { type ClusterEvent, reasonOf } from "@quorate/core";
+import type { DeliveryOutcome, EventSink } from "@quorate/notifier";
+import type { SyslogSinkConfig } from "@quorate/runtime";
+import type { ProgramHost } from "../programs/program-sink.ts";
+import { plain, syslogMessage } from "./syslog-message.ts";
+
+export interface SyslogSinkOptions {
+  readonly config: SyslogSinkConfig;
+  readonly cluster: string;
+  readonly timeoutMs: number;
+  readonly programs: ProgramHost;
+}
+
+interface Server {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** RFC 5426 and RFC 6587. */
+const PORTS: Readonly<Record<string, number>> = { udp: 514, tcp: 601 };
+/** Node.js has no datagrams on sockets of the file system; this program is on every Debian. */
+const LOGGER = "/usr/bin/logger";
+const PRIORITIES = { critical: "crit", error: "err", warning: "warning", info: "info" } as const;
+
+export function createSyslogSink(options: SyslogSinkOptions): EventSink {
+  const { config, cluster, timeoutMs } = options;
+  const { address, facility } = config;
+  const [, way, host = "", port] = /^(udp|tcp):\/\/\[?([^\]]*?)\]?(?::(\d+))?$/.exec(address) ?? [];
+  if (way === undefined) return { deliver: ({ event }) => logLocally(event, options) };
+  const server = { host, port: Number(port ?? PORTS[way]) };
+  const send = way === "udp" ? sendDatagram : sendByStream;
+  return {
+    async deliver({ event }): Promise<DeliveryOutcome> {
+      const message = syslogMessage(event, { cluster, host: hostname(), facility });
+      try {
+        await send(message, server, timeoutMs);
+        return { kind: "delivered" };
+      } catch (error) {
+        return { kind: "failed", reason: `${address}: ${reasonOf(error)}` };
+      }
+    },
+  };
+}
+
+/** The daemon adds time and host, and knows no other form there. */
+function logLocally(
+  event: ClusterEvent,
+  { config: { address, facility }, timeoutMs, programs }: SyslogSinkOptions,
+): Promise<DeliveryOutcome> {
+  const priority = `${facility}.${PRIORITIES[event.severity]}`;
+  const where = ["--socket", address, "--socket-errors=on"];
+  const words = ["--tag", "quorate", "--priority", priority, "--"];
+  const args = [...where, ...words, `${event.type}: ${plain(event.message)}`];
+  const env = programs.environment();
+  const call = { command: LOGGER, args, env, timeoutMs, user: null, secrets: [] };
+  return programs.runs.run(call);
+}
+
+/** Nobody says whether it arrives. */
+async function sendDatagram(message: Buffer, { host, port }: Server): Promise<void> {
+  const { address, family } = await lookup(host);
+  const socket = createSocket(family === 6 ? "udp6" : "udp4");
+  try {
+    await new Promise<void>((resolve, reject) => {
+      socket.once("error", reject);
+      socket.send(message, port, address, (error) => (error === null ? resolve() : reject(error)));
+    });
+  } finally {
+    socket.close();
+  }
+}
+
+/**
+ * A connection for each event: a server ends it when it has read all, which is the only sign of
+ * that. Source: RFC 6587, 3.4.1, "Octet Counting".
+ */
+async function sendByStream(message: Buffer, server: Server, timeoutMs: number): Promise<void> {
+  const socket = connect(server);
+  const timer = setTimeout(
+    () => socket.destroy(new Error(`it did not take the event within ${timeoutMs} ms`)),
+    timeoutMs,
+  );
+  try {
+    await new Promise<void>((resolve, reject) => {
+      socket.once("error", reject);
+      socket.once("close", () => resolve());
+      socket.resume();
+      socket.end(Buffer.concat([Buffer.from(`${message.length} `), message]));
+    });
+  } finally {
+    clearTimeout(timer);
+    socket.destroy();
+  }
+}

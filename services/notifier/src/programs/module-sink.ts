@@ -1,0 +1,85 @@
+/**
+ * A module of the user as recipient. It has a thread of its own: a fault, an endless loop or a lack
+ * of memory there ends only that, and the next try begins with a new one.
+ */
+import { statSync } from "node:fs";
+import type { DeliveryOutcome, EventSink } from "@quorate/notifier";
+import { type ModuleSinkConfig, type WorkerHandle, startWorker } from "@quorate/runtime";
+import type { ModuleReply, ModuleRequest, ModuleThreadData } from "./module-thread.ts";
+import type { SinkContext } from "../recipients/recipient.ts";
+
+export interface ModuleOptions extends Pick<SinkContext, "cluster" | "timeoutMs" | "log"> {
+  readonly config: ModuleSinkConfig;
+}
+
+const MEMORY_MB = 256;
+const LINES_MAX = 20;
+const LINE_LENGTH_MAX = 500;
+const SUFFIX = import.meta.url.endsWith(".ts") ? ".ts" : ".js";
+
+interface Thread {
+  readonly handle: WorkerHandle<ModuleRequest>;
+  /** Of the module: a changed one is loaded again. */
+  readonly changedMs: number;
+}
+
+export function createModuleSink({ config, cluster, timeoutMs, log }: ModuleOptions): EventSink {
+  const { name, file, settings } = config;
+  const limitMs = config.timeoutMs ?? timeoutMs;
+  let thread: Thread | null = null;
+  let settle: (outcome: DeliveryOutcome) => void = () => {};
+  let lines = 0;
+
+  function start(changedMs: number): Thread {
+    const data: ModuleThreadData = { file, settings, cluster };
+    const handle = startWorker<ModuleRequest, ModuleReply>({
+      url: new URL(`./module-thread${SUFFIX}`, import.meta.url),
+      name: "recipient",
+      data,
+      oldMb: MEMORY_MB,
+      onMessage: (reply) => settle(reply),
+      onExit({ code, error }) {
+        thread = null;
+        const reason = error?.message ?? `it ended itself with code ${code}`;
+        settle({ kind: "failed", reason: `${file}: ${reason}` });
+      },
+      onOutput(text) {
+        for (const line of text.split("\n").filter((part) => part.trim() !== "")) {
+          lines += 1;
+          if (lines <= LINES_MAX) log?.info({ sink: name }, line.slice(0, LINE_LENGTH_MAX));
+        }
+      },
+    });
+    return { handle, changedMs };
+  }
+
+  async function stop(): Promise<void> {
+    const last = thread;
+    thread = null;
+    await last?.handle.terminate();
+  }
+
+  return {
+    async deliver({ event, id }) {
+      const changedMs = statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+      if (thread?.changedMs !== changedMs) await stop();
+      thread ??= start(changedMs);
+      const { handle } = thread;
+      lines = 0;
+      const outcome = await new Promise<DeliveryOutcome>((resolve) => {
+        const timer = setTimeout(() => {
+          resolve({ kind: "failed", reason: `${file} was not done within ${limitMs} ms` });
+          void stop();
+        }, limitMs);
+        settle = (settled) => {
+          clearTimeout(timer);
+          resolve(settled);
+        };
+        handle.post({ event, id });
+      });
+      if (outcome.kind === "misconfigured") await stop();
+      return outcome;
+    },
+    close: stop,
+  };
+}

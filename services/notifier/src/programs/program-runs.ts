@@ -1,0 +1,113 @@
+/**
+ * Runs the programs that are told of events: not too many at once, each in a process group of its
+ * own that ends with its time, and with nothing of this service's environment or files.
+ */
+import { constants } from "node:fs";
+import { access, stat } from "node:fs/promises";
+import { isAbsolute } from "node:path";
+import { reasonOf } from "@quorate/core";
+import type { DeliveryOutcome } from "@quorate/notifier";
+import { type Logger, type ProcessStarter, createProcessStarter } from "@quorate/runtime";
+import { hideSecrets } from "./hide-secrets.ts";
+import type { SystemUser } from "./system-user.ts";
+
+export interface ProgramCall {
+  /** An absolute path. */
+  readonly command: string;
+  readonly args: readonly string[];
+  /** All of it. */
+  readonly env: Readonly<Record<string, string>>;
+  readonly stdin?: string;
+  readonly timeoutMs: number;
+  /** Null: as this service. */
+  readonly user: SystemUser | null;
+  /** What must not stand in the log. */
+  readonly secrets: readonly string[];
+}
+
+/** Each recipient has one at a time, and some may hang: others are not to wait for them. */
+const AT_ONCE_MAX = 16;
+const OUTPUT_LENGTH_MAX = 2_000;
+/** The kernel takes no longer string (MAX_ARG_STRLEN). */
+const STDIN_BYTES_MAX = 131_000;
+const SET_USER = "/usr/bin/setpriv";
+/** The helper that starts processes gives them no input: a shell hands it over. */
+const WITH_INPUT = 'input=$QUORATE_INPUT; unset QUORATE_INPUT; printf "%s" "$input" | "$0" "$@"';
+
+export class ProgramRuns {
+  readonly #log: Logger;
+  readonly #waiting: (() => void)[] = [];
+  #starter: ProcessStarter | null = null;
+  #running = 0;
+
+  constructor(log: Logger) {
+    this.#log = log;
+  }
+
+  /** Exit code 0 means that the event was taken. */
+  async run(call: ProgramCall): Promise<DeliveryOutcome> {
+    const flaw = await flawOf(call);
+    if (flaw !== null) return { kind: "misconfigured", reason: flaw };
+    if (this.#running >= AT_ONCE_MAX) {
+      await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    } else this.#running += 1;
+    try {
+      return await this.#runNow(call);
+    } finally {
+      const next = this.#waiting.shift();
+      if (next === undefined) this.#running -= 1;
+      else next(); // it takes this place
+    }
+  }
+
+  close(): void {
+    this.#starter?.close();
+  }
+
+  async #runNow(call: ProgramCall): Promise<DeliveryOutcome> {
+    const { timeoutMs, secrets } = call;
+    this.#starter ??= createProcessStarter(this.#log);
+    const limits = { timeoutMs, outputLimit: OUTPUT_LENGTH_MAX };
+    const { result } = this.#starter.run({ ...wordsOf(call), ...limits });
+    const { code, signal, timedOut, stdout, stderr, spawnError, elapsedMs } = await result;
+    const output = hideSecrets([stdout, stderr].join("\n").trim(), secrets);
+    const fields = { program: call.command, code, signal, tookMs: Math.round(elapsedMs) };
+    this.#log.debug({ ...fields, output }, "a program was told of an event");
+    if (code === 0 && !timedOut) return { kind: "delivered" };
+    if (spawnError !== null) return { kind: "failed", reason: spawnError };
+    if (timedOut) return { kind: "failed", reason: `it had not ended after ${timeoutMs} ms` };
+    const how = signal === null ? `with exit code ${code}` : `by ${signal}`;
+    const who = call.user === null ? "" : `, run by the user ${call.user.name}`;
+    return { kind: "failed", reason: `${call.command} ended ${how}${who}` };
+  }
+}
+
+/** Why it cannot be run on this node. */
+async function flawOf({ command, stdin = "" }: ProgramCall): Promise<string | null> {
+  if (!isAbsolute(command)) return `${command} is no absolute path`;
+  if (Buffer.byteLength(stdin) > STDIN_BYTES_MAX) return "the event is too long for a program";
+  try {
+    if (!(await stat(command)).isFile()) return `${command} is no program`;
+    await access(command, constants.X_OK);
+    return null;
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === "ENOENT") return `there is no ${command} on this node`;
+    return code === "EACCES" ? `${command} is not executable` : reasonOf(error);
+  }
+}
+
+interface Words {
+  readonly command: string;
+  readonly args: readonly string[];
+  readonly env: Record<string, string>;
+}
+
+function wordsOf({ command, args, env, stdin, user }: ProgramCall): Words {
+  const own = [command, ...args];
+  const [shell, ...rest] = stdin === undefined ? own : ["/bin/sh", "-c", WITH_INPUT, ...own];
+  const all = { ...env, ...(stdin === undefined ? {} : { QUORATE_INPUT: stdin }) };
+  if (user === null) return { command: shell!, args: rest, env: all };
+  const identity = [`--reuid=${user.uid}`, `--regid=${user.gid}`, "--init-groups"];
+  return { command: SET_USER, args: [...identity, "--", shell!, ...rest], env: all };
+}

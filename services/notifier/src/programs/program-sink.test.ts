@@ -1,0 +1,91 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { ClusterEvent } from "@quorate/core";
+import type { DeliveryOutcome } from "@quorate/notifier";
+import { type ProgramSinkConfig, silentLogger } from "@quorate/runtime";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { ProgramRuns } from "./program-runs.ts";
+import { createProgramSink } from "./program-sink.ts";
+
+let dir: string;
+let runs: ProgramRuns;
+beforeEach(() => {
+  dir = mkdtempSync(join(tmpdir(), "quorate-program-"));
+  runs = new ProgramRuns(silentLogger);
+});
+afterEach(() => {
+  runs.close();
+  rmSync(dir, { recursive: true, force: true });
+});
+
+const LOST: ClusterEvent = {
+  index: 812,
+  ordinal: 1,
+  type: "node.lost",
+  severity: "error",
+  atMs: Date.parse("2027-01-04T02:30:26.492Z"),
+  node: "node2",
+  resource: null,
+  message: `node2 is lost: "silent" for 648 ms; $(touch x) 'y'`,
+  data: { reason: "silent" },
+};
+
+/** What the shell script `text` wrote to the file `$1` when it was told of the event. */
+async function told(
+  text: string,
+  more: Partial<ProgramSinkConfig>,
+  event = LOST,
+): Promise<string | DeliveryOutcome> {
+  const [program, out] = [join(dir, "program"), join(dir, "out")];
+  writeFileSync(program, `#!/bin/sh\nout=$1; shift\n${text}\n`, { mode: 0o755 });
+  const config = { name: "p", kind: "program", match: ["*"], style: "json", ...more } as const;
+  const environment = (): Record<string, string> => ({ PATH: "/usr/bin:/bin" });
+  const sink = createProgramSink({
+    config: { ...config, command: [program, out] },
+    cluster: "web",
+    timeoutMs: 10_000,
+    programs: { node: "a", runs, environment },
+  });
+  const outcome = await sink.deliver({ event, id: "812.1-x" });
+  return outcome.kind === "delivered" ? readFileSync(out, "utf8") : outcome;
+}
+
+test("json: the CloudEvent is its input", async () => {
+  const text = await told(`cat > "$out"`, {});
+  expect(JSON.parse(text as string)).toMatchObject({
+    specversion: "1.0",
+    source: "/quorate/web",
+    type: "org.quorate.node.lost",
+    data: { message: LOST.message, facts: LOST.data },
+  });
+});
+
+test("pacemaker: it is an alert agent", async () => {
+  const style = "pacemaker";
+  const text = `echo "$CRM_alert_kind $CRM_alert_node $CRM_alert_desc $CRM_alert_recipient" > "$out"`;
+  expect(await told(text, { style, recipient: "ada" })).toBe("node node2 lost ada\n");
+  const elected = { ...LOST, type: "dc.elected" };
+  expect(await told(text, { style }, elected)).toMatchObject({ kind: "off" });
+});
+
+test("fs-instance-alarm: the options of the alarm command of 2007", async () => {
+  const style = "fs-instance-alarm";
+  const text = `for word; do echo "$word"; done > "$out"`;
+  const lines = (fs: string, ce: string, type: string, { message }: ClusterEvent): string =>
+    ["--fs-name", fs, "--ce", ce, "--type", type, "--msg", message, ""].join("\n");
+  expect(await told(text, { style })).toBe(lines("web", "node2", "node.lost", LOST));
+  const moved = { ...LOST, type: "resource.started", resource: "pvfs", group: "server1" };
+  expect(await told(text, { style }, moved)).toBe(
+    lines("server1", "node2", "resource.started", moved),
+  );
+  const data = { "fs-name": "pvfs2-fs", ce: "node1", type: "PVFS2_HA" };
+  const alarm = { ...LOST, type: "resource.alarm", data };
+  expect(await told(text, { style }, alarm)).toBe(lines("pvfs2-fs", "node1", "PVFS2_HA", alarm));
+});
+
+test("the command that raises an alarm is not to be told of it", async () => {
+  const own = join(import.meta.dirname, "../../../../deploy/power/fs-instance-alarm.pl");
+  const outcome = await told(`exec ${own} "$@"`, { style: "fs-instance-alarm" });
+  expect(outcome).toMatchObject({ kind: "failed", reason: expect.stringMatching(/exit code 64$/) });
+});

@@ -1,0 +1,90 @@
+/**
+ * Everybody who is notified of events: the recipients of quorate.yaml, which stay as long as this
+ * notifier, and those of the CIB, which come and go. Gives the desk its places in the outbox.
+ */
+import { type AlertRecipient, BEGINNING, type Position, comparePositions } from "@quorate/notifier";
+import type { Logger } from "@quorate/runtime";
+import { alertAgent } from "../programs/alert-agent.ts";
+import { type AlertChange, AlertWatch } from "../cluster/alert-watch.ts";
+import type { DeliveryDesk } from "../delivery-desk.ts";
+import { firstPlaces } from "../bus/first-places.ts";
+import type { OutboxClient } from "../cluster/outbox-client.ts";
+import type { ProgramHost } from "../programs/program-sink.ts";
+import type { Recipient } from "./recipient.ts";
+
+export interface RecipientBookOptions {
+  readonly configured: readonly Recipient[];
+  readonly programs: ProgramHost;
+  readonly desk: DeliveryDesk;
+  readonly outbox: OutboxClient;
+  readonly log: Logger;
+}
+
+export class RecipientBook {
+  readonly #options: RecipientBookOptions;
+  readonly #watch: AlertWatch;
+  readonly #places = new Map<string, Position>();
+  readonly #end = new AbortController();
+  #all: readonly Recipient[];
+  #onChange = (): void => {};
+
+  constructor(options: RecipientBookOptions) {
+    const { outbox, log, configured } = options;
+    this.#options = options;
+    this.#all = configured;
+    this.#watch = new AlertWatch({ outbox, log, onChange: (change) => this.#change(change) });
+  }
+
+  all(): readonly Recipient[] {
+    return this.#all;
+  }
+
+  /**
+   * Told of all that there are, each time that this instance begins to deliver, and when they
+   * change.
+   */
+  onChange(listener: () => void): void {
+    this.#onChange = listener;
+  }
+
+  /** This instance is to deliver from now on. Rejects when it cannot find out where from. */
+  async activate(): Promise<void> {
+    const { desk } = this.#options;
+    const cursors = await this.#change({ alerts: await this.#watch.begin(), starts: new Map() });
+    desk.post({ kind: "activate", cursors });
+    const places = cursors.map(({ position }) => position).toSorted(comparePositions);
+    this.#watch.follow(places.at(-1) ?? BEGINNING);
+  }
+
+  deactivate(): void {
+    this.#watch.stop();
+    this.#options.desk.post({ kind: "yield" });
+  }
+
+  /** What is delivered goes on. */
+  stop(): void {
+    this.#watch.stop();
+  }
+
+  close(): void {
+    this.#end.abort();
+  }
+
+  async #change({ alerts, starts }: AlertChange): ReturnType<typeof firstPlaces> {
+    const { configured, desk, outbox } = this.#options;
+    const all = [...configured, ...alerts.map((alert) => this.#agentOf(alert))];
+    const routes = all.map(({ route }) => route);
+    const end = this.#end.signal;
+    const cursors = await firstPlaces({ routes, outbox, places: this.#places, starts, end });
+    this.#all = all;
+    desk.useSinks(all);
+    desk.post({ kind: "routes", routes, cursors });
+    this.#onChange();
+    return cursors;
+  }
+
+  #agentOf(alert: AlertRecipient): Recipient {
+    const nodeId = (name: string): string => this.#watch.nodeId(name);
+    return alertAgent(alert, { ...this.#options.programs, nodeId });
+  }
+}

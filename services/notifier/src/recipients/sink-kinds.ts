@@ -1,0 +1,38 @@
+/** The kinds of recipients. A new one is a file beside this, and its lines here. */
+import type { EventSink, Route } from "@quorate/notifier";
+import type { SinkConfig } from "@quorate/runtime";
+import { emailRecipients } from "../mail/email-sink.ts";
+import { createModuleSink } from "../programs/module-sink.ts";
+import { createNatsSink } from "../bus/nats-sink.ts";
+import { createProgramSink } from "../programs/program-sink.ts";
+import type { Recipient, SinkContext } from "./recipient.ts";
+import { routeOf } from "./sink-route.ts";
+import { createSnmpSink } from "../network/snmp-sink.ts";
+import { createSyslogSink } from "../network/syslog-sink.ts";
+import { createWebhookSink, wantsEnds } from "../web/webhook-sink.ts";
+
+/** Some sinks have several: each gets every event, whatever becomes of the others. */
+export function recipientsOf(config: SinkConfig, context: SinkContext): readonly Recipient[] {
+  switch (config.kind) {
+    case "email":
+      return emailRecipients(config, context);
+    case "module":
+      return [alone(config, createModuleSink({ config, ...context }))];
+    case "nats":
+      return [alone(config, createNatsSink({ config, ...context }))];
+    case "program":
+      return [alone(config, createProgramSink({ config, ...context }))];
+    case "snmp":
+      return [alone(config, createSnmpSink({ config, ...context }))];
+    case "syslog":
+      return [alone(config, createSyslogSink({ config, ...context }))];
+    case "webhook":
+      return [
+        alone(config, createWebhookSink({ config, ...context }), { wantsEnds: wantsEnds(config) }),
+      ];
+  }
+}
+
+function alone(config: SinkConfig, sink: EventSink, more: Partial<Route> = {}): Recipient {
+  return { kind: config.kind, route: { ...routeOf(config), ...more }, sink };
+}

@@ -1,0 +1,375 @@
+/** Against an SMTP server and an HTTP server that are really asked. */
+import { execFileSync } from "node:child_process";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type ClusterEvent, eventId } from "@quorate/core";
+import type { DeliveryOutcome, EventSink } from "@quorate/notifier";
+import type { EmailSinkConfig } from "@quorate/runtime";
+import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
+import { type MailSink, startMailSink } from "../../../../integration-tests/peers/mail-sink.ts";
+import {
+  type WebhookSink,
+  startWebhookSink,
+} from "../../../../integration-tests/peers/webhook-sink.ts";
+import { emailRecipients } from "../mail/email-sink.ts";
+import type { SmtpLimits } from "../mail/smtp-limits.ts";
+import { createWebhookSink } from "../web/webhook-sink.ts";
+
+const EVENT: ClusterEvent = {
+  index: 7,
+  ordinal: 0,
+  type: "fencing.succeeded",
+  severity: "warning",
+  atMs: 0,
+  node: "node2",
+  resource: null,
+  message: "node2 was switched off — übrigens",
+  data: { device: "pdu" },
+};
+const SECRET = "webhook-secret";
+let directory: string;
+let mail: MailSink;
+let hook: WebhookSink;
+
+beforeAll(async () => {
+  directory = await mkdtemp(join(tmpdir(), "quorate-sinks-"));
+  await writeFile(join(directory, "secret"), `${SECRET}\n`);
+  await writeFile(join(directory, "password"), "letmein\n");
+});
+afterAll(() => rm(directory, { recursive: true }));
+beforeEach(async () => {
+  mail = await startMailSink();
+  hook = await startWebhookSink({ secret: SECRET });
+});
+afterEach(async () => {
+  await mail.close();
+  await hook.close();
+});
+
+interface GivenEmail {
+  host?: string;
+  port?: number;
+  to?: string[];
+  passwordFile?: string | null;
+  timeoutMs?: number;
+  limits?: SmtpLimits;
+  more?: Partial<EmailSinkConfig["smtp"]>;
+}
+
+/** One for each address. */
+function emails(given: GivenEmail = {}): EventSink[] {
+  const smtp = {
+    host: given.host ?? "127.0.0.1",
+    port: given.port ?? mail.port,
+    secure: false,
+    user: "quorate",
+    passwordFile: given.passwordFile ?? null,
+    ...given.more,
+  };
+  const config = {
+    name: "ops",
+    kind: "email",
+    match: ["*"],
+    smtp,
+    from: "Quorate <quorate@example.org>",
+    to: given.to ?? ["ops@example.org"],
+  } as const;
+  return emailRecipients(
+    config,
+    { cluster: "test", timeoutMs: given.timeoutMs ?? 2_000 },
+    given.limits,
+  ).map(({ sink }) => sink);
+}
+
+function email(given: GivenEmail = {}): EventSink {
+  return emails(given)[0]!;
+}
+
+function webhook(
+  given: { url?: string; secretFile?: string | null; timeoutMs?: number } = {},
+): EventSink {
+  const secretFile = given.secretFile === undefined ? join(directory, "secret") : given.secretFile;
+  return createWebhookSink({
+    config: { name: "hook", kind: "webhook", match: ["*"], url: given.url ?? hook.url, secretFile },
+    cluster: "test",
+    timeoutMs: given.timeoutMs ?? 2_000,
+    wallMs: () => 1_700_000_000_999,
+  });
+}
+
+const DELIVERED: DeliveryOutcome = { kind: "delivered" };
+
+function tell(sink: EventSink, event: ClusterEvent = EVENT): Promise<DeliveryOutcome> {
+  return sink.deliver({ event, id: eventId(event) });
+}
+
+test("mail arrives with subject, identity and every fact, also beyond ASCII", async () => {
+  expect(await tell(email())).toEqual(DELIVERED);
+  const [got] = mail.mails();
+  expect(got).toMatchObject({ from: "quorate@example.org", to: ["ops@example.org"] });
+  expect(got?.headers).toMatchObject({
+    subject: "[quorate test] warning node2 was switched off — übrigens",
+    "message-id": "<quorate.test.7.0@example.org>",
+    "x-quorate-event": "fencing.succeeded",
+    "auto-submitted": "auto-generated",
+  });
+  expect(got?.text).toContain("node2 was switched off — übrigens");
+  expect(got?.text).toMatch(/device: +pdu/);
+});
+
+test("mail with authentication; a wrong password does not show in the reason", async () => {
+  await mail.close();
+  mail = await startMailSink({ password: "letmein" });
+  expect(await tell(email({ passwordFile: join(directory, "password") }))).toEqual(DELIVERED);
+  const wrong = await tell(email({ passwordFile: join(directory, "secret") }));
+  expect(wrong).toMatchObject({ kind: "misconfigured" });
+  expect(JSON.stringify(wrong)).not.toContain(SECRET);
+});
+
+test("mail: a server that repeats the login tells nobody", async () => {
+  await mail.close();
+  mail = await startMailSink({ password: "letmein" });
+  mail.setFault({ kind: "repeats" });
+  const refused = await tell(email({ passwordFile: join(directory, "secret") }));
+  expect(refused).toMatchObject({
+    kind: "misconfigured",
+    reason: expect.stringContaining(
+      "[redacted] with [redacted] (AUTH PLAIN [redacted]) is wrong: [redacted]",
+    ),
+  });
+});
+
+test("mail: no password goes over a network without TLS; mail without a login does", async () => {
+  await mail.close();
+  mail = await startMailSink({ password: "letmein" });
+  const host = "::ffff:127.0.0.1"; // a way to this machine that is not taken for one
+  const refused = await tell(email({ host, passwordFile: join(directory, "password") }));
+  expect(refused).toMatchObject({
+    kind: "misconfigured",
+    reason: expect.stringMatching(/offers no working TLS/),
+  });
+  expect(mail.passwords()).toEqual([]);
+  await mail.close();
+  mail = await startMailSink();
+  expect(await tell(email({ host }))).toEqual(DELIVERED);
+});
+
+test("mail: a certificate that nobody has signed keeps back a password, and no mail", async () => {
+  const [key, cert] = [join(directory, "key.pem"), join(directory, "cert.pem")];
+  const made = [
+    "-newkey",
+    "ec",
+    "-pkeyopt",
+    "ec_paramgen_curve:prime256v1",
+    "-nodes",
+    "-subj",
+    "/CN=mail",
+  ];
+  execFileSync("openssl", ["req", "-x509", ...made, "-keyout", key, "-out", cert], {
+    stdio: "ignore",
+  });
+  const certificate = { key: await readFile(key, "utf8"), cert: await readFile(cert, "utf8") };
+  await mail.close();
+  mail = await startMailSink({ certificate });
+  const host = "::ffff:127.0.0.1"; // a way to this machine that is not taken for one
+  expect(await tell(email({ host }))).toEqual(DELIVERED);
+  await mail.close();
+  mail = await startMailSink({ certificate, password: "letmein" });
+  const refused = await tell(email({ host, passwordFile: join(directory, "password") }));
+  expect(refused).toMatchObject({ kind: "failed", reason: expect.stringContaining("self-signed") });
+  expect(mail.passwords()).toEqual([]);
+});
+
+test("mail: a server that offers TLS and cannot do it gets the mail in clear, if that is allowed", async () => {
+  await mail.close();
+  mail = await startMailSink({ certificate: { key: "", cert: "" } });
+  mail.setFault({ kind: "noTls" });
+  expect(await tell(email())).toEqual(DELIVERED);
+  const required = await tell(email({ more: { tls: "required" } }));
+  expect(required).toMatchObject({
+    kind: "misconfigured",
+    reason: expect.stringContaining("TLS is required"),
+  });
+  const withPassword = await tell(
+    email({ host: "::ffff:127.0.0.1", passwordFile: join(directory, "password") }),
+  );
+  expect(withPassword).toMatchObject({
+    kind: "misconfigured",
+    reason: expect.stringContaining("454"),
+  });
+  expect([mail.mails().length, mail.passwords().length]).toEqual([1, 0]);
+});
+
+test("mail: this machine introduces itself by the name that it is given, or by one that is valid", async () => {
+  await tell(email({ more: { name: "node1.example.org" } }));
+  await tell(email());
+  const [given, own] = mail.greetings();
+  expect(given).toBe("node1.example.org");
+  expect(own).toMatch(/^(\[127\.0\.0\.1\]|[^.\s]+\..+)$/);
+});
+
+test.each([
+  { name: "a server that is busy", fault: { kind: "busy" }, want: { kind: "failed" } },
+  {
+    name: "a mailbox that is not there",
+    fault: { kind: "reject" },
+    want: { kind: "misconfigured" },
+  },
+  {
+    name: "a server that hangs",
+    fault: { kind: "hang" },
+    limits: { answerMs: 150, acceptMs: 9_000 },
+    want: { kind: "failed", reason: "no answer within 0.15 s" },
+  },
+] as const)("mail: $name", async ({ fault, want, ...given }) => {
+  mail.setFault(fault);
+  expect(await tell(email(given))).toMatchObject(want);
+  expect(mail.mails()).toEqual([]);
+});
+
+test.each([
+  { name: "greets late", fault: { kind: "late", afterMs: 600 } },
+  { name: "has the whole mail and looks at it for long", fault: { kind: "slow", afterMs: 600 } },
+] as const)("mail: a server that $name gets it once", async ({ fault }) => {
+  mail.setFault(fault);
+  expect(await tell(email({ timeoutMs: 300 }))).toEqual(DELIVERED);
+  expect(mail.mails()).toHaveLength(1);
+});
+
+test("mail: a server that keeps the whole mail to itself is not waited for any longer than allowed", async () => {
+  mail.setFault({ kind: "slow", afterMs: 60_000 });
+  const outcome = await tell(email({ limits: { answerMs: 9_000, acceptMs: 200 } }));
+  expect(outcome).toEqual({ kind: "failed", reason: "no answer within 0.2 s" });
+});
+
+test("mail: nobody listens, or the password cannot be read", async () => {
+  expect(await tell(email({ port: 1 }))).toMatchObject({ kind: "failed" });
+  expect(await tell(email({ passwordFile: join(directory, "none") }))).toMatchObject({
+    kind: "failed",
+    reason: expect.stringContaining("no such file"),
+  });
+});
+
+test("mail: several people get one mail, and what becomes of it is known for each", async () => {
+  const to = ["a@example.org", "Ops <Ops@Example.org>, devops@example.org", "dev.Ops@example.org"];
+  const sinks = emails({ to });
+  mail.setFault({ kind: "reject", recipients: ["Ops@example.org"], code: 452 });
+  const outcomes = await Promise.all(sinks.map((sink) => tell(sink)));
+  expect(outcomes).toEqual([
+    DELIVERED,
+    { kind: "failed", reason: expect.stringContaining("452") },
+    DELIVERED,
+    DELIVERED,
+  ]);
+  mail.setFault({ kind: "none" });
+  expect(await tell(sinks[1]!)).toEqual(DELIVERED);
+  expect(mail.mails().map((got) => got.to)).toEqual([
+    ["a@example.org", "devops@example.org", "dev.Ops@example.org"],
+    ["Ops@example.org"],
+  ]);
+  const named = new Set(mail.mails().map(({ headers }) => headers["to"]));
+  expect([...named], "both are the same mail").toHaveLength(1);
+});
+
+test("mail: whoever is at another event gets a mail of his own", async () => {
+  const [ada, bob] = emails({ to: ["ada@example.org", "bob@example.org"] }) as [
+    EventSink,
+    EventSink,
+  ];
+  expect(await Promise.all([tell(ada), tell(bob, { ...EVENT, index: 8 })])).toEqual([
+    DELIVERED,
+    DELIVERED,
+  ]);
+  expect(new Map(mail.mails().map(({ to, headers }) => [to[0], headers["x-quorate-id"]]))).toEqual(
+    new Map([
+      ["ada@example.org", "7.0"],
+      ["bob@example.org", "8.0"],
+    ]),
+  );
+});
+
+test("webhook: a wrong URL or header is not repeated", async () => {
+  const wrong = [
+    "http://127.0.0.1:99999/hooks/t0ken-of-many-letters",
+    "http://ops:t0ken-of-many-letters@127.0.0.1:1/",
+  ];
+  for (const url of wrong) {
+    const outcome = await tell(webhook({ url }));
+    expect(outcome).toMatchObject({ kind: "failed" });
+    expect(JSON.stringify(outcome)).not.toMatch(/t0ken|letters/);
+  }
+});
+
+test("a webhook gets a signed CloudEvent", async () => {
+  expect(await tell(webhook())).toEqual(DELIVERED);
+  const [got] = hook.events();
+  expect(got).toMatchObject({
+    verified: true,
+    event: {
+      specversion: "1.0",
+      id: "7.0",
+      source: "/quorate/test",
+      type: "org.quorate.fencing.succeeded",
+      subject: "node2",
+    },
+  });
+  expect(got?.headers).toMatchObject({
+    "content-type": "application/cloudevents+json; charset=utf-8",
+    "quorate-timestamp": "1700000000",
+  });
+});
+
+test.each([
+  {
+    name: "no signature: refused for good",
+    given: { secretFile: null },
+    want: { kind: "misconfigured", reason: "answered with 401" },
+  },
+  {
+    name: "server error",
+    fault: { kind: "status", status: 500 },
+    want: { kind: "failed", reason: "answered with 500" },
+  },
+  { name: "too many requests", fault: { kind: "status", status: 429 }, want: { kind: "failed" } },
+  {
+    name: "too many requests for an hour",
+    fault: { kind: "status", status: 429, retryAfter: "3600" },
+    want: { kind: "failed", retryAfterMs: 3_600_000 },
+  },
+  { name: "gone", fault: { kind: "status", status: 410 }, want: { kind: "gone" } },
+  {
+    name: "hangs",
+    fault: { kind: "hang" },
+    given: { timeoutMs: 120 },
+    want: { kind: "failed", reason: "no answer within 120 ms" },
+  },
+  {
+    name: "nobody listens",
+    given: { url: "http://127.0.0.1:1/?token=abc" },
+    want: { kind: "failed" },
+  },
+] as const)("webhook: $name", async ({ want, ...rest }) => {
+  if ("fault" in rest) hook.setFault(rest.fault);
+  const outcome = await tell(webhook("given" in rest ? rest.given : {}));
+  expect(outcome).toMatchObject(want);
+  expect(JSON.stringify(outcome)).not.toContain("token");
+  expect(hook.events()).toEqual([]);
+});
+
+test("webhook: a redirection is not followed, or a signed event would go where nobody configured", async () => {
+  const elsewhere = await startWebhookSink();
+  hook.setFault({ kind: "status", status: 307, location: elsewhere.url });
+  expect(await tell(webhook())).toMatchObject({ kind: "misconfigured" });
+  expect(elsewhere.events()).toEqual([]);
+  await elsewhere.close();
+});
+
+test("a login in the URL of a webhook is sent as a header, and never told", async () => {
+  const url = hook.url.replace("//", "//ops:p%40ss@");
+  expect(await tell(webhook({ url }))).toEqual(DELIVERED);
+  const login = Buffer.from("ops:p@ss").toString("base64");
+  expect(hook.events()[0]?.headers["authorization"]).toBe(`Basic ${login}`);
+  await hook.close();
+  expect(JSON.stringify(await tell(webhook({ url })))).not.toMatch(/p@ss|p%40ss/);
+});

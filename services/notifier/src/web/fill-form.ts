@@ -1,0 +1,137 @@
+/**
+ * An event in the form that a service wants. Values go into the texts of the parsed JSON, so that
+ * they can change nothing else in it. Pure.
+ */
+import { type ClusterEvent, eventId, incidentId } from "@quorate/core";
+import { type Trouble, troubleOf } from "@quorate/notifier";
+import {
+  type FormValue,
+  type Json,
+  type JsonObject,
+  PLACEHOLDER,
+  type WebhookForm,
+} from "@quorate/runtime";
+import { inMarkup } from "./form-markup.ts";
+
+export interface FormContext {
+  readonly cluster: string;
+  /** For services that want it in the text. */
+  readonly token: string | null;
+}
+
+/** Alertmanager takes an alert for over after 5 minutes unless it is told when. */
+const TROUBLE_LASTS_MS = 30 * 86_400_000;
+const LAST_MOMENT_MS = 8.64e15;
+
+/** Null: nothing is to be sent, as the form is about troubles and the event is not. */
+export function fillForm(form: WebhookForm, event: ClusterEvent, context: FormContext): Json {
+  const trouble = troubleOf(event, context.cluster);
+  if (form.isOfTroubles && trouble === null) return null;
+  const valueOf = valuesOf(form, event, { ...context, trouble });
+  const { markup, longestValue } = form;
+  const write = (text: string): Json | undefined => {
+    const names = [...text.matchAll(PLACEHOLDER)].map(([, name = ""]) => name);
+    if (names.length === 0) return text;
+    if (/^\{\{\s*facts\s*\}\}$/.test(text)) return event.data;
+    const written = text.replaceAll(PLACEHOLDER, (_, name: string) =>
+      inMarkup(valueOf(name) ?? "", markup, longestValue),
+    );
+    return written.trim() === "" ? undefined : written;
+  };
+  const isMissing = (text: Json): boolean =>
+    typeof text === "string" &&
+    [...text.matchAll(PLACEHOLDER)].some(
+      ([, name = ""]) => name !== "facts" && valueOf(name) === null,
+    );
+  return filled(form.body, { write, isMissing }) ?? null;
+}
+
+interface Filling {
+  /** Undefined: nothing is left of it. */
+  readonly write: (text: string) => Json | undefined;
+  /** It names what the event does not have. */
+  readonly isMissing: (text: Json) => boolean;
+}
+
+function filled(part: Json, filling: Filling): Json | undefined {
+  if (typeof part === "string") return filling.write(part);
+  if (typeof part !== "object" || part === null) return part;
+  if (isList(part)) {
+    return part
+      .filter((entry) => !lacks(entry, filling))
+      .flatMap((entry) => {
+        const whole = filled(entry, filling);
+        return whole === undefined ? [] : [whole];
+      });
+  }
+  const entries = Object.entries(part).flatMap(([key, value]) => {
+    const whole = filled(value, filling);
+    return whole === undefined ? [] : [[key, whole] as const];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** A line of a table is of no use without its value. */
+function lacks(entry: Json, { isMissing }: Filling): boolean {
+  if (typeof entry !== "object" || entry === null) return isMissing(entry);
+  return !isList(entry) && Object.values(entry).some(isMissing);
+}
+
+function isList(part: readonly Json[] | JsonObject): part is readonly Json[] {
+  return Array.isArray(part);
+}
+
+type Values = Readonly<Record<FormValue, string | null>>;
+
+/** Null: the event has no such value. */
+function valuesOf(
+  { words }: WebhookForm,
+  event: ClusterEvent,
+  context: FormContext & { readonly trouble: Trouble | null },
+): (name: string) => string | null {
+  const { cluster, token, trouble } = context;
+  const { node, resource, data } = event;
+  const values: Values = {
+    id: eventId(event),
+    type: event.type,
+    severity: event.severity,
+    message: event.message,
+    time: timeText(event.atMs),
+    unixTime: String(Math.floor(event.atMs / 1_000)),
+    cluster,
+    node,
+    resource,
+    group: event.group ?? null,
+    place: [node, resource].filter((name) => name !== null && name !== "").join("/") || null,
+    source: node ?? cluster,
+    incident: incidentId(event),
+    facts: null,
+    details: Object.entries(data)
+      .map(([name, value]) => `${name}: ${value}`)
+      .join("\n"),
+    token,
+    "trouble.key": trouble?.key ?? null,
+    "trouble.name": trouble?.name ?? null,
+    "trouble.severity": trouble?.severity ?? null,
+    "trouble.state": trouble?.isOver === true ? "over" : "on",
+    "trouble.node": trouble?.node ?? null,
+    "trouble.resource": trouble?.resource ?? null,
+    "trouble.from": timeText(event.atMs),
+    "trouble.until": timeText(event.atMs + (trouble?.isOver === true ? 0 : TROUBLE_LASTS_MS)),
+  };
+  const known = new Map<string, string | null>(Object.entries(values));
+  return (name) => {
+    if (name.startsWith("facts.")) {
+      const fact = name.slice("facts.".length);
+      return Object.hasOwn(data, fact) ? (data[fact] ?? null) : null;
+    }
+    const [choice] = Object.hasOwn(words, name) ? Object.entries(words[name] ?? {}) : [];
+    if (choice === undefined) return known.get(name) ?? null;
+    const [by, choices] = choice;
+    return choices[known.get(by) ?? ""] ?? null;
+  };
+}
+
+function timeText(atMs: number): string {
+  return new Date(Math.min(atMs, LAST_MOMENT_MS)).toISOString();
+}

@@ -1,0 +1,127 @@
+/**
+ * POST to a web server, through a proxy where the environment (`HTTPS_PROXY`, `HTTP_PROXY`,
+ * `NO_PROXY`) or the recipient names one. Redirections are not followed.
+ */
+import { lookup } from "node:dns";
+import {
+  type ClientRequest,
+  Agent as HttpAgent,
+  type IncomingMessage,
+  request as requestHttp,
+} from "node:http";
+import { Agent as HttpsAgent, request as requestHttps } from "node:https";
+import { type LookupFunction, isIP } from "node:net";
+import { RefusedAddressError, guardedLookup, isLinkLocal } from "@quorate/runtime";
+import type { Answer } from "./http-outcome.ts";
+
+export interface HttpPoster {
+  /** Rejects with the error of the connection, or the signal's reason. */
+  post(call: HttpCall): Promise<Answer>;
+  close(): void;
+}
+
+export interface HttpCall {
+  readonly url: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string;
+  readonly signal: AbortSignal;
+}
+
+export interface PosterOptions {
+  readonly env: Readonly<Record<string, string | undefined>>;
+  /** Instead of what the environment says; "none": no proxy. */
+  readonly proxy?: string | undefined;
+  readonly allowLinkLocal?: boolean | undefined;
+  /** Default: link-local addresses, unless they are allowed. */
+  readonly isRefused?: ((address: string) => boolean) | undefined;
+}
+
+/** An answer says in a word what is wrong, or has a page for browsers. */
+const SAID_LENGTH_MAX = 200;
+const SAID_WITHIN_MS = 1_000;
+
+export function createHttpPoster(given: PosterOptions): HttpPoster {
+  const { env, proxy, allowLinkLocal = false } = given;
+  const isRefused = given.isRefused ?? ((address) => !allowLinkLocal && isLinkLocal(address));
+  const named = proxy === "none" ? {} : { HTTP_PROXY: proxy, HTTPS_PROXY: proxy };
+  const options = { keepAlive: true, proxyEnv: proxy === undefined ? env : named };
+  const agents = { http: new HttpAgent(options), https: new HttpsAgent(options) };
+  const find = guardedLookup(lookup as LookupFunction, isRefused);
+  return {
+    async post({ url, headers, body, signal }) {
+      refuseAddress(url, isRefused);
+      const length = Buffer.byteLength(body);
+      const sent = { ...headers, "content-length": length };
+      const more = { method: "POST", headers: sent, signal, lookup: find };
+      const send = (): ClientRequest =>
+        url.toLowerCase().startsWith("https:")
+          ? requestHttps(url, { ...more, agent: agents.https })
+          : requestHttp(url, { ...more, agent: agents.http });
+      const response = await new Promise<IncomingMessage>((resolve, reject) => {
+        const attempt = (): void => {
+          const request = send();
+          request.on("response", resolve);
+          request.on("error", (error) => {
+            if (signal.aborted) reject(signal.reason);
+            else if (request.reusedSocket && isClosed(error)) attempt();
+            else reject(error);
+          });
+          request.end(body);
+        };
+        attempt();
+      });
+      const { statusCode = 0, headers: answered } = response;
+      const answer = { status: statusCode, retryAfter: answered["retry-after"] ?? null };
+      if (statusCode >= 300) return { ...answer, said: await firstWords(response) };
+      response.on("error", () => undefined); // what it says beside the status is of no use
+      response.resume();
+      return answer;
+    },
+    close() {
+      agents.http.destroy();
+      agents.https.destroy();
+    },
+  };
+}
+
+/**
+ * A server may close a connection that was kept just as it is used again. Each of those is tried
+ * but once, so that a new one is made in the end. Source: RFC 9112, 9.3.1.
+ */
+function isClosed({ code }: NodeJS.ErrnoException): boolean {
+  return code === "ECONNRESET" || code === "EPIPE";
+}
+
+/** Nothing looks up an address that stands in the URL itself. */
+function refuseAddress(url: string, isRefused: (address: string) => boolean): void {
+  if (!URL.canParse(url)) return;
+  const host = new URL(url).hostname.replace(/^\[(.*)\]$/, "$1");
+  if (isIP(host) !== 0 && isRefused(host)) throw new RefusedAddressError(`the URL has ${host}`);
+}
+
+/** The status is known: what comes with it is taken if it comes at once. */
+function firstWords(response: IncomingMessage): Promise<string> {
+  return new Promise((resolve) => {
+    let text = "";
+    const end = (): void => {
+      clearTimeout(timer);
+      const isPage = text.trimStart().startsWith("<");
+      resolve(
+        isPage
+          ? ""
+          : text
+              .replaceAll(/[\s\p{Cc}]+/gu, " ")
+              .trim()
+              .slice(0, SAID_LENGTH_MAX),
+      );
+    };
+    const timer = setTimeout(end, SAID_WITHIN_MS);
+    response.setEncoding("utf8");
+    response.on("data", (part: string) => {
+      if (text.length <= SAID_LENGTH_MAX) text += part;
+    });
+    response.on("end", end);
+    response.on("error", end);
+    response.on("close", end);
+  });
+}

@@ -1,0 +1,241 @@
+/** The forms that come with Quorate and those of users, as a server on this machine gets them. */
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { ClusterEvent } from "@quorate/core";
+import type { DeliveryOutcome } from "@quorate/notifier";
+import { type WebhookSinkConfig, silentLogger } from "@quorate/runtime";
+import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
+import {
+  type WebhookSink,
+  startWebhookSink,
+} from "../../../../integration-tests/peers/webhook-sink.ts";
+import { ProgramRuns } from "../programs/program-runs.ts";
+import { recipientsOf } from "../recipients/sink-kinds.ts";
+import { type WebhookOptions, createWebhookSink } from "./webhook-sink.ts";
+
+const TOKEN = "R0UT1NGKEY";
+let directory: string;
+let hook: WebhookSink;
+beforeAll(async () => {
+  directory = await mkdtemp(join(tmpdir(), "quorate-forms-"));
+  await writeFile(join(directory, "token"), `${TOKEN}\n`);
+});
+afterAll(() => rm(directory, { recursive: true }));
+beforeEach(async () => void (hook = await startWebhookSink()));
+afterEach(() => hook.close());
+
+const AT_MS = Date.UTC(2027, 0, 4, 2, 30, 26, 492);
+const FAILOVER: ClusterEvent = {
+  index: 812,
+  ordinal: 1,
+  founding: "mjf3k2a9",
+  type: "group.failover-completed",
+  severity: "warning",
+  atMs: AT_MS,
+  node: "node1",
+  resource: "web",
+  message: "web runs on node1 again, 492 ms after node2 was declared lost",
+  data: { from: "node2", to: "node1", cause: "node2 is lost: silent for 648 ms" },
+};
+const JOINED: ClusterEvent = {
+  ...FAILOVER,
+  type: "node.joined",
+  severity: "info",
+  node: "node2",
+  resource: null,
+  message: "node2 joined and is ready to run resources",
+  data: {},
+};
+
+interface Given extends Partial<WebhookSinkConfig> {
+  readonly event?: ClusterEvent;
+  readonly isRefused?: WebhookOptions["isRefused"];
+}
+
+async function deliver({ event = FAILOVER, isRefused, ...more }: Given): Promise<DeliveryOutcome> {
+  const given = { name: "hook", kind: "webhook", match: ["*"], url: hook.url, secretFile: null };
+  const sink = createWebhookSink({
+    config: { ...given, ...more } as WebhookSinkConfig,
+    cluster: "web",
+    timeoutMs: 5_000,
+    wallMs: () => AT_MS,
+    env: {},
+    ...(isRefused && { isRefused }),
+  });
+  const outcome = await sink.deliver({ event, id: "812.1-mjf3k2a9" });
+  await sink.close?.();
+  return outcome;
+}
+
+async function sent(given: Given): Promise<unknown> {
+  expect(await deliver(given)).toEqual({ kind: "delivered" });
+  return hook.events().at(-1)?.event;
+}
+
+test("cloudevents-binary: attributes are headers, and the data is the body", async () => {
+  const event = { ...FAILOVER, node: 'nœud "1"' };
+  const body = await sent({ form: "cloudevents-binary", event });
+  expect(body).toMatchObject({ message: FAILOVER.message, facts: { from: "node2" } });
+  expect(hook.events()[0]?.headers).toMatchObject({
+    "ce-specversion": "1.0",
+    "ce-id": "812.1-mjf3k2a9",
+    "ce-type": "org.quorate.group.failover-completed",
+    "ce-subject": "n%C5%93ud%20%221%22/web",
+    "content-type": "application/json",
+  });
+});
+
+test.each(["slack", "teams", "mattermost"])("%s: as its file in testdata", async (form) => {
+  const body = `${JSON.stringify(await sent({ form }), null, 2)}\n`;
+  await expect(body).toMatchFileSnapshot(`testdata/${form}.json`);
+  expect(hook.events()[0]?.headers["content-type"]).toBe("application/json; charset=utf-8");
+  const everywhere = { ...JOINED, node: null };
+  const joined = JSON.stringify(await sent({ form, event: everywhere }));
+  expect(joined, "nothing is said of a cause that it does not have").not.toContain("Cause");
+});
+
+test("slack: what an event says calls nobody and links nowhere", async () => {
+  const event = { ...FAILOVER, message: "<!channel> & <https://example.org|here>" };
+  const body = JSON.stringify(await sent({ form: "slack", event }));
+  expect(body).toContain("&lt;!channel&gt; &amp; &lt;https://example.org|here&gt;");
+});
+
+test("mattermost: its markup and names that are called stay what they are", async () => {
+  const event = { ...FAILOVER, message: "@all *.log of ops@example.org" };
+  expect(await sent({ form: "mattermost", event })).toMatchObject({
+    attachments: [{ text: "@\u200Ball \\*.log of ops@example.org" }],
+  });
+});
+
+test("pagerduty: one alert from the loss of a node until it is back", async () => {
+  const given = { form: "pagerduty", tokenFile: join(directory, "token") };
+  const want = { routing_key: TOKEN, dedup_key: "web/node.lost/node2" };
+  expect(await sent(given)).toEqual({
+    ...want,
+    event_action: "trigger",
+    client: "Quorate",
+    payload: {
+      summary: FAILOVER.message,
+      source: "node1",
+      severity: "warning",
+      timestamp: "2027-01-04T02:30:26.492Z",
+      component: "web",
+      group: "web",
+      class: "group.failover-completed",
+      custom_details: FAILOVER.data,
+    },
+  });
+  expect(await sent({ ...given, event: JOINED })).toMatchObject({
+    ...want,
+    event_action: "resolve",
+  });
+  const news = { ...JOINED, type: "cib.changed" };
+  expect(await deliver({ ...given, event: news })).toEqual({ kind: "delivered" });
+  expect(hook.requests(), "a change is no alert").toBe(2);
+});
+
+test("alertmanager: the alert that ends has the labels of the one that began", async () => {
+  type Alerts = readonly Readonly<Record<string, unknown>>[];
+  const [began] = (await sent({ form: "alertmanager" })) as unknown as Alerts;
+  const [ended] = (await sent({ form: "alertmanager", event: JOINED })) as unknown as Alerts;
+  expect(began).toEqual({
+    labels: {
+      alertname: "node.lost",
+      severity: "error",
+      cluster: "web",
+      node: "node2",
+      trouble: "web/node.lost/node2",
+    },
+    annotations: {
+      summary: FAILOVER.message,
+      description: "from: node2\nto: node1\ncause: node2 is lost: silent for 648 ms",
+      event: "812.1-mjf3k2a9",
+    },
+    startsAt: "2027-01-04T02:30:26.492Z",
+    endsAt: "2027-02-03T02:30:26.492Z",
+  });
+  expect(ended?.["labels"]).toEqual(began?.["labels"]);
+  expect(ended?.["endsAt"]).toBe("2027-01-04T02:30:26.492Z");
+});
+
+test("a form of one's own: values change nothing but the text that they stand in", async () => {
+  const form = join(directory, "own.json");
+  const body = { says: "{{message}} ({{facts.from}})", at: "{{unixTime}}", empty: "{{incident}}" };
+  await writeFile(form, JSON.stringify({ body }));
+  const event = { ...FAILOVER, message: '", "admin": true, "x": "{{token}}' };
+  const tokenFile = join(directory, "token");
+  expect(await sent({ form, event, tokenFile })).toEqual({
+    says: '", "admin": true, "x": "{{token}} (node2)',
+    at: "1799029826",
+  });
+});
+
+test.each([
+  { name: "no JSON", text: "{", says: /own\.json: is no JSON: .*line 1/ },
+  {
+    name: "a value that is not there",
+    text: '{"body": "{{mesage}}"}',
+    says: /\{\{mesage\}\} is no/,
+  },
+  { name: "a key that is not there", text: '{"body": 1, "marcup": 2}', says: /marcup/ },
+  { name: "a token that nobody gave", text: '{"body": "{{token}}"}', says: /tokenFile/ },
+  { name: "troubles that it did not ask for", text: '{"body": "{{trouble.key}}"}', says: /only/ },
+])("a form with $name: nothing is sent, and the reason says why", async ({ text, says }) => {
+  const form = join(directory, "own.json");
+  await writeFile(form, text);
+  const reason = expect.stringMatching(says);
+  expect(await deliver({ form })).toEqual({ kind: "misconfigured", reason });
+  expect(hook.requests()).toBe(0);
+});
+
+test("headers of one's own come from files", async () => {
+  await sent({ headers: { Authorization: join(directory, "token") } });
+  expect(hook.events()[0]?.headers["authorization"]).toBe(TOKEN);
+});
+
+test.each([
+  { status: 400, says: "invalid_payload", want: "refused" },
+  { status: 403, says: "action_prohibited", want: "misconfigured" },
+  { status: 404, says: "channel_not_found", want: "misconfigured" },
+  { status: 410, says: "channel_is_archived", want: "gone" },
+  { status: 429, says: "rate_limited", want: "failed" },
+  { status: 500, says: "rollup_error", want: "failed" },
+])("Slack's $status $says: $want", async ({ status, says, want }) => {
+  hook.setFault({ kind: "status", status, says });
+  const reason = `answered with ${status}: ${says}`;
+  expect(await deliver({ form: "slack" })).toMatchObject({ kind: want, reason });
+});
+
+test("a page for browsers and a repeated token are not told", async () => {
+  const given = { form: "pagerduty", tokenFile: join(directory, "token") };
+  hook.setFault({ kind: "status", status: 400, says: `invalid key ${TOKEN}` });
+  expect(await deliver(given)).toMatchObject({
+    reason: "answered with 400: invalid key [redacted]",
+  });
+  hook.setFault({ kind: "status", status: 502, says: "<html>Bad gateway</html>" });
+  expect(await deliver(given)).toMatchObject({ reason: "answered with 502" });
+});
+
+test.each([
+  { name: "its address", host: "127.0.0.1" },
+  { name: "where its name leads", host: "localhost" },
+])("nothing is sent to an address that is refused: $name", async ({ host }) => {
+  const url = hook.url.replace("127.0.0.1", host);
+  const isRefused = (address: string): boolean => ["127.0.0.1", "::1"].includes(address);
+  const reason = expect.stringContaining("allowLinkLocal");
+  expect(await deliver({ url, isRefused })).toEqual({ kind: "misconfigured", reason });
+  expect(hook.requests()).toBe(0);
+  expect(await deliver({ url, isRefused: () => false })).toEqual({ kind: "delivered" });
+});
+
+test("whoever keeps a list of alerts is told when they end", () => {
+  const programs = { node: "a", runs: new ProgramRuns(silentLogger), environment: () => ({}) };
+  const context = { cluster: "web", timeoutMs: 1_000, wallMs: () => 0, programs };
+  const given = { name: "hook", kind: "webhook", match: ["*"], url: hook.url, secretFile: null };
+  const wantsEnds = ["pagerduty", "slack"].map((form) => {
+    const [recipient] = recipientsOf({ ...given, form } as WebhookSinkConfig, context);
+    return recipient?.route.wantsEnds;
+  });
+  expect(wantsEnds).toEqual([true, false]);
+});

@@ -1,0 +1,152 @@
+/** Webhooks: one POST for each event, in the form that the service takes; any 2xx is delivered. */
+import { reasonOf } from "@quorate/core";
+import type { DeliveryOutcome, EventSink } from "@quorate/notifier";
+import { RefusedAddressError, type WebhookSinkConfig, readSecret } from "@quorate/runtime";
+import { createFailoverTraces } from "./failover-trace.ts";
+import { formsOfLogin, hideSecrets } from "../programs/hide-secrets.ts";
+import { httpOutcome } from "./http-outcome.ts";
+import { createHttpPoster } from "./http-post.ts";
+import type { SinkContext } from "../recipients/recipient.ts";
+import { type Content, contentOf, isOfTroubles } from "./webhook-content.ts";
+import { timeLimit } from "../recipients/time-limit.ts";
+import { signedHeaders } from "./webhook-signature.ts";
+
+export interface WebhookOptions extends Omit<SinkContext, "programs"> {
+  readonly config: WebhookSinkConfig;
+  /** Default: that of this process. It may name a proxy. */
+  readonly env?: Readonly<Record<string, string | undefined>>;
+  /**
+   * Addresses to which nothing is sent. Default: link-local ones, unless the recipient may be
+   * there.
+   */
+  readonly isRefused?: (address: string) => boolean;
+}
+
+const DEFAULT_FORM = "cloudevents";
+
+/** Whether the service keeps a list of alerts, and is to know when each is over. */
+export function wantsEnds({ form = DEFAULT_FORM }: WebhookSinkConfig): boolean {
+  return isOfTroubles(form);
+}
+
+export function createWebhookSink(options: WebhookOptions): EventSink {
+  const { config, cluster, timeoutMs, wallMs, env = process.env, isRefused } = options;
+  const closing = new AbortController();
+  const target = targetOf(config.url);
+  const { proxy, allowLinkLocal } = config;
+  const traces = config.form === "otlp" ? createFailoverTraces(cluster) : null;
+  const poster = createHttpPoster({ env, proxy, allowLinkLocal, isRefused });
+  return {
+    async deliver({ event, id }) {
+      let secrets = target.secrets;
+      const limit = timeLimit(timeoutMs);
+      try {
+        const given = await readSecrets(config);
+        secrets = [...secrets, ...given.all];
+        let content: Content | null;
+        try {
+          const context = { cluster, token: given.token };
+          const form = config.form ?? DEFAULT_FORM;
+          content = traces === null ? contentOf(event, form, context) : traces.contentOf(event);
+        } catch (error) {
+          return { kind: "misconfigured", reason: reasonOf(error) };
+        }
+        if (content === null) return { kind: "delivered" };
+        const { body } = content;
+        const answer = await poster.post({
+          url: target.url,
+          body,
+          headers: {
+            "user-agent": "quorate",
+            ...content.headers,
+            ...target.headers,
+            ...given.headers,
+            ...signedHeaders({ id, atMs: wallMs(), body }, given.secret),
+          },
+          signal: AbortSignal.any([closing.signal, limit.signal]),
+        });
+        return withoutSecrets(httpOutcome(answer, wallMs()), secrets);
+      } catch (error) {
+        const kind = error instanceof RefusedAddressError ? "misconfigured" : "failed";
+        return withoutSecrets({ kind, reason: reasonFor(error, timeoutMs) }, secrets);
+      } finally {
+        limit.end();
+      }
+    },
+    close() {
+      closing.abort();
+      poster.close();
+    },
+  };
+}
+
+interface Secrets {
+  readonly secret: string | null;
+  readonly token: string | null;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly all: readonly string[];
+}
+
+async function readSecrets(config: WebhookSinkConfig): Promise<Secrets> {
+  const read = async (file: string | null | undefined): Promise<string | null> =>
+    typeof file === "string" ? readSecret(file) : null;
+  const secret = await read(config.secretFile);
+  const token = await read(config.tokenFile);
+  const headers: Record<string, string> = {};
+  for (const [name, file] of Object.entries(config.headers ?? {})) {
+    const value = await read(file);
+    if (value !== null) headers[name.toLowerCase()] = value;
+  }
+  const all = [secret, token, ...Object.values(headers)].filter((text) => text !== null);
+  return { secret, token, headers, all };
+}
+
+function withoutSecrets(outcome: DeliveryOutcome, secrets: readonly string[]): DeliveryOutcome {
+  if (!("reason" in outcome)) return outcome;
+  return { ...outcome, reason: hideSecrets(outcome.reason, secrets) };
+}
+
+interface Target {
+  /** What an error could repeat: paths and queries of webhooks hold tokens. */
+  readonly secrets: readonly string[];
+  readonly url: string;
+  readonly headers: Readonly<Record<string, string>>;
+}
+
+/** A login in the URL becomes a header, so that no error repeats it. */
+function targetOf(text: string): Target {
+  if (!URL.canParse(text)) return { url: text, headers: {}, secrets: [text] };
+  const url = new URL(text);
+  const [user = "", password = ""] = [url.username, url.password].map(decoded);
+  const login = `${user}:${password}`;
+  const path = `${url.pathname}${url.search}`;
+  if (login === ":") return { url: text, headers: {}, secrets: [path] };
+  url.username = "";
+  url.password = "";
+  const authorization = `Basic ${Buffer.from(login).toString("base64")}`;
+  return {
+    url: url.href,
+    headers: { authorization },
+    secrets: [path, ...formsOfLogin(user, password)],
+  };
+}
+
+/** A `%` that begins no escape stands for itself. */
+function decoded(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
+  }
+}
+
+function reasonFor(error: unknown, timeoutMs: number): string {
+  if (error instanceof DOMException && error.name === "TimeoutError") {
+    return `no answer within ${timeoutMs} ms`;
+  }
+  if (error instanceof RefusedAddressError) {
+    return `${error.message}: nothing is sent there unless the webhook has allowLinkLocal: true`;
+  }
+  if (error instanceof Error && "code" in error) return `cannot be reached: ${String(error.code)}`;
+  return reasonOf(error);
+}

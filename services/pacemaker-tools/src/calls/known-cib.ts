@@ -1,0 +1,36 @@
+/**
+ * The CIB as it was last read, for agents that ask for it again and again: while its version stays
+ * the same, a small section is all that is read. A store that was recovered may come to an old
+ * version again, so nothing is known for long.
+ */
+import type { QuorateClient } from "@quorate/client";
+
+type Answer = Awaited<ReturnType<QuorateClient["cibQuery"]>>;
+
+const KNOWN_MS = 60_000;
+
+export function knowingCib(client: QuorateClient, nowMs: () => number): QuorateClient {
+  let known: { readonly answer: Answer; readonly sinceMs: number } | null = null;
+
+  async function isStill({ answer, sinceMs }: NonNullable<typeof known>): Promise<boolean> {
+    if (nowMs() - sinceMs > KNOWN_MS) return false;
+    return isSame(await client.cibQuery("crm_config"), answer);
+  }
+
+  return {
+    ...client,
+    async cibQuery(section = "all", options = {}) {
+      if (section !== "all" || options.latest === true) return client.cibQuery(section, options);
+      if (known !== null && (await isStill(known))) return known.answer;
+      const answer = await client.cibQuery("all");
+      known = { answer, sinceMs: nowMs() };
+      return answer;
+    },
+  };
+}
+
+function isSame(one: Answer, other: Answer): boolean {
+  const of = ({ version, dc, haveQuorum }: Answer): string =>
+    JSON.stringify([version.adminEpoch, version.epoch, version.numUpdates, dc, haveQuorum]);
+  return of(one) === of(other);
+}

@@ -1,0 +1,106 @@
+/** Calls as the executor hands them on: see deploy/ocf/tools/quorate-tool. */
+import { join } from "node:path";
+import { processEnvironment } from "@quorate/console";
+import type { ClusterStatus } from "@quorate/wire";
+import { expect, test } from "vitest";
+import { cibFileClient } from "../cib-file/cib-file-client.ts";
+import { answerToolCall } from "./tool-calls.ts";
+
+const TROUBLE = join(import.meta.dirname, "../../testdata/trouble.xml");
+const addresses: string[] = [];
+const STATUS: ClusterStatus = {
+  cluster: "c",
+  stack: "NATS",
+  node: "node1",
+  atMs: 0,
+  dc: "node1",
+  haveQuorum: true,
+  votes: { present: 2, expected: 2, needed: 2 },
+  featureLevel: 1,
+  cibVersion: { adminEpoch: 0, epoch: 4, numUpdates: 2 },
+  lastChange: null,
+  options: {
+    stonithEnabled: true,
+    maintenanceMode: false,
+    symmetricCluster: true,
+    noQuorumPolicy: "stop",
+  },
+  view: null,
+  nodes: [],
+  resources: [],
+  failedOperations: [],
+  failCounts: [],
+  fencingHistory: [],
+  pendingFencing: [],
+  warnings: [],
+  pendingNodes: [],
+};
+const environment = {
+  connect: async (address: string) => {
+    addresses.push(address);
+    return { ...cibFileClient(TROUBLE, processEnvironment()), status: async () => STATUS };
+  },
+  user: "root@n1",
+  wallMs: () => Date.now(),
+};
+
+function call(line: string): Promise<string> {
+  const words = line.split(" ").map(encodeURIComponent);
+  return answerToolCall(words.join(" "), { environment, version: "1.2.3" });
+}
+
+test("the answer has the exit code, the output and what went to standard error", async () => {
+  expect(await call("crm_resource QUORATE_SOCKET=/a/b=c -- -r web -g state")).toBe(
+    "0 15\n/run/web.state\n",
+  );
+  expect(addresses.at(-1)).toBe("unix:/a/b=c");
+  expect(await call("crm_resource -- -r nosuch -g state")).toMatch(
+    /^105 0\ncrm_resource: .*nosuch/,
+  );
+  expect(await call("crm_resource -- --nosuch")).toMatch(/^64 0\ncrm_resource: Unknown option/);
+});
+
+test.each([
+  "cibadmin -- -C -o resources -x /etc/passwd",
+  "cibadmin -- -P --xml-pipe",
+  "crm_mon -- --output-to=/etc/passwd",
+  "crm_mon -- -h /etc/passwd",
+  "crm_mon -- -i 5",
+  "crm_resource -- --wait",
+  "crm_shadow -- -w",
+  "crm_simulate -- -Ls",
+  "stonith_admin -- --reboot n2",
+  "crm_mon COLUMNS=80 -- -r",
+  "quorate COLUMNS=80 -- status",
+  "quorate -- status --watch",
+  "quorate -- status --output-as xml",
+  "quorate -- cib query",
+  "nosuch --",
+  "crm_mon",
+])("%s needs a process of its own", async (line) => {
+  expect(await call(line)).toBe("none");
+});
+
+test("the status is that of the command, for a terminal in colours and as wide", async () => {
+  const plain = await call("quorate -- status");
+  expect(plain).toMatch(/^0 \d+\nCluster Summary:\n/);
+  expect(await call("quorate COLUMNS=500 NO_COLOR=1 -- status -1")).toBe(plain);
+  const painted = await call("quorate COLUMNS=40 TERM=xterm -- status -1r");
+  expect(painted).toContain("\u001B[");
+  // oxlint-disable-next-line no-control-regex -- colours are control characters
+  const lines = painted.replaceAll(/\u001B\[[0-9;]*m/g, "").split("\n");
+  expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(40);
+  const json = (await call("quorate -- status --output-as json")).split("\n").slice(1).join("\n");
+  expect(JSON.parse(json)).toMatchObject({ cluster: "c", moves: [{ node: "n5" }, { node: "n1" }] });
+});
+
+test("a status that cannot be had is left to a process, which has the words", async () => {
+  const connect = (): Promise<never> => Promise.reject(new Error("nobody answers"));
+  const parts = { environment: { ...environment, connect }, version: "1.2.3" };
+  expect(await answerToolCall("quorate -- status", parts)).toBe("102 0\n");
+});
+
+test("a word that is not UTF-8 needs a process of its own", async () => {
+  const line = "crm_resource -- -r caf%E9 -W";
+  expect(await answerToolCall(line, { environment, version: "1.2.3" })).toBe("none");
+});

@@ -1,0 +1,75 @@
+/**
+ * What `quorate cib verify` finds: in the document, with the agents, and what the scheduler says.
+ */
+import {
+  type XmlElement,
+  agentWarnings,
+  attribute,
+  definitionsOf,
+  resourcesOf,
+  timeoutWarnings,
+} from "@quorate/cib";
+import {
+  type Checked,
+  type Cli,
+  alertAgentWarnings,
+  askAgents,
+  askFenceAgents,
+  checkText,
+  documentTimeMs,
+  programWarnings,
+} from "@quorate/console";
+import { fenceDevices } from "@quorate/fencing-gateway";
+import { schedulerWarnings } from "./scheduler-warnings.ts";
+
+/**
+ * Also which programs its nodes lack. A document that is not running yet may be written elsewhere.
+ */
+export async function checkRunningCib(cli: Cli, text: string): Promise<Checked> {
+  const { cib, issues } = await checkCib(cli, text, true);
+  if (cib === null) return { cib, issues };
+  const programs = await programWarnings(cli.environment, cib.root, resourcesOf(cib.root));
+  return { cib, issues: [...issues, ...programs] };
+}
+
+/**
+ * `source`: the text of a CIB, or a tree that was made of it. `live`: for a running cluster. `ids`:
+ * resources and templates that are held against their agents; default: all.
+ */
+export async function checkCib(
+  cli: Cli,
+  source: string | XmlElement,
+  live: boolean,
+  ids?: ReadonlySet<string>,
+): Promise<Checked> {
+  const { cib, issues } = await checkWithAgents(cli, source, live);
+  if (cib === null) return { cib, issues };
+  const { root } = cib;
+  const isAsked = (one: XmlElement): boolean => ids?.has(attribute(one, "id") ?? "") ?? true;
+  const resources = resourcesOf(root).filter(isAsked);
+  const definitions = definitionsOf(root, resources);
+  const { advice, factsOf } = await askAgents(cli.environment, definitions);
+  const ofAgents = [...agentWarnings(root, resources, factsOf), ...timeoutWarnings(root, advice)];
+  const ofAlerts = live ? await alertAgentWarnings(root) : [];
+  const nowMs = documentTimeMs(cib) ?? cli.environment.wallMs();
+  const found = [...issues, ...ofAgents, ...ofAlerts, ...schedulerWarnings(cib, nowMs)];
+  return { cib, issues: found };
+}
+
+/** The fence agents that are installed here are asked what they can do. */
+async function checkWithAgents(
+  cli: Cli,
+  source: string | XmlElement,
+  live: boolean,
+): Promise<Checked> {
+  const checked = checkText(source, live);
+  const devices = checked.cib === null ? [] : fenceDevices(checked.cib.root);
+  const agents = devices.map(({ agent }) => agent);
+  const told = await askFenceAgents(cli.environment, agents);
+  const actions = [...told].flatMap(([agent, said]) =>
+    said.actions.length === 0
+      ? []
+      : ([[agent, new Set(said.actions.map(({ name }) => name))]] as const),
+  );
+  return actions.length === 0 ? checked : checkText(source, live, new Map(actions));
+}

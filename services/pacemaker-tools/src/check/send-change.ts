@@ -1,0 +1,65 @@
+/**
+ * A change of the CIB that an administrator wrote: checked here, with the lines of the user's own
+ * text, then sent.
+ */
+import {
+  type CibVersion,
+  parseXml,
+  serializeXml,
+  upgradeFragment,
+  withUsualCase,
+} from "@quorate/cib";
+import { type Cli, changeWarnings, checkText, countText, issueLine } from "@quorate/console";
+import { type Issue, QuorateError } from "@quorate/core";
+import type { CibOperation } from "@quorate/wire";
+
+export interface ChangeSource {
+  /** The file, or what else the user gave. */
+  readonly name: string;
+  /** A running cluster gets it, which cannot do everything that a CIB may ask for. */
+  readonly isLive: boolean;
+}
+
+/** What can be seen to be wrong here is not sent. @throws QuorateError */
+export async function sendChange(
+  cli: Cli,
+  operation: CibOperation,
+  { name, isLive }: ChangeSource,
+): Promise<CibVersion> {
+  const whole = operation.kind === "replace" && operation.section === "all";
+  const { xml } = operation;
+  const checked = whole
+    ? { issues: checkText(xml, isLive).issues, xml: inUsualCase(xml) }
+    : upgradedFragment(operation);
+  const { issues } = checked;
+  for (const issue of issues) cli.environment.writeError(`${issueLine(name, issue)}\n`);
+  if (issues.some(({ severity }) => severity === "error")) {
+    throw new QuorateError("QUORATE_CIB_INVALID", `the XML is not valid (${countText(issues)})`);
+  }
+  const sent = { ...operation, xml: checked.xml };
+  for (const issue of await changeWarnings(cli, sent)) {
+    cli.environment.writeError(`${issueLine(name, issue)}\n`);
+  }
+  const client = await cli.client();
+  const { version } = await client.cibApply(sent, cli.environment.user);
+  return version;
+}
+
+/** The text itself where nothing is to be changed: it may have comments. */
+function inUsualCase(text: string): string {
+  const parsed = parseXml(text);
+  if (!parsed.ok) return text;
+  const usual = withUsualCase(parsed.value);
+  return usual === parsed.value ? text : serializeXml(usual);
+}
+
+/** The text to be sent: as it was given, or upgraded when it is in the grammar of Heartbeat 2.0. */
+function upgradedFragment(operation: CibOperation): {
+  readonly xml: string;
+  readonly issues: readonly Issue[];
+} {
+  const parsed = parseXml(operation.xml);
+  if (!parsed.ok) return { xml: operation.xml, issues: parsed.error };
+  const { xml, issues } = upgradeFragment(parsed.value, operation);
+  return { xml: xml === parsed.value ? operation.xml : serializeXml(xml), issues };
+}

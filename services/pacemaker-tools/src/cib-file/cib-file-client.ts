@@ -1,0 +1,174 @@
+/**
+ * A CIB file in place of a cluster (`CIB_file`): what reads the CIB reads the file, and a change is
+ * made by the same rules as in a cluster. Whatever needs running nodes says so.
+ */
+import { resolve } from "node:path";
+import {
+  type Cib,
+  SCHEMA_NAME,
+  type XmlElement,
+  applyOperation,
+  attribute,
+  child,
+  parseCib,
+  parseXml,
+  readVersion,
+  serializeCib,
+  serializeXml,
+  withAttribute,
+} from "@quorate/cib";
+import type { QuorateClient } from "@quorate/client";
+import {
+  type CliEnvironment,
+  CommandFailure,
+  EXIT,
+  issueLine,
+  readInputFile,
+} from "@quorate/console";
+import { type Issue, QuorateError } from "@quorate/core";
+import type { CibSection } from "@quorate/wire";
+import { keepComments } from "./keep-comments.ts";
+import { transientAttributeXml } from "./transient-attribute.ts";
+
+export function cibFileClient(file: string, environment: CliEnvironment): QuorateClient {
+  const read = (): Promise<string> => readCib(file, environment);
+  const client: QuorateClient = {
+    async cibQuery(section = "all") {
+      const root = parseRoot(file, await read());
+      const found = sectionOf(root, section);
+      if (found === null) throw new QuorateError("QUORATE_NOT_FOUND", `${file} has no ${section}`);
+      const xml = serializeXml(found, { indent: true });
+      const haveQuorum = attribute(root, "have-quorum") === "1";
+      return { xml, version: readVersion(root), dc: null, haveQuorum };
+    },
+    async cibApply(operation) {
+      const text = await read();
+      const loaded = parseCib(text);
+      if (!loaded.ok) throw invalid(file, loaded.error.issues);
+      const { cib, issues } = loaded.value;
+      const changed = applyOperation(cib, operation);
+      if (!changed.ok) throw new QuorateError(changed.error.code, wordsOf(changed.error.issues));
+      if (changed.value === cib) return { version: cib.version };
+      for (const issue of issues) environment.writeError(`${issueLine(file, issue)}\n`);
+      await write(file, contentOf(changed.value, text), environment);
+      return { version: changed.value.version };
+    },
+    async cibVerify(xml) {
+      const loaded = parseCib(xml);
+      return loaded.ok ? loaded.value.issues : loaded.error.issues;
+    },
+    async setAttribute(setting) {
+      const xml = transientAttributeXml(parseRoot(file, await read()), setting);
+      if (xml === null) throw new QuorateError("QUORATE_NOT_FOUND", `no node ${setting.node}`);
+      await client.cibApply({ kind: "replace", section: "status", xml, force: false }, "");
+    },
+    status: needsCluster,
+    why: needsCluster,
+    fenceNode: needsCluster,
+    confirmFence: needsCluster,
+    changeNode: needsCluster,
+    finishUpgrade: needsCluster,
+    planRecovery: needsCluster,
+    recover: needsCluster,
+    rotateKeys: needsCluster,
+    preflight: needsCluster,
+    rehearseFencing: needsCluster,
+    fenceHistory: needsCluster,
+    cleanup: needsCluster,
+    raiseAlarm: needsCluster,
+    listDecisions: needsCluster,
+    getDecision: needsCluster,
+    getDocument: needsCluster,
+    putDocument: needsCluster,
+    invite: needsCluster,
+    listRecipients: needsCluster,
+    testRecipient: needsCluster,
+    listDeadLetters: needsCluster,
+    takeDeadLetters: needsCluster,
+    silenceRecipients: needsCluster,
+    endSilences: needsCluster,
+    moveResource: needsCluster,
+    clearMoves: needsCluster,
+    enableResource: needsCluster,
+    standbyNode: needsCluster,
+    followEvents: () => {
+      throw clusterNeeded();
+    },
+    close() {},
+  };
+  return client;
+}
+
+/** The file in the newest schema, whatever it was written for. What the upgrade changed is told. */
+export async function upgradeCibFile(file: string, environment: CliEnvironment): Promise<void> {
+  const text = await readCib(file, environment);
+  const loaded = parseCib(text);
+  if (!loaded.ok) throw invalid(file, loaded.error.issues);
+  const { cib, issues } = loaded.value;
+  for (const issue of issues) environment.writeError(`${issueLine(file, issue)}\n`);
+  await write(file, keepComments(text, serializeCib(cib)), environment);
+}
+
+function needsCluster(): Promise<never> {
+  return Promise.reject(clusterNeeded());
+}
+
+function clusterNeeded(): CommandFailure {
+  const message = "this needs a running cluster, and CIB_file names a file. Unset CIB_file first";
+  return new CommandFailure(EXIT.unavailable, message);
+}
+
+async function readCib(file: string, environment: CliEnvironment): Promise<string> {
+  const text = await readInputFile(file, environment);
+  if (!text.startsWith("BZh")) return text;
+  const how = "bunzip2 it first";
+  throw new CommandFailure(EXIT.badData, `${file} is compressed: ${how}`);
+}
+
+function parseRoot(file: string, text: string): XmlElement {
+  const parsed = parseXml(text);
+  if (!parsed.ok) throw invalid(file, parsed.error);
+  if (parsed.value.name === "cib") return parsed.value;
+  throw new QuorateError("QUORATE_CIB_INVALID", `${file} holds <${parsed.value.name}>, not <cib>`);
+}
+
+function invalid(file: string, issues: readonly Issue[]): QuorateError {
+  const lines = issues.filter(({ severity }) => severity === "error");
+  const told = lines.map((issue) => issueLine(file, issue)).join("\n");
+  return new QuorateError("QUORATE_CIB_INVALID", `the CIB in ${file} is not valid:\n${told}`);
+}
+
+function wordsOf(issues: readonly Issue[]): string {
+  const errors = issues.filter(({ severity }) => severity === "error");
+  return errors.map(({ message }) => message).join("; ");
+}
+
+function sectionOf(root: XmlElement, section: CibSection): XmlElement | null {
+  if (section === "all") return root;
+  if (section === "configuration" || section === "status") return child(root, section);
+  const configuration = child(root, "configuration");
+  return configuration === null ? null : child(configuration, section);
+}
+
+/**
+ * Documents of pacemaker-3.x differ only in the name of the schema: an older Pacemaker still takes
+ * it.
+ */
+function contentOf({ root }: Cib, before: string): string {
+  const parsed = parseXml(before);
+  const schema = parsed.ok ? attribute(parsed.value, "validate-with") : null;
+  const isKept = schema?.startsWith("pacemaker-3.") === true;
+  const isOurs = attribute(root, "validate-with") === SCHEMA_NAME;
+  const written = isKept && isOurs ? withAttribute(root, "validate-with", schema) : root;
+  return keepComments(before, serializeXml(written, { indent: true }));
+}
+
+async function write(file: string, content: string, environment: CliEnvironment): Promise<void> {
+  const path = resolve(environment.env["INIT_CWD"] ?? environment.cwd, file);
+  try {
+    await environment.replaceFile(path, content, { keepsOwner: true });
+  } catch (error) {
+    const why = (error as NodeJS.ErrnoException).code ?? String(error);
+    throw new CommandFailure(EXIT.cannotCreate, `${file} cannot be written: ${why}`);
+  }
+}

@@ -1,0 +1,60 @@
+/**
+ * The status section of a CIB file with a node attribute that lasts until the node restarts. Pure.
+ */
+import {
+  type XmlElement,
+  attribute,
+  child,
+  children,
+  makeElement,
+  serializeXml,
+  withAttributes,
+  withChild,
+  withChildren,
+  withSection,
+} from "@quorate/cib";
+
+export interface TransientSetting {
+  readonly node: string;
+  readonly name: string;
+  /** Null removes it. */
+  readonly value: string | null;
+}
+
+/** Null when the CIB has no such node. */
+export function transientAttributeXml(
+  root: XmlElement,
+  { node, name, value }: TransientSetting,
+): string | null {
+  const nodes = child(child(root, "configuration") ?? root, "nodes");
+  const known = nodes === null ? [] : children(nodes, "node");
+  const found = known.find((one) => (attribute(one, "uname") ?? attribute(one, "id")) === node);
+  const id = found === undefined ? null : attribute(found, "id");
+  if (id === null) return null;
+  const status = child(root, "status") ?? makeElement("status");
+  const state =
+    children(status, "node_state").find((one) => attribute(one, "id") === id) ??
+    makeElement("node_state", { id, uname: node });
+  const transient =
+    child(state, "transient_attributes") ?? makeElement("transient_attributes", { id });
+  const set =
+    child(transient, "instance_attributes") ??
+    makeElement("instance_attributes", { id: `status-${id}` });
+  const pairs = changed(set.children, { id: `status-${id}-${name}`, name, value });
+  const attributes = withSection(transient, withChildren(set, pairs));
+  return serializeXml(withChild(status, withSection(state, attributes)));
+}
+
+interface Pair {
+  readonly id: string;
+  readonly name: string;
+  readonly value: string | null;
+}
+
+/** What is there stays in its place, with its id. */
+function changed(pairs: readonly XmlElement[], { id, name, value }: Pair): readonly XmlElement[] {
+  const isMeant = (pair: XmlElement): boolean => attribute(pair, "name") === name;
+  if (value === null) return pairs.filter((pair) => !isMeant(pair));
+  if (!pairs.some(isMeant)) return [...pairs, makeElement("nvpair", { id, name, value })];
+  return pairs.map((pair) => (isMeant(pair) ? withAttributes(pair, { value }) : pair));
+}

@@ -1,0 +1,10 @@
+export { checkCib, checkRunningCib } from "./check/check-cib.ts";
+export { asFreshCluster, fullNodes } from "./check/fresh-cluster.ts";
+export { schedulerWarnings } from "./check/scheduler-warnings.ts";
+export { sendChange } from "./check/send-change.ts";
+export { cibFileClient } from "./cib-file/cib-file-client.ts";
+export { cibFileOf } from "./cib-file/shadow-file.ts";
+export { NAGIOS, nagiosText, simpleStatus, type SimpleStatus } from "./mon/simple-status.ts";
+export { crmToolOf, refuseSources, runCrm } from "./run-crm.ts";
+export { addSimulateCommand } from "./simulate/simulate-command.ts";
+export { nodePlace } from "./tools/attribute-store.ts";

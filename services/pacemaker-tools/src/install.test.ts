@@ -1,0 +1,80 @@
+/** deploy/crm-tools/install.sh, on folders of its own. */
+import { execFile, execFileSync } from "node:child_process";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readlinkSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { TOOLS } from "./tools.ts";
+
+const PROJECT = join(import.meta.dirname, "../../..");
+const SCRIPT = join(PROJECT, "deploy/crm-tools/install.sh");
+
+let folder: string;
+let links: string;
+let peers: string;
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "quorate-links-"));
+  [links, peers] = [join(folder, "links"), join(folder, "peers")];
+  for (const path of [links, peers]) mkdirSync(path);
+});
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+interface Run {
+  readonly code: number;
+  readonly errors: string;
+}
+
+/** The folder is in the path, behind that of an installed Pacemaker. */
+function install(...args: string[]): Promise<Run> {
+  const PATH = `${peers}:${links}:${process.env["PATH"]}`;
+  return new Promise((resolve) => {
+    execFile(SCRIPT, args, { env: { PATH }, timeout: 30_000 }, (error, _, errors) => {
+      resolve({ code: error === null ? 0 : Number(error.code), errors });
+    });
+  });
+}
+
+const ofAgents = ["attrd_updater", "crm_master"];
+const names = ["crm", ...TOOLS.map(({ name }) => name), ...ofAgents].sort();
+
+test("every tool gets a link, which can be made again and removed", async () => {
+  expect(await install(links)).toStrictEqual({ code: 0, errors: "" });
+  expect(readdirSync(links).sort()).toStrictEqual(names);
+  expect(readlinkSync(join(links, "cibadmin"))).toBe(join(PROJECT, "bin/quorate"));
+  expect(readlinkSync(join(links, "crm_master"))).toBe(
+    join(PROJECT, "deploy/ocf/tools/crm_master"),
+  );
+  expect(execFileSync(join(links, "crm_master"), ["--help"], { encoding: "utf8" })).toMatch(
+    /^usage/,
+  );
+  expect((await install(links)).code).toBe(0);
+  expect((await install("--remove", links)).code).toBe(0);
+  expect(readdirSync(links)).toStrictEqual([]);
+});
+
+test("tools of an installed Pacemaker are neither overwritten nor hidden", async () => {
+  writeFileSync(join(links, "crm_mon"), "theirs");
+  writeFileSync(join(peers, "cibadmin"), "theirs");
+  const { code, errors } = await install(links);
+  expect(code).toBe(1);
+  expect(errors).toContain(`${join(links, "crm_mon")}: left alone`);
+  expect(errors).toContain(`it would hide ${join(peers, "cibadmin")}`);
+  expect(existsSync(join(links, "cibadmin"))).toBe(false);
+  await install("--remove", links);
+  expect(readdirSync(links)).toStrictEqual(["crm_mon"]);
+});
+
+test("a folder that is not there is named", async () => {
+  const { code, errors } = await install(join(folder, "none"));
+  expect(code).toBe(66);
+  expect(errors).toContain("there is no such directory");
+});

@@ -1,0 +1,11 @@
+/** Asks the cluster, or the file that stands in for it. */
+import { fetchCib } from "@quorate/console";
+import type { ToolContext } from "../tool.ts";
+import { type MonView, monView } from "./view.ts";
+
+export async function readMonView({ cli, cibFile }: ToolContext): Promise<MonView> {
+  const client = await cli.client();
+  const live = cibFile === null ? await client.status() : null;
+  const cib = await fetchCib(client);
+  return monView(cib, live, live?.atMs ?? cli.environment.wallMs());
+}

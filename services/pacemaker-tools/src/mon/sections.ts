@@ -1,0 +1,117 @@
+/**
+ * Which sections crm_mon shows: its defaults, then what flags add and take away, from left to
+ * right. Pure.
+ */
+
+export type Section =
+  | "attributes"
+  | "bans"
+  | "counts"
+  | "dc"
+  | "failcounts"
+  | "failures"
+  | "fencing-failed"
+  | "fencing-pending"
+  | "fencing-succeeded"
+  | "maint-mode"
+  | "nodes"
+  | "operations"
+  | "options"
+  | "resources"
+  | "stack"
+  | "tickets"
+  | "times";
+
+const ALL: readonly Section[] = [
+  "attributes",
+  "bans",
+  "counts",
+  "dc",
+  "failcounts",
+  "failures",
+  "fencing-failed",
+  "fencing-pending",
+  "fencing-succeeded",
+  "maint-mode",
+  "nodes",
+  "operations",
+  "options",
+  "resources",
+  "stack",
+  "tickets",
+  "times",
+];
+const SUMMARY: readonly Section[] = ["stack", "dc", "times", "counts"];
+const SHORT: readonly Section[] = [
+  ...SUMMARY,
+  "maint-mode",
+  "nodes",
+  "resources",
+  "failures",
+  "fencing-failed",
+  "fencing-pending",
+];
+const FENCING: readonly Section[] = ["fencing-failed", "fencing-pending", "fencing-succeeded"];
+
+/** Names that stand for several sections. */
+type Group = "all" | "default" | "fencing" | "none" | "summary";
+
+export const SECTION_NAMES: readonly string[] = [
+  ...ALL,
+  "all",
+  "default",
+  "fencing",
+  "none",
+  "summary",
+].sort();
+
+export interface Shown {
+  readonly sections: ReadonlySet<Section>;
+  /** Of the constraints that are listed; "": all. */
+  readonly banPrefix: string;
+}
+
+export interface SectionChange {
+  readonly adds: boolean;
+  /** As the user wrote them: `nodes,bans:cli-`. */
+  readonly names: string;
+}
+
+/**
+ * `full`: the output is for programs, which get everything. An error is the name that does not
+ * exist.
+ */
+export function chooseSections(
+  changes: readonly SectionChange[],
+  { full }: { readonly full: boolean },
+): Shown | { readonly unknown: string } {
+  const sections = new Set<Section>(full ? ALL : SHORT);
+  let banPrefix = "";
+  for (const { adds, names } of changes) {
+    for (const name of names.split(",").filter((one) => one !== "")) {
+      const [word = "", prefix] = name.split(":", 2);
+      const meant = sectionsOf(word, full);
+      if (meant === null || (prefix !== undefined && word !== "bans")) return { unknown: name };
+      if (prefix !== undefined && adds) banPrefix = prefix;
+      if (word === "default" || word === "none") sections.clear();
+      const isAdded = word === "none" ? !adds : adds || word === "default";
+      for (const section of meant) {
+        if (isAdded) sections.add(section);
+        else sections.delete(section);
+      }
+    }
+  }
+  return { sections, banPrefix };
+}
+
+function sectionsOf(word: string, full: boolean): readonly Section[] | null {
+  const groups: Readonly<Record<Group, readonly Section[]>> = {
+    all: full ? ALL : ALL.filter((name) => name !== "options"),
+    default: full ? ALL : SHORT,
+    fencing: FENCING,
+    none: ALL,
+    summary: full ? [...SUMMARY, "options"] : SUMMARY,
+  };
+  if (Object.hasOwn(groups, word)) return groups[word as Group];
+  return ALL.find((name) => name === word) === undefined ? null : [word as Section];
+}

@@ -1,0 +1,66 @@
+/** `crm_mon -s`: one line, and the exit code that Nagios expects. Pure. */
+import { visibleLine } from "@quorate/console";
+import type { Problem } from "@quorate/core";
+import { plural } from "./text.ts";
+import type { MonNode, MonView } from "./view.ts";
+
+/** Exit codes of a plug-in of Nagios. */
+export const NAGIOS = { ok: 0, warning: 1, critical: 2, unknown: 3 } as const;
+
+export interface SimpleStatus {
+  readonly line: string;
+  readonly exitCode: (typeof NAGIOS)[keyof typeof NAGIOS];
+}
+
+/** What the verdict depends on. */
+export interface SimpleSource {
+  readonly nodes: readonly Pick<MonNode, "name" | "online" | "standby" | "maintenance">[];
+  /** Null: there is none. */
+  readonly dc: unknown;
+  readonly counts: Pick<MonView["counts"], "instances">;
+  /** Null: the CIB is from a file. */
+  readonly live: { readonly problems?: readonly Problem[] } | null;
+}
+
+export function simpleStatus(view: SimpleSource): SimpleStatus {
+  const { nodes, dc, live } = view;
+  const offline = nodes.filter(({ online }) => !online).map(({ name }) => `offline node: ${name}`);
+  const known = live?.problems ?? [];
+  const critical = known.filter(({ severity }) => severity === "critical");
+  const warnings = [
+    ...(dc === null ? ["No DC"] : []),
+    ...(offline.length > 0 ? [offline.join(" ")] : []),
+    ...known.filter((problem) => !critical.includes(problem)).map(shortText),
+  ];
+  if (critical.length > 0) {
+    const problems = [...critical.map(shortText), ...warnings];
+    return { line: `CLUSTER CRIT: ${problems.join(", ")}`, exitCode: NAGIOS.critical };
+  }
+  if (warnings.length > 0) {
+    return { line: `CLUSTER WARN: ${warnings.join(", ")}`, exitCode: NAGIOS.warning };
+  }
+  return { line: `CLUSTER OK: ${factsOf(view).join(", ")}`, exitCode: NAGIOS.ok };
+}
+
+function factsOf({ nodes, counts }: SimpleSource): readonly string[] {
+  const standby = nodes.filter((node) => node.standby).length;
+  const maintenance = nodes.filter((node) => node.maintenance && !node.standby).length;
+  const idle = [
+    ...(standby > 0 ? [plural(standby, "standby node")] : []),
+    ...(maintenance > 0 ? [plural(maintenance, "maintenance node")] : []),
+  ];
+  return [
+    `${plural(nodes.length - standby - maintenance, "node")} online`,
+    ...idle,
+    `${plural(counts.instances, "resource instance")} configured`,
+  ];
+}
+
+function shortText({ text }: Problem): string {
+  return nagiosText(text);
+}
+
+/** On one line, and without the bar behind which Nagios looks for measured values. */
+export function nagiosText(text: string): string {
+  return visibleLine(text.replaceAll(/\s+/g, " ")).replaceAll("|", "/").trim();
+}

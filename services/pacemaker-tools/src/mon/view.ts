@@ -1,0 +1,155 @@
+/**
+ * What crm_mon tells: the CIB as the scheduler reads it, and what only a running cluster knows.
+ * Pure.
+ */
+import { type Cib, type XmlElement, attribute, child, children, descendants } from "@quorate/cib";
+import { type ResourceCounts, type ResourceView, countResources } from "@quorate/console";
+import { type ClusterState, type NodeState, readState } from "@quorate/scheduler";
+import type { ClusterStatus } from "@quorate/wire";
+import { nodeViews, resourceViews } from "../simulate/state-view.ts";
+
+export interface MonNode extends Omit<NodeState, "kind"> {
+  readonly kind: NodeState["kind"];
+  readonly id: string;
+  /** "online", "UNCLEAN (offline)" ... */
+  readonly words: string;
+  /** Whether it was a member when it was last heard of. */
+  readonly expectedUp: boolean;
+  /** Conventions that it follows; null: it is not there. */
+  readonly featureSet: string | null;
+  readonly resourceCount: number;
+  readonly reason: string | null;
+}
+
+export interface MonView {
+  readonly cib: Cib;
+  readonly atMs: number;
+  /** Null: the CIB is from a file. */
+  readonly live: ClusterStatus | null;
+  readonly state: ClusterState;
+  /** Sorted by name. */
+  readonly nodes: readonly MonNode[];
+  readonly resources: readonly ResourceView[];
+  readonly dc: { readonly name: string; readonly id: string; readonly version: string } | null;
+  readonly haveQuorum: boolean;
+  readonly stack: string;
+  /** Of the whole cluster, whatever is selected. */
+  readonly counts: ResourceCounts & { readonly nodes: number };
+}
+
+export function monView(cib: Cib, live: ClusterStatus | null, atMs: number): MonView {
+  const state = readState(cib, atMs);
+  const option = (name: string): string | null => state.options[name] ?? null;
+  const ids = nodeIds(cib);
+  const dcId = attribute(cib.root, "dc-uuid");
+  const ofFile = [...ids].find(([, id]) => id === dcId)?.[0] ?? null;
+  const dc = live === null ? ofFile : live.dc;
+  // An option that came with a CIB of Pacemaker's tells nothing about this cluster
+  const version =
+    live === null
+      ? (optionOf(cib, "dc-version") ?? "unknown")
+      : `feature-level-${live.featureLevel}`;
+  const nodes = monNodes(cib, state, live);
+  const resources = live === null ? resourceViews(state) : liveResources(live, state);
+  return {
+    cib,
+    atMs,
+    live,
+    state: { ...state, failedOperations: withoutRepeats(state.failedOperations) },
+    nodes,
+    resources,
+    counts: { ...withOrphans(resources), nodes: nodes.length },
+    dc: dc === null ? null : { name: dc, id: ids.get(dc) ?? dc, version },
+    haveQuorum: live?.haveQuorum ?? state.haveQuorum,
+    stack: live?.stack ?? optionOf(cib, "cluster-infrastructure") ?? option("stack") ?? "unknown",
+  };
+}
+
+/** A failure stands in the history twice: as the last operation, and as the last failure. */
+function withoutRepeats(
+  failed: ClusterState["failedOperations"],
+): ClusterState["failedOperations"] {
+  const keyOf = ({ node, resource, task, intervalMs }: (typeof failed)[number]): string =>
+    [node, resource, task, intervalMs].join(" ");
+  return failed.filter(
+    (one, at) => failed.findIndex((other) => keyOf(other) === keyOf(one)) === at,
+  );
+}
+
+/** crm_mon counts what runs without being configured, too. */
+function withOrphans(resources: readonly ResourceView[]): ResourceCounts {
+  const counts = countResources(resources);
+  const orphans = resources.flatMap(leavesOf).filter(({ orphan }) => orphan).length;
+  return { ...counts, instances: counts.instances + orphans };
+}
+
+function leavesOf(resource: ResourceView): readonly ResourceView[] {
+  return resource.kind === "primitive" ? [resource] : resource.children.flatMap(leavesOf);
+}
+
+/** Ids by name, as the configuration has them. */
+export function nodeIds({ root }: Pick<Cib, "root">): ReadonlyMap<string, string> {
+  const nodes = child(child(root, "configuration") ?? root, "nodes");
+  return new Map(
+    (nodes === null ? [] : children(nodes, "node")).flatMap((node) => {
+      const id = attribute(node, "id");
+      return id === null ? [] : [[attribute(node, "uname") ?? id, id] as const];
+    }),
+  );
+}
+
+/** What the cluster notes among its options and the scheduler has no use for. */
+function optionOf({ root }: Cib, name: string): string | null {
+  const config = child(child(root, "configuration") ?? root, "crm_config");
+  const pairs = config === null ? [] : [...descendants(config)];
+  const pair = pairs.find((one) => one.name === "nvpair" && attribute(one, "name") === name);
+  return pair === undefined ? null : attribute(pair, "value");
+}
+
+function monNodes(cib: Cib, state: ClusterState, live: ClusterStatus | null): readonly MonNode[] {
+  const ids = nodeIds(cib);
+  const words = new Map(nodeViews(state).map((view) => [view.name, view]));
+  const entries = children(child(cib.root, "status") ?? cib.root, "node_state");
+  return state.nodes
+    .map((node): MonNode => {
+      const known = live?.nodes.find(({ name }) => name === node.name);
+      const entry = entries.find((one) => attribute(one, "uname") === node.name);
+      const now = known === undefined ? node : { ...node, ...flagsOf(known) };
+      return {
+        ...now,
+        id: ids.get(node.name) ?? node.name,
+        words: known?.state ?? words.get(node.name)?.state ?? "",
+        expectedUp: wasMember(entry),
+        featureSet: now.online ? featureSetOf(cib, node, live) : null,
+        resourceCount: words.get(node.name)?.resourceCount ?? 0,
+        reason: known?.reason ?? null,
+      };
+    })
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+type LiveNode = ClusterStatus["nodes"][number];
+
+function flagsOf(known: LiveNode): Partial<NodeState> {
+  const { online, standby, standbyOnFail, maintenance, pending, unclean, shutdown } = known;
+  return { online, standby, standbyOnFail, maintenance, pending, unclean, shutdown };
+}
+
+function wasMember(entry: XmlElement | undefined): boolean {
+  return entry !== undefined && attribute(entry, "expected") === "member";
+}
+
+/** Before 3.15.1 nodes did not say it. */
+function featureSetOf({ root }: Cib, node: NodeState, live: ClusterStatus | null): string {
+  const ofCluster = live === null ? null : attribute(root, "crm_feature_set");
+  return node.attributes["#feature-set"] ?? ofCluster ?? "<3.15.1";
+}
+
+/** The nodes know more of their resources than the CIB has; it knows which clones are unique. */
+function liveResources(live: ClusterStatus, state: ClusterState): readonly ResourceView[] {
+  const byId = new Map(resourceViews(state).map((view) => [view.id, view]));
+  return live.resources.map((resource) => {
+    const unique = byId.get(resource.id)?.unique;
+    return unique === undefined ? resource : { ...resource, unique };
+  });
+}

@@ -1,0 +1,52 @@
+/**
+ * The XML that programs read from Pacemaker's tools: `<pacemaker-result>` with a status at its end.
+ * Pure.
+ */
+import { type XmlElement, makeElement, serializeXml } from "@quorate/cib";
+
+/** The version of Pacemaker's output that this follows: that of 2.1.5. */
+export const API_VERSION = "2.25";
+
+const MESSAGES: Readonly<Record<number, string>> = {
+  0: "OK",
+  1: "Error occurred",
+  64: "Incorrect usage",
+  78: "Invalid configuration",
+  105: "No such object",
+};
+
+export function pacemakerResult(request: string, content: readonly XmlElement[], exit = 0): string {
+  const status = { code: String(exit), message: MESSAGES[exit] ?? "Error occurred" };
+  const result = makeElement("pacemaker-result", { "api-version": API_VERSION, request }, [
+    ...content,
+    makeElement("status", status),
+  ]);
+  return serializeXml(result, { indent: true });
+}
+
+export interface TextElement {
+  readonly name: string;
+  readonly attributes?: Readonly<Record<string, string>>;
+  readonly text: string;
+}
+
+/**
+ * A result whose elements hold text: `<list name="..."><item name="resource">web</item></list>`.
+ */
+export function pacemakerTexts(
+  request: string,
+  list: XmlElement,
+  items: readonly TextElement[],
+): string {
+  const inner = items.map(({ name, attributes = {}, text }) => {
+    const tag = serializeXml(makeElement(name, attributes)).slice(0, -2);
+    return `    ${tag}>${escapeText(text)}</${name}>`;
+  });
+  const empty = `  ${serializeXml(list)}`;
+  const full = [`${empty.slice(0, -2)}>`, ...inner, `  </${list.name}>`].join("\n");
+  return pacemakerResult(request, [list]).replace(empty, () => (items.length === 0 ? empty : full));
+}
+
+function escapeText(text: string): string {
+  return text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
+}

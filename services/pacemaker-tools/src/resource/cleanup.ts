@@ -1,0 +1,49 @@
+/**
+ * `crm_resource --cleanup`, `--refresh`: the cluster forgets what it knows of a resource, and looks
+ * anew.
+ */
+import { EXIT } from "@quorate/console";
+import type { ResourceGiven } from "./given-flags.ts";
+import type { ToolContext } from "../tool.ts";
+
+/** Without a resource: all that failed. */
+export async function cleanUp(given: ResourceGiven, context: ToolContext): Promise<number> {
+  const id = given.value("resource");
+  if (id !== null) return forget([id], given, context);
+  const { failCounts, failedOperations } = await (await context.cli.client()).status();
+  const node = given.value("node");
+  const failed = [...failCounts, ...failedOperations]
+    .filter((one) => node === null || one.node === node)
+    .map(({ resource }) => resource.replace(/:\d+$/, ""));
+  if (failed.length === 0) context.cli.printLine("There are no failures to clean up");
+  return forget([...new Set(failed)], given, context);
+}
+
+/** Without a resource: all of them. */
+export async function refresh(given: ResourceGiven, context: ToolContext): Promise<number> {
+  const id = given.value("resource");
+  if (id !== null) return forget([id], given, context);
+  const { resources } = await (await context.cli.client()).status();
+  return forget(
+    resources.map((one) => one.id),
+    given,
+    context,
+  );
+}
+
+async function forget(
+  ids: readonly string[],
+  given: ResourceGiven,
+  context: ToolContext,
+): Promise<number> {
+  const { cli } = context;
+  context.actsAs("resource cleanup");
+  const node = given.value("node");
+  const where = node === null ? {} : { node };
+  const client = await cli.client();
+  for (const resource of ids) {
+    await client.cleanup({ resource, by: cli.environment.user, ...where });
+    cli.printLine(`Cleaned up ${resource} on ${node ?? "all nodes"}`);
+  }
+  return EXIT.ok;
+}

@@ -1,0 +1,34 @@
+/** The resource and the node that a command of crm_resource is about. */
+import { type XmlElement, child, pathTo } from "@quorate/cib";
+import { CommandFailure, EXIT } from "@quorate/console";
+import { nodePlace } from "../tools/attribute-store.ts";
+import type { ResourceGiven } from "./given-flags.ts";
+
+export function resourceId(given: ResourceGiven): string {
+  const id = given.value("resource");
+  if (id === null) throw new CommandFailure(EXIT.usage, "Must supply a resource id with -r");
+  return id;
+}
+
+/** From the outermost resource down to the one that is meant; `db:1` is the primitive db. */
+export function resourcePath(root: XmlElement, id: string): readonly XmlElement[] {
+  const resources = child(child(root, "configuration") ?? root, "resources");
+  const path =
+    resources === null
+      ? null
+      : (pathTo(resources, id) ?? pathTo(resources, id.replace(/:\d+$/, "")));
+  if (path === null) throw noResource(id);
+  return path;
+}
+
+export function noResource(id: string): CommandFailure {
+  return new CommandFailure(
+    EXIT.notFound,
+    `Resource '${id}' not found. crm_resource -l lists them`,
+  );
+}
+
+export function knownNode(root: XmlElement, node: string): string {
+  if (nodePlace(root, node) !== null) return node;
+  throw new CommandFailure(EXIT.notFound, `Node '${node}' not found. crm_node -l lists the nodes`);
+}

@@ -1,0 +1,57 @@
+/** `crm_resource --wait`: until the scheduler finds nothing left to do. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { parseTimeMs } from "@quorate/cib";
+import { CommandFailure, EXIT, fetchCib } from "@quorate/console";
+import { schedule } from "@quorate/scheduler";
+import type { ResourceGiven } from "./given-flags.ts";
+import type { ToolContext } from "../tool.ts";
+
+const TIMEOUT_MS = 60 * 60_000;
+const PAUSE_MS = 2_000;
+
+export async function waitUntilSettled(
+  given: ResourceGiven,
+  context: ToolContext,
+): Promise<number> {
+  const { environment } = context.cli;
+  const text = given.value("timeout");
+  const timeoutMs = text === null ? TIMEOUT_MS : parseTimeMs(text);
+  if (timeoutMs === null || timeoutMs < 0) {
+    throw new CommandFailure(EXIT.usage, `--timeout=${text}: expected a time such as 60s`);
+  }
+  const endMs = environment.wallMs() + timeoutMs;
+  for (;;) {
+    const left = await tasksLeft(context);
+    if (left.length === 0) return EXIT.ok;
+    const restMs = endMs - environment.wallMs();
+    if (context.cibFile !== null || restMs <= 0) {
+      const message = `the cluster has still to do: ${left.slice(0, TOLD_MAX).join(", ")}`;
+      throw new CommandFailure(EXIT.timeout, message);
+    }
+    await sleep(Math.min(PAUSE_MS, restMs));
+  }
+}
+
+const TOLD_MAX = 5;
+
+/** What is under way, and what would be done next. */
+async function tasksLeft({ cli, cibFile }: ToolContext): Promise<string[]> {
+  const client = await cli.client();
+  const { graph } = schedule(await fetchCib(client), cli.environment.wallMs(), "acted");
+  const planned = graph.actions.filter(({ kind }) => kind !== "pseudo").map(({ key }) => key);
+  if (cibFile !== null) return planned;
+  const { pendingFencing, resources } = await client.status();
+  const fencing = pendingFencing.map(({ action, target }) => `${action} of ${target}`);
+  return [...fencing, ...resources.flatMap(pendingOf), ...planned];
+}
+
+interface Busy {
+  readonly id: string;
+  readonly pendingTask: string | null;
+  readonly children: readonly Busy[];
+}
+
+function pendingOf({ id, pendingTask, children }: Busy): string[] {
+  const own = pendingTask === null || pendingTask === "Monitoring" ? [] : [`${pendingTask} ${id}`];
+  return [...own, ...children.flatMap(pendingOf)];
+}

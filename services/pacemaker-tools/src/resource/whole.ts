@@ -1,0 +1,79 @@
+/** `crm_resource -q`, `-D`, `-Y`: the XML of a resource, its end, and why it is where it is. */
+import {
+  type XmlElement,
+  attribute,
+  child,
+  descendants,
+  makeElement,
+  serializeXml,
+} from "@quorate/cib";
+import { CommandFailure, EXIT, renderResources } from "@quorate/console";
+import type { ResourceGiven } from "./given-flags.ts";
+import { readMonView } from "../mon/read-view.ts";
+import { wantsXml } from "../output.ts";
+import type { ToolContext } from "../tool.ts";
+import { resourceId, resourcePath } from "./target.ts";
+
+export async function printXml(given: ResourceGiven, context: ToolContext): Promise<number> {
+  const id = resourceId(given);
+  if (wantsXml(given)) {
+    const instead = `cibadmin -Q -A "//*[@id='${id}']"`;
+    throw new CommandFailure(EXIT.usage, `there is no such output of --query-xml. Use ${instead}`);
+  }
+  const { cib, resources, nodes } = await readMonView(context);
+  const owner = resourcePath(cib.root, id).at(-1)!;
+  const own = resources.filter((one) => one.id === attribute(owner, "id"));
+  const lines = renderResources(own, { depth: 0, inactive: true, nodes });
+  const state = lines.map((line) => `${line.replace(/^\* /, "")}\n`).join("");
+  // Not folded: programs read it
+  context.cli.environment.write(`${state}Resource XML:\n${serializeXml(owner, { indent: true })}`);
+  return EXIT.ok;
+}
+
+export async function removeResource(given: ResourceGiven, context: ToolContext): Promise<number> {
+  const { cli } = context;
+  const id = resourceId(given);
+  const type = given.value("type");
+  if (type === null)
+    throw new CommandFailure(EXIT.usage, "You need to specify a resource type with -t");
+  context.actsAs("cib delete");
+  const client = await cli.client();
+  const { cib } = await readMonView(context);
+  const owner = resourcePath(cib.root, id).at(-1)!;
+  if (owner.name !== type) {
+    throw new CommandFailure(EXIT.notFound, `${id} is a ${owner.name}, not a ${type}`);
+  }
+  const bound = constraintsOf(cib.root, id);
+  if (bound.length > 0) {
+    const message = `${id} is named in the constraints ${bound.join(", ")}: remove them first`;
+    throw new CommandFailure(EXIT.configuration, message);
+  }
+  const xml = serializeXml(makeElement(type, { id: attribute(owner, "id") ?? id }));
+  await client.cibApply({ kind: "delete", section: "resources", xml }, cli.environment.user);
+  return EXIT.ok;
+}
+
+const REFERENCES = ["rsc", "with-rsc", "first", "then"] as const;
+
+/** Ids of the constraints that name the resource. */
+function constraintsOf(root: XmlElement, resource: string): readonly string[] {
+  const constraints = child(child(root, "configuration") ?? root, "constraints");
+  return (constraints?.children ?? [])
+    .filter((one) => [...descendants(one)].some((part) => refersTo(part, resource)))
+    .flatMap((one) => attribute(one, "id") ?? []);
+}
+
+function refersTo(part: XmlElement, resource: string): boolean {
+  const isMember = part.name === "resource_ref" && attribute(part, "id") === resource;
+  return isMember || REFERENCES.some((name) => attribute(part, name) === resource);
+}
+
+export async function explain(given: ResourceGiven, { cli }: ToolContext): Promise<number> {
+  const resource = resourceId(given);
+  const node = given.value("node");
+  const { lines } = await (
+    await cli.client()
+  ).why({ resource, ...(node === null ? {} : { node }) });
+  for (const line of lines) cli.printLine(line);
+  return EXIT.ok;
+}

@@ -1,0 +1,453 @@
+/**
+ * `quorate simulate`: what the cluster would do, without doing it. The scheduler runs in this
+ * process.
+ */
+import {
+  type Cib,
+  attribute,
+  checkCib,
+  child,
+  children,
+  isSecretName,
+  runtimeWarnings,
+  serializeCib,
+} from "@quorate/cib";
+import {
+  type Cli,
+  CommandFailure,
+  EXIT,
+  fetchCib,
+  fetchTransition,
+  localTimeText,
+  parseNumber,
+  readCibFile,
+  tellTime,
+  writeOutputFile,
+} from "@quorate/console";
+import { type PretendedResult, readState, schedule, simulateGraph } from "@quorate/scheduler";
+import type { Graph } from "@quorate/transition";
+import { type Command, InvalidArgumentError, Option } from "commander";
+import { graphDot } from "./graph-dot.ts";
+import { graphSvg } from "./graph-svg.ts";
+import { graphXml } from "./graph-xml.ts";
+import { type Injection, inject } from "./inject.ts";
+import { type OperationSpec, parseOperationSpec } from "./op-spec.ts";
+import { type SimulationReport, renderSimulation } from "./render-simulation.ts";
+import { simulationXml } from "./render-xml.ts";
+import { addReplacedOptions } from "./replaced-options.ts";
+
+interface Options extends Omit<Injection, "quorum"> {
+  readonly xmlFile?: string;
+  readonly xmlPipe?: boolean;
+  readonly liveCheck?: boolean;
+  readonly transition?: number;
+  readonly quorum?: boolean;
+  readonly opFail: readonly OperationSpec[];
+  readonly setDatetime?: number;
+  readonly run?: boolean;
+  readonly simulate?: boolean;
+  readonly inPlace?: boolean;
+  readonly showScores?: boolean;
+  readonly scores?: boolean;
+  readonly showUtilization?: boolean;
+  readonly showAttrs?: boolean;
+  readonly showFailcounts?: boolean;
+  readonly reasons?: boolean;
+  readonly quiet?: boolean;
+  readonly saveInput?: string;
+  readonly saveOutput?: string;
+  readonly saveGraph?: string;
+  readonly saveDotfile?: string;
+  readonly saveSvg?: string;
+  readonly outputAs: "text" | "json" | "xml";
+}
+
+export function addSimulateCommand(program: Command, cli: Cli): void {
+  const list = (flags: string, text: string): Option =>
+    new Option(`${flags} <name>`, `${text}; may be repeated`)
+      .default([], "none")
+      .argParser((value: string, all: readonly string[]) => [...all, value]);
+  const operations = (flags: string, text: string): Option =>
+    new Option(`${flags} <opspec>`, `${text}; may be repeated`)
+      .default([], "none")
+      .argParser(parseOperations);
+  const command = program.command("simulate");
+  addReplacedOptions(command);
+  command
+    .description("what the cluster would do now, or if something happened; nothing is changed")
+    .option(
+      "-x, --xml-file <file>",
+      "start from this CIB (- for standard input; any age is upgraded) instead of the running one",
+    )
+    .option("-p, --xml-pipe", "start from the CIB on standard input")
+    .option("-L, --live-check", "start from the running CIB (default without -x and -p)")
+    .addOption(
+      new Option(
+        "--transition <number>",
+        "start from what the decision that began this transition was made from, at its time",
+      ).argParser(parseNumber),
+    )
+    .option("-S, --simulate", "decide, simulate it and show the state after it (default)")
+    .option("-R, --run", "only decide")
+    .option(
+      "-X, --in-place",
+      "as --simulate, and save the CIB as it is afterwards in the file it came from",
+    )
+    .addOption(
+      list(
+        "-u, --node-up",
+        "as if this node were there; it is added when the CIB does not have it",
+      ),
+    )
+    .addOption(list("-d, --node-down", "as if this node had left"))
+    .addOption(list("-f, --node-fail", "as if this node were lost"))
+    .addOption(
+      operations(
+        "-i, --op-inject",
+        "as if this operation had had this result: RESOURCE_TASK_INTERVAL@NODE=RC, interval in ms",
+      ),
+    )
+    .addOption(
+      operations(
+        "-F, --op-fail",
+        "let this operation fail when it is carried out; nothing is done after it",
+      ),
+    )
+    .addOption(list("-g, --ticket-grant", "as if this ticket were granted"))
+    .addOption(list("-r, --ticket-revoke", "as if this ticket were revoked"))
+    .addOption(list("-b, --ticket-standby", "as if this ticket were in standby"))
+    .addOption(list("-e, --ticket-activate", "as if this ticket were active"))
+    .addOption(
+      new Option("-q, --quorum <yes|no>", "as if the cluster had quorum, or had it not").argParser(
+        parseYesNo,
+      ),
+    )
+    .addOption(
+      new Option("-t, --set-datetime <date>", "as if it were then (ISO 8601)").argParser(parseDate),
+    )
+    .addOption(
+      new Option("--set-option <name=value>", "as if this cluster option were set; may be repeated")
+        .default([], "none")
+        .argParser(parseSetting),
+    )
+    .option(
+      "-s, --show-scores",
+      "show the score of every resource on every node, with what it is made of",
+    )
+    .addOption(new Option("--scores").hideHelp()) // as it was called first
+    .option("-U, --show-utilization", "show what nodes offer, what resources take and what is left")
+    .option("-A, --show-attrs", "show the attributes of the nodes")
+    .option("-c, --show-failcounts", "show the fail counts")
+    .option("--reasons", "show why, below each action, down to the fact that started it")
+    .option("-Q, --quiet", "do not show the states before and after")
+    .option("-I, --save-input <file>", "save the CIB as it is decided about")
+    .option("-O, --save-output <file>", "save the CIB as it is afterwards")
+    .option("-G, --save-graph <file>", "save the transition graph in Pacemaker's XML form")
+    .option("-D, --save-dotfile <file>", "save the transition graph for graphviz")
+    .option("--save-svg <file>", "save the transition graph as a picture")
+    .addOption(
+      new Option("--output-as <format>", "form of the output")
+        .choices(["text", "json", "xml"])
+        .default("text"),
+    )
+    .action(cli.action((options: Options) => simulate(cli, options)));
+}
+
+async function simulate(cli: Cli, given: Options): Promise<number> {
+  refuseContradictions(given);
+  const options =
+    given.inPlace === true && given.xmlFile !== undefined
+      ? { ...given, saveOutput: given.xmlFile }
+      : given;
+  const { cib, atMs } = await readInput(cli, options);
+  const nowMs = options.setDatetime ?? atMs ?? cli.environment.wallMs();
+  const injected = inject(cib, { ...options, quorum: options.quorum ?? null }, nowMs);
+  if (!injected.ok)
+    throw new CommandFailure(EXIT.notFound, `nothing was simulated: ${injected.error}`);
+  if (injected.value.added.length > 0)
+    cli.environment.writeError(
+      `quorate: the CIB has no node ${injected.value.added.join(", ")}: added for this simulation\n`,
+    );
+  if (options.setOption.length > 0) tellIssues(cli, cib, injected.value.cib);
+  // Else a simulation promises what a running cluster will not do
+  for (const { message } of runtimeWarnings(injected.value.cib.root))
+    cli.environment.writeError(`quorate: ${message}\n`);
+  const ranked =
+    options.showScores === true || options.scores === true || options.outputAs === "json"
+      ? "all"
+      : "acted";
+  const { report, after } = simulateCib(cib, injected.value, {
+    nowMs,
+    failures: options.opFail,
+    run: options.run === true,
+    ranked,
+  });
+  await saveFiles(cli, options, { input: injected.value.cib, after, report });
+  show(cli, options, { report, cib: injected.value.cib });
+  const missed =
+    report.execution === null
+      ? []
+      : options.opFail.filter(({ text }) => report.execution?.failure?.operation !== text);
+  for (const { text } of missed)
+    cli.environment.writeError(`quorate: ${text} was not to be done, so it did not fail\n`);
+  return EXIT.ok;
+}
+
+/** An option with a wrong name or value does nothing: who made a slip would believe the answer. */
+function tellIssues(cli: Cli, before: Cib, after: Cib): void {
+  const known = new Set(checkCib(before.root, { status: false }).map(({ message }) => message));
+  for (const { message } of checkCib(after.root, { status: false }))
+    if (!known.has(message)) cli.environment.writeError(`quorate: --set-option: ${message}\n`);
+}
+
+function refuseContradictions({
+  xmlFile,
+  xmlPipe = false,
+  liveCheck = false,
+  transition,
+  run = false,
+  simulate: whole = false,
+  opFail,
+  saveOutput,
+  inPlace = false,
+}: Options): void {
+  const sources = [xmlFile !== undefined, xmlPipe, liveCheck, transition !== undefined].filter(
+    Boolean,
+  ).length;
+  if (sources > 1)
+    throw new CommandFailure(
+      EXIT.usage,
+      "which CIB? Give one of --xml-file, --xml-pipe, --transition and --live-check",
+    );
+  if (inPlace && (xmlFile === undefined || xmlFile === "-"))
+    throw new CommandFailure(
+      EXIT.usage,
+      "--in-place changes the file that it read: give one with --xml-file. The running CIB is never changed by a simulation",
+    );
+  if (inPlace && (run || saveOutput !== undefined))
+    throw new CommandFailure(
+      EXIT.usage,
+      "--in-place carries it out and saves the result: leave out --run and --save-output",
+    );
+  if (run && whole)
+    throw new CommandFailure(
+      EXIT.usage,
+      "--run only decides, --simulate also carries it out: give one of them",
+    );
+  if (run && (opFail.length > 0 || saveOutput !== undefined))
+    throw new CommandFailure(
+      EXIT.usage,
+      "--run carries nothing out, so --op-fail and --save-output mean nothing with it",
+    );
+}
+
+/** `atMs`: the time that belongs to it; null: now. */
+async function readInput(
+  cli: Cli,
+  { xmlFile, xmlPipe = false, transition, setDatetime }: Options,
+): Promise<{ readonly cib: Cib; readonly atMs: number | null }> {
+  if (xmlFile !== undefined || xmlPipe) {
+    const read = await readCibFile(cli, xmlFile ?? "-");
+    if (read.atMs !== null && setDatetime === undefined) tellTime(cli, read.atMs);
+    return read;
+  }
+  const client = await cli.client();
+  if (transition === undefined) return { cib: await fetchCib(client), atMs: null };
+  const { cib, decision } = await fetchTransition(client, transition);
+  return { cib, atMs: decision.atMs };
+}
+
+interface SimulateCibOptions {
+  readonly nowMs: number;
+  readonly failures?: readonly OperationSpec[];
+  /** Only decide. */
+  readonly run?: boolean;
+  /** Whose candidates are shown. */
+  readonly ranked?: "all" | "acted";
+}
+
+/**
+ * Pure: everything that is shown, from the document and the time. `after` is the document as
+ * decided about when nothing is carried out.
+ */
+export function simulateCib(
+  cib: Cib,
+  injected: { readonly cib: Cib; readonly modifications: SimulationReport["modifications"] },
+  { nowMs, failures = [], run = false, ranked = "all" }: SimulateCibOptions,
+): { readonly report: SimulationReport; readonly after: Cib } {
+  const decision = schedule(injected.cib, nowMs, ranked);
+  const common = {
+    before: injected.cib.root === cib.root ? decision.state : readState(cib, nowMs),
+    modifications: injected.modifications,
+    decision,
+  };
+  if (run) return { report: { ...common, execution: null }, after: injected.cib };
+  const { executed, after, failure } = simulateGraph(injected.cib, decision, nowMs, failures);
+  const failed =
+    failure === null
+      ? null
+      : {
+          operation: specOf(failures, failure.action),
+          rc: failure.rc,
+          modifications: failure.attributes.map((one) => ({ kind: "attribute" as const, ...one })),
+        };
+  return {
+    report: { ...common, execution: { executed, failure: failed, after: readState(after, nowMs) } },
+    after,
+  };
+}
+
+/** The words in which the user named the action that failed. */
+function specOf(
+  failures: readonly OperationSpec[],
+  action: {
+    readonly task: string;
+    readonly node: string | null;
+    readonly intervalMs: number;
+    readonly resource: string | null;
+    readonly key: string;
+  },
+): string {
+  const same = ({ task, node, intervalMs, resource }: PretendedResult): boolean =>
+    task === action.task &&
+    node === action.node &&
+    intervalMs === action.intervalMs &&
+    (action.key.startsWith(`${resource}_`) || action.resource === resource.replace(/:\d+$/, ""));
+  return failures.find(same)?.text ?? action.key;
+}
+
+interface Outcome {
+  readonly input: Cib;
+  readonly after: Cib;
+  readonly report: SimulationReport;
+}
+
+/**
+ * What is asked for is written before anything is shown, so that a file that cannot be written is
+ * the only thing said.
+ */
+async function saveFiles(
+  cli: Cli,
+  options: Options,
+  { input, after, report }: Outcome,
+): Promise<void> {
+  const { graph, state } = report.decision;
+  const files: [string | undefined, () => string][] = [
+    [options.saveInput, () => serializeCib(input)],
+    [options.saveOutput, () => serializeCib(after)],
+    [
+      options.saveGraph,
+      () =>
+        graphXml(graph, {
+          options: state.options,
+          featureSet: attribute(input.root, "crm_feature_set"),
+        }),
+    ],
+    [options.saveDotfile, () => graphDot(graph)],
+    [options.saveSvg, () => graphSvg(graph, titleOf(report))],
+  ];
+  for (const [file, content] of files)
+    if (file !== undefined) await writeOutputFile(file, content(), cli.environment);
+}
+
+function titleOf({ decision }: SimulationReport): string {
+  const real = decision.graph.actions.filter(({ kind }) => kind !== "pseudo").length;
+  return `Transition: ${real} action${real === 1 ? "" : "s"}, ${decision.fencing.length} fencing${decision.fencing.length === 1 ? "" : "s"}`;
+}
+
+function show(
+  cli: Cli,
+  options: Options,
+  { report, cib }: { readonly report: SimulationReport; readonly cib: Cib },
+): void {
+  const {
+    showScores = false,
+    scores = showScores,
+    showUtilization: utilization = false,
+    reasons = false,
+    quiet = false,
+    showAttrs: attributes = false,
+    showFailcounts: failCounts = false,
+    outputAs,
+  } = options;
+  const shown = {
+    scores,
+    utilization,
+    reasons,
+    quiet,
+    attributes,
+    failCounts,
+    time: localTimeText,
+  };
+  switch (outputAs) {
+    case "json":
+      return cli.printJson({
+        ...report,
+        decision: { ...report.decision, graph: withoutSecrets(report.decision.graph) },
+      });
+    case "xml":
+      return cli.environment.write(
+        simulationXml(report, {
+          ...shown,
+          request: "quorate simulate",
+          nodeIds: nodeIdsOf(cib),
+          dc: attribute(cib.root, "dc-uuid"),
+        }),
+      );
+    case "text":
+      return cli.printText(renderSimulation(report, shown));
+  }
+}
+
+/** Passwords of fence devices are parameters of their actions: they are not for the screen. */
+function withoutSecrets(graph: Graph): Graph {
+  const masked = (parameters: Readonly<Record<string, string>>): Record<string, string> =>
+    Object.fromEntries(
+      Object.entries(parameters).map(([name, value]) => [
+        name,
+        isSecretName(name) ? "********" : value,
+      ]),
+    );
+  return {
+    ...graph,
+    actions: graph.actions.map((action) => ({ ...action, parameters: masked(action.parameters) })),
+  };
+}
+
+function nodeIdsOf({ root }: Cib): ReadonlyMap<string, string> {
+  const nodes = child(child(root, "configuration") ?? root, "nodes") ?? root;
+  return new Map(
+    children(nodes, "node").flatMap((node) => {
+      const id = attribute(node, "id");
+      return id === null ? [] : [[attribute(node, "uname") ?? id, id] as const];
+    }),
+  );
+}
+
+function parseOperations(text: string, all: readonly OperationSpec[]): readonly OperationSpec[] {
+  const spec = parseOperationSpec(text);
+  if (spec === null)
+    throw new InvalidArgumentError(
+      "An operation looks like RESOURCE_TASK_INTERVAL@NODE=RC, for example web_monitor_10000@node1=7.",
+    );
+  return [...all, spec];
+}
+
+function parseYesNo(text: string): boolean {
+  const word = text.toLowerCase();
+  if (["yes", "true", "on", "y", "1"].includes(word)) return true;
+  if (["no", "false", "off", "n", "0"].includes(word)) return false;
+  throw new InvalidArgumentError("Say yes or no.");
+}
+
+function parseDate(text: string): number {
+  const ms = Date.parse(text);
+  if (Number.isNaN(ms)) throw new InvalidArgumentError("A date looks like 2026-01-31 12:00:00Z.");
+  return ms;
+}
+
+function parseSetting(text: string, all: Injection["setOption"]): Injection["setOption"] {
+  const at = text.indexOf("=");
+  if (at < 1) throw new InvalidArgumentError("An option looks like name=value.");
+  return [...all, { name: text.slice(0, at), value: text.slice(at + 1) }];
+}

@@ -1,0 +1,56 @@
+/** The thread in which the executor answers calls of Pacemaker's tools: see calls/tool-calls.ts. */
+import { readFileSync } from "node:fs";
+import { parentPort } from "node:worker_threads";
+import { type QuorateClient, connectClient } from "@quorate/client";
+import { processEnvironment } from "@quorate/console";
+import { knowingCib } from "./calls/known-cib.ts";
+import { answerToolCall } from "./calls/tool-calls.ts";
+
+export interface ToolRequest {
+  readonly id: number;
+  readonly line: string;
+}
+
+/** `answer` null: the call could not be answered, and why. */
+export interface ToolReply {
+  readonly id: number;
+  readonly answer: string | null;
+  readonly why: string;
+}
+
+const { version } = JSON.parse(
+  readFileSync(new URL("../package.json", import.meta.url), "utf8"),
+) as { version: string };
+const own = processEnvironment();
+/** To connect again costs more than most answers. */
+const clients = new Map<string, QuorateClient>();
+
+async function connect(address: string): Promise<QuorateClient> {
+  const known =
+    clients.get(address) ?? knowingCib(connectClient({ address }), () => performance.now());
+  clients.set(address, known);
+  return { ...known, close: () => {} };
+}
+
+/** Whoever does not answer may be another one soon, at the same address. */
+function forgetClients(): void {
+  for (const client of clients.values()) client.close();
+  clients.clear();
+}
+
+async function answer({ id, line }: ToolRequest): Promise<ToolReply> {
+  try {
+    const environment = { connect, user: own.user, wallMs: () => own.wallMs() };
+    const said = await answerToolCall(line, { environment, version });
+    return { id, answer: said, why: "" };
+  } catch (error) {
+    return { id, answer: null, why: error instanceof Error ? error.message : String(error) };
+  }
+}
+
+parentPort?.on("message", (request: ToolRequest) => {
+  void answer(request).then((reply) => {
+    if (reply.answer?.startsWith("102 ") === true) forgetClients();
+    parentPort?.postMessage(reply);
+  });
+});

@@ -1,0 +1,136 @@
+/** Name-value pairs that the tools read and change: of nodes, of the cluster, of defaults. Pure. */
+import {
+  type PairSetting,
+  type XmlElement,
+  attribute,
+  child,
+  children,
+  findById,
+  makeElement,
+  pairIn,
+  serializeXml,
+  withChildren,
+} from "@quorate/cib";
+import type { CibOperation, CibSection } from "@quorate/wire";
+
+export interface StoredPair {
+  readonly id: string;
+  readonly name: string;
+  readonly value: string;
+}
+
+/** Where the pairs stand: the element around their sets, and the kind of the sets. */
+export interface PairPlace {
+  readonly section: CibSection;
+  readonly owner: XmlElement;
+  readonly kind: PairSetting["kind"];
+  /** When there is no set yet. */
+  readonly newSetId: string;
+}
+
+/**
+ * The same with one set alone, which need not be there yet. Null: the id is that of something else.
+ */
+export function inSet(root: XmlElement, place: PairPlace, setId: string): PairPlace | null {
+  const { owner, kind } = place;
+  const set = children(owner, kind).find((one) => attribute(one, "id") === setId);
+  const isUsable = set === undefined ? findById(root, setId) === null : child(set, "rule") === null;
+  if (!isUsable) return null;
+  const sets = set === undefined ? [] : [set];
+  return { ...place, owner: withChildren(owner, sets), newSetId: setId };
+}
+
+/** Sets with rules hold at times only, and are left alone. */
+export function pairsIn({ owner, kind }: PairPlace): readonly StoredPair[] {
+  return children(owner, kind)
+    .filter((set) => child(set, "rule") === null)
+    .flatMap((set) => children(set, "nvpair"))
+    .map((pair) => ({
+      id: attribute(pair, "id") ?? "",
+      name: attribute(pair, "name") ?? "",
+      value: attribute(pair, "value") ?? "",
+    }));
+}
+
+export interface PairChange {
+  readonly operation: CibOperation;
+  readonly id: string;
+  readonly setId: string;
+  /** It was there, and has another value now. */
+  readonly wasThere: boolean;
+}
+
+export function pairChange(
+  root: XmlElement,
+  place: PairPlace,
+  { name, value }: { readonly name: string; readonly value: string },
+): PairChange {
+  const { owner, kind, newSetId, section } = place;
+  const set = pairIn(root, owner, { kind, name, value, newSetId });
+  const id = attribute(set.children[0] ?? set, "id") ?? "";
+  const ownId = attribute(owner, "id");
+  const xml = makeElement(owner.name, ownId === null ? {} : { id: ownId }, [set]);
+  return {
+    operation: { kind: "modify", section, xml: serializeXml(xml), allowCreate: true },
+    id,
+    setId: attribute(set, "id") ?? "",
+    wasThere: pairsIn(place).some((pair) => pair.id === id),
+  };
+}
+
+export function removalOf(section: CibSection, ids: readonly string[]): CibOperation {
+  const pairs = ids.map((id) => makeElement("nvpair", { id }));
+  return { kind: "delete", section, xml: serializeXml(makeElement(section, {}, pairs)) };
+}
+
+/** Null: the CIB has no such node. */
+export function nodePlace(
+  root: XmlElement,
+  node: string,
+  kind: "instance_attributes" | "utilization" = "instance_attributes",
+): PairPlace | null {
+  const nodes = child(child(root, "configuration") ?? root, "nodes");
+  const owner = (nodes === null ? [] : children(nodes, "node")).find(
+    (one) => (attribute(one, "uname") ?? attribute(one, "id")) === node,
+  );
+  if (owner === undefined) return null;
+  const id = `nodes-${attribute(owner, "id") ?? ""}`;
+  const newSetId = kind === "utilization" ? `${id}-utilization` : id;
+  return { section: "nodes", owner, kind, newSetId };
+}
+
+/** The set that wins over all others, if it is there. */
+export function optionPlace(root: XmlElement): PairPlace {
+  const config = child(child(root, "configuration") ?? root, "crm_config");
+  const owner = config ?? makeElement("crm_config");
+  const first = owner.children.filter((set) => attribute(set, "id") === BOOTSTRAP);
+  return {
+    section: "crm_config",
+    owner: first.length === 0 ? owner : withChildren(owner, [...first, ...others(owner)]),
+    kind: "cluster_property_set",
+    newSetId: BOOTSTRAP,
+  };
+}
+
+const BOOTSTRAP = "cib-bootstrap-options";
+
+function others(owner: XmlElement): readonly XmlElement[] {
+  return owner.children.filter((set) => attribute(set, "id") !== BOOTSTRAP);
+}
+
+export function defaultsPlace(
+  root: XmlElement,
+  section: "op_defaults" | "rsc_defaults",
+): PairPlace {
+  const owner = child(child(root, "configuration") ?? root, section) ?? makeElement(section);
+  return { section, owner, kind: "meta_attributes", newSetId: `${section}-meta_attributes` };
+}
+
+/** What lasts until the node restarts, from its state. */
+export function transientPairs(root: XmlElement, node: string): readonly StoredPair[] {
+  const states = children(child(root, "status") ?? root, "node_state");
+  const state = states.find((one) => attribute(one, "uname") === node);
+  const owner = state === undefined ? null : child(state, "transient_attributes");
+  if (owner === null) return [];
+  return pairsIn({ section: "status", owner, kind: "instance_attributes", newSetId: "" });
+}

@@ -1,0 +1,317 @@
+/** `crm_attribute`: cluster options, defaults, and permanent attributes of nodes. */
+import { makeElement } from "@quorate/cib";
+import type { XmlElement } from "@quorate/cib";
+import { CommandFailure, EXIT, fetchCib } from "@quorate/console";
+import {
+  type PairPlace,
+  type StoredPair,
+  defaultsPlace,
+  inSet,
+  nodePlace,
+  optionPlace,
+  pairChange,
+  pairsIn,
+  removalOf,
+  transientPairs,
+} from "./attribute-store.ts";
+import { OUTPUT_FLAGS, generalFlags } from "../common-flags.ts";
+import { optionOfToday } from "./option-names.ts";
+import { wantsXml, writeResult } from "../output.ts";
+import { pacemakerResult } from "../pacemaker-result.ts";
+import {
+  type CrmTool,
+  type GivenFlags,
+  type ToolContext,
+  differs,
+  refused,
+  works,
+} from "../tool.ts";
+
+const ADVANCED = "ids are chosen by themselves; cibadmin changes any element by its id";
+
+const FLAGS = {
+  query: works("-G, --query", "print it (default)", "--get-value"),
+  update: works("-v, --update=VALUE", "give it this value", "--attr-value=VALUE"),
+  delete: works("-D, --delete", "remove it", "--delete-attr"),
+  name: works(
+    "-n, --name=NAME",
+    "the attribute or option; without it -G prints all",
+    "--attr-name=NAME",
+  ),
+  pattern: works("-P, --pattern=PATTERN", "all whose names match this regular expression"),
+  node: works("-N, --node=NODE", "of this node, instead of the cluster", "-U, --uname=NODE"),
+  lifetime: works(
+    "-l, --lifetime=LIFETIME",
+    "forever (default), or reboot: until the node restarts",
+  ),
+  type: differs(
+    "-t, --type=SECTION",
+    "crm_config (default), nodes, status, rsc_defaults or op_defaults",
+    "tickets are refused: there are none at run time",
+  ),
+  utilization: works("-z, --utilization", "a capacity of the node"),
+  fallback: works("-d, --default=VALUE", "with -G: print this when it is not set"),
+  quiet: works("-q, --quiet", "print the value alone", "-Q"),
+  setName: differs(
+    "-s, --set-name=ID",
+    "in the set with this id",
+    "attributes that last until the node restarts have one set each",
+  ),
+  id: refused("-i, --id=ID", "id of the pair", ADVANCED),
+  promotion: works(
+    "-p, --promotion[=RESOURCE]",
+    "the promotion score of this resource, until the node restarts; its agent need not name it",
+  ),
+  ...OUTPUT_FLAGS,
+  ...generalFlags("-h, --help"),
+} as const;
+
+type Given = GivenFlags<keyof typeof FLAGS>;
+
+export const CRM_ATTRIBUTE: CrmTool = {
+  name: "crm_attribute",
+  about: "Reads and changes cluster options and attributes of nodes.",
+  flags: FLAGS,
+  async run(given: Given, context) {
+    const command = given.all.findLast(({ name }) => COMMANDS.has(name))?.name ?? "query";
+    const value = command === "update" ? given.value("update") : null;
+    const asked = { scope: scopeOf(given), name: nameOf(given, context) };
+    const wanted = ofToday(context, { ...asked, value });
+    const { scope, name } = wanted;
+    const { root } = await fetchCib(await context.cli.client());
+    const isOfNode = scope === "nodes" || scope === "status";
+    const node = isOfNode ? (given.value("node") ?? (await context.localNode())) : "";
+    const looked = { root, scope, node };
+    if (command === "query") return query(given, context, { ...looked, name });
+    context.actsAs("cib modify");
+    if (name !== null) return change(given, context, { ...looked, name, value: wanted.value });
+    for (const one of matchingNames(given, looked)) {
+      await change(given, context, { ...looked, name: one, value });
+    }
+    return EXIT.ok;
+  },
+};
+
+/** Of --pattern, which stands for the name. None is no error, as with Pacemaker. */
+function matchingNames(given: Given, looked: Looked): readonly string[] {
+  const pattern = given.value("pattern");
+  if (pattern === null) {
+    throw new CommandFailure(EXIT.usage, "which attribute? Name it with -n");
+  }
+  const isMeant = matcherOf(pattern);
+  const names = pairsOf(given, looked).map(({ name }) => name);
+  return [...new Set(names)].filter((name) => isMeant.test(name));
+}
+
+interface Change extends Looked {
+  readonly name: string;
+  /** Null removes it. */
+  readonly value: string | null;
+}
+
+async function change(
+  given: Given,
+  context: ToolContext,
+  { root, scope, node, name, value }: Change,
+): Promise<number> {
+  if (scope === "status") return changeTransient(context, { node, name, value });
+  const place = placeOf(given, { root, scope, node });
+  return value === null
+    ? remove(context, place, { name, scope })
+    : update(context, { root, place, name, value });
+}
+
+/** Of a promotion score: that of the resource. */
+function nameOf(given: Given, { cli }: ToolContext): string | null {
+  if (!given.has("promotion")) return given.value("name");
+  const resource = given.value("promotion") ?? cli.environment.env["OCF_RESOURCE_INSTANCE"] ?? "";
+  if (resource !== "") return `master-${resource}`;
+  throw new CommandFailure(EXIT.usage, "which resource? Name it: --promotion=RESOURCE");
+}
+
+interface Wanted {
+  readonly scope: Scope;
+  readonly name: string | null;
+  readonly value: string | null;
+}
+
+function ofToday({ cli }: ToolContext, { name, ...wanted }: Wanted): Wanted {
+  if (name === null) return { ...wanted, name };
+  const today = optionOfToday({ ...wanted, name });
+  if (today.name !== name) cli.environment.writeError(`${name} is ${today.name} today\n`);
+  return today;
+}
+
+const COMMANDS: ReadonlySet<string> = new Set(["query", "update", "delete"]);
+
+type Scope = "crm_config" | "nodes" | "op_defaults" | "rsc_defaults" | "status";
+
+function scopeOf(given: Given): Scope {
+  const [type, lifetime] = [given.value("type"), given.value("lifetime")];
+  if (given.has("promotion") && type === null && lifetime !== "forever") return "status";
+  const isNode = given.has("node") || given.has("lifetime") || given.has("utilization");
+  if (lifetime !== null && !["forever", "reboot"].includes(lifetime)) {
+    throw new CommandFailure(EXIT.usage, `--lifetime=${lifetime}: expected forever or reboot`);
+  }
+  switch (type) {
+    case null:
+      if (!isNode) return "crm_config";
+      return lifetime === "reboot" ? "status" : "nodes";
+    case "crm_config":
+    case "nodes":
+    case "op_defaults":
+    case "rsc_defaults":
+    case "status":
+      return type;
+    default: {
+      const known = "crm_config, nodes, status, rsc_defaults or op_defaults";
+      throw new CommandFailure(EXIT.usage, `--type=${type}: expected ${known}`);
+    }
+  }
+}
+
+interface Looked {
+  readonly root: XmlElement;
+  readonly scope: Scope;
+  /** "" where none is meant. */
+  readonly node: string;
+}
+
+function placeOf(
+  given: Given,
+  { root, scope, node }: Looked & { readonly scope: Exclude<Scope, "status"> },
+): PairPlace {
+  const place = wholePlaceOf(given, { root, scope, node });
+  const setId = given.value("setName") ?? "";
+  if (setId === "") return place;
+  const set = inSet(root, place, setId);
+  if (set !== null) return set;
+  const what = `the CIB has ${setId}, and it is no set of ${scope} that always holds`;
+  throw new CommandFailure(EXIT.usage, `--set-name=${setId}: ${what}`);
+}
+
+function wholePlaceOf(
+  given: Given,
+  { root, scope, node }: Looked & { readonly scope: Exclude<Scope, "status"> },
+): PairPlace {
+  if (scope === "crm_config") return optionPlace(root);
+  if (scope !== "nodes") return defaultsPlace(root, scope);
+  const kind = given.has("utilization") ? "utilization" : "instance_attributes";
+  const place = nodePlace(root, node, kind);
+  if (place === null) throw noNode(node);
+  return place;
+}
+
+export function noNode(node: string): CommandFailure {
+  return new CommandFailure(
+    EXIT.notFound,
+    `the CIB has no node ${node}. crm_node -l lists the nodes`,
+  );
+}
+
+async function query(
+  given: Given,
+  context: ToolContext,
+  { name, ...looked }: Looked & { readonly name: string | null },
+): Promise<number> {
+  const { scope } = looked;
+  const pairs = pairsOf(given, looked);
+  const pattern = given.value("pattern");
+  const isMeant = pattern === null ? null : matcherOf(pattern);
+  const found = pairs.filter((pair) =>
+    name === null ? isMeant?.test(pair.name) !== false : pair.name === name,
+  );
+  const fallback = given.value("fallback");
+  const made = name !== null && fallback !== null ? [{ id: "", name, value: fallback }] : [];
+  const shown = found.length > 0 ? (name === null ? found : found.slice(0, 1)) : made;
+  if (shown.length === 0) {
+    throw new CommandFailure(
+      EXIT.notFound,
+      `${name ?? "nothing like that"} is not set in ${scope}`,
+    );
+  }
+  await writeResult(given, context, resultText(given, context, { shown, scope }));
+  return EXIT.ok;
+}
+
+function pairsOf(given: Given, { root, scope, node }: Looked): readonly StoredPair[] {
+  if (scope === "status") return transient(root, node);
+  return pairsIn(placeOf(given, { root, scope, node }));
+}
+
+function transient(root: XmlElement, node: string): readonly StoredPair[] {
+  if (nodePlace(root, node) === null) throw noNode(node);
+  return transientPairs(root, node);
+}
+
+function matcherOf(pattern: string): RegExp {
+  try {
+    return new RegExp(pattern);
+  } catch {
+    throw new CommandFailure(EXIT.usage, `--pattern=${pattern} is no regular expression`);
+  }
+}
+
+interface Found {
+  readonly shown: readonly StoredPair[];
+  readonly scope: string;
+}
+
+function resultText(given: Given, { request }: ToolContext, { shown, scope }: Found): string {
+  if (wantsXml(given)) {
+    const elements = shown.map(({ name, value }) =>
+      makeElement("attribute", { name, value, scope }),
+    );
+    return pacemakerResult(request, elements);
+  }
+  const lineOf = ({ name, value }: StoredPair): string => pairLine({ scope, name, value });
+  return shown.map((pair) => `${given.has("quiet") ? pair.value : lineOf(pair)}\n`).join("");
+}
+
+export function pairLine(pair: { scope: string; name: string; value: string }): string {
+  return `scope=${pair.scope}  name=${pair.name} value=${pair.value}`;
+}
+
+interface Update {
+  readonly root: XmlElement;
+  readonly place: PairPlace;
+  readonly name: string;
+  readonly value: string;
+}
+
+async function update({ cli }: ToolContext, { root, place, ...pair }: Update): Promise<number> {
+  const { operation } = pairChange(root, place, pair);
+  await (await cli.client()).cibApply(operation, cli.environment.user);
+  return EXIT.ok;
+}
+
+interface Removal {
+  readonly name: string;
+  readonly scope: string;
+}
+
+export async function remove(
+  { cli }: ToolContext,
+  place: PairPlace,
+  { name, scope }: Removal,
+): Promise<number> {
+  const found = pairsIn(place).filter((pair) => pair.name === name);
+  if (found.length === 0) return EXIT.ok;
+  const ids = found.map(({ id }) => id);
+  await (await cli.client()).cibApply(removalOf(place.section, ids), cli.environment.user);
+  const what = scope === "nodes" ? "attribute" : "option";
+  for (const id of ids) cli.printLine(`Deleted ${scope} ${what}: id=${id} name=${name}`);
+  return EXIT.ok;
+}
+
+interface Transient {
+  readonly node: string;
+  readonly name: string;
+  /** Null removes it. */
+  readonly value: string | null;
+}
+
+async function changeTransient({ cli }: ToolContext, change: Transient): Promise<number> {
+  await (await cli.client()).setAttribute(change);
+  return EXIT.ok;
+}

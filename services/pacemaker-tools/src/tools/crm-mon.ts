@@ -1,0 +1,304 @@
+/** `crm_mon`: the state of the cluster. */
+import { movesInForce, parseTimeMs } from "@quorate/cib";
+import {
+  CommandFailure,
+  EXIT,
+  LOCAL_TIMES,
+  replacePublicFile,
+  watchScreen,
+  withProofs,
+} from "@quorate/console";
+import type { ClusterStatus } from "@quorate/wire";
+import { generalFlags } from "../common-flags.ts";
+import { htmlPage } from "../mon/html.ts";
+import { SECTION_NAMES, type SectionChange, chooseSections } from "../mon/sections.ts";
+import { selected } from "../mon/select.ts";
+import { NAGIOS, simpleStatus } from "../mon/simple-status.ts";
+import { type MonOptions, monText } from "../mon/text.ts";
+import { readMonView } from "../mon/read-view.ts";
+import type { MonView } from "../mon/view.ts";
+import { monElements } from "../mon/xml.ts";
+import { pacemakerResult } from "../pacemaker-result.ts";
+import {
+  type CrmTool,
+  type GivenFlags,
+  type ToolContext,
+  differs,
+  refused,
+  works,
+} from "../tool.ts";
+
+const ALERTS = "give quorate.yaml a webhook or mail address for events (`notifier`)";
+
+const FLAGS = {
+  oneShot: differs(
+    "-1, --one-shot",
+    "print it once and end",
+    "that is the default too where the output is no terminal",
+  ),
+  inactive: works("-r, --inactive", "show resources that run nowhere too"),
+  byNode: works("-n, --group-by-node", "show what runs on each node"),
+  failCounts: works("-f, --failcounts", "show the fail counts"),
+  operations: works("-o, --operations", "show the operation history"),
+  timing: works("-t, --timing-details", "show it with times"),
+  attributes: works("-A, --show-node-attributes", "show the attributes of the nodes"),
+  tickets: works("-c, --tickets", "show tickets"),
+  bans: works("-L, --neg-locations[=PREFIX]", "show what keeps resources away from nodes"),
+  fencing: works(
+    "-m, --fence-history[=LEVEL]",
+    "fencing of the past: 0 nothing, 1 what failed or is pending, 2 or 3 all of it",
+  ),
+  brief: works("-b, --brief", "count resources by agent"),
+  detail: works("-R, --show-detail", "show ids of nodes, and each instance of a clone"),
+  hideHeaders: works("-D, --hide-headers", "leave out the summary"),
+  node: works("--node=NODE", "only what is on this node, or on nodes with this tag"),
+  resource: works("--resource=RSC", "only this resource, or resources with this tag"),
+  include: works("-I, --include=SECTIONS", "show these sections too; `list` names them"),
+  exclude: works("-U, --exclude=SECTIONS", "leave these sections out"),
+  simple: differs(
+    "-s, --simple-status",
+    "one line for Nagios",
+    "problems of resources and nodes count too; exit code 0 OK, 1 WARN, 2 CRIT or no answer",
+  ),
+  interval: differs(
+    "-i, --interval=TIMESPEC",
+    "redraw at this interval (5s), and at every event",
+    "without a terminal it is what makes it stay",
+  ),
+  outputAs: differs(
+    "--output-as=FORMAT",
+    "console (default), text, xml, html or json",
+    "json is new, and has what `quorate status` has",
+  ),
+  outputTo: works("--output-to=DEST", "write it into this file (- for standard output)"),
+  cgi: works("--html-cgi", "with HTTP headers, for a web server"),
+  stylesheet: works("--html-stylesheet=URI", "link a style sheet"),
+  title: works("--html-title=TITLE", "title of the page"),
+  fancy: differs("--text-fancy", "more highly formatted text", "the text is the same"),
+  asXml: differs(
+    "-X, --as-xml",
+    "the same as --output-as=xml",
+    "the outermost element is `pacemaker-result` here too, not `crm_mon`",
+  ),
+  asHtml: works("-h, --as-html=FILE", "the same as --output-as=html --output-to=FILE"),
+  webCgi: works("-w, --web-cgi", "the same as --output-as=html --html-cgi"),
+  plain: works("-N, --disable-ncurses", "the same as --output-as=text"),
+  quiet: works("-Q, --quiet", "leave out the times"),
+  daemonize: refused(
+    "-d, --daemonize",
+    "run in the background",
+    "let a systemd timer run it with --output-to",
+  ),
+  pidFile: refused("-p, --pid-file=FILE", "pid of the daemon", "there is no daemon to find"),
+  agent: refused("-E, --external-agent=FILE", "program to run at events", ALERTS),
+  recipient: refused("-e, --external-recipient=RCPT", "for that program", ALERTS),
+  watchFencing: refused("-W, --watch-fencing", "fencing events for that program", ALERTS),
+  ...generalFlags("-?, --help"),
+} as const;
+
+type Given = GivenFlags<keyof typeof FLAGS>;
+type Format = "text" | "xml" | "html" | "json";
+
+const INTERVAL_MS = 5_000;
+const INTERVAL_MS_MIN = 200;
+
+export const CRM_MON: CrmTool = {
+  name: "crm_mon",
+  about: "The state of the cluster. On a terminal it stays and follows it until Ctrl-C.",
+  flags: FLAGS,
+  async run(given: Given, context) {
+    if (isList(given)) {
+      context.cli.print(`sections: ${SECTION_NAMES.join(", ")}`);
+      return EXIT.ok;
+    }
+    const format = formatOf(given);
+    const options = optionsOf(given, format);
+    const intervalMs = intervalOf(given);
+    if (given.has("simple")) return printSimple(given, context);
+    const { environment } = context.cli;
+    const follows = format === "text" && !given.has("oneShot") && context.cibFile === null;
+    const isAsked = environment.isTerminal || given.has("interval");
+    if (follows && isAsked && !given.has("outputTo")) {
+      await watchScreen({
+        client: await context.cli.client(),
+        environment,
+        address: await context.cli.address(),
+        intervalMs,
+        printer: `${context.request} -1`,
+        look: async () => {
+          const view = await readView(given, context);
+          return { text: monText(view, options), atMs: view.atMs };
+        },
+      });
+      return EXIT.ok;
+    }
+    const view = await readView(given, context);
+    const output = outputOf(view, { format, options, given, context });
+    const file = given.value("asHtml") ?? given.value("outputTo");
+    if (file !== null) await replacePublicFile(file, output, environment);
+    else if (format === "text" && output !== "") context.cli.printText(output);
+    else environment.write(output);
+    return EXIT.ok;
+  },
+};
+
+function isList(given: Given): boolean {
+  return given.value("include") === "list" || given.value("exclude") === "list";
+}
+
+function formatOf(given: Given): Format {
+  const word = given.value("outputAs");
+  if (given.has("asXml")) return "xml";
+  if (given.has("asHtml") || given.has("webCgi")) return "html";
+  switch (word) {
+    case null:
+    case "console":
+    case "text":
+      return "text";
+    case "xml":
+    case "html":
+    case "json":
+      return word;
+    default: {
+      const known = "console, text, xml, html or json";
+      throw new CommandFailure(EXIT.usage, `--output-as=${word}: expected ${known}`);
+    }
+  }
+}
+
+function intervalOf(given: Given): number {
+  const text = given.value("interval");
+  if (text === null) return INTERVAL_MS;
+  const parsed = parseTimeMs(text);
+  if (parsed !== null && parsed >= 0) return Math.max(parsed, INTERVAL_MS_MIN);
+  throw new CommandFailure(EXIT.usage, `Invalid value for -i: ${text}. Expected a time such as 5s`);
+}
+
+function optionsOf(given: Given, format: Format): MonOptions {
+  const shown = chooseSections(changesOf(given), { full: format === "xml" });
+  if ("unknown" in shown) {
+    const known = SECTION_NAMES.join(", ");
+    throw new CommandFailure(EXIT.usage, `no section ${shown.unknown}. There are ${known}`);
+  }
+  return {
+    ...shown,
+    byNode: given.has("byNode"),
+    inactive: given.has("inactive"),
+    detail: given.has("detail"),
+    brief: given.has("brief"),
+    timing: given.has("timing"),
+    ...LOCAL_TIMES,
+  };
+}
+
+const ADDED: Readonly<Partial<Record<string, string>>> = {
+  failCounts: "failcounts",
+  operations: "operations",
+  timing: "operations",
+  attributes: "attributes",
+  tickets: "tickets",
+};
+const DROPPED: Readonly<Partial<Record<string, string>>> = {
+  hideHeaders: "summary",
+  quiet: "times",
+};
+
+/** What each flag adds and takes away, in the order of the command line. */
+function changesOf(given: Given): SectionChange[] {
+  return given.all.flatMap(({ name, value }): SectionChange[] => {
+    if (name === "fencing") return fencingChange(value ?? "2");
+    const bans = value === null ? "bans" : `bans:${value}`;
+    const added = name === "include" ? value : name === "bans" ? bans : ADDED[name];
+    const dropped = name === "exclude" ? value : DROPPED[name];
+    return [
+      ...(added == null ? [] : [{ adds: true, names: added }]),
+      ...(dropped == null ? [] : [{ adds: false, names: dropped }]),
+    ];
+  });
+}
+
+function fencingChange(level: string): SectionChange[] {
+  switch (level) {
+    case "0":
+      return [{ adds: false, names: "fencing" }];
+    case "1":
+      return [
+        { adds: false, names: "fencing" },
+        { adds: true, names: "fencing-failed,fencing-pending" },
+      ];
+    case "2":
+    case "3":
+      return [{ adds: true, names: "fencing" }];
+    default:
+      throw new CommandFailure(EXIT.usage, "Fence history must be 0-3");
+  }
+}
+
+async function readView(given: Given, context: ToolContext): Promise<MonView> {
+  const [node, resource] = [given.value("node"), given.value("resource")];
+  return selected(await readMonView(context), { node, resource, keepsIdle: given.has("byNode") });
+}
+
+interface Output {
+  readonly format: Format;
+  readonly options: MonOptions;
+  readonly given: Given;
+  readonly context: ToolContext;
+}
+
+function outputOf(view: MonView, { format, options, given, context }: Output): string {
+  switch (format) {
+    case "text":
+      return monText(view, options);
+    case "xml":
+      return pacemakerResult(context.request, monElements(view, options));
+    case "json": {
+      const moves = movesInForce(view.cib.root);
+      const status = view.live === null ? dataOf(view) : withProofs(view.live);
+      return `${JSON.stringify({ ...status, moves }, null, 2)}\n`;
+    }
+    case "html": {
+      const isWeb = given.has("cgi") || given.has("webCgi");
+      const page = htmlPage(monText(view, options), {
+        title: given.value("title") ?? "Cluster Status",
+        stylesheet: given.value("stylesheet"),
+        reload: given.has("interval") ? Math.ceil(intervalOf(given) / 1_000) : null,
+      });
+      return isWeb ? `Content-Type: text/html\n\n${page}` : page;
+    }
+  }
+}
+
+type FileStatus = Pick<
+  ClusterStatus,
+  "atMs" | "dc" | "haveQuorum" | "cibVersion" | "failedOperations" | "failCounts" | "resources"
+> & { readonly nodes: readonly Record<string, unknown>[] };
+
+/** Of a file: what `quorate status --output-as json` has and a CIB knows. */
+function dataOf(view: MonView): FileStatus {
+  const { failedOperations, failCounts } = view.state;
+  return {
+    atMs: view.atMs,
+    dc: view.dc?.name ?? null,
+    haveQuorum: view.haveQuorum,
+    cibVersion: view.cib.version,
+    nodes: view.nodes.map(({ words, ...node }) => ({ ...node, state: words })),
+    resources: view.resources,
+    failedOperations,
+    failCounts,
+  };
+}
+
+/** Nagios reads the first line of standard output, whatever happens. */
+async function printSimple(given: Given, context: ToolContext): Promise<number> {
+  const { cli } = context;
+  try {
+    const { line, exitCode } = simpleStatus(await readView(given, context));
+    cli.print(line);
+    return exitCode;
+  } catch (error) {
+    const why = error instanceof Error ? error.message : String(error);
+    cli.printLine(`CLUSTER CRIT: Connection to cluster failed: ${why}`);
+    return NAGIOS.critical;
+  }
+}

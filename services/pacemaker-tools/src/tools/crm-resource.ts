@@ -1,0 +1,170 @@
+/**
+ * `crm_resource`: where resources run, their settings, and moving them. The commands are in
+ * resource/.
+ */
+import { CommandFailure, EXIT } from "@quorate/console";
+import { OUTPUT_FLAGS, generalFlags } from "../common-flags.ts";
+import { cleanUp, refresh } from "../resource/cleanup.ts";
+import type { ResourceGiven } from "../resource/given-flags.ts";
+import { listIds, listOperations, listResources, locate } from "../resource/list.ts";
+import { ban, clear, move } from "../resource/move.ts";
+import { deleteParameter, getParameter, setParameter } from "../resource/parameter.ts";
+import { explain, printXml, removeResource } from "../resource/whole.ts";
+import { waitUntilSettled } from "../resource/wait.ts";
+import {
+  type CrmTool,
+  type GivenFlags,
+  type ToolContext,
+  differs,
+  refused,
+  works,
+} from "../tool.ts";
+
+const AGENTS = "look below /usr/lib/ocf/resource.d, and call the agent with `meta-data`";
+const ADVANCED = "ids are chosen by themselves; cibadmin changes any element by its id";
+const BYPASS = "set is-managed=false with -p and -m, and call the agent yourself";
+const COLOCATED =
+  "cibadmin -Q -o constraints has them, and `quorate why RESOURCE` says what they do";
+
+const RESOURCE_FLAGS = {
+  list: differs(
+    "-L, --list",
+    "all resources with their states (default)",
+    "it tells the nodes too",
+  ),
+  listRaw: works("-l, --list-raw", "the ids of all instances of primitives"),
+  operations: works("-O, --list-operations", "operations on nodes that are there"),
+  allOperations: works("-o, --list-all-operations", "operations on all nodes"),
+  queryXml: differs(
+    "-q, --query-xml",
+    "the XML of a resource",
+    "text only; templates are not filled in",
+  ),
+  queryXmlRaw: differs("-w, --query-xml-raw", "the same", "text only"),
+  get: works("-g, --get-parameter=NAME", "print a parameter, with -m a meta attribute"),
+  locate: works("-W, --locate", "the nodes on which a resource runs"),
+  why: differs("-Y, --why", "why a resource runs there, or does not", "as `quorate why`; needs -r"),
+  cleanup: works("-C, --cleanup", "forget failures, of one resource or of all that failed"),
+  refresh: works(
+    "-R, --refresh",
+    "forget the history, and check the resource again",
+    "-P, --reprobe",
+  ),
+  set: differs(
+    "-p, --set-parameter=NAME",
+    "set a parameter, with -m a meta attribute",
+    "target-role, is-managed and old spellings such as target_role are meta attributes without -m too",
+  ),
+  deleteParameter: works(
+    "-d, --delete-parameter=NAME",
+    "remove a parameter, with -m a meta attribute",
+  ),
+  move: works("-M, --move", "move a resource to --node, or away from where it runs", "--migrate"),
+  ban: works("-B, --ban", "keep a resource away from --node, or from where it runs"),
+  clear: works("-U, --clear", "remove what --move and --ban left", "--un-migrate, --un-move"),
+  expired: works("-e, --expired", "with --clear: only what has expired"),
+  lifetime: works("-u, --lifetime=DURATION", "with -M and -B: for so long, such as PT1H or P2D"),
+  promoted: works("--promoted", "with -M, -B and -U: only for the promoted role", "--master"),
+  delete: works("-D, --delete", "remove a resource from the CIB; needs -t"),
+  wait: works("--wait", "wait until the cluster has nothing left to do"),
+  resource: works("-r, --resource=ID", "the resource"),
+  node: works("-N, --node=NODE", "the node", "-H, --host-uname=NODE"),
+  value: works("-v, --parameter-value=VALUE", "the value for -p", "--property-value=VALUE"),
+  meta: works("-m, --meta", "a meta attribute"),
+  utilization: works("-z, --utilization", "a utilization attribute"),
+  type: works("-t, --resource-type=ELEMENT", "with -D: primitive, group, clone ..."),
+  timeout: works("-T, --timeout=TIME", "with --wait: no longer than that"),
+  force: works("-f, --force", "do it although it seems wrong"),
+  quiet: works("-Q, --quiet", "print names alone"),
+  constraints: refused("-a, --constraints", "constraints of a resource", COLOCATED),
+  stack: refused("-A, --stack", "constraints of it and of what is tied to it", COLOCATED),
+  recursive: refused("--recursive", "follow colocations", COLOCATED),
+  fail: refused(
+    "-F, --fail",
+    "pretend a failure",
+    "the next monitor finds what has failed; quorate simulate --op-inject shows what would happen",
+  ),
+  restart: refused(
+    "--restart",
+    "stop and start a resource",
+    "-p target-role -m -v Stopped, then --wait, then -v Started",
+  ),
+  digests: refused("--digests", "digests of parameters", "they are the cluster's own"),
+  forceDemote: refused("--force-demote", "demote it here, past the cluster", BYPASS),
+  forceStop: refused("--force-stop", "stop it here, past the cluster", BYPASS),
+  forceStart: refused("--force-start", "start it here, past the cluster", BYPASS),
+  forcePromote: refused("--force-promote", "promote it here, past the cluster", BYPASS),
+  forceCheck: refused("--force-check[=LEVEL]", "check it here, past the cluster", BYPASS),
+  standards: refused("--list-standards", "kinds of agents", AGENTS),
+  providers: refused("--list-ocf-providers", "providers of agents", AGENTS),
+  agents: refused("--list-agents=STD:PROV", "agents", AGENTS),
+  alternatives: refused("--list-ocf-alternatives=AGENT", "providers of an agent", AGENTS),
+  metadata: refused("--show-metadata=SPEC", "meta-data of an agent", AGENTS),
+  validate: refused(
+    "--validate[=LEVEL]",
+    "let the agent check its parameters",
+    "call the agent with `validate-all`; crm_verify checks the CIB",
+  ),
+  agentClass: refused("--class=CLASS", "for --validate", "see --validate"),
+  agent: refused("--agent=AGENT", "for --validate", "see --validate"),
+  provider: refused("--provider=PROVIDER", "for --validate", "see --validate"),
+  option: refused("--option=PARAM", "for --validate", "see --validate"),
+  operation: refused(
+    "-n, --operation=OPERATION",
+    "with -C: one operation only",
+    "-C forgets all failures of the resource: leave it out",
+  ),
+  interval: refused(
+    "-I, --interval=N",
+    "with -C: of that operation",
+    "leave it out, as --operation",
+  ),
+  setName: refused("-s, --set-name=ID", "id of the set", ADVANCED),
+  pairId: refused("-i, --nvpair=ID", "id of the pair", ADVANCED),
+  ...OUTPUT_FLAGS,
+  ...generalFlags("-h, --help"),
+} as const;
+
+type Work = (given: ResourceGiven, context: ToolContext) => Promise<number>;
+
+const COMMANDS: Readonly<Record<string, Work>> = {
+  list: listResources,
+  listRaw: listIds,
+  operations: (given, context) => listOperations(given, context, "there"),
+  allOperations: (given, context) => listOperations(given, context, "all"),
+  queryXml: printXml,
+  queryXmlRaw: printXml,
+  get: getParameter,
+  locate,
+  why: explain,
+  cleanup: cleanUp,
+  refresh,
+  set: setParameter,
+  deleteParameter,
+  move,
+  ban,
+  clear,
+  delete: removeResource,
+  wait: waitUntilSettled,
+};
+
+export const CRM_RESOURCE: CrmTool = {
+  name: "crm_resource",
+  about: "Tells where resources run, changes their settings, and moves them.",
+  flags: RESOURCE_FLAGS,
+  run(given: GivenFlags, context) {
+    const commands = given.all.filter(({ name }) => Object.hasOwn(COMMANDS, name));
+    const names = new Set(commands.map(({ name }) => name));
+    if (names.size > 1) {
+      const spellings = [...names].map(
+        (name) => RESOURCE_FLAGS[name as "list"].spelling.split("=")[0],
+      );
+      throw new CommandFailure(EXIT.usage, `${spellings.join(" and ")} exclude each other`);
+    }
+    const [name = "list"] = names;
+    if (name !== "set" && given.has("value")) {
+      throw new CommandFailure(EXIT.usage, "-v gives a value: say of what with -p NAME");
+    }
+    return COMMANDS[name]!(given, context);
+  },
+};

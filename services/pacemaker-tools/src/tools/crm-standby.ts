@@ -1,0 +1,110 @@
+/** `crm_standby`: whether a node may run resources. */
+import { isTrue, parseBoolean } from "@quorate/cib";
+import { CommandFailure, EXIT, fetchCib, setNodeAttribute } from "@quorate/console";
+import { nodePlace, pairsIn, removalOf, transientPairs } from "./attribute-store.ts";
+import { generalFlags } from "../common-flags.ts";
+import { noNode, pairLine } from "./crm-attribute.ts";
+import {
+  type CrmTool,
+  type GivenFlags,
+  type ToolContext,
+  differs,
+  refused,
+  works,
+} from "../tool.ts";
+
+const FLAGS = {
+  query: works("-G, --query", "print it (default)", "--get-value"),
+  update: differs(
+    "-v, --update=VALUE",
+    "on: the node runs nothing; off: it may again",
+    "other values than on, off, true, false and the like are refused",
+    "--attr-value=VALUE",
+  ),
+  delete: works("-D, --delete", "back to the default, which is off", "--delete-attr"),
+  node: works("-N, --node=NODE", "this node instead of the own one", "-U, --uname=NODE"),
+  lifetime: works("-l, --lifetime=LIFETIME", "forever (default), or reboot: until it restarts"),
+  quiet: works("-q, --quiet", "print on or off alone", "-Q"),
+  id: refused("-i, --id=ID", "id of the pair", "it is chosen by itself"),
+  ...generalFlags("-?, --help"),
+} as const;
+
+type Given = GivenFlags<keyof typeof FLAGS>;
+
+const NAME = "standby";
+
+export const CRM_STANDBY: CrmTool = {
+  name: "crm_standby",
+  about: "Takes a node out of service, and back: in standby it runs no resources.",
+  flags: FLAGS,
+  async run(given: Given, context) {
+    const lifetime = given.value("lifetime");
+    if (lifetime !== null && !["forever", "reboot"].includes(lifetime)) {
+      throw new CommandFailure(EXIT.usage, `--lifetime=${lifetime}: expected forever or reboot`);
+    }
+    const node = given.value("node") ?? (await context.localNode());
+    const command = given.all.findLast(({ name }) => ["query", "update", "delete"].includes(name));
+    if (command?.name === "delete") return remove(context, { node, lifetime });
+    if (command?.name !== "update") return query(given, context, { node, lifetime });
+    context.actsAs("node standby");
+    return update(context, { node, lifetime, value: command.value ?? "" });
+  },
+};
+
+interface Target {
+  readonly node: string;
+  /** Null: whichever is set. */
+  readonly lifetime: string | null;
+}
+
+async function query(
+  given: Given,
+  { cli }: ToolContext,
+  { node, lifetime }: Target,
+): Promise<number> {
+  const { root } = await fetchCib(await cli.client());
+  const place = nodePlace(root, node);
+  if (place === null) throw noNode(node);
+  const ofName = ({ name }: { readonly name: string }): boolean => name === NAME;
+  const kept = lifetime === "reboot" ? undefined : pairsIn(place).find(ofName);
+  const passing = lifetime === "forever" ? undefined : transientPairs(root, node).find(ofName);
+  if (kept === undefined && passing === undefined && lifetime === "forever") {
+    throw new CommandFailure(EXIT.notFound, `standby of ${node} is not set`);
+  }
+  const value = kept?.value ?? passing?.value ?? "off";
+  const scope = kept === undefined ? "status" : "nodes";
+  cli.printLine(given.has("quiet") ? value : pairLine({ scope, name: NAME, value }));
+  return EXIT.ok;
+}
+
+async function update(
+  { cli }: ToolContext,
+  { node, lifetime, value }: Target & { readonly value: string },
+): Promise<number> {
+  if (parseBoolean(value) === null) {
+    throw new CommandFailure(EXIT.usage, `standby can be on or off, not ${value}`);
+  }
+  const setting = { node, name: NAME, value: isTrue(value) ? "on" : "off" };
+  if (lifetime === "reboot") await (await cli.client()).setAttribute(setting);
+  else await setNodeAttribute(cli, setting);
+  return EXIT.ok;
+}
+
+async function remove({ cli }: ToolContext, { node, lifetime }: Target): Promise<number> {
+  const client = await cli.client();
+  const { root } = await fetchCib(client);
+  const place = nodePlace(root, node);
+  if (place === null) throw noNode(node);
+  const kept = lifetime === "reboot" ? [] : pairsIn(place).filter(({ name }) => name === NAME);
+  if (kept.length > 0) {
+    const ids = kept.map(({ id }) => id);
+    await client.cibApply(removalOf("nodes", ids), cli.environment.user);
+    for (const id of ids) cli.printLine(`Deleted nodes attribute: id=${id} name=${NAME}`);
+  }
+  const isPassing = transientPairs(root, node).some(({ name }) => name === NAME);
+  if (lifetime !== "forever" && isPassing) {
+    await client.setAttribute({ node, name: NAME, value: null });
+    cli.printLine(`Deleted status attribute: name=${NAME}`);
+  }
+  return EXIT.ok;
+}

@@ -1,0 +1,79 @@
+/** `crm_verify`: whether a CIB is valid, and what the cluster would find wrong with it. */
+import { EXIT, issueLine, readInputFile, replaceOutputFile } from "@quorate/console";
+import type { Issue } from "@quorate/core";
+import { checkCib, checkRunningCib } from "../check/check-cib.ts";
+import { OUTPUT_FLAGS, generalFlags } from "../common-flags.ts";
+import { wantsXml, writeResult } from "../output.ts";
+import { pacemakerResult } from "../pacemaker-result.ts";
+import { type CrmTool, type GivenFlags, type ToolContext, differs, works } from "../tool.ts";
+
+const FLAGS = {
+  live: differs("-L, --live-check", "the CIB of the running cluster", "that is the default too"),
+  file: differs(
+    "-x, --xml-file=FILE",
+    "this file (- for standard input)",
+    "a CIB of any age is taken",
+  ),
+  pipe: works("-p, --xml-pipe", "the CIB on standard input"),
+  text: works("-X, --xml-text=XML", "the CIB itself"),
+  save: works("-S, --save-xml=FILE", "save what was checked in this file"),
+  ...OUTPUT_FLAGS,
+  ...generalFlags("-h, --help"),
+  verbose: differs(
+    "-V, --verbose",
+    "tell warnings too",
+    "warnings alone do not make the exit code 78",
+  ),
+} as const;
+
+type Given = GivenFlags<keyof typeof FLAGS>;
+
+export const CRM_VERIFY: CrmTool = {
+  name: "crm_verify",
+  about: "Checks a CIB. The exit code is 78 when it is not valid.",
+  flags: FLAGS,
+  async run(given: Given, context) {
+    const { cli } = context;
+    context.actsAs("cib verify");
+    const { text, name, isLive } = await sourceOf(given, context);
+    const { issues } = await (isLive ? checkRunningCib(cli, text) : checkCib(cli, text, false));
+    const errors = issues.filter(({ severity }) => severity === "error");
+    const told = given.has("verbose") ? issues : errors;
+    for (const issue of told) cli.environment.writeError(`${issueLine(name, issue)}\n`);
+    cli.environment.writeError(summaryOf(issues, { errors, told }));
+    const file = given.value("save");
+    if (file !== null) await replaceOutputFile(file, text, cli.environment);
+    const exit = errors.length > 0 ? EXIT.configuration : EXIT.ok;
+    if (wantsXml(given))
+      await writeResult(given, context, pacemakerResult(context.request, [], exit));
+    return exit;
+  },
+};
+
+function summaryOf(
+  issues: readonly Issue[],
+  { errors, told }: { readonly errors: readonly Issue[]; readonly told: readonly Issue[] },
+): string {
+  const more = told.length < issues.length ? " -V tells them all." : "";
+  if (errors.length > 0) return `crm_verify: Errors found during check: config not valid.${more}\n`;
+  const text = "Warnings found during check: the config is valid, and may not do what is meant";
+  return issues.length === 0 ? "" : `crm_verify: ${text}.${more}\n`;
+}
+
+interface Source {
+  readonly text: string;
+  readonly name: string;
+  readonly isLive: boolean;
+}
+
+async function sourceOf(given: Given, { cli, cibFile }: ToolContext): Promise<Source> {
+  const text = given.value("text");
+  if (text !== null) return { text, name: "--xml-text", isLive: false };
+  const file = given.has("pipe") ? "-" : given.value("file");
+  if (given.has("live") || file === null) {
+    const { xml } = await (await cli.client()).cibQuery("all");
+    return { text: xml, name: cibFile ?? "live CIB", isLive: cibFile === null };
+  }
+  const name = file === "-" ? "standard input" : file;
+  return { text: await readInputFile(file, cli.environment), name, isLive: false };
+}

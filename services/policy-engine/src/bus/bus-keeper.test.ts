@@ -1,0 +1,168 @@
+/**
+ * What nats-server is given when keys, addresses and settings change, and when it must begin again.
+ */
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { DEFAULT_PORTS, type NodeName } from "@quorate/core";
+import {
+  type BusChange,
+  type KeyRing,
+  readFormerBus,
+  silentLogger,
+  writeFormerBus,
+  writeNetwork,
+} from "@quorate/runtime";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { findNatsServer } from "../../../../integration-tests/peers/nats-server.ts";
+import { type BusKeeper, createBusKeeper } from "./bus-keeper.ts";
+import { createMoreSettings } from "./more-settings.ts";
+
+const [OLD, NEW] = ["the old key, long enough", "the new key, long enough"];
+let folder: string;
+let keeper: BusKeeper;
+let nowMs: number;
+const keys: { ring: KeyRing } = { ring: { key: OLD, former: null } };
+let changes: BusChange[];
+let isDeaf = false;
+const errors: string[] = [];
+const log = { ...silentLogger, error: (_: object, text: string): void => void errors.push(text) };
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "quorate-bus-keeper-"));
+  mkdirSync(join(folder, "data"));
+  nowMs = 0;
+  keys.ring = { key: OLD, former: null };
+  changes = [];
+  errors.length = 0;
+  keeper = createBusKeeper({
+    config: {
+      cluster: "web",
+      node: "n1" as NodeName,
+      nodes: [{ name: "n1", address: "10.0.0.1" }],
+      nats: { servers: [] } as never,
+      membership: { links: [] } as never,
+      paths: { data: join(folder, "data") } as never,
+    },
+    configFile: join(folder, "quorate.yaml"),
+    ring: keys,
+    server: {
+      take: async (change) => {
+        await Promise.resolve();
+        changes.push(change);
+        if (isDeaf) throw new Error("no answer");
+      },
+    },
+    clock: { nowMs: () => nowMs, wallMs: () => Date.now() + nowMs },
+    log,
+  });
+});
+afterEach(async () => {
+  await keeper.close();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+const text = (): string => readFileSync(join(folder, "data/nats-server.conf"), "utf8");
+const users = (): number => text().match(/user: "executor-/g)?.length ?? 0;
+const authorities = (): number =>
+  readFileSync(join(folder, "data/tls/ca.pem"), "utf8").match(/BEGIN/g)?.length ?? 0;
+
+test("a nats-server from before `init --adopt` is left alone until all nodes are ready", async () => {
+  const node = { name: "n1", address: "10.0.0.1", witness: false };
+  const network = { nodes: [node], links: [], ports: DEFAULT_PORTS };
+  const paths = { data: join(folder, "data") };
+  const old = join(folder, "nats-server.conf");
+  writeFileSync(old, "listen: 4222");
+  await writeFormerBus(paths, { servers: [], user: "", passwordFile: null, tls: undefined });
+  await writeNetwork(paths, { ...network, former: ["n1"] });
+  await keeper.look();
+  expect([changes, existsSync(old), users()]).toEqual([[], true, 1]);
+  await writeNetwork(paths, network);
+  await keeper.look();
+  expect([changes, existsSync(old)]).toEqual([[], true]);
+  nowMs += 3_000; // by now the others know it too
+  isDeaf = true;
+  await keeper.look();
+  expect(await readFormerBus(paths)).not.toBeNull();
+  isDeaf = false;
+  nowMs += 10_000;
+  await keeper.look();
+  expect([changes, existsSync(old)]).toEqual([["restart", "restart"], false]);
+  expect(readFileSync(`${old}.before-adopt`, "utf8")).toBe("listen: 4222");
+  expect(await readFormerBus(paths)).toBeNull();
+});
+
+test("a former key counts while there is one, and half a minute longer", async () => {
+  await keeper.look();
+  expect([users(), authorities(), changes]).toEqual([1, 1, ["restart"]]);
+  const steps: { atMs: number; ring: KeyRing; want: number; change: BusChange[] }[] = [
+    { atMs: 1_000, ring: { key: OLD, former: null }, want: 1, change: [] },
+    { atMs: 2_000, ring: { key: NEW, former: OLD }, want: 2, change: ["reload"] },
+    { atMs: 60_000, ring: { key: NEW, former: OLD }, want: 2, change: [] },
+    { atMs: 61_000, ring: { key: NEW, former: null }, want: 2, change: ["reload"] },
+    { atMs: 90_000, ring: { key: NEW, former: null }, want: 2, change: [] },
+    { atMs: 92_000, ring: { key: NEW, former: null }, want: 1, change: ["reload"] },
+  ];
+  for (const { atMs, ring, want, change } of steps) {
+    changes = [];
+    nowMs = atMs;
+    keys.ring = ring;
+    await keeper.look();
+    expect([atMs, users(), authorities(), changes]).toEqual([atMs, want, want, change]);
+  }
+});
+
+test("a nats-server that could not be told is told again", async () => {
+  isDeaf = true;
+  await keeper.look();
+  isDeaf = false;
+  nowMs = 5_000;
+  await keeper.look();
+  nowMs = 11_000;
+  await keeper.look();
+  nowMs = 30_000;
+  await keeper.look();
+  expect(changes).toEqual(["restart", "restart"]);
+  expect(errors).toHaveLength(1);
+});
+
+test("certificates are renewed in time, and only the first other node costs a restart", async () => {
+  await keeper.look();
+  changes = [];
+  nowMs = 200 * 86_400_000;
+  await keeper.look();
+  expect(changes).toEqual(["reload"]);
+  const paths = { data: join(folder, "data") };
+  const ports = { nats: 4222, routes: 6222, control: 7421 };
+  const node = (at: number) => ({ name: `n${at}`, address: `10.0.0.${at}`, witness: false });
+  await writeNetwork(paths, { nodes: [node(1), node(2)], links: [], ports });
+  await keeper.look();
+  await writeNetwork(paths, { nodes: [node(1), node(2), node(3)], links: [], ports });
+  await keeper.look();
+  expect(changes).toEqual(["reload", "restart", "reload"]);
+});
+
+test("settings that nats-server would not take are named, and the last good ones stay", async () => {
+  const file = join(folder, "nats-server-more.conf");
+  const path = dirname(await findNatsServer(join(import.meta.dirname, "../../../../.cache")));
+  const paths = { data: join(folder, "data") };
+  const make = () => createMoreSettings({ file, paths, log, path });
+  const more = make();
+  const read = async (settings: string): Promise<string> => {
+    writeFileSync(file, settings);
+    return more.read();
+  };
+  expect(await more.read()).toBe("");
+  const good = `\n# From ${file}\nlogtime: true\n`;
+  expect(await read("logtime: true\n\n")).toBe(good);
+  expect(errors).toEqual([]);
+  expect(await read("max_conections: 5")).toBe(good);
+  expect(await read("accounts { A {} }")).toBe(good);
+  expect(errors).toEqual([
+    `${file} was not taken: nats-server goes on as it was`,
+    `${file} was not taken: nats-server goes on as it was`,
+  ]);
+  writeFileSync(join(folder, "data/nats-server.conf"), `listen: 1\n${good}`);
+  expect(await make().read(), "also after a restart").toBe(good);
+  expect(await read("")).toBe("");
+});

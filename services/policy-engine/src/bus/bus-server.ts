@@ -1,0 +1,62 @@
+/** Makes the nats-server of this node take another configuration. */
+import { existsSync, readFileSync, readdirSync, readlinkSync, realpathSync } from "node:fs";
+import { QuorateError } from "@quorate/core";
+import { type BusChange, type Logger, type QuorateConfig, runProcess } from "@quorate/runtime";
+
+export interface BusServer {
+  /** @throws QuorateError QUORATE_SPAWN_FAILED when it cannot be told. */
+  take(change: Exclude<BusChange, "none">): Promise<void>;
+}
+
+const UNIT = "quorate-nats-server.service";
+/** There where systemd runs: sd_booted(3). */
+const BOOTED_MARK = "/run/systemd/system";
+const TIMEOUT_MS = 10_000;
+
+export function createBusServer(options: {
+  readonly paths: Pick<QuorateConfig["paths"], "data">;
+  readonly log: Logger;
+}): BusServer {
+  const { paths, log } = options;
+  return {
+    async take(change) {
+      const pid = ownServer(paths.data);
+      if (pid === null) return askSystemd(change);
+      log.info({ pid }, "nats-server reads its configuration again");
+      process.kill(pid, "SIGHUP");
+      if (change === "restart") {
+        log.warn({ pid }, "restart nats-server: some of its settings are read at the start only");
+      }
+    },
+  };
+}
+
+/** One that somebody started in our directory, without the unit. */
+function ownServer(data: string): number | null {
+  const pids = readdirSync("/proc").filter((name) => /^\d+$/.test(name));
+  const found = pids.find((pid) => {
+    try {
+      const isServer = readFileSync(`/proc/${pid}/comm`, "utf8").startsWith("nats-server");
+      return isServer && readlinkSync(`/proc/${pid}/cwd`) === realpathSync(data);
+    } catch {
+      return false; // it has ended, or is another user's
+    }
+  });
+  return found === undefined ? null : Number(found);
+}
+
+/**
+ * Nothing happens while the unit does not run: its start reads the files. In a container whoever
+ * runs nats-server looks at them too.
+ */
+async function askSystemd(change: Exclude<BusChange, "none">): Promise<void> {
+  if (!existsSync(BOOTED_MARK)) return;
+  const job = change === "restart" ? "try-restart" : "try-reload-or-restart";
+  const env = { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", LC_ALL: "C" };
+  const args = ["--no-block", "--no-ask-password", job, UNIT];
+  const run = runProcess({ command: "systemctl", args, env, timeoutMs: TIMEOUT_MS });
+  const { code, stderr, spawnError } = await run.result;
+  if (code === 0) return;
+  const why = spawnError ?? stderr.trim();
+  throw new QuorateError("QUORATE_SPAWN_FAILED", `systemctl ${job} ${UNIT}: ${why}`);
+}

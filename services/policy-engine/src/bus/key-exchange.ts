@@ -1,0 +1,211 @@
+/**
+ * Gives all nodes the same new cluster key. Between policy-engines it travels in boxes that only
+ * holders of the present key open (secret-box.ts of @quorate/runtime). One node after the other
+ * puts it into its key file; the former key stays valid meanwhile (key-ring.ts), so the order does
+ * not matter, and whoever asks again goes on where it was interrupted.
+ */
+import { randomBytes } from "node:crypto";
+import type { Engine } from "@quorate/policy-engine";
+import {
+  type BusSubjects,
+  type NodeName,
+  QuorateError,
+  isQuorateError,
+  reasonOf,
+} from "@quorate/core";
+import {
+  type LiveRing,
+  type Logger,
+  type QuorateConfig,
+  closeBox,
+  keepCommonKey,
+  keyId,
+  openBox,
+  replaceKey,
+} from "@quorate/runtime";
+import {
+  type KeyAnswerProto,
+  type KeyHolder,
+  type KeyOrderProto,
+  type KeyProgress,
+  decodeKeyAnswer,
+  decodeKeyBoxes,
+  decodeKeyOrder,
+  encodeKeyAnswer,
+  encodeKeyBoxes,
+  encodeKeyOrder,
+} from "@quorate/wire";
+import type { Detours } from "./detours.ts";
+
+export interface KeyExchange {
+  /** One step on. `begin`: with a new key, if no change is under way. */
+  rotate(begin: boolean): Promise<KeyProgress>;
+  /** What another policy-engine asks. An empty answer: it has none of the keys of this node. */
+  answer(payload: Uint8Array): Promise<Uint8Array>;
+}
+
+export interface KeyExchangeParts {
+  readonly config: Pick<QuorateConfig, "cluster" | "node" | "paths">;
+  readonly engine: Pick<Engine, "electorate" | "report">;
+  readonly ring: LiveRing;
+  readonly detours: Pick<Detours, "busTo">;
+  readonly subjects: Pick<BusSubjects, "keys">;
+  readonly log: Logger;
+}
+
+const NAME = "cluster.key";
+const KEY_BYTES = 32;
+const ASK_TIMEOUT_MS = 3_000;
+
+/** Nobody answered for the node; the text says why. */
+type Silence = Pick<KeyHolder, "standing" | "detail">;
+type Answer = KeyAnswerProto | Silence;
+
+export function createKeyExchange(parts: KeyExchangeParts): KeyExchange {
+  const { config, engine, ring, log } = parts;
+
+  async function rotate(begin: boolean): Promise<KeyProgress> {
+    const { voters, learners } = engine.electorate;
+    const nodes = [...new Set([config.node, ...voters, ...learners])].toSorted();
+    const known = await askAll(nodes, { name: NAME, take: undefined });
+    const target = targetOf([...known.values()].filter(isAnswer), begin);
+    const lacking = nodes.filter((node) => {
+      const answer = known.get(node);
+      return answer !== undefined && isAnswer(answer) && answer.key !== target;
+    });
+    // This node first: from then on the new key is kept, whatever becomes of this call
+    const [own, others] = [lacking.filter(isSelf), lacking.filter((node) => !isSelf(node))];
+    const taken = new Map(known);
+    for (const some of [own, others]) {
+      const answers = await askAll(some, { name: NAME, take: target });
+      for (const [node, answer] of answers) taken.set(node, answer);
+      if ([...answers.values()].some(hasProblem)) break;
+    }
+    const holders = [...taken].map(([node, answer]) => ({ node, ...standingOf(answer, target) }));
+    return {
+      name: NAME,
+      done: holders.every(({ standing }) => standing === "done"),
+      nodes: holders,
+    };
+  }
+
+  const isSelf = (node: NodeName): boolean => node === config.node;
+
+  /** Whoever asks on whichever node comes to the same key. */
+  function targetOf(answers: readonly KeyAnswerProto[], begin: boolean): string {
+    const keys = [...new Set(answers.map(({ key }) => key))];
+    const isSettled = keys.length === 1 && answers.every(({ hasFormer }) => !hasFormer);
+    if (isSettled && begin) {
+      log.info({}, "a new cluster key is made");
+      return randomBytes(KEY_BYTES).toString("hex");
+    }
+    const changed = answers.filter(({ hasFormer }) => hasFormer).map(({ key }) => key);
+    const [first] = changed.toSorted((a, b) => (keyId(a) < keyId(b) ? -1 : 1));
+    return first ?? ring.ring.key;
+  }
+
+  async function askAll(
+    nodes: readonly NodeName[],
+    order: KeyOrderProto,
+  ): Promise<ReadonlyMap<NodeName, Answer>> {
+    const answers = nodes.map(async (node): Promise<[NodeName, Answer]> => {
+      return [node, isSelf(node) ? await carryOut(order) : await ask(node, order)];
+    });
+    return new Map(await Promise.all(answers));
+  }
+
+  async function ask(node: NodeName, order: KeyOrderProto): Promise<Answer> {
+    const context = orderContext(config.cluster, node);
+    const { key, former } = ring.ring;
+    const keys = former === null ? [key] : [key, former];
+    const boxes = keys.map((one) => closeBox(one, context, encodeKeyOrder(order)));
+    const subject = parts.subjects.keys(node);
+    try {
+      const bus = parts.detours.busTo(node);
+      const sealed = await bus.request(subject, encodeKeyBoxes(boxes), ASK_TIMEOUT_MS);
+      for (const [at, one] of keys.entries()) {
+        const content = openBox(one, answerContext(context, boxes[at]!), sealed);
+        if (content !== null) return decodeKeyAnswer(content);
+      }
+      return { standing: "failed", detail: FOREIGN };
+    } catch (error) {
+      log.debug({ node, why: reasonOf(error) }, "no answer about keys");
+      return { standing: "away", detail: silenceOf(node) };
+    }
+  }
+
+  function silenceOf(node: NodeName): string {
+    const peer = engine.report?.peers.find((one) => one.node === node);
+    return peer?.state === "alive"
+      ? "its policy-engine does not answer: it is being restarted, or has an older version"
+      : "it is away. The former key stays valid until it has the new one";
+  }
+
+  async function carryOut({ take }: KeyOrderProto): Promise<KeyAnswerProto> {
+    let problem: string | undefined;
+    await ring.reload(); // somebody may have copied another one just now
+    if (take !== undefined && take !== null && take !== ring.ring.key) {
+      try {
+        if (engine.report?.key === undefined) throw new QuorateError("QUORATE_UNSAFE", OLD);
+        // Else this key would be unknown from here on
+        if (ring.ring.former === null) await keepCommonKey(config.paths, ring.ring.key);
+        await replaceKey(config.paths, take);
+        log.info({}, "this node has a new cluster key");
+      } catch (error) {
+        problem = isQuorateError(error) ? error.message : "the key file cannot be written";
+        log.error({ why: problem }, "this node does not take the new cluster key");
+      }
+    }
+    const { key, former } = await ring.reload();
+    // Membership is a process of its own, and sends the beats
+    const inUse = engine.report?.key?.id === keyId(key);
+    return { key, hasFormer: former !== null, inUse, problem };
+  }
+
+  return {
+    rotate,
+    async answer(payload) {
+      const context = orderContext(config.cluster, config.node);
+      const { key, former } = ring.ring;
+      for (const box of decodeKeyBoxes(payload)) {
+        for (const one of former === null ? [key] : [key, former]) {
+          const content = openBox(one, context, box);
+          if (content === null) continue;
+          const answer = await carryOut(decodeKeyOrder(content));
+          return closeBox(one, answerContext(context, box), encodeKeyAnswer(answer));
+        }
+      }
+      log.warn({}, "somebody with another cluster key asks about keys");
+      return new Uint8Array();
+    },
+  };
+}
+
+const OLD = "its membership does not report, or has an older version: restart it first";
+const FOREIGN = "it uses another cluster key: copy cluster.key from here to that node by hand";
+
+function hasProblem(answer: Answer): boolean {
+  return isAnswer(answer) && (answer.problem ?? "") !== "";
+}
+
+function isAnswer(answer: Answer): answer is KeyAnswerProto {
+  return "key" in answer;
+}
+
+function standingOf(answer: Answer, target: string): Silence {
+  if (!isAnswer(answer)) return answer;
+  if (answer.problem !== undefined && answer.problem !== null) {
+    return { standing: "failed", detail: answer.problem };
+  }
+  if (answer.key !== target || !answer.inUse) return { standing: "waiting", detail: "" };
+  return { standing: answer.hasFormer ? "ready" : "done", detail: "" };
+}
+
+function orderContext(cluster: string, node: NodeName): string {
+  return `keys of ${cluster}, to ${node}`;
+}
+
+/** An answer belongs to one order: a recorded one opens nowhere. */
+function answerContext(context: string, order: Uint8Array): string {
+  return `${context}, answer to ${Buffer.from(order.subarray(0, 28)).toString("hex")}`;
+}

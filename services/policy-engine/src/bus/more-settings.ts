@@ -1,0 +1,73 @@
+/** Settings for nats-server of the administrator's own, which Quorate adds to what it writes. */
+import { join } from "node:path";
+import {
+  type Logger,
+  type QuorateConfig,
+  busConfigOf,
+  readText,
+  runProcess,
+  writeDurable,
+} from "@quorate/runtime";
+import { ownNatsSettings } from "@quorate/setup";
+
+export interface MoreSettings {
+  /** What belongs at the end of nats-server.conf; "" for nothing. */
+  read(): Promise<string>;
+}
+
+const TIMEOUT_MS = 10_000;
+const PATH = "/usr/local/sbin:/usr/sbin:/usr/local/bin:/usr/bin:/sbin:/bin";
+
+/**
+ * With a file that nats-server would not take, its last good text stays: a restart must not fail
+ * for it.
+ */
+export function createMoreSettings({
+  file,
+  paths,
+  log,
+  path = PATH,
+}: {
+  readonly file: string;
+  readonly paths: Pick<QuorateConfig["paths"], "data">;
+  readonly log: Pick<Logger, "error" | "info">;
+  /** Where nats-server is searched. */
+  readonly path?: string;
+}): MoreSettings {
+  const head = `\n# From ${file}\n`;
+  /** Null: not looked at yet. */
+  let seen: string | null = null;
+  let good = "";
+
+  async function whatIsUsed(): Promise<string> {
+    const text = await readText(busConfigOf(paths)).catch(() => "");
+    const at = text.indexOf(head);
+    return at === -1 ? "" : text.slice(at);
+  }
+
+  /** Null: nats-server takes it, or is not there to be asked. */
+  async function flawOf(text: string): Promise<string | null> {
+    const own = ownNatsSettings(text);
+    if (own.length > 0) return `${own.join(", ")}: set by Quorate; remove it there`;
+    const trial = join(paths.data, "nats-server-more.trial");
+    await writeDurable(trial, text, 0o600);
+    const args = ["-t", "-c", trial];
+    const env = { PATH: path, LC_ALL: "C" };
+    const run = runProcess({ command: "nats-server", args, env, timeoutMs: TIMEOUT_MS });
+    const { code, stderr, spawnError } = await run.result;
+    return code === 0 || spawnError !== null ? null : stderr.trim().replaceAll(trial, file);
+  }
+
+  return {
+    async read() {
+      const text = (await readText(file).catch(() => "")).trimEnd();
+      if (text === seen) return good;
+      if (seen === null) good = await whatIsUsed();
+      seen = text;
+      const flaw = text === "" ? null : await flawOf(text);
+      if (flaw === null) good = text === "" ? "" : `${head}${text}\n`;
+      else log.error({ why: flaw }, `${file} was not taken: nats-server goes on as it was`);
+      return good;
+    },
+  };
+}

@@ -1,0 +1,86 @@
+/**
+ * The other nodes as the loop of the policy-engine (@quorate/policy-engine) sees them: over the
+ * bus.
+ */
+import { type OutgoingRequest, type PolicyPorts, unanswered } from "@quorate/policy-engine";
+import { type BusSubjects, type NodeName, reasonOf } from "@quorate/core";
+import type { ExecutorReply } from "@quorate/executor";
+import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
+import type { Bus, Logger } from "@quorate/runtime";
+import {
+  decodeExecutorReply,
+  decodeFenceReply,
+  encodeExecutorRequest,
+  encodeFenceRequest,
+  encodeRaftPacket,
+} from "@quorate/wire";
+import type { Detours } from "./detours.ts";
+
+export interface NodePortOptions {
+  readonly bus: Pick<Bus, "publish">;
+  readonly detours: Pick<Detours, "busTo">;
+  readonly subjects: BusSubjects;
+  readonly log: Logger;
+}
+
+/** Beyond the gateway's own budget, before the request itself counts as lost. */
+const FENCE_SLACK_MS = 1_000;
+
+export function createNodePort(options: NodePortOptions): PolicyPorts["nodes"] {
+  const { bus, subjects, log } = options;
+  return {
+    send: (to, packet) => bus.publish(subjects.raft(to), encodeRaftPacket(packet)),
+    askExecutor(request, onReply) {
+      // Also when the answer cannot be taken now: the DC asks again
+      const failed = (error: unknown): void => {
+        const fields = { node: request.node, request: request.request.kind, why: reasonOf(error) };
+        log.debug(fields, "executor did not answer");
+      };
+      askExecutor(options, request).then(onReply).catch(failed);
+    },
+    askGateway(gateway, request, { onReply, onSilence }) {
+      sendToGateway(options, gateway, request).then(onReply, (error: unknown) => {
+        onSilence(reasonOf(error));
+      });
+    },
+  };
+}
+
+/** Never rejects. */
+export async function askGateway(
+  options: NodePortOptions,
+  gateway: NodeName,
+  request: FenceRequest,
+): Promise<FenceReply> {
+  try {
+    return await sendToGateway(options, gateway, request);
+  } catch (error) {
+    return unanswered(gateway, request, reasonOf(error));
+  }
+}
+
+async function askExecutor(
+  { detours, subjects }: NodePortOptions,
+  { node, request, timeoutMs }: OutgoingRequest,
+): Promise<ExecutorReply> {
+  const asked = encodeExecutorRequest(request);
+  const answer = await detours.busTo(node).request(subjects.executor(node), asked, timeoutMs);
+  return decodeExecutorReply(answer);
+}
+
+async function sendToGateway(
+  { detours, subjects, log }: NodePortOptions,
+  gateway: NodeName,
+  request: FenceRequest,
+): Promise<FenceReply> {
+  const timeoutMs = request.timeoutMs + FENCE_SLACK_MS;
+  try {
+    const asked = encodeFenceRequest(request);
+    const bus = detours.busTo(gateway);
+    return decodeFenceReply(await bus.request(subjects.fencing(gateway), asked, timeoutMs));
+  } catch (error) {
+    const fields = { gateway, node: request.target, why: reasonOf(error) };
+    log.warn(fields, "fencing-gateway did not answer");
+    throw error;
+  }
+}

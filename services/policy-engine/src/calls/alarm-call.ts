@@ -1,0 +1,65 @@
+/**
+ * `quorate alarm`: an event from outside. It is checked here, for every recipient must take it
+ * later.
+ */
+import type { Replica, RequestCommand } from "@quorate/policy-engine";
+import { DOCUMENTS_LEVEL, QuorateError, flawOfAlarmType, isOwnEventType } from "@quorate/core";
+import type { Clock } from "@quorate/runtime";
+import {
+  type RaiseAlarmRequestProto,
+  eventSeverityFromProto,
+  eventToCloudEvent,
+} from "@quorate/wire";
+import type { Requests } from "./requests.ts";
+
+export interface AlarmCallParts {
+  readonly cluster: string;
+  readonly engine: { readonly replica: Pick<Replica, "featureLevel"> };
+  readonly requests: Pick<Requests, "submit">;
+  readonly clock: Pick<Clock, "wallMs">;
+}
+
+type AlarmCommand = Extract<RequestCommand, { kind: "alarm" }>;
+
+/** As JSON. A message of the bus holds four times as much; mail servers often take less. */
+const EVENT_BYTES_MAX = 256 * 1_024;
+
+export function alarmCall(
+  parts: AlarmCallParts,
+): (request: RaiseAlarmRequestProto) => Promise<Record<string, never>> {
+  const { cluster, engine, requests, clock } = parts;
+  return async ({ type, severity, node, resource, message, data }) => {
+    const event = {
+      type,
+      severity: eventSeverityFromProto(severity),
+      atMs: clock.wallMs(),
+      node: node ?? null,
+      resource: resource ?? null,
+      message,
+      data: Object.fromEntries(data),
+    };
+    const flaw = flawOf(event, cluster);
+    if (flaw !== null) throw new QuorateError("QUORATE_USAGE", `no alarm was raised: ${flaw}`);
+    // Older versions tell of it, and of that again when it is not taken either
+    if (isGivenUpNews(event) && engine.replica.featureLevel < DOCUMENTS_LEVEL) return {};
+    await requests.submit((requestId) => ({ kind: "alarm", requestId, ...event }));
+    return {};
+  };
+}
+
+function flawOf(event: Omit<AlarmCommand, "kind" | "requestId">, cluster: string): string | null {
+  const flaw = isOfNotifier(event) ? null : flawOfAlarmType(event.type);
+  if (flaw !== null) return flaw;
+  const text = JSON.stringify(eventToCloudEvent({ index: 0, ordinal: 0, ...event }, cluster));
+  const size = Buffer.byteLength(text);
+  return size > EVENT_BYTES_MAX ? `it has ${size} bytes; ${EVENT_BYTES_MAX} is the most` : null;
+}
+
+/** The notifier tells of its recipients by this call too, and names the one that it means. */
+function isOfNotifier({ type, data }: Pick<AlarmCommand, "type" | "data">): boolean {
+  return /^notifier\.[a-z-]+$/.test(type) && data["sink"] !== undefined && isOwnEventType(type);
+}
+
+function isGivenUpNews({ type, data }: Pick<AlarmCommand, "type" | "data">): boolean {
+  return type === "notifier.dead-letter" && data["type"]?.startsWith("notifier.") === true;
+}

@@ -1,0 +1,250 @@
+/** Pacemaker's names for agents, as they are called, against the socket of a policy-engine. */
+import { execFile } from "node:child_process";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { emptyCib } from "@quorate/cib";
+import { type Command, applyCommand, createReplica } from "@quorate/policy-engine";
+import { QuorateError } from "@quorate/core";
+import { type LineServer, serveLines, silentLogger, systemClock } from "@quorate/runtime";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { answerAttributeCall } from "./attribute-calls.ts";
+import { type AttributeDesk, createAttributeDesk } from "./attribute-desk.ts";
+import { createPermanentAttributes } from "./permanent-attributes.ts";
+
+const TOOLS = join(import.meta.dirname, "../../../../deploy", "ocf", "tools");
+const run = promisify(execFile);
+
+let directory: string;
+let server: LineServer;
+let desk: AttributeDesk;
+/** Entries that were asked for. */
+let asked: Command[];
+/** Set: no majority takes them. */
+let isAlone: boolean;
+/** node2 has booted again. */
+let reboot: () => void;
+
+beforeEach(async () => {
+  const replica = createReplica(["node1", "node2"], emptyCib());
+  const empty = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/>
+    <resources/><constraints/></configuration><status/></cib>`;
+  const operation = { kind: "replace", section: "all", xml: empty, force: true } as const;
+  const formed = { kind: "cib", atMs: 1, requestId: "initial-cib", by: "test", operation } as const;
+  expect(applyCommand(replica, 1, formed).error).toBeNull();
+  const members = ["node1", "node2"].map((node) => ({ node, bootId: node }));
+  applyCommand(replica, 2, { kind: "view", atMs: 0, dc: "node1", members, gone: [] });
+  reboot = () => {
+    const again = [
+      { node: "node1", bootId: "node1" },
+      { node: "node2", bootId: "new" },
+    ];
+    applyCommand(replica, 99, { kind: "view", atMs: 0, dc: "node1", members: again, gone: [] });
+  };
+  asked = [];
+  isAlone = false;
+  const submit = async (make: (requestId: string) => Command): Promise<never> => {
+    if (isAlone) throw new QuorateError("QUORATE_NO_QUORUM", "no majority");
+    const command = make(String(asked.length));
+    asked.push(command);
+    const outcome = applyCommand(replica, asked.length + 2, command);
+    if (outcome.error !== null) throw new QuorateError("QUORATE_NOT_FOUND", outcome.error.message);
+    return outcome as never;
+  };
+  const parts = {
+    engine: { replica },
+    requests: { submit },
+    clock: systemClock,
+    log: silentLogger,
+  };
+  desk = createAttributeDesk(parts);
+  const permanent = createPermanentAttributes(parts);
+  const nodes = (): ReadonlySet<string> => new Set(["node1", "node2"]);
+  directory = await mkdtemp(join(tmpdir(), "quorate-attributes-"));
+  server = await serveLines({
+    path: join(directory, "attributes.sock"),
+    answer: (line) => answerAttributeCall(line, { node: "node1", nodes, desk, permanent }),
+    log: silentLogger,
+  });
+});
+afterEach(async () => {
+  desk.close();
+  await server.close();
+  await rm(directory, { recursive: true });
+});
+
+/** What it prints, or `exit CODE: why`. */
+async function call(line: string): Promise<string> {
+  const [tool = "", ...args] = line.split(" ");
+  const env = {
+    PATH: process.env["PATH"] ?? "",
+    QUORATE_ATTRIBUTES: join(directory, "attributes.sock"),
+    OCF_RESOURCE_INSTANCE: "pgsql",
+  };
+  try {
+    return (await run(join(TOOLS, tool), args, { env })).stdout.trimEnd();
+  } catch (error) {
+    const { code, stderr } = error as { code: number; stderr: string };
+    return `exit ${code}: ${stderr.trimEnd()}`;
+  }
+}
+
+test.each([
+  {
+    name: "an agent measures",
+    calls: ["attrd_updater -n pingd -U 1000 -d 5s", "attrd_updater -Q -n pingd"],
+    want: 'name="pingd" host="node1" value="1000"',
+  },
+  {
+    name: "an agent says who is to be promoted",
+    calls: [
+      "crm_master -l reboot -v 100",
+      "crm_attribute -l reboot -N node1 -n master-pgsql -G -q",
+    ],
+    want: "100",
+  },
+  {
+    name: "of another node",
+    calls: [
+      "crm_attribute -l reboot -N node2 -n pgsql-status -v HS:sync",
+      "crm_attribute --lifetime=reboot --node node2 --name pgsql-status --query",
+    ],
+    want: "scope=status  name=pgsql-status value=HS:sync",
+  },
+  {
+    name: "in the configuration",
+    calls: [
+      "crm_attribute -l forever -N node2 -n data -v LATEST",
+      "crm_attribute -l forever -N node2 -n data -v STREAMING|ASYNC",
+      "crm_attribute -l forever -N node2 -n data -G -q",
+    ],
+    want: "STREAMING|ASYNC",
+  },
+  {
+    name: "removed from the configuration",
+    calls: [
+      "crm_attribute -l forever -n data -v LATEST",
+      "crm_attribute -l forever -n data -D",
+      "crm_attribute -l forever -n data -G",
+    ],
+    want: "exit 105: crm_attribute: there is no attribute data",
+  },
+  {
+    name: "counted up",
+    calls: [
+      "attrd_updater -n tries -U 3",
+      "attrd_updater -n tries -U value++",
+      "attrd_updater -n tries -U value+=5",
+      "attrd_updater -n tries -U value--",
+      "attrd_updater -Qq -n tries",
+    ],
+    want: "8",
+  },
+  {
+    name: "removed",
+    calls: ["crm_master -v 5", "crm_master -D", "crm_master -G"],
+    want: "exit 105: crm_master: there is no attribute master-pgsql",
+  },
+  {
+    name: "a default for what is not there",
+    calls: ["crm_attribute -l reboot -n x -G -q -d 7"],
+    want: "7",
+  },
+  {
+    name: "text stays text",
+    calls: ["attrd_updater -n t -U a%20b&é", "attrd_updater -Qq -n t"],
+    want: "a%20b&é",
+  },
+  {
+    name: "private, and asked for from elsewhere",
+    calls: [
+      "attrd_updater --private --lifetime reboot -N node2 --name lsn --update 1#500",
+      "attrd_updater --private --lifetime reboot --name lsn --node node2 --query",
+    ],
+    want: 'name="lsn" host="node2" value="1#500"',
+  },
+  {
+    name: "what was made private is meant without -p too",
+    calls: [
+      "attrd_updater -p -n gtid -U 0-1-7",
+      "attrd_updater -n gtid -D",
+      "attrd_updater -p -n gtid -Q",
+    ],
+    want: "exit 105: attrd_updater: node1 has no attribute gtid",
+  },
+  {
+    name: "the last command counts, as fence_compute has it",
+    calls: [
+      "attrd_updater -p -n evacuate -Q -N node2 -U yes",
+      "attrd_updater -p -n evacuate -U no -N node2 -Q",
+    ],
+    want: 'name="evacuate" host="node2" value="yes"',
+  },
+  {
+    name: "of all nodes",
+    calls: [
+      "attrd_updater -n db:port -U 1",
+      "attrd_updater -n db:port -U 2 -N node2",
+      "attrd_updater -QA -n db:port",
+    ],
+    want: 'name="db:port" host="node1" value="1"\nname="db:port" host="node2" value="2"',
+  },
+  {
+    name: "a delay alone changes no value",
+    calls: [
+      "attrd_updater -n x -U 5",
+      "attrd_updater -n x --update-delay --delay 0",
+      "attrd_updater -Qq -n x",
+    ],
+    want: "5",
+  },
+  { name: "the name of this node", calls: ["crm_node -n"], want: "node1" },
+  {
+    name: "no such node",
+    calls: ["attrd_updater -n x -U 1 -N node9"],
+    want: "exit 105: attrd_updater: no node node9",
+  },
+  {
+    name: "a time that is none",
+    calls: ["attrd_updater -n x -U 1 -d soon"],
+    want: "exit 64: attrd_updater: soon is no time",
+  },
+])("$name", async ({ calls, want }) => {
+  let last = "";
+  for (const line of calls) last = await call(line);
+  expect(last).toBe(want);
+});
+
+test("what is the case already makes no entry", async () => {
+  for (const line of ["crm_master -v 100", "crm_master -v 100", "crm_master -v 100"])
+    await call(line);
+  expect(asked).toHaveLength(1);
+});
+
+test("an agent is not kept waiting without a majority; the last value is told when there is one", async () => {
+  isAlone = true;
+  expect([await call("crm_master -v 1"), await call("crm_master -v 2")]).toEqual(["", ""]);
+  expect(await call("crm_master -G -q"), "it holds here").toBe("2");
+  isAlone = false;
+  await expect
+    .poll(() => asked, { timeout: 5_000 })
+    .toMatchObject([{ name: "master-pgsql", value: "2" }]);
+});
+
+test("a score of before a reboot does not reach the node that came back", async () => {
+  isAlone = true;
+  for (const node of ["node2", "node1"]) await call(`crm_master -N ${node} -v 1000`);
+  reboot();
+  isAlone = false;
+  await expect.poll(() => asked, { timeout: 5_000 }).toMatchObject([{ node: "node1" }]);
+  expect(await call("crm_master -N node2 -G -q -d none")).toBe("none");
+});
+
+test("without a cluster it says so", async () => {
+  await server.close();
+  expect(await call("crm_master -v 1")).toMatch(
+    /^exit 102: crm_master: the cluster is not running here/,
+  );
+  server = { close: () => Promise.resolve() };
+});

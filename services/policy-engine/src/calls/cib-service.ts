@@ -1,0 +1,82 @@
+/**
+ * CibService: reads from this node's replica, writes through the log, checks without touching
+ * anything.
+ */
+import { type Caller, readableCib } from "@quorate/access";
+import { child, parseCib, serializeXml } from "@quorate/cib";
+import { type Engine, withoutPrivateAttributes } from "@quorate/policy-engine";
+import { QuorateError } from "@quorate/core";
+import { type Logger, rpcHandler } from "@quorate/runtime";
+import {
+  type ApplyRequestProto,
+  type CibServiceServer,
+  type QueryRequestProto,
+  type VerifyRequestProto,
+  cibOperationFromProto,
+  cibSectionFromProto,
+  cibVersionToProto,
+  issueToProto,
+} from "@quorate/wire";
+import { type CibChangerParts, createCibChanger } from "./cib-changer.ts";
+
+export interface CibServiceOptions extends CibChangerParts {
+  readonly engine: Engine;
+  /** Who makes a call. If absent, whoever can call may read and change everything. */
+  readonly callerOf?: (call: object) => Caller;
+  readonly log: Logger;
+}
+
+const LOCAL: Caller = { kind: "local" };
+
+export function createCibService(options: CibServiceOptions): CibServiceServer {
+  const { engine, requests, callerOf = () => LOCAL, log } = options;
+  const { replica } = engine;
+  const changeCib = createCibChanger(options);
+
+  async function query(
+    request: QueryRequestProto,
+    call: object,
+  ): Promise<{
+    xml: string;
+    version: ReturnType<typeof cibVersionToProto>;
+    dc: string | undefined;
+    haveQuorum: boolean;
+  }> {
+    if (request.latest) await requests.ask((requestId) => ({ kind: "read", requestId }));
+    const section = cibSectionFromProto(request.section);
+    const root = readableCib(withoutPrivateAttributes(replica.cib), callerOf(call));
+    if (root === null)
+      throw new QuorateError("QUORATE_FORBIDDEN", "there is nothing in the CIB that you may read");
+    const configuration = child(root, "configuration");
+    const found =
+      section === "all"
+        ? root
+        : section === "configuration" || section === "status"
+          ? child(root, section)
+          : configuration === null
+            ? null
+            : child(configuration, section);
+    if (found === null)
+      throw new QuorateError("QUORATE_NOT_FOUND", `the CIB has no section ${section}`);
+    const haveQuorum = engine.connectedQuorum && engine.raftStatus.leader !== null;
+    return {
+      xml: serializeXml(found, { indent: true }),
+      version: cibVersionToProto(replica.cib.version),
+      dc: engine.raftStatus.leader ?? undefined,
+      haveQuorum,
+    };
+  }
+
+  return {
+    query: rpcHandler(query, log),
+    apply: rpcHandler(async (request: ApplyRequestProto, call: object) => {
+      const who = { by: request.by, caller: callerOf(call) };
+      await changeCib(cibOperationFromProto(request.operation), who);
+      return { version: cibVersionToProto(replica.cib.version) };
+    }, log),
+    verify: rpcHandler(({ xml }: VerifyRequestProto) => {
+      const parsed = parseCib(xml);
+      return { issues: (parsed.ok ? parsed.value.issues : parsed.error.issues).map(issueToProto) };
+    }, log),
+  };
+}

@@ -1,0 +1,92 @@
+/** EventService: the outbox for notifiers and followers, and how far each recipient is. */
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { type Engine, hasGapAfter } from "@quorate/policy-engine";
+import { type ClusterEvent, QuorateError } from "@quorate/core";
+import { type Logger, rpcHandler, rpcStreamHandler } from "@quorate/runtime";
+import {
+  type CommitCursorRequestProto,
+  type EventServiceServer,
+  type FollowRequestProto,
+  type FollowResponseProto,
+  clusterEventToProto,
+} from "@quorate/wire";
+import { withFounding } from "./founding.ts";
+import type { Outbox } from "@quorate/policy-engine";
+import type { Requests } from "./requests.ts";
+
+export interface EventServiceOptions {
+  readonly engine: Engine;
+  readonly requests: Requests;
+  readonly outbox: Outbox;
+  readonly log: Logger;
+}
+
+/**
+ * Events of the past handed out at once; a reader that is further behind asks again from where it
+ * is.
+ */
+const BACKLOG_MAX = 50_000;
+/**
+ * Events of the past handed out in one turn of the event loop: who leads must be heard by the
+ * others meanwhile.
+ */
+const AT_ONCE = 250;
+
+export function createEventService({
+  engine,
+  requests,
+  outbox,
+  log,
+}: EventServiceOptions): EventServiceServer {
+  return {
+    follow: rpcStreamHandler<FollowRequestProto, FollowResponseProto>(
+      async ({ fromIndex, fromOrdinal, live }, stream) => {
+        let isOver = false;
+        stream.onClose(() => {
+          isOver = true;
+        });
+        const from = { index: fromIndex, ordinal: fromOrdinal };
+        let gap = hasGapAfter(engine.replica.outbox, from);
+        const send = (events: readonly ClusterEvent[]): void => {
+          const { founding } = engine.replica;
+          for (const one of events) {
+            const event = clusterEventToProto(withFounding(one, founding));
+            stream.send(gap ? { event, gap } : { event });
+            gap = false;
+          }
+        };
+        let past = outbox.after(from);
+        while (past.length > AT_ONCE) {
+          send(past.slice(0, AT_ONCE));
+          const last = past[AT_ONCE - 1]!;
+          await Promise.all([nextTurn(), stream.drained()]);
+          if (isOver) return;
+          past = outbox.after(last);
+        }
+        // Both in one turn of the event loop: nothing is committed between the past and the live
+        // part.
+        send(past);
+        if (!live) stream.end();
+        else stream.onClose(outbox.follow(send));
+      },
+      { log, backlogMax: BACKLOG_MAX },
+    ),
+    commitCursor: rpcHandler(async ({ cursor }: CommitCursorRequestProto) => {
+      if (cursor === undefined || cursor === null)
+        throw new QuorateError("QUORATE_WIRE_INVALID", "CommitCursorRequest.cursor is missing");
+      await requests.submit(() => ({
+        kind: "cursor",
+        recipient: cursor.recipient,
+        index: cursor.index,
+        ordinal: cursor.ordinal,
+      }));
+      return { isElsewhere: engine.raftStatus.role !== "leader" };
+    }, log),
+    cursors: rpcHandler(
+      () => ({
+        cursors: [...engine.replica.cursors].map(([recipient, place]) => ({ recipient, ...place })),
+      }),
+      log,
+    ),
+  };
+}

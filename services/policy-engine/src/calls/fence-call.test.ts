@@ -1,0 +1,269 @@
+/** The call against a replica that applies what it asks for, as the log would. */
+import { parseCib } from "@quorate/cib";
+import {
+  type Command,
+  Outbox,
+  type PolicyLoop,
+  type Replica,
+  applyCommand,
+  createReplica,
+} from "@quorate/policy-engine";
+import { silentLogger, systemClock } from "@quorate/runtime";
+import { fenceActionFromProto, fenceActionToProto, fenceOutcomeFromProto } from "@quorate/wire";
+import { expect, test } from "vitest";
+import { fenceCall } from "./fence-call.ts";
+import { type Requests, createRequests } from "./requests.ts";
+
+const PDU = `<primitive id="pdu" class="stonith" type="fence_x"><instance_attributes id="i">
+  <nvpair id="i1" name="pcmk_host_list" value="a b"/></instance_attributes></primitive>`;
+const OFF = `<cluster_property_set id="o">
+  <nvpair id="o1" name="stonith-enabled" value="false"/></cluster_property_set>`;
+
+class Bench {
+  readonly replica: Replica;
+  readonly outbox: Outbox;
+  readonly requests: Requests;
+  /** What else is in the log, just before the request and just after it. */
+  before = (): void => {};
+  after = (): void => {};
+  /** What the majority has, and this node not yet; false: there is no majority. */
+  missing = (): boolean => true;
+  #index = 0;
+
+  constructor({ devices = PDU, options = "" } = {}) {
+    const parsed = parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>
+      <crm_config>${options}</crm_config><nodes/><resources>${devices}</resources><constraints/>
+      </configuration><status/></cib>`);
+    if (!parsed.ok) throw new Error("the document is valid");
+    this.replica = createReplica(["a", "b", "c"], parsed.value.cib);
+    this.outbox = new Outbox(this.replica);
+    const ask: PolicyLoop["ask"] = (input, onOutcome) => {
+      if (input.kind === "read") {
+        const error = this.missing() ? null : { code: "QUORATE_NO_QUORUM", message: "cut off" };
+        const outcome = { index: this.#index, error, events: [] };
+        setImmediate(() => onOutcome(outcome));
+      }
+      if (input.kind !== "request") return;
+      this.before();
+      const outcome = this.apply(input.command);
+      this.after();
+      setImmediate(() => onOutcome(outcome));
+    };
+    this.requests = createRequests({ ask });
+    const members = ["a", "b", "c"].map((node) => ({ node, bootId: `${node}1` }));
+    this.apply({ kind: "view", atMs: 0, dc: "a", members, gone: [] });
+  }
+
+  apply(command: Command): ReturnType<typeof applyCommand> {
+    this.#index += 1;
+    const outcome = applyCommand(this.replica, this.#index, command);
+    this.outbox.publish(outcome.events);
+    return outcome;
+  }
+
+  async fence(node: string, asked: "off" | "reboot", unlessFenced?: boolean) {
+    const { replica, outbox, requests } = this;
+    const call = fenceCall({
+      engine: { replica },
+      requests,
+      outbox,
+      clock: systemClock,
+      log: silentLogger,
+    });
+    const answer = await call({
+      node,
+      action: fenceActionToProto(asked),
+      by: "root@a",
+      unlessFenced,
+    });
+    const { outcome, action, detail } = answer;
+    return {
+      outcome: fenceOutcomeFromProto(outcome),
+      action: action === undefined ? null : fenceActionFromProto(action!),
+      detail,
+    };
+  }
+
+  /** `b` is there in a new life. */
+  rejoin(bootId: string): void {
+    const members = [
+      { node: "a", bootId: "a1" },
+      { node: "b", bootId },
+    ];
+    this.apply({ kind: "view", atMs: 3, dc: "a", members, gone: [] });
+  }
+
+  /** The DC has it done. */
+  done(fenceId: string, action: "off" | "reboot", bootId = "b1"): void {
+    this.begin(fenceId, action, bootId);
+    this.end(fenceId);
+  }
+
+  begin(fenceId: string, action: "off" | "reboot", bootId = "b1"): void {
+    const about = { target: "b", bootId, action, gateway: "a", devices: ["pdu"] };
+    this.apply({ kind: "fenceStarted", atMs: 1, fenceId, ...about, reason: "b is unclean" });
+  }
+
+  end(fenceId: string): void {
+    this.apply({
+      kind: "fenceEnded",
+      atMs: 2,
+      fenceId,
+      outcome: "succeeded",
+      device: "pdu",
+      detail: "",
+    });
+  }
+}
+
+test("off and who asks stand in the replicated state until the node is fenced", async () => {
+  const bench = new Bench();
+  const asked = bench.fence("b", "off");
+  await expect
+    .poll(() => bench.replica.nodes.get("b")?.order)
+    .toEqual({ action: "off", by: "root@a" });
+  bench.done("f1", "off");
+  expect(await asked).toEqual({
+    outcome: "succeeded",
+    action: "off",
+    detail: "off of b, confirmed by pdu (b is unclean)",
+  });
+  expect(bench.replica.nodes.get("b")?.order).toBeUndefined();
+});
+
+test("an earlier fencing, and an event that only says so, are no answer", async () => {
+  const bench = new Bench();
+  bench.done("old", "reboot");
+  bench.rejoin("b2");
+  let answered = false;
+  const asked = bench.fence("b", "off").finally(() => (answered = true));
+  await expect.poll(() => bench.replica.nodes.get("b")?.order).toBeDefined();
+  const about = { type: "fencing.succeeded", severity: "info", node: "b", resource: null } as const;
+  bench.apply({
+    kind: "alarm",
+    atMs: 4,
+    requestId: "x",
+    ...about,
+    message: "b is fenced",
+    data: {},
+  });
+  await new Promise((resolve) => setTimeout(resolve, 50));
+  expect(answered).toBe(false);
+  bench.done("new", "reboot", "b2");
+  expect((await asked).action, "what was done, not what was asked for").toBe("reboot");
+});
+
+test("a success that a replica reads from its log on the way to the request is no answer", async () => {
+  const bench = new Bench();
+  bench.before = () => {
+    bench.done("old", "reboot");
+    bench.rejoin("b2");
+  };
+  let answered = false;
+  const asked = bench.fence("b", "off").finally(() => (answered = true));
+  await expect.poll(() => bench.replica.nodes.get("b")?.order).toBeDefined();
+  await new Promise((resolve) => setTimeout(resolve, 50));
+  expect(answered).toBe(false);
+  bench.done("new", "off", "b2");
+  expect((await asked).action).toBe("off");
+});
+
+test("the late end of a fencing of the life before is no answer", async () => {
+  const bench = new Bench();
+  bench.begin("old", "reboot");
+  bench.rejoin("b2");
+  const asked = bench.fence("b", "off");
+  await expect.poll(() => bench.replica.nodes.get("b")?.order).toBeDefined();
+  await new Promise((resolve) => setTimeout(resolve, 50));
+  bench.end("old");
+  bench.done("new", "off", "b2");
+  expect((await asked).action).toBe("off");
+});
+
+test("a fencing that is over before anybody looks is the answer", async () => {
+  const bench = new Bench();
+  bench.after = () => bench.done("quick", "off");
+  expect(await bench.fence("b", "off")).toMatchObject({ outcome: "succeeded", action: "off" });
+});
+
+test("a node that was fenced while this was on its way is not waited for", async () => {
+  const bench = new Bench();
+  bench.before = () => bench.done("other", "reboot");
+  await expect(bench.fence("b", "off")).rejects.toMatchObject({
+    code: "QUORATE_UNSAFE",
+    message: expect.stringContaining("b was fenced and has not joined again"),
+  });
+});
+
+test.each([
+  { name: "fencing is disabled", given: { options: OFF }, node: "b", want: /fencing is disabled/ },
+  {
+    name: "no device at all",
+    given: { devices: "" },
+    node: "b",
+    want: /no fence device can switch b/,
+  },
+  { name: "no device for this node", given: {}, node: "c", want: /no fence device can switch c/ },
+])("refused at once, and nothing is asked for: $name", async ({ given, node, want }) => {
+  const bench = new Bench(given);
+  await expect(bench.fence(node, "off")).rejects.toMatchObject({
+    code: "QUORATE_UNSAFE",
+    message: expect.stringMatching(want),
+  });
+  expect(bench.replica.nodes.get(node)?.order).toBeUndefined();
+});
+
+test("a node that was fenced and is not back is not fenced again", async () => {
+  const bench = new Bench();
+  bench.done("f1", "off");
+  await expect(bench.fence("b", "reboot")).rejects.toMatchObject({
+    message: expect.stringContaining("b was fenced and has not joined again"),
+  });
+});
+
+test("who is content with the last fencing gets it, until the node joins again", async () => {
+  const bench = new Bench();
+  bench.done("f1", "reboot");
+  await expect(bench.fence("b", "off")).rejects.toThrow("was fenced and has not joined again");
+  const detail = "b was fenced before, and has not joined again";
+  expect(await bench.fence("b", "off", true)).toEqual({
+    outcome: "succeeded",
+    action: null,
+    detail,
+  });
+  bench.rejoin("b2");
+  bench.apply({
+    kind: "view",
+    atMs: 4,
+    dc: "a",
+    members: [{ node: "a", bootId: "a1" }],
+    gone: [{ node: "b", reason: "silent", how: "lost" }],
+  });
+  const asked = bench.fence("b", "off", true);
+  await expect.poll(() => bench.replica.nodes.get("b")?.order?.action).toBe("off");
+  bench.done("f2", "off", "b2");
+  expect(await asked).toMatchObject({ outcome: "succeeded", action: "off" });
+});
+
+test("a node that is cut off takes no old fencing for the last one", async () => {
+  const bench = new Bench();
+  bench.done("f1", "reboot");
+  bench.missing = () => false;
+  const refused = { code: "QUORATE_NO_QUORUM" };
+  await expect(bench.fence("b", "off", true)).rejects.toMatchObject(refused);
+  // The connection is back: it hears that b had joined again
+  bench.missing = () => {
+    bench.rejoin("b2");
+    return true;
+  };
+  const asked = bench.fence("b", "off", true);
+  await expect.poll(() => bench.replica.nodes.get("b")?.order?.action).toBe("off");
+  bench.done("f2", "off", "b2");
+  expect(await asked).toMatchObject({ outcome: "succeeded", action: "off" });
+});
+
+test("who is content with the last fencing gets one that was on its way", async () => {
+  const bench = new Bench();
+  bench.before = () => bench.done("other", "reboot");
+  expect(await bench.fence("b", "off", true)).toMatchObject({ outcome: "succeeded" });
+});

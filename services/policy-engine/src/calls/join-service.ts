@@ -1,0 +1,153 @@
+/** JoinService: takes new machines in. Whoever calls has a token, and nothing else yet. */
+import { type Engine, type Entrant, nodesOff, planEntry } from "@quorate/policy-engine";
+import {
+  type ClusterNetwork,
+  type NodeName,
+  QuorateError,
+  networkText,
+  parseNetwork,
+  retryStale,
+} from "@quorate/core";
+import { readFacts } from "@quorate/preflight";
+import {
+  type Clock,
+  type LiveRing,
+  type Logger,
+  type QuorateConfig,
+  checkToken,
+  commonKeyOf,
+  rpcHandler,
+} from "@quorate/runtime";
+import {
+  type AdmitRequestProto,
+  type AdmitResponseProto,
+  type DescribeRequestProto,
+  type DescribeResponseProto,
+  type EnterRequestProto,
+  type EnterResponseProto,
+  type InspectRequestProto,
+  type InspectResponseProto,
+  type JoinServiceServer,
+  JoinServiceService,
+  preflightReportToProto,
+} from "@quorate/wire";
+import type { Preflight } from "../node/preflight.ts";
+import type { Requests } from "./requests.ts";
+
+export interface JoinParts {
+  readonly config: Pick<QuorateConfig, "cluster" | "node">;
+  readonly engine: Pick<Engine, "replica" | "electorate" | "report">;
+  readonly requests: Pick<Requests, "submit">;
+  readonly ring: Pick<LiveRing, "ring">;
+  readonly preflight: Pick<Preflight, "needs" | "check">;
+  readonly clock: Pick<Clock, "wallMs">;
+  readonly log: Logger;
+}
+
+const DOCUMENT = "network";
+
+export function createJoinService(parts: JoinParts): {
+  readonly definition: typeof JoinServiceService;
+  readonly implementation: JoinServiceServer;
+} {
+  const { config, engine, requests, ring, preflight, clock, log } = parts;
+
+  function demandToken(token: string): void {
+    checkToken(ring.ring, token, { purpose: "join", now: new Date(clock.wallMs()) });
+  }
+
+  function network(): { readonly version: number; readonly network: ClusterNetwork } {
+    const kept = engine.replica.documents.get(DOCUMENT);
+    const parsed = kept === undefined ? null : parseNetwork(kept.text);
+    if (parsed?.ok === true && parsed.value.former !== undefined) {
+      const names = parsed.value.former.join(", ");
+      const message = `this cluster is being taken over: run \`quorate init --adopt\` on ${names} first`;
+      throw new QuorateError("QUORATE_UNSAFE", message);
+    }
+    if (kept !== undefined && parsed?.ok === true) {
+      return { version: kept.version, network: parsed.value };
+    }
+    const message =
+      "this cluster has its addresses in quorate.yaml on each node: run `quorate init --adopt` on all " +
+      "of them first";
+    throw new QuorateError("QUORATE_UNSAFE", message);
+  }
+
+  function members(): readonly NodeName[] {
+    return [...engine.electorate.voters, ...engine.electorate.learners];
+  }
+
+  function describe({ token }: DescribeRequestProto): DescribeResponseProto {
+    demandToken(token);
+    return {
+      cluster: config.cluster,
+      network: networkText(network().network),
+      wallMs: clock.wallMs(),
+      featureLevel: engine.replica.featureLevel,
+      needs: JSON.stringify(preflight.needs()),
+    };
+  }
+
+  async function inspect(request: InspectRequestProto): Promise<InspectResponseProto> {
+    demandToken(request.token);
+    const { aheadMs, uncertaintyMs } = request;
+    const facts = readFacts(request.facts);
+    if (facts === null) {
+      const message =
+        "what this machine tells of itself cannot be read: install the version that the nodes have";
+      throw new QuorateError("QUORATE_USAGE", message);
+    }
+    const clocks = { aheadMs, uncertaintyMs };
+    const report = await preflight.check({ facts, clock: clocks });
+    return { report: preflightReportToProto(report) };
+  }
+
+  async function enter(request: EnterRequestProto): Promise<EnterResponseProto> {
+    demandToken(request.token);
+    const { token: _, links, ...asked } = request;
+    const { node, address } = asked;
+    const text = await place({ ...asked, links: Object.fromEntries(links) });
+    log.info({ node, address }, "a machine joins: it has the cluster key now");
+    return { clusterKey: commonKeyOf(ring.ring), network: text };
+  }
+
+  /** Gives the text of the network with the machine in it. Two machines may join at once. */
+  function place(entrant: Entrant): Promise<string> {
+    return retryStale(async () => {
+      const { version, network: present } = network();
+      const peers = engine.report?.peers ?? [];
+      // A node that has stopped in good order is waited for, and counts as alive, for some seconds
+      const audible = peers.filter(({ links }) => links.some(({ up }) => up));
+      const heard = [config.node, ...audible.map((peer) => peer.node)];
+      const off = nodesOff(engine.replica);
+      const plan = planEntry(entrant, { network: present, members: members(), heard, off });
+      if (!plan.ok) throw new QuorateError("QUORATE_EXISTS", plan.error);
+      const text = networkText(plan.value);
+      if (text === networkText(present)) return text;
+      const by = `\`quorate join\` on ${entrant.node}`;
+      const change = { name: DOCUMENT, expected: version, text, by };
+      const atMs = clock.wallMs();
+      await requests.submit((requestId) => ({ kind: "document", atMs, requestId, ...change }));
+      return text;
+    });
+  }
+
+  async function admit({ token, node }: AdmitRequestProto): Promise<AdmitResponseProto> {
+    demandToken(token);
+    const change = members().includes(node) ? "replace" : "add";
+    const by = `\`quorate join\` on ${node}`;
+    const atMs = clock.wallMs();
+    await requests.submit((requestId) => ({ kind: "members", atMs, requestId, change, node, by }));
+    return {};
+  }
+
+  return {
+    definition: JoinServiceService,
+    implementation: {
+      describe: rpcHandler(describe, log),
+      inspect: rpcHandler(inspect, log),
+      enter: rpcHandler(enter, log),
+      admit: rpcHandler(admit, log),
+    },
+  };
+}

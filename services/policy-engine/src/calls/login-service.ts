@@ -1,0 +1,129 @@
+/**
+ * LoginService: makes callers known. On the socket for all users by a folder that they make, on the
+ * control port by a token that names a user of the cluster.
+ */
+import { USERS_DOCUMENT, type UserList, parseUsers, usersText, withUserKey } from "@quorate/access";
+import type { Engine } from "@quorate/policy-engine";
+import { QuorateError, retryStale } from "@quorate/core";
+import {
+  type Clock,
+  type LiveRing,
+  type Logger,
+  type PeerCertificate,
+  type RpcService,
+  checkToken,
+  makeToken,
+  rpcHandler,
+} from "@quorate/runtime";
+import {
+  type AskOwnerResponseProto,
+  type InviteRequestProto,
+  type InviteResponseProto,
+  type LoginRequestProto,
+  type LoginResponseProto,
+  type LoginServiceServer,
+  LoginServiceService,
+  type ProveOwnerRequestProto,
+  type ProveOwnerResponseProto,
+} from "@quorate/wire";
+import type { OwnerProof } from "../doors/owner-proof.ts";
+import type { Requests } from "./requests.ts";
+
+export interface LoginParts {
+  readonly cluster: string;
+  readonly engine: Pick<Engine, "replica">;
+  readonly requests: Pick<Requests, "submit">;
+  readonly ring: Pick<LiveRing, "ring">;
+  /** Control ports of all nodes. */
+  readonly addresses: () => readonly string[];
+  readonly clock: Clock;
+  readonly log: Logger;
+}
+
+/** What the way has by which callers come. */
+export interface LoginWay {
+  readonly proofs?: OwnerProof;
+  readonly certificateOf?: (call: object) => PeerCertificate | null;
+}
+
+const VALID_SECONDS_MAX = 7 * 86_400;
+const FROM_LENGTH_MAX = 100;
+
+export function createLoginService(parts: LoginParts, way: LoginWay): RpcService {
+  const { cluster, engine, requests, ring, addresses, clock, log } = parts;
+  const { proofs, certificateOf } = way;
+
+  function askOwner(): AskOwnerResponseProto {
+    if (proofs === undefined) throw notHere("ask for a folder on the node's control.sock");
+    return proofs.ask();
+  }
+
+  async function proveOwner({ proof }: ProveOwnerRequestProto): Promise<ProveOwnerResponseProto> {
+    if (proofs === undefined)
+      throw notHere("a folder proves something on the node's control.sock only");
+    const { name } = await proofs.prove(proof);
+    return { user: name };
+  }
+
+  function users(): { readonly version: number; readonly users: UserList } {
+    const kept = engine.replica.documents.get(USERS_DOCUMENT);
+    const parsed = parseUsers(kept?.text ?? null);
+    if (!parsed.ok) throw new QuorateError("QUORATE_UNSAFE", parsed.error);
+    return { version: kept?.version ?? 0, users: parsed.value };
+  }
+
+  function invite({ user, validSeconds }: InviteRequestProto): InviteResponseProto {
+    const known = users().users[user];
+    if (known === undefined)
+      throw new QuorateError("QUORATE_NOT_FOUND", `there is no user ${user}`);
+    if (validSeconds < 1 || validSeconds > VALID_SECONDS_MAX) {
+      throw new QuorateError(
+        "QUORATE_USAGE",
+        `a token is valid for ${VALID_SECONDS_MAX} seconds at most`,
+      );
+    }
+    const expiresAt = new Date(clock.wallMs() + validSeconds * 1_000);
+    const name = `${user} ${known.id}`;
+    const token = makeToken({ ring: ring.ring, purpose: "login", name, expiresAt });
+    return { token, addresses: [...addresses()] };
+  }
+
+  async function login(request: LoginRequestProto, call: object): Promise<LoginResponseProto> {
+    const certificate = certificateOf?.(call) ?? null;
+    if (certificate === null) throw notHere("log in on the control port, with a certificate");
+    const now = new Date(clock.wallMs());
+    const [user = "", id] = checkToken(ring.ring, request.token, {
+      purpose: "login",
+      now,
+    }).name.split(" ");
+    const key = {
+      key: certificate.pin,
+      addedAt: now.getTime(),
+      from: request.from.slice(0, FROM_LENGTH_MAX),
+    };
+    await retryStale(async () => {
+      const present = users();
+      if (present.users[user]?.id !== id) {
+        throw new QuorateError("QUORATE_FORBIDDEN", `${user} was removed since the token was made`);
+      }
+      const text = usersText(withUserKey(present.users, user, key));
+      const change = { name: USERS_DOCUMENT, expected: present.version, text, by: user };
+      const atMs = clock.wallMs();
+      await requests.submit((requestId) => ({ kind: "document", atMs, requestId, ...change }));
+    });
+    log.info({ user, from: key.from }, "a user has logged in");
+    return { user, cluster, addresses: [...addresses()] };
+  }
+
+  const implementation: LoginServiceServer = {
+    askOwner: rpcHandler(askOwner, log),
+    proveOwner: rpcHandler(proveOwner, log),
+    login: rpcHandler(login, log),
+    invite: rpcHandler(invite, log),
+  };
+  return { definition: LoginServiceService, implementation };
+}
+
+function notHere(what: string): QuorateError {
+  return new QuorateError("QUORATE_USAGE", what);
+}

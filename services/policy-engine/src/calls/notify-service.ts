@@ -1,0 +1,257 @@
+/**
+ * NotifyService: who is notified of events, what they did not take, and when they want to be left
+ * alone.
+ */
+import { randomUUID } from "node:crypto";
+import {
+  type DeadLetter,
+  type Engine,
+  type Replica,
+  documentsRefusal,
+} from "@quorate/policy-engine";
+import { type NodeName, QuorateError, retryStale } from "@quorate/core";
+import {
+  type ListedRecipient,
+  RECIPIENTS_DOCUMENT,
+  type RecipientReport,
+  type Route,
+  SILENCES_DOCUMENT,
+  SILENCES_MAX,
+  type Silence,
+  endSilences,
+  holdTexts,
+  inForce,
+  isNamed,
+  parseRecipients,
+  parseSilences,
+  reportRecipients,
+  silencesText,
+  withSilence,
+} from "@quorate/notifier";
+import { type Clock, type Logger, rpcHandler } from "@quorate/runtime";
+import {
+  type EndSilencesRequestProto,
+  type EventFilter,
+  type ListDeadLettersResponseProto,
+  type ListRecipientsResponseProto,
+  type NotifyServiceServer,
+  NotifyServiceService,
+  type RecipientStatus,
+  type SilenceRecipientsRequestProto,
+  type SilenceRecipientsResponseProto,
+  type SilenceStatus,
+  type TakeDeadLettersRequestProto,
+  type TestRecipientRequestProto,
+  deadLetterToProto,
+  eventFilterFromProto,
+  recipientStatusToProto,
+} from "@quorate/wire";
+import { withFounding } from "./founding.ts";
+import { notifyTest } from "./notify-test.ts";
+import type { Outbox } from "@quorate/policy-engine";
+import type { Requests } from "./requests.ts";
+
+export interface NotifyServiceParts {
+  readonly config: { readonly node: NodeName };
+  readonly engine: Pick<Engine, "replica">;
+  readonly requests: Pick<Requests, "submit">;
+  readonly outbox: Outbox;
+  readonly clock: Clock;
+  readonly log: Logger;
+}
+
+const DAY_MS = 86_400_000;
+const SILENCE_MS_MAX = 30 * DAY_MS;
+const REASON_LENGTH_MAX = 500;
+
+export function createNotifyService(parts: NotifyServiceParts): {
+  readonly definition: typeof NotifyServiceService;
+  readonly implementation: NotifyServiceServer;
+} {
+  const { engine, requests, clock, log } = parts;
+  const textOf = (name: string): string | null => engine.replica.documents.get(name)?.text ?? null;
+  const recipients = (): readonly ListedRecipient[] => parseRecipients(textOf(RECIPIENTS_DOCUMENT));
+
+  function list(): ListRecipientsResponseProto {
+    const reports = recipientReports(engine.replica, clock.wallMs());
+    return { recipients: reports.map((report) => recipientStatusToProto(statusOf(report))) };
+  }
+
+  function listLetters(): ListDeadLettersResponseProto {
+    const { deadLetters, founding } = engine.replica;
+    const letters = deadLetters.map((letter) =>
+      deadLetterToProto({ ...letter, event: withFounding(letter.event, founding) }),
+    );
+    return { letters };
+  }
+
+  async function take({ ids, forget, by }: TakeDeadLettersRequestProto): Promise<object> {
+    const known = new Set(engine.replica.deadLetters.map(({ id }) => id));
+    const unknown = ids.filter((id) => !known.has(id));
+    if (unknown.length > 0) {
+      const message = `there is no dead letter ${unknown.join(", ")}, or not any more. Nothing was done`;
+      throw new QuorateError("QUORATE_NOT_FOUND", message);
+    }
+    if (ids.length === 0) return {};
+    if (!forget) demandTakers(engine.replica.deadLetters.filter(({ id }) => ids.includes(id)));
+    const atMs = clock.wallMs();
+    const command = { kind: "letters", atMs, ids: [...ids], forget, by } as const;
+    await requests.submit((requestId) => ({ ...command, requestId }));
+    return {};
+  }
+
+  /** Nobody else gets an event that is delivered again. */
+  function demandTakers(letters: readonly DeadLetter[]): void {
+    const all = recipients();
+    const isGone = ({ recipient }: DeadLetter): boolean =>
+      !all.some(({ route }) => isNamed(route, recipient));
+    const gone = new Set(letters.filter(isGone).map(({ recipient }) => recipient));
+    if (gone.size === 0) return;
+    const message = `${[...gone].join(", ")}: no recipient any more. Nothing was done; --drop forgets its events`;
+    throw new QuorateError("QUORATE_NOT_FOUND", message);
+  }
+
+  function demandLevel(): void {
+    const refused = documentsRefusal(engine.replica);
+    if (refused !== null) throw new QuorateError("QUORATE_UNSAFE", refused);
+  }
+
+  async function silence(
+    request: SilenceRecipientsRequestProto,
+  ): Promise<SilenceRecipientsResponseProto> {
+    const { forMs, reason, by } = request;
+    if (forMs < 1 || forMs > SILENCE_MS_MAX) {
+      throw new QuorateError("QUORATE_USAGE", "a silence lasts for 30 days at most");
+    }
+    demandLevel();
+    demandKnown(recipients(), request.recipients);
+    const fromMs = clock.wallMs();
+    const untilMs = fromMs + forMs;
+    const about = partsOf(eventFilterFromProto(request.events));
+    const told = { fromMs, untilMs, ...about, reason: reason.slice(0, REASON_LENGTH_MAX), by };
+    // One for each, so that each can be ended
+    const added = request.recipients.map((name) => ({
+      id: randomUUID(),
+      recipients: [name],
+      ...told,
+    }));
+    await changeSilences(by, (present) =>
+      added.reduce((before, one) => withSilence(before, one, fromMs), present),
+    );
+    return { untilMs };
+  }
+
+  async function end({ recipients: names, by }: EndSilencesRequestProto): Promise<object> {
+    const nowMs = clock.wallMs();
+    const isOf = ({ recipients: silenced }: Silence, name: string): boolean =>
+      silenced.includes(name);
+    await changeSilences(by, (present) => {
+      const known = present.filter((one) => inForce(one, nowMs));
+      const loud = names.filter((name) => !known.some((one) => isOf(one, name)));
+      if (loud.length > 0) {
+        const message = `${loud.join(", ")}: not silenced. Nothing was changed`;
+        throw new QuorateError("QUORATE_NOT_FOUND", message);
+      }
+      const isMeant = (one: Silence): boolean =>
+        names.length === 0 || names.some((name) => isOf(one, name));
+      return endSilences(present, isMeant, nowMs);
+    });
+    return {};
+  }
+
+  function changeSilences(
+    by: string,
+    change: (present: readonly Silence[]) => readonly Silence[],
+  ): Promise<void> {
+    return retryStale(async () => {
+      const expected = engine.replica.documents.get(SILENCES_DOCUMENT)?.version ?? 0;
+      const changed = change(parseSilences(textOf(SILENCES_DOCUMENT)));
+      if (changed.length > SILENCES_MAX) {
+        const message = `the cluster keeps ${SILENCES_MAX} silences at most: end some first`;
+        throw new QuorateError("QUORATE_USAGE", message);
+      }
+      const document = { name: SILENCES_DOCUMENT, expected, text: silencesText(changed), by };
+      const atMs = clock.wallMs();
+      await requests.submit((requestId) => ({ kind: "document", atMs, requestId, ...document }));
+    });
+  }
+
+  const test = notifyTest(parts);
+  const implementation: NotifyServiceServer = {
+    listRecipients: rpcHandler(list, log),
+    testRecipient: rpcHandler((request: TestRecipientRequestProto) => {
+      demandLevel();
+      demandKnown(recipients(), [request.recipient]);
+      return test(request);
+    }, log),
+    listDeadLetters: rpcHandler(listLetters, log),
+    takeDeadLetters: rpcHandler(take, log),
+    silenceRecipients: rpcHandler(silence, log),
+    endSilences: rpcHandler(end, log),
+  };
+  return { definition: NotifyServiceService, implementation };
+}
+
+/** How it goes with each recipient. */
+export function recipientReports(replica: Replica, nowMs: number): readonly RecipientReport[] {
+  const { cursors, outbox, deadLetters, documents } = replica;
+  return reportRecipients({
+    recipients: parseRecipients(documents.get(RECIPIENTS_DOCUMENT)?.text ?? null),
+    cursors: [...cursors].map(([recipient, position]) => ({ recipient, position })),
+    outbox,
+    givenUpFor: deadLetters.map(({ recipient }) => recipient),
+    silences: parseSilences(documents.get(SILENCES_DOCUMENT)?.text ?? null),
+    nowMs,
+  });
+}
+
+/** @throws QuorateError QUORATE_NOT_FOUND for a name that no recipient and no sink has. */
+function demandKnown(recipients: readonly ListedRecipient[], names: readonly string[]): void {
+  const unknown = names.filter((name) => !recipients.some(({ route }) => isNamed(route, name)));
+  if (unknown.length === 0) return;
+  const known = recipients.map(({ route }) => route.name).join(", ") || "none yet";
+  const message = `there is no recipient ${unknown.join(", ")}. There are: ${known}`;
+  throw new QuorateError("QUORATE_NOT_FOUND", message);
+}
+
+function statusOf({ kind, route, trouble, silences, ...report }: RecipientReport): RecipientStatus {
+  const { name, sink = name } = route;
+  return {
+    ...report,
+    name,
+    sink,
+    kind,
+    gets: filterOf(route),
+    sinceMs: trouble?.sinceMs ?? null,
+    reason: trouble?.reason ?? "",
+    later: holdTexts(route.hold ?? {}),
+    silences: silences.map(silenceStatusOf),
+  };
+}
+
+function silenceStatusOf(silence: Silence): SilenceStatus {
+  const { recipients, untilMs, types: match, nodes, resources, reason, by, fromMs: atMs } = silence;
+  const events = filterOf({ match, nodes, resources });
+  return { recipient: recipients.join(", "), untilMs, events, reason, by, atMs };
+}
+
+type Lists = Partial<Record<"match" | "nodes" | "resources", readonly string[] | undefined>>;
+
+function filterOf({
+  match = [],
+  severityMin = "info",
+  nodes = [],
+  resources = [],
+}: Lists & Partial<Pick<Route, "severityMin">>): EventFilter {
+  return { match, severityMin, nodes, resources };
+}
+
+/** Only what leaves something out. */
+function partsOf({
+  match: types,
+  nodes,
+  resources,
+}: EventFilter): Pick<Silence, "types" | "nodes" | "resources"> {
+  const lists = Object.entries({ types, nodes, resources });
+  return Object.fromEntries(lists.filter(([, list]) => list.length > 0));
+}

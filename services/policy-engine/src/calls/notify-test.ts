@@ -1,0 +1,78 @@
+/**
+ * `quorate notify test`: an event for one recipient, and what the notifier that delivers says of
+ * it.
+ */
+import { type Engine, ownAlarm } from "@quorate/policy-engine";
+import type { ClusterEvent, NodeName } from "@quorate/core";
+import { type Clock, deferred } from "@quorate/runtime";
+import type { TestRecipientRequestProto, TestRecipientResponseProto } from "@quorate/wire";
+import type { Outbox } from "@quorate/policy-engine";
+import type { Requests } from "./requests.ts";
+
+export interface NotifyTestParts {
+  readonly config: { readonly node: NodeName };
+  readonly engine: Pick<Engine, "replica">;
+  readonly requests: Pick<Requests, "submit">;
+  readonly outbox: Pick<Outbox, "follow">;
+  readonly clock: Pick<Clock, "wallMs">;
+}
+
+const WAIT_MS = 60_000;
+
+/** The cluster keeps documents, and the recipient is known. */
+export function notifyTest(
+  parts: NotifyTestParts,
+): (request: TestRecipientRequestProto) => Promise<TestRecipientResponseProto> {
+  const { config, engine, requests, clock } = parts;
+  return async ({ recipient, by }) => {
+    const message = `This is a test of the alerts for ${recipient}, which ${by} asked for`;
+    const about = { severity: "info", node: config.node, resource: null, message } as const;
+    const test = { ...about, ...ownAlarm("notifier.test", { recipient, by }) };
+    const atMs = clock.wallMs();
+    const outcome = await requests.submit((requestId) => ({
+      kind: "alarm",
+      atMs,
+      requestId,
+      ...test,
+    }));
+    return answerOf(await outcomeOf(parts, `${outcome.index}.0`), engine);
+  };
+}
+
+/** Null: nobody has said anything. */
+async function outcomeOf(
+  { engine, outbox }: NotifyTestParts,
+  place: string,
+): Promise<ClusterEvent | null> {
+  const find = (): ClusterEvent | undefined =>
+    engine.replica.outbox.findLast(
+      ({ type, data }) => type === "notifier.test-ended" && data["event"]?.split("-")[0] === place,
+    );
+  const { promise, resolve } = deferred<ClusterEvent | null>();
+  const look = (): void => {
+    const found = find();
+    if (found !== undefined) resolve(found);
+  };
+  const stop = outbox.follow(look);
+  const timer = setTimeout(() => resolve(null), WAIT_MS);
+  look();
+  try {
+    return await promise;
+  } finally {
+    clearTimeout(timer);
+    stop();
+  }
+}
+
+function answerOf(
+  ended: ClusterEvent | null,
+  { replica }: NotifyTestParts["engine"],
+): TestRecipientResponseProto {
+  if (ended === null) {
+    const where = replica.view.dc === null ? "" : ` on ${replica.view.dc}`;
+    const reason = `the notifier${where} has said nothing of it for ${WAIT_MS / 1_000} s`;
+    return { delivered: false, elapsedMs: undefined, reason };
+  }
+  const { outcome, elapsedMs, reason = "" } = ended.data;
+  return { delivered: outcome === "delivered", elapsedMs: Number(elapsedMs), reason };
+}

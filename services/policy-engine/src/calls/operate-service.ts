@@ -1,0 +1,149 @@
+/**
+ * OperateService: everyday work on resources and nodes, with the changes that the command makes.
+ */
+import { type Caller, refusalOf } from "@quorate/access";
+import {
+  type CibOperation,
+  type MoveWish,
+  clearOperation,
+  enableOperation,
+  findResource,
+  hasTransientAttribute,
+  moveOperations,
+  nodeOperation,
+} from "@quorate/cib";
+import type { Engine } from "@quorate/policy-engine";
+import { QuorateError } from "@quorate/core";
+import { type Clock, type Logger, rpcHandler } from "@quorate/runtime";
+import { moveSubject } from "@quorate/scheduler";
+import {
+  type ClearMovesRequestProto,
+  type EnableResourceRequestProto,
+  type MoveResourceRequestProto,
+  type MoveResourceResponseProto,
+  type OperateServiceServer,
+  OperateServiceService,
+  type StandbyNodeRequestProto,
+  cibVersionToProto,
+} from "@quorate/wire";
+import { type CibChangerParts, createCibChanger } from "./cib-changer.ts";
+
+export interface OperateServiceParts extends CibChangerParts {
+  readonly engine: Pick<Engine, "replica">;
+  /** Who makes a call. If absent, whoever can call may change everything. */
+  readonly callerOf?: (call: object) => Caller;
+  readonly clock: Clock;
+  readonly log: Logger;
+}
+
+const HOUR_MS = 3_600_000;
+/** Later years have five digits, which no date in a CIB has. */
+const END_MS_MAX = Date.UTC(9999, 0);
+const LOCAL: Caller = { kind: "local" };
+const SET_ATTRIBUTE = "/quorate.policy.v1.PolicyService/SetAttribute";
+
+type Version = ReturnType<typeof cibVersionToProto>;
+
+export function createOperateService(parts: OperateServiceParts): {
+  readonly definition: typeof OperateServiceService;
+  readonly implementation: OperateServiceServer;
+} {
+  const { engine, requests, callerOf = () => LOCAL, clock, log } = parts;
+  const { replica } = engine;
+  const changeCib = createCibChanger(parts);
+
+  /** What the document has now decides about the change: it must have what others were told. */
+  async function latest(): Promise<typeof replica.cib> {
+    await requests.ask((requestId) => ({ kind: "read", requestId }));
+    return replica.cib;
+  }
+
+  async function change(
+    operations: readonly CibOperation[],
+    who: { readonly by: string; readonly caller: Caller },
+  ): Promise<{ version: Version }> {
+    for (const operation of operations) await changeCib(operation, who);
+    return { version: cibVersionToProto(replica.cib.version) };
+  }
+
+  async function moveResource(
+    { resource, node, lifetimeMs, by }: MoveResourceRequestProto,
+    call: object,
+  ): Promise<MoveResourceResponseProto> {
+    const cib = await latest();
+    if (findResource(cib.root, resource) === null) throw noResource(resource);
+    const nowMs = clock.wallMs();
+    const subject = moveSubject(cib, nowMs, resource);
+    const [now, ...others] = subject.nodes;
+    const place = node ?? now;
+    if (place === undefined || (!node && others.length > 0)) {
+      const where = now === undefined ? "nowhere" : `on ${subject.nodes.join(", ")}`;
+      throw new QuorateError("QUORATE_USAGE", `${resource} runs ${where}: name a node for it`);
+    }
+    if (!replica.nodes.has(place)) throw noNode(place);
+    const endMs = lifetimeMs === 0 ? null : nowMs + (lifetimeMs ?? HOUR_MS);
+    if (endMs !== null && endMs >= END_MS_MAX) {
+      throw new QuorateError("QUORATE_USAGE", "the lifetime is too long: 0 means until ClearMoves");
+    }
+    const kind = node ? "prefer" : "ban";
+    const wish: MoveWish = { resource, node: place, kind, role: subject.role, endMs };
+    const who = { by, caller: callerOf(call) };
+    return { ...(await change(moveOperations(cib.root, wish, nowMs), who)), endMs };
+  }
+
+  async function clearMoves(
+    { resource, by }: ClearMovesRequestProto,
+    call: object,
+  ): Promise<{ version: Version }> {
+    const { root } = await latest();
+    if (findResource(root, resource) === null) throw noResource(resource);
+    const operation = clearOperation(root, resource);
+    return change(operation === null ? [] : [operation], { by, caller: callerOf(call) });
+  }
+
+  async function enableResource(
+    { resource, enabled, by }: EnableResourceRequestProto,
+    call: object,
+  ): Promise<{ version: Version }> {
+    const operation = enableOperation((await latest()).root, { resource, enabled });
+    if (operation === null) throw noResource(resource);
+    return change([operation], { by, caller: callerOf(call) });
+  }
+
+  async function standbyNode(
+    { node, standby, by }: StandbyNodeRequestProto,
+    call: object,
+  ): Promise<{ version: Version }> {
+    const cib = await latest();
+    const [name, caller] = ["standby", callerOf(call)];
+    const operation = nodeOperation(cib.root, { node, name, value: standby ? "on" : "off" });
+    if (operation === null) throw noNode(node);
+    // One until the next restart would win over the permanent one, so it goes
+    const isHidden = hasTransientAttribute(cib.root, node, name);
+    const subject = { node, name };
+    const refused = isHidden ? refusalOf({ path: SET_ATTRIBUTE, subject }, caller, cib) : null;
+    if (refused !== null) throw new QuorateError("QUORATE_FORBIDDEN", refused);
+    const changed = await change([operation], { by, caller });
+    if (!isHidden) return changed;
+    const atMs = clock.wallMs();
+    const setting = { kind: "attribute", atMs, node, name, value: null } as const;
+    await requests.submit((requestId) => ({ ...setting, requestId }));
+    return change([], { by, caller });
+  }
+
+  const implementation: OperateServiceServer = {
+    moveResource: rpcHandler(moveResource, log),
+    clearMoves: rpcHandler(clearMoves, log),
+    enableResource: rpcHandler(enableResource, log),
+    standbyNode: rpcHandler(standbyNode, log),
+  };
+  return { definition: OperateServiceService, implementation };
+}
+
+function noResource(resource: string): QuorateError {
+  return new QuorateError("QUORATE_NOT_FOUND", `the CIB has no resource ${resource}`);
+}
+
+function noNode(node: string): QuorateError {
+  return new QuorateError("QUORATE_NOT_FOUND", `the CIB has no node ${node}`);
+}

@@ -1,0 +1,64 @@
+/**
+ * Node attributes of the configuration. Whoever sets one waits until it is committed, as for any
+ * change of the CIB.
+ */
+import {
+  attribute,
+  makeElement,
+  nodeAttributePairs,
+  nodeAttributeXml,
+  serializeXml,
+} from "@quorate/cib";
+import type { Engine } from "@quorate/policy-engine";
+import { type NodeName, reasonOf } from "@quorate/core";
+import type { Clock } from "@quorate/runtime";
+import type { AttributeSetting } from "./attribute-desk.ts";
+import type { Requests } from "./requests.ts";
+
+export interface PermanentAttributes {
+  get(node: NodeName, name: string): string | null;
+  /** Says why it was not changed; null: it was. */
+  set(change: AttributeSetting): Promise<string | null>;
+}
+
+/** Stands in the event of the change. */
+const BY = "an agent";
+
+export function createPermanentAttributes(options: {
+  readonly engine: Pick<Engine, "replica">;
+  readonly requests: Pick<Requests, "submit">;
+  readonly clock: Clock;
+}): PermanentAttributes {
+  const { engine, requests, clock } = options;
+
+  async function change(section: "nodes", xml: string, isRemoval: boolean): Promise<string | null> {
+    const operation = isRemoval
+      ? ({ kind: "delete", section, xml } as const)
+      : ({ kind: "modify", section, xml, allowCreate: true } as const);
+    try {
+      const about = { atMs: clock.wallMs(), by: BY, operation };
+      await requests.submit((requestId) => ({ kind: "cib", requestId, ...about }));
+      return null;
+    } catch (error) {
+      return reasonOf(error);
+    }
+  }
+
+  return {
+    get(node, name) {
+      const [pair] = nodeAttributePairs(engine.replica.cib.root, { node, name });
+      return pair === undefined ? null : attribute(pair, "value");
+    },
+    async set({ node, name, value }) {
+      const { root } = engine.replica.cib;
+      const [pair] = nodeAttributePairs(root, { node, name });
+      if ((pair === undefined ? null : attribute(pair, "value")) === value) return null;
+      if (value === null) {
+        const id = attribute(pair!, "id") ?? "";
+        return change("nodes", serializeXml(makeElement("nvpair", { id })), true);
+      }
+      const xml = nodeAttributeXml(root, { node, name, value });
+      return xml === null ? `the CIB has no node ${node}` : change("nodes", xml, false);
+    },
+  };
+}

@@ -1,0 +1,127 @@
+/**
+ * PolicyService: what people ask and order. Writes go through the log; reads are answered from this
+ * node's replica.
+ */
+import { randomUUID } from "node:crypto";
+import { type Engine, explain } from "@quorate/policy-engine";
+import { FEATURE_LEVEL, QuorateError } from "@quorate/core";
+import { type Clock, type Logger, type QuorateConfig, rpcHandler } from "@quorate/runtime";
+import {
+  type ChangeNodeRequestProto,
+  type CleanupRequestProto,
+  type ConfirmFenceRequestProto,
+  type FenceHistoryRequestProto,
+  type FinishUpgradeRequestProto,
+  type PolicyServiceServer,
+  type SetAttributeRequestProto,
+  type WhyRequestProto,
+  clusterStatusToProto,
+  fenceRecordToProto,
+  memberChangeFromProto,
+} from "@quorate/wire";
+import { alarmCall } from "./alarm-call.ts";
+import { decisionCalls } from "./decision-calls.ts";
+import type { DecisionStore } from "../store/decision-store.ts";
+import { fenceCall } from "./fence-call.ts";
+import type { Outbox } from "@quorate/policy-engine";
+import { type RehearseCallParts, rehearseCall } from "./rehearse-call.ts";
+import type { Requests } from "./requests.ts";
+import type { StatusReader } from "../status/status-reader.ts";
+import { fenceRecord } from "../status/status-view.ts";
+
+export interface PolicyServiceOptions {
+  readonly config: QuorateConfig;
+  readonly engine: Engine;
+  readonly requests: Requests;
+  readonly outbox: Outbox;
+  readonly decisions: DecisionStore;
+  readonly status: StatusReader;
+  readonly askGateway: RehearseCallParts["askGateway"];
+  readonly clock: Clock;
+  readonly log: Logger;
+}
+
+export function createPolicyService(options: PolicyServiceOptions): PolicyServiceServer {
+  const { config, engine, requests, outbox, decisions, status, askGateway, clock, log } = options;
+
+  function why({ resource, node }: WhyRequestProto): { lines: string[]; json: string | undefined } {
+    const explained = explain(engine.replica, {
+      resource,
+      node: node ?? null,
+      nowMs: clock.wallMs(),
+    });
+    if (!explained.ok) throw new QuorateError("QUORATE_NOT_FOUND", explained.error);
+    return { lines: [...explained.value.lines], json: JSON.stringify(explained.value.facts) };
+  }
+
+  return {
+    status: rpcHandler(
+      ({ brief }) => ({ status: clusterStatusToProto(brief === true ? status.brief() : status()) }),
+      log,
+    ),
+    why: rpcHandler(why, log),
+    fenceNode: rpcHandler(fenceCall({ engine, requests, outbox, clock, log }), log),
+    confirmFence: rpcHandler(async ({ node, by }: ConfirmFenceRequestProto) => {
+      await requests.submit((requestId) => ({
+        kind: "fenceConfirmed",
+        atMs: clock.wallMs(),
+        requestId,
+        target: node,
+        by,
+      }));
+      return {};
+    }, log),
+    rehearseFencing: rpcHandler(rehearseCall({ engine, askGateway, newId: randomUUID }), log),
+    fenceHistory: rpcHandler(({ node }: FenceHistoryRequestProto) => {
+      const records = engine.replica.fences
+        .filter(({ target }) => (node ?? null) === null || target === node)
+        .toReversed();
+      return { records: records.map((record) => fenceRecordToProto(fenceRecord(record))) };
+    }, log),
+    cleanup: rpcHandler(async ({ resource, node, by }: CleanupRequestProto) => {
+      await requests.submit((requestId) => ({
+        kind: "cleanup",
+        atMs: clock.wallMs(),
+        requestId,
+        resource,
+        node: node ?? null,
+        by,
+      }));
+      return {};
+    }, log),
+    setAttribute: rpcHandler(async ({ node, name, value }: SetAttributeRequestProto) => {
+      await requests.submit((requestId) => ({
+        kind: "attribute",
+        atMs: clock.wallMs(),
+        requestId,
+        node,
+        name,
+        value: value ?? null,
+      }));
+      return {};
+    }, log),
+    changeNode: rpcHandler(async ({ change, node, by }: ChangeNodeRequestProto) => {
+      await requests.submit((requestId) => ({
+        kind: "members",
+        atMs: clock.wallMs(),
+        requestId,
+        change: memberChangeFromProto(change),
+        node,
+        by,
+      }));
+      return {};
+    }, log),
+    finishUpgrade: rpcHandler(async ({ by }: FinishUpgradeRequestProto) => {
+      await requests.submit((requestId) => ({
+        kind: "featureLevel",
+        atMs: clock.wallMs(),
+        requestId,
+        level: FEATURE_LEVEL,
+        by,
+      }));
+      return { featureLevel: engine.replica.featureLevel };
+    }, log),
+    raiseAlarm: rpcHandler(alarmCall({ cluster: config.cluster, engine, requests, clock }), log),
+    ...decisionCalls({ engine, decisions, node: config.node, log }),
+  };
+}

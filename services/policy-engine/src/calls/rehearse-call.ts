@@ -1,0 +1,92 @@
+/** `quorate fence rehearse`: asks the gateways of other nodes for the power of each node. */
+import {
+  type Engine,
+  type FencingProof,
+  type RehearsalStep,
+  judgeRehearsal,
+  planRehearsal,
+} from "@quorate/policy-engine";
+import { type NodeName, QuorateError } from "@quorate/core";
+import {
+  type FenceReply,
+  type FenceRequest,
+  fenceDevices,
+  requestTimes,
+} from "@quorate/fencing-gateway";
+import type { RehearseFencingRequestProto, RehearseFencingResponseProto } from "@quorate/wire";
+
+export interface RehearseCallParts {
+  readonly engine: Pick<Engine, "replica" | "report">;
+  /** Never rejects. */
+  readonly askGateway: (gateway: NodeName, request: FenceRequest) => Promise<FenceReply>;
+  readonly newId: () => string;
+}
+
+/**
+ * A device that does not answer so soon would hold up a failover, too, unless `pcmk_status_timeout`
+ * allows it.
+ */
+const TIMEOUT_MS = 30_000;
+const AT_ONCE = 4;
+/** Questions are answered whoever asks. */
+const ANYBODY = { term: 1, view: 0 };
+
+/** Asks one device for the power of one node, through the gateway that would fence it. */
+export async function prove(
+  { engine, askGateway, newId }: RehearseCallParts,
+  step: RehearsalStep,
+): Promise<FencingProof> {
+  const { target, device, gateway } = step;
+  const reply = await askGateway(gateway, {
+    authority: ANYBODY,
+    fenceId: newId(),
+    action: "status",
+    target,
+    targetBootId: null,
+    devices: [device],
+    ...requestTimes([device], { action: "status", target, deviceTimeoutMs: TIMEOUT_MS }),
+  });
+  return judgeRehearsal(step, reply, isHeard(engine, target));
+}
+
+export function rehearseCall(
+  parts: RehearseCallParts,
+): (request: RehearseFencingRequestProto) => Promise<RehearseFencingResponseProto> {
+  return async ({ device = null }) => {
+    const { cib } = parts.engine.replica;
+    const isKnown = device === null || fenceDevices(cib.root).some(({ id }) => id === device);
+    if (!isKnown) throw new QuorateError("QUORATE_NOT_FOUND", `no fence device ${device}`);
+    return { proofs: await proveAll(parts, device) };
+  };
+}
+
+/** `device`: id of one; null: all. Sorted by node and device. */
+export async function proveAll(
+  parts: RehearseCallParts,
+  device: string | null,
+): Promise<FencingProof[]> {
+  const { steps, gaps } = planRehearsal(parts.engine.replica, device);
+  const proofs: FencingProof[] = [...gaps];
+  const queue = [...steps];
+  const worker = async (): Promise<void> => {
+    for (let step = queue.shift(); step !== undefined; step = queue.shift()) {
+      proofs.push(await prove(parts, step));
+    }
+  };
+  await Promise.all(Array.from({ length: AT_ONCE }, worker));
+  return proofs.toSorted(byNodeAndDevice);
+}
+
+function isHeard({ report }: RehearseCallParts["engine"], node: NodeName): boolean {
+  if (report === null) return false;
+  const peer = report.peers.find((one) => one.node === node);
+  return report.node === node || peer?.state === "alive";
+}
+
+function byNodeAndDevice(a: FencingProof, b: FencingProof): number {
+  const [one, other] = [a, b].map(({ node, device }) => `${node} ${device ?? ""}`) as [
+    string,
+    string,
+  ];
+  return one < other ? -1 : 1;
+}

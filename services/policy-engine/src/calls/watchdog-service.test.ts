@@ -1,0 +1,49 @@
+/** What the process that keeps the watchdog is told, and what becomes of its word. */
+import { emptyCib } from "@quorate/cib";
+import { type Engine, type EngineInput, applyCommand, createReplica } from "@quorate/policy-engine";
+import { silentLogger } from "@quorate/runtime";
+import {
+  type MayLiveRequestProto,
+  type MayLiveResponseProto,
+  standingFromProto,
+} from "@quorate/wire";
+import { expect, test } from "vitest";
+import { createWatchdogService } from "./watchdog-service.ts";
+
+const ASKED: MayLiveRequestProto = {
+  bootId: "a1",
+  session: "s",
+  number: 1,
+  resetsWithinMs: 20_000,
+};
+
+test("an answer is of the state after a confirmed read, and the notice goes into the log", async () => {
+  const replica = createReplica(["a"], emptyCib());
+  const posted: EngineInput[] = [];
+  const { implementation } = createWatchdogService({
+    node: "a",
+    loop: {
+      engine: { replica } as Engine,
+      ask(input, onOutcome) {
+        expect(input.kind).toBe("read");
+        const members = [{ node: "a", bootId: "a1" }];
+        const view = { kind: "view", atMs: 1, dc: "a", members, gone: [] } as const;
+        onOutcome(applyCommand(replica, 1, view));
+      },
+      post: (input) => void posted.push(input),
+    },
+    clock: { wallMs: () => 7 },
+    log: silentLogger,
+  });
+  type Call = Parameters<typeof implementation.mayLive>[0];
+  const answer = await new Promise<MayLiveResponseProto | null | undefined>((resolve) => {
+    const call = { request: ASKED, getPath: () => "mayLive" } as Call;
+    implementation.mayLive(call, (_error, response) => resolve(response));
+  });
+  expect(answer?.announcedMs).toBeUndefined();
+  expect(standingFromProto(answer!.standing)).toBe("member");
+  const requestId = "watchdog/a1/s/1";
+  const about = { atMs: 7, requestId, node: "a", name: "quorate-watchdog" } as const;
+  const command = { kind: "attribute", ...about, value: "20000ms/a1" };
+  expect(posted).toEqual([{ kind: "request", requestId, command }]);
+});

@@ -1,0 +1,47 @@
+/** WatchdogService: whether this life of the node may go on. Offered on its unix socket only. */
+import { randomUUID } from "node:crypto";
+import { type PolicyLoop, answerWatchdog } from "@quorate/policy-engine";
+import { type Clock, type Logger, rpcHandler } from "@quorate/runtime";
+import {
+  type MayLiveRequestProto,
+  type MayLiveResponseProto,
+  type WatchdogServiceServer,
+  WatchdogServiceService,
+  standingToProto,
+} from "@quorate/wire";
+import { refusalError } from "./requests.ts";
+
+export interface WatchdogParts {
+  readonly node: string;
+  readonly loop: Pick<PolicyLoop, "ask" | "post" | "engine">;
+  readonly clock: Pick<Clock, "wallMs">;
+  readonly log: Logger;
+}
+
+export function createWatchdogService({ node, loop, clock, log }: WatchdogParts): {
+  readonly definition: typeof WatchdogServiceService;
+  readonly implementation: WatchdogServiceServer;
+} {
+  function mayLive(request: MayLiveRequestProto): Promise<MayLiveResponseProto> {
+    const { bootId, session, number, resetsWithinMs = null } = request;
+    const question = {
+      requestId: randomUUID(),
+      life: { node, bootId },
+      session,
+      word: { number, resetsWithinMs },
+      wallMs: () => clock.wallMs(),
+    };
+    return new Promise((resolve, reject) => {
+      answerWatchdog(loop, question, (failure, { standing, announcedMs }) => {
+        if (failure !== null) reject(refusalError(failure));
+        else
+          resolve({ standing: standingToProto(standing), announcedMs: announcedMs ?? undefined });
+      });
+    });
+  }
+
+  return {
+    definition: WatchdogServiceService,
+    implementation: { mayLive: rpcHandler(mayLive, log) },
+  };
+}

@@ -1,0 +1,157 @@
+/**
+ * The ways into a policy-engine for all but the administrators of its node: a socket for the other
+ * users of the machine, and in secure clusters a port for nodes and users from elsewhere. Each call
+ * is checked by access-guard.ts.
+ */
+import { join } from "node:path";
+import { type Caller, USERS_DOCUMENT, parseUsers, userOfKey } from "@quorate/access";
+import { child } from "@quorate/cib";
+import type { Engine } from "@quorate/policy-engine";
+import { isSameNode, parseNetwork } from "@quorate/core";
+import {
+  type Clock,
+  type GuardedCall,
+  type Logger,
+  type PeerCertificate,
+  type QuorateConfig,
+  type RpcService,
+  type TlsRpcServer,
+  every,
+  parseHostPort,
+  rpcListen,
+  serveRpc,
+  serveTlsRpc,
+  tlsFilesOf,
+} from "@quorate/runtime";
+import { type CallerOf, createAccessGuard } from "./access-guard.ts";
+import { keepControlPort } from "./control-port.ts";
+import { type LoginParts, createLoginService } from "../calls/login-service.ts";
+import { createOwnerProof } from "./owner-proof.ts";
+
+export interface ControlDoors {
+  /** The control port that is open; null: none is. */
+  readonly port: number | null;
+  close(deadlineMs: number): Promise<void>;
+}
+
+export interface ControlDoorsOptions {
+  readonly config: Pick<QuorateConfig, "node" | "paths">;
+  readonly engine: Pick<Engine, "replica">;
+  /** `HOST:PORT`; null: no port. */
+  readonly control: string | null;
+  /** For those who have the right. Made for each way again, as it must know who calls. */
+  readonly services: (callerOf: CallerOf) => readonly RpcService[];
+  /** For everybody who reaches the port; they check a token. */
+  readonly strangers: readonly RpcService[];
+  readonly login: LoginParts;
+  readonly clock: Clock;
+  readonly log: Logger;
+}
+
+/** Everybody may write here, and nobody can touch what others made. */
+const PROOF_PLACE = "/tmp";
+const EVERYBODY = 0o666;
+/** How soon a right ends that was taken away. */
+const RECHECK_MS = 250;
+
+export async function openControlDoors(options: ControlDoorsOptions): Promise<ControlDoors> {
+  const { config, engine, control, services, strangers, login, clock, log } = options;
+  const guard = createAccessGuard({ engine, log });
+  const proofs = createOwnerProof({ place: PROOF_PLACE, clock });
+  const local = await serveRpc({
+    addresses: [`unix:${join(config.paths.run, "control.sock")}`],
+    services: [...services(guard.callerOf), createLoginService(login, { proofs })],
+    guard: (call) => {
+      const user = call.proof === null ? null : proofs.userOf(call.proof);
+      guard.check(call, user === null ? STRANGER : { kind: "user", user }, config.node);
+    },
+    mode: EVERYBODY,
+    log,
+  });
+  const files = tlsFilesOf(config.paths);
+  const port = control === null ? null : await keepControlPort({ files, open: openPort, log });
+
+  function openPort(): Promise<TlsRpcServer> {
+    const certificates = new WeakMap<object, PeerCertificate>();
+    const certificateOf = (call: object): PeerCertificate | null => certificates.get(call) ?? null;
+    return serveTlsRpc({
+      address: control!,
+      files,
+      services: [
+        ...services(guard.callerOf),
+        ...strangers,
+        createLoginService(login, { certificateOf }),
+      ],
+      guard: (call: GuardedCall, peer: PeerCertificate | null) => {
+        if (peer !== null) certificates.set(call.key, peer);
+        guard.check(call, callerWith(engine, peer), addressOf(call.peer));
+      },
+      isKnown: (peer) => callerWith(engine, peer).kind !== "stranger",
+      log,
+    });
+  }
+
+  /** What rights depend on; the status changes all the time, and is no part of that. */
+  const source = (): readonly unknown[] => {
+    const { cib, documents } = engine.replica;
+    return [child(cib.root, "configuration"), documents.get(USERS_DOCUMENT)?.version];
+  };
+  let seen = source();
+  const stop = every(RECHECK_MS, () => {
+    const now = source();
+    if (now.every((one, at) => one === seen[at])) return;
+    seen = now;
+    for (const door of [local, port]) {
+      door
+        ?.recheck()
+        .catch((error: unknown) => log.error({ error }, "rights cannot be checked again"));
+    }
+  });
+
+  return {
+    get port() {
+      return port?.port ?? null;
+    },
+    async close(deadlineMs) {
+      stop();
+      await Promise.all([local.close(deadlineMs), port?.close(deadlineMs)]);
+    },
+  };
+}
+
+/** Control ports of all nodes, this one's first; none: the cluster has no such ports. */
+export function controlAddresses({
+  config,
+  engine,
+}: {
+  readonly config: Pick<QuorateConfig, "node" | "nodes" | "secure" | "rpc">;
+  readonly engine: Pick<Engine, "replica">;
+}): readonly string[] {
+  const { control } = rpcListen(config);
+  if (control === null) return [];
+  const text = engine.replica.documents.get("network")?.text;
+  const network = text === undefined ? null : parseNetwork(text);
+  const nodes = network?.ok === true ? network.value.nodes : config.nodes;
+  const port = network?.ok === true ? network.value.ports.control : parseHostPort(control).port;
+  const own = nodes.filter(({ name }) => isSameNode(name, config.node));
+  const others = nodes.filter((node) => !own.includes(node));
+  return [...own, ...others].map(({ address }) => {
+    const host = address.includes(":") ? `[${address}]` : address;
+    return `${host}:${port}`;
+  });
+}
+
+const STRANGER: Caller = { kind: "stranger" };
+
+function callerWith({ replica }: Pick<Engine, "replica">, peer: PeerCertificate | null): Caller {
+  if (peer === null) return STRANGER;
+  if (peer.isOfCluster) return { kind: "node" };
+  const users = parseUsers(replica.documents.get(USERS_DOCUMENT)?.text ?? null);
+  const name = users.ok ? userOfKey(users.value, peer.pin) : null;
+  return name === null ? STRANGER : { kind: "user", user: { name, groups: [] } };
+}
+
+/** `10.0.0.1:5000` -> `10.0.0.1`. */
+function addressOf(peer: string): string {
+  return peer.replace(/:\d+$/, "").replace(/^::ffff:/, "");
+}

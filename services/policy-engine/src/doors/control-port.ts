@@ -1,0 +1,69 @@
+/**
+ * The control port as long as the policy-engine runs: opened as soon as there are certificates, and
+ * with the new ones when they were renewed. A port that cannot be opened is no reason to do without
+ * this node.
+ */
+import { stat } from "node:fs/promises";
+import { reasonOf } from "@quorate/core";
+import { type Logger, type TlsFiles, type TlsRpcServer, every } from "@quorate/runtime";
+
+export interface ControlPort {
+  /** The real one; null: it is not open. */
+  readonly port: number | null;
+  recheck(): Promise<void>;
+  close(deadlineMs: number): Promise<void>;
+}
+
+const LOOK_MS = 1_000;
+
+/** Resolves after the first attempt. */
+export async function keepControlPort(options: {
+  readonly files: TlsFiles;
+  readonly open: () => Promise<TlsRpcServer>;
+  readonly log: Logger;
+}): Promise<ControlPort> {
+  const { files, open, log } = options;
+  let server: TlsRpcServer | null = null;
+  /** Of the files that are in use. */
+  let age = "";
+  let trouble = "";
+  let looking: Promise<void> | null = null;
+
+  async function look(): Promise<void> {
+    try {
+      const now = await ageOf(files);
+      if (server === null) server = await open();
+      else if (now !== age) await server.renew();
+      age = now;
+      trouble = "";
+    } catch (error) {
+      const why = reasonOf(error);
+      if (why !== trouble)
+        log.error({ why }, "the control port cannot be opened or renewed; retrying");
+      trouble = why;
+    }
+  }
+
+  await look();
+  const stop = every(LOOK_MS, () => {
+    looking ??= look().finally(() => {
+      looking = null;
+    });
+  });
+  return {
+    get port() {
+      return server?.port ?? null;
+    },
+    recheck: async () => server?.recheck(),
+    async close(deadlineMs) {
+      stop();
+      await looking;
+      await server?.close(deadlineMs);
+    },
+  };
+}
+
+async function ageOf({ caFile, certFile, keyFile }: TlsFiles): Promise<string> {
+  const known = await Promise.all([caFile, certFile, keyFile].map((file) => stat(file)));
+  return known.map(({ mtimeMs, ino }) => `${mtimeMs} ${ino}`).join();
+}

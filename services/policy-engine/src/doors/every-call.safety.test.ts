@@ -1,0 +1,172 @@
+/**
+ * Without a right nobody commands anything: every call of the contracts, to the control port of a
+ * cluster that the test starts, by each kind of caller.
+ */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { Client, Metadata, type ServiceError, credentials } from "@grpc/grpc-js";
+import { listedCalls, rightOf } from "@quorate/access";
+import { makeUserCertificate, pinOf } from "@quorate/runtime";
+import { X509Certificate } from "node:crypto";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { type LoneNode, startLoneNode } from "../../../../integration-tests/peers/lone-node.ts";
+
+const ROLES = ["observer", "operator", "administrator", "revoked"] as const;
+const TARGETS = ROLES.map((name) => {
+  const role = name === "revoked" ? "administrator" : name;
+  return `<acl_target id="${name}1"><role id="${role}"/></acl_target>`;
+});
+const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>
+  <crm_config><cluster_property_set id="o"><nvpair id="a" name="enable-acl" value="true"/></cluster_property_set></crm_config>
+  <nodes><node id="1" uname="n1"/></nodes><resources/><constraints/><acls>${TARGETS.join("")}</acls>
+</configuration><status/></cib>`;
+
+interface Certificate {
+  readonly certificate: string;
+  readonly key: string;
+}
+
+let node: LoneNode;
+let other: LoneNode;
+const callers = new Map<string, Certificate | null>([["stranger", null]]);
+
+function nodeCertificate({ folder }: LoneNode): Certificate {
+  const pem = readFileSync(join(folder, "data", "tls", "node.pem"), "utf8");
+  return { certificate: pem, key: pem };
+}
+
+beforeAll(async () => {
+  node = await startLoneNode({ cluster: "mine", cib: CIB });
+  other = await startLoneNode({ cluster: "others", cib: CIB });
+  const users: [string, unknown][] = [];
+  for (const role of ROLES) {
+    const own = await makeUserCertificate(role);
+    callers.set(role, own);
+    const key = pinOf(new X509Certificate(own.certificate).publicKey).toString("hex");
+    users.push([`${role}1`, { id: role, certificates: [{ key, addedAt: 0, from: "test" }] }]);
+  }
+  const put = async (expected: number, all: typeof users): Promise<number> =>
+    node.client.putDocument({
+      name: "users",
+      expected,
+      text: JSON.stringify(Object.fromEntries(all)),
+      by: "test",
+    });
+  await put(await put(0, users), users.slice(0, -1));
+  callers.set("another cluster's node", nodeCertificate(other));
+  callers.set("node", nodeCertificate(node));
+}, 180_000);
+afterAll(async () => {
+  await Promise.all([node.stop(), other.stop()]);
+});
+
+function clientWith(own: Certificate | null): Client {
+  const ca = readFileSync(join(node.folder, "data", "tls", "ca.pem"));
+  const [key, certificate] =
+    own === null ? [null, null] : [Buffer.from(own.key), Buffer.from(own.certificate)];
+  const check = { checkServerIdentity: () => undefined };
+  const options = { "grpc.ssl_target_name_override": "quorate" };
+  return new Client(node.controlPort, credentials.createSsl(ca, key, certificate, check), options);
+}
+
+/** With an empty request: whoever may call gets an answer or an error about that. */
+function outcomeOf(path: string, client: Client): Promise<string> {
+  const asIs = (bytes: Buffer): Buffer => bytes;
+  return new Promise<string>((resolve) => {
+    const limit = { deadline: Date.now() + 60_000 };
+    const told = (error: ServiceError | null): void => resolve(judge(path, error));
+    const call = client.makeServerStreamRequest(
+      path,
+      asIs,
+      asIs,
+      Buffer.alloc(0),
+      new Metadata(),
+      limit,
+    );
+    call.on("data", () => {
+      resolve("allowed");
+      call.cancel();
+    });
+    call.on("error", told).on("end", () => resolve("allowed"));
+  });
+}
+
+function judge(path: string, error: ServiceError | null): string {
+  const [code] = error?.metadata.get("quorate-code") ?? [];
+  if (code === "QUORATE_FORBIDDEN") return "refused";
+  // UNIMPLEMENTED: the port does not even have it
+  if (code === undefined) {
+    return error?.code === 12 ? "refused" : `status ${error?.code}: ${error?.details}`;
+  }
+  // What strangers may ask needs a token, and there is none in the request
+  return rightOf(path) === "anyone" ? "refused" : "allowed";
+}
+
+test("who may call what", async () => {
+  const rows: string[] = [];
+  const clients = [...callers].map(([name, own]) => [name, clientWith(own)] as const);
+  for (const path of listedCalls()) {
+    const outcomes = await Promise.all(
+      clients.map(async ([name, client]) => [name, await outcomeOf(path, client)] as const),
+    );
+    const odd = outcomes.filter(([, outcome]) => outcome !== "allowed" && outcome !== "refused");
+    expect(odd, path).toEqual([]);
+    const allowed = outcomes.filter(([, outcome]) => outcome === "allowed").map(([name]) => name);
+    rows.push(`${path.replace(/^.*\.(\w+)\//, "$1 ")}: ${allowed.join(", ") || "-"}`);
+  }
+  for (const [, client] of clients) client.close();
+  expect(rows.join("\n")).toMatchInlineSnapshot(`
+    "CibService Query: observer, operator, administrator, node
+    CibService Apply: observer, operator, administrator, node
+    CibService Verify: observer, operator, administrator, node
+    EventService Follow: observer, operator, administrator, node
+    EventService CommitCursor: administrator, node
+    EventService Cursors: observer, operator, administrator, node
+    PolicyService Status: observer, operator, administrator, node
+    PolicyService Why: observer, operator, administrator, node
+    PolicyService FenceNode: administrator, node
+    PolicyService ConfirmFence: administrator, node
+    PolicyService FenceHistory: observer, operator, administrator, node
+    PolicyService RehearseFencing: administrator, node
+    PolicyService Cleanup: operator, administrator, node
+    PolicyService SetAttribute: administrator, node
+    PolicyService RaiseAlarm: administrator, node
+    PolicyService ChangeNode: administrator, node
+    PolicyService FinishUpgrade: administrator, node
+    PolicyService ListDecisions: observer, operator, administrator, node
+    PolicyService GetDecision: administrator, node
+    OperateService MoveResource: observer, operator, administrator, node
+    OperateService ClearMoves: observer, operator, administrator, node
+    OperateService EnableResource: observer, operator, administrator, node
+    OperateService StandbyNode: observer, operator, administrator, node
+    DocumentService GetDocument: observer, operator, administrator, node
+    DocumentService PutDocument: administrator, node
+    NotifyService ListRecipients: observer, operator, administrator, node
+    NotifyService TestRecipient: operator, administrator, node
+    NotifyService ListDeadLetters: observer, operator, administrator, node
+    NotifyService TakeDeadLetters: operator, administrator, node
+    NotifyService SilenceRecipients: operator, administrator, node
+    NotifyService EndSilences: operator, administrator, node
+    LoginService AskOwner: -
+    LoginService ProveOwner: -
+    LoginService Login: -
+    LoginService Invite: administrator, node
+    JoinService Describe: -
+    JoinService Inspect: -
+    JoinService Enter: -
+    JoinService Admit: -
+    KeyService RotateKeys: -
+    PreflightService Preflight: administrator, node
+    RecoveryService PlanRecovery: -
+    RecoveryService Recover: -
+    WatchdogService MayLive: -
+    MembershipService Watch: -
+    MembershipService ReportProgress: -
+    MembershipService Seed: -
+    MembershipService Leave: -
+    ExecutorService Submit: -
+    ExecutorService WatchResults: -
+    FencingGatewayService Fence: -
+    NotifierService Status: -"
+  `);
+}, 240_000);

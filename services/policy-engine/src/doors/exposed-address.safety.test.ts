@@ -1,0 +1,52 @@
+/** The whole service, with a control interface that others could reach. */
+import { randomBytes } from "node:crypto";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { connect } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import {
+  createRpcClient,
+  parseConfig,
+  silentLogger,
+  systemClock,
+  unaryCall,
+} from "@quorate/runtime";
+import { PolicyServiceClient } from "@quorate/wire";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
+import { type PolicyEngine, createPolicyEngine } from "../service.ts";
+
+let folder: string;
+let engine: PolicyEngine;
+let port: number;
+
+beforeEach(async () => {
+  folder = mkdtempSync(join(tmpdir(), "quorate-exposed-"));
+  [port = 0] = await freePorts(1);
+  writeFileSync(join(folder, "key"), randomBytes(32).toString("hex"), { mode: 0o600 });
+  const paths = `{ data: ${folder}, run: ${folder}, keyFile: ${folder}/key }`;
+  // This machine only, by an address that does not look like it
+  const rpc = `{ listen: "[::ffff:127.0.0.1]:${port}" }`;
+  const text = `{ cluster: t, node: n1, nodes: [{ name: n1, address: 127.0.0.1 }], paths: ${paths}, rpc: ${rpc}, nats: { servers: ["nats://127.0.0.1:1"] } }`;
+  const config = parseConfig({ file: "test.yaml", text, env: {} });
+  engine = createPolicyEngine({ config, log: silentLogger, clock: systemClock });
+  await engine.start();
+});
+afterEach(async () => {
+  await engine.stopIntake();
+  await engine.close();
+  rmSync(folder, { recursive: true });
+});
+
+test("without tls it is not opened; the service runs on, and its status says so", async () => {
+  const client = createRpcClient(PolicyServiceClient, `unix:${join(folder, "policy-engine.sock")}`);
+  const { status } = await unaryCall(client, "status", {}, 10_000);
+  client.close();
+  expect(status?.warnings.join("\n")).toContain(`NOT OPEN on [::ffff:127.0.0.1]:${port}`);
+  const outcome = await new Promise((resolve) => {
+    const socket = connect(port, "127.0.0.1", () => resolve("open"));
+    socket.on("error", ({ code }: NodeJS.ErrnoException) => resolve(code));
+    socket.on("connect", () => socket.destroy());
+  });
+  expect(outcome).toBe("ECONNREFUSED");
+});

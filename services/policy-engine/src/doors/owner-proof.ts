@@ -1,0 +1,137 @@
+/**
+ * Which user of this machine is at the other end of a unix socket. Node.js does not tell, so the
+ * caller makes a folder whose name only he was told, and the kernel says whose it is.
+ */
+import { randomBytes } from "node:crypto";
+import { lstat, rmdir, stat } from "node:fs/promises";
+import { join } from "node:path";
+import type { User } from "@quorate/access";
+import { QuorateError } from "@quorate/core";
+import { type Clock, runProcess } from "@quorate/runtime";
+
+export interface OwnerProof {
+  /** Names a folder, and a secret that counts once the folder was seen. */
+  ask(): { readonly folder: string; readonly proof: string };
+  /** @throws QuorateError QUORATE_FORBIDDEN when the folder is not there, or not as asked for. */
+  prove(proof: string): Promise<User>;
+  /** Null: it was never proven, or long ago. */
+  userOf(proof: string): User | null;
+}
+
+export interface OwnerProofOptions {
+  /** Everybody may make folders here, and nobody can rename those of others. */
+  readonly place: string;
+  readonly clock: Clock;
+}
+
+const ASKED_MAX = 1_000;
+const ASKED_MS = 30_000;
+const PROVEN_MAX = 2_000;
+/** Of one user: who forgets his proofs does not push out those of others. */
+const PROVEN_MAX_EACH = 50;
+const PROVEN_MS = 12 * 3_600_000;
+const FOLDER_MODE = 0o700;
+/** File systems take the time of the last tick of the kernel. */
+const TICK_MS = 50;
+const LOOKUP_MS = 5_000;
+
+interface Asked {
+  readonly folder: string;
+  readonly atMs: number;
+  readonly atWallMs: number;
+}
+
+interface Proven {
+  readonly uid: number;
+  readonly user: User;
+  readonly atMs: number;
+}
+
+export function createOwnerProof({ place, clock }: OwnerProofOptions): OwnerProof {
+  const asked = new Map<string, Asked>();
+  const proven = new Map<string, Proven>();
+  /** One for each user at a time: programs are started for it. */
+  const lookups = new Map<number, Promise<User>>();
+
+  function forgetOld(): void {
+    const nowMs = clock.nowMs();
+    for (const [proof, { atMs }] of asked) if (nowMs - atMs > ASKED_MS) asked.delete(proof);
+    for (const [proof, { atMs }] of proven) if (nowMs - atMs > PROVEN_MS) proven.delete(proof);
+    for (const proof of [...asked.keys()].slice(0, -ASKED_MAX)) asked.delete(proof);
+  }
+
+  function userWith(uid: number): Promise<User> {
+    const present = lookups.get(uid);
+    if (present !== undefined) return present;
+    const lookup = lookUpUser(uid).finally(() => lookups.delete(uid));
+    lookups.set(uid, lookup);
+    return lookup;
+  }
+
+  function keep(proof: string, owner: Proven): void {
+    const own = [...proven].filter(([, { uid }]) => uid === owner.uid).map(([key]) => key);
+    const all = [...proven.keys()];
+    for (const old of own.slice(0, Math.max(0, own.length + 1 - PROVEN_MAX_EACH)))
+      proven.delete(old);
+    for (const old of all.slice(0, Math.max(0, all.length + 1 - PROVEN_MAX))) proven.delete(old);
+    proven.set(proof, owner);
+  }
+
+  return {
+    ask() {
+      const folder = join(place, `quorate-${randomBytes(16).toString("hex")}`);
+      const proof = randomBytes(32).toString("hex");
+      asked.set(proof, { folder, atMs: clock.nowMs(), atWallMs: clock.wallMs() });
+      forgetOld();
+      return { folder, proof };
+    },
+    async prove(proof) {
+      forgetOld();
+      const question = asked.get(proof);
+      asked.delete(proof);
+      if (question === undefined) throw refusal("nobody was asked for this proof, or too long ago");
+      const uid = await ownerOf(place, question);
+      await rmdir(question.folder).catch(() => undefined); // its owner removes it then
+      const user = await userWith(uid);
+      keep(proof, { uid, user, atMs: clock.nowMs() });
+      return user;
+    },
+    userOf(proof) {
+      forgetOld();
+      return proven.get(proof)?.user ?? null;
+    },
+  };
+}
+
+/** A folder that was moved, mounted or linked there is not one that was made there. */
+async function ownerOf(place: string, { folder, atWallMs }: Asked): Promise<number> {
+  const [around, found] = await Promise.all([stat(place), lstat(folder).catch(() => null)]);
+  if (found === null) {
+    throw refusal(`${folder} was not made, or not in the ${place} that the cluster's services see`);
+  }
+  const isNew = Math.min(found.ctimeMs, found.birthtimeMs || found.ctimeMs) >= atWallMs - TICK_MS;
+  const isAsAsked = found.isDirectory() && (found.mode & 0o777) === FOLDER_MODE;
+  if (!isAsAsked || !isNew || found.dev !== around.dev) {
+    throw refusal(`${folder} is no new folder with mode 0700`);
+  }
+  return found.uid;
+}
+
+/** A number without a name, as in a container, is in no access list. */
+async function lookUpUser(uid: number): Promise<User> {
+  if (uid === 0) return { name: "root", groups: ["root"] };
+  const entry = await outputOf("getent", ["passwd", String(uid)]);
+  const name = entry.split(":")[0] || `uid ${uid}`;
+  const groups = entry === "" ? "" : await outputOf("id", ["-Gnz", "--", name]);
+  return { name, groups: groups.split("\0").filter((group) => group !== "") };
+}
+
+async function outputOf(command: string, args: readonly string[]): Promise<string> {
+  const env = { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", LC_ALL: "C" };
+  const { code, stdout } = await runProcess({ command, args, env, timeoutMs: LOOKUP_MS }).result;
+  return code === 0 ? stdout.trim() : "";
+}
+
+function refusal(message: string): QuorateError {
+  return new QuorateError("QUORATE_FORBIDDEN", message);
+}

@@ -1,0 +1,38 @@
+/** The configuration as its addresses are now: they may change while the policy-engine runs. */
+import type { ListedNodes } from "@quorate/policy-engine";
+import { type QuorateConfig, findNetwork, witnessesOf } from "@quorate/runtime";
+
+/** A file that lists the same nodes as the cluster is as good as none. */
+export function listedNodes(config: QuorateConfig): ListedNodes {
+  const voters = config.nodes.map(({ name }) => name);
+  const network = findNetwork(config.paths).network ?? config.initialNetwork;
+  const common = network?.nodes.map(({ name }) => name) ?? [];
+  const isOfCluster = voters.toSorted().join(" ") === common.toSorted().join(" ");
+  return { voters, witnesses: witnessesOf(config), isOfCluster };
+}
+
+type Follower = (config: QuorateConfig) => void;
+
+export class LiveConfig {
+  #present: QuorateConfig;
+  readonly #followers: Follower[] = [];
+
+  constructor(config: QuorateConfig) {
+    this.#present = config;
+  }
+
+  get present(): QuorateConfig {
+    return this.#present;
+  }
+
+  use(config: QuorateConfig): void {
+    this.#present = config;
+    for (const follower of this.#followers) follower(config);
+  }
+
+  /** Called now, and at each change: it may have changed since the follower was made. */
+  follow(follower: Follower): void {
+    this.#followers.push(follower);
+    follower(this.#present);
+  }
+}

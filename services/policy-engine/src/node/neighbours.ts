@@ -1,0 +1,151 @@
+/**
+ * This node's other services: membership tells who is heard, the executor is told what to do when
+ * the node is alone.
+ */
+import type { EngineInput } from "@quorate/policy-engine";
+import { type NodeName, reasonOf } from "@quorate/core";
+import type { Operation } from "@quorate/executor";
+import type { MembershipReport } from "@quorate/membership";
+import {
+  type LifeSigns,
+  type Logger,
+  type QuorateConfig,
+  createRpcClient,
+  every,
+  followStream,
+  serviceAddress,
+  unaryCall,
+} from "@quorate/runtime";
+import {
+  ExecutorServiceClient,
+  MembershipServiceClient,
+  type WatchResponseProto,
+  type WatchResultsResponseProto,
+  executorRequestToProto,
+  membershipReportFromProto,
+  operationResultFromProto,
+  partToProto,
+} from "@quorate/wire";
+import type { StandIn } from "./stand-in.ts";
+
+export interface Neighbours {
+  start(): void;
+  seed(members: readonly NodeName[]): void;
+  executeLocal(operation: Operation): void;
+  close(): void;
+}
+
+const RETRY_MS = 100;
+const CALL_TIMEOUT_MS = 1_000;
+const PROGRESS_MS = 500;
+
+export interface NeighboursOptions {
+  readonly config: QuorateConfig;
+  readonly log: Logger;
+  readonly standIn: StandIn;
+  /** Of the services in the same process; null: they are told by gRPC. */
+  readonly signs: LifeSigns | null;
+  /** Called before the engine hears of it. */
+  readonly onReport: (report: MembershipReport) => void;
+  readonly post: (input: EngineInput) => void;
+}
+
+export function createNeighbours({
+  config,
+  log,
+  standIn,
+  signs,
+  onReport: tellReport,
+  post,
+}: NeighboursOptions): Neighbours {
+  const membership = createRpcClient(
+    MembershipServiceClient,
+    serviceAddress(config.paths.run, "membership"),
+  );
+  const executor = createRpcClient(
+    ExecutorServiceClient,
+    serviceAddress(config.paths.run, "executor"),
+  );
+  const closers: (() => void)[] = [];
+  let members: readonly NodeName[] = [];
+
+  function tell(what: string, call: Promise<unknown>): void {
+    call.catch((error: unknown) =>
+      log.debug({ what, why: reasonOf(error) }, "a neighbour did not answer"),
+    );
+  }
+  const sendSeed = (): void => {
+    if (members.length > 0)
+      tell("seed", unaryCall(membership, "seed", { members: [...members] }, CALL_TIMEOUT_MS));
+  };
+
+  function onReport(report: MembershipReport): void {
+    standIn.heard(report);
+    tellReport(report);
+    post({ kind: "membership", report });
+  }
+
+  function start(): void {
+    const reports = followStream<WatchResponseProto>({
+      open: () =>
+        membership.watch({
+          signIntervalMs: signs === null ? config.membership.beatIntervalMs : 0,
+          part: partToProto("policyEngine"),
+        }),
+      onMessage: ({ report }) => {
+        if (report === undefined || report === null) standIn.onSign();
+        else onReport(membershipReportFromProto(report));
+      },
+      onState: (state) => {
+        log.info({ state }, "membership stream");
+        standIn.onStream(state);
+        if (state === "open") sendSeed(); // a membership process that restarted must know whom it should hear
+      },
+      retryMs: RETRY_MS,
+    });
+    const results = followStream<WatchResultsResponseProto>({
+      open: () => executor.watchResults({}),
+      onMessage: ({ result }) =>
+        void (
+          result !== undefined &&
+          post({ kind: "localResult", result: operationResultFromProto(result) })
+        ),
+      onState: () => {},
+      retryMs: RETRY_MS,
+    });
+    const stopProgress = every(PROGRESS_MS, () => {
+      if (signs !== null) return signs.give("policyEngine");
+      const part = partToProto("policyEngine");
+      tell("progress", unaryCall(membership, "reportProgress", { part }, CALL_TIMEOUT_MS));
+    });
+    closers.push(
+      () => reports.close(),
+      () => results.close(),
+      stopProgress,
+    );
+  }
+
+  return {
+    start,
+    seed(next) {
+      members = next;
+      sendSeed();
+    },
+    executeLocal: (operation) =>
+      tell(
+        "executeLocal",
+        unaryCall(
+          executor,
+          "submit",
+          { request: executorRequestToProto({ kind: "executeLocal", operation }) },
+          CALL_TIMEOUT_MS,
+        ),
+      ),
+    close() {
+      standIn.close();
+      for (const close of closers) close();
+      membership.close();
+      executor.close();
+    },
+  };
+}

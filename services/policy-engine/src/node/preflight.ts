@@ -1,0 +1,189 @@
+/**
+ * Looks at all machines of the cluster: each policy-engine gathers the facts of its own machine
+ * when it is asked, and whoever asks judges those of all (@quorate/preflight). Changes nothing.
+ */
+import type { Engine, FencingProof } from "@quorate/policy-engine";
+import { type BusSubjects, type NodeName, isSameNode, reasonOf } from "@quorate/core";
+import { GATHER_MS, gatherFacts } from "@quorate/machine";
+import {
+  type ClockReading,
+  type NodeFacts,
+  type NodeReport,
+  type PeerFacts,
+  type PreflightNeeds,
+  judgePreflight,
+  preflightNeeds,
+  readFacts,
+} from "@quorate/preflight";
+import {
+  type Clock,
+  type Logger,
+  type QuorateConfig,
+  createProcessStarter,
+  programVersion,
+} from "@quorate/runtime";
+import {
+  type PreflightReport,
+  decodePreflightAnswer,
+  decodePreflightQuestion,
+  encodePreflightAnswer,
+  encodePreflightQuestion,
+} from "@quorate/wire";
+import type { Detours } from "../bus/detours.ts";
+import type { LiveConfig } from "./live-config.ts";
+
+export interface Preflight {
+  /** What a machine has to look for before it joins, for `gatherFacts`. Holds no secrets. */
+  needs(): PreflightNeeds;
+  /** With a newcomer only what is about it is told, and no fence device is asked. */
+  check(newcomer?: Newcomer): Promise<PreflightReport>;
+  /** What another policy-engine asks. */
+  answer(payload: Uint8Array): Promise<Uint8Array>;
+}
+
+/** A machine that is no member yet. `clock`: against that of this node. */
+export interface Newcomer {
+  readonly facts: NodeFacts;
+  readonly clock: ClockReading | null;
+}
+
+export interface PreflightParts {
+  readonly config: Pick<QuorateConfig, "cluster" | "node" | "paths">;
+  readonly live: Pick<LiveConfig, "present">;
+  readonly engine: Pick<Engine, "electorate" | "replica" | "report">;
+  readonly detours: Pick<Detours, "busTo">;
+  readonly subjects: Pick<BusSubjects, "preflight">;
+  readonly askFenceDevices: () => Promise<readonly FencingProof[]>;
+  readonly clock: Pick<Clock, "nowMs" | "wallMs">;
+  readonly log: Logger;
+}
+
+const CLOCK_TIMEOUT_MS = 2_000;
+/** The quickest answer tells the time best. */
+const CLOCK_QUESTIONS = 3;
+/** What is under way when the time is over may take some seconds more. */
+const FACTS_TIMEOUT_MS = GATHER_MS + 15_000;
+
+export function createPreflight(parts: PreflightParts): Preflight {
+  const { config, live, engine, clock, log } = parts;
+  const version = programVersion();
+  let underWay: Promise<NodeFacts> | null = null;
+
+  function needs(): PreflightNeeds {
+    const known = live.present.nodes;
+    const nodes = members().map((name) => {
+      const place = known.find((one) => one.name === name);
+      return { name, address: place?.address ?? null, isWitness: place?.witness === true };
+    });
+    return preflightNeeds(engine.replica.cib, nodes);
+  }
+
+  function members(): readonly NodeName[] {
+    const { voters, learners } = engine.electorate;
+    return [...new Set([config.node, ...voters, ...learners])].toSorted();
+  }
+
+  /** Whoever asks meanwhile gets the same. */
+  function ownFacts(): Promise<NodeFacts> {
+    underWay ??= gather().finally(() => {
+      underWay = null;
+    });
+    return underWay;
+  }
+
+  async function gather(): Promise<NodeFacts> {
+    const starter = createProcessStarter(log);
+    try {
+      const { node, paths } = config;
+      const { run } = starter;
+      return await gatherFacts({ node, version, needs: needs(), paths, run, peers: peers() });
+    } finally {
+      starter.close();
+    }
+  }
+
+  function peers(): readonly PeerFacts[] {
+    const known = engine.report?.peers ?? [];
+    return known.map(({ node, links }) => ({
+      node,
+      links: links.map(({ link, up }) => ({ link, isHeard: up })),
+    }));
+  }
+
+  async function reportOf(node: NodeName): Promise<NodeReport> {
+    if (node === config.node) {
+      const here = { aheadMs: 0, uncertaintyMs: 0 };
+      return { node, facts: await ownFacts(), silence: "", clock: here };
+    }
+    try {
+      const time = await clockOf(node);
+      const { facts } = await ask(node, { facts: true }, FACTS_TIMEOUT_MS);
+      const read = readFacts(facts ?? "");
+      const silence = read === null ? "its answer cannot be read: it has another version" : "";
+      return { node, facts: read, silence, clock: time };
+    } catch (error) {
+      log.info({ node, why: reasonOf(error) }, "a node does not tell about its machine");
+      return { node, facts: null, silence: silenceOf(node), clock: null };
+    }
+  }
+
+  async function clockOf(node: NodeName): Promise<ClockReading> {
+    const readings: ClockReading[] = [];
+    while (readings.length < CLOCK_QUESTIONS) {
+      const [askedMs, askedWallMs] = [clock.nowMs(), clock.wallMs()];
+      const { wallMs } = await ask(node, { facts: false }, CLOCK_TIMEOUT_MS);
+      const half = (clock.nowMs() - askedMs) / 2;
+      readings.push({ aheadMs: wallMs - askedWallMs - half, uncertaintyMs: half });
+    }
+    return readings.toSorted((a, b) => a.uncertaintyMs - b.uncertaintyMs)[0]!;
+  }
+
+  async function ask(
+    node: NodeName,
+    question: Parameters<typeof encodePreflightQuestion>[0],
+    timeoutMs: number,
+  ): Promise<ReturnType<typeof decodePreflightAnswer>> {
+    const bus = parts.detours.busTo(node);
+    const payload = encodePreflightQuestion(question);
+    const subject = parts.subjects.preflight(node);
+    return decodePreflightAnswer(await bus.request(subject, payload, timeoutMs));
+  }
+
+  function silenceOf(node: NodeName): string {
+    const peer = engine.report?.peers.find((one) => one.node === node);
+    return peer?.state === "alive"
+      ? "its policy-engine does not answer, or has an older version"
+      : "it is not heard";
+  }
+
+  return {
+    needs,
+    async check(newcomer) {
+      // It may take the place of a machine that is gone
+      const isOther = (node: NodeName): boolean =>
+        newcomer === undefined || !isSameNode(node, newcomer.facts.node);
+      const nodes = members().filter(isOther);
+      const [reports, fencing] = await Promise.all([
+        Promise.all(nodes.map(reportOf)),
+        newcomer === undefined ? parts.askFenceDevices() : undefined,
+      ]);
+      const added: NodeReport[] =
+        newcomer === undefined ? [] : [{ node: newcomer.facts.node, ...newcomer, silence: "" }];
+      const rows = judgePreflight({
+        needs: needs(),
+        nodes: [...reports, ...added],
+        links: live.present.membership.links.map(({ name, port, multicast = null }) => {
+          return { name, port, multicast };
+        }),
+        ...(newcomer === undefined ? {} : { newcomer: newcomer.facts.node }),
+        ...(fencing === undefined ? {} : { fencing }),
+      });
+      return { cluster: config.cluster, nodes, rows };
+    },
+    async answer(payload) {
+      const { facts: isAsked } = decodePreflightQuestion(payload);
+      const facts = isAsked ? JSON.stringify(await ownFacts()) : undefined;
+      return encodePreflightAnswer({ wallMs: clock.wallMs(), facts });
+    },
+  };
+}

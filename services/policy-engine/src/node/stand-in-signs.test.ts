@@ -1,0 +1,53 @@
+/** Membership is a thread of the same process here: its signs of life are in shared memory. */
+import { LifeSigns, createRingSeal, loadConfig, silentLogger } from "@quorate/runtime";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, expect, test, vi } from "vitest";
+import { createStandIn } from "./stand-in.ts";
+
+const dir = mkdtempSync(join(tmpdir(), "quorate-signs-"));
+afterEach(() => {
+  vi.useRealTimers();
+  rmSync(dir, { recursive: true, force: true });
+});
+
+test("beats leave while a thread hangs, and no longer", () => {
+  const file = join(dir, "quorate.yaml");
+  const nodes = [{ name: "n1", address: "127.0.0.1" }];
+  const nats = { servers: ["nats://127.0.0.1:1"] };
+  writeFileSync(file, JSON.stringify({ cluster: "t", node: "n1", nodes, nats }));
+  vi.useFakeTimers();
+  const signs = new LifeSigns();
+  let sent = 0;
+  const standIn = createStandIn({
+    config: loadConfig({ file, env: {} }),
+    bus: { publish: () => void (sent += 1) },
+    seal: createRingSeal({ key: "only-for-this-test", former: null }),
+    clock: { nowMs: () => Date.now(), wallMs: () => Date.now() },
+    log: silentLogger,
+    signs,
+  });
+  const session = "s";
+  standIn.heard({
+    node: "n1",
+    bootId: "b",
+    session,
+    sequence: 1,
+    connectedQuorum: true,
+    peers: [],
+  });
+  const pass = (ms: number, isAlive: boolean): number => {
+    const before = sent;
+    for (let at = 0; at < ms; at += 20) {
+      if (isAlive) signs.give("membership");
+      vi.advanceTimersByTime(20);
+    }
+    return sent - before;
+  };
+  expect(pass(3_000, true)).toBe(0);
+  const made = pass(1_000, false);
+  expect([8, 9]).toContain(made); // one each 100 ms, after a third of the dead time
+  expect(pass(1_000, true)).toBe(0);
+  standIn.close();
+});

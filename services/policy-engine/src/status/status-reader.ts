@@ -1,0 +1,36 @@
+/** The state of the cluster as this node knows it, whenever somebody asks. */
+import type { Clock, QuorateConfig } from "@quorate/runtime";
+import { readConfigTrouble, rpcListen } from "@quorate/runtime";
+import type { ClusterStatus } from "@quorate/wire";
+import { type StatusSource, briefStatus, clusterStatus } from "./status-view.ts";
+
+export interface StatusReaderParts extends Pick<
+  StatusSource,
+  "engine" | "bus" | "disk" | "problems" | "witnesses" | "notes"
+> {
+  readonly config: QuorateConfig;
+  readonly clock: Clock;
+}
+
+export interface StatusReader {
+  (): ClusterStatus;
+  /** Who leads, for who asks all the time. */
+  readonly brief: () => ClusterStatus;
+}
+
+export function createStatusReader({ config, clock, ...parts }: StatusReaderParts): StatusReader {
+  const { refused: closedAddress } = rpcListen(config);
+  const source: StatusSource = {
+    ...parts,
+    closedAddress,
+    cluster: config.cluster,
+    node: config.node,
+    initialDeadTimeMs: config.policyEngine.initialDeadTimeMs,
+    startedAtMs: clock.nowMs(),
+    configTrouble: () => readConfigTrouble(config.paths),
+    proofIntervalMs: config.fencing.rehearsalMinutes * 60_000,
+  };
+  const whole = (): ClusterStatus =>
+    clusterStatus(source, { nowMs: clock.nowMs(), wallMs: clock.wallMs() });
+  return Object.assign(whole, { brief: () => briefStatus(source, clock.wallMs()) });
+}

@@ -1,0 +1,301 @@
+/** What one node says of the cluster, from a log that was applied and what it hears now. */
+import { parseCib } from "@quorate/cib";
+import { type Command, Engine, applyCommand } from "@quorate/policy-engine";
+import { FEATURE_LEVEL, type Problem } from "@quorate/core";
+import type { OperationResult } from "@quorate/executor";
+import type { PeerReport } from "@quorate/membership";
+import { expect, test } from "vitest";
+import { logCodec } from "../store/log-codec.ts";
+import { clusterStatus } from "./status-view.ts";
+
+const BUS = { connected: true, usesOwn: true, ownServer: "nats://a:4222" };
+const PDU = `<primitive id="pdu" class="stonith" type="fence_x"><instance_attributes id="i">
+  <nvpair id="i1" name="pcmk_host_list" value="a b c"/></instance_attributes></primitive>`;
+
+function peer(node: string, change: Partial<PeerReport> = {}): PeerReport {
+  return {
+    node,
+    state: "alive",
+    bootId: `${node}1`,
+    session: node,
+    suspectedBy: [],
+    majoritySuspects: false,
+    mutual: true,
+    progress: null,
+    links: [{ link: "nats", silentMs: 20, up: true }],
+    ...change,
+  };
+}
+
+const SILENT = {
+  state: "suspected",
+  mutual: false,
+  links: [{ link: "nats", silentMs: 12_000, up: false }],
+} as const;
+
+function result(resource: string, task: string, callId: number, rc: number): OperationResult {
+  const agent = { class: "ocf", provider: "test", type: "Dummy" };
+  const operation = {
+    resource,
+    task,
+    intervalMs: 0,
+    timeoutMs: 1,
+    agent,
+    parameters: {},
+    meta: {},
+    targetRc: 0,
+    transitionKey: "1:1:0:k",
+  };
+  return {
+    operation,
+    callId,
+    status: "done",
+    rc,
+    exitReason: "",
+    startedAtMs: 0,
+    rcChangedAtMs: 0,
+    execMs: 1,
+    queueMs: 0,
+  } as OperationResult;
+}
+
+interface Given {
+  readonly devices?: string;
+  readonly peers?: readonly PeerReport[];
+  readonly connectedQuorum?: boolean;
+  readonly members?: readonly string[];
+  readonly history?: readonly OperationResult[];
+  readonly own?: readonly OperationResult[];
+  readonly bus?: typeof BUS;
+  readonly closedAddress?: string | null;
+  /** Names of quorate.yaml; the cluster is that of a, b and c. */
+  readonly listed?: readonly string[];
+  readonly problems?: readonly Problem[];
+  readonly version?: string;
+}
+
+/** Status of node a; `history` is that of a. */
+function statusWith({
+  devices = PDU,
+  peers = [peer("b"), peer("c")],
+  connectedQuorum = true,
+  members = ["a", "b", "c"],
+  history = [],
+  own = [],
+  bus = BUS,
+  closedAddress = null,
+  listed = ["a", "b", "c"],
+  problems = [],
+  version = "2.0.0",
+}: Given) {
+  const parsed =
+    parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/>
+    <resources><primitive id="db" class="ocf" provider="test" type="Dummy"/>${devices}</resources><constraints/></configuration><status/></cib>`);
+  if (!parsed.ok) throw new Error("the document is valid");
+  const engine = new Engine({
+    config: {
+      cluster: "c",
+      node: "a",
+      session: "s",
+      voters: listed,
+      configHash: "h",
+      electionTicks: 20,
+      heartbeatTicks: 2,
+      campaignStaggerMs: 60,
+      helloIntervalMs: 200,
+      requestTimeoutMs: 1,
+      aloneGraceMs: 1,
+      initialCib: null,
+      commandDeadTimeMs: 5_000,
+      admitProgressMs: 2_000,
+      initialDeadTimeMs: 60_000,
+      claimTimeoutMs: 5_000,
+      nodeActionLimit: 4,
+    },
+    codec: logCodec,
+    emptyCib: parsed.value.cib,
+    seed: 1,
+    hash: (text) => text,
+    time: { nowMs: 0, wallMs: 0 },
+    stored: {
+      hardState: { term: 0, votedFor: null, commit: 0 },
+      entries: [],
+      identity: { storeId: "a", clusterUuid: "u", roster: { a: "a", b: "b", c: "c" } },
+    },
+  });
+  const life = (node: string) => ({ node, bootId: `${node}1` });
+  const log: Command[] = [
+    { kind: "view", atMs: 1, dc: "a", members: ["a", "b", "c"].map(life), gone: [] },
+    ...["a", "b", "c"].map((node): Command => ({
+      kind: "joined",
+      atMs: 2,
+      ...life(node),
+      session: node,
+      history: node === "a" ? history : [],
+    })),
+    ...(members.length === 3
+      ? []
+      : [{ kind: "view", atMs: 3, dc: "a", members: members.map(life), gone: [] } as Command]),
+  ];
+  log.forEach((command, at) =>
+    expect(applyCommand(engine.replica, at + 1, command).error).toBeNull(),
+  );
+  const time = { nowMs: 10, wallMs: 1_000_000 };
+  engine.step(
+    [
+      {
+        kind: "membership",
+        report: {
+          node: "a",
+          bootId: "a1",
+          session: "a",
+          sequence: 1,
+          connectedQuorum,
+          peers,
+          version,
+        },
+      },
+    ],
+    time,
+  );
+  engine.step(
+    own.map((one) => ({ kind: "localResult" as const, result: one })),
+    time,
+  );
+  const about = {
+    cluster: "c",
+    node: "a",
+    witnesses: () => [],
+    initialDeadTimeMs: 60_000,
+    startedAtMs: 0,
+  };
+  const disk = { warning: () => null };
+  return clusterStatus(
+    {
+      engine,
+      ...about,
+      bus: () => bus,
+      disk,
+      problems: () => problems,
+      closedAddress,
+      proofIntervalMs: 0,
+    },
+    time,
+  );
+}
+
+const states = (given: Given): string[] =>
+  statusWith(given).nodes.map(({ name, state }) => `${name} ${state}`);
+
+test("each node that is heard has the version that it tells", () => {
+  const peers = [peer("b", { version: "1.0.0" }), peer("c")];
+  const { nodes, featureLevel, featureLevelKnown } = statusWith({ peers });
+  expect(nodes.map(({ version }) => version)).toEqual(["2.0.0", "1.0.0", undefined]);
+  expect([featureLevel, featureLevelKnown]).toEqual([1, FEATURE_LEVEL]);
+  const lost = statusWith({ peers: [peer("b", { ...SILENT, version: "1.0.0" }), peer("c")] });
+  expect(lost.nodes[1]).not.toHaveProperty("version");
+});
+
+test("nodes that are heard are online", () =>
+  expect(states({})).toEqual(["a online", "b online", "c online"]));
+
+test("without quorum a node that is not heard is not online, and the status says so", () => {
+  const status = statusWith({
+    connectedQuorum: false,
+    peers: [peer("b", SILENT), peer("c", SILENT)],
+  });
+  expect(status.nodes.map(({ name, state }) => `${name} ${state}`)).toEqual([
+    "a online",
+    "b UNCLEAN (offline)",
+    "c UNCLEAN (offline)",
+  ]);
+  expect(status.nodes[1]).toMatchObject({
+    online: false,
+    unclean: true,
+    reason: "not heard for 12 s",
+  });
+  expect(status.warnings.join()).toContain("What runs on b, c is not known here");
+});
+
+test("with quorum the majority decides, not the ear of the node that is asked", () => {
+  expect(states({ peers: [peer("b", SILENT), peer("c")] })).toContain("b online");
+  expect(states({ peers: [peer("b", { majoritySuspects: true }), peer("c")] })).toContain(
+    "b UNCLEAN (offline)",
+  );
+});
+
+test("a node that a cold start waits for is awaited on every node, and not online", () => {
+  const status = statusWith({ members: ["a", "b"] });
+  expect(status.nodes[2]).toMatchObject({
+    state: "UNCLEAN (offline)",
+    reason: "not seen since the cluster started",
+  });
+  expect(status.pendingNodes).toEqual([{ node: "c", secondsLeft: 60 }]);
+  expect(status.warnings.join()).toContain("waiting for c (cold start)");
+});
+
+test("what this node has stopped alone is stopped in its status, though no log says it", () => {
+  const given = {
+    connectedQuorum: false,
+    peers: [peer("b", SILENT), peer("c", SILENT)],
+    history: [result("db", "start", 1, 0)],
+  };
+  const db = (own: readonly OperationResult[]) => statusWith({ ...given, own }).resources[0];
+  expect(db([])).toMatchObject({ role: "Started", nodes: ["a"] });
+  expect(db([result("db", "stop", 2, 0)])).toMatchObject({ role: "Stopped", nodes: [] });
+});
+
+test("a start that failed does not count as started", () => {
+  expect(statusWith({ history: [result("db", "start", 1, 0)] }).resources[0]).toMatchObject({
+    role: "Started",
+    failed: false,
+  });
+  expect(statusWith({ history: [result("db", "start", 1, 1)] }).resources[0]).toMatchObject({
+    role: "Unknown",
+    failed: true,
+    nodes: ["a"],
+  });
+});
+
+test("a problem of another node is a warning here; one of this node has its own", () => {
+  const full = (node: string): Problem => {
+    const about = { kind: "disk", severity: "critical", resource: null, sinceMs: 1 } as const;
+    return { ...about, node, text: `${node}: THE DISK IS FULL` };
+  };
+  const { warnings, problems } = statusWith({ problems: [full("a"), full("b")] });
+  expect(warnings.filter((text) => text.includes("DISK"))).toEqual(["b: THE DISK IS FULL"]);
+  expect(problems?.map(({ node }) => node)).toEqual(["a", "b"]);
+});
+
+test("votes are those of the cluster, not of the list", () => {
+  const { votes, warnings } = statusWith({ listed: ["a", "d"] });
+  expect(votes).toEqual({ present: 3, expected: 3, needed: 2 });
+  expect(warnings.join("\n")).toContain("of a lacks b, c and has d, not of this cluster");
+});
+
+test.each([
+  {
+    name: "no fence device",
+    given: { devices: "" },
+    want: /NOTHING IS STARTED: .*no fence device/,
+  },
+  {
+    name: "a device that is never used",
+    given: { devices: PDU.replaceAll("pdu", "x").replace(/value="[^"]*"/, `value="nobody"`) },
+    want: /^Fence device x is never used/m,
+  },
+  { name: "no bus", given: { bus: { ...BUS, connected: false } }, want: /BUS IS DOWN/ },
+  {
+    name: "an address that everybody could use",
+    given: { closedAddress: "0.0.0.0:7421" },
+    want: /NOT OPEN on 0\.0\.0\.0:7421: without rpc\.tls/,
+  },
+  {
+    name: "the bus of another node",
+    given: { bus: { ...BUS, usesOwn: false } },
+    want: /nats:\/\/a:4222.* does not answer/,
+  },
+])("a warning says: $name", ({ given, want }) => {
+  expect(statusWith(given).warnings.join("\n")).toMatch(want);
+  expect(statusWith({}).warnings.join("\n")).not.toMatch(want);
+});

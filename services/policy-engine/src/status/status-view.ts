@@ -1,0 +1,343 @@
+/** The state of the cluster as this node knows it, for displays. A projection: decides nothing. */
+import { clusterValue } from "@quorate/cib";
+import {
+  type Engine,
+  type FenceRecord as LedgerRecord,
+  type Outlook,
+  type Replica,
+  hasFailedStart,
+  pauseText,
+  proofWarnings,
+  waitingRestarts,
+} from "@quorate/policy-engine";
+import { FEATURE_LEVEL, type NodeName, type Problem } from "@quorate/core";
+import type { MembershipReport } from "@quorate/membership";
+import {
+  type ClusterState,
+  type NodeState,
+  type ResourceState,
+  type ResourceTree,
+  readState,
+} from "@quorate/scheduler";
+import {
+  type ClusterStatus,
+  type FenceRecord,
+  type NodeStatus,
+  type ResourceStatus,
+} from "@quorate/wire";
+import type { ConfigTrouble } from "@quorate/runtime";
+import { configWarnings } from "../node/config-warning.ts";
+import type { DiskWatch } from "../store/disk-watch.ts";
+import { type BusState, problemLines, statusWarnings } from "./status-warnings.ts";
+
+const FENCING_SHOWN_MAX = 10;
+
+export interface StatusSource {
+  readonly engine: Engine;
+  readonly cluster: string;
+  readonly node: NodeName;
+  readonly witnesses: () => readonly NodeName[];
+  readonly initialDeadTimeMs: number;
+  readonly startedAtMs: number;
+  readonly bus: () => BusState;
+  readonly disk: Pick<DiskWatch, "warning">;
+  /** All that is known, worst first. */
+  readonly problems: () => readonly Problem[];
+  readonly closedAddress: string | null;
+  /** What could be better. If absent, nothing. */
+  readonly notes?: () => readonly string[];
+  /** What services of this node say of its configuration. If absent, nothing. */
+  readonly configTrouble?: () => readonly ConfigTrouble[];
+  /** How often the way to fence each node is proven; 0: never by itself. */
+  readonly proofIntervalMs: number;
+}
+
+/** Who leads, without a look at nodes and resources, which takes milliseconds. */
+export function briefStatus(
+  { engine, cluster, node }: Pick<StatusSource, "engine" | "cluster" | "node">,
+  atMs: number,
+): ClusterStatus {
+  const { replica, raftStatus, connectedQuorum, electorate } = engine;
+  const { leader } = raftStatus;
+  const haveQuorum = connectedQuorum && leader !== null;
+  const expected = electorate.voters.length;
+  const needed = Math.floor(expected / 2) + 1;
+  return {
+    cluster,
+    stack: "NATS",
+    node,
+    atMs,
+    dc: haveQuorum && replica.view.dc === leader ? leader : null,
+    haveQuorum,
+    votes: { present: votesPresent(engine), expected, needed },
+    featureLevel: replica.featureLevel,
+    cibVersion: replica.cib.version,
+    lastChange: null,
+    options: statusOptions(replica),
+    view: null,
+    nodes: [],
+    resources: [],
+    failedOperations: [],
+    failCounts: [],
+    fencingHistory: [],
+    pendingFencing: [],
+    warnings: [],
+    pendingNodes: [],
+  };
+}
+
+export function clusterStatus(
+  {
+    engine,
+    cluster,
+    node,
+    witnesses,
+    initialDeadTimeMs,
+    startedAtMs,
+    bus,
+    disk,
+    problems,
+    closedAddress,
+    configTrouble,
+    proofIntervalMs,
+    notes,
+  }: StatusSource,
+  time: { nowMs: number; wallMs: number },
+): ClusterStatus {
+  const { replica, report } = engine;
+  const { outlook } = engine;
+  const state = readState(outlook.cib, time.wallMs);
+  const brief = briefStatus({ engine, cluster, node }, time.wallMs);
+  const { haveQuorum } = brief;
+  const fences = replica.fences.toReversed().map(fenceRecord);
+  const known = problems();
+  const secondsLeft = Math.max(
+    0,
+    Math.round((initialDeadTimeMs - (time.nowMs - startedAtMs)) / 1000),
+  );
+  return {
+    ...brief,
+    lastChange:
+      replica.lastChange.atMs === 0
+        ? null
+        : {
+            atMs: replica.lastChange.atMs,
+            by: replica.lastChange.by === "" ? null : replica.lastChange.by,
+          },
+    view:
+      replica.view.id === 0
+        ? null
+        : { id: replica.view.id, members: replica.view.members.map((member) => member.node) },
+    nodes: [...state.nodes]
+      .sort((a, b) => (a.name < b.name ? -1 : 1))
+      .map((item) => nodeStatus(item, { replica, report, state, outlook, witnesses: witnesses() })),
+    resources: state.tree.map((tree) => resourceStatus(tree, { state, outlook })),
+    failedOperations: state.failedOperations,
+    failCounts: state.failCounts,
+    fencingHistory: fences
+      .filter(({ outcome }) => outcome !== "pending")
+      .slice(0, FENCING_SHOWN_MAX),
+    pendingFencing: fences.filter(({ outcome }) => outcome === "pending"),
+    warnings: [
+      ...[disk.warning()].filter((warning) => warning !== null),
+      ...configWarnings(node, configTrouble?.() ?? []),
+      ...statusWarnings({ engine, outlook, haveQuorum, bus: bus(), closedAddress }),
+      ...proofWarnings(replica, { intervalMs: proofIntervalMs, wallMs: time.wallMs }),
+      ...waitingRestarts(replica, time.wallMs).map(pauseText),
+      ...problemLines(known, node),
+    ],
+    problems: known,
+    notes: notes?.() ?? [],
+    featureLevelKnown: FEATURE_LEVEL,
+    pendingNodes: outlook.awaited.map((name) => ({ node: name, secondsLeft })),
+  };
+}
+
+export function fenceRecord(record: LedgerRecord): FenceRecord {
+  const {
+    fenceId,
+    target,
+    action,
+    gateway,
+    device,
+    outcome,
+    reason,
+    detail,
+    startedAtMs,
+    endedAtMs,
+  } = record;
+  return {
+    fenceId,
+    target,
+    action,
+    gateway,
+    device,
+    outcome,
+    reason,
+    detail,
+    startedAtMs,
+    endedAtMs,
+  };
+}
+
+/**
+ * Votes that can be cast: a node that is heard, but has another store than the cluster knows, or an
+ * old one, has none.
+ */
+function votesPresent(engine: Engine): number {
+  const { report, electorate, storeless, clusterUuid, inDoubt, doubtWhy } = engine;
+  const heard = (report?.peers ?? []).filter(({ mutual, state }) => mutual && state === "alive");
+  const cannot = clusterUuid === null ? [] : [...storeless, ...inDoubt];
+  const own = doubtWhy === "" ? 1 : 0;
+  return (
+    own +
+    heard.filter(({ node }) => electorate.voters.includes(node) && !cannot.includes(node)).length
+  );
+}
+
+function statusOptions({ cib }: Replica): ClusterStatus["options"] {
+  return {
+    stonithEnabled: clusterValue(cib, "stonith-enabled"),
+    maintenanceMode: clusterValue(cib, "maintenance-mode"),
+    symmetricCluster: clusterValue(cib, "symmetric-cluster"),
+    noQuorumPolicy: clusterValue(cib, "no-quorum-policy"),
+  };
+}
+
+interface Known {
+  readonly state: ClusterState;
+  readonly outlook: Outlook;
+}
+
+interface NodeContext extends Known {
+  readonly replica: Replica;
+  readonly report: MembershipReport | null;
+  readonly witnesses: readonly NodeName[];
+}
+
+function nodeStatus(
+  node: NodeState,
+  { replica, report, state, outlook, witnesses }: NodeContext,
+): NodeStatus {
+  const reason = outlook.missing.get(node.name) ?? replica.nodes.get(node.name)?.reason ?? "";
+  const peer = report?.peers.find((other) => other.node === node.name);
+  const {
+    name,
+    online,
+    standby,
+    standbyOnFail,
+    maintenance,
+    pending,
+    unclean,
+    shutdown,
+    attributes,
+  } = node;
+  return {
+    name,
+    online,
+    standby,
+    standbyOnFail,
+    maintenance,
+    pending,
+    unclean,
+    shutdown,
+    attributes,
+    state:
+      replica.nodes.get(name)?.bootId === null && witnesses.includes(name)
+        ? witnessWords(name, report)
+        : stateWords(node),
+    bootId: replica.nodes.get(name)?.bootId ?? null,
+    links: (peer?.links ?? []).map(({ link, up, silentMs }) => ({ name: link, up, silentMs })),
+    resourceCount: state.resources.filter(({ runningOn }) => runningOn.includes(name)).length,
+    ...(reason === "" ? {} : { reason }),
+    ...versionOf(name, report),
+  };
+}
+
+/** Of a node that is not heard nobody knows what it will run. */
+function versionOf(name: NodeName, report: MembershipReport | null): Pick<NodeStatus, "version"> {
+  const peer = report?.peers.find(({ node }) => node === name);
+  const isHeard = peer?.state === "alive" || peer?.state === "leaving";
+  const version = name === report?.node ? report.version : isHeard ? peer.version : undefined;
+  return version === undefined ? {} : { version };
+}
+
+/** It is no member for those who run resources, but it votes. */
+function witnessWords(name: NodeName, report: MembershipReport | null): string {
+  const isHeard =
+    name === report?.node ||
+    report?.peers.some(({ node, state }) => node === name && state === "alive") === true;
+  return isHeard ? "witness" : "OFFLINE (witness)";
+}
+
+/** In the order and words that crm_mon users know. */
+function stateWords(node: NodeState): string {
+  if (node.unclean)
+    return node.online
+      ? "UNCLEAN (online)"
+      : node.pending
+        ? "UNCLEAN (pending)"
+        : "UNCLEAN (offline)";
+  if (node.pending) return "pending";
+  if (node.shutdown) return node.online ? "stopping" : "OFFLINE (stopped)";
+  if (node.standbyOnFail && node.online) return "standby (on-fail)";
+  if (node.standby) return node.online ? "standby" : "OFFLINE (standby)";
+  if (node.maintenance) return node.online ? "maintenance" : "OFFLINE (maintenance)";
+  return node.online ? "online" : "OFFLINE";
+}
+
+function resourceStatus(tree: ResourceTree, known: Known): ResourceStatus {
+  const { state } = known;
+  const own = state.resources.find(({ id }) => id === tree.id);
+  const children = tree.children.map((inner) => resourceStatus(inner, known));
+  if (own !== undefined && tree.kind === "primitive") return primitiveStatus(own, known);
+  const nodes = [...new Set(children.flatMap((inner) => inner.nodes))].sort();
+  const roles = children.map(({ role }) => role);
+  const any = (flag: "failed" | "blocked" | "orphan"): boolean =>
+    children.some((inner) => inner[flag]);
+  const all = (flag: "unmanaged" | "disabled"): boolean =>
+    children.length > 0 && children.every((inner) => inner[flag]);
+  return {
+    id: tree.id,
+    kind: tree.kind,
+    promotable: tree.promotable,
+    agent: null,
+    role: highestRole(roles),
+    nodes,
+    failed: any("failed"),
+    blocked: any("blocked"),
+    unmanaged: !tree.managed || all("unmanaged"),
+    disabled: all("disabled"),
+    orphan: any("orphan"),
+    pendingTask: null,
+    children,
+  };
+}
+
+/** How far a start came that failed nobody knows: it has no role, though it must be stopped. */
+function primitiveStatus(own: ResourceState, { outlook }: Known): ResourceStatus {
+  const ids = [own.id, own.configId];
+  const isUnstarted = (node: NodeName): boolean => hasFailedStart(outlook.cib, ids, node);
+  const failed = own.failed && own.runningOn.length > 0 && own.runningOn.every(isUnstarted);
+  const role = failed ? "Unknown" : own.role;
+  return {
+    id: own.id,
+    kind: "primitive",
+    promotable: false,
+    agent: own.agent,
+    role,
+    nodes: [...own.runningOn].sort(),
+    failed: own.failed,
+    blocked: own.blocked,
+    unmanaged: !own.managed,
+    disabled: own.disabled,
+    orphan: own.orphan,
+    pendingTask: own.pendingTask,
+    children: [],
+  };
+}
+
+function highestRole(roles: readonly ResourceStatus["role"][]): ResourceStatus["role"] {
+  const order: readonly ResourceStatus["role"][] = ["Promoted", "Unpromoted", "Started", "Stopped"];
+  return order.find((role) => roles.includes(role)) ?? "Unknown";
+}

@@ -1,0 +1,57 @@
+/** The document that a new cluster begins with, from its file to what the first leader proposes. */
+import { readFile } from "node:fs/promises";
+import { type Cib, liveErrors, parseCib, serializeXml, withoutChild } from "@quorate/cib";
+import { INITIAL_CIB_BYTES_MAX } from "@quorate/policy-engine";
+import { QuorateError, reasonOf } from "@quorate/core";
+import { decodeText } from "@quorate/runtime";
+
+/**
+ * Null without a file. The status section is left out: it is the cluster's own.
+ * @throws QuorateError QUORATE_CONFIG_INVALID with every problem of the document, or its size
+ */
+export async function readInitialCib(file: string | null): Promise<string | null> {
+  if (file === null) return null;
+  const { text: source, guessedLine } = decodeText(await readBytes(file));
+  if (guessedLine !== null) {
+    throw invalid(`is not UTF-8: ${file}:${guessedLine}; convert it, for example with iconv`);
+  }
+  const parsed = parseCib(source);
+  const issues = parsed.ok ? liveErrors(parsed.value.cib.root) : parsed.error.issues;
+  const errors = issues.filter(({ severity }) => severity === "error");
+  if (!parsed.ok || errors.length > 0) {
+    const problems = errors.map(({ place, path, message }) => {
+      const where = place === null ? "" : `${place.line}:${place.column}: `;
+      return `${file}:${where}${path}: ${message}`;
+    });
+    throw invalid(`is not a CIB that can be run:\n${problems.join("\n")}`);
+  }
+  const text = configurationText(parsed.value.cib);
+  const bytes = Buffer.byteLength(text);
+  if (bytes > INITIAL_CIB_BYTES_MAX) throw invalid(tooLarge(file, bytes));
+  return text;
+}
+
+async function readBytes(file: string): Promise<Buffer> {
+  try {
+    return await readFile(file);
+  } catch (cause) {
+    throw invalid(`cannot be read: ${reasonOf(cause)}`);
+  }
+}
+
+/** The document without its status section. */
+export function configurationText({ root }: Pick<Cib, "root">): string {
+  return serializeXml(withoutChild(root, "status", null));
+}
+
+function tooLarge(file: string, bytes: number): string {
+  return [
+    `is too large: the configuration in ${file} takes ${bytes} bytes,`,
+    `and a cluster can begin with ${INITIAL_CIB_BYTES_MAX}. Begin with a part of it,`,
+    "and add the rest with `quorate cib create` when the cluster runs",
+  ].join(" ");
+}
+
+function invalid(what: string): QuorateError {
+  return new QuorateError("QUORATE_CONFIG_INVALID", `policyEngine.initialCib ${what}`);
+}

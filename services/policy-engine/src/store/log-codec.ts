@@ -1,0 +1,10 @@
+/** How entries and snapshots are written: entries as the contracts have them, snapshots as JSON. */
+import type { CommandCodec, ReplicaState } from "@quorate/policy-engine";
+import { decodeCommand, encodeCommand } from "@quorate/wire";
+
+export const logCodec: CommandCodec = {
+  encode: (command) => encodeCommand(command),
+  decode: decodeCommand,
+  encodeState: (state) => Buffer.from(JSON.stringify(state)),
+  decodeState: (data) => JSON.parse(Buffer.from(data).toString()) as ReplicaState,
+};

@@ -1,0 +1,275 @@
+/**
+ * `quorate user`: who may control the cluster, from elsewhere and on its machines, and what each
+ * may do.
+ */
+import { randomBytes } from "node:crypto";
+import {
+  USERS_DOCUMENT,
+  type UserList,
+  areListsOn,
+  parseUsers,
+  userNameProblem,
+  usersText,
+} from "@quorate/access";
+import {
+  READY_ROLES,
+  type XmlElement,
+  attribute,
+  child,
+  children,
+  freeId,
+  makeElement,
+  serializeXml,
+} from "@quorate/cib";
+import type { QuorateClient } from "@quorate/client";
+import {
+  type Cli,
+  CommandFailure,
+  EXIT,
+  type OutputAs,
+  addToldChange,
+  fetchCib,
+  findContext,
+  readContexts,
+  withOutputAs,
+} from "@quorate/console";
+import { retryStale } from "@quorate/core";
+import { type Command, InvalidArgumentError } from "commander";
+
+const VALID_MINUTES = 60;
+const ID_BYTES = 8;
+
+export function addUserCommands(program: Command, cli: Cli): void {
+  const user = program
+    .command("user")
+    .description("who may control the cluster, and what each may do");
+  const addition = user
+    .command("add <name>")
+    .description(
+      "give a user a role, and print the command with which he controls the cluster from his own machine",
+    )
+    .option(
+      "--role <role>",
+      `${READY_ROLES.join(", ")}, or a role that the CIB defines (default: what the user has)`,
+    )
+    .option("--valid <minutes>", "how long the command can be used", parseMinutes, VALID_MINUTES);
+  addToldChange(cli, addition, add);
+  withOutputAs(user.command("list").description("the users, their roles and their keys")).action(
+    cli.action(({ outputAs }: { outputAs: OutputAs }) => list(cli, outputAs)),
+  );
+  const removal = user.command("remove <name>").description("take all rights from a user, at once");
+  addToldChange(cli, removal, remove);
+}
+
+interface AddOptions {
+  readonly role?: string;
+  readonly valid: number;
+}
+
+async function add(cli: Cli, name: string, { role, valid }: AddOptions): Promise<number> {
+  const problem = userNameProblem(name);
+  if (problem !== null) throw new CommandFailure(EXIT.usage, problem);
+  const client = await cli.client();
+  const { user: by } = cli.environment;
+  const acls = aclsOf((await fetchCib(client)).root);
+  const roles = role === undefined ? presentRoles(acls, name) : [role];
+  if (role !== undefined) demandRole(acls, role);
+  await changeUsers(client, by, (users) =>
+    Object.hasOwn(users, name)
+      ? users
+      : { ...users, [name]: { id: randomBytes(ID_BYTES).toString("hex"), certificates: [] } },
+  );
+  if (role !== undefined) await giveRole(cli, client, { name, role });
+  const { token, addresses } = await client.invite({ user: name, validSeconds: valid * 60 });
+  cli.printText(`${name} is ${roles.join(", ")}.`);
+  cli.note({ user: name, roles });
+  const [address] = addresses;
+  if (address === undefined) {
+    cli.printText(
+      "This cluster has no control port (`secure: true`), so that counts for the unix user of this name on the nodes.",
+    );
+    return EXIT.ok;
+  }
+  cli.printText(`To control the cluster from another machine, run there within ${valid} minutes:`);
+  const command = `quorate login ${address} --token ${token}`;
+  cli.print(`\n  ${command}\n`);
+  cli.note({ command });
+  return EXIT.ok;
+}
+
+/** @throws CommandFailure when there are none: somebody has to say what a new user may do. */
+function presentRoles(acls: XmlElement, name: string): readonly string[] {
+  const target = targetOf(acls, name);
+  const roles = target === null ? [] : rolesOf(target);
+  if (roles.length > 0) return roles;
+  const message = `${name} has no role yet: add --role, with ${READY_ROLES.join(", ")}`;
+  throw new CommandFailure(EXIT.usage, message);
+}
+
+function demandRole(acls: XmlElement, role: string): void {
+  const isKnown =
+    READY_ROLES.some((ready) => ready === role) ||
+    children(acls, "acl_role").some((one) => attribute(one, "id") === role);
+  if (!isKnown) {
+    throw new CommandFailure(
+      EXIT.notFound,
+      `there is no role ${role}: use ${READY_ROLES.join(", ")}, or define it in the section acls of the CIB`,
+    );
+  }
+}
+
+async function giveRole(
+  cli: Cli,
+  client: QuorateClient,
+  { name, role }: { name: string; role: string },
+): Promise<void> {
+  const cib = await fetchCib(client);
+  const { user: by } = cli.environment;
+  const acls = aclsOf(cib.root);
+  const present = targetOf(acls, name);
+  const id = present === null ? freeId(cib.root, name) : (attribute(present, "id") ?? name);
+  const named = present?.attributes ?? (id === name ? { id } : { id, name });
+  const target = makeElement("acl_target", named, [makeElement("role", { id: role })]);
+  const xml = serializeXml(target);
+  await client.cibApply(
+    present === null
+      ? { kind: "create", section: "acls", xml, parentId: null }
+      : { kind: "replace", section: "acls", xml, force: false },
+    by,
+  );
+  if (areListsOn(cib)) return;
+  await client.cibApply(enableLists(cib.root), by);
+  cli.printText("The cluster property enable-acl is now true: roles count.");
+}
+
+function enableLists(root: XmlElement): Parameters<QuorateClient["cibApply"]>[0] {
+  const options =
+    child(child(root, "configuration") ?? root, "crm_config") ?? makeElement("crm_config");
+  const sets = children(options, "cluster_property_set");
+  const set = sets.find((one) => attribute(one, "id") === "cib-bootstrap-options") ?? sets[0];
+  const pair = set?.children.find((one) => attribute(one, "name") === "enable-acl");
+  const setId = (set && attribute(set, "id")) ?? freeId(root, "cib-bootstrap-options");
+  const id = (pair && attribute(pair, "id")) ?? freeId(root, `${setId}-enable-acl`);
+  const changed = makeElement("nvpair", { id, name: "enable-acl", value: "true" });
+  const xml = serializeXml(makeElement("cluster_property_set", { id: setId }, [changed]));
+  return { kind: "modify", section: "crm_config", xml, allowCreate: true };
+}
+
+async function list(cli: Cli, outputAs: OutputAs): Promise<number> {
+  const client = await cli.client();
+  const [cib, { users }] = [await fetchCib(client), await readUsers(client)];
+  const targets = children(aclsOf(cib.root), "acl_target");
+  const names = new Set([...targets.map(nameOfTarget), ...Object.keys(users)]);
+  const rows = [...names].toSorted().map((name) => {
+    const target = targets.find((one) => nameOfTarget(one) === name);
+    const roles = target === undefined ? [] : rolesOf(target);
+    const keys = users[name]?.certificates ?? [];
+    return {
+      name,
+      roles,
+      keys: keys.map(({ from, addedAt }) => ({ from, addedAt: new Date(addedAt).toISOString() })),
+    };
+  });
+  if (outputAs === "json") {
+    cli.printJson(rows);
+    return EXIT.ok;
+  }
+  if (rows.length === 0)
+    cli.printText(
+      "There are no users but the administrators of the nodes. `quorate user add` adds one.",
+    );
+  const width = Math.max(0, ...rows.map(({ name }) => name.length));
+  for (const { name, roles, keys } of rows) {
+    const from = keys.length === 0 ? "" : `  from ${machinesOf(keys)}`;
+    cli.printLine(`${name.padEnd(width)}  ${roles.join(", ") || "no role"}${from}`);
+  }
+  if (rows.length > 0 && !areListsOn(cib))
+    cli.printText("The cluster property enable-acl is not true: these roles do not count.");
+  return EXIT.ok;
+}
+
+async function remove(cli: Cli, name: string): Promise<number> {
+  const own = findContext(await readContexts(cli.environment.env), await cli.address());
+  if (own?.user === name) {
+    // The connection ends with the first half of it
+    const message = `you are ${name}: let another administrator do that, or remove yourself on a node`;
+    throw new CommandFailure(EXIT.usage, message);
+  }
+  const client = await cli.client();
+  const { user: by } = cli.environment;
+  const { users } = await readUsers(client);
+  const { root } = await fetchCib(client);
+  const acls = aclsOf(root);
+  const targets = children(acls, "acl_target").filter((one) => nameOfTarget(one) === name);
+  if (targets.length === 0 && !Object.hasOwn(users, name)) {
+    throw new CommandFailure(
+      EXIT.notFound,
+      `there is no user ${name}. \`quorate user list\` shows them.`,
+    );
+  }
+  // The keys first: whoever has them is out before anything else is done
+  await changeUsers(client, by, (present) =>
+    Object.hasOwn(present, name)
+      ? Object.fromEntries(Object.entries(present).filter(([one]) => one !== name))
+      : present,
+  );
+  for (const target of targets) {
+    const xml = serializeXml(makeElement("acl_target", { id: attribute(target, "id") ?? "" }));
+    await client.cibApply({ kind: "delete", section: "acls", xml }, by);
+  }
+  cli.printText(`${name} has no rights any more, and is disconnected.`);
+  const groups = children(acls, "acl_group").map(nameOfTarget);
+  if (groups.length > 0) {
+    cli.printText(`Members of these unix groups have rights on the nodes: ${groups.join(", ")}.`);
+  }
+  return EXIT.ok;
+}
+
+/** Who logs in again has another key there. */
+function machinesOf(keys: readonly { readonly from: string }[]): string {
+  return [...new Set(keys.map(({ from }) => from))].join(", ");
+}
+
+function rolesOf(target: XmlElement): readonly string[] {
+  return children(target, "role").map((one) => attribute(one, "id") ?? "");
+}
+
+function aclsOf(root: XmlElement): XmlElement {
+  return child(child(root, "configuration") ?? root, "acls") ?? makeElement("acls");
+}
+
+function nameOfTarget(target: XmlElement): string {
+  return attribute(target, "name") ?? attribute(target, "id") ?? "";
+}
+
+function targetOf(acls: XmlElement, name: string): XmlElement | null {
+  return children(acls, "acl_target").find((target) => nameOfTarget(target) === name) ?? null;
+}
+
+async function readUsers(
+  client: QuorateClient,
+): Promise<{ readonly version: number; readonly users: UserList }> {
+  const document = await client.getDocument(USERS_DOCUMENT);
+  const parsed = parseUsers(document?.text ?? null);
+  if (!parsed.ok) throw new CommandFailure(EXIT.badData, parsed.error);
+  return { version: document?.version ?? 0, users: parsed.value };
+}
+
+function changeUsers(
+  client: QuorateClient,
+  by: string,
+  change: (users: UserList) => UserList,
+): Promise<void> {
+  return retryStale(async () => {
+    const { version: expected, users } = await readUsers(client);
+    const changed = change(users);
+    if (changed === users) return;
+    await client.putDocument({ name: USERS_DOCUMENT, expected, text: usersText(changed), by });
+  });
+}
+
+function parseMinutes(text: string): number {
+  const minutes = Number(text);
+  if (Number.isInteger(minutes) && minutes >= 1 && minutes <= 7 * 1_440) return minutes;
+  throw new InvalidArgumentError("a number of minutes from 1 to 10080 is expected");
+}

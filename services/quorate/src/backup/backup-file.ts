@@ -1,0 +1,63 @@
+/**
+ * The file that `quorate backup` writes: a CIB without its status section, as every command reads
+ * one, and above it where it comes from. Pure.
+ */
+import {
+  type Cib,
+  formatVersion,
+  makeElement,
+  serializeXml,
+  withAttributes,
+  withSection,
+} from "@quorate/cib";
+
+/** Where a backup comes from. */
+export interface BackupOrigin {
+  readonly cluster: string;
+  readonly atMs: number;
+  readonly nodes: readonly string[];
+  readonly featureLevel: number;
+  /** Version of the program that wrote it. */
+  readonly program: string;
+}
+
+const NOTICE =
+  "<!-- Configuration of a Quorate cluster, with its passwords. Back with: quorate restore FILE -->";
+
+/** What the cluster says of the moment, and no backup should bring back. */
+const OF_THE_MOMENT = { "have-quorum": null, "dc-uuid": null, "execution-date": null };
+
+export function backupText(cib: Cib, origin: BackupOrigin): string {
+  const { cluster, atMs, nodes, featureLevel, program } = origin;
+  const facts = {
+    cluster,
+    time: new Date(atMs).toISOString(),
+    nodes: nodes.join(" "),
+    cib: formatVersion(cib.version),
+    "feature-level": String(featureLevel),
+    program,
+  };
+  const head = serializeXml(makeElement("quorate-backup", facts)).slice(1, -2);
+  const root = withSection(withAttributes(cib.root, OF_THE_MOMENT), makeElement("status"));
+  return [
+    '<?xml version="1.0" encoding="UTF-8"?>',
+    NOTICE,
+    `<?${head}?>`,
+    serializeXml(root, { indent: true }),
+  ].join("\n");
+}
+
+export interface ReadOrigin {
+  readonly cluster: string;
+  /** As it stands there; "" when it does not. */
+  readonly time: string;
+}
+
+/** Null: the text was not written by `quorate backup`, or what stands above the CIB is gone. */
+export function originOf(text: string): ReadOrigin | null {
+  const [, facts = ""] = /<\?quorate-backup\s([^?]*)\?>/.exec(text) ?? [];
+  const valueOf = (name: string): string =>
+    new RegExp(`(?:^|\\s)${name}\\s*=\\s*["']([^"']*)["']`).exec(facts)?.[1] ?? "";
+  const cluster = valueOf("cluster");
+  return cluster === "" ? null : { cluster, time: valueOf("time") };
+}

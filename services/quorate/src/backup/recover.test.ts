@@ -1,0 +1,91 @@
+/** `quorate recover`, from its arguments to what is asked of the policy-engine. */
+import type { QuorateClient, RecoveryPlan } from "@quorate/client";
+import { processEnvironment } from "@quorate/console";
+import type { ClusterStatus } from "@quorate/wire";
+import { beforeEach, expect, test } from "vitest";
+import { runCli } from "../run-cli.ts";
+
+const PLAN: RecoveryPlan = {
+  cluster: "pvfs",
+  node: "node3",
+  refused: null,
+  cutOff: ["node1", "node2"],
+  newestMs: 1_000,
+};
+
+let plan: RecoveryPlan;
+let typed: string | null;
+let asked: string[];
+let isFencing: boolean;
+let out: string;
+let errors: string;
+beforeEach(() => {
+  [plan, typed, asked, isFencing, out, errors] = [PLAN, null, [], true, "", ""];
+});
+
+const client: Partial<QuorateClient> = {
+  planRecovery: async () => plan,
+  recover: async ({ cluster, by }) => void asked.push(`${cluster} by ${by}`),
+  status: async () => {
+    const dc = asked.length > 0 ? "node3" : null;
+    return { dc, options: { stonithEnabled: isFencing } } as unknown as ClusterStatus;
+  },
+  close: () => {},
+};
+
+async function run(...args: string[]): Promise<number> {
+  const environment = {
+    ...processEnvironment(),
+    agentDirectories: [],
+    env: {},
+    user: "root@node3",
+    isTerminal: false,
+    write: (text: string) => void (out += text),
+    writeError: (text: string) => void (errors += text),
+    askLine: async () => typed,
+    connect: async () => client as QuorateClient,
+  };
+  return runCli(args, environment, "1.2.3");
+}
+
+test("alone it only says what would become of the data", async () => {
+  expect(await run("recover")).toBe(0);
+  expect(out).toContain("Cut off: node1, node2.");
+  expect(out).toMatch(/Known on node3: up to \w+ \w+ {1,2}\d+ [\d:]+ (1970|1969)/);
+  expect(out).toContain("Nothing was changed.");
+  expect(out).not.toContain("FENCING IS DISABLED");
+  isFencing = false;
+  await run("recover");
+  expect([out.includes("FENCING IS DISABLED"), asked]).toEqual([true, []]);
+});
+
+test("the name is typed, at the question or as an option, and goes to the node as it is", async () => {
+  typed = " pvfs ";
+  expect(await run("recover", "--force-new-cluster")).toBe(0);
+  expect(out).toContain("node3 leads the new cluster pvfs. For each of node1, node2:");
+  expect(await run("recover", "--force-new-cluster", "--cluster", "other")).toBe(0);
+  expect(asked).toEqual(["pvfs by root@node3", "other by root@node3"]);
+});
+
+test("without an answer nothing is asked of the node", async () => {
+  expect(await run("recover", "--force-new-cluster")).toBe(64);
+  expect(errors).toContain("give the name of the cluster with --cluster");
+  expect(asked).toEqual([]);
+});
+
+test("what speaks against it is told after what is known here", async () => {
+  plan = { ...PLAN, refused: "node2 can be heard" };
+  expect(await run("recover", "--force-new-cluster", "--cluster", "pvfs")).toBe(107);
+  expect([out.includes("Known on node3"), errors.includes("node2 can be heard")]).toEqual([
+    true,
+    true,
+  ]);
+  expect(await run("recover")).toBe(0);
+  expect(out).toContain("It cannot be done now: node2 can be heard");
+  expect(asked).toEqual([]);
+});
+
+test("not over the network", async () => {
+  expect(await run("--connect", "10.0.0.3:4160", "recover", "--force-new-cluster")).toBe(64);
+  expect(errors).toContain("run this on the node itself");
+});

@@ -1,0 +1,158 @@
+/**
+ * The command as it is built and installed, as a process, against a real gRPC server. Its bundle
+ * and the packages that it loads have a copy of every shared class each, which no test of the
+ * sources can see.
+ */
+import { execFile } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { emptyCib, serializeCib } from "@quorate/cib";
+import { QuorateError } from "@quorate/core";
+import { type RpcServer, createLogger, rpcHandler, serveRpc } from "@quorate/runtime";
+import { CibServiceService, PolicyServiceService } from "@quorate/wire";
+import { afterAll, beforeAll, expect, test } from "vitest";
+
+const PROGRAM = join(import.meta.dirname, "..", "dist", "quorate.js");
+const log = createLogger({ service: "test", node: "test", level: "fatal" });
+const version = { adminEpoch: 0, epoch: 0, numUpdates: 0 };
+
+let folder = "";
+let server: RpcServer;
+beforeAll(async () => {
+  folder = mkdtempSync(join(tmpdir(), "quorate-built-"));
+  writeFileSync(join(folder, "cib.xml"), serializeCib(emptyCib()));
+  const failing = (error: QuorateError) => rpcHandler(() => Promise.reject(error), log);
+  const cib = {
+    query: rpcHandler(({ section }: { readonly section: number }) => {
+      if (section > 1) throw new QuorateError("QUORATE_NOT_FOUND", "the CIB has no section alerts");
+      return { xml: serializeCib(emptyCib()), version, dc: "n1", haveQuorum: true };
+    }, log),
+    apply: failing(new QuorateError("QUORATE_CIB_STALE", "the document is older")),
+    verify: failing(new QuorateError("QUORATE_OVERLOADED", "full")),
+  };
+  const policy = {
+    status: rpcHandler(() => new Promise<never>(() => {}), log), // never answers
+    why: failing(new QuorateError("QUORATE_NOT_FOUND", "no resource nosuch")),
+    cleanup: rpcHandler(() => Promise.reject(new TypeError("a defect of the server")), log),
+  };
+  const services = [
+    { definition: CibServiceService, implementation: cib },
+    { definition: PolicyServiceService, implementation: policy },
+  ];
+  server = await serveRpc({
+    addresses: [`unix:${join(folder, "s")}`],
+    services: services as unknown as Parameters<typeof serveRpc>[0]["services"],
+    log,
+  });
+});
+afterAll(async () => {
+  await server?.close(0);
+  rmSync(folder, { recursive: true, force: true });
+});
+
+interface Ended {
+  readonly exit: number;
+  readonly out: string;
+  readonly errors: string;
+}
+
+function quorate(args: readonly string[]): Promise<Ended> {
+  return shell(`"${process.execPath}" "${PROGRAM}" "$@"`, args);
+}
+
+/** `args` are "$@" of the script. */
+function shell(script: string, args: readonly string[]): Promise<Ended> {
+  const env = { PATH: process.env["PATH"], TMPDIR: folder, QUORATE_SOCKET: join(folder, "s") };
+  return new Promise((resolve) => {
+    const child = execFile(
+      "sh",
+      ["-c", script, "sh", ...args],
+      { cwd: folder, env },
+      (_, out, errors) => {
+        resolve({ exit: child.exitCode ?? -1, out, errors });
+      },
+    );
+  });
+}
+
+test.each([
+  {
+    args: ["cib", "query", "--section", "alerts"],
+    exit: 105,
+    code: "QUORATE_NOT_FOUND",
+    says: "the CIB has no section alerts",
+  },
+  {
+    args: ["cib", "replace", "cib.xml"],
+    exit: 1,
+    code: "QUORATE_CIB_STALE",
+    says: "the document is older",
+  },
+  { args: ["status"], exit: 124, code: "QUORATE_TIMEOUT", says: "status: no answer within 5 s" },
+  {
+    args: ["resource", "cleanup", "a"],
+    exit: 65,
+    code: "QUORATE_WIRE_INVALID",
+    says: "cleanup: INTERNAL: internal error",
+  },
+  {
+    args: ["--connect", "unix:/nowhere/s", "status"],
+    exit: 102,
+    code: "QUORATE_DISCONNECTED",
+    says: "status: no connection: connect ENOENT /nowhere/s",
+  },
+])("$args: $code, in words", async ({ args, exit, code, says }) => {
+  const ended = await quorate(args);
+  expect(ended.errors).toMatch(/^quorate: .+\n.{20,}\n\(QUORATE_[A-Z_]+\)\n$/);
+  // It says how long it waited, which a busy machine makes longer
+  const errors = ended.errors.replace(/within \d+\.\d s\n/, "within 5 s\n");
+  expect(errors).toContain(`quorate: ${says}\n`);
+  expect(ended.errors).toContain(`(${code})\n`);
+  expect([ended.exit, ended.out]).toStrictEqual([exit, ""]);
+});
+
+test("a link by the name of one of Pacemaker's tools is that tool", async () => {
+  const link = join(folder, "cibadmin");
+  symlinkSync(PROGRAM, link);
+  const cibadmin = (...args: string[]): Promise<Ended> =>
+    shell(`"${process.execPath}" "${link}" "$@"`, args);
+  expect(await cibadmin("-Q", "-l")).toStrictEqual({
+    exit: 0,
+    out: expect.stringMatching(/^<cib .*>\n {2}<configuration>/),
+    errors: "",
+  });
+  const stale = await cibadmin("-R", "-x", "cib.xml");
+  expect(stale.errors).toMatch(/^cibadmin: the document is older\n.+\n\(QUORATE_CIB_STALE\)\n$/);
+  expect(stale.exit).toBe(103);
+});
+
+test("what the server does not know is handled, not reported: a resource that is in no decision yet", async () => {
+  const errors = expect.stringMatching(/^quorate: .*nosuch.*\n\(QUORATE_NOT_FOUND\)\n$/);
+  expect(await quorate(["why", "nosuch"])).toMatchObject({ exit: 105, errors });
+});
+
+test("a full disk behind the output is told in one line", async () => {
+  const ended = await shell(`"${process.execPath}" "${PROGRAM}" "$@" >/dev/full`, ["cib", "query"]);
+  const why = "ENOSPC: no space left on device, write";
+  const errors = `quorate: the output cannot be written: ${why}\n(QUORATE_CANNOT_WRITE)\n`;
+  expect(ended).toStrictEqual({ exit: 73, out: "", errors });
+});
+
+test("a defect of the command is told in one line, and its details are in a file for its owner", async () => {
+  const sabotage = `data:text/javascript,JSON.stringify=()=>{throw new TypeError("no such thing")}`;
+  const ended = await shell(`"${process.execPath}" --import '${sabotage}' "${PROGRAM}" "$@"`, [
+    "simulate",
+    "-x",
+    "cib.xml",
+    "--output-as",
+    "json",
+  ]);
+  const file = join(folder, `quorate-error-${process.getuid?.()}.txt`);
+  const line =
+    "quorate: internal error: no such thing. This is a defect of quorate, not of your input. " +
+    `The details are in ${file} (QUORATE_DEFECT)\n`;
+  expect(ended).toStrictEqual({ exit: 1, out: "", errors: line });
+  expect(readFileSync(file, "utf8")).toMatch(/TypeError: no such thing\n +at /);
+  expect(statSync(file).mode & 0o777).toBe(0o600);
+});

@@ -1,0 +1,94 @@
+/**
+ * Files that are no CIB, read as the command reads them: every command says why, and exits as its
+ * help tells.
+ */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { processEnvironment } from "@quorate/console";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { runCli } from "../run-cli.ts";
+
+const ENTITIES = Array.from(
+  { length: 10 },
+  (_, at) => `<!ENTITY e${at + 1} "${`&e${at};`.repeat(10)}">`,
+).join("");
+const CIB = (node: string): string =>
+  `<cib admin_epoch="0" epoch="0" num_updates="0" validate-with="pacemaker-3.9"><configuration><crm_config/><nodes><node id="1" uname="${node}"/></nodes><resources/><constraints/></configuration><status/></cib>`;
+const FILES: Readonly<Record<string, string | Buffer>> = {
+  "bomb.xml": `<!DOCTYPE cib [<!ENTITY e0 "x">${ENTITIES}]>${CIB("&e10;")}`,
+  "external.xml": `<!DOCTYPE cib [<!ENTITY e SYSTEM "file:///etc/hostname">]>${CIB("&e;")}`,
+  "empty.xml": "",
+  "packed.xml.gz": gzipSync(CIB("n1")),
+  "binary.xml": Buffer.from([0x7f, 0x45, 0x4c, 0x46, 0, 1]),
+  "latin.xml": Buffer.from(CIB("K\u{f6}ln"), "latin1"),
+};
+
+let folder = "";
+beforeAll(() => {
+  folder = mkdtempSync(join(tmpdir(), "quorate-bad-input-"));
+  for (const [name, content] of Object.entries(FILES)) writeFileSync(join(folder, name), content);
+  mkdirSync(join(folder, "folder"));
+});
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+async function run(
+  args: readonly string[],
+): Promise<{ readonly exit: number; readonly errors: string }> {
+  let errors = "";
+  const environment = {
+    ...processEnvironment(),
+    agentDirectories: [],
+    env: {},
+    cwd: folder,
+    write: () => {},
+    writeError: (text: string) => void (errors += text),
+  };
+  return { exit: await runCli(args, environment, "1.2.3"), errors };
+}
+
+test.each([
+  {
+    file: "bomb.xml",
+    exit: 65,
+    says: /^bomb\.xml:1:\d+: error: .*entities of a document type declaration are not read/,
+  },
+  {
+    file: "external.xml",
+    exit: 65,
+    says: /^external\.xml:1:\d+: error: .*entities of a document type declaration are not read/,
+  },
+  {
+    file: "empty.xml",
+    exit: 65,
+    says: /^empty\.xml:1:1: error: the text is empty: expected an XML document/,
+  },
+  {
+    file: "packed.xml.gz",
+    exit: 65,
+    says: /packed\.xml\.gz cannot be read: it is compressed; unpack it with gunzip/,
+  },
+  {
+    file: "binary.xml",
+    exit: 65,
+    says: /binary\.xml cannot be read: the byte 0x00 at line 1, column 5 is no UTF-8 text/,
+  },
+  {
+    file: "latin.xml",
+    exit: 65,
+    says: /latin\.xml cannot be read: the byte 0xf6 at line 1, column 13\d is no UTF-8 text/,
+  },
+  { file: "folder", exit: 66, says: /folder cannot be read: it is a directory/ },
+  { file: "missing.xml", exit: 66, says: /missing\.xml cannot be read: there is no such file/ },
+])("$file", async ({ file, exit, says }) => {
+  for (const args of [
+    ["cib", "verify", file],
+    ["simulate", "-x", file],
+    ["why", "p", "-x", file],
+  ]) {
+    const ended = await run(args);
+    expect(ended.exit, args.join(" ")).toBe(exit);
+    expect(ended.errors).toMatch(says);
+  }
+});

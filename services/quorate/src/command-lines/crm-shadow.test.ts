@@ -1,0 +1,78 @@
+/** `crm_shadow` and what works on its copies; a file stands in for the cluster. */
+import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { emptyCib, serializeCib } from "@quorate/cib";
+import { processEnvironment } from "@quorate/console";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { runCli } from "../run-cli.ts";
+
+let folder: string;
+let out: string;
+let errors: string;
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "quorate-shadow-"));
+  writeFileSync(join(folder, "live.xml"), serializeCib(emptyCib()));
+  [out, errors] = ["", ""];
+});
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+function run(line: string, env: Readonly<Record<string, string>> = {}): Promise<number> {
+  const environment = {
+    ...processEnvironment(),
+    agentDirectories: [],
+    env: { CIB_file: join(folder, "live.xml"), CIB_shadow_dir: join(folder, "shadows"), ...env },
+    cwd: folder,
+    isTerminal: false,
+    write: (text: string) => void (out += text),
+    writeError: (text: string) => void (errors += text),
+  };
+  return runCli(line.split(" "), environment, "1");
+}
+
+const live = (): string => readFileSync(join(folder, "live.xml"), "utf8");
+const shadow = { CIB_shadow: "try" };
+
+test("changes are made on the copy, and the cluster gets them all at once", async () => {
+  expect(await run("crm cib new try")).toBe(0);
+  expect(out).toContain("export CIB_shadow=try");
+  expect(await run("configure primitive a Dummy op monitor 9s", shadow)).toBe(0);
+  expect(await run("crm crm_attribute -n stonith-enabled -v false", shadow)).toBe(0);
+  expect(live()).not.toContain("Dummy");
+  expect(await run("crm crm_shadow --diff", shadow)).toBe(1);
+  expect(out).toContain("<diff");
+  expect(await run("crm crm_shadow -C try", shadow)).toBe(64);
+  expect(await run("crm crm_shadow -C try --force", shadow)).toBe(0);
+  expect(live()).toMatch(/type="Dummy"[^]*name="monitor"/);
+  expect(live()).toContain(`name="stonith-enabled" value="false"`);
+  expect(await run("crm crm_shadow -D try --force", shadow)).toBe(0);
+  expect(readdirSync(join(folder, "shadows"))).toEqual([]);
+});
+
+test("a change of somebody else in the meantime is not lost", async () => {
+  expect(await run("configure primitive old Dummy op monitor 9s")).toBe(0);
+  expect(await run("crm crm_shadow --create=try")).toBe(0);
+  expect(await run("configure primitive mine Dummy op monitor 9s", shadow)).toBe(0);
+  expect(await run("configure primitive theirs Dummy op monitor 9s")).toBe(0);
+  expect(await run("crm cib commit try")).toBe(103);
+  expect(errors).toContain("the cluster was changed since try was made");
+  expect(live()).toMatch(/id="theirs"/);
+});
+
+test.each([
+  { line: "crm crm_shadow -w", exit: 105, says: "no shadow CIB is in use" },
+  { line: "crm crm_shadow -s none", exit: 105, says: "there is no shadow CIB none" },
+  { line: "crm crm_shadow -c ../etc", exit: 64, says: "cannot be the name of a shadow CIB" },
+  { line: "configure show", shadow: "../x", exit: 64, says: "cannot be the name of a shadow CIB" },
+  { line: "resource list", shadow: "none", exit: 69, says: "needs a running cluster" },
+])("$line with $shadow: $says", async ({ line, shadow: name, exit, says }) => {
+  expect(await run(line, name === undefined ? {} : { CIB_shadow: name })).toBe(exit);
+  expect(errors).toContain(says);
+});
+
+test("a name that is taken is not replaced by mistake", async () => {
+  expect(await run("crm crm_shadow -c try")).toBe(0);
+  expect(await run("crm crm_shadow -e try")).toBe(108);
+  expect(await run("crm crm_shadow -e try -f")).toBe(0);
+});

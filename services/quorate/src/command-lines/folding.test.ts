@@ -1,0 +1,59 @@
+/** Every command that prints text: whole lines into a pipe, lines of its width on a terminal. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { displayWidth, processEnvironment } from "@quorate/console";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { runCli } from "../run-cli.ts";
+
+const NODE = "storage-controller-17.rack-4.example.com";
+const RESOURCE = "customer_invoices_archive_filesystem";
+
+let folder = "";
+beforeAll(() => {
+  folder = mkdtempSync(join(tmpdir(), "quorate-folding-"));
+  writeFileSync(
+    join(folder, "c.xml"),
+    `<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9" have-quorum="1"><configuration>
+    <crm_config><cluster_property_set id="o"><nvpair id="o1" name="stonith-enabled" value="false"/></cluster_property_set></crm_config>
+    <nodes><node id="1" uname="${NODE}"/></nodes>
+    <resources><primitive id="${RESOURCE}" class="ocf" provider="heartbeat" type="Filesystem"/></resources>
+    <constraints/></configuration><status/></cib>`,
+  );
+});
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+async function linesOf(args: readonly string[], terminalColumns: number | null): Promise<string[]> {
+  let out = "";
+  const environment = {
+    ...processEnvironment(),
+    agentDirectories: [],
+    env: {},
+    cwd: folder,
+    isTerminal: terminalColumns !== null,
+    terminalColumns: () => terminalColumns ?? 80,
+    write: (text: string) => void (out += text),
+    writeError: () => {},
+  };
+  expect(await runCli(args, environment, "1.2.3")).toBe(0);
+  return out.split("\n");
+}
+
+const SIMULATE = ["simulate", "-x", "c.xml", "-u", NODE];
+
+test("a line of the state can be found by what it says", async () => {
+  const wanted = `    * ${RESOURCE}\t(ocf:heartbeat:Filesystem):\t Started ${NODE}`;
+  expect(await linesOf(SIMULATE, null)).toContain(wanted);
+});
+
+test.each([60, 132])("a terminal of %i columns gets lines that fit", async (columns) => {
+  const lines = await linesOf(SIMULATE, columns);
+  expect(Math.max(...lines.map(displayWidth))).toBeLessThanOrEqual(columns);
+  expect(lines.join(" ").replaceAll(/\s+/g, " ")).toContain(`Started ${NODE}`);
+});
+
+test("why", async () => {
+  const args = ["why", RESOURCE, "-x", "c.xml"];
+  const [whole, folded] = [await linesOf(args, null), await linesOf(args, 50)];
+  expect(folded.length).toBeGreaterThan(whole.length);
+});

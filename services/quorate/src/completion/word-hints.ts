@@ -1,0 +1,105 @@
+/** What the words of pcs may be, one after the other: `resource create ID AGENT ...`. Pure. */
+import { CLUSTER_OPTIONS, META_ATTRIBUTES, type OptionTable } from "@quorate/cib";
+import type { AgentClass } from "@quorate/console";
+
+export interface Candidate {
+  readonly value: string;
+  /** For shells that show it; "": nothing to say. */
+  readonly about: string;
+}
+
+export type Wanted =
+  | { readonly kind: "texts"; readonly texts: readonly Candidate[] }
+  /** `only`: of this kind; null: all. */
+  | { readonly kind: "resources"; readonly only: "group" | null }
+  | { readonly kind: "nodes" }
+  /** Of events. */
+  | { readonly kind: "recipients" }
+  | { readonly kind: "agents"; readonly classes: readonly AgentClass[] }
+  /** Of an agent, or of the agent of a resource that exists. */
+  | { readonly kind: "parameters"; readonly of: "agent" | "resource"; readonly name: string }
+  | { readonly kind: "files" };
+
+export function texts(...values: readonly string[]): readonly Candidate[] {
+  return values.map((value) => ({ value, about: "" }));
+}
+
+const RESOURCES: Wanted = { kind: "resources", only: null };
+const ACTIONS = texts(
+  "start",
+  "stop",
+  "monitor",
+  "promote",
+  "demote",
+  "migrate_to",
+  "migrate_from",
+);
+const OP_OPTIONS = texts("interval=", "timeout=", "role=", "on-fail=", "start-delay=", "enabled=");
+
+/** `path`: the command. `given`: its arguments so far. */
+export function wordsWanted(path: readonly string[], given: readonly string[]): readonly Wanted[] {
+  const [first, second] = given;
+  const last = given.at(-1) ?? "";
+  switch (path.join(" ")) {
+    case "resource create":
+      return serviceWords(given.slice(2), { kind: "parameters", of: "agent", name: second ?? "" });
+    case "fence create": {
+      const name = `stonith:${(second ?? "").replace(/^stonith:/, "")}`;
+      return serviceWords(given.slice(2), { kind: "parameters", of: "agent", name });
+    }
+    case "resource update":
+      return given.includes("meta")
+        ? [pairsOf(META_ATTRIBUTES)]
+        : [{ kind: "parameters", of: "resource", name: first ?? "" }, wordsOf("meta")];
+    case "clone":
+    case "resource clone":
+    case "resource promotable":
+      return [pairsOf(META_ATTRIBUTES)];
+    case "property set":
+      return [pairsOf(CLUSTER_OPTIONS)];
+    case "constraint location":
+      if (given.length === 0) return [RESOURCES];
+      return given.length === 1 ? [wordsOf("prefers", "avoids", "rule")] : [{ kind: "nodes" }];
+    case "constraint order":
+      return joined(last, "then", [wordsOf("start", "promote")], [wordsOf("kind=")]);
+    case "constraint colocation":
+      return joined(last, "with", [], [wordsOf("INFINITY", "-INFINITY")]);
+    default:
+      return [];
+  }
+
+  /** `A then B ...`. */
+  function joined(
+    before: string,
+    word: string,
+    verbs: readonly Wanted[],
+    behind: readonly Wanted[],
+  ): readonly Wanted[] {
+    if (given.length === 0 || before === word) return [RESOURCES, ...verbs];
+    if (/^(?:start|stop|promote|demote)$/.test(before)) return [RESOURCES];
+    return given.includes(word) ? behind : [wordsOf(word)];
+  }
+}
+
+function wordsOf(...values: readonly string[]): Wanted {
+  return { kind: "texts", texts: texts(...values) };
+}
+
+/** Behind the agent: its parameters, then parts that each have words of their own. */
+function serviceWords(given: readonly string[], parameters: Wanted): readonly Wanted[] {
+  const parts = wordsOf("op", "meta", "clone", "promotable");
+  const part = given.findLast((word) => /^(?:op|meta|clone|promotable)$/.test(word));
+  if (part === undefined) return [parameters, parts];
+  if (given.at(-1) === "op") return [{ kind: "texts", texts: ACTIONS }];
+  if (part === "op") return [{ kind: "texts", texts: OP_OPTIONS }, parts];
+  return [pairsOf(META_ATTRIBUTES), parts];
+}
+
+/** `NAME=`, and behind it the values that it takes. */
+function pairsOf(table: OptionTable): Wanted {
+  const pairs = Object.entries(table).flatMap(([name, { kind }]) => {
+    const values = kind === "boolean" ? ["true", "false"] : typeof kind === "string" ? [] : kind;
+    return [`${name}=`, ...values.map((value) => `${name}=${value}`)];
+  });
+  return wordsOf(...pairs);
+}

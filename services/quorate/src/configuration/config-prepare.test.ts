@@ -1,0 +1,53 @@
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createCli, processEnvironment } from "@quorate/console";
+import { Command } from "commander";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { addConfigCommands } from "./config.ts";
+
+const ADDRESSES = { node1: "10.77.0.1", node2: "10.77.0.2" };
+const NODES = Object.entries(ADDRESSES).map(([name, address]) => ({ name, address }));
+
+let folder = "";
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "quorate-prepare-"));
+  mkdirSync(join(folder, "keys"));
+  writeFileSync(join(folder, "keys", "cluster.key"), `${"5a".repeat(32)}\n`, { mode: 0o600 });
+});
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+async function prepare(more: object): Promise<string> {
+  const data = join(folder, "data");
+  const paths = { data, keyFile: join(folder, "keys", "cluster.key") };
+  const file = join(folder, "quorate.yaml");
+  writeFileSync(file, JSON.stringify({ cluster: "web", node: "node2", paths, ...more }));
+  let out = "";
+  const environment = {
+    ...processEnvironment(),
+    env: { QUORATE_CONFIG: file },
+    write: (text: string) => void (out += text),
+  };
+  const program = new Command().exitOverride();
+  addConfigCommands(
+    program,
+    createCli(environment, () => undefined),
+  );
+  await program.parseAsync(["config", "prepare"], { from: "user" });
+  return out.replaceAll(folder, "DIR");
+}
+
+test("a node of a new cluster gets what its nats-server needs", async () => {
+  const links = [{ name: "udp:lan", addresses: ADDRESSES }];
+  const said = await prepare({ secure: true, initialNetwork: { nodes: NODES, links } });
+  expect(said).toBe("nats-server of node2 can start with DIR/data/nats-server.conf\n");
+  const config = readFileSync(join(folder, "data", "nats-server.conf"), "utf8");
+  expect(config).toContain('"nats-route://10.77.0.1:6222"');
+  expect(statSync(join(folder, "data", "tls", "node.pem")).mode & 0o777).toBe(0o600);
+});
+
+test("where nats-server is configured by hand nothing is written", async () => {
+  const nats = { servers: ["nats://10.77.0.2:4222"] };
+  expect(await prepare({ nodes: NODES, nats })).toContain("nats-server.conf is yours to write");
+  expect(() => statSync(join(folder, "data"))).toThrow("ENOENT");
+});

@@ -1,0 +1,97 @@
+/** `quorate config verify`: everything that is wrong with quorate.yaml, also where nothing runs. */
+import { resolve } from "node:path";
+import {
+  type Cli,
+  type CliEnvironment,
+  EXIT,
+  type OutputAs,
+  countText,
+  visibleLine,
+  withOutputAs,
+} from "@quorate/console";
+import type { ConfigProblem } from "@quorate/runtime";
+import type { Command } from "commander";
+import { environmentBeside } from "./environment-file.ts";
+import { machineProblems } from "./machine-problems.ts";
+import { addConfigPrepareCommand } from "./config-prepare.ts";
+
+interface VerifyOptions {
+  readonly outputAs: OutputAs;
+  readonly quiet?: boolean;
+  readonly strict?: boolean;
+}
+
+export function addConfigCommands(program: Command, cli: Cli): void {
+  const config = program.command("config").description("check the configuration of a node");
+  addConfigPrepareCommand(config, cli);
+  withOutputAs(
+    config
+      .command("verify [file]")
+      .description(
+        "name every problem of quorate.yaml, and of the files that it names, before a restart or " +
+          "reload; exit 78 when services cannot use it",
+      )
+      .option("--strict", "exit 78 also when there are only warnings")
+      .option("-q, --quiet", "no output but problems"),
+  ).action(
+    cli.action((file: string | undefined, options: VerifyOptions) => verify(cli, file, options)),
+  );
+}
+
+async function verify(
+  cli: Cli,
+  given: string | undefined,
+  { outputAs, quiet = false, strict = false }: VerifyOptions,
+): Promise<number> {
+  const { configFileOf, differenceNote, findNetwork, plainBusNote, verifyConfig } =
+    await import("@quorate/runtime"); // slow to load
+  const { environment } = cli;
+  const { QUORATE_SOCKET: _, ...env } = environment.env; // for this command only
+  const place = environment.env["INIT_CWD"] ?? environment.cwd;
+  const file = given === undefined ? configFileOf(env) : resolve(place, given);
+  const checked = verifyConfig({
+    file,
+    env: { ...env, ...(await environmentBeside(file)) },
+    service: "node",
+  });
+  const { reading } = checked;
+  const ofMachine =
+    reading?.isYaml !== true ? [] : await machineProblems(reading, asNode(environment, file));
+  const problems = [...checked.problems, ...ofMachine].toSorted(byLine);
+  const errors = problems.filter(({ severity }) => severity === "error");
+  const isValid = errors.length === 0;
+  const { config } = checked;
+  const { network } = config === null ? { network: null } : findNetwork(config.paths);
+  const notes = [
+    config === null ? null : plainBusNote(config),
+    config === null || network === null ? null : differenceNote(config, network),
+  ].filter((note) => note !== null);
+  if (outputAs === "json") cli.printJson({ file, isValid, problems, notes });
+  else tell(cli, problems);
+  const summary = `${file}: ${isValid ? "valid" : "NOT valid"} (${countText(problems)})`;
+  if (outputAs === "text" && !quiet) cli.printText([summary, ...notes].join("\n"));
+  if (reading === null) return EXIT.noInput;
+  return isValid && !(strict && problems.length > 0) ? EXIT.ok : EXIT.configuration;
+}
+
+/** Agents are where this file says it. */
+function asNode(environment: CliEnvironment, file: string): CliEnvironment {
+  return { ...environment, env: { ...environment.env, QUORATE_CONFIG: file } };
+}
+
+function tell({ environment }: Cli, problems: readonly ConfigProblem[]): void {
+  for (const { severity, source, line, field, message } of problems) {
+    const where = line === null ? source : `${source}:${line}`;
+    const what = field === "" ? message : `${field}: ${message}`;
+    environment.writeError(`${visibleLine(`${where}: ${severity}: ${what}`)}\n`);
+  }
+  const isForRoot = problems.some(({ message }) => message.endsWith("no permission"));
+  if (isForRoot && process.getuid?.() !== 0) {
+    environment.writeError("Run this as root: services can read files that you cannot.\n");
+  }
+}
+
+/** As the file is read; what has no line comes last. */
+function byLine(a: ConfigProblem, b: ConfigProblem): number {
+  return (a.line ?? Infinity) - (b.line ?? Infinity) || 0;
+}

@@ -1,0 +1,130 @@
+/** What is wrong with a configuration on this machine: its addresses, folders, and its cluster. */
+import { readFile, stat } from "node:fs/promises";
+import { isIP } from "node:net";
+import { networkInterfaces } from "node:os";
+import { type CliEnvironment, checkText, programsMissingHere } from "@quorate/console";
+import { listWarning } from "@quorate/policy-engine";
+import type { ConfigPath, ConfigProblem, ConfigReading, QuorateConfig } from "@quorate/runtime";
+
+type Found = Parameters<ConfigReading["locate"]>;
+
+export async function machineProblems(
+  reading: ConfigReading,
+  environment: CliEnvironment,
+): Promise<ConfigProblem[]> {
+  const { config } = reading;
+  if (config === null) return [];
+  const found = [
+    ...foreignAddresses(config),
+    ...(await missingFolders(config)),
+    ...(await clusterProblems(config)),
+    ...(await missingPrograms(config, environment)),
+  ];
+  return found
+    .filter(([{ path }]) => reading.holds(path))
+    .map(([note, severity]) => reading.locate(note, severity));
+}
+
+/** Somebody copied the file of another node, and left its name in it. */
+function foreignAddresses({ node, nodes, membership }: QuorateConfig): Found[] {
+  const own = new Set(Object.values(networkInterfaces()).flatMap((all = []) => all.map(addressOf)));
+  const found: Found[] = [];
+  const check = (address: string | undefined, path: ConfigPath): void => {
+    if (address === undefined || isIP(address) === 0 || isOwn(address, own)) return;
+    const advice = `is "node" right, and is the network up?`;
+    found.push([{ path, message: `this machine does not have ${address}; ${advice}` }, "warning"]);
+  };
+  const index = nodes.findIndex(({ name }) => name === node);
+  check(nodes[index]?.address, ["nodes", index, "address"]);
+  for (const [at, { addresses }] of membership.links.entries()) {
+    check(addresses[node], ["membership", "links", at, "addresses", node]);
+  }
+  return found;
+}
+
+function addressOf({ address }: { readonly address: string }): string {
+  return address;
+}
+
+function isOwn(address: string, own: ReadonlySet<string>): boolean {
+  return address.startsWith("127.") || own.has(address);
+}
+
+async function missingFolders({ paths }: QuorateConfig): Promise<Found[]> {
+  const named: (readonly [folder: string, path: ConfigPath])[] = [
+    [paths.ocfRoot, ["paths", "ocfRoot"]],
+    ...paths.ocfAgents.map((folder, at) => [folder, ["paths", "ocfAgents", at]] as const),
+    ...paths.fenceAgents.map((folder, at) => [folder, ["paths", "fenceAgents", at]] as const),
+  ];
+  const found: Found[] = [];
+  for (const [folder, path] of named) {
+    const isFolder = await stat(folder).then(
+      (state) => state.isDirectory(),
+      () => false,
+    );
+    if (!isFolder) found.push([{ path, message: `there is no directory ${folder}` }, "warning"]);
+  }
+  return found;
+}
+
+/** Of the resources of the running cluster, else of the CIB that founds one. */
+async function missingPrograms(
+  { paths, policyEngine }: QuorateConfig,
+  environment: CliEnvironment,
+): Promise<Found[]> {
+  const text =
+    (await runningCib(paths.run, environment)) ?? (await textOf(policyEngine.initialCib));
+  const cib = text === null ? null : checkText(text, true).cib;
+  const messages = cib === null ? [] : await programsMissingHere(environment, cib.root);
+  return messages.map((message) => [{ path: ["paths", "ocfAgents"], message }, "warning"]);
+}
+
+/** Null: this node does not run, or does not answer. */
+async function runningCib(run: string, environment: CliEnvironment): Promise<string | null> {
+  const { exists, serviceAddress } = await import("@quorate/runtime");
+  const address = serviceAddress(run, "policy-engine");
+  if (!(await exists(address.replace(/^unix:/, "")))) return null;
+  try {
+    const client = await environment.connect(address);
+    try {
+      return (await client.cibQuery("all")).xml;
+    } finally {
+      client.close();
+    }
+  } catch {
+    return null; // the file is checked, not the services
+  }
+}
+
+async function textOf(file: string | null): Promise<string | null> {
+  if (file === null) return null;
+  const { decodeText } = await import("@quorate/runtime");
+  return readFile(file).then(
+    (bytes) => decodeText(bytes).text,
+    () => null,
+  );
+}
+
+/** The list in the file founds a cluster, and is only looked at afterwards. */
+async function clusterProblems(config: QuorateConfig): Promise<Found[]> {
+  const { readRoster } = await import("@quorate/runtime");
+  const roster = await readRoster(config.paths).catch(() => null);
+  const names = roster?.names ?? null;
+  if (names === null) return initialCibProblems(config);
+  const listed = config.nodes.map(({ name }) => name);
+  const members = [...names, ...(roster?.learners ?? [])];
+  const message = listWarning(config.node, { listed, members });
+  return message === "" ? [] : [[{ path: ["nodes"], message }, "warning"]];
+}
+
+async function initialCibProblems({ policyEngine }: QuorateConfig): Promise<Found[]> {
+  const { initialCib: file } = policyEngine;
+  if (file === null) return [];
+  const path = ["policyEngine", "initialCib"];
+  const text = await textOf(file);
+  if (text === null) return [[{ path, message: `${file} cannot be read` }, "error"]];
+  const errors = checkText(text, true).issues.filter(({ severity }) => severity === "error");
+  if (errors.length === 0) return [];
+  const advice = `see: quorate cib verify --live ${file}`;
+  return [[{ path, message: `${file} is not a CIB that can be run; ${advice}` }, "error"]];
+}

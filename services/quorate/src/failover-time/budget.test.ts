@@ -1,0 +1,122 @@
+import { parseCib, serializeCib } from "@quorate/cib";
+import type { FollowOptions, QuorateClient } from "@quorate/client";
+import { processEnvironment } from "@quorate/console";
+import { expect, test } from "vitest";
+import { runCli } from "../run-cli.ts";
+
+const dummy = (id: string): string =>
+  `<primitive id="${id}" class="ocf" provider="test" type="Dummy"/>`;
+
+const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9">
+  <configuration><crm_config/>
+    <nodes><node id="1" uname="n1"/><node id="2" uname="n2"/><node id="3" uname="n3"/></nodes>
+    <resources><group id="web">${dummy("ip")}${dummy("daemon")}</group>${dummy("single")}
+      <primitive id="pdu" class="stonith" type="fence_x"><instance_attributes id="i">
+        <nvpair id="i1" name="pcmk_host_list" value="n1 n2"/>
+        <nvpair id="i2" name="pcmk_delay_max" value="2min"/>
+        <nvpair id="i3" name="power_timeout" value="90"/></instance_attributes></primitive>
+    </resources><constraints/></configuration><status/></cib>`;
+
+const completed = (elapsedMs: string) =>
+  ({
+    index: 7,
+    ordinal: 0,
+    type: "group.failover-completed",
+    severity: "warning",
+    atMs: 5,
+    node: "n2",
+    resource: "web",
+    message: "",
+    data: { from: "n1", to: "n2", elapsedMs },
+  }) as const;
+
+/** A cluster that has failed over twice. */
+const client: Pick<QuorateClient, "cibQuery" | "followEvents" | "close"> = {
+  async cibQuery() {
+    const parsed = parseCib(CIB);
+    if (!parsed.ok) throw new Error("the document is valid");
+    const { cib } = parsed.value;
+    return { xml: serializeCib(cib), version: cib.version, dc: "n1", haveQuorum: true };
+  },
+  followEvents(options: FollowOptions) {
+    for (const elapsedMs of ["4000", "876"]) options.onEvent(completed(elapsedMs));
+    return { close() {}, ended: Promise.resolve() };
+  },
+  close() {},
+};
+
+/** Standard input. */
+let document = CIB;
+
+async function run(
+  ...args: readonly string[]
+): Promise<{ exit: number; out: string; errors: string }> {
+  const said = { out: "", errors: "" };
+  const environment = {
+    ...processEnvironment(),
+    agentDirectories: [],
+    env: {},
+    isTerminal: false,
+    readInput: async () => document,
+    write: (text: string) => void (said.out += text),
+    writeError: (text: string) => void (said.errors += text),
+    connect: async () => client as QuorateClient,
+  };
+  return { exit: await runCli(["budget", ...args], environment, "1.2.3"), ...said };
+}
+
+test("a file: every step with its time, and what does not fit", async () => {
+  const { exit, out, errors } = await run("--file", "-");
+  expect([exit, errors]).toStrictEqual([0, ""]);
+  expect(out).toMatchInlineSnapshot(`
+    "The longest time that a failover may take, by the configuration
+
+    Until a node is declared lost  2.7s
+    Until it is fenced, if the first attempt succeeds:
+      n1                           3m20s by pdu
+      n2                           3m20s by pdu
+      n3                           never: no fence device can switch it
+
+    web                            4m2s in all
+      start ip                     20s
+      start daemon                 20s
+
+    single                         3m42s in all
+      start single                 20s
+
+    Time-outs that do not fit into each other:
+      *** fence device pdu may take 90 s by its own power_timeout, and is ended after 60 s: whether it switched is unknown then. Shorten its own, or set pcmk_reboot_timeout to more than 90 s
+    "
+  `);
+});
+
+test("the running cluster: the last failover stands beside it; one group alone", async () => {
+  const { out } = await run("web");
+  expect(out).toMatch(/^ {2}last time: 876ms after n1 was declared lost, /m);
+  expect(out).not.toContain("single");
+  const { out: json } = await run("web", "--output-as", "json");
+  expect(JSON.parse(json)).toMatchObject({
+    noticeMs: 2_700,
+    groups: [
+      { id: "web", maxMs: 242_700, last: { from: "n1", to: "n2", elapsedMs: 876, atMs: 5 } },
+    ],
+  });
+});
+
+test("a CIB that names nodes in its location constraints only, as those of Heartbeat", async () => {
+  const rule = `<rsc_location id="l" rsc="web"><rule id="r" score="100">
+    <expression id="e" attribute="#uname" operation="eq" value="n7"/></rule></rsc_location>`;
+  document = CIB.replace(/<nodes>.*<\/nodes>/, "<nodes/>")
+    .replace(/<nvpair id="i1".*\n/, "")
+    .replace("<constraints/>", `<constraints>${rule}</constraints>`);
+  const { out } = await run("--file", "-").finally(() => (document = CIB));
+  expect(out).toMatch(/^ {2}n7 +4m0s by pdu$/m);
+  expect(out).toMatch(/^web +4m42s in all$/m);
+});
+
+test("what does not move by itself has no budget", async () => {
+  expect(await run("ip")).toMatchObject({
+    exit: 105,
+    errors: expect.stringMatching(/no group or single resource ip: a member of a group moves/),
+  });
+});

@@ -1,0 +1,136 @@
+/**
+ * `quorate budget`: how long a failover may take by the configuration, what does not fit into it,
+ * and how long the last one took.
+ */
+import { type Cib, attribute, child, descendants } from "@quorate/cib";
+import {
+  type Cli,
+  CommandFailure,
+  EXIT,
+  type OutputAs,
+  fetchCib,
+  localTimeText,
+  readCibFile,
+  withOutputAs,
+} from "@quorate/console";
+import { type FailoverBudget, type NoticeSettings, failoverBudget } from "@quorate/policy-engine";
+import type { ClusterEvent } from "@quorate/core";
+import { fenceDevices, readDeviceOptions } from "@quorate/fencing-gateway";
+import { schedule } from "@quorate/scheduler";
+import { asFreshCluster, fullNodes } from "@quorate/service-pacemaker-tools";
+import type { Command } from "commander";
+import { type MeasuredFailover, renderBudget } from "./render-budget.ts";
+
+interface Options {
+  readonly file?: string;
+  readonly outputAs: OutputAs;
+}
+
+export function addBudgetCommand(program: Command, cli: Cli): void {
+  withOutputAs(
+    program
+      .command("budget [group]")
+      .description("how long a failover may take by the configuration, and took the last time")
+      .option("-f, --file <file>", "of this CIB (- for standard input) instead of the running one"),
+  ).action(
+    cli.action((group: string | undefined, options: Options) => tellBudget(cli, group, options)),
+  );
+}
+
+async function tellBudget(
+  cli: Cli,
+  group: string | undefined,
+  { file, outputAs }: Options,
+): Promise<number> {
+  const cib = file === undefined ? await fetchCib(await cli.client()) : await readGiven(cli, file);
+  const all = budgetOf(cib, await noticeSettings(cli), cli.environment.wallMs());
+  const groups = all.groups.filter(({ id }) => group === undefined || id === group);
+  if (group !== undefined && groups.length === 0) {
+    const advice = "a member of a group moves with it, and an instance of a clone does not move";
+    throw new CommandFailure(EXIT.notFound, `no group or single resource ${group}: ${advice}`);
+  }
+  const measured = file === undefined ? await lastFailovers(cli) : new Map();
+  const budget = { ...all, groups };
+  if (outputAs === "json") cli.printJson(asJson(budget, measured));
+  else cli.printText(renderBudget(budget, measured, localTimeText));
+  return EXIT.ok;
+}
+
+async function readGiven(cli: Cli, file: string): Promise<Cib> {
+  return (await readCibFile(cli, file)).cib;
+}
+
+export function budgetOf(cib: Cib, settings: NoticeSettings, nowMs: number): FailoverBudget {
+  const nodes = nodesOf(cib);
+  const { graph } = schedule(asFreshCluster(cib, nowMs, nodes), nowMs);
+  return failoverBudget({ cib, nodes, graph, settings });
+}
+
+/** A document that no cluster has run may leave the nodes out: then others name them. */
+function nodesOf(cib: Cib): readonly string[] {
+  const listed = fullNodes(cib);
+  if (listed.length > 0) return listed;
+  const options = fenceDevices(cib.root).map((device) => readDeviceOptions(device));
+  const fed = options.flatMap(({ hostMap, hostList }) => [...hostMap.keys(), ...hostList]);
+  return [...new Set(fed.length > 0 ? fed : preferredNodes(cib))];
+}
+
+/** Of location constraints, which is all that a CIB of Heartbeat may have. */
+function preferredNodes({ root }: Cib): readonly string[] {
+  const constraints = child(child(root, "configuration") ?? root, "constraints");
+  return [...descendants(constraints ?? root)].flatMap((element) => {
+    if (element.name === "rsc_location") return attribute(element, "node") ?? [];
+    const isName = element.name === "expression" && attribute(element, "attribute") === "#uname";
+    return isName && attribute(element, "operation") === "eq"
+      ? (attribute(element, "value") ?? [])
+      : [];
+  });
+}
+
+/** Of this node's configuration, or what holds without one. */
+export async function noticeSettings(cli: Cli): Promise<NoticeSettings> {
+  const { DEFAULT_CONFIG_FILE, exists, loadConfig } = await import("@quorate/runtime");
+  const { QUORATE_CONFIG: named = "" } = cli.environment.env;
+  const file = named === "" ? DEFAULT_CONFIG_FILE : named;
+  if (named === "" && !(await exists(file))) {
+    return { deadTimeMs: 600, beatIntervalMs: 100, electionMs: 2_000 };
+  }
+  const { membership, policyEngine } = loadConfig({ file, env: {} });
+  const { deadTimeMs, beatIntervalMs } = membership;
+  // An election is begun again after once to twice that time
+  const electionMs = 2 * policyEngine.electionTicks * policyEngine.tickMs;
+  return { deadTimeMs, beatIntervalMs, electionMs };
+}
+
+/** By group; as far back as the cluster remembers. */
+async function lastFailovers(cli: Cli): Promise<ReadonlyMap<string, MeasuredFailover>> {
+  const last = new Map<string, MeasuredFailover>();
+  let failure: Error | null = null;
+  const stream = (await cli.client()).followEvents({
+    live: false,
+    onEvent: (event) => {
+      const measured = readFailover(event);
+      if (measured !== null && event.resource !== null) last.set(event.resource, measured);
+    },
+    onError(error, willRetry) {
+      if (!willRetry) failure = error;
+    },
+  });
+  await stream.ended;
+  if (failure !== null) throw failure as Error;
+  return last;
+}
+
+function readFailover({ type, data, atMs }: ClusterEvent): MeasuredFailover | null {
+  if (type !== "group.failover-completed") return null;
+  const { from = "", to = "", elapsedMs = "" } = data;
+  return /^\d+$/.test(elapsedMs) ? { from, to, elapsedMs: Number(elapsedMs), atMs } : null;
+}
+
+function asJson(
+  budget: FailoverBudget,
+  measured: ReadonlyMap<string, MeasuredFailover>,
+): Readonly<Record<string, unknown>> {
+  const groups = budget.groups.map((group) => ({ ...group, last: measured.get(group.id) ?? null }));
+  return { ...budget, groups };
+}

@@ -1,0 +1,15 @@
+/** How long a failover of a PVFS2 server may take by the configuration of its cluster. */
+import type { Cib } from "@quorate/cib";
+import type { Cli } from "@quorate/console";
+import { type FailoverTime, clusterParts } from "@quorate/pvfs2";
+import { budgetOf, noticeSettings } from "./budget.ts";
+
+/** Null: none of them would fail over. */
+export async function longestFailover(cli: Cli, cib: Cib): Promise<FailoverTime | null> {
+  const servers = new Set(clusterParts(cib).daemons.map(({ top }) => top));
+  const { groups } = budgetOf(cib, await noticeSettings(cli), cli.environment.wallMs());
+  const times = groups.flatMap(({ id, maxMs }) =>
+    servers.has(id) && maxMs !== null ? [{ resource: id, maxMs }] : [],
+  );
+  return times.toSorted((a, b) => b.maxMs - a.maxMs)[0] ?? null;
+}

@@ -1,0 +1,77 @@
+/** The time budget of failovers as text. Pure. */
+import { type TimeText, alarmLine, spanText } from "@quorate/console";
+import type { FailoverBudget, FenceBudget, GroupBudget } from "@quorate/policy-engine";
+
+/** A failover as the cluster saw it. */
+export interface MeasuredFailover {
+  readonly from: string;
+  readonly to: string;
+  /** Since `from` was declared lost. */
+  readonly elapsedMs: number;
+  readonly atMs: number;
+}
+
+type Row = readonly [label: string, text: string];
+
+const LABEL_MAX = 48;
+
+export function renderBudget(
+  { noticeMs, fencing, groups, warnings }: FailoverBudget,
+  measured: ReadonlyMap<string, MeasuredFailover>,
+  timeText: TimeText,
+): string {
+  const blocks: readonly (readonly Row[])[] = [
+    [["Until a node is declared lost", spanText(noticeMs)]],
+    fencingRows(fencing),
+    ...groups.map((group) => groupRows(group, measured.get(group.id) ?? null, timeText)),
+  ];
+  const labels = blocks.flat().flatMap(([label, text]) => (text === "" ? [] : [label.length]));
+  const width = Math.min(LABEL_MAX, Math.max(...labels)) + 2;
+  const lines = blocks.flatMap((rows, at) => [
+    ...(at < 2 ? [] : [""]),
+    ...rows.map(([label, text]) => (text === "" ? label : `${label.padEnd(width)}${text}`)),
+  ]);
+  return [
+    "The longest time that a failover may take, by the configuration",
+    "",
+    ...lines,
+    ...(warnings.length === 0 ? [] : ["", "Time-outs that do not fit into each other:"]),
+    ...warnings.map(({ message }) => alarmLine(1, message)),
+    "",
+  ].join("\n");
+}
+
+function fencingRows(fencing: FailoverBudget["fencing"]): readonly Row[] {
+  if (fencing === null) return [["Until it is fenced", "not at all: fencing is disabled"]];
+  return [
+    ["Until it is fenced, if the first attempt succeeds:", ""],
+    ...fencing.map((budget): Row => [`  ${budget.node}`, wayText(budget)]),
+  ];
+}
+
+/** `60s by ipmi2, else pdu1 and pdu2`. */
+function wayText({ steps, maxMs }: FenceBudget): string {
+  if (steps.length === 0) return "never: no fence device can switch it";
+  const levels = [...new Set(steps.map(({ level }) => level))].map((level) =>
+    steps
+      .filter((step) => step.level === level)
+      .map(({ devices }) => devices.join(" or "))
+      .join(" and "),
+  );
+  return `${spanText(maxMs)} by ${levels.join(", else ")}`;
+}
+
+function groupRows(
+  { id, starts, maxMs }: GroupBudget,
+  last: MeasuredFailover | null,
+  timeText: TimeText,
+): readonly Row[] {
+  const before = starts.length === 0 ? "is not started as it is configured" : "never";
+  const rows: readonly Row[] = [
+    [id, maxMs === null ? before : `${spanText(maxMs)} in all`],
+    ...starts.map(({ resource, task, maxMs: ms }): Row => [`  ${task} ${resource}`, spanText(ms)]),
+  ];
+  if (last === null) return rows;
+  const took = `${spanText(last.elapsedMs)} after ${last.from} was declared lost`;
+  return [...rows, [`  last time: ${took}, ${timeText(last.atMs)}`, ""]];
+}

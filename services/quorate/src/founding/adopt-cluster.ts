@@ -1,0 +1,220 @@
+/**
+ * `quorate init --adopt`: a cluster whose addresses and passwords stand in files becomes one that
+ * has them itself. It is run on one node after the other, and nothing stops: until the last node is
+ * ready all use the nats-servers as they were.
+ */
+import type { QuorateClient } from "@quorate/client";
+import { type Cli, CommandFailure, EXIT, lookUntil } from "@quorate/console";
+import {
+  type ClusterNetwork,
+  DEFAULT_PORTS,
+  DOCUMENTS_LEVEL,
+  networkText,
+  parseNetwork,
+  retryStale,
+  withoutFormer,
+} from "@quorate/core";
+import type { QuorateConfig } from "@quorate/runtime";
+import { CONFIG_FOLDER, weaknessOfKey } from "@quorate/setup";
+import { environmentBeside } from "../configuration/environment-file.ts";
+import { networkChanges } from "../network/render-network.ts";
+import type { FoundingMachine } from "./machine.ts";
+import { findNode } from "./node-files.ts";
+
+export interface Adopted {
+  readonly cluster: string;
+  readonly node: string;
+  /** Nodes on which the command has to run yet. */
+  readonly left: readonly string[];
+}
+
+interface Adoption {
+  readonly client: QuorateClient;
+  readonly config: QuorateConfig;
+  readonly machine: FoundingMachine;
+}
+
+const DOCUMENT = "network";
+const CONFIG_FILE = `${CONFIG_FOLDER}/quorate.yaml`;
+const BUS_FILE = `${CONFIG_FOLDER}/nats-server.conf`;
+const BUS_UNIT = "quorate-nats-server";
+const READY_SECONDS = 60;
+
+/** May be repeated: it goes on where it was interrupted. */
+export async function adoptCluster(cli: Cli, machine: FoundingMachine): Promise<Adopted> {
+  const say = (text: string): void => cli.environment.writeError(`${text} ...\n`);
+  const { loadConfig, readFormerBus } = await import("@quorate/runtime");
+  const present = await findNode();
+  if (present === null) {
+    const message = "this machine is no node yet: `quorate init` makes a cluster, without --adopt";
+    throw new CommandFailure(EXIT.notFound, message);
+  }
+  const config = loadConfig({ file: CONFIG_FILE, env: {} });
+  const { cluster, node, paths } = config;
+  const client = await cli.client();
+  if (!config.secure) {
+    const adoption = { client, config, machine };
+    await demandReadiness(adoption);
+    const network = await commonNetwork(adoption);
+    say(`Giving ${node} the addresses and keys of the cluster ${cluster}`);
+    await writeFiles(config, network);
+  } else if ((await readFormerBus(paths)) === null) return { cluster, node, left: [] };
+  await machine.restartServices(say);
+  const left = await leaveFormer(client, node);
+  if (left.length === 0) {
+    say("All nodes are ready: encrypting the connections between them");
+    await waitForBus(client, config);
+  }
+  return { cluster, node, left };
+}
+
+async function demandReadiness({ client, config, machine }: Adoption): Promise<void> {
+  const { readKeyRing } = await import("@quorate/runtime");
+  const { haveQuorum, featureLevel } = await client.status();
+  const refuse = (exit: number, message: string): never => {
+    throw new CommandFailure(exit, message);
+  };
+  if (!haveQuorum) refuse(EXIT.noQuorum, "this node has no quorum: `quorate status` says why");
+  if (featureLevel < DOCUMENTS_LEVEL) {
+    const advice = "when all nodes have this version, run `quorate upgrade finish` first";
+    refuse(EXIT.unavailable, `the cluster still works as an older version: ${advice}`);
+  }
+  if (!(await machine.isActive(BUS_UNIT))) {
+    const advice = "a nats-server that you run yourself stays yours, with `nats:` in quorate.yaml";
+    refuse(EXIT.unavailable, `${BUS_UNIT}.service does not run here: ${advice}`);
+  }
+  const variables = [
+    ...(await machine.unitVariables()),
+    ...Object.keys(await environmentBeside(CONFIG_FILE)),
+  ];
+  const login = variables.find((name) => name.startsWith("QUORATE_NATS_"));
+  if (login !== undefined) {
+    const advice =
+      "put it into `nats` of quorate.yaml instead, restart the services, and try again";
+    refuse(
+      EXIT.configuration,
+      `${login} is set for the services, which would not log in to the new bus: ${advice}`,
+    );
+  }
+  const weakness = weaknessOfKey((await readKeyRing(config.paths)).key);
+  if (weakness !== null) {
+    refuse(EXIT.unsafe, `the cluster key ${weakness}. Run \`quorate keys rotate\` first`);
+  }
+  const isOurs = config.rpc.listen?.endsWith(`:${DEFAULT_PORTS.control}`) === true;
+  const tcp = isOurs ? [] : [DEFAULT_PORTS.control];
+  const obstacles = await machine.obstacles({ tcp, udp: [] });
+  if (obstacles.length > 0) refuse(EXIT.unavailable, obstacles.join("\n"));
+}
+
+/** The first node gives the cluster what its file says; that of the others must say the same. */
+async function commonNetwork({ client, config }: Adoption): Promise<ClusterNetwork> {
+  const { networkOfConfig } = await import("@quorate/runtime");
+  const own = networkOfConfig(config, await portsOf(config));
+  const kept = await readNetwork(client);
+  if (kept === null) {
+    const network = { ...own, former: own.nodes.map(({ name }) => name) };
+    const strangers = (await client.status()).nodes.filter(
+      ({ name }) => !own.nodes.some((known) => known.name === name),
+    );
+    if (strangers.length > 0) {
+      const names = strangers.map(({ name }) => name).join(", ");
+      const message = `quorate.yaml does not list ${names}: correct \`nodes\` there first`;
+      throw new CommandFailure(EXIT.configuration, message);
+    }
+    const change = { name: DOCUMENT, expected: 0, text: networkText(network) };
+    await client.putDocument({ ...change, by: `\`quorate init --adopt\` on ${config.node}` });
+    return network;
+  }
+  const namesOf = ({ nodes }: ClusterNetwork): string =>
+    nodes
+      .map(({ name }) => name)
+      .toSorted()
+      .join(", ");
+  const [here, there] = [namesOf(own), namesOf(kept.network)];
+  const differences = [
+    ...(here === there ? [] : [`it lists ${here}, and the cluster has ${there}`]),
+    ...networkChanges(kept.network, own),
+  ];
+  if (differences.length === 0) return kept.network;
+  const message =
+    "quorate.yaml of this node says something else than that of the node that was taken over first: " +
+    `${differences.join("; ")}. Correct the file, or use \`quorate network\``;
+  throw new CommandFailure(EXIT.configuration, message);
+}
+
+/** Those that are in use stay as they are. */
+async function portsOf({ nats }: QuorateConfig): Promise<ClusterNetwork["ports"]> {
+  const { readText } = await import("@quorate/runtime");
+  const bus = await readText(BUS_FILE).catch(() => "");
+  const [, routes] =
+    /^\s*cluster\b[^}]*?\blisten\s*[:=]?\s*"?[^"\s]*?:?(\d+)"?\s*$/m.exec(bus) ?? [];
+  return {
+    nats: Number(new URL(nats.servers[0] ?? "").port),
+    routes: Number(routes ?? DEFAULT_PORTS.routes),
+    control: DEFAULT_PORTS.control,
+  };
+}
+
+/** quorate.yaml comes last: until then all is as before. */
+async function writeFiles(config: QuorateConfig, network: ClusterNetwork): Promise<void> {
+  const runtime = await import("@quorate/runtime");
+  const { cluster, node, paths, nats } = config;
+  const text = await runtime.readText(CONFIG_FILE);
+  await runtime.writeFormerBus(paths, nats);
+  await runtime.writeNetwork(paths, network);
+  const ring = await runtime.readKeyRing(paths);
+  await runtime.writeBusFiles({ cluster, node, network, paths, ring, now: new Date() });
+  await runtime.writeDurable(`${CONFIG_FILE}.before-adopt`, text, 0o600);
+  await runtime.writeDurable(CONFIG_FILE, runtime.adoptedText(text), 0o644);
+}
+
+async function readNetwork(
+  client: QuorateClient,
+): Promise<{ readonly network: ClusterNetwork; readonly version: number } | null> {
+  const kept = await client.getDocument(DOCUMENT);
+  if (kept === null) return null;
+  const parsed = parseNetwork(kept.text);
+  if (parsed.ok) return { network: parsed.value, version: kept.version };
+  const message = `the network of this cluster cannot be read here: ${parsed.error.join("; ")}`;
+  throw new CommandFailure(EXIT.badData, message);
+}
+
+/** Returns the nodes that are left. The services have just started, and may look for a leader. */
+async function leaveFormer(client: QuorateClient, node: string): Promise<readonly string[]> {
+  const left = await lookUntil(
+    () =>
+      retryStale(async () => {
+        const kept = await readNetwork(client);
+        if (kept === null) return null;
+        const { version: expected, network } = kept;
+        const changed = withoutFormer(network, node);
+        const change = { name: DOCUMENT, expected, text: networkText(changed) };
+        await client.putDocument({ ...change, by: `\`quorate init --adopt\` on ${node}` });
+        return changed.former ?? [];
+      }),
+    { seconds: READY_SECONDS },
+  );
+  if (left !== null) return left;
+  throw notYet(`${node} does not take part in its cluster`);
+}
+
+async function waitForBus(client: QuorateClient, { node, paths }: QuorateConfig): Promise<void> {
+  const { readFormerBus } = await import("@quorate/runtime");
+  const isReady = await lookUntil(
+    async () => {
+      if ((await readFormerBus(paths)) !== null) return null;
+      const { haveQuorum, nodes } = await client.status();
+      const isOnline = nodes.some(({ name, online }) => name === node && online);
+      return haveQuorum && isOnline ? true : null;
+    },
+    { seconds: READY_SECONDS },
+  );
+  if (isReady === null) throw notYet("the nodes do not hear each other as they should");
+}
+
+function notYet(what: string): CommandFailure {
+  const message =
+    `after ${READY_SECONDS} s ${what}: \`quorate status\` and \`journalctl -u quorate-policy-engine\` ` +
+    "say why. Then run this command again";
+  return new CommandFailure(EXIT.timeout, message);
+}

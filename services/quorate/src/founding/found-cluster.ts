@@ -1,0 +1,109 @@
+/** `quorate init`: makes a cluster of this machine alone, which others can join. */
+import { randomBytes } from "node:crypto";
+import type { QuorateClient } from "@quorate/client";
+import { type Cli, CommandFailure, EXIT, lookUntil } from "@quorate/console";
+import { type ClusterNetwork, DEFAULT_PORTS } from "@quorate/core";
+import type { FoundingMachine } from "./machine.ts";
+import { type FoundNode, findNode, writeNodeFiles } from "./node-files.ts";
+import { chooseAddress, chooseName, readLinks } from "./own-place.ts";
+
+export interface InitOptions {
+  readonly cluster?: string;
+  readonly node?: string;
+  readonly address?: string;
+  readonly link?: readonly string[];
+}
+
+const KEY_BYTES = 32;
+const MAIN_LINK = "udp:lan";
+const BEAT_PORT = 7_694;
+const START_SECONDS = 120;
+const CLUSTER = /^[A-Za-z0-9][A-Za-z0-9-]{0,31}$/;
+
+export interface Founded {
+  readonly cluster: string;
+  readonly node: string;
+  readonly network: ClusterNetwork;
+}
+
+/** May be repeated: it goes on where it was interrupted. */
+export async function foundCluster(
+  cli: Cli,
+  options: InitOptions,
+  machine: FoundingMachine,
+): Promise<Founded> {
+  const say = (text: string): void => cli.environment.writeError(`${text} ...\n`);
+  const present = await findNode();
+  const place =
+    present === null ? await prepare(options, machine, say) : continued(present, options);
+  say("Starting the services");
+  await machine.startUnits({ witness: false });
+  const client = await cli.client();
+  await isFounded(client);
+  return place;
+}
+
+async function prepare(
+  options: InitOptions,
+  machine: FoundingMachine,
+  say: (text: string) => void,
+): Promise<Founded> {
+  const cluster = options.cluster ?? "quorate";
+  if (!CLUSTER.test(cluster))
+    throw usage(`--cluster: expected letters, digits and '-', got ${cluster}`);
+  const node = accept(chooseName(options.node, machine.hostname));
+  const named = await machine.lookup(machine.hostname);
+  const address = accept(chooseAddress(machine.addresses(), { given: options.address, named }));
+  const more = accept(readLinks(options.link ?? []));
+  const ports = DEFAULT_PORTS;
+  const beats = { port: BEAT_PORT };
+  const links = Object.entries({ [MAIN_LINK]: address, ...more }).map(([name, own]) => ({
+    name,
+    ...beats,
+    addresses: { [node]: own },
+  }));
+  const network = { nodes: [{ name: node, address, witness: false }], links, ports };
+  const obstacles = await machine.obstacles({ tcp: Object.values(ports), udp: [BEAT_PORT] });
+  if (obstacles.length > 0) throw new CommandFailure(EXIT.unavailable, obstacles.join("\n"));
+  say(`Making the cluster ${cluster} with ${node} (${address})`);
+  const clusterKey = randomBytes(KEY_BYTES).toString("hex");
+  await writeNodeFiles({ cluster, node, network, clusterKey });
+  return { cluster, node, network };
+}
+
+function continued(present: FoundNode, options: InitOptions): Founded {
+  const { cluster, node, secure, network } = present;
+  const wanted = { cluster: options.cluster ?? cluster, node: options.node ?? node };
+  const isSame = wanted.cluster === cluster && wanted.node === node;
+  if (isSame && secure && network !== null) return { cluster, node, network };
+  const advice = isSame
+    ? "the cluster is there, and has its addresses in files: `quorate init --adopt` takes it over"
+    : "to make another cluster of it, remove it there first (quorate node remove), and move /etc/quorate and /var/lib/quorate away";
+  const message = `this machine is ${node} of the cluster ${cluster}; ${advice}`;
+  throw new CommandFailure(EXIT.exists, message);
+}
+
+async function isFounded(client: QuorateClient): Promise<void> {
+  const isThere = await lookUntil(
+    async () => {
+      const { nodes, node, haveQuorum } = await client.status();
+      const isOnline = haveQuorum && nodes.some(({ name, online }) => name === node && online);
+      return isOnline && (await client.getDocument("network")) !== null ? true : null;
+    },
+    { seconds: START_SECONDS },
+  );
+  if (isThere !== null) return;
+  const message =
+    `the services run, and the node does not take part after ${START_SECONDS} s: \`quorate status\` ` +
+    "and `journalctl -u quorate-policy-engine` say why. Then run this command again";
+  throw new CommandFailure(EXIT.timeout, message);
+}
+
+export function accept<T>(result: { ok: true; value: T } | { ok: false; error: string }): T {
+  if (result.ok) return result.value;
+  throw usage(result.error);
+}
+
+function usage(message: string): CommandFailure {
+  return new CommandFailure(EXIT.usage, message);
+}

@@ -1,0 +1,36 @@
+/**
+ * What a machine finds out before it changes anything. The rest: founding.test.ts of the
+ * integration tests.
+ */
+import type { Cli } from "@quorate/console";
+import { DEFAULT_PORTS, networkText } from "@quorate/core";
+import { expect, test } from "vitest";
+import { type Joining, joinCluster } from "./join-cluster.ts";
+
+const NOW_MS = Date.UTC(2027, 0, 1);
+const NETWORK = networkText({
+  nodes: [{ name: "node1", address: "10.0.0.1", witness: false }],
+  links: [],
+  ports: DEFAULT_PORTS,
+});
+
+function join(wallMs: number, network = NETWORK): Promise<unknown> {
+  const described = { cluster: "web", network, wallMs, featureLevel: 4, needs: "{}" };
+  const calls = { describeCluster: () => Promise.resolve(described) };
+  const environment = { wallMs: () => NOW_MS, writeError: () => undefined };
+  const joining = { calls, host: "10.0.0.1", options: { token: "t" }, version: "" };
+  return joinCluster({ environment } as unknown as Cli, joining as unknown as Joining);
+}
+
+test.each([
+  { ms: 3_600_000, want: /is 3600 s behind that of 10\.0\.0\.1: set the clocks first/ },
+  { ms: -61_000, want: /is 61 s ahead of that of 10\.0\.0\.1/ },
+])("clocks that are apart are set first: $ms", async ({ ms, want }) => {
+  await expect(join(NOW_MS + ms)).rejects.toThrow(want);
+});
+
+test("a network from the future is not guessed at", async () => {
+  await expect(join(NOW_MS, '{"nodes":[],"rings":[]}')).rejects.toThrow(
+    /does not understand: rings/,
+  );
+});

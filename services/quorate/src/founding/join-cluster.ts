@@ -1,0 +1,162 @@
+/** `quorate join`: makes this machine a node of a cluster that runs. */
+import type { JoinClient } from "@quorate/client";
+import { type Cli, CommandFailure, EXIT, lookUntil } from "@quorate/console";
+import { type ClusterNetwork, parseNetwork } from "@quorate/core";
+import { accept } from "./found-cluster.ts";
+import type { FoundingMachine } from "./machine.ts";
+import { refuseUnfit } from "./inspect-machine.ts";
+import { type FoundNode, findNode, writeNodeFiles } from "./node-files.ts";
+import { chooseAddress, chooseName, readLinks } from "./own-place.ts";
+
+export interface JoinOptions {
+  readonly token: string;
+  readonly node?: string;
+  readonly address?: string;
+  readonly link?: readonly string[];
+  readonly replace?: boolean;
+  readonly witness?: boolean;
+  /** Joins although something is wrong with the machine. */
+  readonly force?: boolean;
+}
+
+export interface Joined {
+  readonly cluster: string;
+  readonly node: string;
+  /** Nodes of the cluster that are online, this one among them. */
+  readonly online: readonly string[];
+}
+
+const JOIN_SECONDS = 180;
+/** Certificates and tokens count by the clock, and logs are compared by it. */
+const CLOCK_MS_MAX = 60_000;
+
+export interface Joining {
+  readonly calls: JoinClient;
+  /** Node that is asked. */
+  readonly host: string;
+  readonly options: JoinOptions;
+  readonly machine: FoundingMachine;
+  /** Of this program. */
+  readonly version: string;
+}
+
+/** May be repeated: it goes on where it was interrupted. */
+export async function joinCluster(cli: Cli, joining: Joining): Promise<Joined> {
+  const { calls, host, options, machine } = joining;
+  const { token, witness = false, replace = false } = options;
+  const say = (text: string): void => cli.environment.writeError(`${text} ...\n`);
+  const askedMs = cli.environment.wallMs();
+  const description = await calls.describeCluster({ token });
+  const uncertaintyMs = (cli.environment.wallMs() - askedMs) / 2;
+  const clock = { aheadMs: askedMs + uncertaintyMs - description.wallMs, uncertaintyMs };
+  refuseClock(clock.aheadMs, host);
+  const { cluster } = description;
+  const network = readNetwork(description.network);
+  const present = await findNode();
+  if (present !== null) refuseOther(present, cluster);
+  const node = present?.node ?? accept(chooseName(options.node, machine.hostname));
+  const place = { node, ...(await ownPlace(network, joining, node)) };
+  if (present === null) {
+    await refuseObstacles(network, machine);
+    say("Looking whether this machine is fit for the cluster");
+    const own = { cluster, node, description, clock };
+    await refuseUnfit(cli, joining, own);
+  }
+  say(`Joining the cluster ${cluster} as ${node} (${place.address})`);
+  const hasStore = present?.hasStore ?? false;
+  const entry = await calls.enterCluster({ token, ...place, hasStore, replaces: replace, witness });
+  const { clusterKey } = entry;
+  await writeNodeFiles({ cluster, node, clusterKey, network: readNetwork(entry.network) });
+  say("Starting the services");
+  await machine.startUnits({ witness });
+  say("Getting the data of the cluster");
+  const online = await becomeMember(cli, () => calls.admitNode({ token, node }));
+  return { cluster, node, online };
+}
+
+function refuseOther({ cluster, node, secure }: FoundNode, wanted: string): void {
+  if (cluster === wanted && secure) return;
+  const advice = "move /etc/quorate and /var/lib/quorate away if it is to leave that for good";
+  const message = `this machine is ${node} of the cluster ${cluster}; ${advice}`;
+  throw new CommandFailure(EXIT.exists, message);
+}
+
+async function refuseObstacles(
+  { ports, links }: ClusterNetwork,
+  machine: FoundingMachine,
+): Promise<void> {
+  const udp = [...new Set(links.map(({ port }) => port))];
+  const obstacles = await machine.obstacles({ tcp: Object.values(ports), udp });
+  if (obstacles.length > 0) throw new CommandFailure(EXIT.unavailable, obstacles.join("\n"));
+}
+
+async function ownPlace(
+  network: ClusterNetwork,
+  { host, options, machine }: Joining,
+  node: string,
+): Promise<{ readonly address: string; readonly links: Readonly<Record<string, string>> }> {
+  const given = options.address;
+  const address =
+    given === undefined
+      ? await machine.addressTowards(host)
+      : accept(chooseAddress(machine.addresses(), { given, named: [] }));
+  if (address === null) {
+    throw new CommandFailure(EXIT.usage, `no way leads to ${host}: give --address`);
+  }
+  const links = { ...ownLinks(network, node, machine), ...accept(readLinks(options.link ?? [])) };
+  return { address, links };
+}
+
+/** Its address in each network of the cluster that it is connected to. */
+function ownLinks(
+  { links }: ClusterNetwork,
+  node: string,
+  machine: FoundingMachine,
+): Readonly<Record<string, string>> {
+  const found = links.flatMap(({ name, addresses }) => {
+    const peer = Object.keys(addresses).find((other) => other !== node);
+    const own = peer === undefined ? null : machine.ownAddressNear(addresses[peer] ?? "");
+    return own === null ? [] : [[name, own] as const];
+  });
+  return Object.fromEntries(found);
+}
+
+async function becomeMember(cli: Cli, admit: () => Promise<void>): Promise<readonly string[]> {
+  const client = await cli.client();
+  let isAdmitted = false;
+  let why = "";
+  const online = await lookUntil(
+    async () => {
+      const { nodes, node } = await client.status();
+      const names = nodes.filter((one) => one.online).map(({ name }) => name);
+      if (names.includes(node)) return names;
+      if (isAdmitted) return null;
+      await admit().then(
+        () => (isAdmitted = true),
+        (error: Error) => (why = error.message),
+      );
+      return null;
+    },
+    { seconds: JOIN_SECONDS },
+  );
+  if (online !== null) return online;
+  const reason = isAdmitted || why === "" ? "`quorate status` says what it waits for" : why;
+  const message = `after ${JOIN_SECONDS} s this machine does not take part: ${reason}. Run the same command again to go on`;
+  throw new CommandFailure(EXIT.timeout, message);
+}
+
+function refuseClock(differenceMs: number, host: string): void {
+  if (Math.abs(differenceMs) <= CLOCK_MS_MAX) return;
+  const seconds = Math.round(Math.abs(differenceMs) / 1_000);
+  const side = differenceMs > 0 ? "ahead of" : "behind";
+  const advice = "set the clocks first, for example with chrony";
+  const message = `the clock of this machine is ${seconds} s ${side} that of ${host}: ${advice}`;
+  throw new CommandFailure(EXIT.unsafe, message);
+}
+
+function readNetwork(text: string): ClusterNetwork {
+  const parsed = parseNetwork(text);
+  if (parsed.ok) return parsed.value;
+  const message = `the cluster has a network that this version does not understand: ${parsed.error.join("; ")}`;
+  throw new CommandFailure(EXIT.badData, message);
+}

@@ -1,0 +1,146 @@
+/** What `quorate init` and `join` ask of the machine, and do to it. */
+import { createSocket } from "node:dgram";
+import { access } from "node:fs/promises";
+import { createServer, isIPv6 } from "node:net";
+import { networkInterfaces } from "node:os";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Machine, thisMachine } from "../import/this-machine.ts";
+import type { OwnAddress } from "./own-place.ts";
+import { isActive, restartServices, run, startUnits, systemctl, unitVariables } from "./units.ts";
+
+export interface FoundingMachine extends Machine {
+  addresses(): readonly OwnAddress[];
+  /** Own address from which packets to `address` leave; null: there is no way. */
+  addressTowards(address: string): Promise<string | null>;
+  /** What speaks against a start here, each with its remedy; none: nothing. */
+  obstacles(ports: BusPorts): Promise<readonly string[]>;
+  /** Enables the units and starts them. */
+  startUnits(options: { readonly witness: boolean }): Promise<void>;
+  /** Restarts the services that run, one after the other, each when the one before is ready. */
+  restartServices(say: (text: string) => void): Promise<void>;
+  isActive(unit: string): Promise<boolean>;
+  /** Names of the QUORATE_* variables that units give to the services. */
+  unitVariables(): Promise<readonly string[]>;
+}
+
+export interface BusPorts {
+  readonly tcp: readonly number[];
+  readonly udp: readonly number[];
+}
+
+const BUS = "/usr/sbin/nats-server";
+/** Where `quorate install` and the Debian package put them. */
+const UNIT_FOLDERS = ["/etc/systemd/system", "/usr/lib/systemd/system"];
+const DISTRIBUTION_BUS = "nats-server.service";
+/** A server that was just stopped may keep its port for a moment. */
+const PORT_TRIES = 20;
+const PORT_PAUSE_MS = 100;
+
+export function foundingMachine(): FoundingMachine {
+  const units = { startUnits, restartServices, isActive, unitVariables };
+  return { ...thisMachine(), addresses, addressTowards, obstacles, ...units };
+}
+
+function addresses(): readonly OwnAddress[] {
+  return Object.entries(networkInterfaces()).flatMap(([device, all = []]) =>
+    all
+      .filter(({ internal, address }) => !internal && !address.startsWith("fe80:"))
+      .map(({ address }) => ({ address, device })),
+  );
+}
+
+/** Connecting a datagram socket sends nothing: the kernel only looks for the way. */
+async function addressTowards(address: string): Promise<string | null> {
+  const socket = createSocket(isIPv6(address) ? "udp6" : "udp4");
+  try {
+    return await new Promise<string | null>((resolve) => {
+      socket.on("error", () => resolve(null));
+      socket.connect(9, address, () => resolve(socket.address().address));
+    });
+  } finally {
+    socket.close();
+  }
+}
+
+async function obstacles(ports: BusPorts): Promise<readonly string[]> {
+  if (process.getuid?.() !== 0) return ["only root can do this"];
+  const found: string[] = [];
+  if (!(await isThere("/run/systemd/system"))) {
+    const advice = "write quorate.yaml by hand, after the example that comes with Quorate";
+    found.push(`systemd does not run here, and would start the services: ${advice}`);
+  }
+  const targets = UNIT_FOLDERS.map((folder) => isThere(`${folder}/quorate.target`));
+  if (!(await Promise.all(targets)).includes(true)) {
+    found.push("the units are not installed: run `quorate install` of the version that you want");
+  }
+  if (!(await isThere(BUS))) found.push(`${BUS} is missing: apt install nats-server`);
+  if (found.length > 0) return found;
+  const inUse = await stopDistributionBus();
+  if (inUse !== null) return [inUse];
+  const taken = [
+    ...(await Promise.all(ports.tcp.map(tcpObstacle))),
+    ...(await Promise.all(ports.udp.map(udpObstacle))),
+  ];
+  return taken.filter((text) => text !== null);
+}
+
+/**
+ * Debian starts a server of its own when the package is installed, on the ports that the cluster
+ * needs. Somebody may have use for it: then it goes on, and the text says so. Null: it does not
+ * run.
+ */
+async function stopDistributionBus(): Promise<string | null> {
+  const { code } = await systemctl("is-enabled", "--quiet", DISTRIBUTION_BUS);
+  const { code: isActive } = await systemctl("is-active", "--quiet", DISTRIBUTION_BUS);
+  if (code !== 0 && isActive !== 0) return null;
+  const { stdout } = await run("ss", ["-Hntp", "state", "established"]);
+  const clients = stdout.split("\n").filter((line) => line.includes('("nats-server",')).length;
+  if (clients > 0) {
+    const advice = "give it other ports and another unit, or stop it";
+    return `${DISTRIBUTION_BUS} has ${clients} connections, and uses the ports of the cluster: ${advice}`;
+  }
+  await systemctl("disable", "--now", DISTRIBUTION_BUS);
+  return null;
+}
+
+async function tcpObstacle(port: number): Promise<string | null> {
+  for (let tries = 1; ; tries += 1) {
+    const error = await new Promise<NodeJS.ErrnoException | null>((resolve) => {
+      const server = createServer();
+      server.on("error", resolve);
+      server.listen({ port, host: "0.0.0.0" }, () => server.close(() => resolve(null)));
+    });
+    if (error === null) return null;
+    if (tries === PORT_TRIES) return portText("tcp", port, error);
+    await sleep(PORT_PAUSE_MS);
+  }
+}
+
+async function udpObstacle(port: number): Promise<string | null> {
+  const error = await new Promise<NodeJS.ErrnoException | null>((resolve) => {
+    const socket = createSocket("udp4");
+    socket.on("error", (reason: NodeJS.ErrnoException) => resolve(reason));
+    socket.bind({ port, address: "0.0.0.0" }, () => socket.close(() => resolve(null)));
+  });
+  return error === null ? null : portText("udp", port, error);
+}
+
+async function portText(
+  protocol: "tcp" | "udp",
+  port: number,
+  { code = "error" }: NodeJS.ErrnoException,
+): Promise<string> {
+  if (code !== "EADDRINUSE") return `${protocol} port ${port} cannot be opened (${code})`;
+  const flag = protocol === "tcp" ? "-Hlntp" : "-Hlnup";
+  const { stdout } = await run("ss", [flag, `sport = :${port}`]);
+  const user = /users:\(\("([^"]+)",pid=(\d+)/.exec(stdout);
+  const who = user === null ? "" : ` by ${user[1]} (process ${user[2]})`;
+  return `${protocol} port ${port} is in use${who}: stop what uses it`;
+}
+
+async function isThere(path: string): Promise<boolean> {
+  return access(path).then(
+    () => true,
+    () => false,
+  );
+}

@@ -1,0 +1,50 @@
+/** The CIB of the old cluster, as the first one of the new. */
+import {
+  type Cib,
+  attribute,
+  child,
+  children,
+  makeElement,
+  serializeXml,
+  withSection,
+} from "@quorate/cib";
+import {
+  type Cli,
+  CommandFailure,
+  EXIT,
+  checkText,
+  countText,
+  issueLine,
+  readInputFile,
+} from "@quorate/console";
+import { INITIAL_CIB_BYTES_MAX } from "@quorate/policy-engine";
+import { QuorateError } from "@quorate/core";
+import type { CibNode, SetupFile } from "@quorate/setup";
+
+/** What is said about it goes to standard error. @throws QuorateError QUORATE_CIB_INVALID */
+export async function readOldCib(cli: Cli, file: string): Promise<Cib> {
+  const { cib, issues } = checkText(await readInputFile(file, cli.environment), true);
+  const name = file === "-" ? "standard input" : file;
+  for (const issue of issues) cli.environment.writeError(`${issueLine(name, issue)}\n`);
+  if (cib !== null && issues.every(({ severity }) => severity === "warning")) return cib;
+  const message = `${name} is not a CIB that can be run (${countText(issues)})`;
+  throw new QuorateError("QUORATE_CIB_INVALID", message);
+}
+
+export function cibNodes({ root }: Cib): readonly CibNode[] {
+  const nodes = child(child(root, "configuration") ?? root, "nodes");
+  return (nodes === null ? [] : children(nodes, "node"))
+    .filter((node) => !["remote", "ping"].includes(attribute(node, "type") ?? ""))
+    .map((node) => ({ id: attribute(node, "id") ?? "", name: attribute(node, "uname") ?? "" }))
+    .filter(({ name }) => name !== "");
+}
+
+/** It may hold passwords of fence devices. The status is the old cluster's own. */
+export function cibFile({ root }: Cib): SetupFile {
+  const text = `${serializeXml(withSection(root, makeElement("status")), { indent: true }).trimEnd()}\n`;
+  const bytes = Buffer.byteLength(text);
+  if (bytes <= INITIAL_CIB_BYTES_MAX) return { path: "cib.xml", text, secret: true };
+  const advice = "leave --cib out, and load it in parts with `quorate cib create`";
+  const message = `the CIB takes ${bytes} bytes, and a cluster can begin with ${INITIAL_CIB_BYTES_MAX}: ${advice}`;
+  throw new CommandFailure(EXIT.badData, message);
+}

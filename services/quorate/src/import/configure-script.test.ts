@@ -1,0 +1,127 @@
+/** The script of 2007, in the shells that machines have. */
+import { execFile } from "node:child_process";
+import { mkdtempSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { parseConfig } from "@quorate/runtime";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { findDebianProgram } from "../../../../integration-tests/peers/debian-programs.ts";
+
+const PROJECT = join(import.meta.dirname, "..", "..", "..", "..");
+const SCRIPT = join(PROJECT, "deploy", "pvfs2", "pvfs2-ha-heartbeat-configure.sh");
+const KEY = "dcdebc13c41977eac8cca0023266a8b16d234262";
+/** `import` asks the other nodes what they run: they must be nobody's. */
+const NODES = ["node1=127.77.0.1", "node2=127.77.0.2", "node3=127.77.0.3"];
+const ALONE = "unshare --net";
+
+let folder = "";
+beforeAll(() => {
+  folder = mkdtempSync(join(tmpdir(), "quorate-configure-"));
+  const main = join(import.meta.dirname, "..", "..", "dist", "quorate.js");
+  // The machine that runs the test is none of the nodes
+  const text = `#!/bin/sh
+if ${ALONE} true 2>/dev/null; then alone="${ALONE}"; fi
+exec $alone "${process.execPath}" "${main}" "$@" --node node2
+`;
+  writeFileSync(join(folder, "quorate"), text, { mode: 0o755 });
+});
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+interface Ended {
+  readonly exit: number;
+  readonly errors: string;
+}
+
+function run(shell: readonly string[], args: readonly string[], input = ""): Promise<Ended> {
+  const [command = "sh", ...options] = shell;
+  const env = { ...process.env, QUORATE: join(folder, "quorate"), TMPDIR: folder };
+  return new Promise((resolve) => {
+    const child = execFile(
+      command,
+      [...options, SCRIPT, ...args],
+      { cwd: folder, env, timeout: 60_000 },
+      (error, _, errors) => resolve({ exit: error === null ? 0 : Number(error.code), errors }),
+    );
+    child.stdin?.on("error", () => {}); // whoever refuses its arguments does not read
+    child.stdin?.end(input);
+  });
+}
+
+test.each(["sh", "dash", "busybox"])("%s: the files of 2007, and those of a node", async (name) => {
+  const program = name === "sh" ? "sh" : await findDebianProgram({ package: name, name });
+  if (program === null) return; // said on standard error
+  const shell = name === "busybox" ? [program, "sh"] : [program];
+  const ended = await run(shell, [name, "225.0.0.1", "-", ...NODES], `${KEY}\n`);
+  expect(ended).toStrictEqual({ exit: 0, errors: "" });
+  const read = (file: string): string => readFileSync(join(folder, name, file), "utf8");
+  expect(read("authkeys")).toBe(`auth 1\n1 sha1 ${KEY}\n`);
+  expect(statSync(join(folder, name, "authkeys")).mode & 0o777).toBe(0o600);
+  expect(read("ha.cf").trimEnd().split("\n")).toEqual([
+    "logfacility user",
+    "mcast eth0 225.0.0.1 3335 1 0",
+    "auto_failback off",
+    "crm yes",
+    "node node1",
+    "node node2",
+    "node node3",
+  ]);
+  const { cluster, node, membership } = parseConfig({
+    file: "quorate.yaml",
+    text: read("quorate.yaml"),
+    env: { QUORATE_PATHS_DATA: folder },
+  });
+  expect([cluster, node]).toEqual(["pvfs2-ha", "node2"]);
+  expect(membership.links.map(({ multicast }) => multicast)).toEqual([undefined, "225.0.0.1"]);
+
+  const again = await run(shell, [name, "225.0.0.1", KEY, ...NODES]);
+  expect(again).toStrictEqual({ exit: 0, errors: "" });
+  const other = await run(shell, [name, "225.0.0.9", KEY, ...NODES]);
+  expect(other.exit).toBe(73);
+  expect(other.errors).toContain("ha.cf exists and has another content. Nothing was written");
+});
+
+test.each([
+  { name: "two arguments", args: ["new", "225.0.0.1"], exit: 1, says: /^Usage: .* DIR MCAST / },
+  {
+    name: "a key of two words",
+    args: ["new", "225.0.0.1", `${KEY} 2`, ...NODES],
+    exit: 1,
+    says: /SHA1KEY must be one word/,
+  },
+  {
+    name: "a node that would be another directive",
+    args: ["new", "225.0.0.1", KEY, "node1\nrespawn root /bin/sh"],
+    exit: 1,
+    says: /NODE must be one word/,
+  },
+  {
+    name: "no multicast group",
+    args: ["new", "10.0.0.1", KEY, ...NODES],
+    exit: 65,
+    says: /^ha\.cf:2:1: error: mcast: expected DEVICE GROUP/,
+  },
+])("$name: refused, and nothing is written", async ({ args, exit, says }) => {
+  const ended = await run(["sh"], args);
+  expect(ended.errors).toMatch(says);
+  expect(ended.exit).toBe(exit);
+  expect(ended.errors).not.toContain(KEY);
+  expect(readdirSync(folder).filter((file) => /^new|^tmp/.test(file))).toEqual([]);
+});
+
+test("what import advises can be typed behind the same arguments", async () => {
+  const advised = NODES.flatMap((node) => ["--address", node]);
+  const names = ["node1", "node2", "node3"];
+  const ended = await run(["sh"], ["advised", "225.0.0.1", KEY, ...names, ...advised]);
+  expect(ended).toStrictEqual({ exit: 0, errors: "" });
+  const text = readFileSync(join(folder, "advised", "ha.cf"), "utf8");
+  expect(text.match(/^node .*$/gm)).toEqual(names.map((name) => `node ${name}`));
+});
+
+test("shellcheck finds nothing", async () => {
+  const shellcheck = await findDebianProgram({ package: "shellcheck", name: "shellcheck" });
+  if (shellcheck === null) return; // said on standard error
+  const found = await new Promise<string>((resolve) => {
+    execFile(shellcheck, [SCRIPT], { timeout: 60_000 }, (_, out, errors) => resolve(out + errors));
+  });
+  expect(found).toBe("");
+});

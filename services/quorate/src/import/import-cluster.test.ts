@@ -1,0 +1,564 @@
+/** Whole set-ups are taken over, and what comes out is given to those who will read it. */
+import { execFileSync } from "node:child_process";
+import {
+  chmodSync,
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { parseCib } from "@quorate/cib";
+import { CommandFailure, createCli, processEnvironment } from "@quorate/console";
+import {
+  type QuorateConfig,
+  createPacketSeal,
+  parseConfig,
+  readSecret,
+  writeBusFiles,
+} from "@quorate/runtime";
+import { Command } from "commander";
+import { afterEach, beforeAll, beforeEach, expect, test } from "vitest";
+import { findNatsServer } from "../../../../integration-tests/peers/nats-server.ts";
+import { addImportCommand } from "./import.ts";
+import type { Machine } from "./this-machine.ts";
+
+const KEY = "dcdebc13c41977eac8cca0023266a8b16d234262";
+const FILES: Readonly<Record<string, string | Uint8Array>> = {
+  "ha.cf": [
+    "logfacility user",
+    "keepalive 1",
+    "deadtime 10",
+    "initdead 80",
+    "mcast eth0 225.0.0.1 3335 1 0",
+    "serial /dev/ttyS0",
+    "compression bz2",
+    "crm yes",
+    "node node1 node2 node3",
+  ].join("\n"),
+  authkeys: `auth 1\n1 sha1 ${KEY}\n`,
+  "weak-authkeys": "auth 1\n1 sha1 password\n",
+  "crc-authkeys": "auth 1\n1 crc\n",
+  "corosync.conf": [
+    "totem {\n version: 2\n cluster_name: web_1\n token: 5000\n crypto_hash: sha256\n}",
+    "nodelist {",
+    " node {\n  ring0_addr: 10.0.0.1\n  ring1_addr: 10.1.0.1\n  nodeid: 1\n }",
+    " node {\n  ring0_addr: 10.0.0.2\n  ring1_addr: 10.1.0.2\n  nodeid: 2\n }",
+    "}",
+  ].join("\n"),
+  authkey: Uint8Array.from({ length: 256 }, (_, at) => (at * 37 + 11) % 256),
+  "old-cib.xml": `<cib admin_epoch="0" epoch="3" num_updates="9"><configuration><crm_config>
+    <cluster_property_set id="o"><attributes>
+      <nvpair id="o1" name="default_action_timeout" value="90s"/></attributes></cluster_property_set>
+    </crm_config><nodes><node id="1" uname="web1"/><node id="2" uname="web2"/></nodes>
+    <resources><primitive id="ip" class="ocf" provider="heartbeat" type="IPaddr"/></resources>
+    <constraints/></configuration><status><node_state id="1" uname="web1"/></status></cib>`,
+};
+const HEARTBEAT = ["--ha-cf", "ha.cf", "--authkeys", "authkeys"];
+const COROSYNC = ["--corosync-conf", "corosync.conf", "--authkey", "authkey"];
+
+let folder = "";
+let natsServer = "";
+beforeAll(async () => {
+  natsServer = await findNatsServer(join(import.meta.dirname, "..", "..", "..", "..", ".cache"));
+});
+beforeEach(() => {
+  plainAddress = "";
+  oldData = null;
+  folder = mkdtempSync(join(tmpdir(), "quorate-import-"));
+  for (const [name, content] of Object.entries(FILES)) writeFileSync(join(folder, name), content);
+});
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+/** Where a node runs that an earlier version has set up. */
+let plainAddress = "";
+/** Of a cluster that this machine was in. */
+let oldData: string | null = null;
+/** Its name server knows the nodes 1 to 3 of 10.77.0.0. */
+const machine = (hostname: string): Machine => ({
+  hostname,
+  hasPlainBus: async (address) => address === plainAddress,
+  dataBeside: async () => oldData,
+  ownAddressNear: () => null,
+  lookup: async (name) => {
+    const [, number] = /^node([1-3])$/.exec(name) ?? [];
+    return number === undefined ? [] : [`10.77.0.${number}`];
+  },
+});
+
+interface Ended {
+  readonly failure: CommandFailure | null;
+  readonly out: string;
+  readonly errors: string;
+}
+
+async function run(args: readonly string[], hostname = "node1.example.org"): Promise<Ended> {
+  const said = { out: "", errors: "" };
+  const environment = {
+    ...processEnvironment(),
+    agentDirectories: [],
+    env: {},
+    cwd: folder,
+    isTerminal: false,
+    write: (text: string) => void (said.out += text),
+    writeError: (text: string) => void (said.errors += text),
+  };
+  const program = new Command().exitOverride();
+  addImportCommand(
+    program,
+    createCli(environment, () => undefined),
+    () => machine(hostname),
+  );
+  try {
+    await program.parseAsync(["import", ...args], { from: "user" });
+    return { failure: null, ...said };
+  } catch (error) {
+    if (error instanceof CommandFailure) return { failure: error, ...said };
+    throw error;
+  }
+}
+
+const read = (...path: readonly string[]): string => readFileSync(join(folder, ...path), "utf8");
+/** As a node reads it that has not begun. */
+const config = (dir: string): QuorateConfig => {
+  const env = { QUORATE_PATHS_DATA: join(folder, dir, "data") };
+  return parseConfig({ file: "quorate.yaml", text: read(dir, "quorate.yaml"), env });
+};
+
+/** As the services and the nats-server will read them. */
+async function expectUsable(dir: string): Promise<void> {
+  const { cluster, node, paths, initialNetwork, secure } = config(dir);
+  expect(secure).toBe(true);
+  const key = await readSecret(join(folder, dir, "keys", "cluster.key"));
+  expect(createPacketSeal(key).open(createPacketSeal(key).seal(Buffer.from("x")))).not.toBeNull();
+  mkdirSync(paths.data, { recursive: true });
+  const ring = { key, former: null };
+  await writeBusFiles({ paths, cluster, node, network: initialNetwork!, ring, now: new Date() });
+  // Where the unit has them: bin/quorate-bus-files
+  const run = join(folder, dir, "run");
+  mkdirSync(join(run, "credentials", "unit"), { recursive: true });
+  cpSync(paths.data, join(run, "quorate-bus"), { recursive: true });
+  const conf = join(run, "credentials", "unit", "nats-server.conf");
+  cpSync(join(folder, dir, "nats-server.conf"), conf);
+  const options = { cwd: join(run, "quorate-bus"), stdio: "pipe", timeout: 10_000 } as const;
+  execFileSync(natsServer, ["-t", "-c", conf], options);
+}
+
+test("Heartbeat: the files are what a node starts with, and a short report says what changed", async () => {
+  const { failure, out, errors } = await run([...HEARTBEAT, "--output-dir", "new"]);
+  expect([failure, errors]).toStrictEqual([null, ""]);
+  await expectUsable("new");
+  const { cluster, node, nodes, nats, membership, policyEngine } = config("new");
+  expect([cluster, node]).toEqual(["linux-ha", "node1"]);
+  expect(nodes.map(({ name, address }) => `${name} ${address}`)).toEqual([
+    "node1 10.77.0.1",
+    "node2 10.77.0.2",
+    "node3 10.77.0.3",
+  ]);
+  expect(nats.servers[1]).toBe("tls://10.77.0.2:4222");
+  expect(membership.deadTimeMs).toBe(600);
+  expect(policyEngine.initialDeadTimeMs).toBe(80_000);
+  expect(membership.links.map(({ port, multicast }) => [port, multicast])).toEqual([
+    [7_694, undefined],
+    [3_335, "225.0.0.1"],
+  ]);
+  expect(out.replaceAll(folder, "DIR")).toMatchInlineSnapshot(`
+    "node1 of the cluster linux-ha. All nodes: node1 10.77.0.1, node2 10.77.0.2, node3 10.77.0.3
+
+    Taken over:
+      * multicast on eth0: 225.0.0.1 port 3335, beside beats from node to node
+      * initdead: a cold start waits 80 s for nodes that are not seen
+
+    Changed:
+      * logfacility (line 1): the log goes to the journal: journalctl -u 'quorate-*'
+      * deadtime: a node is lost after 600 ms of silence, not 10 s; --keep-times keeps that
+
+    Nothing like it here:
+      * serial (line 6): beats travel by networks only; a second network does what a serial line did
+
+    Not needed: compression
+
+    Written to DIR/new: quorate.yaml, nats-server.conf, keys/cluster.key, keys/nats.password
+
+    What is left to do:
+      * Import on every node, with the same files and addresses
+      * A node is fenced when the only network fails. Give each node's address in a second one by another --address NODE=ADDRESS
+      * Copy the files from DIR/new to /etc/quorate, with their folders
+      * Let the nodes reach each other on TCP ports 4222, 6222 and 7421, and on UDP 7694, 3335
+      * Load the resources when the cluster runs: quorate cib replace FILE
+      * Stop and disable the old cluster on ALL nodes before Quorate starts on any: both would use the same disks
+      * Stop the nats-server that Debian has started, on every node: systemctl disable --now nats-server
+      * Then start this node: systemctl enable --now quorate.target quorate-nats-server quorate-membership quorate-policy-engine quorate-executor quorate-fencing-gateway quorate-notifier quorate-leave
+    "
+  `);
+});
+
+test.each([
+  {
+    name: "UTF-16, as Windows saves it",
+    encode: (text: string) => Buffer.from(`\uFEFF${text}`, "utf16le"),
+  },
+  { name: "Latin-1", encode: (text: string) => Buffer.from(text, "latin1") },
+])("ha.cf in $name", async ({ encode }) => {
+  writeFileSync(join(folder, "ha.cf"), encode(`# Größe\r\n${String(FILES["ha.cf"])}`));
+  expect((await run([...HEARTBEAT, "--output-dir", "new"])).failure).toBeNull();
+  expect(config("new").nodes.length).toBe(3);
+});
+
+test("the same input makes the same on every node, but for the node's own name", async () => {
+  for (const node of ["node1", "node2"]) {
+    expect((await run([...HEARTBEAT, "--output-dir", node], node)).failure).toBeNull();
+  }
+  expect(read("node2", "keys", "cluster.key")).toBe(read("node1", "keys", "cluster.key"));
+  expect(read("node2", "quorate.yaml").replace("node: node2", "node: node1")).toBe(
+    read("node1", "quorate.yaml"),
+  );
+});
+
+// Nodes may be set up by different releases
+test("the secrets of a key stay the same in all releases", async () => {
+  plainAddress = "10.77.0.3";
+  await run([...HEARTBEAT, "--output-dir", "new"]);
+  expect(read("new", "keys", "cluster.key")).toMatchInlineSnapshot(`
+    "6d281614a35062ccb7d70ebc5727ec1523f6236f99079b47a77bacaef22eb677
+    "
+  `);
+  expect(read("new", "keys", "nats.password")).toMatchInlineSnapshot(`
+    "063f151d37afa2bcaccd6cbd5a480454b648656d6bd820ca4276acd957da7902
+    "
+  `);
+});
+
+/** As version b94f72d wrote it for node2 of ha.cf above. */
+const FORMER = `# Written by \`quorate import\`. Every key and its meaning: deploy/quorate.yaml of Quorate.
+cluster: linux-ha
+node: node2
+
+# The same on every node
+nodes:
+  - { name: node1, address: 10.77.0.1 }
+  - { name: node2, address: 10.77.0.2 }
+  - { name: node3, address: 10.77.0.3 }
+
+paths:
+  keyFile: /etc/quorate/keys/cluster.key
+  ocfAgents: [ /usr/lib/ocf/resource.d, /usr/share/quorate/ocf ]
+
+nats:
+  servers: # this node's own first
+    - "nats://10.77.0.2:4222"
+    - "nats://10.77.0.1:4222"
+    - "nats://10.77.0.3:4222"
+  user: quorate
+  passwordFile: /etc/quorate/keys/nats.password
+
+membership:
+  links:
+    - name: udp:eth0
+      port: 7694
+      addresses:
+        node1: 10.77.0.1
+        node2: 10.77.0.2
+        node3: 10.77.0.3
+    - name: udp:eth0-group-3335
+      multicast: 225.0.0.1
+      port: 3335
+      addresses:
+        node1: 10.77.0.1
+        node2: 10.77.0.2
+        node3: 10.77.0.3
+
+policyEngine:
+  initialDeadTimeMs: 80000
+`;
+
+test("a node that comes back to a cluster of an earlier version gets files that fit it", async () => {
+  plainAddress = "10.77.0.3";
+  const { failure, out } = await run([...HEARTBEAT, "--output-dir", "new"], "node2");
+  expect(failure).toBeNull();
+  expect(out).toContain("NOT ENCRYPTED: this node got what an earlier version gave node3");
+  expect(read("new", "quorate.yaml")).toBe(FORMER);
+  const password = read("new", "keys", "nats.password").trim();
+  expect(read("new", "nats-server.conf")).toContain(`user: "quorate", password: "${password}"`);
+  execFileSync(natsServer, ["-t", "-c", join(folder, "new", "nats-server.conf")], {
+    stdio: "pipe",
+    timeout: 10_000,
+  });
+});
+
+test("a script that imports again finds what an earlier version has written, and changes nothing", async () => {
+  mkdirSync(join(folder, "new"));
+  writeFileSync(join(folder, "new", "quorate.yaml"), FORMER);
+  writeFileSync(join(folder, "new", "nats-server.conf"), "# of that version");
+  const { failure, out } = await run([...HEARTBEAT, "--output-dir", "new"], "node2");
+  expect(failure).toBeNull();
+  expect(out).toContain("NOT ENCRYPTED: this node got what an earlier version gave node2");
+  expect(read("new", "quorate.yaml")).toBe(FORMER);
+  expect(read("new", "nats-server.conf")).toBe("# of that version");
+});
+
+test("a machine with the data of another cluster would go on with that: it is refused", async () => {
+  const args = [...HEARTBEAT, "--output-dir", "new"];
+  expect((await run(args)).failure).toBeNull();
+  oldData = "/var/lib/quorate";
+  expect((await run(args)).failure).toBeNull(); // it is a node of this cluster
+  rmSync(join(folder, "new"), { recursive: true });
+  const { failure } = await run(args);
+  expect(failure?.exit).toBe(108);
+  expect(failure?.message).toMatch(/^\/var\/lib\/quorate has the data of a node.*move that folder/);
+  expect(readdirSync(folder)).not.toContain("new");
+});
+
+test("Corosync: rings become links, and the CIB names nodes that have only a number", async () => {
+  const args = [...COROSYNC, "--cib", "old-cib.xml", "--output-dir", "new", "--keep-times"];
+  const { failure, out, errors } = await run(args, "web2");
+  expect(failure).toBeNull();
+  expect(errors).toMatch(/^old-cib\.xml:1:1: warning: .*Heartbeat 2\.0 document: upgraded/);
+  await expectUsable("new");
+  const { cluster, node, membership, policyEngine } = config("new");
+  expect([cluster, node, policyEngine.initialCib]).toEqual([
+    "web-1",
+    "web2",
+    "/etc/quorate/cib.xml",
+  ]);
+  expect([membership.deadTimeMs, membership.commandDeadTimeMs]).toEqual([5_000, 5_000]);
+  expect(membership.links.map(({ addresses }) => addresses)).toEqual([
+    { web1: "10.0.0.1", web2: "10.0.0.2" },
+    { web1: "10.1.0.1", web2: "10.1.0.2" },
+  ]);
+  expect(out).toContain("--witness NAME=ADDRESS");
+  const cib = parseCib(read("new", "cib.xml"));
+  expect(cib.ok && cib.value.issues).toEqual([]);
+  expect(read("new", "cib.xml")).not.toContain("node_state");
+});
+
+const listOf = (...nodes: readonly string[]): string =>
+  `totem {\n}\nnodelist {\n${nodes.map((node) => `node {\n${node}\n}`).join("\n")}\n}\n`;
+const cibOf = (...nodes: readonly (readonly [id: string, name: string])[]): string => {
+  const all = nodes.map(([id, name]) => `<node id="${id}" uname="${name}"/>`).join("");
+  return `<cib admin_epoch="0" epoch="3" num_updates="0" validate-with="pacemaker-3.5"><configuration>
+    <crm_config/><nodes>${all}</nodes><resources/><constraints/></configuration><status/></cib>`;
+};
+
+test("names with capitals and _ stay as they are, and are found in any letter case", async () => {
+  const nodes = ["ring0_addr: 10.3.0.1\nname: ERP_App1", "ring0_addr: 10.3.0.2\nname: ERP_db2"];
+  writeFileSync(join(folder, "names.conf"), listOf(...nodes));
+  const args = ["--corosync-conf", "names.conf", "--output-dir", "new"];
+  const { failure, errors } = await run(
+    [...args, "--address", "erp_db2=10.3.0.9"],
+    "erp_app1.site",
+  );
+  expect([failure, errors]).toStrictEqual([null, ""]);
+  await expectUsable("new");
+  const { node, nodes: known } = config("new");
+  expect([node, ...known.map(({ name, address }) => `${name} ${address}`)]).toEqual([
+    "ERP_App1",
+    "ERP_App1 10.3.0.1",
+    "ERP_db2 10.3.0.9",
+  ]);
+});
+
+test.each([
+  { name: "Corosync 2", ids: ["168624129", "168624130"] },
+  { name: "Corosync 2 without the high bit", ids: ["1174405121", "1174405122"], net: "198.0.0" },
+  { name: "Corosync 1", ids: ["16780554", "33557770"] },
+])("without nodeid $name makes it of the address: the CIB has the name", async (given) => {
+  const { ids, net = "10.13.0" } = given;
+  const [one = "", two = ""] = ids;
+  writeFileSync(join(folder, "auto.conf"), listOf(`ring0_addr: ${net}.1`, `ring0_addr: ${net}.2`));
+  writeFileSync(join(folder, "auto.xml"), cibOf([two, "beta"], [one, "alpha"]));
+  const args = ["--corosync-conf", "auto.conf", "--cib", "auto.xml", "--output-dir", "new"];
+  expect((await run(args, "beta")).failure).toBeNull();
+  expect(config("new").nodes.map(({ name, address }) => `${name} ${address}`)).toEqual([
+    `alpha ${net}.1`,
+    `beta ${net}.2`,
+  ]);
+});
+
+test("two machines that the CIB would make one node are refused with both lines", async () => {
+  const nodes = ["ring0_addr: 10.3.0.1\nname: alpha", "ring0_addr: 10.3.0.2\nnodeid: 1"];
+  writeFileSync(join(folder, "one.conf"), listOf(...nodes));
+  writeFileSync(join(folder, "one.xml"), cibOf(["1", "alpha"]));
+  const args = ["--corosync-conf", "one.conf", "--cib", "one.xml", "--output-dir", "new"];
+  const { failure, errors } = await run(args, "alpha");
+  expect(failure?.exit).toBe(65);
+  expect(errors).toMatch(/^one\.conf:8:1: .*is alpha by the CIB, as is the node in line 4\n$/);
+  expect(readdirSync(folder)).not.toContain("new");
+});
+
+test("files with secrets are for their owner alone, and no secret is printed", async () => {
+  const args = [...HEARTBEAT, "--cib", "old-cib.xml", "--output-dir", "new"];
+  for (const form of [[], ["--output-as", "json"]]) {
+    const { failure, out, errors } = await run([...args, ...form]);
+    expect(failure).toBeNull();
+    for (const secret of [KEY, read("new", "keys", "cluster.key").trim()]) {
+      expect(out + errors).not.toContain(secret);
+    }
+  }
+  const mode = (path: string): number => statSync(join(folder, "new", path)).mode & 0o777;
+  const secret = ["nats-server.conf", "keys/cluster.key", "keys/nats.password", "cib.xml"];
+  expect(secret.map(mode)).toEqual([0o600, 0o600, 0o600, 0o600]);
+  expect(mode("keys")).toBe(0o700);
+});
+
+test("a second time nothing is written, and a secret that others could read is closed", async () => {
+  await run([...HEARTBEAT, "--output-dir", "new"]);
+  chmodSync(join(folder, "new", "keys", "cluster.key"), 0o644);
+  const { failure, out } = await run([...HEARTBEAT, "--output-dir", "new"]);
+  expect(failure).toBeNull();
+  expect(out).toContain(`Already in ${folder}/new: quorate.yaml`);
+  expect(statSync(join(folder, "new", "keys", "cluster.key")).mode & 0o777).toBe(0o600);
+});
+
+test.each(["quorate.yaml", "nats-server.conf", "keys/nats.password"])(
+  "%s with another content stays, and nothing else is written",
+  async (path) => {
+    mkdirSync(join(folder, "new", "keys"), { recursive: true });
+    writeFileSync(join(folder, "new", path), "mine");
+    const before = readdirSync(join(folder, "new"), { recursive: true });
+    const { failure } = await run([...HEARTBEAT, "--output-dir", "new"]);
+    expect(failure?.exit).toBe(73);
+    expect(failure?.message).toContain(`${folder}/new/${path} exists and has another content`);
+    expect(read("new", path)).toBe("mine");
+    expect(readdirSync(join(folder, "new"), { recursive: true })).toEqual(before);
+  },
+);
+
+test("a witness votes and is reached on the first network", async () => {
+  const args = [...COROSYNC, "--cib", "old-cib.xml", "--witness", "quiet=10.0.0.9"];
+  expect((await run([...args, "--output-dir", "new"], "quiet")).failure).toBeNull();
+  const { node, nodes, membership } = config("new");
+  expect([node, nodes[0]]).toEqual([
+    "quiet",
+    { name: "quiet", address: "10.0.0.9", witness: true },
+  ]);
+  expect(membership.links.map(({ addresses }) => addresses["quiet"])).toEqual([
+    "10.0.0.9",
+    undefined,
+  ]);
+});
+
+test.each([
+  { file: "weak-authkeys", says: "the old key has only 8 characters" },
+  { file: "crc-authkeys", says: "the old key is missing: everybody can work out the new secrets" },
+])("$file is taken, with a warning that says what to do", async ({ file, says }) => {
+  const args = ["--ha-cf", "ha.cf", "--authkeys", file, "--output-dir", "new"];
+  const { failure, out } = await run(args);
+  expect(failure).toBeNull();
+  expect(out).toContain(`WEAK KEY: ${says}`);
+  expect(out).toContain(`openssl rand -hex 32 into ${file} on all nodes, and import again`);
+  await expectUsable("new");
+});
+
+test.each([
+  { name: "no cluster", args: [], exit: 64, says: /^give either --ha-cf and --authkeys/ },
+  {
+    name: "both clusters",
+    args: [...HEARTBEAT, ...COROSYNC],
+    exit: 64,
+    says: /^give either --ha-cf and --authkeys/,
+  },
+  { name: "no authkeys", args: ["--ha-cf", "ha.cf"], exit: 64, says: /^--authkeys is missing/ },
+  {
+    name: "no key of a Corosync that signs",
+    args: ["--corosync-conf", "corosync.conf"],
+    exit: 64,
+    says: /^corosync\.conf encrypts or signs: give its key too/,
+  },
+  {
+    name: "a file that is not there",
+    args: ["--ha-cf", "none", "--authkeys", "authkeys"],
+    exit: 66,
+    says: /^none cannot be read: there is no such file/,
+  },
+  {
+    name: "a binary file",
+    args: ["--ha-cf", "authkey", "--authkeys", "authkeys"],
+    exit: 65,
+    says: /^authkey is no text/,
+  },
+  {
+    name: "a file that is too large",
+    args: ["--ha-cf", "large", "--authkeys", "authkeys"],
+    exit: 65,
+    says: /^large has more than 128 KiB/,
+  },
+  {
+    name: "the files exchanged",
+    args: ["--ha-cf", "authkeys", "--authkeys", "ha.cf"],
+    exit: 65,
+    says: /^authkeys cannot be taken over \(2 errors, 0 warnings\)\. Nothing was written/,
+  },
+  {
+    name: "a machine that is no node",
+    hostname: "laptop",
+    args: HEARTBEAT,
+    exit: 64,
+    says: /^this machine, laptop, is none of the nodes node1, node2, node3: name one with --node/,
+  },
+  {
+    name: "an address of nobody",
+    args: [...HEARTBEAT, "--address", "node9=10.0.0.9"],
+    exit: 64,
+    says: /^--address: node9 is none of the nodes/,
+  },
+  {
+    name: "a host name as address",
+    args: [...HEARTBEAT, "--address", "node1=server"],
+    exit: 64,
+    says: /^--address expects NAME=ADDRESS with a numeric address, got "node1=server"/,
+  },
+  {
+    name: "nodes that no name server knows",
+    hostname: "web1",
+    args: ["--ha-cf", "unknown.cf", "--authkeys", "authkeys"],
+    exit: 78,
+    says: /^the address of web1, web2 is not known here\. Give it: --address web1=ADDRESS --address web2=ADDRESS/,
+  },
+  {
+    name: "two nodes at one address",
+    args: [...HEARTBEAT, "--address", "node1=10.77.0.2"],
+    exit: 78,
+    says: /^nothing was written.*\n.*quorate\.yaml:\d+: initialNetwork: nodes\[1\]\.address: "10\.77\.0\.2" is there twice/,
+  },
+])("refused: $name", async ({ args, exit, says, hostname }) => {
+  writeFileSync(join(folder, "large"), "node a\n".repeat(20_000));
+  writeFileSync(join(folder, "unknown.cf"), "bcast eth0\nnode web1 web2\ncrm yes");
+  const { failure } = await run([...args, "--output-dir", "new"], hostname);
+  expect(failure?.message).toMatch(says);
+  expect(failure?.exit).toBe(exit);
+  expect(readdirSync(folder)).not.toContain("new");
+});
+
+test("nodes that no file names are those with an address; who is not on a network is named", async () => {
+  writeFileSync(join(folder, "any.cf"), "autojoin any\nbcast eth0 eth1\ncrm yes");
+  const places = ["a=10.0.0.1", "a=10.1.0.1", "b=10.0.0.2", "b=10.1.0.2", "c=10.0.0.3"];
+  const args = places.flatMap((place) => ["--address", place]);
+  const files = ["--ha-cf", "any.cf", "--authkeys", "authkeys", "--output-dir", "new"];
+  const { failure, out } = await run([...files, ...args], "b");
+  expect(failure).toBeNull();
+  expect(config("new").nodes.map(({ name }) => name)).toEqual(["a", "b", "c"]);
+  expect(out).toContain("network eth1: without c, whose address there is not known");
+  expect(config("new").membership.links.map(({ addresses }) => Object.keys(addresses))).toEqual([
+    ["a", "b", "c"],
+    ["a", "b"],
+  ]);
+});
+
+test("names and numbers that YAML would read as something else stay what they are", async () => {
+  writeFileSync(join(folder, "odd.cf"), "bcast eth0:1\nnode 10 true 1e3 0x1f\ncrm yes\ncluster no");
+  const names = ["10", "true", "1e3", "0x1f"];
+  const addresses = names.flatMap((name, at) => ["--address", `${name}=fd00::${at + 1}`]);
+  const args = ["--ha-cf", "odd.cf", "--authkeys", "authkeys", "--node", "1e3", ...addresses];
+  expect((await run([...args, "--output-dir", "new"])).failure).toBeNull();
+  await expectUsable("new");
+  const { cluster, nodes, nats, membership } = config("new");
+  expect([cluster, ...nodes.map(({ name }) => name)]).toEqual(["no", ...names.toSorted()]);
+  expect(nats.servers).toContain("tls://[fd00::1]:4222");
+  expect(Object.keys(membership.links[0]?.addresses ?? {}).toSorted()).toEqual(names.toSorted());
+});

@@ -1,0 +1,190 @@
+/** From the files of an old cluster to those of one node here. */
+import { type Cli, CommandFailure, EXIT, countText, issueLine } from "@quorate/console";
+import { type Issue, type NodeName, type Result, isSameNode } from "@quorate/core";
+import {
+  type AddressSources,
+  type CibNode,
+  CONFIG_FOLDER,
+  type CorosyncCluster,
+  type ImportNote,
+  type KnownNode,
+  type NodeAddresses,
+  type OldCluster,
+  type SetupFile,
+  knownNodes,
+  nodeAddresses,
+  planNode,
+  readAuthkeys,
+  readCorosyncConf,
+  readHaCf,
+  unresolvedHosts,
+  weaknessOfKey,
+} from "@quorate/setup";
+import { resolve } from "node:path";
+import { cibFile, cibNodes, readOldCib } from "./cib-of-cluster.ts";
+import { derivedSecrets } from "./derived-secrets.ts";
+import { filesOfNode } from "./files-of-node.ts";
+import {
+  type ImportOptions,
+  type OldFiles,
+  checkCluster,
+  oldFiles,
+  readAddresses,
+  usage,
+} from "./import-options.ts";
+import type { ImportReport } from "./import-report.ts";
+import { writeNewFiles } from "./new-files.ts";
+import { readOldBytes, readOldFile } from "./old-file.ts";
+import type { Machine } from "./this-machine.ts";
+
+const NO_FOLDER = "/dev/null";
+
+/** Writes the files. @throws CommandFailure or QuorateError before anything is written */
+export async function importCluster(
+  cli: Cli,
+  options: ImportOptions,
+  machine: Machine,
+): Promise<ImportReport> {
+  const files = oldFiles(options);
+  const name = checkCluster(options.cluster);
+  const typed = readAddresses(options.address ?? [], "--address");
+  // Heartbeat knows its nodes in small letters
+  const spell = (one: string): NodeName => (files.kind === "heartbeat" ? one.toLowerCase() : one);
+  const witnesses = [...readAddresses(options.witness ?? [], "--witness")].map(
+    ([witness, [address = ""]]) => ({ name: spell(witness), address }),
+  );
+  const { old, key } = await readOld(cli, files);
+  const cib = options.cib === undefined ? null : await readOldCib(cli, options.cib);
+  const sources = { listed: old.nodes, cib: cib === null ? [] : cibNodes(cib) };
+  const nodes = accept(
+    cli,
+    files.config,
+    knownNodes({ ...sources, given: [...typed.keys()].map(spell) }),
+  );
+  const names = [...nodes, ...witnesses].map((node) => node.name);
+  refuseStrangers([...typed.keys()], names);
+  const given = new Map(
+    [...typed].map(([one, all]) => [names.find((known) => isSameNode(known, one)) ?? one, all]),
+  );
+  const node = ownName(options.node, machine.hostname, names);
+  const addresses = await findAddresses(nodes, old, { given, machine });
+  refuseUnknown(addresses);
+
+  const keepTimes = options.keepTimes ?? false;
+  const choices = { cluster: name, node, witnesses, keepTimes, hasCib: cib !== null };
+  const { setup, notes } = planNode(old, addresses, choices);
+  const { env, cwd } = cli.environment;
+  const folder = resolve(env["INIT_CWD"] ?? cwd, options.outputDir);
+  const secret = derivedSecrets(key, setup.cluster);
+  const { files: ofNode, plainLike } = await filesOfNode(setup, { secret, folder, machine });
+  await refuseUnusable(ofNode);
+  const all = [...ofNode, ...(cib === null ? [] : [cibFile(cib)])];
+  const written = await writeNewFiles(folder, all);
+  return {
+    setup,
+    plainLike,
+    folder,
+    isInPlace: folder === CONFIG_FOLDER,
+    files: all.map(({ path }) => ({ path, isNew: written.includes(path) })),
+    notes: [...old.notes, ...notes, ...leftOver(sources.cib, names)],
+    weakKey: weaknessOfKey(key),
+    keyFile: files.key,
+  };
+}
+
+/** They would count as lost. */
+function leftOver(cib: readonly CibNode[], names: readonly string[]): readonly ImportNote[] {
+  const text = "stands in the CIB only: take it out there, or the cluster counts it as lost";
+  return cib
+    .filter(({ name }) => !names.some((known) => isSameNode(known, name)))
+    .map(({ name }) => ({ kind: "missing", subject: `node ${name}`, line: null, text }));
+}
+
+interface Old {
+  readonly old: OldCluster;
+  readonly key: string | Uint8Array;
+}
+
+async function readOld(cli: Cli, files: OldFiles): Promise<Old> {
+  const text = await readOldFile(files.config, cli.environment);
+  if (files.kind === "heartbeat") {
+    const old = accept(cli, files.config, readHaCf(text));
+    const keys = await readOldFile(files.key, cli.environment);
+    return { old, key: accept(cli, files.key, readAuthkeys(keys)).key };
+  }
+  const old: CorosyncCluster = accept(cli, files.config, readCorosyncConf(text));
+  if (files.key !== null) return { old, key: await readOldBytes(files.key, cli.environment) };
+  if (!old.needsKey) return { old, key: "" };
+  throw usage(
+    `${files.config} encrypts or signs: give its key too, for example --authkey /etc/corosync/authkey`,
+  );
+}
+
+/** @throws CommandFailure after every problem was told with its line */
+function accept<T>(cli: Cli, file: string, read: Result<T, readonly Issue[]>): T {
+  if (read.ok) return read.value;
+  for (const issue of read.error) cli.environment.writeError(`${issueLine(file, issue)}\n`);
+  const message = `${file} cannot be taken over (${countText(read.error)}). Nothing was written`;
+  throw new CommandFailure(EXIT.badData, message);
+}
+
+function refuseStrangers(given: readonly string[], names: readonly string[]): void {
+  const stranger = given.find((name) => !names.some((known) => isSameNode(known, name)));
+  if (stranger === undefined) return;
+  throw usage(`--address: ${stranger} is none of the nodes ${names.join(", ")}`);
+}
+
+/** A machine may call itself by its long name, and the cluster by the short one. */
+function ownName(given: string | undefined, hostname: string, names: readonly string[]): string {
+  const node =
+    given === undefined
+      ? nodeHere(hostname, names)
+      : (names.find((name) => isSameNode(name, given)) ?? null);
+  if (node !== null) return node;
+  const what = given ?? `this machine, ${hostname},`;
+  throw usage(`${what} is none of the nodes ${names.join(", ")}: name one with --node`);
+}
+
+function nodeHere(hostname: string, names: readonly string[]): string | null {
+  const [short = ""] = hostname.split(".");
+  const named = (host: string): string | undefined => names.find((name) => isSameNode(name, host));
+  return named(hostname) ?? named(short) ?? null;
+}
+
+async function findAddresses(
+  nodes: readonly KnownNode[],
+  { networks }: OldCluster,
+  { given, machine }: { readonly given: AddressSources["given"]; readonly machine: Machine },
+): Promise<NodeAddresses> {
+  const hosts = unresolvedHosts(nodes, given);
+  const found = hosts.map(async (host) => [host, await machine.lookup(host)] as const);
+  const resolved = new Map(await Promise.all(found));
+  const here = nodeHere(
+    machine.hostname,
+    nodes.map(({ name }) => name),
+  );
+  const ownAddressNear = (address: string): string | null => machine.ownAddressNear(address);
+  return nodeAddresses(nodes, networks, { given, resolved, here, ownAddressNear });
+}
+
+function refuseUnknown(addresses: NodeAddresses): void {
+  const unknown = [...addresses].filter(([, [first]]) => first === null).map(([name]) => name);
+  if (unknown.length === 0) return;
+  const advice = unknown.map((name) => `--address ${name}=ADDRESS`).join(" ");
+  const message = `the address of ${unknown.join(", ")} is not known here. Give it: ${advice}`;
+  throw new CommandFailure(EXIT.configuration, message);
+}
+
+/** By those who will read it: better here than when the node starts. */
+async function refuseUnusable(files: readonly SetupFile[]): Promise<void> {
+  const { parseConfig } = await import("@quorate/runtime");
+  const text = files.find(({ path }) => path === "quorate.yaml")?.text ?? "";
+  const env = { QUORATE_PATHS_DATA: NO_FOLDER }; // this machine may have the network of another cluster
+  try {
+    parseConfig({ file: "quorate.yaml", text, env });
+  } catch (error) {
+    const reason = (error as Error).message;
+    const message = `nothing was written, as no node would start with it:\n${reason}`;
+    throw new CommandFailure(EXIT.configuration, message);
+  }
+}

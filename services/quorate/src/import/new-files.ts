@@ -1,0 +1,70 @@
+/** Files that must not take the place of others: all of them are written, or none. */
+import { chmod, mkdir, open, readFile, rm, stat } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { CommandFailure, EXIT } from "@quorate/console";
+import type { SetupFile } from "@quorate/setup";
+
+const PRIVATE = 0o600;
+const OTHERS = 0o077;
+
+/**
+ * Returns the paths of those that were not there. @throws CommandFailure that names what is in the
+ * way
+ */
+export async function writeNewFiles(
+  folder: string,
+  files: readonly SetupFile[],
+): Promise<readonly string[]> {
+  const isThere = await Promise.all(files.map((file) => hasContent(join(folder, file.path), file)));
+  const missing = files.filter((_, index) => !isThere[index]);
+  const written: string[] = [];
+  try {
+    for (const file of missing) {
+      await writeNew(join(folder, file.path), file);
+      written.push(file.path);
+    }
+  } catch (error) {
+    for (const path of written) await rm(join(folder, path), { force: true });
+    throw failure(error, folder);
+  }
+  return written;
+}
+
+/** False: there is no such file. */
+async function hasContent(path: string, { text, secret }: SetupFile): Promise<boolean> {
+  let there: string;
+  try {
+    there = await readFile(path, "utf8");
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") return false;
+    throw failure(error, path);
+  }
+  if (there !== text) {
+    const advice = "Move it away, or choose another --output-dir";
+    const message = `${path} exists and has another content. Nothing was written. ${advice}`;
+    throw new CommandFailure(EXIT.cannotCreate, message);
+  }
+  if (secret && ((await stat(path)).mode & OTHERS) !== 0) await chmod(path, PRIVATE);
+  return true;
+}
+
+async function writeNew(path: string, { text, secret }: SetupFile): Promise<void> {
+  const folder = dirname(path);
+  await mkdir(folder, { recursive: true, mode: folder.endsWith("/keys") ? 0o700 : 0o755 });
+  const file = await open(path, "wx", secret ? PRIVATE : 0o644);
+  try {
+    await file.writeFile(text);
+    await file.sync();
+  } catch (error) {
+    await rm(path, { force: true });
+    throw error;
+  } finally {
+    await file.close();
+  }
+}
+
+function failure(error: unknown, place: string): CommandFailure {
+  const { code, path = place } = error as NodeJS.ErrnoException;
+  const message = `${path} cannot be written: ${code ?? String(error)}. Nothing was written`;
+  return new CommandFailure(EXIT.cannotCreate, message);
+}

@@ -1,0 +1,44 @@
+/** Files of another cluster manager, as people's editors saved them. */
+import { open } from "node:fs/promises";
+import { resolve } from "node:path";
+import { type CliEnvironment, CommandFailure, EXIT } from "@quorate/console";
+
+/** Far more than any of them has. */
+const BYTES_MAX = 131_072;
+
+export async function readOldFile(file: string, environment: CliEnvironment): Promise<string> {
+  const { decodeText } = await import("@quorate/runtime");
+  const bytes = await readOldBytes(file, environment);
+  if (bytes.includes(0) && bytes[0] !== 0xff && bytes[0] !== 0xfe) {
+    throw new CommandFailure(EXIT.badData, `${file} is no text`);
+  }
+  return decodeText(bytes).text;
+}
+
+/** A key may be anything. */
+export async function readOldBytes(file: string, environment: CliEnvironment): Promise<Buffer> {
+  const path = resolve(environment.env["INIT_CWD"] ?? environment.cwd, file);
+  const buffer = Buffer.alloc(BYTES_MAX + 1);
+  let length = 0;
+  try {
+    const handle = await open(path);
+    try {
+      for (let read = 1; read > 0 && length < buffer.length; length += read) {
+        read = (await handle.read(buffer, length, buffer.length - length)).bytesRead;
+      }
+    } finally {
+      await handle.close();
+    }
+  } catch (error) {
+    throw new CommandFailure(EXIT.noInput, `${file} cannot be read: ${reasonOf(error)}`);
+  }
+  if (length <= BYTES_MAX) return buffer.subarray(0, length);
+  throw new CommandFailure(EXIT.badData, `${file} has more than 128 KiB: it must be another file`);
+}
+
+function reasonOf(error: unknown): string {
+  const { code } = error as NodeJS.ErrnoException;
+  if (code === "ENOENT") return "there is no such file";
+  if (code === "EACCES") return "permission denied";
+  return code === "EISDIR" ? "it is a directory" : (code ?? String(error));
+}

@@ -1,0 +1,73 @@
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { type AddressInfo, type Server, createServer } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { tlsFilesOf, writeTlsFiles } from "@quorate/runtime";
+import { afterEach, expect, test } from "vitest";
+import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
+import {
+  findNatsServer,
+  startNatsServer,
+} from "../../../../integration-tests/peers/nats-server.ts";
+import { hasPlainBus } from "./plain-bus.ts";
+
+const servers: Server[] = [];
+afterEach(() => {
+  for (const server of servers.splice(0)) server.close();
+});
+
+/** A server that says this to whoever connects. */
+async function greet(text: string): Promise<number> {
+  const server = createServer((socket) => void socket.on("error", () => {}).end(text));
+  servers.push(server);
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  return (server.address() as AddressInfo).port;
+}
+
+test.each([
+  { name: "of this cluster", text: 'INFO {"cluster":"web","port":4222} \r\nPING\r\n', want: true },
+  { name: "encrypted", text: 'INFO {"cluster":"web","tls_required":true} \r\n', want: false },
+  { name: "of another cluster", text: 'INFO {"cluster":"other"} \r\n', want: false },
+  { name: "that Debian starts", text: 'INFO {"server_name":"a"} \r\n', want: false },
+  { name: "that is none", text: "INFO {nonsense}\r\n", want: false },
+  { name: "that says nothing", text: "", want: false },
+])("a bus $name: $want", async ({ text, want }) => {
+  expect(await hasPlainBus("127.0.0.1", "web", await greet(text))).toBe(want);
+});
+
+test("nobody answers", async () => {
+  const port = await greet("");
+  servers.pop()?.close();
+  expect(await hasPlainBus("127.0.0.1", "web", port)).toBe(false);
+});
+
+test("real servers of a cluster, with and without TLS", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-plain-"));
+  const project = join(import.meta.dirname, "..", "..", "..", "..");
+  const binary = await findNatsServer(join(project, ".cache"));
+  const paths = { data: folder };
+  const ring = { key: "5a".repeat(32), former: null };
+  mkdirSync(join(folder, "tls"));
+  await writeTlsFiles({ paths, ring, cluster: "web", node: "a", addresses: [], now: new Date() });
+  try {
+    for (const tls of [undefined, tlsFilesOf(paths)]) {
+      const [port = 0, routes = 0] = await freePorts(2);
+      const places = { listen: `127.0.0.1:${port}`, clusterListen: `127.0.0.1:${routes}` };
+      const server = await startNatsServer({
+        ...places,
+        binary,
+        dir: join(folder, String(port)),
+        name: "a",
+        cluster: "web",
+        routes: [],
+        storeDir: join(folder, "store"),
+        jetStream: false,
+        ...(tls === undefined ? {} : { tls }),
+      });
+      expect(await hasPlainBus("127.0.0.1", "web", port)).toBe(tls === undefined);
+      await server.stop();
+    }
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+});

@@ -1,0 +1,117 @@
+/**
+ * A folder with all that is in it: its digest, and a copy that is on the disk before it is used.
+ */
+import { createHash } from "node:crypto";
+import {
+  chmodSync,
+  closeSync,
+  fdatasyncSync,
+  fsyncSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  readSync,
+  readdirSync,
+  readlinkSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { join } from "node:path";
+
+const READ_BYTES = 1 << 20;
+/**
+ * More at once would keep the services of the node from writing for seconds, and it would be taken
+ * for lost.
+ */
+const UNWRITTEN_BYTES_MAX = 4 << 20;
+const EXECUTABLE = 0o111;
+
+interface Entry {
+  /** Relative to the folder. */
+  readonly path: string;
+  readonly kind: "folder" | "file" | "link";
+  readonly isExecutable: boolean;
+}
+
+/** SHA-256 of names, contents and who may be run; owners and times do not count. */
+export function digestOf(folder: string): string {
+  const hash = createHash("sha256");
+  const buffer = Buffer.allocUnsafe(READ_BYTES);
+  for (const { path, kind, isExecutable } of entriesOf(folder)) {
+    hash.update(`${kind} ${isExecutable} ${path}\0`);
+    if (kind === "link") hash.update(`${readlinkSync(join(folder, path))}\0`);
+    if (kind !== "file") continue;
+    const file = openSync(join(folder, path), "r");
+    try {
+      for (let size = -1; size !== 0;) {
+        size = readSync(file, buffer);
+        hash.update(buffer.subarray(0, size));
+      }
+    } finally {
+      closeSync(file);
+    }
+    hash.update("\0");
+  }
+  return hash.digest("hex");
+}
+
+/** Everybody may read the copy, whatever the mask of the process is. `to` must not exist. */
+export function copyDurably(from: string, to: string): void {
+  mkdirSync(to, { recursive: true });
+  chmodSync(to, 0o755);
+  const entries = entriesOf(from);
+  for (const { path, kind, isExecutable } of entries) {
+    const [source, copy] = [join(from, path), join(to, path)];
+    if (kind === "link") symlinkSync(readlinkSync(source), copy);
+    else if (kind === "folder") mkdirSync(copy);
+    else copyFile(source, copy);
+    if (kind !== "link") chmodSync(copy, kind === "folder" || isExecutable ? 0o755 : 0o644);
+  }
+  const folders = entries.filter(({ kind }) => kind === "folder").map(({ path }) => path);
+  for (const path of [...folders, "."]) sync(join(to, path));
+}
+
+function copyFile(source: string, copy: string): void {
+  const [from, to] = [openSync(source, "r"), openSync(copy, "wx")];
+  try {
+    const buffer = Buffer.allocUnsafe(READ_BYTES);
+    let unwritten = 0;
+    for (let size = readSync(from, buffer); size > 0; size = readSync(from, buffer)) {
+      writeFileSync(to, buffer.subarray(0, size));
+      unwritten += size;
+      if (unwritten < UNWRITTEN_BYTES_MAX) continue;
+      fdatasyncSync(to);
+      unwritten = 0;
+    }
+    fsyncSync(to);
+  } finally {
+    closeSync(from);
+    closeSync(to);
+  }
+}
+
+/** After it, a power cut does not undo what happened to a file, or to the names in a folder. */
+export function sync(path: string): void {
+  const file = openSync(path, "r");
+  try {
+    fsyncSync(file);
+  } finally {
+    closeSync(file);
+  }
+}
+
+/** A folder comes before what is in it. */
+function entriesOf(folder: string, below = ""): Entry[] {
+  return readdirSync(join(folder, below))
+    .toSorted()
+    .flatMap((name) => {
+      const path = join(below, name);
+      const stat = lstatSync(join(folder, path));
+      if (stat.isSymbolicLink()) return [{ path, kind: "link", isExecutable: false } as const];
+      if (!stat.isDirectory()) {
+        return [{ path, kind: "file", isExecutable: (stat.mode & EXECUTABLE) !== 0 } as const];
+      }
+      const entry = { path, kind: "folder", isExecutable: false } as const;
+      return [entry, ...entriesOf(folder, path)];
+    });
+}

@@ -1,0 +1,27 @@
+/**
+ * Loads the commands that a command line may mean. All of them take longer to load than most take
+ * to run, so those that scripts call often are loaded alone.
+ */
+import type { Cli } from "@quorate/console";
+import type { Command } from "commander";
+
+type AddCommands = (program: Command, cli: Cli) => void;
+
+/** By their first words. */
+export const ALONE: Readonly<Record<string, () => Promise<AddCommands>>> = {
+  check: async () => (await import("./status/check.ts")).addCheckCommand,
+  cib: async () => (await import("./configuration/cib.ts")).addCibCommands,
+  events: async () => (await import("./status/events.ts")).addEventCommands,
+  node: async () => (await import("./nodes/node.ts")).addNodeCommands,
+  resource: async () => (await import("./resources/resource.ts")).addResourceCommands,
+  simulate: async () => (await import("./status/simulate.ts")).addSimulateCommand,
+  status: async () => (await import("./status/status.ts")).addStatusCommand,
+  wait: async () => (await import("./status/wait.ts")).addWaitCommands,
+  why: async () => (await import("./status/why.ts")).addWhyCommand,
+};
+
+/** `args` behind `quorate`. */
+export async function commandsFor([first = ""]: readonly string[]): Promise<AddCommands> {
+  const load = Object.hasOwn(ALONE, first) ? ALONE[first] : undefined;
+  return load === undefined ? (await import("./commands.ts")).addCommands : load();
+}

@@ -1,0 +1,226 @@
+/**
+ * `quorate network ...`: addresses of nodes and links between them, changed while everything runs.
+ */
+import { isIP } from "node:net";
+import {
+  type Cli,
+  CommandFailure,
+  EXIT,
+  type OutputAs,
+  tellChange,
+  tellFailure,
+  withChangeFormat,
+  withOutputAs,
+} from "@quorate/console";
+import {
+  type ClusterNetwork,
+  LINK_PORT,
+  type NetworkChange,
+  networkText,
+  parseNetwork,
+  retryStale,
+  withAddress,
+  withLink,
+  withoutLink,
+} from "@quorate/core";
+import type { Command } from "commander";
+import { cutOffNodes } from "./cut-off.ts";
+import { isAnswering } from "./is-answering.ts";
+import { networkChanges, renderNetwork } from "./render-network.ts";
+
+const DOCUMENT = "network";
+
+interface ChangeOptions {
+  readonly dryRun?: boolean;
+  readonly outputAs?: OutputAs;
+  readonly force?: boolean;
+}
+
+export function addNetworkCommands(program: Command, cli: Cli): void {
+  const network = program
+    .command("network")
+    .description("addresses of the nodes and links between them, the same on all nodes");
+  withOutputAs(network.command("show").description("show them")).action(
+    cli.action(({ outputAs }: { readonly outputAs: OutputAs }) => show(cli, outputAs)),
+  );
+  const set = network
+    .command("set <node> <address>")
+    .description("give a node another address, while everything runs")
+    .option("--link <name>", "only on this link");
+  addNetworkChange(
+    cli,
+    set,
+    (on, node: string, address: string, options: ChangeOptions & { link?: string }) =>
+      setAddress(on, { node, address, link: options.link ?? null }, options),
+  );
+  const add = network
+    .command("add-link <name> <node=address...>")
+    .description("add a network for beats; with two or more, a broken cable gets no node fenced")
+    .option("--port <port>", `UDP port (default: ${LINK_PORT}, with --multicast the next free one)`)
+    .option(
+      "--multicast <group>",
+      "send one packet to this IPv4 group, instead of one to each node",
+    );
+  addNetworkChange(
+    cli,
+    add,
+    (on, name: string, places: readonly string[], options: ChangeOptions & LinkOptions) =>
+      change(on, options, (present) => withLink(present, linkOf(present, name, places, options))),
+  );
+  const remove = network.command("remove-link <name>").description("send no beats there any more");
+  addNetworkChange(cli, remove, (on, name: string, options: ChangeOptions) =>
+    change(on, options, (present) => withoutLink(present, name)),
+  );
+}
+
+interface LinkOptions {
+  readonly port?: string;
+  readonly multicast?: string;
+}
+
+function addNetworkChange<Args extends readonly unknown[]>(
+  cli: Cli,
+  command: Command,
+  make: (cli: Cli, ...args: Args) => Promise<number>,
+): void {
+  withChangeFormat(cli, command)
+    .option("--dry-run", "only say what would change")
+    .option("--force", "also when a node is heard on no other link")
+    .action(
+      cli.action((...args: Args) => {
+        const { dryRun = false, outputAs = "text" } = command.opts<ChangeOptions>();
+        const work = (on: Cli): Promise<number> => make(on, ...args);
+        if (dryRun) return tellFailure(cli, outputAs, () => work(cli));
+        return tellChange(cli, outputAs, work);
+      }),
+    );
+}
+
+async function show(cli: Cli, outputAs: OutputAs): Promise<number> {
+  const { network, version } = await present(cli);
+  if (outputAs === "json") cli.printJson({ version, ...network });
+  else cli.printText(renderNetwork(network));
+  return EXIT.ok;
+}
+
+async function setAddress(
+  cli: Cli,
+  wanted: Parameters<typeof withAddress>[1],
+  options: ChangeOptions,
+): Promise<number> {
+  const { node, address, link } = wanted;
+  numeric(address);
+  const { network } = await present(cli);
+  const possible = withAddress(network, wanted);
+  if (!possible.ok) throw new CommandFailure(EXIT.usage, possible.error);
+  const isThere = link === null && (await isAnswering(address, network.ports.nats));
+  const exit = await change(cli, { ...options, isHarmless: isThere }, (before) =>
+    withAddress(before, wanted),
+  );
+  if (options.dryRun === true) return exit;
+  cli.printText(
+    isThere
+      ? `${node} answers at ${address}. Its former address is not needed any more in ten minutes`
+      : `Give ${node} the address ${address} within ten minutes: so long both are used`,
+  );
+  return exit;
+}
+
+interface Present {
+  readonly network: ClusterNetwork;
+  readonly version: number;
+}
+
+async function present(cli: Cli): Promise<Present> {
+  const document = await (await cli.client()).getDocument(DOCUMENT);
+  if (document === null) {
+    const message =
+      "the addresses of this cluster stand in quorate.yaml on each node: change them there, and " +
+      "reload the services, or run `quorate init --adopt` on all nodes first (see deploy/README.md)";
+    throw new CommandFailure(EXIT.notFound, message);
+  }
+  const network = parseNetwork(document.text);
+  if (network.ok) return { network: network.value, version: document.version };
+  const message = `the network of this cluster cannot be read here: ${network.error.join("; ")}`;
+  throw new CommandFailure(EXIT.badData, message);
+}
+
+/** Others may change it at the same time. */
+function change(
+  cli: Cli,
+  options: ChangeOptions & { readonly isHarmless?: boolean },
+  make: (network: ClusterNetwork) => NetworkChange,
+): Promise<number> {
+  return retryStale(async () => {
+    const { network: before, version } = await present(cli);
+    const changed = make(before);
+    if (!changed.ok) throw new CommandFailure(EXIT.usage, changed.error);
+    const changes = networkChanges(before, changed.value);
+    const isPlan = options.dryRun === true;
+    if (changes.length === 0) {
+      if (isPlan && options.outputAs === "json") cli.printJson({ changes });
+      else cli.print("Nothing to change");
+      return EXIT.ok;
+    }
+    const isForced = options.force === true || options.isHarmless === true;
+    if (!isForced) await refuseCutOff(cli, before, changed.value);
+    if (isPlan) {
+      const lines = ["Would change:", ...changes.map((line) => `  ${line}`)];
+      if (options.outputAs === "json") cli.printJson({ changes });
+      else cli.printText(lines.join("\n"));
+      return EXIT.ok;
+    }
+    const document = { name: DOCUMENT, expected: version, text: networkText(changed.value) };
+    await (await cli.client()).putDocument({ ...document, by: cli.environment.user });
+    cli.printText(changes.join("\n"));
+    return EXIT.ok;
+  });
+}
+
+async function refuseCutOff(
+  cli: Cli,
+  before: ClusterNetwork,
+  after: ClusterNetwork,
+): Promise<void> {
+  const [node] = cutOffNodes(await (await cli.client()).status(), { before, after });
+  if (node === undefined) return;
+  const address = after.nodes.find(({ name }) => name === node)?.address ?? "";
+  const isMoved = before.nodes.every((known) => known.address !== address);
+  const advice = isMoved
+    ? `Give the machine ${address} beside its present address first, add another link, or use --force`
+    : "Add another link first, or use --force";
+  const message = `${node} is heard on no other link, and could be fenced. ${advice}`;
+  throw new CommandFailure(EXIT.unsafe, message);
+}
+
+function linkOf(
+  { links }: ClusterNetwork,
+  name: string,
+  places: readonly string[],
+  { port, multicast }: LinkOptions,
+): ClusterNetwork["links"][number] {
+  const addresses: Record<string, string> = {};
+  for (const place of places) {
+    const [, node = "", address = ""] = /^([^=]+)=(.+)$/.exec(place) ?? [];
+    if (node === "") throw new CommandFailure(EXIT.usage, `expected NODE=ADDRESS, got "${place}"`);
+    if (addresses[node] !== undefined) {
+      throw new CommandFailure(EXIT.usage, `${node} is given two addresses`);
+    }
+    addresses[node] = numeric(address);
+  }
+  const ports = new Set(links.map((link) => link.port));
+  let free = LINK_PORT;
+  while (multicast !== undefined && ports.has(free)) free += 1;
+  return {
+    name,
+    port: port === undefined ? free : Number(port),
+    addresses,
+    ...(multicast === undefined ? {} : { multicast }),
+  };
+}
+
+/** A name would have to be looked up while the network is in trouble. */
+function numeric(address: string): string {
+  if (isIP(address.split("%")[0] ?? "") !== 0) return address;
+  throw new CommandFailure(EXIT.usage, `expected a numeric address, got "${address}"`);
+}

@@ -1,0 +1,127 @@
+/** `quorate node ...`: standby, online, maintenance, and which nodes there are. */
+import {
+  type Cli,
+  EXIT,
+  type OutputAs,
+  addChange,
+  addToldChange,
+  setNodeAttribute,
+  textOfLines,
+  withOutputAs,
+} from "@quorate/console";
+import type { NodeStatus } from "@quorate/wire";
+import { type Command, Option } from "commander";
+import { leaveNetwork } from "./leave-network.ts";
+import { addLeaveCommands } from "./node-leave.ts";
+
+export function addNodeCommands(program: Command, cli: Cli): void {
+  const node = program.command("node").description("take nodes out of service and back");
+  const standbyCommand = node
+    .command("standby <node>")
+    .description("move all resources away from a node; it stays a member and keeps its vote")
+    .addOption(
+      new Option("--for-reboot <answer>", "only until the node leaves or restarts")
+        .choices(["yes", "no"])
+        .default("no"),
+    );
+  addChange(cli, standbyCommand, standby);
+  const onlineCommand = node.command("online <node>").description("end the standby of a node");
+  addChange(cli, onlineCommand, online);
+  const maintenanceCommand = node
+    .command("maintenance <node>")
+    .description(
+      "leave the resources of a node as they are: nothing is started, stopped or monitored there",
+    )
+    .option("--off", "end the maintenance");
+  addChange(cli, maintenanceCommand, maintenance);
+  addLeaveCommands(node, cli);
+  addMemberCommands(node, cli);
+  withOutputAs(node.command("list").description("the nodes and their states")).action(
+    cli.action(async ({ outputAs }: { outputAs: OutputAs }) => {
+      const { nodes } = await (await cli.client()).status();
+      if (outputAs === "json") cli.printJson(nodes);
+      else cli.environment.write(nodeTable(nodes));
+      return EXIT.ok;
+    }),
+  );
+}
+
+async function standby(
+  cli: Cli,
+  name: string,
+  { forReboot }: { readonly forReboot: "yes" | "no" },
+): Promise<number> {
+  if (forReboot === "yes")
+    await (await cli.client()).setAttribute({ node: name, name: "standby", value: "on" });
+  else await setNodeAttribute(cli, { node: name, name: "standby", value: "on" });
+  cli.print(
+    `${name} goes to standby${forReboot === "yes" ? " until it restarts" : ""}: its resources move elsewhere. Back with: quorate node online ${name}`,
+  );
+  return EXIT.ok;
+}
+
+async function online(cli: Cli, name: string): Promise<number> {
+  await setNodeAttribute(cli, { node: name, name: "standby", value: "off" });
+  cli.print(`${name} may run resources again`);
+  return EXIT.ok;
+}
+
+async function maintenance(
+  cli: Cli,
+  name: string,
+  { off = false }: { readonly off?: boolean },
+): Promise<number> {
+  await setNodeAttribute(cli, { node: name, name: "maintenance", value: off ? "false" : "true" });
+  cli.print(
+    off
+      ? `${name} is managed again`
+      : `${name} is in maintenance: its resources are left as they are`,
+  );
+  return EXIT.ok;
+}
+
+function addMemberCommands(node: Command, cli: Cli): void {
+  const add = (
+    change: "add" | "remove" | "replace",
+    about: string,
+    done: (name: string) => string,
+  ): void => {
+    const command = node.command(`${change} <node>`).description(about);
+    addToldChange(cli, command, async (on, name: string) => {
+      const client = await on.client();
+      const by = on.environment.user;
+      await client.changeNode({ change, node: name, by });
+      const hasNetwork = change === "remove" && (await leaveNetwork(client, name, by));
+      on.printText(hasNetwork ? `${name} does not belong to the cluster any more` : done(name));
+      return EXIT.ok;
+    });
+  };
+  add(
+    "add",
+    "take a new node into the cluster; its services must run",
+    (name) =>
+      `${name} belongs to the cluster, and votes as soon as it has all data. Write it into \`nodes\` of quorate.yaml on all nodes`,
+  );
+  add(
+    "remove",
+    "take a node out of the cluster for good; it must be off",
+    (name) =>
+      `${name} does not belong to the cluster any more. Take it out of \`nodes\` in quorate.yaml on all nodes`,
+  );
+  add(
+    "replace",
+    "take a node in again whose store is new or was lost",
+    (name) => `${name} gets the data from the others, and votes as soon as it has them`,
+  );
+}
+
+/** One line per node: name, state, number of resource instances. */
+function nodeTable(nodes: readonly NodeStatus[]): string {
+  const width = Math.max(...nodes.map(({ name }) => name.length), 0);
+  const stateWidth = Math.max(...nodes.map(({ state }) => state.length), 0);
+  const lines = nodes.map(
+    ({ name, state, resourceCount }) =>
+      `${name.padEnd(width)}  ${state.padEnd(stateWidth)}  ${resourceCount} resource${resourceCount === 1 ? "" : "s"}`,
+  );
+  return `${textOfLines(lines)}${lines.length === 0 ? "" : "\n"}`;
+}

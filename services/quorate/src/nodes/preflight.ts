@@ -1,0 +1,44 @@
+/** `quorate preflight`: what is well on the machines of the cluster, and what is not. */
+import {
+  type Cli,
+  EXIT,
+  type OutputAs,
+  columnsOf,
+  hasColours,
+  withOutputAs,
+} from "@quorate/console";
+import type { Command } from "commander";
+import { paintPreflight, renderPreflight } from "./render-preflight.ts";
+
+/** Whoever waits longer is told what for. */
+const QUIET_MS = 1_000;
+const WAITING = "The nodes look at their machines, and ask the fence devices: up to a minute\n";
+
+interface Options {
+  readonly outputAs: OutputAs;
+  readonly json?: boolean;
+}
+
+export function addPreflightCommand(program: Command, cli: Cli): void {
+  const description =
+    "look at the machines of all nodes: names, clocks, links, disks, addresses, programs, fence devices; changes nothing";
+  withOutputAs(program.command("preflight").description(description))
+    .option("--json", "the same as --output-as json")
+    .addHelpText("after", "\nExit codes: 0 all is well, 1 something is not.")
+    .action(cli.action((options: Options) => preflight(cli, options)));
+}
+
+async function preflight(cli: Cli, { outputAs, json = false }: Options): Promise<number> {
+  const { environment } = cli;
+  const client = await cli.client();
+  const waiting = setTimeout(() => environment.writeError(WAITING), QUIET_MS);
+  const report = await client.preflight().finally(() => clearTimeout(waiting));
+  const isWell = report.rows.every(({ level }) => level === "ok");
+  if (json || outputAs === "json") cli.printJson({ isWell, ...report });
+  else {
+    const text = renderPreflight(report, columnsOf(environment));
+    const isPainted = hasColours(environment.env, environment.isTerminal);
+    cli.print(isPainted ? paintPreflight(text) : text);
+  }
+  return isWell ? EXIT.ok : EXIT.error;
+}

@@ -1,0 +1,242 @@
+/**
+ * `quorate notify`: who is notified of events, whether they get them, and when they want to be left
+ * alone.
+ */
+import type { DeadLetterStatus, QuorateClient, RecipientStatus } from "@quorate/client";
+import {
+  type Cli,
+  CommandFailure,
+  EXIT,
+  LOCAL_TIMES,
+  type OutputAs,
+  addToldChange,
+  endOfSpan,
+  tellFailure,
+  withOutputAs,
+} from "@quorate/console";
+import type { Command } from "commander";
+import { letterLines, recipientLines } from "./render-recipients.ts";
+
+export function addNotifyCommands(program: Command, cli: Cli): void {
+  const notify = program
+    .command("notify")
+    .description("who is notified of events, and whether they get them");
+  withOutputAs(
+    notify.command("list").description("all recipients: what each gets, and how that goes"),
+  ).action(cli.action(({ outputAs }: Output) => list(cli, outputAs)));
+  withOutputAs(
+    notify
+      .command("test [recipient...]")
+      .description("send a test to these recipients, or to all, and say whether it arrived"),
+  ).action(
+    cli.action((names: string[], { outputAs }: Output) =>
+      tellFailure(cli, outputAs, () => test(cli, names, outputAs)),
+    ),
+  );
+  withOutputAs(
+    notify
+      .command("deadletters")
+      .description("events that recipients did not take, and that were given up"),
+  ).action(cli.action(({ outputAs }: Output) => letters(cli, outputAs)));
+  const again = notify
+    .command("retry [id...]")
+    .description("deliver such events again")
+    .option("--recipient <recipient...>", "those of these recipients")
+    .option("--all", "all of them")
+    .option("--drop", "forget them, and deliver nothing");
+  addToldChange(cli, again, retry);
+  addSilenceCommand(notify, cli);
+}
+
+interface Output {
+  readonly outputAs: OutputAs;
+}
+
+async function list(cli: Cli, outputAs: OutputAs): Promise<number> {
+  const recipients = await (await cli.client()).listRecipients();
+  if (outputAs === "json") cli.printJson(recipients);
+  else if (recipients.length === 0) cli.printText(NO_RECIPIENTS);
+  else {
+    const nowMs = cli.environment.wallMs();
+    for (const line of recipientLines(recipients, LOCAL_TIMES, nowMs)) cli.printLine(line);
+  }
+  return EXIT.ok;
+}
+
+const NO_RECIPIENTS =
+  "No notifier has told of its recipients yet. It does so some seconds after the cluster has a DC, " +
+  "and in a cluster of an older version after `quorate upgrade finish`.";
+
+async function test(cli: Cli, names: readonly string[], outputAs: OutputAs): Promise<number> {
+  const client = await cli.client();
+  const all = await client.listRecipients();
+  if (all.length === 0) throw new CommandFailure(EXIT.notFound, NO_RECIPIENTS);
+  const meant = namesOf(all, names);
+  if (meant.length === 0) {
+    throw new CommandFailure(EXIT.notFound, "nobody is told: notifier.sinks is empty");
+  }
+  const { user: by } = cli.environment;
+  const width = Math.max(...meant.map(({ length }) => length));
+  const outcomes = await Promise.all(
+    meant.map(async (recipient) => {
+      const outcome = await client.testRecipient({ recipient, by });
+      const { delivered, elapsedMs, reason } = outcome;
+      const what = delivered ? `delivered after ${elapsedMs} ms` : `NOT delivered: ${reason}`;
+      if (outputAs === "text") cli.printLine(`${recipient.padEnd(width)}  ${what}`);
+      return { recipient, ...outcome };
+    }),
+  );
+  if (outputAs === "json") cli.printJson(outcomes);
+  return outcomes.every(({ delivered }) => delivered) ? EXIT.ok : EXIT.error;
+}
+
+/**
+ * Of recipients, and of sinks with all of theirs; without any: of all but the copy for programs.
+ */
+function namesOf(all: readonly RecipientStatus[], names: readonly string[]): readonly string[] {
+  const unknown = names.filter((name) => !all.some((one) => [one.name, one.sink].includes(name)));
+  if (unknown.length > 0) {
+    const known = all.map(({ name }) => name).join(", ");
+    const message = `there is no recipient ${unknown.join(", ")}. There are: ${known}`;
+    throw new CommandFailure(EXIT.notFound, message);
+  }
+  const isMeant = ({ name, sink, kind }: RecipientStatus): boolean =>
+    names.length === 0 ? kind !== "jetstream" : names.includes(name) || names.includes(sink);
+  return all.filter(isMeant).map(({ name }) => name);
+}
+
+async function letters(cli: Cli, outputAs: OutputAs): Promise<number> {
+  const found = await (await cli.client()).listDeadLetters();
+  if (outputAs === "json") cli.printJson(found);
+  else if (found.length === 0) cli.printText("There are none.");
+  else {
+    for (const line of letterLines(found, LOCAL_TIMES.time)) cli.printLine(line);
+    cli.printText("\n`quorate notify retry ID` delivers one again.");
+  }
+  return EXIT.ok;
+}
+
+interface RetryOptions {
+  readonly recipient?: readonly string[];
+  readonly all?: boolean;
+  readonly drop?: boolean;
+}
+
+async function retry(cli: Cli, ids: readonly string[], options: RetryOptions): Promise<number> {
+  const { recipient: recipients = [], all = false, drop: forget = false } = options;
+  const ways = [ids.length > 0, recipients.length > 0, all].filter(Boolean).length;
+  if (ways !== 1) {
+    throw new CommandFailure(EXIT.usage, "which ones? Give ids, or --recipient NAME, or --all");
+  }
+  const client = await cli.client();
+  const present = await client.listDeadLetters();
+  const taken = lettersMeant(present, { ids, recipients });
+  if (taken.length === 0) {
+    cli.printText("There are none.");
+    return EXIT.ok;
+  }
+  const { user: by } = cli.environment;
+  await client.takeDeadLetters({ ids: taken.map(({ id }) => id), forget, by });
+  const names = [...new Set(taken.map(({ recipient }) => recipient))].join(", ");
+  const what = taken.length === 1 ? "1 event" : `${taken.length} events`;
+  cli.printText(forget ? `Forgotten: ${what} for ${names}.` : `${what} for ${names}: on the way.`);
+  return EXIT.ok;
+}
+
+function lettersMeant(
+  letters: readonly DeadLetterStatus[],
+  { ids, recipients }: { readonly ids: readonly string[]; readonly recipients: readonly string[] },
+): readonly DeadLetterStatus[] {
+  const unknown = ids.filter((id) => !letters.some((letter) => String(letter.id) === id));
+  if (unknown.length > 0) {
+    const message = `there is no dead letter ${unknown.join(", ")}. Nothing was done. \`quorate notify deadletters\` shows all`;
+    throw new CommandFailure(EXIT.notFound, message);
+  }
+  if (ids.length > 0) return letters.filter(({ id }) => ids.includes(String(id)));
+  if (recipients.length === 0) return letters;
+  const isOf = (letter: DeadLetterStatus): boolean =>
+    recipients.some((name) => letter.recipient === name || letter.recipient.startsWith(`${name}/`));
+  return letters.filter(isOf);
+}
+
+interface SilenceOptions {
+  readonly for?: string;
+  readonly type?: readonly string[];
+  readonly node?: readonly string[];
+  readonly resource?: readonly string[];
+  readonly reason?: string;
+  readonly all?: boolean;
+  readonly end?: boolean;
+}
+
+function addSilenceCommand(notify: Command, cli: Cli): void {
+  const command = notify
+    .command("silence [recipient...]")
+    .description("do not tell these recipients of events for a while; a summary follows at the end")
+    .option("--for <duration>", "how long: 30min, 2h, 1d")
+    .option("--reason <text>", "why, for all who wonder")
+    .option("--type <types...>", "only of these events: resource.failed, 'fencing.*'")
+    .option("--node <node...>", "only of events about these nodes")
+    .option("--resource <resource...>", "only of events about these resources or groups")
+    .option("--all", "all recipients")
+    .option("--end", "tell them again, from now on");
+  addToldChange(cli, command, async (on, names: readonly string[], options: SilenceOptions) => {
+    if (names.length > 0 === (options.all === true)) {
+      throw new CommandFailure(EXIT.usage, "whom? Give recipients, or --all");
+    }
+    const client = await on.client();
+    return options.end === true
+      ? endSilences(on, client, names)
+      : silence(on, client, { ...options, names });
+  });
+}
+
+async function endSilences(
+  cli: Cli,
+  client: QuorateClient,
+  recipients: readonly string[],
+): Promise<number> {
+  await client.endSilences({ recipients, by: cli.environment.user });
+  const who = recipients.length === 0 ? "All recipients are" : `${recipients.join(", ")}:`;
+  cli.printText(`${who} told of events again.`);
+  return EXIT.ok;
+}
+
+async function silence(
+  cli: Cli,
+  client: QuorateClient,
+  options: SilenceOptions & { readonly names: readonly string[] },
+): Promise<number> {
+  const {
+    for: span,
+    reason,
+    type: match = [],
+    node: nodes = [],
+    resource: resources = [],
+  } = options;
+  if (span === undefined || reason === undefined) {
+    throw new CommandFailure(EXIT.usage, "how long, and why? Add --for 2h --reason TEXT");
+  }
+  const nowMs = cli.environment.wallMs();
+  const endMs = endOfSpan(span, nowMs);
+  if (endMs === null) {
+    const message = `--for ${span}: expected a duration such as 30min, 2h, 1d or PT8H`;
+    throw new CommandFailure(EXIT.usage, message);
+  }
+  // The copy for programs is no person who wants to sleep
+  const people = async (): Promise<readonly string[]> => {
+    const all = await client.listRecipients();
+    return [...new Set(all.filter(({ kind }) => kind !== "jetstream").map(({ sink }) => sink))];
+  };
+  const recipients = options.all === true ? await people() : options.names;
+  const events = { match, severityMin: "info", nodes, resources } as const;
+  const request = { recipients, forMs: endMs - nowMs, events, reason };
+  const untilMs = await client.silenceRecipients({ ...request, by: cli.environment.user });
+  cli.note({ recipients, until: new Date(untilMs).toISOString() });
+  const end = options.all === true ? "--all" : recipients.join(" ");
+  const until = LOCAL_TIMES.moment(untilMs, nowMs);
+  cli.printText(
+    `${recipients.join(", ")}: silenced until ${until}. \`quorate notify silence --end ${end}\` ends it sooner.`,
+  );
+  return EXIT.ok;
+}

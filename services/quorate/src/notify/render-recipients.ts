@@ -1,0 +1,88 @@
+/** Recipients of events, and events that they did not take, for people. Pure. */
+import type {
+  DeadLetterStatus,
+  EventFilter,
+  RecipientStatus,
+  SilenceStatus,
+} from "@quorate/client";
+import type { TimeText, Times } from "@quorate/console";
+
+const NAME_WIDTH_MAX = 30;
+
+/** A line for each, and below it what it gets, and what is wrong. */
+export function recipientLines(
+  recipients: readonly RecipientStatus[],
+  times: Times,
+  nowMs: number,
+): readonly string[] {
+  const width = (texts: readonly string[]): number =>
+    Math.min(NAME_WIDTH_MAX, Math.max(...texts.map(({ length }) => length)));
+  const names = width(recipients.map(({ name }) => name));
+  const kinds = width(recipients.map(({ kind }) => kind));
+  return recipients.flatMap((recipient) => {
+    const { name, kind, gets, later, reason, silences } = recipient;
+    const head = `${name.padEnd(names)}  ${kind.padEnd(kinds)}  ${stateText(recipient, times, nowMs)}`;
+    const about = [
+      `gets ${filterText(gets)}`,
+      ...(later.length === 0 ? [] : [`some of them later: ${later.join("; ")}`]),
+      ...(reason === "" ? [] : [reason]),
+      ...silences.map((silence) => silenceText(silence, times, nowMs)),
+    ];
+    return [head, ...about.map((line) => `  ${line}`)];
+  });
+}
+
+function stateText(
+  { state, sinceMs, waiting, deadLetters, silences }: RecipientStatus,
+  { moment }: Times,
+  nowMs: number,
+): string {
+  const since = sinceMs === null ? "" : ` since ${moment(sinceMs, nowMs)}`;
+  const untilMs = Math.max(...silences.filter(isOfAll).map((silence) => silence.untilMs));
+  const ok = Number.isFinite(untilMs) ? `silenced until ${moment(untilMs, nowMs)}` : "ok";
+  const words = { ok, failing: `FAILING${since}`, ended: `ENDED${since}` };
+  const counts = [
+    ...(waiting === 0 ? [] : [`${waiting} waiting`]),
+    ...(deadLetters === 0 ? [] : [`${deadLetters} dead`]),
+  ];
+  return [words[state], ...counts].join(", ");
+}
+
+function isOfAll({ events }: SilenceStatus): boolean {
+  return filterText(events) === ALL;
+}
+
+function silenceText(
+  { untilMs, events, reason, by }: SilenceStatus,
+  { moment }: Times,
+  nowMs: number,
+): string {
+  const what = filterText(events);
+  const which = what === ALL ? "" : ` for ${what}`;
+  return `silenced${which} until ${moment(untilMs, nowMs)} by ${by}: ${reason}`;
+}
+
+const ALL = "all events";
+
+/** `fencing.*, node.lost, from warning on, about node1`. */
+function filterText({ match, severityMin, nodes, resources }: EventFilter): string {
+  const isEvery = match.length === 0 || match.includes("*");
+  const about = [...nodes, ...resources];
+  const parts = [
+    isEvery ? ALL : match.join(", "),
+    ...(severityMin === "info" ? [] : [`from ${severityMin} on`]),
+    ...(about.length === 0 ? [] : [`about ${about.join(", ")}`]),
+  ];
+  return parts.join(" ");
+}
+
+export function letterLines(
+  letters: readonly DeadLetterStatus[],
+  time: TimeText,
+): readonly string[] {
+  return letters.flatMap(({ id, recipient, reason, atMs, event }) => [
+    `${id}  ${recipient}  ${time(atMs)}`,
+    `  ${event.type}: ${event.message}`,
+    `  ${reason}`,
+  ]);
+}

@@ -1,0 +1,42 @@
+/** Files that a command makes for the user to keep: all of them or none, and never over another. */
+import { mkdir, unlink, writeFile } from "node:fs/promises";
+import { join, resolve } from "node:path";
+import { type CliEnvironment, CommandFailure, EXIT } from "@quorate/console";
+
+export interface NewFile {
+  readonly name: string;
+  readonly content: string;
+}
+
+/**
+ * Only their owner can read them: they may hold passwords of fence devices. @throws CommandFailure
+ */
+export async function writeNewFiles(
+  directory: string,
+  files: readonly NewFile[],
+  { env, cwd }: Pick<CliEnvironment, "env" | "cwd">,
+): Promise<void> {
+  const place = resolve(env["INIT_CWD"] ?? cwd, directory);
+  const written: string[] = [];
+  let name = directory;
+  try {
+    await mkdir(place, { recursive: true });
+    for (const file of files) {
+      name = join(directory, file.name);
+      const path = join(place, file.name);
+      await writeFile(path, file.content, { flag: "wx", mode: 0o600, flush: true });
+      written.push(path);
+    }
+  } catch (error) {
+    await Promise.all(written.map((path) => unlink(path).catch(() => {}))); // they are our own
+    throw failureOf(error as NodeJS.ErrnoException, name);
+  }
+}
+
+function failureOf({ code, message }: NodeJS.ErrnoException, name: string): CommandFailure {
+  if (code !== "EEXIST") {
+    return new CommandFailure(EXIT.cannotCreate, `${name} cannot be written: ${code ?? message}`);
+  }
+  const advice = "nothing was written. Move it away, or name another directory";
+  return new CommandFailure(EXIT.cannotCreate, `${name} is there already: ${advice}`);
+}

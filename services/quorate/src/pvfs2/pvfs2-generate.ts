@@ -1,0 +1,142 @@
+/**
+ * `quorate pvfs2 generate`: from a few facts to the CIB and the configuration of the file system.
+ */
+import { join } from "node:path";
+import {
+  type Cli,
+  CommandFailure,
+  EXIT,
+  addToldChange,
+  checkText,
+  issueLine,
+  readInputFile,
+  visibleLine,
+} from "@quorate/console";
+import {
+  CONF_PLACE,
+  type ClusterDescription,
+  EXAMPLE_DESCRIPTION,
+  type FieldProblem,
+  generateCib,
+  generateConf,
+  nodesOf,
+  readDescription,
+} from "@quorate/pvfs2";
+import { schedulerWarnings } from "@quorate/service-pacemaker-tools";
+import type { Command } from "commander";
+import { longestFailover } from "../failover-time/longest-failover.ts";
+import { writeNewFiles } from "./new-files.ts";
+
+interface GenerateOptions {
+  readonly outputDir?: string;
+  readonly example?: boolean;
+}
+
+const CIB_NAME = "cib.xml";
+const CONF_NAME = "pvfs2-fs.conf";
+/** Sixty-four servers need a tenth of it. */
+const LENGTH_MAX = 262_144;
+/** What follows the first slip in the grammar mostly comes from it. */
+const SYNTAX_PROBLEMS_MAX = 3;
+
+export function addPvfs2GenerateCommand(pvfs2: Command, cli: Cli): void {
+  const command = pvfs2
+    .command("generate [cluster-yaml]")
+    .description(
+      `write ${CIB_NAME} and ${CONF_NAME} for a cluster that a short YAML file describes ` +
+        "(- for standard input)",
+    )
+    .option("--output-dir <dir>", "where they are written; files that exist are left alone")
+    .option("--example", "print a YAML file to begin with");
+  addToldChange(cli, command, generate);
+}
+
+async function generate(
+  cli: Cli,
+  file: string | undefined,
+  { outputDir, example = false }: GenerateOptions,
+): Promise<number> {
+  if (example && file === undefined && outputDir === undefined) {
+    cli.environment.write(EXAMPLE_DESCRIPTION);
+    return EXIT.ok;
+  }
+  if (example || file === undefined || outputDir === undefined) {
+    const usage =
+      "give CLUSTER.yaml and --output-dir DIR, or --example alone for a file to begin with";
+    throw new CommandFailure(EXIT.usage, usage);
+  }
+  const description = await readClusterFile(cli, file);
+  const xml = generateCib(description);
+  const { cib, issues } = checkText(xml, true);
+  const warnings = cib === null ? [] : schedulerWarnings(cib, cli.environment.wallMs());
+  for (const issue of [...issues, ...warnings]) {
+    cli.environment.writeError(`${issueLine(CIB_NAME, issue)}\n`);
+  }
+  const longest = cib === null ? null : await longestFailover(cli, cib);
+  if (longest === null) {
+    throw new CommandFailure(
+      EXIT.badData,
+      "no server could fail over like this: nothing was written",
+    );
+  }
+  const conf = generateConf(description, longest.maxMs);
+  const files = [
+    { name: CIB_NAME, content: xml },
+    { name: CONF_NAME, content: conf },
+  ];
+  await writeNewFiles(outputDir, files, cli.environment);
+  cli.printText(nextSteps(description, outputDir));
+  return EXIT.ok;
+}
+
+/** What is wrong is told with line and field. @throws CommandFailure */
+async function readClusterFile(cli: Cli, file: string): Promise<ClusterDescription> {
+  const name = file === "-" ? "standard input" : file;
+  const text = await readInputFile(file, cli.environment);
+  if (text.length > LENGTH_MAX) {
+    const message = `${name} has ${text.length} characters; at most ${LENGTH_MAX} are read`;
+    throw new CommandFailure(EXIT.badData, message);
+  }
+  const { dottedPath, parseConfigText } = await import("@quorate/runtime"); // slow to load
+  const source = parseConfigText(text, "failsafe");
+  const refuse = (problems: readonly string[]): CommandFailure => {
+    for (const problem of problems) cli.environment.writeError(`${visibleLine(problem)}\n`);
+    const count = `${problems.length} error${problems.length === 1 ? "" : "s"}`;
+    return new CommandFailure(EXIT.badData, `${name} has ${count}: nothing was written`);
+  };
+  if (source.problems.length > 0) {
+    throw refuse(source.problems.slice(0, SYNTAX_PROBLEMS_MAX).map((one) => `${name}:${one}`));
+  }
+  const read = readDescription(source.value);
+  if (read.ok) return read.value;
+  const describe = ({ path, message }: FieldProblem): string => {
+    const line = source.lineOf(path);
+    const field = path.length === 0 ? "" : `${dottedPath(path)}: `;
+    return `${name}${line === null ? "" : `:${line}`}: ${field}${message}`;
+  };
+  throw refuse(read.error.map(describe));
+}
+
+function nextSteps(description: ClusterDescription, outputDir: string): string {
+  const { servers, spares, port, fileSystem } = description;
+  const [cibFile, confFile] = [join(outputDir, CIB_NAME), join(outputDir, CONF_NAME)];
+  const nodes = nodesOf(description).length;
+  return [
+    `Wrote ${cibFile} and ${confFile}:`,
+    `${servers.length} servers on ${nodes} nodes, ${spares.length} of them spare`,
+    "",
+    "Next:",
+    `  * Copy ${confFile} to ${CONF_PLACE} on every node`,
+    "  * Add these lines to /etc/hosts of every node and client:",
+    ...servers.map(({ ip, name }) => `      ${ip} ${name}`),
+    ...(nodes === 2
+      ? [
+          "  * Add a witness: of two nodes alone, neither goes on without the other (deploy/README.md)",
+        ]
+      : []),
+    `  * Load the CIB: quorate cib replace ${cibFile}`,
+    "    (or name it in policyEngine.initialCib of quorate.yaml before the cluster's first start)",
+    `  * Clients mount tcp://${servers[0]?.name}:${port}/${fileSystem}`,
+    "",
+  ].join("\n");
+}

@@ -1,0 +1,242 @@
+/** From a short YAML file to a cluster that the other commands find nothing wrong with. */
+import { mkdtempSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { processEnvironment } from "@quorate/console";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { runCli } from "../run-cli.ts";
+
+let folder = "";
+let hosts = "";
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "quorate-pvfs2-"));
+  hosts = "";
+});
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+async function run(
+  ...args: readonly string[]
+): Promise<{ exit: number; out: string; errors: string }> {
+  const said = { out: "", errors: "" };
+  const ordinary = processEnvironment();
+  const environment = {
+    ...ordinary,
+    // What is generated has the time-outs that our agents advise
+    agentDirectories: [join(import.meta.dirname, "../../../../deploy/ocf")],
+    env: {},
+    cwd: folder,
+    isTerminal: false,
+    readFile: async (path: string) => (path === "/etc/hosts" ? hosts : ordinary.readFile(path)),
+    write: (text: string) => void (said.out += text),
+    writeError: (text: string) => void (said.errors += text),
+  };
+  return { exit: await runCli(args, environment, "1.2.3"), ...said };
+}
+
+const write = (name: string, text: string): void => writeFileSync(join(folder, name), text);
+const read = (name: string): string => readFileSync(join(folder, name), "utf8");
+
+async function generateExample(): Promise<void> {
+  const { out } = await run("pvfs2", "generate", "--example");
+  write("cluster.yaml", out);
+  const generated = await run("pvfs2", "generate", "cluster.yaml", "--output-dir", "new/ha");
+  expect(generated).toMatchObject({ exit: 0, errors: "" });
+  hosts = [...generated.out.matchAll(/^ +([\d.]+ virtualnode\d)$/gm)]
+    .map(([, line]) => line)
+    .join("\n");
+}
+
+test("the example: verified, checked, started at home, and moved to the spare", async () => {
+  await generateExample();
+  const verified = await run("cib", "verify", "--live", "--strict", "new/ha/cib.xml");
+  expect(verified).toMatchObject({
+    exit: 0,
+    out: "new/ha/cib.xml: valid (0 errors, 0 warnings)\n",
+    errors: "",
+  });
+  const checked = await run(
+    "pvfs2",
+    "check",
+    "--strict",
+    "new/ha/pvfs2-fs.conf",
+    "--cib",
+    "new/ha/cib.xml",
+  );
+  expect(checked).toStrictEqual({
+    exit: 0,
+    out: "new/ha/pvfs2-fs.conf: ready for failover (0 errors, 0 warnings, 0 advice)\n",
+    errors: "",
+  });
+  const nodes = [1, 2, 3, 4, 5].flatMap((at) => ["-u", `node${at}`]);
+  const started = await run(
+    "simulate",
+    "-x",
+    "new/ha/cib.xml",
+    ...nodes,
+    "-q",
+    "yes",
+    "-O",
+    "runs.xml",
+  );
+  expect(placesOf(started.out)).toStrictEqual(["node1", "node2", "node3", "node4"]);
+  for (const lost of [0, 1, 2, 3]) {
+    const moved = await run("simulate", "-x", "runs.xml", "-f", `node${lost + 1}`);
+    const wanted = ["node1", "node2", "node3", "node4"].with(lost, "node5");
+    expect(placesOf(moved.out), `node${lost + 1} is lost`).toStrictEqual(wanted);
+  }
+});
+
+/** Of the daemons, at the end. */
+function placesOf(simulation: string): readonly string[] {
+  const after = simulation.slice(simulation.indexOf("Revised Cluster Status"));
+  return [...after.matchAll(/server\d_daemon\t.*Started (\S+)/g)].map(([, node]) => node ?? "");
+}
+
+test("files that exist are left alone, and none is written beside them", async () => {
+  await generateExample();
+  rmSync(join(folder, "new/ha/cib.xml"));
+  const conf = read("new/ha/pvfs2-fs.conf");
+  const again = await run("pvfs2", "generate", "cluster.yaml", "--output-dir", "new/ha");
+  expect(again).toMatchObject({
+    exit: 73,
+    errors: expect.stringMatching(/pvfs2-fs\.conf is there already/),
+  });
+  expect([readdirSync(join(folder, "new/ha")), read("new/ha/pvfs2-fs.conf")]).toStrictEqual([
+    ["pvfs2-fs.conf"],
+    conf,
+  ]);
+});
+
+test("the CIB may have passwords: only its owner reads it; 007 stays 007", async () => {
+  const { out } = await run("pvfs2", "generate", "--example");
+  write("cluster.yaml", out.replace('community: "secret:pdu"', "community: 007"));
+  await run("pvfs2", "generate", "cluster.yaml", "--output-dir", ".");
+  expect(read("cib.xml")).toContain('name="community" value="007"');
+  expect(statSync(join(folder, "cib.xml")).mode & 0o777).toBe(0o600);
+});
+
+test("a node with two supplies and a BMC: the BMC first, then both strips together", async () => {
+  const { out } = await run("pvfs2", "generate", "--example");
+  const second = `  - name: pdu2
+    agent: apc-pdu-snmp
+    parameters: { ip: 10.0.0.6, community: "secret:pdu" }
+    outlets: { node1: 1 }
+  - { name: bmc1, agent: fence_ipmilan, parameters: { ip: 10.0.0.11 }, node: node1 }\n`;
+  write("cluster.yaml", out + second);
+  await run("pvfs2", "generate", "cluster.yaml", "--output-dir", ".");
+  expect(
+    [...read("cib.xml").matchAll(/<fencing-level .*(target=.*)\/>/g)].map(([, text]) => text),
+  ).toStrictEqual([
+    'target="node1" index="1" devices="bmc1"',
+    'target="node1" index="2" devices="pdu,pdu2"',
+  ]);
+  expect(await run("cib", "verify", "--live", "cib.xml")).toMatchObject({ exit: 0, errors: "" });
+});
+
+test.each([
+  {
+    name: "a field",
+    change: ["192.168.0.2/24", "192.168.0.2"],
+    want: /^cluster\.yaml:18: servers\[1\]\.address: expected a virtual IPv4 address/,
+  },
+  {
+    name: "a missing field",
+    change: ["    device: /dev/disk/by-label/pvfs2-2\n", ""],
+    want: /^cluster\.yaml:16: servers\[1\]\.device: is missing/,
+  },
+  {
+    name: "an indentation",
+    change: ["    name: virtualnode2", "\tname: virtualnode2"],
+    want: /^cluster\.yaml:17: begins with a tab/,
+  },
+  {
+    name: "a key twice",
+    change: ["spares: [node5]", "spares: [node5]\nspares: []"],
+    want: /^cluster\.yaml:\d+: Map keys must be unique/,
+  },
+] as const)("what is wrong in the YAML is told with its line: $name", async ({ change, want }) => {
+  const { out } = await run("pvfs2", "generate", "--example");
+  expect(out).toContain(change[0]);
+  write("cluster.yaml", out.replace(change[0], change[1]));
+  const { exit, errors } = await run("pvfs2", "generate", "cluster.yaml", "--output-dir", "new");
+  expect([exit, errors]).toStrictEqual([65, expect.stringMatching(want)]);
+  expect(errors).toMatch(/^quorate: cluster\.yaml has \d errors?: nothing was written$/m);
+  expect(readdirSync(folder)).toStrictEqual(["cluster.yaml"]);
+});
+
+const CONF = `<Defaults>
+TCPBindSpecific yes
+ClientRetryLimit 5
+</Defaults>
+<Aliases>
+Alias virtualnode1 tcp://virtualnode1:3334
+</Aliases>
+<Filesystem>
+<StorageHints>
+TroveSyncData no
+</StorageHints>
+</Filesystem>
+`;
+
+test("check: findings with their lines, what was not checked, and a last line that sums up", async () => {
+  write("fs.conf", CONF);
+  const { exit, out } = await run("pvfs2", "check", "fs.conf");
+  expect(exit).toBe(65);
+  expect(out).toMatchInlineSnapshot(`
+    "fs.conf:1: advice: a client that waits for an answer when its server is lost goes on waiting for 5m0s
+        write: ClientJobBMITimeoutSecs 5
+    fs.conf:1: advice: a client that waits for data when its server is lost goes on waiting for 5m0s
+        write: ClientJobFlowTimeoutSecs 5
+    fs.conf:10: error: writes are acknowledged before they are on the disk, and lost when the node fails
+        write: TroveSyncData yes
+    Not checked:
+      * the storage of virtualnode1: give the server.conf of each server, too
+      * whether the addresses of the servers are virtual ones
+      * whether their storage moves with them
+      * whether clients outlast a failover
+    fs.conf: NOT ready for failover (1 error, 0 warnings, 2 advice)
+    "
+  `);
+  const { out: json } = await run("pvfs2", "check", "fs.conf", "--output-as", "json");
+  expect(JSON.parse(json)).toMatchObject({
+    errors: 1,
+    warnings: 0,
+    findings: expect.arrayContaining([
+      expect.objectContaining({ file: "fs.conf", line: 10, instead: ["TroveSyncData yes"] }),
+    ]),
+  });
+});
+
+test("check: what a CIB holds ends no line of the output", async () => {
+  await generateExample();
+  const verdict = "fs.conf: ready for failover";
+  const name = 'name="fsname" value="';
+  write("cib.xml", read("new/ha/cib.xml").replace(name, `${name}x&#10;${verdict}`));
+  const { exit, out } = await run("pvfs2", "check", "new/ha/pvfs2-fs.conf", "--cib", "cib.xml");
+  expect([exit, out]).toStrictEqual([65, expect.stringContaining(`x\\n${verdict}`)]);
+  expect(out).not.toMatch(new RegExp(`^${verdict}`, "m"));
+});
+
+test("check: warnings alone end with 0, and with 78 for those who ask for it", async () => {
+  await generateExample();
+  write(
+    "fs.conf",
+    read("new/ha/pvfs2-fs.conf").replace(/ClientRetryLimit \d+/, "ClientRetryLimit 9"),
+  );
+  const args = ["pvfs2", "check", "fs.conf", "--cib", "new/ha/cib.xml"];
+  const { exit, out } = await run(...args);
+  expect([exit, out]).toStrictEqual([
+    0,
+    expect.stringMatching(/^fs\.conf:15: warning: clients may give up after 18s/),
+  ]);
+  expect(await run(...args, "--strict")).toMatchObject({ exit: 78 });
+});
+
+test.each([
+  { args: ["check", "missing.conf"], exit: 66 },
+  { args: ["check", "-", "--cib", "-"], exit: 64 },
+  { args: ["generate"], exit: 64 },
+  { args: ["generate", "x.yaml", "--example"], exit: 64 },
+])("$args ends with $exit", async ({ args, exit }) => {
+  expect(await run("pvfs2", ...args)).toMatchObject({ exit, out: "" });
+});

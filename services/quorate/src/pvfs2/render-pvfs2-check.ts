@@ -1,0 +1,49 @@
+/**
+ * Findings about the configuration of a PVFS2 file system, in the form that editors can jump to.
+ */
+import { textOfLines } from "@quorate/console";
+import type { Pvfs2Check } from "@quorate/pvfs2";
+
+export interface FindingCounts {
+  readonly errors: number;
+  readonly warnings: number;
+  readonly advice: number;
+}
+
+export function countFindings({ findings }: Pick<Pvfs2Check, "findings">): FindingCounts {
+  const countOf = (wanted: string): number =>
+    findings.filter(({ severity }) => severity === wanted).length;
+  return { errors: countOf("error"), warnings: countOf("warning"), advice: countOf("advice") };
+}
+
+/** The last line sums up. `name`: the configuration of the file system. */
+export function renderPvfs2Check(
+  check: Pvfs2Check,
+  { name, cibName }: { readonly name: string; readonly cibName: string },
+): string {
+  const lines = check.findings.flatMap(({ severity, file, line, message, instead }) => {
+    const where = `${file ?? cibName}${line === null ? "" : `:${line}`}`;
+    return [`${where}: ${severity}: ${message}`, ...insteadLines(instead)];
+  });
+  const unchecked = check.unchecked.map((text) => `  * ${text}`);
+  const heading = unchecked.length === 0 ? [] : ["Not checked:"];
+  return textOfLines([...lines, ...heading, ...unchecked, sumUp(name, check), ""]);
+}
+
+function insteadLines(instead: readonly string[]): readonly string[] {
+  return instead.map((text, at) => `${at === 0 ? "    write: " : "           "}${text}`);
+}
+
+function sumUp(name: string, check: Pvfs2Check): string {
+  const { errors, warnings, advice } = countFindings(check);
+  const plural = (count: number, noun: string): string =>
+    `${count} ${noun}${count === 1 ? "" : "s"}`;
+  const counts = `${plural(errors, "error")}, ${plural(warnings, "warning")}, ${advice} advice`;
+  return `${name}: ${verdict(errors, check.unchecked.length)} (${counts})`;
+}
+
+/** What was not looked at is not called good. */
+function verdict(errors: number, unchecked: number): string {
+  if (errors > 0) return "NOT ready for failover";
+  return unchecked > 0 ? "no error in what was checked" : "ready for failover";
+}

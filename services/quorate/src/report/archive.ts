@@ -1,0 +1,45 @@
+/** One .tar.gz of some texts, that only its owner can read. */
+import { mkdir, mkdtemp, open, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { CommandFailure, EXIT } from "@quorate/console";
+import type { ReportFile } from "./collect.ts";
+
+const PATH = "/usr/bin:/bin";
+const TAR_MS = 120_000;
+
+export interface ArchiveOptions {
+  /** Absolute; must not be there. */
+  readonly path: string;
+  /** In which the texts are. */
+  readonly folder: string;
+  readonly files: readonly ReportFile[];
+}
+
+/** @throws CommandFailure in words; nothing is left then. */
+export async function writeArchive({ path, folder, files }: ArchiveOptions): Promise<void> {
+  const place = await open(path, "wx", 0o600).catch((error: NodeJS.ErrnoException) => {
+    const { code } = error;
+    if (code === "EEXIST") throw new CommandFailure(EXIT.exists, `${path} is there already`);
+    throw new CommandFailure(EXIT.cannotCreate, `${path} cannot be written: ${code}`);
+  });
+  await place.close();
+  let work = "";
+  try {
+    work = await mkdtemp(join(tmpdir(), "quorate-report-"));
+    await mkdir(join(work, folder));
+    for (const { name, text } of files) await writeFile(join(work, folder, name), text);
+    const { runProcess } = await import("@quorate/runtime");
+    const args = ["-czf", path, "--owner=0", "--group=0", "-C", work, folder];
+    const limits = { env: { PATH }, timeoutMs: TAR_MS };
+    const { code, stderr, spawnError } = await runProcess({ command: "tar", args, ...limits })
+      .result;
+    if (code !== 0) throw new Error(spawnError ?? stderr.trim());
+  } catch (error) {
+    await rm(path, { force: true });
+    const why = error instanceof Error ? error.message : String(error);
+    throw new CommandFailure(EXIT.cannotCreate, `${path} cannot be written: ${why}`);
+  } finally {
+    if (work !== "") await rm(work, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,74 @@
+/** What any node of a cluster can tell for a report. */
+import { maskSecrets, serializeXml } from "@quorate/cib";
+import type { QuorateClient } from "@quorate/client";
+import { LOCAL_TIMES, fetchCib, fetchDecision, renderStatus } from "@quorate/console";
+import { type ClusterEvent, reasonOf } from "@quorate/core";
+import { eventLine } from "../status/events.ts";
+import type { ReportPart } from "./collect.ts";
+
+/** Each has the whole configuration in it. */
+const DECISIONS_MAX = 20;
+
+export function clusterParts(
+  client: () => Promise<QuorateClient>,
+  sinceMs: number,
+): readonly ReportPart[] {
+  const json = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;
+  const decisions = async (): Promise<string> => {
+    const node = await client();
+    const known = await node.listDecisions({ limit: DECISIONS_MAX });
+    const wanted = known.decisions.filter(({ atMs }) => atMs >= sinceMs);
+    let text = "";
+    for (const { id } of wanted.toReversed()) {
+      text += `${JSON.stringify(await decisionOf(node, id))}\n`;
+    }
+    return text;
+  };
+  return [
+    {
+      name: "status.txt",
+      make: async () =>
+        renderStatus(await (await client()).status(), {
+          inactive: true,
+          moves: [],
+          ...LOCAL_TIMES,
+        }),
+    },
+    { name: "status.json", make: async () => json(await (await client()).status()) },
+    {
+      name: "cib.xml",
+      make: async () => {
+        const { root } = await fetchCib(await client());
+        return serializeXml(maskSecrets(root), { indent: true });
+      },
+    },
+    { name: "events.txt", make: async () => eventsSince(await client(), sinceMs) },
+    { name: "fencing.json", make: async () => json(await (await client()).fenceHistory()) },
+    { name: "recipients.json", make: async () => json(await (await client()).listRecipients()) },
+    { name: "dead-letters.json", make: async () => json(await (await client()).listDeadLetters()) },
+    { name: "decisions.jsonl", make: decisions },
+  ];
+}
+
+/** One that a busy node does not give in time costs only itself. */
+async function decisionOf(client: QuorateClient, id: number): Promise<object> {
+  try {
+    const { decision, cib, outline } = await fetchDecision(client, id);
+    return { ...decision, outline, cib: serializeXml(maskSecrets(cib.root)) };
+  } catch (error) {
+    return { id, missing: reasonOf(error) };
+  }
+}
+
+async function eventsSince(client: QuorateClient, sinceMs: number): Promise<string> {
+  const events: ClusterEvent[] = [];
+  let failure: Error | null = null;
+  const stream = client.followEvents({
+    live: false,
+    onEvent: (event) => void (event.atMs >= sinceMs && events.push(event)),
+    onError: (error, willRetry) => void (willRetry || (failure = error)),
+  });
+  await stream.ended;
+  if (failure !== null) throw failure as Error;
+  return events.map((event) => `${eventLine(event)}\n`).join("");
+}

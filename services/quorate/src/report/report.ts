@@ -1,0 +1,116 @@
+/** `quorate report`: one archive for whoever helps, without secrets. */
+import { hostname } from "node:os";
+import { resolve } from "node:path";
+import type { QuorateClient } from "@quorate/client";
+import { type Cli, CommandFailure, EXIT, addToldChange, fetchCib } from "@quorate/console";
+import { type Command, InvalidArgumentError, Option } from "commander";
+import { readSince } from "../status/event-filter.ts";
+import { writeArchive } from "./archive.ts";
+import { clusterParts } from "./cluster-parts.ts";
+import { type Collected, collect } from "./collect.ts";
+import { secretHider, secretsOfCib } from "./hide-secrets.ts";
+import { machineParts } from "./machine-parts.ts";
+
+const DAY_MS = 86_400_000;
+/** Of each part; texts of this kind are packed to a tenth. */
+const LENGTH_MAX = 16 * 1_048_576;
+const PART_MS = 60_000;
+
+export function addReportCommand(program: Command, cli: Cli): void {
+  const since = new Option("--since <time>", 'how far back: 2h, 14:05, "2026-12-21 14:05"');
+  const command = program
+    .command("report [file]")
+    .description(
+      "write one archive for whoever helps: log, events, decisions, configuration without its secrets",
+    )
+    .addOption(since.argParser((text) => parseSince(text, cli)).default(null, "a day"));
+  addToldChange(
+    cli,
+    command,
+    (on, file: string | undefined, options: { readonly since: number | null }) =>
+      report(on, { file, since: options.since, version: program.version() ?? "" }),
+  );
+}
+
+interface Wanted {
+  readonly file: string | undefined;
+  readonly since: number | null;
+  readonly version: string;
+}
+
+async function report(cli: Cli, { file, since, version }: Wanted): Promise<number> {
+  const { environment } = cli;
+  const nowMs = environment.wallMs();
+  const sinceMs = since ?? nowMs - DAY_MS;
+  const time = new Date(nowMs).toISOString().slice(0, 19).replaceAll(/[-:]/g, "");
+  const folder = `quorate-report-${hostname()}-${time}`;
+  const name = file ?? `${folder}.tar.gz`;
+  const path = resolve(environment.env["INIT_CWD"] ?? environment.cwd, name);
+  const isHere = (await cli.address()).startsWith("unix:");
+  const { configFile, secrets } = await nodeFacts(environment.env);
+  const machine = { configFile, version, sinceMs, lengthMax: LENGTH_MAX };
+  const client = (): Promise<QuorateClient> => cli.client();
+  let interrupted = false;
+  const forget = environment.onInterrupt(() => {
+    interrupted = true;
+  });
+  const collected = await collect({
+    parts: [...clusterParts(client, sinceMs), ...(isHere ? machineParts(machine) : [])],
+    hide: secretHider([...secrets, ...(await clusterSecrets(client))]),
+    onPart: (part) => {
+      if (interrupted) throw new CommandFailure(EXIT.interrupted, "nothing was written");
+      environment.writeError(`Collecting ${part}\n`);
+    },
+    lengthMax: LENGTH_MAX,
+    timeoutMs: PART_MS,
+  });
+  const files = [{ name: "README.txt", text: coverText(collected) }, ...collected.files];
+  await writeArchive({ path, folder, files });
+  forget();
+  for (const remark of collected.remarks) environment.writeError(`${remark}\n`);
+  cli.note({ file: path });
+  cli.printText(
+    `${name} has what this node knows, without passwords, keys and tokens; it does have names and addresses. ` +
+      "Only you can read it. The log is that of this node alone: run this on the others too.",
+  );
+  return EXIT.ok;
+}
+
+/** A cluster that does not answer is a reason to make a report. */
+async function clusterSecrets(client: () => Promise<QuorateClient>): Promise<readonly string[]> {
+  try {
+    return secretsOfCib((await fetchCib(await client())).root);
+  } catch {
+    return [];
+  }
+}
+
+async function nodeFacts(
+  env: Readonly<Record<string, string | undefined>>,
+): Promise<{ readonly configFile: string; readonly secrets: readonly string[] }> {
+  const { configFileOf, loadConfig, secretsOfNode } = await import("@quorate/runtime");
+  const { QUORATE_SOCKET: _socket, ...own } = env;
+  const configFile = configFileOf(own);
+  try {
+    return { configFile, secrets: secretsOfNode(loadConfig({ file: configFile, env: own })) };
+  } catch {
+    return { configFile, secrets: [] }; // what is wrong with it, its text in the archive shows
+  }
+}
+
+function coverText({ files, remarks }: Collected): string {
+  const names = files.map(({ name }) => `  ${name}`);
+  return [
+    "Report of `quorate report`. Secrets are replaced by ********.",
+    ...names,
+    ...remarks,
+    "",
+  ].join("\n");
+}
+
+function parseSince(text: string, cli: Cli): number {
+  const sinceMs = readSince(text, cli.environment.wallMs());
+  if (sinceMs === null)
+    throw new InvalidArgumentError('2h, 14:05 or "2026-12-21 14:05" is expected.');
+  return sinceMs;
+}

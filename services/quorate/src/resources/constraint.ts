@@ -1,0 +1,79 @@
+/** `quorate constraint ...` and `quorate property set`. */
+import { type Cli, CommandFailure, EXIT } from "@quorate/console";
+import { readWords } from "@quorate/crmsh";
+import { type TypedWords, addTypedChange, pairsOf } from "@quorate/service-crmsh";
+import type { Command } from "commander";
+
+interface Kind {
+  readonly usage: string;
+  readonly description: string;
+  readonly example: string;
+}
+
+const KINDS: Readonly<Record<"colocation" | "location" | "order", Kind>> = {
+  location: {
+    usage: "RESOURCE prefers|avoids NODE[=SCORE] ...",
+    description: "on which nodes a resource may run, or had better",
+    example: "constraint location web prefers node1=50",
+  },
+  order: {
+    usage: "[ACTION] FIRST then [ACTION] SECOND [kind=Mandatory|Optional|Serialize]",
+    description: "start one resource after another, and stop it before",
+    example: "constraint order storage then web",
+  },
+  colocation: {
+    usage: "RESOURCE with RESOURCE [SCORE]",
+    description: "run a resource where another one runs, or with -INFINITY elsewhere",
+    example: "constraint colocation web with storage",
+  },
+};
+
+export function addConstraintCommands(program: Command, cli: Cli): void {
+  const constraint = program
+    .command("constraint")
+    .description("where resources run, and in which order they start");
+  for (const kind of ["location", "order", "colocation"] as const) {
+    const { usage, description, example } = KINDS[kind];
+    const command = constraint
+      .command(`${kind} [words...]`)
+      .description(description)
+      .usage(`${usage} [options]`)
+      .allowUnknownOption() // -INFINITY looks like one
+      .addHelpText("after", `\n  quorate ${example}`);
+    addTypedChange(cli, command, async (_, given: readonly string[]): Promise<TypedWords> => {
+      const isBare = kind === "colocation" && given[0] !== "add";
+      const words = ["constraint", kind, ...(isBare ? ["add"] : []), ...given];
+      return { words, usage: `constraint ${kind} ${usage}` };
+    });
+  }
+  const text = "remove constraints; `quorate configure show` has their ids";
+  addDeleteCommand(constraint, cli, "constraint", text);
+}
+
+/** Removes what has these ids. */
+export function addDeleteCommand(parent: Command, cli: Cli, argument: string, text: string): void {
+  addTypedChange(
+    cli,
+    parent.command(`delete <${argument}...>`).description(text),
+    async (_, ids: readonly string[]) => ({
+      name: `${parent.name()} delete`,
+      statements: readWords([["delete", ...ids]]).statements,
+    }),
+  );
+}
+
+export function addPropertyCommands(program: Command, cli: Cli): void {
+  const property = program.command("property").description("options of the whole cluster");
+  const set = property
+    .command("set <words...>")
+    .description("for example stonith-timeout=90s; NAME= sets the default again")
+    .usage("NAME=VALUE ... [options]");
+  addTypedChange(cli, set, async (_, given: readonly string[]) => {
+    const pairs = pairsOf(given);
+    if (pairs === null) {
+      throw new CommandFailure(EXIT.usage, "usage: quorate property set NAME=VALUE ...");
+    }
+    const change = { resource: null, set: "cluster_property_set", pairs } as const;
+    return { name: "property set", statements: [{ kind: "set", change }] };
+  });
+}

@@ -1,0 +1,108 @@
+/**
+ * `quorate resource move` and `clear`: a resource goes to another node, and stays there by itself.
+ */
+import {
+  type Cli,
+  CommandFailure,
+  EXIT,
+  addChange,
+  endOfSpan,
+  fetchCib,
+  parseSeconds,
+} from "@quorate/console";
+import { moveSubject } from "@quorate/scheduler";
+import { type MoveWish, findResource, movesOf, clearOperation } from "@quorate/cib";
+import { nodePlace } from "@quorate/service-pacemaker-tools";
+import { type Command, Option } from "commander";
+import { keepThere, moveAndWait } from "./carry-out.ts";
+
+const WAIT_SECONDS = 600;
+const LIFETIME = "1h";
+
+interface MoveOptions {
+  readonly keep?: boolean;
+  readonly lifetime?: string;
+  /** False: not at all. */
+  readonly wait: number | false;
+}
+
+export function addMoveCommands(resource: Command, cli: Cli): void {
+  const move = resource
+    .command("move <resource> [node]")
+    .description(
+      "let it run on that node, or on another one than now; wait until it does, and leave nothing " +
+        "behind where its stickiness keeps it there",
+    )
+    .option(
+      "--lifetime <duration>",
+      `how long it is kept there where its stickiness does not: 8h, PT8H (default: ${LIFETIME})`,
+    )
+    .option("--keep", "keep it there until `clear`, or for the --lifetime, and do not wait")
+    .addOption(
+      new Option("--wait <seconds>", "how long to wait for it; 0: not at all")
+        .argParser(parseSeconds)
+        .default(WAIT_SECONDS),
+    )
+    .option("--no-wait", "do not wait; a node that cannot run it yet is no error then");
+  addChange(cli, move, moveResource);
+  const clear = resource.command("clear <resource>").description("remove what moves of it left");
+  addChange(cli, clear, clearMoves);
+}
+
+async function clearMoves(cli: Cli, id: string): Promise<number> {
+  const client = await cli.client();
+  const { root } = await fetchCib(client);
+  if (findResource(root, id) === null) throw noResource(id);
+  const moves = movesOf(root, id);
+  const operation = clearOperation(root, id);
+  if (operation !== null) await client.cibApply(operation, cli.environment.user);
+  cli.print(moves.length === 0 ? `No move of ${id} is in force` : `Removed ${moves.join(", ")}`);
+  return EXIT.ok;
+}
+
+export function noResource(id: string): CommandFailure {
+  const message = `the CIB has no resource ${id}. \`quorate resource list\` shows them.`;
+  return new CommandFailure(EXIT.notFound, message);
+}
+
+async function moveResource(
+  cli: Cli,
+  id: string,
+  node: string | undefined,
+  { keep = false, lifetime, wait }: MoveOptions,
+): Promise<number> {
+  const client = await cli.client();
+  const cib = await fetchCib(client);
+  if (findResource(cib.root, id) === null) throw noResource(id);
+  if (node !== undefined && nodePlace(cib.root, node) === null) {
+    const message = `the CIB has no node ${node}. \`quorate node list\` shows the nodes.`;
+    throw new CommandFailure(EXIT.notFound, message);
+  }
+  const endMs = keep && lifetime === undefined ? null : endOf(cli, lifetime ?? LIFETIME);
+  const kind = node === undefined ? "ban" : "prefer";
+  // Scripts that set a preference get the one that they always got
+  const isPlain = keep && node !== undefined;
+  const subject = isPlain
+    ? ({ role: "Started", nodes: [node] } as const)
+    : moveSubject(cib, cli.environment.wallMs(), id);
+  const place = node ?? onlyNode(id, subject.nodes);
+  const wish: MoveWish = { resource: id, node: place, kind, role: subject.role, endMs };
+  const move = { cli, client, wish };
+  return keep ? keepThere(move, cib) : moveAndWait(move, cib, wait === false ? 0 : wait);
+}
+
+function endOf({ environment }: Cli, lifetime: string): number {
+  const endMs = endOfSpan(lifetime, environment.wallMs());
+  if (endMs !== null) return endMs;
+  const message = `--lifetime ${lifetime}: expected a duration such as 8h, 30min, 2d or PT8H`;
+  throw new CommandFailure(EXIT.usage, message);
+}
+
+/** That it is to leave. */
+function onlyNode(id: string, nodes: readonly string[]): string {
+  const [node] = nodes;
+  if (node !== undefined && nodes.length === 1) return node;
+  const where = node === undefined ? "nowhere" : `on ${nodes.join(", ")}`;
+  const message = `${id} runs ${where}: say where it is to run, quorate resource move ${id} NODE`;
+  throw new CommandFailure(EXIT.usage, message);
+}

@@ -1,0 +1,83 @@
+/**
+ * `quorate resource ...`: enable, disable, meta attributes, cleanup, move, and which resources
+ * there are.
+ */
+import { metaOperation } from "@quorate/cib";
+import {
+  type Cli,
+  EXIT,
+  type OutputAs,
+  addChange,
+  fetchCib,
+  renderResources,
+  withOutputAs,
+} from "@quorate/console";
+import type { ResourceStatus } from "@quorate/wire";
+import type { Command } from "commander";
+import {
+  addCloneCommand,
+  addCreateCommand,
+  addGroupCommands,
+  addUpdateCommands,
+} from "./resource-create.ts";
+import { addMoveCommands, noResource } from "./resource-move.ts";
+
+export function addResourceCommands(program: Command, cli: Cli): void {
+  const resource = program.command("resource").description("manage resources, groups and clones");
+  addCreateCommand(resource, cli);
+  addUpdateCommands(resource, cli);
+  addGroupCommands(resource, cli);
+  addCloneCommand(resource, cli, "clone");
+  addCloneCommand(resource, cli, "promotable");
+  const enable = resource
+    .command("enable <resource>")
+    .description("let it run again (target-role=Started)");
+  addChange(cli, enable, (on, id: string) => setMeta(on, id, "target-role", "Started"));
+  const disable = resource
+    .command("disable <resource>")
+    .description("stop it and keep it stopped (target-role=Stopped)");
+  addChange(cli, disable, (on, id: string) => setMeta(on, id, "target-role", "Stopped"));
+  const set = resource
+    .command("set-meta <resource> <name> <value>")
+    .description("set a meta attribute, for example migration-threshold 3");
+  addChange(cli, set, setMeta);
+  const cleanup = resource
+    .command("cleanup <resource>")
+    .description("forget its failures and check it again")
+    .option("--node <node>", "on this node only");
+  addChange(cli, cleanup, cleanUp);
+  addMoveCommands(resource, cli);
+  withOutputAs(
+    resource.command("list").description("all resources, where they run and how"),
+  ).action(
+    cli.action(async ({ outputAs }: { outputAs: OutputAs }) => {
+      const { resources, nodes } = await (await cli.client()).status();
+      if (outputAs === "json") cli.printJson(resources satisfies readonly ResourceStatus[]);
+      else
+        for (const line of renderResources(resources, { depth: 0, inactive: true, nodes }))
+          cli.printLine(line);
+      return EXIT.ok;
+    }),
+  );
+}
+
+async function cleanUp(
+  cli: Cli,
+  id: string,
+  { node }: { readonly node?: string },
+): Promise<number> {
+  const where = node === undefined ? {} : { node };
+  await (await cli.client()).cleanup({ resource: id, by: cli.environment.user, ...where });
+  cli.print(`Forgot the failures of ${id}${node === undefined ? "" : ` on ${node}`}`);
+  return EXIT.ok;
+}
+
+async function setMeta(cli: Cli, resource: string, name: string, value: string): Promise<number> {
+  const client = await cli.client();
+  const { root } = await fetchCib(client);
+  const operation = metaOperation(root, { resource, name, value });
+  if (operation === null) throw noResource(resource);
+  await client.cibApply(operation, cli.environment.user);
+  cli.print(`${resource}: ${name}=${value}`);
+  return EXIT.ok;
+}

@@ -1,0 +1,89 @@
+/** Runs one command line to its exit code. Every error ends here, in words. */
+import { type CliEnvironment, createCli, explainError, visibleText } from "@quorate/console";
+import { toolCallOf } from "@quorate/service-crmsh";
+import { Command } from "commander";
+import { commandsFor } from "./load-commands.ts";
+
+const EXIT_HELP = `
+Exit codes are those of Pacemaker's tools: 0 done, 1 error, 64 usage, 65 bad data,
+66 no input, 73 file cannot be written, 78 configuration, 102 disconnected, 105 no such object, 106 no quorum,
+107 unsafe, 108 exists, 112 indeterminate, 124 timeout, 130 interrupted.`;
+
+/** `args` without the program's own name. Never throws and never ends the process. */
+export async function runCli(
+  args: readonly string[],
+  given: CliEnvironment,
+  version: string,
+): Promise<number> {
+  const pcs = toolCallOf("pcs", args);
+  if (pcs !== null) {
+    const { runPcs } = await import("@quorate/service-crmsh");
+    const place = pcs.connect === undefined ? [] : ["--connect", pcs.connect];
+    return runPcs(pcs, given, (words, own) => runCli([...place, ...words], own, version));
+  }
+  const crm = toolCallOf("crm", args);
+  if (crm !== null) {
+    const { runCrmsh, translate } = await import("@quorate/service-crmsh");
+    const meant = translate(crm.args);
+    if (meant === null) {
+      const { runCrm } = await import("@quorate/service-pacemaker-tools");
+      return runCrm(crm.args, given, { ...crm, version });
+    }
+    const place = crm.connect === undefined ? [] : ["--connect", crm.connect];
+    return runCrmsh(meant, given, (words) => runCli([...place, ...words], given, version));
+  }
+  // Standard error is for people, whatever is said there
+  const writeError = (text: string): void => given.writeError(visibleText(text));
+  const environment = { ...given, ...connectionOf(args, given), writeError };
+  const program = new Command("quorate");
+  const cli = createCli(environment, () => program.opts<{ connect?: string }>().connect);
+  program
+    .description("Control and observe a Quorate cluster.")
+    .version(version, "--version")
+    .option(
+      "--connect <address>",
+      "whom to ask: a cluster or host of `quorate login`, unix:PATH or HOST:PORT (default: QUORATE_SOCKET, then `quorate context use`, then this node)",
+    )
+    .addHelpText("after", EXIT_HELP)
+    .showHelpAfterError("(see --help)")
+    .exitOverride()
+    .configureOutput({
+      writeOut: (text) => environment.write(text),
+      writeErr: (text) => environment.writeError(text),
+    });
+  // Subcommands take over output and error handling of the program, which were set above
+  (await commandsFor(args))(program, cli);
+  let command = "";
+  program.hook("preAction", (_, acting) => {
+    command = pathOf(acting);
+  });
+  try {
+    await program.parseAsync([...args], { from: "user" });
+    return cli.exitCode();
+  } catch (error) {
+    return await explainError(error, { program: "quorate", command, cli });
+  } finally {
+    await cli.close();
+  }
+}
+
+/** Who has set `CIB_file` for Pacemaker's tools does not mean the cluster here either. */
+function connectionOf(
+  args: readonly string[],
+  given: CliEnvironment,
+): Partial<Pick<CliEnvironment, "connect">> {
+  const isSet = [given.env["CIB_file"], given.env["CIB_shadow"]].some((value) => value);
+  const isNamed = args.some((arg) => arg === "--connect" || arg.startsWith("--connect="));
+  if (!isSet || isNamed) return {};
+  return {
+    async connect() {
+      const { cibFileClient, cibFileOf } = await import("@quorate/service-pacemaker-tools");
+      return cibFileClient(cibFileOf(given.env) ?? "", given);
+    },
+  };
+}
+
+/** `cib query` of `quorate cib query`. */
+function pathOf(command: Command): string {
+  return command.parent === null ? "" : `${pathOf(command.parent)} ${command.name()}`.trimStart();
+}

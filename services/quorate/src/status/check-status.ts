@@ -1,0 +1,40 @@
+/**
+ * `quorate check`: the verdict of `crm_mon -s`, with measured values for Nagios and Icinga. Pure.
+ */
+import { countResources } from "@quorate/console";
+import { type SimpleStatus, simpleStatus } from "@quorate/service-pacemaker-tools";
+import type { ClusterStatus, ResourceStatus } from "@quorate/wire";
+
+export function checkStatus(status: ClusterStatus): SimpleStatus {
+  const { nodes, dc, haveQuorum, node, problems = [] } = status;
+  const text = `${node} has no quorum: it starts nothing`;
+  const alone = { kind: "quorum", severity: "critical", node, resource: null, text } as const;
+  const verdict = simpleStatus({
+    nodes,
+    dc,
+    counts: countResources(status.resources),
+    live: { problems: haveQuorum ? problems : [{ ...alone, sinceMs: status.atMs }, ...problems] },
+  });
+  return { ...verdict, line: `${verdict.line} | ${measuredValues(status).join(" ")}` };
+}
+
+/**
+ * `name=value;warning;critical;min;max`: the verdict does not come from limits, so there are none.
+ */
+function measuredValues(status: ClusterStatus): readonly string[] {
+  const { nodes, votes, problems = [], pendingFencing, failedOperations } = status;
+  const leaves = status.resources.flatMap(leavesOf);
+  const of = (name: string, value: number, max: number): string => `${name}=${value};;;0;${max}`;
+  return [
+    of("nodes_online", nodes.filter(({ online }) => online).length, nodes.length),
+    of("votes", votes.present, votes.expected),
+    of("resources_running", leaves.filter((leaf) => leaf.nodes.length > 0).length, leaves.length),
+    `problems=${problems.length};;;0`,
+    `failed_operations=${failedOperations.length};;;0`,
+    `fencing_pending=${pendingFencing.length};;;0`,
+  ];
+}
+
+function leavesOf(resource: ResourceStatus): readonly ResourceStatus[] {
+  return resource.kind === "primitive" ? [resource] : resource.children.flatMap(leavesOf);
+}

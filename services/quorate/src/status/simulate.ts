@@ -1,0 +1,4 @@
+/** `quorate simulate` alone: the package that has it takes longer to load than the command. */
+import { addSimulateCommand } from "@quorate/service-pacemaker-tools";
+
+export { addSimulateCommand };

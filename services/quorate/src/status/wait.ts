@@ -1,0 +1,68 @@
+/** `quorate wait`: ends when the cluster, a resource or a node is as it should be, for scripts. */
+import { parseTimeMs } from "@quorate/cib";
+import { type Cli, CommandFailure, EXIT, lookUntil } from "@quorate/console";
+import { isQuorateError, reasonOf } from "@quorate/core";
+import { type Command, InvalidArgumentError, Option } from "commander";
+import { type WaitGoal, lackOf } from "./wait-goal.ts";
+
+const TIMEOUT_MS = 60_000;
+
+export function addWaitCommands(program: Command, cli: Cli): void {
+  const wait = program
+    .command("wait")
+    .description("wait until the cluster, a resource or a node is as it should be; for scripts");
+  const add = (words: string, about: string, goalOf: (name: string) => WaitGoal): void => {
+    const command = wait.command(words).description(about);
+    command.addOption(
+      new Option("--timeout <duration>", "for how long: 90s, 5min (exit code 124 after that)")
+        .argParser(parseTimeout)
+        .default(TIMEOUT_MS, "60s"),
+    );
+    // Without a name the options come first
+    command.action(
+      cli.action((name: unknown) =>
+        waitFor(cli, goalOf(String(name)), command.opts<{ readonly timeout: number }>().timeout),
+      ),
+    );
+  };
+  add("healthy", "quorum, all nodes online, and all that is enabled runs", () => ({
+    kind: "healthy",
+  }));
+  add("resource <resource>", "it runs, with all that is in it", (name) => ({
+    kind: "resource",
+    name,
+  }));
+  add("node <node>", "it is online", (name) => ({ kind: "node", name }));
+}
+
+async function waitFor(cli: Cli, goal: WaitGoal, timeoutMs: number): Promise<number> {
+  let lack = "there was no time to look";
+  const look = async (): Promise<true | null> => {
+    try {
+      const found = lackOf(goal, await (await cli.client()).status());
+      if (found === null) return true;
+      if (found.unknown) throw new CommandFailure(EXIT.notFound, found.text);
+      lack = found.text;
+      return null;
+    } catch (error) {
+      if (isQuorateError(error) && error.code === "QUORATE_FORBIDDEN") {
+        throw new CommandFailure(4, error.message, error.code);
+      }
+      lack = reasonOf(error);
+      throw error; // what a service says passes, such as that it has not started yet
+    }
+  };
+  const stop = new AbortController();
+  const forget = cli.environment.onInterrupt(() => stop.abort());
+  const found = await lookUntil(look, { seconds: timeoutMs / 1000, signal: stop.signal });
+  forget();
+  if (found !== null) return EXIT.ok;
+  if (stop.signal.aborted) return EXIT.interrupted;
+  throw new CommandFailure(EXIT.timeout, `not within ${timeoutMs / 1000} s: ${lack}`);
+}
+
+function parseTimeout(text: string): number {
+  const ms = parseTimeMs(text);
+  if (ms === null || ms <= 0) throw new InvalidArgumentError("A duration looks like 90s or 5min.");
+  return ms;
+}

@@ -1,0 +1,51 @@
+/** quorate-watchdog: self-fencing. Read next: service.ts. */
+import {
+  createRpcClient,
+  lockService,
+  notifySystemd,
+  readBootId,
+  runUntilSignal,
+  serviceAddress,
+  startService,
+  unaryCall,
+} from "@quorate/runtime";
+import { WatchdogServiceClient, standingFromProto } from "@quorate/wire";
+import { openWatchdog } from "./device.ts";
+import { type WatchdogService, createWatchdogService } from "./service.ts";
+
+const STOP_DEADLINE_MS = 10_000;
+/** An answer that takes longer would give a short lease. */
+const ANSWER_MS = 2_000;
+
+const { config, log, settings } = startService("watchdog");
+const { device, leaseMs, timeoutMs } = config.watchdog;
+let service: WatchdogService | null = null;
+
+await runUntilSignal({
+  log,
+  settings,
+  deadlineMs: STOP_DEADLINE_MS,
+  start: async () => {
+    await lockService({ service: "watchdog", config, log });
+    notifySystemd(["READY=1"]);
+    if (device === null) return log.info({}, "watchdog.device is not configured: nothing to do");
+    const bootId = await readBootId(config.paths.bootId);
+    const address = serviceAddress(config.paths.run, "policy-engine");
+    const client = createRpcClient(WatchdogServiceClient, address);
+    service = createWatchdogService({
+      leaseMs,
+      timeoutMs,
+      device: openWatchdog({ device }),
+      log,
+      ask: async (session, { number, resetsWithinMs }) => {
+        const word = resetsWithinMs === null ? {} : { resetsWithinMs };
+        const request = { bootId, session, number, ...word };
+        const answer = await unaryCall(client, "mayLive", request, ANSWER_MS);
+        const standing = standingFromProto(answer.standing);
+        return { standing, announcedMs: answer.announcedMs ?? null };
+      },
+    });
+    service.start();
+  },
+  stop: [["leave the watchdog", async () => service?.close()]],
+});

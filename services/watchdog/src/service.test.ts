@@ -1,0 +1,149 @@
+/**
+ * Against a stand-in: a file in the place of the device, and a folder in that of sysfs. What is
+ * written to the file is what a real watchdog would get.
+ */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { WatchdogVerdict as Verdict, WatchdogWord } from "@quorate/fencing-gateway";
+import { silentLogger } from "@quorate/runtime";
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { type WatchdogDevice, openWatchdog } from "./device.ts";
+import { createWatchdogService } from "./service.ts";
+
+let dir: string;
+beforeEach(() => {
+  dir = mkdtempSync(join(tmpdir(), "quorate-watchdog-"));
+  for (const [name, value] of Object.entries({ timeout: "60", nowayout: "0", state: "active" }))
+    tell(name, value);
+  writeFileSync(device(), "");
+});
+afterEach(() => {
+  vi.useRealTimers();
+  rmSync(dir, { recursive: true, force: true });
+});
+
+const device = (): string => join(dir, "watchdog");
+const written = (): string => readFileSync(device(), "utf8");
+const tell = (name: string, value: string): void => writeFileSync(join(dir, name), `${value}\n`);
+
+function open(
+  setTimeout = async (_: string, seconds: number) => tell("timeout", String(seconds)),
+): WatchdogDevice {
+  return openWatchdog({ device: device(), attributes: dir, setTimeout });
+}
+
+describe("a device", () => {
+  test("gets its time-out before it is opened, signs of life, and the magic character", async () => {
+    const watchdog = open();
+    expect(await watchdog.arm(5_000)).toBe(5_000);
+    watchdog.pet();
+    watchdog.pet();
+    watchdog.disarm();
+    expect(written()).toBe("11V");
+  });
+
+  test("that may run already keeps its time-out", async () => {
+    const set = vi.fn(async () => {});
+    expect(await open(set).arm(null)).toBe(60_000);
+    expect(set).not.toHaveBeenCalled();
+  });
+
+  test("counts with the time-out that it really has", async () => {
+    expect(await open(async () => tell("timeout", "8")).arm(5_000)).toBe(8_000);
+  });
+
+  test.each([
+    { name: "cannot be disarmed", attribute: "nowayout", value: "1", want: /nowayout/, left: "" },
+    {
+      name: "does not run",
+      attribute: "state",
+      value: "inactive",
+      want: /does not run/,
+      left: "V",
+    },
+    { name: "tells no time-out", attribute: "timeout", value: "", want: /no time-out/, left: "V" },
+  ])("that $name is refused, and not left running", async ({ attribute, value, want, left }) => {
+    tell(attribute, value);
+    await expect(open(async () => {}).arm(5_000)).rejects.toThrow(want);
+    expect(written()).toBe(left);
+  });
+
+  test("that is a plain file is refused where the kernel is asked for it", async () => {
+    await expect(openWatchdog({ device: device() }).arm(5_000)).rejects.toThrow(/is no device/);
+  });
+});
+
+describe("the service", () => {
+  /** `verdict`: what the cluster answers; null: nothing. */
+  function run(): {
+    readonly words: WatchdogWord[];
+    readonly cluster: { verdict: Verdict | null };
+    readonly close: () => Promise<void>;
+  } {
+    vi.useFakeTimers();
+    const words: WatchdogWord[] = [];
+    const cluster: { verdict: Verdict | null } = {
+      verdict: { standing: "member", announcedMs: null },
+    };
+    const service = createWatchdogService({
+      leaseMs: 10_000,
+      timeoutMs: 5_000,
+      device: open(),
+      log: silentLogger,
+      nowMs: () => Date.now(),
+      ask: async (_session, word) => {
+        words.push(word);
+        if (cluster.verdict === null) throw new Error("no quorum");
+        const answer = { ...cluster.verdict };
+        cluster.verdict = { ...answer, announcedMs: word.resetsWithinMs };
+        return answer;
+      },
+    });
+    service.start();
+    return { words, cluster, close: () => service.close() };
+  }
+
+  test("feeds the device while the cluster answers, and 10 s longer", async () => {
+    const { words, cluster } = run();
+    await vi.advanceTimersByTimeAsync(20_000);
+    expect(words.at(-1)).toEqual({ number: 1, resetsWithinMs: 20_000 });
+    const before = written().length;
+    expect(before).toBeGreaterThan(35);
+    cluster.verdict = null;
+    await vi.advanceTimersByTimeAsync(10_000);
+    const after = written().length;
+    expect(after).toBeGreaterThan(before + 15);
+    await vi.advanceTimersByTimeAsync(60_000);
+    expect(written()).toBe("1".repeat(after));
+  });
+
+  test("feeds it no more at once when the cluster fences the node", async () => {
+    const { cluster } = run();
+    await vi.advanceTimersByTimeAsync(5_000);
+    cluster.verdict = { standing: "sentenced", announcedMs: 20_000 };
+    await vi.advanceTimersByTimeAsync(1_500);
+    const before = written();
+    await vi.advanceTimersByTimeAsync(10_000);
+    expect(written()).toBe(before);
+  });
+
+  test("does not disarm it when it is stopped on a member", async () => {
+    const { close } = run();
+    await vi.advanceTimersByTimeAsync(5_000);
+    await close();
+    await vi.advanceTimersByTimeAsync(5_000);
+    expect(written()).toMatch(/^1+$/);
+  });
+
+  test("disarms it when the node has left", async () => {
+    const { cluster, close } = run();
+    await vi.advanceTimersByTimeAsync(5_000);
+    cluster.verdict = { standing: "left", announcedMs: 20_000 };
+    await vi.advanceTimersByTimeAsync(1_000);
+    const closed = close();
+    await vi.advanceTimersByTimeAsync(8_000);
+    await closed;
+    expect(written()).toMatch(/^1+V$/);
+  });
+});
