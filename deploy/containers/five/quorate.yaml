@@ -1,0 +1,28 @@
+# The same for all nodes: each has its name from QUORATE_NODE. deploy/quorate.yaml explains every key.
+cluster: trial
+secure: true
+paths:
+  ocfAgents: [ /usr/lib/ocf/resource.d, /usr/share/quorate/ocf, /usr/local/lib/ocf ]
+policyEngine:
+  initialCib: /etc/quorate/cib.xml
+metrics:
+  listen: "0.0.0.0:9664"
+# Where the nodes find each other at first. Then the cluster keeps the addresses itself
+initialNetwork:
+  nodes:
+    - { name: node1, address: 10.77.0.1 }
+    - { name: node2, address: 10.77.0.2 }
+    - { name: node3, address: 10.77.0.3 }
+    - { name: node4, address: 10.77.0.4 }
+    - { name: node5, address: 10.77.0.5 }
+  links:
+    - name: udp:lan
+      port: 7694
+      addresses:
+        node1: 10.77.0.1
+        node2: 10.77.0.2
+        node3: 10.77.0.3
+        node4: 10.77.0.4
+        node5: 10.77.0.5
+  # Patient, as all nodes share one machine. The defaults are in deploy/quorate.yaml
+  times: { beatIntervalMs: 500, deadTimeMs: 5000, commandDeadTimeMs: 20000 }

@@ -1,0 +1,204 @@
+/**
+ * docs/containers.md, "Try it on one machine": its commands start three nodes from the images,
+ * driven by testcontainers. One is killed, and programs outside the containers see its group move.
+ */
+import { spawnSync } from "node:child_process";
+import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, dirname, join } from "node:path";
+import { connect } from "@nats-io/transport-node";
+import { type QuorateClient, connectClient } from "@quorate/client";
+import { natsLogin } from "@quorate/runtime";
+import {
+  DockerComposeEnvironment,
+  type StartedDockerComposeEnvironment,
+  Wait,
+  getContainerRuntimeClient,
+} from "testcontainers";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { type GuideStep, guideSteps, isAsShown } from "../testbed/guide-steps.ts";
+import { installation } from "../testbed/installation.ts";
+import { PATIENCE_MS } from "../testbed/test-cluster.ts";
+import { removeGroups } from "./engine-groups.ts";
+import { type Engine, findEngine, startEngine } from "./engine.ts";
+import { IMAGES_MADE } from "./make-images.ts";
+
+const PAGE = readFileSync(join(installation.root, "docs", "containers.md"), "utf8");
+const TRIAL = /^## Try it on one machine$[^]*?(?=^## )/m;
+const PLACE = "deploy/containers/three";
+const START = "docker-compose up -d";
+const NODES = ["node1", "node2", "node3"];
+const LIMITS = { timeout: 4 * PATIENCE_MS, interval: 500 };
+
+const programs = process.env[IMAGES_MADE] === "1" ? await findEngine() : null;
+const group = `${basename(dirname(process.env["QUORATE_TEST_DIR"] ?? "/quorate/0"))}-engine`;
+
+let dir: string;
+let engine: Engine;
+let nodes: StartedDockerComposeEnvironment | undefined;
+let client: QuorateClient | undefined;
+
+describe.runIf(programs !== null)("containers", { timeout: 5 * PATIENCE_MS }, () => {
+  beforeAll(async () => {
+    dir = mkdtempSync(join(tmpdir(), "containers-"));
+    const files = dirname(PLACE);
+    cpSync(join(installation.root, files), join(dir, files), { recursive: true });
+    engine = await startEngine(programs!, { dir: join(dir, "engine"), hasNetworks: true, group });
+    const own = { TESTCONTAINERS_RYUK_DISABLED: "true", ENGINE_SOCKET: engine.socket };
+    Object.assign(process.env, engine.env, own, {
+      // testcontainers leaves a file there
+      TMPDIR: process.env["QUORATE_TEST_DIR"] ?? tmpdir(),
+      PATH: `${engine.env["PATH"]}:${process.env["PATH"]}`,
+    });
+  }, 3 * PATIENCE_MS);
+
+  afterAll(async () => {
+    client?.close();
+    await nodes?.down({ timeout: 1, removeVolumes: true });
+    await engine?.stop();
+    removeGroups(group);
+    rmSync(dir, { recursive: true, force: true });
+  }, 3 * PATIENCE_MS);
+
+  const steps = guideSteps(TRIAL.exec(PAGE)?.[0] ?? "");
+  test.each(steps.map((step) => ({ name: step.kind === "command" ? step.command : "", step })))(
+    "$name",
+    ({ step }) => follow(step),
+  );
+
+  test("another program logs in by gRPC", async () => {
+    const { stdout } = run("docker exec quorate-node1 quorate user add alice --role operator");
+    const [, login = ""] = /quorate (login .*)/.exec(stdout) ?? [];
+    const command = `"${process.execPath}" "${installation.program("quorate")}" ${login}`;
+    expect(run(command)).toMatchObject({ status: 0 });
+    const file = join(dir, ".config/quorate/contexts.json");
+    const { present, contexts } = JSON.parse(readFileSync(file, "utf8"));
+    const { addresses, ca, certificate, key } = contexts[present];
+    const tls = {
+      ca: Buffer.from(ca),
+      certificate: Buffer.from(certificate),
+      key: Buffer.from(key),
+    };
+    const address = `ipv4:${addresses.join(",")}`;
+    client = connectClient({ address, tls: { ...tls, isAnyName: true } });
+    const { nodes: known } = await client.status();
+    expect(known.filter(({ online }) => online).map(({ name }) => name)).toEqual(NODES);
+  });
+
+  test("a node is killed: its group moves, and it comes back to a new life", async () => {
+    const before = await placeOfGroup();
+    const lives = bootIds();
+    const asked = NODES.find((name) => name !== before)!;
+    const events = await listen(asked);
+    const { container } = await getContainerRuntimeClient();
+
+    await container.getById(`quorate-${before}`).kill();
+
+    await expect.poll(() => events.types, LIMITS).toContain("group.failover-completed");
+    const after = await placeOfGroup();
+    expect(NODES.filter((name) => name !== before)).toContain(after);
+    const page = await fetch("http://10.77.0.100/");
+    expect(await page.text()).toBe(`This is ${after}\n`);
+    const order = events.types.filter((type) => /^(node.lost|fencing|group)/.test(type));
+    expect(order.slice(0, 4)).toEqual([
+      "node.lost",
+      "fencing.started",
+      "fencing.succeeded",
+      "group.failover-completed",
+    ]);
+    const address = `10.77.0.${NODES.indexOf(asked) + 1}`;
+    const metrics = await fetch(`http://${address}:9664/metrics`).then((answer) => answer.text());
+    expect(metrics).toMatch(/^quorate_failover_phase_seconds\{resource="web",phase="start"\} \d/m);
+
+    // Fencing is a reboot: the engine starts the container again
+    await expect.poll(online, LIMITS).toEqual(NODES);
+    const now = bootIds();
+    const changed = NODES.filter((_, at) => now[at] !== lives[at]);
+    expect(changed).toEqual([before]);
+    await events.close();
+  });
+
+  test("a container that is stopped leaves its cluster, and nobody fences it", async () => {
+    const leaving = await placeOfGroup();
+    const other = NODES.find((name) => name !== leaving);
+    const { status, stderr } = run(`docker stop --time 120 quorate-${leaving}`);
+    expect([status, stderr]).toEqual([0, ""]);
+    expect(await placeOfGroup()).not.toBe(leaving);
+    run(`docker start quorate-${leaving}`);
+    await expect.poll(online, LIMITS).toEqual(NODES);
+    const { stdout } = run(`docker exec quorate-${other} quorate events`);
+    const since = stdout.slice(stdout.lastIndexOf("group.failover-completed"));
+    expect(since).toContain(`node.left: ${leaving} `);
+    expect(since).not.toContain(`Fencing of ${leaving}`);
+  });
+});
+
+async function follow(step: GuideStep): Promise<void> {
+  if (step.kind !== "command") throw new Error("only commands are expected");
+  const { command, want } = step;
+  if (command.startsWith("cd ")) {
+    expect(command).toBe(`cd ${PLACE}`);
+  } else if (command === START) {
+    nodes = await new DockerComposeEnvironment(join(dir, PLACE), "compose.yaml")
+      .withClientOptions({ executable: { standalone: true } })
+      .withDefaultWaitStrategy(Wait.forHealthCheck())
+      .withStartupTimeout(4 * PATIENCE_MS)
+      .up();
+  } else {
+    const { status, stdout, stderr } = run(command);
+    expect([status, stderr]).toEqual([0, ""]);
+    if (want !== "") expect(stdout).toSatisfy((printed: string) => isAsShown(printed, want));
+  }
+}
+
+interface Ended {
+  readonly status: number | null;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/** In the folder of the compose file, as somebody who has no other clusters. */
+function run(command: string): Ended {
+  const env = { ...process.env, HOME: dir, XDG_CONFIG_HOME: join(dir, ".config") };
+  const options = { cwd: join(dir, PLACE), env, timeout: 4 * PATIENCE_MS };
+  return spawnSync("sh", ["-c", command], { ...options, encoding: "utf8" });
+}
+
+async function online(): Promise<readonly string[]> {
+  const status = await client!.status().catch(() => null); // the node that was asked is away
+  return (status?.nodes ?? []).filter((node) => node.online).map(({ name }) => name);
+}
+
+async function placeOfGroup(): Promise<string> {
+  const { resources } = await client!.status();
+  const [first] = resources.find(({ id }) => id === "web")?.children ?? [];
+  return first?.nodes[0] ?? "";
+}
+
+function bootIds(): readonly string[] {
+  const file = "/run/quorate-life/boot-id";
+  return NODES.map((name) => run(`docker exec quorate-${name} cat ${file}`).stdout);
+}
+
+/** The types of all events from now on, from the bus, which may bring one more than once. */
+async function listen(
+  node: string,
+): Promise<{ readonly types: readonly string[]; close(): Promise<void> }> {
+  const key = readFileSync(join(dir, PLACE, "cluster.key"), "utf8").trim();
+  const { user, password: pass } = natsLogin(key, "observer");
+  const { stdout: ca } = run(`docker exec quorate-${node} cat /var/lib/quorate/tls/ca.pem`);
+  const servers = `tls://10.77.0.${NODES.indexOf(node) + 1}:4222`;
+  const bus = await connect({ servers, user, pass, tls: { ca }, inboxPrefix: "_INBOX.observer" });
+  const types: string[] = [];
+  const seen = new Set<string>();
+  const subject = "quorate.trial.events.";
+  bus.subscribe(`${subject}>`, {
+    callback(_, message) {
+      const { id } = message.json<{ id: string }>();
+      if (!seen.has(id)) types.push(message.subject.slice(subject.length));
+      seen.add(id);
+    },
+  });
+  await bus.flush();
+  return { types, close: () => bus.close() };
+}

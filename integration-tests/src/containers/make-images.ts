@@ -1,0 +1,50 @@
+/**
+ * The container images that the tests start. They are built before the tests have a network of
+ * their own, as nothing can be downloaded from there.
+ */
+import { spawnSync } from "node:child_process";
+import { join } from "node:path";
+import { reasonOf } from "@quorate/core";
+import { keptMinimalDebian } from "../../peers/minimal-debian.ts";
+import { installation } from "../testbed/installation.ts";
+import { removeGroups } from "./engine-groups.ts";
+import { findEngine, startEngine } from "./engine.ts";
+
+/** Set for the tests when the images are there. */
+export const IMAGES_MADE = "QUORATE_CONTAINER_IMAGES";
+const LIMIT_MS = 30 * 60_000;
+
+/** Where none can be made it says why, and the tests are skipped. */
+export async function makeContainerImages(dir: string, group: string): Promise<void> {
+  const programs = await findEngine();
+  if (programs === null) return;
+  try {
+    const debian = await keptMinimalDebian();
+    const engine = await startEngine(programs, { dir, hasNetworks: false, group });
+    try {
+      const script = join(installation.root, "scripts", "images.mjs");
+      const words = [script, "--engine", "docker", "--only", "quorate", "--debian", debian];
+      const env = {
+        ...process.env,
+        ...engine.env,
+        PATH: `${engine.env["PATH"]}:${process.env["PATH"]}`,
+      };
+      const built = spawnSync(process.execPath, words, {
+        env,
+        stdio: ["ignore", "inherit", "inherit"],
+        timeout: LIMIT_MS,
+      });
+      // A failure of ours is none of the machine's: the tests run, and fail
+      if (built.status !== 0) process.stderr.write("The container images cannot be built.\n");
+      process.env[IMAGES_MADE] = "1";
+      spawnSync("docker", ["image", "prune", "--force"], { env, timeout: LIMIT_MS });
+    } finally {
+      await engine.stop();
+      removeGroups(group);
+    }
+  } catch (error) {
+    process.stdout.write(
+      `Skipped: containers, as their images cannot be made here: ${reasonOf(error)}\n`,
+    );
+  }
+}

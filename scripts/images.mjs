@@ -1,0 +1,8 @@
+// `npm run images`: builds the container images. Words after `--` are for
+// scripts/package/images.ts. Plain JavaScript for any Node >= 18.
+import { join } from "node:path";
+import { installDependencies, nodeBinary, projectDir, run } from "./setup.mjs";
+
+installDependencies();
+const program = join(projectDir, "scripts/package/images.ts");
+run(nodeBinary, ["--conditions=@quorate/source", program, ...process.argv.slice(2)]);
