@@ -10,7 +10,7 @@ import { freePorts } from "../peers/free-ports.ts";
 import { type MailSink, startMailSink } from "../peers/mail-sink.ts";
 import { findAlertSamples } from "./testbed/alert-samples.ts";
 import { installation } from "./testbed/installation.ts";
-import { PATIENCE_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
+import { KIND, PATIENCE_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 
 const samples = await findAlertSamples();
 
@@ -29,6 +29,7 @@ beforeAll(async () => {
     groups: 1,
     properties: { "cluster-name": "shop" },
   });
+  await hideAgentUser();
   const { hostAddress, dir } = cluster.layout;
   mail = await startMailSink({ address: hostAddress });
   const [trapPort = 0] = await freePorts(1);
@@ -48,6 +49,20 @@ afterAll(async () => {
   await mail?.close();
   traps?.kill();
 });
+
+/**
+ * Where Pacemaker is or was installed, agents would run as `hacluster`, who can reach neither the
+ * folder of this test nor, maybe, the checkout.
+ */
+async function hideAgentUser(): Promise<void> {
+  if (KIND !== "namespaces") return;
+  const hide =
+    "grep -v ^hacluster: /etc/passwd >/run/passwd && mount --bind /run/passwd /etc/passwd";
+  for (const machine of cluster.machines.values()) {
+    const done = await machine.run(hide);
+    expect(done, done.stderr).toMatchObject({ code: 0 });
+  }
+}
 
 /**
  * In the form of the examples of "Pacemaker Explained"; the variables say what differs on this
