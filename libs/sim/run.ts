@@ -42,7 +42,9 @@ const seeds = whole("--seeds", values.seeds ?? (values.mutations ? "2000" : "300
 const start = whole("--start", values.start, 0);
 const jobs = whole("--jobs", values.jobs, 1);
 const mutation = oneOf<Mutation>("--mutation", values.mutation, MUTATIONS);
-const profile = oneOf<Profile>("--profile", values.profile, PROFILES);
+const profile =
+  oneOf<Profile>("--profile", values.profile, PROFILES) ??
+  (mutation === null ? null : faultOf(mutation).profile);
 const device = oneOf<DeviceFault>("--device", values.device, DEVICE_FAULTS);
 const wished = mutation === null ? {} : (faultOf(mutation).fencing ?? {});
 const fencing = device === null ? wished : { ...wished, fault: device };

@@ -2,6 +2,9 @@
 import { Worker } from "node:worker_threads";
 import type { Order, Report } from "./seed-worker.ts";
 
+/** Most of what a run allocates is gone before this is full. */
+const YOUNG_MB = 192;
+
 export async function share(
   orders: Iterator<Order, undefined>,
   { jobs, take }: { readonly jobs: number; readonly take: (report: Report) => void },
@@ -11,7 +14,9 @@ export async function share(
 
 function employ(orders: Iterator<Order, undefined>, take: (report: Report) => void): Promise<void> {
   return new Promise((resolve, reject) => {
-    const worker = new Worker(new URL("./seed-worker.ts", import.meta.url));
+    const worker = new Worker(new URL("./seed-worker.ts", import.meta.url), {
+      resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MB },
+    });
     const feed = (): void => {
       const next = orders.next();
       if (next.done !== true) worker.postMessage(next.value);

@@ -32,6 +32,8 @@ export interface Surroundings {
   readonly witnesses: readonly NodeName[];
   readonly cibText: string;
   readonly snapshots: SnapshotLimits;
+  /** Entries after which nodes compare their replicas, as in a cluster that runs for long. */
+  readonly comparedEvery: number;
   readonly watchdogs: boolean;
 
   // Who looks on

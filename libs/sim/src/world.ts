@@ -70,6 +70,8 @@ export class World implements Surroundings {
   readonly witnesses: readonly NodeName[];
   /** In half of the runs no log is as long as it must be in a real cluster. */
   readonly snapshots: SnapshotLimits;
+  /** Often in one run of five: each time costs as much as a snapshot. */
+  readonly comparedEvery: number;
   readonly groups: number;
   readonly watchdogs: boolean;
   /** Each is written when somebody reads it: most runs do not fail. */
@@ -109,6 +111,7 @@ export class World implements Surroundings {
       new Prng(seed ^ 0x10_9).below(2) === 0
         ? { entries: 15, bytes: 200_000 }
         : { entries: 10_000, bytes: 8_388_608 };
+    this.comparedEvery = new Prng(seed ^ 0xc0_3).below(5) === 0 ? 10 : 100;
     this.audience = new Audience(this.prng);
     const { founders } = this;
     const one = { layout: "one", action: "off", founders, prng: new Prng(seed) } as const;

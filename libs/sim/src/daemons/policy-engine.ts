@@ -37,8 +37,8 @@ import { restoreNodes, withRosterOf } from "./voters-from-list.ts";
 import { Writer } from "./writer.ts";
 
 const TICK_MS = 50;
-/** Entries after which replicas are compared, as in a cluster that runs for long. */
-const COMPARED_EVERY = 10;
+/** What arrives within one turn of a real event loop goes into one step. */
+const TURN_MS = 0.2;
 
 /** What membership and the executor of this node are asked, if they run. */
 export interface EngineNeighbours {
@@ -148,6 +148,7 @@ export class PolicyEngine {
     const options = { engine, tickMs: TICK_MS, restoredIndex, stepper: this.#observed(engine) };
     const loop = new PolicyLoop(options, {
       timers,
+      soon: (begin) => this.process.after(TURN_MS, begin),
       log,
       store: { save: this.#save.bind(this), keep: this.#store.keep.bind(this.#store) },
       roster,
@@ -319,7 +320,7 @@ function engineConfig(
     initialCib: world.cibText,
     snapshots: world.snapshots,
     // Each comparison writes down the state of every node
-    comparedEvery: COMPARED_EVERY * Math.ceil(world.founders.length / 8),
+    comparedEvery: world.comparedEvery * Math.ceil(world.founders.length / 8),
     commandDeadTimeMs: 5_000,
     admitProgressMs: 2_000,
     initialDeadTimeMs: 8_000,
