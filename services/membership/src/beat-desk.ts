@@ -10,12 +10,13 @@ import {
 } from "@quorate/membership";
 import {
   type Clock,
+  type FileWatch,
   type LifeSigns,
   type Logger,
   type QuorateConfig,
   isMachineStopping,
-  createRosterReader,
   systemTimers,
+  watchRoster,
 } from "@quorate/runtime";
 import { BeatReader } from "@quorate/wire";
 import { DropLog } from "./drop-log.ts";
@@ -48,7 +49,7 @@ const PARTS = ["policyEngine", "executor"] as const;
 
 export class BeatDesk {
   readonly #options: BeatDeskOptions;
-  readonly #readRoster: () => Promise<KnownRoster | null>;
+  readonly #roster: FileWatch<KnownRoster | null>;
   readonly #loop: MembershipLoop;
   readonly #links = new Map<LinkName, BeatLink>();
   readonly #reader = new BeatReader();
@@ -62,7 +63,7 @@ export class BeatDesk {
   constructor(options: BeatDeskOptions) {
     const { core, known, log, clock } = options;
     this.#options = options;
-    this.#readRoster = createRosterReader(options.paths);
+    this.#roster = watchRoster(options.paths);
     this.#drops = new DropLog(log);
     this.#reports = new ReportLog(log);
     const ports = {
@@ -100,6 +101,7 @@ export class BeatDesk {
 
   stop(): void {
     this.#loop.stop();
+    this.#roster.close();
   }
 
   addLink(link: BeatLink): void {
@@ -175,7 +177,7 @@ export class BeatDesk {
   async #read(): Promise<KnownRoster | null> {
     const { log } = this.#options;
     try {
-      return await this.#readRoster();
+      return await this.#roster.look();
     } catch (error) {
       if (!this.#hasWarned) log.warn({ error }, "who votes cannot be read; it is tried again");
       this.#hasWarned = true;

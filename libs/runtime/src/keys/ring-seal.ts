@@ -1,5 +1,6 @@
 /** Seals and opens packets with the keys that are valid now, which may change at any time. */
 import type { QuorateConfig } from "../config/config-schema.ts";
+import { FileWatch } from "../file-watch.ts";
 import type { Logger } from "../logger.ts";
 import { readWhenChanged } from "../read-when-changed.ts";
 import { type KeyRing, isSameRing, readKeyRing, ringFiles } from "./key-ring.ts";
@@ -86,8 +87,9 @@ export async function openKeyRing(options: {
     return found;
   }
 
+  const watch = new FileWatch(ringFiles(paths), reload);
   // A disk may hang
-  const stop = every(LOOK_MS, () => void (waiting === 0 && reload()));
+  const stop = every(LOOK_MS, () => void (waiting === 0 && watch.look()));
   return {
     seal: (body) => seal.seal(body),
     open: (packet) => seal.open(packet),
@@ -95,6 +97,9 @@ export async function openKeyRing(options: {
       return ring;
     },
     reload,
-    close: stop,
+    close() {
+      stop();
+      watch.close();
+    },
   };
 }

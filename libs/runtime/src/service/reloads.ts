@@ -2,6 +2,8 @@
  * Changes of the configuration while the service runs, one at a time: SIGHUP reads the file again,
  * and a new network of the cluster is taken by itself.
  */
+import { networkFileOf } from "../config/network-file.ts";
+import { FileWatch } from "../file-watch.ts";
 import type { ServiceSettings, TakeSettings } from "./service-settings.ts";
 import { every } from "../timers.ts";
 
@@ -14,6 +16,7 @@ const LOOK_MS = 250;
 export class Reloads {
   readonly #settings: ServiceSettings;
   readonly #take: TakeSettings;
+  readonly #network: FileWatch<void>;
   #isRunning = false;
   /** Asked for since the last one began: the file may have changed. */
   #isWanted = false;
@@ -24,6 +27,8 @@ export class Reloads {
   constructor(settings: ServiceSettings, take: TakeSettings) {
     this.#settings = settings;
     this.#take = take;
+    const file = networkFileOf(settings.config.paths);
+    this.#network = new FileWatch([file], () => settings.takeNetwork(take));
     process.on("SIGHUP", () => this.#ask());
   }
 
@@ -40,6 +45,7 @@ export class Reloads {
   async end(): Promise<void> {
     this.#isRunning = false;
     this.#stopLooking();
+    this.#network.close();
     await this.#underWay;
   }
 
@@ -47,7 +53,7 @@ export class Reloads {
     if (this.#isLooking) return; // a disk that hangs
     this.#isLooking = true;
     this.#underWay = this.#underWay
-      .then(() => (this.#isRunning ? this.#settings.takeNetwork(this.#take) : undefined))
+      .then(() => (this.#isRunning ? this.#network.look() : undefined))
       .finally(() => void (this.#isLooking = false));
   }
 

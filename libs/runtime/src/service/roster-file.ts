@@ -6,6 +6,7 @@
 import { join } from "node:path";
 import { type KnownRoster, type NodeName, isQuorateError } from "@quorate/core";
 import type { QuorateConfig } from "../config/config-schema.ts";
+import { FileWatch } from "../file-watch.ts";
 import { readText, writeDurable } from "../files.ts";
 import { readWhenChanged } from "../read-when-changed.ts";
 
@@ -16,8 +17,10 @@ function fileOf({ data }: Paths): string {
 }
 
 /** Reads it again and again; see `readRoster`. */
-export function createRosterReader(paths: Paths): () => Promise<KnownRoster | null> {
-  return readWhenChanged([fileOf(paths)], () => readRoster(paths));
+export function watchRoster(paths: Paths): FileWatch<KnownRoster | null> {
+  const files = [fileOf(paths)];
+  const read = readWhenChanged(files, () => readRoster(paths));
+  return new FileWatch(files, read);
 }
 
 /**
