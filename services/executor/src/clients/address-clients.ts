@@ -5,11 +5,12 @@
  * addresses by files `here-DIGITS` in the folder, and finds the clients in files `DIGITS`.
  */
 import { mkdirSync, readdirSync } from "node:fs";
-import { readFile, rename, rm, writeFile } from "node:fs/promises";
+import { rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { ANY_NAME, type BusSubjects, type NodeName } from "@quorate/core";
 import type { Bus, Logger } from "@quorate/runtime";
 import { type AddressClients, decodeAddressClients, encodeAddressClients } from "@quorate/wire";
+import { kernelTables } from "./kernel-tables.ts";
 import { clientsOf } from "./tcp-table.ts";
 
 const LOOK_MS = 1_000;
@@ -37,7 +38,7 @@ export function shareClients(options: {
   readonly log: Logger;
   readonly readTables?: () => Promise<string>;
 }): SharedClients {
-  const { folder, node, bus, subjects, log, readTables = readKernelTables } = options;
+  const { folder, node, bus, subjects, log, readTables = kernelTables() } = options;
   const told = new Map<string, Told>();
   /** A connection that lives for a moment only needs nobody who wakes it. */
   const before = new Map<string, ReadonlySet<string>>();
@@ -90,13 +91,6 @@ export function shareClients(options: {
       subscription.unsubscribe();
     },
   };
-}
-
-async function readKernelTables(): Promise<string> {
-  const tables = ["/proc/net/tcp", "/proc/net/tcp6"].map((path) =>
-    readFile(path, "latin1").catch(() => ""),
-  );
-  return (await Promise.all(tables)).join("");
 }
 
 /** For the agent: a line for each client, with his address, his port, and that of the server. */

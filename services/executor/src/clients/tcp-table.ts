@@ -2,6 +2,7 @@
 import type { TcpClient } from "@quorate/wire";
 
 const ESTABLISHED = "01";
+const COUNTERS = ["ActiveOpens", "PassiveOpens", "CurrEstab"];
 /** How an IPv4 client of a server for IPv6 stands there. */
 const MAPPED = "00000000000000000000ffff";
 
@@ -18,6 +19,17 @@ export function clientsOf(address: string, table: string): readonly TcpClient[] 
       serverPort: Number.parseInt(serverPort, 16),
     }));
   });
+}
+
+/**
+ * Of /proc/net/snmp: another text when a connection has begun or ended, of IPv4 or IPv6. Null: it
+ * has no such counters.
+ */
+export function connectionCounts(snmp: string): string | null {
+  const lines = snmp.split("\n").filter((line) => line.startsWith("Tcp: "));
+  const [names = [], values = []] = lines.map((line) => line.split(" "));
+  const counts = COUNTERS.map((name) => values[names.indexOf(name)]);
+  return counts.includes(undefined) ? null : counts.join(" ");
 }
 
 /**
