@@ -25,8 +25,15 @@ export type ChangesSample =
       readonly leaderMs: number;
       readonly followerMs: number;
     }
-  /** Of each node, after so many changes since its start. */
-  | { readonly kind: "memory"; readonly changes: number; readonly megabytes: readonly number[] };
+  /** What `--many` changes did. */
+  | {
+      readonly kind: "lasting";
+      /** Of each node. */
+      readonly beforeMb: readonly number[];
+      readonly afterMb: readonly number[];
+      /** In each quarter of them. */
+      readonly perSecond: readonly number[];
+    };
 
 const NODES = 5;
 const GROUPS = 4;
@@ -34,7 +41,7 @@ const GROUPS = 4;
 const CALM_MS = 20_000;
 /** Who writes many changes. */
 const WRITERS_OF_MANY = 8;
-const LOOKS = 4;
+const QUARTERS = 4;
 
 interface Outcome {
   readonly seconds: number;
@@ -48,11 +55,13 @@ const values = readToolOptions({
 });
 const seconds = whole("--seconds", values.seconds, 1);
 const many = whole("--many", values.many, 0);
-const crowds = values.writers.split(",").map((text) => whole("--writers", text, 1));
+const crowds = values.writers
+  .split(",")
+  .filter((text) => text !== "")
+  .map((text) => whole("--writers", text, 1));
 
 const cluster = await startTestCluster({ nodes: NODES, groups: GROUPS, logLevel: "info" });
 const clients: QuorateClient[] = [];
-let done = 0;
 try {
   cluster.owners.stop();
   cluster.events.close();
@@ -78,20 +87,25 @@ try {
       followerMs: each.slice(1).reduce((sum, ms) => sum + ms, 0) / followers.length,
     });
   }
-  const memory = (): void =>
-    print({ kind: "memory", changes: done, megabytes: nodeMemories(installation.program("node")) });
-  memory();
-  for (let look = 1; many > 0 && look <= LOOKS; look += 1) {
-    const share = Math.ceil(many / LOOKS);
-    const { seconds: took } = await write(WRITERS_OF_MANY, (asked) => asked >= share);
-    process.stderr.write(`${Math.round(share / took)} changes a second\n`);
-    memory();
-  }
+  if (many > 0) print(await writeMany());
 } finally {
   for (const client of clients) client.close();
   await cluster.close();
 }
 process.exit(0);
+
+async function writeMany(): Promise<ChangesSample> {
+  const program = installation.program("node");
+  const beforeMb = nodeMemories(program);
+  const share = Math.ceil(many / QUARTERS);
+  const perSecond: number[] = [];
+  while (perSecond.length < QUARTERS) {
+    const { seconds: took } = await write(WRITERS_OF_MANY, (asked) => asked >= share);
+    perSecond.push(share / took);
+    process.stderr.write(`${perSecond.length * share} of ${many} changes\n`);
+  }
+  return { kind: "lasting", beforeMb, afterMb: nodeMemories(program), perSecond };
+}
 
 /** Each writer has a node and an option of its own. */
 async function write(
@@ -111,7 +125,6 @@ async function write(
     }
   };
   await Promise.all(Array.from({ length: writers }, (_, number) => writer(number)));
-  done += timesMs.length;
   return { seconds: (performance.now() - startedMs) / 1_000, timesMs };
 }
 

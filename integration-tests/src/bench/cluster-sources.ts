@@ -5,11 +5,16 @@ import { measurePeer } from "./failover-peer.ts";
 import type { Sample } from "./failover-table.ts";
 import type { ManyPeersSample } from "./many-peers/main.ts";
 import type { ManyStarted } from "./many-resources.ts";
+import { numberOf, withPeerCluster } from "./peer-cluster.ts";
 import { runPrivately } from "./private-program.ts";
 import { simulateOurs, simulatePeer } from "./simulate.ts";
 
 /** Writers at a time. */
 const MANY = 32;
+const LASTING_CHANGES = "65000";
+/** Beside five whole nodes: sixteen of those need more than a small machine has. */
+const WITNESSES = "11";
+const DUMMIES = 500;
 
 /** What one turn has to measure. */
 export interface Turn {
@@ -20,6 +25,8 @@ export interface Turn {
 
 export interface Source {
   readonly rows: readonly RowName[];
+  /** It takes minutes, and is measured in the first turn only. */
+  readonly isOnce?: boolean;
   ours(turn: Turn): Promise<readonly Value[]>;
   /** If absent, the peer has nothing to compare with. `dir`: the folder that makes its clusters. */
   peer?(turn: Turn, dir: string): Promise<readonly Value[]>;
@@ -65,13 +72,58 @@ const changes: Source = {
       ];
     });
   },
+  /** With the start of `cibadmin`, on a node that is not the DC. */
+  async peer({ rows }, dir) {
+    if (!rows.has("change")) return [];
+    return withPeerCluster({ dir, nodes: 5 }, (measure) => measure("cibw", "-k", "50"))
+      .filter(({ op }) => op === "cibadmin_modify@nondc")
+      .map((record) => ({ figure: "change", value: numberOf(record, "median") }));
+  },
+};
+
+/** Whether a node grows, or gets slower, with use. */
+const lasting: Source = {
+  rows: ["lasting"],
+  isOnce: true,
+  async ours() {
+    const words = ["--writers", "", "--many", LASTING_CHANGES];
+    return (await runPrivately<ChangesSample>("changes.ts", words)).flatMap((sample): Value[] => {
+      if (sample.kind !== "lasting") return [];
+      const { beforeMb, afterMb, perSecond } = sample;
+      return [
+        ...afterMb.map((mb, at): Value => ({ figure: "grown", value: mb / beforeMb[at]! })),
+        { figure: "pace", value: perSecond.at(-1)! / perSecond[0]! },
+      ];
+    });
+  },
 };
 
 const dummies: Source = {
   rows: ["dummies"],
+  isOnce: true,
   async ours() {
-    const samples = await runPrivately<ManyStarted>("many-resources.ts", []);
+    const words = ["--resources", String(DUMMIES)];
+    const samples = await runPrivately<ManyStarted>("many-resources.ts", words);
     return samples.map(({ allMs }) => ({ figure: "dummies", value: allMs / 1_000 }));
+  },
+  async peer(_turn, dir) {
+    const options = ["-k", "1", "--prims", String(DUMMIES)];
+    return withPeerCluster({ dir, nodes: 3 }, (measure) => measure("scale", ...options))
+      .filter(({ started }) => started === DUMMIES)
+      .map((record) => ({ figure: "dummies", value: numberOf(record, "all_started") / 1_000 }));
+  },
+};
+
+/** Sixteen real nodes. */
+const sixteen: Source = {
+  rows: ["sixteen"],
+  isOnce: true,
+  async ours() {
+    const words = ["--witnesses", WITNESSES, "--runs", "3", "--look", "rest"];
+    return (await runPrivately<Sample>("failover-ours.ts", words)).flatMap((sample): Value[] => {
+      if (sample.kind === "rest") return [{ figure: "sixteen", value: sample.daemonsPercent }];
+      return sample.kind === "failover" ? [{ figure: "sixteenCrash", value: sample.lastMs }] : [];
+    });
   },
 };
 
@@ -93,7 +145,15 @@ const manyPeers: Source = {
   },
 };
 
-export const SOURCES: readonly Source[] = [fiveNodes, changes, simulate, dummies, manyPeers];
+export const SOURCES: readonly Source[] = [
+  fiveNodes,
+  changes,
+  lasting,
+  simulate,
+  dummies,
+  sixteen,
+  manyPeers,
+];
 
 function countsOf({ rows, runs, colds }: Turn): { runs: number; colds: number } {
   return { runs: rows.has("crash") ? runs : 0, colds: rows.has("cold") ? colds : 0 };

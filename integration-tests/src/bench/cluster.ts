@@ -11,7 +11,7 @@ import { findResourceAgents } from "../testbed/resource-agents.ts";
 import { ROW_NAMES, type RowName, type Value } from "./cluster-figures.ts";
 import { SOURCES, type Turn } from "./cluster-sources.ts";
 import { linesOf, renderLines } from "./cluster-table.ts";
-import { PEER_DIR, isPeerReady } from "./failover-peer.ts";
+import { PEER_DIR, isPeerReady } from "./peer-cluster.ts";
 
 const TURNS = 2;
 
@@ -53,7 +53,7 @@ async function measureAll(number: number): Promise<void> {
   const part: Turn = { rows, runs: shareOf(runs, number), colds: shareOf(colds, number) };
   for (const source of SOURCES) {
     const wanted = source.rows.filter((row) => rows.has(row));
-    if (wanted.length === 0) continue;
+    if (wanted.length === 0 || (source.isOnce === true && number > 0)) continue;
     const say = (who: string): void => {
       const round = `${number + 1} of ${TURNS}`;
       process.stderr.write(`${round}, ${who}: ${wanted.join(", ")}\n`);

@@ -2,7 +2,8 @@
  * Our side of the failover benchmark, as a program in namespaces of its own (failover.ts starts
  * it): `node failover-ours.ts --runs N --colds N --agents quorate|heartbeat --look rest,memory`. A
  * cluster of five nodes as in the demo is looked at while nothing happens, and loses a node that is
- * not the DC, again and again. One line of JSON per measurement.
+ * not the DC, again and again. `--witnesses N` adds nodes that only vote. One line of JSON per
+ * measurement.
  */
 import { execFile } from "node:child_process";
 import { dirname, join } from "node:path";
@@ -33,16 +34,27 @@ const values = readToolOptions({
   runs: { type: "string", default: "1" },
   colds: { type: "string", default: "0" },
   agents: { type: "string", default: "quorate" },
+  witnesses: { type: "string", default: "0" },
   look: { type: "string", default: "rest" },
 });
 const runs = whole("--runs", values.runs, 0);
 const colds = whole("--colds", values.colds, 0);
 const agents = oneOf("--agents", values.agents, AGENT_PROVIDERS) ?? "quorate";
+const witnesses = Array.from(
+  { length: whole("--witnesses", values.witnesses, 0) },
+  (_, at) => `node${NODES + 1 + at}`,
+);
 const looks = values.look.split(",").filter((word) => word !== "");
 for (const word of looks) oneOf("--look", word, LOOKS);
 
 const lookAt = { rest: lookAtRest, memory: lookAtMemory, status: callStatus };
-const cluster = await startTestCluster({ nodes: NODES, groups: GROUPS, agents, logLevel: "info" });
+const cluster = await startTestCluster({
+  nodes: NODES + witnesses.length,
+  witnesses,
+  groups: GROUPS,
+  agents,
+  logLevel: "info",
+});
 try {
   // Looking who holds what costs the processor more than the cluster does
   cluster.owners.stop();

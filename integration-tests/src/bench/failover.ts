@@ -10,7 +10,8 @@ import { oneOf, readToolOptions, usage, whole } from "../../../scripts/tool-opti
 import { AGENT_PROVIDERS } from "../testbed/agents.ts";
 import { bundlePrograms, installation } from "../testbed/installation.ts";
 import { findResourceAgents } from "../testbed/resource-agents.ts";
-import { PEER_DIR, isPeerReady, measurePeer } from "./failover-peer.ts";
+import { measurePeer } from "./failover-peer.ts";
+import { PEER_DIR, isPeerReady } from "./peer-cluster.ts";
 import { type Sample, renderTable } from "./failover-table.ts";
 import { runPrivately } from "./private-program.ts";
 
