@@ -108,7 +108,9 @@ const dummies: Source = {
   },
   async peer(_turn, dir) {
     const options = ["-k", "1", "--prims", String(DUMMIES)];
-    return withPeerCluster({ dir, nodes: 3 }, (measure) => measure("scale", ...options))
+    return withPeerCluster({ dir, nodes: 3, isEmpty: true }, (measure) =>
+      measure("scale", ...options),
+    )
       .filter(({ started }) => started === DUMMIES)
       .map((record) => ({ figure: "dummies", value: numberOf(record, "all_started") / 1_000 }));
   },

@@ -17,6 +17,14 @@ const TOKEN_MS = "3000";
 const NEEDED = ["pacemakerd", "corosync", "crmadmin", "losetup", "mkfs.ext4"];
 const SIDE_MS_MAX = 60 * 60_000;
 
+export interface PeerCluster {
+  /** Folder with peer.py and measure.py. */
+  readonly dir: string;
+  readonly nodes: number;
+  /** It begins without the groups of address, file system and server. */
+  readonly isEmpty?: boolean;
+}
+
 /** One result, with the names that the peer's programs give its parts. */
 export type Measured = Readonly<Record<string, number | string | null>>;
 /** `what`: a command of measure.py, once for each cluster. */
@@ -41,9 +49,9 @@ function missingForPeer(): readonly string[] {
   return NEEDED.filter((name) => spawnSync("sh", ["-c", `command -v ${name}`]).status !== 0);
 }
 
-/** `dir`: the folder with peer.py and measure.py. The cluster is gone when this returns. */
+/** The cluster is gone when this returns. */
 export function withPeerCluster<T>(
-  { dir, nodes }: { readonly dir: string; readonly nodes: number },
+  { dir, nodes, isEmpty = false }: PeerCluster,
   act: (measure: Measure) => T,
 ): T {
   const work = mkdtempSync(join(tmpdir(), "quorate-peer-"));
@@ -64,7 +72,7 @@ export function withPeerCluster<T>(
   try {
     cpSync(dir, work, { recursive: true });
     try {
-      run("peer.py", "up", "-n", String(nodes), "-t", TOKEN_MS);
+      run("peer.py", "up", "-n", String(nodes), "-t", TOKEN_MS, ...(isEmpty ? ["--nogroups"] : []));
       return act(measure);
     } finally {
       run("peer.py", "down");
