@@ -5,6 +5,8 @@ import { withoutColours } from "./failures.mjs";
 
 const SIMULATION_SEEDS = "300";
 const QUICK_SEEDS = "40";
+/** The libraries, but for two whose tests take minutes. Those of services start programs. */
+const QUICK_PACKAGES = ["./libs/*", "!./libs/sim", "!./libs/runtime"];
 /** Its first ten steps have each kind of work in them. */
 const YEAR_SEED = "1578";
 /** Whoever runs the tests may do other things too. */
@@ -144,7 +146,7 @@ export const STEPS = [
  */
 export const QUICK = [
   ...CHECKS,
-  UNIT,
+  { ...UNIT, command: [...UNIT.command, ...QUICK_PACKAGES.map((one) => `--filter=${one}`)] },
   simulation(QUICK_SEEDS),
   {
     name: "failover",
