@@ -131,6 +131,11 @@ test.each([
     profile: "disks",
     why: "nobody started a policy-engine again whose first start failed on a full disk",
   },
+  {
+    seed: 910_007_704,
+    profile: "fence",
+    why: "a crossed cable switched a supply on again just after it was rightly read as off",
+  },
 ] as const)("seed $seed: $why", ({ seed, profile }) => {
   expect(runScenario({ seed, profile }).violation).toBeNull();
 });

@@ -203,13 +203,20 @@ export class FenceDevices {
     const meant = isCrossed ? neighbourOf(target) : target;
     const id = isCrossed ? this.#feederOf(meant, device.id) : device.id;
     if (action === "on") this.#machines.letIn(meant);
+    // A machine that lives on its other supply gets this one back, which was seen to be off
+    if (isCrossed && action === "on" && !this.#outlets.isOn(id, meant)) this.#noteLie(meant, id);
     if (action === "off" || action === "on") this.#outlets.set(id, meant, action === "on");
     const isStale = this.#faults.get(device.id) === "stale";
     const isOn = this.#outlets.isOn(id, meant, isStale ? this.#staleMs.get(device.id) : 0);
-    const bootId = this.#machines.life(target);
-    const isLie = isCrossed && !isOn && bootId !== null && this.#outlets.isOn(device.id, target);
-    if (isLie) this.#liars.set(bootId, (this.#liars.get(bootId) ?? new Set()).add(device.id));
+    if (isCrossed && !isOn && this.#outlets.isOn(device.id, target))
+      this.#noteLie(target, device.id);
     return isOn;
+  }
+
+  #noteLie(node: NodeName, device: string): void {
+    const bootId = this.#machines.life(node);
+    if (bootId !== null)
+      this.#liars.set(bootId, (this.#liars.get(bootId) ?? new Set()).add(device));
   }
 
   /** Of the devices that do the same work for other machines. */
