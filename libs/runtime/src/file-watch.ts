@@ -1,6 +1,6 @@
 /**
- * For files that must be noticed within a fraction of a second, and hardly ever change. Each look at
- * a file wakes two threads, so looks are skipped while the kernel (inotify) reports no change.
+ * For files that must be noticed within a fraction of a second, and hardly ever change. Each look
+ * at a file wakes two threads, so looks are skipped while the kernel (inotify) reports no change.
  */
 import { type FSWatcher, watch } from "node:fs";
 import { dirname } from "node:path";
@@ -47,8 +47,9 @@ export class FileWatch<T> {
   }
 
   /**
-   * The folder tells of a file that is made or replaced; the file itself of a change through another
-   * name, such as a link or a bind mount. This blocks, so it follows a reading: the disk answers.
+   * The folder tells of a file that is made or replaced; the file itself of a change through
+   * another name, such as a link or a bind mount. This blocks, so it is done only after a reading
+   * has shown that the disk answers.
    */
   #watch(): void {
     if (this.#isClosed) return;
