@@ -105,3 +105,9 @@ export type { GatewayAnswer, PolicyLoopOptions, PolicyPorts } from "./policy-loo
 export { RosterKeeper } from "./roster-keeper.ts";
 export { answerWatchdog } from "./requests/watchdog-answer.ts";
 export type { WatchdogQuestion } from "./requests/watchdog-answer.ts";
+export {
+  EXPECTED_PAUSE_ATTRIBUTE,
+  EXPECTED_PAUSE_MS_MAX,
+  expectedPauseText,
+  parseExpectedPause,
+} from "./view/expected-pause.ts";

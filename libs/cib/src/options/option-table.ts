@@ -1,7 +1,7 @@
 /**
  * Cluster options, meta-attributes, operation options and alert options that Pacemaker 2.1 and 3.0
- * know, and our own, `quorate-*`: what kind of value each has, and its default. `read-option.ts`
- * reads by these tables, `check-options.ts` checks by them.
+ * know, and our own (`pause-tolerance`, `quorate-*`): what kind of value each has, and its default.
+ * `read-option.ts` reads by these tables, `check-options.ts` checks by them.
  */
 
 /**
@@ -73,6 +73,7 @@ export const CLUSTER = {
   },
   "node-health-yellow": { kind: "number", usual: 0 },
   "node-pending-timeout": { kind: "time", usual: 0 },
+  "pause-tolerance": { kind: "time", usual: 0 },
   "pe-error-series-max": { kind: "number", usual: -1 },
   "pe-input-series-max": { kind: "number", usual: 4_000 },
   "pe-warn-series-max": { kind: "number", usual: 5_000 },
