@@ -3,7 +3,7 @@
  * and their faults. OpenSSH's own server is in sshd.ts.
  */
 import { generateKeyPairSync } from "node:crypto";
-import type { AddressInfo, Server as TcpServer } from "node:net";
+import { type AddressInfo, type Socket, createServer } from "node:net";
 import type { Duplex } from "node:stream";
 import ssh2 from "ssh2";
 import { type PowerMenu, openPowerMenu } from "./power-menu.ts";
@@ -16,6 +16,8 @@ export type MenuFault = "none" | "mute" | "cut" | "hangUp" | "noise";
 
 export interface MenuServer {
   readonly port: number;
+  /** Connections that the server has not closed its end of. */
+  openConnections(): number;
   close(): Promise<void>;
 }
 
@@ -51,7 +53,7 @@ interface Ssh2 {
   readonly Server: new (
     options: { readonly hostKeys: readonly string[] },
     onConnection: (connection: Connection) => void,
-  ) => TcpServer;
+  ) => { injectSocket(socket: Socket): void };
 }
 
 const { Server } = ssh2 as unknown as Ssh2;
@@ -109,15 +111,23 @@ export async function startMenuServer(options: MenuServerOptions): Promise<MenuS
     });
   }
 
+  const sockets = new Set<Socket>();
+  // ssh2's server does not pass on the sockets of the TCP server that it wraps
+  const listener = createServer((socket) => {
+    sockets.add(socket);
+    socket.once("close", () => sockets.delete(socket));
+    server.injectSocket(socket);
+  });
   await new Promise<void>((resolve, reject) => {
-    server.once("error", reject).listen(0, "127.0.0.1", resolve);
+    listener.once("error", reject).listen(0, "127.0.0.1", resolve);
   });
   return {
-    port: (server.address() as AddressInfo).port,
+    port: (listener.address() as AddressInfo).port,
+    openConnections: () => [...sockets].filter((socket) => socket.writable).length,
     close: () =>
       new Promise((resolve) => {
         for (const connection of connections) connection.end();
-        server.close(() => resolve());
+        listener.close(() => resolve());
       }),
   };
 }

@@ -41,10 +41,10 @@ export function createAdapters(options: {
     return own.get(agent) ?? (isPlugin ? plugins : agents);
   };
   const all: DeviceAdapter = {
-    run: (run) => {
+    run: (run, signal) => {
       const useless = whyUseless(run.device);
       if (useless !== null) return Promise.resolve({ kind: "failed", detail: useless });
-      return adapterOf(run.device.agent).run(run);
+      return adapterOf(run.device.agent).run(run, signal);
     },
     close: () => {
       for (const adapter of [...own.values(), agents, plugins]) adapter.close();
@@ -55,12 +55,13 @@ export function createAdapters(options: {
 }
 
 /** First line that the script prints. */
-async function readSecretScript(script: string): Promise<string> {
+async function readSecretScript(script: string, signal?: AbortSignal): Promise<string> {
   const { code, stdout, timedOut, spawnError } = await runProcess({
     command: script,
     args: [],
     env: { PATH: "/usr/bin:/bin" },
     timeoutMs: SECRET_SCRIPT_MS,
+    signal,
   }).result;
   if (code !== 0) {
     const why = spawnError ?? (timedOut ? `no end within ${SECRET_SCRIPT_MS} ms` : `exit ${code}`);

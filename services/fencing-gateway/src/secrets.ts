@@ -18,7 +18,7 @@ export function withSecretFiles(
   directories: readonly string[],
 ): DeviceAdapter {
   return {
-    async run(run) {
+    async run(run, signal) {
       const secrets = new Map<string, string>();
       for (const [parameter, value] of Object.entries(run.device.parameters)) {
         const name = REFERENCE.exec(value)?.[1];
@@ -27,8 +27,9 @@ export function withSecretFiles(
         if (!secret.ok) return { kind: "failed", detail: `${parameter}: ${secret.why}` };
         secrets.set(parameter, secret.value);
       }
-      if (secrets.size === 0) return adapter.run(run);
-      return withoutSecrets(await adapter.run(filled(run, secrets)), [...secrets.values()]);
+      if (secrets.size === 0) return adapter.run(run, signal);
+      const result = await adapter.run(filled(run, secrets), signal);
+      return withoutSecrets(result, [...secrets.values()]);
     },
     close: () => adapter.close(),
   };

@@ -20,6 +20,8 @@ export interface RunOptions {
   /** How long `lateStderr` listens to what the process leaves running. Default 0. */
   readonly lateMs?: number;
   readonly cwd?: string;
+  /** Aborting it has the effect of `kill`. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 export interface RunResult {
@@ -118,11 +120,14 @@ export function supervise(child: Spawned, options: RunOptions, startedAt: number
     timedOut = true;
     kill();
   }, options.timeoutMs);
+  if (options.signal?.aborted === true) kill();
+  options.signal?.addEventListener("abort", kill);
 
   const finish = async (): Promise<RunResult> => {
     // One that waits for a disk does not exit, whatever it is sent
     const { code, signal, spawnError = null } = await Promise.race([child.exited, unkillable]);
     clearTimeout(timer);
+    options.signal?.removeEventListener("abort", kill);
     for (let round = 0; round < DRAIN_ROUNDS; round += 1) await nextRound();
     if (patience !== null && (code !== null || signal !== null)) await groupGone(child.pid());
     if (patience !== null) clearTimeout(patience);

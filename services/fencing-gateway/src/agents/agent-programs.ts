@@ -15,6 +15,7 @@ import {
   runProcess,
   withAgentEnvironment,
 } from "@quorate/runtime";
+import { isAborted } from "../device-adapter.ts";
 
 const LOOK_AGAIN_MS = 100;
 /** It, its interpreter or one of its libraries was not there or was being written. */
@@ -40,7 +41,7 @@ export class AgentPrograms {
     this.#environment = environment;
   }
 
-  /** Null: it is not here. */
+  /** Null: it is not here, or `options.signal` was aborted before it started. */
   async run(name: string, options: AgentCall): Promise<RunResult | null> {
     const startedMs = performance.now();
     for (;;) {
@@ -51,6 +52,7 @@ export class AgentPrograms {
         this.#absences.noteWorked(name);
         return result;
       }
+      if (isAborted(options.signal)) return result;
       const nowMs = performance.now();
       const isInTime = nowMs - startedMs < options.timeoutMs / 2;
       if (this.#isClosed || !isInTime || !this.#absences.mayReturn(name, nowMs)) return result;
@@ -65,7 +67,7 @@ export class AgentPrograms {
 
   async #attempt(name: string, options: AgentCall): Promise<RunResult | null> {
     const agent = await this.#find(name);
-    if (agent === null) return null;
+    if (agent === null || isAborted(options.signal)) return null;
     const env = withAgentEnvironment(options.env, readAgentEnvironment(this.#environment));
     const process = runProcess({ command: agent, cwd: "/", ...options, env });
     this.#under.add(process);

@@ -8,7 +8,7 @@ import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
 import type { RunResult } from "@quorate/runtime";
 import { OUTPUT_MAX, lastWords } from "./agent-output.ts";
 import { AgentPrograms } from "./agent-programs.ts";
-import type { DeviceAdapter } from "../device-adapter.ts";
+import { ABORTED, type DeviceAdapter, isAborted } from "../device-adapter.ts";
 import { ipmiStatus, withPower } from "./ipmi-power.ts";
 
 const PLUGIN_NAME = /^external\/[A-Za-z0-9_-][A-Za-z0-9_.-]{0,63}$/;
@@ -34,7 +34,7 @@ export function createExternalPlugins(options: {
 }): DeviceAdapter {
   const programs = new AgentPrograms(options.directories, options.environment);
   return {
-    async run(run) {
+    async run(run, signal) {
       const { agent } = run.device;
       const env = environment(run);
       if (typeof env === "string") return { kind: "failed", detail: env };
@@ -43,10 +43,11 @@ export function createExternalPlugins(options: {
         return { kind: "failed", detail: `${agent} cannot say whether a machine has power` };
       }
       const call = isQuestion ? ipmiStatus(run.device, env) : { args: words(run), env };
-      const bounds = { timeoutMs: run.timeoutMs, outputLimit: OUTPUT_MAX };
+      const bounds = { timeoutMs: run.timeoutMs, outputLimit: OUTPUT_MAX, signal };
       const result = PLUGIN_NAME.test(agent)
         ? await programs.run(agent, { ...call, ...bounds })
         : null;
+      if (isAborted(signal)) return ABORTED;
       if (result === null) {
         return { kind: "failed", detail: `no ${agent} in ${options.directories.join(", ")}` };
       }

@@ -7,7 +7,7 @@ import type { RunResult } from "@quorate/runtime";
 import { OUTPUT_MAX, lastWords } from "./agent-output.ts";
 import { takesPlug } from "./agent-plugs.ts";
 import { AgentPrograms } from "./agent-programs.ts";
-import type { DeviceAdapter } from "../device-adapter.ts";
+import { ABORTED, type DeviceAdapter, isAborted } from "../device-adapter.ts";
 import { judgeOff, needsList } from "./listed-outlets.ts";
 import { plugByPlug } from "./plug-by-plug.ts";
 
@@ -38,13 +38,13 @@ export function createFenceAgents(options: {
   readonly environment?: string;
 }): DeviceAdapter {
   const programs = new AgentPrograms(options.directories, options.environment);
-  async function call(run: DeviceRun): Promise<DeviceResult> {
+  async function call(run: DeviceRun, signal?: AbortSignal): Promise<DeviceResult> {
     const { agent } = run.device;
     const stdin = agentInput(run);
     if (stdin === null) return { kind: "failed", detail: "a parameter holds a line break" };
     const { timeoutMs } = run;
     const bounds = { timeoutMs, outputLimit: run.action === "list" ? LIST_MAX : OUTPUT_MAX };
-    const words = { args: [], env: ENVIRONMENT, stdin };
+    const words = { args: [], env: ENVIRONMENT, stdin, signal };
     const result = AGENT_NAME.test(agent)
       ? await programs.run(agent, { ...words, ...bounds })
       : null;
@@ -53,33 +53,35 @@ export function createFenceAgents(options: {
     return { kind: "failed", detail };
   }
   /** An agent that is not there is told by the call that follows. */
-  async function knowsPlugs({ device, timeoutMs }: DeviceRun): Promise<boolean> {
+  async function knowsPlugs(
+    { device, timeoutMs }: DeviceRun,
+    signal?: AbortSignal,
+  ): Promise<boolean> {
     if (!AGENT_NAME.test(device.agent)) return true;
     const asked = { args: [], env: ENVIRONMENT, stdin: "action=metadata\n", timeoutMs };
-    const result = await programs.run(device.agent, asked);
+    const result = await programs.run(device.agent, { ...asked, signal });
     const hostArgument = device.parameters["pcmk_host_argument"] ?? "";
     return result === null || (result.code === 0 && takesPlug(result.stdout, hostArgument));
   }
-  async function ask(run: DeviceRun): Promise<DeviceResult> {
+  async function ask(run: DeviceRun, signal?: AbortSignal): Promise<DeviceResult> {
     const startedMs = performance.now();
-    if (run.identifies === true && !(await knowsPlugs(run))) {
+    if (run.identifies === true && !(await knowsPlugs(run, signal))) {
       return { kind: "failed", detail: `${run.device.agent} ${ONE_MACHINE}` };
     }
-    const result = await call(run);
+    const result = await call(run, signal);
     if (!needsList(run, result)) return result;
     const timeoutMs = Math.max(1, Math.floor(run.timeoutMs - (performance.now() - startedMs)));
     const question = { action: "list", actionName: "list", target: null, plug: null } as const;
-    return judgeOff(result, run, await call({ ...run, ...question, timeoutMs }));
+    return judgeOff(result, run, await call({ ...run, ...question, timeoutMs }, signal));
   }
   return {
-    async run(run) {
+    async run(run, signal) {
       const endMs = performance.now() + run.timeoutMs;
       let result: DeviceResult = { kind: "failed", detail: "the plug names no outlet" };
       for (const one of plugByPlug(run)) {
-        result = await ask({
-          ...one,
-          timeoutMs: Math.max(1, Math.ceil(endMs - performance.now())),
-        });
+        const timeoutMs = Math.max(1, Math.ceil(endMs - performance.now()));
+        result = await ask({ ...one, timeoutMs }, signal);
+        if (isAborted(signal)) return ABORTED;
         // A node has power while one of its outlets has
         if (result.kind !== "done" || result.powered === true) break;
       }

@@ -3,7 +3,7 @@
  * left. What the first left in doubt stays in doubt unless the second gets through.
  */
 import type { DeviceRun } from "@quorate/fencing-gateway";
-import type { DeviceAdapter } from "../device-adapter.ts";
+import { ABORTED, type DeviceAdapter, isAborted } from "../device-adapter.ts";
 
 const FIRST_SHARE = 0.4;
 /** With less time nobody logs in. */
@@ -17,13 +17,15 @@ const LEAST_CERTAIN = ["unknown", "unverified", "failed"] as const;
  */
 export function createHybrid(first: DeviceAdapter, second: DeviceAdapter): DeviceAdapter {
   return {
-    async run(run) {
+    async run(run, signal) {
       const startedMs = performance.now();
       const timeoutMs = Math.ceil(run.timeoutMs * FIRST_SHARE);
-      const result = await first.run({ ...withSnmpUser(run), timeoutMs });
+      const result = await first.run({ ...withSnmpUser(run), timeoutMs }, signal);
+      if (isAborted(signal)) return ABORTED;
       const leftMs = Math.floor(run.timeoutMs - (performance.now() - startedMs));
       if (result.kind === "done" || leftMs < SECOND_MS_MIN) return result;
-      const other = await second.run({ ...run, timeoutMs: leftMs });
+      const other = await second.run({ ...run, timeoutMs: leftMs }, signal);
+      if (isAborted(signal)) return ABORTED;
       if (other.kind === "done") return other;
       const kind = LEAST_CERTAIN.find((one) => one === result.kind || one === other.kind)!;
       return { kind, detail: `by SNMP: ${result.detail}; by SSH: ${other.detail}` };

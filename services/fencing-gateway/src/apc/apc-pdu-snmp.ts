@@ -11,7 +11,7 @@ import {
   placeOf,
   plugAt,
 } from "./apc-outlets.ts";
-import type { DeviceAdapter, SecretScript } from "../device-adapter.ts";
+import { ABORTED, type DeviceAdapter, type SecretScript, isAborted } from "../device-adapter.ts";
 import { type SnmpTarget, readSnmpTarget } from "./snmp-parameters.ts";
 import { NoSuchObject, SnmpSession, isRefusal, resultOf } from "./snmp-session.ts";
 
@@ -28,15 +28,17 @@ export function createApcPduSnmp(options: { readonly secretScript: SecretScript 
   /** By the device's address. */
   const known = new Map<string, OutletTable>();
   return {
-    async run(run) {
+    async run(run, signal) {
       const { parameters: given } = run.device;
-      const parameters = await withSecrets(given, options.secretScript).catch(reason);
+      const readSecret: SecretScript = (script) => options.secretScript(script, signal);
+      const parameters = await withSecrets(given, readSecret).catch(reason);
+      if (isAborted(signal)) return ABORTED;
       if (typeof parameters === "string") return { kind: "failed", detail: parameters };
       const target = readSnmpTarget(parameters);
       if (!target.ok) return { kind: "failed", detail: target.error };
       const outlets = outletsOf(run);
       if (outlets === null) return { kind: "failed", detail: "the plug names no outlet" };
-      return bounded(target.value, { run, outlets, known, under });
+      return bounded(target.value, { run, outlets, known, under, signal });
     },
     close: () => {
       for (const stop of under) stop();
@@ -47,22 +49,26 @@ export function createApcPduSnmp(options: { readonly secretScript: SecretScript 
 interface Bounds extends Omit<Call, "session"> {
   readonly known: Map<string, OutletTable>;
   readonly under: Set<() => void>;
+  readonly signal: AbortSignal | undefined;
 }
 
 /** Runs within the time of the run, whatever the device and the library do. */
 function bounded(
   target: SnmpTarget,
-  { run, outlets, known, under }: Bounds,
+  { run, outlets, known, under, signal }: Bounds,
 ): Promise<DeviceResult> {
   const session = new SnmpSession(target, run.timeoutMs);
   const address = `${target.host} ${target.port}`;
   return new Promise((resolve) => {
     const end = (result: DeviceResult): void => {
       clearTimeout(timer);
+      signal?.removeEventListener("abort", abort);
       if (under.delete(stop)) session.close();
       resolve(result);
     };
     const stop = (): void => end({ kind: "unknown", detail: "given up: the gateway stops" });
+    const abort = (): void => end(ABORTED);
+    signal?.addEventListener("abort", abort);
     const late = { kind: "unknown", detail: `no answer within ${run.timeoutMs} ms` } as const;
     const timer = setTimeout(() => end(late), run.timeoutMs);
     under.add(stop);
@@ -73,6 +79,7 @@ function bounded(
         end(result);
       })
       .catch((error: unknown) => {
+        if (isAborted(signal)) return; // closing the session fails its open requests
         known.delete(address); // another model may have taken its place
         end(resultOf(error, target));
       });

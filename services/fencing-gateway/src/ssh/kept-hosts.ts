@@ -5,7 +5,7 @@
  * old host would report it as off.
  */
 import { type DeviceResult, type DeviceRun, sameName } from "@quorate/fencing-gateway";
-import type { DeviceAdapter } from "../device-adapter.ts";
+import { ABORTED, type DeviceAdapter, isAborted } from "../device-adapter.ts";
 
 const LISTS_MAX = 64;
 /** A parameter that only that plug-in has. */
@@ -14,13 +14,15 @@ const OWN_PARAMETER = "fs_name";
 export function keepHosts(plugins: DeviceAdapter): DeviceAdapter {
   const lists = new Map<string, DeviceResult>();
 
-  async function run(asked: DeviceRun): Promise<DeviceResult> {
+  async function run(asked: DeviceRun, signal?: AbortSignal): Promise<DeviceResult> {
     const { agent, parameters } = asked.device;
-    if (parameters[OWN_PARAMETER] === undefined) return plugins.run(asked);
+    if (parameters[OWN_PARAMETER] === undefined) return plugins.run(asked, signal);
     const key = JSON.stringify([agent, parameters]);
     const known = lists.get(key);
     if (asked.action === "list" && known !== undefined && names(known, asked.sought)) return known;
-    const result = await plugins.run(asked);
+    const result = await plugins.run(asked, signal);
+    // An abort says nothing about the device, and the fencing that follows needs the list
+    if (isAborted(signal)) return ABORTED;
     if (result.kind !== "done") lists.delete(key);
     else if (asked.action === "list" && lists.size < LISTS_MAX) lists.set(key, result);
     return result;

@@ -5,7 +5,7 @@
 import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
 import { type Result, err, ok } from "@quorate/core";
 import { outletsOf } from "../apc/apc-outlets.ts";
-import type { DeviceAdapter, SecretScript } from "../device-adapter.ts";
+import { ABORTED, type DeviceAdapter, type SecretScript, isAborted } from "../device-adapter.ts";
 import { NotLetIn, type SshTarget, type Terminal, openTerminal } from "./ssh-terminal.ts";
 
 export type Dialogue = (
@@ -24,11 +24,15 @@ export function createSshDevice(
 ): DeviceAdapter {
   const under = new Set<() => void>();
   return {
-    async run(run) {
+    async run(run, signal) {
       if (outletsOf(run) === null) return { kind: "failed", detail: "the plug names no outlet" };
-      const target = await readTarget(run.device.parameters, options.secretScript);
+      const readSecret: SecretScript = (script) => options.secretScript(script, signal);
+      const target = await readTarget(run.device.parameters, readSecret);
+      if (isAborted(signal)) return ABORTED;
       if (!target.ok) return { kind: "failed", detail: target.error };
-      return bounded(run, (hold) => talk(drive, { run, target: target.value, hold }), under);
+      const session = { run, target: target.value, signal };
+      const result = await bounded(run, (hold) => talk(drive, { ...session, hold }), under);
+      return isAborted(signal) ? ABORTED : result;
     },
     close: () => {
       for (const stop of under) stop();
@@ -39,14 +43,15 @@ export function createSshDevice(
 interface Talk {
   readonly run: DeviceRun;
   readonly target: SshTarget;
+  readonly signal: AbortSignal | undefined;
   readonly hold: (terminal: Terminal) => void;
 }
 
 /** Before the device was told anything it was certainly not switched. */
-async function talk(drive: Dialogue, { run, target, hold }: Talk): Promise<DeviceResult> {
+async function talk(drive: Dialogue, { run, target, signal, hold }: Talk): Promise<DeviceResult> {
   let terminal: Terminal;
   try {
-    terminal = await openTerminal(target, Math.ceil(run.timeoutMs * LOGIN_SHARE));
+    terminal = await openTerminal(target, Math.ceil(run.timeoutMs * LOGIN_SHARE), signal);
   } catch (error) {
     const detail = error instanceof Error ? error.message : "the login failed";
     return {

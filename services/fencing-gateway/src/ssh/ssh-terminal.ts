@@ -7,6 +7,7 @@
  */
 import { createHash } from "node:crypto";
 import { readFile } from "node:fs/promises";
+import { connect } from "node:net";
 import type { Duplex } from "node:stream";
 
 export interface SshTarget {
@@ -44,17 +45,39 @@ const OLD = {
   hmac: { append: ["hmac-sha1", "hmac-md5"] },
 } as const;
 
+/** How long a device has to close its end of an aborted connection. */
+const RELEASE_MS_MAX = 500;
 /** A menu is shorter: what goes on for longer is none. */
 const SCREEN_MAX = 256 * 1024;
 // oxlint-disable-next-line no-control-regex -- terminals are driven by control characters
 const CONTROL = /\u001b\[[0-9;?]*[A-Za-z]|[\u0000\u0007]/g;
 
-/** Rejects with NotLetIn or Disconnected. `withinMs` bounds the way in. */
-export async function openTerminal(target: SshTarget, withinMs: number): Promise<Terminal> {
+/**
+ * Rejects with NotLetIn or Disconnected. `withinMs` bounds the way in. Aborting `signal`
+ * disconnects. The login, or a later `read`, then fails once the device has closed its end too,
+ * which shows that it has released the login.
+ */
+export async function openTerminal(
+  target: SshTarget,
+  withinMs: number,
+  signal?: AbortSignal,
+): Promise<Terminal> {
   const { host, port, user: username, password, keyFile, hostKey } = target;
   const key = keyFile === null ? {} : { privateKey: await readKey(keyFile) };
   const { default: ssh2 } = await import("ssh2"); // most clusters never need it
+  if (signal?.aborted === true) throw new Disconnected("aborted");
   const client = new ssh2.Client();
+  // Our own socket, because ssh2 cannot destroy one that it has half closed
+  const socket = connect({ host, port });
+  socket.on("error", () => {}); // ssh2 reports it
+  const disconnect = (): void => {
+    if (socket.connecting) return void socket.destroy();
+    client.end();
+    const limit = setTimeout(() => socket.destroy(), RELEASE_MS_MAX);
+    socket.once("close", () => clearTimeout(limit));
+  };
+  signal?.addEventListener("abort", disconnect);
+  socket.once("close", () => signal?.removeEventListener("abort", disconnect));
   let isStranger = false;
   let timer: NodeJS.Timeout | undefined;
   const stream = await new Promise<Duplex>((resolve, reject) => {
@@ -62,6 +85,7 @@ export async function openTerminal(target: SshTarget, withinMs: number): Promise
     const late = new Disconnected(`no shell within ${withinMs} ms`);
     timer = setTimeout(() => reject(late), withinMs);
     client.on("ready", () => {
+      if (!socket.writable) return; // aborted; `shell` would throw
       client.shell((error, shell) => (error === undefined ? resolve(shell) : reject(error)));
     });
     client.on("keyboard-interactive", (_name, _text, _language, prompts, finish) => {
@@ -75,8 +99,7 @@ export async function openTerminal(target: SshTarget, withinMs: number): Promise
     });
     client.on("close", () => reject(new Disconnected("the connection was closed")));
     client.connect({
-      host,
-      port,
+      sock: socket,
       username,
       ...(password === null ? {} : { password }),
       ...key,
@@ -90,11 +113,11 @@ export async function openTerminal(target: SshTarget, withinMs: number): Promise
     });
   })
     .catch((error: unknown) => {
-      client.destroy();
+      socket.destroy();
       throw error;
     })
     .finally(() => clearTimeout(timer));
-  return new Screen(stream, () => client.destroy());
+  return new Screen(stream, () => socket.destroy());
 }
 
 async function readKey(file: string): Promise<string> {

@@ -6,8 +6,8 @@ declare module "ssh2" {
     readonly append: readonly string[];
   }
   export interface ConnectConfig {
-    readonly host: string;
-    readonly port: number;
+    /** A connection to the server; it may still be connecting. */
+    readonly sock: Duplex;
     readonly username: string;
     readonly password?: string;
     readonly privateKey?: string;
