@@ -121,10 +121,23 @@ test("abandoned it does not finish its step", () => {
   expect(trace).toEqual(["step a"]);
 });
 
-test("what cannot wait is refused", () => {
-  const { loop } = bench();
-  for (const input of ["a", "b", "c", "d"]) loop.post(input);
-  expect(() => loop.post("e")).toThrow("3 inputs wait");
+test("a full queue sheds offered inputs and still takes posted ones", () => {
+  const { loop, trace, written } = bench({ perStep: Infinity });
+  const taken = ["a", "b", "c", "d", "e"].map((input) => loop.offer(input));
+  loop.post("f");
+  written();
+  expect(taken).toEqual([true, true, true, true, false]);
+  expect(trace.at(-1)).toBe("step b+c+d+f");
+});
+
+test("only the newest input of a kind waits, behind the inputs that came before it", () => {
+  const { loop, trace, written } = bench({ perStep: Infinity });
+  loop.postLatest("tick", "t1");
+  loop.postLatest("tick", "t2");
+  loop.post("a");
+  loop.postLatest("tick", "t3");
+  written();
+  expect(trace.filter((line) => line.startsWith("step"))).toEqual(["step t1", "step a+t3"]);
 });
 
 test("a step without effects ends at once", () => {

@@ -3,7 +3,6 @@
  * is persisted is on disk before any effect after it happens. Inputs that arrive meanwhile wait.
  * Services and the simulation run this code.
  */
-import { QuorateError } from "./errors.ts";
 import type { Written } from "./ports.ts";
 
 interface AnyEffect {
@@ -28,7 +27,7 @@ export interface CoreLoopParts<Input, Effect extends AnyEffect> {
   readonly onStepDone?: () => void;
   /** A write failed, or the program is wrong. Nothing more is done then. */
   readonly onCrash: (error: unknown) => void;
-  /** Inputs that may wait. */
+  /** `offer` sheds load while this many inputs wait. */
   readonly waitingMax: number;
   /** Inputs that one step takes. */
   readonly perStep: number;
@@ -37,6 +36,8 @@ export interface CoreLoopParts<Input, Effect extends AnyEffect> {
 export class CoreLoop<Input, Effect extends AnyEffect> {
   readonly #parts: CoreLoopParts<Input, Effect>;
   #waiting: Input[] = [];
+  /** The waiting inputs that were given to `postLatest`, by kind. */
+  readonly #latest = new Map<string, Input>();
   /** Of the present step, in order; those before `#next` are done. */
   #effects: readonly Effect[] = [];
   #next = 0;
@@ -60,14 +61,31 @@ export class CoreLoop<Input, Effect extends AnyEffect> {
     return !this.#isRunning && !this.#isWriting;
   }
 
-  /** @throws QuorateError QUORATE_OVERLOADED when too many wait. */
+  /**
+   * Queues an input that must not be lost. The caller bounds the number of such inputs: each one
+   * answers an effect, such as the end of an agent that the core started.
+   */
   post(input: Input): void {
     if (this.#isStopped) return;
-    const { waitingMax } = this.#parts;
-    if (this.#waiting.length >= waitingMax)
-      throw new QuorateError("QUORATE_OVERLOADED", `${waitingMax} inputs wait`);
     this.#waiting.push(input);
     this.#call();
+  }
+
+  /** Queues an input that its sender repeats. Returns false, and drops it, if the queue is full. */
+  offer(input: Input): boolean {
+    if (this.#waiting.length >= this.#parts.waitingMax) return false;
+    this.post(input);
+    return true;
+  }
+
+  /** Queues an input of which only the newest of its `kind` matters, such as a tick. */
+  postLatest(kind: string, input: Input): void {
+    if (this.#isStopped) return;
+    const older = this.#latest.get(kind);
+    const at = older === undefined ? -1 : this.#waiting.lastIndexOf(older);
+    if (at >= 0) this.#waiting.splice(at, 1);
+    this.#latest.set(kind, input);
+    this.post(input);
   }
 
   /** Takes no more inputs. The step under way is finished. */

@@ -81,3 +81,4 @@ export { err, ok } from "./result.ts";
 export { retryStale } from "./retry-stale.ts";
 export type { Issue, Place, Result } from "./result.ts";
 export type { SinkAnswer, SinkCall, SinkModule } from "./sink-module.ts";
+export { DISK_STALL_MS, DiskWait } from "./disk-wait.ts";

@@ -2,7 +2,14 @@
  * The loop of the executor: requests and what becomes of agents go into the core, and its effects
  * to the store, the agents and the DC. It decides nothing. Read next: executor-core.ts.
  */
-import { CoreLoop, type Log, QuorateError, type Timers, type Written } from "@quorate/core";
+import {
+  CoreLoop,
+  DiskWait,
+  type Log,
+  QuorateError,
+  type Timers,
+  type Written,
+} from "@quorate/core";
 import type { ExecutorEffect, ExecutorInput, RunOutcome, StoredRecord } from "./effect.ts";
 import type { ExecutorCore } from "./executor-core.ts";
 import { isFailure } from "./failure.ts";
@@ -41,14 +48,16 @@ export interface ExecutorPorts {
   /** To the DC. What is lost is repeated. */
   readonly report: (to: string, report: ExecutorReport) => void;
   readonly result: (result: OperationResult) => void;
-  /** Called whenever something was done, which is at least once per tick. */
-  readonly progress: () => void;
+  /**
+   * Called after each step, which is at least once per tick. While the loop is blocked by a stalled
+   * disk it is called on each tick with the time waited so far; otherwise `diskWaitMs` is 0.
+   */
+  readonly progress: (diskWaitMs: number) => void;
   readonly onCrash: (error: unknown) => void;
 }
 
 /** Requests that may wait; a further one is to come again. Other inputs are bounded by the runs. */
 const REQUESTS_MAX = 500;
-const INPUTS_MAX = 10_000;
 /** Precision of intervals, budgets and repeated reports. */
 const TICK_MS = 100;
 
@@ -58,6 +67,7 @@ export class ExecutorLoop {
   readonly #core: ExecutorCore;
   readonly #ports: ExecutorPorts;
   readonly #loop: CoreLoop<ExecutorInput, ExecutorEffect>;
+  readonly #diskWait: DiskWait;
   readonly #runs = new Map<number, RunningAgent>();
   readonly #answers = new Map<number, (reply: ExecutorReply) => void>();
   #lastToken = 0;
@@ -68,16 +78,17 @@ export class ExecutorLoop {
     this.#core = core;
     this.#ports = ports;
     const { timers } = ports;
+    this.#diskWait = new DiskWait(timers);
     this.#loop = new CoreLoop({
       step: (inputs) => {
         const time = { nowMs: timers.nowMs(), wallMs: timers.wallMs() };
         return inputs.flatMap((input) => core.step(input, time));
       },
-      persist: ({ records }, written) => ports.store.write(records, written),
+      persist: ({ records }, written) => ports.store.write(records, this.#diskWait.track(written)),
       perform: (effect) => this.#perform(effect),
-      onStepDone: () => ports.progress(),
+      onStepDone: () => ports.progress(0),
       onCrash: (error) => ports.onCrash(error),
-      waitingMax: INPUTS_MAX,
+      waitingMax: REQUESTS_MAX,
       perStep: 1,
     });
   }
@@ -92,7 +103,7 @@ export class ExecutorLoop {
   quorum(isConnected: boolean): void {
     if (this.#isStopped) return;
     this.#core.noteQuorum(isConnected, this.#ports.timers.nowMs());
-    this.#post({ kind: "tick" });
+    this.#loop.postLatest("tick", { kind: "tick" });
   }
 
   /** `answer` is called when the core answers. @throws QuorateError QUORATE_OVERLOADED */
@@ -136,7 +147,9 @@ export class ExecutorLoop {
 
   /** Ticks do not queue up behind a slow disk. */
   #tick(): void {
-    if (this.#loop.isIdle) this.#post({ kind: "tick" });
+    if (this.#loop.isIdle) return this.#post({ kind: "tick" });
+    const { stalledMs } = this.#diskWait;
+    if (stalledMs > 0) this.#ports.progress(stalledMs);
   }
 
   #perform(effect: Exclude<ExecutorEffect, { readonly kind: "persist" }>): void {

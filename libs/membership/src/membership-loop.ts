@@ -82,8 +82,8 @@ export class MembershipLoop {
   }
 
   /** A service of this node shows that it works. */
-  progress(part: Part): void {
-    this.#step({ kind: "progress", part });
+  progress(part: Part, diskWaitMs: number = 0): void {
+    this.#step({ kind: "progress", part, diskWaitMs });
   }
 
   partEnded(part: Part): void {

@@ -706,3 +706,34 @@ test("whoever names a suspect twice counts once", () => {
   const about = bench.report().peers.find(({ node }) => node === "c");
   expect(about).toMatchObject({ suspectedBy: ["b"], majoritySuspects: false });
 });
+
+test("suspicions in a heartbeat that also suspects this node do not count: it may be stale", () => {
+  const bench = new Bench();
+  for (const from of "bcde") bench.receive(bench.beat(from));
+  bench.until(100);
+  const stale = { hears: [], suspects: ["a", "e"], suspectedLives: { e: "boot-e" } };
+  for (const from of "bcd") bench.receive(bench.beat(from, stale));
+  expect(summary(bench.report())).toBe("b~ c~ d~ e+");
+  const fresh = { hears: ["a"], suspects: ["e"], suspectedLives: { e: "boot-e" } };
+  for (const from of "bcd") bench.receive(bench.beat(from, fresh));
+  expect(summary(bench.report())).toBe("b+ c+ d+ e+!!bcd Q");
+});
+
+test("a pause of the whole machine does not make its executor look hung", () => {
+  const bench = new Bench();
+  bench.until(100);
+  bench.feed({ kind: "progress", part: "executor", nowMs: bench.nowMs });
+  bench.nowMs += 8_000;
+  bench.until(8_200);
+  expect(bench.sent().at(-1)!.progress.executorAgeMs).toBeLessThan(500);
+});
+
+test("heartbeats carry a daemon's wait for its disk for as long as it keeps reporting it", () => {
+  const bench = new Bench();
+  bench.feed({ kind: "progress", part: "executor", diskWaitMs: 4_000, nowMs: 0 });
+  bench.until(200);
+  expect(bench.sent().at(-1)!.progress.diskWaitMs).toBe(4_000);
+  expect(bench.report().diskWaitMs).toBe(4_000);
+  bench.until(3_300);
+  expect(bench.sent().at(-1)!.progress.diskWaitMs).toBeUndefined();
+});

@@ -21,6 +21,7 @@ import {
   type SessionId,
   assert,
 } from "@quorate/core";
+import { LocalProgress } from "./local-progress.ts";
 import { DAEMON_DOWN_MS_MAX, MISSING_INTERVALS, Peer, RESTART_MS_MAX } from "./peer.ts";
 import { hasConnectedQuorum, isMutual, reportPeers } from "./report.ts";
 import { Rounds } from "./rounds.ts";
@@ -33,7 +34,6 @@ import type {
   MembershipEffect,
   MembershipInput,
   MembershipReport,
-  Progress,
 } from "./types.ts";
 
 export interface Membership {
@@ -89,10 +89,7 @@ class FailureDetector implements Membership {
   readonly #rounds: Rounds;
   readonly #tickMs: number;
   readonly #health: SelfHealth;
-  readonly #progressAtMs: { policyEngine: MonotonicMs | null; executor: MonotonicMs | null } = {
-    policyEngine: null,
-    executor: null,
-  };
+  readonly #progress: LocalProgress = new LocalProgress();
   #effects: MembershipEffect[] = [];
   #beatSequence = 0;
   #nextBeatMs: MonotonicMs;
@@ -139,10 +136,10 @@ class FailureDetector implements Membership {
         this.#onBeat(input.beat, input.link, input.nowMs);
         break;
       case "progress":
-        this.#progressAtMs[input.part] = input.nowMs;
+        this.#progress.note(input.part, input.diskWaitMs ?? 0, input.nowMs);
         break;
       case "partEnded":
-        this.#progressAtMs[input.part] = null;
+        this.#progress.ended(input.part);
         break;
       case "seed":
         this.#members = input.members;
@@ -184,6 +181,7 @@ class FailureDetector implements Membership {
       wordsCountFromMs,
     });
     const strangers = this.#strangers.present(nowMs);
+    const diskWaitMs = this.#progress.diskWaitMs(nowMs);
     return {
       node,
       ...this.#self,
@@ -191,6 +189,7 @@ class FailureDetector implements Membership {
       connectedQuorum: connectedQuorum && this.#founded,
       peers,
       ...(strangers.length === 0 ? {} : { strangers }),
+      ...(diskWaitMs === 0 ? {} : { diskWaitMs }),
     };
   }
 
@@ -225,6 +224,7 @@ class FailureDetector implements Membership {
     this.#expectMembers(nowMs);
     const pausedMs = this.#health.tick(nowMs, this.#nextTickMs);
     const limitMs = this.#config.deadTimeMs + this.#health.graceMs;
+    if (pausedMs > 0) this.#progress.excludePause(pausedMs, nowMs);
     let changed = false;
     for (const peer of this.#peers.values()) {
       if (pausedMs > 0) peer.excludePause(pausedMs, nowMs);
@@ -311,7 +311,7 @@ class FailureDetector implements Membership {
       suspectedLives: Object.fromEntries(
         suspects.flatMap(({ node, bootId }) => (bootId === null ? [] : [[node, bootId]])),
       ),
-      progress: this.#progress(nowMs),
+      progress: this.#progress.at(nowMs),
       state: this.#leaving ? "leaving" : "up",
       ...(this.#pausing ? { pauseMs: RESTART_MS_MAX } : {}),
     } as const;
@@ -321,14 +321,6 @@ class FailureDetector implements Membership {
       const beat: Beat = { ...content, link, linkSequence };
       for (const { node } of peers) this.#effects.push({ kind: "sendBeat", to: node, link, beat });
     }
-  }
-
-  #progress(nowMs: MonotonicMs): Progress {
-    const age = (atMs: MonotonicMs | null): number | null => (atMs === null ? null : nowMs - atMs);
-    return {
-      policyEngineAgeMs: age(this.#progressAtMs.policyEngine),
-      executorAgeMs: age(this.#progressAtMs.executor),
-    };
   }
 
   /**
@@ -370,7 +362,8 @@ function saysNews(before: Beat | null, now: Beat): boolean {
     !sameNames(before.suspects, now.suspects) ||
     now.suspects.some((node) => before.suspectedLives[node] !== now.suspectedLives[node]) ||
     coarse(before.progress.policyEngineAgeMs) !== coarse(now.progress.policyEngineAgeMs) ||
-    coarse(before.progress.executorAgeMs) !== coarse(now.progress.executorAgeMs)
+    coarse(before.progress.executorAgeMs) !== coarse(now.progress.executorAgeMs) ||
+    (before.progress.diskWaitMs === undefined) !== (now.progress.diskWaitMs === undefined)
   );
 }
 

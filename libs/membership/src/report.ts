@@ -59,6 +59,9 @@ function accusersOf(input: ReportInput): Witnesses {
   const accusedBy = (peer: Peer): readonly NodeName[] => {
     const counts = voting.has(peer.node) && peer.latestAtMs >= wordsCountFromMs && peer.testifies;
     if (!counts || peer.latest === null) return [];
+    // A heartbeat that suspects this node may have waited in a buffer while this machine was
+    // paused. If the machine's clock stopped too, nothing else shows that the heartbeat is stale.
+    if (peer.latest.suspects.includes(node)) return [];
     return peer.latest.suspects.filter((name) => {
       const suspect = byName.get(name);
       return suspect !== undefined && suspect !== peer && isOfNow(peer, suspect);

@@ -12,6 +12,8 @@ export interface Progress {
   /** Age of the policy-engine's last sign of life to this membership service. */
   readonly policyEngineAgeMs: number | null;
   readonly executorAgeMs: number | null;
+  /** How long one of them has been blocked by a write to the data disk. Absent: neither is. */
+  readonly diskWaitMs?: number;
 }
 
 /**
@@ -115,6 +117,8 @@ export interface MembershipReport {
    * If absent, none.
    */
   readonly strangers?: readonly NodeName[];
+  /** As in `Progress`, for this node. */
+  readonly diskWaitMs?: number;
   /** If absent, an older program reports. */
   readonly key?: KeyReport;
   /** Of the reporting program. If absent, an older program reports. */
@@ -167,6 +171,8 @@ export type MembershipInput =
       readonly kind: "progress";
       readonly nowMs: MonotonicMs;
       readonly part: "policyEngine" | "executor";
+      /** How long it has been blocked by a write to its disk. Absent or 0: it is not. */
+      readonly diskWaitMs?: number;
     }
   /** The process of a part has ended: whoever restarts services starts it again. */
   | {

@@ -74,3 +74,37 @@ test("events of before the start are not logged as new, but reach who follows th
   loop.post({ kind: "tick" });
   expect(story).toEqual(["event 8", "3 published"]);
 });
+
+test("a write that stalls for an hour ends nothing, and the newest report survives it", () => {
+  const steps: (readonly EngineInput[])[] = [];
+  const step = (inputs: readonly EngineInput[]) => {
+    steps.push(inputs);
+    return steps.length === 1 ? [{ kind: "persist" }] : [];
+  };
+  const engine = { step, pending: false, replica: { outbox: [] } } as unknown as Engine;
+  let nowMs = 0;
+  let finishWrite: (failure: unknown) => void = () => {};
+  const ports = {
+    timers: { nowMs: () => nowMs, wallMs: () => 0, after: never, every: never },
+    store: { save: (_: unknown, written: typeof finishWrite) => void (finishWrite = written) },
+  };
+  const options = { engine, tickMs: 50, restoredIndex: 0 };
+  const loop = new PolicyLoop(options, ports as unknown as PolicyPorts);
+  for (; nowMs < 3_600_000; nowMs += 50) {
+    loop.post({ kind: "tick" });
+    loop.post({ kind: "packet" } as EngineInput);
+    loop.post({ kind: "membership", report: { sequence: nowMs } } as EngineInput);
+  }
+  loop.post({ kind: "scheduleFailed", token: 1, why: "" });
+  expect(loop.diskWaitMs).toBe(3_600_000);
+  finishWrite(null);
+  const waited = steps[1]!;
+  expect(loop.diskWaitMs).toBe(0);
+  expect(waited.length).toBeLessThan(20_010);
+  expect(waited.slice(-3)).toMatchObject([
+    { kind: "tick" },
+    { kind: "membership", report: { sequence: 3_599_950 } },
+    { kind: "scheduleFailed" },
+  ]);
+  expect(waited.filter(({ kind }) => kind === "tick")).toHaveLength(1);
+});

@@ -6,6 +6,7 @@
 import {
   type ClusterEvent,
   CoreLoop,
+  DiskWait,
   type Log,
   type LogIndex,
   type NodeName,
@@ -15,6 +16,7 @@ import {
 } from "@quorate/core";
 import type { ExecutorReply, Operation } from "@quorate/executor";
 import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
+import type { MembershipReport } from "@quorate/membership";
 import type { Snapshot } from "@quorate/raft";
 import type { CommandOutcome } from "./state/command.ts";
 import type { Engine } from "./engine.ts";
@@ -89,6 +91,8 @@ export class PolicyLoop {
   readonly #loop: CoreLoop<EngineInput, EngineEffect>;
   readonly #restoredIndex: LogIndex;
   readonly #tickMs: number;
+  readonly #diskWait: DiskWait;
+  #latestReport: MembershipReport | null = null;
   /** Who waits for what became of a request, by its id. */
   readonly #asking = new Map<string, OnOutcome>();
   #stopTicks = (): void => {};
@@ -103,10 +107,11 @@ export class PolicyLoop {
     this.#tickMs = tickMs;
     this.#restoredIndex = restoredIndex;
     const { timers } = ports;
+    this.#diskWait = new DiskWait(timers);
     this.#loop = new CoreLoop({
       step: (inputs) => stepper.step(inputs, { nowMs: timers.nowMs(), wallMs: timers.wallMs() }),
       isPending: () => stepper.pending,
-      persist: (effect, written) => ports.store.save(effect, written),
+      persist: (effect, written) => ports.store.save(effect, this.#diskWait.track(written)),
       perform: (effect) => this.#perform(effect),
       onCrash: (error) => ports.onCrash(error),
       waitingMax: INPUTS_MAX,
@@ -119,9 +124,40 @@ export class PolicyLoop {
     this.#stopTicks = this.#ports.timers.every(this.#tickMs, () => this.post({ kind: "tick" }));
   }
 
-  /** @throws QuorateError QUORATE_OVERLOADED */
+  /** How long a stalled write has blocked the loop; 0 if none does. */
+  get diskWaitMs(): number {
+    return this.#diskWait.stalledMs;
+  }
+
+  /** The newest membership report. While the disk stalls, the engine has not seen it yet. */
+  get latestReport(): MembershipReport | null {
+    return this.#latestReport;
+  }
+
+  /** Never throws: a full queue drops the inputs that their senders repeat. */
   post(input: EngineInput): void {
-    this.#loop.post(input);
+    switch (input.kind) {
+      case "tick":
+        return this.#loop.postLatest(input.kind, input);
+      case "membership":
+        this.#latestReport = input.report;
+        if (!this.#loop.offer(input)) this.#loop.postLatest(input.kind, input);
+        return;
+      case "packet":
+      case "executorReply":
+      case "executorReport":
+      case "localResult":
+      case "request":
+      case "read":
+      case "recover":
+      case "resign":
+        return void this.#loop.offer(input);
+      case "fenceReply":
+      case "scheduled":
+      case "scheduleFailed":
+      case "snapshotDone":
+        return this.#loop.post(input);
+    }
   }
 
   /**
@@ -132,12 +168,9 @@ export class PolicyLoop {
     if (this.#asking.size >= REQUESTS_MAX)
       throw new QuorateError("QUORATE_OVERLOADED", `${REQUESTS_MAX} requests wait already`);
     this.#asking.set(input.requestId, onOutcome);
-    try {
-      this.post(input);
-    } catch (error) {
-      this.#asking.delete(input.requestId);
-      throw error;
-    }
+    if (this.#loop.offer(input)) return;
+    this.#asking.delete(input.requestId);
+    throw new QuorateError("QUORATE_OVERLOADED", `${INPUTS_MAX} inputs wait`);
   }
 
   /** Takes nothing more. `onStopped`: the step under way is done, and the store may be closed. */

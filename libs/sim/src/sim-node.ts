@@ -217,17 +217,22 @@ export class SimNode implements Machine {
     const onReport = (report: MembershipReport): void => this.#tellReport(report);
     const membership = startMembership({ ...node, onReport });
     let hasMoved = true;
+    let executorDiskWaitMs = 0;
     const executor = startExecutor({
       ...node,
       result: (result) => this.#tellEngine({ kind: "localResult", result }),
-      progress: () => void (hasMoved = true),
+      progress: (diskWaitMs) => {
+        hasMoved = true;
+        executorDiskWaitMs = diskWaitMs;
+      },
     });
     this.#daemons = { process, membership, executor, gateway: startGateway(this, world, process) };
     process
       .timers(() => this.time(), world.prng)
       .every(PROGRESS_MS, () => {
-        if (this.reachableEngine !== null) membership.progress("policyEngine");
-        if (hasMoved) membership.progress("executor");
+        const engine = this.reachableEngine;
+        if (engine !== null) membership.progress("policyEngine", engine.loop?.diskWaitMs);
+        if (hasMoved) membership.progress("executor", executorDiskWaitMs);
         hasMoved = false;
       });
     this.#startEngine(process);

@@ -23,7 +23,7 @@ export interface MembershipLink {
    * Called by the loop for each thing it has done; passed on each 500 ms. A loop that hangs is so
    * seen by the whole cluster.
    */
-  progress(): void;
+  progress(diskWaitMs: number): void;
   close(): void;
 }
 
@@ -62,15 +62,14 @@ export function followMembership({
     retryMs: RETRY_MS,
   });
   return {
-    progress() {
+    progress(diskWaitMs) {
       if (isClosed || performance.now() - toldAtMs < PROGRESS_MS) return;
       toldAtMs = performance.now();
-      if (signs !== null) return signs.give("executor");
-      unaryCall(client, "reportProgress", { part: partToProto("executor") }, CALL_TIMEOUT_MS).catch(
-        (error: unknown) => {
-          log.debug({ why: reasonOf(error) }, "membership did not take the progress report");
-        },
-      );
+      if (signs !== null) return signs.give("executor", diskWaitMs);
+      const request = { part: partToProto("executor"), diskWaitMs };
+      unaryCall(client, "reportProgress", request, CALL_TIMEOUT_MS).catch((error: unknown) => {
+        log.debug({ why: reasonOf(error) }, "membership did not take the progress report");
+      });
     },
     close() {
       isClosed = true;

@@ -147,7 +147,7 @@ async function startExecutor({
     run: runners,
     result: (result) => service.publish(result),
     report: (to, report) => bus.publish(subjects.policy(to), encodeExecutorReport(report)),
-    progress: () => membership.progress(),
+    progress: (diskWaitMs) => membership.progress(diskWaitMs),
   });
 
   const clients = shareClients({

@@ -81,7 +81,7 @@ export class BeatDesk {
         const report = loop.report();
         return report === null ? null : this.#withKey(report);
       },
-      progress: (part) => loop.progress(part),
+      progress: (part, diskWaitMs) => loop.progress(part, diskWaitMs),
       partEnded: (part) => {
         options.signs?.heard(part); // its last one must not bring it back
         loop.partEnded(part);
@@ -145,7 +145,8 @@ export class BeatDesk {
     this.#drops.flush(clock.nowMs());
     if (signs === null) return;
     signs.give("membership");
-    for (const part of PARTS) if (signs.heard(part)) this.#loop.progress(part);
+    for (const part of PARTS)
+      if (signs.heard(part)) this.#loop.progress(part, signs.diskWaitMs(part));
   }
 
   async #flush(): Promise<void> {

@@ -38,7 +38,10 @@ export interface MembershipRpc {
 export interface MembershipRpcOptions {
   /** What is known now; null while this process has just started and knows nothing yet. */
   readonly present: () => MembershipReport | null;
-  readonly progress: (part: Extract<MembershipInput, { kind: "progress" }>["part"]) => void;
+  readonly progress: (
+    part: Extract<MembershipInput, { kind: "progress" }>["part"],
+    diskWaitMs: number,
+  ) => void;
   readonly partEnded: (part: Extract<MembershipInput, { kind: "partEnded" }>["part"]) => void;
   readonly seed: (members: readonly NodeName[]) => void;
   /** Resolves when every link has sent it. */
@@ -77,8 +80,8 @@ export function createMembershipRpc({
       { log, backlogMax: BACKLOG_MAX },
     ),
     reportProgress: rpcHandler<ReportProgressRequestProto, ReportProgressResponseProto>(
-      ({ part }) => {
-        progress(partFromProto(part));
+      ({ part, diskWaitMs }) => {
+        progress(partFromProto(part), diskWaitMs);
         return {};
       },
       log,

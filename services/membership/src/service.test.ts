@@ -257,13 +257,18 @@ describe("five nodes", () => {
       policyEngineAgeMs: null,
       executorAgeMs: null,
     });
-    await unaryCall(nodes[0]!.client, "reportProgress", { part: partToProto("executor") }, 5_000);
+    await unaryCall(
+      nodes[0]!.client,
+      "reportProgress",
+      { part: partToProto("executor"), diskWaitMs: 0 },
+      5_000,
+    );
     await until(
       () => nodes.slice(1).every((node) => node.peer("n1")?.progress?.executorAgeMs != null),
       "an age",
     );
     await expect(
-      unaryCall(nodes[0]!.client, "reportProgress", { part: 9 as never }, 5_000),
+      unaryCall(nodes[0]!.client, "reportProgress", { part: 9 as never, diskWaitMs: 0 }, 5_000),
     ).rejects.toMatchObject({ code: "QUORATE_WIRE_INVALID" });
     await unaryCall(nodes[0]!.client, "seed", { members: NAMES }, 5_000);
   });
@@ -273,7 +278,7 @@ describe("five nodes", () => {
     const executor = nodes[0]!.client.watch({ signIntervalMs: 0, part });
     executor.on("error", () => undefined); // it is cancelled
     await once(executor, "data");
-    await unaryCall(nodes[0]!.client, "reportProgress", { part }, 5_000);
+    await unaryCall(nodes[0]!.client, "reportProgress", { part, diskWaitMs: 0 }, 5_000);
     const age = (node: Node): number | null | undefined => node.peer("n1")?.progress?.executorAgeMs;
     await until(() => nodes.slice(1).every((node) => typeof age(node) === "number"), "an age");
     executor.cancel();

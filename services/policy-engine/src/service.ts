@@ -292,6 +292,7 @@ async function startPolicyEngine({
     signs: signs ?? null,
     onReport: (report) => detours.onReport(report),
     post,
+    diskWaitMs: () => loop.diskWaitMs,
   });
   closers.push(() => neighbours.close());
   const save = (effect: PersistEffect, written: Written): void =>
@@ -300,7 +301,7 @@ async function startPolicyEngine({
   const onStanding = (): void => tellStanding(engine, config.node, readiness);
   const subjects = busSubjects(config.cluster);
   const nodePort = { bus, detours, subjects, log };
-  const loop = new PolicyLoop(
+  const loop: PolicyLoop = new PolicyLoop(
     {
       engine,
       tickMs: config.policyEngine.tickMs,

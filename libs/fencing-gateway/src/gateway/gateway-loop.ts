@@ -33,7 +33,9 @@ export class GatewayLoop {
 
   constructor(core: FencingCore, ports: GatewayPorts) {
     this.#ports = ports;
-    this.#timer = new WakeTimer(ports.timers, () => this.#post({ kind: "tick" }));
+    this.#timer = new WakeTimer(ports.timers, () =>
+      this.#loop.postLatest("tick", { kind: "tick" }),
+    );
     this.#loop = new CoreLoop({
       step: (inputs) => inputs.flatMap((input) => core.step(input, ports.timers.nowMs())),
       persist: (effect, written) => ports.store.write(effect, written),
@@ -55,12 +57,9 @@ export class GatewayLoop {
     this.#lastToken += 1;
     const token = this.#lastToken;
     this.#answers.set(token, answer);
-    try {
-      this.#loop.post({ kind: "request", token, request, chance: this.#ports.chance() });
-    } catch {
-      this.#answers.delete(token);
-      answer(refusal(request, "the fencing-gateway is overloaded"));
-    }
+    if (this.#loop.offer({ kind: "request", token, request, chance: this.#ports.chance() })) return;
+    this.#answers.delete(token);
+    answer(refusal(request, "the fencing-gateway is overloaded"));
   }
 
   refuseNew(): void {

@@ -3,24 +3,35 @@
  * wake two threads several times a second.
  */
 const GIVERS = ["membership", "policyEngine", "executor"] as const;
+const INT32_MAX = 2 ** 31 - 1;
 
 export type SignGiver = (typeof GIVERS)[number];
 
 export class LifeSigns {
-  /** For another thread: what `new LifeSigns(counts)` there gives is heard here. */
+  /**
+   * Shared with other threads through `new LifeSigns(counts)`. Holds a counter for each service,
+   * followed by each service's wait for its disk.
+   */
   readonly counts: Int32Array<SharedArrayBuffer>;
   readonly #seen = new Map<SignGiver, number>();
 
   constructor(
     counts: Int32Array<SharedArrayBuffer> = new Int32Array(
-      new SharedArrayBuffer(GIVERS.length * Int32Array.BYTES_PER_ELEMENT),
+      new SharedArrayBuffer(2 * GIVERS.length * Int32Array.BYTES_PER_ELEMENT),
     ),
   ) {
     this.counts = counts;
   }
 
-  give(giver: SignGiver): void {
-    Atomics.add(this.counts, GIVERS.indexOf(giver), 1);
+  give(giver: SignGiver, diskWaitMs: number = 0): void {
+    const at = GIVERS.indexOf(giver);
+    Atomics.store(this.counts, GIVERS.length + at, Math.min(diskWaitMs, INT32_MAX));
+    Atomics.add(this.counts, at, 1);
+  }
+
+  /** How long the service had been blocked by its disk at its last sign; 0 if it was not. */
+  diskWaitMs(giver: SignGiver): number {
+    return Atomics.load(this.counts, GIVERS.length + GIVERS.indexOf(giver));
   }
 
   /** Whether there was a sign since this was asked last. */

@@ -86,6 +86,7 @@ export function progressToProto(progress: Progress): ProgressProto {
       inProgress("policy_engine_age_ms"),
     ),
     executorAgeMs: optionalMilliseconds(progress.executorAgeMs, inProgress("executor_age_ms")),
+    diskWaitMs: count(progress.diskWaitMs ?? 0, inProgress("disk_wait_ms")),
   };
 }
 
@@ -93,5 +94,6 @@ export function progressFromProto(proto: ProgressProto): Progress {
   return {
     policyEngineAgeMs: proto.policyEngineAgeMs ?? null,
     executorAgeMs: proto.executorAgeMs ?? null,
+    ...(proto.diskWaitMs === 0 ? {} : { diskWaitMs: proto.diskWaitMs }),
   };
 }

@@ -57,6 +57,7 @@ export function membershipReportToProto(report: MembershipReport): MembershipRep
     strangers: report.strangers ?? [],
     key: report.key === undefined ? null : keyToProto(report.key),
     version: report.version ?? "",
+    diskWaitMs: count(report.diskWaitMs ?? 0, at("disk_wait_ms")),
   };
 }
 
@@ -76,6 +77,7 @@ export function membershipReportFromProto(
     ...(strangers.length === 0 ? {} : { strangers }),
     ...(key === null ? {} : { key: keyFromProto(key) }),
     ...(version === "" ? {} : { version }),
+    ...(given.diskWaitMs === 0 ? {} : { diskWaitMs: given.diskWaitMs }),
   };
 }
 

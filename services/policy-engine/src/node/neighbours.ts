@@ -48,6 +48,8 @@ export interface NeighboursOptions {
   /** Called before the engine hears of it. */
   readonly onReport: (report: MembershipReport) => void;
   readonly post: (input: EngineInput) => void;
+  /** How long a stalled write has blocked the policy-engine's loop; 0 if none does. */
+  readonly diskWaitMs: () => number;
 }
 
 export function createNeighbours({
@@ -57,6 +59,7 @@ export function createNeighbours({
   signs,
   onReport: tellReport,
   post,
+  diskWaitMs,
 }: NeighboursOptions): Neighbours {
   const membership = createRpcClient(
     MembershipServiceClient,
@@ -114,9 +117,9 @@ export function createNeighbours({
       retryMs: RETRY_MS,
     });
     const stopProgress = every(PROGRESS_MS, () => {
-      if (signs !== null) return signs.give("policyEngine");
-      const part = partToProto("policyEngine");
-      tell("progress", unaryCall(membership, "reportProgress", { part }, CALL_TIMEOUT_MS));
+      if (signs !== null) return signs.give("policyEngine", diskWaitMs());
+      const request = { part: partToProto("policyEngine"), diskWaitMs: diskWaitMs() };
+      tell("progress", unaryCall(membership, "reportProgress", request, CALL_TIMEOUT_MS));
     });
     closers.push(
       () => reports.close(),

@@ -185,6 +185,7 @@ beforeAll(async () => {
     standIn,
     signs: null,
     onReport: () => {},
+    diskWaitMs: () => 0,
     post,
   });
   neighbours.start();

@@ -1,0 +1,30 @@
+/** Measures how long a daemon's loop has been blocked by a write to its store. */
+import type { MonotonicMs } from "./ids.ts";
+import type { Timers, Written } from "./ports.ts";
+
+/** A write that takes at least this long is reported to the cluster as a disk stall. */
+export const DISK_STALL_MS = 1_000;
+
+export class DiskWait {
+  readonly #clock: Pick<Timers, "nowMs">;
+  #sinceMs: MonotonicMs | null = null;
+
+  constructor(clock: Pick<Timers, "nowMs">) {
+    this.#clock = clock;
+  }
+
+  /** Call when a write begins. Returns the callback to give to the store instead of `written`. */
+  track(written: Written): Written {
+    this.#sinceMs = this.#clock.nowMs();
+    return (failure) => {
+      this.#sinceMs = null;
+      written(failure);
+    };
+  }
+
+  /** The age of the pending write once it counts as a stall, otherwise 0. */
+  get stalledMs(): number {
+    const waitedMs = this.#sinceMs === null ? 0 : this.#clock.nowMs() - this.#sinceMs;
+    return waitedMs >= DISK_STALL_MS ? Math.round(waitedMs) : 0;
+  }
+}

@@ -1,0 +1,52 @@
+/** Tracks the liveness of this node's policy-engine and executor, as heartbeats report it. */
+import type { MonotonicMs } from "@quorate/core";
+import type { Progress } from "./types.ts";
+
+type Part = "policyEngine" | "executor";
+
+interface Sign {
+  atMs: MonotonicMs;
+  readonly diskWaitMs: number;
+}
+
+/** A daemon that waits for its disk keeps saying so. One that stops saying so hangs. */
+const DISK_WAIT_VALID_MS = 3_000;
+
+export class LocalProgress {
+  readonly #signs: Record<Part, Sign | null> = { policyEngine: null, executor: null };
+
+  note(part: Part, diskWaitMs: number, nowMs: MonotonicMs): void {
+    this.#signs[part] = { atMs: nowMs, diskWaitMs };
+  }
+
+  /** The daemon's process has exited. */
+  ended(part: Part): void {
+    this.#signs[part] = null;
+  }
+
+  /** This process did not run, so it could not have seen any progress during that time. */
+  excludePause(pausedMs: number, nowMs: MonotonicMs): void {
+    for (const sign of Object.values(this.#signs))
+      if (sign !== null) sign.atMs = Math.min(sign.atMs + pausedMs, nowMs);
+  }
+
+  /** The longest current wait for the disk; 0 if there is none. */
+  diskWaitMs(nowMs: MonotonicMs): number {
+    const { policyEngine, executor } = this.#signs;
+    return Math.max(diskWaitOf(policyEngine, nowMs), diskWaitOf(executor, nowMs));
+  }
+
+  at(nowMs: MonotonicMs): Progress {
+    const { policyEngine, executor } = this.#signs;
+    const ages = {
+      policyEngineAgeMs: policyEngine === null ? null : nowMs - policyEngine.atMs,
+      executorAgeMs: executor === null ? null : nowMs - executor.atMs,
+    };
+    const diskWaitMs = this.diskWaitMs(nowMs);
+    return diskWaitMs === 0 ? ages : { ...ages, diskWaitMs };
+  }
+}
+
+function diskWaitOf(sign: Sign | null, nowMs: MonotonicMs): number {
+  return sign === null || nowMs - sign.atMs > DISK_WAIT_VALID_MS ? 0 : sign.diskWaitMs;
+}
