@@ -36,7 +36,9 @@ const DOCUMENTS = "usr/share/doc/quorate";
  * hidden files that authors packed by mistake. The licences of what was built stay.
  */
 const UNUSED = [
-  /(?<!\.napi\.glibc)\.node$/,
+  /(?<!\.napi\.glibc|\/linux_\w+\/koffi)\.node$/,
+  /\/koffi-linux-\w+\/musl_/,
+  /\/koffi\/(cnoke\.cjs|doc|lib|vendor\/node-[\w-]+\/(?!LICENSE)|src\/koffi\/src\/.*\.(cc|hh|inc|S|asm)$)/,
   /\/node-linux-\w+\/(include|share|CHANGELOG\.md|README\.md)/,
   /\/node-addon-api\/tools|\/download-prebuilds\.js$/,
   /\/node-gyp-build-optional-packages\/(bin|build-test|optional)\.js$/,

@@ -30,7 +30,7 @@ spec:
             - name: QUORATE_NODE
               valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
           securityContext:
-            capabilities: { add: [ NET_ADMIN, SYS_NICE ] } # addresses; to be heard on a busy machine
+            capabilities: { add: [ NET_ADMIN, SYS_NICE, IPC_LOCK ] } # addresses; to stay responsive on a busy machine
           readinessProbe: # no livenessProbe: see docs/kubernetes.md
             exec: { command: [ /usr/lib/quorate-container/healthy, node ] }
             periodSeconds: 15

@@ -3,7 +3,7 @@ x-node: &node
   image: quorate:0.1.0
   restart: unless-stopped
   stop_grace_period: 2m # the node leaves its cluster first
-  cap_add: [ NET_ADMIN, SYS_NICE ] # for addresses that are resources, and to be heard on a busy machine
+  cap_add: [ NET_ADMIN, SYS_NICE, IPC_LOCK ] # for addresses that are resources, and to stay responsive on a busy machine
   secrets: [ cluster.key ]
 
 services:

@@ -10,6 +10,7 @@ const executor = createExecutor({ config, log, clock: systemClock });
 await runUntilSignal({
   log,
   settings,
+  locksMemory: true,
   deadlineMs: config.executor.shutdownDeadlineMs,
   start: () => executor.start(),
   take: (plan) => executor.useNetwork(plan.config),

@@ -13,6 +13,7 @@ const gateway = createFencingGateway({ config, log, clock: systemClock });
 await runUntilSignal({
   log,
   settings,
+  locksMemory: true,
   deadlineMs: STOP_DEADLINE_MS,
   start: () => gateway.start(),
   take: (plan) => gateway.useNetwork(plan.config),

@@ -28,6 +28,7 @@ try {
 await runUntilSignal({
   log,
   settings,
+  locksMemory: true,
   deadlineMs: STOP_DEADLINE_MS,
   start: () => membership.current.start(),
   take: (plan) => membership.take(plan, "membership"),

@@ -25,6 +25,7 @@ const node = createNode({ config, clock: systemClock, reboot, notify });
 await runUntilSignal({
   log,
   settings,
+  locksMemory: true,
   deadlineMs: STOP_DEADLINE_MS,
   start: () => node.start(),
   take: (plan) => node.take(plan),

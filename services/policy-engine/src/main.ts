@@ -12,6 +12,7 @@ const policyEngine = createPolicyEngine({ config, log, clock: systemClock, reboo
 await runUntilSignal({
   log,
   settings,
+  locksMemory: true,
   deadlineMs: 10_000,
   start: () => policyEngine.start(),
   take: (plan) => policyEngine.useNetwork(plan.config),

@@ -24,6 +24,7 @@ let service: WatchdogService | null = null;
 await runUntilSignal({
   log,
   settings,
+  locksMemory: true,
   deadlineMs: STOP_DEADLINE_MS,
   start: async () => {
     await lockService({ service: "watchdog", config, log });

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isatty } from "node:tty";
 import { QUORATE_ERRORS, type QuorateError } from "@quorate/core";
 import type { Logger } from "../logger.ts";
+import { createMemoryLock } from "./memory-lock.ts";
 import { honourNice } from "./nice.ts";
 import { Reloads } from "./reloads.ts";
 import type { ServiceSettings, TakeSettings } from "./service-settings.ts";
@@ -24,6 +25,8 @@ export interface Lifecycle {
   readonly settings?: ServiceSettings;
   /** On SIGHUP, for what has changed. Default: only the level of the log can change. */
   readonly take?: TakeSettings;
+  /** Keeps the program in memory. For services whose delays can get the node fenced. */
+  readonly locksMemory?: boolean;
 }
 
 /**
@@ -55,6 +58,8 @@ export async function runUntilSignal(lifecycle: Lifecycle): Promise<never> {
   const reloads = settings === undefined || isatty(0) ? null : new Reloads(settings, take);
 
   honourNice(log);
+  const lockMemory = lifecycle.locksMemory === true ? createMemoryLock(log) : null;
+  lockMemory?.();
   setInterval(() => {}, 2 ** 30); // signal handlers alone do not keep the event loop alive (exit code 13)
   await start().catch((error: unknown) => {
     const failure = startFailure(error);
@@ -64,6 +69,7 @@ export async function runUntilSignal(lifecycle: Lifecycle): Promise<never> {
     if (failure.code === "QUORATE_STORE_FAILED") pause(STORE_PAUSE_MS);
     process.exit(QUORATE_ERRORS[failure.code].exit);
   });
+  lockMemory?.(); // the start has added threads and libraries
   void settings?.started().then(() => reloads?.begin()); // a slow disk must not delay the stop
   log.info({ signal: await stopping }, "stopping");
   void sleep(deadlineMs).then(() => crash(null, `stop took longer than ${deadlineMs} ms`));
