@@ -3,6 +3,7 @@
 x-service: &service
   restart: unless-stopped
   network_mode: host
+  ulimits: { memlock: -1 } # to stay in memory under memory pressure
   environment: { QUORATE_NODE: "${NODE:?name of this node}" }
   secrets: [ cluster.key ]
   volumes:
