@@ -47,19 +47,23 @@ export const storeCodec: LogStoreOptions["codec"] = {
 
 /** Two bytes for each UTF-16 unit: reversible, and needs nothing from outside the language. */
 function bytesOf(text: string): Uint8Array {
-  const bytes = new Uint8Array(text.length * 2);
-  for (let i = 0; i < text.length; i++) {
-    const unit = text.charCodeAt(i);
-    bytes[2 * i] = unit & 255;
-    bytes[2 * i + 1] = unit >> 8;
-  }
-  return bytes;
+  const { length } = text;
+  const units = new Uint16Array(length);
+  for (let i = 0; i < length; i++) units[i] = text.charCodeAt(i);
+  return new Uint8Array(units.buffer);
 }
 
+/** Well below the number of arguments that a call can take. */
+const CHUNK_UNITS = 8_192;
+
 function textOf(bytes: Uint8Array): string {
+  // The copy is aligned, which a slice of a record need not be
+  const units = new Uint16Array(new Uint8Array(bytes).buffer);
   let text = "";
-  for (let i = 0; i < bytes.length; i += 2)
-    text += String.fromCharCode(bytes[i]! | (bytes[i + 1]! << 8));
+  for (let at = 0; at < units.length; at += CHUNK_UNITS) {
+    const chunk = units.subarray(at, at + CHUNK_UNITS);
+    text += Reflect.apply(String.fromCharCode, null, chunk) as string;
+  }
   return text;
 }
 
