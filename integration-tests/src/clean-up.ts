@@ -7,6 +7,7 @@ import { existsSync, rmSync } from "node:fs";
 import { basename } from "node:path";
 import { removeGroups } from "./containers/engine-groups.ts";
 import { groupOfRun, killGroup, removeGroup } from "./systemd/machines/control-group.ts";
+import { thawDataDisks } from "./systemd/machines/data-disk.ts";
 import { detachLoopDevices } from "./testbed/loop-devices.ts";
 import { killAllOf } from "./testbed/processes.ts";
 
@@ -30,7 +31,10 @@ export function cleanUpAfter(dir: string): CleanUp {
 
 async function cleanUp(dir: string): Promise<void> {
   killAllOf(`${dir}/`);
-  if (process.getuid?.() === 0) detachLoopDevices(dir);
+  if (process.getuid?.() === 0) {
+    thawDataDisks(dir);
+    detachLoopDevices(dir);
+  }
   const group = groupOfRun(basename(dir));
   if (group !== null && existsSync(group)) {
     await killGroup(group); // machines need a moment to end

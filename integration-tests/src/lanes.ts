@@ -33,6 +33,8 @@ const MACHINES = /^src\/(systemd|databases)\/.*(?<!plan)\.test\.ts$/;
 const SERVERS = /^src\/databases\//;
 /** Its machines have the Debian package, and not the npm package. */
 const DEBIAN_PACKAGE = "src/systemd/debian-package.test.ts";
+/** They make the wall clock of a machine jump. */
+const CLOCK_JUMPS = /^src\/systemd\/(year\/year|disturbances\/load-and-clock)\.test\.ts$/;
 
 /** Whether a file tests Debian machines under systemd. */
 export function isOfMachines(file: string): boolean {
@@ -42,6 +44,11 @@ export function isOfMachines(file: string): boolean {
 /** Whether a file tests databases or file servers. */
 export function isOfServers(file: string): boolean {
   return SERVERS.test(file);
+}
+
+/** Whether a file needs libfaketime. */
+export function hasClockJumps(file: string): boolean {
+  return CLOCK_JUMPS.test(file);
 }
 
 /** Whether a file tests the Debian package. */

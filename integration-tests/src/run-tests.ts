@@ -14,7 +14,14 @@ import { findDebianProgram } from "../peers/debian-programs.ts";
 import { findNatsServer } from "../peers/nats-server.ts";
 import { cleanUpAfter } from "./clean-up.ts";
 import { makeContainerImages } from "./containers/make-images.ts";
-import { isOfDebianPackage, isOfMachines, isOfServers, makeLanes, testFiles } from "./lanes.ts";
+import {
+  hasClockJumps,
+  isOfDebianPackage,
+  isOfMachines,
+  isOfServers,
+  makeLanes,
+  testFiles,
+} from "./lanes.ts";
 import { makeGroupOfRun } from "./systemd/machines/control-group.ts";
 import { makeImages } from "./systemd/machines/images.ts";
 import { findAlertSamples } from "./testbed/alert-samples.ts";
@@ -108,6 +115,7 @@ function makeMachineImages(files: readonly string[]): void {
     withNpmPackage: !files.every(isOfDebianPackage),
     withServers: files.some(isOfServers),
     withDebianPackage: files.some(isOfDebianPackage),
+    withFaketime: files.some(hasClockJumps),
   });
 }
 

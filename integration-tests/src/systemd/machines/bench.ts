@@ -30,6 +30,8 @@ export interface BenchOptions {
   readonly servers?: boolean;
   /** Default: 1500. */
   readonly diskMb?: number;
+  /** Gives each machine a separate disk for /var/lib/quorate. Default: false. */
+  readonly dataDisks?: boolean;
 }
 
 export interface Bench {
@@ -77,6 +79,7 @@ export async function makeBench(options: BenchOptions): Promise<Bench> {
         layers: [layer, ...(options.servers === true ? serverLayers(made) : [base])],
         sharedDisk: sharedDisk.device,
         diskMb: options.diskMb ?? DISK_MB,
+        hasDataDisk: options.dataDisks ?? false,
       });
       machines.set(host.name, machine);
       cleanups.push(() => machine.remove());

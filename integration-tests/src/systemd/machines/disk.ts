@@ -4,9 +4,10 @@
  */
 import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
+import { type DataDisk, makeDataDisk } from "./data-disk.ts";
 
 const run = promisify(execFile);
 const DATA = "upper/var/lib/quorate";
@@ -18,6 +19,8 @@ export interface Host {
 
 export interface Disk {
   readonly path: string;
+  /** The separate disk for /var/lib/quorate; null if the machine has none. */
+  dataDisk(): DataDisk | null;
   /** What is on it, from `/` on. Only while its machine is off. */
   write(path: string, text: string): void;
   /** Another one takes its place, as new as this one was. */
@@ -32,12 +35,15 @@ export interface DiskOptions {
   readonly host: Host;
   readonly path: string;
   readonly sizeMb: number;
+  readonly hasDataDisk: boolean;
   /** All machines, for /etc/hosts. */
   readonly hosts: readonly Host[];
 }
 
 export async function makeDisk(options: DiskOptions): Promise<Disk> {
-  const { path, sizeMb } = options;
+  const { path, sizeMb, hasDataDisk } = options;
+  let dataDisk: DataDisk | null = null;
+  const dataDir = (): string => dataDisk?.path ?? join(path, DATA);
   const write = (file: string, text: string): void => {
     const place = join(path, "upper", file);
     mkdirSync(dirname(place), { recursive: true });
@@ -47,23 +53,30 @@ export async function makeDisk(options: DiskOptions): Promise<Disk> {
     await run("mount", ["-t", "tmpfs", "-o", `mode=0755,size=${sizeMb}m`, "tmpfs", path]);
     for (const name of ["upper", "work", "root"]) mkdirSync(join(path, name));
     for (const [file, text] of Object.entries(identity(options))) write(file, text);
+    if (hasDataDisk) dataDisk = await makeDataDisk(path);
   };
-  const remove = async (): Promise<void> => void (await run("umount", ["--lazy", path]));
+  const remove = async (): Promise<void> => {
+    await dataDisk?.remove();
+    await run("umount", ["--lazy", path]);
+  };
   mkdirSync(path, { recursive: true });
   await insert();
   return {
     path,
+    dataDisk: () => dataDisk,
     write,
     async replace() {
       await remove();
       await insert();
     },
     async saveData(to) {
-      await run("cp", ["-a", join(path, DATA), to]);
+      await run("cp", ["-a", dataDir(), to]);
     },
     async restoreData(from) {
-      rmSync(join(path, DATA), { recursive: true, force: true });
-      await run("cp", ["-a", from, join(path, DATA)]);
+      const to = dataDir();
+      mkdirSync(to, { recursive: true });
+      for (const name of readdirSync(to)) rmSync(join(to, name), { recursive: true });
+      await run("cp", ["-a", "--no-target-directory", from, to]);
     },
     remove,
   };

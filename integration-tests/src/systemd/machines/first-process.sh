@@ -1,6 +1,7 @@
 #!/bin/sh
 # First process of a machine, in namespaces of its own: becomes the systemd of the disk that it is
 # given. NAME, LOWER (layers that it only reads), DISK, GROUP (its control group) and SHARED_DISK are set.
+# DATA_DISK is the directory to mount on /var/lib/quorate, or empty.
 set -e
 # Everything that it starts is in its control group, and sees no other
 if [ -z "$IN_GROUP" ]; then
@@ -9,6 +10,10 @@ if [ -z "$IN_GROUP" ]; then
 fi
 root=$DISK/root
 mount -t overlay -o "lowerdir=$LOWER,upperdir=$DISK/upper,workdir=$DISK/work" overlay "$root"
+if [ -n "$DATA_DISK" ]; then
+  mkdir -p "$root/var/lib/quorate"
+  mount --bind "$DATA_DISK" "$root/var/lib/quorate"
+fi
 mount -t proc proc "$root/proc"
 mount --bind "$root/proc/sys" "$root/proc/sys"
 mount -o remount,bind,ro "$root/proc/sys"

@@ -16,6 +16,7 @@ const IMAGES = "QUORATE_MACHINE_IMAGES";
 const PROGRAM = join(import.meta.dirname, "make-images.ts");
 const DEBIAN = join(import.meta.dirname, "debian-images.ts");
 const SERVERS = join(import.meta.dirname, "server-packages.ts");
+const FAKETIME = join(import.meta.dirname, "faketime.ts");
 const LINTIAN = join(import.meta.dirname, "lintian.ts");
 /** Nothing that they start or mount outlives their first process. */
 const NAMESPACES = [
@@ -38,6 +39,8 @@ export interface Images {
   readonly servers: string;
   /** Folder with a layer for `bare`: lintian. */
   readonly lintian: string;
+  /** Folder with a layer for `bare`: libfaketime. */
+  readonly faketime: string;
   /** Archive of what the installation of the npm package changed in `debian`. */
   readonly installed: string;
   /** The Debian package. */
@@ -54,6 +57,7 @@ function imagesFor(tarball: string, debianPackage: string): Images {
     debian: join(cacheDir, `debian-cluster-${recipe}`),
     servers: join(cacheDir, `debian-servers-${hashOf(DEBIAN, SERVERS)}`),
     lintian: join(cacheDir, `debian-lintian-${hashOf(DEBIAN, LINTIAN)}`),
+    faketime: join(cacheDir, `debian-faketime-${hashOf(DEBIAN, FAKETIME)}`),
     installed: join(installation.cacheDir, "machines", `${version}.tar`),
     debianPackage,
   };
@@ -85,15 +89,23 @@ export interface ImageOptions {
   readonly withServers: boolean;
   /** Whether the Debian package is tested. */
   readonly withDebianPackage: boolean;
+  /** Whether tests change the wall clock of a machine. */
+  readonly withFaketime: boolean;
 }
 
 /** Needs root and a network. Processes that are started later find the images. */
 export function makeImages(options: ImageOptions): void {
-  const { dir, withNpmPackage, withServers, withDebianPackage } = options;
+  const { dir, withNpmPackage, withServers, withDebianPackage, withFaketime } = options;
   mkdirSync(dir);
   const tarball = withNpmPackage ? packProject(dir) : "";
   const made = imagesFor(tarball, withDebianPackage ? makeDebianPackage(dir) : "");
-  const recipe = { tarball, images: made, withServers, withLintian: withDebianPackage };
+  const recipe = {
+    tarball,
+    images: made,
+    withServers,
+    withLintian: withDebianPackage,
+    withFaketime,
+  };
   const node = [process.execPath, "--conditions=@quorate/source", PROGRAM, JSON.stringify(recipe)];
   const { status } = spawnSync("unshare", [...NAMESPACES, "--", ...node], { stdio: "inherit" });
   if (status !== 0) throw new Error("the disks of the machines cannot be made");

@@ -30,6 +30,10 @@ export interface DebianMachine extends Host {
   powerOn(): Promise<void>;
   /** Everything on it ends at once. */
   powerCut(): Promise<void>;
+  /** Freezes all its processes during `work`. Its clocks go on. A power cut ends the pause. */
+  pauseDuring(work: () => Promise<void>): Promise<void>;
+  /** Its data disk completes no write during `work`. A power cut ends the stall. */
+  stallDiskDuring(work: () => Promise<void>): Promise<void>;
   /** Types `reboot`. Resolves when it is back. */
   reboot(): Promise<void>;
   /** Types `poweroff`. Resolves when it is off. */
@@ -57,14 +61,15 @@ export interface MachineOptions extends PowerSupplyOptions {
   /** One of `hosts`. */
   readonly host: Movable;
   readonly diskMb: number;
+  readonly hasDataDisk: boolean;
   /** All machines, for /etc/hosts. */
   readonly hosts: readonly Host[];
 }
 
 export async function makeMachine(options: MachineOptions): Promise<DebianMachine> {
-  const { host, dir, hosts, diskMb } = options;
+  const { host, dir, hosts, diskMb, hasDataDisk } = options;
   const { name } = host;
-  const disk = await makeDisk({ host, hosts, path: join(dir, name), sizeMb: diskMb });
+  const disk = await makeDisk({ host, hosts, path: join(dir, name), sizeMb: diskMb, hasDataDisk });
   const supply = makePowerSupply(options, disk);
   const root = join(dir, `${name}.root`);
   let backups = 0;
@@ -97,6 +102,17 @@ export async function makeMachine(options: MachineOptions): Promise<DebianMachin
       await up(boot);
     },
     powerCut: () => supply.cut(),
+    pauseDuring: (work) => supply.holdStill(work),
+    async stallDiskDuring(work) {
+      const dataDisk = disk.dataDisk();
+      if (dataDisk === null) throw new Error(`${name} has no data disk: use the option dataDisks`);
+      await dataDisk.freeze();
+      try {
+        await work();
+      } finally {
+        await dataDisk.thaw();
+      }
+    },
     async reboot() {
       const boot = supply.boots() + 1;
       await run("systemctl reboot");

@@ -4,6 +4,7 @@
 import { copyFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { installPackages, makeBare } from "./debian-images.ts";
+import { installFaketime } from "./faketime.ts";
 import { run, typeInto } from "./image-shell.ts";
 import type { Images } from "./images.ts";
 import { installLintian } from "./lintian.ts";
@@ -15,13 +16,19 @@ interface Options {
   readonly images: Images;
   readonly withServers: boolean;
   readonly withLintian: boolean;
+  readonly withFaketime: boolean;
 }
 
 const options = JSON.parse(process.argv[2] ?? "") as Options;
-const { tarball, images, withServers, withLintian } = options;
+const { tarball, images, withServers, withLintian, withFaketime } = options;
 await once(images.bare, "a Debian 12 with systemd", makeBare);
 if (withLintian) {
   await once(images.lintian, "a layer with lintian", (place) => installLintian(images.bare, place));
+}
+if (withFaketime) {
+  await once(images.faketime, "a layer with libfaketime", (place) =>
+    installFaketime(images.bare, place),
+  );
 }
 if (tarball !== "" || withServers) {
   await once(images.debian, "a Debian 12 with what a cluster needs", (root) =>

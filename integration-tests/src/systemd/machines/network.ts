@@ -2,6 +2,7 @@
 import { execFile } from "node:child_process";
 import { readlinkSync } from "node:fs";
 import { promisify } from "node:util";
+import { packetFilter } from "../../testbed/packet-filter.ts";
 
 const run = promisify(execFile);
 const BRIDGE = "lan0";
@@ -30,6 +31,33 @@ export async function plugIn(name: string, pid: number): Promise<void> {
   const peer = ["peer", "name", "eth0", "netns", String(pid)];
   await ip("link", "add", name, "type", "veth", ...peer);
   await ip("link", "set", name, "master", BRIDGE, "up");
+}
+
+/** Name of the switch port that a machine is plugged into. */
+export function portOf(machine: string): string {
+  return `to-${machine}`;
+}
+
+/** A blocked port keeps its carrier and forwards nothing, as during a spanning tree change. */
+export async function setForwarding(machine: string, isForwarding: boolean): Promise<void> {
+  const bridge = isForwarding ? ["master", BRIDGE] : ["nomaster"];
+  await ifPlugged(ip("link", "set", portOf(machine), ...bridge));
+}
+
+/** Drops that share of the IPv4 packets to the machine, at random; 0 ends the loss. */
+export async function setPacketLoss(machine: string, percent: number): Promise<void> {
+  const port = ["dev", portOf(machine)];
+  const program = packetFilter([{ direction: "in", peer: null, percent }]);
+  const filter = "egress handle 1 prio 1 protocol all bpf da bytecode".split(" ");
+  await ifPlugged(run("tc", ["qdisc", "replace", ...port, "clsact"]));
+  await ifPlugged(run("tc", ["filter", "replace", ...port, ...filter, program]));
+}
+
+/** The port of a machine that was switched off is gone, and comes back in its normal state. */
+async function ifPlugged(change: Promise<unknown>): Promise<void> {
+  await change.catch((error: unknown) => {
+    if (!/Cannot find device|No such device/.test(String(error))) throw error;
+  });
 }
 
 /**

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { makeControlGroup } from "./control-group.ts";
 import type { Disk, Host } from "./disk.ts";
-import { plugIn } from "./network.ts";
+import { plugIn, portOf } from "./network.ts";
 
 const FIRST_PROCESS = join(import.meta.dirname, "first-process.sh");
 const NAMESPACES = ["--mount", "--propagation", "private", "--pid", "--net", "--uts", "--ipc"];
@@ -33,7 +33,7 @@ export interface PowerSupply {
   pid(): number | null;
   on(): void;
   cut(): Promise<void>;
-  /** Nothing on the machine runs meanwhile. */
+  /** Nothing on the machine runs meanwhile, unless its power is cut and it boots again. */
   holdStill(work: () => Promise<void>): Promise<void>;
   remove(): void;
 }
@@ -50,7 +50,9 @@ export function makePowerSupply(options: PowerSupplyOptions, disk: Disk): PowerS
     DISK: disk.path,
     GROUP: group.path,
     SHARED_DISK: sharedDisk,
+    DATA_DISK: disk.dataDisk()?.path ?? "",
   };
+  const freeze = join(group.path, "cgroup.freeze");
   let powered = false;
   let boots = 0;
   let pid: number | null = null;
@@ -68,7 +70,7 @@ export function makePowerSupply(options: PowerSupplyOptions, disk: Disk): PowerS
     });
     const first = await childOf(child);
     if (first !== null) {
-      await plugIn(`to-${name}`, first).catch(() => undefined); // its power may be cut already
+      await plugIn(portOf(name), first).catch(() => undefined); // its power may be cut already
       pid = first;
     }
     const signal = await ended;
@@ -92,11 +94,12 @@ export function makePowerSupply(options: PowerSupplyOptions, disk: Disk): PowerS
     async cut() {
       powered = false;
       parent?.kill("SIGKILL"); // in its first moments the machine is not in its group yet
-      await group.kill();
+      // A process that waits for a frozen disk ends only after the thaw
+      await Promise.all([group.kill(), disk.dataDisk()?.thaw()]);
+      writeFileSync(freeze, "0");
       await running;
     },
     async holdStill(work) {
-      const freeze = join(group.path, "cgroup.freeze");
       writeFileSync(freeze, "1");
       try {
         await work();

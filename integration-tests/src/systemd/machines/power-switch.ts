@@ -23,6 +23,8 @@ export interface PowerSwitch {
   readonly address: string;
   /** Without those that only ask. */
   readonly commands: readonly PowerCommand[];
+  /** Answers every request with an error during `work`. */
+  failDuring(work: () => Promise<void>): Promise<void>;
   close(): void;
 }
 
@@ -30,7 +32,9 @@ export async function startPowerSwitch(
   machines: ReadonlyMap<string, DebianMachine>,
 ): Promise<PowerSwitch> {
   const commands: PowerCommand[] = [];
+  let isFailing = false;
   const answer = async (path: string, from: string): Promise<string> => {
+    if (isFailing) throw new Error("internal error");
     const [, what, node = ""] = path.split("/");
     if (what === "list") return [...machines.keys()].join("\n");
     const machine = machines.get(node);
@@ -57,6 +61,14 @@ export async function startPowerSwitch(
   return {
     address: TEST_ADDRESS,
     commands,
+    async failDuring(work) {
+      isFailing = true;
+      try {
+        await work();
+      } finally {
+        isFailing = false;
+      }
+    },
     close() {
       server.close();
       server.closeAllConnections();

@@ -1,0 +1,44 @@
+/**
+ * A cluster of three machines, made with `quorate init` and `quorate join` and otherwise left at its
+ * defaults: a fence device, and the group `web` of an address, a file system and nginx.
+ */
+import { makeBench } from "../machines/bench.ts";
+import { ADDRESS } from "../machines/files.ts";
+import type { DebianMachine } from "../machines/machine.ts";
+import { TEST_ADDRESS } from "../machines/network.ts";
+import { type ObservedCluster, observe } from "../machines/observe.ts";
+
+const RESOURCES = [
+  `quorate fence create power fence_test_power ip=${TEST_ADDRESS}`,
+  `quorate resource create address IPaddr2 ip=${ADDRESS} cidr_netmask=24 --group web`,
+  "quorate resource create disk Filesystem device=/dev/sdb directory=/var/www/html fstype=ext4 --group web",
+  "quorate resource create server nginx op monitor interval=2s --group web",
+];
+
+export interface DefaultClusterOptions {
+  /** Runs on each machine after its first boot, before Quorate is set up. */
+  readonly prepare?: (machine: DebianMachine) => Promise<void>;
+}
+
+/** Resolves when the group runs. Each machine has a data disk that can be stalled. */
+export async function startDefaultCluster(
+  options: DefaultClusterOptions = {},
+): Promise<ObservedCluster> {
+  const cluster = observe(await makeBench({ machines: 3, dataDisks: true }));
+  try {
+    const machines = [...cluster.machines.values()];
+    await Promise.all(machines.map((machine) => machine.powerOn()));
+    for (const machine of machines) await options.prepare?.(machine);
+    const first = cluster.machine("node1");
+    const output = await first.must("quorate init --cluster web");
+    const [join] = /quorate join \S+ --token \S+/.exec(output) ?? [];
+    if (join === undefined) throw new Error(`quorate init printed no join command: ${output}`);
+    await Promise.all(machines.slice(1).map((machine) => machine.must(join)));
+    for (const command of RESOURCES) await first.must(command);
+    await cluster.settled();
+    return cluster;
+  } catch (error) {
+    await cluster.close();
+    throw error;
+  }
+}

@@ -1,0 +1,62 @@
+/**
+ * Disturbances of the network and the processors. Each lasts as long as `work` does, and ends even
+ * if `work` fails. Machines can pause and stall their disks themselves, and the power switch fail.
+ */
+import { availableParallelism } from "node:os";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { DebianMachine } from "../machines/machine.ts";
+import { setForwarding, setPacketLoss } from "../machines/network.ts";
+
+type Work = () => Promise<void>;
+
+const HOGS_PER_CPU = 4;
+
+/** The switch forwards nothing from or to these nodes, nor between them and the power switch. */
+export async function blockPortsDuring(nodes: readonly string[], work: Work): Promise<void> {
+  try {
+    await Promise.all(nodes.map((node) => setForwarding(node, false)));
+    await work();
+  } finally {
+    await Promise.all(nodes.map((node) => setForwarding(node, true)));
+  }
+}
+
+/** Blocks the ports of all these nodes at once, each for its own time in ms. */
+export async function blockPortsFor(durationsMs: Readonly<Record<string, number>>): Promise<void> {
+  await Promise.all(
+    Object.entries(durationsMs).map(([node, ms]) => blockPortsDuring([node], () => sleep(ms))),
+  );
+}
+
+/** Each node loses that share of the packets sent to it. */
+export async function losePacketsDuring(
+  nodes: readonly string[],
+  percent: number,
+  work: Work,
+): Promise<void> {
+  try {
+    await Promise.all(nodes.map((node) => setPacketLoss(node, percent)));
+    await work();
+  } finally {
+    await Promise.all(nodes.map((node) => setPacketLoss(node, 0)));
+  }
+}
+
+/** Runs busy loops as services of the machine, several for each processor. */
+export async function hogCpuDuring(machine: DebianMachine, work: Work): Promise<void> {
+  const count = HOGS_PER_CPU * availableParallelism();
+  try {
+    await machine.must(`for i in $(seq ${count}); do
+      systemd-run --quiet --collect --unit cpu-hog-$i sh -c 'while :; do :; done' || exit
+    done`);
+    await work();
+  } finally {
+    await machine.run("systemctl stop 'cpu-hog-*'"); // fails if the machine was switched off
+  }
+}
+
+/** Stalls the data disks of all these machines. */
+export function stallDisksDuring(machines: readonly DebianMachine[], work: Work): Promise<void> {
+  const [first, ...rest] = machines;
+  return first === undefined ? work() : first.stallDiskDuring(() => stallDisksDuring(rest, work));
+}

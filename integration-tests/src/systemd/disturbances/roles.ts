@@ -1,0 +1,45 @@
+/** Finds the DC and the node that runs the group `web`, and moves the group. */
+import { expect } from "vitest";
+import type { ObservedCluster } from "../machines/observe.ts";
+
+const MOVE_MS = 2 * 60_000;
+
+export interface Roles {
+  readonly dc: string;
+  /** Runs the group, and is not the DC. */
+  readonly active: string;
+  /** The third node. */
+  readonly spare: string;
+}
+
+/** Gives each of the three nodes one role, moving the group off the DC if necessary. */
+export async function separateRoles(cluster: ObservedCluster): Promise<Roles> {
+  await cluster.settled();
+  const dc = await dcNode(cluster);
+  const others = [...cluster.machines.keys()].filter((name) => name !== dc);
+  if ((await activeNode(cluster)) === dc) await moveGroup(cluster, others[0]!);
+  const active = await activeNode(cluster);
+  return { dc, active, spare: others.find((name) => name !== active)! };
+}
+
+/** Leaves no constraint behind: a stickiness keeps the group on the node. */
+export async function moveGroup(cluster: ObservedCluster, node: string): Promise<void> {
+  if ((await activeNode(cluster)) === node) return;
+  await cluster.machine(node).must(`set -e
+    quorate resource set-meta web resource-stickiness 1
+    quorate resource move web ${node}`);
+  await expect.poll(() => activeNode(cluster), { timeout: MOVE_MS }).toBe(node);
+  await cluster.machine(node).must("quorate resource clear web");
+  await cluster.settled();
+}
+
+/** The node that runs nginx, as `asked` reports it; "nowhere" if none does. */
+export async function activeNode(cluster: ObservedCluster, asked?: string): Promise<string> {
+  const { resources } = await cluster.status(asked);
+  return resources.find(({ id }) => id === "web")?.children.at(-1)?.nodes[0] ?? "nowhere";
+}
+
+/** The DC, as `asked` reports it; "none" during an election. */
+export async function dcNode(cluster: ObservedCluster, asked?: string): Promise<string> {
+  return (await cluster.status(asked)).dc ?? "none";
+}

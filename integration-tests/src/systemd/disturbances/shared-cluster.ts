@@ -1,0 +1,41 @@
+/** One cluster for all tests of a file. */
+import { afterAll, afterEach, beforeEach } from "vitest";
+import { saveLogs } from "../machines/logs.ts";
+import type { ObservedCluster } from "../machines/observe.ts";
+import { type DefaultClusterOptions, startDefaultCluster } from "./default-cluster.ts";
+
+/** Limit for one test, and for building the cluster, on a busy machine. */
+export const LIMIT_MS = 10 * 60_000;
+/** The `pause-tolerance` that `quorate init` chooses in a container. */
+export const TOLERANCE_MS = 10_000;
+const RECOVERY_MS = 30_000;
+
+/**
+ * Registers the hooks, and returns a getter for use inside tests. A failed test leaves its logs in
+ * the temporary directory; if it also leaves the cluster broken, the next test gets a new one.
+ */
+export function shareCluster(options: DefaultClusterOptions = {}): () => ObservedCluster {
+  let cluster: ObservedCluster | null = null;
+  const close = async (): Promise<void> => {
+    await cluster?.close();
+    cluster = null;
+  };
+  beforeEach(async () => {
+    cluster ??= await startDefaultCluster(options);
+  }, LIMIT_MS);
+  afterEach(async ({ task }) => {
+    if (cluster === null || task.result?.state !== "fail") return;
+    const isHealthy = await cluster.settled(RECOVERY_MS).then(
+      () => true,
+      () => false,
+    );
+    const dir = await saveLogs(cluster, "quorate-disturbance-");
+    process.stdout.write(`Logs of "${task.name}": ${dir}\n`);
+    if (!isHealthy) await close();
+  }, LIMIT_MS);
+  afterAll(close, LIMIT_MS);
+  return () => {
+    if (cluster === null) throw new Error("the shared cluster exists only while a test runs");
+    return cluster;
+  };
+}

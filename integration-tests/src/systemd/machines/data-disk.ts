@@ -1,0 +1,64 @@
+/** A disk for /var/lib/quorate on a loop device of its own, so that a test can stall its writes. */
+import { execFile, spawnSync } from "node:child_process";
+import { chmodSync, mkdirSync, rmSync, rmdirSync } from "node:fs";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { loopDevicesIn } from "../../testbed/loop-devices.ts";
+
+const run = promisify(execFile);
+const SIZE = "512M";
+const IMAGE_SUFFIX = ".data.img";
+
+export interface DataDisk {
+  /** Where the test has it mounted. The machine bind-mounts this directory when it boots. */
+  readonly path: string;
+  /** Blocks every write until `thaw`. Reads go on. */
+  freeze(): Promise<void>;
+  /** Does nothing if the disk is not frozen. */
+  thaw(): Promise<void>;
+  remove(): Promise<void>;
+}
+
+/** `base`: path without a suffix, for the image file and the mount point. */
+export async function makeDataDisk(base: string): Promise<DataDisk> {
+  const [image, path] = [`${base}${IMAGE_SUFFIX}`, `${base}.data`];
+  await run("truncate", ["-s", SIZE, image]);
+  await run("mkfs.ext4", ["-q", "-F", "-m", "0", image]);
+  mkdirSync(path, { recursive: true });
+  await run("mount", ["-o", "loop", image, path]);
+  rmdirSync(join(path, "lost+found"));
+  chmodSync(path, 0o700);
+  let isFrozen = false;
+  const thaw = async (): Promise<void> => {
+    if (!isFrozen) return;
+    isFrozen = false;
+    await run("fsfreeze", ["--unfreeze", path]);
+  };
+  return {
+    path,
+    async freeze() {
+      await run("fsfreeze", ["--freeze", path]);
+      isFrozen = true;
+    },
+    thaw,
+    async remove() {
+      await thaw();
+      await run("umount", ["--lazy", path]);
+      rmSync(image);
+    },
+  };
+}
+
+/**
+ * Thaws the data disks that a killed run left in `dir`. A frozen file system outlives its last
+ * mount, and a process that waits for it cannot be killed.
+ */
+export function thawDataDisks(dir: string): void {
+  const script = 'mount "$1" "$2" && fsfreeze --unfreeze "$2"';
+  for (const { device, file } of loopDevicesIn(dir)) {
+    // fsfreeze fails for a disk that is not frozen, which is as good
+    if (file.includes(IMAGE_SUFFIX)) {
+      spawnSync("unshare", ["--mount", "sh", "-c", script, "sh", device, dir]);
+    }
+  }
+}

@@ -1,0 +1,22 @@
+/** Saves the journals of the machines where they outlive the test. */
+import { mkdtempSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { ObservedCluster } from "./observe.ts";
+
+const LIMIT_MS = 30_000;
+
+/** Returns the new folder, whose name begins with `prefix`. It also has the cluster's events. */
+export async function saveLogs(cluster: ObservedCluster, prefix: string): Promise<string> {
+  const dir = mkdtempSync(join(tmpdir(), prefix));
+  const events = cluster.events
+    .find({})
+    .map(({ atMs, type, message }) => `${new Date(atMs).toISOString()} ${type} ${message}\n`);
+  writeFileSync(join(dir, "events.log"), events.join(""));
+  for (const machine of cluster.machines.values()) {
+    const command = "journalctl --no-pager -o short-precise; quorate status";
+    const { stdout } = await machine.run(command, LIMIT_MS);
+    writeFileSync(join(dir, `${machine.name}.log`), stdout);
+  }
+  return dir;
+}
