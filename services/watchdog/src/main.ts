@@ -7,7 +7,7 @@ import {
   runUntilSignal,
   serviceAddress,
   startService,
-  unaryCall,
+  strictUnaryCall,
 } from "@quorate/runtime";
 import { WatchdogServiceClient, standingFromProto } from "@quorate/wire";
 import { openWatchdog } from "./device.ts";
@@ -41,7 +41,7 @@ await runUntilSignal({
       ask: async (session, { number, resetsWithinMs }) => {
         const word = resetsWithinMs === null ? {} : { resetsWithinMs };
         const request = { bootId, session, number, ...word };
-        const answer = await unaryCall(client, "mayLive", request, ANSWER_MS);
+        const answer = await strictUnaryCall(client, "mayLive", request, ANSWER_MS);
         const standing = standingFromProto(answer.standing);
         return { standing, announcedMs: answer.announcedMs ?? null };
       },

@@ -7,6 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type NatsConnection, connect, credsAuthenticator, errors } from "@nats-io/transport-node";
 import { QuorateError, reasonOf } from "@quorate/core";
 import { deferred } from "../deferred.ts";
+import { TimeLimit } from "../time-limit.ts";
 import { untilNext } from "../timers.ts";
 
 /** Certificates of mutual TLS: paths of PEM files. */
@@ -235,7 +236,12 @@ async function answersPing(link: Link): Promise<boolean> {
     () => void (answered = true),
     () => undefined,
   );
-  await Promise.race([pong, sleep(PING_TIMEOUT_MS, undefined, { ref: false })]);
+  // The local server is paused together with this process, and must have its time afterwards
+  const late = deferred<undefined>();
+  const onExpiry = (): void => late.resolve(undefined);
+  const limit = new TimeLimit(PING_TIMEOUT_MS, { onExpiry, ref: false });
+  await Promise.race([pong, late.promise]);
+  limit.cancel();
   // When this process itself was held up, the answer may be waiting behind the timer.
   if (!answered) await Promise.race([pong, sleep(50, undefined, { ref: false })]);
   return answered;

@@ -6,6 +6,7 @@
 import { setImmediate as nextRound, setTimeout as sleep } from "node:timers/promises";
 import { reasonOf } from "@quorate/core";
 import { deferred } from "../deferred.ts";
+import { TimeLimit } from "../time-limit.ts";
 import { groupAlive, killGroup } from "./process-group.ts";
 
 export interface RunOptions {
@@ -15,6 +16,8 @@ export interface RunOptions {
   readonly env: Record<string, string>;
   readonly stdin?: string;
   readonly timeoutMs: number;
+  /** Pauses of the machine do not count against `timeoutMs`; see `TimeLimit`. Default: they do. */
+  readonly excludesPauses?: boolean;
   /** Characters kept of each stream, the last ones. Default: `OUTPUT_LENGTH_MAX`. */
   readonly outputLimit?: number;
   /** How long `lateStderr` listens to what the process leaves running. Default 0. */
@@ -116,17 +119,17 @@ export function supervise(child: Spawned, options: RunOptions, startedAt: number
   const stdout = keepTail(child.stdout, options.outputLimit ?? OUTPUT_LENGTH_MAX);
   const stderr = keepTail(child.stderr, options.outputLimit ?? OUTPUT_LENGTH_MAX);
   const { promise: lateStderr, resolve: endLate } = deferred<string>();
-  const timer = setTimeout(() => {
+  const cancelLimit = startLimit(options, () => {
     timedOut = true;
     kill();
-  }, options.timeoutMs);
+  });
   if (options.signal?.aborted === true) kill();
   options.signal?.addEventListener("abort", kill);
 
   const finish = async (): Promise<RunResult> => {
     // One that waits for a disk does not exit, whatever it is sent
     const { code, signal, spawnError = null } = await Promise.race([child.exited, unkillable]);
-    clearTimeout(timer);
+    cancelLimit();
     options.signal?.removeEventListener("abort", kill);
     for (let round = 0; round < DRAIN_ROUNDS; round += 1) await nextRound();
     if (patience !== null && (code !== null || signal !== null)) await groupGone(child.pid());
@@ -154,6 +157,16 @@ export function supervise(child: Spawned, options: RunOptions, startedAt: number
     lateStderr,
     kill,
   };
+}
+
+/** Returns the function that cancels it. */
+function startLimit({ timeoutMs, excludesPauses }: RunOptions, onExpiry: () => void): () => void {
+  if (excludesPauses === true) {
+    const limit = new TimeLimit(timeoutMs, { onExpiry });
+    return () => limit.cancel();
+  }
+  const timer = setTimeout(onExpiry, timeoutMs);
+  return () => clearTimeout(timer);
 }
 
 /** Kill can meet a member that is just forking, so it is repeated until nobody is left. */

@@ -6,6 +6,7 @@ import { chmodSync, rmSync } from "node:fs";
 import { type Socket, createServer } from "node:net";
 import { reasonOf } from "@quorate/core";
 import type { Logger } from "../logger.ts";
+import { TimeLimit } from "../time-limit.ts";
 import { SOCKET_MODE, removeStaleSocket } from "./rpc-server.ts";
 
 export interface LineServer {
@@ -24,7 +25,7 @@ export interface LineServerOptions {
 const CONNECTIONS_MAX = 256;
 const LINE_MAX = 1_048_576;
 /** A client says its line at once; the answer may wait for a majority. */
-const IDLE_MS = 30_000;
+const CONNECTION_MS = 30_000;
 
 /** @throws QuorateError QUORATE_EXISTS when another process serves the socket. */
 export async function serveLines({
@@ -39,7 +40,8 @@ export async function serveLines({
     open.add(socket);
     let heard = "";
     socket.setEncoding("utf8");
-    socket.setTimeout(IDLE_MS, () => socket.destroy());
+    const limit = new TimeLimit(CONNECTION_MS, { onExpiry: () => socket.destroy() });
+    socket.on("close", () => limit.cancel());
     socket.on("error", (error) =>
       log.debug({ why: reasonOf(error) }, "a client of the socket went"),
     );

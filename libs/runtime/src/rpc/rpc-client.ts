@@ -3,10 +3,13 @@ import {
   type ChannelCredentials,
   type ChannelOptions,
   type ClientReadableStream,
+  type ClientUnaryCall,
   Metadata,
   type ServiceError,
   credentials,
 } from "@grpc/grpc-js";
+import { QuorateError } from "@quorate/core";
+import { PAUSE_EXTENSION_MS_MAX, TimeLimit } from "../time-limit.ts";
 import { type RpcProof, proofInterceptor } from "./rpc-proof.ts";
 import { quorateErrorOf } from "./rpc-status.ts";
 
@@ -77,10 +80,10 @@ type Unary<Method> =
   Method extends UnaryMethod<infer Req, infer Res> ? { request: Req; response: Res } : never;
 
 /**
- * One call of `method`. Rejects with the QuorateError of the server, or with QUORATE_TIMEOUT or
- * QUORATE_DISCONNECTED, after which the outcome is unknown. `name`: of the call, in errors.
+ * Like `unaryCall`, but pauses of this machine count against `timeoutMs`: for an answer that is
+ * valid only for a limited time.
  */
-export function unaryCall<C, M extends keyof C & string>(
+export function strictUnaryCall<C, M extends keyof C & string>(
   client: C,
   method: M,
   request: Unary<C[M]>["request"],
@@ -94,6 +97,36 @@ export function unaryCall<C, M extends keyof C & string>(
       if (error === null) resolve(response);
       else reject(quorateErrorOf(error, name));
     });
+  });
+}
+
+/**
+ * One call of `method`. Rejects with the QuorateError of the server, or with QUORATE_TIMEOUT or
+ * QUORATE_DISCONNECTED, after which the outcome is unknown. `name`: of the call, in errors. Pauses
+ * of this machine do not count against `timeoutMs`.
+ */
+export function unaryCall<C, M extends keyof C & string>(
+  client: C,
+  method: M,
+  request: Unary<C[M]>["request"],
+  timeoutMs: number,
+  name: string = method,
+): Promise<Unary<C[M]>["response"]> {
+  const call = client[method] as UnaryMethod<typeof request, Unary<C[M]>["response"]>;
+  // The server enforces the deadline too, so it must allow for the longest extension
+  const options = { deadline: Date.now() + timeoutMs + PAUSE_EXTENSION_MS_MAX };
+  return new Promise((resolve, reject) => {
+    const pending = call.call(client, request, new Metadata(), options, (error, response) => {
+      limit.cancel();
+      if (error === null) resolve(response);
+      else reject(quorateErrorOf(error, name));
+    }) as ClientUnaryCall;
+    const onExpiry = (): void => {
+      const seconds = Number((timeoutMs / 1_000).toFixed(1));
+      reject(new QuorateError("QUORATE_TIMEOUT", `${name}: no answer within ${seconds} s`));
+      pending.cancel();
+    };
+    const limit = new TimeLimit(timeoutMs, { onExpiry });
   });
 }
 

@@ -1,7 +1,7 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { isatty } from "node:tty";
 import { QUORATE_ERRORS, type QuorateError } from "@quorate/core";
 import type { Logger } from "../logger.ts";
+import { TimeLimit } from "../time-limit.ts";
 import { createMemoryLock } from "./memory-lock.ts";
 import { honourNice } from "./nice.ts";
 import { Reloads } from "./reloads.ts";
@@ -72,12 +72,14 @@ export async function runUntilSignal(lifecycle: Lifecycle): Promise<never> {
   lockMemory?.(); // the start has added threads and libraries
   void settings?.started().then(() => reloads?.begin()); // a slow disk must not delay the stop
   log.info({ signal: await stopping }, "stopping");
-  void sleep(deadlineMs).then(() => crash(null, `stop took longer than ${deadlineMs} ms`));
+  const onExpiry = (): void => crash(null, `stop took longer than ${deadlineMs} ms`);
+  const limit = new TimeLimit(deadlineMs, { onExpiry });
   await reloads?.end();
   for (const [name, run] of stop) {
     await run();
     log.info({ step: name }, "stopped");
   }
+  limit.cancel();
   process.exit(0);
 }
 

@@ -7,13 +7,7 @@ import { isQuorateError } from "@quorate/core";
 import type { RunOutcome } from "@quorate/executor";
 import { type FenceDevice, readActionOptions } from "@quorate/fencing-gateway";
 import { OCF_EXIT } from "@quorate/ocf";
-import {
-  createRpcClient,
-  deferred,
-  serviceAddress,
-  systemClock,
-  unaryCall,
-} from "@quorate/runtime";
+import { TimeLimit, createRpcClient, deferred, serviceAddress, unaryCall } from "@quorate/runtime";
 import {
   FencingGatewayServiceClient,
   fenceReplyFromProto,
@@ -44,25 +38,36 @@ export function createFenceDeviceRunner({ run, node }: { run: string; node: stri
     serviceAddress(run, "fencing-gateway"),
   );
 
-  /** A gateway that restarts is no failure of the device: it is asked again while there is time. */
+  /**
+   * A gateway that restarts is no failure of the device: it is asked again while there is time. The
+   * same goes for a failure during a pause of the machine, which the gateway's limits do count.
+   */
   async function ask(request: SpawnRequest, wanted: () => boolean): Promise<RunOutcome> {
     const own = readActionOptions(deviceOf(request), "monitor").timeoutMs;
-    const untilMs = systemClock.nowMs() + (own ?? request.operation.timeoutMs);
-    for (;;) {
-      const { outcome, askAgain } = await askOnce(
-        request,
-        Math.max(1, Math.round(untilMs - systemClock.nowMs())),
-      );
-      if (!askAgain || !wanted() || systemClock.nowMs() + RETRY_MS >= untilMs) return outcome;
-      await sleep(RETRY_MS);
+    let timeoutMs = own ?? request.operation.timeoutMs;
+    const limit = new TimeLimit(timeoutMs);
+    const firstId = `${node}/${request.session}/${request.callId}`;
+    let fenceId = firstId;
+    try {
+      for (let attempt = 1; ; attempt += 1) {
+        const extensionMs = limit.extensionMs();
+        const { outcome, askAgain } = await askOnce(request, fenceId, timeoutMs);
+        const failedInPause = outcome !== UP && limit.extensionMs() > extensionMs;
+        if (!(askAgain || failedInPause) || !wanted() || limit.leftMs() <= RETRY_MS) return outcome;
+        // The gateway must not take the new request for a duplicate of the one that failed
+        if (failedInPause) fenceId = `${firstId}.${attempt}`;
+        await sleep(RETRY_MS);
+        timeoutMs = Math.max(1, Math.round(limit.leftMs()));
+      }
+    } finally {
+      limit.cancel();
     }
   }
 
-  async function askOnce(asked: SpawnRequest, timeoutMs: number): Promise<Answer> {
-    const { session, callId, authority } = asked;
+  async function askOnce(asked: SpawnRequest, fenceId: string, timeoutMs: number): Promise<Answer> {
     const request = fenceRequestToProto({
-      authority,
-      fenceId: `${node}/${session}/${callId}`,
+      authority: asked.authority,
+      fenceId,
       action: "monitor",
       target: null,
       targetBootId: null,

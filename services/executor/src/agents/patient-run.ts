@@ -8,6 +8,7 @@ import {
   type RunOptions,
   type RunResult,
   type RunningProcess,
+  TimeLimit,
   runProcess,
 } from "@quorate/runtime";
 
@@ -15,30 +16,31 @@ const PASSING = /\b(?:EAGAIN|EMFILE|ENFILE|ENOMEM|ETXTBSY)\b/;
 const PAUSE_MS = { first: 50, max: 1_000 };
 
 /**
- * Like `runProcess`, within the same time. When no process could be started until it was over, the
- * result has both `timedOut` and `spawnError`.
+ * Like `runProcess`, within the same time, not counting pauses of the machine. When no process
+ * could be started until it was over, the result has both `timedOut` and `spawnError`.
  */
 export function runPatiently(
   options: Omit<RunOptions, "stdin">,
   start: ProcessStarter["run"] = runProcess,
 ): RunningProcess {
-  const untilMs = performance.now() + options.timeoutMs;
   const given = new AbortController();
-  let running = start(options);
+  const limit = new TimeLimit(options.timeoutMs);
+  const attempt = (timeoutMs: number): RunningProcess =>
+    start({ ...options, timeoutMs, excludesPauses: true });
+  let running = attempt(options.timeoutMs);
 
   async function result(): Promise<RunResult> {
     for (let pauseMs = PAUSE_MS.first; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.max)) {
       const ended = await running.result;
       if (ended.spawnError === null || !PASSING.test(ended.spawnError)) return ended;
-      const leftMs = untilMs - performance.now();
-      if (leftMs <= pauseMs) return { ...ended, timedOut: true };
+      if (limit.leftMs() <= pauseMs) return { ...ended, timedOut: true };
       await sleep(pauseMs, undefined, { signal: given.signal }).catch(() => undefined);
       if (given.signal.aborted) return ended;
-      running = start({ ...options, timeoutMs: Math.max(1, Math.floor(leftMs - pauseMs)) });
+      running = attempt(Math.max(1, Math.floor(limit.leftMs())));
     }
   }
 
-  const ended = result();
+  const ended = result().finally(() => limit.cancel());
   return {
     get pid() {
       return running.pid;

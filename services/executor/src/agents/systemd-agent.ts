@@ -9,7 +9,7 @@ import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Operation, RunOutcome } from "@quorate/executor";
 import { AGENT_PATH, OCF_EXIT, ocfCodeOfLsb } from "@quorate/ocf";
-import { type RunResult, type RunningProcess, groupAlive } from "@quorate/runtime";
+import { type RunResult, type RunningProcess, TimeLimit, groupAlive } from "@quorate/runtime";
 import {
   type AgentRun,
   type AgentRunner,
@@ -89,7 +89,7 @@ class UnitRun {
   readonly #unit: string;
   readonly #request: SpawnRequest;
   readonly #options: SystemdOptions;
-  readonly #untilMs: number;
+  readonly #limit: TimeLimit;
   #process: RunningProcess | null = null;
   #timedOut = false;
   #killed = false;
@@ -99,7 +99,7 @@ class UnitRun {
     this.#unit = unit;
     this.#request = request;
     this.#options = options;
-    this.#untilMs = performance.now() + request.operation.timeoutMs;
+    this.#limit = new TimeLimit(request.operation.timeoutMs);
   }
 
   begin(change: "start" | "stop" | "reload" | null): AgentRun {
@@ -112,6 +112,7 @@ class UnitRun {
       this.#process?.kill();
     };
     const ended = outcome.then((result) => {
+      this.#limit.cancel();
       this.#tellSystemd(result);
       const lingeringGroup = this.#lingeringGroup();
       return { outcome: result, lingeringGroup, missing: this.#missing };
@@ -175,10 +176,10 @@ class UnitRun {
       state = result.stdout.trim();
       const activity = ACTIVITY.get(state);
       if (activity === "running" || activity === "stopped") return { activity, state };
-      const nowMs = performance.now();
+      const nowMs = performance.now() - this.#limit.extensionMs(); // without pauses
       silentSinceMs = activity === undefined ? (silentSinceMs ?? nowMs) : null;
       this.#missing = activity === undefined ? whatIsMissing(result) : null;
-      const over = this.#killed || nowMs + SETTLE_MS >= this.#untilMs;
+      const over = this.#killed || this.#limit.leftMs() <= SETTLE_MS;
       if (silentSinceMs !== null && (over || nowMs - silentSinceMs >= SILENCE_MS_MAX))
         return done(OCF_EXIT.error, this.#unknown(result));
       if (over) return this.#unsettled(state);
@@ -211,7 +212,7 @@ class UnitRun {
   }
 
   #systemctl(args: readonly string[]): RunningProcess {
-    const timeoutMs = Math.max(1, Math.ceil(this.#untilMs - performance.now()));
+    const timeoutMs = Math.max(1, Math.ceil(this.#limit.leftMs()));
     const env = { PATH: AGENT_PATH, LC_ALL: "C", ...runMarker(this.#request) };
     this.#process = runPatiently({
       command: this.#options.systemctl,

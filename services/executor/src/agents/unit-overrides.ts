@@ -178,7 +178,7 @@ export class UnitOverrides {
   async #systemctl(args: readonly string[], timeoutMs: number): Promise<string> {
     const { systemctl: command } = this.#options;
     const env = { PATH: AGENT_PATH, LC_ALL: "C" };
-    const result = await runProcess({ command, args, env, timeoutMs }).result;
+    const result = await runProcess({ command, args, env, timeoutMs, excludesPauses: true }).result;
     if (result.code === 0) return result.stdout;
     const why = result.timedOut ? `no end within ${timeoutMs} ms` : result.stderr.trim();
     throw new QuorateError(

@@ -10,6 +10,7 @@ import { QuorateError } from "@quorate/core";
 import {
   type LineServer,
   type Logger,
+  TimeLimit,
   type WorkerHandle,
   deferred,
   serveLines,
@@ -69,7 +70,7 @@ export async function serveToolCalls({
 interface Open {
   readonly resolve: (answer: string) => void;
   readonly reject: (error: Error) => void;
-  readonly timer: NodeJS.Timeout;
+  readonly limit: TimeLimit;
 }
 
 class Desk {
@@ -92,7 +93,7 @@ class Desk {
     const id = ++this.#last;
     const { promise, resolve, reject } = deferred<string>();
     const late = (): void => this.#giveUp(`no answer within ${ANSWER_MS} ms`);
-    this.#open.set(id, { resolve, reject, timer: setTimeout(late, ANSWER_MS) });
+    this.#open.set(id, { resolve, reject, limit: new TimeLimit(ANSWER_MS, { onExpiry: late }) });
     this.#thread ??= this.#start();
     this.#thread.post({ id, line });
     return promise;
@@ -123,7 +124,7 @@ class Desk {
     const open = this.#open.get(id);
     if (open === undefined) return;
     this.#open.delete(id);
-    clearTimeout(open.timer);
+    open.limit.cancel();
     if (answer === null) open.reject(new QuorateError("QUORATE_DISCONNECTED", why));
     else open.resolve(answer);
     if (this.#open.size > 0) return;
@@ -142,8 +143,8 @@ class Desk {
   }
 
   #end(why: string): void {
-    for (const { reject, timer } of this.#open.values()) {
-      clearTimeout(timer);
+    for (const { reject, limit } of this.#open.values()) {
+      limit.cancel();
       reject(new QuorateError("QUORATE_DISCONNECTED", why));
     }
     this.#open.clear();

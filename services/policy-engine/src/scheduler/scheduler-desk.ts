@@ -6,7 +6,7 @@
 import type { DecisionAbout, EngineInput } from "@quorate/policy-engine";
 import { type Cib, type XmlElement, differenceOf } from "@quorate/cib";
 import type { Finding } from "@quorate/core";
-import { type Logger, type WorkerHandle, startWorker } from "@quorate/runtime";
+import { type Logger, TimeLimit, type WorkerHandle, startWorker } from "@quorate/runtime";
 import type { DecisionRecord } from "../store/decision-record.ts";
 import type { CibMessage, ScheduleReply, ScheduleRequest } from "./scheduler-thread.ts";
 
@@ -51,7 +51,7 @@ export function createSchedulerDesk(options: SchedulerDeskOptions): SchedulerDes
 
 class Desk {
   readonly #options: SchedulerDeskOptions;
-  readonly #open: Map<number, NodeJS.Timeout> = new Map();
+  readonly #open: Map<number, TimeLimit> = new Map();
   /** Started when it is needed: after a failure, with the next question. */
   #thread: WorkerHandle<ScheduleRequest> | null = null;
   /** The document that the thread has; null: none yet. */
@@ -67,13 +67,9 @@ class Desk {
 
   ask(token: number, cib: Cib, wallMs: number, about: DecisionAbout | null): void {
     if (this.#closed) return;
-    this.#open.set(
-      token,
-      setTimeout(
-        () => this.#replace(`it took more than ${this.#options.timeoutMs} ms`),
-        this.#options.timeoutMs,
-      ),
-    );
+    const { timeoutMs } = this.#options;
+    const onExpiry = (): void => this.#replace(`it took more than ${timeoutMs} ms`);
+    this.#open.set(token, new TimeLimit(timeoutMs, { onExpiry }));
     this.#thread ??= this.#start();
     this.#thread.post({ kind: "schedule", token, cib: this.#tell(cib), wallMs, about });
   }
@@ -86,7 +82,7 @@ class Desk {
 
   async close(): Promise<void> {
     this.#closed = true;
-    for (const timer of this.#open.values()) clearTimeout(timer);
+    for (const limit of this.#open.values()) limit.cancel();
     this.#open.clear();
     await this.#thread?.terminate();
   }
@@ -138,7 +134,7 @@ class Desk {
   }
 
   #forget(token: number): boolean {
-    clearTimeout(this.#open.get(token));
+    this.#open.get(token)?.cancel();
     return this.#open.delete(token);
   }
 

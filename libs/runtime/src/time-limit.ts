@@ -1,0 +1,86 @@
+/**
+ * A time limit that does not count time during which this thread was not running. The monotonic
+ * clock keeps running through a cgroup freeze and through many VM pauses, so an ordinary timer
+ * expires on resume, before the work that it guards has had its time.
+ *
+ * The limit checks the clock periodically. A check that comes late reveals a pause, and the whole
+ * interval since the previous check is then not counted. Nothing runs while no limit is pending.
+ */
+
+/** The most that pauses add to one limit, so that a starved machine still times out. */
+export const PAUSE_EXTENSION_MS_MAX = 180_000;
+
+const CHECK_MS = 200;
+/** A check that is later than this was delayed by a pause, not by ordinary scheduling. */
+const LATE_MS = 100;
+
+export interface TimeLimitOptions {
+  /** Called once, from a timer, unless the limit is cancelled first. */
+  readonly onExpiry?: () => void;
+  /** Default: `PAUSE_EXTENSION_MS_MAX`. */
+  readonly extensionMsMax?: number;
+  /** Whether the pending limit keeps the process alive. Default: true. */
+  readonly ref?: boolean;
+}
+
+export class TimeLimit {
+  readonly #options: TimeLimitOptions;
+  /** The deadline without extensions. */
+  readonly #endMs: number;
+  #extensionMs = 0;
+  #checkedMs: number;
+  /** When the next check is due. */
+  #dueMs = 0;
+  #timer: NodeJS.Timeout | null = null;
+
+  /** Starts at once. Call `cancel` when the guarded work has ended. */
+  constructor(limitMs: number, options: TimeLimitOptions = {}) {
+    this.#options = options;
+    this.#checkedMs = performance.now();
+    this.#endMs = this.#checkedMs + limitMs;
+    this.#schedule(limitMs);
+  }
+
+  /** Time that remains; 0 when the limit has expired. */
+  leftMs(): number {
+    const nowMs = this.#observe();
+    return Math.max(0, this.#endMs + this.#extensionMs - nowMs);
+  }
+
+  /** How much pauses have added so far. */
+  extensionMs(): number {
+    this.#observe();
+    return this.#extensionMs;
+  }
+
+  cancel(): void {
+    if (this.#timer !== null) clearTimeout(this.#timer);
+    this.#timer = null;
+  }
+
+  /** Accounts for a pause, also when I/O is handled before the overdue timer. Returns the time. */
+  #observe(): number {
+    const nowMs = performance.now();
+    if (this.#timer !== null && nowMs - this.#dueMs > LATE_MS) {
+      const { extensionMsMax = PAUSE_EXTENSION_MS_MAX } = this.#options;
+      this.#extensionMs = Math.min(extensionMsMax, this.#extensionMs + nowMs - this.#checkedMs);
+      this.#dueMs = nowMs;
+    }
+    this.#checkedMs = nowMs;
+    return nowMs;
+  }
+
+  #schedule(leftMs: number): void {
+    const delayMs = Math.min(CHECK_MS, Math.ceil(leftMs));
+    this.#dueMs = this.#checkedMs + delayMs;
+    this.#timer = setTimeout(() => this.#check(), delayMs);
+    if (this.#options.ref === false) this.#timer.unref();
+  }
+
+  #check(): void {
+    const leftMs = this.leftMs();
+    if (leftMs > 0) return this.#schedule(leftMs);
+    this.#timer = null;
+    this.#options.onExpiry?.();
+  }
+}
