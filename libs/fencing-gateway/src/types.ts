@@ -33,6 +33,11 @@ export interface FenceRequest {
    * from an older DC: all devices share `timeoutMs`.
    */
   readonly deviceTimeoutMs?: number;
+  /**
+   * A power check that only shortens a wait. It gives way to any power command for the same device
+   * or target, and is then `refused`. An advisory request without devices aborts all such checks.
+   */
+  readonly isAdvisory?: true;
 }
 
 /**

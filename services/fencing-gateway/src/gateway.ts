@@ -38,7 +38,13 @@ export function createGateway({ core, store, adapters, log, clock }: GatewayPart
       write: (change, written) =>
         void persistFencing(store, change).then(() => written(null), written),
     },
-    devices: { run: (run, onResult) => void adapters.run(run).then(onResult) },
+    devices: {
+      run(run, onResult) {
+        const abort = new AbortController();
+        void adapters.run(run, abort.signal).then(onResult);
+        return () => abort.abort();
+      },
+    },
     chance: () => randomInt(CHANCES) / CHANCES,
     onCrash: crash,
   });

@@ -73,7 +73,7 @@ async function startAlone(): Promise<void> {
     retryMs: 50,
   });
   // Whoever would be told something already has been
-  const progress = { part: partToProto("executor") };
+  const progress = { part: partToProto("executor"), diskWaitMs: 0 };
   await unaryCall(client, "reportProgress", progress, PATIENCE.timeout);
   closers.push(
     () => service.close(),

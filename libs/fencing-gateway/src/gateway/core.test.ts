@@ -83,6 +83,8 @@ interface World {
   trace: string[];
   /** Details of replies. */
   told: string[];
+  /** How long an aborted run takes to end; null: it ignores the abort. */
+  abortMs: number | null;
   /** Runs in flight and when they end. */
   due: { atMs: number; input: FencingInput }[];
 }
@@ -94,9 +96,11 @@ function play(
     inputs: { atMs: number; input: FencingInput }[];
     answers: (run: DeviceRun) => string;
     untilMs?: number;
+    abortMs?: number | null;
   },
 ): World {
-  const world: World = { nowMs: 0, trace: [], told: [], due: [...script.inputs] };
+  const { abortMs = 20 } = script;
+  const world: World = { nowMs: 0, trace: [], told: [], abortMs, due: [...script.inputs] };
   for (let steps = 0; steps < 5_000; steps += 1) {
     world.due.sort((a, b) => a.atMs - b.atMs);
     const wakeMs = core.nextWakeMs() ?? Number.POSITIVE_INFINITY;
@@ -131,6 +135,13 @@ function perform(world: World, effect: FencingEffect, answers: (run: DeviceRun) 
         input: { kind: "deviceResult", runId, result: { kind: "unknown", detail: "time" } },
       });
   } else world.trace.push(describe(effect));
+  const aborted = world.due.find(
+    ({ input }) =>
+      effect.kind === "abortDevice" &&
+      input.kind === "deviceResult" &&
+      input.runId === effect.runId,
+  );
+  if (aborted !== undefined && world.abortMs !== null) aborted.atMs = world.nowMs + world.abortMs;
   if (effect.kind === "reply") world.told.push(effect.reply.detail);
 }
 
@@ -143,6 +154,8 @@ function describe(effect: Exclude<FencingEffect, { kind: "runDevice" }>): string
     }
     case "reply":
       return `reply${effect.token}:${effect.reply.outcome}`;
+    case "abortDevice":
+      return "abort";
     case "poweredOn":
       return `on:${effect.reply.outcome}`;
   }
@@ -858,7 +871,7 @@ test.each(Array.from({ length: 200 }, (_, seed) => seed))(
     };
     const replies = new Map<number, number>();
     let saved = new Set<string>();
-    const world: World = { nowMs: 0, trace: [], told: [], due: [...inputs] };
+    const world: World = { nowMs: 0, trace: [], told: [], abortMs: null, due: [...inputs] };
     for (
       let steps = 0;
       steps < 3_000 && (world.due.length > 0 || core.nextWakeMs() !== null);
@@ -1038,3 +1051,35 @@ test.each([
     expect(world.trace.filter((one) => !one.startsWith("save")).join(" ")).toBe(want);
   },
 );
+
+const powerCheck = (target: string): FenceRequest =>
+  request("check", "status", { target, isAdvisory: true });
+
+test.each([
+  { name: "of the same node", target: "node2", abortMs: 20, offAtMs: 120 },
+  { name: "of another node", target: "node3", abortMs: 20, offAtMs: 120 },
+  { name: "that ignores the abort", target: "node3", abortMs: null, offAtMs: 600 },
+])("a power check $name gives way to a fencing", ({ target, abortMs, offAtMs }) => {
+  const inputs = [asked(1, powerCheck(target)), asked(2, request("f", "off"), 100)];
+  const until = (untilMs: number): string[] =>
+    play(fresh(), { inputs, answers: scripted("=on@9000 ok =off"), abortMs, untilMs }).trace;
+  expect(until(100)).toEqual(expect.arrayContaining(["reply1:refused", "abort"]));
+  expect(until(offAtMs - 1)).not.toContain("pdu.off(2)");
+  expect(until(offAtMs)).toContain("pdu.off(2)");
+  expect(until(offAtMs + 10)).toContain("reply2:succeeded");
+});
+
+test("a power check of another node waits until the fencing on its device is done", () => {
+  const inputs = [asked(1, request("f", "off")), asked(2, powerCheck("node3"), 1)];
+  const { trace } = play(fresh(), { inputs, answers: scripted("ok@50 =on =off =off") });
+  expect(trace.filter((line) => !line.startsWith("save")).join(" ")).toBe(
+    "pdu.off(2) pdu.status(2) pdu.status(2) reply1:succeeded pdu.status(3) reply2:succeeded",
+  );
+});
+
+test("a probe is answered at once, and aborts the power checks", () => {
+  const probe = request("probe", "monitor", { target: null, devices: [], isAdvisory: true });
+  const inputs = [asked(1, powerCheck("node3")), asked(2, probe, 100)];
+  const { trace } = play(fresh(), { inputs, answers: scripted("=on@9000"), untilMs: 100 });
+  expect(trace.join(" ")).toBe("pdu.status(3) reply1:refused abort reply2:succeeded");
+});

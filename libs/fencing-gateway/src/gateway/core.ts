@@ -9,6 +9,7 @@
  * what a device confirmed.
  */
 import { type Authority, type MonotonicMs, type NodeName, compareAuthority } from "@quorate/core";
+import { ABORT_WAIT_MS, isAdvisoryCheck, isInTheWay, isProbe, probeReply } from "./advisory.ts";
 import {
   type Attempt,
   attemptWakeMs,
@@ -54,6 +55,8 @@ export type FencingEffect =
   | PersistEffect
   /** Answered by a `deviceResult` input with the same `runId`. */
   | { readonly kind: "runDevice"; readonly runId: number; readonly run: DeviceRun }
+  /** Ends a run early; its `deviceResult` follows as usual. */
+  | { readonly kind: "abortDevice"; readonly runId: number }
   | { readonly kind: "reply"; readonly token: ReplyToken; readonly reply: FenceReply }
   /** For the log: how the power-on after a reboot went. */
   | { readonly kind: "poweredOn"; readonly reply: FenceReply; readonly target: NodeName };
@@ -113,6 +116,8 @@ class Core {
   #authority: Authority | null;
   #sequence: number;
   #lastRun = 0;
+  /** Aborted runs that have not ended yet, with the time at which their device counts as free. */
+  readonly #aborted = new Map<number, MonotonicMs>();
   /** In order of arrival. */
   #jobs: Job[] = [];
   #effects: FencingEffect[] = [];
@@ -147,7 +152,7 @@ class Core {
     const wakes = this.#jobs.map((job) =>
       job.attempt === null ? job.receivedMs + job.request.timeoutMs : attemptWakeMs(job.attempt),
     );
-    const known = wakes.filter((wake) => wake !== null);
+    const known = [...wakes.filter((wake) => wake !== null), ...this.#aborted.values()];
     return known.length === 0 ? null : Math.min(...known);
   }
 
@@ -167,6 +172,10 @@ class Core {
     nowMs: MonotonicMs,
   ): void {
     const { token, request } = input;
+    if (isProbe(request)) {
+      this.#abortChecks(isAdvisoryCheck, nowMs);
+      return this.#reply([token], probeReply(request));
+    }
     const known = this.#ledger.get(request.fenceId)?.reply ?? null;
     if (known !== null) return this.#reply([token], known);
     const running = this.#jobs.find(
@@ -263,6 +272,7 @@ class Core {
   }
 
   #finishRun(runId: number, result: DeviceResult, nowMs: MonotonicMs): void {
+    if (this.#aborted.delete(runId)) return this.#slots.release(runId);
     const job = this.#jobs.find((one) => one.runId === runId);
     // A run that was given up has no job any more; its slot is free already.
     if (job === undefined || job.attempt === null) return;
@@ -276,9 +286,37 @@ class Core {
    * which a device is free.
    */
   #advance(nowMs: MonotonicMs): void {
+    for (const [runId, freeAtMs] of this.#aborted) {
+      if (nowMs >= freeAtMs && this.#aborted.delete(runId)) this.#slots.release(runId);
+    }
+    this.#makeWayForPower(nowMs);
     for (let job = this.#nextEnded(nowMs); job !== null; job = this.#nextEnded(nowMs))
       this.#end(job, nowMs);
     for (const job of this.#jobs) this.#startRun(job, nowMs);
+  }
+
+  /** A check of another node that has not reached its device yet just waits: see `#startRun`. */
+  #makeWayForPower(nowMs: MonotonicMs): void {
+    const running = new Set(this.#jobs.flatMap((job) => (job.runId === null ? [] : job.request)));
+    const mustEnd = (request: FenceRequest): boolean =>
+      this.#jobs.some(
+        ({ request: other }) =>
+          isInTheWay(request, other) && (running.has(request) || request.target === other.target),
+      );
+    this.#abortChecks(mustEnd, nowMs);
+  }
+
+  #abortChecks(mustEnd: (request: FenceRequest) => boolean, nowMs: MonotonicMs): void {
+    const ending = this.#jobs.filter(({ request }) => mustEnd(request));
+    if (ending.length === 0) return;
+    this.#jobs = this.#jobs.filter((job) => !ending.includes(job));
+    for (const { request, runId, tokens } of ending) {
+      this.#reply(tokens, refuse(request, "the power check gave way to a fencing"));
+      if (runId === null) continue;
+      this.#slots.markAborted(runId);
+      this.#aborted.set(runId, nowMs + ABORT_WAIT_MS);
+      this.#effects.push({ kind: "abortDevice", runId });
+    }
   }
 
   /** Moves jobs on with time, in order, until one of them has ended. */
@@ -390,6 +428,7 @@ class Core {
 
   #startRun(job: Job, nowMs: MonotonicMs): void {
     if (job.attempt === null || job.attempt.phase.kind !== "ready") return;
+    if (this.#jobs.some(({ request }) => isInTheWay(job.request, request))) return;
     const started = startRun(job.attempt, nowMs);
     const urgency = isPower(job.request) ? "power" : "question";
     if (

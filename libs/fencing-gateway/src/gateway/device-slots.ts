@@ -35,6 +35,12 @@ export class DeviceSlots {
     return true;
   }
 
+  /** The run is being aborted: a power command now waits for it, so that its login is free. */
+  markAborted(runId: number): void {
+    const run = this.#runs.get(runId);
+    if (run !== undefined) this.#runs.set(runId, { ...run, urgency: "power" });
+  }
+
   release(runId: number): void {
     this.#runs.delete(runId);
   }

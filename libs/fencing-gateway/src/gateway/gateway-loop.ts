@@ -11,8 +11,11 @@ export interface GatewayPorts {
   readonly timers: Timers;
   readonly log: Log;
   readonly store: { write(change: PersistEffect, written: Written): void };
-  /** Answers once, within the time limit of the run, and never before it has returned. */
-  readonly devices: { run(run: DeviceRun, onResult: (result: DeviceResult) => void): void };
+  /**
+   * Answers once, within the time limit of the run, and never before it has returned. Returns a
+   * function that aborts the run.
+   */
+  readonly devices: { run(run: DeviceRun, onResult: (result: DeviceResult) => void): () => void };
   /** In [0, 1), another one each time. */
   readonly chance: () => number;
   readonly onCrash: (error: unknown) => void;
@@ -27,7 +30,8 @@ export class GatewayLoop {
   /** Who asked, by token. */
   readonly #answers = new Map<number, (reply: FenceReply) => void>();
   #lastToken = 0;
-  #runs = 0;
+  /** Aborts each device run under way, by its id. */
+  readonly #runs = new Map<number, () => void>();
   #isAccepting = true;
   #isStopped = false;
 
@@ -68,7 +72,7 @@ export class GatewayLoop {
 
   /** Somebody waits for an answer, or a device runs. */
   get isBusy(): boolean {
-    return !this.#loop.isIdle || this.#answers.size > 0 || this.#runs > 0;
+    return !this.#loop.isIdle || this.#answers.size > 0 || this.#runs.size > 0;
   }
 
   /** Nothing more is done; what devices say later is dropped. */
@@ -92,11 +96,13 @@ export class GatewayLoop {
 
   #perform(effect: Exclude<FencingEffect, PersistEffect>): void {
     const { log } = this.#ports;
-    const { outcome, detail } = effect.kind === "runDevice" ? NO_OUTCOME : effect.reply;
+    const { outcome, detail } = "reply" in effect ? effect.reply : NO_OUTCOME;
     const level = outcome === "succeeded" ? "info" : "warn";
     switch (effect.kind) {
       case "runDevice":
         return this.#run(effect.runId, effect.run);
+      case "abortDevice":
+        return this.#runs.get(effect.runId)?.();
       case "reply": {
         log[level]({ ...effect.reply }, "fencing answered");
         const answer = this.#answers.get(effect.token);
@@ -114,12 +120,12 @@ export class GatewayLoop {
     const { device, actionName: action, target, plug, timeoutMs } = run;
     const fields = { device: device.id, agent: device.agent, action, target, plug };
     log.info({ ...fields, timeoutMs }, "device asked");
-    this.#runs += 1;
-    devices.run(run, (result) => {
-      this.#runs -= 1;
+    const abort = devices.run(run, (result) => {
+      this.#runs.delete(runId);
       log.info({ ...fields, result: result.kind, detail: result.detail }, "device answered");
       this.#post({ kind: "deviceResult", runId, result });
     });
+    this.#runs.set(runId, abort);
   }
 }
 

@@ -41,6 +41,7 @@ export function startGateway(node: Machine, world: Surroundings, process: Proces
       run(run, onResult) {
         checkLedger(disk.fencing, run);
         world.gateways.run(name, run, (result) => process.do(() => onResult(result)));
+        return () => {};
       },
     },
     chance: () => prng.below(CHANCES) / CHANCES,

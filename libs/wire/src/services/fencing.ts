@@ -96,6 +96,7 @@ export function fenceRequestToProto(request: FenceRequest): FenceRequestProto {
       request.deviceTimeoutMs === undefined
         ? null
         : milliseconds(request.deviceTimeoutMs, at("device_timeout_ms")),
+    advisory: request.isAdvisory === true,
   };
 }
 
@@ -112,6 +113,7 @@ export function fenceRequestFromProto(proto: FenceRequestProto): FenceRequest {
     ...(typeof proto.deviceTimeoutMs === "number"
       ? { deviceTimeoutMs: proto.deviceTimeoutMs }
       : {}),
+    ...(proto.advisory ? { isAdvisory: true } : {}),
   };
 }
 

@@ -1,0 +1,27 @@
+/** When a power check must give way to a fencing. Some devices allow only one login at a time. */
+import type { FenceReply, FenceRequest } from "../types.ts";
+import { wantedPower } from "./power-command.ts";
+
+/** How long an aborted run may keep its device before the fencing goes ahead regardless. */
+export const ABORT_WAIT_MS = 500;
+
+/** Whether `request` is an advisory check that would delay `other`, a power command. */
+export function isInTheWay(request: FenceRequest, other: FenceRequest): boolean {
+  if (!isAdvisoryCheck(request) || wantedPower(other.action) === null) return false;
+  const isShared = (id: string): boolean => other.devices.some((device) => device.id === id);
+  return request.target === other.target || request.devices.some(({ id }) => isShared(id));
+}
+
+export function isAdvisoryCheck({ isAdvisory, action }: FenceRequest): boolean {
+  return isAdvisory === true && wantedPower(action) === null;
+}
+
+/** Whether the request asks only for an answer, and for advisory checks to be aborted. */
+export function isProbe(request: FenceRequest): boolean {
+  return isAdvisoryCheck(request) && request.devices.length === 0;
+}
+
+export function probeReply({ fenceId }: FenceRequest): FenceReply {
+  const nothing = { device: null, powered: null, targets: [], elapsedMs: 0 };
+  return { fenceId, outcome: "succeeded", detail: "the fencing-gateway is ready", ...nothing };
+}
