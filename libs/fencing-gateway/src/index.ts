@@ -59,3 +59,5 @@ export { GatewayLoop } from "./gateway/gateway-loop.ts";
 export type { GatewayPorts } from "./gateway/gateway-loop.ts";
 export { WatchdogLoop } from "./watchdog/watchdog-loop.ts";
 export type { WatchdogPorts, WatchdogVerdict } from "./watchdog/watchdog-loop.ts";
+export { leaseBounds } from "./watchdog/self-fencing.ts";
+export type { LeaseBounds } from "./watchdog/self-fencing.ts";

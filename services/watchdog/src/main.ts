@@ -43,7 +43,12 @@ await runUntilSignal({
         const request = { bootId, session, number, ...word };
         const answer = await strictUnaryCall(client, "mayLive", request, ANSWER_MS);
         const standing = standingFromProto(answer.standing);
-        return { standing, announcedMs: answer.announcedMs ?? null };
+        return {
+          standing,
+          announcedMs: answer.announcedMs ?? null,
+          leastLeaseMs: answer.leastLeaseMs ?? 0,
+          resetsWithinMsMax: answer.resetsWithinMsMax ?? Number.POSITIVE_INFINITY,
+        };
       },
     });
     service.start();

@@ -49,6 +49,29 @@ export function leastWaitMs(notice: Pick<WatchdogNotice, "resetsWithinMs">): num
   return Math.ceil(notice.resetsWithinMs * (1 + DRIFT)) + SLACK_MS;
 }
 
+/**
+ * What the cluster's configuration asks of a node's lease. `leastLeaseMs` lets the node outlast a
+ * loss of quorum that `pause-tolerance` tolerates; 0 without that property. `resetsWithinMsMax` is
+ * the longest notice that a fixed `stonith-watchdog-timeout` covers; absent if there is no limit.
+ */
+export interface LeaseBounds {
+  readonly leastLeaseMs?: number;
+  readonly resetsWithinMsMax?: number;
+}
+
+/** After quorum has returned: one interval between questions, an election, and the bus. */
+const LEASE_RENEWAL_MS = 5_000;
+
+export function leaseBounds(root: XmlElement): LeaseBounds {
+  const toleranceMs = clusterValue(makeCib(root), "pause-tolerance");
+  if (toleranceMs <= 0) return {};
+  const leastLeaseMs = toleranceMs + LEASE_RENEWAL_MS;
+  const configured = configuredWait(root);
+  if (configured === 0 || configured === "as needed") return { leastLeaseMs };
+  const resetsWithinMsMax = Math.max(Math.floor((configured - SLACK_MS - 1) / (1 + DRIFT)), 0);
+  return { leastLeaseMs, resetsWithinMsMax };
+}
+
 export function noticeText({ bootId, resetsWithinMs: withinMs }: WatchdogNotice): string {
   return `${withinMs}ms/${bootId}`;
 }

@@ -4,15 +4,21 @@ import { type NodeStanding, WatchdogKeeper } from "./watchdog-keeper.ts";
 /**
  * Steps: `+MS` passes time without a tick, `tick`, `armed:S` and `refused` answer for the device,
  * `STANDING[:NOTICE[:AGE]]` is an answer to a question put AGE ms ago; the notice is in ms, or `-`.
+ * `bounds:LEASE[:NOTICE]` sets the least lease and the longest notice in later answers.
  * The trace leaves out questions (see below) and what is only said.
  */
 function trace(script: string): string {
+  let bounds = {};
   const keeper = new WatchdogKeeper({ leaseMs: 10_000, timeoutMs: 5_000 });
   let nowMs = 1_000;
   const step = (text: string): string => {
     const [verb = "", first = "-", second = "0"] = text.split(":");
     if (verb.startsWith("+")) nowMs += Number(verb);
-    if (verb.startsWith("+")) return "";
+    if (verb === "bounds") {
+      const limit = second === "0" ? {} : { resetsWithinMsMax: Number(second) };
+      bounds = { leastLeaseMs: Number(first), ...limit };
+    }
+    if (verb.startsWith("+") || verb === "bounds") return "";
     const effects =
       verb === "tick"
         ? keeper.step({ kind: "tick" }, nowMs)
@@ -23,6 +29,7 @@ function trace(script: string): string {
             : keeper.step(
                 {
                   kind: "answer",
+                  ...bounds,
                   askedAtMs: nowMs - Number(second),
                   standing: verb as NodeStanding,
                   announcedMs: first === "-" ? null : Number(first),
@@ -156,4 +163,35 @@ test("a notice that somebody removed is written again, under a new number", () =
   expect(trace(`${ARMED} member:20000 member +1000 tick`)).toBe(
     "arm(5000) | pet | pet ask(2:20000)",
   );
+});
+
+describe("a lease that follows pause-tolerance", () => {
+  const RAISED = `${ARMED} member:20000 bounds:35000 member:20000`;
+  test.each([
+    {
+      name: "is announced from the start",
+      script: `bounds:35000 ${ARMED} +1000 tick`,
+      want: "arm(5000) | pet | pet ask(1:45000)",
+    },
+    {
+      name: "does not grow before the state holds the longer notice",
+      script: `${RAISED} +5000 member:20000 +9999 tick +1 tick`,
+      want: "arm(5000) | pet | pet ask(2:45000)",
+    },
+    {
+      name: "grows once the state holds it",
+      script: `${RAISED} member:45000 +34999 tick +1 tick`,
+      want: "arm(5000) | pet | pet ask(2:45000)",
+    },
+    {
+      name: "shrinks before the shorter notice is sent",
+      script: `${RAISED} member:45000 bounds:0 member:45000 +9999 tick +1 tick`,
+      want: "arm(5000) | pet | pet ask(3:20000)",
+    },
+    {
+      name: "never outgrows a fixed stonith-watchdog-timeout",
+      script: `bounds:35000:24000 ${ARMED} +1000 tick`,
+      want: "arm(5000) | pet | pet ask(1:24000)",
+    },
+  ])("$name", ({ script, want }) => expect(trace(script)).toBe(want));
 });

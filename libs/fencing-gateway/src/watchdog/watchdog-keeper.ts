@@ -7,11 +7,11 @@
  * life only while a lease holds. Source: docs/adr/0024-watchdog.md.
  *
  * Invariants: no lease from an answer that knows of a sentence, or that holds another notice than
- * this node's; a notice is told only while the device is armed; the device is disarmed only when
+ * this node's present or previous one; no lease longer than either notice promises; a notice is told only while the device is armed; the device is disarmed only when
  * the node has left, and the state that says so has no notice.
  */
 import type { MonotonicMs } from "@quorate/core";
-import { resetsWithinMs } from "./self-fencing.ts";
+import { type LeaseBounds, resetsWithinMs } from "./self-fencing.ts";
 
 /**
  * `member`: in the view. `left`: it closed its gate with nothing active. `out`: anything else.
@@ -29,13 +29,13 @@ export interface WatchdogWord {
 
 export type KeeperInput =
   | { readonly kind: "tick" }
-  | {
+  | (LeaseBounds & {
       readonly kind: "answer";
       readonly askedAtMs: MonotonicMs;
       readonly standing: NodeStanding;
       /** What the state holds for this life of the node. */
       readonly announcedMs: number | null;
-    }
+    })
   /** The answer to `arm`. `timeoutMs`: as it was read back from the device. */
   | { readonly kind: "armed"; readonly timeoutMs: number }
   | { readonly kind: "notArmed"; readonly why: string };
@@ -66,6 +66,7 @@ const ASK_MS_MAX = 1_000;
 /** A notice of an earlier process that leaves less cannot be kept. */
 const LEASE_MS_MIN = 1_000;
 
+type Answer = Extract<KeeperInput, { kind: "answer" }>;
 type Device = "off" | "arming" | "armed";
 
 export class WatchdogKeeper {
@@ -80,7 +81,9 @@ export class WatchdogKeeper {
   #askedAtMs: MonotonicMs = Number.NEGATIVE_INFINITY;
   #notBeforeMs: MonotonicMs = Number.NEGATIVE_INFINITY;
   /** The answer for which the device is being armed. */
-  #first: { readonly askedAtMs: MonotonicMs; readonly announcedMs: number | null } | null = null;
+  #first: Answer | null = null;
+  /** The lease of the notice before the present one; the state may still hold that notice. */
+  #previousLeaseMs: number | null = null;
   #isPetted = false;
   #refused = "";
 
@@ -124,10 +127,7 @@ export class WatchdogKeeper {
     return changed ? [said("error", LAPSED)] : [];
   }
 
-  #onAnswer(
-    answer: Extract<KeeperInput, { kind: "answer" }>,
-    nowMs: MonotonicMs,
-  ): readonly KeeperEffect[] {
+  #onAnswer(answer: Answer, nowMs: MonotonicMs): readonly KeeperEffect[] {
     const { askedAtMs, standing, announcedMs } = answer;
     if (this.#isSentenced) return [];
     if (standing === "sentenced") return this.#onSentence();
@@ -138,13 +138,35 @@ export class WatchdogKeeper {
       const isDue = isWanted && nowMs >= this.#notBeforeMs && nowMs < askedAtMs + this.#leaseMs;
       if (!isDue) return [];
       this.#device = "arming";
-      this.#first = { askedAtMs, announcedMs };
+      this.#first = answer;
       return [{ kind: "arm", timeoutMs: announcedMs === null ? this.#config.timeoutMs : null }];
     }
     if (this.#device === "arming") return [];
     this.#noteWord(announcedMs);
-    if (announcedMs === null || announcedMs === this.#noticeMs) this.#extend(askedAtMs);
-    return standing === "left" ? this.#withdraw(announcedMs) : this.#announce();
+    this.#extend(answer);
+    if (standing === "left") return this.#withdraw(announcedMs);
+    return [...this.#announce(), ...this.#followBounds(answer)];
+  }
+
+  /** The lease that this node should have. A longer configured one takes effect after a leave. */
+  #wantedLeaseMs({ leastLeaseMs = 0, resetsWithinMsMax = Infinity }: LeaseBounds): number {
+    const askedForMs = Math.min(leastLeaseMs, resetsWithinMsMax - this.#restMs);
+    return Math.max(Math.min(this.#config.leaseMs, this.#leaseMs), askedForMs);
+  }
+
+  /**
+   * Changes the notice, once the state holds the present one. A shorter lease takes effect before
+   * its notice is sent, a longer one only after the state holds its notice.
+   */
+  #followBounds(answer: Answer): readonly KeeperEffect[] {
+    const wantedMs = this.#wantedLeaseMs(answer);
+    const isSettled = this.#isWritten && answer.announcedMs === this.#noticeMs;
+    if (wantedMs === this.#leaseMs || !isSettled) return [];
+    this.#previousLeaseMs = this.#leaseMs;
+    this.#leaseMs = wantedMs;
+    this.#untilMs = Math.min(this.#untilMs, answer.askedAtMs + wantedMs);
+    this.#say(this.#noticeMs);
+    return [said("info", `the watchdog's lease changes to ${wantedMs} ms`)];
   }
 
   /** What this process says, or said last while it withdraws it. */
@@ -155,8 +177,13 @@ export class WatchdogKeeper {
   /** Two time-outs of the device. */
   #restMs = 0;
 
-  #extend(askedAtMs: MonotonicMs): void {
-    this.#untilMs = Math.max(this.#untilMs, askedAtMs + this.#leaseMs);
+  #extend(answer: Answer): void {
+    const { askedAtMs, announcedMs } = answer;
+    const promisedMs = announcedMs === null ? this.#leaseMs : announcedMs - this.#restMs;
+    if (promisedMs !== this.#leaseMs && promisedMs !== this.#previousLeaseMs) return;
+    // An earlier process may have sent a notice with the wanted lease that is still on its way
+    const leaseMs = Math.min(promisedMs, this.#leaseMs, this.#wantedLeaseMs(answer));
+    this.#untilMs = Math.max(this.#untilMs, askedAtMs + leaseMs);
   }
 
   #onSentence(): readonly KeeperEffect[] {
@@ -192,6 +219,7 @@ export class WatchdogKeeper {
     this.#device = "off";
     this.#isPetted = false;
     this.#leaseMs = this.#config.leaseMs;
+    this.#previousLeaseMs = null;
     this.#untilMs = Number.NEGATIVE_INFINITY;
     return [{ kind: "disarm" }, said("info", "the node has left: the watchdog is disarmed")];
   }
@@ -203,14 +231,14 @@ export class WatchdogKeeper {
     this.#refused = "";
     this.#restMs = resetsWithinMs({ leaseMs: 0, timeoutMs });
     // What the cluster was told in this life goes on to hold, whatever the configuration says now
-    const { askedAtMs, announcedMs } = first;
-    this.#leaseMs = announcedMs === null ? this.#config.leaseMs : announcedMs - this.#restMs;
+    const { announcedMs } = first;
+    this.#leaseMs = announcedMs === null ? this.#wantedLeaseMs(first) : announcedMs - this.#restMs;
     this.#say(this.#noticeMs);
     if (this.#leaseMs < LEASE_MS_MIN) {
       this.#isSentenced = true;
       return [said("error", `${CHANGED} ${announcedMs} ms`)];
     }
-    this.#extend(askedAtMs);
+    this.#extend(first);
     return this.#pet(nowMs);
   }
 

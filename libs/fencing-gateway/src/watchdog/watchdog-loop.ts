@@ -3,6 +3,7 @@
  * effects to the device, at once and in order. It decides nothing. Read next: watchdog-keeper.ts.
  */
 import { type Log, type MonotonicMs, type Timers, reasonOf } from "@quorate/core";
+import type { LeaseBounds } from "./self-fencing.ts";
 import {
   type KeeperConfig,
   type KeeperEffect,
@@ -12,7 +13,7 @@ import {
   type WatchdogWord,
 } from "./watchdog-keeper.ts";
 
-export interface WatchdogVerdict {
+export interface WatchdogVerdict extends LeaseBounds {
   readonly standing: NodeStanding;
   /** What the cluster was told of the watchdog; null: nothing. */
   readonly announcedMs: number | null;

@@ -5,11 +5,13 @@
 import { type Cib, child, clusterOption, makeElement, withChild } from "@quorate/cib";
 import type { BootId, NodeName, WallMs } from "@quorate/core";
 import {
+  type LeaseBounds,
   type NodeStanding,
   WATCHDOG_ATTRIBUTE,
   type WatchdogWord,
   configuredWait,
   hasSelfFencing,
+  leaseBounds,
   noticeOf,
   noticeText,
 } from "@quorate/fencing-gateway";
@@ -22,7 +24,7 @@ export interface Life {
   readonly bootId: BootId;
 }
 
-export interface WatchdogView {
+export interface WatchdogView extends LeaseBounds {
   readonly standing: NodeStanding;
   /** Notice of this life; null: there is none. */
   readonly announcedMs: number | null;
@@ -32,7 +34,11 @@ export interface WatchdogView {
 export function watchdogView(replica: Replica, { node, bootId }: Life): WatchdogView {
   const notice = noticeOf(replica.cib.root, node);
   const announcedMs = notice?.bootId === bootId ? notice.resetsWithinMs : null;
-  return { standing: standingOf(replica, { node, bootId }), announcedMs };
+  return {
+    standing: standingOf(replica, { node, bootId }),
+    announcedMs,
+    ...leaseBounds(replica.cib.root),
+  };
 }
 
 function standingOf(replica: Replica, { node, bootId }: Life): NodeStanding {

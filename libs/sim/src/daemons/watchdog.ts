@@ -102,10 +102,10 @@ export class Watchdog {
       word,
       wallMs: () => this.#node.time().wallMs,
     };
-    answerWatchdog(this.#spoilt(loop), question, (failure, { standing, announcedMs }) => {
+    answerWatchdog(this.#spoilt(loop), question, (failure, verdict) => {
       if (failure !== null) return;
       process.after(this.#world.prng.below(5), () =>
-        onVerdict({ standing, announcedMs: this.#heardBack(announcedMs) }),
+        onVerdict({ ...verdict, announcedMs: this.#heardBack(verdict.announcedMs) }),
       );
     });
   }

@@ -32,10 +32,14 @@ export function createWatchdogService({ node, loop, clock, log }: WatchdogParts)
       wallMs: () => clock.wallMs(),
     };
     return new Promise((resolve, reject) => {
-      answerWatchdog(loop, question, (failure, { standing, announcedMs }) => {
+      answerWatchdog(loop, question, (failure, { standing, announcedMs, ...bounds }) => {
         if (failure !== null) reject(refusalError(failure));
         else
-          resolve({ standing: standingToProto(standing), announcedMs: announcedMs ?? undefined });
+          resolve({
+            standing: standingToProto(standing),
+            announcedMs: announcedMs ?? undefined,
+            ...bounds,
+          });
       });
     });
   }
