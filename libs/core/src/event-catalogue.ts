@@ -37,6 +37,38 @@ export const EVENT_CATALOGUE = {
       },
     },
   },
+  "node.suspect": {
+    severity: "info",
+    meaning:
+      "A node does not respond, and is waited for (`pause-tolerance`). `node.resumed` or `node.lost` follows, or `node.up` if it has rebooted.",
+    facts: { leftMs: "how much longer it is waited for" },
+    example: {
+      node: "node2",
+      message:
+        "node2 does not respond. Its resources stay where they are for up to 9.6 s, unless its fence device reports that it is off",
+      data: { leftMs: "9600" },
+    },
+  },
+  "node.resumed": {
+    severity: "info",
+    meaning: "A suspect responds again in time. Its resources were left alone.",
+    facts: { silentMs: "how long it was silent" },
+    example: {
+      node: "node2",
+      message: "node2 responds again after 3.1 s, and was not fenced",
+      data: { silentMs: "3080" },
+    },
+  },
+  "node.pause-expected": {
+    severity: "info",
+    meaning: "A pause of a node was announced with `quorate node expect-pause`.",
+    facts: { durationMs: "for how long the announcement holds" },
+    example: {
+      node: "node2",
+      message: "node2 may pause during the next 120 s without being fenced",
+      data: { durationMs: "120000" },
+    },
+  },
   "node.left": {
     severity: "info",
     meaning: "A node has stopped in good order. It is not fenced.",
@@ -172,6 +204,20 @@ export const EVENT_CATALOGUE = {
     example: {
       message: "View 812: node1 node3 (2 of 3 votes)",
       data: { members: "node1 node3", votes: "2", expected: "3" },
+    },
+  },
+  "quorum.restored": {
+    severity: "info",
+    meaning:
+      "A node has quorum again after it had none. It is a warning if the node applied `no-quorum-policy` meanwhile.",
+    facts: {
+      durationMs: "how long it had no quorum",
+      policy: "the `no-quorum-policy` that it applied; empty if quorum returned in time",
+    },
+    example: {
+      node: "node2",
+      message: "node2 had no quorum for 2.4 s. It waited, and left its resources running",
+      data: { durationMs: "2410", policy: "" },
     },
   },
   "quorum.feature-level": {
@@ -357,7 +403,8 @@ export const EVENT_CATALOGUE = {
   },
   "resource.stopped": {
     severity: "info",
-    meaning: "A resource has stopped.",
+    meaning:
+      "A resource has stopped. If its node stopped it for lack of quorum, `reason` is `no-quorum`, and the time of the event is that of the stop.",
     facts: { execMs: "time that the agent took" },
     example: {
       node: "node2",

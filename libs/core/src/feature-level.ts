@@ -1,22 +1,28 @@
 /**
- * What every node of a cluster understands. It is raised by an administrator once all nodes run a
- * version that knows the next level: until then each can go back to its old version with its data,
- * and from then on none can. A new cluster begins with what its nodes have in common. 1: version
- * 0.1.0. 2: snapshots. The log forgets what they hold, so a node that lags behind needs one. And
- * unfencing:
- *    a DC of level 1 would not record it.
- * 3: members whose store may be old are not counted (doubt.ts of @quorate/raft). 4: documents
- * beside the CIB, such as the addresses of the nodes (documents.ts of @quorate/policy-engine).
+ * The feature level says what every node of a cluster understands. An administrator raises it once
+ * all nodes run a version that knows the next level. Until then each node can go back to its old
+ * version with its data; afterwards none can. A new cluster starts at the highest level that all its
+ * nodes know.
+ *
+ * 1. The first release.
+ * 2. Snapshots: the log drops the entries that they cover, so a lagging node needs one. Also
+ *    unfencing, which a DC of level 1 would not record.
+ * 3. Members whose store may be stale are not counted (doubt.ts of @quorate/raft).
+ * 4. Documents beside the CIB, such as the addresses of the nodes (documents.ts of
+ *    @quorate/policy-engine).
+ * 5. The event of a stop without quorum has its reason and its own time, and a lost node that
+ *    returns with its resources running ends their failover.
  */
 
 /**
  * The highest that this program knows. To be raised whenever the replicated state holds something
  * new: nodes of one level compare it.
  */
-export const FEATURE_LEVEL = 4;
+export const FEATURE_LEVEL = 5;
 /** Of nodes that do not tell. */
 export const FIRST_LEVEL = 1;
 export const SNAPSHOTS_LEVEL = 2;
 export const UNFENCING_LEVEL = 2;
 export const DOUBT_LEVEL = 3;
 export const DOCUMENTS_LEVEL = 4;
+export const OUTAGE_EVENTS_LEVEL = 5;

@@ -46,6 +46,7 @@ export {
   DOUBT_LEVEL,
   FEATURE_LEVEL,
   FIRST_LEVEL,
+  OUTAGE_EVENTS_LEVEL,
   SNAPSHOTS_LEVEL,
   UNFENCING_LEVEL,
 } from "./feature-level.ts";

@@ -3,7 +3,8 @@
  * drives the cluster from one decision of the scheduler to the next. Pure: everything that happens
  * comes in through the methods, everything to be done goes out through `drain`. It never rests on
  * what is not committed: views, joins, fencing and results take effect when their entry is applied.
- * Each job has a file: executors.ts, planner.ts, runs.ts, hand-over.ts, view-policy.ts.
+ * Each job has a file: executors.ts, planner.ts, runs.ts, hand-over.ts, view-policy.ts,
+ * waited-members.ts.
  * Source: docs/architecture.md; decisions D4 and D5.
  */
 import type { Cib } from "@quorate/cib";
@@ -11,8 +12,14 @@ import type { LogIndex, MonotonicMs, NodeName, SessionId, Time } from "@quorate/
 import type { ExecutorReply, ExecutorReport } from "@quorate/executor";
 import type { FenceReply } from "@quorate/fencing-gateway";
 import type { MembershipReport } from "@quorate/membership";
+import type { Graph } from "@quorate/transition";
+import type { HeldPlan } from "./transition/unresponsive-nodes.ts";
 import type { Command, CommandOutcome, LostNode } from "./state/command.ts";
 import type { DcEffect, DecisionInBrief } from "./effects.ts";
+import type { AllowanceRules, Allowances } from "./view/allowances.ts";
+import { DeviceRetries } from "./fencing/device-retries.ts";
+import { GatewayProbes } from "./fencing/gateway-probes.ts";
+import { WaitedMembers } from "./view/waited-members.ts";
 import { Dampening } from "./state/dampening.ts";
 import { Executors } from "./transition/executors.ts";
 import { FencedWatch } from "./fencing/fenced-watch.ts";
@@ -31,7 +38,7 @@ import type { SpokenStores } from "./members/spoken-stores.ts";
 import { type ViewProposal, type ViewRules, proposeView, viewDiffers } from "./view/view-policy.ts";
 import { LastHeard } from "./fencing/watchdog-count.ts";
 
-export interface DcConfig extends ViewRules {
+export interface DcConfig extends ViewRules, AllowanceRules {
   readonly node: NodeName;
   /** Life of this policy-engine; stands in transition keys, with the term. */
   readonly session: SessionId;
@@ -60,6 +67,9 @@ interface Leading {
   readonly planner: Planner;
   readonly handOver: HandOver;
   readonly dampening: Dampening;
+  readonly waited: WaitedMembers;
+  readonly probes: GatewayProbes;
+  readonly deviceRetries: DeviceRetries;
   viewProposedAtMs: number | null;
 }
 
@@ -69,6 +79,7 @@ export class Dc {
   readonly #config: DcConfig;
   readonly #replica: Replica;
   readonly #stores: SpokenStores;
+  readonly #allowances: Allowances;
   /** Since when this node's present membership process listens. */
   #listeningSinceMs: number;
   readonly #runs: Runs;
@@ -90,11 +101,13 @@ export class Dc {
     config: DcConfig;
     replica: Replica;
     stores: SpokenStores;
+    allowances: Allowances;
     startedAtMs: number;
   }) {
     this.#config = options.config;
     this.#replica = options.replica;
     this.#stores = options.stores;
+    this.#allowances = options.allowances;
     this.#cibBefore = options.replica.cib;
     this.#listeningSinceMs = options.startedAtMs;
     const { node, session, nodeActionLimit } = options.config;
@@ -104,7 +117,7 @@ export class Dc {
       nodeActionLimit,
       replica: options.replica,
       ports: {
-        emit: this.#emit,
+        emit: (effect) => this.#emit(this.#probedFirst(effect)),
         want: this.#want,
         command: (to, tag, body, time) =>
           this.#leading?.executors.send({ node: to, tag, body }, time),
@@ -138,21 +151,28 @@ export class Dc {
     const replica = this.#replica;
     const emit = this.#emit;
     this.#cibBefore = replica.cib;
+    const allowances = this.#allowances;
+    const name = this.#runs.nameOf(term);
+    const executors = new Executors({
+      node,
+      term,
+      replica,
+      rules: this.#config,
+      ports: {
+        emit,
+        want: this.#want,
+        runs: this.#runs,
+        nextToken: () => ++this.#requestToken,
+        allowsPauses: () => allowances.allowsPauses,
+      },
+    });
     this.#leading = {
       term,
       sinceMs: time.nowMs,
-      executors: new Executors({
-        node,
-        term,
-        replica,
-        rules: this.#config,
-        ports: {
-          emit,
-          want: this.#want,
-          runs: this.#runs,
-          nextToken: () => ++this.#requestToken,
-        },
-      }),
+      executors,
+      waited: new WaitedMembers({ node, name, replica, allowances, executors, emit }),
+      probes: new GatewayProbes(),
+      deviceRetries: new DeviceRetries({ name, replica }),
       planner: new Planner({ session, emit, nextToken: () => ++this.#token }),
       handOver: new HandOver({ session, replica, rules: this.#config, emit }),
       dampening: new Dampening(),
@@ -182,11 +202,17 @@ export class Dc {
 
   tick(time: Time): void {
     this.#oldNews.step(time.nowMs);
-    const heldUpMs = time.nowMs - (this.#tickedAtMs ?? time.nowMs) - TICK_GAP_MS_MAX;
+    const gapMs = time.nowMs - (this.#tickedAtMs ?? time.nowMs);
     this.#tickedAtMs = time.nowMs;
     const leading = this.#leading;
     if (leading === null) return;
-    leading.executors.tick(heldUpMs, time);
+    // The silence of a whole node, or of all nodes, says nothing about an executor
+    const isExcused = (node: NodeName): boolean =>
+      this.#allowances.suspect(node) !== null || this.#report?.connectedQuorum === false;
+    const heldUpMs = Math.max(gapMs - TICK_GAP_MS_MAX, 0);
+    leading.executors.tick((node) => (isExcused(node) ? gapMs : heldUpMs), time);
+    for (const command of leading.deviceRetries.tick(time))
+      this.#emit({ kind: "propose", command });
     leading.planner.tick(time);
     const [settled] = leading.dampening.settled(time.nowMs);
     if (settled !== undefined) this.#want(`attribute ${settled} changed`);
@@ -199,6 +225,7 @@ export class Dc {
     reply: { readonly node: NodeName; readonly token: number; readonly reply: ExecutorReply },
     time: Time,
   ): void {
+    this.#allowances.onExecutorReply(reply.node);
     this.#leading?.executors.onReply(reply, time);
     this.#advance(time);
   }
@@ -208,8 +235,24 @@ export class Dc {
   }
 
   onFenceReply(reply: FenceReply, time: Time): void {
-    if (this.#leading === null) return;
-    this.#runs.onFenceReply(reply, this.#context(this.#leading), time);
+    const leading = this.#leading;
+    if (leading === null) return;
+    const probe = leading.probes.onReply(reply);
+    if (probe?.kind === "answered") {
+      if (this.#runs.awaitsFenceReply(probe.order.request.fenceId)) this.#emit(probe.order);
+      return;
+    }
+    this.#runs.onFenceReply(probe?.reply ?? reply, this.#context(leading), time);
+    if (leading.waited.onFenceReply(reply, time)) this.#advance(time);
+  }
+
+  /** Replaces an order to cut power by a probe, if its gateway might be paused. */
+  #probedFirst(effect: DcEffect): DcEffect {
+    if (effect.kind !== "fenceRequest" || this.#leading === null) return effect;
+    const { gateway, request } = effect;
+    const cutsPower = request.action === "off" || request.action === "reboot";
+    const mayBePaused = gateway !== this.#config.node && this.#allowances.allowsPauses;
+    return cutsPower && mayBePaused ? this.#leading.probes.hold(effect) : effect;
   }
 
   onScheduled(token: number, decision: DecisionInBrief, time: Time): void {
@@ -219,7 +262,9 @@ export class Dc {
     this.#runs.renewDelays();
     // Something changed while the scheduler thought: its answer is about a world that is gone.
     if (leading.planner.wanted === null) {
-      this.#runs.start({ decision, trigger, term: leading.term }, time);
+      const { term, waited } = leading;
+      const restrict = (graph: Graph): HeldPlan => waited.unresponsive.restrict(graph);
+      this.#runs.start({ decision, trigger, term, restrict }, time);
     }
     this.#advance(time);
   }
@@ -256,6 +301,7 @@ export class Dc {
         this.#onChange(leading, command, outcome, time);
         break;
       case "attribute": {
+        if (outcome.error === null) leading.waited.onAttribute(command, time);
         if (isPrivateNote(command)) break;
         const told = { ...command, dampenMs: command.dampenMs ?? 0 };
         const isStored = outcome.error === null;
@@ -310,9 +356,12 @@ export class Dc {
     this.#oldNews.step(time.nowMs);
     const leading = this.#leading;
     const report = this.#report;
-    if (leading === null || report === null || !report.connectedQuorum) return;
-    if (this.#oldNews.isAll) return;
-    const uncommandable = this.#considerHandOver(leading, report, time);
+    if (leading === null) return;
+    const { planner, executors, waited } = leading;
+    waited.unresponsive.noteUnclaimed(executors.unclaimed);
+    if (report === null || !report.connectedQuorum || this.#oldNews.isAll) return;
+    const givenUp = this.#considerHandOver(leading, report, time);
+    const uncommandable = waited.lostExecutors(givenUp, report, time);
     const proposal = proposeView({
       replica: this.#replica,
       report,
@@ -326,28 +375,35 @@ export class Dc {
       uncommandable,
       contradicted: this.#watch.contradicted,
       closed: leading.executors.closed,
+      allowances: this.#allowances,
       rules: this.#config,
     });
     this.#awaited = proposal.awaited;
-    if (this.#changeView(leading, proposal, time)) return;
-    const { planner } = leading;
-    if (planner.wanted !== null) this.#runs.abort(planner.wanted, time);
-    this.#runs.advance(this.#context(leading), time);
+    const change = waited.update(report, proposal.gone, time);
+    if (change !== null) planner.want(change);
+    const isViewChanging = this.#changeView(leading, proposal, time);
+    if (!isViewChanging) {
+      if (planner.wanted !== null) this.#runs.abort(planner.wanted, time);
+      this.#runs.advance(this.#context(leading), time);
+    }
+    const authority = executors.authority ?? { term: leading.term, view: 0 };
+    waited.checkPower(authority, this.#runs.devicesInUse, time);
+    if (isViewChanging) return;
     if (this.#runs.running || !planner.isDue(time) || !this.#mayDecide(leading)) return;
     const transition = this.#runs.nextTransition;
     const cib = withoutPrivateAttributes(leading.dampening.asBefore(this.#runs.outline(time)));
-    planner.ask({ cib, transition }, time);
+    planner.ask({ cib: waited.unresponsive.withBans(cib), transition }, time);
   }
 
-  /** Returns the nodes that cannot be commanded, and must be taken for lost. */
+  /** Returns the nodes that cannot be commanded, and for which no other DC is to be tried. */
   #considerHandOver(
-    { executors, handOver, sinceMs }: Leading,
+    { executors, handOver, sinceMs, waited }: Leading,
     report: MembershipReport,
     time: Time,
   ): ReadonlyMap<NodeName, string> {
-    const { uncommandable } = executors;
     const reach = { replica: this.#replica, report, leading: executors, rules: this.#config };
     const unreached = excuseUnreached(reach, time.nowMs);
+    const uncommandable = waited.unreachable;
     const isOver = isSentenced(this.#replica, report);
     const sentenced = isOver && this.#runs.fencingIdle;
     const leaves = this.#runs.isLeaving(report.node);
@@ -373,13 +429,14 @@ export class Dc {
   }
 
   /** Nothing is decided while a cold start waits for nodes. */
-  #mayDecide({ executors }: Leading): boolean {
+  #mayDecide({ executors, waited }: Leading): boolean {
     if (executors.authority === null || this.#awaited.length > 0) return false;
-    return executors.missing.length === 0;
+    return executors.missing.every((node) => waited.unresponsive.has(node));
   }
 
-  #context({ term, executors }: Leading): RunContext {
-    return { term, authority: executors.authority, heard: this.#lastHeard };
+  #context({ term, executors, waited }: Leading): RunContext {
+    const { authority } = executors;
+    return { term, authority, heard: this.#lastHeard, gateways: waited.responsive };
   }
 
   readonly #emit = (effect: DcEffect): void => {

@@ -8,7 +8,7 @@
  * (consensus.ts), changes and reads (requests/intake.ts), the replicated state
  * (state/replica-keeper.ts), the DC (dc.ts), and what a node does alone (transition/alone.ts).
  */
-import { type Cib, serializeCib } from "@quorate/cib";
+import { type Cib, clusterValue, serializeCib } from "@quorate/cib";
 import {
   DOUBT_LEVEL,
   FEATURE_LEVEL,
@@ -53,6 +53,9 @@ import { restoreReplica } from "./state/replica-state.ts";
 import { type Replica, createReplica, resetNodes } from "./state/replica.ts";
 import { StepOutput } from "./step-output.ts";
 import { Alone } from "./transition/alone.ts";
+import { QuorumOutages } from "./transition/quorum-outages.ts";
+import { Allowances } from "./view/allowances.ts";
+import { EXPECTED_PAUSE_ATTRIBUTE } from "./view/expected-pause.ts";
 import { LifeSigns } from "./view/life-signs.ts";
 
 export interface ListedNodes extends Required<Pick<EngineConfig, "voters" | "witnesses">> {
@@ -72,6 +75,8 @@ export interface EngineOptions {
 
 export class Engine {
   readonly replica: Replica;
+  /** How long unresponsive nodes, and the return of quorum, are still waited for. */
+  readonly allowances: Allowances;
   /** The parts read the same object: `list` changes it. */
   readonly #config: { -readonly [Key in keyof EngineConfig]: EngineConfig[Key] };
   readonly #codec: CommandCodec;
@@ -85,6 +90,7 @@ export class Engine {
   readonly #keeper: ReplicaKeeper;
   readonly #dc: Dc;
   readonly #alone: Alone;
+  readonly #outages: QuorumOutages;
   readonly #members: MemberDesk = new MemberDesk();
   readonly #levels: KnownLevels = new KnownLevels();
   readonly #signs: LifeSigns = new LifeSigns();
@@ -117,6 +123,9 @@ export class Engine {
     this.replica = replica;
     if (stored.snapshot !== undefined)
       restoreReplica(replica, codec.decodeState(stored.snapshot.data));
+    const allowances = new Allowances({ node: config.node, replica, rules: config });
+    this.allowances = allowances;
+    allowances.expectedPauses.refresh(time.nowMs);
     const consensus = new Consensus({ config, store, stored, seed, out });
     this.#consensus = consensus;
     const situation = new Situation(consensus.status);
@@ -130,13 +139,21 @@ export class Engine {
       ...shared,
       levels: this.#levels,
       signs: this.#signs,
+      allowances,
       members: this.#members,
       seed,
       isDc: () => this.#dc.leading,
     });
-    this.#dc = new Dc({ config, replica, stores: this.#stores, startedAtMs: time.nowMs });
+    this.#dc = new Dc({
+      config,
+      replica,
+      stores: this.#stores,
+      allowances,
+      startedAtMs: time.nowMs,
+    });
     const { node, session, aloneGraceMs: graceMs, commandDeadTimeMs: retryMs } = config;
     this.#alone = new Alone({ node, session, graceMs, retryMs }, time.nowMs);
+    this.#outages = new QuorumOutages({ node, session });
     this.#witness = new Witness(node, config.witnesses);
     if (stored.isCopy === true && this.clusterUuid !== null) store.doubt(0);
     // A snapshot may have been stored when the members that it knows were not
@@ -178,7 +195,8 @@ export class Engine {
   get outlook(): Outlook {
     const { replica, report } = this;
     const own = this.#ownResults.values();
-    return outlookOf({ replica, node: this.#config.node, report, own });
+    const suspects = this.allowances.suspects.map(({ node }) => node);
+    return outlookOf({ replica, node: this.#config.node, report, own, suspects });
   }
 
   /** Nodes a cold start waits for, as the DC on this node sees it. */
@@ -258,6 +276,7 @@ export class Engine {
   // What happens.
 
   step(inputs: readonly EngineInput[], time: Time): readonly EngineEffect[] {
+    this.allowances.advance(time.nowMs);
     for (const input of inputs) if (!this.#isOver) this.#take(input, time);
     if (!this.#isOver) {
       const raftInputs = this.#out.takeRaftInputs();
@@ -349,6 +368,7 @@ export class Engine {
     const mayCampaign = this.#doubts.whyNotCampaign(nowMs) === null;
     this.#consensus.tick(mayCampaign);
     for (const alarm of this.#doubts.tell(time)) this.#intake.add(alarm.requestId, alarm, nowMs);
+    this.#reportOutages(nowMs);
     this.#consensus.proposeAgain(this.#situation.leads);
     this.#consensus.campaignIfDue(nowMs, () => mayCampaign);
     this.#store.persistPromises(nowMs);
@@ -361,6 +381,12 @@ export class Engine {
       this.#out.log("warn", message);
     }
     if (this.report !== null && !this.report.connectedQuorum) this.#actAlone(this.report, time);
+  }
+
+  #reportOutages(nowMs: number): void {
+    if (!this.connectedQuorum || this.raftStatus.leader === null || !this.#store.hasPart) return;
+    for (const alarm of this.#outages.due(this.replica, nowMs))
+      this.#intake.add(alarm.requestId, alarm, nowMs);
   }
 
   #warnOfList(): void {
@@ -399,7 +425,9 @@ export class Engine {
   }
 
   #actAlone({ node, bootId }: MembershipReport, time: Time): void {
+    if (this.allowances.quorumWaitLeftMs > 0) return;
     const { cib, nodes } = this.replica;
+    this.#outages.onPolicyApplied(clusterValue(cib, "no-quorum-policy"));
     const isThisLife = nodes.get(node)?.bootId === bootId;
     if (this.#alone.tick(cib, this.#aloneToken, time, isThisLife)) this.#aloneToken -= 1;
   }
@@ -410,7 +438,9 @@ export class Engine {
     const { nowMs } = time;
     this.#situation.onReport(report, nowMs);
     this.#stores.onReport(report, nowMs);
+    this.allowances.onReport(report);
     this.#alone.onQuorum(report.connectedQuorum);
+    this.#outages.onQuorum(report.connectedQuorum, time);
     const { replica } = this;
     if (this.#consensus.leaderMayBeDead(report, this.#situation, { replica, nowMs }))
       this.#consensus.campaignIfDue(nowMs, () => this.#doubts.whyNotCampaign(nowMs) === null);
@@ -477,7 +507,7 @@ export class Engine {
     this.#store.persistReady(ready);
     for (const message of messages) this.#send(message);
     if (status !== null) this.#onStatus(status);
-    if (install !== null) this.#install(install);
+    if (install !== null) this.#install(install, time);
     for (const entry of committed) this.#apply(entry, time);
     this.#intake.answerReads(ready);
     if (snapshotWanted) this.#out.raft({ kind: "snapshot", ...this.#keeper.make() });
@@ -504,11 +534,12 @@ export class Engine {
   }
 
   /** What was missed is told as if its entries had come: events, answers, members. */
-  #install(snapshot: Snapshot): void {
+  #install(snapshot: Snapshot, time: Time): void {
     this.#toldUpTo = Math.max(this.#toldUpTo, this.replica.applied);
     const events = this.#keeper.install(snapshot, this.#toldUpTo);
     if (events.length > 0) this.#out.effect({ kind: "events", events });
     this.#intake.settle(snapshot.index);
+    this.allowances.expectedPauses.refresh(time.nowMs);
     this.#store.takeRoster(this.replica.roster);
     this.#seed();
   }
@@ -532,6 +563,8 @@ export class Engine {
       this.#members.settled();
       this.#store.takeRoster(this.replica.roster);
     }
+    if (command.kind === "attribute" && command.name === EXPECTED_PAUSE_ATTRIBUTE)
+      this.allowances.expectedPauses.refresh(time.nowMs);
     const { events } = outcome;
     if (events.length > 0 && index > this.#toldUpTo) this.#out.effect({ kind: "events", events });
     if ("requestId" in command && this.#intake.isApplied(command.requestId))

@@ -111,3 +111,13 @@ export {
   expectedPauseText,
   parseExpectedPause,
 } from "./view/expected-pause.ts";
+export { DISK_ALLOWANCE_MS } from "./view/allowances.ts";
+export type { Allowances, Suspect } from "./view/allowances.ts";
+export { secondsText } from "./view/seconds-text.ts";
+export {
+  diskStallFinding,
+  diskStallText,
+  diskStalls,
+  isDiskStall,
+} from "./problems/disk-stalls.ts";
+export type { DiskStall } from "./problems/disk-stalls.ts";

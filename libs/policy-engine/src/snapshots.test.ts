@@ -22,7 +22,7 @@ const logged = (cluster: Cluster): number[] =>
 
 test("a new cluster has the level of its nodes, and a log that stays short", () => {
   const cluster = new Cluster();
-  expect(levels(cluster)).toEqual([4, 4, 4]);
+  expect(levels(cluster)).toEqual([5, 5, 5]);
   const founding = foundings(cluster)[0]!;
   expect(founding).toMatch(/^[0-9a-z]+$/);
   expect(foundings(cluster)).toEqual([founding, founding, founding]);

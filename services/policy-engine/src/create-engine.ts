@@ -51,6 +51,8 @@ function engineConfig(config: QuorateConfig, initialCib: string | null): EngineC
     nodeActionLimit: 2 * availableParallelism(),
     initialDeadTimeMs: policyEngine.initialDeadTimeMs,
     commandDeadTimeMs: membership.commandDeadTimeMs,
+    deadTimeMs: membership.deadTimeMs,
+    beatIntervalMs: membership.beatIntervalMs,
     initialCib,
   };
 }

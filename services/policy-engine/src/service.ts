@@ -6,12 +6,14 @@
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import {
+  type DiskStall,
   type EngineInput,
   type EngineStored,
   type LifeEnds,
   type PersistEffect,
   PolicyLoop,
   RosterKeeper,
+  diskStalls,
 } from "@quorate/policy-engine";
 import { type Written, busSubjects, reasonOf } from "@quorate/core";
 import {
@@ -368,6 +370,7 @@ async function startPolicyEngine({
     usesOwn,
     ownServer: ownServer(),
   });
+  const stalls = (): readonly DiskStall[] => diskStalls(loop.latestReport, loop.diskWaitMs);
   const problems: ProblemKeeper = createProblemKeeper({
     ...parts,
     node,
@@ -377,6 +380,7 @@ async function startPolicyEngine({
         node,
         engine,
         disk,
+        stalls,
         bus: busNow,
         configTrouble: () => readConfigTrouble(config.paths),
       }),
@@ -388,6 +392,8 @@ async function startPolicyEngine({
     clock,
     bus: busNow,
     disk,
+    stalls: { path: config.paths.data, now: stalls },
+    diskWaitMs: () => loop.diskWaitMs,
     problems: () => problems.problems(),
     witnesses: () => witnessesOf(live.present),
     notes: () => configNotes(live.present, engine.replica.documents.get("network")?.text ?? null),

@@ -28,12 +28,15 @@ export interface OutlookInput {
   readonly report: MembershipReport | null;
   /** Last results of this node's own executor. */
   readonly own: Iterable<OperationResult>;
+  /** Silent members that are still waited for. Default: none. */
+  readonly suspects?: readonly NodeName[];
 }
 
-export function outlookOf({ replica, node, report, own }: OutlookInput): Outlook {
+export function outlookOf(input: OutlookInput): Outlook {
+  const { replica, node, report, own, suspects = [] } = input;
   const missing = new Map<NodeName, string>();
   for (const [other, { condition }] of replica.nodes) {
-    if (other === node || condition !== "member") continue;
+    if (other === node || condition !== "member" || suspects.includes(other)) continue;
     const peer = report?.peers.find((one) => one.node === other);
     const why = whyMissing(replica, { other, peer, hasQuorum: report?.connectedQuorum ?? false });
     if (why !== null) missing.set(other, why);

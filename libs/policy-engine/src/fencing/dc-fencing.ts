@@ -138,6 +138,17 @@ export class DcFencing {
     return this.#fencings.some(({ target }) => target === node);
   }
 
+  /** Ids of the devices that the fencings under way are using. */
+  get devicesInUse(): ReadonlySet<string> {
+    const devices = this.#fencings.flatMap(({ plan, level }) => plan[level]!.flat());
+    return new Set(devices.map(({ id }) => id));
+  }
+
+  /** Whether a fencing still waits for the answer to this request. */
+  awaits(id: string): boolean {
+    return this.#fencings.some((one) => one.stage === "requested" && requestId(one) === id);
+  }
+
   /** This node is not the DC any more. */
   abandon(): void {
     this.#waiting = [];

@@ -9,10 +9,13 @@ import {
   type ActionAsked,
   type FenceAction,
   type FenceDevice,
+  WATCHDOG_DEVICE,
   fenceDevices,
   isFencingEnabled,
+  noticeOf,
   requestTimes,
   timeProblems,
+  watchdogWait,
 } from "@quorate/fencing-gateway";
 import { fencePlan } from "./fence-plan.ts";
 
@@ -63,7 +66,14 @@ export function fencingBudgets(cib: Cib, nodes: readonly NodeName[]): FencingBud
       const asked = { action, target: node, deviceTimeoutMs } as const;
       return level.map((part) => stepOf(part, at + 1, asked));
     });
-    return { node, steps, maxMs: steps.reduce((sum, { maxMs }) => sum + maxMs, 0) };
+    const devicesMs = steps.reduce((sum, { maxMs }) => sum + maxMs, 0);
+    const bootId = noticeOf(cib.root, node)?.bootId ?? null;
+    const wait = watchdogWait(cib.root, { node, bootId });
+    if (!wait.ok) return { node, steps, maxMs: devicesMs };
+    // The watchdog's time runs while the devices are tried
+    const level = (steps.at(-1)?.level ?? 0) + 1;
+    const watchdog = { devices: [WATCHDOG_DEVICE.id], level, maxMs: wait.waitMs };
+    return { node, steps: [...steps, watchdog], maxMs: Math.max(devicesMs, wait.waitMs) };
   });
   const warnings = [...problems].flatMap(([about, texts]) =>
     texts.map((text) => ({ about, message: `fence device ${about} ${text}` })),

@@ -143,7 +143,7 @@ test("who crashed before it had the roster gets it from the others, whatever its
   const { clusterUuid, roster } = nodes[0]!.hello();
   expect(step).toEqual({
     kind: "initialise",
-    identity: { storeId: "store-c", clusterUuid, roster, foundingLevel: 4, founders: VOTERS },
+    identity: { storeId: "store-c", clusterUuid, roster, foundingLevel: 5, founders: VOTERS },
   });
 });
 

@@ -25,6 +25,7 @@ import { documentsRefusal } from "../state/documents.ts";
 import type { KnownLevels } from "../state/feature-level.ts";
 import type { Replica } from "../state/replica.ts";
 import type { StepOutput } from "../step-output.ts";
+import type { Allowances } from "../view/allowances.ts";
 import { type LifeSigns, refusedConfirmation } from "../view/life-signs.ts";
 import { ReadDesk } from "./read-desk.ts";
 import { refusalOf } from "./refusal.ts";
@@ -39,6 +40,7 @@ export interface IntakeOptions {
   readonly situation: Readonly<Situation>;
   readonly levels: KnownLevels;
   readonly signs: LifeSigns;
+  readonly allowances: Pick<Allowances, "suspects" | "endWait">;
   readonly members: MemberDesk;
   readonly seed: number;
   readonly out: StepOutput;
@@ -202,7 +204,12 @@ export class Intake {
     }
     if (command.kind !== "fenceConfirmed") return command;
     const danger = this.#dangerOf(command, askedOn, time);
-    return danger === null ? command : refusedConfirmation(command, danger);
+    if (danger !== null) return refusedConfirmation(command, danger);
+    const { allowances } = this.#options;
+    if (!allowances.suspects.some(({ node }) => node === command.target)) return command;
+    // Only a lost node can be confirmed off: the repeated request finds it so
+    allowances.endWait(command.target, `powered off according to ${command.by}`);
+    return null;
   }
 
   /**

@@ -4,6 +4,7 @@ import {
   DOCUMENTS_LEVEL,
   type EventFacts,
   type NodeName,
+  OUTAGE_EVENTS_LEVEL,
   type ResourceId,
   type WallMs,
 } from "@quorate/core";
@@ -17,6 +18,7 @@ import { applyFenceRequest } from "../fencing/fence-order.ts";
 import { dropRecurring, isStateless, recordResult } from "./history.ts";
 import type { Applied, Displaced, Replica } from "./replica.ts";
 import { configuredId, resourceIndex } from "./resource-index.ts";
+import { isOrderedAlone } from "../transition/operation-of.ts";
 import { forgetFailures, noteResult } from "../transition/restart-pause.ts";
 import {
   changeNodeState,
@@ -90,16 +92,27 @@ function applyResult(
     migrate_from: "migrated",
   };
   const word = past[task];
-  if (word !== undefined)
-    events.push(
-      draft(`resource.${word}`, "info", atMs, `${resource} ${word} on ${node}`, {
-        node,
-        resource,
-        data: { execMs: String(result.execMs) },
-      }),
-    );
+  if (word !== undefined) {
+    const event = draft(`resource.${word}`, "info", atMs, `${resource} ${word} on ${node}`, {
+      node,
+      resource,
+      data: { execMs: String(result.execMs) },
+    });
+    const isExplained = replica.featureLevel >= OUTAGE_EVENTS_LEVEL && isOrderedAlone(result);
+    events.push(isExplained ? asWithoutQuorum(event, result) : event);
+  }
   if (task === "start") events.push(...completeFailover(replica, resource, { node, atMs }));
   return events;
+}
+
+/** The result reaches the log only after quorum has returned, long after the operation ended. */
+function asWithoutQuorum(event: EventDraft, { startedAtMs, execMs }: OperationResult): EventDraft {
+  return {
+    ...event,
+    atMs: startedAtMs + execMs,
+    message: `${event.message} because the node had no quorum (no-quorum-policy)`,
+    data: { ...event.data, reason: "no-quorum" },
+  };
 }
 
 /**

@@ -1,8 +1,8 @@
 /** Views and joins: who is in, who is lost, and what a joining node says is running on it. */
 import { type Cib, type XmlElement, attribute } from "@quorate/cib";
-import type { LogIndex, NodeName, WallMs } from "@quorate/core";
+import { type LogIndex, type NodeName, OUTAGE_EVENTS_LEVEL, type WallMs } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
-import { isActive } from "../transition/activity.ts";
+import { activeOn, isActive } from "../transition/activity.ts";
 import type { Command, LostNode } from "./command.ts";
 import { type EventDraft, draft } from "../outbox/event-draft.ts";
 import { withoutFenceRequest } from "../fencing/fence-order.ts";
@@ -93,6 +93,7 @@ export function applyJoined(
   replica.cib = changeNodeState(replica.cib, node, (state) =>
     setStanding(withHistory(state, historyElements(command.history)), "member"),
   );
+  if (replica.featureLevel >= OUTAGE_EVENTS_LEVEL) forgetUndisplaced(replica, node);
   if (standingBefore === "online") return { events: [], error: null };
   return {
     events: [
@@ -103,6 +104,16 @@ export function applyJoined(
     ],
     error: null,
   };
+}
+
+/** A lost node came back with these resources still running: no failover of them is under way. */
+function forgetUndisplaced(replica: Replica, node: NodeName): void {
+  const { primitivesOf } = resourceIndex(replica);
+  for (const [top, { from }] of replica.displaced) {
+    const runsThere = (primitive: string): boolean => activeOn(replica, primitive).includes(node);
+    if (from === node && primitivesOf.get(top)?.every(runsThere) === true)
+      replica.displaced.delete(top);
+  }
 }
 
 function historyElements(history: readonly OperationResult[]): ReturnType<typeof historyOf> {

@@ -13,6 +13,13 @@ export function isActive(history: XmlElement): boolean {
   return rc !== 7 && rc !== 5;
 }
 
+/** Whether the newest entry of a resource's history shows it running, with no stop or move begun. */
+export function isHealthy(history: XmlElement): boolean {
+  const newest = newestOperation(history);
+  if (newest === undefined || attribute(newest, "rc-code") !== "0") return false;
+  return !["stop", "migrate_to"].includes(attribute(newest, "operation") ?? "");
+}
+
 /** Whether the last operation there was a start that failed. `ids`: how the resource is called. */
 export function hasFailedStart(cib: Cib, ids: readonly ResourceId[], node: NodeName): boolean {
   const state = nodeState(cib, node);

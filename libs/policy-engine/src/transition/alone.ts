@@ -11,7 +11,7 @@ import { type OperationResult, isFailure } from "@quorate/executor";
 import { type Action, Walk, type WalkEffect, restrictToNode } from "@quorate/transition";
 import type { DcEffect, DecisionInBrief } from "../effects.ts";
 import { withResults } from "../explain/known-results.ts";
-import { actionIdOf, operationOf } from "./operation-of.ts";
+import { ALONE_SESSION_PREFIX, actionIdOf, operationOf } from "./operation-of.ts";
 import { withoutPrivateAttributes } from "../state/private-attributes.ts";
 import { SelfFencing } from "../fencing/self-fencing.ts";
 
@@ -199,6 +199,6 @@ export class Alone {
 
   /** Own numbers: results of these walks are never taken for those of a DC's transition. */
   #key(): { transition: number; session: string } {
-    return { transition: this.#round, session: `alone-${this.#config.session}` };
+    return { transition: this.#round, session: `${ALONE_SESSION_PREFIX}${this.#config.session}` };
   }
 }

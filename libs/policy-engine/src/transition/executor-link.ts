@@ -51,6 +51,17 @@ export type CommandBody =
     }
   | { readonly kind: "forget"; readonly resource: string };
 
+export interface ExecutorLinkOptions {
+  readonly node: NodeName;
+  readonly authority: Authority;
+  readonly nextToken: () => number;
+  /**
+   * Whether the node may be paused and resume as a member. Commands are then sent only in response
+   * to a reply, so that none waits in the buffers of a paused machine. Default: false.
+   */
+  readonly mayBePaused?: () => boolean;
+}
+
 const REQUEST_TIMEOUT_MS = 1_000;
 const RESEND_MS = 300;
 const PING_MS = 1_000;
@@ -82,21 +93,23 @@ export class ExecutorLink {
    */
   #wentBack: { readonly to: number; readonly atMs: MonotonicMs } | null = null;
 
+  readonly #mayBePaused: () => boolean;
+  #repliedAtMs = Number.NEGATIVE_INFINITY;
+  /** The first command that is held back until the executor answers a ping; null: none is. */
+  #heldFrom: number | null = null;
+
   #isClosing = false;
   /** Requests to close under the present authority: the answer to any of them will do. */
   #closeTokens: readonly number[] = [];
 
   constructor(
-    {
-      node,
-      authority,
-      nextToken,
-    }: { node: NodeName; authority: Authority; nextToken: () => number },
+    { node, authority, nextToken, mayBePaused = () => false }: ExecutorLinkOptions,
     nowMs: MonotonicMs,
   ) {
     this.node = node;
     this.#authority = authority;
     this.#nextToken = nextToken;
+    this.#mayBePaused = mayBePaused;
     this.#heardAtMs = nowMs;
   }
 
@@ -155,8 +168,20 @@ export class ExecutorLink {
     const pending = { sequence: this.#nextSequence++, tag, body };
     this.#pending.push(pending);
     if (this.#session === null) return [];
+    if (this.#heldFrom !== null) return [];
     this.#sentAtMs = nowMs;
-    return [this.#command(pending)];
+    return this.#commandsFrom(pending.sequence, nowMs);
+  }
+
+  /** The commands from this sequence on, or a ping whose answer releases them. */
+  #commandsFrom(first: number, nowMs: MonotonicMs): OutgoingRequest[] {
+    const from = Math.min(first, this.#heldFrom ?? first);
+    const mustPing = nowMs > this.#repliedAtMs && this.#mayBePaused();
+    this.#heldFrom = mustPing ? from : null;
+    if (mustPing) return this.acknowledge(this.#reportSequence);
+    return this.#pending
+      .filter(({ sequence }) => sequence >= from)
+      .map((pending) => this.#command(pending));
   }
 
   /** The node leaves: nothing is to start there any more. Asked for until it is done. */
@@ -169,7 +194,7 @@ export class ExecutorLink {
   }
 
   #closing(): OutgoingRequest[] {
-    if (!this.#isClosing || this.#session === null) return [];
+    if (!this.#isClosing || this.#session === null || this.#heldFrom !== null) return [];
     const request = this.#out({
       kind: "close",
       authority: this.#authority,
@@ -203,7 +228,7 @@ export class ExecutorLink {
     }
     if (this.#pending.length > 0 && idle >= RESEND_MS) {
       this.#sentAtMs = nowMs;
-      return [...this.#pending.map((pending) => this.#command(pending)), ...this.#closing()];
+      return [...this.#commandsFrom(0, nowMs), ...this.#closing()];
     }
     if (this.#pending.length === 0 && idle >= (this.#isClosing ? RESEND_MS : PING_MS)) {
       this.#sentAtMs = nowMs;
@@ -225,6 +250,7 @@ export class ExecutorLink {
   ): { readonly news: readonly LinkNews[]; readonly send: readonly OutgoingRequest[] } {
     this.#heardAtMs = nowMs;
     if (token < this.#firstToken) return { news: [], send: [] };
+    this.#repliedAtMs = nowMs;
     switch (reply.kind) {
       case "claimed":
         return this.#onClaimed(reply, nowMs);
@@ -235,11 +261,17 @@ export class ExecutorLink {
         this.#pending = this.#pending.filter(({ sequence }) => sequence > reply.sequence);
         const taken: LinkNews[] = tags.length > 0 ? [{ kind: "taken", tags }] : [];
         const closed: LinkNews[] = this.#closeTokens.includes(token) ? [{ kind: "closed" }] : [];
-        return { news: [...taken, ...closed], send: [] };
+        return { news: [...taken, ...closed], send: this.#release(nowMs) };
       }
       case "refused":
         return this.#onRefused(reply, nowMs);
     }
+  }
+
+  #release(nowMs: MonotonicMs): OutgoingRequest[] {
+    if (this.#heldFrom === null || this.#session === null) return [];
+    this.#sentAtMs = nowMs;
+    return [...this.#commandsFrom(this.#heldFrom, nowMs), ...this.#closing()];
   }
 
   #onClaimed(
@@ -257,6 +289,7 @@ export class ExecutorLink {
     this.#pending = this.#pending.map((pending, index) => ({ ...pending, sequence: index + 1 }));
     this.#nextSequence = this.#pending.length + 1;
     this.#wentBack = null;
+    this.#heldFrom = null;
     this.#sentAtMs = nowMs;
     return {
       news: [{ kind: "claimed", reply, restarted }],
@@ -306,9 +339,7 @@ export class ExecutorLink {
       return [];
     this.#wentBack = { to: expected, atMs: nowMs };
     this.#sentAtMs = nowMs;
-    return this.#pending
-      .filter(({ sequence }) => sequence >= expected)
-      .map((pending) => this.#command(pending));
+    return this.#commandsFrom(expected, nowMs);
   }
 
   #command({ sequence, body }: Pending): OutgoingRequest {

@@ -30,6 +30,8 @@ export interface ExecutorsPorts {
   readonly runs: Pick<Runs, "isFencing" | "onFound" | "onNodeGone" | "onRefused" | "onTaken">;
   /** Never the same twice, over all leaderships of this process. */
   readonly nextToken: () => number;
+  /** Whether a paused node may resume as a member. */
+  readonly allowsPauses: () => boolean;
 }
 
 export interface ExecutorsOptions {
@@ -108,16 +110,25 @@ export class Executors {
     }
   }
 
-  /** Repeats what was not answered. `heldUpMs`: time in which nobody listened. */
-  tick(heldUpMs: number, time: Time): void {
+  /** The members whose history this leadership does not have. */
+  get unclaimed(): readonly NodeName[] {
+    const { members } = this.#options.replica.view;
+    return members.filter(({ node }) => !this.#joined.has(node)).map(({ node }) => node);
+  }
+
+  /**
+   * Repeats what was not answered. `excusedMs`: the part of the time since the last tick that does
+   * not count against a node's executor.
+   */
+  tick(excusedMs: (node: NodeName) => number, time: Time): void {
     const { node, rules } = this.#options;
     for (const link of this.links.values()) {
-      if (heldUpMs > 0) link.excuse(heldUpMs, time.nowMs);
+      link.excuse(excusedMs(link.node), time.nowMs);
       this.#request(link.tick(node, time.nowMs));
       const silentMs = link.silentMs(time.nowMs);
       const { uncommandable } = this;
       if (silentMs <= patienceWith(link, rules)) uncommandable.delete(link.node);
-      else if (!uncommandable.has(link.node)) {
+      else {
         const reason = `its executor did not answer for ${Math.round(silentMs)} ms`;
         uncommandable.set(link.node, reason);
       }
@@ -184,8 +195,9 @@ export class Executors {
   }
 
   #newLink(node: NodeName, authority: Authority, time: Time): ExecutorLink {
-    const { nextToken } = this.#options.ports;
-    return new ExecutorLink({ node, authority, nextToken }, time.nowMs);
+    const { nextToken, allowsPauses } = this.#options.ports;
+    const mayBePaused = (): boolean => node !== this.#options.node && allowsPauses();
+    return new ExecutorLink({ node, authority, nextToken, mayBePaused }, time.nowMs);
   }
 
   #drop(node: NodeName, time: Time): void {

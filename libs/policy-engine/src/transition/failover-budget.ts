@@ -3,7 +3,15 @@
  * succeeds. What a group has to start, in which order and with which time-outs, is read from the
  * graph by which the scheduler would start everything on a cluster where nothing runs.
  */
-import { type Cib, type XmlElement, attribute, child, children, descendants } from "@quorate/cib";
+import {
+  type Cib,
+  type XmlElement,
+  attribute,
+  child,
+  children,
+  clusterValue,
+  descendants,
+} from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import { startDelayMs } from "@quorate/executor";
 import { fenceDevices } from "@quorate/fencing-gateway";
@@ -35,8 +43,10 @@ export interface GroupBudget {
 }
 
 export interface FailoverBudget {
-  /** Until the node is declared lost. */
+  /** Until the node is declared lost, if it keeps its power. */
   readonly noticeMs: number;
+  /** `pause-tolerance`, which is part of `noticeMs`; 0 if it is not set. */
+  readonly pauseToleranceMs: number;
   /** Null: fencing is disabled. */
   readonly fencing: readonly FenceBudget[] | null;
   readonly groups: readonly GroupBudget[];
@@ -52,7 +62,11 @@ export interface BudgetSource {
 
 export function failoverBudget({ cib, nodes, graph, settings }: BudgetSource): FailoverBudget {
   // The suspicion travels in beats; a new DC is only needed when the lost node was it
-  const noticeMs = settings.deadTimeMs + settings.beatIntervalMs + settings.electionMs;
+  const { deadTimeMs, beatIntervalMs, electionMs } = settings;
+  const pauseToleranceMs = Math.max(clusterValue(cib, "pause-tolerance"), 0);
+  // The election takes place while the tolerance runs
+  const toleratedMs = pauseToleranceMs === 0 ? 0 : pauseToleranceMs + 3 * beatIntervalMs;
+  const noticeMs = Math.max(deadTimeMs + beatIntervalMs + electionMs, toleratedMs);
   const fencing = fencingBudgets(cib, nodes);
   const ways = fencing.nodes?.filter(({ steps }) => steps.length > 0) ?? [];
   const fenceMs = Math.max(0, ...ways.map(({ maxMs }) => maxMs));
@@ -66,7 +80,7 @@ export function failoverBudget({ cib, nodes, graph, settings }: BudgetSource): F
     const maxMs = starts.length === 0 || isStuck ? null : noticeMs + fenceMs + startMs;
     return { id, kind: element.name === "group" ? "group" : "primitive", starts, maxMs };
   });
-  return { noticeMs, fencing: fencing.nodes, groups, warnings: fencing.warnings };
+  return { noticeMs, pauseToleranceMs, fencing: fencing.nodes, groups, warnings: fencing.warnings };
 }
 
 /** What moves as a whole, in CIB order. Instances of a clone stay where they are. */

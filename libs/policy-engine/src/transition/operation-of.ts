@@ -49,3 +49,11 @@ export function actionIdOf(
   const [id, number, , uuid] = key.split(":");
   return uuid === session && Number(number) === transition ? Number(id) : null;
 }
+
+/** Starts the session in the transition key of an operation that a node orders without quorum. */
+export const ALONE_SESSION_PREFIX = "alone-";
+
+/** Whether the node ordered the operation itself, while it had no quorum. */
+export function isOrderedAlone({ operation }: { readonly operation: Operation }): boolean {
+  return operation.transitionKey.includes(`:${ALONE_SESSION_PREFIX}`);
+}

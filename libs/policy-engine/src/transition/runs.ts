@@ -12,7 +12,7 @@ import {
   isPutOff,
 } from "@quorate/executor";
 import type { FenceReply } from "@quorate/fencing-gateway";
-import type { Action } from "@quorate/transition";
+import type { Action, Graph } from "@quorate/transition";
 import type { Command } from "../state/command.ts";
 import type { DcEffect, DecisionInBrief } from "../effects.ts";
 import type { CommandBody } from "./executor-link.ts";
@@ -31,6 +31,7 @@ import { topOf } from "./ties.ts";
 import { TransitionRun } from "./transition-run.ts";
 import { Unfencing, type UnfencingContext } from "../fencing/unfencing.ts";
 import { UntoldChanges, withoutLateNotices } from "./untold-changes.ts";
+import type { HeldPlan } from "./unresponsive-nodes.ts";
 import type { LastHeard } from "../fencing/watchdog-count.ts";
 import { withWatchdogs } from "../fencing/watchdog-state.ts";
 
@@ -57,12 +58,16 @@ export interface RunContext {
   readonly term: number;
   readonly authority: Authority | null;
   readonly heard: LastHeard;
+  /** The members that can act as a fencing-gateway. Default: all. */
+  readonly gateways?: readonly NodeName[];
 }
 
 export interface NewRun {
   readonly decision: DecisionInBrief;
   readonly trigger: string;
   readonly term: number;
+  /** Takes out of a plan what must wait for unresponsive nodes. Default: nothing must. */
+  readonly restrict?: (graph: Graph) => HeldPlan;
 }
 
 export class Runs {
@@ -106,6 +111,16 @@ export class Runs {
     return this.#fencing.isFencing(node);
   }
 
+  /** Ids of the fence devices that are being used to fence a node. */
+  get devicesInUse(): ReadonlySet<string> {
+    return this.#fencing.devicesInUse;
+  }
+
+  /** Whether a fencing still waits for the answer to this request. */
+  awaitsFenceReply(fenceId: string): boolean {
+    return this.#fencing.awaits(fenceId);
+  }
+
   /** Whether it is about to leave the cluster, with nothing left to run there. */
   isLeaving(node: NodeName): boolean {
     return this.#run?.isLeaving(node) ?? false;
@@ -146,13 +161,16 @@ export class Runs {
     return `${this.#options.session}-${term}`;
   }
 
-  start({ decision, trigger, term }: NewRun, time: Time): void {
+  start({ decision, trigger, term, restrict }: NewRun, time: Time): void {
     const { replica, ports, nodeActionLimit } = this.#options;
     const ended = this.#ended;
     this.#ended = [];
     this.#asked = false;
     const open = [...this.#left, ...ended];
-    const parts = reconcile(withoutNeedlessFencing(decision.graph, replica), open, replica);
+    const planned = withoutNeedlessFencing(decision.graph, replica);
+    const possible = restrict?.(planned) ?? { graph: planned, held: [] };
+    const fitted = reconcile(possible.graph, open, replica);
+    const parts = { ...fitted, held: new Set([...fitted.held, ...possible.held]) };
     const missed = parts.left.find(
       (one) => ended.includes(one) && changesState(one.operation.task),
     );
@@ -361,9 +379,9 @@ export class Runs {
     else this.#run?.actionFailed(actionId, detail, time);
   }
 
-  #context({ term, authority, heard }: RunContext): DcFencingContext {
+  #context({ term, authority, heard, gateways }: RunContext): DcFencingContext {
     const { replica, node } = this.#options;
-    const members = replica.view.members.map((member) => member.node);
+    const members = gateways ?? replica.view.members.map((member) => member.node);
     return { replica, authority: authority ?? { term, view: 0 }, node, members, heard };
   }
 

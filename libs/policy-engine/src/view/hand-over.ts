@@ -90,6 +90,7 @@ export class HandOver {
     const { witnesses = [] } = this.#options.rules;
     const able = report.peers
       .filter(({ state, mutual }) => state === "alive" && mutual)
+      .filter(({ progress }) => progress?.diskWaitMs === undefined)
       .filter(({ node }) => !uncommandable.has(node) && !witnesses.includes(node));
     const staying = able.filter(({ node }) => this.#stays(node));
     const chosen = leaves || staying.length > 0 ? staying : able;

@@ -45,8 +45,13 @@ export function excuseUnreached(
   const silent = report.peers.flatMap(({ node, state, majoritySuspects, progress }) => {
     const link = leading.links.get(node),
       age = progress?.executorAgeMs ?? null;
+    const isBlocked = progress?.diskWaitMs !== undefined;
     const works =
-      state === "alive" && !majoritySuspects && age !== null && age <= rules.admitProgressMs;
+      state === "alive" &&
+      !majoritySuspects &&
+      !isBlocked &&
+      age !== null &&
+      age <= rules.admitProgressMs;
     // Half the time counts, for what has one cause does not begin for all at once
     return works && link !== undefined && 2 * link.silentMs(nowMs) > patienceWith(link, rules)
       ? [link]

@@ -82,6 +82,7 @@ export function successorsFor(
   const { heardBy = [] } = unreached;
   return report.peers
     .filter(({ state, mutual }) => state === "alive" && mutual)
+    .filter(({ progress }) => progress?.diskWaitMs === undefined)
     .map(({ node }) => node)
     .filter((node) => node !== unreached.node && !uncommandable.has(node))
     .filter((node) => !unreached.suspectedBy.includes(node))

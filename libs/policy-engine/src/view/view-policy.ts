@@ -6,6 +6,7 @@
 import { DOCUMENTS_LEVEL, type MonotonicMs, type NodeName } from "@quorate/core";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
 import type { LostNode, ViewMember } from "../state/command.ts";
+import type { Allowances } from "./allowances.ts";
 import { isAskedToLeave } from "./leaving.ts";
 import { mayBeAnother } from "../members/recovered-state.ts";
 import type { Replica } from "../state/replica.ts";
@@ -48,6 +49,8 @@ export interface ViewInput {
   readonly contradicted?: ReadonlySet<NodeName>;
   /** Nodes that were asked to leave, and whose executors start nothing any more. */
   readonly closed?: ReadonlySet<NodeName>;
+  /** Which unresponsive nodes are still waited for. Default: none is. */
+  readonly allowances?: Pick<Allowances, "suspect" | "endedBy" | "toleratesExecutor">;
   readonly rules: ViewRules;
 }
 
@@ -136,15 +139,16 @@ function judge(input: ViewInput, node: NodeName, peer: PeerReport | undefined): 
     return { kind: "out" };
   if (inView === undefined)
     return condition === "member" && peer.majoritySuspects
-      ? silent(input, peer)
+      ? judgeSilent(input, peer, { kind: "awaited" })
       : judgeCandidate(input, peer);
-  if (peer.majoritySuspects) return silent(input, peer);
+  if (peer.majoritySuspects) return judgeSilent(input, peer, { kind: "member", member: inView });
   const unanswered = uncommandable.get(node);
   if (unanswered !== undefined) return lost(node, unanswered);
   if (peer.state === "leaving") return { kind: "member", member: inView };
   if (peer.bootId !== inView.bootId) return judgeCandidate(input, peer);
   const age = peer.progress?.executorAgeMs ?? null;
-  if (peer.state === "alive" && age !== null && age > input.rules.commandDeadTimeMs)
+  const isHung = peer.state === "alive" && age !== null && age > rules.commandDeadTimeMs;
+  if (isHung && input.allowances?.toleratesExecutor(node, age) !== true)
     return lost(node, `its executor shows no progress for ${age} ms`);
   return { kind: "member", member: inView };
 }
@@ -224,7 +228,8 @@ function judgeUnheardMember(
   inView: ViewMember,
   peer: PeerReport | undefined,
 ): Verdict {
-  if (peer !== undefined && peer.majoritySuspects) return silent(input, peer);
+  if (peer !== undefined && peer.majoritySuspects)
+    return judgeSilent(input, peer, { kind: "member", member: inView });
   const unanswered = input.uncommandable.get(inView.node);
   return unanswered === undefined
     ? { kind: "member", member: inView }
@@ -254,8 +259,13 @@ function lost(node: NodeName, reason: string): Verdict {
   return { kind: "gone", gone: { node, reason, how: "lost" } };
 }
 
-function silent(input: ViewInput, peer: PeerReport): Verdict {
-  const reason = silence(input, peer);
+/** A node that a majority suspects. `meanwhile`: the verdict for as long as it is waited for. */
+function judgeSilent(input: ViewInput, peer: PeerReport, meanwhile: Verdict): Verdict {
+  const { allowances, replica } = input;
+  const isMember = replica.nodes.get(peer.node)?.condition === "member";
+  if (isMember && (allowances?.suspect(peer.node) ?? null) !== null) return meanwhile;
+  const endedBy = allowances?.endedBy(peer.node) ?? null;
+  const reason = `${silence(input, peer)}${endedBy === null ? "" : `; ${endedBy}`}`;
   const times = peer.links.flatMap(({ silentMs }) => silentMs ?? []);
   const isKnown = times.length > 0 && input.replica.featureLevel >= DOCUMENTS_LEVEL; // older programs would not note it
   const more = isKnown ? { silentMs: Math.round(Math.min(...times)) } : {};

@@ -30,10 +30,16 @@ export function nodeStatusToProto(node: NodeStatus): NodeStatusProto {
     attributes: mapToProto(node.attributes),
     reason: node.reason,
     version: node.version,
+    suspectLeftMs: optionalMilliseconds(node.suspect?.leftMs ?? null, at("suspect_left_ms")),
+    expectedPauseLeftMs: optionalMilliseconds(
+      node.expectedPauseLeftMs ?? null,
+      at("expected_pause_left_ms"),
+    ),
   };
 }
 
 export function nodeStatusFromProto(proto: NodeStatusProto): NodeStatus {
+  const { suspectLeftMs, expectedPauseLeftMs } = proto;
   return {
     name: text(proto.name, at("name")),
     online: proto.online,
@@ -54,6 +60,8 @@ export function nodeStatusFromProto(proto: NodeStatusProto): NodeStatus {
     attributes: mapFromProto(proto.attributes),
     ...(proto.reason === undefined || proto.reason === null ? {} : { reason: proto.reason }),
     ...(proto.version === undefined || proto.version === null ? {} : { version: proto.version }),
+    ...(typeof suspectLeftMs === "number" ? { suspect: { leftMs: suspectLeftMs } } : {}),
+    ...(typeof expectedPauseLeftMs === "number" ? { expectedPauseLeftMs } : {}),
   };
 }
 

@@ -112,6 +112,10 @@ export interface NodeStatus {
    * not tell.
    */
   readonly version?: string;
+  /** Present while the node does not respond and is waited for: `leftMs` until it is lost. */
+  readonly suspect?: { readonly leftMs: number };
+  /** Present while a pause of the node is announced: the time until the announcement expires. */
+  readonly expectedPauseLeftMs?: number;
 }
 
 export interface NodeLinkStatus {

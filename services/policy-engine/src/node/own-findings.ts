@@ -2,7 +2,12 @@
  * What is wrong with this node, for all nodes to know. Whoever finds another kind of problem adds
  * it here: the status of every node, events and `crm_mon -s` then tell of it.
  */
-import { type Engine, oldStoreText } from "@quorate/policy-engine";
+import {
+  type DiskStall,
+  type Engine,
+  diskStallFinding,
+  oldStoreText,
+} from "@quorate/policy-engine";
 import type { Finding, NodeName } from "@quorate/core";
 import type { ConfigTrouble } from "@quorate/runtime";
 import type { DiskWatch } from "../store/disk-watch.ts";
@@ -13,6 +18,8 @@ export interface OwnSource {
   readonly engine: Pick<Engine, "elsewhere" | "inDoubt" | "report">;
   readonly bus: () => BusState;
   readonly disk: Pick<DiskWatch, "finding">;
+  /** The nodes that wait for their data disks. */
+  readonly stalls: () => readonly DiskStall[];
   readonly configTrouble: () => readonly ConfigTrouble[];
 }
 
@@ -21,6 +28,7 @@ export function ownFindings({
   engine,
   bus,
   disk,
+  stalls,
   configTrouble,
 }: OwnSource): readonly Finding[] {
   const of = (kind: string, severity: Finding["severity"], text: string): Finding => {
@@ -31,6 +39,7 @@ export function ownFindings({
   const { elsewhere } = engine;
   return [
     ...(full === null ? [] : [of("disk", full.severity, full.text)]),
+    ...stalls().map(diskStallFinding),
     ...(connected && !usesOwn
       ? [of("bus", "warning", `its nats-server (${ownServer}) does not answer`)]
       : []),

@@ -6,7 +6,7 @@ import { type StatusSource, briefStatus, clusterStatus } from "./status-view.ts"
 
 export interface StatusReaderParts extends Pick<
   StatusSource,
-  "engine" | "bus" | "disk" | "problems" | "witnesses" | "notes"
+  "engine" | "bus" | "disk" | "problems" | "witnesses" | "notes" | "stalls" | "diskWaitMs"
 > {
   readonly config: QuorateConfig;
   readonly clock: Clock;

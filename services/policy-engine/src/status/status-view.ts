@@ -1,10 +1,12 @@
 /** The state of the cluster as this node knows it, for displays. A projection: decides nothing. */
 import { clusterValue } from "@quorate/cib";
 import {
+  type DiskStall,
   type Engine,
   type FenceRecord as LedgerRecord,
   type Outlook,
   type Replica,
+  diskStallText,
   hasFailedStart,
   pauseText,
   proofWarnings,
@@ -29,8 +31,11 @@ import type { ConfigTrouble } from "@quorate/runtime";
 import { configWarnings } from "../node/config-warning.ts";
 import type { DiskWatch } from "../store/disk-watch.ts";
 import { type BusState, problemLines, statusWarnings } from "./status-warnings.ts";
+import { waitingNotes, waitingWarnings, withWaiting } from "./waiting-status.ts";
 
 const FENCING_SHOWN_MAX = 10;
+/** A leader that is blocked for longer has missed an election timeout, so another may lead. */
+const DC_STALL_MS_MAX = 2_000;
 
 export interface StatusSource {
   readonly engine: Engine;
@@ -41,6 +46,10 @@ export interface StatusSource {
   readonly startedAtMs: number;
   readonly bus: () => BusState;
   readonly disk: Pick<DiskWatch, "warning">;
+  /** The nodes that wait for their data disks, and this node's data directory. If absent, none. */
+  readonly stalls?: { readonly path: string; readonly now: () => readonly DiskStall[] };
+  /** How long a write has blocked this policy-engine. If absent, none has. */
+  readonly diskWaitMs?: () => number;
   /** All that is known, worst first. */
   readonly problems: () => readonly Problem[];
   readonly closedAddress: string | null;
@@ -54,12 +63,18 @@ export interface StatusSource {
 
 /** Who leads, without a look at nodes and resources, which takes milliseconds. */
 export function briefStatus(
-  { engine, cluster, node }: Pick<StatusSource, "engine" | "cluster" | "node">,
+  {
+    engine,
+    cluster,
+    node,
+    diskWaitMs,
+  }: Pick<StatusSource, "engine" | "cluster" | "node" | "diskWaitMs">,
   atMs: number,
 ): ClusterStatus {
   const { replica, raftStatus, connectedQuorum, electorate } = engine;
   const { leader } = raftStatus;
   const haveQuorum = connectedQuorum && leader !== null;
+  const isStalledDc = leader === node && (diskWaitMs?.() ?? 0) > DC_STALL_MS_MAX;
   const expected = electorate.voters.length;
   const needed = Math.floor(expected / 2) + 1;
   return {
@@ -67,7 +82,7 @@ export function briefStatus(
     stack: "NATS",
     node,
     atMs,
-    dc: haveQuorum && replica.view.dc === leader ? leader : null,
+    dc: haveQuorum && replica.view.dc === leader && !isStalledDc ? leader : null,
     haveQuorum,
     votes: { present: votesPresent(engine), expected, needed },
     featureLevel: replica.featureLevel,
@@ -87,27 +102,15 @@ export function briefStatus(
 }
 
 export function clusterStatus(
-  {
-    engine,
-    cluster,
-    node,
-    witnesses,
-    initialDeadTimeMs,
-    startedAtMs,
-    bus,
-    disk,
-    problems,
-    closedAddress,
-    configTrouble,
-    proofIntervalMs,
-    notes,
-  }: StatusSource,
+  source: StatusSource,
   time: { nowMs: number; wallMs: number },
 ): ClusterStatus {
+  const { engine, node, witnesses, initialDeadTimeMs, startedAtMs, bus, disk, stalls } = source;
+  const { problems, closedAddress, configTrouble, proofIntervalMs, notes } = source;
   const { replica, report } = engine;
   const { outlook } = engine;
   const state = readState(outlook.cib, time.wallMs);
-  const brief = briefStatus({ engine, cluster, node }, time.wallMs);
+  const brief = briefStatus(source, time.wallMs);
   const { haveQuorum } = brief;
   const fences = replica.fences.toReversed().map(fenceRecord);
   const known = problems();
@@ -130,7 +133,8 @@ export function clusterStatus(
         : { id: replica.view.id, members: replica.view.members.map((member) => member.node) },
     nodes: [...state.nodes]
       .sort((a, b) => (a.name < b.name ? -1 : 1))
-      .map((item) => nodeStatus(item, { replica, report, state, outlook, witnesses: witnesses() })),
+      .map((item) => nodeStatus(item, { replica, report, state, outlook, witnesses: witnesses() }))
+      .map((status) => withWaiting(status, engine, time.nowMs)),
     resources: state.tree.map((tree) => resourceStatus(tree, { state, outlook })),
     failedOperations: state.failedOperations,
     failCounts: state.failCounts,
@@ -139,15 +143,17 @@ export function clusterStatus(
       .slice(0, FENCING_SHOWN_MAX),
     pendingFencing: fences.filter(({ outcome }) => outcome === "pending"),
     warnings: [
+      ...(stalls?.now().map((stall) => diskStallText(stall, { node, path: stalls.path })) ?? []),
       ...[disk.warning()].filter((warning) => warning !== null),
       ...configWarnings(node, configTrouble?.() ?? []),
       ...statusWarnings({ engine, outlook, haveQuorum, bus: bus(), closedAddress }),
+      ...waitingWarnings(engine),
       ...proofWarnings(replica, { intervalMs: proofIntervalMs, wallMs: time.wallMs }),
       ...waitingRestarts(replica, time.wallMs).map(pauseText),
       ...problemLines(known, node),
     ],
     problems: known,
-    notes: notes?.() ?? [],
+    notes: [...waitingNotes(engine, time.nowMs), ...(notes?.() ?? [])],
     featureLevelKnown: FEATURE_LEVEL,
     pendingNodes: outlook.awaited.map((name) => ({ node: name, secondsLeft })),
   };

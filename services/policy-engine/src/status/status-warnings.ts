@@ -3,6 +3,7 @@ import {
   type Engine,
   type Outlook,
   anotherMachineText,
+  isDiskStall,
   oldStoreText,
 } from "@quorate/policy-engine";
 import type { NodeName, Problem } from "@quorate/core";
@@ -70,6 +71,7 @@ export function problemLines(problems: readonly Problem[], self: NodeName): stri
   const isOwn = ({ kind, node }: Problem): boolean => node === self && TOLD_THERE.has(kind);
   return problems
     .filter((problem) => !isOwn(problem) && !TOLD_EVERYWHERE.has(problem.kind))
+    .filter((problem) => !isDiskStall(problem))
     .map(({ text }) => text);
 }
 

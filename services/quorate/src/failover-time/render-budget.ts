@@ -16,12 +16,12 @@ type Row = readonly [label: string, text: string];
 const LABEL_MAX = 48;
 
 export function renderBudget(
-  { noticeMs, fencing, groups, warnings }: FailoverBudget,
+  { noticeMs, pauseToleranceMs, fencing, groups, warnings }: FailoverBudget,
   measured: ReadonlyMap<string, MeasuredFailover>,
   timeText: TimeText,
 ): string {
   const blocks: readonly (readonly Row[])[] = [
-    [["Until a node is declared lost", spanText(noticeMs)]],
+    noticeRows(noticeMs, pauseToleranceMs),
     fencingRows(fencing),
     ...groups.map((group) => groupRows(group, measured.get(group.id) ?? null, timeText)),
   ];
@@ -39,6 +39,13 @@ export function renderBudget(
     ...warnings.map(({ message }) => alarmLine(1, message)),
     "",
   ].join("\n");
+}
+
+function noticeRows(noticeMs: number, pauseToleranceMs: number): readonly Row[] {
+  const lost: Row = ["Until a node is declared lost", spanText(noticeMs)];
+  if (pauseToleranceMs === 0) return [lost];
+  const tolerance = `pause-tolerance is ${spanText(pauseToleranceMs)}`;
+  return [lost, [`  ${tolerance}; less if its fence device reports it off`, ""]];
 }
 
 function fencingRows(fencing: FailoverBudget["fencing"]): readonly Row[] {

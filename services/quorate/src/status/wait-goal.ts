@@ -18,14 +18,14 @@ export function lackOf(
   if (goal.kind === "node") {
     const node = status.nodes.find(({ name }) => name === goal.name);
     if (node === undefined) return { unknown: true, text: `the cluster has no node ${goal.name}` };
-    return node.online && !node.unclean ? null : lack(`${node.name} is ${node.state}`);
+    return isUp(node) ? null : lack(`${node.name} is ${node.state}`);
   }
   if (goal.kind === "resource") {
     const resource = findResource(status.resources, goal.name);
     if (resource !== null) return textLack(lackOfResource(resource));
     return { unknown: true, text: `the CIB has no resource ${goal.name}` };
   }
-  const away = status.nodes.find(({ online, unclean }) => !online || unclean);
+  const away = status.nodes.find((node) => !isUp(node));
   if (away !== undefined) return lack(`${away.name} is ${away.state}`);
   const [fencing] = status.pendingFencing;
   if (fencing !== undefined) return lack(`${fencing.target} is being fenced`);
@@ -62,4 +62,8 @@ function findResource(resources: readonly ResourceStatus[], id: string): Resourc
     if (below !== null) return below;
   }
   return null;
+}
+
+function isUp({ online, unclean, suspect }: ClusterStatus["nodes"][number]): boolean {
+  return online && !unclean && suspect === undefined;
 }

@@ -1,0 +1,196 @@
+/**
+ * How long an unresponsive node is waited for before it is declared lost, and how long this node
+ * waits without quorum. Every node keeps these counts, so that a new DC continues them instead of
+ * starting again. They only delay a decision; none of them proves anything. Source: decision D14.
+ */
+import { type Cib, clusterValue } from "@quorate/cib";
+import type { BootId, MonotonicMs, NodeName } from "@quorate/core";
+import type { MembershipReport, PeerReport } from "@quorate/membership";
+import type { Replica } from "../state/replica.ts";
+import { ExpectedPauses } from "./expected-pause.ts";
+import { RunningClock } from "./running-clock.ts";
+
+export interface AllowanceRules {
+  readonly commandDeadTimeMs: number;
+  readonly initialDeadTimeMs: number;
+  /** Membership's timers. Defaults: 600 and 100. */
+  readonly deadTimeMs?: number;
+  readonly beatIntervalMs?: number;
+}
+
+/** A node that a majority suspects, and that is still waited for. */
+export interface Suspect {
+  readonly node: NodeName;
+  /** Identifies this silence among all that this process has seen. */
+  readonly episode: number;
+  /** A lower bound: time in which this node did not listen is not counted. */
+  readonly silentMs: number;
+  readonly leftMs: number;
+}
+
+/** How long an executor that waits for its disk may go without answering the DC. */
+export const DISK_ALLOWANCE_MS = 120_000;
+
+/** Times are those of the running clock. */
+interface Silence {
+  readonly episode: number;
+  readonly bootId: BootId | null;
+  readonly sinceMs: number;
+  /** Why the wait was ended early; null if it was not. */
+  endedBy: string | null;
+}
+
+export class Allowances {
+  readonly expectedPauses: ExpectedPauses;
+  readonly #node: NodeName;
+  readonly #replica: Replica;
+  readonly #rules: Required<AllowanceRules>;
+  readonly #clock = new RunningClock();
+  readonly #silences = new Map<NodeName, Silence>();
+  /** When each peer last reported a wait for its disk. */
+  readonly #diskWaitAtMs = new Map<NodeName, number>();
+  /** Peers that have not been reachable for everyone since quorum returned. */
+  readonly #notBack = new Set<NodeName>();
+  /** Nodes whose executor has not answered this node since quorum returned. */
+  readonly #notAnswering = new Set<NodeName>();
+  #tolerance: { readonly cib: Cib; readonly ms: number } | null = null;
+  #nowMs: MonotonicMs = 0;
+  #episodes = 0;
+  #hadQuorum = false;
+  #quorumLostAtMs: number | null = null;
+  #quorumBackAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(options: { node: NodeName; replica: Replica; rules: AllowanceRules }) {
+    this.#node = options.node;
+    this.#replica = options.replica;
+    this.#rules = { deadTimeMs: 600, beatIntervalMs: 100, ...options.rules };
+    this.expectedPauses = new ExpectedPauses(options.replica);
+  }
+
+  /** Call before anything else in each step. */
+  advance(nowMs: MonotonicMs): void {
+    this.#nowMs = nowMs;
+    this.#clock.advance(nowMs);
+  }
+
+  onReport({ connectedQuorum, peers }: MembershipReport): void {
+    const { runningMs } = this.#clock;
+    for (const { node, state, progress } of peers) {
+      const isWaiting = state === "alive" && progress?.diskWaitMs !== undefined;
+      if (isWaiting) this.#diskWaitAtMs.set(node, runningMs);
+    }
+    if (!connectedQuorum) {
+      // The fault may be this node's own link, so nothing that it saw counts against a peer
+      this.#quorumLostAtMs ??= runningMs;
+      this.#silences.clear();
+      return;
+    }
+    if (this.#quorumLostAtMs !== null) this.#onQuorumBack(peers);
+    this.#hadQuorum = true;
+    for (const peer of peers) this.#notePeer(peer);
+  }
+
+  onExecutorReply(node: NodeName): void {
+    this.#notAnswering.delete(node);
+  }
+
+  /** `pause-tolerance`; 0 if it is not set. */
+  get toleranceMs(): number {
+    const { cib } = this.#replica;
+    if (this.#tolerance?.cib !== cib)
+      this.#tolerance = { cib, ms: Math.max(clusterValue(cib, "pause-tolerance"), 0) };
+    return this.#tolerance.ms;
+  }
+
+  /** Whether a paused node may resume as a member, and find old messages waiting for it. */
+  get allowsPauses(): boolean {
+    return this.toleranceMs > 0 || this.expectedPauses.isAnnounced;
+  }
+
+  /** Null if no majority suspects the node, or if its allowance is used up. */
+  suspect(node: NodeName): Suspect | null {
+    const silence = this.#silences.get(node);
+    if (silence === undefined || silence.endedBy !== null) return null;
+    const silentMs = this.#clock.runningMs - silence.sinceMs;
+    const leftMs = Math.max(
+      this.#pauseLeftMs(node, silentMs),
+      this.#notBack.has(node) ? this.#returnLeftMs : 0,
+    );
+    return leftMs > 0 ? { node, episode: silence.episode, silentMs, leftMs } : null;
+  }
+
+  /** The suspects among the cluster's members, sorted by name. */
+  get suspects(): readonly Suspect[] {
+    if (this.#silences.size === 0) return [];
+    const isMember = (node: NodeName): boolean =>
+      this.#replica.nodes.get(node)?.condition === "member";
+    const names = [...this.#silences.keys()].filter(isMember).toSorted();
+    return names.flatMap((node) => this.suspect(node) ?? []);
+  }
+
+  /** Stops waiting for a suspect. `why` becomes part of the reason for its loss. */
+  endWait(node: NodeName, why: string): void {
+    const silence = this.#silences.get(node);
+    if (silence !== undefined) silence.endedBy ??= why;
+  }
+
+  /** Why the wait for a silent node was ended early; null if it was not. */
+  endedBy(node: NodeName): string | null {
+    return this.#silences.get(node)?.endedBy ?? null;
+  }
+
+  /** Whether the node reports a stalled disk, or did until a moment ago. */
+  isWaitingForDisk(node: NodeName): boolean {
+    const atMs = this.#diskWaitAtMs.get(node) ?? Number.NEGATIVE_INFINITY;
+    return this.#clock.runningMs - atMs <= this.#rules.commandDeadTimeMs;
+  }
+
+  /** Whether a node is still waited for whose executor has been unresponsive for `silentMs`. */
+  toleratesExecutor(node: NodeName, silentMs: number): boolean {
+    if (this.isWaitingForDisk(node) && silentMs < DISK_ALLOWANCE_MS) return true;
+    // After an outage the bus may take longer to recover than the heartbeat links
+    if (this.#notAnswering.has(node) && this.#returnLeftMs > 0) return true;
+    return this.#pauseLeftMs(node, silentMs) > 0;
+  }
+
+  /**
+   * The time left until this node applies `no-quorum-policy`; 0 if it has quorum. It counts as the
+   * other side does, so it starts to stop its resources no later than it is declared lost there.
+   */
+  get quorumWaitLeftMs(): number {
+    if (this.#quorumLostAtMs === null) return 0;
+    const silentMs = this.#clock.runningMs - this.#quorumLostAtMs + this.#rules.deadTimeMs;
+    return this.#pauseLeftMs(this.#node, silentMs);
+  }
+
+  #pauseLeftMs(node: NodeName, silentMs: number): number {
+    const { toleranceMs } = this;
+    // A disturbance is preceded and followed by up to one interval without a heartbeat
+    const limitMs = toleranceMs === 0 ? 0 : toleranceMs + 2 * this.#rules.beatIntervalMs;
+    return Math.max(limitMs - silentMs, this.expectedPauses.leftMs(node, this.#nowMs));
+  }
+
+  /** Switch ports come back seconds apart, so the others get as long as at a cold start. */
+  get #returnLeftMs(): number {
+    return this.#quorumBackAtMs + this.#rules.initialDeadTimeMs - this.#clock.runningMs;
+  }
+
+  #onQuorumBack(peers: readonly PeerReport[]): void {
+    this.#quorumLostAtMs = null;
+    this.#quorumBackAtMs = this.#clock.runningMs;
+    for (const { node } of peers) {
+      this.#notBack.add(node);
+      if (this.#hadQuorum) this.#notAnswering.add(node);
+    }
+  }
+
+  #notePeer({ node, bootId, mutual, suspectedBy, majoritySuspects }: PeerReport): void {
+    if (mutual && suspectedBy.length === 0) this.#notBack.delete(node);
+    if (!majoritySuspects) return void this.#silences.delete(node);
+    const known = this.#silences.get(node);
+    if (known !== undefined && (bootId === null || (known.bootId ?? bootId) === bootId)) return;
+    this.#episodes += 1;
+    const sinceMs = this.#clock.runningMs - this.#rules.deadTimeMs;
+    this.#silences.set(node, { episode: this.#episodes, bootId, sinceMs, endedBy: null });
+  }
+}

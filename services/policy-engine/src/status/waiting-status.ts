@@ -1,0 +1,67 @@
+/** The parts of a status about nodes that are waited for, or that came back too late. */
+import { clusterValue } from "@quorate/cib";
+import type { NodeName } from "@quorate/core";
+import { isFencingEnabled, leaseBounds, noticeOf } from "@quorate/fencing-gateway";
+import { type Engine, secondsText } from "@quorate/policy-engine";
+import type { NodeStatus } from "@quorate/wire";
+
+export type WaitingSource = Pick<Engine, "allowances" | "replica" | "report">;
+
+/** The node's status with what the replicated state does not say about it. */
+export function withWaiting(status: NodeStatus, engine: WaitingSource, nowMs: number): NodeStatus {
+  const { allowances } = engine;
+  const announcedMs = Math.round(allowances.expectedPauses.leftMs(status.name, nowMs));
+  const known = announcedMs > 0 ? { ...status, expectedPauseLeftMs: announcedMs } : status;
+  const suspect = allowances.suspects.find(({ node }) => node === status.name);
+  if (suspect !== undefined) {
+    const { silentMs, leftMs } = suspect;
+    const reason = `silent for ${secondsText(silentMs)}; ${secondsText(leftMs)} left until it is declared lost`;
+    return { ...known, state: "suspect", reason, suspect: { leftMs: Math.round(leftMs) } };
+  }
+  if (!isBackTooLate(status.name, engine)) return known;
+  return { ...known, reason: "reachable again, still to be fenced" };
+}
+
+/** Things to know that are no fault. */
+export function waitingNotes({ allowances, replica }: WaitingSource, nowMs: number): string[] {
+  return [...replica.nodes.keys()].flatMap((node) => {
+    const leftMs = allowances.expectedPauses.leftMs(node, nowMs);
+    if (leftMs === 0) return [];
+    return `${node} may pause for another ${secondsText(leftMs)} (quorate node expect-pause)`;
+  });
+}
+
+export function waitingWarnings(engine: WaitingSource): string[] {
+  const { allowances, replica } = engine;
+  const leftMs = allowances.quorumWaitLeftMs;
+  const policy = clusterValue(replica.cib, "no-quorum-policy");
+  const quorum = `It waits another ${secondsText(leftMs)} for quorum before it applies no-quorum-policy=${policy}`;
+  return [...(leftMs > 0 ? [quorum] : []), ...watchdogWarnings(engine)];
+}
+
+/** A fixed `stonith-watchdog-timeout` caps the lease, and with it the outage that a node survives. */
+function watchdogWarnings({ replica }: WaitingSource): string[] {
+  const { root } = replica.cib;
+  const { leastLeaseMs, resetsWithinMsMax } = leaseBounds(root);
+  if (leastLeaseMs === undefined || resetsWithinMsMax === undefined) return [];
+  const isCapped = (node: NodeName): boolean =>
+    (noticeOf(root, node)?.resetsWithinMs ?? 0) >= resetsWithinMsMax;
+  const capped = [...replica.nodes.keys()].filter(isCapped);
+  if (capped.length === 0) return [];
+  return [
+    `stonith-watchdog-timeout is too short for pause-tolerance: the watchdog of ${capped.join(", ")} ` +
+      "may reset its node during a shorter outage. Raise it, or set it to -1 for as long as needed",
+  ];
+}
+
+/** Once a fencing is in the log, that boot of the node is never admitted again. */
+function isBackTooLate(node: NodeName, { replica, report }: WaitingSource): boolean {
+  const record = replica.nodes.get(node);
+  if (record?.condition !== "lost" && record?.condition !== "fencing") return false;
+  if (report === null || !isFencingEnabled(replica.cib.root)) return false;
+  // Other reasons, such as a hung executor, still hold for a node that is reachable
+  if (!/silent on|not heard by/.test(record.reason)) return false;
+  if (node === report.node) return report.connectedQuorum && report.bootId === record.bootId;
+  const peer = report.peers.find((one) => one.node === node);
+  return peer?.state === "alive" && !peer.majoritySuspects && peer.bootId === record.bootId;
+}
