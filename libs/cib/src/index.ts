@@ -91,6 +91,13 @@ export {
   readOperationOption,
 } from "./options/read-option.ts";
 export type { ClusterValue, MetaValue, OperationValue } from "./options/read-option.ts";
+export {
+  PAUSE_TOLERANCE_MS_MAX,
+  addPauseToleranceOperation,
+  pauseToleranceErrors,
+  pauseToleranceProblem,
+  pauseToleranceText,
+} from "./options/pause-tolerance.ts";
 export { PREFER_TAG, parsePreferredTag } from "./options/preferred-tag.ts";
 export type { PreferredTag } from "./options/preferred-tag.ts";
 export { SECRET_MASK, isSecretName, maskSecrets } from "./secrets.ts";

@@ -8,6 +8,7 @@ import {
   applyOperation,
   compareVersions,
   liveErrors,
+  pauseToleranceErrors,
   makeCib,
   serializeCib,
   withAttribute,
@@ -128,7 +129,9 @@ function refuseUnsupported(cib: Cib, operation: Parameters<typeof applyOperation
   const changed = applyOperation(cib, operation);
   if (!changed.ok || compareVersions(changed.value.version, cib.version) === 0) return;
   const linesOf = ({ root }: Cib): string[] =>
-    liveErrors(root).map(({ path, message }) => `${path}: ${message}`);
+    [...liveErrors(root), ...pauseToleranceErrors(root)].map(
+      ({ path, message }) => `${path}: ${message}`,
+    );
   const standing = new Set(linesOf(cib));
   const problems = linesOf(changed.value).filter((line) => !standing.has(line));
   if (problems.length > 0) throw new QuorateError("QUORATE_CIB_INVALID", problems.join("\n"));

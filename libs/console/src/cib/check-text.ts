@@ -6,6 +6,7 @@ import {
   liveWarnings,
   loadCib,
   parseCib,
+  pauseToleranceErrors,
   runtimeWarnings,
 } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
@@ -32,5 +33,5 @@ export function checkText(
   const errors = live ? [...liveErrors(cib.root), ...watchdogErrors(cib.root)] : [];
   const ofLive = live ? [...errors, ...liveWarnings(cib.root)] : [];
   const warnings = [...runtimeWarnings(cib.root), ...fencingWarnings(cib.root, told)];
-  return { cib, issues: [...issues, ...warnings, ...ofLive] };
+  return { cib, issues: [...issues, ...pauseToleranceErrors(cib.root), ...warnings, ...ofLive] };
 }

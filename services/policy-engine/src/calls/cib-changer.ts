@@ -8,6 +8,7 @@ import {
   equalElements,
   liveErrors,
   parseXml,
+  pauseToleranceErrors,
 } from "@quorate/cib";
 import type { Engine } from "@quorate/policy-engine";
 import { type Issue, QuorateError, UNFENCING_LEVEL, isQuorateError } from "@quorate/core";
@@ -40,7 +41,9 @@ export function createCibChanger({ engine, requests, disk, clock }: CibChangerPa
   function refusedIn({ root }: Cib): string[] {
     const early = replica.featureLevel < UNFENCING_LEVEL ? earlyErrors(root) : [];
     const ofWatchdogs = watchdogErrors(root, replica.cib.root);
-    return [...liveErrors(root), ...early, ...ofWatchdogs].map(lineOf);
+    return [...liveErrors(root), ...early, ...ofWatchdogs, ...pauseToleranceErrors(root)].map(
+      lineOf,
+    );
   }
 
   /**

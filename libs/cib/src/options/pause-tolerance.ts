@@ -1,0 +1,58 @@
+/**
+ * Validates and writes the cluster property `pause-tolerance`. The checks apply to changes and to
+ * `cib verify`, not to loading: a stored CIB loads whatever value it has.
+ */
+import type { Issue } from "@quorate/core";
+import { liveIssue } from "../check/live-issue.ts";
+import { freeId } from "../pair-edit.ts";
+import type { CibOperation, XmlElement } from "../types.ts";
+import { readIntervalMs } from "../values.ts";
+import { attribute, child, descendants, makeElement } from "../xml/element.ts";
+import { serializeXml } from "../xml/serialize-xml.ts";
+
+export const PAUSE_TOLERANCE_MS_MAX = 600_000;
+const NAME = "pause-tolerance";
+const BOOTSTRAP_SET = "cib-bootstrap-options";
+/** A larger number without a unit was probably meant as milliseconds, as in corosync.conf. */
+const BARE_SECONDS_MAX = 60;
+/** Stricter than the reader of times, which drops fractions: it reads `0.5s` as 0. */
+const TIME = /^(?:\d+ ?(?:ms|msec|s|sec|m|min|h|hr)?|PT(?:\d+[HMS])+)$/i;
+
+/** Returns why the value is refused, or null if it is valid. */
+export function pauseToleranceProblem(value: string): string | null {
+  if (/^-\d/.test(value)) return "must not be negative; 0 turns the tolerance off";
+  if (/^\d*[.,]\d/.test(value)) return "must be a whole number; for 1.5 seconds write 1500ms";
+  const ms = TIME.test(value) ? readIntervalMs(value) : null;
+  if (ms === null) return "expected a time such as 10s, 1500ms or 2min";
+  if (/^\d+$/.test(value) && ms > BARE_SECONDS_MAX * 1_000) {
+    return "a number without a unit means seconds; add the unit (ms, s or min), up to 10min";
+  }
+  if (ms <= PAUSE_TOLERANCE_MS_MAX) return null;
+  return "must be at most 10min; announce a longer pause with `quorate node expect-pause`";
+}
+
+/** An error for each invalid value in the document, in document order. */
+export function pauseToleranceErrors(root: XmlElement): Issue[] {
+  const options = child(child(root, "configuration") ?? root, "crm_config");
+  return [...(options === null ? [] : descendants(options))].flatMap((pair) => {
+    const value = attribute(pair, "value");
+    if (attribute(pair, "name") !== NAME || value === null) return [];
+    const problem = value.toLowerCase() === "#default" ? null : pauseToleranceProblem(value);
+    if (problem === null) return [];
+    return [liveIssue("error", pair, `${NAME}=${JSON.stringify(value.slice(0, 60))}: ${problem}`)];
+  });
+}
+
+/** Formats a duration as a value of the property: `30s` or `8030ms`. */
+export function pauseToleranceText(ms: number): string {
+  return ms % 1_000 === 0 ? `${ms / 1_000}s` : `${ms}ms`;
+}
+
+/** The change that adds the property to a document that does not have it. */
+export function addPauseToleranceOperation(root: XmlElement, value: string): CibOperation {
+  const id = freeId(root, `${BOOTSTRAP_SET}-${NAME}`);
+  const pair = makeElement("nvpair", { id, name: NAME, value });
+  const set = makeElement("cluster_property_set", { id: BOOTSTRAP_SET }, [pair]);
+  const xml = serializeXml(makeElement("crm_config", {}, [set]));
+  return { kind: "modify", section: "crm_config", xml, allowCreate: true };
+}
