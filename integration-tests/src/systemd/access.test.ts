@@ -50,6 +50,9 @@ describe.runIf(HAS_MACHINES)("control of a cluster by its users", { timeout: 20 
     await refused(as("bob", move), NOT_THIS);
     await refused(as("bob", "quorate node standby node3"), NOT_THIS);
     await refused(as("alice", property), NOT_THIS);
+    const pause = "quorate node expect-pause node3 --for 5s";
+    await refused(as("bob", pause), /bob may not set/);
+    expect(await as("alice", pause)).toMatchObject({ code: 0, stderr: "" });
     await refused(as("alice", "quorate fence node3"), ONLY_ADMINISTRATORS);
     await refused(as("alice", "quorate user add dave --role observer"), ONLY_ADMINISTRATORS);
     expect(await as("alice", move)).toMatchObject({ code: 0, stderr: "" });

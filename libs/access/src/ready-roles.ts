@@ -17,6 +17,8 @@ const PLACES: Readonly<Record<ReadyRole, Readonly<Record<string, readonly string
       "/cib/configuration/constraints/rsc_location[starts-with(@id,'cli-ban-') or starts-with(@id,'cli-prefer-')]",
       "/cib/status/node_state/lrm",
       "/cib/status/node_state/transient_attributes//nvpair[@name='standby' or @name='maintenance']",
+      // `quorate node expect-pause`
+      "/cib/status/node_state/transient_attributes//nvpair[@name='#private:quorate-expected-pause']",
     ],
   },
   administrator: { write: ["/cib"] },

@@ -11,6 +11,7 @@ import {
 } from "@quorate/console";
 import type { NodeStatus } from "@quorate/wire";
 import { type Command, Option } from "commander";
+import { addExpectPauseCommand } from "./expect-pause.ts";
 import { leaveNetwork } from "./leave-network.ts";
 import { addLeaveCommands } from "./node-leave.ts";
 
@@ -34,6 +35,7 @@ export function addNodeCommands(program: Command, cli: Cli): void {
     )
     .option("--off", "end the maintenance");
   addChange(cli, maintenanceCommand, maintenance);
+  addExpectPauseCommand(node, cli);
   addLeaveCommands(node, cli);
   addMemberCommands(node, cli);
   withOutputAs(node.command("list").description("the nodes and their states")).action(

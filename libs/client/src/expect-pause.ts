@@ -1,0 +1,51 @@
+/**
+ * Announces that a node is about to pause, for example for a snapshot or a live migration. Both
+ * functions need the operator role, and resolve when the change is committed.
+ */
+import { randomUUID } from "node:crypto";
+import { type NodeName, QuorateError } from "@quorate/core";
+import type { ClusterStatus, NodeStatus } from "@quorate/wire";
+import type { QuorateClient } from "./client.ts";
+
+/**
+ * For `durationMs` (at most an hour) the node is not declared lost for being silent, unless its
+ * fence device reports it off. Replaces an earlier announcement. The node must be a member.
+ */
+export async function expectPause(
+  client: Pick<QuorateClient, "status" | "setAttribute">,
+  request: { readonly node: NodeName; readonly durationMs: number },
+): Promise<void> {
+  const { node, durationMs } = request;
+  // Loaded on demand, so that other users of the client do not pay for it at startup.
+  const { EXPECTED_PAUSE_ATTRIBUTE, EXPECTED_PAUSE_MS_MAX, expectedPauseText } =
+    await import("@quorate/policy-engine");
+  if (!(durationMs >= 1 && durationMs <= EXPECTED_PAUSE_MS_MAX)) {
+    const limit = `longer than 0 and at most ${EXPECTED_PAUSE_MS_MAX / 60_000}min`;
+    const message = `an expected pause must be ${limit}, got ${durationMs / 1_000}s`;
+    throw new QuorateError("QUORATE_USAGE", message);
+  }
+  const { online, state } = findNode(await client.status(), node);
+  if (!online) {
+    const message = `only a member of the cluster can announce a pause, and ${node} is ${state}`;
+    throw new QuorateError("QUORATE_USAGE", message);
+  }
+  const value = expectedPauseText(durationMs, randomUUID());
+  await client.setAttribute({ node, name: EXPECTED_PAUSE_ATTRIBUTE, value });
+}
+
+/** Ends the announcement early. Succeeds if there is none. */
+export async function cancelExpectedPause(
+  client: Pick<QuorateClient, "status" | "setAttribute">,
+  request: { readonly node: NodeName },
+): Promise<void> {
+  const { EXPECTED_PAUSE_ATTRIBUTE } = await import("@quorate/policy-engine");
+  const { name: node } = findNode(await client.status(), request.node);
+  await client.setAttribute({ node, name: EXPECTED_PAUSE_ATTRIBUTE, value: null });
+}
+
+function findNode({ nodes }: ClusterStatus, node: NodeName): NodeStatus {
+  const found = nodes.find(({ name }) => name === node);
+  if (found !== undefined) return found;
+  const known = nodes.map(({ name }) => name).join(", ");
+  throw new QuorateError("QUORATE_NOT_FOUND", `the cluster has no node ${node}; it has ${known}`);
+}

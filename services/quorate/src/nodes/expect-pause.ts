@@ -1,0 +1,57 @@
+/** `quorate node expect-pause`: announces a snapshot or a live migration of a node. */
+import { parseTimeMs } from "@quorate/cib";
+import { type Cli, CommandFailure, EXIT, addToldChange } from "@quorate/console";
+import type { Command } from "commander";
+
+interface Options {
+  readonly for?: string;
+  readonly cancel?: boolean;
+}
+
+const HELP = `
+Until the time is over, the node is not declared lost for being silent, unless its fence device
+reports it off. Its resources stay where they are, so they are unavailable while it is paused. The
+announcement expires by itself; repeating the command starts the time again.
+
+  quorate node expect-pause node2 --for 2min
+  quorate node expect-pause node2 --cancel`;
+
+/** The unit is required: a bare 2 could mean seconds or minutes. */
+const DURATION = /^\d{1,9} ?(?:ms|s|sec|m|min|h)$/;
+
+export function addExpectPauseCommand(node: Command, cli: Cli): void {
+  const command = node
+    .command("expect-pause <node>")
+    .description("announce a snapshot or a live migration, so that the node is not fenced for it")
+    .option("--for <duration>", "how long to tolerate its silence: 90s, 2min, at most 1h")
+    .option("--cancel", "end the announcement now")
+    .addHelpText("after", HELP);
+  addToldChange(cli, command, (on, name: string, { for: duration, cancel = false }: Options) => {
+    if (cancel === (duration !== undefined)) {
+      throw new CommandFailure(EXIT.usage, "give either --for DURATION, such as 2min, or --cancel");
+    }
+    return duration === undefined ? cancelPause(on, name) : announcePause(on, name, duration);
+  });
+}
+
+async function announcePause(cli: Cli, node: string, duration: string): Promise<number> {
+  const durationMs = DURATION.test(duration) ? parseTimeMs(duration) : null;
+  if (durationMs === null) {
+    const expected = "a whole number with a unit, such as 90s or 2min";
+    throw new CommandFailure(EXIT.usage, `--for: expected ${expected}, got "${duration}"`);
+  }
+  const { expectPause } = await import("@quorate/client");
+  await expectPause(await cli.client(), { node, durationMs });
+  cli.note({ node, durationMs });
+  cli.printText(`${node} may pause during the next ${duration} without being fenced.`);
+  cli.print(`To end that earlier: quorate node expect-pause ${node} --cancel`);
+  return EXIT.ok;
+}
+
+async function cancelPause(cli: Cli, node: string): Promise<number> {
+  const { cancelExpectedPause } = await import("@quorate/client");
+  await cancelExpectedPause(await cli.client(), { node });
+  cli.note({ node, durationMs: null });
+  cli.printText(`No pause of ${node} is expected; pause-tolerance applies to it again.`);
+  return EXIT.ok;
+}
