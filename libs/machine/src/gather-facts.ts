@@ -10,6 +10,7 @@ import type { NodeFacts, PeerFacts, PreflightNeeds } from "@quorate/preflight";
 import { type QuorateConfig, freeDiskBytes } from "@quorate/runtime";
 import { addressFacts, interfaceFacts } from "./address-facts.ts";
 import { agentFacts, alertAgentFacts, fenceAgentFacts } from "./agent-facts.ts";
+import { detectPlatform } from "./detect-platform.ts";
 import { deviceFacts, drbdFacts, volumeGroupFacts } from "./device-facts.ts";
 import { type Run, createLooker } from "./looker.ts";
 import { nameFacts } from "./name-facts.ts";
@@ -39,7 +40,7 @@ export async function gatherFacts(options: FactsOptions): Promise<NodeFacts> {
     environmentFile: paths.agentEnvironment,
   };
   const names = needs.nodes.map(({ name }) => name);
-  const interfaces = await interfaceFacts();
+  const [interfaces, platform] = await Promise.all([interfaceFacts(), detectPlatform(run)]);
   const [found, devices, volumeGroups, drbd, addresses, agents, fenceAgents] = await Promise.all([
     nameFacts(looker, unique([...names, node])),
     deviceFacts(looker, namesOf(needs.devices)),
@@ -56,6 +57,7 @@ export async function gatherFacts(options: FactsOptions): Promise<NodeFacts> {
     featureLevel: FEATURE_LEVEL,
     hostname: hostname(),
     upMs: Math.round(uptime() * 1_000),
+    platform,
     space: { path: paths.data, freeBytes: freeDiskBytes(paths.data) },
     interfaces,
     names: found,

@@ -1,3 +1,4 @@
+export { detectPlatform } from "./detect-platform.ts";
 export { GATHER_MS, gatherFacts } from "./gather-facts.ts";
 export type { FactsOptions } from "./gather-facts.ts";
 export type { Run } from "./looker.ts";

@@ -3,6 +3,7 @@
  * between nodes, and a newcomer may have another version: `readFacts` takes nothing on trust.
  * Null stands for what could not be found out; why stands in `problems`.
  */
+import { PLATFORM_KINDS, type Platform } from "./platform.ts";
 
 export interface NodeFacts {
   readonly node: string;
@@ -12,6 +13,8 @@ export interface NodeFacts {
   readonly hostname: string;
   /** Since the machine was started. */
   readonly upMs: number;
+  /** Absent or null if the node's version does not report it. */
+  readonly platform?: Platform | null;
   readonly space: SpaceFacts;
   readonly interfaces: readonly InterfaceFacts[];
   readonly names: readonly NameFacts[];
@@ -174,12 +177,20 @@ function object<T extends object>(fields: { readonly [K in keyof T]: Read<T[K]> 
 
 const definition = object<DefinitionFacts>({ name: string, id: orNull(string) });
 
+/** A kind that only a newer version knows is read as no answer. */
+const platform: Read<Platform | null> = (value) => {
+  const read = orNull(object({ kind: string, name: string }))(value);
+  const kind = PLATFORM_KINDS.find((known) => known === read?.kind);
+  return read === null || kind === undefined ? null : { kind, name: read.name };
+};
+
 const nodeFacts = object<NodeFacts>({
   node: string,
   version: string,
   featureLevel: number,
   hostname: string,
   upMs: number,
+  platform,
   space: object<SpaceFacts>({ path: string, freeBytes: orNull(number) }),
   interfaces: list(
     object<InterfaceFacts>({

@@ -16,6 +16,9 @@ export type {
   SpaceFacts,
 } from "./facts.ts";
 export { judgePreflight } from "./judge.ts";
+export { pauseAdvice, recommendedPauseTolerance } from "./judge-pauses.ts";
+export { DMI_FIELDS, classifyPlatform, platformText } from "./platform.ts";
+export type { DmiData, Platform } from "./platform.ts";
 export { preflightNeeds } from "./needs.ts";
 export type {
   AddressNeed,

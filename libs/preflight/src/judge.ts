@@ -15,6 +15,7 @@ import {
   versionsText,
 } from "./judge-machines.ts";
 import { judgeNames } from "./judge-names.ts";
+import { judgePauses } from "./judge-pauses.ts";
 import { judgePrograms } from "./judge-programs.ts";
 import { type PreflightInput, listed, toldFacts } from "./report.ts";
 import { PREFLIGHT_CHECKS, type PreflightCheck, type PreflightRow, compareRows } from "./row.ts";
@@ -32,6 +33,7 @@ export function judgePreflight(input: PreflightInput): readonly PreflightRow[] {
     ...judgeFencing(input),
     ...judgeVersions(input),
     ...judgeSpace(input),
+    ...judgePauses(input),
   ];
   const bad = new Set(found.map(({ check }) => check));
   const told = found.filter(({ node }) => newcomer === undefined || node === newcomer);
@@ -85,6 +87,8 @@ function goodText(check: PreflightCheck, input: PreflightInput): string | null {
       return versionsText(input);
     case "space":
       return spaceText(input);
+    case "pauses":
+      return null;
   }
 }
 

@@ -43,6 +43,8 @@ export interface PreflightInput {
   readonly links?: readonly LinkNeed[];
   /** If absent, the fence devices were not asked. */
   readonly fencing?: readonly FencingWord[];
+  /** Whether the CIB sets `pause-tolerance`, even to 0. If absent, none is recommended. */
+  readonly hasPauseTolerance?: boolean;
 }
 
 export interface ToldFacts {

@@ -12,6 +12,7 @@ export const PREFLIGHT_CHECKS = [
   "fencing",
   "versions",
   "space",
+  "pauses",
 ] as const;
 export type PreflightCheck = (typeof PREFLIGHT_CHECKS)[number];
 
@@ -25,7 +26,7 @@ export interface PreflightRow {
   readonly level: PreflightLevel;
   /** For people, without the node's name at its beginning. */
   readonly text: string;
-  /** What to do; null when all is well. */
+  /** What to do; null when all is well. At level `ok` it is a recommendation. */
   readonly remedy: string | null;
 }
 

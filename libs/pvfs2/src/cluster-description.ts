@@ -2,6 +2,7 @@
  * The few facts from which a cluster for a PVFS2 file system is made: servers, spares, fence
  * devices. They come from a YAML file whose values are all texts, so that `007` stays what it is.
  */
+import { pauseToleranceProblem } from "@quorate/cib";
 import { NODE_NAME, type Result, err, isSameNode, ok } from "@quorate/core";
 import { type FieldPath, type FieldProblem, FieldReader } from "./field-reader.ts";
 
@@ -31,6 +32,8 @@ export interface ClusterDescription {
   readonly port: number;
   /** Type of the file systems on the shared devices. */
   readonly fstype: string;
+  /** The cluster property `pause-tolerance`; null if the file does not set it. */
+  readonly pauseTolerance: string | null;
   readonly servers: readonly ServerDescription[];
   readonly spares: readonly string[];
   readonly devices: readonly DeviceDescription[];
@@ -53,7 +56,7 @@ export function readDescription(
   const reader = new FieldReader();
   const root = reader.mapping(value, [], {
     required: ["fileSystem", "servers", "fenceDevices"],
-    optional: ["port", "fstype", "spares"],
+    optional: ["port", "fstype", "spares", "pauseTolerance"],
   });
   const text = (key: string, pattern: RegExp, expected: string, usual?: string): string =>
     reader.text(root[key] ?? usual, [key], { pattern, expected });
@@ -72,7 +75,8 @@ export function readDescription(
   const devices = reader
     .list(root["fenceDevices"], ["fenceDevices"], DEVICES_MAX)
     .map(([item, path]) => readDevice(reader, item, path));
-  const description = { fileSystem, port, fstype, servers, spares, devices };
+  const pauseTolerance = readPauseTolerance(reader, root["pauseTolerance"]);
+  const description = { fileSystem, port, fstype, pauseTolerance, servers, spares, devices };
   // What one field alone cannot show is only looked at when each is right
   if (reader.problems.length === 0) compareFields(description, reader);
   return reader.problems.length > 0 ? err(reader.problems) : ok(description);
@@ -81,6 +85,15 @@ export function readDescription(
 /** All of the cluster: those of servers first. */
 export function nodesOf(description: Pick<ClusterDescription, "servers" | "spares">): string[] {
   return [...new Set([...description.servers.map(({ node }) => node), ...description.spares])];
+}
+
+function readPauseTolerance(reader: FieldReader, value: unknown): string | null {
+  if (value === undefined) return null;
+  const path = ["pauseTolerance"];
+  const text = reader.text(value, path, { pattern: /./, expected: "a time such as 10s" });
+  const problem = text === "" ? null : pauseToleranceProblem(text);
+  if (problem !== null) reader.report(path, problem);
+  return text;
 }
 
 const NODE_EXPECTED = "the name of a node as in quorate.yaml, such as node1";

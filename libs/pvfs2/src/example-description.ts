@@ -6,6 +6,10 @@ fileSystem: pvfs2-fs       # clients mount tcp://virtualnode1:3334/pvfs2-fs
 # port: 3334
 # fstype: ext4             # of the shared devices, which are formatted already
 
+# How long a silent node may take to resume before it is fenced: 3s on hardware, 10s on virtual
+# machines, 30s in a public cloud. Without this key it is chosen for the machine that runs the command.
+pauseTolerance: 3s
+
 # "node" is where the server runs when all is well, "name" and "address" are what clients know it by.
 # That is never the node's own address. Each device can be reached from every node.
 servers:

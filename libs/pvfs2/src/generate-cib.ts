@@ -13,13 +13,14 @@ import {
 /** Where each node has the configuration of the file system. */
 export const CONF_PLACE: string = "/etc/pvfs2/pvfs2-fs.conf";
 
-export function generateCib(description: ClusterDescription): string {
+/** `pauseTolerance`: the value of the cluster property, such as `3s`. */
+export function generateCib(description: ClusterDescription, pauseTolerance: string): string {
   const { servers, devices } = description;
   const nodes = nodesOf(description);
   const levels = nodes.flatMap((node) => fencingLevels(node, devices));
   const topology = levels.length === 0 ? [] : [makeElement("fencing-topology", {}, levels)];
   const configuration = makeElement("configuration", {}, [
-    makeElement("crm_config", {}, [clusterOptions()]),
+    makeElement("crm_config", {}, [clusterOptions(pauseTolerance)]),
     makeElement(
       "nodes",
       {},
@@ -72,13 +73,14 @@ const HEAD = `<!--
 const HOME_SCORE = "100";
 const STICKINESS = "200";
 
-function clusterOptions(): XmlElement {
+function clusterOptions(pauseTolerance: string): XmlElement {
   return pairs("cluster_property_set", "cib-bootstrap-options", {
     "symmetric-cluster": "true",
     "no-quorum-policy": "freeze",
     "stonith-enabled": "true",
     "stonith-action": "reboot",
     "stonith-timeout": "60s",
+    "pause-tolerance": pauseTolerance,
     // Sends the group of a lost node to a node that has none
     "placement-strategy": "balanced",
   });

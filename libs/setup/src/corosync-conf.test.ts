@@ -155,3 +155,15 @@ test.each([
   const [issue] = read.ok ? [] : read.error;
   expect(`${issue?.place?.line} ${issue?.path}: ${issue?.message}`).toBe(want);
 });
+
+test.each([
+  { nodes: 2, totem: "", ms: 6_600 },
+  { nodes: 3, totem: "", ms: 8_030 },
+  { nodes: 5, totem: "token_coefficient: 0", ms: 6_600 },
+  { nodes: 2, totem: "token: 30000\nconsensus: 36000", ms: 66_000 },
+  { nodes: 4, totem: "token: 5000\nconsensus: 8000", ms: 14_300 },
+])("effective dead time of $nodes nodes with $totem", ({ nodes, totem, ms }) => {
+  const list = Array.from({ length: nodes }, (_, at) => `node {\nring0_addr: n${at}\n}`);
+  const text = `totem {\n${totem}\n}\nnodelist {\n${list.join("\n")}\n}`;
+  expect(accepted(text).times.effectiveDeadTime.ms).toBe(ms);
+});

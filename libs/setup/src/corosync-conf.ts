@@ -21,6 +21,8 @@ export interface CorosyncCluster extends OldCluster {
 const TOKEN_MS = 3_000;
 /** Added for each node above two. */
 const TOKEN_COEFFICIENT_MS = 650;
+/** The default of `consensus`, relative to the token timeout. */
+const CONSENSUS_FACTOR = 1.2;
 const PORT = 5_405;
 const NETWORKS_MAX = 8;
 
@@ -43,7 +45,7 @@ export function readCorosyncConf(text: string): Result<CorosyncCluster, readonly
     networks: readNetworks(totem, rings, report),
     times: {
       beatIntervalMs: null,
-      deadTimeMs: readToken(totem, nodes.length, report),
+      ...readDeadTimes(totem, nodes.length, report),
       deadTimeDefaultMs: TOKEN_MS + coefficient(nodes.length, TOKEN_COEFFICIENT_MS),
       deadTimeName: "token",
       initialDeadTimeMs: null,
@@ -146,12 +148,30 @@ function readNetworks(
   });
 }
 
-/** How long a node may be silent: more in a larger cluster. */
-function readToken(totem: readonly Section[], nodes: number, report: Report): number | null {
+/**
+ * The token timeout grows with the cluster. When it expires, Corosync still waits for `consensus`
+ * before it forms a membership without the silent node, so a node survives the sum of both.
+ */
+function readDeadTimes(
+  totem: readonly Section[],
+  nodes: number,
+  report: Report,
+): Pick<OldCluster["times"], "deadTimeMs" | "effectiveDeadTime"> {
   const check = { path: "totem", max: 3_600_000, report };
   const token = numberIn(totem, "token", check);
   const each = numberIn(totem, "token_coefficient", check) ?? TOKEN_COEFFICIENT_MS;
-  return token === null ? null : token + coefficient(nodes, each);
+  const extraMs = coefficient(nodes, each);
+  const tokenMs = (token ?? TOKEN_MS) + extraMs;
+  const consensusMs = numberIn(totem, "consensus", check) ?? Math.round(tokenMs * CONSENSUS_FACTOR);
+  const parts = [
+    `token ${token ?? TOKEN_MS}`,
+    ...(extraMs === 0 ? [] : [`token_coefficient ${nodes - 2} x ${each}`]),
+    `consensus ${consensusMs}`,
+  ];
+  return {
+    deadTimeMs: token === null ? null : tokenMs,
+    effectiveDeadTime: { ms: tokenMs + consensusMs, origin: parts.join(" + ") },
+  };
 }
 
 function coefficient(nodes: number, eachMs: number): number {

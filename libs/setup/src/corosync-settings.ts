@@ -54,7 +54,7 @@ export const SETTING_FATES: readonly SettingFate[] = [
     text: "there is nothing like it",
   },
   {
-    of: /^(?!totem\.(?:cluster_name|token|token_coefficient|interface\.mcast\w+)$|nodelist\.)/,
+    of: /^(?!totem\.(?:cluster_name|token|token_coefficient|consensus|interface\.mcast\w+)$|nodelist\.)/,
     kind: "unneeded",
     text: "",
   },

@@ -174,6 +174,10 @@ function clusterOf(draft: Draft): OldCluster {
       deadTimeMs: timesMs.get("deadtime") ?? null,
       deadTimeDefaultMs: DEAD_TIME_MS,
       deadTimeName: "deadtime",
+      effectiveDeadTime: {
+        ms: timesMs.get("deadtime") ?? DEAD_TIME_MS,
+        origin: timesMs.has("deadtime") ? "deadtime" : "Heartbeat's default deadtime",
+      },
       initialDeadTimeMs: timesMs.get("initdead") ?? null,
     },
     watchdog,

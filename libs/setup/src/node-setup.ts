@@ -156,14 +156,14 @@ function timesOf(old: OldTimes, keep: boolean, notes: ImportNote[]): NetworkTime
   const { deadTimeName: subject, deadTimeDefaultMs } = old;
   const before = old.deadTimeMs ?? deadTimeDefaultMs;
   if (!keep) {
-    const text = `a node is lost after ${timeText(DEAD_MS)} of silence, not ${timeText(before)}; --keep-times keeps that`;
+    const text = `a node is suspected after ${timeText(DEAD_MS)} of silence, not ${timeText(before)}, and is lost when pause-tolerance has passed or its power is off`;
     notes.push({ kind: "changed", subject, line: null, text });
     return null;
   }
   const deadTimeMs = within(before, TIME_RANGES.deadTimeMs);
   const beat = within(old.beatIntervalMs ?? BEAT_MS, TIME_RANGES.beatIntervalMs);
   const beatIntervalMs = Math.min(beat, Math.floor(deadTimeMs / 3));
-  const text = `a node is lost after ${timeText(deadTimeMs)} of silence, with a beat every ${timeText(beatIntervalMs)}`;
+  const text = `a node is suspected after ${timeText(deadTimeMs)} of silence, with a beat every ${timeText(beatIntervalMs)}`;
   const kind = deadTimeMs === before && beatIntervalMs === beat ? "taken" : "changed";
   notes.push({ kind, subject, line: null, text });
   return {

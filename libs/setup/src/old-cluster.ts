@@ -46,6 +46,8 @@ export interface OldTimes {
   readonly deadTimeDefaultMs: number;
   /** How the file calls it. */
   readonly deadTimeName: string;
+  /** The silence after which the old cluster declared a node lost, and the settings behind it. */
+  readonly effectiveDeadTime: { readonly ms: number; readonly origin: string };
   readonly initialDeadTimeMs: number | null;
 }
 

@@ -41,7 +41,9 @@ import {
   systemTimers,
   witnessesOf,
   writeRoster,
+  runProcess,
 } from "@quorate/runtime";
+import { detectPlatform } from "@quorate/machine";
 import {
   CibServiceService,
   EventServiceService,
@@ -68,6 +70,7 @@ import { createJoinService } from "./calls/join-service.ts";
 import { createKeyService } from "./calls/key-service.ts";
 import { readInitialCib } from "./store/initial-cib.ts";
 import { configNotes } from "./node/config-notes.ts";
+import { createPauseNotes } from "./node/pause-notes.ts";
 import { LiveConfig, listedNodes } from "./node/live-config.ts";
 import { type Life, createLives } from "./lives.ts";
 import { createLogStore } from "./store/log-store.ts";
@@ -386,6 +389,7 @@ async function startPolicyEngine({
       }),
   });
   intake.unshift(every(PROBLEM_TICK_MS, () => void problems.tick()));
+  const pauseNotes = createPauseNotes(node, detectPlatform(runProcess));
   const status = createStatusReader({
     config,
     engine,
@@ -396,7 +400,10 @@ async function startPolicyEngine({
     diskWaitMs: () => loop.diskWaitMs,
     problems: () => problems.problems(),
     witnesses: () => witnessesOf(live.present),
-    notes: () => configNotes(live.present, engine.replica.documents.get("network")?.text ?? null),
+    notes: () => [
+      ...configNotes(live.present, engine.replica.documents.get("network")?.text ?? null),
+      ...pauseNotes(engine.replica.cib),
+    ],
   });
   const policyService = createPolicyService({ ...parts, status, askGateway: askFencing });
   const proofs = createProofKeeper({

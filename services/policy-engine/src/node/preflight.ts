@@ -2,6 +2,7 @@
  * Looks at all machines of the cluster: each policy-engine gathers the facts of its own machine
  * when it is asked, and whoever asks judges those of all (@quorate/preflight). Changes nothing.
  */
+import { clusterOption } from "@quorate/cib";
 import type { Engine, FencingProof } from "@quorate/policy-engine";
 import { type BusSubjects, type NodeName, isSameNode, reasonOf } from "@quorate/core";
 import { GATHER_MS, gatherFacts } from "@quorate/machine";
@@ -172,6 +173,7 @@ export function createPreflight(parts: PreflightParts): Preflight {
       const rows = judgePreflight({
         needs: needs(),
         nodes: [...reports, ...added],
+        hasPauseTolerance: clusterOption(engine.replica.cib, "pause-tolerance") !== null,
         links: live.present.membership.links.map(({ name, port, multicast = null }) => {
           return { name, port, multicast };
         }),

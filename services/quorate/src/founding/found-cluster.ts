@@ -3,8 +3,14 @@ import { randomBytes } from "node:crypto";
 import type { QuorateClient } from "@quorate/client";
 import { type Cli, CommandFailure, EXIT, lookUntil } from "@quorate/console";
 import { type ClusterNetwork, DEFAULT_PORTS } from "@quorate/core";
+import {
+  type ToleranceChoice,
+  applyInitialTolerance,
+  checkToleranceOption,
+  markTolerancePending,
+} from "./initial-tolerance.ts";
 import type { FoundingMachine } from "./machine.ts";
-import { type FoundNode, findNode, writeNodeFiles } from "./node-files.ts";
+import { type FoundNode, findNode, pathsOf, writeNodeFiles } from "./node-files.ts";
 import { chooseAddress, chooseName, readLinks } from "./own-place.ts";
 
 export interface InitOptions {
@@ -12,6 +18,7 @@ export interface InitOptions {
   readonly node?: string;
   readonly address?: string;
   readonly link?: readonly string[];
+  readonly pauseTolerance?: string;
 }
 
 const KEY_BYTES = 32;
@@ -31,7 +38,8 @@ export async function foundCluster(
   cli: Cli,
   options: InitOptions,
   machine: FoundingMachine,
-): Promise<Founded> {
+): Promise<Founded & { readonly tolerance: ToleranceChoice }> {
+  checkToleranceOption(options.pauseTolerance);
   const say = (text: string): void => cli.environment.writeError(`${text} ...\n`);
   const present = await findNode();
   const place =
@@ -40,7 +48,13 @@ export async function foundCluster(
   await machine.startUnits({ witness: false });
   const client = await cli.client();
   await isFounded(client);
-  return place;
+  const tolerance = await applyInitialTolerance(client, {
+    dataDir: (await pathsOf(place)).data,
+    given: options.pauseTolerance,
+    platform: await machine.platform(),
+    by: cli.environment.user,
+  });
+  return { ...place, tolerance };
 }
 
 async function prepare(
@@ -68,6 +82,7 @@ async function prepare(
   say(`Making the cluster ${cluster} with ${node} (${address})`);
   const clusterKey = randomBytes(KEY_BYTES).toString("hex");
   await writeNodeFiles({ cluster, node, network, clusterKey });
+  await markTolerancePending((await pathsOf({ cluster, node })).data, options.pauseTolerance);
   return { cluster, node, network };
 }
 

@@ -5,6 +5,7 @@ import { type QuorateError, isQuorateError } from "@quorate/core";
 import type { Command } from "commander";
 import { adoptCluster } from "./adopt-cluster.ts";
 import { type InitOptions, foundCluster } from "./found-cluster.ts";
+import { toleranceText } from "./initial-tolerance.ts";
 import { type JoinOptions, type Joining, joinCluster } from "./join-cluster.ts";
 import { type FoundingMachine, foundingMachine } from "./machine.ts";
 import { joinCommand } from "./join-command.ts";
@@ -12,6 +13,10 @@ import { joinCommand } from "./join-command.ts";
 const INIT_HELP = `
 Makes a cluster of this machine, with keys and certificates of its own, and prints the command with
 which other machines join. May be repeated: it goes on where it was interrupted.
+
+The cluster property pause-tolerance says how long a silent node may take to resume before it is
+fenced. Its default depends on this machine: 3s on hardware, 10s on a virtual machine or in a
+container, 30s in a public cloud. The timing of an existing cluster is never changed.
 
 --adopt makes such a cluster of one whose addresses, keys and nats-servers are configured in files. Run
 it on one node after the other; nothing stops. The files of before stay beside the new ones, as
@@ -36,6 +41,7 @@ export function addInitCommands(
     .option("--node <name>", "name of this machine in the cluster (default: its host name)")
     .option("--address <address>", "address under which the others reach it")
     .option("--link <name=address>", "its address in a further network; may be repeated", collect)
+    .option("--pause-tolerance <time>", "how long a node may pause (default: by platform)")
     .option("--adopt", "take over the cluster of this node, which has its addresses in files")
     .addHelpText("after", INIT_HELP);
   addToldChange(cli, making, (on, options: GivenInitOptions) =>
@@ -67,20 +73,25 @@ interface GivenInitOptions extends InitOptions {
 }
 
 async function init(cli: Cli, options: InitOptions, machine: FoundingMachine): Promise<number> {
-  const { cluster, node } = await foundCluster(cli, options, machine);
+  const { cluster, node, tolerance } = await foundCluster(cli, options, machine);
   const { command, until, expiresAt } = await joinCommand();
-  cli.note({ cluster, node, command, expiresAt });
+  cli.note({ cluster, node, command, expiresAt, pauseTolerance: tolerance });
   cli.print(`The cluster ${cluster} runs on ${node}. On each machine that is to join it, run:`);
   cli.print(`\n  ${command}\n`);
   cli.printText(`That counts until ${until}; \`quorate token\` prints a new one.`);
+  cli.printText(`\n${toleranceText(tolerance)}`);
   return EXIT.ok;
 }
 
 async function adoption(
   cli: Cli,
-  { cluster: name, node: own, address, link }: InitOptions,
+  { cluster: name, node: own, address, link, pauseTolerance }: InitOptions,
   machine: FoundingMachine,
 ): Promise<number> {
+  if (pauseTolerance !== undefined) {
+    const advice = `run \`quorate property set pause-tolerance=${pauseTolerance}\` afterwards`;
+    throw new CommandFailure(EXIT.usage, `--adopt does not change the cluster's timing: ${advice}`);
+  }
   if ([name, own, address, link].some((given) => given !== undefined)) {
     throw new CommandFailure(EXIT.usage, "--adopt takes all else from the files of the node");
   }

@@ -4,12 +4,14 @@ import { access } from "node:fs/promises";
 import { createServer, isIPv6 } from "node:net";
 import { networkInterfaces } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Platform } from "@quorate/preflight";
 import { type Machine, thisMachine } from "../import/this-machine.ts";
 import type { OwnAddress } from "./own-place.ts";
 import { isActive, restartServices, run, startUnits, systemctl, unitVariables } from "./units.ts";
 
 export interface FoundingMachine extends Machine {
   addresses(): readonly OwnAddress[];
+  platform(): Promise<Platform>;
   /** Own address from which packets to `address` leave; null: there is no way. */
   addressTowards(address: string): Promise<string | null>;
   /** What speaks against a start here, each with its remedy; none: nothing. */
@@ -38,7 +40,13 @@ const PORT_PAUSE_MS = 100;
 
 export function foundingMachine(): FoundingMachine {
   const units = { startUnits, restartServices, isActive, unitVariables };
-  return { ...thisMachine(), addresses, addressTowards, obstacles, ...units };
+  return { ...thisMachine(), addresses, addressTowards, obstacles, platform, ...units };
+}
+
+async function platform(): Promise<Platform> {
+  const { detectPlatform } = await import("@quorate/machine");
+  const { runProcess } = await import("@quorate/runtime");
+  return detectPlatform(runProcess);
 }
 
 function addresses(): readonly OwnAddress[] {

@@ -13,8 +13,8 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { parseCib } from "@quorate/cib";
-import { CommandFailure, createCli, processEnvironment } from "@quorate/console";
+import { clusterOption, parseCib } from "@quorate/cib";
+import { CommandFailure, checkText, createCli, processEnvironment } from "@quorate/console";
 import {
   type QuorateConfig,
   createPacketSeal,
@@ -25,6 +25,7 @@ import {
 import { Command } from "commander";
 import { afterEach, beforeAll, beforeEach, expect, test } from "vitest";
 import { findNatsServer } from "../../../../integration-tests/peers/nats-server.ts";
+import { cibFile } from "./cib-of-cluster.ts";
 import { addImportCommand } from "./import.ts";
 import type { Machine } from "./this-machine.ts";
 
@@ -176,7 +177,8 @@ test("Heartbeat: the files are what a node starts with, and a short report says 
 
     Changed:
       * logfacility (line 1): the log goes to the journal: journalctl -u 'quorate-*'
-      * deadtime: a node is lost after 600 ms of silence, not 10 s; --keep-times keeps that
+      * deadtime: a node is suspected after 600 ms of silence, not 10 s, and is lost when pause-tolerance has passed or its power is off
+      * pause-tolerance: not set yet; the command below sets it to the old cluster's dead time of 10s (deadtime)
 
     Nothing like it here:
       * serial (line 6): beats travel by networks only; a second network does what a serial line did
@@ -191,6 +193,7 @@ test("Heartbeat: the files are what a node starts with, and a short report says 
       * Copy the files from DIR/new to /etc/quorate, with their folders
       * Let the nodes reach each other on TCP ports 4222, 6222 and 7421, and on UDP 7694, 3335
       * Load the resources when the cluster runs: quorate cib replace FILE
+      * Once the CIB is loaded: quorate property set pause-tolerance=10s
       * Stop and disable the old cluster on ALL nodes before Quorate starts on any: both would use the same disks
       * Stop the nats-server that Debian has started, on every node: systemctl disable --now nats-server
       * Then start this node: systemctl enable --now quorate.target quorate-nats-server quorate-membership quorate-policy-engine quorate-executor quorate-fencing-gateway quorate-notifier quorate-leave
@@ -561,4 +564,42 @@ test("names and numbers that YAML would read as something else stay what they ar
   expect([cluster, ...nodes.map(({ name }) => name)]).toEqual(["no", ...names.toSorted()]);
   expect(nats.servers).toContain("tls://[fd00::1]:4222");
   expect(Object.keys(membership.links[0]?.addresses ?? {}).toSorted()).toEqual(names.toSorted());
+});
+
+const WITH_CIB = [...COROSYNC, "--cib", "old-cib.xml", "--output-dir", "new", "--node", "web1"];
+
+function importedTolerance(): string | null {
+  const parsed = parseCib(readFileSync(join(folder, "new", "cib.xml"), "utf8"));
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.error));
+  return clusterOption(parsed.value.cib, "pause-tolerance");
+}
+
+test("the effective dead time becomes pause-tolerance", async () => {
+  const { out } = await run(WITH_CIB);
+  expect(out).toContain("dead time of 11s (token 5000 + consensus 6000)");
+  expect(importedTolerance()).toBe("11s");
+  expect((await run(WITH_CIB)).failure).toBeNull();
+});
+
+test("a dead time above the maximum is cut to it", async () => {
+  const text = String(FILES["corosync.conf"]).replace("token: 5000", "token: 500000");
+  writeFileSync(join(folder, "corosync.conf"), text);
+  expect((await run(WITH_CIB)).out).toContain("600s, the maximum");
+  expect(importedTolerance()).toBe("600s");
+});
+
+test("a pause-tolerance in the old CIB is kept", async () => {
+  const pair = '<nvpair id="o2" name="pause-tolerance" value="0"/>';
+  const text = String(FILES["old-cib.xml"]).replace("<attributes>", `<attributes>${pair}`);
+  writeFileSync(join(folder, "old-cib.xml"), text);
+  expect((await run(WITH_CIB)).out).toContain("stays 0 as in the CIB");
+  expect(importedTolerance()).toBe("0");
+});
+
+test("an import of a version without pause-tolerance can be repeated", async () => {
+  const { cib } = checkText(String(FILES["old-cib.xml"]), true);
+  mkdirSync(join(folder, "new"));
+  writeFileSync(join(folder, "new", "cib.xml"), cibFile(cib!).text);
+  expect((await run(WITH_CIB)).out).toContain("quorate property set pause-tolerance=11s");
+  expect(importedTolerance()).toBeNull();
 });

@@ -21,7 +21,7 @@ import {
   weaknessOfKey,
 } from "@quorate/setup";
 import { resolve } from "node:path";
-import { cibFile, cibNodes, readOldCib } from "./cib-of-cluster.ts";
+import { cibNodes, readOldCib } from "./cib-of-cluster.ts";
 import { derivedSecrets } from "./derived-secrets.ts";
 import { filesOfNode } from "./files-of-node.ts";
 import {
@@ -33,6 +33,7 @@ import {
   usage,
 } from "./import-options.ts";
 import type { ImportReport } from "./import-report.ts";
+import { importTolerance } from "./imported-tolerance.ts";
 import { writeNewFiles } from "./new-files.ts";
 import { readOldBytes, readOldFile } from "./old-file.ts";
 import type { Machine } from "./this-machine.ts";
@@ -78,7 +79,8 @@ export async function importCluster(
   const secret = derivedSecrets(key, setup.cluster);
   const { files: ofNode, plainLike } = await filesOfNode(setup, { secret, folder, machine });
   await refuseUnusable(ofNode);
-  const all = [...ofNode, ...(cib === null ? [] : [cibFile(cib)])];
+  const { file, note, ...pauseTolerance } = await importTolerance(old, cib, folder);
+  const all = [...ofNode, ...(file === null ? [] : [file])];
   const written = await writeNewFiles(folder, all);
   return {
     setup,
@@ -86,7 +88,8 @@ export async function importCluster(
     folder,
     isInPlace: folder === CONFIG_FOLDER,
     files: all.map(({ path }) => ({ path, isNew: written.includes(path) })),
-    notes: [...old.notes, ...notes, ...leftOver(sources.cib, names)],
+    pauseTolerance,
+    notes: [...old.notes, ...notes, note, ...leftOver(sources.cib, names)],
     weakKey: weaknessOfKey(key),
     keyFile: files.key,
   };

@@ -11,6 +11,8 @@ export interface ImportReport {
   /** The services look there. */
   readonly isInPlace: boolean;
   readonly files: readonly { readonly path: string; readonly isNew: boolean }[];
+  /** `isInCib` false: the property still has to be set. */
+  readonly pauseTolerance: { readonly value: string; readonly isInCib: boolean };
   readonly notes: readonly ImportNote[];
   /** What is wrong with the old key; null: nothing. */
   readonly weakKey: string | null;
@@ -48,10 +50,19 @@ export function reportText(report: ImportReport): string {
 }
 
 export function reportJson(report: ImportReport): Readonly<Record<string, unknown>> {
-  const { setup, folder, files, notes } = report;
+  const { setup, folder, files, notes, pauseTolerance } = report;
   const { cluster, node, nodes } = setup;
   const settings = notes.map(({ kind, subject, line, text }) => ({ kind, subject, line, text }));
-  return { cluster, node, nodes, folder, files, settings, next: remainingSteps(report) };
+  return {
+    cluster,
+    node,
+    nodes,
+    folder,
+    files,
+    settings,
+    pauseTolerance,
+    next: remainingSteps(report),
+  };
 }
 
 /** So many lines are named of a setting. */
@@ -117,6 +128,10 @@ function remainingSteps(report: ImportReport): readonly string[] {
   steps.push(`Let the nodes reach each other on TCP ports ${tcp}, and on UDP ${udp}`);
   const witness = nodes.some((one) => one.name === node && one.witness);
   if (!hasCib) steps.push("Load the resources when the cluster runs: quorate cib replace FILE");
+  const { value, isInCib } = report.pauseTolerance;
+  if (!isInCib) {
+    steps.push(`Once the CIB is loaded: quorate property set pause-tolerance=${value}`);
+  }
   steps.push(
     "Stop and disable the old cluster on ALL nodes before Quorate starts on any: both would use the same disks",
     "Stop the nats-server that Debian has started, on every node: systemctl disable --now nats-server",

@@ -42,7 +42,10 @@ export function addImportCommand(
         collect,
       )
       .option("--witness <name=address>", "a further machine that votes and runs nothing", collect)
-      .option("--keep-times", "declare a node lost as late as the old cluster did")
+      .option(
+        "--keep-times",
+        "suspect a node as late as the old cluster did, even after a power loss",
+      )
       .requiredOption("--output-dir <dir>", "where to write; the services look in /etc/quorate")
       .addHelpText("after", EXAMPLES),
   ).action(

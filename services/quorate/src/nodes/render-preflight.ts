@@ -14,7 +14,8 @@ export function renderPreflight(
   columns: number,
 ): string {
   const problems = merged(rows.filter(({ level }) => level !== "ok"));
-  const well = rows.filter(({ level }) => level === "ok");
+  const well = rows.filter(({ level, remedy }) => level === "ok" && remedy === null);
+  const advice = merged(rows.filter(({ level, remedy }) => level === "ok" && remedy !== null));
   const count = problems.length === 1 ? "1 problem" : `${problems.length} problems`;
   const title = problems.length === 0 ? "all is well" : count;
   const fold = (text: string, first: string): readonly string[] => {
@@ -25,7 +26,7 @@ export function renderPreflight(
   return [
     `Cluster ${visibleLine(cluster)}, ${nodes.length === 1 ? "1 node" : `${nodes.length} nodes`}: ${title}`,
     "",
-    ...problems.flatMap(({ row, on }) => [
+    ...[...problems, ...advice].flatMap(({ row, on }) => [
       ...(on.length === 0
         ? fold(row.text, headOf(row))
         : [...fold(on.join(", "), headOf(row)), ...fold(row.text, below)]),
@@ -38,8 +39,9 @@ export function renderPreflight(
     .trimEnd();
 }
 
-function headOf({ level, check }: PreflightFinding): string {
-  return LABELS[level].padEnd(LEVEL_COLUMNS) + visibleLine(check).padEnd(CHECK_COLUMNS);
+function headOf({ level, check, remedy }: PreflightFinding): string {
+  const label = level === "ok" && remedy !== null ? "NOTE" : LABELS[level];
+  return label.padEnd(LEVEL_COLUMNS) + visibleLine(check).padEnd(CHECK_COLUMNS);
 }
 
 interface Merged {

@@ -12,6 +12,7 @@ import {
   readInputFile,
   visibleLine,
 } from "@quorate/console";
+import { platformText, recommendedPauseTolerance } from "@quorate/preflight";
 import {
   CONF_PLACE,
   type ClusterDescription,
@@ -25,6 +26,7 @@ import {
 import { schedulerWarnings } from "@quorate/service-pacemaker-tools";
 import type { Command } from "commander";
 import { longestFailover } from "../failover-time/longest-failover.ts";
+import { foundingMachine } from "../founding/machine.ts";
 import { writeNewFiles } from "./new-files.ts";
 
 interface GenerateOptions {
@@ -66,7 +68,8 @@ async function generate(
     throw new CommandFailure(EXIT.usage, usage);
   }
   const description = await readClusterFile(cli, file);
-  const xml = generateCib(description);
+  const tolerance = await chooseTolerance(description);
+  const xml = generateCib(description, tolerance.value);
   const { cib, issues } = checkText(xml, true);
   const warnings = cib === null ? [] : schedulerWarnings(cib, cli.environment.wallMs());
   for (const issue of [...issues, ...warnings]) {
@@ -85,8 +88,23 @@ async function generate(
     { name: CONF_NAME, content: conf },
   ];
   await writeNewFiles(outputDir, files, cli.environment);
-  cli.printText(nextSteps(description, outputDir));
+  cli.printText(nextSteps(description, outputDir, tolerance));
+  cli.note({ pauseTolerance: tolerance.value });
   return EXIT.ok;
+}
+
+interface Tolerance {
+  readonly value: string;
+  readonly reason: string;
+}
+
+async function chooseTolerance({ pauseTolerance }: ClusterDescription): Promise<Tolerance> {
+  if (pauseTolerance !== null) return { value: pauseTolerance, reason: "as in the YAML file" };
+  const platform = await foundingMachine().platform();
+  return {
+    value: recommendedPauseTolerance(platform),
+    reason: `because this command runs ${platformText(platform)}; pauseTolerance in the YAML file changes it`,
+  };
 }
 
 /** What is wrong is told with line and field. @throws CommandFailure */
@@ -117,13 +135,18 @@ async function readClusterFile(cli: Cli, file: string): Promise<ClusterDescripti
   throw refuse(read.error.map(describe));
 }
 
-function nextSteps(description: ClusterDescription, outputDir: string): string {
+function nextSteps(
+  description: ClusterDescription,
+  outputDir: string,
+  tolerance: Tolerance,
+): string {
   const { servers, spares, port, fileSystem } = description;
   const [cibFile, confFile] = [join(outputDir, CIB_NAME), join(outputDir, CONF_NAME)];
   const nodes = nodesOf(description).length;
   return [
     `Wrote ${cibFile} and ${confFile}:`,
     `${servers.length} servers on ${nodes} nodes, ${spares.length} of them spare`,
+    `pause-tolerance is ${tolerance.value}, ${tolerance.reason}`,
     "",
     "Next:",
     `  * Copy ${confFile} to ${CONF_PLACE} on every node`,

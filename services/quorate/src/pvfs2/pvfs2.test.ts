@@ -137,17 +137,17 @@ test.each([
   {
     name: "a field",
     change: ["192.168.0.2/24", "192.168.0.2"],
-    want: /^cluster\.yaml:18: servers\[1\]\.address: expected a virtual IPv4 address/,
+    want: /^cluster\.yaml:22: servers\[1\]\.address: expected a virtual IPv4 address/,
   },
   {
     name: "a missing field",
     change: ["    device: /dev/disk/by-label/pvfs2-2\n", ""],
-    want: /^cluster\.yaml:16: servers\[1\]\.device: is missing/,
+    want: /^cluster\.yaml:20: servers\[1\]\.device: is missing/,
   },
   {
     name: "an indentation",
     change: ["    name: virtualnode2", "\tname: virtualnode2"],
-    want: /^cluster\.yaml:17: begins with a tab/,
+    want: /^cluster\.yaml:21: begins with a tab/,
   },
   {
     name: "a key twice",
@@ -239,4 +239,15 @@ test.each([
   { args: ["generate", "x.yaml", "--example"], exit: 64 },
 ])("$args ends with $exit", async ({ args, exit }) => {
   expect(await run("pvfs2", ...args)).toMatchObject({ exit, out: "" });
+});
+
+test.each([
+  { line: "pauseTolerance: 45s", want: /pause-tolerance is (45s), as in the YAML file/ },
+  { line: "", want: /pause-tolerance is (3s|10s|30s), because this command runs / },
+])("the CIB has the pause-tolerance that is printed: $line", async ({ line, want }) => {
+  const example = await run("pvfs2", "generate", "--example");
+  write("cluster.yaml", example.out.replace("pauseTolerance: 3s", line));
+  const { out } = await run("pvfs2", "generate", "cluster.yaml", "--output-dir", "new");
+  const xml = readFileSync(join(folder, "new", "cib.xml"), "utf8");
+  expect(xml).toContain(`name="pause-tolerance" value="${want.exec(out)?.[1]}"`);
 });

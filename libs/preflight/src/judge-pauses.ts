@@ -1,0 +1,46 @@
+/** Recommends a `pause-tolerance` for a platform. A recommendation is never a problem. */
+import { PLATFORM_KINDS, type Platform, type PlatformKind, platformText } from "./platform.ts";
+import { type PreflightInput, toldFacts } from "./report.ts";
+import type { PreflightRow } from "./row.ts";
+
+const TOLERANCES: Readonly<Record<PlatformKind, string>> = {
+  hardware: "3s",
+  container: "10s",
+  vm: "10s",
+  cloud: "30s",
+};
+
+/** The value of the property, such as `10s`. */
+export function recommendedPauseTolerance({ kind }: Platform): string {
+  return TOLERANCES[kind];
+}
+
+export interface PauseAdvice {
+  readonly text: string;
+  readonly remedy: string;
+}
+
+/** Advice for a cluster without the property; null on physical hardware. */
+export function pauseAdvice(node: string, platform: Platform): PauseAdvice | null {
+  if (platform.kind === "hardware") return null;
+  const command = `quorate property set pause-tolerance=${recommendedPauseTolerance(platform)}`;
+  return {
+    text:
+      `pause-tolerance is not set, and ${node} runs ${platformText(platform)}: ` +
+      "a short pause, such as a snapshot or a live migration, can get a node fenced",
+    remedy: `\`${command}\` (0 keeps the current timing and hides this note)`,
+  };
+}
+
+/** One row, for the node that needs the longest tolerance. Its level keeps the exit code at 0. */
+export function judgePauses(input: PreflightInput): readonly PreflightRow[] {
+  if (input.hasPauseTolerance !== false) return [];
+  const rank = ({ kind }: Platform): number => PLATFORM_KINDS.indexOf(kind);
+  const [worst] = toldFacts(input)
+    .flatMap(({ node, facts: { platform = null } }) => (platform ? [{ node, platform }] : []))
+    .toSorted((a, b) => rank(b.platform) - rank(a.platform));
+  const advice = worst === undefined ? null : pauseAdvice(worst.node, worst.platform);
+  if (advice === null) return [];
+  const { text, remedy } = advice;
+  return [{ check: "pauses", node: null, level: "ok", text, remedy: `run ${remedy}` }];
+}

@@ -1,0 +1,84 @@
+/**
+ * Sets `pause-tolerance` in the cluster that `quorate init` creates. The command can be repeated,
+ * also on a cluster that has run for years, whose timing must not change. So a marker file records
+ * that the property is still to be written; it holds the value of `--pause-tolerance`, if any.
+ */
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import {
+  addPauseToleranceOperation,
+  clusterOption,
+  clusterValue,
+  pauseToleranceProblem,
+  readClusterOption,
+} from "@quorate/cib";
+import type { QuorateClient } from "@quorate/client";
+import { CommandFailure, EXIT, fetchCib } from "@quorate/console";
+import { type Platform, platformText, recommendedPauseTolerance } from "@quorate/preflight";
+
+export interface ToleranceChoice {
+  /** Null: an existing cluster does not have the property. */
+  readonly value: string | null;
+  readonly source: "platform" | "option" | "existing";
+  readonly platform: Platform;
+}
+
+export interface ToleranceRequest {
+  readonly dataDir: string;
+  /** The value of `--pause-tolerance`. */
+  readonly given: string | undefined;
+  readonly platform: Platform;
+  readonly by: string;
+}
+
+const NAME = "pause-tolerance";
+const MARKER = "pause-tolerance.pending";
+
+/** @throws CommandFailure if the value of `--pause-tolerance` is invalid */
+export function checkToleranceOption(given: string | undefined): void {
+  const problem = given === undefined ? null : pauseToleranceProblem(given);
+  if (problem !== null) throw new CommandFailure(EXIT.usage, `--${NAME} ${given}: ${problem}`);
+}
+
+export async function markTolerancePending(dataDir: string, given = ""): Promise<void> {
+  const { writeDurable } = await import("@quorate/runtime");
+  await writeDurable(join(dataDir, MARKER), given, 0o600);
+}
+
+/** @throws CommandFailure if `--pause-tolerance` would change an existing cluster */
+export async function applyInitialTolerance(
+  client: QuorateClient,
+  { dataDir, given, platform, by }: ToleranceRequest,
+): Promise<ToleranceChoice> {
+  const { exists, readText } = await import("@quorate/runtime");
+  const marker = join(dataDir, MARKER);
+  const cib = await fetchCib(client);
+  const current = clusterOption(cib, NAME);
+  if (current === null && (await exists(marker))) {
+    const chosen = given ?? (await readText(marker));
+    const value = chosen || recommendedPauseTolerance(platform);
+    await client.cibApply(addPauseToleranceOperation(cib.root, value), by);
+    await rm(marker, { force: true });
+    return { value, source: chosen ? "option" : "platform", platform };
+  }
+  await rm(marker, { force: true });
+  if (given !== undefined && readClusterOption(NAME, given) !== clusterValue(cib, NAME)) {
+    const advice = `run \`quorate property set ${NAME}=${given}\``;
+    const message = `the cluster exists already, and init does not change its timing: ${advice}`;
+    throw new CommandFailure(EXIT.exists, message);
+  }
+  return { value: current, source: "existing", platform };
+}
+
+/** What was chosen, why, and how to change it. */
+export function toleranceText({ value, source, platform }: ToleranceChoice): string {
+  const change = `To change it: quorate property set ${NAME}=TIME`;
+  if (source === "existing") return `${NAME} stays ${value ?? "unset"}. ${change}`;
+  const reason =
+    source === "option" ? "as requested" : `because this node runs ${platformText(platform)}`;
+  return [
+    `${NAME} is ${value}, ${reason}.`,
+    "A silent node has that long to resume, unless its fence device reports it off.",
+    change,
+  ].join("\n");
+}

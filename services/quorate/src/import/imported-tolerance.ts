@@ -1,0 +1,65 @@
+/** Carries the old cluster's effective dead time over as the property `pause-tolerance`. */
+import { join } from "node:path";
+import {
+  type Cib,
+  PAUSE_TOLERANCE_MS_MAX,
+  addPauseToleranceOperation,
+  applyOperation,
+  clusterOption,
+  pauseToleranceText,
+} from "@quorate/cib";
+import { QuorateError } from "@quorate/core";
+import type { ImportNote, OldCluster, SetupFile } from "@quorate/setup";
+import { cibFile } from "./cib-of-cluster.ts";
+
+export interface ImportedTolerance {
+  readonly value: string;
+  /** False if the administrator still has to set the property. */
+  readonly isInCib: boolean;
+  /** The new cluster's first CIB; null without `--cib`. */
+  readonly file: SetupFile | null;
+  readonly note: ImportNote;
+}
+
+const NAME = "pause-tolerance";
+
+/** `folder`: the output directory, which may hold the result of an earlier import. */
+export async function importTolerance(
+  { times }: OldCluster,
+  cib: Cib | null,
+  folder: string,
+): Promise<ImportedTolerance> {
+  const { ms, origin } = times.effectiveDeadTime;
+  const note = (kind: ImportNote["kind"], text: string): ImportNote => {
+    return { kind, subject: NAME, line: null, text };
+  };
+  const before = `the old cluster's dead time of ${pauseToleranceText(ms)} (${origin})`;
+  const existing = cib === null ? null : clusterOption(cib, NAME);
+  if (cib !== null && existing !== null) {
+    const kept = note("taken", `stays ${existing} as in the CIB, regardless of ${before}`);
+    return { value: existing, isInCib: true, file: cibFile(cib), note: kept };
+  }
+  const value = pauseToleranceText(Math.min(ms, PAUSE_TOLERANCE_MS_MAX));
+  const reason = ms > PAUSE_TOLERANCE_MS_MAX ? `${value}, the maximum, for ${before}` : before;
+  if (cib === null || (await isAlreadyWritten(folder, cibFile(cib)))) {
+    const file = cib === null ? null : cibFile(cib);
+    const missing = note("changed", `not set yet; the command below sets it to ${reason}`);
+    return { value, isInCib: false, file, note: missing };
+  }
+  const file = cibFile(withTolerance(cib, value));
+  const kind = ms > PAUSE_TOLERANCE_MS_MAX ? "changed" : "taken";
+  return { value, isInCib: true, file, note: note(kind, `set in cib.xml to ${reason}`) };
+}
+
+function withTolerance(cib: Cib, value: string): Cib {
+  const changed = applyOperation(cib, addPauseToleranceOperation(cib.root, value));
+  if (changed.ok) return changed.value;
+  const reasons = changed.error.issues.map(({ message }) => message).join("; ");
+  throw new QuorateError("QUORATE_CIB_INVALID", `${NAME} cannot be added to the CIB: ${reasons}`);
+}
+
+/** Earlier versions wrote the CIB without the property; repeating their import must still work. */
+async function isAlreadyWritten(folder: string, { path, text }: SetupFile): Promise<boolean> {
+  const { readText } = await import("@quorate/runtime");
+  return (await readText(join(folder, path)).catch(() => null)) === text;
+}
