@@ -106,7 +106,10 @@ async function startExecutor({
   closers.push(() => lock?.release());
   const readiness = createReadiness(["rpc"], { others: ["bus", "membership"] });
   mkdirSync(agentState(config), { recursive: true });
-  const store = openStore(join(config.paths.data, "executor"), { reserveBytes: RESERVE_BYTES });
+  const store = openStore(join(config.paths.data, "executor"), {
+    reserveBytes: RESERVE_BYTES,
+    lockDirectory: join(config.paths.run, "executor.store"),
+  });
   closers.push(() => store.close());
   const bus = await connectServiceBus({ service: "executor", config, log });
   closers.push(() => bus.close());

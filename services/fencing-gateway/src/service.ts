@@ -70,7 +70,10 @@ export function createFencingGateway({
     async start() {
       // First: a second gateway must find out before it takes commands to the power
       if (locked !== true) lock = await lockService({ service: "fencing-gateway", config, log });
-      const store = openStore(join(config.paths.data, "fencing"), { reserveBytes: RESERVE_BYTES });
+      const store = openStore(join(config.paths.data, "fencing"), {
+        reserveBytes: RESERVE_BYTES,
+        lockDirectory: join(config.paths.run, "fencing.store"),
+      });
       const core = createFencingCore({ node: config.node, stored: loadFencing(store) });
       readiness.set("store", true, "");
       const gateway = createGateway({ core, store, adapters, log, clock });

@@ -209,7 +209,10 @@ async function startPolicyEngine({
     ...(notify === undefined ? {} : { notify }),
   });
   const directory = join(config.paths.data, "policy-engine");
-  const store = openStore(directory, { reserveBytes: RESERVE_BYTES });
+  const store = openStore(directory, {
+    reserveBytes: RESERVE_BYTES,
+    lockDirectory: join(config.paths.run, "policy-engine.store"),
+  });
   closers.push(() => store.close());
   const logStore = createLogStore(store, () => storePlace(directory));
   closers.push(() => logStore.close());

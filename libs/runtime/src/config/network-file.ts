@@ -3,7 +3,7 @@
  * replicated document changes; services read there what quorate.yaml does not say.
  */
 import { readFileSync } from "node:fs";
-import { stat } from "node:fs/promises";
+import { readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { type ClusterNetwork, networkText, parseNetwork } from "@quorate/core";
 import { readText, writeDurable } from "../files.ts";
@@ -27,10 +27,19 @@ export function findNetwork(paths: Paths): FoundNetwork {
   try {
     return networkOf(readFileSync(networkFileOf(paths), "utf8"));
   } catch (error) {
-    const { code = "error" } = error as NodeJS.ErrnoException;
-    const isThere = code !== "ENOENT" && code !== "ENOTDIR";
-    return { network: null, flaw: isThere ? `cannot be read (${code})` : null };
+    return unreadable(error);
   }
+}
+
+/** `findNetwork` for a running service, whose event loop must not wait for the disk. */
+export function readNetwork(paths: Paths): Promise<FoundNetwork> {
+  return readFile(networkFileOf(paths), "utf8").then(networkOf, unreadable);
+}
+
+function unreadable(error: unknown): FoundNetwork {
+  const { code = "error" } = error as NodeJS.ErrnoException;
+  const isThere = code !== "ENOENT" && code !== "ENOTDIR";
+  return { network: null, flaw: isThere ? `cannot be read (${code})` : null };
 }
 
 export function networkOf(text: string): FoundNetwork {

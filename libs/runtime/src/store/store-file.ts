@@ -6,13 +6,15 @@
 import {
   closeSync,
   fstatSync,
+  mkdirSync,
   openSync,
   readSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
   writeSync,
 } from "node:fs";
-import { join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 
 /** Room for LMDB's table of readers. */
 const LOCK_FILE_BYTES = 12_288;
@@ -25,6 +27,24 @@ interface Header {
   readonly pageBytes: number;
   readonly lastPage: number;
   readonly transaction: number;
+}
+
+/**
+ * Makes `directory` a place to open the store in `folder` from: LMDB follows the link to the data
+ * file, and keeps its lock file beside the link. @throws the system's error
+ */
+export function linkDataFile({
+  folder,
+  directory,
+}: {
+  readonly folder: string;
+  readonly directory: string;
+}): void {
+  mkdirSync(dirname(directory), { recursive: true }); // with the usual mode: it holds sockets too
+  mkdirSync(directory, { recursive: true, mode: 0o700 });
+  const link = join(directory, "data.mdb");
+  rmSync(link, { force: true });
+  symlinkSync(resolve(folder, "data.mdb"), link);
 }
 
 /**

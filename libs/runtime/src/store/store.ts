@@ -9,10 +9,10 @@ import { chmodSync, closeSync, fsyncSync, mkdirSync, openSync } from "node:fs";
 import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { crc32 } from "node:zlib";
-import { QuorateError, assert } from "@quorate/core";
+import { QuorateError, assert, isQuorateError } from "@quorate/core";
 import { type RootDatabase, open } from "lmdb";
 import { FULL_DISK, diskErrorOf, isNearlyFull } from "./disk-error.ts";
-import { checkDataFile, reserveLockFile } from "./store-file.ts";
+import { checkDataFile, linkDataFile, reserveLockFile } from "./store-file.ts";
 import { type StoreReserve, keepReserve } from "./store-reserve.ts";
 
 export type StoreChange =
@@ -78,6 +78,14 @@ function unseal(path: string, key: string, record: Buffer): Uint8Array {
 export interface StoreOptions {
   /** Space kept for writes that go on when the disk is full; default 0. */
   readonly reserveBytes?: number;
+  /**
+   * A directory for this store alone, on a memory file system, that holds LMDB's lock file.
+   * Default: the store's own directory, which is not fit for a service. Every transaction writes
+   * to that file through a memory map. While its file system is frozen, the page fault blocks
+   * readers on the event loop, and the writer thread holds a kernel lock that blocks `fork`.
+   * The caller must keep other processes from opening the store.
+   */
+  readonly lockDirectory?: string;
 }
 
 /**
@@ -85,8 +93,9 @@ export interface StoreOptions {
  * @throws QuorateError QUORATE_STORE_FAILED when the disk or its permissions do not allow it,
  * QUORATE_STORE_CORRUPT when what is there is none of ours.
  */
-export function openStore(path: string, { reserveBytes = 0 }: StoreOptions = {}): Store {
-  const db = openEnvironment(path);
+export function openStore(path: string, options: StoreOptions = {}): Store {
+  const { reserveBytes = 0, lockDirectory = path } = options;
+  const db = openEnvironment(path, lockDirectory);
   const reserve = reserveBytes === 0 ? null : reserveOf(db, path, reserveBytes);
   /** Resolves with the error of the first write that failed. */
   let failure: Promise<QuorateError> | null = null;
@@ -173,15 +182,16 @@ function applyChange(db: Environment, change: StoreChange): void {
   done.catch(() => undefined); // the batch that it belongs to rejects too, and is waited for
 }
 
-function openEnvironment(path: string): Environment {
+function openEnvironment(path: string, lockDirectory: string): Environment {
   let damage: string | null;
   try {
     makeDirectory(path);
-    reserveLockFile(path);
+    if (lockDirectory !== path) prepareLockDirectory(path, lockDirectory);
+    else reserveLockFile(path);
     damage = checkDataFile(path);
     if (damage === null) {
       const db = open<Buffer, string>({
-        path,
+        path: lockDirectory,
         noSubdir: false,
         encoding: "binary",
         overlappingSync: false,
@@ -193,9 +203,18 @@ function openEnvironment(path: string): Environment {
       return db;
     }
   } catch (error) {
-    throw storeError(path, "opened", error);
+    throw isQuorateError(error) ? error : storeError(path, "opened", error);
   }
   throw corrupt(path, damage);
+}
+
+function prepareLockDirectory(folder: string, directory: string): void {
+  try {
+    linkDataFile({ folder, directory });
+    reserveLockFile(directory);
+  } catch (error) {
+    throw storeError(directory, "opened", error);
+  }
 }
 
 function makeDirectory(path: string): void {

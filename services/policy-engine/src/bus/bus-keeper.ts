@@ -12,7 +12,7 @@ import {
   type Logger,
   type QuorateConfig,
   every,
-  findNetwork,
+  readNetwork,
   isSecureBus,
   networkOfConfig,
   writeBusFiles,
@@ -90,7 +90,7 @@ export function createBusKeeper(options: BusKeeperOptions): BusKeeper {
       ring: keys,
       retired: retiredKey(keys),
       network:
-        findNetwork(config.paths).network ??
+        (await readNetwork(config.paths)).network ??
         config.initialNetwork ??
         networkOfConfig(config, DEFAULT_PORTS),
       more: await more.read(),

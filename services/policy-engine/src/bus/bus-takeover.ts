@@ -8,7 +8,7 @@ import {
   type Clock,
   type Logger,
   type QuorateConfig,
-  findNetwork,
+  readNetwork,
   readFormerBus,
   writeFormerBus,
 } from "@quorate/runtime";
@@ -43,8 +43,8 @@ export function createBusTakeover(options: BusTakeoverOptions): BusTakeover {
   let askedAtMs = clock.nowMs();
   let readySinceMs: number | null = null;
 
-  function isReady(): boolean {
-    const { network } = findNetwork(paths);
+  async function isReady(): Promise<boolean> {
+    const { network } = await readNetwork(paths);
     if (network === null || network.former !== undefined) return false;
     readySinceMs ??= clock.nowMs();
     return clock.nowMs() >= readySinceMs + SETTLE_MS;
@@ -60,7 +60,7 @@ export function createBusTakeover(options: BusTakeoverOptions): BusTakeover {
     async stage() {
       isOwn ||= (await readFormerBus(paths)) === null;
       if (isOwn) return "own";
-      if (!isReady() && !(await isAlone())) return "former";
+      if (!(await isReady()) && !(await isAlone())) return "former";
       await rename(configFile, `${configFile}.before-adopt`).catch((error: unknown) => {
         if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
       });

@@ -10,7 +10,7 @@ import {
   type Logger,
   type QuorateConfig,
   every,
-  findNetwork,
+  readNetwork,
   writeNetwork,
 } from "@quorate/runtime";
 import type { Requests } from "../calls/requests.ts";
@@ -53,7 +53,7 @@ export function createNetworkKeeper(parts: NetworkKeeperParts): NetworkKeeper {
   }
 
   async function found(): Promise<void> {
-    const network = findNetwork(config.paths).network ?? config.initialNetwork;
+    const network = (await readNetwork(config.paths)).network ?? config.initialNetwork;
     if (network === undefined) return; // they stay in quorate.yaml
     const change = { name: DOCUMENT, expected: 0, text: networkText(network), by: config.node };
     const atMs = clock.wallMs();
