@@ -7,6 +7,7 @@ const EVENTS = "src/upgrade-events.test.ts";
 const RELEASES = [
   { commit: "e6c18d8", name: "version 0.1.0", tests: ["src/upgrade.test.ts", EVENTS] },
   { commit: "b94f72d", name: "feature level 2", tests: [EVENTS] },
+  { commit: "134c066b", name: "feature level 4", tests: [EVENTS] },
 ];
 
 const found = RELEASES.filter(({ commit }) => hasCommit(commit));

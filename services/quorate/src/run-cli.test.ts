@@ -525,10 +525,10 @@ describe("upgrade", () => {
   test.each([
     {
       level: 1,
-      want: /^The cluster has feature level 1, and this version knows 4: an upgrade is not finished\. .*quorate upgrade finish\n$/s,
+      want: /^The cluster has feature level 1, and this version knows 5: an upgrade is not finished\. .*quorate upgrade finish\n$/s,
     },
-    { level: 4, want: /: nothing is left to do\n$/ },
-    { level: 5, want: /older than the cluster\. Upgrade it\n$/ },
+    { level: 5, want: /: nothing is left to do\n$/ },
+    { level: 6, want: /older than the cluster\. Upgrade it\n$/ },
   ])("at feature level $level", async ({ level, want }) => {
     statusNow = { ...statusNow, featureLevel: level };
     expect([await run(["upgrade"]), errors]).toStrictEqual([0, ""]);

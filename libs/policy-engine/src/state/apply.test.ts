@@ -699,3 +699,31 @@ describe("failover", () => {
     });
   });
 });
+
+describe("from feature level 5 on", () => {
+  const atLevel = (featureLevel: number): Replica => Object.assign(fresh(), { featureLevel });
+
+  test("a restart after a lost node came back with its resources is no failover", () => {
+    const back = `${LOST} .view:a1,b1 .join:b1:S:r.start=0 res:b:S:1:r.start=0`;
+    expect(trace(back, atLevel(4))).toBe("resource.started(b,r) group.failover-completed(b,r)");
+    expect(trace(back, atLevel(5))).toBe("resource.started(b,r)");
+  });
+
+  test("a stop without quorum has its reason and its own time", () => {
+    const eventAt = (featureLevel: number) => {
+      const replica = atLevel(featureLevel);
+      trace(UP, replica);
+      const stop = resultOf("r.stop=0");
+      const operation = { ...stop.operation, transitionKey: "1:0:0:alone-s" };
+      const results = [{ ...stop, operation, startedAtMs: 7_000 }];
+      const about = { node: "b", session: "S", reportSequence: 1, atMs: 30_000 };
+      return applyCommand(replica, 9, { kind: "results", ...about, results }).events[0];
+    };
+    expect(eventAt(4)).toMatchObject({ atMs: 30_000, message: "r stopped on b" });
+    expect(eventAt(5)).toMatchObject({
+      atMs: 7_005,
+      message: "r stopped on b because the node had no quorum (no-quorum-policy)",
+      data: { reason: "no-quorum" },
+    });
+  });
+});

@@ -18,10 +18,11 @@ const START: CommandBody = { kind: "forget", resource: "r" };
  * `late:` before a reply: it answers the first request ever made. `ack:N`, `wait` (in flight
  * there).
  */
-function trace(script: string): string {
+function trace(script: string, isPausable = false): string {
   let token = 0;
   let nowMs = 0;
-  const link = new ExecutorLink({ node: "n", authority: FIRST, nextToken: () => ++token }, nowMs);
+  const options = { node: "n", authority: FIRST, nextToken: () => ++token };
+  const link = new ExecutorLink({ ...options, mayBePaused: () => isPausable }, nowMs);
   const step = (text: string): string => {
     const late = text.startsWith("late:");
     const [verb, ...words] = (late ? text.slice(5) : text).split(":");
@@ -228,3 +229,18 @@ test("any answer, however old, ends the silence; asking does not", () => {
   link.receive(0, { kind: "accepted", sequence: 0 }, 4_100);
   expect(link.silentMs(4_200)).toBe(100);
 });
+
+test.each([
+  {
+    name: "a command follows the answer to a ping",
+    script: "claim claimed:S tick:10 send:a send:b accepted:0",
+    want: "claim(5) | claimed |  | acknowledge(0,S) |  | forget#1 forget#2",
+  },
+  {
+    name: "a command that was not taken is repeated only after another answer",
+    script: "claim claimed:S send:a tick:300 tick:300 accepted:0",
+    want: "claim(5) | claimed | forget#1 | acknowledge(0,S) | acknowledge(0,S) | forget#1",
+  },
+])("a node that may be paused: $name", ({ script, want }) =>
+  expect(trace(script, true)).toBe(want),
+);

@@ -125,3 +125,10 @@ test("nothing is said of time-outs that fit", () => {
   const parameters = "pcmk_off_timeout=20s pcmk_delay_max=5s power_timeout=15";
   expect(budget({ resources: device("d", parameters) }).warnings).toEqual([]);
 });
+
+test("a node that keeps its power is waited for as long as pause-tolerance says", () => {
+  expect(budget({ options: "pause-tolerance=30s" })).toMatchObject({
+    pauseToleranceMs: 30_000,
+    noticeMs: 30_000 + 3 * SETTINGS.beatIntervalMs,
+  });
+});

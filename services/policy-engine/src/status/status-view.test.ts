@@ -1,6 +1,6 @@
 /** What one node says of the cluster, from a log that was applied and what it hears now. */
 import { parseCib } from "@quorate/cib";
-import { type Command, Engine, applyCommand } from "@quorate/policy-engine";
+import { type Command, type DiskStall, Engine, applyCommand } from "@quorate/policy-engine";
 import { FEATURE_LEVEL, type Problem } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
 import type { PeerReport } from "@quorate/membership";
@@ -72,6 +72,11 @@ interface Given {
   readonly listed?: readonly string[];
   readonly problems?: readonly Problem[];
   readonly version?: string;
+  /** `pause-tolerance`. */
+  readonly tolerance?: string;
+  /** Applied after all nodes have joined. */
+  readonly more?: readonly Command[];
+  readonly stalls?: readonly DiskStall[];
 }
 
 /** Status of node a; `history` is that of a. */
@@ -87,9 +92,13 @@ function statusWith({
   listed = ["a", "b", "c"],
   problems = [],
   version = "2.0.0",
+  tolerance = "0",
+  more = [],
+  stalls = [],
 }: Given) {
+  const options = `<cluster_property_set id="o"><nvpair id="t" name="pause-tolerance" value="${tolerance}"/></cluster_property_set>`;
   const parsed =
-    parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/>
+    parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config>${options}</crm_config><nodes/>
     <resources><primitive id="db" class="ocf" provider="test" type="Dummy"/>${devices}</resources><constraints/></configuration><status/></cib>`);
   if (!parsed.ok) throw new Error("the document is valid");
   const engine = new Engine({
@@ -136,6 +145,7 @@ function statusWith({
     ...(members.length === 3
       ? []
       : [{ kind: "view", atMs: 3, dc: "a", members: members.map(life), gone: [] } as Command]),
+    ...more,
   ];
   log.forEach((command, at) =>
     expect(applyCommand(engine.replica, at + 1, command).error).toBeNull(),
@@ -178,6 +188,7 @@ function statusWith({
       disk,
       problems: () => problems,
       closedAddress,
+      stalls: { path: "/data", now: () => stalls },
       proofIntervalMs: 0,
     },
     time,
@@ -298,4 +309,44 @@ test.each([
 ])("a warning says: $name", ({ given, want }) => {
   expect(statusWith(given).warnings.join("\n")).toMatch(want);
   expect(statusWith({}).warnings.join("\n")).not.toMatch(want);
+});
+
+const SUSPECTED = { ...SILENT, majoritySuspects: true, suspectedBy: ["a", "b"] };
+
+test("a silent node is a suspect with the time left, and not unclean", () => {
+  const { nodes } = statusWith({ tolerance: "10s", peers: [peer("b"), peer("c", SUSPECTED)] });
+  expect(nodes[2]).toMatchObject({
+    state: "suspect",
+    unclean: false,
+    suspect: { leftMs: 9_600 },
+    reason: "silent for 0.6 s; 9.6 s left until it is declared lost",
+  });
+});
+
+test("without quorum the status says how long this node still waits", () => {
+  const peers = [peer("b", SILENT), peer("c", SILENT)];
+  expect(statusWith({ tolerance: "10s", connectedQuorum: false, peers }).warnings).toContain(
+    "It waits another 9.6 s for quorum before it applies no-quorum-policy=stop",
+  );
+});
+
+test("a lost node that is reachable again is no longer called silent", () => {
+  const members = ["a", "b"].map((node) => ({ node, bootId: `${node}1` }));
+  const gone = [{ node: "c", how: "lost", reason: "silent on nats for 9000 ms" }] as const;
+  const more: Command[] = [{ kind: "view", atMs: 3, dc: "a", members, gone }];
+  const reasonWith = (c: PeerReport) =>
+    statusWith({ more, peers: [peer("b"), c] }).nodes[2]?.reason;
+  expect(reasonWith(peer("c"))).toBe("reachable again, still to be fenced");
+  expect(reasonWith(peer("c", SUSPECTED))).toBe("silent on nats for 9000 ms");
+});
+
+test("stalled disks are named first", () => {
+  const stalls = [
+    { node: "a", waitMs: 12_000 },
+    { node: "c", waitMs: 3_000 },
+  ];
+  expect(statusWith({ stalls }).warnings.slice(0, 2)).toEqual([
+    "a: the data disk has not completed a write for 12 s (/data). This status comes from memory and may be out of date",
+    "c: the data disk has not completed a write for 3 s. Its resources stay where they are",
+  ]);
 });
