@@ -69,6 +69,23 @@ export const EVENT_CATALOGUE = {
       data: { durationMs: "120000" },
     },
   },
+  "node.near-miss": {
+    severity: "warning",
+    meaning:
+      "A node was silent or did not run for more than half of `pause-tolerance`, and then resumed. Raised at most once in 10 minutes for each node.",
+    facts: {
+      durationMs: "how long it lasted",
+      toleranceMs: "the value of `pause-tolerance`",
+      cause: "the likely cause: `paused`, `cpu`, `paging`, `disk`, `network` or `unknown`",
+      observer: "the node that measured it",
+    },
+    example: {
+      node: "node2",
+      message:
+        "node2 was silent for 6.2 s; pause-tolerance is 10 s. Likely cause: paging. Free or add memory on node2, or raise pause-tolerance.",
+      data: { durationMs: "6204", toleranceMs: "10000", cause: "paging", observer: "node1" },
+    },
+  },
   "node.left": {
     severity: "info",
     meaning: "A node has stopped in good order. It is not fenced.",

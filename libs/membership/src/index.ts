@@ -18,3 +18,7 @@ export { KeySpread } from "./key-spread.ts";
 export type { KeySpreadReport } from "./key-spread.ts";
 export { MembershipLoop } from "./membership-loop.ts";
 export type { MembershipPorts } from "./membership-loop.ts";
+export { DELAY_CAUSES } from "./near-miss/delay-cause.ts";
+export type { Delay, DelayCause, SchedulingCounters } from "./near-miss/delay-cause.ts";
+export { NearMissDetector } from "./near-miss/near-miss-detector.ts";
+export type { NearMiss } from "./near-miss/near-miss-record.ts";

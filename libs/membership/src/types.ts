@@ -3,6 +3,8 @@
  */
 import type { BootId, MonotonicMs, NodeName, SessionId } from "@quorate/core";
 import type { KeySpreadReport } from "./key-spread.ts";
+import type { Delay } from "./near-miss/delay-cause.ts";
+import type { NearMiss } from "./near-miss/near-miss-record.ts";
 
 /** Name of a way beats travel: "nats", or "udp" with the network's name, for example "udp:san". */
 export type LinkName = string;
@@ -50,6 +52,8 @@ export interface Beat {
   readonly suspectedLives: Readonly<Record<NodeName, BootId>>;
   /** The process is being restarted, and its silence counts only after this time. */
   readonly pauseMs?: number;
+  /** A scheduling delay that the sender has just had. Used only to explain near misses. */
+  readonly delay?: Delay;
   /** Of the sender's program. If absent, an older program sends. */
   readonly version?: string;
   readonly progress: Progress;
@@ -121,6 +125,8 @@ export interface MembershipReport {
   readonly diskWaitMs?: number;
   /** If absent, an older program reports. */
   readonly key?: KeyReport;
+  /** Absent if none are recorded. */
+  readonly nearMisses?: readonly NearMiss[];
   /** Of the reporting program. If absent, an older program reports. */
   readonly version?: string;
 }

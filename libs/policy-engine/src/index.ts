@@ -49,6 +49,7 @@ export { candidateLines, reasonsOf } from "./explain/reasons.ts";
 export type { StoredPromises } from "./members/promises.ts";
 export { ProblemHold } from "./problems/problem-hold.ts";
 export type { HoldTimes } from "./problems/problem-hold.ts";
+export { NearMissWarnings } from "./problems/near-miss-warnings.ts";
 export { problemNews } from "./problems/problem-news.ts";
 export {
   OWN_PROBLEMS,

@@ -244,7 +244,8 @@ const progress: Arbitrary<Progress> = record({
   policyEngineAgeMs: maybeNat,
   executorAgeMs: maybeNat,
 });
-const beat: Arbitrary<Beat> = record({
+const cause = fc.constantFrom("paused", "cpu", "paging", "disk", "network", "unknown");
+const beatWithoutDelay: Arbitrary<Beat> = record({
   clusterId: name,
   from: name,
   bootId: name,
@@ -258,6 +259,9 @@ const beat: Arbitrary<Beat> = record({
   progress,
   state: fc.constantFrom("up", "leaving", "daemon-down"),
 }).chain(maybeWithVersion);
+const beat: Arbitrary<Beat> = fc
+  .tuple(beatWithoutDelay, fc.option(record({ durationMs: nat, cause })))
+  .map(([rest, delay]) => (delay === null ? rest : { ...rest, delay }));
 const reportWithoutStrangers: Arbitrary<MembershipReport> = record({
   node: name,
   bootId: name,
@@ -289,9 +293,11 @@ const membershipReport: Arbitrary<MembershipReport> = fc
     reportWithoutStrangers,
     names,
     fc.option(record({ id: name, formerMs: maybeNat, lacking: names, foreign: names })),
+    few(record({ node: name, durationMs: nat, cause, ageMs: nat })),
   )
-  .map(([report, strangers, key]) => ({
+  .map(([report, strangers, key, nearMisses]) => ({
     ...report,
+    ...(nearMisses.length === 0 ? {} : { nearMisses }),
     ...(strangers.length === 0 ? {} : { strangers }),
     ...(key === null ? {} : { key }),
   }));

@@ -3,11 +3,12 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { MembershipInput } from "@quorate/membership";
+import { type MembershipInput, NearMissDetector } from "@quorate/membership";
 import { LifeSigns, createRpcClient, serveRpc, silentLogger, systemClock } from "@quorate/runtime";
 import { MembershipServiceClient, partToProto } from "@quorate/wire";
 import { expect, test } from "vitest";
 import { BeatDesk } from "./beat-desk.ts";
+import { readSchedulingCounters } from "./scheduling-counters.ts";
 
 const TICK_MS = 250;
 
@@ -27,6 +28,10 @@ test("a part that has ended is not taken for alive because of its last sign", as
   const desk = new BeatDesk({
     core,
     signs,
+    nearMisses: new NearMissDetector(
+      { node: "n1", session: "s", beatIntervalMs: TICK_MS },
+      { readCounters: readSchedulingCounters, onRecorded: () => {} },
+    ),
     clusterId: "t",
     paths: { data: dir },
     known: { names: ["n1"] },

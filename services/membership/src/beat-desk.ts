@@ -7,6 +7,7 @@ import {
   type MembershipEffect,
   MembershipLoop,
   type MembershipReport,
+  type NearMissDetector,
 } from "@quorate/membership";
 import {
   type Clock,
@@ -28,6 +29,7 @@ import { ReportLog } from "./report-log.ts";
 
 export interface BeatDeskOptions {
   readonly core: Membership;
+  readonly nearMisses: NearMissDetector;
   readonly keys: KeyDesk;
   readonly clusterId: string;
   readonly paths: QuorateConfig["paths"];
@@ -79,7 +81,7 @@ export class BeatDesk {
     this.rpc = createMembershipRpc({
       present: () => {
         const report = loop.report();
-        return report === null ? null : this.#withKey(report);
+        return report === null ? null : this.#complete(report);
       },
       progress: (part, diskWaitMs) => loop.progress(part, diskWaitMs),
       partEnded: (part) => {
@@ -125,6 +127,7 @@ export class BeatDesk {
     if (beat.clusterId !== clusterId) return this.#drops.count(link, "cluster");
     if (beat.link !== link) return this.#drops.count(link, "link");
     if (isCurrent) keys.hear(beat.from);
+    this.#options.nearMisses.onBeat(beat, this.#options.clock.nowMs());
     this.#loop.onBeat(link, beat);
   }
 
@@ -141,7 +144,8 @@ export class BeatDesk {
 
   /** Signs of life go with the beats: when those cannot leave, neither can these. */
   #onTick(): void {
-    const { signs, clock } = this.#options;
+    const { signs, clock, nearMisses } = this.#options;
+    nearMisses.onTick(clock.nowMs());
     this.#drops.flush(clock.nowMs());
     if (signs === null) return;
     signs.give("membership");
@@ -158,7 +162,10 @@ export class BeatDesk {
     if (link === undefined) return;
     let sealed = this.#sealed.get(beat);
     if (sealed === undefined) {
-      sealed = { packets: sealBeat(beat, this.#options.keys.ring), sent: new Set() };
+      const { keys, nearMisses } = this.#options;
+      const delay = nearMisses.recentDelay;
+      const packets = sealBeat(delay === null ? beat : { ...beat, delay }, keys.ring);
+      sealed = { packets, sent: new Set() };
       this.#sealed.set(beat, sealed);
     }
     if (link.shared && sealed.sent.has(link)) return;
@@ -168,11 +175,13 @@ export class BeatDesk {
 
   #tell(report: MembershipReport): void {
     this.#reports.note(report);
-    this.rpc.publish(this.#withKey(report));
+    this.rpc.publish(this.#complete(report));
   }
 
-  #withKey(report: MembershipReport): MembershipReport {
-    return { ...report, key: this.#options.keys.report(report) };
+  /** Adds what the failure detector does not know. */
+  #complete(report: MembershipReport): MembershipReport {
+    const { keys, nearMisses, clock } = this.#options;
+    return { ...report, key: keys.report(report), nearMisses: nearMisses.list(clock.nowMs()) };
   }
 
   async #read(): Promise<KnownRoster | null> {

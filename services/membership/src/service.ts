@@ -6,7 +6,7 @@
  */
 import { randomBytes } from "node:crypto";
 import { mkdirSync } from "node:fs";
-import { type LinkName, createMembership } from "@quorate/membership";
+import { type LinkName, NearMissDetector, createMembership } from "@quorate/membership";
 import {
   type Clock,
   type LifeSigns,
@@ -22,6 +22,7 @@ import {
 import { BeatDesk } from "./beat-desk.ts";
 import { openKeyDesk } from "./key-desk.ts";
 import { NATS_LINK, linkNames } from "./links.ts";
+import { readSchedulingCounters } from "./scheduling-counters.ts";
 import { Ways } from "./ways.ts";
 
 export interface MembershipService {
@@ -106,8 +107,19 @@ async function start(
     self,
     clock.nowMs(),
   );
+  const nearMisses = new NearMissDetector(
+    { node: config.node, session, beatIntervalMs },
+    {
+      readCounters: readSchedulingCounters,
+      onRecorded: (about, { durationMs, cause }) => {
+        if (durationMs < deadTimeMs) return;
+        log.info({ about, durationMs: Math.round(durationMs), cause }, "near miss");
+      },
+    },
+  );
   const desk = new BeatDesk({
     core,
+    nearMisses,
     keys,
     clusterId: config.cluster,
     paths: config.paths,

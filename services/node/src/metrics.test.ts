@@ -234,6 +234,8 @@ describe.skipIf(prometheus === null || promtool === null || exporter === null)("
     };
     // A node alone has no peers, no fence devices, and nobody to take over from
     const needPeers = ["Last failover of each group", "Way to fence each node: last proven"];
-    await expect.poll(empty, PATIENCE).toEqual([...needPeers, "Beats lost"]);
+    await expect
+      .poll(empty, PATIENCE)
+      .toEqual([...needPeers, "Beats lost", "Longest silence of each node"]);
   });
 });

@@ -76,6 +76,7 @@ import { type Life, createLives } from "./lives.ts";
 import { createLogStore } from "./store/log-store.ts";
 import { createLoginService } from "./calls/login-service.ts";
 import type { NodeMetrics, NodeMetricsOptions } from "./metrics/node-metrics.ts";
+import { createNearMissReporter } from "./node/near-miss-reporter.ts";
 import { createNeighbours } from "./node/neighbours.ts";
 import { createNetworkKeeper } from "./bus/network-keeper.ts";
 import { askGateway, createNodePort } from "./bus/node-port.ts";
@@ -393,6 +394,8 @@ async function startPolicyEngine({
   });
   intake.unshift(every(PROBLEM_TICK_MS, () => void problems.tick()));
   const pauseNotes = createPauseNotes(node, detectPlatform(runProcess));
+  const reportNearMisses = createNearMissReporter({ ...parts, node });
+  intake.unshift(every(PROBLEM_TICK_MS, () => void reportNearMisses()));
   const status = createStatusReader({
     config,
     engine,

@@ -21,6 +21,7 @@ import {
   text,
 } from "../wire-field.ts";
 import type { EnumTable } from "../wire-field.ts";
+import { delayFromProto, delayToProto } from "./near-miss.ts";
 
 const at = fieldsOf("Beat");
 const inProgress = fieldsOf("Progress");
@@ -53,6 +54,7 @@ export function beatToProto(beat: Beat): BeatProto {
     suspects: beat.suspects,
     suspectedLives: mapToProto(beat.suspectedLives),
     pauseMs: count(beat.pauseMs ?? 0, at("pause_ms")),
+    delay: beat.delay === undefined ? null : delayToProto(beat.delay),
     version: beat.version ?? "",
     progress: progressToProto(beat.progress),
     state: states.toProto(beat.state, at("state")),
@@ -73,6 +75,7 @@ function beatFromProto(proto: BeatProto): Beat {
     suspects: proto.suspects,
     suspectedLives: mapFromProto(proto.suspectedLives),
     ...(proto.pauseMs === 0 ? {} : { pauseMs: proto.pauseMs }),
+    ...(proto.delay === null ? {} : { delay: delayFromProto(proto.delay) }),
     ...(proto.version === "" ? {} : { version: proto.version }),
     progress: progressFromProto(present(proto.progress, at("progress"))),
     state: states.fromProto(proto.state, at("state")),

@@ -10,6 +10,7 @@ import {
 } from "../gen/quorate/membership/v1/membership.ts";
 import { PartProto } from "../gen/quorate/membership/v1/membership_service.ts";
 import { progressFromProto, progressToProto } from "./beat.ts";
+import { nearMissFromProto, nearMissToProto } from "./near-miss.ts";
 import { count, enumTable, fieldsOf, optionalMilliseconds, present, text } from "../wire-field.ts";
 import type { EnumTable } from "../wire-field.ts";
 
@@ -57,6 +58,7 @@ export function membershipReportToProto(report: MembershipReport): MembershipRep
     strangers: report.strangers ?? [],
     key: report.key === undefined ? null : keyToProto(report.key),
     version: report.version ?? "",
+    nearMisses: (report.nearMisses ?? []).map(nearMissToProto),
     diskWaitMs: count(report.diskWaitMs ?? 0, at("disk_wait_ms")),
   };
 }
@@ -75,6 +77,9 @@ export function membershipReportFromProto(
     connectedQuorum,
     peers: peers.map(peerFromProto),
     ...(strangers.length === 0 ? {} : { strangers }),
+    ...(given.nearMisses.length === 0
+      ? {}
+      : { nearMisses: given.nearMisses.map(nearMissFromProto) }),
     ...(key === null ? {} : { key: keyFromProto(key) }),
     ...(version === "" ? {} : { version }),
     ...(given.diskWaitMs === 0 ? {} : { diskWaitMs: given.diskWaitMs }),

@@ -3,6 +3,7 @@ import { parseCib } from "@quorate/cib";
 import type { ClusterEvent } from "@quorate/core";
 import type { ClusterStatus, NodeStatus, ResourceStatus } from "@quorate/wire";
 import { expect, test } from "vitest";
+import { nearMissMetrics } from "./near-miss-metrics.ts";
 import { pacemakerMetrics } from "./pacemaker-metrics.ts";
 import { type QuorateSource, quorateMetrics } from "./quorate-metrics.ts";
 import { writeMetrics } from "./write-metrics.ts";
@@ -179,6 +180,23 @@ test("what Quorate knows beyond that", async () => {
   ]) {
     expect(text.split("\n")).toContain(line);
   }
+});
+
+test("the longest near misses, by node and cause", async () => {
+  const nearMisses = [
+    { node: "n2", durationMs: 4_200, cause: "network", ageMs: 9 },
+    { node: "n2", durationMs: 700, cause: "network", ageMs: 5 },
+    { node: "n1", durationMs: 900, cause: "paging", ageMs: 1 },
+  ] as const;
+  const report = { node: "n1", peers: SOURCE.peers, nearMisses };
+  expect((await writeMetrics(nearMissMetrics(report, 10_000))).split("\n")).toEqual(
+    expect.arrayContaining([
+      "quorate_pause_tolerance_seconds 10",
+      'quorate_longest_silence_seconds{peer="n2",cause="network"} 4.2',
+      'quorate_longest_silence_seconds{peer="n2",cause="paging"} 0',
+      'quorate_longest_scheduling_delay_seconds{cause="paging"} 0.9',
+    ]),
+  );
 });
 
 test("a cluster that has nothing yet", async () => {

@@ -1,4 +1,5 @@
 /** All metrics of a node. They are put together when somebody asks, and cost nothing in between. */
+import { clusterValue } from "@quorate/cib";
 import { type Engine, proofOf } from "@quorate/policy-engine";
 import type { Clock, Logger, QuorateConfig } from "@quorate/runtime";
 import type { ClusterStatus } from "@quorate/wire";
@@ -7,6 +8,7 @@ import { recipientReports } from "../calls/notify-service.ts";
 import { type CommitTimesOptions, type Measured, withCommitTimes } from "./commit-times.ts";
 import type { MetricFamily } from "./family.ts";
 import { type MetricsDoor, openMetricsDoor } from "./metrics-door.ts";
+import { nearMissMetrics } from "./near-miss-metrics.ts";
 import { pacemakerMetrics } from "./pacemaker-metrics.ts";
 import { quorateMetrics } from "./quorate-metrics.ts";
 import { type ResourceCounts, createResourceCounter } from "./resource-counts.ts";
@@ -83,6 +85,7 @@ function clusterMetrics(
   });
   return [
     ...pacemakerMetrics(status, replica.cib),
+    ...nearMissMetrics(report, clusterValue(replica.cib, "pause-tolerance")),
     ...quorateMetrics({
       status,
       peers: report?.peers ?? [],

@@ -10,6 +10,7 @@ import { clusterParts } from "./cluster-parts.ts";
 import { type Collected, collect } from "./collect.ts";
 import { secretHider, secretsOfCib } from "./hide-secrets.ts";
 import { machineParts } from "./machine-parts.ts";
+import { nearMissPart } from "./near-misses.ts";
 
 const DAY_MS = 86_400_000;
 /** Of each part; texts of this kind are packed to a tenth. */
@@ -46,16 +47,21 @@ async function report(cli: Cli, { file, since, version }: Wanted): Promise<numbe
   const folder = `quorate-report-${hostname()}-${time}`;
   const name = file ?? `${folder}.tar.gz`;
   const path = resolve(environment.env["INIT_CWD"] ?? environment.cwd, name);
-  const isHere = (await cli.address()).startsWith("unix:");
+  const address = await cli.address();
+  const isHere = address.startsWith("unix:");
   const { configFile, secrets } = await nodeFacts(environment.env);
   const machine = { configFile, version, sinceMs, lengthMax: LENGTH_MAX };
+  const nearMisses = nearMissPart(address, () => environment.wallMs());
   const client = (): Promise<QuorateClient> => cli.client();
   let interrupted = false;
   const forget = environment.onInterrupt(() => {
     interrupted = true;
   });
   const collected = await collect({
-    parts: [...clusterParts(client, sinceMs), ...(isHere ? machineParts(machine) : [])],
+    parts: [
+      ...clusterParts(client, sinceMs),
+      ...(isHere ? [nearMisses, ...machineParts(machine)] : []),
+    ],
     hide: secretHider([...secrets, ...(await clusterSecrets(client))]),
     onPart: (part) => {
       if (interrupted) throw new CommandFailure(EXIT.interrupted, "nothing was written");

@@ -1,0 +1,49 @@
+/** Finds the likely cause of a scheduling delay from the kernel's counters. Pure. */
+
+/** `network` applies only to silences of peers; the others to a node that did not run. */
+export const DELAY_CAUSES = ["paused", "cpu", "paging", "disk", "network", "unknown"] as const;
+export type DelayCause = (typeof DELAY_CAUSES)[number];
+
+/** A time in which the membership service of a node did not run. */
+export interface Delay {
+  readonly durationMs: number;
+  readonly cause: DelayCause;
+}
+
+/** Cumulative counters. Null: the kernel does not provide the counter. */
+export interface SchedulingCounters {
+  /** Time in which this thread ran or waited for a CPU. */
+  readonly runnableMs: number | null;
+  /** Time that the hypervisor took from the machine, per CPU. */
+  readonly stealMs: number | null;
+  /** Page faults of this thread that needed a disk. */
+  readonly majorFaults: number | null;
+  /** Time in which some task of the machine waited for memory. */
+  readonly memoryStallMs: number | null;
+  /** Time in which some task of the machine waited for a disk. */
+  readonly ioStallMs: number | null;
+}
+
+/** A counter explains a delay if it grew by at least this share of the delay. */
+const EXPLAINING_SHARE = 0.5;
+
+/**
+ * Counters of the thread are checked before those of the machine, which other processes move too.
+ * A delay that no counter explains is a pause: the kernel did not see the thread wait for anything.
+ */
+export function delayCause(
+  durationMs: number,
+  { before, after }: { readonly before: SchedulingCounters; readonly after: SchedulingCounters },
+): DelayCause {
+  const growth = (name: keyof SchedulingCounters): number =>
+    (after[name] ?? 0) - (before[name] ?? after[name] ?? 0);
+  const explains = (name: keyof SchedulingCounters): boolean =>
+    growth(name) >= durationMs * EXPLAINING_SHARE;
+  if (explains("runnableMs")) return "cpu";
+  const waitedForPages = after.ioStallMs === null || explains("ioStallMs");
+  if (growth("majorFaults") > 0 && waitedForPages) return "paging";
+  if (explains("stealMs")) return "cpu";
+  if (explains("memoryStallMs")) return "paging";
+  if (explains("ioStallMs")) return "disk";
+  return after.runnableMs === null ? "unknown" : "paused";
+}

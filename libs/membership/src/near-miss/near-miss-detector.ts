@@ -1,0 +1,153 @@
+/**
+ * Observes the ticks and heartbeats of the membership service, and records its own scheduling
+ * delays and the silences of peers, each with its likely cause. It takes no part in failure
+ * detection. Pure: the kernel's counters come through a port.
+ *
+ * A silence is recorded when it ends with a heartbeat of the same process of the peer, so reboots
+ * and restarts are not near misses. Time in which this process did not run is not a silence.
+ */
+import type { MonotonicMs, NodeName, SessionId } from "@quorate/core";
+import type { Beat } from "../types.ts";
+import { type Delay, type DelayCause, type SchedulingCounters, delayCause } from "./delay-cause.ts";
+import { type NearMiss, NearMissRecord } from "./near-miss-record.ts";
+
+export interface NearMissConfig {
+  readonly node: NodeName;
+  readonly session: SessionId;
+  /** Also the longest regular interval between two ticks. */
+  readonly beatIntervalMs: number;
+}
+
+export interface NearMissPorts {
+  /** Called once per `SAMPLE_INTERVAL_MS`, and after each delay. */
+  readonly readCounters: () => SchedulingCounters;
+  readonly onRecorded: (node: NodeName, delay: Delay) => void;
+}
+
+/** A silence that has ended, and whose cause is not decided yet. */
+interface Silence {
+  readonly durationMs: number;
+  readonly endedAtMs: MonotonicMs;
+  /** Sequence number of the last heartbeat before it. */
+  readonly sequence: number;
+  /** The longest delay that the peer has reported since. */
+  reported: Delay | null;
+}
+
+interface Sender {
+  readonly session: SessionId;
+  sequence: number;
+  heardAtMs: MonotonicMs;
+  silence: Silence | null;
+}
+
+/** Gaps shorter than this many heartbeat intervals are ordinary jitter. */
+const GAP_INTERVALS_MIN = 3;
+/** How long buffered heartbeats and the peer's own report may take to arrive after a silence. */
+const SETTLE_INTERVALS = 5;
+/** For how long heartbeats carry a delay of this node. */
+const ANNOUNCE_INTERVALS = 10;
+const SAMPLE_INTERVAL_MS = 1_000;
+/** More than a cluster has. */
+const SENDERS_MAX = 256;
+
+export class NearMissDetector {
+  readonly #config: NearMissConfig;
+  readonly #ports: NearMissPorts;
+  readonly #record: NearMissRecord = new NearMissRecord();
+  readonly #senders = new Map<NodeName, Sender>();
+  #sample: { readonly counters: SchedulingCounters; readonly atMs: MonotonicMs } | null = null;
+  #ranAtMs: MonotonicMs = 0;
+  #announced: { readonly delay: Delay; readonly untilMs: MonotonicMs } | null = null;
+
+  constructor(config: NearMissConfig, ports: NearMissPorts) {
+    this.#config = config;
+    this.#ports = ports;
+  }
+
+  /** The recent delay of this node that its heartbeats are to carry; null if there is none. */
+  get recentDelay(): Delay | null {
+    return this.#announced?.delay ?? null;
+  }
+
+  list(nowMs: MonotonicMs): readonly NearMiss[] {
+    return this.#record.list(nowMs);
+  }
+
+  onTick(nowMs: MonotonicMs): void {
+    this.#checkOwnDelay(nowMs);
+    if (this.#sample === null || nowMs - this.#sample.atMs >= SAMPLE_INTERVAL_MS)
+      this.#sample = { counters: this.#ports.readCounters(), atMs: nowMs };
+    if (this.#announced !== null && nowMs > this.#announced.untilMs) this.#announced = null;
+    const settleMs = SETTLE_INTERVALS * this.#config.beatIntervalMs;
+    for (const [node, sender] of this.#senders) {
+      if (sender.silence !== null && nowMs - sender.silence.endedAtMs >= settleMs)
+        this.#recordSilence(node, sender);
+    }
+  }
+
+  /** `beat` must be authenticated. */
+  onBeat(beat: Beat, nowMs: MonotonicMs): void {
+    this.#checkOwnDelay(nowMs);
+    const { node, session, beatIntervalMs } = this.#config;
+    if (beat.state === "daemon-down" || beat.echoes[node] !== session) return;
+    const sender = this.#senders.get(beat.from);
+    if (sender?.session !== beat.session) return this.#addSender(beat, nowMs);
+    if (beat.sequence <= sender.sequence) return;
+    const durationMs = nowMs - sender.heardAtMs;
+    if (durationMs >= GAP_INTERVALS_MIN * beatIntervalMs) {
+      this.#recordSilence(beat.from, sender);
+      sender.silence = { durationMs, endedAtMs: nowMs, sequence: sender.sequence, reported: null };
+    }
+    sender.sequence = beat.sequence;
+    sender.heardAtMs = nowMs;
+    const { silence } = sender;
+    if (silence !== null && (beat.delay?.durationMs ?? 0) > (silence.reported?.durationMs ?? 0))
+      silence.reported = beat.delay ?? null;
+  }
+
+  #addSender({ from, session, sequence }: Beat, nowMs: MonotonicMs): void {
+    if (this.#senders.size >= SENDERS_MAX) this.#senders.clear();
+    this.#senders.set(from, { session, sequence, heardAtMs: nowMs, silence: null });
+  }
+
+  /** Runs on every input: after a delay, waiting heartbeats may be read before the next tick. */
+  #checkOwnDelay(nowMs: MonotonicMs): void {
+    const { node, beatIntervalMs } = this.#config;
+    const gapMs = nowMs - this.#ranAtMs;
+    this.#ranAtMs = nowMs;
+    if (this.#sample === null || gapMs < GAP_INTERVALS_MIN * beatIntervalMs) return;
+    const after = this.#ports.readCounters();
+    const cause = delayCause(gapMs, { before: this.#sample.counters, after });
+    const delay = { durationMs: gapMs, cause };
+    this.#sample = { counters: after, atMs: nowMs };
+    this.#announced = { delay, untilMs: nowMs + ANNOUNCE_INTERVALS * beatIntervalMs };
+    for (const sender of this.#senders.values()) sender.heardAtMs += gapMs;
+    this.#add(node, delay, nowMs);
+  }
+
+  #recordSilence(node: NodeName, sender: Sender): void {
+    const { silence } = sender;
+    if (silence === null) return;
+    sender.silence = null;
+    const cause = silenceCause(silence, sender, this.#config.beatIntervalMs);
+    this.#add(node, { durationMs: silence.durationMs, cause }, silence.endedAtMs);
+  }
+
+  #add(node: NodeName, delay: Delay, endedAtMs: MonotonicMs): void {
+    this.#record.add(node, delay, endedAtMs);
+    this.#ports.onRecorded(node, delay);
+  }
+}
+
+/**
+ * A peer that was late says why. Otherwise its sequence numbers show whether it kept sending: if so
+ * the network lost or held the heartbeats, and if not the peer was paused together with its clock.
+ */
+function silenceCause(silence: Silence, sender: Sender, beatIntervalMs: number): DelayCause {
+  const { durationMs, endedAtMs, reported } = silence;
+  if (reported !== null && reported.durationMs >= durationMs / 2) return reported.cause;
+  const elapsedMs = durationMs + sender.heardAtMs - endedAtMs;
+  const sendingMs = (sender.sequence - silence.sequence) * beatIntervalMs;
+  return elapsedMs - sendingMs >= durationMs / 2 ? "paused" : "network";
+}

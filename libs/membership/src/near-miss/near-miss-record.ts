@@ -1,0 +1,45 @@
+/** The bounded record of a node's near misses: the longest and the latest of the last day. Pure. */
+import type { MonotonicMs, NodeName } from "@quorate/core";
+import type { Delay } from "./delay-cause.ts";
+
+/** A silence of a peer or, if `node` is the recording node, a scheduling delay of its own. */
+export interface NearMiss extends Delay {
+  readonly node: NodeName;
+  /** Time since it ended. */
+  readonly ageMs: number;
+}
+
+interface Entry extends Delay {
+  readonly node: NodeName;
+  readonly endedAtMs: MonotonicMs;
+}
+
+export const NEAR_MISSES_MAX = 32;
+/** This many of the latest entries are kept however short they are. */
+const LATEST_KEPT = 8;
+const AGE_MS_MAX = 24 * 3_600_000;
+
+export class NearMissRecord {
+  /** In the order in which they were added. */
+  #entries: Entry[] = [];
+
+  add(node: NodeName, { durationMs, cause }: Delay, endedAtMs: MonotonicMs): void {
+    this.#entries = [...this.#current(endedAtMs), { node, durationMs, cause, endedAtMs }];
+    if (this.#entries.length <= NEAR_MISSES_MAX) return;
+    const durations = this.#entries.slice(0, -LATEST_KEPT).map((entry) => entry.durationMs);
+    this.#entries.splice(durations.indexOf(Math.min(...durations)), 1);
+  }
+
+  list(nowMs: MonotonicMs): readonly NearMiss[] {
+    return this.#current(nowMs).map(({ node, durationMs, cause, endedAtMs }) => ({
+      node,
+      durationMs,
+      cause,
+      ageMs: nowMs - endedAtMs,
+    }));
+  }
+
+  #current(nowMs: MonotonicMs): Entry[] {
+    return this.#entries.filter(({ endedAtMs }) => nowMs - endedAtMs <= AGE_MS_MAX);
+  }
+}

@@ -1,0 +1,119 @@
+/**
+ * Decides which near misses raise the event `node.near-miss`: those above half of
+ * `pause-tolerance`. Every node records near misses, but only the DC warns, so that one pause
+ * raises one event. Pure.
+ */
+import { clusterValue } from "@quorate/cib";
+import type { ClusterEvent, MonotonicMs, NodeName, WallMs } from "@quorate/core";
+import type { DelayCause, NearMiss } from "@quorate/membership";
+import { ownAlarm } from "../outbox/event-draft.ts";
+import type { Command } from "../state/command.ts";
+import type { Replica } from "../state/replica.ts";
+import { EXPECTED_PAUSE_ATTRIBUTE } from "../view/expected-pause.ts";
+import { transientAttribute } from "../state/status-section.ts";
+
+type Alarm = Omit<Extract<Command, { readonly kind: "alarm" }>, "requestId">;
+
+const TYPE = "node.near-miss";
+/** A DC that was paused needs a moment to learn that another node has taken over. */
+const AGE_MS_MIN = 2_000;
+/** A node that becomes the DC within this time after a near miss still warns of it. */
+const AGE_MS_MAX = 60_000;
+/** At most one warning in this time for each node, and one for the network. */
+const WARNING_INTERVAL_MS = 10 * 60_000;
+
+export interface NearMissCheck {
+  /** This node's record. */
+  readonly misses: readonly NearMiss[];
+  readonly isDc: boolean;
+  readonly nowMs: MonotonicMs;
+  readonly wallMs: WallMs;
+}
+
+export class NearMissWarnings {
+  readonly #node: NodeName;
+  /** When each node was last seen with an announced pause. */
+  readonly #announcedAtMs = new Map<NodeName, MonotonicMs>();
+
+  constructor(node: NodeName) {
+    this.#node = node;
+  }
+
+  /**
+   * Call about once a second on every node. Returns the next warning to submit, or null. The rate
+   * limit is read from the outbox, so it holds across changes of the DC.
+   */
+  next(replica: Replica, { misses, isDc, nowMs, wallMs }: NearMissCheck): Alarm | null {
+    const toleranceMs = clusterValue(replica.cib, "pause-tolerance");
+    if (toleranceMs === 0) return null;
+    const serious = misses.filter(
+      ({ durationMs, ageMs }) => durationMs > toleranceMs / 2 && ageMs <= AGE_MS_MAX,
+    );
+    if (serious.length === 0) return null;
+    this.#noteAnnouncements(replica, nowMs);
+    if (!isDc) return null;
+    const recent = replica.outbox.filter(
+      ({ type, atMs }) => type === TYPE && Math.abs(wallMs - atMs) < WARNING_INTERVAL_MS,
+    );
+    const [longest] = serious
+      .filter(({ ageMs }) => ageMs >= AGE_MS_MIN)
+      .filter(({ node }) => replica.nodes.get(node)?.condition === "member")
+      .filter((miss) => !this.#wasAnnounced(miss, nowMs))
+      .filter((miss) => !recent.some((event) => isAboutSame(event, miss)))
+      .toSorted((a, b) => b.durationMs - a.durationMs);
+    return longest === undefined ? null : this.#warning(longest, toleranceMs, wallMs);
+  }
+
+  /** An announcement may expire while the near miss that it covered is still recent. */
+  #noteAnnouncements(replica: Replica, nowMs: MonotonicMs): void {
+    for (const node of replica.nodes.keys()) {
+      if (transientAttribute(replica.cib, node, EXPECTED_PAUSE_ATTRIBUTE) !== null)
+        this.#announcedAtMs.set(node, nowMs);
+    }
+  }
+
+  /** While this node is being migrated, its peers appear silent to it. */
+  #wasAnnounced({ node, ageMs, cause }: NearMiss, nowMs: MonotonicMs): boolean {
+    const involved = cause === "network" ? [node, this.#node] : [node];
+    return involved.some((one) => (this.#announcedAtMs.get(one) ?? -Infinity) >= nowMs - ageMs);
+  }
+
+  #warning({ node, durationMs, cause }: NearMiss, toleranceMs: number, atMs: WallMs): Alarm {
+    const what = node === this.#node ? "did not run" : "was silent";
+    const message =
+      `${node} ${what} for ${seconds(durationMs)} s; pause-tolerance is ${seconds(toleranceMs)} s. ` +
+      explanation(cause, node, this.#node);
+    const event = ownAlarm(TYPE, {
+      durationMs: String(Math.round(durationMs)),
+      toleranceMs: String(toleranceMs),
+      cause,
+      observer: this.#node,
+    });
+    return { kind: "alarm", severity: "warning", atMs, ...event, node, resource: null, message };
+  }
+}
+
+function isAboutSame(event: ClusterEvent, { node, cause }: NearMiss): boolean {
+  return event.node === node || (cause === "network" && event.data["cause"] === cause);
+}
+
+function explanation(cause: DelayCause, node: NodeName, observer: NodeName): string {
+  switch (cause) {
+    case "paused":
+      return `Likely cause: the machine was paused. Announce snapshots and migrations with \`quorate node expect-pause ${node}\`, or raise pause-tolerance.`;
+    case "cpu":
+      return `Likely cause: CPU starvation. Reduce the load on ${node} or its hypervisor, or raise pause-tolerance.`;
+    case "paging":
+      return `Likely cause: paging. Free or add memory on ${node}, or raise pause-tolerance.`;
+    case "disk":
+      return `Likely cause: a slow disk. Check the disks of ${node}, or raise pause-tolerance.`;
+    case "network":
+      return `Likely cause: the network. Check the path between ${observer} and ${node}, add a second link, or raise pause-tolerance.`;
+    case "unknown":
+      return `The cause is unknown. Check the system log of ${node}, or raise pause-tolerance.`;
+  }
+}
+
+function seconds(durationMs: number): number {
+  return Math.round(durationMs / 100) / 10;
+}
