@@ -6,6 +6,8 @@ import { packetFilter } from "../../testbed/packet-filter.ts";
 
 const run = promisify(execFile);
 const BRIDGE = "lan0";
+/** Without an address of its own a bridge borrows a port's, and loses it when that port goes. */
+const BRIDGE_MAC = "02:00:0a:4d:00:fa";
 const SECOND_BRIDGE = "san0";
 
 /** Address of the test, where the power switch answers. */
@@ -13,7 +15,7 @@ export const TEST_ADDRESS = "10.77.0.250";
 
 export async function makeNetwork(): Promise<void> {
   await ip("link", "set", "lo", "up");
-  await ip("link", "add", BRIDGE, "type", "bridge");
+  await ip("link", "add", BRIDGE, "address", BRIDGE_MAC, "type", "bridge");
   await ip("addr", "add", `${TEST_ADDRESS}/24`, "dev", BRIDGE);
   await ip("link", "set", BRIDGE, "up");
 }
