@@ -13,17 +13,16 @@ export async function waitUntilSettled(
   given: ResourceGiven,
   context: ToolContext,
 ): Promise<number> {
-  const { environment } = context.cli;
   const text = given.value("timeout");
   const timeoutMs = text === null ? TIMEOUT_MS : parseTimeMs(text);
   if (timeoutMs === null || timeoutMs < 0) {
     throw new CommandFailure(EXIT.usage, `--timeout=${text}: expected a time such as 60s`);
   }
-  const endMs = environment.wallMs() + timeoutMs;
+  const endMs = performance.now() + timeoutMs;
   for (;;) {
     const left = await tasksLeft(context);
     if (left.length === 0) return EXIT.ok;
-    const restMs = endMs - environment.wallMs();
+    const restMs = endMs - performance.now();
     if (context.cibFile !== null || restMs <= 0) {
       const message = `the cluster has still to do: ${left.slice(0, TOLD_MAX).join(", ")}`;
       throw new CommandFailure(EXIT.timeout, message);
