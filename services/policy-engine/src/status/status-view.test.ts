@@ -345,8 +345,9 @@ test("stalled disks are named first", () => {
     { node: "a", waitMs: 12_000 },
     { node: "c", waitMs: 3_000 },
   ];
-  expect(statusWith({ stalls }).warnings.slice(0, 2)).toEqual([
+  expect(statusWith({ stalls }).warnings.slice(0, 3)).toEqual([
     "a: the data disk has not completed a write for 12 s (/data). This status comes from memory and may be out of date",
     "c: the data disk has not completed a write for 3 s. Its resources stay where they are",
+    "No DC can be elected until the disks are back: nothing is started or stopped",
   ]);
 });

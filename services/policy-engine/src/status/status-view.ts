@@ -114,6 +114,8 @@ export function clusterStatus(
   const { haveQuorum } = brief;
   const fences = replica.fences.toReversed().map(fenceRecord);
   const known = problems();
+  const stalled = stalls?.now().map((one) => diskStallText(one, { node, path: stalls.path })) ?? [];
+  const isStalled = stalled.length > 0;
   const secondsLeft = Math.max(
     0,
     Math.round((initialDeadTimeMs - (time.nowMs - startedAtMs)) / 1000),
@@ -143,10 +145,10 @@ export function clusterStatus(
       .slice(0, FENCING_SHOWN_MAX),
     pendingFencing: fences.filter(({ outcome }) => outcome === "pending"),
     warnings: [
-      ...(stalls?.now().map((stall) => diskStallText(stall, { node, path: stalls.path })) ?? []),
+      ...stalled,
       ...[disk.warning()].filter((warning) => warning !== null),
       ...configWarnings(node, configTrouble?.() ?? []),
-      ...statusWarnings({ engine, outlook, haveQuorum, bus: bus(), closedAddress }),
+      ...statusWarnings({ engine, outlook, haveQuorum, isStalled, bus: bus(), closedAddress }),
       ...waitingWarnings(engine),
       ...proofWarnings(replica, { intervalMs: proofIntervalMs, wallMs: time.wallMs }),
       ...waitingRestarts(replica, time.wallMs).map(pauseText),

@@ -28,6 +28,8 @@ export interface WarningSource {
   >;
   readonly outlook: Outlook;
   readonly haveQuorum: boolean;
+  /** Some node waits for its data disk. */
+  readonly isStalled: boolean;
   readonly bus: BusState;
   /** Configured address of the control interface that was not opened; null: there is none. */
   readonly closedAddress: string | null;
@@ -102,8 +104,10 @@ function busWarnings({ bus }: WarningSource): string[] {
   ];
 }
 
-function quorumWarnings({ haveQuorum, outlook }: WarningSource): string[] {
+function quorumWarnings({ engine, haveQuorum, isStalled, outlook }: WarningSource): string[] {
   if (haveQuorum) return [];
+  if (isStalled && engine.report?.connectedQuorum === true)
+    return ["No DC can be elected until the disks are back: nothing is started or stopped"];
   const missing = [...outlook.missing.keys()];
   const unknown = `What runs on ${missing.join(", ")} is not known here: the last news is shown`;
   return [
