@@ -19,7 +19,8 @@ esac
 
 let cluster: TestCluster;
 beforeAll(async () => {
-  cluster = await startTestCluster({ nodes: 3, groups: 2 });
+  // With the property set, the output does not depend on the platform that runs the test.
+  cluster = await startTestCluster({ nodes: 3, groups: 2, properties: { "pause-tolerance": "0" } });
 });
 afterAll(() => cluster?.close());
 

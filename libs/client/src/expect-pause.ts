@@ -3,7 +3,7 @@
  * functions need the operator role, and resolve when the change is committed.
  */
 import { randomUUID } from "node:crypto";
-import { type NodeName, QuorateError } from "@quorate/core";
+import { EXPECTED_PAUSE_LEVEL, type NodeName, QuorateError } from "@quorate/core";
 import type { ClusterStatus, NodeStatus } from "@quorate/wire";
 import type { QuorateClient } from "./client.ts";
 
@@ -24,7 +24,15 @@ export async function expectPause(
     const message = `an expected pause must be ${limit}, got ${durationMs / 1_000}s`;
     throw new QuorateError("QUORATE_USAGE", message);
   }
-  const { online, state } = findNode(await client.status(), node);
+  const status = await client.status();
+  const { online, state } = findNode(status, node);
+  // Checking only the current DC would not do: the pause itself can cause an election.
+  if (status.featureLevel < EXPECTED_PAUSE_LEVEL) {
+    const message =
+      `the pause is not announced: a DC of an older version would ignore it and fence ${node}. ` +
+      "Upgrade all nodes, then run `quorate upgrade finish`";
+    throw new QuorateError("QUORATE_USAGE", message);
+  }
   if (!online) {
     const message = `only a member of the cluster can announce a pause, and ${node} is ${state}`;
     throw new QuorateError("QUORATE_USAGE", message);

@@ -26,3 +26,5 @@ export const UNFENCING_LEVEL = 2;
 export const DOUBT_LEVEL = 3;
 export const DOCUMENTS_LEVEL = 4;
 export const OUTAGE_EVENTS_LEVEL = 5;
+/** From this level on every possible DC honours `quorate node expect-pause`. */
+export const EXPECTED_PAUSE_LEVEL = 5;

@@ -44,6 +44,7 @@ export { editDistance } from "./edit-distance.ts";
 export {
   DOCUMENTS_LEVEL,
   DOUBT_LEVEL,
+  EXPECTED_PAUSE_LEVEL,
   FEATURE_LEVEL,
   FIRST_LEVEL,
   OUTAGE_EVENTS_LEVEL,

@@ -1,0 +1,110 @@
+/** `pause-tolerance` and `quorate node expect-pause`, as administrators and operators use them. */
+import { mkdirSync } from "node:fs";
+import { join } from "node:path";
+import { detectPlatform } from "@quorate/machine";
+import { type RunResult, runProcess } from "@quorate/runtime";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { installation } from "./testbed/installation.ts";
+import { PATIENCE_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
+
+const EXIT = { forbidden: 4, usage: 64, notFound: 105 };
+const WAIT = { timeout: PATIENCE_MS, interval: 200 };
+
+let cluster: TestCluster;
+
+beforeAll(async () => {
+  cluster = await startTestCluster({ nodes: 3, groups: 1, secure: true, deadTimeMs: 6_000 });
+  await cluster.settled();
+});
+afterAll(() => cluster?.close());
+
+function quorate(line: string): Promise<RunResult> {
+  return cluster.cli("node1", ...line.split(" "));
+}
+
+/** The remaining time of the pause announced for node2. */
+async function leftMs(): Promise<number> {
+  const { nodes } = await cluster.status("node1");
+  return nodes.find(({ name }) => name === "node2")?.expectedPauseLeftMs ?? 0;
+}
+
+/** Logs in over the control port, as from another machine. */
+async function logIn(role: string): Promise<(line: string) => Promise<RunResult>> {
+  const home = join(cluster.layout.dir, role);
+  mkdirSync(home);
+  const run = (line: string): Promise<RunResult> => {
+    const args = [installation.program("quorate"), ...line.split(" ")];
+    const options = { args, env: { HOME: home }, cwd: home, timeoutMs: PATIENCE_MS };
+    return runProcess({ command: process.execPath, ...options }).result;
+  };
+  const { stdout } = await quorate(`user add ${role}1 --role ${role}`);
+  const [, login = ""] = /quorate (login .*)/.exec(stdout) ?? [];
+  expect(await run(login)).toMatchObject({ code: 0 });
+  return run;
+}
+
+test("status and preflight recommend the property until it is set, even to 0", async () => {
+  const isVirtual = (await detectPlatform(runProcess)).kind !== "hardware";
+  const advice = "property set pause-tolerance=";
+  const hasNote = async (): Promise<boolean> =>
+    ((await cluster.status("node1")).notes ?? []).some((note) => note.includes(advice));
+  await expect.poll(hasNote, WAIT).toBe(isVirtual);
+  const before = await quorate("preflight");
+  expect(/^NOTE +pauses/m.test(before.stdout)).toBe(isVirtual);
+  expect(await quorate("wait healthy")).toMatchObject({ code: 0 });
+
+  expect(await quorate("property set pause-tolerance=0")).toMatchObject({ code: 0 });
+  await expect.poll(hasNote, WAIT).toBe(false);
+  const after = await quorate("preflight");
+  expect(after.stdout).not.toContain("NOTE");
+  expect(after.code).toBe(before.code);
+});
+
+test("an invalid pause-tolerance is refused", async () => {
+  for (const suffix of ["", " --dry-run"]) {
+    const { code, stderr } = await quorate(`property set pause-tolerance=10000${suffix}`);
+    expect(code).not.toBe(0);
+    expect(stderr).toMatch(/without\s+a\s+unit/);
+  }
+  const client = cluster.client("node1");
+  const { xml } = await client.cibQuery("crm_config");
+  const invalid = xml.replace(/(name="pause-tolerance" value=")0/, "$1-5s");
+  const change = { kind: "replace", section: "crm_config", xml: invalid, force: false } as const;
+  await expect(client.cibApply(change, "test")).rejects.toThrow("must not be negative");
+});
+
+test("operators may announce and cancel a pause, observers may not", async () => {
+  const [operator, observer] = [await logIn("operator"), await logIn("observer")];
+  const announce = "node expect-pause node2 --for 2min";
+  expect(await observer(announce)).toMatchObject({ code: EXIT.forbidden });
+  const announced = await operator(`${announce} --output-as json`);
+  expect(announced).toMatchObject({ code: 0, stderr: "" });
+  expect(JSON.parse(announced.stdout)).toMatchObject({ node: "node2", durationMs: 120_000 });
+  await expect.poll(leftMs, WAIT).toBeGreaterThan(0);
+
+  const cancel = "node expect-pause node2 --cancel";
+  expect(await observer(cancel)).toMatchObject({ code: EXIT.forbidden });
+  expect(await operator(cancel)).toMatchObject({ code: 0, stderr: "" });
+  await expect.poll(leftMs, WAIT).toBe(0);
+});
+
+test.each([
+  ["node2", EXIT.usage, "either --for"],
+  ["node2 --for 2min --cancel", EXIT.usage, "either --for"],
+  ["node2 --for 2", EXIT.usage, "with a unit"],
+  ["node2 --for 0s", EXIT.usage, "longer than 0"],
+  ["node2 --for 61min", EXIT.usage, "at most 60min"],
+  ["node9 --for 2min", EXIT.notFound, "no node node9"],
+])("expect-pause %s is refused", async (args, code, message) => {
+  const stderr: unknown = expect.stringContaining(message);
+  expect(await quorate(`node expect-pause ${args}`)).toMatchObject({ code, stderr });
+});
+
+test("a node that is not a member cannot announce a pause", async () => {
+  await cluster.crash("node3");
+  const isOnline = async (): Promise<boolean | undefined> =>
+    (await cluster.status("node1")).nodes.find(({ name }) => name === "node3")?.online;
+  await expect.poll(isOnline, WAIT).toBe(false);
+  const { code, stderr } = await quorate("node expect-pause node3 --for 2min");
+  expect([code, stderr]).toEqual([EXIT.usage, expect.stringContaining("only a member")]);
+});

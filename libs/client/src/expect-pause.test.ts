@@ -1,0 +1,28 @@
+import { EXPECTED_PAUSE_LEVEL } from "@quorate/core";
+import { parseExpectedPause } from "@quorate/policy-engine";
+import type { ClusterStatus } from "@quorate/wire";
+import { expect, test } from "vitest";
+import { expectPause } from "./expect-pause.ts";
+
+/** Returns the attribute values that two announcements set. */
+async function announceTwice(featureLevel: number): Promise<readonly (string | null)[]> {
+  const values: (string | null)[] = [];
+  const status = { featureLevel, nodes: [{ name: "n1", online: true }] };
+  const client: Parameters<typeof expectPause>[0] = {
+    status: async () => status as object as ClusterStatus,
+    setAttribute: async ({ value }) => void values.push(value),
+  };
+  await expectPause(client, { node: "n1", durationMs: 90_000 });
+  await expectPause(client, { node: "n1", durationMs: 90_000 });
+  return values;
+}
+
+test("a repeated announcement has a new value, so that its time starts again", async () => {
+  const values = await announceTwice(EXPECTED_PAUSE_LEVEL);
+  expect(values.map(parseExpectedPause)).toEqual([90_000, 90_000]);
+  expect(values[0]).not.toBe(values[1]);
+});
+
+test("an announcement that an older DC would ignore is refused", async () => {
+  await expect(announceTwice(EXPECTED_PAUSE_LEVEL - 1)).rejects.toThrow("quorate upgrade finish");
+});
