@@ -14,7 +14,6 @@ export interface FailoverFacts {
   readonly events: readonly SeenEvent[];
   readonly clientFailedMs: number | null;
   readonly clientRecoveredMs: number | null;
-  readonly poweredOffMs: number | null;
 }
 
 export interface Step {
@@ -28,6 +27,7 @@ export function failoverSteps(facts: FailoverFacts): Step[] {
   const after = events.filter(({ seenMs }) => seenMs >= crashedMs);
   const first = (type: string, node: string | null): SeenEvent | undefined =>
     after.find(({ event }) => event.type === type && (node === null || event.node === node));
+  const suspect = first("node.suspect", victim);
   const lost = first("node.lost", victim);
   const view = after.find(
     ({ event }) => event.type === "quorum.view" && event.index === lost?.event.index,
@@ -44,7 +44,7 @@ export function failoverSteps(facts: FailoverFacts): Step[] {
     ms === null || ms === undefined ? null : Math.round(ms - crashedMs);
   const gateway = started?.event.data["gateway"] ?? "?";
   return [
-    { number: 1, text: `${victim} (which runs the server of ${group}) fails`, atMs: 0 },
+    { number: 1, text: `${victim} (which runs the server of ${group}) loses its power`, atMs: 0 },
     {
       number: 2,
       text: "the client gets no answer and begins to try again",
@@ -52,20 +52,24 @@ export function failoverSteps(facts: FailoverFacts): Step[] {
     },
     {
       number: 3,
-      text: `the others notice: ${lost?.event.data["reason"] ?? "?"}`,
-      atMs: since(lost?.event.atMs),
+      text: `the others suspect ${victim}, and ask the power switch about it`,
+      atMs: since(suspect?.event.atMs),
     },
     {
       number: 4,
-      text: `they have quorum and agree: ${view?.event.message ?? "?"}`,
-      atMs: since(view?.seenMs),
+      text: `${victim} is lost: ${lost?.event.data["reason"] ?? "?"}`,
+      atMs: since(lost?.event.atMs),
     },
     {
       number: 5,
+      text: `the others have quorum and agree: ${view?.event.message ?? "?"}`,
+      atMs: since(view?.seenMs),
+    },
+    {
+      number: 6,
       text: `${gateway} orders the power switch to fence ${victim}`,
       atMs: since(started?.seenMs),
     },
-    { number: 6, text: `the outlet of ${victim} is off`, atMs: since(facts.poweredOffMs) },
     {
       number: 7,
       text: `fencing is confirmed; ${target} is selected to replace ${victim}`,

@@ -33,6 +33,10 @@ const GROUPS = 4;
 const OCF_ROOT = "/usr/lib/ocf";
 const VICTIM = "node2";
 const GROUP = "server1";
+/** What `quorate init` chooses in a container. */
+const PAUSE_TOLERANCE = "10s";
+/** The SNMP command of an APC PDU that switches an outlet off. */
+const OUTLET_OFF = 2;
 const SECRET = "demo-webhook-secret";
 /** A busy machine takes its time; the demo itself is no slower for this. */
 const PATIENCE_MS = 180_000;
@@ -144,7 +148,7 @@ async function bringUp({
           groups: GROUPS,
           agents: groupAgents(layout, { kind, disks }),
           pdu,
-          properties: {},
+          properties: { "pause-tolerance": PAUSE_TOLERANCE },
         }),
     },
     (text) => {
@@ -204,11 +208,15 @@ async function failOver(cluster: Cluster): Promise<{ crashedMs: number; failover
   );
   await new Promise((resolve) => setTimeout(resolve, 1_000));
   const { dc } = await cluster.client("node1").status();
+  say(`pause-tolerance is ${PAUSE_TOLERANCE}, but a node without power is not waited for.`);
   say(
     `${VICTIM} loses its power now${dc === VICTIM ? " (it is the DC: an election is part of the failover)" : ""}.`,
   );
   const crashedMs = Date.now();
-  await cluster.machine(VICTIM).powerOff();
+  // Cut at the outlet: the PDU must report the node off, or the DC waits out the tolerance.
+  const outlet = cluster.layout.nodes.findIndex(({ name }) => name === VICTIM) + 1;
+  await cluster.pdu.command(outlet, OUTLET_OFF);
+  if (cluster.pdu.state()[outlet] !== false) throw new Error(`the PDU did not cut ${VICTIM} off`);
   const done = (): boolean =>
     events.some(
       ({ event, seenMs }) =>
@@ -229,16 +237,11 @@ async function failOver(cluster: Cluster): Promise<{ crashedMs: number; failover
     () => Promise.resolve(client.recoveredAfter(crashedMs, startedAtMs) !== null),
     10_000,
   );
-  const poweredOffMs =
-    cluster.switchings.find(
-      ({ node, powered, atMs }) => node === VICTIM && !powered && atMs >= crashedMs,
-    )?.atMs ?? null;
   const steps = failoverSteps({
     victim: VICTIM,
     group: GROUP,
     crashedMs,
     events,
-    poweredOffMs,
     clientFailedMs: client.firstFailureAfter(crashedMs),
     clientRecoveredMs: client.recoveredAfter(crashedMs, startedAtMs),
   });
