@@ -9,7 +9,7 @@ import { readToolOptions, usage, whole } from "../../../scripts/tool-options.ts"
 import { bundlePrograms, installation } from "../testbed/installation.ts";
 import { findResourceAgents } from "../testbed/resource-agents.ts";
 import type { MonitorCost } from "./agent-tools-ours.ts";
-import { median } from "./failover-table.ts";
+import { median } from "./median.ts";
 import { runPrivately } from "./private-program.ts";
 
 const MACHINES = 20;

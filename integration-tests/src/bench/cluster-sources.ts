@@ -1,8 +1,8 @@
 /** Who measures the rows of `npm run bench:cluster`. */
 import type { ChangesSample } from "./changes.ts";
 import type { RowName, Value } from "./cluster-figures.ts";
-import { measurePeer } from "./failover-peer.ts";
-import type { Sample } from "./failover-table.ts";
+import { POWER_LOSS, type Plan, type Sample, TOLERANCE_MS } from "./failover/samples.ts";
+import { type Side, measureSide } from "./failover/sides.ts";
 import type { ManyPeersSample } from "./many-peers/main.ts";
 import type { ManyStarted } from "./many-resources.ts";
 import { numberOf, withPeerCluster } from "./peer-cluster.ts";
@@ -13,7 +13,7 @@ import { simulateOurs, simulatePeer } from "./simulate.ts";
 const MANY = 32;
 const LASTING_CHANGES = "65000";
 /** Beside five whole nodes: sixteen of those need more than a small machine has. */
-const WITNESSES = "11";
+const WITNESSES = 11;
 const DUMMIES = 500;
 
 /** What one turn has to measure. */
@@ -37,15 +37,13 @@ const fiveNodes: Source = {
   rows: ["crash", "cold", "rest", "memory", "status"],
   async ours(turn) {
     const looks = (["rest", "memory", "status"] as const).filter((row) => turn.rows.has(row));
-    const options = { ...countsOf(turn), look: looks.join(",") };
-    const words = Object.entries(options).flatMap(([name, value]) => [`--${name}`, String(value)]);
-    return (await runPrivately<Sample>("failover-ours.ts", words)).flatMap(valuesOf);
+    return (await samplesOf({ system: "quorate" }, planOf(turn, looks))).flatMap(valuesOf);
   },
   async peer(turn, dir) {
-    const watched = turn.rows.has("rest") || turn.rows.has("memory");
-    const counts = countsOf(turn);
-    if (!watched && counts.runs + counts.colds === 0) return [];
-    return measurePeer({ dir, ...counts, watched }).flatMap(valuesOf);
+    const looks = (["rest", "memory"] as const).filter((row) => turn.rows.has(row));
+    const plan = planOf(turn, looks);
+    if (looks.length + plan.failovers.length + plan.colds === 0) return [];
+    return (await samplesOf({ system: "pacemaker", peer: dir }, plan)).flatMap(valuesOf);
   },
 };
 
@@ -75,7 +73,10 @@ const changes: Source = {
   /** With the start of `cibadmin`, on a node that is not the DC. */
   async peer({ rows }, dir) {
     if (!rows.has("change")) return [];
-    return withPeerCluster({ dir, nodes: 5 }, (measure) => measure("cibw", "-k", "50"))
+    const records = await withPeerCluster({ dir, nodes: 5 }, (measure) =>
+      measure("cibw", "-k", "50"),
+    );
+    return records
       .filter(({ op }) => op === "cibadmin_modify@nondc")
       .map((record) => ({ figure: "change", value: numberOf(record, "median") }));
   },
@@ -108,9 +109,10 @@ const dummies: Source = {
   },
   async peer(_turn, dir) {
     const options = ["-k", "1", "--prims", String(DUMMIES)];
-    return withPeerCluster({ dir, nodes: 3, isEmpty: true }, (measure) =>
+    const records = await withPeerCluster({ dir, nodes: 3, isEmpty: true }, (measure) =>
       measure("scale", ...options),
-    )
+    );
+    return records
       .filter(({ started }) => started === DUMMIES)
       .map((record) => ({ figure: "dummies", value: numberOf(record, "all_started") / 1_000 }));
   },
@@ -121,8 +123,9 @@ const sixteen: Source = {
   rows: ["sixteen"],
   isOnce: true,
   async ours() {
-    const words = ["--witnesses", WITNESSES, "--runs", "3", "--look", "rest"];
-    return (await runPrivately<Sample>("failover-ours.ts", words)).flatMap((sample): Value[] => {
+    const plan = planOf({ rows: new Set(["crash"]), runs: 3, colds: 0 }, ["rest"]);
+    const samples = await samplesOf({ system: "quorate", witnesses: WITNESSES }, plan);
+    return samples.flatMap((sample): Value[] => {
       if (sample.kind === "rest") return [{ figure: "sixteen", value: sample.daemonsPercent }];
       return sample.kind === "failover" ? [{ figure: "sixteenCrash", value: sample.lastMs }] : [];
     });
@@ -157,19 +160,40 @@ export const SOURCES: readonly Source[] = [
   manyPeers,
 ];
 
-function countsOf({ rows, runs, colds }: Turn): { runs: number; colds: number } {
-  return { runs: rows.has("crash") ? runs : 0, colds: rows.has("cold") ? colds : 0 };
+/** A crash is a power loss, in a cluster with the tolerance that `quorate init` writes. */
+function planOf({ rows, runs, colds }: Turn, looks: Plan["looks"]): Plan {
+  return {
+    toleranceMs: TOLERANCE_MS,
+    failovers: Array.from({ length: rows.has("crash") ? runs : 0 }, () => POWER_LOSS),
+    searchSteps: null,
+    colds: rows.has("cold") ? colds : 0,
+    looks,
+  };
+}
+
+async function samplesOf(side: Side, plan: Plan): Promise<readonly Sample[]> {
+  const samples: Sample[] = [];
+  await measureSide(side, plan, (sample) => {
+    samples.push(sample);
+    process.stderr.write(`${JSON.stringify(sample)}\n`);
+  });
+  const failure = samples.find((sample) => sample.kind === "error");
+  if (failure !== undefined) throw new Error(failure.message);
+  return samples;
 }
 
 function valuesOf(sample: Sample): Value[] {
   switch (sample.kind) {
-    case "failover":
+    case "failover": {
+      const noticedMs = sample.noticedMs ?? Number.NaN;
+      const confirmedMs = sample.confirmedMs ?? Number.NaN;
       return [
         { figure: "crash", value: sample.lastMs },
-        { figure: "noticed", value: sample.noticedMs },
-        { figure: "fenced", value: sample.confirmedMs - sample.noticedMs },
-        { figure: "started", value: sample.lastMs - sample.confirmedMs },
+        { figure: "noticed", value: noticedMs },
+        { figure: "fenced", value: confirmedMs - noticedMs },
+        { figure: "started", value: sample.lastMs - confirmedMs },
       ];
+    }
     case "cold":
       return [{ figure: "cold", value: sample.runningMs }];
     case "rest":
@@ -178,5 +202,8 @@ function valuesOf(sample: Sample): Value[] {
       return [{ figure: "memory", value: sample.megabytes }];
     case "status":
       return [{ figure: "status", value: sample.tookMs }];
+    case "pause":
+    case "error":
+      return [];
   }
 }

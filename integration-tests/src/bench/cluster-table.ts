@@ -6,7 +6,7 @@ import {
   type FigureName,
   type Value,
 } from "./cluster-figures.ts";
-import { median } from "./failover-table.ts";
+import { median } from "./median.ts";
 
 export interface Side {
   readonly median: number;

@@ -8,7 +8,7 @@ import { availableParallelism, cpus } from "node:os";
 import { findNatsServer } from "../../peers/nats-server.ts";
 import { readToolOptions, whole } from "../../../scripts/tool-options.ts";
 import { bundlePrograms, installation } from "../testbed/installation.ts";
-import { median } from "./failover-table.ts";
+import { median } from "./median.ts";
 import { type Start, type Stored, makeLogNode } from "./log-node.ts";
 
 type Measured = Stored & Start;

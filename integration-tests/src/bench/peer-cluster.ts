@@ -23,6 +23,8 @@ export interface PeerCluster {
   readonly nodes: number;
   /** It begins without the groups of address, file system and server. */
   readonly isEmpty?: boolean;
+  /** The effective token timeout. Default: Corosync's own, which grows with the nodes. */
+  readonly tokenMs?: number;
 }
 
 /** One result, with the names that the peer's programs give its parts. */
@@ -49,12 +51,13 @@ function missingForPeer(): readonly string[] {
   return NEEDED.filter((name) => spawnSync("sh", ["-c", `command -v ${name}`]).status !== 0);
 }
 
-/** The cluster is gone when this returns. */
-export function withPeerCluster<T>(
-  { dir, nodes, isEmpty = false }: PeerCluster,
-  act: (measure: Measure) => T,
-): T {
-  const work = mkdtempSync(join(tmpdir(), "quorate-peer-"));
+/** The cluster is gone when this resolves. `runDir` holds its power switch's socket and its logs. */
+export async function withPeerCluster<T>(
+  { dir, nodes, isEmpty = false, tokenMs }: PeerCluster,
+  act: (measure: Measure, runDir: string) => T | Promise<T>,
+): Promise<T> {
+  const work = mkdtempSync(join(process.env["QUORATE_TEST_DIR"] ?? tmpdir(), "quorate-peer-"));
+  const token = tokenMs === undefined ? ["-t", TOKEN_MS] : ["-t", String(tokenMs), "-c", "0"];
   const run = (program: string, command: string, ...options: readonly string[]): void => {
     const words = [join(work, program), command, "-i", INSTANCE, ...options];
     const { status } = spawnSync(PYTHON, words, {
@@ -72,8 +75,8 @@ export function withPeerCluster<T>(
   try {
     cpSync(dir, work, { recursive: true });
     try {
-      run("peer.py", "up", "-n", String(nodes), "-t", TOKEN_MS, ...(isEmpty ? ["--nogroups"] : []));
-      return act(measure);
+      run("peer.py", "up", "-n", String(nodes), ...token, ...(isEmpty ? ["--nogroups"] : []));
+      return await act(measure, join(work, "run", INSTANCE));
     } finally {
       run("peer.py", "down");
     }

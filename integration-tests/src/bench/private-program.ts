@@ -5,18 +5,20 @@ import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { createInterface } from "node:readline";
 import { detachLoopDevices } from "../testbed/loop-devices.ts";
 import { PRIVATE_NAMESPACES } from "../testbed/private-namespaces.ts";
 
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /**
- * `name`: of a module in this folder. Each line that it prints is a sample in JSON, which is shown
- * too.
+ * `name`: of a module in this folder. Each line of JSON that it prints is a sample. Its output is
+ * shown, unless `onSample` is given to receive each sample as it arrives.
  */
 export async function runPrivately<Sample>(
   name: string,
   words: readonly string[],
+  onSample?: (sample: Sample) => void,
 ): Promise<Sample[]> {
   const dir = mkdtempSync(join(tmpdir(), "quorate-bench-"));
   const [command, ...namespaces] = PRIVATE_NAMESPACES;
@@ -26,10 +28,13 @@ export async function runPrivately<Sample>(
     stdio: ["ignore", "pipe", "inherit"],
     env: { ...process.env, QUORATE_TEST_KIND: "namespaces", QUORATE_TEST_DIR: dir },
   });
-  let text = "";
-  child.stdout.setEncoding("utf8").on("data", (part: string) => {
-    text += part;
-    process.stderr.write(part);
+  const samples: Sample[] = [];
+  createInterface({ input: child.stdout }).on("line", (line) => {
+    if (onSample === undefined) process.stderr.write(`${line}\n`);
+    if (!line.startsWith("{")) return;
+    const sample = JSON.parse(line) as Sample;
+    samples.push(sample);
+    onSample?.(sample);
   });
   const stop = (): void => void child.kill("SIGKILL"); // all that it started ends with it
   for (const signal of SIGNALS) process.once(signal, stop);
@@ -37,7 +42,6 @@ export async function runPrivately<Sample>(
   for (const signal of SIGNALS) process.off(signal, stop);
   detachLoopDevices(dir);
   rmSync(dir, { recursive: true, force: true });
-  if (code !== 0) throw new Error("our cluster could not be measured");
-  const lines = text.split("\n").filter((line) => line.startsWith("{"));
-  return lines.map((line) => JSON.parse(line) as Sample);
+  if (code !== 0) throw new Error(`${name} ended before it had measured everything`);
+  return samples;
 }

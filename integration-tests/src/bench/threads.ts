@@ -6,7 +6,7 @@ import { availableParallelism, cpus } from "node:os";
 import { findNatsServer } from "../../peers/nats-server.ts";
 import { readToolOptions, usage, whole } from "../../../scripts/tool-options.ts";
 import { bundlePrograms, installation } from "../testbed/installation.ts";
-import { median } from "./failover-table.ts";
+import { median } from "./median.ts";
 import { runPrivately } from "./private-program.ts";
 import type { ThreadCost } from "./threads-ours.ts";
 

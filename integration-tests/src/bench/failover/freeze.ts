@@ -1,0 +1,55 @@
+/** Freezes a machine that is a set of namespaces, by stopping all of its processes. */
+import { readdirSync, readlinkSync } from "node:fs";
+
+/** The targets of a machine's `/proc/PID/ns/pid` and `/proc/PID/ns/net`. */
+export interface Namespaces {
+  readonly pid: string;
+  readonly net: string;
+}
+
+/** Returns the wall-clock time at which the machine stopped. */
+export function freeze({ pid: namespace }: Namespaces): number {
+  const stopped = new Set<number>();
+  let fresh = processesIn("pid", namespace);
+  if (fresh.length === 0) throw new Error(`no process to freeze in ${namespace}`);
+  const frozenMs = Date.now();
+  // A process may have forked between the listing and its signal
+  while (fresh.length > 0) {
+    for (const pid of fresh) {
+      signal(pid, "SIGSTOP");
+      stopped.add(pid);
+    }
+    fresh = processesIn("pid", namespace).filter((pid) => !stopped.has(pid));
+  }
+  return frozenMs;
+}
+
+/** Goes by the network namespace to include each `nsenter`, which stops when its child does. */
+export function thaw({ net }: Namespaces): void {
+  for (const pid of processesIn("net", net)) signal(pid, "SIGCONT");
+}
+
+function processesIn(kind: keyof Namespaces, namespace: string): number[] {
+  if (namespace === "" || namespace === namespaceOf("self", kind))
+    throw new Error(`"${namespace}" is not the namespace of a test machine`);
+  return readdirSync("/proc")
+    .filter((name) => /^\d+$/.test(name) && namespaceOf(name, kind) === namespace)
+    .map(Number);
+}
+
+/** Returns "" if the process has ended. */
+export function namespaceOf(pid: string, kind: keyof Namespaces): string {
+  try {
+    return readlinkSync(`/proc/${pid}/ns/${kind}`);
+  } catch {
+    return "";
+  }
+}
+
+function signal(pid: number, name: NodeJS.Signals): void {
+  try {
+    process.kill(pid, name);
+  } catch {
+    // It ended after the listing
+  }
+}

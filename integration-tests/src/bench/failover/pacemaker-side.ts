@@ -1,0 +1,49 @@
+/**
+ * Measures a Pacemaker cluster of five nodes. sides.ts starts this program in private namespaces.
+ * `--peer DIR` is the folder that makes the cluster.
+ */
+import { execFileSync } from "node:child_process";
+import { mkdirSync } from "node:fs";
+import { readToolOptions } from "../../../../scripts/tool-options.ts";
+import { numberOf, withPeerCluster } from "../peer-cluster.ts";
+import { pacemakerCluster } from "./pacemaker-cluster.ts";
+import { NODES, type Plan, print } from "./samples.ts";
+import { runTrials } from "./trials.ts";
+
+const WATCHED_SECONDS = "20";
+/**
+ * Corosync drops a silent node after `token` plus `consensus`, but survives only a shorter pause: an
+ * idle ring saw its token up to 0.2 `token` before the pause, and the resumed node needs 0.5 `token`
+ * to bring its links up. A short token with a long consensus therefore gives Pacemaker its fastest
+ * failover for a given pause. With the default consensus of 1.2 `token` it would wait 1.47 times the
+ * tolerance.
+ */
+const TOKEN_MS = 1_000;
+const UNUSABLE_MS = 0.7 * TOKEN_MS;
+
+const values = readToolOptions({
+  plan: { type: "string", default: "" },
+  peer: { type: "string", default: "" },
+});
+const plan = JSON.parse(values.plan) as Plan;
+const consensusMs = plan.toleranceMs + UNUSABLE_MS - TOKEN_MS;
+
+// The names of the nodes' network namespaces then vanish with this program
+mkdirSync("/run/netns", { recursive: true });
+execFileSync("mount", ["-t", "tmpfs", "tmpfs", "/run/netns"]);
+
+const peer = { dir: values.peer, nodes: NODES, tokenMs: TOKEN_MS };
+await withPeerCluster(peer, async (measure, runDir) => {
+  const cluster = pacemakerCluster(runDir);
+  await cluster.setConsensus(consensusMs);
+  // These two need each group on its first node, which the trials change
+  for (const record of plan.colds > 0 ? measure("cold", "-k", String(plan.colds)) : [])
+    print({ kind: "cold", runningMs: numberOf(record, "all_running") });
+  for (const record of plan.looks.length > 0 ? measure("idle", "--secs", WATCHED_SECONDS) : []) {
+    print({ kind: "rest", daemonsPercent: numberOf(record, "cpu_daemons_pct") });
+    print({ kind: "memory", megabytes: numberOf(record, "pss_mib") });
+  }
+  await cluster.disableFailback();
+  await runTrials(cluster, plan);
+});
+process.exit(0);

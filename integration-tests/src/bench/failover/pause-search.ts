@@ -1,0 +1,48 @@
+/** A bounded search for the longest pause that a cluster survives. */
+import type { Pause } from "./samples.ts";
+
+/** The first two pauses, as multiples of the configured tolerance. */
+export const JUST_BELOW = 0.95;
+export const JUST_ABOVE = 1.15;
+/** How often the pause is halved or doubled when the limit is not between the first two. */
+const WIDENINGS_MAX = 5;
+
+export interface PauseLimit {
+  /** The longest pause that was survived and is shorter than `fencedMs`. */
+  readonly survivedMs: number | null;
+  /** The shortest pause that was not survived. */
+  readonly fencedMs: number | null;
+}
+
+export function pauseLimit(pauses: readonly Pause[]): PauseLimit {
+  const fencedMs = Math.min(...pauses.filter((one) => !one.survived).map((one) => one.pauseMs));
+  const survivedMs = Math.max(...pauses.map((one) => one.pauseMs).filter((ms) => ms < fencedMs));
+  return {
+    survivedMs: Number.isFinite(survivedMs) ? survivedMs : null,
+    fencedMs: Number.isFinite(fencedMs) ? fencedMs : null,
+  };
+}
+
+/** Brackets the limit, starting around `toleranceMs`, then bisects the bracket `steps` times. */
+export async function searchPauseLimit(
+  { toleranceMs, steps }: { readonly toleranceMs: number; readonly steps: number },
+  survives: (pauseMs: number) => Promise<boolean>,
+): Promise<PauseLimit> {
+  const pauses: Pause[] = [];
+  const probe = async (ms: number): Promise<PauseLimit> => {
+    const pauseMs = Math.round(ms);
+    pauses.push({ pauseMs, survived: await survives(pauseMs) });
+    return pauseLimit(pauses);
+  };
+  let limit = await probe(toleranceMs * JUST_BELOW);
+  if (limit.fencedMs === null) limit = await probe(toleranceMs * JUST_ABOVE);
+  for (let widening = 0; widening < WIDENINGS_MAX; widening++) {
+    if (limit.survivedMs === null) limit = await probe(limit.fencedMs! / 2);
+    else if (limit.fencedMs === null) limit = await probe(limit.survivedMs * 2);
+  }
+  for (let step = 0; step < steps; step++) {
+    if (limit.survivedMs === null || limit.fencedMs === null) break;
+    limit = await probe((limit.survivedMs + limit.fencedMs) / 2);
+  }
+  return limit;
+}

@@ -1,0 +1,143 @@
+/**
+ * Measures a Quorate cluster of five nodes, as in the demo. sides.ts starts this program in private
+ * namespaces. `--witnesses N` adds nodes that only vote; `--programs DIR` runs the bundled programs
+ * of another version.
+ */
+import { execFile } from "node:child_process";
+import { basename, dirname, join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { promisify } from "node:util";
+import { whole, oneOf, readToolOptions } from "../../../../scripts/tool-options.ts";
+import { AGENT_PROVIDERS } from "../../testbed/agents.ts";
+import { installation } from "../../testbed/installation.ts";
+import type { Release } from "../../testbed/machine.ts";
+import { startTestCluster } from "../../testbed/test-cluster.ts";
+import { nodeMemories } from "../node-memory.ts";
+import { processorShares } from "../rest-cost.ts";
+import { GROUPS, NODES, type Plan, print } from "./samples.ts";
+import { type ClusterUnderTest, lastStart, runTrials, until } from "./trials.ts";
+
+/** So that what follows a recovery (monitors, placement) is over before the next fault. */
+const REST_MS = 3_000;
+/** A policy-engine rehearses decisions for a while after its start. */
+const CALM_MS = 20_000;
+const WATCHED_MS = 20_000;
+const STATUS_CALLS = 10;
+const STATUS_MS_MAX = 120_000;
+const OUTLET_OFF = 2;
+const run = promisify(execFile);
+
+const values = readToolOptions({
+  plan: { type: "string", default: "" },
+  agents: { type: "string", default: "quorate" },
+  witnesses: { type: "string", default: "0" },
+  programs: { type: "string", default: dirname(installation.program("node")) },
+});
+const plan = JSON.parse(values.plan) as Plan;
+const witnesses = Array.from(
+  { length: whole("--witnesses", values.witnesses, 0) },
+  (_, at) => `node${NODES + 1 + at}`,
+);
+const release: Release = {
+  program: (name) => join(values.programs, basename(installation.program(name))),
+};
+
+const lookAt = { rest: lookAtRest, memory: lookAtMemory, status: callStatus };
+const cluster = await startTestCluster({
+  nodes: NODES + witnesses.length,
+  witnesses,
+  groups: GROUPS,
+  agents: oneOf("--agents", values.agents, AGENT_PROVIDERS) ?? "quorate",
+  logLevel: "info",
+  properties: { "pause-tolerance": `${plan.toleranceMs}ms` },
+  releaseOf: () => release,
+});
+try {
+  // Watching who owns each resource uses more CPU than the cluster does
+  cluster.owners.stop();
+  if (plan.looks.length > 0) await sleep(CALM_MS);
+  for (const look of plan.looks) await lookAt[look]();
+  await runTrials(underTest(), plan);
+  for (let cold = 0; cold < plan.colds; cold++) await coldStart();
+} finally {
+  await cluster.close();
+}
+process.exit(0);
+
+function underTest(): ClusterUnderTest {
+  return {
+    restMs: REST_MS,
+    settle: () =>
+      until("a DC and a node for each group", async () => {
+        const { dc } = await cluster.settled();
+        const groups = Array.from({ length: GROUPS }, (_, group) => cluster.nodeOf(group));
+        const nodes = await Promise.all(groups);
+        const hasDc = dc !== null && cluster.machine(dc).isOn();
+        return hasDc && nodes.every((node) => node !== null) ? { dc, nodes } : null;
+      }),
+    watch(node, groups) {
+      const after = cluster.events.mark();
+      const at = (type: string): number | null =>
+        cluster.events.find({ type, node, after })[0]?.atMs ?? null;
+      const startOf = (resource: string): number | null =>
+        cluster.events.find({ type: "resource.started", resource, after })[0]?.atMs ?? null;
+      return () => ({
+        noticedMs: at("node.lost"),
+        orderedMs: at("fencing.started"),
+        confirmedMs: at("fencing.succeeded"),
+        addressMs: lastStart(groups, "address", startOf),
+        filesystemMs: lastStart(groups, "fs", startOf),
+        lastMs: lastStart(groups, "daemon", startOf),
+      });
+    },
+    // Unlike `crash`, which leaves the outlet on
+    powerOff: async (node) => void (await cluster.pdu.command(cluster.outletOf(node), OUTLET_OFF)),
+    powerOn: (node) => cluster.powerOn(node),
+    hasPower: async (node) => cluster.pdu.state()[cluster.outletOf(node)] === true,
+    setDeviceDelay: async (delayMs) => cluster.pdu.setFault("all", "none", delayMs),
+    async namespaces(node) {
+      const { stdout } = await cluster.machine(node).run("readlink /proc/1/ns/pid /proc/1/ns/net");
+      const [pid = "", net = ""] = stdout.split("\n");
+      return { pid, net };
+    },
+  };
+}
+
+async function lookAtRest(): Promise<void> {
+  const shares = await processorShares(release.program("node"), WATCHED_MS);
+  for (const daemonsPercent of shares) print({ kind: "rest", daemonsPercent });
+}
+
+async function lookAtMemory(): Promise<void> {
+  const memories = nodeMemories(release.program("node"));
+  for (const megabytes of memories) print({ kind: "memory", megabytes });
+}
+
+async function callStatus(): Promise<void> {
+  const { dir } = cluster.machine("node1").place;
+  const env = {
+    PATH: process.env["PATH"] ?? "",
+    HOME: dir,
+    // Five nodes cannot all have their socket at the default path
+    QUORATE_SOCKET: join(dir, "run", "policy-engine.sock"),
+  };
+  const command = join(values.programs, "..", "bin", "quorate");
+  // The first call may fill a cache
+  for (let call = 0; call <= STATUS_CALLS; call++) {
+    const startedMs = performance.now();
+    await run(command, ["status", "-1"], { env, timeout: STATUS_MS_MAX });
+    if (call > 0) print({ kind: "status", tookMs: performance.now() - startedMs });
+  }
+}
+
+/** Cuts and restores the power of all nodes, and waits until every resource runs again. */
+async function coldStart(): Promise<void> {
+  await cluster.settled();
+  await sleep(REST_MS);
+  const all = [...cluster.machines.keys()];
+  await cluster.crash(...all);
+  const startedMs = Date.now();
+  await cluster.powerOn(...all);
+  await cluster.settled(all);
+  print({ kind: "cold", runningMs: Date.now() - startedMs });
+}

@@ -1,0 +1,78 @@
+/** What one cluster is asked to measure, and the samples that it prints as lines of JSON. */
+
+export const NODES = 5;
+export const GROUPS = 4;
+/** The `pause-tolerance` that `quorate init` writes on a virtual machine. */
+export const TOLERANCE_MS = 10_000;
+
+export const FAULTS = ["power-loss", "frozen"] as const;
+export const DEVICES = ["quick", "slow"] as const;
+export const VICTIMS = ["non-dc", "dc"] as const;
+/** How long the fence device takes to answer each request. */
+export const DEVICE_DELAY_MS = { quick: 0, slow: 1_000 } as const;
+
+export interface Scenario {
+  readonly fault: (typeof FAULTS)[number];
+  readonly device: (typeof DEVICES)[number];
+  readonly victim: (typeof VICTIMS)[number];
+}
+
+export const POWER_LOSS: Scenario = { fault: "power-loss", device: "quick", victim: "non-dc" };
+
+export interface Plan {
+  readonly toleranceMs: number;
+  /** One failover for each entry, in this order. */
+  readonly failovers: readonly Scenario[];
+  /** Bisection steps of the search for the longest pause; null skips the search. */
+  readonly searchSteps: number | null;
+  readonly colds: number;
+  /** What to observe while the cluster is idle. */
+  readonly looks: readonly ("rest" | "memory" | "status")[];
+}
+
+/** Milliseconds since the fault; null if the system did not report that step. */
+export interface Phases {
+  /** The cluster declared the node lost. */
+  readonly noticedMs: number | null;
+  readonly orderedMs: number | null;
+  readonly confirmedMs: number | null;
+  readonly addressMs: number | null;
+  readonly filesystemMs: number | null;
+  /** The last resource has started, which ends the failover. */
+  readonly lastMs: number;
+}
+
+export interface Pause {
+  readonly pauseMs: number;
+  /** The node was not fenced and kept its resources. */
+  readonly survived: boolean;
+}
+
+export type Sample =
+  | ({ readonly kind: "failover" } & Scenario & Phases)
+  | ({ readonly kind: "pause" } & Pause)
+  /** From powering on all nodes until every resource runs. */
+  | { readonly kind: "cold"; readonly runningMs: number }
+  /** Percent of a core that the daemons of an idle node use. */
+  | { readonly kind: "rest"; readonly daemonsPercent: number }
+  /** Of a node, including its nats-server. */
+  | { readonly kind: "memory"; readonly megabytes: number }
+  /** One run of `quorate status -1`. */
+  | { readonly kind: "status"; readonly tookMs: number }
+  | { readonly kind: "error"; readonly message: string };
+
+export function print(sample: Sample): void {
+  process.stdout.write(`${JSON.stringify(sample)}\n`);
+}
+
+export function isSameScenario(a: Scenario, b: Scenario): boolean {
+  return a.fault === b.fault && a.device === b.device && a.victim === b.victim;
+}
+
+export function scenarioTitle({ fault, device, victim }: Scenario): string {
+  return [
+    fault === "frozen" ? "frozen" : "power loss",
+    ...(victim === "dc" ? ["DC"] : []),
+    ...(device === "slow" ? ["slow device"] : []),
+  ].join(", ");
+}

@@ -1,0 +1,58 @@
+/** Which cluster measures what, and in which order. */
+import type { Plan, Scenario } from "./samples.ts";
+
+/** `against` is Quorate at the commit given with `--against`. */
+export type System = "quorate" | "against" | "pacemaker";
+
+export interface Selection {
+  readonly systems: readonly System[];
+  readonly scenarios: readonly Scenario[];
+  readonly toleranceMs: number;
+  /** Runs of Quorate's power loss with the quick device, which takes about a second. */
+  readonly runs: number;
+  /** Runs of every other failover; these mostly wait for timers and vary little. */
+  readonly longRuns: number;
+  readonly searchSteps: number | null;
+  readonly colds: number;
+  readonly rest: boolean;
+}
+
+export interface Turn {
+  readonly system: System;
+  readonly plan: Plan;
+}
+
+/**
+ * The order is symmetric (against, quorate, pacemaker, quorate, against), so that a steady drift of
+ * the machine's speed affects all systems equally. Pacemaker has one turn, because its start is slow.
+ */
+export function schedule(selection: Selection): readonly Turn[] {
+  const { systems, scenarios, toleranceMs, runs, longRuns, searchSteps, colds } = selection;
+  const short = scenarios.filter(isShort);
+  const long = scenarios.filter((scenario) => !isShort(scenario));
+  const nothing: Plan = { toleranceMs, failovers: [], searchSteps: null, colds: 0, looks: [] };
+  const others: Plan = { ...nothing, searchSteps, colds, looks: selection.rest ? ["rest"] : [] };
+  const early = repeat(short, Math.ceil(runs / 2));
+  const late = repeat(short, Math.floor(runs / 2));
+  // The runs that are compared with the other commit come first, so both have the same history
+  const turns: readonly Turn[] = [
+    { system: "against", plan: { ...nothing, failovers: early } },
+    { system: "quorate", plan: { ...others, failovers: [...early, ...repeat(long, longRuns)] } },
+    { system: "pacemaker", plan: { ...others, failovers: repeat(scenarios, longRuns) } },
+    { system: "quorate", plan: { ...nothing, failovers: late } },
+    { system: "against", plan: { ...nothing, failovers: late } },
+  ];
+  return turns.filter(({ system, plan }) => systems.includes(system) && hasWork(plan));
+}
+
+function isShort({ fault, device }: Scenario): boolean {
+  return fault === "power-loss" && device === "quick";
+}
+
+function hasWork({ failovers, searchSteps, colds, looks }: Plan): boolean {
+  return failovers.length + colds + looks.length > 0 || searchSteps !== null;
+}
+
+function repeat(scenarios: readonly Scenario[], times: number): Scenario[] {
+  return Array.from({ length: times }, () => scenarios).flat();
+}

@@ -1,0 +1,30 @@
+/** Starts one cluster, runs a plan on it and removes it. */
+import { reasonOf } from "@quorate/core";
+import { runPrivately } from "../private-program.ts";
+import type { Plan, Sample } from "./samples.ts";
+
+export type Side =
+  | {
+      readonly system: "quorate";
+      readonly agents?: string;
+      readonly witnesses?: number;
+      /** The folder with the bundled programs of another version. */
+      readonly programs?: string;
+    }
+  | { readonly system: "pacemaker"; readonly peer: string };
+
+/** Never rejects: a failure becomes a last sample of kind `error`. */
+export async function measureSide(
+  { system, ...options }: Side,
+  plan: Plan,
+  onSample: (sample: Sample) => void,
+): Promise<void> {
+  const words = Object.entries({ ...options, plan: JSON.stringify(plan) }).map(
+    ([name, value]) => `--${name}=${value}`,
+  );
+  try {
+    await runPrivately<Sample>(`failover/${system}-side.ts`, words, onSample);
+  } catch (error) {
+    onSample({ kind: "error", message: reasonOf(error) });
+  }
+}
