@@ -19,7 +19,7 @@ export interface Doing {
 }
 
 const SERVICES = "policy-engine membership executor fencing-gateway notifier";
-const RESTART = `for name in ${SERVICES}; do systemctl restart quorate-$name || exit; done`;
+export const RESTART = `for name in ${SERVICES}; do systemctl restart quorate-$name || exit; done`;
 const RELOAD = `systemctl reload quorate-{${SERVICES.replaceAll(" ", ",")}}`;
 const PATIENCE_MS = 5 * 60_000;
 const POLL_MS = 500;
@@ -29,8 +29,7 @@ export const DEEDS: Readonly<Record<Deed, (doing: Doing) => Promise<void>>> = {
 
   async "power cut"({ machine }) {
     await machine.powerCut();
-    await until("the cluster to switch it on again", () => Promise.resolve(machine.isOn()));
-    await machine.powerOn();
+    await waitForPower(machine);
   },
 
   async "units in any order"({ machine, prng }) {
@@ -97,11 +96,21 @@ export const DEEDS: Readonly<Record<Deed, (doing: Doing) => Promise<void>>> = {
   },
 
   async "full disk"({ machine, prng }) {
-    await machine.must("dd if=/dev/zero of=/var/tmp/full bs=1M 2>/dev/null; true");
+    // Both the system disk and the data disk. fallocate spares the host from writing all of it
+    await machine.must(`for dir in /var/tmp /var/lib/quorate; do
+      fallocate --length $(($(df --output=avail -B1 $dir | tail -1) - 1048576)) $dir/full
+      dd if=/dev/zero bs=4k >> $dir/full
+    done 2>/dev/null; true`);
     await sleep(1_000 * prng.below(60));
-    await machine.must("rm /var/tmp/full");
+    await machine.must("rm /var/tmp/full /var/lib/quorate/full");
   },
 };
+
+/** Resolves when the cluster has fenced the machine, and it has booted again. */
+export async function waitForPower(machine: DebianMachine): Promise<void> {
+  await until("the cluster to switch it on again", () => Promise.resolve(machine.isOn()));
+  await machine.powerOn();
+}
 
 /** Of the same network, used by no machine and not by the cluster. */
 function freeAddress(machines: readonly DebianMachine[]): string {

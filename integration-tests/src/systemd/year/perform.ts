@@ -6,15 +6,21 @@ import type { DebianCluster } from "../machines/cluster.ts";
 import type { DebianMachine } from "../machines/machine.ts";
 import type { Gap } from "../machines/visitor.ts";
 import { DEEDS } from "./deeds.ts";
-import type { Step, Target } from "./plan.ts";
+import { DISTURBANCES, type Disturbing, type Impact } from "./disturbances.ts";
+import { type Step, type StepKind, type Target, isDisturbance } from "./plan.ts";
 
 /** A client who waits for longer notices it. */
 const NOTICED_MS = 1_000;
+/** After an outage the client needs this long to time out, resolve the address and ask again. */
+const RECONNECT_MS = 3_000;
+/** Administration causes no outage of its own, but may move the group. */
+const ADMINISTRATION: Impact = { outageMs: 0, mayRestart: true, harm: [] };
 
 export interface Year {
   readonly cluster: DebianCluster;
   /** Of each machine, the oldest copy of its data that belongs to its disk. */
   readonly backups: Map<string, string>;
+  /** For how long a restart of the group may keep the client waiting. */
   readonly gapMsMax: number;
 }
 
@@ -30,18 +36,24 @@ export interface Outcome {
   readonly isWhole: boolean;
 }
 
-export async function perform(year: Year, { deed, target, seed }: Step): Promise<Outcome> {
+export async function perform(year: Year, { kind, target, seed }: Step): Promise<Outcome> {
   const { cluster, backups, gapMsMax } = year;
-  const { machine, other } = await choose(cluster, target);
+  const { machine, other, isServing } = await choose(cluster, target);
   const backup = backups.get(machine.name) ?? (await machine.saveDataDir());
   backups.set(machine.name, backup);
   const [fencings, problems] = [cluster.fencings().length, cluster.events.problems().length];
   const startedMs = performance.now();
   cluster.visitor.forget();
-  const unrest = await DEEDS[deed]({ cluster, machine, other, backup, prng: new Prng(seed) })
-    .then(() => cluster.settled())
-    .then(() => null, reasonOf);
-  if (deed === "new disk") backups.delete(machine.name);
+  let impact = ADMINISTRATION;
+  let unrest: string | null = null;
+  try {
+    impact = await act(kind, { cluster, machine, other, isServing, backup, prng: new Prng(seed) });
+    await cluster.settled();
+  } catch (error) {
+    unrest = reasonOf(error);
+  }
+  const allowedMs = impact.outageMs + (impact.mayRestart ? gapMsMax : RECONNECT_MS);
+  if (kind === "new disk") backups.delete(machine.name);
   const gap = cluster.visitor.longest();
   const gapMs = gap?.ms ?? 0;
   return {
@@ -55,11 +67,18 @@ export async function perform(year: Year, { deed, target, seed }: Step): Promise
         .slice(fencings)
         .map((line) => `switched off while it ran: ${line}`),
       ...cluster.events.problems().slice(problems),
-      ...(gapMs > gapMsMax ? [`no answer for the client for ${Math.round(gapMs / 1000)} s`] : []),
+      ...impact.harm,
+      ...(gapMs > allowedMs ? [`no answer for the client for ${Math.round(gapMs / 1000)} s`] : []),
       ...(unrest === null ? [] : [unrest]),
     ],
     isWhole: unrest === null,
   };
+}
+
+async function act(kind: StepKind, doing: Disturbing): Promise<Impact> {
+  if (isDisturbance(kind)) return DISTURBANCES[kind](doing);
+  await DEEDS[kind](doing);
+  return ADMINISTRATION;
 }
 
 function reasonsOf({ events }: DebianCluster, { fromMs, ms }: Gap): readonly string[] {
@@ -72,13 +91,14 @@ function reasonsOf({ events }: DebianCluster, { fromMs, ms }: Gap): readonly str
 async function choose(
   cluster: DebianCluster,
   target: Target,
-): Promise<{ machine: DebianMachine; other: DebianMachine }> {
+): Promise<{ machine: DebianMachine; other: DebianMachine; isServing: boolean }> {
   const { resources } = await cluster.status();
   const serving = resources.find(({ id }) => id === "web")?.children[0]?.nodes[0];
   const others = [...cluster.machines.values()].filter(({ name }) => name !== serving);
   const [first, last] = [others[0]!, others.at(-1)!];
   if (target === "server" && serving !== undefined) {
-    return { machine: cluster.machine(serving), other: first };
+    return { machine: cluster.machine(serving), other: first, isServing: true };
   }
-  return target === "last" ? { machine: last, other: first } : { machine: first, other: last };
+  const [machine, other] = target === "last" ? [last, first] : [first, last];
+  return { machine, other, isServing: false };
 }

@@ -10,7 +10,7 @@ test("a seed always gives the same year, and a longer one begins like a shorter 
 
 test("a hundred steps have everything in them, on every machine", () => {
   const year = planYear({ seed: 1, steps: 100 });
-  expect(new Set(year.map(({ deed }) => deed)).size).toBe(9);
+  expect(new Set(year.map(({ kind }) => kind)).size).toBe(16);
   expect(new Set(year.map(({ target }) => target)).size).toBe(3);
 });
 

@@ -2,7 +2,7 @@
 import { Prng } from "@quorate/core";
 
 /** What is done to a machine, and how often beside the others. */
-const SHARES = {
+const DEED_SHARES = {
   reboot: 4,
   "power cut": 3,
   "units in any order": 3,
@@ -13,13 +13,25 @@ const SHARES = {
   "new address": 1,
   "full disk": 1,
 } as const;
+const DISTURBANCE_SHARES = {
+  pause: 2,
+  "switch outage": 1,
+  "disk stall": 1,
+  "CPU hog": 1,
+  "packet loss": 1,
+  "clock jump": 1,
+  "failing fence device": 1,
+} as const;
+const SHARES = { ...DEED_SHARES, ...DISTURBANCE_SHARES };
 
-export type Deed = keyof typeof SHARES;
+export type Deed = keyof typeof DEED_SHARES;
+export type Disturbance = keyof typeof DISTURBANCE_SHARES;
+export type StepKind = Deed | Disturbance;
 /** The machine that serves the client at that time, or one of the others. */
 export type Target = "server" | "other" | "last";
 
 export interface Step {
-  readonly deed: Deed;
+  readonly kind: StepKind;
   readonly target: Target;
   /** For what is drawn within the step. */
   readonly seed: number;
@@ -33,22 +45,26 @@ const TARGETS: readonly Target[] = ["server", "other", "last"];
 export function planYear(options: {
   readonly seed: number;
   readonly steps: number;
-  readonly only?: readonly Deed[];
+  readonly only?: readonly StepKind[];
 }): readonly Step[] {
-  const deeds = Object.entries(SHARES).flatMap(([deed, share]) =>
-    Array.from({ length: share }, () => deed as Deed),
+  const kinds = Object.entries(SHARES).flatMap(([kind, share]) =>
+    Array.from({ length: share }, () => kind as StepKind),
   );
-  const allowed = deeds.filter((deed) => options.only?.includes(deed) ?? true);
+  const allowed = kinds.filter((kind) => options.only?.includes(kind) ?? true);
   const prng = new Prng(options.seed);
   return Array.from({ length: options.steps }, () => ({
-    deed: allowed[prng.below(allowed.length)]!,
+    kind: allowed[prng.below(allowed.length)]!,
     target: TARGETS[prng.below(TARGETS.length)]!,
     seed: prng.below(2 ** 31),
   }));
 }
 
-export function isDeed(text: string): text is Deed {
+export function isStepKind(text: string): text is StepKind {
   return Object.hasOwn(SHARES, text);
+}
+
+export function isDisturbance(kind: StepKind): kind is Disturbance {
+  return Object.hasOwn(DISTURBANCE_SHARES, kind);
 }
 
 /** In an order that the generator chooses. */

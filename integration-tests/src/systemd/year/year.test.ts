@@ -1,20 +1,20 @@
 /**
- * A year of ordinary administration on three machines, drawn by a seed: no healthy machine is
- * switched off, the client gets its page, and after each step nothing is missing. Only with `npm
- * run endurance -- --year`.
+ * A year of ordinary administration and disturbances on three machines, drawn by a seed: no healthy
+ * machine is switched off, the client gets its page, and after each step nothing is missing. Only
+ * with `npm run endurance -- --year`.
  */
-import { mkdtempSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { expect, test } from "vitest";
 import { HAS_MACHINES } from "../machines/bench.ts";
-import { type DebianCluster, startCluster } from "../machines/cluster.ts";
+import { startCluster } from "../machines/cluster.ts";
+import { SITE } from "../machines/files.ts";
+import { saveLogs } from "../machines/logs.ts";
+import { TOLERANCE_MS } from "./disturbances.ts";
 import { type Year, perform } from "./perform.ts";
-import { isDeed, planYear } from "./plan.ts";
+import { isStepKind, planYear } from "./plan.ts";
 
 const SEED = Number(process.env["QUORATE_YEAR_SEED"] ?? "1");
 const STEPS = Number(process.env["QUORATE_YEAR_STEPS"] ?? "0");
-const ONLY = process.env["QUORATE_YEAR_ONLY"]?.split(",").filter(isDeed);
+const ONLY = process.env["QUORATE_YEAR_ONLY"]?.split(",").filter(isStepKind);
 /** On a busy machine only a client that waits in vain is a fault. */
 const GAP_MS_MAX = Number(process.env["QUORATE_YEAR_GAP_MS"] ?? "120000");
 /** Why a client waited for longer is shown. */
@@ -31,13 +31,14 @@ test.runIf(HAS_MACHINES && STEPS > 0)(
       ...(ONLY === undefined ? {} : { only: ONLY }),
     });
     say(`Year of seed ${SEED}, ${STEPS} steps`);
-    const cluster = await startCluster({ machines: 3 });
+    const site = `${SITE}property pause-tolerance=${TOLERANCE_MS}ms\n`;
+    const cluster = await startCluster({ machines: 3, dataDisks: true, site });
     const year: Year = { cluster, backups: new Map(), gapMsMax: GAP_MS_MAX };
     const faults: string[] = [];
     try {
       for (const [index, step] of plan.entries()) {
         const done = await perform(year, step);
-        const what = `${String(index + 1).padStart(3)} ${step.deed}, ${done.node}`;
+        const what = `${String(index + 1).padStart(3)} ${step.kind}, ${done.node}`;
         say(`${what.padEnd(36)} ${seconds(done.tookMs)} s, client waited ${seconds(done.gapMs)} s`);
         if (done.gapMs > GAP_MS_SHOWN) for (const reason of done.reasons) say(`    ${reason}`);
         for (const fault of done.faults) say(`    WRONG: ${fault}`);
@@ -45,7 +46,7 @@ test.runIf(HAS_MACHINES && STEPS > 0)(
         if (!done.isWhole) break;
       }
       if (faults.length > 0) {
-        say(`Logs of the machines: ${await saveLogs(cluster)}`);
+        say(`Logs of the machines: ${await saveLogs(cluster, "quorate-year-")}`);
         say(`Again: npm run endurance -- --year --seed ${SEED} --steps ${STEPS}`);
       }
     } finally {
@@ -61,14 +62,4 @@ function say(line: string): void {
 
 function seconds(ms: number): string {
   return (ms / 1000).toFixed(1).padStart(5);
-}
-
-/** They outlive the test. Gives their folder. */
-async function saveLogs({ machines }: DebianCluster): Promise<string> {
-  const dir = mkdtempSync(join(tmpdir(), "quorate-year-"));
-  for (const machine of machines.values()) {
-    const { stdout } = await machine.run("journalctl --no-pager -o short-precise; quorate status");
-    writeFileSync(join(dir, `${machine.name}.log`), stdout);
-  }
-  return dir;
 }

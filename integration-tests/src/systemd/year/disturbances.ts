@@ -1,0 +1,115 @@
+/** The disturbances of a year: things that happen to a cluster without an administrator. */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Prng } from "@quorate/core";
+import { blockPortsFor, hogCpuDuring, losePacketsDuring } from "../disturbances/disturb.ts";
+import { beginTrial, harmlessChange } from "../disturbances/trial.ts";
+import {
+  installAdjustableClock,
+  removeAdjustableClock,
+  setClockOffset,
+} from "../disturbances/wall-clock.ts";
+import type { DebianCluster } from "../machines/cluster.ts";
+import { type Doing, RESTART, waitForPower } from "./deeds.ts";
+import type { Disturbance } from "./plan.ts";
+
+/** The `pause-tolerance` of the year's cluster. */
+export const TOLERANCE_MS = 10_000;
+const SHORT_MS = { min: 500, max: 8_000 };
+const LONG_MS = { min: 12_000, max: 30_000 };
+/** Switch ports come back up to this far apart after a long outage. */
+const STAGGER_MS = { min: 0, max: 5_000 };
+/** A lost SYN costs the client a second, and that can happen a few times in a row. */
+const RETRANSMISSIONS_MS = 3_000;
+const HOUR_S = 3_600;
+
+export interface Impact {
+  /** For how long the disturbance itself keeps the client from an answer. */
+  readonly outageMs: number;
+  /** True if the group may have to start again afterwards. */
+  readonly mayRestart: boolean;
+  /** Fencings, restarts and the like that should not have happened. */
+  readonly harm: readonly string[];
+}
+
+export interface Disturbing extends Doing {
+  /** True if `machine` runs the group. */
+  readonly isServing: boolean;
+}
+
+export const DISTURBANCES: Readonly<Record<Disturbance, (doing: Disturbing) => Promise<Impact>>> = {
+  pause({ cluster, machine, prng, isServing }) {
+    const ms = draw(prng, SHORT_MS);
+    return rideOut(cluster, isServing ? ms : 0, () => machine.pauseDuring(() => sleep(ms)));
+  },
+
+  async "switch outage"({ cluster, prng }) {
+    const nodes = [...cluster.machines.keys()];
+    const isLong = prng.below(3) === 0;
+    const ms = draw(prng, isLong ? LONG_MS : SHORT_MS);
+    const ports = Object.fromEntries(
+      nodes.map((node) => [node, ms + (isLong ? draw(prng, STAGGER_MS) : 0)]),
+    );
+    if (!isLong) return rideOut(cluster, ms, () => blockPortsFor(ports));
+    await blockPortsFor(ports);
+    return { outageMs: Math.max(...Object.values(ports)), mayRestart: true, harm: [] };
+  },
+
+  "disk stall": ({ cluster, machine, other, prng }) =>
+    rideOut(cluster, 0, async () => {
+      let change: Promise<unknown> = Promise.resolve();
+      await machine.stallDiskDuring(async () => {
+        change = other.run(harmlessChange()); // makes it write; fails if the DC steps down
+        await sleep(draw(prng, LONG_MS));
+      });
+      await change;
+    }),
+
+  "CPU hog": ({ cluster, machine, prng }) =>
+    rideOut(cluster, 0, () => hogCpuDuring(machine, () => sleep(draw(prng, LONG_MS)))),
+
+  "packet loss": ({ cluster, prng }) =>
+    rideOut(cluster, RETRANSMISSIONS_MS, () =>
+      losePacketsDuring([...cluster.machines.keys()], 5, () => sleep(draw(prng, LONG_MS))),
+    ),
+
+  async "clock jump"({ cluster, machine, prng }) {
+    await installAdjustableClock(machine);
+    await machine.must(RESTART);
+    await cluster.settled();
+    const impact = await rideOut(cluster, 0, async () => {
+      for (const offsetS of [prng.below(2) === 0 ? HOUR_S : -HOUR_S, 0]) {
+        await setClockOffset(machine, offsetS);
+        await sleep(LONG_MS.min);
+      }
+    });
+    await removeAdjustableClock(machine);
+    await machine.must(RESTART);
+    return impact;
+  },
+
+  /** The device is needed just then: a machine loses power. */
+  async "failing fence device"({ cluster, machine, prng, isServing }) {
+    const ms = draw(prng, LONG_MS);
+    await cluster.power.failDuring(async () => {
+      await machine.powerCut();
+      await sleep(ms);
+    });
+    await waitForPower(machine);
+    return { outageMs: isServing ? ms : 0, mayRestart: isServing, harm: [] };
+  },
+};
+
+/** Runs a disturbance after which every process must be the same as before. */
+async function rideOut(
+  cluster: DebianCluster,
+  outageMs: number,
+  disturb: () => Promise<void>,
+): Promise<Impact> {
+  const trial = await beginTrial(cluster);
+  await disturb();
+  return { outageMs, mayRestart: false, harm: await trial.harm() };
+}
+
+function draw(prng: Prng, { min, max }: { readonly min: number; readonly max: number }): number {
+  return min + prng.below(max - min + 1);
+}
