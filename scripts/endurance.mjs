@@ -1,7 +1,9 @@
 // `npm run endurance [-- --rounds N]`: cold starts with a late node, and planned restarts, beside a
 // busy processor. `npm run endurance -- --year [--steps N] [--seed N] [--gap SECONDS]`: ordinary
-// administration of machines under systemd. A client may be without an answer for 10 s, or as long
-// as `--gap` says.
+// administration and disturbances of machines under systemd. A restart of the resources may leave a
+// client without an answer for 10 s, or as long as `--gap` says.
+// `npm run endurance -- --pauses [--rounds N] [--seed N]`: random pauses and network outages that
+// stay below the pause tolerance.
 import { spawnSync } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { parseArgs } from "node:util";
@@ -13,14 +15,26 @@ const SEEDS = 1_000_000;
 
 const { values } = parseArgs({
   options: {
-    rounds: { type: "string", default: "20" },
+    rounds: { type: "string" },
+    pauses: { type: "boolean", default: false },
     year: { type: "boolean", default: false },
     steps: { type: "string", default: "100" },
     seed: { type: "string", default: String(randomInt(SEEDS)) },
     gap: { type: "string", default: "10" },
   },
 });
-process.exit(values.year ? liveYear() : restartAgain());
+if (values.year && values.pauses) fail("--year and --pauses are separate runs: give one of them");
+values.rounds ??= values.pauses ? "50" : "20";
+if (values.year) process.exit(liveYear());
+process.exit(values.pauses ? pauseAtRandom() : restartAgain());
+
+function pauseAtRandom() {
+  const rounds = whole("rounds", 1);
+  return test("src/systemd/disturbances/random-pauses.test.ts", (rounds + 1) * ROUND_MS_MAX, {
+    QUORATE_PAUSES_ROUNDS: String(rounds),
+    QUORATE_PAUSES_SEED: String(whole("seed", 0)),
+  });
+}
 
 function liveYear() {
   const steps = whole("steps", 1);

@@ -7,8 +7,8 @@ const SIMULATION_SEEDS = "300";
 const QUICK_SEEDS = "40";
 /** The libraries, but for two whose tests take minutes. Those of services start programs. */
 const QUICK_PACKAGES = ["./libs/*", "!./libs/sim", "!./libs/runtime"];
-/** Its first ten steps have each kind of work in them. */
-const YEAR_SEED = "1578";
+/** Its first twelve steps have all nine kinds of administration in them, and three disturbances. */
+const YEAR_SEED = "950599";
 /** Whoever runs the tests may do other things too. */
 const BUSY_GAP_S = "30";
 /** Many tests wait for programs that they have started. */
@@ -102,12 +102,17 @@ export const STEPS = [
       join(projectDir, "scripts/endurance.mjs"),
       "--year",
       "--steps",
-      "10",
+      "12",
       "--seed",
       YEAR_SEED,
       "--gap",
       BUSY_GAP_S,
     ],
+    count: vitestCount,
+  },
+  {
+    name: "disturbances",
+    command: integration("src/systemd/disturbances/basic.test.ts"),
     count: vitestCount,
   },
   {

@@ -13,6 +13,8 @@ const RESOURCES = [
   `quorate resource create address IPaddr2 ip=${ADDRESS} cidr_netmask=24 --group web`,
   "quorate resource create disk Filesystem device=/dev/sdb directory=/var/www/html fstype=ext4 --group web",
   "quorate resource create server nginx op monitor interval=2s --group web",
+  // Keeps the group where a test has put it
+  "quorate resource set-meta web resource-stickiness 1",
 ];
 
 export interface DefaultClusterOptions {

@@ -25,9 +25,7 @@ export async function separateRoles(cluster: ObservedCluster): Promise<Roles> {
 /** Leaves no constraint behind: a stickiness keeps the group on the node. */
 export async function moveGroup(cluster: ObservedCluster, node: string): Promise<void> {
   if ((await activeNode(cluster)) === node) return;
-  await cluster.machine(node).must(`set -e
-    quorate resource set-meta web resource-stickiness 1
-    quorate resource move web ${node}`);
+  await cluster.machine(node).must(`quorate resource move web ${node}`);
   await expect.poll(() => activeNode(cluster), { timeout: MOVE_MS }).toBe(node);
   await cluster.machine(node).must("quorate resource clear web");
   await cluster.settled();

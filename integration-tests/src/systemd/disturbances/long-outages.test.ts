@@ -1,0 +1,104 @@
+/** The network or all data disks fail for much longer than the pause tolerance. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { describe, expect, test } from "vitest";
+import { HAS_MACHINES } from "../machines/bench.ts";
+import type { ObservedCluster } from "../machines/observe.ts";
+import { blockPortsFor, stallDisksDuring } from "./disturb.ts";
+import { separateRoles } from "./roles.ts";
+import { LIMIT_MS, TOLERANCE_MS, shareCluster } from "./shared-cluster.ts";
+import { statusText } from "./status-text.ts";
+import { beginTrial, harmlessChange } from "./trial.ts";
+
+const OUTAGE_MS = 30_000;
+const STALLED_DISK = /node\d: the data disk has not completed a write for \d+ s/;
+/**
+ * Ticks ten times as often as by default, with the same timeouts. If each tick were queued, the
+ * policy-engine would reach its limit of 20,000 waiting inputs in 100 s instead of 17 minutes.
+ */
+const FAST_TICKS = "policyEngine: { tickMs: 5, electionTicks: 200, heartbeatTicks: 20 }";
+/** Long enough for that, and within the 120 s that a daemon may wait for its disk. */
+const QUEUE_FILLED_MS = 112_000;
+
+describe.runIf(HAS_MACHINES)("long outages", { timeout: LIMIT_MS }, () => {
+  const shared = shareCluster();
+
+  test("the switch is down for 30 s and its ports return one by one: nobody is fenced", async () => {
+    const cluster = shared();
+    const { dc, active, spare } = await separateRoles(cluster);
+    const trial = await beginTrial(cluster);
+    const beganMs = Date.now();
+    // The last port follows the quorum by more than the tolerance
+    await blockPortsFor({
+      [dc]: OUTAGE_MS,
+      [spare]: OUTAGE_MS + 2_000,
+      [active]: OUTAGE_MS + 2_000 + TOLERANCE_MS + 5_000,
+    });
+    await trial.recover();
+    expect(trial.switchedOff()).toEqual([]);
+    expect(trial.events({ type: "node.lost" })).toEqual([]);
+    expect((await trial.changedProcesses()).filter((name) => !name.endsWith("nginx"))).toEqual([]);
+    expect((await trial.waitFor({ type: "quorum.restored" })).message).toMatch(/\d+ s/);
+    for (const resource of ["address", "disk", "server"]) {
+      const stops = trial.events({ type: "resource.stopped", resource });
+      expect(stops).toMatchObject([{ node: active, message: expect.stringMatching(/quorum/) }]);
+      expect(stops[0]!.atMs - beganMs).toBeGreaterThan(TOLERANCE_MS - 1_000);
+      expect(stops[0]!.atMs - beganMs).toBeLessThan(OUTAGE_MS);
+      expect(trial.events({ type: "resource.started", resource })).toHaveLength(1);
+    }
+  });
+
+  test("all data disks stall for 60 s: nobody is lost, and status names the disk", async () => {
+    const cluster = shared();
+    const { active } = await separateRoles(cluster);
+    const trial = await beginTrial(cluster);
+    const answers: string[] = [];
+    await stallAllDisks(cluster, async (change) => {
+      const stall = sleep(60_000);
+      await sleep(30_000); // at first the DC has nothing to write, and could declare a node lost
+      change();
+      await sleep(15_000);
+      answers.push(...(await Promise.all([...cluster.machines.values()].map(statusText))));
+      await stall;
+    });
+    expect.soft(await trial.harm()).toEqual([]);
+    for (const answer of answers) expect.soft(answer).toMatch(STALLED_DISK);
+
+    const restart = await beginTrial(cluster);
+    await cluster.machine(active).must("kill $(cat /run/nginx.pid)");
+    await restart.waitFor({ type: "resource.started", resource: "server", node: active });
+    await restart.recover();
+    expect(restart.events({ type: "group.failover-completed" })).toEqual([]);
+    await cluster.machine(active).must("quorate resource cleanup server");
+  });
+
+  // Last, because it changes the configuration of the nodes
+  test("the disks stall for 20,000 ticks: no daemon exits", async () => {
+    const cluster = shared();
+    for (const machine of cluster.machines.values()) {
+      await machine.must(`set -e
+        echo '${FAST_TICKS}' >> /etc/quorate/quorate.yaml
+        quorate config verify
+        systemctl restart quorate-policy-engine`);
+      await cluster.settled();
+    }
+    const trial = await beginTrial(cluster);
+    await stallAllDisks(cluster, async (change) => {
+      change();
+      await sleep(QUEUE_FILLED_MS);
+    });
+    expect(await trial.harm()).toEqual([]);
+  });
+});
+
+/** `work` calls `change` to change the CIB, so that a write waits for the disk. */
+async function stallAllDisks(
+  cluster: ObservedCluster,
+  work: (change: () => void) => Promise<void>,
+): Promise<void> {
+  let command: Promise<unknown> = Promise.resolve();
+  const change = (): void => {
+    command = cluster.machine("node1").run(harmlessChange()); // it may time out
+  };
+  await stallDisksDuring([...cluster.machines.values()], () => work(change));
+  await command;
+}

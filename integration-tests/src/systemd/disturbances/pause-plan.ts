@@ -1,0 +1,37 @@
+/** Draws short pauses and network outages from a seed. Pure. */
+import { Prng } from "@quorate/core";
+
+const KINDS = ["pause", "pause", "node outage", "switch outage"] as const;
+const TARGETS = ["dc", "active", "any"] as const;
+const DURATION_MS_MIN = 500;
+const DURATION_MS_MAX = 8_000;
+/** Enough for a few heartbeats, so that two silences do not add up to one. */
+const GAP_MS_MIN = 500;
+const GAP_MS_MAX = 2_000;
+
+export interface Interruption {
+  readonly kind: (typeof KINDS)[number];
+  /** The node with that role when the interruption begins; `any`: the node `anyIndex`. */
+  readonly target: (typeof TARGETS)[number];
+  readonly anyIndex: number;
+  readonly durationMs: number;
+  /** The next interruption follows after this time; null: after the cluster has recovered. */
+  readonly gapMs: number | null;
+}
+
+/** About one in three is followed closely by the next. A longer plan begins like a shorter one. */
+export function planInterruptions(options: {
+  readonly seed: number;
+  readonly count: number;
+  readonly nodeCount: number;
+}): readonly Interruption[] {
+  const prng = new Prng(options.seed);
+  const between = (min: number, max: number): number => min + prng.below(max - min + 1);
+  return Array.from({ length: options.count }, () => ({
+    kind: KINDS[prng.below(KINDS.length)]!,
+    target: TARGETS[prng.below(TARGETS.length)]!,
+    anyIndex: prng.below(options.nodeCount),
+    durationMs: between(DURATION_MS_MIN, DURATION_MS_MAX),
+    gapMs: prng.below(3) === 0 ? between(GAP_MS_MIN, GAP_MS_MAX) : null,
+  }));
+}

@@ -1,0 +1,96 @@
+/** What a cluster does while a node is suspect, and how long it waits for that node. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { describe, expect, test } from "vitest";
+import { HAS_MACHINES } from "../machines/bench.ts";
+import type { ObservedCluster } from "../machines/observe.ts";
+import { activeNode, dcNode, separateRoles } from "./roles.ts";
+import { LIMIT_MS, TOLERANCE_MS, shareCluster } from "./shared-cluster.ts";
+import { statusText } from "./status-text.ts";
+import { EVENTUALLY, beginTrial } from "./trial.ts";
+
+/** The silence begins with the last heartbeat before the pause, which may be this much earlier. */
+const LAST_HEARTBEAT_MS = 500;
+const BEYOND_TOLERANCE_MS = TOLERANCE_MS + 4_000;
+
+describe.runIf(HAS_MACHINES)("suspect nodes", { timeout: LIMIT_MS }, () => {
+  const shared = shareCluster();
+
+  test("the DC pauses for 8 s: a resource that fails elsewhere is recovered meanwhile", async () => {
+    const cluster = shared();
+    const { dc, active } = await separateRoles(cluster);
+    const trial = await beginTrial(cluster);
+    await cluster.machine(dc).pauseDuring(async () => {
+      const pause = sleep(8_000);
+      await cluster.machine(active).must("kill $(cat /run/nginx.pid)");
+      await pause;
+      expect(trial.events({ type: "resource.started", resource: "server" })).toMatchObject([
+        { node: active },
+      ]);
+      expect(await dcNode(cluster, active)).not.toBe(dc);
+    });
+    await trial.recover();
+    expect(trial.switchedOff()).toEqual([]);
+    expect(trial.events({ type: "node.lost" })).toEqual([]);
+    expect(trial.events({ type: "resource.started" }).map(({ resource }) => resource)).toEqual([
+      "server",
+    ]);
+    expect(await trial.changedProcesses()).toEqual([`${active} nginx`]);
+    await cluster.machine(active).must("quorate resource cleanup server");
+  });
+
+  test("a frozen machine is shown as suspect, and fenced after the tolerance", async () => {
+    const cluster = shared();
+    const { dc, active } = await separateRoles(cluster);
+    const trial = await beginTrial(cluster);
+    const frozenAtMs = Date.now();
+    await cluster.machine(active).pauseDuring(async () => {
+      await expect
+        .poll(
+          async () => (await statusText(cluster.machine(dc))) + trial.switchedOff().join(),
+          EVENTUALLY,
+        )
+        .toMatch(new RegExp(`${active}.*suspect.*\\d+ s|${active}$`));
+      expect(trial.switchedOff()).toEqual([]);
+      expect(await activeNode(cluster, dc)).toBe(active);
+      await trial.waitFor({ type: "group.failover-completed" });
+    });
+    await trial.recover();
+    expect(trial.switchedOff()).toEqual([active]);
+    expect(lastPowerOffMs(cluster) - frozenAtMs).toBeGreaterThan(TOLERANCE_MS - LAST_HEARTBEAT_MS);
+  });
+
+  test("an announced pause may exceed the tolerance, until the announcement expires", async () => {
+    const cluster = shared();
+    const { dc, active } = await separateRoles(cluster);
+    const announcedLeftMs = async (): Promise<number | undefined> =>
+      (await cluster.status(dc)).nodes.find(({ name }) => name === active)?.expectedPauseLeftMs;
+    const trial = await beginTrial(cluster);
+    await cluster.machine(dc).must(`quorate node expect-pause ${active} --for 25s`);
+    expect(await announcedLeftMs()).toBeGreaterThan(0);
+    await cluster.machine(active).pauseDuring(() => sleep(BEYOND_TOLERANCE_MS));
+    expect(await trial.harm()).toEqual([]);
+    await expect.poll(announcedLeftMs, EVENTUALLY).toBeUndefined();
+  });
+
+  test("a change of pause-tolerance applies to the running cluster", async () => {
+    const cluster = shared();
+    const { dc, active } = await separateRoles(cluster);
+    const machine = cluster.machine(active);
+    await machine.must("quorate property set pause-tolerance=30s");
+    const longer = await beginTrial(cluster);
+    await machine.pauseDuring(() => sleep(BEYOND_TOLERANCE_MS));
+    expect(await longer.harm()).toEqual([]);
+
+    await machine.must("quorate property set pause-tolerance=2s");
+    const shorter = await beginTrial(cluster);
+    await machine.pauseDuring(() => sleep(TOLERANCE_MS - 2_000));
+    await shorter.waitFor({ type: "fencing.succeeded", node: active });
+    await cluster.machine(dc).must(`quorate property set pause-tolerance=${TOLERANCE_MS}ms`);
+    await shorter.recover();
+    expect(shorter.switchedOff()).toEqual([active]);
+  });
+});
+
+function lastPowerOffMs({ power }: ObservedCluster): number {
+  return power.commands.findLast(({ command }) => command === "off")?.atMs ?? Number.NaN;
+}
