@@ -44,12 +44,10 @@ describe.runIf(HAS_MACHINES)("suspect nodes", { timeout: LIMIT_MS }, () => {
     const trial = await beginTrial(cluster);
     const frozenAtMs = Date.now();
     await cluster.machine(active).pauseDuring(async () => {
-      await expect
-        .poll(
-          async () => (await statusText(cluster.machine(dc))) + trial.switchedOff().join(),
-          EVENTUALLY,
-        )
-        .toMatch(new RegExp(`${active}.*suspect.*\\d+ s|${active}$`));
+      await trial.waitFor({ type: "node.suspect", node: active });
+      expect(await statusText(cluster.machine(dc))).toMatch(
+        new RegExp(`Node ${active}: suspect\\n.* s left until it is declared lost`),
+      );
       expect(trial.switchedOff()).toEqual([]);
       expect(await activeNode(cluster, dc)).toBe(active);
       await trial.waitFor({ type: "group.failover-completed" });
