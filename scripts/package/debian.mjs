@@ -38,7 +38,8 @@ const DOCUMENTS = "usr/share/doc/quorate";
 const UNUSED = [
   /(?<!\.napi\.glibc|\/linux_\w+\/koffi)\.node$/,
   /\/koffi-linux-\w+\/musl_/,
-  /\/koffi\/(cnoke\.cjs|doc|lib|vendor\/node-[\w-]+\/(?!LICENSE)|src\/koffi\/src\/.*\.(cc|hh|inc|S|asm)$)/,
+  /\/koffi\/(cnoke\.cjs|doc|lib|vendor\/node-[\w-]+\/(?!LICENSE))/,
+  /\/koffi\/src\/koffi\/(CMakeLists\.txt|src\/(?!static\.c?js))/,
   /\/node-linux-\w+\/(include|share|CHANGELOG\.md|README\.md)/,
   /\/node-addon-api\/tools|\/download-prebuilds\.js$/,
   /\/node-gyp-build-optional-packages\/(bin|build-test|optional)\.js$/,
