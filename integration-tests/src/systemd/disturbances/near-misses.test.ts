@@ -1,0 +1,41 @@
+/** Near misses on real machines: their causes, the warning, and `quorate report`. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { describe, expect, test } from "vitest";
+import { HAS_MACHINES } from "../machines/bench.ts";
+import { blockPortsDuring } from "./disturb.ts";
+import { separateRoles } from "./roles.ts";
+import { LIMIT_MS, TOLERANCE_MS, shareCluster } from "./shared-cluster.ts";
+import { beginTrial } from "./trial.ts";
+
+const TYPE = "node.near-miss";
+const DURATION_MS = TOLERANCE_MS * 0.6;
+
+describe.runIf(HAS_MACHINES)("near misses", { timeout: LIMIT_MS }, () => {
+  const shared = shareCluster();
+
+  test("a long pause raises one warning unless it was announced, and is in the report", async () => {
+    const cluster = shared();
+    const { dc, active, spare } = await separateRoles(cluster);
+    const trial = await beginTrial(cluster);
+    await cluster.machine(dc).must(`quorate node expect-pause ${spare} --for 1min`);
+    await cluster.machine(spare).pauseDuring(() => sleep(DURATION_MS));
+    await trial.recover();
+    await cluster.machine(active).pauseDuring(() => sleep(DURATION_MS));
+    const warning = await trial.waitFor({ type: TYPE, node: active });
+    expect(Number(warning.data["durationMs"])).toBeGreaterThan(TOLERANCE_MS / 2);
+    expect(warning.data["cause"]).not.toBe("network"); // the machines share the host's pressure
+    expect(await trial.harm()).toEqual([]);
+    expect(trial.events({ type: TYPE })).toEqual([warning]);
+    const report = await cluster.machine(active).must(`quorate report /tmp/report.tgz >&2
+      tar --extract --to-stdout --wildcards --file /tmp/report.tgz '*/near-misses.txt'`);
+    expect(report).toMatch(new RegExp(`${active} did not run for \\d{4,} ms`));
+  });
+
+  test("a long network outage is attributed to the network", async () => {
+    const cluster = shared();
+    const trial = await beginTrial(cluster);
+    await blockPortsDuring([...cluster.machines.keys()], () => sleep(DURATION_MS));
+    const warning = await trial.waitFor({ type: TYPE });
+    expect(warning.data["cause"]).toBe("network");
+  });
+});
