@@ -1,6 +1,6 @@
 /**
  * `npm run sim -- --seeds N --start S [--jobs J] [--profile NAME] [--device FAULT] [--mutation
- * NAME] [--verbose]`: replays seeds. Exit code 0: every seed held; 1: a violation (its seed and
+ * NAME] [--pause-tolerance MS] [--verbose]`: replays seeds. Exit code 0: every seed held; 1: a violation (its seed and
  * what happened are printed); with --mutation the opposite. `npm run sim -- --mutations`: all
  * deliberate faults; exit code 0: each was found.
  */
@@ -34,6 +34,7 @@ const values = readToolOptions({
   jobs: { type: "string", default: "2" },
   profile: { type: "string" },
   device: { type: "string" },
+  "pause-tolerance": { type: "string" },
   mutation: { type: "string" },
   mutations: { type: "boolean", default: false },
   verbose: { type: "boolean", default: false },
@@ -48,6 +49,8 @@ const profile =
 const device = oneOf<DeviceFault>("--device", values.device, DEVICE_FAULTS);
 const wished = mutation === null ? {} : (faultOf(mutation).fencing ?? {});
 const fencing = device === null ? wished : { ...wished, fault: device };
+const tolerance = values["pause-tolerance"];
+const pauseToleranceMs = tolerance === undefined ? null : whole("--pause-tolerance", tolerance, 0);
 const startedMs = performance.now();
 process.exit(values.mutations ? await findAll() : await replay());
 
@@ -57,7 +60,7 @@ async function replay(): Promise<number> {
   const isFound = (): boolean => mutation !== null && failed.length > 0;
   function* orders(): Generator<ScenarioOptions, undefined> {
     for (let seed = start; seed < start + seeds && !isFound(); seed++)
-      yield { seed, mutation, profile, fencing };
+      yield { seed, mutation, profile, fencing, pauseToleranceMs };
     return undefined;
   }
   let done = 0;

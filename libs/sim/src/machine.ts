@@ -5,6 +5,7 @@ import type { Answer, Engine, PolicyLoop, RequestCommand } from "@quorate/policy
 import type { Agents } from "./daemons/agents.ts";
 import type { Process } from "./daemons/process.ts";
 import type { NodeDisk } from "./world/disk.ts";
+import type { MachineClock } from "./world/machine-clock.ts";
 
 export interface Machine {
   readonly name: NodeName;
@@ -14,6 +15,7 @@ export interface Machine {
   /** The fence device has let it in, in this life of the machine. */
   readonly isLetIn: boolean;
   readonly disk: NodeDisk;
+  readonly clock: MachineClock;
   readonly agents: Agents;
   /** What its services write there is in the notes of a failing seed. */
   readonly log: Log;
@@ -23,6 +25,8 @@ export interface Machine {
   readonly up: boolean;
   /** Its services run, and cannot do what they should. */
   readonly isHampered: boolean;
+  /** The machine is paused, or its services stand still: it sends no heartbeats. */
+  readonly isHeld: boolean;
   /** Of membership, the executor and the gateway. */
   readonly session: SessionId | null;
   /** Null while the policy-engine is down. */

@@ -8,8 +8,10 @@ import { Violation } from "./checks/violation.ts";
 import { Administrator } from "./trouble/administrator.ts";
 import { spoilOneConfig } from "./trouble/bad-config.ts";
 import { Clients } from "./trouble/clients.ts";
+import { disturb } from "./trouble/disturbances.ts";
 import { editOneList } from "./trouble/edited-list.ts";
 import type { Mutation } from "./trouble/mutation.ts";
+import { drawTolerance } from "./trouble/operator.ts";
 import { PROFILES, type Profile } from "./trouble/profile.ts";
 import { suffer } from "./trouble/trouble.ts";
 import { World } from "./world.ts";
@@ -39,10 +41,14 @@ export interface ScenarioOptions {
   readonly unfencing?: boolean;
   /** What is not given the seed draws. */
   readonly fencing?: FencingWish;
+  /** `pause-tolerance` at the start; 0: absent. Null: the seed draws it. */
+  readonly pauseToleranceMs?: number | null;
 }
 
 const FAULTS_MS = 30_000;
 const ADMINISTRATED_ONE_OF = 4;
+/** In these profiles some runs have devices that are monitored, or allow one login at a time. */
+const FRAIL_DEVICES: ReadonlySet<Profile> = new Set(["mixed", "pauses", "suspects"] as const);
 
 export function runScenario({
   seed,
@@ -50,11 +56,15 @@ export function runScenario({
   profile: wanted = null,
   unfencing = false,
   fencing = {},
+  pauseToleranceMs = null,
 }: ScenarioOptions): ScenarioResult {
   const shape = new Prng(seed ^ 0x5eed);
   const drawn = PROFILES[shape.below(PROFILES.length)]!;
   const profile = wanted ?? drawn;
   const nodes = 3 + 2 * shape.below(2);
+  const devicePrng = new Prng(seed ^ 0xde_71ce);
+  const isFrail = (): boolean => FRAIL_DEVICES.has(profile) && devicePrng.below(3) === 0;
+  const toleranceMs = pauseToleranceMs ?? drawTolerance(new Prng(seed ^ 0x70_1e7));
   const world = new World({
     seed,
     nodes,
@@ -64,12 +74,19 @@ export function runScenario({
     watchdogs: profile === "watchdog",
     fenceDevice: profile !== "watchdog" || new Prng(seed ^ 0xd06).below(3) === 0,
     plan: drawPlan(seed, nodes, unfencing ? "one" : fencing.layout),
+    pauseToleranceMs: toleranceMs,
+    monitoredDevices: isFrail(),
   });
+  const hasOneLogin = isFrail();
+  if (hasOneLogin) world.power.allowOneLogin();
   // That an outlet is on does not show whether the device has let the node in
   world.power.onlyFault = fencing.fault ?? (unfencing ? "drops" : null);
   const { layout, action } = world.power.plan;
   const devices = `fence devices: ${layout} (${action})`;
   world.note(`${world.names.length} nodes, ${world.groups} groups, faults: ${profile}, ${devices}`);
+  world.note(
+    `pause-tolerance: ${toleranceMs} ms, monitored devices: ${world.monitoredDevices}, one login: ${hasOneLogin}`,
+  );
   const result = (violation: string | null, restMs = 0): ScenarioResult => ({
     seed,
     profile,
@@ -87,6 +104,7 @@ export function runScenario({
     editOneList(world, seed);
     spoilOneConfig(world, seed);
     const administrator = employed(world, { seed, profile });
+    disturb(world, { seed, profile, lastsMs: FAULTS_MS });
     suffer(world, { profile, prng: shape, lastsMs: FAULTS_MS });
     administrator?.goHome();
     clients.stop();

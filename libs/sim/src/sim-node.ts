@@ -31,6 +31,7 @@ import { Watchdog } from "./daemons/watchdog.ts";
 import type { Machine } from "./machine.ts";
 import type { Surroundings } from "./surroundings.ts";
 import { NodeDisk } from "./world/disk.ts";
+import { type ClockPause, MachineClock } from "./world/machine-clock.ts";
 import { RecordDisk } from "./world/record-disk.ts";
 
 const PROGRESS_MS = 500;
@@ -51,6 +52,13 @@ interface Daemons {
   readonly gateway: SimGateway;
 }
 
+export interface Pause extends ClockPause {
+  /** Messages that the machine's buffers keep meanwhile. */
+  readonly buffered: number;
+  /** When it resumes, it reads those messages before its overdue timers fire. */
+  readonly readsFirst: boolean;
+}
+
 export class SimNode implements Machine {
   readonly name: NodeName;
   readonly #world: Surroundings;
@@ -60,7 +68,11 @@ export class SimNode implements Machine {
   #daemons: Daemons | null = null;
   #engine: PolicyEngine | null = null;
   #lives: Lives<SimLife> | null = null;
+  readonly clock: MachineClock;
   readonly agents: Agents;
+  /** The current pause. */
+  #pause: Pause | null = null;
+  #bufferedSinceMs: number | null = null;
   readonly #watchdog: Watchdog | null;
   /** What its services write there is in the notes of a failing seed. */
   readonly log: Log;
@@ -83,7 +95,8 @@ export class SimNode implements Machine {
     this.#world = world;
     this.listed = listed;
     this.#disk = new NodeDisk(this.#emptyStore());
-    this.agents = new Agents(world.queue, world.prng);
+    this.clock = new MachineClock(world.queue);
+    this.agents = new Agents(this.clock, world.prng);
     this.#watchdog = world.watchdogs ? new Watchdog(this, world) : null;
     const note: Log["info"] = (fields, message) => world.noteLog(name, fields, message);
     this.log = { debug: () => {}, info: note, warn: note, error: note };
@@ -147,8 +160,17 @@ export class SimNode implements Machine {
 
   /** Its services run, and cannot do what they should. */
   get isHampered(): boolean {
-    const { slowMs, isFull } = this.#disk;
-    return this.#processes.some((one) => one.standsStill) || slowMs > 0 || isFull;
+    const { slowMs, isFull, isStalled } = this.#disk;
+    return this.#processes.some((one) => one.standsStill) || slowMs > 0 || isFull || isStalled;
+  }
+
+  get isHeld(): boolean {
+    return this.clock.isPaused || this.#daemons?.process.standsStill === true;
+  }
+
+  /** While messages that waited during a pause are delivered: when that pause began. */
+  get bufferedSinceMs(): number | null {
+    return this.#bufferedSinceMs;
   }
 
   get #processes(): readonly Process[] {
@@ -157,8 +179,8 @@ export class SimNode implements Machine {
   }
 
   time(): Time {
-    const { nowMs, wallMs } = this.#world.time();
-    return { nowMs, wallMs: wallMs + this.clockSkewMs };
+    const { wallMs } = this.#world.time();
+    return { nowMs: this.clock.nowMs, wallMs: wallMs + this.clockSkewMs };
   }
 
   /** Somebody switches it on. */
@@ -190,6 +212,9 @@ export class SimNode implements Machine {
     this.#watchdog?.losePower();
     this.#disk.log.losePower();
     this.agents.clear();
+    this.#pause = null;
+    this.clock.reset();
+    this.#world.network.release(this.name);
   }
 
   /** kill -9 of all daemons. */
@@ -209,9 +234,10 @@ export class SimNode implements Machine {
   /** Starts the daemons again. */
   start(): void {
     if (!this.powered || this.#daemons !== null) return;
+    if (this.clock.isPaused) return this.clock.whenRunning(() => this.start());
     const world = this.#world;
     if (this.hasBadConfig && world.mutated("bad-config-ends-service")) return;
-    const process = new Process(world.queue);
+    const process = new Process(this.clock);
     this.#session = `session-${this.name}-${world.nextNumber()}`;
     const node = { node: this, world, process };
     const onReport = (report: MembershipReport): void => this.#tellReport(report);
@@ -249,6 +275,35 @@ export class SimNode implements Machine {
     });
   }
 
+  /** The whole machine stops, with its agents and its disk. A paused machine can lose power. */
+  pause(given: Pause): void {
+    if (!this.powered || this.#pause !== null) return;
+    const { queue, network } = this.#world;
+    const pause = { ...given };
+    const { lastsMs, stopsClock, buffered } = pause;
+    const how = `its clock ${stopsClock ? "stops" : "runs"}, ${buffered} messages can wait`;
+    this.#world.note(`${this.name} is paused for ${lastsMs} ms: ${how}`);
+    const beganAtMs = queue.nowMs;
+    this.#pause = pause;
+    this.clock.pause(pause);
+    network.hold(this.name, buffered);
+    queue.after(lastsMs, () => void (this.#pause === pause && this.#resume(pause, beganAtMs)));
+  }
+
+  #resume({ lastsMs, stopsClock, readsFirst }: Pause, beganAtMs: number): void {
+    this.#world.note(`${this.name} resumes`);
+    this.#pause = null;
+    if (stopsClock) this.clockSkewMs -= lastsMs;
+    const held = this.#world.network.release(this.name);
+    const read = (): void => {
+      this.#bufferedSinceMs = beganAtMs;
+      for (const deliver of held) deliver();
+      this.#bufferedSinceMs = null;
+    };
+    this.clock.resume(readsFirst ? read : () => {});
+    if (!readsFirst) read();
+  }
+
   /** Another disk is built in while the machine has no power. Gives the one that was there. */
   swapDisk(disk: NodeDisk = new NodeDisk(this.#emptyStore())): NodeDisk {
     const before = this.#disk;
@@ -265,7 +320,9 @@ export class SimNode implements Machine {
   emptyStore(): void {
     this.#endEngine();
     this.#disk.log = this.#emptyStore();
-    if (this.#daemons !== null) this.#startEngine(this.#daemons.process);
+    this.clock.whenRunning(() => {
+      if (this.#daemons !== null && this.#lives === null) this.#startEngine(this.#daemons.process);
+    });
   }
 
   /** A resource dies by itself, and no daemon is told. */

@@ -1,6 +1,6 @@
 /** What a machine and its services find around them: the simulated world as they see it. */
 import type { LogFields, NodeName, Prng, Time } from "@quorate/core";
-import type { ExecutorReply, ExecutorReport } from "@quorate/executor";
+import type { ExecutorReply, ExecutorReport, Operation } from "@quorate/executor";
 import type { FenceRequest } from "@quorate/fencing-gateway";
 import type { MembershipEffect } from "@quorate/membership";
 import type {
@@ -13,9 +13,11 @@ import type { Audience } from "./checks/audience.ts";
 import type { Checker } from "./checks/checker.ts";
 import type { HeardNodes } from "./checks/heard-nodes.ts";
 import type { Promises } from "./checks/promises.ts";
+import type { Tolerance } from "./checks/tolerance.ts";
 import type { Mutation } from "./trouble/mutation.ts";
 import type { EventQueue } from "./world/event-queue.ts";
 import type { NaiveGateway } from "./world/naive-gateway.ts";
+import type { Network } from "./world/network.ts";
 import type { FenceDevices } from "./world/power.ts";
 
 export interface Surroundings {
@@ -40,6 +42,7 @@ export interface Surroundings {
   readonly checker: Checker;
   readonly promises: Promises;
   readonly heard: HeardNodes;
+  readonly tolerance: Tolerance;
   /** Called the moment a node becomes leader, before anything it sends then is on its way. */
   readonly onLeader: (node: NodeName) => void;
   note(text: string): void;
@@ -58,11 +61,12 @@ export interface Surroundings {
   /** In thousandths: what feeds a watchdog is held up between its decision and the device. */
   readonly heldUp: number;
   /** An exit code that an agent gives instead of working; null: it works. */
-  agentFault(task: string): number | null;
+  agentFault(operation: Operation): number | null;
   /** A watchdog was not fed: the machine boots again. */
   resetByWatchdog(name: NodeName): void;
 
   // The network
+  readonly network: Network;
   sendBeat(from: NodeName, effect: Extract<MembershipEffect, { kind: "sendBeat" }>): void;
   sendPacket(from: NodeName, to: NodeName, packet: Packet): void;
   sendReport(from: NodeName, to: NodeName, report: ExecutorReport): void;

@@ -6,7 +6,7 @@ import type {
   SnapshotLimits,
 } from "@quorate/policy-engine";
 import { type BootId, type LogFields, type NodeName, Prng, type Time } from "@quorate/core";
-import type { ExecutorReply, ExecutorReport, ExecutorRequest } from "@quorate/executor";
+import type { ExecutorReply, ExecutorReport, ExecutorRequest, Operation } from "@quorate/executor";
 import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
 import type { Beat, MembershipEffect } from "@quorate/membership";
 import { Audience } from "./checks/audience.ts";
@@ -14,6 +14,7 @@ import { Checker, WALL_START_MS } from "./checks/checker.ts";
 import { Health } from "./checks/health.ts";
 import { HeardNodes } from "./checks/heard-nodes.ts";
 import { Promises } from "./checks/promises.ts";
+import { Tolerance } from "./checks/tolerance.ts";
 import { Violation } from "./checks/violation.ts";
 import { SimNode } from "./sim-node.ts";
 import type { Surroundings } from "./surroundings.ts";
@@ -31,6 +32,10 @@ const BOOT_MS = { least: 500, more: 6_000 };
 const STORM = 1_000;
 /** The gateway's request is given up this long after its own budget. */
 const FENCE_SLACK_MS = 1_000;
+const VERBS: Partial<Record<FenceRequest["action"], string>> = {
+  on: "switch on",
+  status: "status of",
+};
 
 export interface WorldOptions {
   readonly seed: number;
@@ -47,6 +52,10 @@ export interface WorldOptions {
   readonly fenceDevice?: boolean;
   /** Default: one fence device for all, which every node reaches. */
   readonly plan?: DevicePlan;
+  /** `pause-tolerance` in the first CIB. Default: 0, the property is absent. */
+  readonly pauseToleranceMs?: number;
+  /** The primitives of the fence devices fail while their device does. Default: no. */
+  readonly monitoredDevices?: boolean;
 }
 
 export class World implements Surroundings {
@@ -65,6 +74,7 @@ export class World implements Surroundings {
   readonly promises: Promises;
   readonly checker: Checker;
   readonly heard: HeardNodes;
+  readonly tolerance: Tolerance;
   readonly audience: Audience;
   readonly cibText: string;
   readonly witnesses: readonly NodeName[];
@@ -74,6 +84,7 @@ export class World implements Surroundings {
   readonly comparedEvery: number;
   readonly groups: number;
   readonly watchdogs: boolean;
+  readonly monitoredDevices: boolean;
   /** Each is written when somebody reads it: most runs do not fail. */
   #notes: (() => string)[] = [];
   /** In thousandths: an agent's start or stop fails. */
@@ -119,7 +130,10 @@ export class World implements Surroundings {
     const withoutTopology = this.mutated("one-supply-is-enough");
     const { fenceDevice = true, edit = (cib) => cib } = options;
     const shape = { nodes: founders, groups, plan: devices, withoutTopology };
-    this.cibText = edit(simulatedCib({ ...shape, watchdogs, fenceDevice }));
+    const { pauseToleranceMs = 0, monitoredDevices = false } = options;
+    this.monitoredDevices = monitoredDevices;
+    const features = { watchdogs, fenceDevice, pauseToleranceMs, monitoredDevices };
+    this.cibText = edit(simulatedCib({ ...shape, ...features }));
     this.network = new Network(this.queue, this.prng);
     this.nodes = new Map(this.names.map((name) => [name, new SimNode(name, this, this.names)]));
     const health = new Health(this);
@@ -146,6 +160,7 @@ export class World implements Surroundings {
       prng: this.prng,
       plan: devices,
       inService: () => this.names,
+      isFencing: (gateway, target) => this.nodes.get(gateway)!.disk.isFencing(target),
       machines: {
         life: (name) => {
           const node = this.nodes.get(name);
@@ -159,7 +174,13 @@ export class World implements Surroundings {
     const mutated = (fault: Mutation): boolean => this.mutated(fault);
     this.gateways = new NaiveGateway({ devices: this.power, mutated });
     this.promises = new Promises(this);
+    this.tolerance = new Tolerance(this);
     this.checker.needsLettingIn = this.cibText.includes(`value="unfencing"`);
+  }
+
+  /** `pause-tolerance` now; while it is being changed, the lowest value that any node has. */
+  get pauseToleranceMs(): number {
+    return this.tolerance.silences.toleranceMs.least;
   }
 
   /** A new machine, which is off. The others do not know of it. */
@@ -245,7 +266,10 @@ export class World implements Surroundings {
   }
 
   /** An exit code that an agent gives instead of working; null: it works. */
-  agentFault(task: string): number | null {
+  agentFault({ task, agent, resource, intervalMs }: Operation): number | null {
+    const asksDevice = agent.class === "stonith" && (task === "start" || intervalMs > 0);
+    const [device = ""] = resource.split(":");
+    if (asksDevice && this.monitoredDevices && this.power.failsMonitor(device)) return 1;
     if (task === "stop" && this.stopsFail) return 1;
     return task === "start" && this.prng.below(1_000) < this.agentFaults ? 1 : null;
   }
@@ -296,7 +320,9 @@ export class World implements Surroundings {
       this.checker.commanded(node, request, engine.replica);
       this.promises.commanded(request, engine.replica);
     }
-    const deliver = (): void =>
+    const sent = { request, sentAtMs: this.queue.nowMs, isPromised: this.pauseToleranceMs > 0 };
+    const deliver = (): void => {
+      this.tolerance.starts.arrived(node, { ...sent, pausedAtMs: target.bufferedSinceMs });
       target.onExecutorRequest(request, (reply) => {
         const passedBy =
           request.kind === "execute" &&
@@ -306,6 +332,7 @@ export class World implements Surroundings {
         if (passedBy) target.forceRun(request.operation, request.authority);
         this.network.send(node, from, () => onReply(reply), "command");
       });
+    };
     this.network.send(from, node, deliver, "command");
   }
 
@@ -316,13 +343,14 @@ export class World implements Surroundings {
     { onReply, onSilence }: GatewayAnswer,
   ): void {
     const gateway = this.mutated("one-gateway") ? this.#firstGateway(asked, request) : asked;
-    const { engine } = this.nodes.get(from)!;
+    const { engine, engineSession, clock } = this.nodes.get(from)!;
     if (engine !== null) this.promises.asked(request, engine.replica);
+    this.tolerance.queries.asked(engineSession ?? from, request, this.queue.nowMs);
     let answered = false;
     const answer = (reply: FenceReply | null): void => {
       if (answered) return;
       answered = true;
-      const what = request.action === "on" ? "switch on" : "fence";
+      const what = VERBS[request.action] ?? "fence";
       this.note(
         `${what} ${request.target ?? ""} via ${gateway}: ${reply?.outcome ?? "unknown"} (${reply?.detail ?? "no answer"})`,
       );
@@ -338,7 +366,7 @@ export class World implements Surroundings {
           this.network.send(gateway, from, () => answer(reply), "command"),
         );
     this.network.send(from, gateway, deliver, "command");
-    this.queue.after(request.timeoutMs + FENCE_SLACK_MS, () => answer(null));
+    clock.after(request.timeoutMs + FENCE_SLACK_MS, () => answer(null));
   }
 
   #firstGateway(asked: NodeName, { fenceId }: FenceRequest): NodeName {
@@ -352,7 +380,8 @@ export class World implements Surroundings {
   #checkFenced({ action, target, targetBootId }: FenceRequest, reply: FenceReply): void {
     const node = target === null ? undefined : this.nodes.get(target);
     const { device, outcome } = reply;
-    if (node === undefined || device === null || outcome !== "succeeded" || action === "on") return;
+    if (node === undefined || device === null || outcome !== "succeeded") return;
+    if (action === "on" || action === "status") return;
     if (this.mutated("fence-timeout-is-success") || this.power.isOff(device, node.name)) return;
     if (!this.power.liedAbout(targetBootId, [device])) this.checker.fenced(node, targetBootId);
   }

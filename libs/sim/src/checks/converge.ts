@@ -122,6 +122,18 @@ function transitions(world: World): number {
   return Math.max(0, ...known);
 }
 
+/** A monitored device that has failed must come back without an operator's cleanup. */
+function stoppedDevice({ monitoredDevices, power, names, nodes }: World): string | null {
+  if (!monitoredDevices) return null;
+  const running = names.flatMap((name) => [...nodes.get(name)!.active]);
+  const stopped = power.plan.devices.find(
+    ({ id, unreachedFrom }) =>
+      names.some((name) => !unreachedFrom.has(name)) &&
+      !running.some((resource) => resource.split(":")[0] === id),
+  );
+  return stopped?.id ?? null;
+}
+
 /** What is not as it should be; "" when all is. */
 function unrest({ world, history }: Healed): string {
   for (let group = 0; group < world.groups; group++) {
@@ -130,6 +142,8 @@ function unrest({ world, history }: Healed): string {
       if (on.length !== 1) return `g${group}-${part} runs on ${on.length} nodes`;
     }
   }
+  const stopped = stoppedDevice(world);
+  if (stopped !== null) return `fence device ${stopped} runs nowhere`;
   const engines = world.names.map((name) => world.nodes.get(name)!.engine);
   const [first = null] = engines;
   if (first === null) return `the policy-engine of ${world.names[0]} is down`;

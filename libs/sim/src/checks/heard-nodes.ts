@@ -39,8 +39,8 @@ export class HeardNodes {
   }
 
   reported({ peers }: MembershipReport): void {
-    const { cut, faults } = this.#network;
-    const isCalm = cut.size === 0 && faults.message === CALM && faults.command === CALM;
+    const { isWhole, faults } = this.#network;
+    const isCalm = isWhole && faults.message === CALM && faults.command === CALM;
     if (!isCalm || this.#nodes().some(({ isHampered }) => isHampered))
       this.#troubledAtMs = this.#now();
     for (const { bootId, session } of peers) {

@@ -97,7 +97,7 @@ export class Promises {
   get #isCalm(): boolean {
     const { network, nodes } = this.#world;
     const isHampered = [...nodes.values()].some((node) => node.isHampered);
-    return network.isCalm && network.cut.size === 0 && !isHampered;
+    return network.isCalm && network.isWhole && !isHampered;
   }
 }
 

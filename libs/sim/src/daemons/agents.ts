@@ -4,7 +4,7 @@
  */
 import type { Prng } from "@quorate/core";
 import type { Operation } from "@quorate/executor";
-import type { EventQueue } from "../world/event-queue.ts";
+import type { MachineClock } from "../world/machine-clock.ts";
 
 /** One run of an agent. `key` names it over all lives of the executor. */
 export interface AgentRun {
@@ -16,7 +16,7 @@ export interface AgentRun {
 const SLOW_MS = 4_500;
 
 export class Agents {
-  readonly #queue: EventQueue;
+  readonly #clock: MachineClock;
   readonly #prng: Prng;
   /** Resources that run: the truth, whatever anybody believes. */
   readonly active: Set<string> = new Set();
@@ -25,8 +25,8 @@ export class Agents {
   /** Runs that have not ended, by resource. */
   readonly #running = new Map<string, string>();
 
-  constructor(queue: EventQueue, prng: Prng) {
-    this.#queue = queue;
+  constructor(clock: MachineClock, prng: Prng) {
+    this.#clock = clock;
     this.#prng = prng;
   }
 
@@ -47,7 +47,7 @@ export class Agents {
     const { resource, task } = operation;
     this.#running.set(resource, key);
     const isSlow = this.slow > 0 && this.#prng.below(1_000) < this.slow;
-    this.#queue.after(5 + this.#prng.below(isSlow ? SLOW_MS : 60), () => {
+    this.#clock.afterWork(5 + this.#prng.below(isSlow ? SLOW_MS : 60), () => {
       if (this.#running.get(resource) !== key) return; // killed, or the power went: nothing of it came to pass
       this.#running.delete(resource);
       done(fault() ?? this.#work(resource, task));

@@ -92,9 +92,10 @@ function agentsOf({ node, world, process, losesInput }: AgentParts): AgentPort {
     run(request, { onSpawned, onEnded }) {
       const { callId, session, operation } = request;
       world.checker.spawned(node, request);
+      world.tolerance.spawned(node, operation);
       const key = `${session}/${callId}`;
       process.after(0, () => onSpawned(callId, "1"));
-      const fault = (): number | null => world.agentFault(operation.task);
+      const fault = (): number | null => world.agentFault(operation);
       agents.run({ key, operation }, fault, (rc) => {
         world.checker.activity();
         process.do(() => {

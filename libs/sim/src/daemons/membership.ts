@@ -42,7 +42,7 @@ export function startMembership({
   const core = createMembership(
     { ...config, ...times, clusterId: "sim", links: [...LINKS], spareLinks: ["nats"] },
     self,
-    world.queue.nowMs,
+    node.clock.nowMs,
   );
   const isReached = ({ link, to }: SendBeat): boolean => link === "nats" || listed.includes(to);
   const loop = new MembershipLoop(

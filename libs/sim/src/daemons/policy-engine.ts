@@ -34,7 +34,7 @@ import { EMPTY_CIB } from "../world/cluster-cib.ts";
 import { codec, decode } from "../world/codec.ts";
 import { Process } from "./process.ts";
 import { restoreNodes, withRosterOf } from "./voters-from-list.ts";
-import { Writer } from "./writer.ts";
+import { Writer, afterSync } from "./writer.ts";
 
 const TICK_MS = 50;
 /** What arrives within one turn of a real event loop goes into one step. */
@@ -65,7 +65,7 @@ export class PolicyEngine {
     const { node, world } = host;
     this.#host = host;
     this.session = `engine-${node.name}-${world.nextNumber()}`;
-    this.process = new Process(world.queue);
+    this.process = new Process(node.clock);
     this.#writer = new Writer(this.process, node.disk, world.prng);
     this.#store = node.disk.log.open(
       (batch, written) => this.#write(batch, written),
@@ -236,7 +236,7 @@ export class PolicyEngine {
   #writeRoster(roster: Parameters<RosterKeeper["tell"]>[0], written: Written): void {
     const { node, world } = this.#host;
     const { disk } = node;
-    this.process.after(disk.syncMs(world.prng), () => {
+    afterSync({ process: this.process, disk, prng: world.prng }, () => {
       if (!disk.isFull) disk.log.roster = roster;
       written(disk.isFull ? new Error("the disk is full") : null);
     });
@@ -260,6 +260,7 @@ export class PolicyEngine {
       encode: (command) => {
         world.heard.proposed(node.name, command, this.running.replica);
         world.checker.proposed(command);
+        world.tolerance.proposed(command);
         return codec.encode(command);
       },
       decode: (bytes) => this.#observe(bytes),
@@ -284,6 +285,7 @@ export class PolicyEngine {
     const index: LogIndex = replica.applied + 1;
     const { term } = raftStatus;
     world.checker.applying(node.name, { index, term, command, text, replica });
+    world.tolerance.applying(command, text);
     return command;
   }
 

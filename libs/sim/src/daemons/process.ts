@@ -4,20 +4,20 @@
  * happened.
  */
 import type { Prng, Time, Timers } from "@quorate/core";
-import type { EventQueue } from "../world/event-queue.ts";
+import type { MachineClock } from "../world/machine-clock.ts";
 
 /** Messages that the buffers hold for a process that stands still. More are lost. */
 const BACKLOG_MAX = 2_000;
 
 export class Process {
-  readonly #queue: EventQueue;
+  readonly #clock: MachineClock;
   #isAlive = true;
   /** What is due, in order; null while it runs. */
   #due: (() => void)[] | null = null;
   #messages = 0;
 
-  constructor(queue: EventQueue) {
-    this.#queue = queue;
+  constructor(clock: MachineClock) {
+    this.#clock = clock;
   }
 
   get isAlive(): boolean {
@@ -25,11 +25,11 @@ export class Process {
   }
 
   get standsStill(): boolean {
-    return this.#due !== null;
+    return this.#due !== null || this.#clock.isPaused;
   }
 
   after(delayMs: number, act: () => void): void {
-    this.#queue.after(delayMs, () => this.do(act));
+    this.#clock.after(delayMs, () => this.do(act));
   }
 
   /**
@@ -60,7 +60,8 @@ export class Process {
 
   do(act: () => void): void {
     if (!this.#isAlive) return;
-    if (this.#due === null) act();
+    if (this.#clock.isPaused) this.#clock.whenRunning(() => this.do(act));
+    else if (this.#due === null) act();
     else this.#due.push(act);
   }
 

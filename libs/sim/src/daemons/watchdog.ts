@@ -1,6 +1,7 @@
 /**
  * The watchdog of a simulated machine, and the loop of the service that feeds it. The device goes
- * on counting when the process is gone, stands still, or writes too late.
+ * on counting when the process is gone, stands still, or writes too late, and while the machine is
+ * paused: a watchdog that is paused with its machine proves nothing.
  */
 import { type PolicyLoop, answerWatchdog } from "@quorate/policy-engine";
 import { WatchdogLoop, type WatchdogPorts, resetsWithinMs } from "@quorate/fencing-gateway";
@@ -37,7 +38,7 @@ export class Watchdog {
   }
 
   start(): void {
-    const process = new Process(this.#world.queue);
+    const process = new Process(this.#node.clock);
     this.#process = process;
     const { prng } = this.#world;
     const session = `watchdog-${this.#world.nextNumber()}`;

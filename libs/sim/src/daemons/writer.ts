@@ -11,6 +11,14 @@ interface Write {
   readonly written: Written;
 }
 
+/** Calls `complete` when a write that begins now would be synced. */
+export function afterSync(
+  { process, disk, prng }: { process: Process; disk: NodeDisk; prng: Prng },
+  complete: () => void,
+): void {
+  process.after(disk.syncMs(prng), () => disk.whenResponsive(() => process.do(complete)));
+}
+
 export class Writer {
   readonly #process: Process;
   readonly #disk: NodeDisk;
@@ -40,7 +48,7 @@ export class Writer {
   }
 
   #begin(): void {
-    this.#process.after(this.#disk.syncMs(this.#prng), () => {
+    afterSync({ process: this.#process, disk: this.#disk, prng: this.#prng }, () => {
       const write = this.#writes.shift();
       if (write === undefined) return;
       const failure = write.apply();

@@ -11,7 +11,9 @@
  * copies of disks come back. `disks`: writes take seconds, or fail. `watchdog`: nodes must be
  * fenced, and most of the time only their watchdogs can do it. `clocks`: nodes stand still for
  * longer than anybody waits for them, and their wall clocks jump. `mail`: nobody can be told of
- * events, and who is to tell them changes.
+ * events, and who is to tell them changes. `pauses`: whole machines pause. `stalls`: no write
+ * completes for many seconds. `outage`: the whole network is down. `suspects`: machines freeze or
+ * lose power, and the status that their fence devices report may be slow or wrong.
  */
 export const PROFILES = [
   "mixed",
@@ -30,6 +32,10 @@ export const PROFILES = [
   "clocks",
   "mail",
   "watchdog",
+  "pauses",
+  "stalls",
+  "outage",
+  "suspects",
 ] as const;
 
 export type Profile = (typeof PROFILES)[number];

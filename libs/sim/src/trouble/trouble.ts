@@ -90,6 +90,12 @@ function begin(
       times(1 + prng.below(2), () => cutOff(trouble, anyNode(trouble), 3_000 + prng.below(12_000)));
       times(prng.below(2), () => isolate(trouble, anyNode(trouble), 1_000 + prng.below(14_000)));
       return times(prng.below(3), () => strike(trouble));
+    case "pauses":
+    case "stalls":
+    case "outage":
+    case "suspects":
+      // Their own faults are in disturbances.ts
+      return times(prng.below(4) === 0 ? 1 : 0, () => strike(trouble));
     case "path":
       times(1, () => breakPath(trouble));
       return times(prng.below(3), () => loseAgents(trouble));
@@ -109,6 +115,7 @@ function heal(world: World): void {
     node.slowAgents = 0;
     node.disk.slowMs = 0;
     node.disk.isFull = false;
+    node.disk.endStalls();
     node.clockSkewMs = 0;
   }
 }

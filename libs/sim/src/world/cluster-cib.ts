@@ -16,6 +16,21 @@ export interface SimulatedCibOptions {
   readonly watchdogs?: boolean;
   /** Default: there is at least one. */
   readonly fenceDevice?: boolean;
+  /** Default: 0, the property is absent. */
+  readonly pauseToleranceMs?: number;
+  /** The devices have a monitor, and their failures do not expire. Default: no. */
+  readonly monitoredDevices?: boolean;
+}
+
+export const OPTIONS_SET = "cib-bootstrap-options";
+
+export function toleranceXml(toleranceMs: number): string {
+  return `<nvpair id="o6" name="pause-tolerance" value="${toleranceMs}ms"/>`;
+}
+
+/** The constraint that says where a group prefers to run. */
+export function homeXml(group: number, node: NodeName): string {
+  return `<rsc_location id="home-g${group}" rsc="g${group}" node="${node}" score="100"/>`;
 }
 
 export function simulatedCib({
@@ -25,25 +40,28 @@ export function simulatedCib({
   withoutTopology = false,
   watchdogs = false,
   fenceDevice = true,
+  pauseToleranceMs = 0,
+  monitoredDevices = false,
 }: SimulatedCibOptions): string {
   const numbers = Array.from({ length: groups }, (_, group) => group);
   const primitive = (id: string): string =>
     `<primitive id="${id}" class="ocf" provider="quorate" type="Simulated"><operations><op id="${id}-monitor" name="monitor" interval="2s" timeout="5s"/><op id="${id}-start" name="start" interval="0" timeout="5s"/><op id="${id}-stop" name="stop" interval="0" timeout="5s"/></operations></primitive>`;
   const group = (n: number): string =>
     `<group id="g${n}">${primitive(`g${n}-ip`)}${primitive(`g${n}-fs`)}</group>`;
-  const home = (n: number): string =>
-    `<rsc_location id="home-g${n}" rsc="g${n}" node="${nodes[n % nodes.length]!}" score="100"/>`;
+  const home = (n: number): string => homeXml(n, nodes[n % nodes.length]!);
+  const tolerance = pauseToleranceMs === 0 ? "" : toleranceXml(pauseToleranceMs);
   const watchdog = watchdogs ? '<nvpair id="o5" name="stonith-watchdog-timeout" value="-1"/>' : "";
   const topology = withoutTopology ? "" : topologyXml(plan);
-  return `<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9"><configuration><crm_config><cluster_property_set id="cib-bootstrap-options"><nvpair id="o1" name="stonith-enabled" value="true"/><nvpair id="o2" name="stonith-action" value="${plan.action}"/><nvpair id="o3" name="placement-strategy" value="balanced"/><nvpair id="o4" name="stonith-timeout" value="5s"/>${watchdog}</cluster_property_set><cluster_property_set id="clients"/></crm_config><nodes/><resources>${numbers.map(group).join("")}${fenceDevice ? devicesXml(plan) : ""}</resources><constraints>${numbers.map(home).join("")}${plan.devices.map(placesXml).join("")}</constraints>${topology}<rsc_defaults><meta_attributes id="d1"><nvpair id="d2" name="resource-stickiness" value="10"/><nvpair id="d3" name="failure-timeout" value="10s"/></meta_attributes></rsc_defaults></configuration><status/></cib>`;
+  return `<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9"><configuration><crm_config><cluster_property_set id="${OPTIONS_SET}"><nvpair id="o1" name="stonith-enabled" value="true"/><nvpair id="o2" name="stonith-action" value="${plan.action}"/><nvpair id="o3" name="placement-strategy" value="balanced"/><nvpair id="o4" name="stonith-timeout" value="5s"/>${watchdog}${tolerance}</cluster_property_set><cluster_property_set id="clients"/></crm_config><nodes/><resources>${numbers.map(group).join("")}${fenceDevice ? devicesXml(plan, monitoredDevices) : ""}</resources><constraints>${numbers.map(home).join("")}${plan.devices.map(placesXml).join("")}</constraints>${topology}<rsc_defaults><meta_attributes id="d1"><nvpair id="d2" name="resource-stickiness" value="10"/><nvpair id="d3" name="failure-timeout" value="10s"/></meta_attributes></rsc_defaults></configuration><status/></cib>`;
 }
 
 /** One for all is started on every node; of several each is started once. */
-function devicesXml({ layout, devices }: DevicePlan): string {
+function devicesXml({ layout, devices }: DevicePlan, isMonitored: boolean): string {
   const all = devices.map(({ id, feeds }) => {
     const hosts = `<nvpair id="${id}-hosts" name="pcmk_host_list" value="${feeds.join(" ")}"/>`;
     const parameters = `<instance_attributes id="${id}-parameters">${hosts}</instance_attributes>`;
-    return `<primitive id="${id}" class="stonith" type="fence_simulated">${parameters}</primitive>`;
+    const monitor = `<meta_attributes id="${id}-failures"><nvpair id="${id}-kept" name="failure-timeout" value="0"/></meta_attributes><operations><op id="${id}-monitor" name="monitor" interval="3s" timeout="5s"/></operations>`;
+    return `<primitive id="${id}" class="stonith" type="fence_simulated">${parameters}${isMonitored ? monitor : ""}</primitive>`;
   });
   return layout === "one" ? `<clone id="fencing">${all.join("")}</clone>` : all.join("");
 }

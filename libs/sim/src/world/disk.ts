@@ -2,7 +2,7 @@
  * The disk of one node: what survives. A write that was not synced when the power went is there or
  * is not. Each service has a store of its own on it.
  */
-import type { Prng } from "@quorate/core";
+import type { NodeName, Prng } from "@quorate/core";
 import type { StoredRecord } from "@quorate/executor";
 import type { LedgerEntry, StoredFencing } from "@quorate/fencing-gateway";
 import type { RecordDisk } from "./record-disk.ts";
@@ -16,6 +16,10 @@ export class NodeDisk {
   slowMs = 0;
   /** The policy-engine has used up what it had set aside: its writes fail. */
   isFull = false;
+  /** Stalls that have begun and not ended. */
+  readonly #stalls = new Set<object>();
+  /** Writes that wait for the end of the stalls. */
+  readonly #waiting: (() => void)[] = [];
 
   constructor(log: RecordDisk) {
     this.log = log;
@@ -29,10 +33,42 @@ export class NodeDisk {
     return copy;
   }
 
+  get isStalled(): boolean {
+    return this.#stalls.size > 0;
+  }
+
+  /** No write completes until the returned function is called. */
+  stall(): () => void {
+    const stall = {};
+    this.#stalls.add(stall);
+    return () => {
+      this.#stalls.delete(stall);
+      if (!this.isStalled) this.endStalls();
+    };
+  }
+
+  endStalls(): void {
+    this.#stalls.clear();
+    for (const complete of this.#waiting.splice(0)) complete();
+  }
+
+  whenResponsive(complete: () => void): void {
+    if (this.isStalled) this.#waiting.push(complete);
+    else complete();
+  }
+
   /** How long a write takes until it is synced. */
   syncMs(prng: Prng): number {
     if (this.slowMs > 0 && prng.below(3) === 0) return 1 + prng.below(this.slowMs);
     return prng.below(40) === 0 ? 20 + prng.below(60) : 0.5 + prng.below(30) / 10;
+  }
+
+  /** The gateway's ledger has an unfinished attempt to switch this node. */
+  isFencing(node: NodeName): boolean {
+    return this.fencing.ledger.some(({ target, action, reply, powerOn }) => {
+      const isRebooting = action === "reboot" && reply?.outcome === "succeeded" && powerOn === null;
+      return target === node && action !== "status" && (reply === null || isRebooting);
+    });
   }
 
   saveExecutor(records: readonly StoredRecord[]): void {

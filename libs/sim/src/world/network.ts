@@ -26,6 +26,11 @@ export class Network {
   readonly faults: Record<Traffic, NetworkFaults> = { message: CALM, command: CALM };
   /** Directed pairs `from>to` that are cut. */
   readonly cut: Set<string> = new Set();
+  /** Nodes whose switch port is down. */
+  readonly #dark = new Set<NodeName>();
+  #outageMs = 0;
+  /** Receive buffers of paused machines. */
+  readonly #buffers = new Map<NodeName, { readonly room: number; readonly held: (() => void)[] }>();
 
   constructor(queue: EventQueue, prng: Prng) {
     this.#queue = queue;
@@ -50,7 +55,40 @@ export class Network {
     return this.faults.message === CALM && this.faults.command === CALM;
   }
 
+  /** Every node reaches every other node. */
+  get isWhole(): boolean {
+    return this.cut.size === 0 && this.#dark.size === 0;
+  }
+
+  /** For how long the current total outage keeps all ports down; 0 once the last one is back. */
+  get outageMs(): number {
+    return this.#dark.size === 0 ? 0 : this.#outageMs;
+  }
+
+  /** All ports go down. Each comes back after `lastsMs` and its own further delay. */
+  beginOutage(lastsMs: number, ports: ReadonlyMap<NodeName, number>): void {
+    this.#outageMs = lastsMs;
+    for (const [node, delayMs] of ports) {
+      this.#dark.add(node);
+      this.#queue.after(lastsMs + delayMs, () => this.#dark.delete(node));
+    }
+  }
+
+  /** Keeps up to `room` messages that arrive for the node, and drops the rest. */
+  hold(node: NodeName, room: number): void {
+    this.#buffers.set(node, { room, held: [] });
+  }
+
+  /** Ends `hold`. Returns the deliveries that waited, in order. */
+  release(node: NodeName): readonly (() => void)[] {
+    const held = this.#buffers.get(node)?.held ?? [];
+    this.#buffers.delete(node);
+    return held;
+  }
+
   isCut(from: NodeName, to: NodeName): boolean {
+    const dark = this.#dark;
+    if (dark.size > 0 && from !== to && (dark.has(from) || dark.has(to))) return true;
     return this.cut.size > 0 && this.cut.has(`${from}>${to}`);
   }
 
@@ -62,6 +100,7 @@ export class Network {
 
   heal(): void {
     this.cut.clear();
+    this.#dark.clear();
     this.faults.message = CALM;
     this.faults.command = CALM;
   }
@@ -73,7 +112,10 @@ export class Network {
   ): void {
     if (this.isCut(from, to) || this.#chance(drop)) return;
     this.#queue.after(delayMs, () => {
-      if (!this.isCut(from, to)) deliver();
+      if (this.isCut(from, to)) return;
+      const buffer = this.#buffers.get(to);
+      if (buffer === undefined) deliver();
+      else if (buffer.held.length < buffer.room) buffer.held.push(deliver);
     });
   }
 

@@ -57,6 +57,12 @@ export class Outlets {
       if (feeds.includes(node) && !this.isOn(id, node)) this.#note(id, node, true);
   }
 
+  /** Somebody switches off all of the machine's outlets. The caller switches off the machine. */
+  unplug(node: NodeName): void {
+    for (const { id, feeds } of this.#plan.devices)
+      if (feeds.includes(node) && this.isOn(id, node)) this.#note(id, node, false);
+  }
+
   #note(device: string, node: NodeName, isOn: boolean): void {
     const key = `${device}/${node}`;
     const change = { atMs: this.#now(), isOn };

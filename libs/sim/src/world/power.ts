@@ -3,6 +3,7 @@ import type { BootId, NodeName, Prng } from "@quorate/core";
 import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
 import type { DevicePlan, Layout } from "./device-plan.ts";
 import type { EventQueue } from "./event-queue.ts";
+import { Logins } from "./logins.ts";
 import { Outlets, type PowerSwitch } from "./outlets.ts";
 
 /**
@@ -27,6 +28,21 @@ export const DEVICE_FAULTS = [
 ] as const;
 export type DeviceFault = (typeof DEVICE_FAULTS)[number];
 
+/**
+ * Faults of status queries that are not part of a fencing. `slow-status`: the answer takes seconds,
+ * and is as old. `false-off` and `false-on`: the answer is the same whatever the outlet's state.
+ */
+export const STATUS_FAULTS = ["slow-status", "false-off", "false-on"] as const;
+export type StatusFault = (typeof STATUS_FAULTS)[number];
+
+/** With these faults the start and the monitor of the device's primitive fail. */
+const FAILS_MONITOR: ReadonlySet<DeviceFault | undefined> = new Set([
+  "login",
+  "unreachable",
+  "hangs",
+  "garbage",
+] as const);
+
 /** For a closer look at one kind of fence devices. */
 export interface FencingWish {
   readonly layout?: Layout;
@@ -50,6 +66,7 @@ type Answer = (result: DeviceResult) => void;
 const COMMANDS_MAX = 1_000;
 const STALE_MS = { least: 1_000, most: 8_000 };
 const LATE_MS_MAX = 8_000;
+const SLOW_STATUS_MS_MAX = 6_000;
 
 export class FenceDevices {
   readonly #queue: EventQueue;
@@ -69,7 +86,14 @@ export class FenceDevices {
   readonly commands: SwitchCommand[] = [];
   /** What a scenario does when a device gets a command. */
   onCommand: (command: SwitchCommand) => void = () => {};
+  /** By device. */
+  readonly statusFaults: Map<string, StatusFault> = new Map();
+  /** Null: the devices allow any number of logins at a time. */
+  #logins: Logins | null = null;
+  #hasEverFailed = false;
+  readonly #shownOffAtMs = new Map<NodeName, number>();
   readonly #inService: () => readonly NodeName[];
+  readonly #isFencing: (gateway: NodeName, target: NodeName) => boolean;
 
   constructor(options: {
     queue: EventQueue;
@@ -77,12 +101,14 @@ export class FenceDevices {
     plan: DevicePlan;
     machines: PowerSwitch;
     inService: () => readonly NodeName[];
+    isFencing: (gateway: NodeName, target: NodeName) => boolean;
   }) {
     const { queue, plan, machines } = options;
     this.#queue = queue;
     this.#prng = options.prng;
     this.#machines = machines;
     this.#inService = options.inService;
+    this.#isFencing = options.isFencing;
     this.plan = plan;
     this.#outlets = new Outlets({ plan, machines, now: () => queue.nowMs });
   }
@@ -91,7 +117,43 @@ export class FenceDevices {
     return this.#faults.size > 0;
   }
 
+  /** In this run some device has had a fault, or answered a query badly. */
+  get hasEverFailed(): boolean {
+    return this.#hasEverFailed;
+  }
+
+  /** From now on each device refuses a request while it serves another one. */
+  allowOneLogin(): void {
+    this.#logins = new Logins();
+  }
+
+  /** The gateway has given up this run and logged out. */
+  logOut(run: DeviceRun): void {
+    this.#logins?.close(run);
+  }
+
+  failsMonitor(device: string): boolean {
+    return FAILS_MONITOR.has(this.#faults.get(device));
+  }
+
+  /** When a device last answered that this node is off, rightly or not. */
+  shownOffAtMs(node: NodeName): number {
+    return this.#shownOffAtMs.get(node) ?? Number.NEGATIVE_INFINITY;
+  }
+
+  /** The machine's power fails in a way that all its devices can see. */
+  unplug(node: NodeName): void {
+    this.#outlets.unplug(node);
+  }
+
+  isUnplugged(node: NodeName): boolean {
+    return this.plan.devices.every(
+      ({ id, feeds }) => !feeds.includes(node) || this.isOff(id, node),
+    );
+  }
+
   fail(device: string, fault: DeviceFault): void {
+    this.#hasEverFailed = true;
     this.#faults.set(device, fault);
     const { least, most } = STALE_MS;
     if (fault === "stale") this.#staleMs.set(device, least + this.#prng.below(most - least));
@@ -103,6 +165,7 @@ export class FenceDevices {
 
   healAll(): void {
     this.#faults.clear();
+    this.statusFaults.clear();
   }
 
   /** Somebody switches the machine on: both of its supplies, and whatever else it needs. */
@@ -135,6 +198,35 @@ export class FenceDevices {
   }
 
   run(gateway: NodeName, run: DeviceRun, reply: Answer): void {
+    const { action, target, device } = run;
+    const isReached = this.isReachedFrom(gateway, device.id);
+    if (isReached && this.#logins?.open(run, this.#queue.nowMs) === false) {
+      const refusal = { kind: "failed", detail: "another user is logged in" } as const;
+      return this.#queue.after(5, () => reply(refusal));
+    }
+    const answer: Answer = (result) => {
+      this.logOut(run);
+      const isOff = action === "status" && result.kind === "done" && result.powered === false;
+      if (isOff && target !== null) this.#shownOffAtMs.set(target, this.#queue.nowMs);
+      reply(result);
+    };
+    const isQuery = action === "status" && target !== null && !this.#isFencing(gateway, target);
+    const fault = isQuery ? this.statusFaults.get(device.id) : undefined;
+    this.#serve(gateway, run, fault === undefined ? answer : this.#distorted(run, fault, answer));
+  }
+
+  #distorted({ timeoutMs }: DeviceRun, fault: StatusFault, answer: Answer): Answer {
+    this.#hasEverFailed = true;
+    return (result) => {
+      if (result.kind !== "done") return answer(result);
+      if (fault !== "slow-status") return answer(done(fault === "false-on"));
+      const delayMs = 500 + this.#prng.below(SLOW_STATUS_MS_MAX);
+      const late = delayMs < timeoutMs ? result : unknown("no answer");
+      this.#queue.after(Math.min(delayMs, timeoutMs), () => answer(late));
+    };
+  }
+
+  #serve(gateway: NodeName, run: DeviceRun, reply: Answer): void {
     const answer = this.#noted(gateway, run, reply);
     const isHung = run.target !== null && this.hung.has(run.target);
     const isReached = this.isReachedFrom(gateway, run.device.id);

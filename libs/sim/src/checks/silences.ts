@@ -1,0 +1,198 @@
+/**
+ * Samples the true state of each node for invariant 10 (tolerance.ts): whether it is silent, for
+ * how long, and whether anything else has happened that justifies its loss.
+ */
+import { type Cib, type XmlElement, child, clusterValue } from "@quorate/cib";
+import type { BootId, NodeName } from "@quorate/core";
+import type { Replica } from "@quorate/policy-engine";
+import type { Machine } from "../machine.ts";
+import type { EventQueue } from "../world/event-queue.ts";
+import type { Network } from "../world/network.ts";
+import type { FenceDevices } from "../world/power.ts";
+import type { MemberLists } from "./member-lists.ts";
+
+/** Observers measure a silence from the last beat before it to the first one after it. */
+const MEASURING_ERROR_MS = 500;
+/** Two silences with a shorter gap count as one. */
+const GAP_MS = 1_000;
+/** Nodes may miss a shorter total outage; a port that stays down is then an ordinary silence. */
+const NOTICED_OUTAGE_MS = 1_500;
+const NEVER = Number.NEGATIVE_INFINITY;
+
+export interface Observed {
+  readonly queue: EventQueue;
+  readonly network: Network;
+  readonly power: FenceDevices;
+  /** Machines in service. */
+  readonly names: readonly NodeName[];
+  readonly nodes: ReadonlyMap<NodeName, Machine>;
+  readonly checker: { readonly lists: MemberLists };
+}
+
+export interface Silence {
+  readonly beganAtMs: number;
+  lastAtMs: number;
+  /** The lowest tolerance that any node had in its CIB meanwhile. */
+  toleranceMs: number;
+  /** Its only cause is a total network outage. */
+  isOutage: boolean;
+  /** The end of the pause that was announced before it; in the past if none was. */
+  readonly announcedUntilMs: number;
+}
+
+export interface NodeHistory {
+  /** The current or most recent silence. */
+  silence: Silence | null;
+  stalledAtMs: number;
+  /** When anything at all was last wrong with the node. */
+  disturbedAtMs: number;
+  /** Undisturbed time since the last thing that justifies its loss. */
+  sinceLossCauseMs: number;
+  /** Undisturbed time since the last thing that justifies stops for lack of quorum. */
+  sinceStopCauseMs: number;
+  life: string | null;
+  /** Every node has applied this announcement, and no silence has used it yet. */
+  announced: { readonly bootId: BootId; readonly untilMs: number } | null;
+}
+
+export class Silences {
+  readonly #world: Observed;
+  readonly #histories = new Map<NodeName, NodeHistory>();
+  readonly #tolerances = new WeakMap<XmlElement, number>();
+  #sampledAtMs = 0;
+  #voters = "";
+  /** The range of `pause-tolerance` over all replicas. They differ while it is being changed. */
+  toleranceMs: { readonly least: number; readonly most: number } = { least: 0, most: 0 };
+  /** The replica that has applied the most entries. */
+  newest: Replica | null = null;
+
+  constructor(world: Observed) {
+    this.#world = world;
+  }
+
+  of(node: NodeName): NodeHistory {
+    const known = this.#histories.get(node);
+    if (known !== undefined) return known;
+    const history: NodeHistory = {
+      silence: null,
+      stalledAtMs: NEVER,
+      disturbedAtMs: this.#world.queue.nowMs,
+      sinceLossCauseMs: 0,
+      sinceStopCauseMs: 0,
+      life: null,
+      announced: null,
+    };
+    this.#histories.set(node, history);
+    return history;
+  }
+
+  sample(): void {
+    const { queue, names, nodes, checker } = this.#world;
+    const machines = names.map((name) => nodes.get(name)!);
+    this.#readReplicas(machines);
+    const { voters } = checker.lists;
+    const voterNames = voters.join(" ");
+    const isRegrouped = voterNames !== this.#voters;
+    this.#voters = voterNames;
+    // The consequences of a fault can wait for as long as the cluster cannot commit anything
+    const isWorking =
+      machines.some(({ engine, isHeld }) => engine?.raftStatus.role === "leader" && !isHeld) &&
+      !machines.some(({ disk }) => disk.isStalled);
+    const workedMs = isWorking ? queue.nowMs - this.#sampledAtMs : 0;
+    for (const node of nodes.values()) {
+      const hasFailed = this.#hasFailed(node) || isRegrouped;
+      this.#record(node, { hasFailed, isSilent: this.#isSilent(node, voters), workedMs });
+    }
+    this.#sampledAtMs = queue.nowMs;
+  }
+
+  #record(node: Machine, now: { hasFailed: boolean; isSilent: boolean; workedMs: number }): void {
+    const { nowMs } = this.#world.queue;
+    const { hasFailed, isSilent } = now;
+    const history = this.of(node.name);
+    const { isStalled } = node.disk;
+    if (isStalled) history.stalledAtMs = nowMs;
+    if (hasFailed || isStalled || isSilent) history.disturbedAtMs = nowMs;
+    if (isSilent) this.#extend(node, history);
+    else {
+      history.sinceLossCauseMs += now.workedMs;
+      history.sinceStopCauseMs += now.workedMs;
+    }
+    if (hasFailed) {
+      history.sinceLossCauseMs = 0;
+      history.sinceStopCauseMs = 0;
+    }
+  }
+
+  #extend(node: Machine, history: NodeHistory): void {
+    const { queue, network, nodes } = this.#world;
+    const { nowMs } = queue;
+    const { least } = this.toleranceMs;
+    if (history.silence === null || nowMs - history.silence.lastAtMs > GAP_MS) {
+      const { announced } = history;
+      const isAnnounced = announced?.bootId === node.bootId && node.clock.isPaused;
+      history.announced = null;
+      history.silence = {
+        beganAtMs: nowMs,
+        lastAtMs: nowMs,
+        toleranceMs: least,
+        isOutage: true,
+        announcedUntilMs: isAnnounced ? announced.untilMs : NEVER,
+      };
+    }
+    const { silence } = history;
+    silence.lastAtMs = nowMs;
+    silence.toleranceMs = Math.min(silence.toleranceMs, least);
+    silence.isOutage &&=
+      network.outageMs >= NOTICED_OUTAGE_MS &&
+      network.cut.size === 0 &&
+      ![...nodes.values()].some(({ isHeld }) => isHeld);
+    const measuredUntilMs = nowMs + MEASURING_ERROR_MS;
+    if (measuredUntilMs <= silence.beganAtMs + silence.toleranceMs) return;
+    if (node.clock.isPaused && measuredUntilMs <= silence.announcedUntilMs) return;
+    history.sinceStopCauseMs = 0;
+    if (!silence.isOutage) history.sinceLossCauseMs = 0;
+  }
+
+  /** Anything that is neither a silence nor a disk stall. */
+  #hasFailed(node: Machine): boolean {
+    const { network, power } = this.#world;
+    const { name, bootId, session, engineSession, disk } = node;
+    const history = this.of(name);
+    const before = history.life;
+    history.life = engineSession === null ? null : `${session}/${engineSession}`;
+    if (history.life === null || history.life !== before) return true;
+    if (!network.isCalm || disk.slowMs > 0 || disk.isFull) return true;
+    const record = this.newest?.nodes.get(name);
+    if (record?.condition !== "member" || record.bootId !== bootId) return true;
+    return power.shownOffAtMs(name) >= this.#sampledAtMs;
+  }
+
+  /** Some node does not hear it, or it does not hear a majority. */
+  #isSilent({ name, isHeld, engine }: Machine, voters: readonly NodeName[]): boolean {
+    const { network, nodes, names } = this.#world;
+    if (isHeld) return true;
+    if (names.some((other) => network.isCut(name, other) || network.isCut(other, name)))
+      return true;
+    const isHeard = (other: NodeName): boolean => {
+      const peer = nodes.get(other)!;
+      return peer.up && !peer.isHeld && engine?.replica.nodes.get(other)?.condition === "member";
+    };
+    return 2 * voters.filter(isHeard).length <= voters.length;
+  }
+
+  #readReplicas(machines: readonly Machine[]): void {
+    const replicas = machines.flatMap(({ engine }) => engine?.replica ?? []);
+    if (replicas.length === 0) return;
+    this.newest = replicas.reduce((a, b) => (b.applied > a.applied ? b : a));
+    const values = replicas.map(({ cib }) => this.#toleranceOf(cib));
+    this.toleranceMs = { least: Math.min(...values), most: Math.max(...values) };
+  }
+
+  #toleranceOf(cib: Cib): number {
+    const configuration = child(cib.root, "configuration") ?? cib.root;
+    const value = this.#tolerances.get(configuration) ?? clusterValue(cib, "pause-tolerance");
+    this.#tolerances.set(configuration, value);
+    return value;
+  }
+}

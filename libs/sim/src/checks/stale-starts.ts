@@ -1,0 +1,45 @@
+/**
+ * Invariant 10: a machine that resumes starts no resource because of a command that waited in its
+ * buffers. If the DC sends the command again afterwards, the machine may obey that copy.
+ */
+import type { NodeName } from "@quorate/core";
+import type { ExecutorRequest, Operation } from "@quorate/executor";
+import type { Machine } from "../machine.ts";
+import { Violation } from "./violation.ts";
+
+/** A command sent this soon after the pause began may rest on the machine's last message. */
+const IN_FLIGHT_MS = 10;
+
+export interface Arrival {
+  readonly request: ExecutorRequest;
+  readonly sentAtMs: number;
+  /** Beginning of the pause during which the command waited; null if it did not wait. */
+  readonly pausedAtMs: number | null;
+  /** `pause-tolerance` was set on every node when the command was sent. */
+  readonly isPromised: boolean;
+}
+
+export class StaleStarts {
+  /** By node and command: how long after the pause began it was sent; null after a fresh copy. */
+  readonly #lateMs = new Map<string, number | null>();
+
+  arrived(node: NodeName, { request, sentAtMs, pausedAtMs, isPromised }: Arrival): void {
+    if (request.kind !== "execute" || !isStart(request.operation)) return;
+    const key = `${node}/${request.operation.transitionKey}`;
+    const lateMs = pausedAtMs === null ? 0 : sentAtMs - pausedAtMs;
+    if (!isPromised || lateMs <= IN_FLIGHT_MS) this.#lateMs.set(key, null);
+    else if (!this.#lateMs.has(key)) this.#lateMs.set(key, lateMs);
+  }
+
+  spawned({ name }: Pick<Machine, "name">, operation: Operation): void {
+    const lateMs = this.#lateMs.get(`${name}/${operation.transitionKey}`) ?? null;
+    if (lateMs === null || !isStart(operation)) return;
+    throw new Violation(
+      `invariant 10: start of ${operation.resource} on ${name} by a command that was sent ${Math.round(lateMs)} ms into its pause`,
+    );
+  }
+}
+
+function isStart({ task, agent }: Operation): boolean {
+  return task === "start" && agent.class !== "stonith";
+}

@@ -1,0 +1,34 @@
+/** Invariant 10: a DC does not flood a fence device with status queries. */
+import type { SessionId } from "@quorate/core";
+import type { FenceRequest } from "@quorate/fencing-gateway";
+import { Violation } from "./violation.ts";
+
+export const QUERY_WINDOW_MS = 60_000;
+const QUERIES_MAX = 12;
+
+export class StatusQueries {
+  /** By DC, target and device: when each query of the last minute was first sent, by its id. */
+  readonly #sent = new Map<string, Map<string, number>>();
+  readonly #lastAtMs = new Map<string, number>();
+
+  /** When any DC last asked for the status of this node. */
+  lastAtMs(node: string): number {
+    return this.#lastAtMs.get(node) ?? Number.NEGATIVE_INFINITY;
+  }
+
+  asked(dc: SessionId, { action, target, devices, fenceId }: FenceRequest, nowMs: number): void {
+    if (action !== "status" || target === null) return;
+    this.#lastAtMs.set(target, nowMs);
+    for (const { id } of devices) {
+      const key = `${dc}/${target}/${id}`;
+      const sent = this.#sent.get(key) ?? new Map<string, number>();
+      this.#sent.set(key, sent);
+      for (const [query, atMs] of sent) if (nowMs - atMs >= QUERY_WINDOW_MS) sent.delete(query);
+      if (!sent.has(fenceId)) sent.set(fenceId, nowMs);
+      if (sent.size > QUERIES_MAX)
+        throw new Violation(
+          `invariant 10: ${dc} asked ${id} for the status of ${target} ${sent.size} times in a minute`,
+        );
+    }
+  }
+}

@@ -1,0 +1,177 @@
+/**
+ * Invariant 10: a slow machine is not a dead machine. A node is not lost or fenced for a silence
+ * below `pause-tolerance`, a disk stall or a total network outage, and a silence below the tolerance
+ * stops none of its resources. A machine that is dead is still declared lost in time.
+ */
+import type { BootId, NodeName } from "@quorate/core";
+import type { Operation } from "@quorate/executor";
+import type { Command } from "@quorate/policy-engine";
+import type { Machine } from "../machine.ts";
+import { type Observed, Silences } from "./silences.ts";
+import { StaleStarts } from "./stale-starts.ts";
+import { QUERY_WINDOW_MS, StatusQueries } from "./status-queries.ts";
+import { Violation } from "./violation.ts";
+
+const SAMPLE_MS = 100;
+/** Undisturbed time after which a fault justifies nothing any more. */
+const SETTLED_MS = 6_000;
+/** A loss that comes later than this after a silence or stall is left to invariant 8. */
+const AFTERMATH_MS = 12_000;
+/** `deadTimeMs` of the simulated nodes. */
+const SUSPECTED_MS = 600;
+/** Allowed for the status query, the decision and its commit. */
+const MARGIN_MS = 1_000;
+/** Allowed for the election if the dead machine was the DC. */
+const ELECTION_MS = 2_500;
+
+/** A machine that stopped while nothing else was wrong. */
+interface Death {
+  readonly bootId: BootId;
+  readonly atMs: number;
+  readonly wasDc: boolean;
+  /** Its devices show it as off, and the DC has not used up its queries. */
+  readonly isVisible: boolean;
+  /** The highest tolerance that any node had in its CIB meanwhile. */
+  toleranceMs: number;
+}
+
+export class Tolerance {
+  readonly silences: Silences;
+  readonly queries: StatusQueries = new StatusQueries();
+  readonly starts: StaleStarts = new StaleStarts();
+  readonly #world: Observed;
+  /** Violations by the text of the proposed command. They count only if it is committed. */
+  readonly #unjustified = new Map<string, string>();
+  readonly #deaths = new Map<NodeName, Death>();
+  /** When an announced pause of the node ends at the latest; Infinity until it is applied. */
+  readonly #announcedUntilMs = new Map<NodeName, number>();
+
+  constructor(world: Observed) {
+    this.#world = world;
+    this.silences = new Silences(world);
+    const sample = (): void => {
+      this.#sample();
+      world.queue.after(SAMPLE_MS, sample);
+    };
+    world.queue.after(0, sample);
+  }
+
+  /** An operator has sent an announcement. It may take effect at any time from now on. */
+  announcing(node: NodeName): void {
+    this.#announcedUntilMs.set(node, Number.POSITIVE_INFINITY);
+  }
+
+  /** Every node has applied the announcement that was sent at `sentAtMs`. */
+  announced({ name, bootId }: Machine, pause: { sentAtMs: number; forMs: number }): void {
+    this.#announcedUntilMs.set(name, this.#world.queue.nowMs + pause.forMs);
+    this.silences.of(name).announced = { bootId, untilMs: pause.sentAtMs + pause.forMs };
+  }
+
+  /** Called when a leader makes an entry of the command. */
+  proposed(command: Command): void {
+    if (command.kind !== "view" && command.kind !== "fenceStarted") return;
+    this.silences.sample();
+    const text = JSON.stringify(command);
+    if (command.kind === "fenceStarted") {
+      if (command.action !== "on") this.#judge(text, command.target, `fenced (${command.reason})`);
+      return;
+    }
+    for (const { node, how, reason } of command.gone)
+      if (how === "lost") this.#judge(text, node, `declared lost (${reason})`);
+  }
+
+  /** Called for each entry that a node applies. */
+  applying(command: Command, text: string): void {
+    if (command.kind !== "view" && command.kind !== "fenceStarted") return;
+    const violation = this.#unjustified.get(text);
+    if (violation !== undefined) throw new Violation(violation);
+  }
+
+  spawned(node: Machine, operation: Operation): void {
+    this.starts.spawned(node, operation);
+    if (operation.task !== "stop" || !operation.transitionKey.includes("alone-")) return;
+    this.silences.sample();
+    const isProtected = this.silences.of(node.name).sinceStopCauseMs >= SETTLED_MS;
+    if (!isProtected || this.silences.toleranceMs.least === 0) return;
+    const disturbance = this.#disturbance(node.name);
+    if (disturbance === null) return;
+    throw new Violation(
+      `invariant 10: ${node.name} stops ${operation.resource} for lack of quorum after ${disturbance}`,
+    );
+  }
+
+  #judge(text: string, node: NodeName, what: string): void {
+    if (this.silences.of(node).sinceLossCauseMs < SETTLED_MS) return;
+    const disturbance = this.#disturbance(node);
+    if (disturbance !== null)
+      this.#unjustified.set(text, `invariant 10: ${node} is ${what} after ${disturbance}`);
+  }
+
+  /** Describes the node's recent silence or stall; null if it had neither. */
+  #disturbance(node: NodeName): string | null {
+    const { silence, stalledAtMs } = this.silences.of(node);
+    const sinceMs = this.#world.queue.nowMs - AFTERMATH_MS;
+    if (silence === null || silence.lastAtMs < Math.max(sinceMs, stalledAtMs))
+      return stalledAtMs < sinceMs ? null : "a disk stall";
+    const { beganAtMs, lastAtMs, isOutage, toleranceMs, announcedUntilMs } = silence;
+    const kind = announcedUntilMs > beganAtMs ? "an announced pause" : "a silence";
+    const length = `${Math.round(lastAtMs - beganAtMs)} ms, with a tolerance of ${toleranceMs} ms`;
+    return `${isOutage ? "a total outage" : kind} of ${length}`;
+  }
+
+  #sample(): void {
+    const { names, nodes, queue } = this.#world;
+    const settled = names.filter(
+      (name) => queue.nowMs - this.silences.of(name).disturbedAtMs >= SETTLED_MS,
+    );
+    this.silences.sample();
+    for (const name of names) {
+      const node = nodes.get(name)!;
+      const isDead = !node.powered || node.clock.isPaused;
+      if (isDead && settled.length === names.length) this.#noteDeath(node);
+    }
+    for (const [name, death] of this.#deaths)
+      if (this.#isAwaited(nodes.get(name)!, death)) this.#checkDeadline(name, death);
+      else this.#deaths.delete(name);
+  }
+
+  #noteDeath({ name, bootId }: Machine): void {
+    const { queue, power } = this.#world;
+    const hasQueries = queue.nowMs - this.queries.lastAtMs(name) > QUERY_WINDOW_MS;
+    this.#deaths.set(name, {
+      bootId,
+      atMs: queue.nowMs,
+      wasDc: this.silences.newest?.view.dc === name,
+      isVisible: power.isUnplugged(name) && hasQueries,
+      toleranceMs: 0,
+    });
+  }
+
+  /** The machine is still dead and still a member, and nothing else has gone wrong. */
+  #isAwaited({ name, bootId, powered, clock }: Machine, death: Death): boolean {
+    const { names, network } = this.#world;
+    if (bootId !== death.bootId || (powered && !clock.isPaused)) return false;
+    if (!names.includes(name) || !network.isCalm || !network.isWhole) return false;
+    if (this.silences.newest?.nodes.get(name)?.condition !== "member") return false;
+    return names.every(
+      (other) => other === name || this.silences.of(other).disturbedAtMs < death.atMs,
+    );
+  }
+
+  #checkDeadline(name: NodeName, death: Death): void {
+    const { queue, power } = this.#world;
+    death.toleranceMs = Math.max(death.toleranceMs, this.silences.toleranceMs.most);
+    const deadMs = Math.round(queue.nowMs - death.atMs);
+    const earliestMs = SUSPECTED_MS + (death.wasDc ? ELECTION_MS : 0);
+    if (deadMs <= earliestMs + MARGIN_MS) return;
+    if (death.isVisible && !power.hasEverFailed)
+      throw new Violation(
+        `invariant 10: the fence device shows ${name} as off, and it is not lost after ${deadMs} ms`,
+      );
+    const fromMs = Math.max(death.atMs, this.#announcedUntilMs.get(name) ?? 0);
+    if (queue.nowMs <= fromMs + Math.max(death.toleranceMs, earliestMs) + MARGIN_MS) return;
+    throw new Violation(
+      `invariant 10: ${name} is frozen, and not lost after ${deadMs} ms, with a tolerance of ${death.toleranceMs} ms`,
+    );
+  }
+}

@@ -1,0 +1,85 @@
+/** An operator who moves resources, changes `pause-tolerance` and announces pauses. */
+import type { CibOperation } from "@quorate/cib";
+import type { NodeName, Prng } from "@quorate/core";
+import {
+  EXPECTED_PAUSE_ATTRIBUTE,
+  type RequestCommand,
+  expectedPauseText,
+} from "@quorate/policy-engine";
+import type { SimNode } from "../sim-node.ts";
+import type { World } from "../world.ts";
+import { OPTIONS_SET, homeXml, toleranceXml } from "../world/cluster-cib.ts";
+
+const POLL_MS = 100;
+const POLLS_MAX = 50;
+
+/** 2 to 10 s in half of the draws, otherwise 0: the property is absent. */
+export function drawTolerance(prng: Prng): number {
+  return prng.below(2) === 0 ? 0 : 2_000 + 500 * prng.below(17);
+}
+
+export class Operator {
+  readonly #world: World;
+  readonly #prng: Prng;
+
+  constructor(world: World, prng: Prng) {
+    this.#world = world;
+    this.#prng = prng;
+  }
+
+  moveGroupTo(node: NodeName): void {
+    const group = this.#prng.below(this.#world.groups);
+    this.#world.note(`an operator moves g${group} to ${node}`);
+    const xml = homeXml(group, node);
+    this.#change({ kind: "modify", section: "constraints", xml, allowCreate: false });
+  }
+
+  changeTolerance(): void {
+    const toleranceMs = drawTolerance(this.#prng);
+    const beforeMs = this.#world.pauseToleranceMs;
+    this.#world.note(`an operator changes pause-tolerance from ${beforeMs} to ${toleranceMs} ms`);
+    const section = "crm_config";
+    const xml = toleranceXml(toleranceMs || beforeMs);
+    if (toleranceMs === 0) this.#change({ kind: "delete", section, xml });
+    else if (beforeMs === 0) this.#change({ kind: "create", section, xml, parentId: OPTIONS_SET });
+    else this.#change({ kind: "modify", section, xml, allowCreate: false });
+  }
+
+  /** Calls `onKnown` when every node has applied the announcement, if that happens in time. */
+  announcePause(node: SimNode, forMs: number, onKnown: () => void): void {
+    const world = this.#world;
+    const { name, bootId } = node;
+    const requestId = `expect-pause-${world.nextNumber()}`;
+    const sentAtMs = world.queue.nowMs;
+    const value = expectedPauseText(forMs, requestId);
+    world.note(`an operator announces a pause of ${name} for ${forMs} ms`);
+    world.tolerance.announcing(name);
+    const attribute = { node: name, name: EXPECTED_PAUSE_ATTRIBUTE, value };
+    this.#send(requestId, (atMs) => ({ kind: "attribute", atMs, requestId, ...attribute }));
+    const isApplied = (other: NodeName): boolean =>
+      world.nodes.get(other)!.engine?.replica.requests.get(requestId) === null;
+    const poll = (left: number): void => {
+      if (node.bootId !== bootId || left === 0) return;
+      if (!world.names.every(isApplied)) return world.queue.after(POLL_MS, () => poll(left - 1));
+      world.tolerance.announced(node, { sentAtMs, forMs });
+      onKnown();
+    };
+    poll(POLLS_MAX);
+  }
+
+  #change(operation: CibOperation): void {
+    const requestId = `operator-${this.#world.nextNumber()}`;
+    const by = "an operator";
+    this.#send(requestId, (atMs) => ({ kind: "cib", atMs, requestId, by, operation }));
+  }
+
+  /** Through any node that answers. The request may be refused or get lost. */
+  #send(requestId: string, command: (atMs: number) => RequestCommand): void {
+    const { names, nodes } = this.#world;
+    const usable = names
+      .map((name) => nodes.get(name)!)
+      .filter(({ reachableEngine }) => (reachableEngine?.running.replica.lastChange.atMs ?? 0) > 0);
+    const node = usable[this.#prng.below(usable.length)];
+    node?.request(requestId, command(node.time().wallMs), () => {});
+  }
+}
