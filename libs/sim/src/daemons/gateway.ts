@@ -1,5 +1,6 @@
 /** The loop of the fencing-gateway on simulated devices and a simulated disk. */
 import {
+  type DeviceResult,
   type DeviceRun,
   GatewayLoop,
   type StoredFencing,
@@ -18,6 +19,8 @@ export interface SimGateway {
 }
 
 const CHANCES = 1_000;
+/** From the abort of a run until its login is released. */
+const LOGOUT_MS = 20;
 
 export function startGateway(node: Machine, world: Surroundings, process: Process): SimGateway {
   const { name, disk } = node;
@@ -40,8 +43,18 @@ export function startGateway(node: Machine, world: Surroundings, process: Proces
     devices: {
       run(run, onResult) {
         checkLedger(disk.fencing, run);
-        world.gateways.run(name, run, (result) => process.do(() => onResult(result)));
-        return () => {};
+        let isAnswered = false;
+        const answer = (result: DeviceResult): void => {
+          if (isAnswered) return;
+          isAnswered = true;
+          process.do(() => onResult(result));
+        };
+        world.gateways.run(name, run, answer);
+        return () =>
+          process.after(LOGOUT_MS, () => {
+            world.power.logOut(run);
+            answer({ kind: "unknown", detail: "aborted" });
+          });
       },
     },
     chance: () => prng.below(CHANCES) / CHANCES,

@@ -26,27 +26,16 @@ export function disturb(
       world.queue.after(QUIET_MS + prng.below(lastsMs - QUIET_MS), act);
   };
   if (prng.below(6) === 0) times(1 + prng.below(2), () => faults.operator.changeTolerance());
-  switch (profile) {
-    case "pauses":
-      times(1 + prng.below(4), () => faults.pause());
-      return times(prng.below(2), () => faults.any());
-    case "stalls":
-      times(1 + prng.below(2), () => faults.stallDisks());
-      return times(prng.below(2), () => faults.any());
-    case "outage":
-      times(1 + prng.below(2), () => faults.cutNetwork());
-      return times(prng.below(2), () => faults.any());
-    case "suspects":
-      times(prng.below(2) * (1 + prng.below(2)), () => faults.misreportStatus());
-      times(prng.below(3) === 0 ? 1 : 0, () => faults.refuseLogins());
-      return times(1 + prng.below(3), () => faults.killMachine());
-    case "mixed":
-      return times(prng.below(4), () => faults.any());
-    case "watchdog":
-      return times(prng.below(2), () => faults.pause());
-    default:
-      return;
-  }
+  if (profile === "pauses") times(1 + prng.below(4), () => faults.pause());
+  if (profile === "stalls") times(1 + prng.below(2), () => faults.stallDisks());
+  if (profile === "outage") times(1 + prng.below(2), () => faults.cutNetwork());
+  if (["pauses", "stalls", "outage"].includes(profile)) times(prng.below(2), () => faults.any());
+  if (profile === "mixed") times(prng.below(4), () => faults.any());
+  if (profile === "watchdog") times(prng.below(2), () => faults.pause());
+  if (profile !== "suspects") return;
+  times(prng.below(2) * (1 + prng.below(2)), () => faults.misreportStatus());
+  times(prng.below(3) === 0 ? 1 : 0, () => faults.refuseLogins());
+  times(1 + prng.below(3), () => faults.killMachine());
 }
 
 class Disturbances {
