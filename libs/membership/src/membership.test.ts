@@ -737,3 +737,18 @@ test("heartbeats carry a daemon's wait for its disk for as long as it keeps repo
   bench.until(3_300);
   expect(bench.sent().at(-1)!.progress.diskWaitMs).toBeUndefined();
 });
+
+test("a node that heard nobody gives the peers that it lost meanwhile another dead time", () => {
+  const bench = new Bench();
+  const hear = (senders: string, untilMs: number): void => {
+    for (; bench.nowMs < untilMs; bench.until(bench.nowMs + 100))
+      for (const from of senders) bench.receive(bench.beat(from));
+  };
+  hear("bcde", 200);
+  hear("bcd", 1_000);
+  bench.until(3_000);
+  hear("bc", 3_500);
+  expect(bench.sent().at(-1)!.suspects).toEqual(["e"]);
+  hear("bc", 3_800);
+  expect(bench.sent().at(-1)!.suspects).toEqual(["d", "e"]);
+});

@@ -21,6 +21,7 @@ import {
   type SessionId,
   assert,
 } from "@quorate/core";
+import { Isolation } from "./isolation.ts";
 import { LocalProgress } from "./local-progress.ts";
 import { DAEMON_DOWN_MS_MAX, MISSING_INTERVALS, Peer, RESTART_MS_MAX } from "./peer.ts";
 import { hasConnectedQuorum, isMutual, reportPeers } from "./report.ts";
@@ -89,6 +90,7 @@ class FailureDetector implements Membership {
   readonly #rounds: Rounds;
   readonly #tickMs: number;
   readonly #health: SelfHealth;
+  readonly #isolation: Isolation;
   readonly #progress: LocalProgress = new LocalProgress();
   #effects: MembershipEffect[] = [];
   #beatSequence = 0;
@@ -114,6 +116,7 @@ class FailureDetector implements Membership {
     this.#nextReportMs = nowMs;
     this.#tickMs = config.tickMs ?? beatIntervalMs / 4;
     this.#health = new SelfHealth({ tickMs: this.#tickMs, beatIntervalMs, deadTimeMs });
+    this.#isolation = new Isolation(config);
     this.#links = config.links;
     this.#rounds = new Rounds(config);
     this.#voters = config.voters;
@@ -225,6 +228,7 @@ class FailureDetector implements Membership {
     const pausedMs = this.#health.tick(nowMs, this.#nextTickMs);
     const limitMs = this.#config.deadTimeMs + this.#health.graceMs;
     if (pausedMs > 0) this.#progress.excludePause(pausedMs, nowMs);
+    this.#isolation.tick(pausedMs, nowMs);
     let changed = false;
     for (const peer of this.#peers.values()) {
       if (pausedMs > 0) peer.excludePause(pausedMs, nowMs);
@@ -277,6 +281,7 @@ class FailureDetector implements Membership {
     }
     const { heard, echo, latest, latestAtMs, upLinks } = peer;
     const reception = peer.receive(beat, link, nowMs);
+    if (reception === "counted") this.#isolation.onHeard(this.#peers.values(), nowMs);
     if (reception === "learned" || peer.heard !== heard || peer.echo !== echo)
       this.#sendAtOnce(nowMs);
     if (peer.heard !== heard || peer.upLinks !== upLinks) this.#reportDue = true;
@@ -297,7 +302,7 @@ class FailureDetector implements Membership {
   #sendRound(nowMs: MonotonicMs, { isRegular } = { isRegular: false }): void {
     this.#beatSequence += 1;
     const peers = [...this.#peers.values()];
-    const suspects = peers.filter(({ suspected }) => suspected);
+    const suspects = peers.filter(({ node, suspected }) => suspected && !this.#isolation.excuses(node));
     const content = {
       clusterId: this.#config.clusterId,
       from: this.#config.node,

@@ -1,0 +1,46 @@
+/**
+ * Notices that this node heard nobody for a while. The fault was then probably its own link or the
+ * switch, so that silence says nothing about any one peer. Once it hears a peer again, its
+ * heartbeats do not accuse the others for one dead time, in which they can reach it too. Peers that
+ * were silent before stay accused. Source: decision D3.
+ */
+import type { MonotonicMs, NodeName } from "@quorate/core";
+import { MISSING_INTERVALS, type Peer } from "./peer.ts";
+import type { MembershipConfig } from "./types.ts";
+
+export class Isolation {
+  readonly #deadTimeMs: number;
+  readonly #missingMs: number;
+  /** A shorter gap, with a heartbeat interval on each side, stays below the dead time. */
+  readonly #gapMsMin: number;
+  #heardAtMs: MonotonicMs | null = null;
+  /** The peers that are not accused, and until when. */
+  readonly #excused = new Map<NodeName, MonotonicMs>();
+
+  constructor({ beatIntervalMs, deadTimeMs }: MembershipConfig) {
+    this.#deadTimeMs = deadTimeMs;
+    this.#missingMs = MISSING_INTERVALS * beatIntervalMs;
+    this.#gapMsMin = Math.max(deadTimeMs - 2 * beatIntervalMs, this.#missingMs);
+  }
+
+  excuses(node: NodeName): boolean {
+    return this.#excused.has(node);
+  }
+
+  /** A heartbeat of any peer has counted. */
+  onHeard(peers: Iterable<Peer>, nowMs: MonotonicMs): void {
+    const sinceMs = this.#heardAtMs ?? nowMs;
+    this.#heardAtMs = nowMs;
+    if (nowMs - sinceMs < this.#gapMsMin) return;
+    for (const peer of peers) {
+      const wasHeard = peer.isHeardBeside([], sinceMs - this.#missingMs);
+      if (wasHeard) this.#excused.set(peer.node, nowMs + this.#deadTimeMs);
+    }
+  }
+
+  /** `pausedMs`: time in which this process did not run. */
+  tick(pausedMs: number, nowMs: MonotonicMs): void {
+    if (this.#heardAtMs !== null) this.#heardAtMs = Math.min(this.#heardAtMs + pausedMs, nowMs);
+    for (const [node, untilMs] of this.#excused) if (nowMs >= untilMs) this.#excused.delete(node);
+  }
+}
