@@ -19,6 +19,7 @@ import type { DcEffect, DecisionInBrief } from "./effects.ts";
 import type { AllowanceRules, Allowances } from "./view/allowances.ts";
 import { DeviceRetries } from "./fencing/device-retries.ts";
 import { GatewayProbes } from "./fencing/gateway-probes.ts";
+import type { RecentChecks } from "./fencing/power-checks.ts";
 import { WaitedMembers } from "./view/waited-members.ts";
 import { Dampening } from "./state/dampening.ts";
 import { Executors } from "./transition/executors.ts";
@@ -87,6 +88,7 @@ export class Dc {
   readonly #heard: HeardSince = new HeardSince();
   readonly #lastHeard: LastHeard = new LastHeard();
   readonly #oldNews: OldNews = new OldNews();
+  readonly #recentChecks: RecentChecks = new Map();
   #report: MembershipReport | null = null;
   #tickedAtMs: MonotonicMs | null = null;
   #leading: Leading | null = null;
@@ -152,6 +154,7 @@ export class Dc {
     const emit = this.#emit;
     this.#cibBefore = replica.cib;
     const allowances = this.#allowances;
+    const recentChecks = this.#recentChecks;
     const name = this.#runs.nameOf(term);
     const executors = new Executors({
       node,
@@ -170,7 +173,7 @@ export class Dc {
       term,
       sinceMs: time.nowMs,
       executors,
-      waited: new WaitedMembers({ node, name, replica, allowances, executors, emit }),
+      waited: new WaitedMembers({ node, name, replica, allowances, recentChecks, executors, emit }),
       probes: new GatewayProbes(),
       deviceRetries: new DeviceRetries({ name, replica }),
       planner: new Planner({ session, emit, nextToken: () => ++this.#token }),

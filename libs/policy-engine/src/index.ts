@@ -109,11 +109,12 @@ export type { WatchdogQuestion } from "./requests/watchdog-answer.ts";
 export {
   EXPECTED_PAUSE_ATTRIBUTE,
   EXPECTED_PAUSE_MS_MAX,
+  ExpectedPauses,
   expectedPauseText,
   parseExpectedPause,
 } from "./view/expected-pause.ts";
-export { DISK_ALLOWANCE_MS } from "./view/allowances.ts";
-export type { Allowances, Suspect } from "./view/allowances.ts";
+export { Allowances, DISK_ALLOWANCE_MS } from "./view/allowances.ts";
+export type { Suspect } from "./view/allowances.ts";
 export { secondsText } from "./view/seconds-text.ts";
 export {
   diskStallFinding,
@@ -122,3 +123,7 @@ export {
   isDiskStall,
 } from "./problems/disk-stalls.ts";
 export type { DiskStall } from "./problems/disk-stalls.ts";
+export { DeviceRetries } from "./fencing/device-retries.ts";
+export { GatewayProbes } from "./fencing/gateway-probes.ts";
+export { PowerChecks } from "./fencing/power-checks.ts";
+export { UnresponsiveNodes } from "./transition/unresponsive-nodes.ts";

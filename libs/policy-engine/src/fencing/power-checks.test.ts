@@ -18,7 +18,7 @@ function bench({ devices = device("pdu"), levels = "", options = "" } = {}) {
   );
   if (!parsed.ok) throw new Error("the document is invalid");
   const replica = createReplica(NODES, parsed.value.cib);
-  const checks = new PowerChecks({ node: "n1", name: "dc", replica });
+  const checks = new PowerChecks({ node: "n1", name: "dc", replica, recentChecks: new Map() });
   return {
     due(
       nowMs: number,

@@ -48,6 +48,9 @@ interface Supply {
   offBy: string | null;
 }
 
+/** By supply: when it was checked during the last minute. It outlives a leadership. */
+export type RecentChecks = Map<string, readonly MonotonicMs[]>;
+
 interface Watch {
   readonly episode: number;
   /** The node is off when all supplies of any one level are. */
@@ -62,12 +65,17 @@ export class PowerChecks {
   readonly #watches = new Map<NodeName, Watch>();
   /** Checks of nodes that are no longer suspects. They may still hold a device's only login. */
   #abandoned: Supply[] = [];
-  /** By supply: when it was checked during the last minute. */
-  readonly #checkedAtMs = new Map<string, readonly MonotonicMs[]>();
+  readonly #checkedAtMs: RecentChecks;
   #count = 0;
 
   /** `name` identifies this leadership. */
-  constructor(options: { node: NodeName; name: string; replica: Replica }) {
+  constructor(options: {
+    node: NodeName;
+    name: string;
+    replica: Replica;
+    recentChecks: RecentChecks;
+  }) {
+    this.#checkedAtMs = options.recentChecks;
     this.#node = options.node;
     this.#name = options.name;
     this.#replica = options.replica;

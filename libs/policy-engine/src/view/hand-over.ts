@@ -10,9 +10,10 @@
  *
  * A node whose services are just starting is waited for: nobody can command it yet.
  */
-import type { NodeName, SessionId, Time } from "@quorate/core";
+import type { BootId, NodeName, SessionId, Time } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 import type { DcEffect } from "../effects.ts";
+import { isSentenced } from "../fencing/sentenced.ts";
 import { isAskedToLeave } from "./leaving.ts";
 import type { Replica } from "../state/replica.ts";
 import {
@@ -68,6 +69,8 @@ export class HandOver {
   #asked: { readonly atMs: number; readonly times: number } | null = null;
   /** Nodes that are spared while somebody else is to take over. */
   readonly #silences = new Map<NodeName, Silence>();
+  /** When this DC first had a reason to let another node lead. */
+  #unableSinceMs: number | null = null;
   #notes = 0;
 
   constructor(options: HandOverOptions) {
@@ -93,7 +96,11 @@ export class HandOver {
       .filter(({ progress }) => progress?.diskWaitMs === undefined)
       .filter(({ node }) => !uncommandable.has(node) && !witnesses.includes(node));
     const staying = able.filter(({ node }) => this.#stays(node));
-    const chosen = leaves || staying.length > 0 ? staying : able;
+    // Two nodes that are both to be fenced would otherwise pass the leadership back and forth
+    this.#unableSinceMs ??= time.nowMs;
+    const isEarly = input.sentenced && time.nowMs - this.#unableSinceMs < PATIENCE_MS;
+    const others = able.filter(({ node, bootId }) => !isEarly || !this.#isToBeFenced(node, bootId));
+    const chosen = leaves || staying.length > 0 ? staying : others;
     const asked = this.#ask(
       chosen.map(({ node }) => node),
       time,
@@ -122,6 +129,10 @@ export class HandOver {
   #stays(node: NodeName): boolean {
     const { view, cib } = this.#options.replica;
     return view.members.some((member) => member.node === node) && !isAskedToLeave(cib, node);
+  }
+
+  #isToBeFenced(node: NodeName, bootId: BootId | null): boolean {
+    return bootId !== null && isSentenced(this.#options.replica, { node, bootId });
   }
 
   /** False when there is nobody to ask, or somebody was asked just now. */

@@ -7,7 +7,7 @@ import type { Authority, NodeName, Time } from "@quorate/core";
 import type { FenceReply } from "@quorate/fencing-gateway";
 import type { MembershipReport } from "@quorate/membership";
 import type { DcEffect } from "../effects.ts";
-import { PowerChecks } from "../fencing/power-checks.ts";
+import { PowerChecks, type RecentChecks } from "../fencing/power-checks.ts";
 import type { Command, LostNode } from "../state/command.ts";
 import type { Replica } from "../state/replica.ts";
 import type { Executors } from "../transition/executors.ts";
@@ -22,6 +22,7 @@ export interface WaitedMembersOptions {
   readonly name: string;
   readonly replica: Replica;
   readonly allowances: Allowances;
+  readonly recentChecks: RecentChecks;
   readonly executors: Pick<Executors, "links" | "uncommandable" | "unclaimed">;
   readonly emit: (effect: DcEffect) => void;
 }
