@@ -12,6 +12,7 @@ import { disturb } from "./trouble/disturbances.ts";
 import { editOneList } from "./trouble/edited-list.ts";
 import type { Mutation } from "./trouble/mutation.ts";
 import { drawTolerance } from "./trouble/operator.ts";
+import { applyPatch } from "./trouble/patches.ts";
 import { PROFILES, type Profile } from "./trouble/profile.ts";
 import { suffer } from "./trouble/trouble.ts";
 import { World } from "./world.ts";
@@ -50,7 +51,16 @@ const ADMINISTRATED_ONE_OF = 4;
 /** In these profiles some runs have devices that are monitored, or allow one login at a time. */
 const FRAIL_DEVICES: ReadonlySet<Profile> = new Set(["mixed", "pauses", "suspects"] as const);
 
-export function runScenario({
+export function runScenario(options: ScenarioOptions): ScenarioResult {
+  const undo = applyPatch(options.mutation ?? null);
+  try {
+    return play(options);
+  } finally {
+    undo();
+  }
+}
+
+function play({
   seed,
   mutation = null,
   profile: wanted = null,
@@ -75,7 +85,8 @@ export function runScenario({
     fenceDevice: profile !== "watchdog" || new Prng(seed ^ 0xd06).below(3) === 0,
     plan: drawPlan(seed, nodes, unfencing ? "one" : fencing.layout),
     pauseToleranceMs: toleranceMs,
-    monitoredDevices: isFrail(),
+    // Not beside jumping clocks, with which a fail count may never expire
+    monitoredDevices: isFrail() && profile !== "mixed",
   });
   const hasOneLogin = isFrail();
   if (hasOneLogin) world.power.allowOneLogin();

@@ -395,7 +395,7 @@ export class SimNode implements Machine {
     const trusts = (answer: FenceReply): boolean =>
       this.#world.mutated("fence-timeout-is-success") && answer.outcome === "unknown";
     daemons?.process.receive(() =>
-      daemons.gateway.loop.ask(request, (answer) =>
+      daemons.gateway.ask(request, (answer) =>
         reply(trusts(answer) ? { ...answer, outcome: "succeeded" } : answer),
       ),
     );
@@ -406,6 +406,7 @@ export class SimNode implements Machine {
   #tellReport(told: MembershipReport): void {
     this.#world.checker.suspicions(this.name, told);
     this.#world.heard.reported(told);
+    if (this.#bufferedSinceMs !== null) this.#world.tolerance.suspicions.reported(told);
     this.#world.promises.reported(this, told);
     const report = this.#asRead(told, this.engine?.replica.fencedBootIds);
     this.#tellEngine({ kind: "membership", report });

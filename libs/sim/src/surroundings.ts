@@ -37,6 +37,8 @@ export interface Surroundings {
   /** Entries after which nodes compare their replicas, as in a cluster that runs for long. */
   readonly comparedEvery: number;
   readonly watchdogs: boolean;
+  /** The fence devices have monitors, and a failed start bans a resource from its node. */
+  readonly monitoredDevices: boolean;
 
   // Who looks on
   readonly checker: Checker;

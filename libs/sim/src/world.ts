@@ -278,8 +278,15 @@ export class World implements Surroundings {
     from: NodeName,
     { to, link, beat }: Extract<MembershipEffect, { kind: "sendBeat" }>,
   ): void {
-    const sent = this.mutated("suspicion-outlives-life") ? this.#accusePresent(beat) : beat;
-    this.network.send(from, to, () => this.nodes.get(to)?.onBeat(link, sent));
+    let sent = this.mutated("suspicion-outlives-life") ? this.#accusePresent(beat) : beat;
+    if (this.mutated("stale-suspicion-counts"))
+      sent = { ...beat, suspects: beat.suspects.filter((name) => name !== to) };
+    this.network.send(from, to, () => {
+      const node = this.nodes.get(to);
+      if (node === undefined) return;
+      this.tolerance.suspicions.arrived(to, beat, node.bufferedSinceMs !== null);
+      node.onBeat(link, sent);
+    });
   }
 
   /** A fault of the program: a suspicion is of whatever life the node has when somebody looks. */
@@ -359,12 +366,18 @@ export class World implements Surroundings {
       this.#checkFenced(request, reply);
       onReply(reply);
     };
-    const deliver = (): void =>
-      this.nodes
-        .get(gateway)!
-        .onFenceRequest(request, (reply) =>
-          this.network.send(gateway, from, () => answer(reply), "command"),
-        );
+    const shownOffMs = this.queue.nowMs - this.power.shownOffAtMs(request.target ?? "");
+    if (this.mutated("power-check-is-fencing") && request.action !== "status" && shownOffMs < 500)
+      return this.queue.after(1, () => answer(trusted(request)));
+    const sent = { sentAtMs: this.queue.nowMs, isPromised: this.pauseToleranceMs > 0 };
+    const deliver = (): void => {
+      const node = this.nodes.get(gateway)!;
+      const arrival = { ...sent, pausedAtMs: node.bufferedSinceMs };
+      this.tolerance.starts.orderArrived(gateway, request, arrival);
+      node.onFenceRequest(request, (reply) =>
+        this.network.send(gateway, from, () => answer(reply), "command"),
+      );
+    };
     this.network.send(from, gateway, deliver, "command");
     clock.after(request.timeoutMs + FENCE_SLACK_MS, () => answer(null));
   }

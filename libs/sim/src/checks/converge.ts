@@ -2,6 +2,7 @@
  * After the faults: invariants 5 and 7. The cluster must come to rest, with everything running once
  * and nothing acknowledged lost.
  */
+import { watchdogView } from "@quorate/policy-engine";
 import { replicaDigest } from "@quorate/policy-engine";
 import type { Administrator } from "../trouble/administrator.ts";
 import { valuesOf } from "../trouble/clients.ts";
@@ -122,6 +123,16 @@ function transitions(world: World): number {
   return Math.max(0, ...known);
 }
 
+function shortLease({ watchdogs, names, nodes, pauseToleranceMs }: World): string | null {
+  if (!watchdogs) return null;
+  const isShort = (name: string): boolean => {
+    const { engine, bootId } = nodes.get(name)!;
+    const view = engine === null ? null : watchdogView(engine.replica, { node: name, bootId });
+    return (view?.announcedMs ?? Number.POSITIVE_INFINITY) <= pauseToleranceMs;
+  };
+  return names.find(isShort) ?? null;
+}
+
 /** A monitored device that has failed must come back without an operator's cleanup. */
 function stoppedDevice({ monitoredDevices, power, names, nodes }: World): string | null {
   if (!monitoredDevices) return null;
@@ -142,6 +153,8 @@ function unrest({ world, history }: Healed): string {
       if (on.length !== 1) return `g${group}-${part} runs on ${on.length} nodes`;
     }
   }
+  const short = shortLease(world);
+  if (short !== null) return `the watchdog of ${short} would reset it within pause-tolerance`;
   const stopped = stoppedDevice(world);
   if (stopped !== null) return `fence device ${stopped} runs nowhere`;
   const engines = world.names.map((name) => world.nodes.get(name)!.engine);

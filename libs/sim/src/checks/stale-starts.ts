@@ -4,6 +4,7 @@
  */
 import type { NodeName } from "@quorate/core";
 import type { ExecutorRequest, Operation } from "@quorate/executor";
+import type { FenceRequest } from "@quorate/fencing-gateway";
 import type { Machine } from "../machine.ts";
 import { Violation } from "./violation.ts";
 
@@ -29,6 +30,19 @@ export class StaleStarts {
     const lateMs = pausedAtMs === null ? 0 : sentAtMs - pausedAtMs;
     if (!isPromised || lateMs <= IN_FLIGHT_MS) this.#lateMs.set(key, null);
     else if (!this.#lateMs.has(key)) this.#lateMs.set(key, lateMs);
+  }
+
+  /** A gateway carries out every order that reaches it, so none may have waited. */
+  orderArrived(
+    gateway: NodeName,
+    { action, target }: FenceRequest,
+    { sentAtMs, pausedAtMs, isPromised }: Omit<Arrival, "request">,
+  ): void {
+    const lateMs = pausedAtMs === null ? 0 : sentAtMs - pausedAtMs;
+    if ((action !== "off" && action !== "reboot") || !isPromised || lateMs <= IN_FLIGHT_MS) return;
+    throw new Violation(
+      `invariant 10: ${gateway} gets an order to switch off ${target} that was sent ${Math.round(lateMs)} ms into its pause`,
+    );
   }
 
   spawned({ name }: Pick<Machine, "name">, operation: Operation): void {

@@ -9,6 +9,7 @@ import type { Command } from "@quorate/policy-engine";
 import type { Machine } from "../machine.ts";
 import { type Observed, Silences } from "./silences.ts";
 import { StaleStarts } from "./stale-starts.ts";
+import { StaleSuspicions } from "./stale-suspicions.ts";
 import { QUERY_WINDOW_MS, StatusQueries } from "./status-queries.ts";
 import { Violation } from "./violation.ts";
 
@@ -39,6 +40,7 @@ export class Tolerance {
   readonly silences: Silences;
   readonly queries: StatusQueries = new StatusQueries();
   readonly starts: StaleStarts = new StaleStarts();
+  readonly suspicions: StaleSuspicions = new StaleSuspicions();
   readonly #world: Observed;
   /** Violations by the text of the proposed command. They count only if it is committed. */
   readonly #unjustified = new Map<string, string>();

@@ -6,6 +6,7 @@ import {
   type StoredFencing,
   createFencingCore,
 } from "@quorate/fencing-gateway";
+import { CheckRuns } from "../checks/check-runs.ts";
 import { Violation } from "../checks/violation.ts";
 import type { Machine } from "../machine.ts";
 import type { Surroundings } from "../surroundings.ts";
@@ -13,7 +14,7 @@ import type { Process } from "./process.ts";
 import { Writer } from "./writer.ts";
 
 export interface SimGateway {
-  readonly loop: GatewayLoop;
+  readonly ask: GatewayLoop["ask"];
   /** The process is gone. */
   end(): void;
 }
@@ -26,6 +27,7 @@ export function startGateway(node: Machine, world: Surroundings, process: Proces
   const { name, disk } = node;
   const { prng } = world;
   const writer = new Writer(process, disk, prng);
+  const checks = new CheckRuns();
   const loop = new GatewayLoop(createFencingCore({ node: name, stored: disk.fencing }), {
     timers: process.timers(() => node.time(), prng),
     log: node.log,
@@ -43,13 +45,16 @@ export function startGateway(node: Machine, world: Surroundings, process: Proces
     devices: {
       run(run, onResult) {
         checkLedger(disk.fencing, run);
+        checks.began(run);
         let isAnswered = false;
         const answer = (result: DeviceResult): void => {
           if (isAnswered) return;
           isAnswered = true;
+          checks.ended(run);
           process.do(() => onResult(result));
         };
         world.gateways.run(name, run, answer);
+        if (world.mutated("power-check-not-aborted")) return () => {};
         return () =>
           process.after(LOGOUT_MS, () => {
             world.power.logOut(run);
@@ -62,7 +67,13 @@ export function startGateway(node: Machine, world: Surroundings, process: Proces
   });
   loop.start();
   return {
-    loop,
+    ask(request, answer) {
+      checks.received(request);
+      loop.ask(request, (reply) => {
+        checks.answered(request);
+        answer(reply);
+      });
+    },
     end() {
       loop.abandon();
       writer.end();

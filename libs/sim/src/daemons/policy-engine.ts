@@ -30,7 +30,7 @@ import type { Operation } from "@quorate/executor";
 import { schedule } from "@quorate/scheduler";
 import type { Machine } from "../machine.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { EMPTY_CIB } from "../world/cluster-cib.ts";
+import { EMPTY_CIB, EMPTY_CIB_WITH_FAIL_COUNTS } from "../world/cluster-cib.ts";
 import { codec, decode } from "../world/codec.ts";
 import { Process } from "./process.ts";
 import { restoreNodes, withRosterOf } from "./voters-from-list.ts";
@@ -132,7 +132,7 @@ export class PolicyEngine {
       config: engineConfig(node, world, this.session),
       codec: this.#codec(),
       stored: this.#asRead(found),
-      emptyCib: EMPTY_CIB,
+      emptyCib: world.monitoredDevices ? EMPTY_CIB_WITH_FAIL_COUNTS : EMPTY_CIB,
       seed: world.prng.below(2 ** 31),
       hash: (text) => `uuid-${text.length}-${text.slice(-40)}`,
       time: node.time(),

@@ -4,13 +4,19 @@
  * paused: a watchdog that is paused with its machine proves nothing.
  */
 import { type PolicyLoop, answerWatchdog } from "@quorate/policy-engine";
-import { WatchdogLoop, type WatchdogPorts, resetsWithinMs } from "@quorate/fencing-gateway";
+import {
+  WatchdogLoop,
+  type WatchdogPorts,
+  type WatchdogVerdict,
+  resetsWithinMs,
+} from "@quorate/fencing-gateway";
 import type { Machine } from "../machine.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { Process } from "./process.ts";
 
 const LEASE_MS = 3_000;
 const TIMEOUT_MS = 1_000;
+const FIRST_NOTICE_MS = resetsWithinMs({ leaseMs: LEASE_MS, timeoutMs: TIMEOUT_MS });
 /** Devices count in coarse steps. */
 const LATE_MS_MAX = 500;
 
@@ -100,14 +106,14 @@ export class Watchdog {
       requestId: `lives-${node}-${this.#world.nextNumber()}`,
       life: { node, bootId },
       session,
-      word,
+      word: this.#world.mutated("lease-outlasts-notice")
+        ? { ...word, resetsWithinMs: FIRST_NOTICE_MS }
+        : word,
       wallMs: () => this.#node.time().wallMs,
     };
     answerWatchdog(this.#spoilt(loop), question, (failure, verdict) => {
       if (failure !== null) return;
-      process.after(this.#world.prng.below(5), () =>
-        onVerdict({ ...verdict, announcedMs: this.#heardBack(verdict.announcedMs) }),
-      );
+      process.after(this.#world.prng.below(5), () => onVerdict(this.#asHeard(verdict, word)));
     });
   }
 
@@ -124,6 +130,13 @@ export class Watchdog {
         loop.post({ ...input, command: { ...input.command, value: value ?? null } });
       },
     };
+  }
+
+  #asHeard(verdict: WatchdogVerdict, word: Question["word"]): WatchdogVerdict {
+    if (this.#world.mutated("lease-ignores-tolerance")) return { ...verdict, leastLeaseMs: 0 };
+    const isTrusting = this.#world.mutated("lease-outlasts-notice") && verdict.announcedMs !== null;
+    if (isTrusting) return { ...verdict, announcedMs: word.resetsWithinMs };
+    return { ...verdict, announcedMs: this.#heardBack(verdict.announcedMs) };
   }
 
   #heardBack(announcedMs: number | null): number | null {

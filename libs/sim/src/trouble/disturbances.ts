@@ -14,6 +14,8 @@ const LONGEST_MS = 25_000;
 const PORTS_APART_MS = 5_000;
 /** The checkers expect nothing of a cluster that has only just started. */
 const QUIET_MS = 5_000;
+const WATCH_MS = 4;
+const WATCHES_MAX = 250;
 
 export function disturb(
   world: World,
@@ -32,7 +34,10 @@ export function disturb(
   if (["pauses", "stalls", "outage"].includes(profile)) times(prng.below(2), () => faults.any());
   if (profile === "mixed") times(prng.below(4), () => faults.any());
   if (profile === "watchdog") times(prng.below(2), () => faults.pause());
+  if (profile === "pauses") times(prng.below(2), () => faults.pauseDcInMidMove());
+  if (profile === "pauses") times(prng.below(4) === 0 ? 1 : 0, () => faults.refuseLogins());
   if (profile !== "suspects") return;
+  times(prng.below(2), () => faults.loseOneAndPauseAnother());
   times(prng.below(2) * (1 + prng.below(2)), () => faults.misreportStatus());
   times(prng.below(3) === 0 ? 1 : 0, () => faults.refuseLogins());
   times(1 + prng.below(3), () => faults.killMachine());
@@ -75,6 +80,38 @@ class Disturbances {
     for (const paused of kind === 1 ? this.#machines() : [node]) this.#pause(paused, lastsMs);
     this.#work(node, lastsMs);
     if (prng.below(10) === 0) this.#world.queue.after(prng.below(lastsMs), () => this.#cut(node));
+  }
+
+  /** The DC pauses just as it starts a group on its own node, which is then moved elsewhere. */
+  pauseDcInMidMove(): void {
+    const { queue } = this.#world;
+    const machines = this.#machines();
+    const dc = machines.find(({ engine }) => engine?.raftStatus.role === "leader");
+    if (dc === undefined) return;
+    const isStarting = (): boolean =>
+      ["g0-ip", "g1-ip", "g2-ip"].some((id) => dc.runningOn(id) !== null && !dc.active.has(id));
+    const watch = (left: number): void => {
+      if (isStarting()) this.#pause(dc, this.#silenceMs(15_000));
+      else if (left > 0) queue.after(WATCH_MS, () => watch(left - 1));
+    };
+    this.#move(dc);
+    watch(WATCHES_MAX);
+  }
+
+  /** The second machine may be the gateway for the first, or may need the same device. */
+  loseOneAndPauseAnother(): void {
+    const machines = this.#machines();
+    const lost = machines[this.#prng.below(machines.length)]!;
+    const others = machines.filter((node) => node !== lost);
+    const gateways = others.filter(({ active }) => [...active].some((id) => !/^g\d/.test(id)));
+    const candidates = gateways.length > 0 ? gateways : others;
+    const other = candidates[this.#prng.below(candidates.length)]!;
+    const isFrozen = this.#prng.below(3) > 0;
+    const lostAfterMs = isFrozen ? this.#world.pauseToleranceMs + 200 : 600;
+    if (isFrozen) this.#pause(lost, 15_000);
+    else this.#cut(lost);
+    const afterMs = lostAfterMs - this.#prng.below(600);
+    this.#world.queue.after(afterMs, () => this.#pause(other, this.#silenceMs(15_000)));
   }
 
   /** On one node or on all. */

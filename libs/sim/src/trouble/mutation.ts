@@ -45,7 +45,25 @@ export type Mutation =
   | "snapshot-without-members"
   | "snapshot-incomplete"
   | "watchdog-counted-early"
-  | "bad-config-ends-service";
+  | "bad-config-ends-service"
+  | "tolerance-ignored"
+  | "tolerance-never-ends"
+  | "quorum-not-awaited"
+  | "outage-suspicion-counts"
+  | "disk-wait-is-hang"
+  | "announcement-ignored"
+  | "power-not-checked"
+  | "any-status-is-off"
+  | "power-checks-unbounded"
+  | "power-check-is-fencing"
+  | "power-check-not-aborted"
+  | "command-waits-in-pause"
+  | "order-waits-in-pause"
+  | "stale-suspicion-counts"
+  | "unclaimed-node-ignored"
+  | "device-not-retried"
+  | "lease-ignores-tolerance"
+  | "lease-outlasts-notice";
 
 const FAULTS: Readonly<Record<Mutation, Fault>> = {
   "vote-not-synced": {
@@ -190,6 +208,79 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
   "bad-config-ends-service": {
     fault: "a service does not start with a configuration that it cannot use",
     profile: "mixed",
+  },
+  "tolerance-ignored": {
+    fault: "a silent node is lost without regard to pause-tolerance",
+    profile: "pauses",
+  },
+  "tolerance-never-ends": {
+    fault: "a silent node that has power is waited for without end",
+    profile: "suspects",
+  },
+  "quorum-not-awaited": {
+    fault: "a node without quorum stops its resources at once",
+    profile: "outage",
+  },
+  "outage-suspicion-counts": {
+    fault: "suspicions from a total outage count once quorum is back",
+    profile: "outage",
+  },
+  "disk-wait-is-hang": {
+    fault: "an executor that waits for its disk counts as hung",
+    profile: "stalls",
+  },
+  "announcement-ignored": {
+    fault: "an announced pause is not waited for",
+    profile: "pauses",
+  },
+  "power-not-checked": {
+    fault: "the DC does not ask whether a suspect has power",
+    profile: "suspects",
+  },
+  "any-status-is-off": {
+    fault: "any answer to a power check ends the wait",
+    profile: "pauses",
+  },
+  "power-checks-unbounded": {
+    fault: "power checks follow each other without a pause",
+    profile: "suspects",
+  },
+  "power-check-is-fencing": {
+    fault: "a suspect that its device shows as off is not switched off",
+    profile: "suspects",
+  },
+  "power-check-not-aborted": {
+    fault: "a power check goes on beside a fencing on the same device",
+    profile: "suspects",
+  },
+  "command-waits-in-pause": {
+    fault: "commands are sent to a machine that may be paused",
+    profile: "pauses",
+  },
+  "order-waits-in-pause": {
+    fault: "an order to cut power is sent to a gateway that may be paused",
+    profile: "suspects",
+    fencing: { layout: "each" },
+  },
+  "stale-suspicion-counts": {
+    fault: "suspicions that waited out a pause count",
+    profile: "pauses",
+  },
+  "unclaimed-node-ignored": {
+    fault: "a new DC starts what the previous one may have sent to a paused node",
+    profile: "pauses",
+  },
+  "device-not-retried": {
+    fault: "a fence device that failed stays banned",
+    profile: "pauses",
+  },
+  "lease-ignores-tolerance": {
+    fault: "the watchdog's lease does not follow pause-tolerance",
+    profile: "watchdog",
+  },
+  "lease-outlasts-notice": {
+    fault: "a watchdog uses a longer lease that the log does not hold",
+    profile: "watchdog",
   },
 };
 

@@ -92,11 +92,13 @@ export function withUnfencing(cib: string): string {
 }
 
 /** What a node knows before the first entry: nothing. */
-export const EMPTY_CIB: Cib = emptyDocument();
+export const EMPTY_CIB: Cib = emptyDocument("");
+/** The scheduler reads the fail counts of operations only in a CIB that has a feature set. */
+export const EMPTY_CIB_WITH_FAIL_COUNTS: Cib = emptyDocument(' crm_feature_set="3.16.1"');
 
-function emptyDocument(): Cib {
+function emptyDocument(attributes: string): Cib {
   const parsed = parseCib(
-    `<cib admin_epoch="0" epoch="0" num_updates="0" validate-with="pacemaker-3.9"><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>`,
+    `<cib admin_epoch="0" epoch="0" num_updates="0" validate-with="pacemaker-3.9"${attributes}><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>`,
   );
   assert(parsed.ok, "the empty document is valid");
   return parsed.value.cib;

@@ -1,0 +1,34 @@
+/**
+ * Invariant 10: a gateway does not cut power while one of its power checks still uses the device.
+ * On a device that allows one login at a time, that would delay the fencing.
+ */
+import type { DeviceRun, FenceRequest } from "@quorate/fencing-gateway";
+import { Violation } from "./violation.ts";
+
+export class CheckRuns {
+  /** The requests that the gateway has not answered yet. */
+  readonly #open = new Set<FenceRequest>();
+  readonly #checks = new Set<DeviceRun>();
+
+  received(request: FenceRequest): void {
+    this.#open.add(request);
+  }
+
+  answered(request: FenceRequest): void {
+    this.#open.delete(request);
+  }
+
+  began(run: DeviceRun): void {
+    const { action, device, target } = run;
+    if (action === "off" && [...this.#checks].some((check) => check.device.id === device.id))
+      throw new Violation(`invariant 10: off of ${target} while a power check uses ${device.id}`);
+    const requests = [...this.#open].filter((request) => request.target === target);
+    const isCheck = requests.length > 0 && requests.every(({ isAdvisory }) => isAdvisory === true);
+    if (isCheck && action === "status") this.#checks.add(run);
+  }
+
+  /** The run has ended, and its login is free. */
+  ended(run: DeviceRun): void {
+    this.#checks.delete(run);
+  }
+}

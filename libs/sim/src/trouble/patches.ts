@@ -1,0 +1,85 @@
+/**
+ * Mutations of rules that lie deep inside the policy-engine. Each replaces a method of a class for
+ * the length of one run, so the product needs no switch for it.
+ */
+import {
+  Allowances,
+  DeviceRetries,
+  ExpectedPauses,
+  GatewayProbes,
+  PowerChecks,
+  UnresponsiveNodes,
+} from "@quorate/policy-engine";
+import type { Mutation } from "./mutation.ts";
+
+type Undo = () => void;
+
+const PATCHES: Partial<Record<Mutation, () => Undo>> = {
+  "tolerance-ignored": () => replace(Allowances, "suspect", () => () => null),
+  "tolerance-never-ends": () => replace(Allowances, "advance", () => () => {}),
+  "quorum-not-awaited": () => pin(Allowances, "quorumWaitLeftMs", 0),
+  "outage-suspicion-counts": () =>
+    replace(
+      Allowances,
+      "onReport",
+      (original) =>
+        function (this: Allowances, report) {
+          // Every peer counts as back as soon as quorum is
+          const peers = report.peers.map((peer) => ({ ...peer, mutual: true, suspectedBy: [] }));
+          original.call(this, { ...report, peers });
+        },
+    ),
+  "disk-wait-is-hang": () => replace(Allowances, "isWaitingForDisk", () => () => false),
+  "announcement-ignored": () => replace(ExpectedPauses, "refresh", () => () => {}),
+  "power-not-checked": () => replace(PowerChecks, "advance", () => () => []),
+  "any-status-is-off": () =>
+    replace(
+      PowerChecks,
+      "onReply",
+      (original) =>
+        function (this: PowerChecks, reply, time) {
+          return original.call(this, { ...reply, powered: false }, time);
+        },
+    ),
+  "power-checks-unbounded": () =>
+    replace(
+      PowerChecks,
+      "advance",
+      (original) =>
+        function (this: PowerChecks, context, time) {
+          return original.call(this, context, { ...time, nowMs: 1_000 * time.nowMs });
+        },
+    ),
+  "command-waits-in-pause": () => pin(Allowances, "allowsPauses", false),
+  "order-waits-in-pause": () => replace(GatewayProbes, "hold", () => (order) => order),
+  "unclaimed-node-ignored": () => replace(UnresponsiveNodes, "noteUnclaimed", () => () => {}),
+  "device-not-retried": () => replace(DeviceRetries, "tick", () => () => []),
+};
+
+/** Applies the mutation, if it is of this kind. Returns the function that undoes it. */
+export function applyPatch(mutation: Mutation | null): Undo {
+  return (mutation === null ? undefined : PATCHES[mutation]?.()) ?? ((): void => {});
+}
+
+function replace<T extends object, K extends keyof T>(
+  { prototype }: { readonly prototype: T },
+  name: K,
+  make: (original: T[K]) => T[K],
+): Undo {
+  return redefine(prototype, name, { value: make(prototype[name]) });
+}
+
+/** Gives a getter a fixed value. */
+function pin<T extends object, K extends keyof T>(
+  { prototype }: { readonly prototype: T },
+  name: K,
+  value: T[K],
+): Undo {
+  return redefine(prototype, name, { get: () => value });
+}
+
+function redefine(prototype: object, name: PropertyKey, change: PropertyDescriptor): Undo {
+  const original = Object.getOwnPropertyDescriptor(prototype, name)!;
+  Object.defineProperty(prototype, name, change);
+  return () => void Object.defineProperty(prototype, name, original);
+}
