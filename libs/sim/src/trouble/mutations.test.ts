@@ -62,7 +62,7 @@ const FOUND = [
   { mutation: "unclaimed-node-ignored", seed: 9, want: /^invariant 2: g\d-ip runs on n\d and on n\d/ },
   { mutation: "device-not-retried", seed: 36, want: /^invariant 7: .* fence device \S+ runs nowhere/ },
   { mutation: "lease-ignores-tolerance", seed: 1, want: /^invariant 7: .* within pause-tolerance/ },
-  { mutation: "lease-outlasts-notice", seed: 1, want: /^invariant 3: .* succeeded, and it runs/ },
+  { mutation: "lease-outlasts-notice", seed: 134, want: /^invariant 3: .* succeeded, and it runs/ },
 ] as const;
 
 test("every deliberate fault has a seed here", () => {
