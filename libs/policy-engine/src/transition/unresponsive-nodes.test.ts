@@ -19,6 +19,8 @@ interface Case {
   /** Where each resource runs. */
   readonly running: Readonly<Record<string, string>>;
   readonly isClaimed: boolean;
+  /** A resource whose history on n3 was erased. */
+  readonly cleanedUp?: string;
 }
 
 function result(resource: string, isRunning: boolean): OperationResult {
@@ -38,7 +40,7 @@ function result(resource: string, isRunning: boolean): OperationResult {
   return { operation, callId: 1, status: "done", rc: targetRc, exitReason: "", ...times };
 }
 
-function plan({ constraints = "", resources, running, isClaimed }: Case): string {
+function plan({ constraints = "", resources, running, isClaimed, cleanedUp }: Case): string {
   const parsed = parseCib(
     `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config><cluster_property_set id="o"><nvpair id="s" name="stonith-enabled" value="false"/></cluster_property_set></crm_config><nodes/><resources>${resources ?? primitive("a") + primitive("b")}</resources><constraints>${constraints}</constraints><rsc_defaults><meta_attributes id="d"><nvpair id="k" name="resource-stickiness" value="10"/></meta_attributes></rsc_defaults></configuration><status/></cib>`,
   );
@@ -50,6 +52,10 @@ function plan({ constraints = "", resources, running, isClaimed }: Case): string
     const history = ["a", "b"].map((id) => result(id, running[id] === node));
     const joined = { kind: "joined", atMs: 1, node, bootId: node, session: node, history } as const;
     applyCommand(replica, replica.applied + 1, joined);
+  }
+  if (cleanedUp !== undefined) {
+    const cleanup = { requestId: "c", resource: cleanedUp, node: "n3", by: "root" };
+    applyCommand(replica, replica.applied + 1, { kind: "cleanup", atMs: 1, ...cleanup });
   }
   const unresponsive = new UnresponsiveNodes(replica);
   unresponsive.noteUnclaimed(isClaimed ? [] : ["n3"]);
@@ -108,4 +114,22 @@ test.each([
 ])("$name", ({ given, claimed, unclaimed }) => {
   expect(plan({ ...given, isClaimed: true })).toBe(claimed);
   expect(plan({ ...given, isClaimed: false })).toBe(unclaimed);
+});
+
+test("no instance is promoted after a cleanup erased the role of the one on the node", () => {
+  const clone = `<clone id="c"><meta_attributes id="m"><nvpair id="x" name="promotable" value="true"/></meta_attributes>${primitive("b")}</clone>`;
+  const promotion = `<rsc_location id="p" rsc="c"><rule id="r" role="Promoted" score="100"><expression id="e" attribute="#uname" operation="eq" value="n2"/></rule></rsc_location>`;
+  const given = {
+    resources: primitive("a") + clone,
+    constraints: promotion + prefers("c", "n1", "-INFINITY") + prefers("c", "n3", "-INFINITY"),
+    running: { a: "n1", b: "n2" },
+    isClaimed: true,
+  };
+  expect(plan(given)).toBe("promote b n2");
+  expect(plan({ ...given, cleanedUp: "c" })).toBe("");
+});
+
+test("a resource is not stopped for a start that must wait for a probe on the node", () => {
+  const given = { constraints: prefers("b", "n1", 100), running: { a: "n1", b: "n2" } };
+  expect(plan({ ...given, isClaimed: true, cleanedUp: "b" })).toBe("");
 });

@@ -30,8 +30,6 @@ export interface HeldPlan {
 }
 
 const ACTIVATING: ReadonlySet<string> = new Set(["start", "promote", "migrate_to", "migrate_from"]);
-/** They change nothing, so leaving them out holds back only what is ordered after them. */
-const PASSIVE: ReadonlySet<string> = new Set(["monitor", "cancel"]);
 const MOVABLE: ReadonlySet<string> = new Set(["primitive", "group"]);
 
 export class UnresponsiveNodes {
@@ -97,7 +95,7 @@ export class UnresponsiveNodes {
     const operations = graph.actions.filter(({ kind }) => kind === "rsc");
     const needNode = operations.filter(({ node }) => node !== null && this.has(node));
     const blocked = [
-      ...needNode.filter(({ task }) => !PASSIVE.has(task)),
+      ...needNode.filter((action) => !isPassive(action)),
       ...this.#unsafeStarts(operations),
     ];
     const held = tiedTo(
@@ -130,6 +128,14 @@ export class UnresponsiveNodes {
     const others = members.filter((node) => !this.has(node));
     return new Set(others.flatMap((node) => historyAt(cib, node).filter(isHealthy).map(idOf)));
   }
+}
+
+/**
+ * Whether the rest of the plan holds without this action. A probe is not passive: the plan assumes
+ * that it finds nothing, and a promotion elsewhere is not ordered after it.
+ */
+function isPassive({ task, intervalMs }: Action): boolean {
+  return task === "cancel" || (task === "monitor" && intervalMs > 0);
 }
 
 function historyAt(cib: Cib, node: NodeName): ReturnType<typeof historyOf> {

@@ -10,14 +10,15 @@ const NODES = ["n1", "n2", "n3"];
 const SILENT = { state: "suspected", mutual: false, majoritySuspects: true } as const;
 
 /** Node n1 of three, all members. */
-function bench(tolerance: string | null) {
+function bench(tolerance: string | null, { isFencing = true, featureLevel = 5 } = {}) {
   const pair =
     tolerance === null ? "" : `<nvpair id="t" name="pause-tolerance" value="${tolerance}"/>`;
   const parsed = parseCib(
-    `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config><cluster_property_set id="o">${pair}</cluster_property_set></crm_config><nodes/><resources/><constraints/></configuration><status/></cib>`,
+    `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config><cluster_property_set id="o"><nvpair id="s" name="stonith-enabled" value="${isFencing}"/>${pair}</cluster_property_set></crm_config><nodes/><resources/><constraints/></configuration><status/></cib>`,
   );
   if (!parsed.ok) throw new Error("the document is invalid");
   const replica = createReplica(NODES, parsed.value.cib);
+  replica.featureLevel = featureLevel;
   const members = NODES.map((node) => ({ node, bootId: `boot-${node}` }));
   applyCommand(replica, 1, { kind: "view", atMs: 1, dc: "n1", members, gone: [] });
   const rules = { commandDeadTimeMs: 5_000, initialDeadTimeMs: 60_000 };
@@ -126,6 +127,15 @@ describe("after quorum has returned", () => {
     expect(leftMs()).toBe(60_000);
   });
 
+  test("further outages suspend the allowance and do not renew it", () => {
+    const { report, run, leftMs } = afterOutage();
+    run(20_000);
+    report(false, { ...SILENT, majoritySuspects: false });
+    run(30_000);
+    report(true, SILENT);
+    expect(leftMs()).toBe(40_000);
+  });
+
   test("a node that was back is judged as usual", () => {
     const { report, leftMs } = afterOutage();
     report(true);
@@ -205,5 +215,20 @@ describe("an announced pause", () => {
     announce("n1", 120_000);
     report(false);
     expect(allowances.quorumWaitLeftMs).toBe(120_000);
+  });
+});
+
+describe("without fencing a node does not wait for quorum longer than the majority may", () => {
+  test("not at all while an older version may be the DC", () => {
+    const { allowances, report } = bench("30s", { isFencing: false, featureLevel: 4 });
+    report(false);
+    expect(allowances.quorumWaitLeftMs).toBe(0);
+  });
+
+  test("only briefly for an announced pause", () => {
+    const { allowances, announce, report } = bench(null, { isFencing: false });
+    announce("n1", 120_000);
+    report(false);
+    expect(allowances.quorumWaitLeftMs).toBe(1_400);
   });
 });

@@ -1,10 +1,11 @@
 /**
  * How long an unresponsive node is waited for before it is declared lost, and how long this node
- * waits without quorum. Every node keeps these counts, so that a new DC continues them instead of
- * starting again. They only delay a decision; none of them proves anything. Source: decision D14.
+ * waits without quorum. Every node counts the silence of its peers, so that a new DC continues
+ * that count. They only delay a decision; none of them proves anything. Source: decision D14.
  */
 import { type Cib, clusterValue } from "@quorate/cib";
-import type { BootId, MonotonicMs, NodeName } from "@quorate/core";
+import { type BootId, type MonotonicMs, type NodeName, OUTAGE_EVENTS_LEVEL } from "@quorate/core";
+import { isFencingEnabled } from "@quorate/fencing-gateway";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
 import type { Replica } from "../state/replica.ts";
 import { ExpectedPauses } from "./expected-pause.ts";
@@ -31,6 +32,9 @@ export interface Suspect {
 /** How long an executor that waits for its disk may go without answering the DC. */
 export const DISK_ALLOWANCE_MS = 120_000;
 
+/** Without fencing: how long a node that resumes from an announced pause waits for its quorum. */
+const UNFENCED_RESUME_MS = 2_000;
+
 /** Times are those of the running clock. */
 interface Silence {
   readonly episode: number;
@@ -49,12 +53,14 @@ export class Allowances {
   readonly #silences = new Map<NodeName, Silence>();
   /** When each peer last reported a wait for its disk. */
   readonly #diskWaitAtMs = new Map<NodeName, number>();
-  /** Peers that have not been reachable for everyone since quorum returned. */
-  readonly #notBack = new Set<NodeName>();
+  /** Peers that have not been reachable for everyone since an outage, with `#quorateMs` then. */
+  readonly #notBack = new Map<NodeName, number>();
   /** Nodes whose executor has not answered this node since quorum returned. */
   readonly #notAnswering = new Set<NodeName>();
   #tolerance: { readonly cib: Cib; readonly ms: number } | null = null;
   #nowMs: MonotonicMs = 0;
+  /** The part of the running time in which this node had quorum. */
+  #quorateMs = 0;
   #episodes = 0;
   #hadQuorum = false;
   #quorumLostAtMs: number | null = null;
@@ -70,7 +76,9 @@ export class Allowances {
   /** Call before anything else in each step. */
   advance(nowMs: MonotonicMs): void {
     this.#nowMs = nowMs;
+    const beforeMs = this.#clock.runningMs;
     this.#clock.advance(nowMs);
+    if (this.#quorumLostAtMs === null) this.#quorateMs += this.#clock.runningMs - beforeMs;
   }
 
   onReport({ connectedQuorum, peers }: MembershipReport): void {
@@ -113,8 +121,8 @@ export class Allowances {
     if (silence === undefined || silence.endedBy !== null) return null;
     const silentMs = this.#clock.runningMs - silence.sinceMs;
     const leftMs = Math.max(
-      this.#pauseLeftMs(node, silentMs),
-      this.#notBack.has(node) ? this.#returnLeftMs : 0,
+      this.#comebackLeftMs(node) ?? this.#toleranceLeftMs(silentMs),
+      this.expectedPauses.leftMs(node, this.#nowMs),
     );
     return leftMs > 0 ? { node, episode: silence.episode, silentMs, leftMs } : null;
   }
@@ -149,8 +157,9 @@ export class Allowances {
   toleratesExecutor(node: NodeName, silentMs: number): boolean {
     if (this.isWaitingForDisk(node) && silentMs < DISK_ALLOWANCE_MS) return true;
     // After an outage the bus may take longer to recover than the heartbeat links
-    if (this.#notAnswering.has(node) && this.#returnLeftMs > 0) return true;
-    return this.#pauseLeftMs(node, silentMs) > 0;
+    const backForMs = this.#clock.runningMs - this.#quorumBackAtMs;
+    if (this.#notAnswering.has(node) && backForMs < this.#rules.initialDeadTimeMs) return true;
+    return this.#toleranceLeftMs(silentMs) > 0 || this.expectedPauses.leftMs(node, this.#nowMs) > 0;
   }
 
   /**
@@ -160,32 +169,49 @@ export class Allowances {
   get quorumWaitLeftMs(): number {
     if (this.#quorumLostAtMs === null) return 0;
     const silentMs = this.#clock.runningMs - this.#quorumLostAtMs + this.#rules.deadTimeMs;
-    return this.#pauseLeftMs(this.#node, silentMs);
+    const announcedMs = this.expectedPauses.leftMs(this.#node, this.#nowMs);
+    const { cib, featureLevel } = this.#replica;
+    if (isFencingEnabled(cib.root)) return Math.max(this.#toleranceLeftMs(silentMs), announcedMs);
+    // Without fencing, only this node's own stops end an overlap. An older DC does not wait at all,
+    // and the majority may count an announcement differently.
+    if (featureLevel < OUTAGE_EVENTS_LEVEL) return 0;
+    const resumeMs = Math.min(announcedMs, UNFENCED_RESUME_MS - silentMs);
+    return Math.max(this.#toleranceLeftMs(silentMs), resumeMs, 0);
   }
 
-  #pauseLeftMs(node: NodeName, silentMs: number): number {
+  #toleranceLeftMs(silentMs: number): number {
     const { toleranceMs } = this;
     // A disturbance is preceded and followed by up to one interval without a heartbeat
     const limitMs = toleranceMs === 0 ? 0 : toleranceMs + 2 * this.#rules.beatIntervalMs;
-    return Math.max(limitMs - silentMs, this.expectedPauses.leftMs(node, this.#nowMs));
+    return limitMs - silentMs;
   }
 
-  /** Switch ports come back seconds apart, so the others get as long as at a cold start. */
-  get #returnLeftMs(): number {
-    return this.#quorumBackAtMs + this.#rules.initialDeadTimeMs - this.#clock.runningMs;
+  /**
+   * Switch ports come back seconds apart, so after an outage a peer gets as long as at a cold start.
+   * Further outages suspend that time and do not renew it. Null if the peer has been back since.
+   */
+  #comebackLeftMs(node: NodeName): number | null {
+    const sinceMs = this.#notBack.get(node);
+    if (sinceMs === undefined) return null;
+    const limitMs = Math.max(this.#rules.initialDeadTimeMs, this.#toleranceLeftMs(0));
+    return limitMs - (this.#quorateMs - sinceMs);
   }
 
   #onQuorumBack(peers: readonly PeerReport[]): void {
     this.#quorumLostAtMs = null;
     this.#quorumBackAtMs = this.#clock.runningMs;
     for (const { node } of peers) {
-      this.#notBack.add(node);
+      if (!this.#notBack.has(node)) this.#notBack.set(node, this.#quorateMs);
       if (this.#hadQuorum) this.#notAnswering.add(node);
     }
   }
 
   #notePeer({ node, bootId, mutual, suspectedBy, majoritySuspects }: PeerReport): void {
     if (mutual && suspectedBy.length === 0) this.#notBack.delete(node);
+    // One broken path may keep a peer suspected by a minority for good
+    const isLate =
+      (this.#comebackLeftMs(node) ?? Infinity) <= Math.max(this.#toleranceLeftMs(0), 0);
+    if (isLate && !majoritySuspects) this.#notBack.delete(node);
     if (!majoritySuspects) return void this.#silences.delete(node);
     const known = this.#silences.get(node);
     if (known !== undefined && (bootId === null || (known.bootId ?? bootId) === bootId)) return;
