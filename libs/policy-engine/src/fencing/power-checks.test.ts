@@ -20,10 +20,10 @@ function bench({ devices = device("pdu"), levels = "", options = "" } = {}) {
   const replica = createReplica(NODES, parsed.value.cib);
   const checks = new PowerChecks({ node: "n1", name: "dc", replica, recentChecks: new Map() });
   return {
-    due(
+    due: (
       nowMs: number,
       { episode = 1, leftMs = 600_000, inUse = [] as string[] } = {},
-    ): FenceRequest[] {
+    ): FenceRequest[] => {
       const context = {
         suspects: [{ node: "n3", episode, silentMs: 600, leftMs }],
         authority: { term: 1, view: 1 },
@@ -33,7 +33,7 @@ function bench({ devices = device("pdu"), levels = "", options = "" } = {}) {
       const effects = checks.advance(context, { nowMs, wallMs: 0 });
       return effects.flatMap((effect) => (effect.kind === "fenceRequest" ? effect.request : []));
     },
-    answer(request: FenceRequest, powered: boolean | null, nowMs = 0, outcome = "succeeded") {
+    answer: (request: FenceRequest, powered: boolean | null, nowMs = 0, outcome = "succeeded") => {
       const {
         fenceId,
         devices: [{ id } = { id: null }],
@@ -114,4 +114,10 @@ test("nothing is asked without fencing, or of a device whose status is not about
   const options = '<nvpair id="s" name="stonith-enabled" value="false"/>';
   expect(bench({ options }).due(0)).toEqual([]);
   expect(bench({ devices: device("ssh", "external/ssh") }).due(0)).toEqual([]);
+});
+
+test("a check that gave way to a fencing is repeated soon, but not at once", () => {
+  const { due, answer } = bench();
+  answer(due(0)[0]!, null, 0, "refused");
+  expect([due(100).length, due(300).length]).toEqual([0, 1]);
 });

@@ -22,6 +22,8 @@ import { Gateways } from "./gateways.ts";
 const PAUSES_MS: readonly number[] = [1_000, 2_000, 4_000, 8_000, 10_000];
 /** For one node and device, also when the node keeps falling silent. Cloud APIs have rate limits. */
 const CHECKS_PER_MINUTE_MAX = 12;
+/** After a check that gave way to a fencing. */
+const REFUSED_PAUSE_MS = 300;
 const MINUTE_MS = 60_000;
 const TIMEOUT_MS_MAX = 20_000;
 /** With less time left, an answer would come too late to shorten anything. */
@@ -121,7 +123,7 @@ export class PowerChecks {
     supply.pending = null;
     const isOff = reply.outcome === "succeeded" && reply.powered === false;
     supply.offBy = isOff ? (reply.device ?? "its fence device") : null;
-    // A check that gave way to a fencing is repeated as soon as the device is free
+    supply.dueAtMs = nowMs + REFUSED_PAUSE_MS;
     if (reply.outcome === "refused") return;
     if (reply.outcome !== "succeeded") this.#gateways.failed(node, supply.devices, gateway);
     supply.dueAtMs = nowMs + PAUSES_MS[Math.min(supply.checks, PAUSES_MS.length - 1)]!;

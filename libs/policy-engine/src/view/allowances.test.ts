@@ -38,13 +38,13 @@ function bench(tolerance: string | null, { isFencing = true, featureLevel = 5 } 
   return {
     allowances,
     report,
-    run(durationMs: number): void {
+    run: (durationMs: number): void => {
       for (const endMs = nowMs + durationMs; nowMs < endMs;) allowances.advance((nowMs += 50));
     },
-    pause(durationMs: number): void {
+    pause: (durationMs: number): void => {
       allowances.advance((nowMs += durationMs));
     },
-    announce(node: string, durationMs: number | null): void {
+    announce: (node: string, durationMs: number | null): void => {
       const value = durationMs === null ? null : expectedPauseText(durationMs, `id${nowMs}`);
       const change = {
         node,

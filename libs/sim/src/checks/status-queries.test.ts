@@ -7,6 +7,7 @@ function askEvery(intervalMs: number, dc: (query: number) => string = () => "dc"
   for (let query = 0; query < 24; query++) {
     const request = {
       action: "status",
+      isAdvisory: true,
       target: "n1",
       devices: [{ id: "pdu" }],
       fenceId: `${query}`,

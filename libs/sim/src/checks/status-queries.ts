@@ -16,8 +16,10 @@ export class StatusQueries {
     return this.#lastAtMs.get(node) ?? Number.NEGATIVE_INFINITY;
   }
 
-  asked(dc: SessionId, { action, target, devices, fenceId }: FenceRequest, nowMs: number): void {
-    if (action !== "status" || target === null) return;
+  asked(dc: SessionId, request: FenceRequest, nowMs: number): void {
+    const { isAdvisory, target, devices, fenceId } = request;
+    // The status that a fencing reads to confirm its result is part of that fencing
+    if (isAdvisory !== true || target === null) return;
     this.#lastAtMs.set(target, nowMs);
     for (const { id } of devices) {
       const key = `${dc}/${target}/${id}`;
