@@ -78,6 +78,11 @@ const CLUSTER = {
     good: ["0", "60", "60s", "5min", "250ms", "2h", "PT5M"],
     bad: ["soon", "5 parsecs"],
   },
+  "time of at most 10 minutes": {
+    names: ["pause-tolerance"],
+    good: ["0", "60", "60s", "5min", "250ms", "PT5M"],
+    bad: ["soon", "5 parsecs"],
+  },
   "time or negative": {
     names: ["fencing-watchdog-timeout", "stonith-watchdog-timeout"],
     good: ["0", "10s", "-1"],
