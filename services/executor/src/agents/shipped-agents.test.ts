@@ -437,7 +437,9 @@ describe.each([
       expect(actions.find((action) => action.name === name)?.timeoutMs).toBeGreaterThan(0);
   });
 
-  test.runIf(existsSync("/usr/sbin/ocf-tester") && process.getuid?.() === 0)(
+  // ocf-tester calls xmllint, which Debian's resource-agents package does not depend on
+  const hasTester = existsSync("/usr/sbin/ocf-tester") && existsSync("/usr/bin/xmllint");
+  test.runIf(hasTester && process.getuid?.() === 0)(
     "passes ocf-tester",
     async () => {
       const home = mkdtempSync("/tmp/quorate-ocf-tester-");
