@@ -302,7 +302,9 @@ class FailureDetector implements Membership {
   #sendRound(nowMs: MonotonicMs, { isRegular } = { isRegular: false }): void {
     this.#beatSequence += 1;
     const peers = [...this.#peers.values()];
-    const suspects = peers.filter(({ node, suspected }) => suspected && !this.#isolation.excuses(node));
+    const suspects = peers.filter(
+      ({ node, suspected }) => suspected && !this.#isolation.excuses(node),
+    );
     const content = {
       clusterId: this.#config.clusterId,
       from: this.#config.node,

@@ -439,52 +439,47 @@ describe.each([
 
   // ocf-tester calls xmllint, which Debian's resource-agents package does not depend on
   const hasTester = existsSync("/usr/sbin/ocf-tester") && existsSync("/usr/bin/xmllint");
-  test.runIf(hasTester && process.getuid?.() === 0)(
-    "passes ocf-tester",
-    async () => {
-      const home = mkdtempSync("/tmp/quorate-ocf-tester-");
-      const [port] = await freePorts(1);
-      mkdirSync(join(home, "disk"));
-      const powermt = join(home, "powermt");
-      writeFileSync(
-        powermt,
-        "#!/bin/sh\necho '   1 qla2xxx   sda   SP A0   active  alive   0   0'\n",
-        { mode: 0o755 },
-      );
-      writeFileSync(
-        join(home, "fs.conf"),
-        `Alias s tcp://127.0.0.1:${port}\nStorageSpace ${home}/space\n`,
-      );
-      const parameters = {
-        ip: type === "PVFS2" ? "127.0.0.1" : "127.0.0.204",
-        statedir: home,
-        device: join(home, "disk"),
-        directory: join(home, "mnt"),
-        options: "bind",
-        fsconfig: join(home, "fs.conf"),
-        alias: "s",
-        port: String(port),
-        pidfile: join(home, "pid"),
-        daemon: join(STANDIN, "pvfs2-standin-server"),
-        checkutil: join(STANDIN, "pvfs2-standin-check"),
-        firsthost: hostname(),
-        powermt,
-      };
-      const options = Object.entries(parameters).flatMap(([name, value]) => [
-        "-o",
-        `${name}=${value}`,
-      ]);
-      try {
-        expect(
-          execFileSync(
-            "/usr/sbin/ocf-tester",
-            ["-n", "t", ...options, join(OCF, "quorate", type)],
-            { encoding: "utf8" },
-          ),
-        ).toContain("passed all tests");
-      } finally {
-        rmSync(home, { recursive: true, force: true });
-      }
-    },
-  );
+  test.runIf(hasTester && process.getuid?.() === 0)("passes ocf-tester", async () => {
+    const home = mkdtempSync("/tmp/quorate-ocf-tester-");
+    const [port] = await freePorts(1);
+    mkdirSync(join(home, "disk"));
+    const powermt = join(home, "powermt");
+    writeFileSync(
+      powermt,
+      "#!/bin/sh\necho '   1 qla2xxx   sda   SP A0   active  alive   0   0'\n",
+      { mode: 0o755 },
+    );
+    writeFileSync(
+      join(home, "fs.conf"),
+      `Alias s tcp://127.0.0.1:${port}\nStorageSpace ${home}/space\n`,
+    );
+    const parameters = {
+      ip: type === "PVFS2" ? "127.0.0.1" : "127.0.0.204",
+      statedir: home,
+      device: join(home, "disk"),
+      directory: join(home, "mnt"),
+      options: "bind",
+      fsconfig: join(home, "fs.conf"),
+      alias: "s",
+      port: String(port),
+      pidfile: join(home, "pid"),
+      daemon: join(STANDIN, "pvfs2-standin-server"),
+      checkutil: join(STANDIN, "pvfs2-standin-check"),
+      firsthost: hostname(),
+      powermt,
+    };
+    const options = Object.entries(parameters).flatMap(([name, value]) => [
+      "-o",
+      `${name}=${value}`,
+    ]);
+    try {
+      expect(
+        execFileSync("/usr/sbin/ocf-tester", ["-n", "t", ...options, join(OCF, "quorate", type)], {
+          encoding: "utf8",
+        }),
+      ).toContain("passed all tests");
+    } finally {
+      rmSync(home, { recursive: true, force: true });
+    }
+  });
 });
