@@ -1083,3 +1083,12 @@ test("a probe is answered at once, and aborts the power checks", () => {
   const { trace } = play(fresh(), { inputs, answers: scripted("=on@9000"), untilMs: 100 });
   expect(trace.join(" ")).toBe("pdu.status(3) reply1:refused abort reply2:succeeded");
 });
+
+test("a power check whose adapter never answers is aborted when it is given up", () => {
+  const core = fresh();
+  const [run] = core.step(asked(1, powerCheck("node3")).input, 0).filter((one) => "run" in one);
+  expect(core.step({ kind: "tick" }, core.nextWakeMs()!)).toContainEqual({
+    kind: "abortDevice",
+    runId: run!.runId,
+  });
+});

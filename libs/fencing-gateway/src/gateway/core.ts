@@ -312,11 +312,14 @@ class Core {
     this.#jobs = this.#jobs.filter((job) => !ending.includes(job));
     for (const { request, runId, tokens } of ending) {
       this.#reply(tokens, refuse(request, "the power check gave way to a fencing"));
-      if (runId === null) continue;
-      this.#slots.markAborted(runId);
-      this.#aborted.set(runId, nowMs + ABORT_WAIT_MS);
-      this.#effects.push({ kind: "abortDevice", runId });
+      if (runId !== null) this.#abortRun(runId, nowMs);
     }
+  }
+
+  #abortRun(runId: number, nowMs: MonotonicMs): void {
+    this.#slots.markAborted(runId);
+    this.#aborted.set(runId, nowMs + ABORT_WAIT_MS);
+    this.#effects.push({ kind: "abortDevice", runId });
   }
 
   /** Moves jobs on with time, in order, until one of them has ended. */
@@ -335,7 +338,9 @@ class Core {
       if (job.attempt === null) continue;
       job.attempt = resumeAttempt(job.attempt, nowMs);
       if (job.runId !== null && job.attempt.phase.kind !== "running") {
-        this.#slots.release(job.runId);
+        // An overdue check may still hold the device's only login, and nothing would end it later
+        if (isAdvisoryCheck(job.request)) this.#abortRun(job.runId, nowMs);
+        else this.#slots.release(job.runId);
         job.runId = null;
       }
       if (job.attempt.phase.kind === "ended") return job;
