@@ -33,7 +33,7 @@ const GROUPS = 4;
 const OCF_ROOT = "/usr/lib/ocf";
 const VICTIM = "node2";
 const GROUP = "server1";
-/** What `quorate init` chooses in a container. */
+/** The default that `quorate init` writes in a container. */
 const PAUSE_TOLERANCE = "10s";
 /** The SNMP command of an APC PDU that switches an outlet off. */
 const OUTLET_OFF = 2;

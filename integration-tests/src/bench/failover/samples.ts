@@ -1,4 +1,4 @@
-/** What one cluster is asked to measure, and the samples that it prints as lines of JSON. */
+/** The measurement plan for one cluster, and the samples that it prints as JSON lines. */
 
 export const NODES = 5;
 export const GROUPS = 4;
@@ -26,7 +26,7 @@ export interface Plan {
   /** Bisection steps of the search for the longest pause; null skips the search. */
   readonly searchSteps: number | null;
   readonly colds: number;
-  /** What to observe while the cluster is idle. */
+  /** Measurements to take while the cluster is idle. */
   readonly looks: readonly ("rest" | "memory" | "status")[];
 }
 
@@ -55,7 +55,7 @@ export type Sample =
   | { readonly kind: "cold"; readonly runningMs: number }
   /** Percent of a core that the daemons of an idle node use. */
   | { readonly kind: "rest"; readonly daemonsPercent: number }
-  /** Of a node, including its nats-server. */
+  /** Memory use of one node, including its nats-server. */
   | { readonly kind: "memory"; readonly megabytes: number }
   /** One run of `quorate status -1`. */
   | { readonly kind: "status"; readonly tookMs: number }

@@ -36,7 +36,7 @@ export interface ClusterUnderTest {
   /** Cuts the power at the power switch. */
   powerOff(node: string): Promise<void>;
   powerOn(node: string): Promise<void>;
-  /** What the power switch reports to a fence agent. */
+  /** The power status that the switch reports to a fence agent. */
   hasPower(node: string): Promise<boolean>;
   setDeviceDelay(delayMs: number): Promise<void>;
   namespaces(node: string): Promise<Namespaces>;

@@ -17,7 +17,7 @@ import type { DebianMachine } from "../machines/machine.ts";
 const MEMORY = "/sys/fs/cgroup/memory";
 const BLKIO = "/sys/fs/cgroup/blkio";
 const READS_PER_SECOND = 150;
-/** What is left for programs and file cache during the pressure. */
+/** Memory left for programs and the page cache under pressure. */
 const FREE_BYTES = 80 * 1_048_576;
 const RECLAIM_INTERVAL_MS = 1_000;
 const RECLAIM_LIMIT_MS = 2_000;

@@ -1,4 +1,4 @@
-/** What a cluster does while a node is suspect, and how long it waits for that node. */
+/** Cluster behaviour while a node is suspect, and the length of the wait. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { HAS_MACHINES } from "../machines/bench.ts";
