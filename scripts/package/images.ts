@@ -61,7 +61,7 @@ try {
 }
 process.exit(code);
 
-/** `quorate:0.1.0`, `quorate-agents:0.1.0`, `quorate-membership:0.1.0`. */
+/** For example `quorate:VERSION`, `quorate-agents:VERSION` or `quorate-membership:VERSION`. */
 function imageOf(target: string): string {
   return `${target.startsWith("quorate") ? target : `quorate-${target}`}:${version}`;
 }

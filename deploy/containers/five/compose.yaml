@@ -1,6 +1,6 @@
 # Five nodes on one machine, to try Quorate: docs/containers.md
 x-node: &node
-  image: quorate:0.1.0
+  image: quorate:0.4.0
   restart: unless-stopped
   stop_grace_period: 2m # the node leaves its cluster first
   cap_add: [ NET_ADMIN, SYS_NICE, IPC_LOCK ] # for addresses that are resources, and to stay responsive on a busy machine

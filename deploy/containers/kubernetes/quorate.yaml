@@ -24,7 +24,7 @@ spec:
       terminationGracePeriodSeconds: 600 # the node leaves its cluster first
       containers:
         - name: quorate
-          image: quorate-agents:0.1.0
+          image: quorate-agents:0.4.0
           env:
             # A node is the machine, not the pod
             - name: QUORATE_NODE

@@ -1,17 +1,38 @@
-/** The version of this program, from the package.json that it comes with. */
+/**
+ * The version of Quorate. Its only source is the root package.json: workspace packages have none.
+ * Also exported as `@quorate/runtime/version`, so that the CLI need not load the whole library.
+ */
 import { readFileSync } from "node:fs";
 
 /**
- * To be called when a process starts, while its own files are there: an upgrade replaces them.
- * Empty: not known.
+ * Paths of the root package.json relative to this module: from `dist` in an installed package, and
+ * from a workspace's `src` or `dist` in a checkout.
  */
-export function programVersion(): string {
+const MANIFEST_PATHS = ["../package.json", "../../../package.json"];
+
+interface Manifest {
+  readonly name?: unknown;
+  readonly version?: unknown;
+}
+
+/**
+ * Returns the version, or an empty string if it cannot be read. Call it when the process starts:
+ * an upgrade may replace the files later.
+ */
+export function programVersion(moduleUrl: string | URL = import.meta.url): string {
+  for (const path of MANIFEST_PATHS) {
+    const manifest = readManifest(new URL(path, moduleUrl));
+    if (manifest?.name === "quorate" && typeof manifest.version === "string") {
+      return manifest.version;
+    }
+  }
+  return "";
+}
+
+function readManifest(file: URL): Manifest | null {
   try {
-    // Beside src and dist in a checkout, and beside dist in the npm package
-    const file = new URL("../package.json", import.meta.url);
-    const { version } = JSON.parse(readFileSync(file, "utf8")) as { readonly version?: unknown };
-    return typeof version === "string" ? version : "";
+    return JSON.parse(readFileSync(file, "utf8")) as Manifest | null;
   } catch {
-    return "";
+    return null;
   }
 }

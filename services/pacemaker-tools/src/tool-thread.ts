@@ -1,8 +1,8 @@
 /** The thread in which the executor answers calls of Pacemaker's tools: see calls/tool-calls.ts. */
-import { readFileSync } from "node:fs";
 import { parentPort } from "node:worker_threads";
 import { type QuorateClient, connectClient } from "@quorate/client";
 import { processEnvironment } from "@quorate/console";
+import { programVersion } from "@quorate/runtime/version";
 import { knowingCib } from "./calls/known-cib.ts";
 import { answerToolCall } from "./calls/tool-calls.ts";
 
@@ -18,9 +18,7 @@ export interface ToolReply {
   readonly why: string;
 }
 
-const { version } = JSON.parse(
-  readFileSync(new URL("../package.json", import.meta.url), "utf8"),
-) as { version: string };
+const version = programVersion();
 const own = processEnvironment();
 /** To connect again costs more than most answers. */
 const clients = new Map<string, QuorateClient>();

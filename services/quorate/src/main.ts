@@ -1,9 +1,9 @@
 #!/usr/bin/env -S node --max-semi-space-size=4 --single-threaded-gc --no-concurrent-recompilation --no-concurrent-sparkplug
 /** The quorate command. Read next: run-cli.ts, then the folder of a subject, such as status/. */
-import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { setFlagsFromString } from "node:v8";
 import { EXIT, defectLine, keepDetails, processEnvironment } from "@quorate/console";
+import { programVersion } from "@quorate/runtime/version";
 import { runCli } from "./run-cli.ts";
 
 /** Set by what goes wrong outside of the command itself. */
@@ -24,9 +24,7 @@ process.on("uncaughtException", (error) => {
   process.exit(EXIT.error);
 });
 
-const { version } = JSON.parse(
-  readFileSync(new URL("../package.json", import.meta.url), "utf8"),
-) as { version: string };
+const version = programVersion();
 
 // The options of the first line leave the code of Node.js's own modules valid that was compiled when
 // Node.js was built. These do not, so they are set when most of those modules are loaded
