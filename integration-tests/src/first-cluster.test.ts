@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { startIpmiSim } from "../peers/ipmi-sim.ts";
 import { findNatsServer } from "../peers/nats-server.ts";
 import { PVFS2_PORT } from "./testbed/agents.ts";
-import { type Cluster, makeNetwork, removeNetwork, startCluster } from "./testbed/cluster.ts";
+import { type Cluster, makeNetwork, removeNetwork, makeTestbed } from "./testbed/cluster.ts";
 import { type EventLog, followCluster } from "./testbed/event-log.ts";
 import { DOCUMENT, findFirstClusterPrograms } from "./testbed/first-cluster-programs.ts";
 import { installation } from "./testbed/installation.ts";
@@ -86,7 +86,7 @@ async function start(): Promise<void> {
   const disks = await makeOwnDisks(layout);
   cleanups.push(() => disks.release());
   install(disks.files, layout, ocfRoot!);
-  cluster = await startCluster(
+  cluster = await makeTestbed(
     {
       layout,
       kind: KIND,

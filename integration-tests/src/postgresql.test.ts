@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { runProcess } from "@quorate/runtime";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { findNatsServer } from "../peers/nats-server.ts";
-import { type Cluster, makeNetwork, removeNetwork, startCluster } from "./testbed/cluster.ts";
+import { type Cluster, makeNetwork, removeNetwork, makeTestbed } from "./testbed/cluster.ts";
 import { type EventLog, followCluster } from "./testbed/event-log.ts";
 import { installation } from "./testbed/installation.ts";
 import { type Layout, makeLayout } from "./testbed/layout.ts";
@@ -172,7 +172,7 @@ async function start(): Promise<void> {
   cleanups.push(() => disks.release());
   mkdirSync(join(disks.files, "srv"), { recursive: true });
   postgres!.install(disks.files);
-  cluster = await startCluster(
+  cluster = await makeTestbed(
     {
       layout,
       kind: KIND,

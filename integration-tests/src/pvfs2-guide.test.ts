@@ -19,7 +19,7 @@ import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { findNatsServer } from "../peers/nats-server.ts";
-import { type Cluster, makeNetwork, removeNetwork, startCluster } from "./testbed/cluster.ts";
+import { type Cluster, makeNetwork, removeNetwork, makeTestbed } from "./testbed/cluster.ts";
 import { type GuideStep, guideSteps, isAsShown } from "./testbed/guide-steps.ts";
 import { installation } from "./testbed/installation.ts";
 import { type Layout, makeLayout } from "./testbed/layout.ts";
@@ -100,7 +100,7 @@ async function start(): Promise<void> {
   const disks = await makeOwnDisks(layout);
   cleanups.push(() => disks.release());
   install(disks.files, { layout, natsServer });
-  cluster = await startCluster(
+  cluster = await makeTestbed(
     {
       layout,
       kind: KIND,

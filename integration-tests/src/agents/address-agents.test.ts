@@ -5,7 +5,7 @@ import { parseMetaData } from "@quorate/ocf";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { installation } from "../testbed/installation.ts";
 import { findResourceAgents } from "../testbed/resource-agents.ts";
-import { type AgentMachine, startMachine } from "./agent-machine.ts";
+import { type AgentSandbox, startAgentSandbox } from "./agent-sandbox.ts";
 import {
   type AgentCase,
   type AgentStep,
@@ -483,9 +483,9 @@ describe.runIf(canCompareAgents)("IPaddr2 does what Debian's does", () => {
 
 describe.runIf(canCompareAgents)("IPaddr2", () => {
   const agent = join(installation.root, "deploy/ocf/quorate/IPaddr2");
-  let machine: AgentMachine;
+  let machine: AgentSandbox;
   beforeEach(async () => {
-    machine = await startMachine();
+    machine = await startAgentSandbox();
     await machine.shell(BOOT);
   });
   afterEach(() => machine.remove());
@@ -493,7 +493,7 @@ describe.runIf(canCompareAgents)("IPaddr2", () => {
   const act = (
     action: string,
     environment: Record<string, string>,
-  ): ReturnType<AgentMachine["run"]> =>
+  ): ReturnType<AgentSandbox["run"]> =>
     machine.run([agent, action], { HA_RSCTMP: "/run/resource-agents", ...environment });
 
   test("takes every parameter of Debian's", async () => {

@@ -1,6 +1,6 @@
 /**
  * Compares an agent of ours with Debian's of the same name: each gets the same parameters and finds
- * the same state, on a machine of its own (see agent-machine.ts). Exit codes and effects must be
+ * the same state, on a machine of its own (see agent-sandbox.ts). Exit codes and effects must be
  * those of Debian's, but for the differences that a case names with their reason.
  *
  *     const compare = agentComparison({ type: "IPaddr2", boot: "ip link add …", observe: "ip …" });
@@ -31,7 +31,7 @@ import { operationEnvironment } from "@quorate/ocf";
 import { expect } from "vitest";
 import { installation } from "../testbed/installation.ts";
 import { findResourceAgents } from "../testbed/resource-agents.ts";
-import { type AgentMachine, startMachine } from "./agent-machine.ts";
+import { type AgentSandbox, startAgentSandbox } from "./agent-sandbox.ts";
 
 export interface ComparedAgent {
   /** Name of both agents. */
@@ -124,7 +124,7 @@ export function agentComparison(agent: ComparedAgent): (each: AgentCase) => Prom
 }
 
 async function perform(agent: ComparedAgent, each: AgentCase, side: Side): Promise<Recording> {
-  const machine = await startMachine();
+  const machine = await startAgentSandbox();
   const lines: string[] = [];
   let said = "";
   try {
@@ -154,7 +154,7 @@ async function perform(agent: ComparedAgent, each: AgentCase, side: Side): Promi
 /** One shell does both, because starting one costs more than what it does. */
 async function factsAfter(
   script: string,
-  machine: AgentMachine,
+  machine: AgentSandbox,
   agent: ComparedAgent,
 ): Promise<string[]> {
   const output = await machine.shell(`(:\n${script}\n) >&2\n${agent.observe}`);
@@ -166,14 +166,14 @@ async function factsAfter(
 }
 
 function act(
-  machine: AgentMachine,
+  machine: AgentSandbox,
   {
     agent,
     each,
     side,
     step,
   }: { agent: ComparedAgent; each: AgentCase; side: Side; step: AgentStep },
-): ReturnType<AgentMachine["run"]> {
+): ReturnType<AgentSandbox["run"]> {
   const environment = operationEnvironment(
     {
       resource: "r",

@@ -4,7 +4,7 @@
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { installation } from "../testbed/installation.ts";
-import { type AgentMachine, startMachine } from "./agent-machine.ts";
+import { type AgentSandbox, startAgentSandbox } from "./agent-sandbox.ts";
 import { canCompareAgents } from "./compare-agents.ts";
 
 const AGENT = join(installation.root, "deploy/ocf/quorate/IPaddr2");
@@ -42,10 +42,10 @@ const ASK = `
   my $own = getsockname($s); print unpack("x2 n", $own), "\\n";
   syswrite($s, "question"); sysread($s, my $answer, 9) // print "$!\\n";`;
 
-let machine: AgentMachine;
+let machine: AgentSandbox;
 beforeEach(async () => {
   if (!canCompareAgents) return;
-  machine = await startMachine();
+  machine = await startAgentSandbox();
   await machine.shell(BOOT);
 });
 afterEach(() => machine?.remove());

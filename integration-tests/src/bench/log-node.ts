@@ -10,7 +10,7 @@ import { connectClient } from "@quorate/client";
 import { reasonOf } from "@quorate/core";
 import { loadConfig, openStore } from "@quorate/runtime";
 import { createLogStore } from "@quorate/service-policy-engine";
-import { startCluster } from "../testbed/cluster.ts";
+import { makeTestbed } from "../testbed/cluster.ts";
 import { installation } from "../testbed/installation.ts";
 import { makeLayout } from "../testbed/layout.ts";
 import { killAllOf, processesOf } from "../testbed/processes.ts";
@@ -55,7 +55,7 @@ export async function makeLogNode(natsServer: string): Promise<LogNode> {
   const dir = mkdtempSync(join(tmpdir(), "quorate-bench-"));
   const network = `127.${64 + (process.pid % 128)}.${process.pid % 250}`;
   const layout = makeLayout({ cluster: "bench", dir, network, nodes: 1, groups: 0 });
-  const cluster = await startCluster(
+  const cluster = await makeTestbed(
     {
       layout,
       kind: "loopback",

@@ -133,11 +133,11 @@ export function createPerformer(options: PerformerOptions): Performer {
 async function whileRunning(
   machine: Machine,
   program: ProgramName,
-  deed: () => Promise<void> | void,
+  action: () => Promise<void> | void,
 ): Promise<void> {
   for (let tries = 1; machine.isRunning(program); tries += 1) {
     try {
-      return await deed();
+      return await action();
     } catch (error) {
       if (tries === TRIES_MAX) throw error;
       await sleep(RETRY_MS);

@@ -3,7 +3,7 @@
  * a client writes, the primary loses its power, and comes back as a replica.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { HAS_MACHINES } from "../systemd/machines/bench.ts";
+import { HAS_MACHINES } from "../systemd/machines/systemd-machines.ts";
 import { measured } from "../testbed/test-cluster.ts";
 import { followSection } from "./guide.ts";
 import { type Site, startSite } from "./site.ts";

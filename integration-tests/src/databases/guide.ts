@@ -1,7 +1,7 @@
 /** docs/databases.md, typed line by line on the machines of a cluster. */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { DebianMachine } from "../systemd/machines/machine.ts";
+import type { SystemdMachine } from "../systemd/machines/machine.ts";
 import { guideSteps } from "../testbed/guide-steps.ts";
 import { installation } from "../testbed/installation.ts";
 
@@ -10,7 +10,7 @@ const PAGE = join(installation.root, "docs", "databases.md");
 /** Does what the section with this title says. */
 export async function followSection(
   title: string,
-  machines: ReadonlyMap<string, DebianMachine>,
+  machines: ReadonlyMap<string, SystemdMachine>,
 ): Promise<void> {
   const sections = readFileSync(PAGE, "utf8").split(/^(?=## )/m);
   const section = sections.find((one) => one.startsWith(`## ${title}\n`));

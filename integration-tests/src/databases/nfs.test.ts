@@ -6,7 +6,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { HAS_MACHINES } from "../systemd/machines/bench.ts";
+import { HAS_MACHINES } from "../systemd/machines/systemd-machines.ts";
 import { measured } from "../testbed/test-cluster.ts";
 import { LIMIT_MS, ROWS, WAIT } from "./failover.ts";
 import { followSection } from "./guide.ts";

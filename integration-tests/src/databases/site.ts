@@ -1,5 +1,5 @@
 /** Three Debian machines with databases and file servers, a power switch, and a user's machine. */
-import { type DebianCluster, startCluster } from "../systemd/machines/cluster.ts";
+import { type SystemdCluster, startSystemdCluster } from "../systemd/machines/cluster.ts";
 import { TEST_ADDRESS } from "../systemd/machines/network.ts";
 import { type Workstation, makeWorkstation } from "./workstation.ts";
 
@@ -13,13 +13,13 @@ primitive power stonith:fence_test_power params ip=${TEST_ADDRESS} op monitor in
 `;
 
 export interface Site {
-  readonly cluster: DebianCluster;
+  readonly cluster: SystemdCluster;
   readonly workstation: Workstation;
   close(): Promise<void>;
 }
 
 export async function startSite(): Promise<Site> {
-  const cluster = await startCluster({ machines: 3, servers: true, site: FENCING });
+  const cluster = await startSystemdCluster({ machines: 3, servers: true, site: FENCING });
   const workstation = makeWorkstation(cluster.dir);
   return {
     cluster,

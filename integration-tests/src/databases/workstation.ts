@@ -31,7 +31,7 @@ export interface Workstation {
   remove(): Promise<void>;
 }
 
-/** `dir`: work folder of the bench. */
+/** `dir`: work folder of the machines. */
 export function makeWorkstation(dir: string): Workstation {
   const root = join(dir, "workstation");
   mkdirSync(root);

@@ -14,7 +14,7 @@ import { type WebhookSink, startWebhookSink } from "../../peers/webhook-sink.ts"
 import { readToolOptions } from "../../../scripts/tool-options.ts";
 import { PVFS2_PORT, groupAgents, makeDirectoryDisks, makeLoopDisks } from "../testbed/agents.ts";
 import { clusterCib } from "../testbed/cluster-cib.ts";
-import { type Cluster, makeNetwork, startCluster } from "../testbed/cluster.ts";
+import { type Cluster, makeNetwork, makeTestbed } from "../testbed/cluster.ts";
 import { installation } from "../testbed/installation.ts";
 import { type Layout, makeLayout } from "../testbed/layout.ts";
 import { type SeenEvent, failoverMs, failoverSteps, renderSteps } from "./failover-report.ts";
@@ -112,7 +112,7 @@ async function bringUp({
   const secretFile = join(layout.dir, "webhook.secret");
   mkdirSync(layout.dir, { recursive: true });
   writeFileSync(secretFile, SECRET, { mode: 0o600 });
-  const cluster = await startCluster(
+  const cluster = await makeTestbed(
     {
       layout,
       kind,

@@ -3,7 +3,7 @@
  */
 import { appendFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { HAS_MACHINES, makeBench } from "./machines/bench.ts";
+import { HAS_MACHINES, makeSystemdMachines } from "./machines/systemd-machines.ts";
 import { TEST_ADDRESS } from "./machines/network.ts";
 import { type ObservedCluster, observe } from "./machines/observe.ts";
 import type { Result } from "./machines/shell.ts";
@@ -26,7 +26,7 @@ let cluster: ObservedCluster;
 
 describe.runIf(HAS_MACHINES)("control of a cluster by its users", { timeout: 20 * MINUTES }, () => {
   beforeAll(async () => {
-    cluster = observe(await makeBench({ machines: 4 }));
+    cluster = observe(await makeSystemdMachines({ machines: 4 }));
     await Promise.all([...NODES, DESK].map((name) => cluster.machine(name).powerOn()));
     const join = commandIn(await type("node1", "quorate init --cluster web"), "join");
     await Promise.all(["node2", "node3"].map((name) => type(name, join)));

@@ -2,17 +2,17 @@
  * `quorate init --adopt`: a cluster that was configured in files, while a client uses its service.
  */
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { HAS_MACHINES } from "./machines/bench.ts";
-import { type DebianCluster, startCluster } from "./machines/cluster.ts";
+import { HAS_MACHINES } from "./machines/systemd-machines.ts";
+import { type SystemdCluster, startSystemdCluster } from "./machines/cluster.ts";
 
 const LIMIT_MS = 15 * 60_000;
 const NODES = ["node1", "node2", "node3"];
 const GAP_MS_MAX = 1_000;
 
 describe.runIf(HAS_MACHINES)("a cluster configured in files", { timeout: LIMIT_MS }, () => {
-  let cluster: DebianCluster;
+  let cluster: SystemdCluster;
   beforeEach(async () => {
-    cluster = await startCluster({ machines: 3 });
+    cluster = await startSystemdCluster({ machines: 3 });
   }, LIMIT_MS);
   afterEach(() => cluster?.close());
 

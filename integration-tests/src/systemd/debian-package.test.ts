@@ -8,7 +8,7 @@ import { basename, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { guideSections } from "../testbed/guide-steps.ts";
 import { installation } from "../testbed/installation.ts";
-import { HAS_MACHINES, makeBench } from "./machines/bench.ts";
+import { HAS_MACHINES, makeSystemdMachines } from "./machines/systemd-machines.ts";
 import { ADDRESS } from "./machines/files.ts";
 import { images } from "./machines/images.ts";
 import { lintian } from "./machines/lintian.ts";
@@ -47,7 +47,7 @@ describe.runIf(HAS_MACHINES)("the Debian package", { timeout: 20 * MINUTES }, ()
   const { debianPackage: file = "" } = images() ?? {};
 
   beforeAll(async () => {
-    cluster = observe(await makeBench({ machines: 3, quorate: "Debian package" }));
+    cluster = observe(await makeSystemdMachines({ machines: 3, quorate: "Debian package" }));
     await Promise.all(NODES.map((name) => cluster.machine(name).powerOn()));
   }, 20 * MINUTES);
   afterAll(() => cluster?.close());

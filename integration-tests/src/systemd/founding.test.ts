@@ -2,7 +2,7 @@
 import { appendFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { HAS_MACHINES, makeBench } from "./machines/bench.ts";
+import { HAS_MACHINES, makeSystemdMachines } from "./machines/systemd-machines.ts";
 import { ADDRESS } from "./machines/files.ts";
 import { TEST_ADDRESS, plugIntoSecond } from "./machines/network.ts";
 import { type ObservedCluster, observe } from "./machines/observe.ts";
@@ -27,7 +27,7 @@ let cluster: ObservedCluster;
 
 describe.runIf(HAS_MACHINES)("a cluster made with commands", { timeout: 20 * MINUTES }, () => {
   beforeAll(async () => {
-    cluster = observe(await makeBench({ machines: 4 }));
+    cluster = observe(await makeSystemdMachines({ machines: 4 }));
     await Promise.all(ALL.map((name) => cluster.machine(name).powerOn()));
   }, 20 * MINUTES);
   afterAll(() => cluster?.close());

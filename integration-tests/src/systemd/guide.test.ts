@@ -14,7 +14,7 @@ import {
   isAsShown,
 } from "../testbed/guide-steps.ts";
 import { installation } from "../testbed/installation.ts";
-import { HAS_MACHINES, makeBench } from "./machines/bench.ts";
+import { HAS_MACHINES, makeSystemdMachines } from "./machines/systemd-machines.ts";
 import { SITE } from "./machines/files.ts";
 import { type ObservedCluster, observe } from "./machines/observe.ts";
 
@@ -39,7 +39,7 @@ let token = "";
 
 describe.runIf(HAS_MACHINES)("the manual", { timeout: STEP_MS }, () => {
   beforeAll(async () => {
-    cluster = observe(await makeBench({ machines: 3, quorate: "npm package" }));
+    cluster = observe(await makeSystemdMachines({ machines: 3, quorate: "npm package" }));
     await Promise.all([...cluster.machines.values()].map((machine) => machine.powerOn()));
   }, STEP_MS);
   afterAll(() => cluster?.close());

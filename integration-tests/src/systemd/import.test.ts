@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { installation } from "../testbed/installation.ts";
-import { HAS_MACHINES, makeBench } from "./machines/bench.ts";
+import { HAS_MACHINES, makeSystemdMachines } from "./machines/systemd-machines.ts";
 import { SITE } from "./machines/files.ts";
 import { type ObservedCluster, observe } from "./machines/observe.ts";
 
@@ -57,7 +57,7 @@ describe.runIf(HAS_MACHINES)(
   { timeout: 15 * MINUTES },
   () => {
     beforeAll(async () => {
-      cluster = observe(await makeBench({ machines: ALL.length }));
+      cluster = observe(await makeSystemdMachines({ machines: ALL.length }));
       await Promise.all(ALL.map((name) => cluster.machine(name).powerOn()));
       await onEach(OLD_FILES);
     }, 15 * MINUTES);
@@ -127,7 +127,7 @@ describe.runIf(HAS_MACHINES)(
   { timeout: 15 * MINUTES },
   () => {
     beforeAll(async () => {
-      cluster = observe(await makeBench({ machines: FIRST.length }));
+      cluster = observe(await makeSystemdMachines({ machines: FIRST.length }));
       await Promise.all(FIRST.map((name) => cluster.machine(name).powerOn()));
       await onEach(OLD_FILES);
     }, 15 * MINUTES);

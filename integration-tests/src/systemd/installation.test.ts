@@ -3,8 +3,8 @@
  * units.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { HAS_MACHINES } from "./machines/bench.ts";
-import { type DebianCluster, startCluster } from "./machines/cluster.ts";
+import { HAS_MACHINES } from "./machines/systemd-machines.ts";
+import { type SystemdCluster, startSystemdCluster } from "./machines/cluster.ts";
 import { SITE } from "./machines/files.ts";
 
 /** systemd runs the web server, and what is above it in the group takes its time to stop. */
@@ -33,11 +33,11 @@ const RESTART = `for name in policy-engine membership executor fencing-gateway n
 done`;
 const UPGRADE_MS = 15 * 60_000;
 
-let cluster: DebianCluster;
+let cluster: SystemdCluster;
 
 describe.runIf(HAS_MACHINES)("installed nodes", { timeout: 4 * UPGRADE_MS }, () => {
   beforeAll(async () => {
-    cluster = await startCluster({ machines: 3, site: UNITS });
+    cluster = await startSystemdCluster({ machines: 3, site: UNITS });
   }, UPGRADE_MS);
   afterAll(() => cluster?.close());
 

@@ -1,14 +1,14 @@
 /** The everyday of three machines: one reboots, one loses its power, one gets a new disk. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { HAS_MACHINES } from "./machines/bench.ts";
+import { HAS_MACHINES } from "./machines/systemd-machines.ts";
 import { measured } from "../testbed/test-cluster.ts";
-import { type DebianCluster, startCluster } from "./machines/cluster.ts";
+import { type SystemdCluster, startSystemdCluster } from "./machines/cluster.ts";
 
-let cluster: DebianCluster;
+let cluster: SystemdCluster;
 
 describe.runIf(HAS_MACHINES)("machines under systemd", { timeout: 15 * 60_000 }, () => {
   beforeAll(async () => {
-    cluster = await startCluster({ machines: 3 });
+    cluster = await startSystemdCluster({ machines: 3 });
   }, 15 * 60_000);
   afterAll(() => cluster?.close());
 

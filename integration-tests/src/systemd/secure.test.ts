@@ -1,16 +1,16 @@
 /** The unit of nats-server with the configuration that Quorate writes for it. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { HAS_MACHINES } from "./machines/bench.ts";
-import { type DebianCluster, startCluster } from "./machines/cluster.ts";
+import { HAS_MACHINES } from "./machines/systemd-machines.ts";
+import { type SystemdCluster, startSystemdCluster } from "./machines/cluster.ts";
 
 const LIMIT_MS = 15 * 60_000;
 const NODES = ["node1", "node2", "node3"];
 const UNIT = "quorate-nats-server";
 
 describe.runIf(HAS_MACHINES)("a secure cluster under systemd", { timeout: LIMIT_MS }, () => {
-  let cluster: DebianCluster;
+  let cluster: SystemdCluster;
   beforeAll(async () => {
-    cluster = await startCluster({ machines: 3, secure: true });
+    cluster = await startSystemdCluster({ machines: 3, secure: true });
   }, LIMIT_MS);
   afterAll(() => cluster?.close());
 

@@ -1,7 +1,7 @@
 /** However the units of a node are stopped and started, it leaves and joins in good order. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { HAS_MACHINES, makeBench } from "./machines/bench.ts";
-import { type DebianCluster, startCluster } from "./machines/cluster.ts";
+import { HAS_MACHINES, makeSystemdMachines } from "./machines/systemd-machines.ts";
+import { type SystemdCluster, startSystemdCluster } from "./machines/cluster.ts";
 import { SITE, clusterFiles } from "./machines/files.ts";
 
 const LIMIT_MS = 15 * 60_000;
@@ -37,9 +37,9 @@ describe.runIf(HAS_MACHINES).each([
   { programs: "services", stops: STOPS },
   { programs: "node", stops: NODE_STOPS },
 ] as const)("a node of $programs", { timeout: LIMIT_MS }, ({ programs, stops }) => {
-  let cluster: DebianCluster;
+  let cluster: SystemdCluster;
   beforeAll(async () => {
-    cluster = await startCluster({ machines: 3, programs });
+    cluster = await startSystemdCluster({ machines: 3, programs });
   }, LIMIT_MS);
   afterAll(() => cluster?.close());
 
@@ -80,18 +80,18 @@ describe.runIf(HAS_MACHINES).each([
 
 describe.runIf(HAS_MACHINES)("the first node of a new cluster", { timeout: LIMIT_MS }, () => {
   test("starts at once, and says which nodes it awaits", async () => {
-    const bench = await makeBench({ machines: 3 });
+    const rack = await makeSystemdMachines({ machines: 3 });
     try {
-      const machine = bench.machine(NODE);
+      const machine = rack.machine(NODE);
       await machine.powerOn();
-      await clusterFiles(SITE)(machine, [...bench.machines.values()]);
+      await clusterFiles(SITE)(machine, [...rack.machines.values()]);
       await machine.must(`systemctl enable --now ${UNITS.join(" ")}`, 60_000);
       const awaited = "first start: not heard yet: node2, node3";
       const status = await machine.must("systemctl show -P StatusText quorate-policy-engine");
       expect(status.trim()).toBe(`Waiting: ${awaited}`);
       expect(await machine.must("quorate status")).toContain(awaited);
     } finally {
-      await bench.close();
+      await rack.close();
     }
   });
 });

@@ -13,7 +13,7 @@ import { makeBridge, namespaceMachine, removeBridge } from "./namespace-machine.
 import { type NodeSettings, writeNodeFiles } from "./node-files.ts";
 import type { OwnDisks } from "./own-disks.ts";
 
-export interface ClusterOptions {
+export interface TestbedOptions {
   readonly layout: Layout;
   readonly kind: "loopback" | "namespaces";
   readonly programs: ProgramSettings;
@@ -55,17 +55,17 @@ export interface Cluster {
 const POLL_MS = 50;
 
 /** What machines are joined by; call it before anything binds to the layout's addresses. */
-export async function makeNetwork(layout: Layout, kind: ClusterOptions["kind"]): Promise<void> {
+export async function makeNetwork(layout: Layout, kind: TestbedOptions["kind"]): Promise<void> {
   if (kind === "namespaces") await makeBridge(layout);
 }
 
 /** For another cluster after this one; else it vanishes with the namespace it was made in. */
-export async function removeNetwork(kind: ClusterOptions["kind"]): Promise<void> {
+export async function removeNetwork(kind: TestbedOptions["kind"]): Promise<void> {
   if (kind === "namespaces") await removeBridge();
 }
 
-export async function startCluster(
-  options: ClusterOptions,
+export async function makeTestbed(
+  options: TestbedOptions,
   writeCib: (text: string) => string,
 ): Promise<Cluster> {
   const { layout, kind, programs } = options;

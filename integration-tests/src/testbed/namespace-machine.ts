@@ -59,8 +59,8 @@ export function namespaceMachine(place: Place, options: NamespaceOptions): Machi
   let losses: readonly PacketLoss[] = [];
   /** The power can be cut while it is being switched on: one after the other. */
   let last: Promise<void> = Promise.resolve();
-  const inTurn = (deed: () => Promise<void>): Promise<void> => {
-    const done = last.then(deed);
+  const inTurn = (action: () => Promise<void>): Promise<void> => {
+    const done = last.then(action);
     last = done.catch(() => undefined); // whoever asked for it hears of it
     return done;
   };

@@ -16,7 +16,7 @@ import {
   makeLoopDisks,
 } from "./agents.ts";
 import { type GroupAgents, clusterCib } from "./cluster-cib.ts";
-import { type Cluster, makeNetwork, removeNetwork, startCluster } from "./cluster.ts";
+import { type Cluster, makeNetwork, removeNetwork, makeTestbed } from "./cluster.ts";
 import { mountDataDisks, removeDataDisks } from "./data-disks.ts";
 import { type EventLog, followCluster } from "./event-log.ts";
 import { installation } from "./installation.ts";
@@ -152,7 +152,7 @@ async function bringUp(
   }
   const sinks = (await options.sinks?.(layout)) ?? [];
   const agents = agentsOf(layout, disks, options);
-  const cluster = await startCluster(
+  const cluster = await makeTestbed(
     {
       layout,
       kind: KIND,
@@ -210,7 +210,7 @@ async function bringUp(
     events,
     owners,
     ...questions(cluster, options),
-    ...deeds(cluster),
+    ...powerControls(cluster),
     close: () => cleanUp(cleanups),
   };
   await made.settled();
@@ -294,7 +294,7 @@ function questions(
   };
 }
 
-function deeds(cluster: Cluster): Pick<TestCluster, "crash" | "powerOn"> {
+function powerControls(cluster: Cluster): Pick<TestCluster, "crash" | "powerOn"> {
   return {
     async crash(...nodes) {
       await Promise.all(nodes.map((node) => cluster.machine(node).powerOff()));

@@ -7,7 +7,7 @@ import {
   findNatsServer,
   startNatsServer,
 } from "../../../peers/nats-server.ts";
-import { type Cluster, makeNetwork, startCluster } from "../../testbed/cluster.ts";
+import { type Cluster, makeNetwork, makeTestbed } from "../../testbed/cluster.ts";
 import { installation } from "../../testbed/installation.ts";
 import {
   type Layout,
@@ -48,7 +48,7 @@ export async function startOneOf(nodes: number, dir: string): Promise<OneNode> {
   const layout = makeLayout({ cluster: CLUSTER, dir, network: "10.77.0", nodes, groups: 0 });
   const natsServer = await findNatsServer(installation.cacheDir);
   await makeNetwork(layout, "namespaces");
-  const cluster = await startCluster(
+  const cluster = await makeTestbed(
     {
       layout,
       kind: "namespaces",

@@ -1,7 +1,7 @@
 /** The short disturbances that `npm test` runs, on a cluster with default settings. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
-import { HAS_MACHINES } from "../machines/bench.ts";
+import { HAS_MACHINES } from "../machines/systemd-machines.ts";
 import { blockPortsDuring } from "./disturb.ts";
 import { activeNode, dcNode, moveGroup, separateRoles } from "./roles.ts";
 import { LIMIT_MS, TOLERANCE_MS, shareCluster } from "./shared-cluster.ts";

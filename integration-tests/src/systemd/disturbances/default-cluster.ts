@@ -2,9 +2,9 @@
  * A cluster of three machines, made with `quorate init` and `quorate join` and otherwise left at its
  * defaults: a fence device, and the group `web` of an address, a file system and nginx.
  */
-import { makeBench } from "../machines/bench.ts";
+import { makeSystemdMachines } from "../machines/systemd-machines.ts";
 import { ADDRESS } from "../machines/files.ts";
-import type { DebianMachine } from "../machines/machine.ts";
+import type { SystemdMachine } from "../machines/machine.ts";
 import { TEST_ADDRESS } from "../machines/network.ts";
 import { type ObservedCluster, observe } from "../machines/observe.ts";
 
@@ -19,14 +19,14 @@ const RESOURCES = [
 
 export interface DefaultClusterOptions {
   /** Runs on each machine after its first boot, before Quorate is set up. */
-  readonly prepare?: (machine: DebianMachine) => Promise<void>;
+  readonly prepare?: (machine: SystemdMachine) => Promise<void>;
 }
 
 /** Resolves when the group runs. Each machine has a data disk that can be stalled. */
 export async function startDefaultCluster(
   options: DefaultClusterOptions = {},
 ): Promise<ObservedCluster> {
-  const cluster = observe(await makeBench({ machines: 3, dataDisks: true }));
+  const cluster = observe(await makeSystemdMachines({ machines: 3, dataDisks: true }));
   try {
     const machines = [...cluster.machines.values()];
     await Promise.all(machines.map((machine) => machine.powerOn()));

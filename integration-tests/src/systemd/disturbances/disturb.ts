@@ -4,7 +4,7 @@
  */
 import { availableParallelism } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { DebianMachine } from "../machines/machine.ts";
+import type { SystemdMachine } from "../machines/machine.ts";
 import { setForwarding, setPacketLoss } from "../machines/network.ts";
 
 type Work = () => Promise<void>;
@@ -43,7 +43,7 @@ export async function losePacketsDuring(
 }
 
 /** Runs busy loops as services of the machine, several for each processor. */
-export async function hogCpuDuring(machine: DebianMachine, work: Work): Promise<void> {
+export async function hogCpuDuring(machine: SystemdMachine, work: Work): Promise<void> {
   const count = HOGS_PER_CPU * availableParallelism();
   try {
     await machine.must(`for i in $(seq ${count}); do
@@ -56,7 +56,7 @@ export async function hogCpuDuring(machine: DebianMachine, work: Work): Promise<
 }
 
 /** Stalls the data disks of all these machines. */
-export function stallDisksDuring(machines: readonly DebianMachine[], work: Work): Promise<void> {
+export function stallDisksDuring(machines: readonly SystemdMachine[], work: Work): Promise<void> {
   const [first, ...rest] = machines;
   return first === undefined ? work() : first.stallDiskDuring(() => stallDisksDuring(rest, work));
 }

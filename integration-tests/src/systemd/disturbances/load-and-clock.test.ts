@@ -1,7 +1,7 @@
 /** A busy processor, a lossy network and a wall clock that jumps have no effect on the cluster. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
-import { HAS_MACHINES } from "../machines/bench.ts";
+import { HAS_MACHINES } from "../machines/systemd-machines.ts";
 import { hogCpuDuring, losePacketsDuring } from "./disturb.ts";
 import { separateRoles } from "./roles.ts";
 import { LIMIT_MS, TOLERANCE_MS, shareCluster } from "./shared-cluster.ts";

@@ -1,7 +1,7 @@
 /** The network or all data disks fail for much longer than the pause tolerance. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
-import { HAS_MACHINES } from "../machines/bench.ts";
+import { HAS_MACHINES } from "../machines/systemd-machines.ts";
 import type { ObservedCluster } from "../machines/observe.ts";
 import { blockPortsFor, stallDisksDuring } from "./disturb.ts";
 import { separateRoles } from "./roles.ts";

@@ -12,7 +12,7 @@ import { rmSync, rmdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
-import type { DebianMachine } from "../machines/machine.ts";
+import type { SystemdMachine } from "../machines/machine.ts";
 
 const MEMORY = "/sys/fs/cgroup/memory";
 const BLKIO = "/sys/fs/cgroup/blkio";
@@ -46,7 +46,10 @@ export interface SmallMachine {
  * Stops Quorate on the machine and moves it to /slow. Services that are started afterwards have
  * their memory charged to the machine. `dir` is for the disk's image.
  */
-export async function makeSmallMachine(machine: DebianMachine, dir: string): Promise<SmallMachine> {
+export async function makeSmallMachine(
+  machine: SystemdMachine,
+  dir: string,
+): Promise<SmallMachine> {
   const name = `quorate-${basename(dir)}-${machine.name}`;
   const [memory, blkio] = [join(MEMORY, name), join(BLKIO, name)];
   const image = join(dir, `${machine.name}-slow.img`);

@@ -2,8 +2,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { HAS_MACHINES } from "../machines/bench.ts";
-import type { DebianMachine } from "../machines/machine.ts";
+import { HAS_MACHINES } from "../machines/systemd-machines.ts";
+import type { SystemdMachine } from "../machines/machine.ts";
 import type { ObservedCluster } from "../machines/observe.ts";
 import { startDefaultCluster } from "./default-cluster.ts";
 import { HAS_CONTROLLERS, type SmallMachine, makeSmallMachine } from "./memory-pressure.ts";
@@ -75,7 +75,7 @@ describe.runIf(HAS_MACHINES && HAS_CONTROLLERS)("memory pressure", { timeout: LI
  * Counts the major faults of membership's main thread, which sends the heartbeats. If the node is
  * fenced, the last reading counts.
  */
-async function faultsUnderPressure(machine: DebianMachine, small: SmallMachine): Promise<number> {
+async function faultsUnderPressure(machine: SystemdMachine, small: SmallMachine): Promise<number> {
   const pid = (await machine.must("systemctl show -P MainPID quorate-membership")).trim();
   const stat = join(machine.root, "proc", pid, "task", pid, "stat");
   const read = (): number => Number(readFileSync(stat, "utf8").split(" ")[MAJOR_FAULTS_FIELD]);

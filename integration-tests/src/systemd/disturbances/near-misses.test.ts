@@ -1,7 +1,7 @@
 /** Near misses on real machines: their causes, the warning, and `quorate report`. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
-import { HAS_MACHINES } from "../machines/bench.ts";
+import { HAS_MACHINES } from "../machines/systemd-machines.ts";
 import { blockPortsDuring } from "./disturb.ts";
 import { separateRoles } from "./roles.ts";
 import { LIMIT_MS, TOLERANCE_MS, shareCluster } from "./shared-cluster.ts";

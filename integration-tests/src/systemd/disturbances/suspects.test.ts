@@ -1,7 +1,7 @@
 /** Cluster behaviour while a node is suspect, and the length of the wait. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
-import { HAS_MACHINES } from "../machines/bench.ts";
+import { HAS_MACHINES } from "../machines/systemd-machines.ts";
 import type { ObservedCluster } from "../machines/observe.ts";
 import { activeNode, dcNode, separateRoles } from "./roles.ts";
 import { LIMIT_MS, TOLERANCE_MS, shareCluster } from "./shared-cluster.ts";

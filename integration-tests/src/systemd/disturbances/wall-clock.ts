@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { FAKETIME_LIBRARY } from "../machines/faketime.ts";
 import { images } from "../machines/images.ts";
 import { LAYER } from "../machines/layer.ts";
-import type { DebianMachine } from "../machines/machine.ts";
+import type { SystemdMachine } from "../machines/machine.ts";
 
 const OFFSET_FILE = "/etc/faketimerc";
 /** All units of Quorate read it. */
@@ -21,7 +21,7 @@ FAKETIME_FORCE_MONOTONIC_FIX=0
 NO_FAKE_STAT=1`;
 
 /** Applies to the services that start from now on. */
-export async function installAdjustableClock(machine: DebianMachine): Promise<void> {
+export async function installAdjustableClock(machine: SystemdMachine): Promise<void> {
   const layer = images()?.faketime;
   if (layer === undefined) throw new Error("the images of the machines have not been made");
   copyFileSync(join(layer, LAYER, FAKETIME_LIBRARY), join(machine.root, FAKETIME_LIBRARY));
@@ -30,12 +30,12 @@ export async function installAdjustableClock(machine: DebianMachine): Promise<vo
 }
 
 /** Services that start from now on use the kernel's clock again. */
-export async function removeAdjustableClock(machine: DebianMachine): Promise<void> {
+export async function removeAdjustableClock(machine: SystemdMachine): Promise<void> {
   await machine.must(`rm ${ENVIRONMENT_FILE}`);
 }
 
 /** Sets the difference from the real time. The services notice it within two seconds. */
-export async function setClockOffset(machine: DebianMachine, seconds: number): Promise<void> {
+export async function setClockOffset(machine: SystemdMachine, seconds: number): Promise<void> {
   const offset = seconds < 0 ? String(seconds) : `+${seconds}`;
   await machine.must(`echo ${offset} > ${OFFSET_FILE}.new; mv ${OFFSET_FILE}.new ${OFFSET_FILE}`);
 }

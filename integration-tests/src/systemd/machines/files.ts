@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import type { NodeName } from "@quorate/core";
 import { type NodeSetup, type SecretPurpose, plainFiles } from "@quorate/setup";
 import type { Host } from "./disk.ts";
-import type { DebianMachine } from "./machine.ts";
+import type { SystemdMachine } from "./machine.ts";
 import { TEST_ADDRESS } from "./network.ts";
 
 /** Where the clustered web server answers. */
@@ -25,7 +25,7 @@ group web address disk server
 `;
 const CIB = "/etc/quorate/cib.xml";
 
-export type WriteFiles = (machine: DebianMachine, hosts: readonly Host[]) => Promise<void>;
+export type WriteFiles = (machine: SystemdMachine, hosts: readonly Host[]) => Promise<void>;
 
 /** All nodes get the same secrets. `site`: their configuration. */
 export function clusterFiles(site: string): WriteFiles {
@@ -61,7 +61,7 @@ export function secureFiles(site: string): WriteFiles {
   };
 }
 
-async function makeCib(machine: DebianMachine, site: string): Promise<void> {
+async function makeCib(machine: SystemdMachine, site: string): Promise<void> {
   write(machine, "root/site.crm", site);
   await machine.must(`quorate crm cibadmin --empty > ${CIB}
     quorate configure --file ${CIB} load update /root/site.crm`);
@@ -83,7 +83,7 @@ function setupOf({ name }: Host, hosts: readonly Host[]): NodeSetup {
 }
 
 /** Only root may read it. */
-function write({ root }: DebianMachine, path: string, text: string): void {
+function write({ root }: SystemdMachine, path: string, text: string): void {
   mkdirSync(dirname(join(root, path)), { recursive: true });
   writeFileSync(join(root, path), text, { mode: 0o600 });
 }

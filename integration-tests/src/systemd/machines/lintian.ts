@@ -18,7 +18,7 @@ apt-get clean`,
   );
 }
 
-/** Errors and warnings, each in a line. `dir`: work folder of the bench. */
+/** Errors and warnings, each in a line. `dir`: work folder of the machines. */
 export function lintian(file: string, { bare, lintian: made }: Images, dir: string): string {
   const root = join(dir, "lintian");
   mkdirSync(root);

@@ -20,7 +20,7 @@ export interface Movable {
   address: string;
 }
 
-export interface DebianMachine extends Host {
+export interface SystemdMachine extends Host {
   /** Its file system as seen from here, while it is on. */
   readonly root: string;
   isOn(): boolean;
@@ -66,7 +66,7 @@ export interface MachineOptions extends PowerSupplyOptions {
   readonly hosts: readonly Host[];
 }
 
-export async function makeMachine(options: MachineOptions): Promise<DebianMachine> {
+export async function makeMachine(options: MachineOptions): Promise<SystemdMachine> {
   const { host, dir, hosts, diskMb, hasDataDisk } = options;
   const { name } = host;
   const disk = await makeDisk({ host, hosts, path: join(dir, name), sizeMb: diskMb, hasDataDisk });

@@ -8,7 +8,7 @@ import { type QuorateClient, connectClient } from "@quorate/client";
 import { reasonOf } from "@quorate/core";
 import type { ClusterStatus } from "@quorate/wire";
 import { type EventLog, followCluster } from "../../testbed/event-log.ts";
-import type { Bench } from "./bench.ts";
+import type { SystemdMachines } from "./systemd-machines.ts";
 import { ADDRESS } from "./files.ts";
 import { redundancyLack } from "./redundancy.ts";
 import { PAGE } from "./shared-disk.ts";
@@ -18,7 +18,7 @@ import { type Visitor, startVisitor } from "./visitor.ts";
 const PATIENCE_MS = 5 * 60_000;
 const POLL_MS = 250;
 
-export interface ObservedCluster extends Bench {
+export interface ObservedCluster extends SystemdMachines {
   readonly events: EventLog;
   readonly visitor: Visitor;
   client(node: string): QuorateClient;
@@ -33,12 +33,12 @@ export interface ObservedCluster extends Bench {
   fencings(): readonly string[];
 }
 
-export function observe(bench: Bench): ObservedCluster {
-  const { machines, power } = bench;
+export function observe(rack: SystemdMachines): ObservedCluster {
+  const { machines, power } = rack;
   const hosts = [...machines.values()];
   const clients = new Map<string, QuorateClient>();
   const client = (node: string): QuorateClient => {
-    const socket = join(bench.machine(node).root, "run/quorate/policy-engine.sock");
+    const socket = join(rack.machine(node).root, "run/quorate/policy-engine.sock");
     const made = clients.get(node) ?? connectClient({ address: `unix:${socket}` });
     clients.set(node, made);
     return made;
@@ -50,7 +50,7 @@ export function observe(bench: Bench): ObservedCluster {
   const events = followCluster({ machines, client });
   const visitor = startVisitor(`http://${ADDRESS}/`, PAGE);
   return {
-    ...bench,
+    ...rack,
     events,
     visitor,
     client,
@@ -76,7 +76,7 @@ export function observe(bench: Bench): ObservedCluster {
       events.close();
       await visitor.stop();
       for (const one of clients.values()) one.close();
-      await bench.close();
+      await rack.close();
     },
   };
 }

@@ -19,7 +19,7 @@ const POLL_MS = 10;
 
 export interface PowerSupplyOptions {
   readonly host: Pick<Host, "name">;
-  /** Work folder of the bench. */
+  /** Work folder of the machines. */
   readonly dir: string;
   /** Layers of the machine's disk, the upper one first. */
   readonly layers: readonly string[];

@@ -3,7 +3,7 @@
  * switched.
  */
 import { createServer } from "node:http";
-import type { DebianMachine } from "./machine.ts";
+import type { SystemdMachine } from "./machine.ts";
 import { TEST_ADDRESS } from "./network.ts";
 
 const PORT = 80;
@@ -29,7 +29,7 @@ export interface PowerSwitch {
 }
 
 export async function startPowerSwitch(
-  machines: ReadonlyMap<string, DebianMachine>,
+  machines: ReadonlyMap<string, SystemdMachine>,
 ): Promise<PowerSwitch> {
   const commands: PowerCommand[] = [];
   let isFailing = false;

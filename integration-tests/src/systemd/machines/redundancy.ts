@@ -1,13 +1,13 @@
 /** Whether a cluster is as it was on its first day. */
 import type { ClusterStatus, ResourceStatus } from "@quorate/wire";
-import type { DebianMachine } from "./machine.ts";
+import type { SystemdMachine } from "./machine.ts";
 
 /**
  * What is missing, in words; null when every machine says that all vote, and each resource runs
  * once.
  */
 export async function redundancyLack(
-  machines: readonly DebianMachine[],
+  machines: readonly SystemdMachine[],
   status: (node: string) => Promise<ClusterStatus>,
 ): Promise<string | null> {
   const all = await Promise.all(

@@ -8,8 +8,8 @@ import {
   removeAdjustableClock,
   setClockOffset,
 } from "../disturbances/wall-clock.ts";
-import type { DebianCluster } from "../machines/cluster.ts";
-import { type Doing, RESTART, waitForPower } from "./deeds.ts";
+import type { SystemdCluster } from "../machines/cluster.ts";
+import { type ActionContext, RESTART, waitForPower } from "./actions.ts";
 import type { Disturbance } from "./plan.ts";
 
 /** The `pause-tolerance` of the year's cluster. */
@@ -31,12 +31,14 @@ export interface Impact {
   readonly harm: readonly string[];
 }
 
-export interface Disturbing extends Doing {
+export interface DisturbanceContext extends ActionContext {
   /** True if `machine` runs the group. */
   readonly isServing: boolean;
 }
 
-export const DISTURBANCES: Readonly<Record<Disturbance, (doing: Disturbing) => Promise<Impact>>> = {
+export const DISTURBANCES: Readonly<
+  Record<Disturbance, (context: DisturbanceContext) => Promise<Impact>>
+> = {
   pause({ cluster, machine, prng, isServing }) {
     const ms = draw(prng, SHORT_MS);
     return rideOut(cluster, isServing ? ms : 0, () => machine.pauseDuring(() => sleep(ms)));
@@ -101,7 +103,7 @@ export const DISTURBANCES: Readonly<Record<Disturbance, (doing: Disturbing) => P
 
 /** Runs a disturbance after which every process must be the same as before. */
 async function rideOut(
-  cluster: DebianCluster,
+  cluster: SystemdCluster,
   outageMs: number,
   disturb: () => Promise<void>,
 ): Promise<Impact> {

@@ -2,11 +2,11 @@
  * Does one step of the year, waits until the cluster has come to rest, and says what went wrong.
  */
 import { Prng, reasonOf } from "@quorate/core";
-import type { DebianCluster } from "../machines/cluster.ts";
-import type { DebianMachine } from "../machines/machine.ts";
+import type { SystemdCluster } from "../machines/cluster.ts";
+import type { SystemdMachine } from "../machines/machine.ts";
 import type { Gap } from "../machines/visitor.ts";
-import { DEEDS } from "./deeds.ts";
-import { DISTURBANCES, type Disturbing, type Impact } from "./disturbances.ts";
+import { ACTIONS } from "./actions.ts";
+import { DISTURBANCES, type DisturbanceContext, type Impact } from "./disturbances.ts";
 import { type Step, type StepKind, type Target, isDisturbance } from "./plan.ts";
 
 /** A client who waits for longer notices it. */
@@ -17,7 +17,7 @@ const RECONNECT_MS = 3_000;
 const ADMINISTRATION: Impact = { outageMs: 0, mayRestart: true, harm: [] };
 
 export interface Year {
-  readonly cluster: DebianCluster;
+  readonly cluster: SystemdCluster;
   /** Of each machine, the oldest copy of its data that belongs to its disk. */
   readonly backups: Map<string, string>;
   /** For how long a restart of the group may keep the client waiting. */
@@ -75,13 +75,13 @@ export async function perform(year: Year, { kind, target, seed }: Step): Promise
   };
 }
 
-async function act(kind: StepKind, doing: Disturbing): Promise<Impact> {
-  if (isDisturbance(kind)) return DISTURBANCES[kind](doing);
-  await DEEDS[kind](doing);
+async function act(kind: StepKind, context: DisturbanceContext): Promise<Impact> {
+  if (isDisturbance(kind)) return DISTURBANCES[kind](context);
+  await ACTIONS[kind](context);
   return ADMINISTRATION;
 }
 
-function reasonsOf({ events }: DebianCluster, { fromMs, ms }: Gap): readonly string[] {
+function reasonsOf({ events }: SystemdCluster, { fromMs, ms }: Gap): readonly string[] {
   return events
     .find({})
     .filter(({ atMs }) => atMs > fromMs - NOTICED_MS && atMs < fromMs + ms)
@@ -89,9 +89,9 @@ function reasonsOf({ events }: DebianCluster, { fromMs, ms }: Gap): readonly str
 }
 
 async function choose(
-  cluster: DebianCluster,
+  cluster: SystemdCluster,
   target: Target,
-): Promise<{ machine: DebianMachine; other: DebianMachine; isServing: boolean }> {
+): Promise<{ machine: SystemdMachine; other: SystemdMachine; isServing: boolean }> {
   const { resources } = await cluster.status();
   const serving = resources.find(({ id }) => id === "web")?.children[0]?.nodes[0];
   const others = [...cluster.machines.values()].filter(({ name }) => name !== serving);

@@ -2,7 +2,7 @@
 import { Prng } from "@quorate/core";
 
 /** What is done to a machine, and how often beside the others. */
-const DEED_SHARES = {
+const ACTION_SHARES = {
   reboot: 4,
   "power cut": 3,
   "units in any order": 3,
@@ -22,11 +22,11 @@ const DISTURBANCE_SHARES = {
   "clock jump": 1,
   "failing fence device": 1,
 } as const;
-const SHARES = { ...DEED_SHARES, ...DISTURBANCE_SHARES };
+const SHARES = { ...ACTION_SHARES, ...DISTURBANCE_SHARES };
 
-export type Deed = keyof typeof DEED_SHARES;
+export type Action = keyof typeof ACTION_SHARES;
 export type Disturbance = keyof typeof DISTURBANCE_SHARES;
-export type StepKind = Deed | Disturbance;
+export type StepKind = Action | Disturbance;
 /** The machine that serves the client at that time, or one of the others. */
 export type Target = "server" | "other" | "last";
 

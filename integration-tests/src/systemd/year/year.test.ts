@@ -4,8 +4,8 @@
  * with `npm run endurance -- --year`.
  */
 import { expect, test } from "vitest";
-import { HAS_MACHINES } from "../machines/bench.ts";
-import { startCluster } from "../machines/cluster.ts";
+import { HAS_MACHINES } from "../machines/systemd-machines.ts";
+import { startSystemdCluster } from "../machines/cluster.ts";
 import { SITE } from "../machines/files.ts";
 import { saveLogs } from "../machines/logs.ts";
 import { TOLERANCE_MS } from "./disturbances.ts";
@@ -32,7 +32,7 @@ test.runIf(HAS_MACHINES && STEPS > 0)(
     });
     say(`Year of seed ${SEED}, ${STEPS} steps`);
     const site = `${SITE}property pause-tolerance=${TOLERANCE_MS}ms\n`;
-    const cluster = await startCluster({ machines: 3, dataDisks: true, site });
+    const cluster = await startSystemdCluster({ machines: 3, dataDisks: true, site });
     const year: Year = { cluster, backups: new Map(), gapMsMax: GAP_MS_MAX };
     const faults: string[] = [];
     try {

@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { reasonOf } from "@quorate/core";
 import { type Images, images, serverLayers } from "./images.ts";
-import { type DebianMachine, type Movable, makeMachine } from "./machine.ts";
+import { type SystemdMachine, type Movable, makeMachine } from "./machine.ts";
 import { TEST_ADDRESS, makeNetwork, removeNetwork } from "./network.ts";
 import { type PowerSwitch, startPowerSwitch } from "./power-switch.ts";
 import { makeSharedDisk } from "./shared-disk.ts";
@@ -22,7 +22,7 @@ const FENCE_AGENT_SOURCE = join(import.meta.dirname, "fence-agent.pl");
 /** False where this machine cannot make others; then the runner has said why. */
 export const HAS_MACHINES: boolean = images() !== null;
 
-export interface BenchOptions {
+export interface SystemdMachinesOptions {
   readonly machines: number;
   /** A Debian on which nothing was installed has that package in /root. Default: `installed`. */
   readonly quorate?: "installed" | "npm package" | "Debian package";
@@ -34,21 +34,23 @@ export interface BenchOptions {
   readonly dataDisks?: boolean;
 }
 
-export interface Bench {
+export interface SystemdMachines {
   /** Work folder, for files of the test. */
   readonly dir: string;
   /** node1, node2, ... with the addresses 10.77.0.1, 10.77.0.2, ... They are off. */
-  readonly machines: ReadonlyMap<string, DebianMachine>;
+  readonly machines: ReadonlyMap<string, SystemdMachine>;
   readonly power: PowerSwitch;
-  machine(name: string): DebianMachine;
+  machine(name: string): SystemdMachine;
   /** Ends and removes everything. */
   close(): Promise<void>;
 }
 
-export async function makeBench(options: BenchOptions): Promise<Bench> {
+export async function makeSystemdMachines(
+  options: SystemdMachinesOptions,
+): Promise<SystemdMachines> {
   const made = images();
   if (made === null) throw new Error("this machine cannot make others");
-  const dir = mkdtempSync(join(process.env["QUORATE_TEST_DIR"] ?? tmpdir(), "bench-"));
+  const dir = mkdtempSync(join(process.env["QUORATE_TEST_DIR"] ?? tmpdir(), "machines-"));
   const cleanups: (() => Promise<void> | void)[] = [];
   const close = async (): Promise<void> => {
     for (const cleanup of cleanups.splice(0).toReversed()) {
@@ -70,7 +72,7 @@ export async function makeBench(options: BenchOptions): Promise<Bench> {
     const sharedDisk = makeSharedDisk(dir);
     cleanups.push(() => sharedDisk.remove());
     const hosts = Array.from({ length: options.machines }, (_, index) => hostAt(index + 1));
-    const machines = new Map<string, DebianMachine>();
+    const machines = new Map<string, SystemdMachine>();
     for (const host of hosts) {
       const machine = await makeMachine({
         host,
@@ -98,14 +100,14 @@ function hostAt(number: number): Movable {
   return { name: `node${number}`, address: `${network}${number}` };
 }
 
-function find(machines: ReadonlyMap<string, DebianMachine>, name: string): DebianMachine {
+function find(machines: ReadonlyMap<string, SystemdMachine>, name: string): SystemdMachine {
   const found = machines.get(name);
   if (found === undefined) throw new Error(`no machine ${name}`);
   return found;
 }
 
 /** What all machines have beside Debian's files. */
-function mountLayer(dir: string, made: Images, quorate: BenchOptions["quorate"]): string {
+function mountLayer(dir: string, made: Images, quorate: SystemdMachinesOptions["quorate"]): string {
   const layer = join(dir, "installed");
   const home = join(layer, "root");
   mkdirSync(layer);

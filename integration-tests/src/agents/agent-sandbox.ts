@@ -9,7 +9,7 @@ import { readFileSync } from "node:fs";
 import { type RunResult, createProcessStarter, silentLogger } from "@quorate/runtime";
 import { afterAll } from "vitest";
 
-export interface AgentMachine {
+export interface AgentSandbox {
   /** Runs a program there as root, in /. Nothing is inherited by its environment but PATH. */
   run(command: readonly string[], environment?: Record<string, string>): Promise<RunResult>;
   /** Runs a shell script there, in /run, and gives its output. Throws when it fails. */
@@ -37,7 +37,7 @@ ip link set lo up
 echo ready
 while :; do sleep 1000 & wait $!; done`;
 
-export async function startMachine(): Promise<AgentMachine> {
+export async function startAgentSandbox(): Promise<AgentSandbox> {
   const namespaces = [
     "--net",
     "--mount",
@@ -56,7 +56,7 @@ export async function startMachine(): Promise<AgentMachine> {
   const children = readFileSync(`/proc/${holder.pid}/task/${holder.pid}/children`, "utf8");
   const inside = ["--target", children.trim(), "--net", "--mount", "--pid", "--"];
 
-  const run: AgentMachine["run"] = (command, environment = {}) => {
+  const run: AgentSandbox["run"] = (command, environment = {}) => {
     const args = [...inside, ...command];
     const env = { PATH, LC_ALL: "C", ...environment };
     return starter.run({ command: "nsenter", args, env, timeoutMs: LIMIT_MS, cwd: "/" }).result;

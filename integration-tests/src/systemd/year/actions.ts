@@ -3,16 +3,16 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Prng } from "@quorate/core";
-import type { DebianCluster } from "../machines/cluster.ts";
-import type { DebianMachine } from "../machines/machine.ts";
+import type { SystemdCluster } from "../machines/cluster.ts";
+import type { SystemdMachine } from "../machines/machine.ts";
 import { TEST_ADDRESS } from "../machines/network.ts";
-import { type Deed, shuffled } from "./plan.ts";
+import { type Action, shuffled } from "./plan.ts";
 
-export interface Doing {
-  readonly cluster: DebianCluster;
-  readonly machine: DebianMachine;
+export interface ActionContext {
+  readonly cluster: SystemdCluster;
+  readonly machine: SystemdMachine;
   /** Another machine, to type what concerns this one. */
-  readonly other: DebianMachine;
+  readonly other: SystemdMachine;
   readonly prng: Prng;
   /** Of the data directory of this machine, made when it had the same disk; null: none yet. */
   readonly backup: string | null;
@@ -24,7 +24,7 @@ const RELOAD = `systemctl reload quorate-{${SERVICES.replaceAll(" ", ",")}}`;
 const PATIENCE_MS = 5 * 60_000;
 const POLL_MS = 500;
 
-export const DEEDS: Readonly<Record<Deed, (doing: Doing) => Promise<void>>> = {
+export const ACTIONS: Readonly<Record<Action, (context: ActionContext) => Promise<void>>> = {
   reboot: ({ machine }) => machine.reboot(),
 
   async "power cut"({ machine }) {
@@ -107,13 +107,13 @@ export const DEEDS: Readonly<Record<Deed, (doing: Doing) => Promise<void>>> = {
 };
 
 /** Resolves when the cluster has fenced the machine, and it has booted again. */
-export async function waitForPower(machine: DebianMachine): Promise<void> {
+export async function waitForPower(machine: SystemdMachine): Promise<void> {
   await until("the cluster to switch it on again", () => Promise.resolve(machine.isOn()));
   await machine.powerOn();
 }
 
 /** Of the same network, used by no machine and not by the cluster. */
-function freeAddress(machines: readonly DebianMachine[]): string {
+function freeAddress(machines: readonly SystemdMachine[]): string {
   const used = new Set(machines.map(({ address }) => address));
   const network = TEST_ADDRESS.replace(/\d+$/, "");
   for (let number = 1; ; number += 1) {
