@@ -16,8 +16,15 @@ const SERVER = [
   "kmod",
   "ca-certificates",
 ];
-/** For the guide, and for the cluster of the tests: an address, a disk, a web server. */
-const FOR_CLUSTER = ["nats-server", "resource-agents", "psmisc", "e2fsprogs", "nginx-light"];
+/** For the guides, and for the cluster of the tests: an address, a disk, a web server. */
+const FOR_CLUSTER = [
+  "nats-server",
+  "resource-agents",
+  "psmisc",
+  "e2fsprogs",
+  "nginx-light",
+  "curl",
+];
 const APT = "apt-get -qqy -o Dpkg::Use-Pty=0";
 
 /** Nothing was installed on it for a cluster. */
