@@ -14,6 +14,7 @@ import {
 } from "node:fs";
 import { hostname, tmpdir } from "node:os";
 import { basename, join } from "node:path";
+import { programVersion } from "@quorate/runtime";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { findDebianProgram } from "../../../integration-tests/peers/debian-programs.ts";
 import { freePorts } from "../../../integration-tests/peers/free-ports.ts";
@@ -161,6 +162,7 @@ describe.skipIf(prometheus === null || promtool === null || exporter === null)("
     const { status, stdout, stderr } = spawnSync(promtool ?? "", ["check", "metrics"], check);
     expect([status, stdout, stderr]).toEqual([0, "", ""]);
     expect(text).not.toContain(SECRET);
+    expect(text).toContain(`quorate_build_info{version="${programVersion()}"} 1`);
     expect(text).toContain('quorate_service_up{service="notifier"} 1');
     expect(text).toMatch(/quorate_service_resident_memory_bytes\{service="node"\} \d{8,}/);
     expect(text).toMatch(/quorate_commit_seconds_count [1-9]/);

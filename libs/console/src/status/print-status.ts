@@ -18,7 +18,9 @@ export async function printStatus(cli: Cli, { inactive, outputAs }: StatusOption
   const { environment } = cli;
   const { status, moves } = await fetchView(await cli.client());
   if (outputAs === "json") {
-    cli.printJson({ ...withProofs(status), moves });
+    // The version of the node that answered, not of this CLI. Nodes before 0.3.0 report none.
+    const version = status.nodes.find(({ name }) => name === status.node)?.version ?? null;
+    cli.printJson({ ...withProofs(status), version, moves });
     return;
   }
   const fold = hasColours(environment.env, environment.isTerminal) ? paintStatus : foldText;

@@ -8,6 +8,7 @@ import type { QuorateConfig } from "../config/config-schema.ts";
 import { configFileOf } from "../config/config.ts";
 import type { ServiceName } from "../config/named-files.ts";
 import type { Logger, ServiceLogger } from "../logger.ts";
+import { programVersion } from "../program-version.ts";
 import { ServiceSettings } from "./service-settings.ts";
 
 export interface ServiceStart {
@@ -36,12 +37,17 @@ export interface StartedService {
 /**
  * Reads the configuration (QUORATE_CONFIG, or the default place) for a service, or the last good
  * one when it cannot be used. Without either the process ends with the reasons on standard error
- * and the exit code of docs/errors.md.
+ * and the exit code of docs/errors.md. With `--version` the process prints the version and exits
+ * before it reads the configuration.
  */
 export function startService(
   service: ServiceName,
   env: NodeJS.ProcessEnv = process.env,
 ): StartedService {
+  if (process.argv.slice(2).includes("--version")) {
+    process.stdout.write(`${programVersion()}\n`);
+    process.exit(0);
+  }
   try {
     const settings = new ServiceSettings({ service, env, file: configFileOf(env) });
     return { config: settings.config, log: settings.log, settings };

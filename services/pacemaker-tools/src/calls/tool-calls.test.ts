@@ -1,7 +1,7 @@
 /** Calls as the executor hands them on: see deploy/ocf/tools/quorate-tool. */
 import { join } from "node:path";
 import { processEnvironment } from "@quorate/console";
-import type { ClusterStatus } from "@quorate/wire";
+import type { ClusterStatus, NodeStatus } from "@quorate/wire";
 import { expect, test } from "vitest";
 import { cibFileClient } from "../cib-file/cib-file-client.ts";
 import { answerToolCall } from "./tool-calls.ts";
@@ -34,6 +34,21 @@ const STATUS: ClusterStatus = {
   pendingFencing: [],
   warnings: [],
   pendingNodes: [],
+};
+const NODE: NodeStatus = {
+  name: "node1",
+  online: true,
+  standby: false,
+  standbyOnFail: false,
+  maintenance: false,
+  pending: false,
+  unclean: false,
+  shutdown: false,
+  state: "online",
+  bootId: null,
+  links: [],
+  resourceCount: 0,
+  attributes: {},
 };
 const environment = {
   connect: async (address: string) => {
@@ -92,6 +107,25 @@ test("the status is that of the command, for a terminal in colours and as wide",
   expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(40);
   const json = (await call("quorate -- status --output-as json")).split("\n").slice(1).join("\n");
   expect(JSON.parse(json)).toMatchObject({ cluster: "c", moves: [{ node: "n5" }, { node: "n1" }] });
+});
+
+test.each([
+  { node: "node1", want: "0.4.0" },
+  { node: "node2", want: null },
+])("the JSON status has the version of $node, which answers", async ({ node, want }) => {
+  const nodes = [
+    { name: "node0", version: "9.9.9" },
+    { name: "node1", version: "0.4.0" },
+    { name: "node2" },
+  ];
+  const status = { ...STATUS, node, nodes: nodes.map((own) => ({ ...NODE, ...own })) };
+  const connect = async (address: string) => ({
+    ...(await environment.connect(address)),
+    status: async () => status,
+  });
+  const parts = { environment: { ...environment, connect }, version: "1.2.3" };
+  const answer = await answerToolCall("quorate -- status --output-as json", parts);
+  expect(JSON.parse(answer.slice(answer.indexOf("\n")))).toMatchObject({ version: want });
 });
 
 test("a status that cannot be had is left to a process, which has the words", async () => {

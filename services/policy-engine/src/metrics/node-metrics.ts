@@ -1,7 +1,7 @@
 /** All metrics of a node. They are put together when somebody asks, and cost nothing in between. */
 import { clusterValue } from "@quorate/cib";
 import { type Engine, proofOf } from "@quorate/policy-engine";
-import type { Clock, Logger, QuorateConfig } from "@quorate/runtime";
+import { type Clock, type Logger, type QuorateConfig, programVersion } from "@quorate/runtime";
 import type { ClusterStatus } from "@quorate/wire";
 import { Histogram, Registry } from "prom-client";
 import { recipientReports } from "../calls/notify-service.ts";
@@ -34,6 +34,7 @@ const COMMIT_BUCKETS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5,
 
 export function createNodeMetrics(options: NodeMetricsOptions): NodeMetrics {
   const { address, config, engine, save, clock, log } = options;
+  const version = programVersion();
   const registry = new Registry();
   const commits = new Histogram({
     name: "quorate_commit_seconds",
@@ -56,6 +57,7 @@ export function createNodeMetrics(options: NodeMetricsOptions): NodeMetrics {
         render: async () => {
           const families = [
             ...clusterMetrics(engine, {
+              version,
               status: status(),
               wallMs: clock.wallMs(),
               resourceCounts: countResources(engine.replica.outbox),
@@ -69,6 +71,7 @@ export function createNodeMetrics(options: NodeMetricsOptions): NodeMetrics {
 }
 
 interface Now {
+  readonly version: string;
   readonly status: ClusterStatus;
   readonly wallMs: number;
   readonly resourceCounts: ResourceCounts;
@@ -76,7 +79,7 @@ interface Now {
 
 function clusterMetrics(
   engine: Engine,
-  { status, wallMs, resourceCounts }: Now,
+  { version, status, wallMs, resourceCounts }: Now,
 ): readonly MetricFamily[] {
   const { replica, report, raftStatus } = engine;
   const proofs = replica.view.members.flatMap(({ node }) => {
@@ -87,6 +90,7 @@ function clusterMetrics(
     ...pacemakerMetrics(status, replica.cib),
     ...nearMissMetrics(report, clusterValue(replica.cib, "pause-tolerance")),
     ...quorateMetrics({
+      version,
       status,
       peers: report?.peers ?? [],
       isLeader: raftStatus.role === "leader",

@@ -9,6 +9,8 @@ import { type MetricFamily, counter, gauge } from "./family.ts";
 import type { ResourceCounts } from "./resource-counts.ts";
 
 export interface QuorateSource {
+  /** The version of Quorate that this policy-engine runs. */
+  readonly version: string;
   readonly status: ClusterStatus;
   /** What this node hears of the others. */
   readonly peers: readonly PeerReport[];
@@ -26,8 +28,9 @@ export interface QuorateSource {
 }
 
 export function quorateMetrics(source: QuorateSource): readonly MetricFamily[] {
-  const { status, isLeader, term, applied } = source;
+  const { version, status, isLeader, term, applied } = source;
   return [
+    gauge("quorate_build_info", "Version of Quorate on this node; always 1", [[{ version }, 1]]),
     gauge("quorate_feature_level", "Feature level of the cluster", [[{}, status.featureLevel]]),
     gauge("quorate_leader", "Whether this node leads the cluster", [[{}, isLeader]]),
     counter("quorate_elections_total", "Term of the replicated log", [[{}, term]]),
