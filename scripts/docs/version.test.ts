@@ -1,7 +1,9 @@
 /** The root package.json is the only source of the version. Files that repeat it must agree. */
+import { spawnSync } from "node:child_process";
 import { globSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { toDebianVersion } from "../package/debian-version.ts";
 import { PROJECT, placeOf, readText } from "./project-files.ts";
 
 interface Manifest {
@@ -39,4 +41,26 @@ test("the container examples use the images of this version", () => {
   });
   expect(tags.length).toBeGreaterThanOrEqual(10);
   expect(tags.filter(({ tag }) => tag !== VERSION)).toEqual([]);
+});
+
+test("the changelog begins with this version", () => {
+  expect(/^## (\S+)/m.exec(readText("CHANGELOG.md"))?.[1]).toBe(VERSION);
+});
+
+const HAS_DPKG = spawnSync("dpkg", ["--version"]).status === 0;
+
+describe.runIf(HAS_DPKG)("the version of the Debian package", () => {
+  const isUpgrade = ({ from, to }: { readonly from: string; readonly to: string }): boolean =>
+    spawnSync("dpkg", ["--compare-versions", toDebianVersion(to), "gt", from]).status === 0;
+
+  // All three releases had 0.1.0 in package.json. Only 0.3.0 built a Debian package, and gave it
+  // that number. The other two numbers cover packages built with `--version`.
+  test.each(["0.1.0", "0.2.0", "0.3.0"])("is an upgrade from %s", (from) => {
+    expect(isUpgrade({ from, to: VERSION })).toBe(true);
+  });
+
+  test("of a release is an upgrade from its release candidate, and not the reverse", () => {
+    expect(isUpgrade({ from: toDebianVersion("1.0.0-rc.1"), to: "1.0.0" })).toBe(true);
+    expect(isUpgrade({ from: "1.0.0", to: "1.0.0-rc.1" })).toBe(false);
+  });
 });

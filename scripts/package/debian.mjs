@@ -22,6 +22,7 @@ import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { gzipSync } from "node:zlib";
 import { debianCopyright } from "./debian-copyright.mjs";
+import { toDebianVersion } from "./debian-version.ts";
 import { dependencyFolders, filesBelow, readPackage } from "./dependencies.mjs";
 
 const projectDir = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
@@ -51,7 +52,7 @@ const { values } = parseArgs({ options: { version: { type: "string" }, to: { typ
 const version = values.version ?? readPackage(projectDir).version;
 const architecture = ARCHITECTURES[/** @type {keyof typeof ARCHITECTURES} */ (process.arch)];
 if (architecture === undefined) throw new Error(`there is no Node.js for ${process.arch} in it`);
-const debianVersion = version.replace("-", "~");
+const debianVersion = toDebianVersion(version);
 const epoch = process.env.SOURCE_DATE_EPOCH ?? output("git", ["log", "-1", "--format=%ct"]);
 const work = mkdtempSync(join(tmpdir(), "quorate-deb-"));
 const root = join(work, "root");
