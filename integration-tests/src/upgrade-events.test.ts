@@ -5,7 +5,7 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { eventId, reasonOf } from "@quorate/core";
-import { type Bus, connectBus, silentLogger } from "@quorate/runtime";
+import { type Bus, connectBus, programVersion, silentLogger } from "@quorate/runtime";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type MailSink, startMailSink } from "../peers/mail-sink.ts";
 import { type WebhookSink, startWebhookSink } from "../peers/webhook-sink.ts";
@@ -18,6 +18,8 @@ import { PATIENCE_MS, type TestCluster, startTestCluster } from "./testbed/test-
 
 /** Folder of the old version, built; "": there is none. */
 const OLD = process.env["QUORATE_OLD_RELEASE"] ?? "";
+/** The name of that release, such as "0.3.0". */
+const OLD_VERSION = process.env["QUORATE_OLD_VERSION"] ?? "";
 const NODES = ["node1", "node2", "node3"];
 const ORDER: readonly ProgramName[] = [
   "policy-engine",
@@ -72,6 +74,7 @@ describe.runIf(OLD !== "")("recipients of a cluster that is upgraded", () => {
     for (const node of NODES) {
       old.delete(node); // what is started from now on is new
       await restart(node);
+      if (old.size === NODES.length - 1) await expectMixedVersions();
     }
     expect(await cluster.cli("node1", "upgrade", "finish")).toMatchObject({ code: 0 });
     for (const node of NODES) await restart(node);
@@ -124,6 +127,17 @@ async function restart(node: string): Promise<void> {
       PATIENCE_MS,
     );
   }
+}
+
+/** Checks the status while only node1 is upgraded. */
+async function expectMixedVersions(): Promise<void> {
+  // 0.3.0 reports itself as 0.1.0, and earlier releases report no version.
+  const reported = OLD_VERSION === "0.3.0" ? "0.1.0" : "unknown";
+  const line = `Versions: ${programVersion()} on node1; ${reported} on node2, node3\n`;
+  const status = async (): Promise<string> => (await cluster.cli("node1", "status", "-1")).stdout;
+  await expect.poll(status, { timeout: PATIENCE_MS, interval: 500 }).toContain(line);
+  const { stdout } = await cluster.cli("node1", "status", "--output-as", "json");
+  expect(JSON.parse(stdout)).toMatchObject({ node: "node1", version: programVersion() });
 }
 
 async function takesPart(node: string): Promise<boolean> {
@@ -180,7 +194,7 @@ async function arrivals(): Promise<readonly (readonly [string, readonly Arrival[
   ];
 }
 
-/** Version 0.1.0 says it nowhere else: `<quorate.test.812.1@example.org>`. */
+/** Every release puts the event id in the Message-ID: `<quorate.test.812.1@example.org>`. */
 function idOfMail(messageId = ""): string {
   return /^<quorate\.test\.(.*)@/.exec(messageId)?.[1] ?? "";
 }
