@@ -34,7 +34,7 @@ printf %s '${HA_CF}' > /etc/ha.d/ha.cf
 printf %s '${SITE}' > /root/site.crm
 quorate crm cibadmin --empty > ${OLD_CIB}
 quorate configure --file ${OLD_CIB} load update /root/site.crm`;
-/** Of a script for version b94f72d, which had these files. */
+/** Of a script for version 0.2.0, which had these files. */
 const FORMER_COPY = `
 set -e
 install -D -m 644 /root/new/quorate.yaml /etc/quorate/quorate.yaml
@@ -122,40 +122,36 @@ describe.runIf(HAS_MACHINES)(
   },
 );
 
-describe.runIf(HAS_MACHINES)(
-  "nodes that an earlier version imported",
-  { timeout: 15 * MINUTES },
-  () => {
-    beforeAll(async () => {
-      cluster = observe(await makeSystemdMachines({ machines: FIRST.length }));
-      await Promise.all(FIRST.map((name) => cluster.machine(name).powerOn()));
-      await onEach(OLD_FILES);
-    }, 15 * MINUTES);
-    afterAll(() => cluster?.close());
+describe.runIf(HAS_MACHINES)("nodes that version 0.2.0 imported", { timeout: 15 * MINUTES }, () => {
+  beforeAll(async () => {
+    cluster = observe(await makeSystemdMachines({ machines: FIRST.length }));
+    await Promise.all(FIRST.map((name) => cluster.machine(name).powerOn()));
+    await onEach(OLD_FILES);
+  }, 15 * MINUTES);
+  afterAll(() => cluster?.close());
 
-    test("another one gets files that fit them", async () => {
-      await onEach(command("systemctl disable"));
-      await cluster.machine("node2").must(GREETING); // the first of them
-      for (const name of FIRST) {
-        const said = await cluster.machine(name).must(command("quorate import --ha-cf"));
-        expect(said).toContain("NOT ENCRYPTED: this node got what an earlier version gave");
-        await cluster.machine(name).must(command("systemctl enable"));
-      }
-      await cluster.settled(3 * MINUTES, FIRST);
-      expect(await cluster.machine("node1").must("quorate status")).toContain("not encrypted");
-    });
+  test("another one gets files that fit them", async () => {
+    await onEach(command("systemctl disable"));
+    await cluster.machine("node2").must(GREETING); // the first of them
+    for (const name of FIRST) {
+      const said = await cluster.machine(name).must(command("quorate import --ha-cf"));
+      expect(said).toContain("NOT ENCRYPTED: this node got what an earlier version gave");
+      await cluster.machine(name).must(command("systemctl enable"));
+    }
+    await cluster.settled(3 * MINUTES, FIRST);
+    expect(await cluster.machine("node1").must("quorate status")).toContain("not encrypted");
+  });
 
-    test("and all are encrypted as the report advises", async () => {
-      for (const name of FIRST) {
-        await cluster.machine(name).must("quorate init --adopt", 5 * MINUTES);
-      }
-      await cluster.settled(3 * MINUTES, FIRST);
-      const status = (): Promise<string> => cluster.machine("node1").must("quorate status");
-      await expect.poll(status, { timeout: 10_000 }).not.toMatch(/not encrypted|being taken over/);
-      expect(cluster.fencings()).toEqual([]);
-    });
-  },
-);
+  test("and all are encrypted as the report advises", async () => {
+    for (const name of FIRST) {
+      await cluster.machine(name).must("quorate init --adopt", 5 * MINUTES);
+    }
+    await cluster.settled(3 * MINUTES, FIRST);
+    const status = (): Promise<string> => cluster.machine("node1").must("quorate status");
+    await expect.poll(status, { timeout: 10_000 }).not.toMatch(/not encrypted|being taken over/);
+    expect(cluster.fencings()).toEqual([]);
+  });
+});
 
 function onEach(shell: string): Promise<string[]> {
   return Promise.all(FIRST.map((name) => cluster.machine(name).must(shell, 5 * MINUTES)));

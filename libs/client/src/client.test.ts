@@ -188,7 +188,7 @@ afterEach(() => {
 });
 
 describe("calls", () => {
-  test("a policy-engine of an older version keeps no documents", async () => {
+  test("a policy-engine before 0.3.0 keeps no documents", async () => {
     expect(await client.getDocument("network")).toBeNull();
   });
   test("status comes as it was given", async () =>

@@ -42,7 +42,7 @@ export function documentCalls(client: DocumentServiceClient, limits: CallLimits)
   };
 }
 
-/** The policy-engine that was asked is of a version that keeps none. */
+/** The policy-engine that was asked predates 0.3.0, and keeps no documents. */
 function isUnknownCall(error: unknown): boolean {
   const { cause } = error as Error;
   return cause instanceof Error && "code" in cause && cause.code === UNIMPLEMENTED;

@@ -29,7 +29,7 @@ export async function expectPause(
   // Checking only the current DC would not do: the pause itself can cause an election.
   if (status.featureLevel < EXPECTED_PAUSE_LEVEL) {
     const message =
-      `the pause is not announced: a DC of an older version would ignore it and fence ${node}. ` +
+      `the pause is not announced: a DC older than 0.4.0 would ignore it and fence ${node}. ` +
       "Upgrade all nodes, then run `quorate upgrade finish`";
     throw new QuorateError("QUORATE_USAGE", message);
   }

@@ -12,7 +12,7 @@ export interface BusSubjects {
   raft(node: NodeName): string;
   /**
    * Secrets, to the policy-engine of this node. Below `raft`, which the users of a nats-server that
-   * was configured by an older version may use.
+   * was configured by a release before 0.3.0 may use.
    */
   keys(node: NodeName): string;
   /** What this node finds when it looks at itself. Below `raft` for the same reason. */

@@ -26,7 +26,7 @@ export interface ClusterEvent {
   readonly ordinal: number;
   /**
    * Of this cluster: one that is made later under the same name begins at index 1 again, and has
-   * another. If absent, it was made by version 0.1.0.
+   * another. Absent if the cluster was created before 0.3.0.
    */
   readonly founding?: string;
   /** Place of the event with which began what it belongs to: a failover, for example. */

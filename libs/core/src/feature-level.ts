@@ -4,7 +4,9 @@
  * version with its data; afterwards none can. A new cluster starts at the highest level that all its
  * nodes know.
  *
- * 1. The first release.
+ * Release 0.2.0 knows level 2, 0.3.0 level 4, and 0.4.0 level 5.
+ *
+ * 1. The first release, 0.1.0.
  * 2. Snapshots: the log drops the entries that they cover, so a lagging node needs one. Also
  *    unfencing, which a DC of level 1 would not record.
  * 3. Members whose store may be stale are not counted (doubt.ts of @quorate/raft).

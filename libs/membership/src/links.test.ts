@@ -127,7 +127,7 @@ test("a spare link gets every second beat while another works and the peer can t
   };
   run("lan", true);
   expect(run("lan", true)).toEqual([10, 5]);
-  expect(run("lan", false)).toEqual([10, 10]); // 0.1.0 would count them as lost
+  expect(run("lan", false)).toEqual([10, 10]); // Releases before 0.3.0 would count them as lost
   run("bus", true);
   expect(run("bus", true)).toEqual([10, 10]);
 });

@@ -44,7 +44,7 @@ export class Rounds {
     return sent.count;
   }
 
-  /** A peer that does not count by links, as in 0.1.0, would take those left out for lost. */
+  /** Peers before 0.3.0 do not count per link, and would take skipped heartbeats for lost. */
   #canLeaveOut(link: LinkName, peers: readonly Peer[], nowMs: MonotonicMs): boolean {
     if (!this.#spare.includes(link)) return false;
     const sinceMs = nowMs - this.#heardMs;

@@ -31,7 +31,7 @@ export interface Beat {
   /** Counts up in one session. */
   readonly sequence: number;
   readonly link: LinkName;
-  /** Counts the beats on this link. If absent, each round goes on every link (0.1.0). */
+  /** Counts the beats on this link. If absent, each round goes on every link (before 0.3.0). */
   readonly linkSequence?: number;
   /**
    * Sessions of peers as this sender last received them: a receiver counts a beat only if its own

@@ -27,7 +27,7 @@ test.each([
   { name: "it was emptied", end: ends(null), want: "nothingBefore" },
   { name: "a program wrote into it", end: ends("hello"), want: "nothingBefore" },
   { name: "it is of an earlier cluster of that name", end: ends("812.1-b"), want: BEFORE_ALL },
-  { name: "the same, and version 0.1.0 made that", end: ends("812.1"), want: BEFORE_ALL },
+  { name: "the same, created before 0.3.0", end: ends("812.1"), want: BEFORE_ALL },
 ])("$name", ({ end, want }) => {
   const delivery = { event: event(8, "a"), id: "8.1-a", after: { index: 7, ordinal: 1 } };
   expect(copyLacks(end, delivery)).toEqual(want);

@@ -10,7 +10,7 @@ export interface KeptCursor {
 /**
  * One that has no cursor was just added to the configuration, and begins where the furthest of the
  * others is: the outbox holds thousands of events that are long over. An address goes by its sink,
- * which older versions know by one cursor. In a new cluster all begin with the oldest event.
+ * which has a single cursor before 0.3.0. In a new cluster all begin with the oldest event.
  */
 export function firstPlace(
   { name, alias, sink }: Pick<Route, "name" | "alias" | "sink">,

@@ -37,7 +37,7 @@ export function secureFiles(
 }
 
 /**
- * Scripts written for earlier versions copy these two by their names, and add to the first one. The
+ * Scripts written for version 0.2.0 copy these two by their names, and add to the first one. The
  * path is that of the unit.
  */
 const NATS_OF_QUORATE = `# Quorate writes the configuration of this node's nats-server itself. Settings of your own belong in

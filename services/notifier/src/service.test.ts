@@ -452,7 +452,7 @@ test("a full mailbox holds up nobody else's mail, and gets all of its own later,
       .flatMap(({ to: those, headers }) => (those.includes(who) ? [headers["x-quorate-id"]] : []));
   await until(() => got("ada@example.org").length === 3, "Ada has three");
   await until(() => peer.cursors.get("ops/ada@example.org")?.index === 4, "her cursor says so");
-  expect(peer.cursors.get("ops")?.index, "where an older version would go on").toBe(1);
+  expect(peer.cursors.get("ops")?.index, "where 0.2.0 would continue").toBe(1);
   expect((await status()).sinks[0]).toMatchObject({
     name: "ops",
     waiting: 3,

@@ -1,6 +1,6 @@
 /**
  * When the way to fence a node was last proven: a transient attribute of that node, so that every
- * node can tell. The DC writes it, and older versions keep it like any other attribute.
+ * node can tell. The DC writes it, and version 0.1.0 keeps it like any other attribute.
  */
 import type { WallMs } from "@quorate/core";
 

@@ -166,7 +166,7 @@ export class OwnStore {
   }
 
   /**
-   * A store of an older version does not say with whom its log begins: until the first change that
+   * A store of version 0.1.0 does not say with whom its log begins: until the first change that
    * are the voters.
    */
   #identityWith(roster: Roster): StoredIdentity {

@@ -92,7 +92,7 @@ function newsOf(
   });
 }
 
-/** As nodes of older versions do it: all must do the same. */
+/** Trims as releases before 0.3.0 do, because all replicas must stay equal. */
 function trimAsBefore({ outbox, cursors }: Replica): void {
   const last = lastPlace(cursors);
   const newest = outbox.slice(0, -OUTBOX_KEPT_MIN);

@@ -219,7 +219,7 @@ describe("an announced pause", () => {
 });
 
 describe("without fencing a node does not wait for quorum longer than the majority may", () => {
-  test("not at all while an older version may be the DC", () => {
+  test("not at all while a release before 0.4.0 may be the DC", () => {
     const { allowances, report } = bench("30s", { isFencing: false, featureLevel: 4 });
     report(false);
     expect(allowances.quorumWaitLeftMs).toBe(0);

@@ -100,6 +100,7 @@ test("a key of quorate.yaml wins", () => {
   });
 });
 
+// Releases 0.1.0 and 0.2.0
 test.each(["e6c18d8", "b94f72d"])("quorate.yaml of %s means what it meant then", (commit) => {
   const folder = join(import.meta.dirname, "..", "..", "testdata", "released");
   const then = JSON.parse(readFileSync(join(folder, `${commit}.json`), "utf8")) as object;

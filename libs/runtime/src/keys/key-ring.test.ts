@@ -49,7 +49,7 @@ test("a new key, node by node: all hear each other after each step, whatever the
   ).toBeNull();
 });
 
-test("a node of version 0.1.0 hears one that has a new key already", async () => {
+test("a node of a release before 0.3.0 hears one that has a new key already", async () => {
   const paths = nodePaths("d");
   await keepCommonKey(paths, OLD);
   await replaceKey(paths, NEW);

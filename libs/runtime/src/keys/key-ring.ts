@@ -38,7 +38,7 @@ export async function keepCommonKey({ data }: Paths, key: string): Promise<void>
   await writeDurable(commonFile(data), `${key}\n`, SECRET_MODE);
 }
 
-/** Null: no node was heard with any key yet, or an older version ran here. */
+/** Null: no node was heard with any key yet, or a release before 0.3.0 ran here. */
 export async function readCommonKey({ data }: Paths): Promise<string | null> {
   try {
     const key = await readSecret(commonFile(data));

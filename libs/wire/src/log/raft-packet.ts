@@ -94,7 +94,7 @@ function levelOf({ featureLevel }: { featureLevel: number }): { readonly feature
   return featureLevel === 0 ? {} : { featureLevel };
 }
 
-/** A version that keeps no account of promises tells none. */
+/** Releases before 0.3.0 do not track promises, and send none. */
 function promisesOf({
   promises,
   remembered,

@@ -41,15 +41,14 @@ export interface ClusterStatus {
   /** Cold start: nodes not seen yet. */
   readonly pendingNodes: readonly PendingNode[];
   /**
-   * What is wrong and stays so until it is mended, worst first. If absent, the node has a version
-   * that does not tell.
+   * What is wrong and stays so until it is mended, worst first. Absent from nodes before 0.3.0.
    */
   readonly problems?: readonly Problem[];
   /** What could be better and harms nothing now. If absent, nothing is known of that. */
   readonly notes?: readonly string[];
   /**
    * The highest feature level that the program of the answering node knows. Above `featureLevel`:
-   * an upgrade is not finished. If absent, the node has a version that does not tell.
+   * an upgrade is not finished. Absent from nodes before 0.3.0.
    */
   readonly featureLevelKnown?: number;
 }
@@ -108,8 +107,8 @@ export interface NodeStatus {
   /** Why it is lost, to be fenced or not known; absent when there is nothing to say. */
   readonly reason?: string;
   /**
-   * Of the program that runs there. If absent, the node is not heard, or has a version that does
-   * not tell.
+   * The version of Quorate on the node. Absent if the node is unreachable or runs a release before
+   * 0.3.0. Release 0.3.0 reports itself as "0.1.0".
    */
   readonly version?: string;
   /** Present while the node does not respond and is waited for: `leftMs` until it is lost. */

@@ -46,7 +46,7 @@ test("what the cluster refuses for good is not written again and again", async (
   expect(tries).toBe(1);
 });
 
-test("beside older versions nothing is written, and the end is obeyed", async () => {
+test("beside releases before 0.3.0 nothing is written, and the end is obeyed", async () => {
   const end = new AbortController();
   const cluster = {
     async featureLevel() {

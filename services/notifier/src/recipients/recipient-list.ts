@@ -16,8 +16,8 @@ export interface RecipientListParts {
 const RETRY_MS = 5_000;
 
 /**
- * Tries until it is written: without a majority, and beside older versions, it cannot be. Never
- * rejects.
+ * Tries until it is written: without a majority, and beside releases before 0.3.0, it cannot be.
+ * Never rejects.
  */
 export async function tellRecipients(parts: RecipientListParts): Promise<void> {
   const { end } = parts;

@@ -41,7 +41,7 @@ test("a change that a client asked for is taken", () => {
 });
 
 test("a piece of a large packet is no packet to a program that knows no pieces", async () => {
-  // What every release before pieces does with a message of this kind
+  // What version 0.1.0 does with a message of this kind
   const piece = new Uint8Array([
     7,
     ...new TextEncoder().encode("quorate"),

@@ -40,7 +40,7 @@ export function alarmCall(
     };
     const flaw = flawOf(event, cluster);
     if (flaw !== null) throw new QuorateError("QUORATE_USAGE", `no alarm was raised: ${flaw}`);
-    // Older versions tell of it, and of that again when it is not taken either
+    // Releases before 0.3.0 would deliver this event, and raise another if that fails too
     if (isGivenUpNews(event) && engine.replica.featureLevel < DOCUMENTS_LEVEL) return {};
     await requests.submit((requestId) => ({ kind: "alarm", requestId, ...event }));
     return {};

@@ -71,7 +71,7 @@ test.each([
     want: /the value of text has 140000 bytes/,
   },
   {
-    name: "what an earlier release took stands in no other change's way",
+    name: "what version 0.1.0 took stands in no other change's way",
     before: primitive("old", 140_000),
     change: create(primitive("a", 10)),
     want: /^taken: 1$/,

@@ -1,6 +1,6 @@
 /**
  * Which files a node needs. A new cluster is encrypted and keeps its addresses itself. Clusters
- * that earlier versions imported have all that in files: a node that comes back to one must fit it.
+ * that version 0.2.0 imported have all that in files: a node that comes back to one must fit it.
  */
 import { join } from "node:path";
 import { CommandFailure, EXIT } from "@quorate/console";

@@ -76,7 +76,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Where a node runs that an earlier version has set up. */
+/** Where a node runs that version 0.2.0 has set up. */
 let plainAddress = "";
 /** Of a cluster that this machine was in. */
 let oldData: string | null = null;
@@ -237,7 +237,7 @@ test("the secrets of a key stay the same in all releases", async () => {
   `);
 });
 
-/** As version b94f72d wrote it for node2 of ha.cf above. */
+/** As version 0.2.0 wrote it for node2 of ha.cf above. */
 const FORMER = `# Written by \`quorate import\`. Every key and its meaning: deploy/quorate.yaml of Quorate.
 cluster: linux-ha
 node: node2
@@ -280,7 +280,7 @@ policyEngine:
   initialDeadTimeMs: 80000
 `;
 
-test("a node that comes back to a cluster of an earlier version gets files that fit it", async () => {
+test("a node that comes back to a cluster of version 0.2.0 gets files that fit it", async () => {
   plainAddress = "10.77.0.3";
   const { failure, out } = await run([...HEARTBEAT, "--output-dir", "new"], "node2");
   expect(failure).toBeNull();
@@ -294,7 +294,7 @@ test("a node that comes back to a cluster of an earlier version gets files that 
   });
 });
 
-test("a script that imports again finds what an earlier version has written, and changes nothing", async () => {
+test("a script that imports again finds what 0.2.0 has written, and changes nothing", async () => {
   mkdirSync(join(folder, "new"));
   writeFileSync(join(folder, "new", "quorate.yaml"), FORMER);
   writeFileSync(join(folder, "new", "nats-server.conf"), "# of that version");

@@ -58,7 +58,7 @@ function withTolerance(cib: Cib, value: string): Cib {
   throw new QuorateError("QUORATE_CIB_INVALID", `${NAME} cannot be added to the CIB: ${reasons}`);
 }
 
-/** Earlier versions wrote the CIB without the property; repeating their import must still work. */
+/** Releases before 0.4.0 did not write the property; repeating their import must still work. */
 async function isAlreadyWritten(folder: string, { path, text }: SetupFile): Promise<boolean> {
   const { readText } = await import("@quorate/runtime");
   return (await readText(join(folder, path)).catch(() => null)) === text;
