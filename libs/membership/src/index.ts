@@ -14,6 +14,8 @@ export type {
   PeerReport,
   Progress,
 } from "./types.ts";
+export { Isolation } from "./isolation.ts";
+export { LocalProgress } from "./local-progress.ts";
 export { KeySpread } from "./key-spread.ts";
 export type { KeySpreadReport } from "./key-spread.ts";
 export { MembershipLoop } from "./membership-loop.ts";

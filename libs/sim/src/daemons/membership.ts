@@ -6,6 +6,7 @@ import {
   type MembershipReport,
   createMembership,
 } from "@quorate/membership";
+import { IsolatedAccuser } from "../checks/isolated-accusers.ts";
 import type { Machine } from "../machine.ts";
 import type { Surroundings } from "../surroundings.ts";
 import type { Process } from "./process.ts";
@@ -45,6 +46,7 @@ export function startMembership({
     node.clock.nowMs,
   );
   const isReached = ({ link, to }: SendBeat): boolean => link === "nats" || listed.includes(to);
+  const accuser = new IsolatedAccuser(world.network);
   const loop = new MembershipLoop(
     core,
     {
@@ -53,6 +55,7 @@ export function startMembership({
       sendBeat(effect) {
         if (!process.isAlive || !isReached(effect)) return;
         world.checker.accused(name, effect.beat.suspects);
+        accuser.sent(effect.beat, world.queue.nowMs);
         world.sendBeat(name, effect);
       },
       report: (report) => void (process.isAlive && onReport(report)),

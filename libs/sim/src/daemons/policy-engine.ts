@@ -28,6 +28,7 @@ import {
 import type { Position } from "@quorate/notifier";
 import type { Operation } from "@quorate/executor";
 import { schedule } from "@quorate/scheduler";
+import { checkTicksCoalesced } from "../checks/bounded-queues.ts";
 import type { Machine } from "../machine.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { EMPTY_CIB, EMPTY_CIB_WITH_FAIL_COUNTS } from "../world/cluster-cib.ts";
@@ -179,6 +180,7 @@ export class PolicyEngine {
         return engine.pending;
       },
       step(inputs, time) {
+        checkTicksCoalesced(node.name, inputs);
         const reports = inputs.flatMap((input) =>
           input.kind === "membership" ? input.report : [],
         );

@@ -63,7 +63,11 @@ export type Mutation =
   | "unclaimed-node-ignored"
   | "device-not-retried"
   | "lease-ignores-tolerance"
-  | "lease-outlasts-notice";
+  | "lease-outlasts-notice"
+  | "ticks-pile-up"
+  | "isolated-node-accuses"
+  | "own-pause-is-hang"
+  | "plan-skips-suspect";
 
 const FAULTS: Readonly<Record<Mutation, Fault>> = {
   "vote-not-synced": {
@@ -281,6 +285,22 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
   "lease-outlasts-notice": {
     fault: "a watchdog uses a longer lease that the log does not hold",
     profile: "watchdog",
+  },
+  "ticks-pile-up": {
+    fault: "ticks are not coalesced while a loop waits for its disk",
+    profile: "stalls",
+  },
+  "isolated-node-accuses": {
+    fault: "a node that heard nobody accuses the peers that it does not hear first",
+    profile: "outage",
+  },
+  "own-pause-is-hang": {
+    fault: "membership counts its own pause as time without progress of the other services",
+    profile: "pauses",
+  },
+  "plan-skips-suspect": {
+    fault: "a plan goes on without the stops and probes that it needs on a suspect",
+    profile: "pauses",
   },
 };
 

@@ -107,6 +107,10 @@ const FOUND = [
   },
   { mutation: "lease-ignores-tolerance", seed: 1, want: /^invariant 7: .* within pause-tolerance/ },
   { mutation: "lease-outlasts-notice", seed: 134, want: /^invariant 3: .* succeeded, and it runs/ },
+  { mutation: "ticks-pile-up", seed: 1, want: /^unbounded queue: \d+ ticks waited on n\d/ },
+  { mutation: "isolated-node-accuses", seed: 2, want: /^invariant 10: n\d heard nobody in a/ },
+  { mutation: "own-pause-is-hang", seed: 59, want: /^heard node lost: .* shows no progress/ },
+  { mutation: "plan-skips-suspect", seed: 34, want: /^invariant 2: g\d-ip runs on n\d and on/ },
 ] as const;
 
 test("every deliberate fault has a seed here", () => {

@@ -2,6 +2,8 @@
  * Mutations of rules that lie deep inside the policy-engine. Each replaces a method of a class for
  * the length of one run, so the product needs no switch for it.
  */
+import { CoreLoop } from "@quorate/core";
+import { Isolation, LocalProgress } from "@quorate/membership";
 import {
   Allowances,
   DeviceRetries,
@@ -54,6 +56,31 @@ const PATCHES: Partial<Record<Mutation, () => Undo>> = {
   "order-waits-in-pause": () => replace(GatewayProbes, "hold", () => (order) => order),
   "unclaimed-node-ignored": () => replace(UnresponsiveNodes, "noteUnclaimed", () => () => {}),
   "device-not-retried": () => replace(DeviceRetries, "tick", () => () => []),
+  "ticks-pile-up": () =>
+    replace(
+      CoreLoop,
+      "postLatest",
+      () =>
+        function (this: CoreLoop<unknown, never>, _kind, input) {
+          this.post(input);
+        },
+    ),
+  "isolated-node-accuses": () => replace(Isolation, "excuses", () => () => false),
+  "own-pause-is-hang": () => replace(LocalProgress, "excludePause", () => () => {}),
+  "plan-skips-suspect": () =>
+    replace(
+      UnresponsiveNodes,
+      "restrict",
+      (original) =>
+        function (this: UnresponsiveNodes, graph) {
+          const actions = graph.actions.map((action) =>
+            action.kind === "rsc" && action.node !== null && this.has(action.node)
+              ? { ...action, kind: "pseudo" as const, node: null }
+              : action,
+          );
+          return original.call(this, { ...graph, actions });
+        },
+    ),
 };
 
 /** Applies the mutation, if it is of this kind. Returns the function that undoes it. */

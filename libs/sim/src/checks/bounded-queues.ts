@@ -1,0 +1,11 @@
+/** A loop's queue does not grow with the time for which the loop waits for its disk. */
+import type { NodeName } from "@quorate/core";
+import type { EngineInput } from "@quorate/policy-engine";
+import { Violation } from "./violation.ts";
+
+/** `inputs`: all that waited for one step of the policy-engine. */
+export function checkTicksCoalesced(node: NodeName, inputs: readonly EngineInput[]): void {
+  if (inputs.length < 2) return;
+  const ticks = inputs.filter(({ kind }) => kind === "tick").length;
+  if (ticks > 1) throw new Violation(`unbounded queue: ${ticks} ticks waited on ${node}`);
+}

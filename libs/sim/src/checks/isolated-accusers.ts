@@ -1,0 +1,47 @@
+/**
+ * Invariant 10: silence does not count while the listener hears nobody. A node that lost all peers
+ * together in a total outage withdraws all its accusations when it hears the first peer again.
+ */
+import type { Beat } from "@quorate/membership";
+import type { Network } from "../world/network.ts";
+import { Violation } from "./violation.ts";
+
+/** Suspicions that begin within this time have one cause. */
+const TOGETHER_MS = 100;
+/** The node must have accused nobody for this long before, so that it did hear every peer. */
+const QUIET_MS = 1_500;
+
+/** Observes the heartbeats that one membership process sends. */
+export class IsolatedAccuser {
+  readonly #network: Network;
+  #quietSinceMs: number | null = null;
+  /** When the current accusations began; null if there are none, or no quiet time came before. */
+  #accusingSinceMs: number | null = null;
+  #isIsolated = false;
+
+  constructor(network: Network) {
+    this.#network = network;
+  }
+
+  sent({ from, hears, suspects }: Beat, nowMs: number): void {
+    if (suspects.length === 0) {
+      this.#quietSinceMs ??= nowMs;
+      this.#accusingSinceMs = null;
+      this.#isIsolated = false;
+      return;
+    }
+    const wasQuiet = this.#quietSinceMs !== null && nowMs - this.#quietSinceMs >= QUIET_MS;
+    if (wasQuiet) this.#accusingSinceMs = nowMs;
+    this.#quietSinceMs = null;
+    if (this.#network.outageMs === 0 || !this.#network.isCalm) {
+      this.#isIsolated = false;
+    } else if (hears.length === 0) {
+      const sinceMs = this.#accusingSinceMs;
+      this.#isIsolated ||= sinceMs !== null && nowMs - sinceMs <= TOGETHER_MS;
+    } else if (this.#isIsolated) {
+      throw new Violation(
+        `invariant 10: ${from} heard nobody in a total outage, and accuses ${suspects.join(" ")}`,
+      );
+    }
+  }
+}
