@@ -1,12 +1,9 @@
 /** One disturbance at a time on a settled cluster. The checkers of invariant 10 throw. */
 import { Prng } from "@quorate/core";
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import type { SimNode } from "./sim-node.ts";
 import { Operator } from "./trouble/operator.ts";
 import { World } from "./world.ts";
-
-/** Whole clusters on a busy machine. */
-vi.setConfig({ testTimeout: 60_000 });
 
 const TOLERANCE_MS = 6_000;
 const BUFFERS = { buffered: 2_000, readsFirst: true };

@@ -1,9 +1,6 @@
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { runScenario } from "./scenario.ts";
 import { PROFILES } from "./trouble/profile.ts";
-
-/** Whole clusters on a busy machine. */
-vi.setConfig({ testTimeout: 60_000 });
 
 test.each(
   Array.from({ length: 2 * PROFILES.length }, (_, index) => ({

@@ -1,12 +1,9 @@
 /** A fence device that provides unfencing: nothing starts on a node that it has not let in. */
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { runScenario } from "./scenario.ts";
 import { PROFILES } from "./trouble/profile.ts";
 import { World } from "./world.ts";
 import { withUnfencing } from "./world/cluster-cib.ts";
-
-/** Whole clusters on a busy machine. */
-vi.setConfig({ testTimeout: 60_000 });
 
 const lettings = ({ notes }: World): readonly string[] =>
   notes.flatMap((note) => /fencing\.unfenced: (\w+)/.exec(note)?.[1] ?? []).toSorted();

@@ -1,12 +1,9 @@
 /** A cluster without a fence device, whose nodes are reset by their watchdogs. */
 import type { NodeName } from "@quorate/core";
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import type { SimNode } from "../sim-node.ts";
 import type { Mutation } from "../trouble/mutation.ts";
 import { World } from "../world.ts";
-
-/** Whole clusters on a busy machine. */
-vi.setConfig({ testTimeout: 60_000 });
 
 interface Started {
   readonly world: World;

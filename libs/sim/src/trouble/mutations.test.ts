@@ -1,10 +1,7 @@
 /** One seed for each deliberate fault; `npm run sim -- --mutations` looks for others. */
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { runScenario } from "../scenario.ts";
 import { MUTATIONS, faultOf } from "./mutation.ts";
-
-/** Whole clusters on a busy machine. */
-vi.setConfig({ testTimeout: 60_000 });
 
 const FOUND = [
   { mutation: "vote-not-synced", seed: 5, want: /^invariant 1: n\d voted for n\d and for n\d in/ },
@@ -117,11 +114,17 @@ test("every deliberate fault has a seed here", () => {
   expect(FOUND.map(({ mutation }) => mutation)).toEqual(MUTATIONS);
 });
 
+/** Scenarios that passed without a mutation. Runs are deterministic, so each is needed once. */
+const passed = new Set<string>();
+
 test.each(FOUND)(
   "$mutation: seed $seed fails for this reason, and holds without the fault",
   ({ mutation, seed, want }) => {
     const { profile, fencing = {} } = faultOf(mutation);
     expect(runScenario({ seed, profile, fencing, mutation }).violation).toMatch(want);
+    const scenario = JSON.stringify({ seed, profile, fencing });
+    if (passed.has(scenario)) return;
     expect(runScenario({ seed, profile, fencing }).violation).toBeNull();
+    passed.add(scenario);
   },
 );
