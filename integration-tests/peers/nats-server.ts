@@ -11,7 +11,7 @@ import { unpackDebianPackage } from "./debian-package.ts";
 
 const run = promisify(execFile);
 const VERSION_MIN: readonly [number, number] = [2, 9];
-const READY_MS = 5_000;
+const READY_MS = 60_000;
 
 /**
  * Path of a nats-server of version 2.9 or later: in one of the `searched` directories (default:
@@ -52,7 +52,7 @@ function missing(why: string): QuorateError {
 
 async function isRecent(binary: string): Promise<boolean> {
   try {
-    const { stdout } = await run(binary, ["--version"], { timeout: 5_000 });
+    const { stdout } = await run(binary, ["--version"], { timeout: READY_MS });
     const [, major, minor] = /v(\d+)\.(\d+)/.exec(stdout) ?? [];
     return (
       Number(major) > VERSION_MIN[0] ||

@@ -167,18 +167,19 @@ const cib: CibServiceServer = {
 };
 
 let folder: string;
+let address: string;
 let server: Server;
 let client: QuorateClient;
 
 beforeEach(async () => {
   seen.length = 0;
   folder = mkdtempSync(join(tmpdir(), "quorate-client-"));
-  const address = `unix:${join(folder, "policy.sock")}`;
+  address = `unix:${join(folder, "policy.sock")}`;
   server = await serve(address, [
     [PolicyServiceService, policy],
     [CibServiceService, cib],
   ]);
-  client = connectClient({ address, limitsMs: { change: 1_000 } });
+  client = connectClient({ address });
 });
 
 afterEach(() => {
@@ -293,6 +294,8 @@ describe("failures", () => {
   });
 
   test("no answer within the time limit: QUORATE_TIMEOUT", async () => {
+    client.close();
+    client = connectClient({ address, limitsMs: { change: 100 } });
     expect((await errorOf(client.cleanup({ resource: "a", by: "root" }))).code).toBe(
       "QUORATE_TIMEOUT",
     );

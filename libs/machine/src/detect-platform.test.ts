@@ -14,9 +14,17 @@ function write(path: string, text: string): void {
   writeFileSync(join(root, path), text, { mode: 0o755 });
 }
 
-/** Runs the programs in `root` instead of the installed ones. */
-function detect(): ReturnType<typeof detectPlatform> {
-  return detectPlatform((one) => runProcess({ ...one, command: join(root, one.command) }), root);
+/** Runs the programs in `root` instead of the installed ones, with scaled timeouts. */
+function detect(timeoutFactor = 20): ReturnType<typeof detectPlatform> {
+  return detectPlatform(
+    (one) =>
+      runProcess({
+        ...one,
+        command: join(root, one.command),
+        timeoutMs: one.timeoutMs * timeoutFactor,
+      }),
+    root,
+  );
 }
 
 test("`none` is an answer although its exit code is 1", async () => {
@@ -34,8 +42,8 @@ test("without systemd-detect-virt the files decide", async () => {
   expect(await detect()).toEqual({ kind: "cloud", name: "AWS" });
 });
 
-test("a systemd-detect-virt that hangs is given up", { timeout: 60_000 }, async () => {
+test("a systemd-detect-virt that hangs is given up", async () => {
   write("systemd-detect-virt", "#!/bin/sh\nexec sleep 600\n");
   write("sys/class/dmi/id/sys_vendor", "VMware, Inc.\n");
-  expect(await detect()).toEqual({ kind: "vm", name: "vmware" });
+  expect(await detect(0.05)).toEqual({ kind: "vm", name: "vmware" });
 });

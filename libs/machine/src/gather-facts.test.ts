@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AgentNeed, PreflightNeeds } from "@quorate/preflight";
 import { type QuorateConfig, runProcess } from "@quorate/runtime";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { readNeighbour } from "./address-facts.ts";
 import { contentOf, drbdFacts } from "./device-facts.ts";
 import { gatherFacts } from "./gather-facts.ts";
@@ -36,8 +36,14 @@ const paths: QuorateConfig["paths"] = {
   agentEnvironment: join(dir, "environment"),
 };
 
+/** Shortens the timeout of the agent that hangs, and extends that of every other program. */
+const run: typeof runProcess = (options) => {
+  const factor = options.command.endsWith("/Stuck") ? 0.02 : 12;
+  return runProcess({ ...options, timeoutMs: options.timeoutMs * factor });
+};
+
 function gather(needs: Partial<PreflightNeeds>): ReturnType<typeof gatherFacts> {
-  const options = { node: "here", version: "1.0.0", paths, run: runProcess, peers: null };
+  const options = { node: "here", version: "1.0.0", paths, run, peers: null };
   return gatherFacts({ ...options, needs: { ...nothing, ...needs } });
 }
 
@@ -98,7 +104,7 @@ test("agents say which programs they lack", async () => {
 });
 
 test("an agent that hangs is reported: nobody knows what it lacks", async () => {
-  script("resource.d/own", "Stuck", "sleep 30");
+  script("resource.d/own", "Stuck", "sleep 600");
   const agent = { name: "ocf:own:Stuck", standard: "ocf", provider: "own", type: "Stuck" };
   const need = { ...agent, parameters: {}, resource: "stuck", isCloned: false, ...everywhere };
   const { agents, problems } = await gather({ agents: [need] });
@@ -106,7 +112,7 @@ test("an agent that hangs is reported: nobody knows what it lacks", async () => 
   expect(problems).toEqual([
     { check: "programs", text: "ocf:own:Stuck (stuck) did not end meta-data in time" },
   ]);
-}, 30_000);
+});
 
 test("a DRBD resource is known by its definition, without comments and the secret", async () => {
   const path = (name: string, secret: string): string =>
@@ -114,7 +120,7 @@ test("a DRBD resource is known by its definition, without comments and the secre
   const ask = async (text: string, code = 0): Promise<string | null> => {
     script("bin", "drbdadm", `cat <<'E'\n${text}\nE\nexit ${code}`);
     const env = { PATH: `${join(dir, "bin")}:/usr/bin:/bin` };
-    const looker = createLooker((options) => runProcess({ ...options, env }), 10_000);
+    const looker = createLooker((options) => run({ ...options, env }), 10_000);
     return (await drbdFacts(looker, ["r0"]))[0]!.id;
   };
   const known = await ask(path("node1", "one"));
@@ -138,7 +144,7 @@ test("fence agents are asked for their meta-data only", async () => {
 });
 
 test.runIf(spawnSync("mkfs.ext4", ["-V"]).status === 0)("what a disk holds", async () => {
-  const looker = createLooker(runProcess, 10_000);
+  const looker = createLooker(run, 10_000);
   const image = join(dir, "disk");
   writeFileSync(image, Buffer.alloc(4_194_304));
   expect(await contentOf(looker, image)).toEqual({ type: "", id: "", label: "" });
@@ -158,9 +164,12 @@ test("a program that hangs is given up", async () => {
 });
 
 test("nothing more is begun when the time is over", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+  onTestFinished(() => void vi.useRealTimers());
   const looker = createLooker(runProcess, 200);
   const seen = await looker.each([1, 2, 3, 4, 5], async (item) => {
-    while (!looker.isLate()) await sleep(10);
+    await sleep(1);
+    vi.advanceTimersByTime(201);
     return item;
   });
   expect(seen).toEqual([1, 2, 3, 4, null]);

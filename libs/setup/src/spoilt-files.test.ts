@@ -32,7 +32,7 @@ test.each([
   { name: "one long word", text: "1".repeat(120_000) },
   { name: "colons", text: ":".repeat(120_000) },
 ])("$name: refused at once", ({ text }) => {
-  const startMs = performance.now();
+  const before = process.cpuUsage(); // CPU time does not grow with the load of the machine
   for (const read of Object.values(READERS)) expect(read(text).ok).toBe(false);
-  expect(performance.now() - startMs).toBeLessThan(5_000);
+  expect(process.cpuUsage(before).user / 1_000).toBeLessThan(5_000);
 });

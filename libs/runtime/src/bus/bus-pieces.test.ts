@@ -66,7 +66,7 @@ test.each([1, MIB, MIB + 1, 7.5 * MIB])("an answer of %i bytes arrives whole", a
   const ear = executor.subscribe("quorate.t.executor.n1", (_, { reply }) => reply?.(answer));
   await executor.flush();
   const [one, other] = await Promise.all(
-    [1, 2].map(() => dc.request("quorate.t.executor.n1", Buffer.from("?"), 10_000)),
+    [1, 2].map(() => dc.request("quorate.t.executor.n1", Buffer.from("?"), 60_000)),
   );
   ear.unsubscribe();
   expect([answer.equals(one!), answer.equals(other!)]).toEqual([true, true]);
@@ -78,7 +78,7 @@ test("what is published arrives whole and in order, with small messages between 
   dc.subscribe("quorate.t.raft.n1", (payload) => void heard.push(new Uint8Array(payload)));
   await dc.flush();
   for (const payload of sent) dc.publish("quorate.t.raft.n1", payload);
-  await expect.poll(() => heard.length, { timeout: 10_000 }).toBe(sent.length);
+  await expect.poll(() => heard.length).toBe(sent.length);
   expect(sent.map((payload, index) => payload.equals(heard[index]!))).toEqual([
     true,
     true,

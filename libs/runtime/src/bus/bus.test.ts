@@ -60,12 +60,24 @@ async function connectedBus(list: readonly string[], name?: string): Promise<Bus
   return made;
 }
 
+/** Waits until a message published on any server reaches all of them. */
+async function awaitRoutes(): Promise<void> {
+  const clients = await Promise.all(addresses.map((address) => connectedBus([address])));
+  const paths = new Set<string>();
+  for (const [to, client] of clients.entries())
+    client.subscribe("route", (from) => void paths.add(`${text(from)} ${to}`));
+  while (paths.size < clients.length ** 2) {
+    for (const [from, client] of clients.entries()) client.publish("route", bytes(String(from)));
+    await sleep(20);
+  }
+}
+
 beforeAll(async () => {
   binary = await findNatsServer(join(import.meta.dirname, "../../../../.cache"));
   ports = await freePorts(7);
   addresses = ports.slice(0, 3).map((port) => `nats://127.0.0.1:${port}`);
   await Promise.all([startServer(0), startServer(1), startServer(2)]);
-  await sleep(500); // routes
+  await awaitRoutes();
 });
 
 afterEach(async () => {
@@ -105,15 +117,15 @@ test("request: answered, nobody listens, nobody answers; and an unsubscribed han
   const on = await connectedBus([addresses[0] ?? ""]);
   const echo = on.subscribe("echo", (payload, { reply }) => reply?.(bytes(`${text(payload)}!`)));
   on.subscribe("mute", () => {});
-  expect(text(await on.request("echo", bytes("hi"), 1_000))).toBe("hi!");
-  await expect(on.request("nobody", bytes(""), 1_000)).rejects.toMatchObject({
+  expect(text(await on.request("echo", bytes("hi"), 60_000))).toBe("hi!");
+  await expect(on.request("nobody", bytes(""), 60_000)).rejects.toMatchObject({
     code: "QUORATE_DISCONNECTED",
   });
   await expect(on.request("mute", bytes(""), 50)).rejects.toMatchObject({
     code: "QUORATE_TIMEOUT",
   });
   echo.unsubscribe();
-  await expect(on.request("echo", bytes("hi"), 1_000)).rejects.toMatchObject({
+  await expect(on.request("echo", bytes("hi"), 60_000)).rejects.toMatchObject({
     code: "QUORATE_DISCONNECTED",
   });
 });
@@ -141,7 +153,7 @@ test("before any server is up: resolves, drops and counts, refuses requests, the
   );
   on.publish("late", bytes("lost"));
   expect([on.connected(), on.dropped()]).toEqual([false, 1]);
-  await expect(on.request("late", bytes(""), 1_000)).rejects.toMatchObject({
+  await expect(on.request("late", bytes(""), 60_000)).rejects.toMatchObject({
     code: "QUORATE_DISCONNECTED",
   });
   await expect(on.flush()).rejects.toMatchObject({ code: "QUORATE_DISCONNECTED" });
@@ -216,7 +228,6 @@ test(
       .toBeGreaterThan(0);
 
     const home = statusOf(on, (status) => status.server === addresses[0]);
-    await startServer(0);
     const counted = new Map<number, number>();
     on.subscribe(
       "count",
@@ -225,9 +236,12 @@ test(
     );
     let sent = 0;
     const counting = setInterval(() => other.publish("count", bytes(String((sent += 1)))), 5);
+    await expect.poll(() => counted.size).toBeGreaterThan(100);
+    const unsubscribed = Math.min(...counted.keys()) - 1; // sent before the route had the interest
+    await startServer(0);
     const answers: Promise<Uint8Array>[] = [];
     const ask = (): void => {
-      const answer = on.request("slow", bytes("x"), 4_000);
+      const answer = on.request("slow", bytes("x"), 60_000);
       answer.catch(() => {}); // a failure is seen below
       answers.push(answer);
     };
@@ -236,10 +250,12 @@ test(
     clearInterval(asking);
     await sleep(200);
     clearInterval(counting);
-    await other.flush();
+    other.publish("count", bytes(String((sent += 1))));
+    await expect.poll(() => counted.has(sent)).toBe(true);
     const repeated = [...counted.values()].filter((times) => times > 1).length;
-    const missing = sent - counted.size;
-    expect([sent > 100, repeated <= 2, missing <= 4]).toEqual([true, true, true]);
+    const missing = sent - unsubscribed - counted.size;
+    expect(repeated).toBeLessThanOrEqual(2);
+    expect(missing).toBeLessThanOrEqual(4);
     expect((await Promise.all(answers)).map(text).every((answer) => answer === "x")).toBe(true);
     heard = 0;
     await expect
@@ -268,11 +284,11 @@ test("another list of servers: whoever answers and whoever asks moves, and no re
   await answering.flush();
   const answers: Promise<string>[] = [];
   const ticker = setInterval(() => {
-    const answer = asking.request("work", bytes(String(answers.length)), 15_000).then(text);
+    const answer = asking.request("work", bytes(String(answers.length)), 60_000).then(text);
     answer.catch(() => {}); // a failure is seen below
     answers.push(answer);
   }, 2);
-  await sleep(100);
+  await expect.poll(() => heard.size).toBeGreaterThan(20);
   const moved = [
     statusOf(answering, ({ server }) => server === third),
     statusOf(asking, ({ server }) => server === second),

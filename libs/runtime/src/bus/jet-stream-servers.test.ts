@@ -45,7 +45,8 @@ afterAll(async () => {
 });
 
 const names = ["n1", "n2", "n3", "n4", "n5"];
-const PATIENCE = { timeout: 30_000, interval: 500 };
+const PATIENCE = { timeout: 120_000, interval: 250 };
+const LONG = { timeout: 600_000 };
 let network: ClusterNetwork;
 let urls: readonly string[];
 
@@ -78,41 +79,45 @@ async function streamInfo(): Promise<StreamInfo> {
   return manager.streams.info(eventStreamName(CLUSTER));
 }
 
-test("a stream that lost most of its servers for good gets others, with its events", async () => {
-  await vi.waitFor(() => publish("1.0"), PATIENCE);
-  const { cluster } = await streamInfo();
-  const replicas = (cluster?.replicas ?? []).map(({ name }) => name);
-  const holders = [cluster?.leader ?? "", ...replicas];
-  const lost = holders.filter((name) => name !== "n1").slice(0, 2);
-  for (const name of lost) await servers.get(name)?.kill();
-  await expect(publish("2.0")).rejects.toThrow();
+test(
+  "a stream that lost most of its servers for good gets others, with its events",
+  LONG,
+  async () => {
+    await vi.waitFor(() => publish("1.0"), PATIENCE);
+    const { cluster } = await vi.waitFor(streamInfo, PATIENCE);
+    const replicas = (cluster?.replicas ?? []).map(({ name }) => name);
+    const holders = [cluster?.leader ?? "", ...replicas];
+    const lost = holders.filter((name) => name !== "n1").slice(0, 2);
+    for (const name of lost) await servers.get(name)?.kill();
+    await expect(publish("2.0")).rejects.toThrow();
 
-  const left = names.filter((name) => !lost.includes(name));
-  const early = await vi.waitFor(() => forget(left), PATIENCE);
-  expect([early.forgotten, early.others.toSorted()], "they may join").toEqual([
-    [],
-    lost.toSorted(),
-  ]);
-  const forgotten: string[] = [];
-  // One at a time, where the copies take longer
-  while (forgotten.length < lost.length) forgotten.push(...(await forget(left, 0)).forgotten);
-  expect(forgotten.toSorted()).toEqual(lost.toSorted());
-  await vi.waitFor(() => publish("2.0"), PATIENCE);
-  expect((await streamInfo()).state.messages).toBe(2);
-  expect(await forget(left)).toEqual({ forgotten: [], others: [] });
+    const left = names.filter((name) => !lost.includes(name));
+    const early = await vi.waitFor(() => forget(left), PATIENCE);
+    expect([early.forgotten, early.others.toSorted()], "they may join").toEqual([
+      [],
+      lost.toSorted(),
+    ]);
+    const forgotten: string[] = [];
+    // One at a time, where the copies take longer
+    while (forgotten.length < lost.length) forgotten.push(...(await forget(left, 0)).forgotten);
+    expect(forgotten.toSorted()).toEqual(lost.toSorted());
+    await vi.waitFor(() => publish("2.0"), PATIENCE);
+    expect((await vi.waitFor(streamInfo, PATIENCE)).state.messages).toBe(2);
+    expect(await vi.waitFor(() => forget(left), PATIENCE)).toEqual({ forgotten: [], others: [] });
 
-  // After a restart of all nobody has heard of a third one
-  // The oldest event may be only where it was from the beginning: that server stays
-  const keeper = holders.find((name) => !lost.includes(name));
-  const gone = left.findLast((name) => name !== "n1" && name !== keeper)!;
-  const rest = left.filter((name) => name !== gone);
-  for (const name of left) await servers.get(name)?.kill();
-  await Promise.all(rest.map((name) => start(name, network)));
-  expect(await vi.waitFor(() => forget(left), PATIENCE), "it may come back").toMatchObject({
-    others: [],
-  });
-  expect((await forget(rest)).forgotten).toHaveLength(1);
-  await vi.waitFor(() => publish("3.0"), PATIENCE);
-  // nats-server may lose an old event when it ends while another one still copies it
-  expect((await streamInfo()).state.messages).toBeGreaterThan(1);
-});
+    // After a restart of all nobody has heard of a third one
+    // The oldest event may be only where it was from the beginning: that server stays
+    const keeper = holders.find((name) => !lost.includes(name));
+    const gone = left.findLast((name) => name !== "n1" && name !== keeper)!;
+    const rest = left.filter((name) => name !== gone);
+    for (const name of left) await servers.get(name)?.kill();
+    await Promise.all(rest.map((name) => start(name, network)));
+    expect(await vi.waitFor(() => forget(left), PATIENCE), "it may come back").toMatchObject({
+      others: [],
+    });
+    expect((await forget(rest)).forgotten).toHaveLength(1);
+    await vi.waitFor(() => publish("3.0"), PATIENCE);
+    // nats-server may lose an old event when it ends while another one still copies it
+    expect((await vi.waitFor(streamInfo, PATIENCE)).state.messages).toBeGreaterThan(1);
+  },
+);

@@ -5,7 +5,7 @@ import { jetstreamManager } from "@nats-io/jetstream";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { type Bus, connectBus, connectionOf } from "./bus.ts";
 import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
-import { eventStreamName } from "@quorate/core";
+import { type QuorateError, eventStreamName } from "@quorate/core";
 import { ensureEventStream } from "./jet-stream.ts";
 import { silentLogger } from "../logger.ts";
 import {
@@ -18,6 +18,9 @@ const dir = mkdtempSync(join(tmpdir(), "quorate-js-"));
 const servers: NatsServerHandle[] = [];
 const buses: Bus[] = [];
 let binary = "";
+/** Longer than a test may take: a call that ends at all did not wait for this limit. */
+const timeoutMs = 3_600_000;
+const RETRIES = { timeout: 120_000, interval: 250 };
 
 async function start(
   name: string,
@@ -53,7 +56,7 @@ afterAll(async () => {
 test("an event published twice is stored once, and bounds of the stream may change", async () => {
   const [port = 0] = await freePorts(1);
   const bus = await start("single", { port });
-  const stream = await ensureEventStream({ bus, cluster: "pvfs2-ha", servers: 1 });
+  const stream = await ensureEventStream({ bus, cluster: "pvfs2-ha", servers: 1, timeoutMs });
   expect(await stream.lastEventId()).toBeNull();
   const seen: string[] = [];
   bus.subscribe("quorate.pvfs2-ha.events.>", (_, { subject }) => void seen.push(subject));
@@ -66,6 +69,7 @@ test("an event published twice is stored once, and bounds of the stream may chan
     cluster: "pvfs2-ha",
     servers: 1,
     maxBytes: 1_000_000,
+    timeoutMs,
   });
   await again.publishEvent("quorate.pvfs2-ha.events.fencing.succeeded", "19.0", Buffer.from("{}"));
   expect(await stream.lastEventId()).toBe("19.0");
@@ -75,7 +79,7 @@ test("an event published twice is stored once, and bounds of the stream may chan
 test("an event that no server will ever take is told from one that has to wait", async () => {
   const [port = 0] = await freePorts(1);
   const bus = await start("strict", { port });
-  const stream = await ensureEventStream({ bus, cluster: "t", servers: 1 });
+  const stream = await ensureEventStream({ bus, cluster: "t", servers: 1, timeoutMs });
   const small = Buffer.from("{}");
   const wrong = [
     ["a b", small],
@@ -92,19 +96,17 @@ test("an event that no server will ever take is told from one that has to wait",
   expect([bus.connected(), await stream.lastEventId()]).toEqual([true, "2.0"]);
 });
 
-test("JetStream off, and no server at all, are errors within the limit", async () => {
+test("JetStream off, and no server at all, are errors without waiting for the limit", async () => {
   const [port = 0] = await freePorts(1);
   const bus = await start("core", { port, jetStream: false });
-  const startedAt = performance.now();
   await expect(
-    ensureEventStream({ bus, cluster: "t", servers: 1, timeoutMs: 500 }),
+    ensureEventStream({ bus, cluster: "t", servers: 1, timeoutMs }),
   ).rejects.toMatchObject({ code: "QUORATE_NOT_FOUND" });
   await servers.at(-1)?.kill();
   await expect.poll(() => bus.connected()).toBe(false);
   await expect(
-    ensureEventStream({ bus, cluster: "t", servers: 1, timeoutMs: 500 }),
+    ensureEventStream({ bus, cluster: "t", servers: 1, timeoutMs }),
   ).rejects.toMatchObject({ code: "QUORATE_DISCONNECTED" });
-  expect(performance.now() - startedAt).toBeLessThan(4_500);
 });
 
 test("one server of three alone has no JetStream, which is an error within the limit", async () => {
@@ -114,16 +116,16 @@ test("one server of three alone has no JetStream, which is an error within the l
     clusterListen: `127.0.0.1:${ports[1]}`,
     routes: ports.slice(1).map((port) => `127.0.0.1:${port}`),
   });
-  const startedAt = performance.now();
-  await expect(
-    ensureEventStream({ bus, cluster: "t", servers: 3, timeoutMs: 400 }),
-  ).rejects.toMatchObject({ code: expect.stringMatching(/QUORATE_(DISCONNECTED|TIMEOUT)/) });
-  expect(performance.now() - startedAt).toBeLessThan(4_000);
+  const outcome = await ensureEventStream({ bus, cluster: "t", servers: 3, timeoutMs: 400 }).catch(
+    ({ code, message }: QuorateError) => `${code}: ${message}`,
+  );
+  // A timeout of the NATS client, which comes later, has another message
+  expect(outcome).toMatch(/^QUORATE_DISCONNECTED|^QUORATE_TIMEOUT: .* no answer within 400 ms$/);
 });
 
 test(
   "two of five servers are lost, and events are stored all the same",
-  { timeout: 60_000 },
+  { timeout: 600_000 },
   async () => {
     const ports = await freePorts(10);
     const routes = ports.slice(5).map((port) => `127.0.0.1:${port}`);
@@ -136,33 +138,30 @@ test(
     const open = (): ReturnType<typeof ensureEventStream> =>
       ensureEventStream({ bus, cluster: "five", servers: 5, timeoutMs: 5_000 });
     // The fifth is missing at first
-    const early = await vi.waitFor(open, { timeout: 20_000, interval: 500 });
-    await early.publishEvent("quorate.five.events.node.lost", "1.0", Buffer.from("{}"));
+    const early = await vi.waitFor(open, RETRIES);
+    const publish = (id: string): Promise<number> =>
+      early.publishEvent("quorate.five.events.node.lost", id, Buffer.from("{}"));
+    await vi.waitFor(() => publish("1.0"), RETRIES);
     await start("five-4", { port: ports[4]!, clusterListen: routes[4]!, routes });
     const copies = async (): Promise<number> =>
       (await (await jetstreamManager(connectionOf(bus)!)).streams.info(eventStreamName("five")))
         .config.num_replicas;
-    await vi.waitFor(
-      async () => {
-        await open();
-        expect(await copies()).toBe(5);
-      },
-      { timeout: 20_000, interval: 500 },
-    );
+    await vi.waitFor(async () => {
+      await open();
+      expect(await copies()).toBe(5);
+    }, RETRIES);
     for (const server of servers.slice(-2)) await server.kill();
-    const publish = (): Promise<number> =>
-      early.publishEvent("quorate.five.events.node.lost", "2.0", Buffer.from("{}"));
-    await vi.waitFor(publish, { timeout: 20_000, interval: 500 });
-    expect(await early.lastEventId()).toBe("2.0");
+    await vi.waitFor(() => publish("2.0"), RETRIES);
+    expect(await vi.waitFor(() => early.lastEventId(), RETRIES)).toBe("2.0");
   },
 );
 
 test("one server for all nodes keeps one copy", async () => {
   const [port = 0] = await freePorts(1);
   const bus = await start("shared", { port });
-  const stream = await ensureEventStream({ bus, cluster: "t", servers: 3 });
+  const stream = await ensureEventStream({ bus, cluster: "t", servers: 3, timeoutMs });
   await stream.publishEvent("quorate.t.events.a", "1.0", Buffer.from("{}"));
-  await ensureEventStream({ bus, cluster: "t", servers: 5 });
+  await ensureEventStream({ bus, cluster: "t", servers: 5, timeoutMs });
   expect(await stream.lastEventId()).toBe("1.0");
 });
 

@@ -141,7 +141,7 @@ test("requests work within the permissions, and one user cannot hear another's r
   await executor.flush();
   expect(
     Buffer.from(
-      await engine.request("quorate.t.executor.node1", Buffer.from("run"), 1_000),
+      await engine.request("quorate.t.executor.node1", Buffer.from("run"), 60_000),
     ).toString(),
   ).toBe("run");
   await notifier.flush();

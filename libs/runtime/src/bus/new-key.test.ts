@@ -79,11 +79,11 @@ test("services change their users with the cluster key, and no request is lost",
     setTimeout(() => reply?.(payload), 30);
   });
   await expect.poll(() => asking.connected() && executor.connected()).toBe(true);
-  await sleep(100); // the server has the subscription
+  await executor.flush(); // the server has the subscription
 
   const outcomes: Promise<string>[] = [];
   const asker = setInterval(() => {
-    const answer = asking.request("quorate.web.executor.n1", Buffer.from("x"), 3_000);
+    const answer = asking.request("quorate.web.executor.n1", Buffer.from("x"), 60_000);
     outcomes.push(
       answer.then(
         (bytes) => Buffer.from(bytes).toString(),
@@ -98,15 +98,15 @@ test("services change their users with the cluster key, and no request is lost",
   await keepCommonKey(paths, NEW);
   expect(await write(OLD)).toEqual({ key: NEW, former: null });
   process.kill(server.pid, "SIGHUP");
-  await expect.poll(() => connections.length, { timeout: 15_000 }).toBe(4);
+  await expect.poll(() => connections.length, { timeout: 60_000 }).toBe(4);
   await sleep(1_000);
   await write();
   process.kill(server.pid, "SIGHUP");
   await sleep(1_000);
+  await expect.poll(() => outcomes.length).toBeGreaterThan(200);
   clearInterval(asker);
   const answers = await Promise.all(outcomes);
   expect(answers.filter((answer) => answer !== "x")).toEqual([]);
-  expect(answers.length).toBeGreaterThan(200);
   expect(connections).toHaveLength(4);
   await Promise.all([executor.close(), asking.close()]);
 });

@@ -48,7 +48,7 @@ async function openStream(url: string): Promise<EventStream> {
   const bus = await connectBus({ servers: [url], name: "test", log: silentLogger, ...login });
   closers.push(() => bus.close());
   await expect.poll(() => bus.connected()).toBe(true);
-  return ensureEventStream({ bus, cluster: "web", servers: 1 });
+  return ensureEventStream({ bus, cluster: "web", servers: 1, timeoutMs: 60_000 });
 }
 
 /** What the program prints, line by line; it lies where its user has installed its packages. */

@@ -80,7 +80,7 @@ test("while a cluster is taken over, each server is tried as it was and as it wi
   expect([1, 4].map((index) => options.forServer(index))).toEqual([{}, {}]);
   expect(options.inbox).toBe("executor");
   await writeFormerBus(paths, null);
-  await vi.waitFor(() => expect(used).toEqual([now]), { timeout: 5_000 });
+  await vi.waitFor(() => expect(used).toEqual([now]), { timeout: 60_000 });
   await options.close();
 });
 

@@ -122,7 +122,7 @@ describe.runIf(hasOpenssl)("mutual TLS", () => {
     for (const tls of [files, undefined, strange]) {
       const client = createRpcClient(TestClient, server.addresses[0] ?? "", tls && read(tls));
       outcomes.push(
-        await unaryCall(client, "ask", "hi", 2_000).catch((error: { code: string }) => error.code),
+        await unaryCall(client, "ask", "hi", 60_000).catch((error: { code: string }) => error.code),
       );
       client.close();
     }

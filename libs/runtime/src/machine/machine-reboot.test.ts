@@ -18,17 +18,17 @@ function means(script: string | null): RebootMeans & { readonly sysrq: string } 
 
 test("the command is asked first, and to do it at once", async () => {
   const said = join(dir, "said");
-  await rebootMachine(means(`echo "$@ $(wc -c < ${join(dir, "sysrq")})" > ${said}`));
+  await rebootMachine(means(`echo "$@ $(wc -c < ${join(dir, "sysrq")})" > ${said}`), 60_000);
   expect(readFileSync(said, "utf8")).toMatch(/^--force --force +0\n$/);
 });
 
 test.each([
   { name: "is not there", script: null },
   { name: "fails", script: "exit 1" },
-  { name: "hangs", script: "exec /bin/sleep 60" },
+  { name: "hangs", script: "exec /bin/sleep 600" },
 ])("the kernel is told when the command $name", async ({ script }) => {
   const given = means(script);
-  await rebootMachine(given);
+  await rebootMachine(given, script?.includes("sleep") ? 100 : 60_000);
   expect(readFileSync(given.sysrq, "utf8")).toBe("b");
 });
 

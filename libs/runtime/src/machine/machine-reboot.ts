@@ -29,10 +29,13 @@ const REBOOT_NOW = "b";
  * Whoever is still there when it resolves was not rebooted yet. @throws when the kernel cannot be
  * told.
  */
-export async function rebootMachine({ command, sysrq }: RebootMeans): Promise<void> {
+export async function rebootMachine(
+  { command, sysrq }: RebootMeans,
+  timeoutMs: number = COMMAND_MS,
+): Promise<void> {
   if (await exists(command)) {
     const args = ["--force", "--force"];
-    await runProcess({ command, args, env: {}, timeoutMs: COMMAND_MS }).result;
+    await runProcess({ command, args, env: {}, timeoutMs }).result;
   }
   if (sysrq === null) throw new Error(`${command} did not end this container`);
   await writeFile(sysrq, REBOOT_NOW, { flag: "r+" });

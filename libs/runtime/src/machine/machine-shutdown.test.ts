@@ -8,13 +8,13 @@ test.each([
   { name: "stopping", script: "echo stopping; exit 1", want: true },
   { name: "running", script: "echo running", want: false },
   { name: "no systemd at all", script: null, want: false },
-  { name: "no answer", script: "exec sleep 60", want: false },
-])("$name: $want", async ({ script, want }) => {
+  { name: "no answer", script: "exec sleep 600", want: false, hangs: true },
+])("$name: $want", async ({ script, want, hangs }) => {
   const dir = mkdtempSync(join(tmpdir(), "quorate-systemctl-"));
   if (script !== null) {
     writeFileSync(join(dir, "systemctl"), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
   }
   const path = script === null ? dir : `${dir}:/usr/bin:/bin`;
-  expect(await isMachineStopping(path)).toBe(want);
+  expect(await isMachineStopping(path, hangs ? undefined : 60_000)).toBe(want);
   rmSync(dir, { recursive: true });
 });

@@ -8,12 +8,13 @@ const TIMEOUT_MS = 500;
  */
 export async function isMachineStopping(
   path: string | undefined = process.env["PATH"],
+  timeoutMs: number = TIMEOUT_MS,
 ): Promise<boolean> {
   const { result } = runProcess({
     command: "systemctl",
     args: ["is-system-running"],
     env: { PATH: path ?? "/usr/bin:/bin" },
-    timeoutMs: TIMEOUT_MS,
+    timeoutMs,
   });
   return (await result).stdout.trim() === "stopping";
 }

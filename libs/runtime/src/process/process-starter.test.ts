@@ -1,6 +1,6 @@
 /** What a starter does beside starting (spawn.test.ts has that, for it and for Node.js alike). */
 import { readFileSync, readdirSync } from "node:fs";
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { silentLogger } from "../logger.ts";
 import { groupAlive } from "./process-group.ts";
 import { createProcessStarter } from "./process-starter.ts";
@@ -10,7 +10,7 @@ const shell = (script: string) => ({ command: "sh", args: ["-c", script], env, t
 
 /** The helper of the one starter that is open. Those of earlier tests may still be ending. */
 async function findHelper(): Promise<number> {
-  await vi.waitUntil(() => helpers().length === 1);
+  await expect.poll(helpers).toHaveLength(1);
   return helpers()[0]!;
 }
 

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { afterAll, describe, expect, test } from "vitest";
+import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { silentLogger } from "../logger.ts";
 import { groupAlive, killGroup, processStartTime } from "./process-group.ts";
 import { createProcessStarter } from "./process-starter.ts";
@@ -12,6 +12,13 @@ import type { RunOptions } from "./supervise-process.ts";
 const env = { PATH: process.env["PATH"] ?? "/usr/bin:/bin" };
 const starter = createProcessStarter(silentLogger);
 afterAll(() => starter.close());
+
+function temporaryDirectory(): string {
+  const dir = mkdtempSync(join(tmpdir(), "quorate-spawn-"));
+  onTestFinished(() => rmSync(dir, { recursive: true }));
+  return dir;
+}
+
 const shell = (script: string, more: Partial<RunOptions> = {}, run = runProcess) =>
   run({ command: "sh", args: ["-c", script], env, timeoutMs: 30_000, ...more });
 
@@ -105,7 +112,7 @@ describe.each([
       error: /null bytes/,
     },
   ])("$name is a result, not an exception", async ({ command, more, error }) => {
-    const process = run({ command, args: [], env, timeoutMs: 1_000, ...more });
+    const process = run({ command, args: [], env, timeoutMs: 30_000, ...more });
     expect(await process.result).toMatchObject({
       code: null,
       signal: null,
@@ -117,7 +124,7 @@ describe.each([
   });
 
   test("a daemon that holds stdout open does not hold the result, is not killed, and may go on writing", async () => {
-    const dir = mkdtempSync(join(tmpdir(), "quorate-spawn-"));
+    const dir = temporaryDirectory();
     const agent = shell(
       "(until [ -e go ]; do sleep 0.02; done; echo late && echo later >&2 && touch wrote; sleep 60) & echo hi",
       { cwd: dir },
@@ -129,14 +136,16 @@ describe.each([
     expect(groupAlive(agent.pid)).toBe(true);
     agent.kill();
     await expect.poll(() => groupAlive(agent.pid)).toBe(false);
-    rmSync(dir, { recursive: true });
   });
 
   test("what goes on in the background is heard for a while", async () => {
-    const agent = shell("(sleep 0.3; echo no route >&2) & echo moved >&2", { lateMs: 20_000 });
+    const cwd = temporaryDirectory();
+    const late = "until [ -e go ]; do sleep 0.02; done; echo no route >&2";
+    const agent = shell(`(${late}) & echo moved >&2`, { cwd, lateMs: 600_000 });
     expect(await agent.result).toMatchObject({ code: 0, stderr: "moved\n" });
+    writeFileSync(join(cwd, "go"), "");
     expect(await agent.lateStderr).toBe("no route\n");
-    const daemon = shell("(echo up >&2; sleep 60) & true", { lateMs: 300 });
+    const daemon = shell("echo up >&2; sleep 600 & true", { lateMs: 300 });
     const { stderr } = await daemon.result;
     expect(stderr + (await daemon.lateStderr)).toBe("up\n");
     daemon.kill();
@@ -164,10 +173,18 @@ describe.each([
   });
 
   test("timeout kills the whole group, children that ignore TERM included, and the result waits until it is gone", async () => {
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const cwd = temporaryDirectory();
     const agent = shell(
-      "trap '' TERM; (trap '' TERM; sleep 60) & (sleep 61 & sleep 62) & echo started; sleep 63",
-      { timeoutMs: 1_000 },
+      "trap '' TERM; (trap '' TERM; sleep 60) & (sleep 61 & sleep 62) & " +
+        "echo started; touch up; sleep 63",
+      { cwd, timeoutMs: 1_000 },
     );
+    while (!existsSync(join(cwd, "up"))) await sleep(10);
+    vi.advanceTimersByTime(999);
+    expect(groupAlive(agent.pid)).toBe(true);
+    vi.advanceTimersByTime(1);
     const result = await agent.result;
     expect(result).toMatchObject({
       code: null,

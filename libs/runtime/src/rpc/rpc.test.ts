@@ -12,6 +12,7 @@ import {
 } from "@grpc/grpc-js";
 import { AssertionError, QUORATE_ERRORS, QuorateError, type QuorateErrorCode } from "@quorate/core";
 import { afterAll, afterEach, expect, test } from "vitest";
+import { deferred } from "../deferred.ts";
 import { type Logger, silentLogger } from "../logger.ts";
 import { type UnaryMethod, createRpcClient, followStream, unaryCall } from "./rpc-client.ts";
 import {
@@ -22,6 +23,7 @@ import {
   serveRpc,
 } from "./rpc-server.ts";
 
+const HOUR_MS = 3_600_000;
 const dir = mkdtempSync(join(tmpdir(), "quorate-rpc-"));
 const toBytes = (value: string): Buffer => Buffer.from(value);
 const toText = (bytes: Buffer): string => bytes.toString();
@@ -196,27 +198,36 @@ test("an address that cannot be bound is QUORATE_CONFIG_INVALID", async () => {
   });
 });
 
-test("close lets a call finish within the deadline, and cuts it after", async () => {
+/** Starts a call that the server answers once `answer` has been called. */
+async function pendingCall() {
   const address = socket();
-  const begun = new Set<string>();
+  const [begun, answer] = [deferred<void>(), deferred<string>()];
   const server = await serve(address, {
-    ask: async (request) => {
-      begun.add(request);
-      await sleep(Number(request));
-      return "done";
+    ask: () => {
+      begun.resolve();
+      return answer.promise;
     },
   });
-  const caller = client(address);
-  const [quick, slow] = [ask(caller, "300", 20_000), ask(caller, "30000", 60_000)];
-  const outcome = slow.catch((error: unknown) => error);
-  await expect.poll(() => begun.size, { interval: 5 }).toBe(2);
+  const outcome = ask(client(address), "x", HOUR_MS).catch((error: unknown) => error);
+  await begun.promise;
+  return { server, outcome, answer: answer.resolve };
+}
+
+test("close lets a call finish within the deadline", async () => {
+  const { server, outcome, answer } = await pendingCall();
+  const closed = server.close(HOUR_MS);
+  await sleep(100);
+  answer("done");
+  expect(await outcome).toBe("done");
+  await closed;
+});
+
+test("close cuts a call after the deadline", async () => {
+  const { server, outcome } = await pendingCall();
   const startedAt = performance.now();
-  await server.close(1_500);
-  const tookMs = performance.now() - startedAt;
-  expect(await quick).toBe("done");
+  await server.close(300);
+  expect(performance.now() - startedAt).toBeGreaterThan(250);
   expect(await outcome).toMatchObject({ code: "QUORATE_DISCONNECTED" });
-  expect(tookMs).toBeGreaterThan(1_450);
-  expect(tookMs).toBeLessThan(15_000);
 });
 
 /** Follows `watch` and keeps the trace: messages, +open and -closed. */

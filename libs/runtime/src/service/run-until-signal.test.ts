@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
 import { afterAll, expect, test } from "vitest";
 
 const running: ChildProcess[] = [];
@@ -13,7 +14,8 @@ function service(parts: { start?: string; stop?: string; deadlineMs?: number }) 
     import { runUntilSignal } from ${JSON.stringify(new URL("run-until-signal.ts", import.meta.url).href)};
     const say = (word) => process.stdout.write(word + "\\n");
     const log = createLogger({ service: "t", node: "n", destination: { write: (line) => process.stderr.write(line) } });
-    await runUntilSignal({ log, deadlineMs: ${parts.deadlineMs ?? 5_000}, start: async () => { ${parts.start ?? ""}; say("started"); },
+    await runUntilSignal({ log, deadlineMs: ${parts.deadlineMs ?? 600_000},
+      start: async () => { ${parts.start ?? ""}; say("started"); },
       stop: [["one", async () => { say("one"); ${parts.stop ?? ""} }], ["two", async () => say("two")]] });`;
   const child = spawn(
     process.execPath,
@@ -23,8 +25,9 @@ function service(parts: { start?: string; stop?: string; deadlineMs?: number }) 
   running.push(child);
   let out = "";
   let log = "";
-  const saw = (word: string): Promise<void> =>
-    expect.poll(() => out, { interval: 10 }).toContain(word);
+  const saw = async (word: string): Promise<void> => {
+    while (!out.includes(word)) await once(child.stdout, "data");
+  };
   child.stdout.on("data", (chunk: Buffer) => void (out += chunk.toString()));
   child.stderr.on("data", (chunk: Buffer) => void (log += chunk.toString()));
   const ended = new Promise<{ code: number | null; out: string; log: string }>((resolve) =>

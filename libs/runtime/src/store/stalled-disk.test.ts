@@ -51,7 +51,7 @@ const SCRIPT = `
   truncate -s 128M outer.img; mkfs.ext4 -q outer.img; mount -o loop outer.img outer
   truncate -s 64M outer/inner.img; mkfs.ext4 -q outer/inner.img; mount -o loop outer/inner.img inner
   "$@" "$PWD/inner/store" "$frozen" "$PWD/run/store" &
-  timeout 30 tail --pid=$! -s 0.1 -f /dev/null || { echo blocked; fsfreeze -u "$frozen"; }
+  timeout 90 tail --pid=$! -s 0.1 -f /dev/null || { echo blocked; fsfreeze -u "$frozen"; }
   wait`;
 
 const UNSHARE = ["--mount", "--propagation", "private"];
