@@ -41,7 +41,7 @@ function operationOf({ task, type = "t", length = 1 }: Case): Operation {
     agent,
     task,
     intervalMs: 0,
-    timeoutMs: 5_000,
+    timeoutMs: 60_000,
     targetRc: 0,
     parameters,
     meta: {},

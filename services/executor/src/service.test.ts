@@ -68,6 +68,9 @@ esac
 exit 3
 `;
 
+/** Blocks an agent until the test calls `Node.release`. */
+const AWAIT_RELEASE = 'until [ -e "$OCF_RESKEY_pidfile.go" ]; do sleep 0.05; done';
+
 const AUTHORITY = { term: 1, view: 1 };
 /** Limit for what must come, on a busy machine. */
 const WITHIN_MS = 60_000;
@@ -178,7 +181,7 @@ class Node {
   /** Starts another process beside the one that runs; resolves with its exit code. */
   async launchSecond(): Promise<number | null> {
     const second = this.#spawn();
-    return new Promise((resolve) => second.once("exit", (code) => resolve(code)));
+    return new Promise((resolve) => second.once("close", (code) => resolve(code)));
   }
 
   #spawn(): ChildProcess {
@@ -203,6 +206,7 @@ class Node {
 
   async kill(signal: "SIGKILL" | "SIGTERM"): Promise<number | null> {
     const child = this.#child!;
+    if (child.exitCode !== null || child.signalCode !== null) return child.exitCode;
     const exited = new Promise<number | null>((resolve) =>
       child.once("exit", (code) => resolve(code)),
     );
@@ -227,7 +231,7 @@ class Node {
     for (;;) {
       try {
         return decodeExecutorReply(
-          await bus.request("quorate.t.executor.n1", encodeExecutorRequest(request), 5_000),
+          await bus.request("quorate.t.executor.n1", encodeExecutorRequest(request), WITHIN_MS),
         );
       } catch (error) {
         if (
@@ -254,7 +258,7 @@ class Node {
       authority: AUTHORITY,
       session: this.#session,
       sequence: this.#sequence,
-      budgetMs: 5_000,
+      budgetMs: WITHIN_MS,
       operation: this.operation(task, options),
     } as const;
     for (const deadline = performance.now() + WITHIN_MS; ;) {
@@ -278,7 +282,7 @@ class Node {
       agent: { class: "ocf", provider: "test", type: "Daemon" },
       task,
       intervalMs: 0,
-      timeoutMs: 5_000,
+      timeoutMs: WITHIN_MS,
       targetRc: 0,
       meta: {},
       ...options,
@@ -290,6 +294,10 @@ class Node {
   async result(): Promise<OperationResult> {
     await until(() => this.#unread.length > 0, "a result");
     return this.#unread.shift()!;
+  }
+
+  release(): void {
+    writeFileSync(join(this.dir, "pid.go"), "");
   }
 
   pid(): number {
@@ -347,6 +355,7 @@ describe("an executor process with real agents", () => {
     await node.start();
   });
   afterEach(async () => {
+    node.release();
     await node.stop();
     if (existsSync(join(node.dir, "pid"))) process.kill(node.pid());
   });
@@ -404,9 +413,11 @@ describe("an executor process with real agents", () => {
       stderr: "login [redacted] refused\nno lock",
     });
 
-    const background = 'echo "moved" >&2; (sleep 0.3; echo "ERROR: nobody was told" >&2) & exit 0';
+    const late = `${AWAIT_RELEASE}; echo "ERROR: nobody was told" >&2`;
+    const background = `echo moved >&2; (${late}) & exit 0`;
     await node.execute("start", { parameters: { instead: background } });
     expect(await node.result()).toMatchObject({ rc: 0, exitReason: "" });
+    node.release();
     await until(() => logged("nobody was told") !== undefined, "the log of what came late");
     expect(logged("moved")).toMatchObject({ level: "info" });
     expect(logged("nobody was told")).toMatchObject({ level: "error", resource: "r" });
@@ -492,12 +503,13 @@ describe("an executor process with real agents", () => {
 
   test("a second executor ends at once and says why; the agent under way is not taken for a leftover", async () => {
     await node.claim();
-    await node.execute("start", { parameters: { slow_action: "start", slow: "2" } });
+    await node.execute("start", { parameters: { instead: AWAIT_RELEASE } });
     await until(() => node.calls().length > 0, "the slow agent");
     expect(await node.launchSecond()).toBe(108);
     expect(node.log.join("")).toContain(
       '"code":"QUORATE_EXISTS","message":"cannot start: the executor of n1 runs already',
     );
+    node.release();
     expect(await node.result()).toMatchObject({
       status: "done",
       rc: 0,
@@ -540,8 +552,6 @@ describe("an executor process with real agents", () => {
     expect(await node.kill("SIGTERM")).toBe(0);
     expect(await ended).toBe("in order");
     client.close();
-    node.launch();
-    await node.claim();
   });
 
   test("without connected quorum the DC is refused, and this node's own policy-engine may stop", async () => {
@@ -569,7 +579,7 @@ describe("an executor process with real agents", () => {
       kind: "executeLocal",
       operation: node.operation("stop"),
     });
-    const response = await unaryCall(client, "submit", { request }, 2_000);
+    const response = await unaryCall(client, "submit", { request }, WITHIN_MS);
     expect(executorReplyFromProto(response.reply)).toMatchObject({ kind: "accepted" });
     await until(() => seen.length > 0, "the result of the stop");
     expect(seen[0]).toMatchObject({ status: "done", rc: 0, operation: { task: "stop" } });

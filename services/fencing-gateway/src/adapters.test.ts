@@ -17,7 +17,7 @@ test.each(["external/cloud", "fence_cloud"])(
     const adapters = createAdapters({ agentDirectories: [folder], environment });
     const device = { id: "cloud", agent, parameters: {} };
     const order = { action: "off", actionName: "off", target: "n2", plug: "n2" } as const;
-    await adapters.run({ device, ...order, timeoutMs: 5_000 });
+    await adapters.run({ device, ...order, timeoutMs: 60_000 });
     const seen = readFileSync(join(folder, "seen"), "utf8");
     adapters.close();
     rmSync(folder, { recursive: true, force: true });
@@ -34,7 +34,7 @@ test.each(["external/sbd", "fence_sbd"])("%s fences nobody", async (agent) => {
   const adapters = createAdapters({ agentDirectories: [folder] });
   const device = { id: "sbd", agent, parameters: {} };
   const order = { action: "off", actionName: "off", target: "n2", plug: "n2" } as const;
-  const result = await adapters.run({ device, ...order, timeoutMs: 5_000 });
+  const result = await adapters.run({ device, ...order, timeoutMs: 60_000 });
   const isCalled = existsSync(join(folder, "called"));
   adapters.close();
   rmSync(folder, { recursive: true, force: true });

@@ -101,7 +101,7 @@ function request(given: Partial<FenceRequest> = {}): FenceRequest {
     community: "private",
     pcmk_host_map: "node2:2;node3:3",
     snmp_timeout: "250ms",
-    snmp_retries: "3",
+    snmp_retries: "20",
   };
   return {
     authority: { term: 5, view: 3 },
@@ -110,7 +110,7 @@ function request(given: Partial<FenceRequest> = {}): FenceRequest {
     target: "node2",
     targetBootId: null,
     devices: [{ id: "pdu", agent: "apc-pdu-snmp", parameters }],
-    timeoutMs: 3_000,
+    timeoutMs: 30_000,
     ...given,
   };
 }
@@ -121,7 +121,9 @@ async function byRpc(what: FenceRequest): Promise<FenceReply> {
     `unix:${join(config.paths.run, "fencing-gateway.sock")}`,
   );
   try {
-    return fenceReplyFromProto(await unaryCall(client, "fence", fenceRequestToProto(what), 10_000));
+    return fenceReplyFromProto(
+      await unaryCall(client, "fence", fenceRequestToProto(what), 100_000),
+    );
   } finally {
     client.close();
   }
@@ -129,7 +131,7 @@ async function byRpc(what: FenceRequest): Promise<FenceReply> {
 
 async function byBus(what: FenceRequest): Promise<FenceReply> {
   return decodeFenceReply(
-    await bus.request("quorate.test.fencing.node1", encodeFenceRequest(what), 10_000),
+    await bus.request("quorate.test.fencing.node1", encodeFenceRequest(what), 100_000),
   );
 }
 
@@ -199,7 +201,7 @@ esac
     return byRpc(request({ ...asked, devices, ...requestTimes(devices, asked) }));
   };
   expect(await reboot({})).toMatchObject({ outcome: expect.stringMatching(/failed|unknown/) });
-  expect(await reboot({ pcmk_reboot_timeout: "8s" })).toMatchObject({ outcome: "succeeded" });
+  expect(await reboot({ pcmk_reboot_timeout: "30s" })).toMatchObject({ outcome: "succeeded" });
 });
 
 /**
@@ -243,7 +245,7 @@ test.each([
   await chmod(agent, 0o755);
   const state = join(await mkdtemp(join(directory, "unlisted-")), "state");
   const devices = [{ id: "d", agent: "fence_unlisted", parameters: { state } }];
-  const asked = { action: "off", target: given.target, deviceTimeoutMs: 5_000 } as const;
+  const asked = { action: "off", target: given.target, deviceTimeoutMs: 20_000 } as const;
   const reply = await byRpc(request({ ...asked, devices, ...requestTimes(devices, asked) }));
   expect(reply.outcome).toBe(given.want);
   expect(await readFile(state, "utf8").catch(() => "")).toBe(
@@ -264,7 +266,7 @@ test("reboot over gRPC: answered when off is verified, power comes back", async 
 
 test("a device that lies is believed, one that is stuck or silent is not", async () => {
   pdu.setFault(2, "stuck");
-  expect(await byRpc(request({ timeoutMs: 800 }))).toMatchObject({ outcome: "failed" });
+  expect(await byRpc(request({ timeoutMs: 3_000 }))).toMatchObject({ outcome: "failed" });
   pdu.setFault(2, "hang");
   expect(await byRpc(request({ timeoutMs: 800 }))).toMatchObject({ outcome: "unknown" });
 });
@@ -333,14 +335,7 @@ test("what is no request is an error to the caller and changes nothing", async (
 
 test("a gateway that stops refuses what is new and answers what was begun", async () => {
   pdu.setFault(2, "none", 50);
-  const begun = byRpc(
-    request({
-      devices: request().devices.map((device) => ({
-        ...device,
-        parameters: { ...device.parameters, snmp_retries: "10" },
-      })),
-    }),
-  );
+  const begun = byRpc(request());
   await until(() => pdu.state()[2] === false);
   await gateway.stopIntake();
   expect(await byRpc(request())).toMatchObject({ outcome: "refused" });

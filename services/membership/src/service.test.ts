@@ -34,9 +34,13 @@ import {
 } from "../../../integration-tests/peers/nats-server.ts";
 import { PACKET_BYTES_MAX, sealBeat } from "./packet.ts";
 
-const DEAD_MS = 600;
-/** On a busy machine a process may get no time for this long; measured values are printed. */
-const SLACK_MS = 2_500;
+/** Far above the default, so that a process that waits for a CPU is not suspected. */
+const DEAD_MS = 2_500;
+/**
+ * Tells a crash from an announced restart, which is waited for 15 s. The exact time of a suspicion
+ * is tested with a simulated clock in libs/membership.
+ */
+const SUSPECTED_MS_MAX = 12_000;
 const WITHIN_MS = 60_000;
 const NAMES = ["n1", "n2", "n3", "n4", "n5"];
 const KEY = "0123456789abcdef0123456789abcdef";
@@ -208,7 +212,6 @@ function startNats(): Promise<NatsServerHandle> {
     jetStream: false,
     binary: natsBinary,
     dir: join(root, "nats"),
-    readyMs: 20_000,
   });
 }
 
@@ -261,16 +264,16 @@ describe("five nodes", () => {
       nodes[0]!.client,
       "reportProgress",
       { part: partToProto("executor"), diskWaitMs: 0 },
-      5_000,
+      WITHIN_MS,
     );
     await until(
       () => nodes.slice(1).every((node) => node.peer("n1")?.progress?.executorAgeMs != null),
       "an age",
     );
     await expect(
-      unaryCall(nodes[0]!.client, "reportProgress", { part: 9 as never, diskWaitMs: 0 }, 5_000),
+      unaryCall(nodes[0]!.client, "reportProgress", { part: 9 as never, diskWaitMs: 0 }, WITHIN_MS),
     ).rejects.toMatchObject({ code: "QUORATE_WIRE_INVALID" });
-    await unaryCall(nodes[0]!.client, "seed", { members: NAMES }, 5_000);
+    await unaryCall(nodes[0]!.client, "seed", { members: NAMES }, WITHIN_MS);
   });
 
   test("a part whose process has ended is told to be away, and not to hang", async () => {
@@ -278,7 +281,7 @@ describe("five nodes", () => {
     const executor = nodes[0]!.client.watch({ signIntervalMs: 0, part });
     executor.on("error", () => undefined); // it is cancelled
     await once(executor, "data");
-    await unaryCall(nodes[0]!.client, "reportProgress", { part, diskWaitMs: 0 }, 5_000);
+    await unaryCall(nodes[0]!.client, "reportProgress", { part, diskWaitMs: 0 }, WITHIN_MS);
     const age = (node: Node): number | null | undefined => node.peer("n1")?.progress?.executorAgeMs;
     await until(() => nodes.slice(1).every((node) => typeof age(node) === "number"), "an age");
     executor.cancel();
@@ -362,7 +365,7 @@ describe("five nodes", () => {
     expect(nodes[1]!.peer("n1")?.session).toBe(session);
   });
 
-  test("a process stopped for 3 s suspects nobody when it wakes; the others suspect it, and take it back", async () => {
+  test("a paused process is suspected, suspects nobody on resuming, and rejoins", async () => {
     const stopped = nodes[2]!;
     stopped.signal("SIGSTOP");
     const stoppedMs = performance.now();
@@ -370,7 +373,7 @@ describe("five nodes", () => {
       () => nodes.every((node) => node === stopped || node.peer("n3")?.majoritySuspects === true),
       "suspicion of n3",
     );
-    await sleep(Math.max(0, 3_000 - (performance.now() - stoppedMs)));
+    await sleep(Math.max(0, DEAD_MS + 1_000 - (performance.now() - stoppedMs)));
     const wokenMs = performance.now();
     stopped.signal("SIGCONT");
     await until(
@@ -382,9 +385,7 @@ describe("five nodes", () => {
         ),
       "n3 back",
     );
-    console.log(
-      `woken after 3 s: all have it back within ${Math.round(performance.now() - wokenMs)} ms`,
-    );
+    console.log(`woken: all have it back within ${Math.round(performance.now() - wokenMs)} ms`);
     await sleep(DEAD_MS + 500);
     expect(
       NAMES.map((peer) =>
@@ -394,7 +395,7 @@ describe("five nodes", () => {
     await until(allMutual, "everybody");
   });
 
-  test("kill -9 of one: all suspect it within the dead time and a little, and know it of each other; a recording of its beats changes nothing", async () => {
+  test("kill -9: all suspect it after the dead time; replayed beats change nothing", async () => {
     const bus = await connectBus({ servers: [nats.url], name: "listener", log: silentLogger });
     const recorded: Uint8Array[] = [];
     const subscription = bus.subscribe("quorate.t.beat", (payload) => void recorded.push(payload));
@@ -416,7 +417,7 @@ describe("five nodes", () => {
     console.log(
       `kill -9: suspected after ${suspected.join(", ")} ms; by a majority after ${majority.join(", ")} ms (dead time ${DEAD_MS})`,
     );
-    expect(Math.max(...suspected, ...majority)).toBeLessThan(DEAD_MS + SLACK_MS);
+    expect(Math.max(...suspected, ...majority)).toBeLessThan(SUSPECTED_MS_MAX);
     const early = survivors.map((node) =>
       node.first(
         "n2",
@@ -447,7 +448,7 @@ describe("five nodes", () => {
     const others = nodes.slice(0, 4);
     const sinceMs = performance.now();
     expect(await nodes[4]!.end("SIGTERM")).toBe(0);
-    await sleep(DEAD_MS + 2_000);
+    await sleep(DEAD_MS + 1_000);
     expect(
       others.map((node) => node.first("n5", sinceMs, ({ suspectedBy }) => suspectedBy.length > 0)),
     ).toEqual([null, null, null, null]);
@@ -455,7 +456,7 @@ describe("five nodes", () => {
   });
 
   test("leaving is said to all; an orderly stop of the process alone says nothing", async () => {
-    await unaryCall(nodes[4]!.client, "leave", {}, 5_000);
+    await unaryCall(nodes[4]!.client, "leave", {}, WITHIN_MS);
     await until(
       () => nodes.slice(0, 4).every((node) => node.peer("n5")?.state === "leaving"),
       "leaving",
@@ -483,8 +484,8 @@ test("hosted on a thread: it beats while the main thread is busy, and closes", a
     const membership = startMembershipWorker({ config, log: silentLogger, signs: new LifeSigns() });
     await membership.start();
     console.log("started");
-    await new Promise((resolve) => setTimeout(resolve, 1_500));
-    for (const until = performance.now() + 2_500; performance.now() < until;);
+    await new Promise((resolve) => process.stdin.once("data", resolve).once("end", resolve));
+    for (const until = performance.now() + ${DEAD_MS + 1_500}; performance.now() < until;);
     console.log("busy no more");
     await new Promise((resolve) => process.stdin.once("data", resolve).once("end", resolve));
     process.stdin.destroy();
@@ -512,6 +513,7 @@ test("hosted on a thread: it beats while the main thread is busy, and closes", a
   await until(() => output.includes("started"), "the thread started");
   await until(() => mutualFor(others), "n1 heard, and nobody left who suspects it");
   const sinceMs = performance.now();
+  child.stdin.write("work\n");
   await until(() => output.includes("busy no more"), "the end of the work");
   const suspected = others.map((node) =>
     node.first("n1", sinceMs, ({ state }) => state !== "alive"),

@@ -59,7 +59,7 @@ function start(service: Service, text: string | null): Ended {
   const { status, stderr, stdout } = spawnSync(process.execPath, options, {
     env,
     encoding: "utf8",
-    timeout: 60_000,
+    timeout: 110_000,
   });
   const clean = (output: string): string => output.replaceAll(dir, "DIR").trim();
   return { code: status, said: clean(stderr), log: clean(stdout) };

@@ -1,4 +1,12 @@
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -23,7 +31,7 @@ import {
   fenceReplyToProto,
   fenceRequestFromProto,
 } from "@quorate/wire";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import type { AgentRunner } from "./agent-run.ts";
 import { awaitAgents } from "./await-agent.ts";
 import { createFenceDeviceRunner } from "./fence-device-agent.ts";
@@ -126,15 +134,6 @@ describe("class ocf", () => {
       want: { status: "timeout", rc: 1, exitReason: "monitor did not end within 100 ms" },
     },
     {
-      name: "what it said last tells where it hung",
-      text: "echo waiting for the lock >&2; sleep 60",
-      timeoutMs: 400,
-      want: {
-        status: "timeout",
-        exitReason: "monitor did not end within 400 ms; it last said: waiting for the lock",
-      },
-    },
-    {
       name: "a last line is no reason when all is well",
       text: "echo chatter >&2; exit 7",
       want: { status: "done", rc: 7, exitReason: "" },
@@ -168,6 +167,21 @@ describe("class ocf", () => {
     expect(
       await run(runner, operation("monitor", ocf, timeoutMs === undefined ? {} : { timeoutMs })),
     ).toMatchObject(want);
+  });
+
+  test("what it said last tells where it hung", async () => {
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const said = join(dir, "said");
+    script(join(dir, "hung/p/t"), `echo waiting for the lock >&2; touch ${said}; sleep 60`);
+    const runner = createOcfRunner({ directories: [join(dir, "hung")], host });
+    const outcome = run(runner, operation("monitor", ocf, { timeoutMs: 400 }));
+    while (!existsSync(said)) await sleep(10);
+    vi.advanceTimersByTime(400);
+    expect(await outcome).toMatchObject({
+      status: "timeout",
+      exitReason: "monitor did not end within 400 ms; it last said: waiting for the lock",
+    });
   });
 });
 
@@ -355,7 +369,7 @@ describe("class stonith", () => {
     const asked = deferred<void>();
     const gateway = await serveGateway(() => asked.resolve());
     const devices = createFenceDeviceRunner({ run: dir, node: "n1" });
-    const what = operation("monitor", agent, { intervalMs: 10_000, timeoutMs: 60_000 });
+    const what = operation("monitor", agent, { intervalMs: 10_000, timeoutMs: 3_600_000 });
     const monitor = devices.runner({
       kind: "spawn",
       callId: 7,
@@ -366,7 +380,7 @@ describe("class stonith", () => {
     });
     await asked.promise;
     monitor.kill();
-    expect(await Promise.race([monitor.ended, sleep(5_000, "it waits")])).toMatchObject({
+    expect(await monitor.ended).toMatchObject({
       lingeringGroup: null,
     });
     devices.close();

@@ -10,10 +10,9 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Operation, OperationResult } from "@quorate/executor";
-import { ProgramAbsences, silentLogger } from "@quorate/runtime";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { ProgramAbsences, deferred, silentLogger } from "@quorate/runtime";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import type { AgentRun, AgentRunner } from "./agent-run.ts";
 import { awaitAgents, knownAgents } from "./await-agent.ts";
 import { createInitRunners } from "./init-agent.ts";
@@ -21,23 +20,27 @@ import { createOcfRunner } from "./ocf-agent.ts";
 
 let dir: string;
 let mayBegin: boolean;
-let runner: AgentRunner;
+let absences: ProgramAbsences;
 beforeEach(() => {
   dir = mkdtempSync(join(tmpdir(), "quorate-await-"));
   mkdirSync(join(dir, "p"));
   writeAgent("exit 0");
   mayBegin = true;
-  runner = makeRunner(new ProgramAbsences());
+  absences = new ProgramAbsences();
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-function makeRunner(absences: ProgramAbsences): AgentRunner {
+function makeRunner(onAttemptEnded: () => void): AgentRunner {
   const host = { node: "n", ocfRoot: "/usr/lib/ocf", stateDirectory: dir };
   const byClass: Readonly<Record<string, AgentRunner>> = {
     ocf: createOcfRunner({ directories: [dir], host }),
     ...createInitRunners({ scripts: join(dir, "p"), systemctl: join(dir, "p/t") }),
   };
-  const run: AgentRunner = (request) => byClass[request.operation.agent.class]!(request);
+  const run: AgentRunner = (request) => {
+    const attempt = byClass[request.operation.agent.class]!(request);
+    void attempt.ended.then(onAttemptEnded);
+    return attempt;
+  };
   return awaitAgents(run, { log: silentLogger, absences, mayBegin: () => mayBegin });
 }
 
@@ -58,21 +61,33 @@ function operationOf(given: Partial<Operation>): Operation {
   return { transitionKey: "k", resource: "r", agent, task: "", intervalMs: 0, ...rest, ...given };
 }
 
-function begin(given: Partial<Operation>): AgentRun {
+interface WatchedRun extends AgentRun {
+  /** Resolves when the second attempt has ended and its result has been handled. */
+  readonly retried: Promise<void>;
+}
+
+function begin(given: Partial<Operation>): WatchedRun {
+  const { promise: retried, resolve } = deferred<void>();
+  let attempts = 0;
+  const runner = makeRunner(() => {
+    attempts += 1;
+    if (attempts === 2) setImmediate(resolve);
+  });
   const request = {
     kind: "spawn",
     callId: 7,
     session: "s",
     authority: { term: 3, view: 4 },
   } as const;
-  return runner({ ...request, operation: operationOf(given), active: true });
+  return { ...runner({ ...request, operation: operationOf(given), active: true }), retried };
 }
 
 async function rcOf(run: AgentRun): Promise<number> {
   return (await run.ended).outcome.rc;
 }
 
-const soon = (run: AgentRun): Promise<unknown> => Promise.race([run.ended, sleep(600, "it waits")]);
+const soon = (run: WatchedRun): Promise<unknown> =>
+  Promise.race([run.ended, run.retried.then(() => "it waits")]);
 
 const lsb = { agent: { class: "lsb", provider: null, type: "t" } };
 test.each([
@@ -84,8 +99,11 @@ test.each([
 ])("$name waits for an agent that worked, and then has its full time", async ({ operation }) => {
   expect(await rcOf(begin({ ...MONITOR, ...operation, ...PROBE, resource: "r" }))).toBe(0);
   away();
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+  onTestFinished(() => void vi.useRealTimers());
   const run = begin({ ...operation, timeoutMs: 300 });
   expect(await soon(run)).toBe("it waits");
+  vi.advanceTimersByTime(600);
   back();
   expect(await run.ended).toMatchObject({ outcome: { status: "done", rc: 0 } });
   expect(await run.pid).toBeGreaterThan(0);
@@ -129,9 +147,9 @@ test("a former life of the executor knew it", async () => {
     return ["history/r/monitor/0", Buffer.from(JSON.stringify(known))];
   };
   away();
-  runner = makeRunner(knownAgents({ range: () => [result(5)] }));
+  absences = knownAgents({ range: () => [result(5)] });
   expect(await soon(begin(PROBE))).toMatchObject({ outcome: { rc: 5 } });
-  runner = makeRunner(knownAgents({ range: () => [result(7)] }));
+  absences = knownAgents({ range: () => [result(7)] });
   const run = begin(PROBE);
   expect(await soon(run)).toBe("it waits");
   run.kill();
@@ -155,7 +173,8 @@ test("a monitor that waits may be left when the executor stops; a stop may not",
   expect(begin(MONITOR).mayBeLeft?.()).toBe(false);
   away();
   const [monitor, stop] = [begin(MONITOR), begin({ task: "stop" })];
-  await sleep(100);
-  expect([monitor.mayBeLeft?.(), stop.mayBeLeft?.()]).toEqual([true, false]);
+  await stop.retried;
+  expect(stop.mayBeLeft?.()).toBe(false);
+  await expect.poll(() => monitor.mayBeLeft?.()).toBe(true);
   for (const run of [monitor, stop]) run.kill();
 });

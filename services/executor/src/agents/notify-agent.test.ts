@@ -137,7 +137,7 @@ test("an alarm that hangs holds up nothing", async () => {
   alarmDoes(`echo $$ >${dir}/pid; exec sleep 1000`);
   const { rc } = await run("start");
   expect(rc).toBe(0);
-  await vi.waitUntil(() => existsSync(`${dir}/pid`), { timeout: 10_000 });
+  await vi.waitUntil(() => existsSync(`${dir}/pid`), { timeout: 60_000 });
   expect([(await run("monitor")).rc, (await run("stop")).rc]).toEqual([0, 0]);
 });
 

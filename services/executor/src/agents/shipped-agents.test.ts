@@ -11,7 +11,6 @@ import {
 } from "node:fs";
 import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Operation, RunOutcome } from "@quorate/executor";
 import { parseMetaData } from "@quorate/ocf";
 import { runProcess } from "@quorate/runtime";
@@ -21,6 +20,9 @@ import { createOcfRunner } from "./ocf-agent.ts";
 
 const OCF = join(import.meta.dirname, "../../../../deploy/ocf");
 const STANDIN = join(OCF, "standin");
+
+/** Longer than a test may take: an action that ends at all did not wait for its timeout. */
+const HOUR_MS = 3_600_000;
 
 let dir: string;
 beforeAll(() => void (dir = mkdtempSync(join(tmpdir(), "quorate-agents-"))));
@@ -63,7 +65,7 @@ class Agent {
     {
       node = "node1",
       parameters = {},
-      timeoutMs = 10_000,
+      timeoutMs = HOUR_MS,
     }: { node?: string; parameters?: Record<string, string>; timeoutMs?: number } = {},
   ): Promise<RunOutcome> {
     const state = join(dir, node);
@@ -119,7 +121,7 @@ describe("PVFS2", () => {
       ip: "127.0.0.1",
       port: String(port),
       pidfile: join(home, "pid"),
-      check_timeout: "1",
+      check_timeout: "60",
       daemon: join(STANDIN, "pvfs2-standin-server"),
       checkutil: join(STANDIN, "pvfs2-standin-check"),
     });
@@ -152,23 +154,22 @@ describe("PVFS2", () => {
   test("a server that hangs is a failure within the check's time, by whatever it hangs, and can be stopped", async () => {
     await newServer();
     await agent.rc("start");
+    const impatient = { parameters: { check_timeout: "1" } };
     for (const signal of ["SIGUSR1", "SIGSTOP"] as const) {
       process.kill(pid(), signal);
-      const begun = performance.now();
-      expect(await agent.run("monitor")).toMatchObject({
+      expect(await agent.run("monitor", impatient)).toMatchObject({
         status: "done",
         rc: 1,
         exitReason: `server ${pid()} does not answer on 127.0.0.1:${port} within 1 s`,
       });
-      expect(performance.now() - begun).toBeLessThan(8_000); // without a limit of its own it would be 10 s, the time of the operation
       process.kill(pid(), signal === "SIGUSR1" ? "SIGUSR2" : "SIGCONT");
       expect(await agent.rc("monitor")).toBe(0);
     }
     writeFileSync(join(home, "space/one/hang"), "");
-    expect(await agent.rc("monitor")).toBe(1);
+    expect(await agent.rc("monitor", impatient)).toBe(1);
     process.kill(pid(), "SIGSTOP");
     const stopped = pid();
-    expect(await agent.rc("stop", { timeoutMs: 3_000 })).toBe(0);
+    expect(await agent.rc("stop")).toBe(0);
     expect(alive(stopped)).toBe(false);
   });
 
@@ -176,7 +177,7 @@ describe("PVFS2", () => {
     await newServer();
     await agent.rc("start");
     process.kill(pid(), "SIGKILL");
-    await sleep(50);
+    await expect.poll(() => alive(pid())).toBe(false);
     expect(await agent.rc("monitor")).toBe(7);
     writeFileSync(join(home, "pid"), String(process.pid));
     expect(await agent.rc("monitor")).toBe(7);
@@ -197,13 +198,11 @@ describe("PVFS2", () => {
 
   test("a launch that fails is a failed start, at once", async () => {
     await newServer();
-    const begun = performance.now();
     expect(await agent.run("start", { parameters: { daemon: "/bin/false" } })).toMatchObject({
       status: "done",
       rc: 1,
       exitReason: "the server could not be launched, or ended at once",
     });
-    expect(performance.now() - begun).toBeLessThan(8_000); // not the time of the operation
     expect(
       await agent.run("start", { parameters: { fsname: "another" }, timeoutMs: 1_600 }),
     ).toMatchObject({ rc: 1, exitReason: `the server does not answer on 127.0.0.1:${port}` });
@@ -223,11 +222,9 @@ describe("PVFS2", () => {
       exitReason: `${noLibrary} cannot be run: libpvfs2.so.2: cannot open`,
     };
     expect(await agent.run("start", { parameters: { daemon: noLibrary } })).toMatchObject(unusable);
-    const begun = performance.now();
     expect(await agent.run("start", { parameters: { checkutil: noLibrary } })).toMatchObject(
       unusable,
     );
-    expect(performance.now() - begun).toBeLessThan(8_000); // not the time of the operation
     expect(await agent.rc("monitor")).toBe(0);
     expect(await agent.run("monitor", { parameters: { checkutil: noLibrary } })).toMatchObject(
       unusable,

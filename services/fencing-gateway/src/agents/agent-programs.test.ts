@@ -25,7 +25,7 @@ function writeAgent(text: string): void {
   renameSync(join(dir, "new"), join(dir, "fence_test"));
 }
 
-function run(action: FenceAction, timeoutMs = 20_000): Promise<DeviceResult> {
+function run(action: FenceAction, timeoutMs = 100_000): Promise<DeviceResult> {
   const device = { id: "d", agent: "fence_test", parameters: {} };
   return agents.run({ device, action, actionName: action, target: null, plug: "1", timeoutMs });
 }
@@ -43,7 +43,7 @@ test.each([
   if (text === null) rmSync(join(dir, "fence_test"));
   else writeFileSync(join(dir, "fence_test"), text);
   const results = [run("monitor"), run("on")];
-  for (const result of results) expect(await soon(result)).toBe("it waits");
+  expect(await soon(Promise.race(results))).toBe("it waits");
   writeAgent("exit 0");
   for (const result of results) expect(await result).toMatchObject({ kind: "done" });
 });
@@ -51,7 +51,9 @@ test.each([
 test("one that never worked here fails at once, and one that stays away after half of the time", async () => {
   rmSync(join(dir, "fence_test"));
   const missing = { kind: "failed", detail: `no fence agent fence_test in ${dir}` };
-  expect(await soon(run("monitor"))).toEqual(missing);
+  expect(
+    await Promise.race([run("monitor", 600_000), sleep(20_000, "it waits", { ref: false })]),
+  ).toEqual(missing);
   writeAgent("exit 0");
   await run("monitor");
   rmSync(join(dir, "fence_test"));

@@ -6,15 +6,16 @@ import { existsSync } from "node:fs";
 import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { DeviceResult, FenceAction } from "@quorate/fencing-gateway";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { createExternalPlugins } from "./external-plugin.ts";
 
 const PLUGIN = `#!/bin/sh
 echo "$* hostname=$hostname pcmk=$pcmk_host_list" >> "$state/calls"
 case "$behave" in
   hang) sleep 60;;
-  lost) echo "cannot read $PWD/etc/pvfs2" >&2; sleep 60;;
+  lost) echo "cannot read $PWD/etc/pvfs2" >&2; touch "$state/said"; sleep 60;;
   place) pwd; exit 1;;
   fail) echo "login as $userid with $passwd failed" >&2; exit 1;;
 esac
@@ -44,7 +45,7 @@ interface Given {
 }
 
 function run(action: FenceAction, given: Given = {}): Promise<DeviceResult> {
-  const { agent = "external/test", timeoutMs = 5_000 } = given;
+  const { agent = "external/test", timeoutMs = 60_000 } = given;
   const own = { state: directory, hostname: "node2", userid: "admin", passwd: "topsecret" };
   const parameters = { ...own, pcmk_host_list: "node2", ...given.parameters };
   const isOfNode = !["list", "monitor"].includes(action);
@@ -63,6 +64,18 @@ test("a plug-in is called by its own words, with its parameters and without the 
   expect(calls).toEqual(words.map((word) => `${word} hostname=node2 pcmk=`));
 });
 
+test("what it said before it was ended is kept", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const result = run("list", { parameters: { behave: "lost" }, timeoutMs: 2_000 });
+  while (!existsSync(join(directory, "said"))) await sleep(10);
+  vi.advanceTimersByTime(2_000);
+  expect(await result).toMatchObject({
+    kind: "unknown",
+    detail: "external/test killed after 2000 ms: cannot read //etc/pvfs2",
+  });
+});
+
 test.each<{ name: string; action: FenceAction; given: Given; want: object }>([
   {
     name: "exit 1, and no password",
@@ -75,15 +88,6 @@ test.each<{ name: string; action: FenceAction; given: Given; want: object }>([
     action: "off",
     given: { parameters: { behave: "hang" }, timeoutMs: 150 },
     want: { kind: "unknown", detail: "external/test killed after 150 ms" },
-  },
-  {
-    name: "what it said before it was ended is kept",
-    action: "list",
-    given: { parameters: { behave: "lost" }, timeoutMs: 2_000 },
-    want: {
-      kind: "unknown",
-      detail: "external/test killed after 2000 ms: cannot read //etc/pvfs2",
-    },
   },
   {
     name: "it runs in /, as resource agents do",
@@ -155,7 +159,7 @@ test.runIf(existsSync(join(GLUE, "external", "ssh")))(
     const glue = createExternalPlugins({ directories: [GLUE] });
     const device = { id: "d", agent: "external/ssh", parameters: { hostlist: "node1 node2" } };
     const list = { device, action: "list", actionName: "list", target: null, plug: null } as const;
-    expect(await glue.run({ ...list, timeoutMs: 10_000 })).toMatchObject({
+    expect(await glue.run({ ...list, timeoutMs: 60_000 })).toMatchObject({
       targets: ["node1", "node2"],
     });
   },

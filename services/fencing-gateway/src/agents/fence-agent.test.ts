@@ -69,7 +69,7 @@ function run(
     actionName: given.actionName ?? action,
     target: "node2",
     plug: given.plug ?? "2",
-    timeoutMs: given.timeoutMs ?? 5_000,
+    timeoutMs: given.timeoutMs ?? 60_000,
   });
 }
 
@@ -211,7 +211,7 @@ esac
     run(action, { agent: "fence_xvm", plug });
   const question = { action: "list", actionName: "list", target: null, plug: null } as const;
   const device = { id: "d", agent: "fence_xvm", parameters: {} };
-  expect(await adapter.run({ device, ...question, timeoutMs: 5_000 })).toMatchObject({
+  expect(await adapter.run({ device, ...question, timeoutMs: 60_000 })).toMatchObject({
     targets: ["node1", "node2"],
     plugs: { [uuid]: "node2" },
   });

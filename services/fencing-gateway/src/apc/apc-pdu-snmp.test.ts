@@ -54,6 +54,7 @@ function run(
     ip: pdu.address,
     udpport: String(pdu.port),
     community: "private",
+    snmp_timeout: "10s",
     ...given.parameters,
   };
   return adapter.run({
@@ -193,7 +194,7 @@ test.each([
     name: "unknown SNMPv3 user",
     fault: "none",
     action: "off",
-    parameters: { ...V3, username: "nobody", ...IMPATIENT },
+    parameters: { ...V3, username: "nobody" },
     want: { kind: "unverified" },
   },
   {
@@ -260,13 +261,11 @@ test("a slow device is asked again by packet and switched once", async () => {
 
 test("the time of the run bounds everything", async () => {
   pdu.setFault(2, "hang");
-  const startedMs = performance.now();
-  const patient = { snmp_timeout: "4s", snmp_retries: "0" };
+  const patient = { snmp_timeout: "3600s", snmp_retries: "0" }; // longer than the test may take
   expect(await run("off", { timeoutMs: 120, parameters: patient })).toMatchObject({
     kind: "unknown",
     detail: "no answer within 120 ms",
   });
-  expect(performance.now() - startedMs).toBeLessThan(3_500); // and not 4 s
 });
 
 test("closing gives up what is under way", async () => {

@@ -2,7 +2,7 @@
 import { EventEmitter, once } from "node:events";
 import { createRequire } from "node:module";
 import type { AddressInfo, Server } from "node:net";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { openTerminal } from "./ssh-terminal.ts";
 
 /** What is used here of the other side of ssh2, which ships no types. */
@@ -22,12 +22,14 @@ test("whoever gets no shell leaves in time, as a PDU takes one visitor at a time
   const server = new ssh2.Server({ hostKeys }, (client) => {
     client.on("error", () => {});
     client.on("authentication", (login: { accept(): void }) => login.accept());
-    client.on("session", () => {});
+    client.on("session", () => vi.advanceTimersByTime(1_000)); // and never opens it
     client.on("close", () => visits.emit("over"));
   });
   server.listen(0, "127.0.0.1");
   await once(server, "listening");
   const { port } = server.address() as AddressInfo;
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+  onTestFinished(() => void vi.useRealTimers());
   const over = once(visits, "over");
   const login = { user: "apc", password: "x", keyFile: null, hostKey: null };
   const opened = openTerminal({ host: "127.0.0.1", port, ...login }, 1_000);

@@ -85,7 +85,7 @@ function made(given: Partial<NatsSinkConfig> = {}): EventSink {
     stream: false,
     ...given,
   };
-  sink = createNatsSink({ config, cluster: "web", timeoutMs: 5_000 });
+  sink = createNatsSink({ config, cluster: "web", timeoutMs: 60_000 });
   return sink;
 }
 
@@ -139,5 +139,5 @@ test("a server that comes back gets what comes next", async () => {
 
 async function ask(subject: string, question: object): Promise<unknown> {
   const payload = new TextEncoder().encode(JSON.stringify(question));
-  return JSON.parse(new TextDecoder().decode(await reader.request(subject, payload, 5_000)));
+  return JSON.parse(new TextDecoder().decode(await reader.request(subject, payload, 60_000)));
 }

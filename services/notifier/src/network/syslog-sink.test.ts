@@ -54,8 +54,8 @@ beforeAll(async () => {
     .filter((folder) => existsSync(folder));
   const args = ["-n", "-f", join(dir, "conf"), "-i", join(dir, "pid"), "-M", modules[0] ?? ""];
   daemon = spawn(rsyslogd, args, { stdio: "inherit" });
-  await vi.waitFor(() => expect(existsSync(join(dir, "log"))).toBe(true), 20_000);
-}, 120_000);
+  await vi.waitFor(() => expect(existsSync(join(dir, "log"))).toBe(true), 60_000);
+});
 afterAll(async () => {
   runs.close();
   if (daemon !== null) {
@@ -66,7 +66,7 @@ afterAll(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-function deliver(address: string, event = EVENT, timeoutMs = 10_000): Promise<DeliveryOutcome> {
+function deliver(address: string, event = EVENT, timeoutMs = 60_000): Promise<DeliveryOutcome> {
   const config = { name: "s", kind: "syslog", match: ["*"], address, facility: "local3" } as const;
   const programs = { node: "a", runs, environment: () => ({ PATH: "/usr/bin:/bin" }) };
   return createSyslogSink({ config, cluster: "web", timeoutMs, programs }).deliver({
@@ -82,7 +82,7 @@ test.skipIf(rsyslogd === null).each(["udp", "tcp"])("rsyslog reads all by %s", a
   const address = `${way}://127.0.0.1:${port}`;
   expect(await deliver(address, { ...EVENT, message })).toEqual({ kind: "delivered" });
   const text = `${way}: node2 is lost: silent on l'été`;
-  await vi.waitFor(() => expect(received().at(-1)).toContain(text), 10_000);
+  await vi.waitFor(() => expect(received().at(-1)).toContain(text), 60_000);
   const about = `[quorate@32473 id="812.1" cluster="web" node="node2"]`;
   const [, time = "", ...rest] = received().at(-1)!.split("|");
   expect(received().at(-1)).toMatch(/^local3\.err/);
@@ -93,7 +93,7 @@ test.skipIf(rsyslogd === null).each(["udp", "tcp"])("rsyslog reads all by %s", a
 test.skipIf(rsyslogd === null)("the daemon of this machine gets it by its socket", async () => {
   expect(await deliver(join(dir, "log"))).toEqual({ kind: "delivered" });
   const text = "node.lost: node2 is lost: silent on l'été";
-  await vi.waitFor(() => expect(received().at(-1)).toContain(text), 10_000);
+  await vi.waitFor(() => expect(received().at(-1)).toContain(text), 60_000);
   expect(received().at(-1)).toMatch(/^local3\.err.*\|quorate\|/);
 });
 

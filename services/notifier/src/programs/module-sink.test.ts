@@ -1,13 +1,15 @@
 /** Modules of users in their threads; the first is the one in docs/notify.md. */
+import { existsSync } from "node:fs";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { type Server, createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterEvent } from "@quorate/core";
 import type { EventSink } from "@quorate/notifier";
 import type { Logger, ModuleSinkConfig } from "@quorate/runtime";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { createModuleSink } from "./module-sink.ts";
 
 const EVENT: ClusterEvent = {
@@ -40,7 +42,7 @@ async function made(text: string, more: Partial<ModuleSinkConfig> = {}): Promise
   await writeFile(file, text);
   const log = { info: (_: object, line: string) => void printed.push(line) } as unknown as Logger;
   const given = { name: "own", kind: "module", match: ["*"], file, settings: {}, ...more } as const;
-  sink = createModuleSink({ config: given, cluster: "web", timeoutMs: 20_000, log });
+  sink = createModuleSink({ config: given, cluster: "web", timeoutMs: 100_000, log });
   return sink;
 }
 
@@ -99,8 +101,20 @@ export default async ({ settings }) => {
   ${fault}
 };`;
 
+test("an endless loop ends only its thread, and the next try has a new one", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const settings = { mark: join(directory, "mark") };
+  const own = await made(FIRST_FAILS("for (;;);"), { settings, timeoutMs: 1_500 });
+  const first = tell(own);
+  while (!existsSync(settings.mark)) await sleep(10);
+  vi.advanceTimersByTime(1_500);
+  const reason = expect.stringMatching(/was not done within 1500 ms/);
+  expect(await first).toEqual({ kind: "failed", reason });
+  expect(await tell(own)).toEqual({ kind: "delivered" });
+});
+
 test.each([
-  { name: "an endless loop", fault: "for (;;);", says: /was not done within 1500 ms/ },
   {
     name: "a fault outside of the call",
     fault: 'setImmediate(() => { throw new Error("oh") }); await new Promise(() => {});',
@@ -109,12 +123,12 @@ test.each([
   { name: "an end of the process", fault: "process.exit(3);", says: /ended itself with code 3/ },
   {
     name: "a lack of memory",
-    fault: "const all = []; for (;;) all.push(new Array(1e5).fill({}));",
-    says: /memory|within/,
+    fault: "const all = []; for (;;) all.push(new Array(1e5).fill(0.5));",
+    says: /memory/,
   },
 ])("$name ends only its thread, and the next try has a new one", async ({ fault, says }) => {
   const settings = { mark: join(directory, "mark") };
-  const own = await made(FIRST_FAILS(fault), { settings, timeoutMs: 1_500 });
+  const own = await made(FIRST_FAILS(fault), { settings });
   expect(await tell(own)).toMatchObject({ kind: "failed", reason: expect.stringMatching(says) });
   expect(await tell(own)).toEqual({ kind: "delivered" });
 });

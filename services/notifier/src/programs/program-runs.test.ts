@@ -1,8 +1,9 @@
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { createLogger, processStartTime } from "@quorate/runtime";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { type ProgramCall, ProgramRuns } from "./program-runs.ts";
 import { findSystemUser } from "./system-user.ts";
 
@@ -32,7 +33,7 @@ const call = (command: string, more: Partial<ProgramCall> = {}): ProgramCall => 
   command,
   args: [],
   env: { PATH: "/usr/bin:/bin", OUT: join(dir, "out") },
-  timeoutMs: 10_000,
+  timeoutMs: 100_000,
   user: null,
   secrets: [],
   ...more,
@@ -81,8 +82,13 @@ test("what is not there is told as such", async () => {
 });
 
 test("the end of its time is the end of all that it started", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+  onTestFinished(() => void vi.useRealTimers());
   const one = call(program(`sleep 60 & echo $! > "$OUT"; wait`), { timeoutMs: 1_500 });
-  expect(await runs.run(one)).toEqual({ kind: "failed", reason: "it had not ended after 1500 ms" });
+  const outcome = runs.run(one);
+  while (!existsSync(join(dir, "out")) || out() === "") await sleep(10);
+  vi.advanceTimersByTime(1_500);
+  expect(await outcome).toEqual({ kind: "failed", reason: "it had not ended after 1500 ms" });
   expect(processStartTime(Number(out()))).toBeNull();
 });
 
@@ -90,7 +96,7 @@ test("sixteen run at once, and the others wait for their turn", async () => {
   const text = `echo + >> "$OUT"; while [ ! -e "$OUT.go" ]; do sleep 0.05; done; echo - >> "$OUT"`;
   const one = call(program(text));
   const all = Array.from({ length: 20 }, () => runs.run(one));
-  await vi.waitFor(() => expect(out()).toBe("+\n".repeat(16)), 10_000);
+  await vi.waitFor(() => expect(out()).toBe("+\n".repeat(16)), 60_000);
   writeFileSync(join(dir, "out.go"), "");
   await Promise.all(all);
   const most = out()

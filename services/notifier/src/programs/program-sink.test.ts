@@ -44,7 +44,7 @@ async function told(
   const sink = createProgramSink({
     config: { ...config, command: [program, out] },
     cluster: "web",
-    timeoutMs: 10_000,
+    timeoutMs: 60_000,
     programs: { node: "a", runs, environment },
   });
   const outcome = await sink.deliver({ event, id: "812.1-x" });

@@ -126,7 +126,7 @@ const alert = (...recipients: readonly string[]): string => {
 };
 const told = (name: string): string =>
   existsSync(join(dir, name)) ? readFileSync(join(dir, name), "utf8").trim() : "";
-const until = (check: () => void): Promise<void> => vi.waitFor(check, { timeout: 15_000 });
+const until = (check: () => void): Promise<void> => vi.waitFor(check, { timeout: 60_000 });
 
 test("recipients come and go, and each has what happened in its time, once", async () => {
   outbox.alerts = alert("ada");

@@ -77,7 +77,7 @@ function emails(given: GivenEmail = {}): EventSink[] {
   } as const;
   return emailRecipients(
     config,
-    { cluster: "test", timeoutMs: given.timeoutMs ?? 2_000 },
+    { cluster: "test", timeoutMs: given.timeoutMs ?? 60_000 },
     given.limits,
   ).map(({ sink }) => sink);
 }
@@ -93,7 +93,7 @@ function webhook(
   return createWebhookSink({
     config: { name: "hook", kind: "webhook", match: ["*"], url: given.url ?? hook.url, secretFile },
     cluster: "test",
-    timeoutMs: given.timeoutMs ?? 2_000,
+    timeoutMs: given.timeoutMs ?? 60_000,
     wallMs: () => 1_700_000_000_999,
   });
 }
@@ -219,7 +219,7 @@ test.each([
   {
     name: "a server that hangs",
     fault: { kind: "hang" },
-    limits: { answerMs: 150, acceptMs: 9_000 },
+    limits: { answerMs: 150, acceptMs: 60_000 },
     want: { kind: "failed", reason: "no answer within 0.15 s" },
   },
 ] as const)("mail: $name", async ({ fault, want, ...given }) => {
@@ -238,8 +238,8 @@ test.each([
 });
 
 test("mail: a server that keeps the whole mail to itself is not waited for any longer than allowed", async () => {
-  mail.setFault({ kind: "slow", afterMs: 60_000 });
-  const outcome = await tell(email({ limits: { answerMs: 9_000, acceptMs: 200 } }));
+  mail.setFault({ kind: "slow", afterMs: 600_000 });
+  const outcome = await tell(email({ limits: { answerMs: 60_000, acceptMs: 200 } }));
   expect(outcome).toEqual({ kind: "failed", reason: "no answer within 0.2 s" });
 });
 

@@ -68,7 +68,7 @@ interface Told {
 test.skipIf(program === null)("a lost node is one alert, which ends when it is back", async () => {
   const url = await startManager(program ?? "");
   const config = { name: "alerts", kind: "webhook", match: ["*"], url, secretFile: null } as const;
-  const context = { cluster: "web", timeoutMs: 9_000, wallMs: () => Date.now(), env: {} };
+  const context = { cluster: "web", timeoutMs: 60_000, wallMs: () => Date.now(), env: {} };
   const sink = createWebhookSink({ config: { ...config, form: "alertmanager" }, ...context });
   const told = (): readonly string[] =>
     receiver.events().flatMap(({ event }) =>

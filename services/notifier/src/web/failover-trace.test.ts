@@ -59,7 +59,7 @@ async function deliver(events: readonly ClusterEvent[]) {
   const sink = createWebhookSink({
     config: { ...given, url: collector.url } as unknown as WebhookSinkConfig,
     cluster: "c",
-    timeoutMs: 5_000,
+    timeoutMs: 60_000,
     wallMs: () => ENDED_MS,
     env: {},
   });

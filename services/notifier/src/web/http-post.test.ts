@@ -29,7 +29,7 @@ afterEach(async () => {
 
 function post(): Promise<unknown> {
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
-  return poster.post({ url, headers: {}, body: "{}", signal: AbortSignal.timeout(10_000) });
+  return poster.post({ url, headers: {}, body: "{}", signal: AbortSignal.timeout(60_000) });
 }
 
 test("a kept connection that is closed when it is used again costs nothing", async () => {

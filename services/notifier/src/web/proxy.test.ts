@@ -56,7 +56,7 @@ test.each([
   const sink = createWebhookSink({
     config: own === undefined ? config : { ...config, proxy: own ? address : "none" },
     cluster: "web",
-    timeoutMs: 5_000,
+    timeoutMs: 60_000,
     wallMs: () => 0,
     env: env(address),
   });

@@ -58,7 +58,7 @@ async function deliver({ event = FAILOVER, isRefused, ...more }: Given): Promise
   const sink = createWebhookSink({
     config: { ...given, ...more } as WebhookSinkConfig,
     cluster: "web",
-    timeoutMs: 5_000,
+    timeoutMs: 60_000,
     wallMs: () => AT_MS,
     env: {},
     ...(isRefused && { isRefused }),

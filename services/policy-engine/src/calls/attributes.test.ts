@@ -227,9 +227,7 @@ test("an agent is not kept waiting without a majority; the last value is told wh
   expect([await call("crm_master -v 1"), await call("crm_master -v 2")]).toEqual(["", ""]);
   expect(await call("crm_master -G -q"), "it holds here").toBe("2");
   isAlone = false;
-  await expect
-    .poll(() => asked, { timeout: 5_000 })
-    .toMatchObject([{ name: "master-pgsql", value: "2" }]);
+  await expect.poll(() => asked).toMatchObject([{ name: "master-pgsql", value: "2" }]);
 });
 
 test("a score of before a reboot does not reach the node that came back", async () => {
@@ -237,7 +235,7 @@ test("a score of before a reboot does not reach the node that came back", async 
   for (const node of ["node2", "node1"]) await call(`crm_master -N ${node} -v 1000`);
   reboot();
   isAlone = false;
-  await expect.poll(() => asked, { timeout: 5_000 }).toMatchObject([{ node: "node1" }]);
+  await expect.poll(() => asked).toMatchObject([{ node: "node1" }]);
   expect(await call("crm_master -N node2 -G -q -d none")).toBe("none");
 });
 

@@ -23,7 +23,7 @@ beforeAll(async () => {
   ({ client } = node);
   const text = recipientsText(ROUTES.map((route) => ({ kind: "webhook", route })));
   await client.putDocument({ name: RECIPIENTS_DOCUMENT, expected: 0, text, by });
-}, 120_000);
+});
 afterAll(() => node.stop());
 
 async function events(): Promise<readonly ClusterEvent[]> {

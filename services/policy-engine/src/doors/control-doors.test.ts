@@ -34,7 +34,7 @@ const kept = <C extends { close(): void }>(client: C): C => (clients.push(client
 beforeAll(async () => {
   node = await startLoneNode({ cluster: "c", cib: CIB });
   root = node.client;
-}, 90_000);
+});
 afterAll(async () => {
   for (const client of clients) client.close();
   await node.stop();
@@ -45,10 +45,10 @@ const control = (): string => `unix:${join(node.folder, "control.sock")}`;
 /** What the client of that user does, with a folder that is given to him. */
 async function connectAs(uid: number): Promise<QuorateClient> {
   const login = kept(createRpcClient(LoginServiceClient, control()));
-  const { folder: asked, proof } = await unaryCall(login, "askOwner", {}, 5_000);
+  const { folder: asked, proof } = await unaryCall(login, "askOwner", {}, 60_000);
   mkdirSync(asked, { mode: 0o700 });
   chownSync(asked, uid, uid);
-  await unaryCall(login, "proveOwner", { proof }, 5_000);
+  await unaryCall(login, "proveOwner", { proof }, 60_000);
   return kept(
     connectClient({
       address: control(),
@@ -235,5 +235,5 @@ test("a renewed certificate is taken without a restart", async () => {
   const ring = await readKeyRing(paths);
   const addresses = ["192.0.2.7"];
   await writeTlsFiles({ paths, ring, cluster: "c", node: "n1", addresses, now: new Date() });
-  await expect.poll(shownAddresses, { timeout: 20_000 }).toContain("192.0.2.7");
+  await expect.poll(shownAddresses).toContain("192.0.2.7");
 });

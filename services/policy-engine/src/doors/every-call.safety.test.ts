@@ -55,7 +55,7 @@ beforeAll(async () => {
   await put(await put(0, users), users.slice(0, -1));
   callers.set("another cluster's node", nodeCertificate(other));
   callers.set("node", nodeCertificate(node));
-}, 180_000);
+});
 afterAll(async () => {
   await Promise.all([node.stop(), other.stop()]);
 });

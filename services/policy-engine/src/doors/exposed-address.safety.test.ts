@@ -40,7 +40,7 @@ afterEach(async () => {
 
 test("without tls it is not opened; the service runs on, and its status says so", async () => {
   const client = createRpcClient(PolicyServiceClient, `unix:${join(folder, "policy-engine.sock")}`);
-  const { status } = await unaryCall(client, "status", {}, 10_000);
+  const { status } = await unaryCall(client, "status", {}, 60_000);
   client.close();
   expect(status?.warnings.join("\n")).toContain(`NOT OPEN on [::ffff:127.0.0.1]:${port}`);
   const outcome = await new Promise((resolve) => {

@@ -36,6 +36,8 @@ import { createStandIn } from "./stand-in.ts";
 
 const KEY = "0123456789abcdef0123456789abcdef";
 const NAMES = ["n1", "n2", "n3"];
+/** Far above the default, so that a process that waits for a CPU is not suspected. */
+const DEAD_MS = 3_000;
 const WITHIN_MS = 60_000;
 const MAIN = join(import.meta.dirname, "../../../membership/src/main.ts");
 
@@ -73,7 +75,7 @@ class Node {
         keyFile: `${dir}/key`,
       },
       nats: { servers: [`nats://127.0.0.1:${ports.nats}`] },
-      membership: { links: [{ name: "udp:lan", port: ports.udp, addresses }] },
+      membership: { deadTimeMs: DEAD_MS, links: [{ name: "udp:lan", port: ports.udp, addresses }] },
     };
     writeFileSync(this.configFile, JSON.stringify(config));
     const client = createRpcClient(MembershipServiceClient, `unix:${dir}/run/membership.sock`);
@@ -160,7 +162,6 @@ beforeAll(async () => {
     jetStream: false,
     binary,
     dir: join(root, "nats"),
-    readyMs: 20_000,
   });
   nodes = NAMES.map((name) => new Node(name, { udp, nats: port }));
   bus = await connectBus({ servers: [nats.url], name: "policy-engine.n1", log: silentLogger });
@@ -204,10 +205,10 @@ afterAll(async () => {
   rmSync(root, { recursive: true, force: true });
 });
 
-test("a membership process that hangs for 3 s costs its node nothing", async () => {
+test("a membership process that hangs past the dead time costs its node nothing", async () => {
   const marks = nodes.map(({ reports }) => reports.length);
   nodes[0]!.signal("SIGSTOP");
-  await sleep(3_000);
+  await sleep(DEAD_MS + 1_500);
   nodes[0]!.signal("SIGCONT");
   await until(() => nodes[0]!.reports.length > marks[0]! + 1 && nodes.every(isWhole), "n1 back");
   expect(complaints(marks)).toEqual([]);
@@ -217,7 +218,7 @@ test("nor does a planned restart, and the new process accuses nobody before it c
   const marks = nodes.map(({ reports }) => reports.length);
   const before = nodes[0]!.last!.session;
   await nodes[0]!.end("SIGTERM");
-  await sleep(2_500);
+  await sleep(DEAD_MS + 1_500);
   expect(complaints(marks)).toEqual([]);
   nodes[0]!.launch(); // on a busy machine it may take longer than the others wait
   const isNew = ({ last }: Node): boolean =>

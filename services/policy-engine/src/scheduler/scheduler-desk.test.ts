@@ -1,7 +1,7 @@
 import type { EngineInput } from "@quorate/policy-engine";
 import { emptyCib } from "@quorate/cib";
 import { silentLogger } from "@quorate/runtime";
-import { afterEach, expect, test } from "vitest";
+import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import type { DecisionRecord } from "../store/decision-record.ts";
 import { type SchedulerDesk, createSchedulerDesk } from "./scheduler-desk.ts";
 
@@ -27,7 +27,7 @@ parentPort.on("message", ({ kind, token }) => {
 async function answers(
   url: URL | null,
   tokens: readonly number[],
-  timeoutMs = 30_000,
+  timeoutMs = 100_000,
 ): Promise<readonly string[]> {
   const told: string[] = [];
   await new Promise<void>((resolve) => {
@@ -73,10 +73,11 @@ test.each([
 });
 
 test("a thread that hangs is given up", async () => {
-  expect(await answers(url(MISBEHAVING), [2, 8], 3_000)).toEqual([
-    "2: it took more than 3000 ms",
-    "8: 8 actions",
-  ]);
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const told = answers(url(MISBEHAVING), [2, 8], 3_000);
+  vi.advanceTimersByTime(3_000);
+  expect(await told).toEqual(["2: it took more than 3000 ms", "8: 8 actions"]);
 });
 
 test("the real one decides", async () => {
@@ -94,7 +95,7 @@ test("a decision of the DC leaves a record behind it, one that a node makes alon
     desk = createSchedulerDesk({
       log: silentLogger,
       post: (input) => void told.push(input.kind),
-      timeoutMs: 30_000,
+      timeoutMs: 100_000,
       keep,
     });
     desk.ask(-1, emptyCib(), 0);
@@ -118,7 +119,7 @@ parentPort.on("message", ({ kind, token }) => {
 test("rehearsals end: a thread that had enough of them is left alone", async () => {
   const counted = new Promise((resolve) => {
     const post = (input: EngineInput): void => resolve("why" in input ? input.why : input);
-    desk = createSchedulerDesk({ log: silentLogger, post, timeoutMs: 30_000, url: url(COUNTING) });
+    desk = createSchedulerDesk({ log: silentLogger, post, timeoutMs: 100_000, url: url(COUNTING) });
   });
   for (let run = 0; run < 500; run++) desk?.rehearse(emptyCib(), 0);
   desk?.ask(1, emptyCib(), 0);

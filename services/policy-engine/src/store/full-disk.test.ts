@@ -70,7 +70,7 @@ beforeAll(async () => {
     stdio: ["ignore", "pipe", "inherit"],
   });
   node.stdout!.on("data", (chunk: Buffer) => void (log += chunk.toString()));
-}, 60_000);
+});
 
 afterAll(async () => {
   if (!canMount) return;
@@ -115,7 +115,7 @@ test.runIf(canMount)(
       const file = `/proc/${node.pid}/root${dir}/data/other`;
       const fill = (): unknown => spawnSync("dd", ["if=/dev/zero", `of=${file}`, "bs=64k"]);
       fill();
-      const { status } = await unaryCall(policy, "status", {}, 5_000);
+      const { status } = await unaryCall(policy, "status", {});
       expect(status?.warnings[0]).toMatch(/^THE DISK IS FULL: .* 0 MiB left/);
       expect([await change(), await note(20)], "no new change, but entries go on").toEqual([
         "QUORATE_STORE_FAILED",

@@ -163,7 +163,7 @@ test("two nodes begin with the largest configuration and a large status", async 
     const section = cibSectionToProto("resources");
     for (const client of clients) {
       const resources = async (): Promise<number> => {
-        const asked = unaryCall(client, "query", { section, latest: true }, 5_000);
+        const asked = unaryCall(client, "query", { section, latest: true }, 60_000);
         const { xml } = await asked;
         return xml.split("<primitive").length;
       };

@@ -194,12 +194,12 @@ test("two of three nodes elect a leader and take a change; the next start finds 
       section: "resources",
       xml: '<primitive id="mail"/>',
     });
-    await unaryCall(cib, "apply", { operation, by: "root" }, 20_000);
-    const { records } = await unaryCall(policy, "fenceHistory", {}, 5_000);
+    await unaryCall(cib, "apply", { operation, by: "root" }, 60_000);
+    const { records } = await unaryCall(policy, "fenceHistory", {}, 60_000);
     expect(records.map(({ fenceId }) => fenceId)).toEqual(
       expected.fences.toReversed().map(({ fenceId }) => fenceId),
     );
-    const { decisions } = await unaryCall(policy, "listDecisions", { limit: 0 }, 5_000);
+    const { decisions } = await unaryCall(policy, "listDecisions", { limit: 0 }, 60_000);
     expect(decisions).toEqual([]); // node2 was not the DC
   } finally {
     for (const client of [cib, policy]) client.close();
