@@ -24,44 +24,22 @@ import {
   decisionRecordToProto,
   fenceRecordToProto,
   type CibServiceServer,
-  type ClusterStatus,
   type EventServiceServer,
   type FenceRecord,
   type KeptDecision,
   type PolicyServiceServer,
 } from "@quorate/wire";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { fakeClusterStatus } from "../../../integration-tests/peers/cluster-status.ts";
 import { connectClient, type QuorateClient } from "./index.ts";
 
-const clusterStatus: ClusterStatus = {
-  cluster: "c",
-  stack: "NATS",
-  node: "node1",
+const clusterStatus = fakeClusterStatus({
   atMs: 5,
-  dc: "node1",
-  haveQuorum: true,
   votes: { present: 2, expected: 3, needed: 2 },
-  featureLevel: 1,
-  cibVersion: { adminEpoch: 0, epoch: 4, numUpdates: 2 },
-  lastChange: null,
-  options: {
-    stonithEnabled: true,
-    maintenanceMode: false,
-    symmetricCluster: true,
-    noQuorumPolicy: "stop",
-  },
   view: { id: 9, members: ["node1"] },
-  nodes: [],
-  resources: [],
-  failedOperations: [],
-  failCounts: [],
-  fencingHistory: [],
-  pendingFencing: [],
-  warnings: [],
   notes: [],
-  pendingNodes: [],
   problems: [],
-};
+});
 const record: FenceRecord = {
   fenceId: "f1",
   target: "node2",

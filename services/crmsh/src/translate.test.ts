@@ -1,6 +1,6 @@
 /** Command lines as how-tos have them, and what they are here. */
-import { processEnvironment } from "@quorate/console";
 import { describe, expect, test } from "vitest";
+import { fakeCliEnvironment } from "../../../integration-tests/peers/cli-environment.ts";
 import { runCrmsh } from "./run-crmsh.ts";
 import { translate } from "./translate.ts";
 
@@ -14,11 +14,7 @@ function meaningOf(line: string): string {
 
 test("what is left undone after a failure is told", async () => {
   let told = "";
-  const environment = {
-    ...processEnvironment(),
-    agentDirectories: [],
-    writeError: (text: string) => void (told += text),
-  };
+  const environment = fakeCliEnvironment({ writeError: (text: string) => void (told += text) });
   const code = await runCrmsh(
     translate(["resource", "restart", "web"])!,
     environment,

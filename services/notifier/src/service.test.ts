@@ -37,6 +37,7 @@ import {
   clusterStatusToProto,
 } from "@quorate/wire";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
+import { fakeClusterStatus } from "../../../integration-tests/peers/cluster-status.ts";
 import { freePorts } from "../../../integration-tests/peers/free-ports.ts";
 import {
   type NatsServerHandle,
@@ -124,33 +125,13 @@ class OutboxPeer {
 }
 
 function statusWith(dc: string | null): ClusterStatus {
-  return {
+  return fakeClusterStatus({
     cluster: "test",
-    stack: "NATS",
-    node: "node1",
-    atMs: 0,
     dc,
     haveQuorum: dc !== null,
     votes: { present: 1, expected: 1, needed: 1 },
-    featureLevel: 1,
     cibVersion: { adminEpoch: 0, epoch: 1, numUpdates: 0 },
-    lastChange: null,
-    view: null,
-    nodes: [],
-    resources: [],
-    failedOperations: [],
-    failCounts: [],
-    fencingHistory: [],
-    options: {
-      stonithEnabled: true,
-      maintenanceMode: false,
-      symmetricCluster: true,
-      noQuorumPolicy: "stop",
-    },
-    pendingFencing: [],
-    warnings: [],
-    pendingNodes: [],
-  };
+  });
 }
 
 let directory: string;

@@ -10,6 +10,8 @@ import type { CliEnvironment } from "@quorate/console";
 import { QuorateError } from "@quorate/core";
 import type { ClusterStatus, FenceRecord } from "@quorate/wire";
 import { beforeEach, describe, expect, test } from "vitest";
+import { fakeCliEnvironment } from "../../../integration-tests/peers/cli-environment.ts";
+import { fakeClusterStatus } from "../../../integration-tests/peers/cluster-status.ts";
 import { runCrm } from "./run-crm.ts";
 
 const TROUBLE = readFileSync(join(import.meta.dirname, "../testdata/trouble.xml"), "utf8");
@@ -53,24 +55,15 @@ function status(): ClusterStatus {
     resourceCount: 0,
     attributes: {},
   });
-  return {
+  return fakeClusterStatus({
     cluster: "storage",
-    stack: "NATS",
     node: "n1",
     atMs: NOW,
     dc: "n1",
-    haveQuorum: true,
     votes: { present: 3, expected: 5, needed: 3 },
     featureLevel: 2,
     cibVersion: cib.version,
     lastChange: { atMs: NOW - 60_000, by: "root@n2" },
-    options: {
-      stonithEnabled: true,
-      maintenanceMode: false,
-      symmetricCluster: true,
-      noQuorumPolicy: "stop",
-    },
-    view: null,
     nodes: [
       node("n1", true),
       node("n2", true),
@@ -79,16 +72,12 @@ function status(): ClusterStatus {
       // It died a moment ago, and is no lost member yet
       { ...node("n5", true), links: [{ name: "nats", up: false, silentMs: 400 }] },
     ],
-    resources: [],
-    failedOperations: [],
     failCounts: [
       { node: "n1", resource: "disk", count: 1, migrationThreshold: 3, lastFailureMs: null },
     ],
     fencingHistory: [fenced],
-    pendingFencing: [],
     warnings: ["A disk is nearly full"],
-    pendingNodes: [],
-  };
+  });
 }
 
 function said<T>(call: string, value: T): T {
@@ -146,21 +135,16 @@ beforeEach(() => {
 });
 
 function run(args: readonly string[], more: Partial<CliEnvironment> = {}): Promise<number> {
-  const environment = {
-    env: {},
+  const environment = fakeCliEnvironment({
     cwd: "/",
     user: "root@n1",
-    isTerminal: false,
-    terminalRows: () => 24,
     write: (text: string) => void (out += text),
     writeError: (text: string) => void (errors += text),
-    readInput: async () => "",
     wallMs: () => NOW,
-    onInterrupt: () => () => {},
     askLine: async () => answer,
     connect: async () => client,
     ...more,
-  } as Partial<CliEnvironment> as CliEnvironment;
+  });
   return runCrm(args, environment, { version: "1.2.3" });
 }
 

@@ -7,8 +7,8 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { parseXml, serializeXml, withAttributes } from "@quorate/cib";
-import { type CliEnvironment, processEnvironment } from "@quorate/console";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { fakeCliEnvironment } from "../../../integration-tests/peers/cli-environment.ts";
 import { findDebianProgram } from "../../../integration-tests/peers/debian-programs.ts";
 import { spellingsOf } from "./parse-flags.ts";
 import { runCrm } from "./run-crm.ts";
@@ -68,15 +68,11 @@ function theirs(args: readonly string[]): Outcome {
 
 async function ours(args: readonly string[]): Promise<Outcome> {
   let out = "";
-  const environment: CliEnvironment = {
-    ...processEnvironment(),
-    agentDirectories: [],
+  const environment = fakeCliEnvironment({
     env: { CIB_file: file },
     cwd: folder,
-    isTerminal: false,
     write: (text) => void (out += text),
-    writeError: () => {},
-  };
+  });
   const exit = await runCrm(args, environment, { version: "1" });
   return { exit, out: comparable(out), cib: content() };
 }

@@ -3,7 +3,6 @@
  * CIB document.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { readFile, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { deflateSync } from "node:zlib";
@@ -18,11 +17,13 @@ import type {
   QuorateClient,
   RecoveryPlan,
 } from "@quorate/client";
-import { type CliEnvironment, replaceFile } from "@quorate/console";
+import type { CliEnvironment } from "@quorate/console";
 import { type ClusterEvent, QuorateError } from "@quorate/core";
 import { outlineOf, schedule } from "@quorate/scheduler";
 import type { ClusterStatus, FenceRecord, KeptDecision } from "@quorate/wire";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { fakeCliEnvironment } from "../../../integration-tests/peers/cli-environment.ts";
+import { fakeClusterStatus } from "../../../integration-tests/peers/cluster-status.ts";
 import { runCli } from "./run-cli.ts";
 
 const CIB = `<cib validate-with="pacemaker-3.9" crm_feature_set="3.16.1" admin_epoch="0" epoch="4" num_updates="2" have-quorum="1">
@@ -48,33 +49,7 @@ const CIB = `<cib validate-with="pacemaker-3.9" crm_feature_set="3.16.1" admin_e
   </status>
 </cib>`;
 
-let statusNow: ClusterStatus = {
-  cluster: "c",
-  stack: "NATS",
-  node: "node1",
-  atMs: 0,
-  dc: "node1",
-  haveQuorum: true,
-  votes: { present: 2, expected: 2, needed: 2 },
-  featureLevel: 1,
-  cibVersion: { adminEpoch: 0, epoch: 4, numUpdates: 2 },
-  lastChange: null,
-  options: {
-    stonithEnabled: true,
-    maintenanceMode: false,
-    symmetricCluster: true,
-    noQuorumPolicy: "stop",
-  },
-  view: null,
-  nodes: [],
-  resources: [],
-  failedOperations: [],
-  failCounts: [],
-  fencingHistory: [],
-  pendingFencing: [],
-  warnings: [],
-  pendingNodes: [],
-};
+let statusNow: ClusterStatus = fakeClusterStatus();
 const history: FenceRecord = {
   fenceId: "f",
   target: "node2",
@@ -252,27 +227,20 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 function run(args: readonly string[], more: Partial<CliEnvironment> = {}): Promise<number> {
-  const environment: CliEnvironment = {
+  const environment = fakeCliEnvironment({
     env: { INIT_CWD: folder },
-    agentDirectories: [],
     cwd: "/",
     user: "root@node1",
-    isTerminal: false,
-    terminalRows: () => 24,
     write: (text) => void (out += text),
     writeError: (text) => void (errors += text),
-    readFile: (path) => readFile(path, "utf8"),
-    writeFile: (path, text) => writeFile(path, text),
-    replaceFile,
     readInput: async () => CIB,
     wallMs: () => 0,
-    onInterrupt: () => () => {},
     async connect(address) {
       calls.push(`connect ${address}`);
       return client;
     },
     ...more,
-  };
+  });
   return runCli(args, environment, "1.2.3");
 }
 

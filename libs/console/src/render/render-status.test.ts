@@ -10,6 +10,7 @@ import type {
   ResourceStatus,
 } from "@quorate/wire";
 import { describe, expect, test } from "vitest";
+import { fakeClusterStatus } from "../../../../integration-tests/peers/cluster-status.ts";
 import { displayWidth, foldText } from "./layout.ts";
 import { renderStatus } from "./render-status.ts";
 
@@ -155,34 +156,17 @@ function failed(more: Partial<FailedOperationStatus> = {}): FailedOperationStatu
 }
 
 function status(more: Partial<ClusterStatus> = {}): ClusterStatus {
-  return {
+  return fakeClusterStatus({
     cluster: "pvfs2-ha",
-    stack: "NATS",
-    node: "node1",
     atMs: AT_MS,
-    dc: "node1",
-    haveQuorum: true,
     votes: { present: 5, expected: 5, needed: 3 },
-    featureLevel: 1,
     cibVersion: { adminEpoch: 0, epoch: 12, numUpdates: 57 },
     lastChange: { atMs: AT_MS - 3_600_000, by: "root@node1" },
-    options: {
-      stonithEnabled: true,
-      maintenanceMode: false,
-      symmetricCluster: true,
-      noQuorumPolicy: "stop",
-    },
     view: { id: 41, members: NODES },
     nodes: NODES.map((name) => node(name)),
     resources: [...servers(home), fencing(NODES)],
-    failedOperations: [],
-    failCounts: [],
-    fencingHistory: [],
-    pendingFencing: [],
-    warnings: [],
-    pendingNodes: [],
     ...more,
-  };
+  });
 }
 
 const nodesWith = (name: string, state: string, more: Partial<NodeStatus> = {}): NodeStatus[] =>

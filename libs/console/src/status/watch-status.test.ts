@@ -6,6 +6,7 @@ import type { EventStream, FollowOptions, QuorateClient } from "@quorate/client"
 import { QuorateError } from "@quorate/core";
 import type { ClusterStatus } from "@quorate/wire";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { fakeClusterStatus } from "../../../../integration-tests/peers/cluster-status.ts";
 import type { CliEnvironment } from "../environment/environment.ts";
 import { fitRows, watchStatus } from "./watch-status.ts";
 
@@ -24,33 +25,10 @@ beforeEach(() => {
 afterEach(() => void vi.useRealTimers());
 
 function status(epoch: number): ClusterStatus {
-  return {
-    cluster: "c",
-    stack: "NATS",
-    node: "node1",
-    atMs: 0,
-    dc: "node1",
-    haveQuorum: true,
+  return fakeClusterStatus({
     votes: { present: 1, expected: 1, needed: 1 },
-    featureLevel: 1,
     cibVersion: { adminEpoch: 0, epoch, numUpdates: 0 },
-    lastChange: null,
-    options: {
-      stonithEnabled: true,
-      maintenanceMode: false,
-      symmetricCluster: true,
-      noQuorumPolicy: "stop",
-    },
-    view: null,
-    nodes: [],
-    resources: [],
-    failedOperations: [],
-    failCounts: [],
-    fencingHistory: [],
-    pendingFencing: [],
-    warnings: [],
-    pendingNodes: [],
-  };
+  });
 }
 
 /** As much of a client as watching asks for; anything else would be an error of its own. */

@@ -1,40 +1,15 @@
 /** Calls as the executor hands them on: see deploy/ocf/tools/quorate-tool. */
 import { join } from "node:path";
 import { processEnvironment } from "@quorate/console";
-import type { ClusterStatus, NodeStatus } from "@quorate/wire";
+import type { NodeStatus } from "@quorate/wire";
 import { expect, test } from "vitest";
+import { fakeClusterStatus } from "../../../../integration-tests/peers/cluster-status.ts";
 import { cibFileClient } from "../cib-file/cib-file-client.ts";
 import { answerToolCall } from "./tool-calls.ts";
 
 const TROUBLE = join(import.meta.dirname, "../../testdata/trouble.xml");
 const addresses: string[] = [];
-const STATUS: ClusterStatus = {
-  cluster: "c",
-  stack: "NATS",
-  node: "node1",
-  atMs: 0,
-  dc: "node1",
-  haveQuorum: true,
-  votes: { present: 2, expected: 2, needed: 2 },
-  featureLevel: 1,
-  cibVersion: { adminEpoch: 0, epoch: 4, numUpdates: 2 },
-  lastChange: null,
-  options: {
-    stonithEnabled: true,
-    maintenanceMode: false,
-    symmetricCluster: true,
-    noQuorumPolicy: "stop",
-  },
-  view: null,
-  nodes: [],
-  resources: [],
-  failedOperations: [],
-  failCounts: [],
-  fencingHistory: [],
-  pendingFencing: [],
-  warnings: [],
-  pendingNodes: [],
-};
+const STATUS = fakeClusterStatus();
 const NODE: NodeStatus = {
   name: "node1",
   online: true,

@@ -1,8 +1,9 @@
 /** What Prometheus gets of a cluster, in its own text. */
 import { parseCib } from "@quorate/cib";
 import type { ClusterEvent } from "@quorate/core";
-import type { ClusterStatus, NodeStatus, ResourceStatus } from "@quorate/wire";
+import type { NodeStatus, ResourceStatus } from "@quorate/wire";
 import { expect, test } from "vitest";
+import { fakeClusterStatus } from "../../../../integration-tests/peers/cluster-status.ts";
 import { nearMissMetrics } from "./near-miss-metrics.ts";
 import { pacemakerMetrics } from "./pacemaker-metrics.ts";
 import { type QuorateSource, quorateMetrics } from "./quorate-metrics.ts";
@@ -49,24 +50,13 @@ function resource(id: string, change: Partial<ResourceStatus> = {}): ResourceSta
 }
 
 const silent = { name: "udp:san", up: false, silentMs: 9_000 };
-const STATUS: ClusterStatus = {
-  cluster: "c",
-  stack: "NATS",
+const STATUS = fakeClusterStatus({
   node: "n1",
-  atMs: 0,
   dc: "n1",
-  haveQuorum: true,
   votes: { present: 2, expected: 3, needed: 2 },
   featureLevel: 4,
   cibVersion: { adminEpoch: 0, epoch: 1, numUpdates: 0 },
   lastChange: { atMs: 1_766_000_000_500, by: null },
-  options: {
-    stonithEnabled: true,
-    maintenanceMode: false,
-    symmetricCluster: true,
-    noQuorumPolicy: "stop",
-  },
-  view: null,
   nodes: [
     node("n1", { attributes: { site: 'a "b"', "db-password": SECRET, "#private:x": SECRET } }),
     node("n2", { links: [silent, { name: "nats", up: true, silentMs: 9 }] }),
@@ -75,15 +65,10 @@ const STATUS: ClusterStatus = {
   resources: [
     resource("web", { kind: "group", children: [resource("ip"), resource("fs", { nodes: [] })] }),
   ],
-  failedOperations: [],
   failCounts: [
     { node: "n2", resource: "ip", count: 1_000_000, migrationThreshold: 3, lastFailureMs: null },
   ],
-  fencingHistory: [],
-  pendingFencing: [],
-  warnings: [],
-  pendingNodes: [],
-};
+});
 
 function cibWith(constraints: string) {
   const parsed = parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>

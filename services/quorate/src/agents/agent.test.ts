@@ -2,8 +2,8 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { processEnvironment } from "@quorate/console";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { runCli } from "../run-cli.ts";
 
 const SHELF = `<resource-agent name="Shelf"><shortdesc>Holds
@@ -44,14 +44,11 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 async function agent(...args: readonly string[]) {
   let [out, errors] = ["", ""];
-  const environment = {
-    ...processEnvironment(),
+  const environment = fakeCliEnvironment({
     agentDirectories: [folder],
-    env: {},
-    isTerminal: false,
     write: (text: string) => void (out += text),
     writeError: (text: string) => void (errors += text),
-  };
+  });
   const exit = await runCli(["agent", ...args], environment, "1.2.3");
   return { exit, out, errors };
 }

@@ -2,8 +2,8 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { processEnvironment } from "@quorate/console";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { runCli } from "../run-cli.ts";
 
 const CIB = `<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="4" num_updates="0">
@@ -47,15 +47,12 @@ async function quorate(
   env: Readonly<Record<string, string>> = {},
 ): Promise<number> {
   errors = "";
-  const environment = {
-    ...processEnvironment(),
+  const environment = fakeCliEnvironment({
     agentDirectories: [join(folder, "agents")],
     env: { CIB_file: cibFile(), ...env },
     cwd: folder,
-    isTerminal: false,
-    write: () => {},
     writeError: (text: string) => void (errors += text),
-  };
+  });
   return runCli(args, environment, "1.2.3");
 }
 

@@ -2,9 +2,9 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { processEnvironment } from "@quorate/console";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { QuorateClient } from "@quorate/client";
+import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { runCli } from "../run-cli.ts";
 
 let folder = "";
@@ -46,16 +46,12 @@ async function quorate(args: readonly string[], running = ""): Promise<string> {
     cibApply: async () => ({ version: { adminEpoch: 0, epoch: 5, numUpdates: 0 } }),
     close: () => {},
   } as unknown as QuorateClient;
-  const environment = {
-    ...processEnvironment(),
+  const environment = fakeCliEnvironment({
     agentDirectories: [join(folder, "agents")],
-    env: {},
     cwd: folder,
-    isTerminal: false,
-    write: () => {},
     writeError: (text: string) => void (errors += text),
     connect: async () => client,
-  };
+  });
   expect(await runCli(args, environment, "1.2.3"), errors).toBe(0);
   return errors;
 }

@@ -22,10 +22,10 @@ import {
   serializeCib,
 } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
-import { processEnvironment } from "@quorate/console";
 import { QuorateError } from "@quorate/core";
 import type { ClusterStatus } from "@quorate/wire";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { runCli } from "../run-cli.ts";
 
 const CIB = `<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="4" num_updates="2" have-quorum="1" dc-uuid="node1">
@@ -90,16 +90,12 @@ const client: Partial<QuorateClient> = {
 
 async function run(...args: string[]): Promise<number> {
   [out, errors] = ["", ""];
-  const environment = {
-    ...processEnvironment(),
-    agentDirectories: [],
-    env: {},
+  const environment = fakeCliEnvironment({
     cwd: folder,
-    isTerminal: false,
     write: (text: string) => void (out += text),
     writeError: (text: string) => void (errors += text),
     connect: async () => client as QuorateClient,
-  };
+  });
   return runCli(args, environment, "1.2.3");
 }
 

@@ -1,8 +1,8 @@
 /** `quorate recover`, from its arguments to what is asked of the policy-engine. */
 import type { QuorateClient, RecoveryPlan } from "@quorate/client";
-import { processEnvironment } from "@quorate/console";
 import type { ClusterStatus } from "@quorate/wire";
 import { beforeEach, expect, test } from "vitest";
+import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { runCli } from "../run-cli.ts";
 
 const PLAN: RecoveryPlan = {
@@ -34,17 +34,13 @@ const client: Partial<QuorateClient> = {
 };
 
 async function run(...args: string[]): Promise<number> {
-  const environment = {
-    ...processEnvironment(),
-    agentDirectories: [],
-    env: {},
+  const environment = fakeCliEnvironment({
     user: "root@node3",
-    isTerminal: false,
     write: (text: string) => void (out += text),
     writeError: (text: string) => void (errors += text),
     askLine: async () => typed,
     connect: async () => client as QuorateClient,
-  };
+  });
   return runCli(args, environment, "1.2.3");
 }
 

@@ -6,8 +6,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { processEnvironment } from "@quorate/console";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { runCli } from "../run-cli.ts";
 
 const ENTITIES = Array.from(
@@ -37,14 +37,10 @@ async function run(
   args: readonly string[],
 ): Promise<{ readonly exit: number; readonly errors: string }> {
   let errors = "";
-  const environment = {
-    ...processEnvironment(),
-    agentDirectories: [],
-    env: {},
+  const environment = fakeCliEnvironment({
     cwd: folder,
-    write: () => {},
     writeError: (text: string) => void (errors += text),
-  };
+  });
   return { exit: await runCli(args, environment, "1.2.3"), errors };
 }
 

@@ -11,12 +11,12 @@ import {
   serializeXml,
 } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
-import type { CliEnvironment } from "@quorate/console";
 import { QuorateError } from "@quorate/core";
 import { type PretendedResult, injectOperation, schedule, simulateGraph } from "@quorate/scheduler";
 import { runCrm } from "@quorate/service-pacemaker-tools";
 import type { ClusterStatus } from "@quorate/wire";
 import { beforeEach, describe, expect, test } from "vitest";
+import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { runCli } from "../run-cli.ts";
 
 /** 14:05 in the zone of the machine. */
@@ -140,11 +140,9 @@ const client = {
   close() {},
 } as Partial<QuorateClient> as QuorateClient;
 
-const environment = {
-  env: {},
+const environment = fakeCliEnvironment({
   cwd: "/",
   user: "root@node1",
-  isTerminal: false,
   write: (text: string) => void (out += text),
   writeError: (text: string) => void (errors += text),
   wallMs: () => NOW,
@@ -153,7 +151,7 @@ const environment = {
     return () => {};
   },
   connect: async () => client,
-} as Partial<CliEnvironment> as CliEnvironment;
+});
 
 const run = (line: string): Promise<number> => runCli(line.split(" "), environment, "1.2.3");
 

@@ -11,9 +11,10 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type CliEnvironment, processEnvironment } from "@quorate/console";
+import type { CliEnvironment } from "@quorate/console";
 import { runCrm } from "@quorate/service-pacemaker-tools";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { runCli } from "../run-cli.ts";
 
 const CIB = `<?xml version="1.0"?>
@@ -49,17 +50,13 @@ function run(args: readonly string[], path = file): Promise<number> {
 }
 
 function environmentFor(path: string): CliEnvironment {
-  return {
-    ...processEnvironment(),
-    agentDirectories: [],
+  return fakeCliEnvironment({
     env: { CIB_file: path },
     cwd: folder,
     user: "root@n1",
-    isTerminal: false,
     write: (text) => void (out += text),
     writeError: (text) => void (errors += text),
-    connect: () => Promise.reject(new Error("a cluster was asked")),
-  };
+  });
 }
 
 test("a change keeps mode, link, comments and schema, and leaves nothing beside the file", async () => {

@@ -3,8 +3,8 @@ import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { emptyCib, serializeCib } from "@quorate/cib";
-import { processEnvironment } from "@quorate/console";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { runCli } from "../run-cli.ts";
 
 let folder: string;
@@ -19,15 +19,12 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 function run(line: string, env: Readonly<Record<string, string>> = {}): Promise<number> {
-  const environment = {
-    ...processEnvironment(),
-    agentDirectories: [],
+  const environment = fakeCliEnvironment({
     env: { CIB_file: join(folder, "live.xml"), CIB_shadow_dir: join(folder, "shadows"), ...env },
     cwd: folder,
-    isTerminal: false,
     write: (text: string) => void (out += text),
     writeError: (text: string) => void (errors += text),
-  };
+  });
   return runCli(line.split(" "), environment, "1");
 }
 

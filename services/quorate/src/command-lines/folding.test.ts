@@ -2,8 +2,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { displayWidth, processEnvironment } from "@quorate/console";
+import { displayWidth } from "@quorate/console";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { runCli } from "../run-cli.ts";
 
 const NODE = "storage-controller-17.rack-4.example.com";
@@ -25,16 +26,12 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 async function linesOf(args: readonly string[], terminalColumns: number | null): Promise<string[]> {
   let out = "";
-  const environment = {
-    ...processEnvironment(),
-    agentDirectories: [],
-    env: {},
+  const environment = fakeCliEnvironment({
     cwd: folder,
     isTerminal: terminalColumns !== null,
     terminalColumns: () => terminalColumns ?? 80,
     write: (text: string) => void (out += text),
-    writeError: () => {},
-  };
+  });
   expect(await runCli(args, environment, "1.2.3")).toBe(0);
   return out.split("\n");
 }

@@ -3,8 +3,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { emptyCib, serializeCib } from "@quorate/cib";
-import { processEnvironment } from "@quorate/console";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { runCli } from "../run-cli.ts";
 
 let folder: string;
@@ -21,18 +21,13 @@ function pcs(
   env: Record<string, string> = { CIB_file: join(folder, "cib.xml") },
 ): Promise<number> {
   [out, errors] = ["", ""];
-  const environment = {
-    ...processEnvironment(),
-    agentDirectories: [],
+  const environment = fakeCliEnvironment({
     env,
     cwd: folder,
     user: "root@n1",
-    isTerminal: false,
-    isTyped: false,
     write: (text: string) => void (out += text),
     writeError: (text: string) => void (errors += text),
-    connect: () => Promise.reject(new Error("a cluster was asked")),
-  };
+  });
   return runCli(["pcs", ...line.split(" ")], environment, "1");
 }
 

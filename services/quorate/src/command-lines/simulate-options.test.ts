@@ -1,11 +1,11 @@
 /** Every option of `quorate simulate`, as a command line, and what it changes. */
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { readFile, writeFile } from "node:fs/promises";
+import { readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseCib, parseXml } from "@quorate/cib";
-import type { CliEnvironment } from "@quorate/console";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { runCli } from "../run-cli.ts";
 
 /** Of an agent without parameters; with the standard timeout when it recurs. */
@@ -47,22 +47,16 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 async function run(...args: readonly string[]): Promise<number> {
   [out, errors] = ["", ""];
-  const environment: CliEnvironment = {
-    env: {},
+  const environment = fakeCliEnvironment({
     cwd: folder,
     user: "root@n1",
-    isTerminal: false,
-    terminalRows: () => 24,
     write: (text) => void (out += text),
     writeError: (text) => void (errors += text),
     readFile: (path) => readFile(path, "utf8"),
-    writeFile: (path, text) => writeFile(path, text, { mode: 0o600 }),
-    replaceFile: (path, text) => writeFile(path, text),
     readInput: async () => CIB,
-    wallMs: () => Date.UTC(2026, 0, 1),
-    onInterrupt: () => () => {},
     connect: () => Promise.reject(new Error("nothing here is asked of a cluster")),
-  };
+    wallMs: () => Date.UTC(2026, 0, 1),
+  });
   return runCli(["simulate", ...args], environment, "1.2.3");
 }
 

@@ -3,12 +3,11 @@
  */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { readFile, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { type XmlElement, child, children, parseXml } from "@quorate/cib";
-import type { CliEnvironment } from "@quorate/console";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { findDebianProgram } from "../../../../integration-tests/peers/debian-programs.ts";
 import { runCli } from "../run-cli.ts";
 
@@ -54,22 +53,12 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 function ours(args: readonly string[]): Promise<number> {
   out = "";
-  const environment: CliEnvironment = {
-    env: {},
+  const environment = fakeCliEnvironment({
     cwd: folder,
     user: "root@n1",
-    isTerminal: false,
-    terminalRows: () => 24,
     write: (text) => void (out += text),
-    writeError: () => {},
-    readFile: (path) => readFile(path, "utf8"),
-    writeFile: (path, text) => writeFile(path, text),
-    replaceFile: (path, text) => writeFile(path, text),
-    readInput: async () => "",
     wallMs: () => Date.parse(WHEN),
-    onInterrupt: () => () => {},
-    connect: () => Promise.reject(new Error("nothing here is asked of a cluster")),
-  };
+  });
   return runCli(["simulate", ...args], environment, "1.2.3");
 }
 

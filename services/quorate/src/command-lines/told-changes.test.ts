@@ -7,6 +7,7 @@ import { QuorateError } from "@quorate/core";
 import { Command } from "commander";
 import { beforeEach, expect, test } from "vitest";
 import { addCommands } from "../commands.ts";
+import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { runCli } from "../run-cli.ts";
 
 /**
@@ -48,17 +49,14 @@ const client: Partial<QuorateClient> = {
 };
 
 function environment(): CliEnvironment {
-  const given: Partial<CliEnvironment> = {
-    env: {},
+  return fakeCliEnvironment({
     cwd: "/",
     user: "root@n1",
-    isTerminal: false,
     write: (text) => void (out += text),
     writeError: (text) => void (errors += text),
     wallMs: () => 0,
     connect: async () => client as QuorateClient,
-  };
-  return given as CliEnvironment;
+  });
 }
 
 function leavesOf(command: Command, path: readonly string[] = []): [string, Command][] {

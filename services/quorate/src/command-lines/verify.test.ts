@@ -5,8 +5,8 @@
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { processEnvironment } from "@quorate/console";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { runCli } from "../run-cli.ts";
 
 interface Given {
@@ -64,14 +64,12 @@ async function verify(
   const { agents } = given;
   writeFileSync(join(folder, "c.xml"), cib(given));
   const said = { out: "", errors: "" };
-  const environment = {
-    ...processEnvironment(),
-    agentDirectories: [],
+  const environment = fakeCliEnvironment({
     env: agents === undefined ? {} : { QUORATE_CONFIG: configWith(agents) },
     cwd: folder,
     write: (text: string) => void (said.out += text),
     writeError: (text: string) => void (said.errors += text),
-  };
+  });
   return { exit: await runCli(["cib", "verify", "c.xml", ...args], environment, "1.2.3"), ...said };
 }
 

@@ -4,8 +4,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { QuorateClient } from "@quorate/client";
-import { processEnvironment } from "@quorate/console";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { SCRIPTS } from "./scripts.ts";
 import { runCli } from "../run-cli.ts";
 
@@ -43,11 +43,8 @@ interface Asked {
 
 async function complete(line: string, { shell = "bash", status }: Asked = {}) {
   let [out, errors] = ["", ""];
-  const environment = {
-    ...processEnvironment(),
+  const environment = fakeCliEnvironment({
     agentDirectories: [join(folder, "agents")],
-    env: {},
-    isTerminal: false,
     write: (text: string) => void (out += text),
     writeError: (text: string) => void (errors += text),
     connect: async () =>
@@ -56,7 +53,7 @@ async function complete(line: string, { shell = "bash", status }: Asked = {}) {
         listRecipients: async () => [{ name: "tickets", kind: "webhook" }],
         close: () => {},
       }) as unknown as QuorateClient,
-  };
+  });
   const exit = await runCli(["__complete", shell, line, BREAKS], environment, "1");
   expect([exit, errors]).toEqual([0, ""]);
   return out.split("\n").slice(0, -1);

@@ -1,9 +1,10 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createCli, processEnvironment } from "@quorate/console";
+import { createCli } from "@quorate/console";
 import { Command } from "commander";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { addConfigCommands } from "./config.ts";
 
 const ADDRESSES = { node1: "10.77.0.1", node2: "10.77.0.2" };
@@ -23,11 +24,10 @@ async function prepare(more: object): Promise<string> {
   const file = join(folder, "quorate.yaml");
   writeFileSync(file, JSON.stringify({ cluster: "web", node: "node2", paths, ...more }));
   let out = "";
-  const environment = {
-    ...processEnvironment(),
+  const environment = fakeCliEnvironment({
     env: { QUORATE_CONFIG: file },
     write: (text: string) => void (out += text),
-  };
+  });
   const program = new Command().exitOverride();
   addConfigCommands(
     program,

@@ -2,8 +2,8 @@
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { processEnvironment } from "@quorate/console";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { runCli } from "../run-cli.ts";
 
 let dir = "";
@@ -36,13 +36,12 @@ interface Ended {
 async function verify(text: string | null, ...args: readonly string[]): Promise<Ended> {
   if (text !== null) writeFileSync(join(dir, "quorate.yaml"), text);
   const said = { out: "", errors: "" };
-  const environment = {
-    ...processEnvironment(),
+  const environment = fakeCliEnvironment({
     env: { QUORATE_CONFIG: join(dir, "quorate.yaml"), QUORATE_SOCKET: "/nowhere" },
     cwd: dir,
     write: (chunk: string) => void (said.out += chunk),
     writeError: (chunk: string) => void (said.errors += chunk),
-  };
+  });
   const exit = await runCli(["config", "verify", ...args], environment, "1.2.3");
   const plain = (output: string): string => output.replaceAll(`${dir}/`, "").trim();
   const errors = plain(said.errors);

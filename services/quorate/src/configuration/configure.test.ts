@@ -14,10 +14,11 @@ import {
   withAttribute,
 } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
-import { type CliEnvironment, processEnvironment } from "@quorate/console";
+import type { CliEnvironment } from "@quorate/console";
 import { QuorateError } from "@quorate/core";
 import type { ClusterStatus } from "@quorate/wire";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { runCli } from "../run-cli.ts";
 
 const CIB = `<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="4" num_updates="2" have-quorum="1" dc-uuid="node1">
@@ -81,17 +82,14 @@ const client: Partial<QuorateClient> = {
 
 async function run(args: readonly string[], given: Partial<CliEnvironment> = {}): Promise<number> {
   [out, errors] = ["", ""];
-  const environment = {
-    ...processEnvironment(),
-    agentDirectories: [],
+  const environment = fakeCliEnvironment({
     env: { PATH: folder },
     cwd: folder,
-    isTerminal: false,
     write: (text: string) => void (out += text),
     writeError: (text: string) => void (errors += text),
     connect: async () => client as QuorateClient,
     ...given,
-  };
+  });
   return runCli(["configure", ...args], environment, "1.2.3");
 }
 

@@ -1,7 +1,7 @@
 import { parseCib, serializeCib } from "@quorate/cib";
 import type { FollowOptions, QuorateClient } from "@quorate/client";
-import { processEnvironment } from "@quorate/console";
 import { expect, test } from "vitest";
+import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { runCli } from "../run-cli.ts";
 
 const dummy = (id: string): string =>
@@ -52,16 +52,12 @@ async function run(
   ...args: readonly string[]
 ): Promise<{ exit: number; out: string; errors: string }> {
   const said = { out: "", errors: "" };
-  const environment = {
-    ...processEnvironment(),
-    agentDirectories: [],
-    env: {},
-    isTerminal: false,
+  const environment = fakeCliEnvironment({
     readInput: async () => document,
     write: (text: string) => void (said.out += text),
     writeError: (text: string) => void (said.errors += text),
     connect: async () => client as QuorateClient,
-  };
+  });
   return { exit: await runCli(["budget", ...args], environment, "1.2.3"), ...said };
 }
 

@@ -14,7 +14,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { clusterOption, parseCib } from "@quorate/cib";
-import { CommandFailure, checkText, createCli, processEnvironment } from "@quorate/console";
+import { CommandFailure, checkText, createCli } from "@quorate/console";
 import {
   type QuorateConfig,
   createPacketSeal,
@@ -24,6 +24,7 @@ import {
 } from "@quorate/runtime";
 import { Command } from "commander";
 import { afterEach, beforeAll, beforeEach, expect, test } from "vitest";
+import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { findNatsServer } from "../../../../integration-tests/peers/nats-server.ts";
 import { cibFile } from "./cib-of-cluster.ts";
 import { addImportCommand } from "./import.ts";
@@ -100,15 +101,11 @@ interface Ended {
 
 async function run(args: readonly string[], hostname = "node1.example.org"): Promise<Ended> {
   const said = { out: "", errors: "" };
-  const environment = {
-    ...processEnvironment(),
-    agentDirectories: [],
-    env: {},
+  const environment = fakeCliEnvironment({
     cwd: folder,
-    isTerminal: false,
     write: (text: string) => void (said.out += text),
     writeError: (text: string) => void (said.errors += text),
-  };
+  });
   const program = new Command().exitOverride();
   addImportCommand(
     program,

@@ -2,8 +2,8 @@
 import { mkdtempSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { processEnvironment } from "@quorate/console";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { runCli } from "../run-cli.ts";
 
 let folder = "";
@@ -18,18 +18,15 @@ async function run(
   ...args: readonly string[]
 ): Promise<{ exit: number; out: string; errors: string }> {
   const said = { out: "", errors: "" };
-  const ordinary = processEnvironment();
-  const environment = {
-    ...ordinary,
+  const ordinary = fakeCliEnvironment();
+  const environment = fakeCliEnvironment({
     // What is generated has the time-outs that our agents advise
     agentDirectories: [join(import.meta.dirname, "../../../../deploy/ocf")],
-    env: {},
     cwd: folder,
-    isTerminal: false,
     readFile: async (path: string) => (path === "/etc/hosts" ? hosts : ordinary.readFile(path)),
     write: (text: string) => void (said.out += text),
     writeError: (text: string) => void (said.errors += text),
-  };
+  });
   return { exit: await runCli(args, environment, "1.2.3"), ...said };
 }
 

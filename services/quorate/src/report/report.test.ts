@@ -5,9 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { deflateSync } from "node:zlib";
 import type { FollowOptions, QuorateClient } from "@quorate/client";
-import type { CliEnvironment } from "@quorate/console";
 import { type ClusterEvent, QuorateError } from "@quorate/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { runCli } from "../run-cli.ts";
 
 const SECRETS = {
@@ -98,21 +98,17 @@ notifier:
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 function report(client: object | null, ...args: readonly string[]): Promise<number> {
-  const environment = {
+  const environment = fakeCliEnvironment({
     env: { QUORATE_SOCKET: "unix:/nowhere", QUORATE_CONFIG: join(dir, "quorate.yaml") },
     cwd: join(dir, "out"),
     user: "root@n1",
-    isTerminal: false,
-    terminalRows: () => 24,
     write: (text: string) => void (said += text),
     writeError: (text: string) => void (said += text),
-    wallMs: () => Date.now(),
-    onInterrupt: () => () => {},
     connect: async () => {
       if (client === null) throw new QuorateError("QUORATE_DISCONNECTED", "nobody listens");
       return client as QuorateClient;
     },
-  } as unknown as CliEnvironment;
+  });
   return runCli(["report", ...args], environment, "0.0.0");
 }
 

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { emptyCib, parseCib, serializeCib } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
-import { processEnvironment } from "@quorate/console";
 import { schedule, simulateGraph } from "@quorate/scheduler";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { runCli } from "../run-cli.ts";
 
 const SHELF = `<resource-agent name="Shelf"><parameters>
@@ -39,17 +39,14 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 /** `words`: as a shell splits them; a text is split at blanks. */
 function quorate(words: string | readonly string[], client?: QuorateClient): Promise<number> {
   [out, errors] = ["", ""];
-  const environment = {
-    ...processEnvironment(),
+  const environment = fakeCliEnvironment({
     agentDirectories: [join(folder, "agents")],
     env: client === undefined ? { CIB_file: file() } : {},
     cwd: folder,
-    isTerminal: false,
-    isTyped: false,
     write: (text: string) => void (out += text),
     writeError: (text: string) => void (errors += text),
     connect: async () => client ?? Promise.reject(new Error("a cluster was asked")),
-  };
+  });
   return runCli(typeof words === "string" ? words.split(" ") : words, environment, "1");
 }
 

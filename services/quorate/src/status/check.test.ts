@@ -1,9 +1,9 @@
 /** What Nagios reads: one line, and an exit code from 0 to 3, whatever happens. */
 import type { QuorateClient } from "@quorate/client";
-import type { CliEnvironment } from "@quorate/console";
 import { QuorateError } from "@quorate/core";
 import type { ClusterStatus, NodeStatus, ResourceStatus } from "@quorate/wire";
 import { expect, test } from "vitest";
+import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { runCli } from "../run-cli.ts";
 
 const node = (name: string, online = true): NodeStatus => ({ name, online }) as NodeStatus;
@@ -29,17 +29,14 @@ interface Given {
 
 async function check({ args = [], status = async () => WELL }: Given) {
   let out = "";
-  const environment = {
+  const environment = fakeCliEnvironment({
     env: { QUORATE_SOCKET: "unix:/nowhere" },
     cwd: "/",
     user: "nagios",
-    isTerminal: false,
-    terminalRows: () => 24,
     write: (text: string) => void (out += text),
-    writeError: () => {},
     wallMs: () => 0,
     connect: async () => ({ status, close: () => {} }) as unknown as QuorateClient,
-  } as unknown as CliEnvironment;
+  });
   const code = await runCli(["check", ...args], environment, "0");
   return { code, out };
 }

@@ -1,9 +1,9 @@
 /** `quorate wait`: what it waits for, and how it ends. */
 import type { QuorateClient } from "@quorate/client";
-import type { CliEnvironment } from "@quorate/console";
 import { QuorateError } from "@quorate/core";
 import type { ClusterStatus } from "@quorate/wire";
 import { beforeEach, expect, test } from "vitest";
+import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { runCli } from "../run-cli.ts";
 
 const node = (name: string, online = true): object => {
@@ -34,14 +34,11 @@ const client = {
   close() {},
 } as Partial<QuorateClient> as QuorateClient;
 
-const environment = {
-  env: {},
+const environment = fakeCliEnvironment({
   cwd: "/",
-  write() {},
   writeError: (text: string) => void (errors += text),
-  onInterrupt: () => () => {},
   connect: async () => client,
-} as Partial<CliEnvironment> as CliEnvironment;
+});
 
 const run = (line: string): Promise<number> => runCli(line.split(" "), environment, "1.2.3");
 
