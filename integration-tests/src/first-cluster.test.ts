@@ -10,12 +10,12 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { startIpmiSim } from "../peers/ipmi-sim.ts";
 import { findNatsServer } from "../peers/nats-server.ts";
 import { PVFS2_PORT } from "./testbed/agents.ts";
+import { BRIDGE } from "./testbed/bridge.ts";
 import { type Cluster, makeNetwork, removeNetwork, makeTestbed } from "./testbed/cluster.ts";
 import { type EventLog, followCluster } from "./testbed/event-log.ts";
 import { DOCUMENT, findFirstClusterPrograms } from "./testbed/first-cluster-programs.ts";
 import { installation } from "./testbed/installation.ts";
 import { type Layout, makeLayout } from "./testbed/layout.ts";
-import { BRIDGE } from "./testbed/namespace-machine.ts";
 import { makeOwnDisks } from "./testbed/own-disks.ts";
 import { findResourceAgents } from "./testbed/resource-agents.ts";
 import { KIND, PATIENCE_MS, measured } from "./testbed/test-cluster.ts";
@@ -86,27 +86,21 @@ async function start(): Promise<void> {
   const disks = await makeOwnDisks(layout);
   cleanups.push(() => disks.release());
   install(disks.files, layout, ocfRoot!);
-  cluster = await makeTestbed(
-    {
-      layout,
-      kind: KIND,
-      disks,
-      programs: { nodeBinary: process.execPath, natsServer, layout: "node" },
-      settings: {
-        ocfRoot: ocfRoot!,
-        ocfAgents: [join(root, "deploy", "ocf"), join(ocfRoot!, "resource.d")],
-        fenceAgents: ["/usr/sbin", "/usr/lib/stonith/plugins"],
-        initialDeadTimeMs: 60_000,
-        logLevel: "debug",
-        sinks: [],
-      },
-      initialCib: () => readDocument(layout),
+  cluster = await makeTestbed({
+    layout,
+    kind: KIND,
+    disks,
+    programs: { nodeBinary: process.execPath, natsServer, layout: "node" },
+    settings: {
+      ocfRoot: ocfRoot!,
+      ocfAgents: [join(root, "deploy", "ocf"), join(ocfRoot!, "resource.d")],
+      fenceAgents: ["/usr/sbin", "/usr/lib/stonith/plugins"],
+      initialDeadTimeMs: 60_000,
+      logLevel: "debug",
+      sinks: [],
     },
-    (text) => {
-      writeFileSync(join(dir, "cib.xml"), text);
-      return join(dir, "cib.xml");
-    },
-  );
+    initialCib: () => readDocument(layout),
+  });
   cleanups.push(() => cluster.stop());
   for (const [index, { name }] of layout.nodes.slice(0, GROUPS.length).entries()) {
     await startBmc(name, bmcAddress(index));

@@ -172,28 +172,22 @@ async function start(): Promise<void> {
   cleanups.push(() => disks.release());
   mkdirSync(join(disks.files, "srv"), { recursive: true });
   postgres!.install(disks.files);
-  cluster = await makeTestbed(
-    {
-      layout,
-      kind: KIND,
-      disks,
-      programs: { nodeBinary: process.execPath, natsServer, layout: "node" },
-      settings: {
-        ocfRoot: ocfRoot!,
-        ocfAgents: [join(root, "deploy", "ocf"), join(ocfRoot!, "resource.d")],
-        fenceAgents: ["/usr/sbin"],
-        initialDeadTimeMs: 60_000,
-        logLevel: "debug",
-        sinks: [],
-        witnesses: [WITNESS],
-      },
-      initialCib: ({ address, port }) => firstCib(`ip=${address} udpport=${port}`),
+  cluster = await makeTestbed({
+    layout,
+    kind: KIND,
+    disks,
+    programs: { nodeBinary: process.execPath, natsServer, layout: "node" },
+    settings: {
+      ocfRoot: ocfRoot!,
+      ocfAgents: [join(root, "deploy", "ocf"), join(ocfRoot!, "resource.d")],
+      fenceAgents: ["/usr/sbin"],
+      initialDeadTimeMs: 60_000,
+      logLevel: "debug",
+      sinks: [],
+      witnesses: [WITNESS],
     },
-    (text) => {
-      writeFileSync(join(dir, "cib.xml"), text);
-      return join(dir, "cib.xml");
-    },
-  );
+    initialCib: ({ address, port }) => firstCib(`ip=${address} udpport=${port}`),
+  });
   cleanups.push(() => cluster.stop());
   await Promise.all([...cluster.machines.values()].map((machine) => machine.powerOn()));
   events = followCluster(cluster);

@@ -100,25 +100,22 @@ async function start(): Promise<void> {
   const disks = await makeOwnDisks(layout);
   cleanups.push(() => disks.release());
   install(disks.files, { layout, natsServer });
-  cluster = await makeTestbed(
-    {
-      layout,
-      kind: KIND,
-      disks,
-      pduPort: 161,
-      programs: { nodeBinary: process.execPath, natsServer, layout: "none" },
-      settings: {
-        ocfRoot: "/usr/lib/ocf",
-        ocfAgents: [],
-        fenceAgents: [],
-        initialDeadTimeMs: 60_000,
-        logLevel: "info",
-        sinks: [],
-      },
-      initialCib: () => null,
+  cluster = await makeTestbed({
+    layout,
+    kind: KIND,
+    disks,
+    pduPort: 161,
+    programs: { nodeBinary: process.execPath, natsServer, layout: "none" },
+    settings: {
+      ocfRoot: "/usr/lib/ocf",
+      ocfAgents: [],
+      fenceAgents: [],
+      initialDeadTimeMs: 60_000,
+      logLevel: "info",
+      sinks: [],
     },
-    (text) => text,
-  );
+    initialCib: () => null,
+  });
   cleanups.push(() => cluster.stop());
   await Promise.all([...cluster.machines.values()].map((machine) => machine.powerOn()));
 }

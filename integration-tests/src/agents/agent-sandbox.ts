@@ -1,13 +1,14 @@
 /**
- * A machine on which an agent may do anything: network, mounts and processes are its own, and end
- * with it. Its /run is empty at first, so files there have the same names on every machine. Loop
- * devices are the kernel's: whoever makes one detaches it. Needs root.
+ * A sandbox for running one resource agent without a cluster: private network, mounts and processes
+ * that end with it. /run starts empty, so paths there are the same in every sandbox. Loop devices
+ * are not namespaced: a test that attaches one must detach it. Needs root.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
 import { type RunResult, createProcessStarter, silentLogger } from "@quorate/runtime";
 import { afterAll } from "vitest";
+import { unshareArgs } from "../testbed/private-namespaces.ts";
+import { firstChild } from "../testbed/processes.ts";
 
 export interface AgentSandbox {
   /** Runs a program there as root, in /. Nothing is inherited by its environment but PATH. */
@@ -38,23 +39,14 @@ echo ready
 while :; do sleep 1000 & wait $!; done`;
 
 export async function startAgentSandbox(): Promise<AgentSandbox> {
-  const namespaces = [
-    "--net",
-    "--mount",
-    "--pid",
-    "--fork",
-    "--kill-child=SIGKILL",
-    "--mount-proc",
-  ];
-  const holder = spawn("unshare", [...namespaces, "sh", "-c", INIT], {
+  const holder = spawn("unshare", [...unshareArgs("--net"), "sh", "-c", INIT], {
     stdio: ["ignore", "pipe", "inherit"],
     env: { PATH },
   });
   const ended = once(holder, "exit");
   await Promise.race([once(holder.stdout, "data"), ended]);
   if (holder.exitCode !== null) throw new Error("no namespaces can be made for an agent");
-  const children = readFileSync(`/proc/${holder.pid}/task/${holder.pid}/children`, "utf8");
-  const inside = ["--target", children.trim(), "--net", "--mount", "--pid", "--"];
+  const inside = ["--target", String(firstChild(holder.pid!)), "--net", "--mount", "--pid", "--"];
 
   const run: AgentSandbox["run"] = (command, environment = {}) => {
     const args = [...inside, ...command];

@@ -6,12 +6,11 @@ import { existsSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { SUITE, debianCache, keptMinimalDebian } from "../../peers/minimal-debian.ts";
+import { mustRun } from "../testbed/must-run.ts";
 import { shareNetwork } from "./network.ts";
 
 /** Named in the file, so that another list makes another root. */
 const PACKAGES = ["npm", "git"];
-/** A slow mirror and a slow disk; it takes two minutes on a quiet machine. */
-const LIMIT_MS = 30 * 60_000;
 
 /**
  * Path of an archive of the root. It outlives the checkout, because each CI run has a new one.
@@ -25,37 +24,22 @@ export async function debianRoot(): Promise<string> {
   const root = mkdtempSync(join(tmpdir(), "quorate-debian-"));
   try {
     // Post-installation scripts flush every file: in memory that costs nothing.
-    command("mount", ["-t", "tmpfs", "-o", "mode=0755", "tmpfs", root]);
-    command("tar", ["--extract", "--numeric-owner", "--file", minimal, "--directory", root]);
+    mustRun("mount", ["-t", "tmpfs", "-o", "mode=0755", "tmpfs", root]);
+    mustRun("tar", ["--extract", "--numeric-owner", "--file", minimal, "--directory", root]);
     // debootstrap does not understand every dependency of npm's; apt does.
     const profile = shareNetwork(root);
     const install = `apt-get -q update && apt-get -qy install --no-install-recommends ${PACKAGES.join(" ")} && apt-get clean`;
-    command("chroot", [root, "sh", "-c", `. ${profile}; ${install}`], {
+    mustRun("chroot", [root, "sh", "-c", `. ${profile}; ${install}`], {
+      ...process.env,
       DEBIAN_FRONTEND: "noninteractive",
     });
     const unfinished = `${archive}.${process.pid}`;
     const content = ["--exclude=./proc/*", "--exclude=./sys/*", "--directory", root, "."];
-    command("tar", ["--create", "--file", unfinished, ...content]);
+    mustRun("tar", ["--create", "--file", unfinished, ...content]);
     renameSync(unfinished, archive);
   } finally {
     spawnSync("umount", ["--recursive", root]);
     rmSync(root, { recursive: true, force: true });
   }
   return archive;
-}
-
-function command(
-  name: string,
-  args: readonly string[],
-  env: Readonly<Record<string, string>> = {},
-): void {
-  const done = spawnSync(name, args, {
-    encoding: "utf8",
-    env: { ...process.env, ...env },
-    maxBuffer: 64 * 1024 * 1024,
-    timeout: LIMIT_MS,
-  });
-  if (done.status === 0) return;
-  const output = `${done.stdout ?? ""}${done.stderr ?? ""}`.trim().split("\n").slice(-5).join("\n");
-  throw new Error(`${name} ${args.join(" ")}: ${done.error?.message ?? output}`);
 }

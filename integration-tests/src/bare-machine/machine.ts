@@ -2,9 +2,10 @@
  * A machine that nobody has prepared: the minimal Debian, unpacked into memory, with this machine's
  * network and devices. It must be made inside a mount namespace of its own; it vanishes with that.
  */
-import { spawn, spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { mustRun } from "../testbed/must-run.ts";
 import { shareNetwork } from "./network.ts";
 
 export type User = "root" | "user";
@@ -26,12 +27,12 @@ export interface BareMachine {
 
 export function makeBareMachine(archive: string, root: string): BareMachine {
   mkdirSync(root, { recursive: true });
-  must("mount", "-t", "tmpfs", "-o", "mode=0755", "tmpfs", root);
-  must("tar", "--extract", "--file", archive, "--directory", root);
-  for (const name of ["dev", "sys"]) must("mount", "--rbind", `/${name}`, join(root, name));
-  must("mount", "-t", "proc", "proc", join(root, "proc"));
+  mustRun("mount", ["-t", "tmpfs", "-o", "mode=0755", "tmpfs", root]);
+  mustRun("tar", ["--extract", "--file", archive, "--directory", root]);
+  for (const name of ["dev", "sys"]) mustRun("mount", ["--rbind", `/${name}`, join(root, name)]);
+  mustRun("mount", ["-t", "proc", "proc", join(root, "proc")]);
   const profile = shareNetwork(root);
-  must("chroot", root, "useradd", "--create-home", "--shell", "/bin/bash", "user");
+  mustRun("chroot", [root, "useradd", "--create-home", "--shell", "/bin/bash", "user"]);
   return {
     run(user, command, limitMs) {
       const login = [
@@ -59,10 +60,4 @@ function exitCodeOf([command = "", ...args]: readonly string[], limitMs: number)
     child.once("error", () => resolve(127));
     child.once("exit", (code) => resolve(code ?? 1));
   });
-}
-
-function must(command: string, ...args: readonly string[]): void {
-  const done = spawnSync(command, args, { encoding: "utf8" });
-  if (done.status !== 0)
-    throw new Error(`${command} ${args.join(" ")}: ${done.error?.message ?? done.stderr.trim()}`);
 }

@@ -4,11 +4,13 @@
  * here. Needs root. `node --conditions=@quorate/source integration-tests/src/bare-machine/main.ts
  * [--commit REVISION] [--all]`
  */
-import { spawn, spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readToolOptions } from "../../../scripts/tool-options.ts";
+import { mustRun } from "../testbed/must-run.ts";
+import { unshareArgs } from "../testbed/private-namespaces.ts";
 import { CASES, REPOSITORY } from "./cases.ts";
 import { debianRoot } from "./debian-root.ts";
 import { makeBareMachine } from "./machine.ts";
@@ -38,18 +40,9 @@ async function enter(): Promise<number> {
   const archive = await debianRoot();
   const dir = mkdtempSync(join(tmpdir(), "quorate-bare-"));
   try {
-    const namespaces = [
-      "--mount",
-      "--propagation",
-      "private",
-      "--pid",
-      "--fork",
-      "--kill-child=SIGKILL",
-      "--mount-proc",
-    ];
     const again = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
     const env = { ...process.env, [INSIDE]: JSON.stringify({ archive, dir }) };
-    const child = spawn("unshare", [...namespaces, "--", ...again], { stdio: "inherit", env });
+    const child = spawn("unshare", [...unshareArgs(), ...again], { stdio: "inherit", env });
     for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const)
       process.on(signal, () => child.kill("SIGKILL"));
     return await new Promise((resolve, reject) => {
@@ -101,8 +94,5 @@ function revision(): string {
 }
 
 function git(...args: readonly string[]): string {
-  const done = spawnSync("git", args, { encoding: "utf8" });
-  if (done.status !== 0)
-    throw new Error(`git ${args.join(" ")}: ${done.error?.message ?? done.stderr.trim()}`);
-  return done.stdout;
+  return mustRun("git", args);
 }

@@ -10,7 +10,7 @@ import { bundlePrograms, installation } from "../testbed/installation.ts";
 import { findResourceAgents } from "../testbed/resource-agents.ts";
 import type { MonitorCost } from "./agent-tools-ours.ts";
 import { median } from "./median.ts";
-import { runPrivately } from "./private-program.ts";
+import { runBenchmarkProgram } from "./private-program.ts";
 
 const MACHINES = 20;
 /** As the agent advises. */
@@ -25,7 +25,7 @@ if (ocf === null) usage("resource-agents are needed");
 bundlePrograms();
 const options = { rounds: String(rounds), machines: String(MACHINES), ocf };
 const words = Object.entries(options).flatMap(([name, value]) => [`--${name}`, value]);
-const costs = await runPrivately<MonitorCost>("agent-tools-ours.ts", words);
+const costs = await runBenchmarkProgram<MonitorCost>("agent-tools-ours.ts", words);
 
 const of = (tools: MonitorCost["tools"], part: "agentMs" | "servicesMs"): number =>
   median(costs.filter((cost) => cost.tools === tools).map((cost) => cost[part]));

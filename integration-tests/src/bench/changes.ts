@@ -1,8 +1,8 @@
 /**
  * What a change of the configuration costs, as a program in namespaces of its own (started with
- * `runPrivately`): `node changes.ts --seconds N --many N`. Writers of a cluster of five nodes change
- * options through the API, each waiting for its answer before the next change. One line of JSON per
- * measurement.
+ * `runBenchmarkProgram`): `node changes.ts --seconds N --many N`. Writers of a cluster of five
+ * nodes change options through the API, each waiting for its answer before the next change. One
+ * line of JSON per measurement.
  */
 import { readdirSync, readlinkSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";

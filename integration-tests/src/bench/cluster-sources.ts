@@ -6,7 +6,7 @@ import { type Side, measureSide } from "./failover/sides.ts";
 import type { ManyPeersSample } from "./many-peers/main.ts";
 import type { ManyStarted } from "./many-resources.ts";
 import { numberOf, withPeerCluster } from "./peer-cluster.ts";
-import { runPrivately } from "./private-program.ts";
+import { runBenchmarkProgram } from "./private-program.ts";
 import { simulateOurs, simulatePeer } from "./simulate.ts";
 
 /** Writers at a time. */
@@ -60,7 +60,7 @@ const changes: Source = {
   async ours({ rows }) {
     const writers = [...(rows.has("change") ? [1] : []), ...(rows.has("writers") ? [MANY] : [])];
     const words = ["--writers", writers.join(",")];
-    const samples = await runPrivately<ChangesSample>("changes.ts", words);
+    const samples = await runBenchmarkProgram<ChangesSample>("changes.ts", words);
     return samples.flatMap((sample): Value[] => {
       if (sample.kind !== "changes") return [];
       if (sample.writers > 1) return [{ figure: "writers", value: sample.perSecond }];
@@ -88,14 +88,16 @@ const lasting: Source = {
   isOnce: true,
   async ours() {
     const words = ["--writers", "", "--many", LASTING_CHANGES];
-    return (await runPrivately<ChangesSample>("changes.ts", words)).flatMap((sample): Value[] => {
-      if (sample.kind !== "lasting") return [];
-      const { beforeMb, afterMb, perSecond } = sample;
-      return [
-        ...afterMb.map((mb, at): Value => ({ figure: "grown", value: mb / beforeMb[at]! })),
-        { figure: "pace", value: perSecond.at(-1)! / perSecond[0]! },
-      ];
-    });
+    return (await runBenchmarkProgram<ChangesSample>("changes.ts", words)).flatMap(
+      (sample): Value[] => {
+        if (sample.kind !== "lasting") return [];
+        const { beforeMb, afterMb, perSecond } = sample;
+        return [
+          ...afterMb.map((mb, at): Value => ({ figure: "grown", value: mb / beforeMb[at]! })),
+          { figure: "pace", value: perSecond.at(-1)! / perSecond[0]! },
+        ];
+      },
+    );
   },
 };
 
@@ -104,7 +106,7 @@ const dummies: Source = {
   isOnce: true,
   async ours() {
     const words = ["--resources", String(DUMMIES)];
-    const samples = await runPrivately<ManyStarted>("many-resources.ts", words);
+    const samples = await runBenchmarkProgram<ManyStarted>("many-resources.ts", words);
     return samples.map(({ allMs }) => ({ figure: "dummies", value: allMs / 1_000 }));
   },
   async peer(_turn, dir) {
@@ -136,7 +138,7 @@ const sixteen: Source = {
 const manyPeers: Source = {
   rows: ["many"],
   async ours() {
-    const samples = await runPrivately<ManyPeersSample>("many-peers/main.ts", []);
+    const samples = await runBenchmarkProgram<ManyPeersSample>("many-peers/main.ts", []);
     return samples.map((sample) => {
       switch (sample.kind) {
         case "follows":

@@ -55,23 +55,20 @@ export async function makeLogNode(natsServer: string): Promise<LogNode> {
   const dir = mkdtempSync(join(tmpdir(), "quorate-bench-"));
   const network = `127.${64 + (process.pid % 128)}.${process.pid % 250}`;
   const layout = makeLayout({ cluster: "bench", dir, network, nodes: 1, groups: 0 });
-  const cluster = await makeTestbed(
-    {
-      layout,
-      kind: "loopback",
-      programs: { nodeBinary: process.execPath, natsServer, layout: "node" },
-      settings: {
-        ocfRoot: "/usr/lib/ocf",
-        ocfAgents: [join(installation.root, "deploy", "ocf")],
-        fenceAgents: ["/usr/sbin"],
-        initialDeadTimeMs: 60_000,
-        logLevel: "warn",
-        sinks: [],
-      },
-      initialCib: () => null,
+  const cluster = await makeTestbed({
+    layout,
+    kind: "loopback",
+    programs: { nodeBinary: process.execPath, natsServer, layout: "node" },
+    settings: {
+      ocfRoot: "/usr/lib/ocf",
+      ocfAgents: [join(installation.root, "deploy", "ocf")],
+      fenceAgents: ["/usr/sbin"],
+      initialDeadTimeMs: 60_000,
+      logLevel: "warn",
+      sinks: [],
     },
-    (text) => text,
-  );
+    initialCib: () => null,
+  });
   const machine = cluster.machine(NAME);
   const address = `unix:${join(machine.place.dir, "run", "policy-engine.sock")}`;
   const data = join(machine.place.dir, "data");

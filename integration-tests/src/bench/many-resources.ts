@@ -1,7 +1,7 @@
 /**
- * Many small resources that are added at once, as a program in namespaces of its own (runPrivately
- * starts it): `node many-resources.ts --resources N`. Three nodes find out that none of them runs
- * yet, and start all. Prints one line of JSON.
+ * Many small resources that are added at once, as a program in namespaces of its own
+ * (runBenchmarkProgram starts it): `node many-resources.ts --resources N`. Three nodes find out
+ * that none of them runs yet, and start all. Prints one line of JSON.
  */
 import { readToolOptions, whole } from "../../../scripts/tool-options.ts";
 import { installation } from "../testbed/installation.ts";

@@ -9,7 +9,7 @@ import { readToolOptions, usage, whole } from "../../../scripts/tool-options.ts"
 import { bundlePrograms, installation } from "../testbed/installation.ts";
 import { findResourceAgents } from "../testbed/resource-agents.ts";
 import { type NotifySample, notifyTable } from "./notify-table.ts";
-import { runPrivately } from "./private-program.ts";
+import { runBenchmarkProgram } from "./private-program.ts";
 
 const values = readToolOptions({
   events: { type: "string", default: "300" },
@@ -28,7 +28,7 @@ await Promise.all([
 ]);
 bundlePrograms();
 const words = Object.entries(counts).flatMap(([name, count]) => [`--${name}`, String(count)]);
-const samples = await runPrivately<NotifySample>("notify-cluster.ts", words);
+const samples = await runBenchmarkProgram<NotifySample>("notify-cluster.ts", words);
 const { text, isMet } = notifyTable(samples);
 const model = cpus()[0]?.model.trim() ?? "unknown processor";
 process.stdout.write(`

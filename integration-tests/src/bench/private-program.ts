@@ -15,7 +15,7 @@ const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
  * `name`: of a module in this folder. Each line of JSON that it prints is a sample. Its output is
  * shown, unless `onSample` is given to receive each sample as it arrives.
  */
-export async function runPrivately<Sample>(
+export async function runBenchmarkProgram<Sample>(
   name: string,
   words: readonly string[],
   onSample?: (sample: Sample) => void,

@@ -7,7 +7,7 @@ import { findNatsServer } from "../../peers/nats-server.ts";
 import { readToolOptions, usage, whole } from "../../../scripts/tool-options.ts";
 import { bundlePrograms, installation } from "../testbed/installation.ts";
 import { median } from "./median.ts";
-import { runPrivately } from "./private-program.ts";
+import { runBenchmarkProgram } from "./private-program.ts";
 import type { ThreadCost } from "./threads-ours.ts";
 
 /** Of one core. */
@@ -23,7 +23,7 @@ if (process.getuid?.() !== 0) usage("nodes are namespaces, which need root");
 await findNatsServer(installation.cacheDir);
 bundlePrograms();
 const words = ["--nodes", String(nodes), "--seconds", String(seconds)];
-const costs = await runPrivately<ThreadCost>("threads-ours.ts", words);
+const costs = await runBenchmarkProgram<ThreadCost>("threads-ours.ts", words);
 
 const total = median([...new Set(costs.map(({ pid }) => pid))].map(totalOf));
 const rows = [...new Set(costs.map(({ thread }) => thread))]

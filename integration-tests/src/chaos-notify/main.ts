@@ -7,7 +7,7 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { findNatsServer } from "../../peers/nats-server.ts";
 import { oneOf, readToolOptions, usage, whole } from "../../../scripts/tool-options.ts";
-import { runPrivately } from "../chaos/private-run.ts";
+import { runChaosProgram } from "../chaos/private-run.ts";
 import { seconds } from "../chaos/result.ts";
 import { bundlePrograms, installation } from "../testbed/installation.ts";
 import { findResourceAgents } from "../testbed/resource-agents.ts";
@@ -63,7 +63,7 @@ async function run(): Promise<number> {
   const { cacheDir } = installation;
   await Promise.all([findNatsServer(cacheDir), findResourceAgents(cacheDir)]);
   bundlePrograms();
-  return runPrivately({
+  return runChaosProgram({
     name: "chaos:notify",
     program: join(import.meta.dirname, "run.ts"),
     options: { ...options, exim } satisfies NotifyChaosOptions,

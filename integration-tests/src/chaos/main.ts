@@ -13,7 +13,7 @@ import { findResourceAgents } from "../testbed/resource-agents.ts";
 import { describeFault } from "./fault.ts";
 import { type ChaosOptions, NODES, PROGRAMS } from "./options.ts";
 import { planRounds } from "./plan.ts";
-import { runPrivately } from "./private-run.ts";
+import { runChaosProgram } from "./private-run.ts";
 import { seconds } from "./result.ts";
 
 const NEEDED = ["unshare", "nsenter", "ip", "tc", "losetup", "mkfs.ext4", "mount", "flock"];
@@ -78,7 +78,7 @@ async function run(): Promise<number> {
   const { cacheDir } = installation;
   await Promise.all([findNatsServer(cacheDir), findResourceAgents(cacheDir)]);
   bundlePrograms();
-  return runPrivately({
+  return runChaosProgram({
     name: "chaos",
     program: join(import.meta.dirname, "run.ts"),
     options,

@@ -26,7 +26,7 @@ const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 const STOPPED = 130;
 
 /** Gives its exit code. */
-export async function runPrivately(run: PrivateRun): Promise<number> {
+export async function runChaosProgram(run: PrivateRun): Promise<number> {
   const { name, isKept } = run;
   const dir = mkdtempSync(join(tmpdir(), "quorate-chaos-"));
   const code = await suffer(run, dir);

@@ -1,8 +1,8 @@
 /** The machine of a user, who has the clients of all servers: it is in the network of the test. */
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
-import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { images, serverLayers } from "../systemd/machines/images.ts";
+import { mountReadOnlyRoot, unmountRoot } from "../systemd/machines/overlay.ts";
 
 /** A client gives up on a server that does not answer, and goes on with the next row. */
 const ATTEMPT_S = 3;
@@ -34,13 +34,7 @@ export interface Workstation {
 /** `dir`: work folder of the machines. */
 export function makeWorkstation(dir: string): Workstation {
   const root = join(dir, "workstation");
-  mkdirSync(root);
-  const layers = `lowerdir=${serverLayers(images()!).join(":")}`;
-  execFileSync("mount", ["-t", "overlay", "-o", layers, "overlay", root]);
-  for (const name of ["dev", "proc"]) {
-    execFileSync("mount", ["--rbind", `/${name}`, join(root, name)]);
-  }
-  execFileSync("mount", ["-t", "tmpfs", "tmpfs", join(root, "tmp")]);
+  mountReadOnlyRoot(serverLayers(images()!), root);
   const shell = [root, "bash", "-c"];
   const writers: Writer[] = [];
   return {
@@ -60,7 +54,7 @@ export function makeWorkstation(dir: string): Workstation {
     },
     async remove() {
       for (const writer of writers) await writer.stop();
-      execFileSync("umount", ["--recursive", "--lazy", root]);
+      unmountRoot(root);
     },
   };
 }

@@ -7,12 +7,12 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { reasonOf } from "@quorate/core";
 import { findNatsServer } from "../../peers/nats-server.ts";
 import { type MailSink, startMailSink } from "../../peers/mail-sink.ts";
 import { type WebhookSink, startWebhookSink } from "../../peers/webhook-sink.ts";
 import { readToolOptions } from "../../../scripts/tool-options.ts";
 import { PVFS2_PORT, groupAgents, makeDirectoryDisks, makeLoopDisks } from "../testbed/agents.ts";
+import { type Cleanups, runCleanups } from "../testbed/cleanups.ts";
 import { clusterCib } from "../testbed/cluster-cib.ts";
 import { type Cluster, makeNetwork, makeTestbed } from "../testbed/cluster.ts";
 import { installation } from "../testbed/installation.ts";
@@ -41,7 +41,7 @@ const SECRET = "demo-webhook-secret";
 /** A busy machine takes its time; the demo itself is no slower for this. */
 const PATIENCE_MS = 180_000;
 const startedMs = performance.now();
-const cleanups: (() => Promise<void> | void)[] = [];
+const cleanups: Cleanups = [];
 let ending = false;
 
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const)
@@ -112,50 +112,44 @@ async function bringUp({
   const secretFile = join(layout.dir, "webhook.secret");
   mkdirSync(layout.dir, { recursive: true });
   writeFileSync(secretFile, SECRET, { mode: 0o600 });
-  const cluster = await makeTestbed(
-    {
-      layout,
-      kind,
-      programs: { nodeBinary: process.execPath, natsServer, layout: "node" },
-      settings: {
-        ocfRoot: OCF_ROOT,
-        ocfAgents: [join(installation.root, "deploy", "ocf"), join(OCF_ROOT, "resource.d")],
-        fenceAgents: ["/usr/sbin"],
-        initialDeadTimeMs: 60_000,
-        logLevel: values.verbose ? "debug" : "info",
-        firstLeader: "node1",
-        sinks: [
-          {
-            name: "mail",
-            kind: "email",
-            match: ["node.lost", "fencing.*", "group.*"],
-            smtp: { host: layout.hostAddress, port: sinks.mail.port },
-            from: "quorate@pvfs2-ha.example",
-            to: ["admin@example.org"],
-          },
-          {
-            name: "hook",
-            kind: "webhook",
-            match: ["node.lost", "fencing.*", "group.*"],
-            url: sinks.webhook.url,
-            secretFile,
-          },
-        ],
-      },
-      initialCib: (pdu) =>
-        clusterCib({
-          layout,
-          groups: GROUPS,
-          agents: groupAgents(layout, { kind, disks }),
-          pdu,
-          properties: { "pause-tolerance": PAUSE_TOLERANCE },
-        }),
+  const cluster = await makeTestbed({
+    layout,
+    kind,
+    programs: { nodeBinary: process.execPath, natsServer, layout: "node" },
+    settings: {
+      ocfRoot: OCF_ROOT,
+      ocfAgents: [join(installation.root, "deploy", "ocf"), join(OCF_ROOT, "resource.d")],
+      fenceAgents: ["/usr/sbin"],
+      initialDeadTimeMs: 60_000,
+      logLevel: values.verbose ? "debug" : "info",
+      firstLeader: "node1",
+      sinks: [
+        {
+          name: "mail",
+          kind: "email",
+          match: ["node.lost", "fencing.*", "group.*"],
+          smtp: { host: layout.hostAddress, port: sinks.mail.port },
+          from: "quorate@pvfs2-ha.example",
+          to: ["admin@example.org"],
+        },
+        {
+          name: "hook",
+          kind: "webhook",
+          match: ["node.lost", "fencing.*", "group.*"],
+          url: sinks.webhook.url,
+          secretFile,
+        },
+      ],
     },
-    (text) => {
-      writeFileSync(join(layout.dir, "cib.xml"), text);
-      return join(layout.dir, "cib.xml");
-    },
-  );
+    initialCib: (pdu) =>
+      clusterCib({
+        layout,
+        groups: GROUPS,
+        agents: groupAgents(layout, { kind, disks }),
+        pdu,
+        properties: { "pause-tolerance": PAUSE_TOLERANCE },
+      }),
+  });
   cleanups.push(() => cluster.stop());
   say("Switching on node1 to node5 ...");
   await Promise.all([...cluster.machines.values()].map((machine) => machine.powerOn()));
@@ -317,13 +311,7 @@ async function finish(message: string, code: number): Promise<void> {
   if (ending) return;
   ending = true;
   const dead = setTimeout(() => process.exit(1), 15_000);
-  for (const cleanup of cleanups.toReversed()) {
-    try {
-      await cleanup();
-    } catch (error) {
-      process.stderr.write(`cleaning up: ${reasonOf(error)}\n`);
-    }
-  }
+  await runCleanups(cleanups);
   clearTimeout(dead);
   process.stdout.write(`\n${message}\n`);
   process.exit(code);

@@ -1,17 +1,17 @@
-/** A whole test cluster: machines, their power switch, and a client of each node. */
+/** A testbed: loopback or namespace machines, their power switch, and a client for each node. */
 import { randomBytes } from "node:crypto";
-import { mkdirSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { type QuorateClient, connectClient } from "@quorate/client";
-import { reasonOf } from "@quorate/core";
 import { type PduEmulator, startPduEmulator } from "../../peers/pdu-emulator.ts";
+import { makeBridge, removeBridge } from "./bridge.ts";
 import type { Layout } from "./layout.ts";
 import { loopbackMachine } from "./loopback-machine.ts";
 import type { Machine, ProgramSettings } from "./machine.ts";
-import { makeBridge, namespaceMachine, removeBridge } from "./namespace-machine.ts";
+import { namespaceMachine } from "./namespace-machine.ts";
 import { type NodeSettings, writeNodeFiles } from "./node-files.ts";
 import type { OwnDisks } from "./own-disks.ts";
+import { until } from "./until.ts";
 
 export interface TestbedOptions {
   readonly layout: Layout;
@@ -52,22 +52,20 @@ export interface Cluster {
   stop(): Promise<void>;
 }
 
-const POLL_MS = 50;
+const UNTIL_MS_DEFAULT = 30_000;
 
-/** What machines are joined by; call it before anything binds to the layout's addresses. */
+/** Creates the machines' network. Call it before anything binds to the layout's addresses. */
 export async function makeNetwork(layout: Layout, kind: TestbedOptions["kind"]): Promise<void> {
-  if (kind === "namespaces") await makeBridge(layout);
+  if (kind === "namespaces") await makeBridge(`${layout.hostAddress}/${layout.networkBits}`);
 }
 
-/** For another cluster after this one; else it vanishes with the namespace it was made in. */
+/** Needed only if another cluster follows: the network ends with its namespace anyway. */
 export async function removeNetwork(kind: TestbedOptions["kind"]): Promise<void> {
   if (kind === "namespaces") await removeBridge();
 }
 
-export async function makeTestbed(
-  options: TestbedOptions,
-  writeCib: (text: string) => string,
-): Promise<Cluster> {
+/** Writes the files of every node and starts the power switch. The machines are still off. */
+export async function makeTestbed(options: TestbedOptions): Promise<Cluster> {
   const { layout, kind, programs } = options;
   mkdirSync(layout.sharedDir, { recursive: true });
   const machines = new Map<string, Machine>();
@@ -88,11 +86,13 @@ export async function makeTestbed(
     onSwitch: ({ outlet, powered }) => setPower(outlet.name, powered),
   });
   const cib = options.initialCib({ address: pdu.address, port: pdu.port });
+  const cibFile = join(layout.dir, "cib.xml");
+  if (cib !== null) writeFileSync(cibFile, cib);
   const settings: NodeSettings = {
     ...options.settings,
     layout,
     clusterKey: randomBytes(32).toString("hex"),
-    initialCib: cib === null ? null : writeCib(cib),
+    initialCib: cib === null ? null : cibFile,
   };
   for (const place of layout.nodes) await writeNodeFiles(place, settings);
   layout.nodes.forEach((place, index) => {
@@ -132,7 +132,8 @@ function handle(
       clients.set(node, made);
       return made;
     },
-    until,
+    until: (what, condition, timeoutMs = UNTIL_MS_DEFAULT) =>
+      until(what, condition, { timeoutMs, retryOnError: true }),
     async stop() {
       for (const client of clients.values()) client.close();
       await pdu.close();
@@ -141,23 +142,4 @@ function handle(
       );
     },
   };
-}
-
-async function until<T>(
-  what: string,
-  condition: () => Promise<T | null | false>,
-  timeoutMs = 30_000,
-): Promise<T> {
-  const limit = performance.now() + timeoutMs;
-  let last = "";
-  while (performance.now() < limit) {
-    try {
-      const value = await condition();
-      if (value !== null && value !== false) return value;
-    } catch (error) {
-      last = `; last error: ${reasonOf(error)}`;
-    }
-    await sleep(POLL_MS);
-  }
-  throw new Error(`waited ${timeoutMs} ms for ${what}${last}`);
 }

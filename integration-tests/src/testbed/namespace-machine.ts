@@ -3,12 +3,11 @@
  * Needs root. The caller already runs in a private network namespace, so everything made here goes
  * away with it.
  */
-import { type ChildProcess, execFile, spawn } from "node:child_process";
-import { openSync, readFileSync, readlinkSync, rmSync, writeFileSync } from "node:fs";
-import { setTimeout as sleep } from "node:timers/promises";
-import { promisify } from "node:util";
+import { type ChildProcess, spawn } from "node:child_process";
+import { existsSync, openSync, readFileSync, readlinkSync, rmSync, writeFileSync } from "node:fs";
 import { runProcess } from "@quorate/runtime";
-import type { Layout, Place } from "./layout.ts";
+import { plugIn, setPortForwarding, setPortLosses, unplug } from "./bridge.ts";
+import type { Place } from "./layout.ts";
 import {
   type Machine,
   NO_HOLDINGS,
@@ -19,30 +18,13 @@ import {
 } from "./machine.ts";
 import { writeBootId } from "./node-files.ts";
 import type { OwnDisks } from "./own-disks.ts";
-import { packetFilter } from "./packet-filter.ts";
-import { type Daemon, startDaemon } from "./processes.ts";
+import { unshareArgs } from "./private-namespaces.ts";
+import { type Daemon, firstChild, startDaemon } from "./processes.ts";
+import { until } from "./until.ts";
 
-const run = promisify(execFile);
-export const BRIDGE = "quorate0";
-const BOOT_MS_MAX = 60_000;
+const BOOT_WAIT = { timeoutMs: 60_000, pollMs: 10 };
 const WAKE_MS = 10;
 const RUN_MS = 60_000;
-
-/** The switch: a bridge that also carries the address of everything that is no node. */
-export async function makeBridge(layout: Layout): Promise<void> {
-  await run("ip", ["link", "set", "lo", "up"]);
-  // A bridge without an address of its own takes one of its ports', and changes it as they come and
-  // go: for as long as the others remember the old one, nothing behind it answers them, the power
-  // switch least of all.
-  await run("ip", ["link", "add", BRIDGE, "address", "02:51:55:4f:52:41", "type", "bridge"]);
-  await run("ip", ["addr", "add", `${layout.hostAddress}/${layout.networkBits}`, "dev", BRIDGE]);
-  await run("ip", ["link", "set", BRIDGE, "up"]);
-}
-
-/** Only when every machine is off. */
-export async function removeBridge(): Promise<void> {
-  await run("ip", ["link", "del", BRIDGE]);
-}
 
 export interface NamespaceOptions extends Socket {
   readonly index: number;
@@ -61,7 +43,7 @@ export function namespaceMachine(place: Place, options: NamespaceOptions): Machi
   let last: Promise<void> = Promise.resolve();
   const inTurn = (action: () => Promise<void>): Promise<void> => {
     const done = last.then(action);
-    last = done.catch(() => undefined); // whoever asked for it hears of it
+    last = done.catch(() => undefined); // the caller gets the error through `done`
     return done;
   };
 
@@ -73,57 +55,32 @@ export function namespaceMachine(place: Place, options: NamespaceOptions): Machi
     daemons.set(name, startDaemon({ ...program, command: "nsenter", args: inside }));
   };
 
-  async function plugIn(): Promise<void> {
+  async function boot(): Promise<void> {
     writeBootId(place);
-    rmSync(`${place.dir}/run/booted`, { force: true }); // of the life before
+    rmSync(`${place.dir}/run/booted`, { force: true }); // left by the previous boot
     const script = `${place.dir}/init.sh`;
     writeFileSync(script, initScript(place, options), { mode: 0o755 });
     const log = openSync(`${place.dir}/log/init.log`, "a");
-    holder = spawn(
-      "unshare",
-      [
-        "--net",
-        "--mount",
-        "--pid",
-        "--uts",
-        "--fork",
-        "--kill-child=SIGKILL",
-        "--mount-proc",
-        "sh",
-        script,
-      ],
-      { stdio: ["ignore", log, log], detached: true },
-    );
+    holder = spawn("unshare", [...unshareArgs("--net", "--uts"), "sh", script], {
+      stdio: ["ignore", log, log],
+      detached: true,
+    });
     init = await childOf(holder.pid!);
-    await run("ip", [
-      "link",
-      "add",
-      port,
-      "type",
-      "veth",
-      "peer",
-      "name",
-      "eth0",
-      "netns",
-      String(init),
-    ]);
-    await run("ip", ["link", "set", port, "master", BRIDGE, "up"]);
-    if (losses.length > 0) await losePackets(port, losses);
+    await plugIn({ port, pid: init });
+    if (losses.length > 0) await setPortLosses(port, losses);
   }
 
   async function powerOn(): Promise<void> {
-    let life: ChildProcess | null = null;
+    let started: ChildProcess | null = null;
     await inTurn(async () => {
       if (holder !== null || !options.hasPower()) return;
-      await plugIn();
-      life = holder;
+      await boot();
+      started = holder;
     });
-    if (life === null) return;
-    await waitFor(
-      () => holder !== life || exists(`${place.dir}/run/booted`),
-      `${place.name} to boot`,
-    );
-    if (holder === life) for (const { name } of programsOf(place, programs)) start(name);
+    if (started === null) return;
+    const hasBooted = (): boolean => existsSync(`${place.dir}/run/booted`);
+    await until(`${place.name} to boot`, () => holder !== started || hasBooted(), BOOT_WAIT);
+    if (holder === started) for (const { name } of programsOf(place, programs)) start(name);
   }
 
   async function powerOff(): Promise<void> {
@@ -135,7 +92,7 @@ export function namespaceMachine(place: Place, options: NamespaceOptions): Machi
     // The kernel waits until all are reaped, which an nsenter that stopped with its program does
     // not do
     const wake = setInterval(() => daemons.forEach((daemon) => daemon.signal("SIGCONT")), WAKE_MS);
-    await Promise.all([gone, run("ip", ["link", "del", port]).catch(() => undefined)]);
+    await Promise.all([gone, unplug(port)]);
     clearInterval(wake);
     daemons.clear();
   }
@@ -163,8 +120,8 @@ export function namespaceMachine(place: Place, options: NamespaceOptions): Machi
       // more
       if (signal === "SIGCONT") daemon.signal(signal);
     },
-    disconnect: async () => void (await run("ip", ["link", "set", port, "nomaster"])),
-    reconnect: async () => void (await run("ip", ["link", "set", port, "master", BRIDGE])),
+    disconnect: () => setPortForwarding(port, false),
+    reconnect: () => setPortForwarding(port, true),
     run(script) {
       const env = {
         PATH: "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
@@ -176,7 +133,7 @@ export function namespaceMachine(place: Place, options: NamespaceOptions): Machi
     setPacketLoss(wanted) {
       losses = wanted;
       return inTurn(async () => {
-        if (holder !== null) await losePackets(port, losses);
+        if (holder !== null) await setPortLosses(port, losses);
       });
     },
     holdings: () =>
@@ -187,25 +144,6 @@ export function namespaceMachine(place: Place, options: NamespaceOptions): Machi
             mounts: mountPoints(read(`/proc/${init}/mountinfo`)),
           },
   };
-}
-
-/**
- * At the machine's port of the switch: what comes in there is what the machine sent. Both
- * directions change at once.
- */
-async function losePackets(port: string, losses: readonly PacketLoss[]): Promise<void> {
-  const filters = (
-    [
-      ["ingress", "out"],
-      ["egress", "in"],
-    ] as const
-  ).map(([hook, direction]) => {
-    const program = packetFilter(losses.filter((loss) => loss.direction === direction));
-    return `filter replace dev ${port} ${hook} handle 1 prio 1 protocol all bpf da bytecode "${program}"`;
-  });
-  const done = run("tc", ["-batch", "-"]);
-  done.child.stdin?.end([`qdisc replace dev ${port} clsact`, ...filters, ""].join("\n"));
-  await done;
 }
 
 function namespacesOf(pid: number): readonly string[] {
@@ -253,23 +191,20 @@ while :; do sleep 1000 & wait $!; done
 `;
 }
 
-/** The one child of \`unshare --fork\`, once it is there and in its own network namespace. */
-async function childOf(pid: number): Promise<number> {
-  let child = -1;
-  await waitFor(() => {
-    const [first] = read(`/proc/${pid}/task/${pid}/children`).trim().split(" ");
-    if (first === undefined || first === "") return false;
-    child = Number(first);
-    return namespaceOf(child) !== namespaceOf(process.pid);
-  }, "a namespace");
-  return child;
+/** Waits for the child of `unshare --fork` to exist in its own network namespace. */
+function childOf(pid: number): Promise<number> {
+  const isolatedChild = (): number | null => {
+    const child = firstChild(pid);
+    return child !== null && namespaceOf(child) !== namespaceOf(process.pid) ? child : null;
+  };
+  return until("a namespace", isolatedChild, BOOT_WAIT);
 }
 
 /** nsenter --pid forks: the program is its child. */
 function innerPid(pid: number): number {
-  const [first] = read(`/proc/${pid}/task/${pid}/children`).trim().split(" ");
-  if (first === undefined || first === "") throw new Error(`process ${pid} has no child`);
-  return Number(first);
+  const child = firstChild(pid);
+  if (child === null) throw new Error(`process ${pid} has no child`);
+  return child;
 }
 
 function namespaceOf(pid: number): string {
@@ -285,22 +220,5 @@ function read(file: string): string {
     return readFileSync(file, "utf8");
   } catch {
     return "";
-  }
-}
-
-function exists(file: string): boolean {
-  try {
-    readFileSync(file);
-    return true;
-  } catch {
-    return false;
-  }
-}
-
-async function waitFor(condition: () => boolean, what: string): Promise<void> {
-  const deadline = performance.now() + BOOT_MS_MAX;
-  while (!condition()) {
-    if (performance.now() > deadline) throw new Error(`waited ${BOOT_MS_MAX} ms for ${what}`);
-    await sleep(10);
   }
 }

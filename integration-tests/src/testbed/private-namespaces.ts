@@ -1,10 +1,6 @@
-/**
- * What a program is started with so that machines can be namespaces inside: a network, mounts and
- * processes of its own. Nothing outlives its first process, whatever happens to it.
- */
-export const PRIVATE_NAMESPACES = [
-  "unshare",
-  "--net",
+/** Command prefixes that run a program in namespaces which end with it, however it ends. */
+
+const MOUNTS_AND_PROCESSES = [
   "--mount",
   "--propagation",
   "private",
@@ -12,5 +8,15 @@ export const PRIVATE_NAMESPACES = [
   "--fork",
   "--kill-child=SIGKILL",
   "--mount-proc",
-  "--",
 ] as const;
+
+/** Arguments of `unshare` for private mounts and processes, and any further namespaces. */
+export function unshareArgs(...more: readonly ("--net" | "--uts")[]): readonly string[] {
+  return [...more, ...MOUNTS_AND_PROCESSES, "--"];
+}
+
+/** A private network, mounts and processes. Test machines are created inside these. */
+export const PRIVATE_NAMESPACES: readonly [string, ...string[]] = [
+  "unshare",
+  ...unshareArgs("--net"),
+];

@@ -81,6 +81,12 @@ export function killAllOf(marker: string): void {
   throw new Error(`processes of ${marker} survive SIGKILL: ${processesOf(marker).join(", ")}`);
 }
 
+/** The first child of a process, such as the program run by `unshare --fork`; null if none. */
+export function firstChild(pid: number): number | null {
+  const child = Number(readProc(String(pid), `task/${pid}/children`).split(" ")[0]);
+  return child > 0 ? child : null;
+}
+
 function kill(pid: number): void {
   try {
     process.kill(pid, "SIGKILL");

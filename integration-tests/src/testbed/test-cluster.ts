@@ -1,10 +1,9 @@
 /**
  * A running cluster for a file of tests, with everything that watches it, and the ways to ask it.
  */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { reasonOf } from "@quorate/core";
 import { type ClusterStatus, type ResourceStatus } from "@quorate/wire";
 import { type RunResult, runProcess } from "@quorate/runtime";
 import { findNatsServer } from "../../peers/nats-server.ts";
@@ -15,6 +14,7 @@ import {
   makeDirectoryDisks,
   makeLoopDisks,
 } from "./agents.ts";
+import { type Cleanups, runCleanups } from "./cleanups.ts";
 import { type GroupAgents, clusterCib } from "./cluster-cib.ts";
 import { type Cluster, makeNetwork, removeNetwork, makeTestbed } from "./cluster.ts";
 import { mountDataDisks, removeDataDisks } from "./data-disks.ts";
@@ -106,13 +106,13 @@ export function testAgents(dir: string): string {
 export async function startTestCluster(options: TestClusterOptions): Promise<TestCluster> {
   clusters += 1;
   const dir = mkdtempSync(join(process.env["QUORATE_TEST_DIR"] ?? tmpdir(), "cluster-"));
-  const cleanups: (() => Promise<void> | void)[] = [
+  const cleanups: Cleanups = [
     () => (isKept() ? undefined : rmSync(dir, { recursive: true, force: true })),
   ];
   try {
     return await bringUp(dir, options, cleanups);
   } catch (error) {
-    await cleanUp(cleanups);
+    await runCleanups(cleanups);
     throw error;
   }
 }
@@ -124,7 +124,7 @@ function isKept(): boolean {
 async function bringUp(
   dir: string,
   options: TestClusterOptions,
-  cleanups: (() => Promise<void> | void)[],
+  cleanups: Cleanups,
 ): Promise<TestCluster> {
   const { cacheDir } = installation;
   const [natsServer, ocfRoot] = await Promise.all([
@@ -152,49 +152,43 @@ async function bringUp(
   }
   const sinks = (await options.sinks?.(layout)) ?? [];
   const agents = agentsOf(layout, disks, options);
-  const cluster = await makeTestbed(
-    {
-      layout,
-      kind: KIND,
-      programs: {
-        nodeBinary: process.execPath,
-        natsServer,
-        layout: options.programs ?? "node",
-        ...(options.releaseOf === undefined ? {} : { releaseOf: options.releaseOf }),
-      },
-      settings: {
-        ocfRoot: ocfRoot ?? "/usr/lib/ocf",
-        ocfAgents: [
-          join(installation.root, "deploy", "ocf"),
-          join(ocfRoot ?? "/usr/lib/ocf", "resource.d"),
-          testAgents(dir),
-        ],
-        fenceAgents: ["/usr/sbin"],
-        initialDeadTimeMs: 60_000,
-        logLevel: options.logLevel ?? "debug",
-        firstLeader: "node1",
-        sinks,
-        founders: options.founders ?? options.nodes,
-        witnesses: options.witnesses ?? [],
-        routes: options.routes ?? true,
-        secure: options.secure ?? false,
-        ...(options.deadTimeMs === undefined ? {} : { deadTimeMs: options.deadTimeMs }),
-        ...(options.metricsPort === undefined ? {} : { metricsPort: options.metricsPort }),
-      },
-      initialCib: (pdu) =>
-        clusterCib({
-          layout,
-          groups: options.groups,
-          agents,
-          pdu,
-          properties: options.properties ?? {},
-        }),
+  const cluster = await makeTestbed({
+    layout,
+    kind: KIND,
+    programs: {
+      nodeBinary: process.execPath,
+      natsServer,
+      layout: options.programs ?? "node",
+      ...(options.releaseOf === undefined ? {} : { releaseOf: options.releaseOf }),
     },
-    (text) => {
-      writeFileSync(join(dir, "cib.xml"), text);
-      return join(dir, "cib.xml");
+    settings: {
+      ocfRoot: ocfRoot ?? "/usr/lib/ocf",
+      ocfAgents: [
+        join(installation.root, "deploy", "ocf"),
+        join(ocfRoot ?? "/usr/lib/ocf", "resource.d"),
+        testAgents(dir),
+      ],
+      fenceAgents: ["/usr/sbin"],
+      initialDeadTimeMs: 60_000,
+      logLevel: options.logLevel ?? "debug",
+      firstLeader: "node1",
+      sinks,
+      founders: options.founders ?? options.nodes,
+      witnesses: options.witnesses ?? [],
+      routes: options.routes ?? true,
+      secure: options.secure ?? false,
+      ...(options.deadTimeMs === undefined ? {} : { deadTimeMs: options.deadTimeMs }),
+      ...(options.metricsPort === undefined ? {} : { metricsPort: options.metricsPort }),
     },
-  );
+    initialCib: (pdu) =>
+      clusterCib({
+        layout,
+        groups: options.groups,
+        agents,
+        pdu,
+        properties: options.properties ?? {},
+      }),
+  });
   cleanups.push(() => cluster.stop());
   const startedMs = performance.now();
   const founders = [...cluster.machines.values()].slice(0, options.founders);
@@ -211,7 +205,7 @@ async function bringUp(
     owners,
     ...questions(cluster, options),
     ...powerControls(cluster),
-    close: () => cleanUp(cleanups),
+    close: () => runCleanups(cleanups),
   };
   await made.settled();
   measured("from power on to all groups running", performance.now() - startedMs);
@@ -342,16 +336,6 @@ function devicesRun({ resources, nodes }: ClusterStatus): boolean {
 
 function isStarted({ role, failed }: ResourceStatus): boolean {
   return role === "Started" && !failed;
-}
-
-async function cleanUp(cleanups: (() => Promise<void> | void)[]): Promise<void> {
-  for (const cleanup of cleanups.splice(0).toReversed()) {
-    try {
-      await cleanup();
-    } catch (error) {
-      process.stderr.write(`cleaning up: ${reasonOf(error)}\n`);
-    }
-  }
 }
 
 /** Times are printed, never asserted: the machine may be busy. */

@@ -5,9 +5,10 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
+import { until } from "../../testbed/until.ts";
 import { namespaceOf } from "./freeze.ts";
 import { GROUPS, NODES } from "./samples.ts";
-import { type ClusterUnderTest, type Placement, type Steps, lastStart, until } from "./trials.ts";
+import { type ClusterUnderTest, type Placement, type Steps, WAIT, lastStart } from "./trials.ts";
 
 const CALL_MS_MAX = 20_000;
 const REST_MS = 1_000;
@@ -58,7 +59,7 @@ export function pacemakerCluster(dir: string): PacemakerCluster {
 
   // The tools fail while a node's daemons are starting
   const settle = (): Promise<Placement> =>
-    until("Pacemaker to be idle", () => idlePlacement().catch(() => null));
+    until("Pacemaker to be idle", () => idlePlacement().catch(() => null), WAIT);
 
   /** Makes the next failover go to the empty node, as `placement-strategy` does for Quorate. */
   async function preferSpare({ dc, nodes }: Placement, spare: string): Promise<void> {
@@ -80,15 +81,19 @@ export function pacemakerCluster(dir: string): PacemakerCluster {
       }
       await runOn((await settle()).dc, "corosync-cfgtool", "-R");
       for (const node of NODE_NAMES) {
-        await until(`${node} to use a consensus of ${consensusMs} ms`, async () => {
-          const value = await runOn(
-            node,
-            "corosync-cmapctl",
-            "-g",
-            "runtime.config.totem.consensus",
-          );
-          return value.trim().endsWith(`= ${consensusMs}`) || null;
-        });
+        await until(
+          `${node} to use a consensus of ${consensusMs} ms`,
+          async () => {
+            const value = await runOn(
+              node,
+              "corosync-cmapctl",
+              "-g",
+              "runtime.config.totem.consensus",
+            );
+            return value.trim().endsWith(`= ${consensusMs}`) || null;
+          },
+          WAIT,
+        );
       }
     },
     async disableFailback() {

@@ -12,10 +12,11 @@ import { AGENT_PROVIDERS } from "../../testbed/agents.ts";
 import { installation } from "../../testbed/installation.ts";
 import type { Release } from "../../testbed/machine.ts";
 import { startTestCluster } from "../../testbed/test-cluster.ts";
+import { until } from "../../testbed/until.ts";
 import { nodeMemories } from "../node-memory.ts";
 import { processorShares } from "../rest-cost.ts";
 import { GROUPS, NODES, type Plan, print } from "./samples.ts";
-import { type ClusterUnderTest, lastStart, runTrials, until } from "./trials.ts";
+import { type ClusterUnderTest, WAIT, lastStart, runTrials } from "./trials.ts";
 
 /** So that what follows a recovery (monitors, placement) is over before the next fault. */
 const REST_MS = 3_000;
@@ -68,13 +69,17 @@ function underTest(): ClusterUnderTest {
   return {
     restMs: REST_MS,
     settle: () =>
-      until("a DC and a node for each group", async () => {
-        const { dc } = await cluster.settled();
-        const groups = Array.from({ length: GROUPS }, (_, group) => cluster.nodeOf(group));
-        const nodes = await Promise.all(groups);
-        const hasDc = dc !== null && cluster.machine(dc).isOn();
-        return hasDc && nodes.every((node) => node !== null) ? { dc, nodes } : null;
-      }),
+      until(
+        "a DC and a node for each group",
+        async () => {
+          const { dc } = await cluster.settled();
+          const groups = Array.from({ length: GROUPS }, (_, group) => cluster.nodeOf(group));
+          const nodes = await Promise.all(groups);
+          const hasDc = dc !== null && cluster.machine(dc).isOn();
+          return hasDc && nodes.every((node) => node !== null) ? { dc, nodes } : null;
+        },
+        WAIT,
+      ),
     watch(node, groups) {
       const after = cluster.events.mark();
       const at = (type: string): number | null =>

@@ -1,6 +1,6 @@
 /** Starts one cluster, runs a plan on it and removes it. */
 import { reasonOf } from "@quorate/core";
-import { runPrivately } from "../private-program.ts";
+import { runBenchmarkProgram } from "../private-program.ts";
 import type { Plan, Sample } from "./samples.ts";
 
 export type Side =
@@ -23,7 +23,7 @@ export async function measureSide(
     ([name, value]) => `--${name}=${value}`,
   );
   try {
-    await runPrivately<Sample>(`failover/${system}-side.ts`, words, onSample);
+    await runBenchmarkProgram<Sample>(`failover/${system}-side.ts`, words, onSample);
   } catch (error) {
     onSample({ kind: "error", message: reasonOf(error) });
   }

@@ -1,6 +1,7 @@
 /** Failovers and pauses. Both systems go through this one procedure. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { reasonOf } from "@quorate/core";
+import { until } from "../../testbed/until.ts";
 import { type Namespaces, freeze, thaw } from "./freeze.ts";
 import { searchPauseLimit } from "./pause-search.ts";
 import {
@@ -12,8 +13,8 @@ import {
   scenarioTitle,
 } from "./samples.ts";
 
-const POLL_MS = 100;
-const PATIENCE_MS = 120_000;
+/** How the benchmark waits for either cluster manager. */
+export const WAIT = { timeoutMs: 120_000, pollMs: 100 };
 /** A cluster may decide to fence just before the node resumes, and do it a little later. */
 const AFTER_PAUSE_MS = 3_000;
 
@@ -88,7 +89,8 @@ async function failOver(
       throw new Error(`the power switch reports ${victim} as ${hasPower ? "on" : "off"}`);
     await cluster.setDeviceDelay(DEVICE_DELAY_MS[scenario.device]);
     const what = `the resources of ${victim} to start elsewhere`;
-    const lastMs = await until(what, () => steps().lastMs, toleranceMs + PATIENCE_MS);
+    const wait = { ...WAIT, timeoutMs: toleranceMs + WAIT.timeoutMs };
+    const lastMs = await until(what, () => steps().lastMs, wait);
     const at = steps();
     const since = (atMs: number | null): number | null =>
       atMs === null ? null : Math.round(atMs - faultMs);
@@ -123,7 +125,7 @@ async function survivesPause(
     steps().orderedMs === null && (await cluster.hasPower(victim));
   if (await isSpared()) await cluster.settle();
   if ((await isSpared()) && steps().lastMs === null) return true;
-  await until(`the resources of ${victim} to start again`, () => steps().lastMs, PATIENCE_MS);
+  await until(`the resources of ${victim} to start again`, () => steps().lastMs, WAIT);
   await powerCycle(cluster, victim);
   return false;
 }
@@ -155,20 +157,6 @@ async function powerCycle(cluster: ClusterUnderTest, node: string): Promise<void
   } finally {
     await cluster.powerOn(node);
   }
-}
-
-export async function until<T>(
-  what: string,
-  condition: () => Promise<T | null> | T | null,
-  timeoutMs = PATIENCE_MS,
-): Promise<T> {
-  const endMs = performance.now() + timeoutMs;
-  while (performance.now() < endMs) {
-    const value = await condition();
-    if (value !== null) return value;
-    await sleep(POLL_MS);
-  }
-  throw new Error(`waited ${timeoutMs} ms for ${what}`);
 }
 
 /** The time at which the last of the groups started `member`; null until all have. */

@@ -1,8 +1,8 @@
 /**
  * One real node among many that are emulated, as a program in namespaces of its own (started with
- * `runPrivately`): `node main.ts --nodes 64 --seconds 20`. What the real one takes of a processor
- * while nothing happens, as the DC and as a node that follows another; and how soon it tells, as the
- * DC, that one of the others is lost. One line of JSON per measurement.
+ * `runBenchmarkProgram`): `node main.ts --nodes 64 --seconds 20`. What the real one takes of a
+ * processor while nothing happens, as the DC and as a node that follows another; and how soon it
+ * tells, as the DC, that one of the others is lost. One line of JSON per measurement.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

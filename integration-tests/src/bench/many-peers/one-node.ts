@@ -7,6 +7,7 @@ import {
   findNatsServer,
   startNatsServer,
 } from "../../../peers/nats-server.ts";
+import { BRIDGE } from "../../testbed/bridge.ts";
 import { type Cluster, makeNetwork, makeTestbed } from "../../testbed/cluster.ts";
 import { installation } from "../../testbed/installation.ts";
 import {
@@ -16,7 +17,6 @@ import {
   ROUTE_PORT,
   makeLayout,
 } from "../../testbed/layout.ts";
-import { BRIDGE } from "../../testbed/namespace-machine.ts";
 import { runProcess } from "@quorate/runtime";
 
 export const CLUSTER = "many";
@@ -48,27 +48,21 @@ export async function startOneOf(nodes: number, dir: string): Promise<OneNode> {
   const layout = makeLayout({ cluster: CLUSTER, dir, network: "10.77.0", nodes, groups: 0 });
   const natsServer = await findNatsServer(installation.cacheDir);
   await makeNetwork(layout, "namespaces");
-  const cluster = await makeTestbed(
-    {
-      layout,
-      kind: "namespaces",
-      programs: { nodeBinary: process.execPath, natsServer, layout: "node" },
-      settings: {
-        ocfRoot: "/usr/lib/ocf",
-        ocfAgents: ["/usr/lib/ocf/resource.d"],
-        fenceAgents: ["/usr/sbin"],
-        sinks: [],
-        initialDeadTimeMs: 60_000,
-        logLevel: "info",
-        firstLeader: "node1",
-      },
-      initialCib: () => CIB,
+  const cluster = await makeTestbed({
+    layout,
+    kind: "namespaces",
+    programs: { nodeBinary: process.execPath, natsServer, layout: "node" },
+    settings: {
+      ocfRoot: "/usr/lib/ocf",
+      ocfAgents: ["/usr/lib/ocf/resource.d"],
+      fenceAgents: ["/usr/sbin"],
+      sinks: [],
+      initialDeadTimeMs: 60_000,
+      logLevel: "info",
+      firstLeader: "node1",
     },
-    (text) => {
-      writeFileSync(join(dir, "cib.xml"), text);
-      return join(dir, "cib.xml");
-    },
-  );
+    initialCib: () => CIB,
+  });
   const [real, ...peers] = layout.nodes;
   await addAddresses(peers, layout);
   const buses = await startBuses(layout, natsServer);

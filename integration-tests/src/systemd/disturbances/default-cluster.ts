@@ -2,11 +2,11 @@
  * A cluster of three machines, made with `quorate init` and `quorate join` and otherwise left at its
  * defaults: a fence device, and the group `web` of an address, a file system and nginx.
  */
-import { makeSystemdMachines } from "../machines/systemd-machines.ts";
+import { bootCluster } from "../machines/boot-cluster.ts";
 import { ADDRESS } from "../machines/files.ts";
 import type { SystemdMachine } from "../machines/machine.ts";
 import { TEST_ADDRESS } from "../machines/network.ts";
-import { type ObservedCluster, observe } from "../machines/observe.ts";
+import type { ObservedCluster } from "../machines/observe.ts";
 
 const RESOURCES = [
   `quorate fence create power fence_test_power ip=${TEST_ADDRESS}`,
@@ -23,13 +23,9 @@ export interface DefaultClusterOptions {
 }
 
 /** Resolves when the group runs. Each machine has a data disk that can be stalled. */
-export async function startDefaultCluster(
-  options: DefaultClusterOptions = {},
-): Promise<ObservedCluster> {
-  const cluster = observe(await makeSystemdMachines({ machines: 3, dataDisks: true }));
-  try {
+export function startDefaultCluster(options: DefaultClusterOptions = {}): Promise<ObservedCluster> {
+  return bootCluster({ machines: 3, dataDisks: true }, async (cluster) => {
     const machines = [...cluster.machines.values()];
-    await Promise.all(machines.map((machine) => machine.powerOn()));
     for (const machine of machines) await options.prepare?.(machine);
     const first = cluster.machine("node1");
     const output = await first.must("quorate init --cluster web");
@@ -37,10 +33,5 @@ export async function startDefaultCluster(
     if (join === undefined) throw new Error(`quorate init printed no join command: ${output}`);
     await Promise.all(machines.slice(1).map((machine) => machine.must(join)));
     for (const command of RESOURCES) await first.must(command);
-    await cluster.settled();
-    return cluster;
-  } catch (error) {
-    await cluster.close();
-    throw error;
-  }
+  });
 }

@@ -7,7 +7,7 @@ import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { FAKETIME_LIBRARY } from "../machines/faketime.ts";
 import { images } from "../machines/images.ts";
-import { LAYER } from "../machines/layer.ts";
+import { LAYER } from "../machines/overlay.ts";
 import type { SystemdMachine } from "../machines/machine.ts";
 
 const OFFSET_FILE = "/etc/faketimerc";

@@ -2,9 +2,10 @@
  * A cluster on Debian machines: an address, a disk and a web server, set up as deploy/README.md
  * says.
  */
-import { type SystemdMachinesOptions, makeSystemdMachines } from "./systemd-machines.ts";
+import { bootCluster } from "./boot-cluster.ts";
 import { SITE, clusterFiles, secureFiles } from "./files.ts";
-import { type ObservedCluster, observe } from "./observe.ts";
+import type { ObservedCluster } from "./observe.ts";
+import type { SystemdMachinesOptions } from "./systemd-machines.ts";
 
 const SERVICES = ["membership", "policy-engine", "executor", "fencing-gateway", "notifier"];
 const BUS = ["nats-server", "leave"];
@@ -23,26 +24,18 @@ export interface SystemdCluster extends ObservedCluster {
   setUp(node: string): Promise<void>;
 }
 
-/** Resolves when everything runs. */
+/** Configures the nodes by writing their files. Resolves when all resources run. */
 export async function startSystemdCluster(options: SystemdClusterOptions): Promise<SystemdCluster> {
-  const rack = await makeSystemdMachines(options);
-  const hosts = [...rack.machines.values()];
   const writeFiles = (options.secure === true ? secureFiles : clusterFiles)(options.site ?? SITE);
   const programs = options.programs === "node" ? ["node"] : SERVICES;
   const names = [...BUS, ...programs].map((name) => `quorate-${name}`);
   const units = ["quorate.target", ...names].join(" ");
-  const setUp = async (node: string): Promise<void> => {
-    await writeFiles(rack.machine(node), hosts);
-    await rack.machine(node).must(`systemctl enable --now --no-block ${units}`);
+  const setUp = async (cluster: ObservedCluster, node: string): Promise<void> => {
+    await writeFiles(cluster.machine(node), [...cluster.machines.values()]);
+    await cluster.machine(node).must(`systemctl enable --now --no-block ${units}`);
   };
-  const cluster = { ...observe(rack), setUp };
-  try {
-    await Promise.all(hosts.map((machine) => machine.powerOn()));
-    await Promise.all(hosts.map(({ name }) => setUp(name)));
-    await cluster.settled();
-    return cluster;
-  } catch (error) {
-    await cluster.close();
-    throw error;
-  }
+  const cluster = await bootCluster(options, async (booted) => {
+    await Promise.all([...booted.machines.keys()].map((node) => setUp(booted, node)));
+  });
+  return { ...cluster, setUp: (node) => setUp(cluster, node) };
 }

@@ -1,10 +1,8 @@
 /** Runs what makes an image of a machine, in a folder. */
-import { execFileSync } from "node:child_process";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { shareNetwork } from "../../bare-machine/network.ts";
-
-const LIMIT_MS = 30 * 60_000;
+import { mustRun } from "../../testbed/must-run.ts";
 
 /** Types a script into a shell there. No service is started. */
 export function typeInto(root: string, script: string): void {
@@ -22,7 +20,7 @@ export function withoutNpm(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(environment).filter(([name]) => !/^npm_/i.test(name)));
 }
 
-/** What it says is shown when it fails. */
+/** Runs a command in the environment that package installation needs. Throws when it fails. */
 export function run(command: string, args: readonly string[]): void {
   const env = {
     ...withoutNpm(process.env),
@@ -31,6 +29,5 @@ export function run(command: string, args: readonly string[]): void {
     DEBIAN_FRONTEND: "noninteractive",
     LANG: "C.UTF-8",
   };
-  const options = { env, encoding: "utf8", timeout: LIMIT_MS, maxBuffer: 64 << 20 } as const;
-  execFileSync(command, args, { ...options, stdio: ["ignore", "pipe", "pipe"] });
+  mustRun(command, args, env);
 }

@@ -8,8 +8,9 @@ import { copyFileSync, mkdirSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { installation } from "../../testbed/installation.ts";
+import { unshareArgs } from "../../testbed/private-namespaces.ts";
 import { withoutNpm } from "./image-shell.ts";
-import { LAYER } from "./layer.ts";
+import { LAYER } from "./overlay.ts";
 
 /** Names the folder of the images for the tests. */
 const IMAGES = "QUORATE_MACHINE_IMAGES";
@@ -18,16 +19,6 @@ const DEBIAN = join(import.meta.dirname, "debian-images.ts");
 const SERVERS = join(import.meta.dirname, "server-packages.ts");
 const FAKETIME = join(import.meta.dirname, "faketime.ts");
 const LINTIAN = join(import.meta.dirname, "lintian.ts");
-/** Nothing that they start or mount outlives their first process. */
-const NAMESPACES = [
-  "--mount",
-  "--propagation",
-  "private",
-  "--pid",
-  "--fork",
-  "--kill-child=SIGKILL",
-  "--mount-proc",
-];
 
 /** All machines read them, none writes to them. What no test of this run needs is not made. */
 export interface Images {
@@ -107,7 +98,7 @@ export function makeImages(options: ImageOptions): void {
     withFaketime,
   };
   const node = [process.execPath, "--conditions=@quorate/source", PROGRAM, JSON.stringify(recipe)];
-  const { status } = spawnSync("unshare", [...NAMESPACES, "--", ...node], { stdio: "inherit" });
+  const { status } = spawnSync("unshare", [...unshareArgs(), ...node], { stdio: "inherit" });
   if (status !== 0) throw new Error("the disks of the machines cannot be made");
   // Another run in this checkout may replace the kept one
   const installed = join(dir, "installed.tar");

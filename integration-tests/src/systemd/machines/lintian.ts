@@ -1,9 +1,10 @@
 /** Debian's checks of a package, on a Debian of their own. */
-import { execFileSync, spawnSync } from "node:child_process";
-import { copyFileSync, mkdirSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { copyFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { Images } from "./images.ts";
-import { LAYER, makeLayer } from "./layer.ts";
+import { makeLayer } from "./layer.ts";
+import { LAYER, mountReadOnlyRoot, unmountRoot } from "./overlay.ts";
 
 const LIMIT_MS = 5 * 60_000;
 
@@ -21,14 +22,8 @@ apt-get clean`,
 /** Errors and warnings, each in a line. `dir`: work folder of the machines. */
 export function lintian(file: string, { bare, lintian: made }: Images, dir: string): string {
   const root = join(dir, "lintian");
-  mkdirSync(root);
-  const layers = `lowerdir=${join(made, LAYER)}:${bare}`;
-  execFileSync("mount", ["-t", "overlay", "-o", layers, "overlay", root]);
+  mountReadOnlyRoot([join(made, LAYER), bare], root);
   try {
-    for (const name of ["dev", "proc"]) {
-      execFileSync("mount", ["--rbind", `/${name}`, join(root, name)]);
-    }
-    execFileSync("mount", ["-t", "tmpfs", "tmpfs", join(root, "tmp")]);
     copyFileSync(file, join(root, "tmp", basename(file)));
     const check = ["lintian", "--allow-root", "--tag-display-limit", "0", `/tmp/${basename(file)}`];
     const env = { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", HOME: "/root", LANG: "C.UTF-8" };
@@ -36,6 +31,6 @@ export function lintian(file: string, { bare, lintian: made }: Images, dir: stri
     const { status, stdout, stderr } = spawnSync("chroot", [root, ...check], options);
     return status === 0 ? `${stdout}${stderr}` : `${stdout}${stderr}lintian: exit code ${status}`;
   } finally {
-    execFileSync("umount", ["--recursive", "--lazy", root]);
+    unmountRoot(root);
   }
 }

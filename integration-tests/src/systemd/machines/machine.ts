@@ -4,15 +4,14 @@
  */
 import { rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
+import { until } from "../../testbed/until.ts";
 import { type Host, makeDisk } from "./disk.ts";
 import { type PowerSupplyOptions, makePowerSupply } from "./power-supply.ts";
 import { type Result, runInside } from "./shell.ts";
 
 const COMMAND_MS = 5 * 60_000;
 /** Services that stop in good order take their time. */
-const BOOT_MS = 12 * 60_000;
-const POLL_MS = 50;
+const BOOT_WAIT = { timeoutMs: 12 * 60_000 };
 
 /** Its address may change. */
 export interface Movable {
@@ -81,7 +80,7 @@ export async function makeMachine(options: MachineOptions): Promise<SystemdMachi
   const isUp = async (): Promise<boolean> =>
     supply.pid() !== null && (await run("systemctl is-active --quiet basic.target")).code === 0;
   const up = async (boot: number): Promise<void> => {
-    await until(`${name} to boot`, async () => supply.boots() >= boot && (await isUp()));
+    await until(`${name} to boot`, async () => supply.boots() >= boot && (await isUp()), BOOT_WAIT);
     rmSync(root, { force: true });
     symlinkSync(`/proc/${supply.pid()}/root`, root);
   };
@@ -120,7 +119,7 @@ export async function makeMachine(options: MachineOptions): Promise<SystemdMachi
     },
     async shutDown() {
       await run("systemctl poweroff");
-      await until(`${name} to shut down`, () => Promise.resolve(!supply.isOn()));
+      await until(`${name} to shut down`, () => !supply.isOn(), BOOT_WAIT);
     },
     run,
     async must(command, limitMs) {
@@ -151,12 +150,4 @@ export async function makeMachine(options: MachineOptions): Promise<SystemdMachi
       await disk.remove();
     },
   };
-}
-
-async function until(what: string, condition: () => Promise<boolean>): Promise<void> {
-  const limit = performance.now() + BOOT_MS;
-  while (!(await condition())) {
-    if (performance.now() > limit) throw new Error(`waited ${BOOT_MS} ms for ${what}`);
-    await sleep(POLL_MS);
-  }
 }

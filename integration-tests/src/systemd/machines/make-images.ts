@@ -8,6 +8,7 @@ import { installFaketime } from "./faketime.ts";
 import { run, typeInto } from "./image-shell.ts";
 import type { Images } from "./images.ts";
 import { installLintian } from "./lintian.ts";
+import { LAYER, mountWritableRoot } from "./overlay.ts";
 import { installServers } from "./server-packages.ts";
 
 interface Options {
@@ -67,12 +68,10 @@ function installQuorate(archive: string): void {
   const disk = join(dirname(tarball), "disk");
   mkdirSync(disk);
   run("mount", ["-t", "tmpfs", "-o", "mode=0755", "tmpfs", disk]);
-  for (const name of ["upper", "work", "root"]) mkdirSync(join(disk, name));
-  const layers = `lowerdir=${images.debian},upperdir=${disk}/upper,workdir=${disk}/work`;
-  run("mount", ["-t", "overlay", "-o", layers, "overlay", join(disk, "root")]);
-  copyFileSync(tarball, join(disk, "root/root", basename(tarball)));
+  const root = mountWritableRoot(images.debian, disk);
+  copyFileSync(tarball, join(root, "root", basename(tarball)));
   typeInto(
-    join(disk, "root"),
+    root,
     `npm install --silent -g --prefix /usr/lib/quorate-versions/new /root/${basename(tarball)}
 /usr/lib/quorate-versions/new/bin/quorate install
 printf 'offline=true\\naudit=false\\nfund=false\\nupdate-notifier=false\\n' > /root/.npmrc`,
@@ -80,5 +79,5 @@ printf 'offline=true\\naudit=false\\nfund=false\\nupdate-notifier=false\\n' > /r
   for (const old of readdirSync(dirname(archive))) {
     if (old.endsWith(".tar")) rmSync(join(dirname(archive), old));
   }
-  run("tar", ["--create", "--xattrs", "--file", archive, "--directory", join(disk, "upper"), "."]);
+  run("tar", ["--create", "--xattrs", "--file", archive, "--directory", join(disk, LAYER), "."]);
 }

@@ -1,58 +1,50 @@
-/** The network that the machines are joined by. The test itself is on it too, as a client. */
-import { execFile } from "node:child_process";
+/** The network of the systemd machines, by machine name. The test process is on it as a client. */
 import { readlinkSync } from "node:fs";
-import { promisify } from "node:util";
-import { packetFilter } from "../../testbed/packet-filter.ts";
+import {
+  ip,
+  makeBridge,
+  plugIn,
+  removeBridge,
+  setPortForwarding,
+  setPortLosses,
+  unplug,
+} from "../../testbed/bridge.ts";
+import { mustRun } from "../../testbed/must-run.ts";
 
-const run = promisify(execFile);
-const BRIDGE = "lan0";
-/** Without an address of its own a bridge borrows a port's, and loses it when that port goes. */
-const BRIDGE_MAC = "02:00:0a:4d:00:fa";
 const SECOND_BRIDGE = "san0";
 
-/** Address of the test, where the power switch answers. */
+/** Address of the test process, where the power switch listens. */
 export const TEST_ADDRESS = "10.77.0.250";
 
-export async function makeNetwork(): Promise<void> {
-  await ip("link", "set", "lo", "up");
-  await ip("link", "add", BRIDGE, "address", BRIDGE_MAC, "type", "bridge");
-  await ip("addr", "add", `${TEST_ADDRESS}/24`, "dev", BRIDGE);
-  await ip("link", "set", BRIDGE, "up");
+export async function makeLan(): Promise<void> {
+  await makeBridge(`${TEST_ADDRESS}/24`);
 }
 
-export async function removeNetwork(): Promise<void> {
-  await ip("link", "del", BRIDGE);
-  await ip("link", "del", SECOND_BRIDGE).catch(() => undefined); // nobody needed it
+export async function removeLan(): Promise<void> {
+  await removeBridge();
+  await ip("link", "del", SECOND_BRIDGE).catch(() => undefined); // most tests never create it
 }
 
-/**
- * The card vanishes with the machine; what is left of its cable is taken away before the next one.
- */
-export async function plugIn(name: string, pid: number): Promise<void> {
-  await ip("link", "del", name).catch(() => undefined);
-  const peer = ["peer", "name", "eth0", "netns", String(pid)];
-  await ip("link", "add", name, "type", "veth", ...peer);
-  await ip("link", "set", name, "master", BRIDGE, "up");
+/** Connects a booting machine. `pid` is its first process. */
+export async function plugIntoLan(machine: string, pid: number): Promise<void> {
+  const port = portOf(machine);
+  await unplug(port); // may be left from the previous boot
+  await plugIn({ port, pid });
 }
 
 /** Name of the switch port that a machine is plugged into. */
-export function portOf(machine: string): string {
+function portOf(machine: string): string {
   return `to-${machine}`;
 }
 
-/** A blocked port keeps its carrier and forwards nothing, as during a spanning tree change. */
+/** Blocks or unblocks the machine's switch port. */
 export async function setForwarding(machine: string, isForwarding: boolean): Promise<void> {
-  const bridge = isForwarding ? ["master", BRIDGE] : ["nomaster"];
-  await ifPlugged(ip("link", "set", portOf(machine), ...bridge));
+  await ifPlugged(setPortForwarding(portOf(machine), isForwarding));
 }
 
 /** Drops that share of the IPv4 packets to the machine, at random; 0 ends the loss. */
 export async function setPacketLoss(machine: string, percent: number): Promise<void> {
-  const port = ["dev", portOf(machine)];
-  const program = packetFilter([{ direction: "in", peer: null, percent }]);
-  const filter = "egress handle 1 prio 1 protocol all bpf da bytecode".split(" ");
-  await ifPlugged(run("tc", ["qdisc", "replace", ...port, "clsact"]));
-  await ifPlugged(run("tc", ["filter", "replace", ...port, ...filter, program]));
+  await ifPlugged(setPortLosses(portOf(machine), [{ direction: "in", peer: null, percent }]));
 }
 
 /** The port of a machine that was switched off is gone, and comes back in its normal state. */
@@ -63,23 +55,18 @@ async function ifPlugged(change: Promise<unknown>): Promise<void> {
 }
 
 /**
- * A second network, until the machine is switched off. `root`: its file system as seen from here,
- * which names its first process.
+ * Connects a machine to a second network until it is switched off. `root` is the machine's `root`,
+ * a link into /proc that identifies its first process.
  */
 export async function plugIntoSecond(name: string, root: string, address: string): Promise<void> {
   const pid = /\/proc\/(\d+)\//.exec(readlinkSync(root))?.[1];
   if (pid === undefined) throw new Error(`${name} is off`);
-  await ip("link", "add", SECOND_BRIDGE, "type", "bridge").catch(() => undefined); // it is there
+  await ip("link", "add", SECOND_BRIDGE, "type", "bridge").catch(() => undefined); // may exist
   await ip("link", "set", SECOND_BRIDGE, "up");
-  const cable = `san-${name}`;
-  await ip("link", "del", cable).catch(() => undefined);
-  await ip("link", "add", cable, "type", "veth", "peer", "name", "eth1", "netns", pid);
-  await ip("link", "set", cable, "master", SECOND_BRIDGE, "up");
+  const port = `san-${name}`;
+  await unplug(port);
+  await plugIn({ port, pid: Number(pid), card: "eth1", bridge: SECOND_BRIDGE });
   const inside = ["--target", pid, "--net", "ip"];
-  await run("nsenter", [...inside, "addr", "add", `${address}/24`, "dev", "eth1"]);
-  await run("nsenter", [...inside, "link", "set", "eth1", "up"]);
-}
-
-async function ip(...args: readonly string[]): Promise<void> {
-  await run("ip", args);
+  mustRun("nsenter", [...inside, "addr", "add", `${address}/24`, "dev", "eth1"]);
+  mustRun("nsenter", [...inside, "link", "set", "eth1", "up"]);
 }

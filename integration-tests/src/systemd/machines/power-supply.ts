@@ -3,12 +3,13 @@
  * once.
  */
 import { type ChildProcess, spawn } from "node:child_process";
-import { existsSync, openSync, readFileSync, writeFileSync } from "node:fs";
+import { openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { firstChild } from "../../testbed/processes.ts";
 import { makeControlGroup } from "./control-group.ts";
 import type { Disk, Host } from "./disk.ts";
-import { plugIn, portOf } from "./network.ts";
+import { plugIntoLan } from "./network.ts";
 
 const FIRST_PROCESS = join(import.meta.dirname, "first-process.sh");
 const NAMESPACES = ["--mount", "--propagation", "private", "--pid", "--net", "--uts", "--ipc"];
@@ -70,7 +71,7 @@ export function makePowerSupply(options: PowerSupplyOptions, disk: Disk): PowerS
     });
     const first = await childOf(child);
     if (first !== null) {
-      await plugIn(portOf(name), first).catch(() => undefined); // its power may be cut already
+      await plugIntoLan(name, first).catch(() => undefined); // its power may be cut already
       pid = first;
     }
     const signal = await ended;
@@ -111,12 +112,11 @@ export function makePowerSupply(options: PowerSupplyOptions, disk: Disk): PowerS
   };
 }
 
-/** Null when it ended before it had one. */
+/** Waits for the child of `unshare --fork`. Returns null if `unshare` exits first. */
 async function childOf(parent: ChildProcess): Promise<number | null> {
-  const file = `/proc/${parent.pid}/task/${parent.pid}/children`;
-  while (parent.exitCode === null && parent.signalCode === null && existsSync(file)) {
-    const child = Number(readFileSync(file, "utf8").split(" ")[0]);
-    if (child > 0) return child;
+  while (parent.pid !== undefined && parent.exitCode === null && parent.signalCode === null) {
+    const child = firstChild(parent.pid);
+    if (child !== null) return child;
     await sleep(POLL_MS);
   }
   return null;

@@ -7,10 +7,10 @@ import { execFileSync } from "node:child_process";
 import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
-import { reasonOf } from "@quorate/core";
+import { type Cleanups, runCleanups } from "../../testbed/cleanups.ts";
 import { type Images, images, serverLayers } from "./images.ts";
 import { type SystemdMachine, type Movable, makeMachine } from "./machine.ts";
-import { TEST_ADDRESS, makeNetwork, removeNetwork } from "./network.ts";
+import { TEST_ADDRESS, makeLan, removeLan } from "./network.ts";
 import { type PowerSwitch, startPowerSwitch } from "./power-switch.ts";
 import { makeSharedDisk } from "./shared-disk.ts";
 
@@ -51,20 +51,12 @@ export async function makeSystemdMachines(
   const made = images();
   if (made === null) throw new Error("this machine cannot make others");
   const dir = mkdtempSync(join(process.env["QUORATE_TEST_DIR"] ?? tmpdir(), "machines-"));
-  const cleanups: (() => Promise<void> | void)[] = [];
-  const close = async (): Promise<void> => {
-    for (const cleanup of cleanups.splice(0).toReversed()) {
-      try {
-        await cleanup();
-      } catch (error) {
-        process.stderr.write(`cleaning up: ${reasonOf(error)}\n`);
-      }
-    }
-  };
+  const cleanups: Cleanups = [];
+  const close = (): Promise<void> => runCleanups(cleanups);
   try {
     cleanups.push(() => rmSync(dir, { recursive: true, force: true }));
-    await makeNetwork();
-    cleanups.push(removeNetwork);
+    await makeLan();
+    cleanups.push(removeLan);
     const { quorate = "installed" } = options;
     const layer = mountLayer(dir, made, quorate);
     const base = quorate === "installed" ? made.debian : made.bare;

@@ -1,8 +1,7 @@
-/**
- * Each thing that happens to a machine in a year, done as its administrator does it, to the end.
- */
+/** The administrative actions of a year. Each runs to completion, as an administrator would. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Prng } from "@quorate/core";
+import { until } from "../../testbed/until.ts";
 import type { SystemdCluster } from "../machines/cluster.ts";
 import type { SystemdMachine } from "../machines/machine.ts";
 import { TEST_ADDRESS } from "../machines/network.ts";
@@ -11,18 +10,17 @@ import { type Action, shuffled } from "./plan.ts";
 export interface ActionContext {
   readonly cluster: SystemdCluster;
   readonly machine: SystemdMachine;
-  /** Another machine, to type what concerns this one. */
+  /** Another machine, for commands that must run elsewhere. */
   readonly other: SystemdMachine;
   readonly prng: Prng;
-  /** Of the data directory of this machine, made when it had the same disk; null: none yet. */
+  /** A backup of the machine's data directory from its current disk, or null if there is none. */
   readonly backup: string | null;
 }
 
 const SERVICES = "policy-engine membership executor fencing-gateway notifier";
 export const RESTART = `for name in ${SERVICES}; do systemctl restart quorate-$name || exit; done`;
 const RELOAD = `systemctl reload quorate-{${SERVICES.replaceAll(" ", ",")}}`;
-const PATIENCE_MS = 5 * 60_000;
-const POLL_MS = 500;
+const WAIT = { timeoutMs: 5 * 60_000, pollMs: 500 };
 
 export const ACTIONS: Readonly<Record<Action, (context: ActionContext) => Promise<void>>> = {
   reboot: ({ machine }) => machine.reboot(),
@@ -51,10 +49,11 @@ export const ACTIONS: Readonly<Record<Action, (context: ActionContext) => Promis
 
   async standby({ cluster, machine }) {
     await machine.must(`quorate node standby ${machine.name}`);
-    await until("it to run nothing", async () => {
+    const isEmpty = async (): Promise<boolean> => {
       const { nodes } = await cluster.status(machine.name);
       return nodes.find(({ name }) => name === machine.name)?.resourceCount === 0;
-    });
+    };
+    await until(`${machine.name} to run no resources`, isEmpty, WAIT);
     await machine.must(`quorate node online ${machine.name}`);
   },
 
@@ -63,9 +62,10 @@ export const ACTIONS: Readonly<Record<Action, (context: ActionContext) => Promis
     await machine.replaceDisk();
     await machine.powerOn();
     await cluster.setUp(machine.name);
-    // Its services are starting. Until it is heard the command says so, and asks to be repeated
+    // The command fails until the services of the new node are up and reachable
     const replace = `quorate node replace ${machine.name}`;
-    await until("it to be heard", async () => (await other.run(replace)).code === 0);
+    const isReplaced = async (): Promise<boolean> => (await other.run(replace)).code === 0;
+    await until(`${machine.name} to be reachable`, isReplaced, WAIT);
   },
 
   async "old backup"({ machine, backup }) {
@@ -108,24 +108,16 @@ export const ACTIONS: Readonly<Record<Action, (context: ActionContext) => Promis
 
 /** Resolves when the cluster has fenced the machine, and it has booted again. */
 export async function waitForPower(machine: SystemdMachine): Promise<void> {
-  await until("the cluster to switch it on again", () => Promise.resolve(machine.isOn()));
+  await until(`the cluster to power ${machine.name} on again`, () => machine.isOn(), WAIT);
   await machine.powerOn();
 }
 
-/** Of the same network, used by no machine and not by the cluster. */
+/** Returns an unused address in the machines' network. */
 function freeAddress(machines: readonly SystemdMachine[]): string {
   const used = new Set(machines.map(({ address }) => address));
   const network = TEST_ADDRESS.replace(/\d+$/, "");
   for (let number = 1; ; number += 1) {
     const address = `${network}${number}`;
     if (!used.has(address)) return address;
-  }
-}
-
-async function until(what: string, condition: () => Promise<boolean>): Promise<void> {
-  const limit = performance.now() + PATIENCE_MS;
-  while (!(await condition())) {
-    if (performance.now() > limit) throw new Error(`waited ${PATIENCE_MS} ms for ${what}`);
-    await sleep(POLL_MS);
   }
 }

@@ -1,7 +1,7 @@
 /** What happens in a year, drawn by a seed. Pure. */
 import { Prng } from "@quorate/core";
 
-/** What is done to a machine, and how often beside the others. */
+/** Administrative actions and their relative frequencies. */
 const ACTION_SHARES = {
   reboot: 4,
   "power cut": 3,

@@ -1,0 +1,20 @@
+/** The steps that every cluster on systemd machines goes through, however it is configured. */
+import { type ObservedCluster, observe } from "./observe.ts";
+import { type SystemdMachinesOptions, makeSystemdMachines } from "./systemd-machines.ts";
+
+/** Boots the machines, runs `configure` and waits for the cluster to settle. Cleans up on error. */
+export async function bootCluster(
+  options: SystemdMachinesOptions,
+  configure: (cluster: ObservedCluster) => Promise<void>,
+): Promise<ObservedCluster> {
+  const cluster = observe(await makeSystemdMachines(options));
+  try {
+    await Promise.all([...cluster.machines.values()].map((machine) => machine.powerOn()));
+    await configure(cluster);
+    await cluster.settled();
+    return cluster;
+  } catch (error) {
+    await cluster.close();
+    throw error;
+  }
+}
