@@ -22,7 +22,7 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { freePorts } from "../../../integration-tests/peers/free-ports.ts";
 import { createMembershipService } from "./service.ts";
 
-const PATIENCE = { timeout: 30_000 };
+const PATIENCE = { timeout: 100_000 };
 
 let dir: string;
 let reports: MembershipReport[];

@@ -7,7 +7,7 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { parseXml, serializeXml, withAttributes } from "@quorate/cib";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { fakeCliEnvironment } from "../../../integration-tests/peers/cli-environment.ts";
 import { findDebianProgram } from "../../../integration-tests/peers/debian-programs.ts";
 import { spellingsOf } from "./parse-flags.ts";
@@ -47,7 +47,8 @@ interface Outcome {
 }
 
 const ENV = { ...process.env, TZ: "UTC" };
-process.env["TZ"] = "UTC";
+beforeAll(() => void vi.stubEnv("TZ", "UTC"));
+afterAll(() => void vi.unstubAllEnvs());
 
 function theirs(args: readonly string[]): Outcome {
   const [tool = "", ...rest] = args;

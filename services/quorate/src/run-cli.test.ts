@@ -49,6 +49,8 @@ const CIB = `<cib validate-with="pacemaker-3.9" crm_feature_set="3.16.1" admin_e
   </status>
 </cib>`;
 
+/** Each status call runs the next of these, to change what the following call returns. */
+let afterStatus: (() => void)[] = [];
 let statusNow: ClusterStatus = fakeClusterStatus();
 const history: FenceRecord = {
   fenceId: "f",
@@ -129,7 +131,11 @@ let proofs: readonly FencingProof[];
 let fenceDone: { readonly action?: "off" | "reboot" };
 
 const client: QuorateClient = {
-  status: async () => answer("status", statusNow),
+  status: async () => {
+    const status = statusNow;
+    afterStatus.shift()?.();
+    return answer("status", status);
+  },
   why: async (question) =>
     answer(`why ${JSON.stringify(question)}`, {
       lines: ["web runs on node1", "  because"],
@@ -220,6 +226,7 @@ beforeEach(() => {
   [keptChanged, keptSecret] = [false, false];
   [calls, out, errors, failure, fenceOutcome] = [[], "", "", null, "succeeded"];
   fenceDone = { action: "off" };
+  afterStatus = [];
   proofs = [{ node: "node1", device: "pdu", gateway: "node2", isProven: true, detail: "power on" }];
   said = happened.message;
   folder = mkdtempSync(join(tmpdir(), "quorate-cli-"));
@@ -619,9 +626,9 @@ describe("nodes", () => {
     const nodes = (...two: readonly object[]): void => {
       statusNow = { ...statusNow, nodes: two.map((more, index) => node(`node${index + 1}`, more)) };
     };
-    /** The cluster goes on while the command waits. */
+    /** Changes the nodes once the command has read the status and has polled it once. */
     const meanwhile = async (work: Promise<number>, ...two: readonly object[]): Promise<number> => {
-      setTimeout(() => nodes(...two), 50);
+      afterStatus = [() => {}, () => nodes(...two)];
       return work;
     };
 
@@ -676,10 +683,9 @@ describe("nodes", () => {
       expect(out).toBe("node1 is not in the cluster: nothing of it runs\n");
       // The DC let it in at the same moment: it has to leave like any other
       nodes({ online: false }, {});
-      const work = run(["node", "stop"]);
-      setTimeout(() => nodes({ resourceCount: 1, shutdown: true }, {}), 50);
-      setTimeout(() => nodes(left, {}), 1_500);
-      expect(await work).toBe(0);
+      const joined = (): void => nodes({ resourceCount: 1, shutdown: true }, {});
+      afterStatus = [() => {}, joined, () => nodes(left, {})];
+      expect(await run(["node", "stop"])).toBe(0);
       expect(out).toMatch(/1 resource is still active on node1\nnode1 has left the cluster/);
     });
 

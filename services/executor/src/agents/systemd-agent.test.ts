@@ -10,28 +10,33 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Operation, RunOutcome } from "@quorate/executor";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterAll, describe, expect, test } from "vitest";
 import { createSystemdRunner } from "./systemd-agent.ts";
 
-let dir: string;
-beforeEach(() => void (dir = mkdtempSync(join(tmpdir(), "quorate-systemd-"))));
-afterEach(() => rmSync(dir, { recursive: true, force: true }));
+const root = mkdtempSync(join(tmpdir(), "quorate-systemd-"));
+afterAll(() => rmSync(root, { recursive: true, force: true }));
+
+/** Each test has its own directory: most of them wait for a unit to settle, and do so together. */
+const newDirectory = (): string => mkdtempSync(join(root, "test-"));
 
 /**
  * A `systemctl` for one unit. `states`: what `is-active` prints, one word a call, the last one for
  * ever; "-" prints nothing.
  */
-function fakeSystemctl({
-  states,
-  start = 0,
-  stop = 0,
-  code = 3,
-}: {
-  states: string;
-  start?: number;
-  stop?: number;
-  code?: number;
-}): void {
+function fakeSystemctl(
+  dir: string,
+  {
+    states,
+    start = 0,
+    stop = 0,
+    code = 3,
+  }: {
+    states: string;
+    start?: number;
+    stop?: number;
+    code?: number;
+  },
+): void {
   writeFileSync(join(dir, "states"), `${states.split(" ").join("\n")}\n`);
   const text = `#!/bin/sh
 echo "$*" >> ${dir}/calls
@@ -50,7 +55,7 @@ exit 99`;
   chmodSync(join(dir, "systemctl"), 0o755);
 }
 
-async function run(task: string, more: Partial<Operation> = {}): Promise<RunOutcome> {
+async function run(dir: string, task: string, more: Partial<Operation> = {}): Promise<RunOutcome> {
   const runner = createSystemdRunner({
     systemctl: join(dir, "systemctl"),
     bootedMark: join(dir, "booted"),
@@ -62,7 +67,7 @@ async function run(task: string, more: Partial<Operation> = {}): Promise<RunOutc
     agent,
     task,
     intervalMs: 0,
-    timeoutMs: 20_000,
+    timeoutMs: 60_000,
     targetRc: 0,
     parameters: {},
     meta: {},
@@ -82,7 +87,7 @@ async function run(task: string, more: Partial<Operation> = {}): Promise<RunOutc
 
 const done = (rc: number): object => ({ status: "done", rc });
 
-describe("a monitor, whether it recurs or is a probe", () => {
+describe.concurrent("a monitor, whether it recurs or is a probe", () => {
   // systemctl(1) gives 0, 3 and 4 for is-active; 1 is any error. The word alone counts.
   test.each([
     { states: "active", rc: 0 },
@@ -97,12 +102,13 @@ describe("a monitor, whether it recurs or is a probe", () => {
     { states: "- active", rc: 0 },
     { states: "unknown inactive", rc: 7 },
   ])("$states is $rc", async ({ states, rc }) => {
+    const dir = newDirectory();
     for (const [code, intervalMs] of [
       [0, 0],
       [4, 10_000],
     ] as const) {
-      fakeSystemctl({ states, code });
-      expect(await run("monitor", { intervalMs }), `exit code ${code}`).toEqual({
+      fakeSystemctl(dir, { states, code });
+      expect(await run(dir, "monitor", { intervalMs }), `exit code ${code}`).toEqual({
         status: "done",
         rc,
         exitReason: "",
@@ -126,25 +132,30 @@ describe("a monitor, whether it recurs or is a probe", () => {
     { name: "a state that systemd does not know", states: "unknown", code: 4, said: "unknown" },
     { name: "a word that nobody knows", states: "constructor", code: 3, said: "constructor" },
   ])("$name is an error: neither running nor stopped", async ({ states, code, said }) => {
-    fakeSystemctl({ states, code });
+    const dir = newDirectory();
+    fakeSystemctl(dir, { states, code });
     const exitReason = `it is not known whether web.service runs: systemctl said ${said}`;
-    expect(await run("monitor")).toEqual({ ...done(1), exitReason });
+    expect(await run(dir, "monitor")).toEqual({ ...done(1), exitReason });
   });
 
   test("a unit that never settles, and a systemctl that hangs, are time-outs", async () => {
-    fakeSystemctl({ states: "deactivating" });
-    const outcome = await run("monitor", { timeoutMs: 3_000 });
+    const dir = newDirectory();
+    fakeSystemctl(dir, { states: "deactivating" });
+    const outcome = await run(dir, "monitor", { timeoutMs: 3_000 });
     expect(outcome).toEqual({
       status: "timeout",
       rc: 1,
       exitReason: "web.service was still deactivating after 3000 ms",
     });
     writeFileSync(join(dir, "systemctl"), "#!/bin/sh\nsleep 735");
-    expect(await run("monitor", { timeoutMs: 200 })).toMatchObject({ status: "timeout", rc: 1 });
+    expect(await run(dir, "monitor", { timeoutMs: 200 })).toMatchObject({
+      status: "timeout",
+      rc: 1,
+    });
   });
 });
 
-describe("start and stop count only when the state says so", () => {
+describe.concurrent("start and stop count only when the state says so", () => {
   test.each([
     { task: "start", states: "active", exit: 0, want: done(0) },
     { task: "start", states: "activating active", exit: 0, want: done(0) },
@@ -182,9 +193,10 @@ describe("start and stop count only when the state says so", () => {
     { task: "stop", states: "-", exit: 5, want: done(1) },
   ])(
     "$task of a unit that is $states then (exit code $exit)",
-    async ({ task, states, exit, timeoutMs = 20_000, want }) => {
-      fakeSystemctl({ states, start: exit, stop: exit });
-      expect(await run(task, { timeoutMs })).toMatchObject(want);
+    async ({ task, states, exit, timeoutMs = 60_000, want }) => {
+      const dir = newDirectory();
+      fakeSystemctl(dir, { states, start: exit, stop: exit });
+      expect(await run(dir, task, { timeoutMs })).toMatchObject(want);
       expect(readFileSync(join(dir, "calls"), "utf8").split("\n")[0]).toBe(
         `--no-ask-password ${task} web.service`,
       );
@@ -192,30 +204,33 @@ describe("start and stop count only when the state says so", () => {
   );
 
   test("what a unit cannot do is unimplemented", async () => {
-    expect(await run("promote")).toMatchObject(done(3));
+    const dir = newDirectory();
+    expect(await run(dir, "promote")).toMatchObject(done(3));
   });
 });
 
 test("without systemctl no unit runs here, unless systemd does; a stop never counts", async () => {
-  for (const task of ["monitor", "start"]) expect(await run(task)).toMatchObject(done(5));
-  expect(await run("stop")).toMatchObject(done(1));
+  const dir = newDirectory();
+  for (const task of ["monitor", "start"]) expect(await run(dir, task)).toMatchObject(done(5));
+  expect(await run(dir, "stop")).toMatchObject(done(1));
   mkdirSync(join(dir, "booted"));
   for (const task of ["monitor", "start", "stop"]) {
     const exitReason = "it is not known whether web.service runs: systemctl is not installed";
-    expect(await run(task)).toEqual({ ...done(1), exitReason });
+    expect(await run(dir, task)).toEqual({ ...done(1), exitReason });
   }
 });
 
-test.skipIf(!existsSync("/usr/bin/systemctl"))(
+test.concurrent.skipIf(!existsSync("/usr/bin/systemctl"))(
   "the real systemctl in a chroot ends well and does nothing: that is no success",
   async () => {
+    const dir = newDirectory();
     writeFileSync(
       join(dir, "systemctl"),
       `#!/bin/sh\nSYSTEMD_OFFLINE=1 exec /usr/bin/systemctl "$@"`,
     );
     chmodSync(join(dir, "systemctl"), 0o755);
-    for (const task of ["monitor", "start", "stop"]) {
-      const outcome = await run(task);
+    const tasks = ["monitor", "start", "stop"];
+    for (const outcome of await Promise.all(tasks.map((task) => run(dir, task)))) {
       expect(outcome).toEqual({
         ...done(1),
         exitReason: expect.stringContaining("it is not known whether web.service runs"),

@@ -113,7 +113,8 @@ async function outletTable({ dir, port }: Place): Promise<Device> {
 async function menu(kind: string, { dir, port }: Place): Promise<Device> {
   const table = join(dir, "..", `${kind}-outlets`);
   writeFileSync(table, "1 node1 ON\n2 node2 ON\n");
-  const program = `${process.execPath} --disable-warning=ExperimentalWarning`;
+  const cache = `NODE_COMPILE_CACHE=${process.env["NODE_COMPILE_CACHE"] ?? ""}`;
+  const program = `${cache} ${process.execPath} --disable-warning=ExperimentalWarning`;
   const command = `${program} ${join(PEERS, "power-menu.ts")} ${kind} ${table}`;
   const server = await startSshd({ program: sshd!, dir, port, command, ownUsers: true });
   const login = { username: server.user, identity_file: server.keyFile };

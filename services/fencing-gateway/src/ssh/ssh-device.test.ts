@@ -1,9 +1,19 @@
 /** Menus of PDUs behind a real sshd. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { DeviceResult, FenceAction } from "@quorate/fencing-gateway";
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import {
+  afterAll,
+  beforeAll,
+  beforeEach,
+  describe,
+  expect,
+  onTestFinished,
+  test,
+  vi,
+} from "vitest";
 import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
 import { findDebianProgram } from "../../../../integration-tests/peers/debian-programs.ts";
 import { type Sshd, startSshd } from "../../../../integration-tests/peers/sshd.ts";
@@ -28,7 +38,7 @@ describe.runIf(program)("by SSH", () => {
     // The kind of menu stands in a file, so that one server has them all
     const cache = `NODE_COMPILE_CACHE=${process.env["NODE_COMPILE_CACHE"]}`;
     const node = `${cache} ${process.execPath} --disable-warning=ExperimentalWarning`;
-    const command = `${node} ${MENU} "$(cat ${dir}/kind)" ${table}`;
+    const command = `touch ${dir}/session; ${node} ${MENU} "$(cat ${dir}/kind)" ${table}`;
     sshd = await startSshd({ program: program!, dir: join(dir, "sshd"), port, command });
   });
   afterAll(async () => {
@@ -48,7 +58,7 @@ describe.runIf(program)("by SSH", () => {
   function run(menu: string, action: FenceAction, given: Given = {}): Promise<DeviceResult> {
     writeFileSync(join(dir, "kind"), menu);
     const { agent = menu.startsWith("baytech") ? "baytech-rpc" : "apc-pdu-ssh" } = given;
-    const { plug = "2", timeoutMs = 30_000 } = given;
+    const { plug = "2", timeoutMs = 100_000 } = given;
     const login = { username: sshd.user, identity_file: sshd.keyFile, hostkey: sshd.hostKey };
     const parameters = { ip: "127.0.0.1", ipport: String(port), ...login, ...given.parameters };
     const device = { id: "pdu", agent, parameters };
@@ -77,18 +87,24 @@ describe.runIf(program)("by SSH", () => {
     expect(readFileSync(table, "utf8")).toBe("1 node1 ON\n2 node2 OFF\n3 node2b OFF\n");
   });
 
+  test("a menu that falls silent", async () => {
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const session = join(dir, "session");
+    rmSync(session, { force: true });
+    const result = run("apc-mute", "off", { timeoutMs: 3_000 });
+    while (!existsSync(session)) await sleep(10);
+    vi.advanceTimersByTime(3_000);
+    expect(await result).toMatchObject({ kind: "unknown", detail: "no answer within 3000 ms" });
+    expect(readFileSync(table, "utf8")).toBe(OUTLETS);
+  });
+
   test.each<{ name: string; menu: string; given: Given; want: object }>([
     {
       name: "an outlet that is not there",
       menu: "apc",
       given: { plug: "9" },
       want: { kind: "failed", detail: "no outlet 9" },
-    },
-    {
-      name: "a menu that falls silent",
-      menu: "apc-mute",
-      given: { timeoutMs: 3_000 },
-      want: { kind: "unknown", detail: "no answer within 3000 ms" },
     },
     {
       name: "another machine at the address",
