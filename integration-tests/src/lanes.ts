@@ -31,8 +31,8 @@ export interface Lanes {
 const MACHINES = /^src\/(systemd|databases)\/.*(?<!plan)\.test\.ts$/;
 /** Their machines have more installed. */
 const SERVERS = /^src\/databases\//;
-/** Its machines have the Debian package, and not the npm package. */
-const DEBIAN_PACKAGE = "src/systemd/debian-package.test.ts";
+/** Their machines have the Debian package, and not the npm package. */
+const DEBIAN_PACKAGE = /^src\/systemd\/(debian-package|getting-started)\.test\.ts$/;
 /** They make the wall clock of a machine jump. */
 const CLOCK_JUMPS = /^src\/systemd\/(year\/year|disturbances\/load-and-clock)\.test\.ts$/;
 
@@ -53,7 +53,7 @@ export function hasClockJumps(file: string): boolean {
 
 /** Whether a file tests the Debian package. */
 export function isOfDebianPackage(file: string): boolean {
-  return file === DEBIAN_PACKAGE;
+  return DEBIAN_PACKAGE.test(file);
 }
 
 /**

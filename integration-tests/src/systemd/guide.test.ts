@@ -5,18 +5,12 @@
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import {
-  type GuideSection,
-  type GuideStep,
-  guideSections,
-  isAsShown,
-} from "../testbed/guide-steps.ts";
-import { installation } from "../testbed/installation.ts";
-import { HAS_MACHINES, makeSystemdMachines } from "./machines/systemd-machines.ts";
+import type { GuideSection, GuideStep } from "../testbed/guide-steps.ts";
 import { SITE } from "./machines/files.ts";
 import { type ObservedCluster, observe } from "./machines/observe.ts";
+import { HAS_MACHINES, makeSystemdMachines } from "./machines/systemd-machines.ts";
+import { type PageReader, STEP_MS, makePageReader, nameOf, sectionsOf } from "./page-reader.ts";
 
 const [, INSTALL, UPGRADE, REMOVE] = sectionsOf("docs/install-npm.md");
 const SECTIONS = [
@@ -25,21 +19,14 @@ const SECTIONS = [
     section.title === "Upgrading a running cluster" ? [UPGRADE!, section] : [section],
   ),
 ];
-/** Three machines install 200 packages at once. */
-const STEP_MS = 20 * 60_000;
-/** What these print comes true after a while. */
-const IS_WATCHED = /^quorate status/;
-const AGAIN_MS = 1_000;
-
-/** What a node printed for the others stands in the page as `...`. */
-const TOKEN = /--token (\w{20,})/;
 
 let cluster: ObservedCluster;
-let token = "";
+let reader: PageReader;
 
 describe.runIf(HAS_MACHINES)("the manual", { timeout: STEP_MS }, () => {
   beforeAll(async () => {
     cluster = observe(await makeSystemdMachines({ machines: 3, quorate: "npm package" }));
+    reader = makePageReader(cluster.machines);
     await Promise.all([...cluster.machines.values()].map((machine) => machine.powerOn()));
   }, STEP_MS);
   afterAll(() => cluster?.close());
@@ -48,7 +35,11 @@ describe.runIf(HAS_MACHINES)("the manual", { timeout: STEP_MS }, () => {
     typeSection(section);
     if (section.title === "Making a cluster") {
       test("an address, a disk and a web server are configured", async () => {
-        await type("each", "apt install -y nginx-light && systemctl disable --now nginx", "");
+        await reader.type(
+          "each",
+          "apt install -y nginx-light && systemctl disable --now nginx",
+          "",
+        );
         const node1 = cluster.machine("node1");
         await node1.must(
           `cat > site.crm <<'END'\n${SITE}END\nquorate configure load update site.crm`,
@@ -73,45 +64,16 @@ describe.runIf(HAS_MACHINES)("the manual", { timeout: STEP_MS }, () => {
   });
 });
 
-function sectionsOf(page: string): readonly GuideSection[] {
-  return guideSections(readFileSync(join(installation.root, page), "utf8"));
-}
-
 function typeSection({ title, steps }: GuideSection): void {
   const named = steps.map((step) => ({ step, name: nameOf(step) }));
   test.each(named)(`${title}: $name`, ({ step }) => follow(step));
 }
 
-function nameOf(step: GuideStep): string {
-  if (step.kind === "copy") return `${step.path} of ${step.node} is copied`;
-  return step.kind === "command" ? `${step.on}# ${step.command}` : step.kind;
-}
-
 async function follow(step: GuideStep): Promise<void> {
-  if (step.kind === "command") return type(step.on, step.command, step.want);
+  if (step.kind === "command") return reader.type(step.on, step.command, step.want);
   if (step.kind !== "copy") throw new Error(`this page has no ${step.kind}`);
   const text = readFileSync(join(cluster.machine(step.node).root, step.path));
   for (const { root } of cluster.machines.values()) {
     writeFileSync(join(root, step.path), text, { mode: 0o600 });
   }
-}
-
-async function type(on: string, shown: string, want: string): Promise<void> {
-  const command = shown.replace("--token ...", `--token ${token}`);
-  const names = on === "each" ? [...cluster.machines.keys()] : [on];
-  await Promise.all(
-    names.map(async (name) => {
-      const limit = performance.now() + STEP_MS / 2;
-      for (;;) {
-        const { code, stdout, stderr } = await cluster.machine(name).run(command, STEP_MS);
-        const printed = `${stdout}${stderr}`;
-        token = TOKEN.exec(printed)?.[1] ?? token;
-        if (code === 0 && (want === "" || isAsShown(printed, want))) return;
-        if (!IS_WATCHED.test(command) || performance.now() > limit) {
-          expect(`${name}: exit ${code}: ${printed}`).toBe(`${name}: exit 0: ${want}`);
-        }
-        await sleep(AGAIN_MS);
-      }
-    }),
-  );
 }

@@ -4,12 +4,13 @@ import { guideSteps, isAsShown } from "./guide-steps.ts";
 test("files, commands with their output, and losses are found in their order", () => {
   const page =
     "Write `/root/a.yaml`:\n\n```yaml\nx: 1\n```\n\n```console\neach# one --x\nsaid\nmore\nnode2# two\n```\n" +
-    "It dies.<!-- test: crash node2 --> And\n";
+    "It dies.<!-- test: crash node2 --> And boots.<!-- test: boot node2 -->\n";
   expect(guideSteps(page)).toEqual([
     { kind: "file", path: "/root/a.yaml", text: "x: 1\n" },
     { kind: "command", on: "each", command: "one --x", want: "said\nmore\n" },
     { kind: "command", on: "node2", command: "two", want: "" },
     { kind: "crash", node: "node2" },
+    { kind: "boot", node: "node2" },
   ]);
 });
 

@@ -11,12 +11,15 @@ export type GuideStep =
       readonly command: string;
       readonly want: string;
     }
+  /** The node loses its power. */
   | { readonly kind: "crash"; readonly node: string }
+  /** The node gets its power back. */
+  | { readonly kind: "boot"; readonly node: string }
   /** A file of one node goes to all others. */
   | { readonly kind: "copy"; readonly node: string; readonly path: string };
 
 const BLOCK = /^( *)```(yaml|ini|console)\n([^]*?)^ *```/;
-const NOTE = /<!-- test: (crash|copy) (\w+)(?: (\S+))? -->/;
+const NOTE = /<!-- test: (crash|boot|copy) (\w+)(?: (\S+))? -->/;
 const PARTS = new RegExp(`${BLOCK.source}|${NOTE.source}`, "gm");
 
 /** A file is named in the sentence before it. Blocks may stand in a list. */
@@ -24,7 +27,7 @@ export function guideSteps(page: string): readonly GuideStep[] {
   return [...page.matchAll(PARTS)].flatMap((part): readonly GuideStep[] => {
     const [, indent = "", kind, block = "", note, node = "", file = ""] = part;
     const text = block.replaceAll(new RegExp(`^${indent}`, "gm"), "");
-    if (note === "crash") return [{ kind: "crash", node }];
+    if (note === "crash" || note === "boot") return [{ kind: note, node }];
     if (note === "copy") return [{ kind: "copy", node, path: file }];
     if (kind === "console") return commandsOf(text);
     const [, path = ""] = /[^]*`(\/[^`]+)`/.exec(page.slice(0, part.index)) ?? [];

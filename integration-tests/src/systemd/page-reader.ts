@@ -1,0 +1,81 @@
+/** Types the commands of a page on Debian machines, and compares their output with the page. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { expect } from "vitest";
+import {
+  type GuideSection,
+  type GuideStep,
+  guideSections,
+  isAsShown,
+} from "../testbed/guide-steps.ts";
+import { installation } from "../testbed/installation.ts";
+import type { DebianMachine } from "./machines/machine.ts";
+
+/** Limit for one step. The slowest installs 200 packages on three machines at once. */
+export const STEP_MS: number = 20 * 60_000;
+/** Limit for the cluster to reach the state that a page shows. */
+export const WAIT_MS: number = 5 * 60_000;
+/** Commands that change nothing. They are repeated until the cluster is in the state shown. */
+const READ_ONLY = /^(quorate (status|why)|curl)\b/;
+const RETRY_MS = 1_000;
+/** The join token, which a page shows as `...`. */
+const TOKEN = /--token (\w{20,})/;
+
+export interface PageReader {
+  /** `on`: a node, or `each`. `want`: the output that the page shows; empty matches any output. */
+  type(on: string, command: string, want: string): Promise<void>;
+}
+
+export function makePageReader(machines: ReadonlyMap<string, DebianMachine>): PageReader {
+  let token = "";
+  /** After a failed step the later ones do not wait: their state may never be reached. */
+  let hasFailed = false;
+
+  async function typeOn(machine: DebianMachine, command: string, want: string): Promise<void> {
+    const limit = performance.now() + WAIT_MS;
+    for (;;) {
+      // One stream keeps the lines in the order in which a terminal shows them.
+      const { code, stdout, stderr } = await machine.run(`exec 2>&1\n${command}`, STEP_MS);
+      const printed = `${stdout}${stderr}`;
+      token = TOKEN.exec(printed)?.[1] ?? token;
+      if (code === 0 && (want === "" || isAsShown(printed, want))) return;
+      if (hasFailed || !READ_ONLY.test(command) || performance.now() > limit) {
+        hasFailed = true;
+        const { name } = machine;
+        expect(`${name}: exit ${code}: ${printed}`).toBe(`${name}: exit 0: ${want}`);
+      }
+      await sleep(RETRY_MS);
+    }
+  }
+
+  return {
+    async type(on, shown, want) {
+      const command = shown.replace("--token ...", `--token ${token}`);
+      const chosen = [...machines.values()].filter(({ name }) => on === "each" || on === name);
+      expect(chosen, `machines for the prompt ${on}#`).not.toEqual([]);
+      await Promise.all(chosen.map((machine) => typeOn(machine, command, want)));
+    },
+  };
+}
+
+/** `page`: a path relative to the root of the project. */
+export function sectionsOf(page: string): readonly GuideSection[] {
+  return guideSections(readFileSync(join(installation.root, page), "utf8"));
+}
+
+/** Describes a step in the name of a test. */
+export function nameOf(step: GuideStep): string {
+  switch (step.kind) {
+    case "command":
+      return `${step.on}# ${step.command}`;
+    case "copy":
+      return `${step.path} of ${step.node} is copied`;
+    case "file":
+      return `${step.path} is written`;
+    case "crash":
+      return `${step.node} loses its power`;
+    case "boot":
+      return `${step.node} is switched on`;
+  }
+}
