@@ -23,7 +23,8 @@ const [INSTALL = ""] = commandsOf(PAGE, "Install");
 const [UPGRADE = "", GO_BACK = ""] = commandsOf(PAGE, "Upgrade");
 const RESTART = commandsOf(OPERATION, "Upgrading a running cluster").join("\n");
 const [LEAVE = "", REMOVE = "", PURGE = "", FORGET = ""] = commandsOf(PAGE, "Remove");
-const [, NEWER = ""] = /quorate_([\d.]+)_/.exec(UPGRADE) ?? [];
+/** Version of the package that the cluster is upgraded to. */
+const NEWER = "99.0.0";
 /** Looks every 100 ms whether the agents are there. */
 const WATCHED = (command: string): string => `agent=/usr/share/quorate/ocf/quorate/IPaddr2
 rm -f /tmp/done
@@ -88,7 +89,7 @@ describe.runIf(HAS_MACHINES)("the Debian package", { timeout: 20 * MINUTES }, ()
     const start = cluster.events.mark();
     const newer = release(file, NEWER, cluster.dir);
     for (const name of NODES) {
-      copyFileSync(newer, join(cluster.machine(name).root, "root", basename(newer)));
+      await replacePackageFile(name, newer);
       const main = "systemctl show --property=MainPID quorate-executor";
       const before = await must(name, main);
       expect(await must(name, WATCHED(UPGRADE))).toBe("0\n");
@@ -97,6 +98,7 @@ describe.runIf(HAS_MACHINES)("the Debian package", { timeout: 20 * MINUTES }, ()
       await must(name, RESTART);
       await cluster.settled();
     }
+    await replacePackageFile("node1", file);
     expect(await must("node1", WATCHED(GO_BACK))).toBe("0\n");
     expect(await must("node1", "quorate --version")).toBe(`${versionOf(file)}\n`);
     await must("node1", RESTART);
@@ -160,6 +162,12 @@ function release(file: string, version: string, dir: string): string {
   const made = join(folder, basename(file).replace(old, version));
   execFileSync("dpkg-deb", ["--root-owner-group", "-Zgzip", "-z1", "--build", root, made]);
   return made;
+}
+
+/** Makes `file` the only package file in root's home directory, as the page requires. */
+async function replacePackageFile(node: string, file: string): Promise<void> {
+  await must(node, "rm quorate_*.deb");
+  copyFileSync(file, join(cluster.machine(node).root, "root", basename(file)));
 }
 
 function versionOf(file: string): string {
