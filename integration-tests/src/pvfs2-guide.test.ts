@@ -1,11 +1,12 @@
 /**
- * docs/pvfs2-guide.md, typed line by line on five machines that have what its section 2 asks for,
- * and what is installed in section 5. What it shows is what is printed. PVFS2 is a stand-in, or the
- * real one where PVFS2_PREFIX says it is installed.
+ * docs/pvfs2-guide.md, typed line by line on five machines that meet the requirements of its
+ * section 2. The output must match the page. PVFS2 is a fake, unless PVFS2_PREFIX names a real
+ * installation.
  */
 import { execFileSync } from "node:child_process";
 import {
   copyFileSync,
+  cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -73,7 +74,7 @@ async function follow(step: GuideStep): Promise<void> {
     const on = step.on === "each" ? nodes : [step.on];
     await Promise.all(on.map((node) => type(node, command, step.want)));
   } else {
-    throw new Error("this guide copies no file");
+    throw new Error(`this guide has no step of the kind ${step.kind}`);
   }
 }
 
@@ -151,7 +152,8 @@ function install(
   const boot = "cat /proc/sys/kernel/random/uuid > /run/boot-id";
   put("etc/rc.local", `#!/bin/sh\n${boot}\nexec env -i PATH="$PATH" systemctl boot\n`);
   put("etc/quorate/environment", "QUORATE_PATHS_BOOT_ID=/run/boot-id\n");
-  mkdirSync(place("etc/systemd/system"), { recursive: true });
+  // The units, where `quorate install` puts them
+  cpSync(join(root, "deploy", "systemd"), place("etc/systemd/system"), { recursive: true });
   const prefix = process.env["PVFS2_PREFIX"];
   const programs = {
     "pvfs2-server": "pvfs2-standin-server",
