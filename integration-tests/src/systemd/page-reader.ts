@@ -10,7 +10,7 @@ import {
   isAsShown,
 } from "../testbed/guide-steps.ts";
 import { installation } from "../testbed/installation.ts";
-import type { DebianMachine } from "./machines/machine.ts";
+import type { SystemdMachine } from "./machines/machine.ts";
 
 /** Limit for one step. The slowest installs 200 packages on three machines at once. */
 export const STEP_MS: number = 20 * 60_000;
@@ -27,12 +27,12 @@ export interface PageReader {
   type(on: string, command: string, want: string): Promise<void>;
 }
 
-export function makePageReader(machines: ReadonlyMap<string, DebianMachine>): PageReader {
+export function makePageReader(machines: ReadonlyMap<string, SystemdMachine>): PageReader {
   let token = "";
   /** After a failed step the later ones do not wait: their state may never be reached. */
   let hasFailed = false;
 
-  async function typeOn(machine: DebianMachine, command: string, want: string): Promise<void> {
+  async function typeOn(machine: SystemdMachine, command: string, want: string): Promise<void> {
     const limit = performance.now() + WAIT_MS;
     for (;;) {
       // One stream keeps the lines in the order in which a terminal shows them.
