@@ -1,26 +1,51 @@
+/**
+ * The unit tests of all packages, in one run: `npx vitest run [FILTER]`. Workspace imports resolve
+ * to sources, so a test never runs a stale build.
+ */
+import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { defineConfig } from "vitest/config";
+import { DOCS_TESTS, UNIT_TESTS } from "./scripts/test/test-files.mjs";
 
-// The programs that tests start are the sources: each would be compiled again at every start
-process.env["NODE_COMPILE_CACHE"] ??= join(import.meta.dirname, ".cache", "compile");
+const root = import.meta.dirname;
+// Test workers and the programs that they start would otherwise compile the sources at every start
+process.env["NODE_COMPILE_CACHE"] ??= join(root, ".cache", "compile");
 
-/**
- * How long a test waits for what must come, on however busy a machine. A test that passes takes no
- * longer for it.
- */
-const PATIENCE_MS = 30_000;
+/** How long a test waits for a condition. It is far above the time needed on a busy machine. */
+const WAIT_MS = 60_000;
 
-/**
- * One configuration for every package: workspace imports resolve to sources, so a test never runs
- * stale builds.
- */
+/** These files replace or reload modules, which needs Vite's module runner. */
+const MOCKING = [
+  "libs/runtime/src/bus/service-bus.test.ts",
+  "libs/scheduler/src/determinism.test.ts",
+];
+
+const common = {
+  root,
+  testTimeout: 5 * WAIT_MS,
+  hookTimeout: 5 * WAIT_MS,
+  expect: { poll: { timeout: WAIT_MS } },
+};
+/** Node loads the sources itself, and the files in one worker share the loaded modules. */
+const native = {
+  ...common,
+  isolate: false,
+  execArgv: ["--conditions=@quorate/source", "--disable-warning=ExperimentalWarning"],
+  experimental: { viteModuleRunner: false, nodeLoader: false },
+};
+
 export default defineConfig({
-  resolve: { conditions: ["@quorate/source"] },
-  ssr: { resolve: { conditions: ["@quorate/source", "node", "import"] } },
   test: {
-    include: ["src/**/*.test.ts", "*.test.ts"],
-    testTimeout: 4 * PATIENCE_MS,
-    hookTimeout: 8 * PATIENCE_MS,
-    expect: { poll: { timeout: PATIENCE_MS } },
+    // Many tests wait for programs that they have started
+    maxWorkers: 2 * availableParallelism(),
+    projects: [
+      { test: { ...native, name: "unit", include: UNIT_TESTS, exclude: MOCKING } },
+      { test: { ...native, name: "docs", include: DOCS_TESTS } },
+      {
+        resolve: { conditions: ["@quorate/source"] },
+        ssr: { resolve: { conditions: ["@quorate/source", "node", "import"] } },
+        test: { ...common, name: "unit-mocking", include: MOCKING },
+      },
+    ],
   },
 });

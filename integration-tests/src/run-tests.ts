@@ -60,18 +60,23 @@ const kind =
   NEEDED_FOR_NAMESPACES.every(isInstalled)
     ? "namespaces"
     : "loopback";
-// From inside the tests' private network nothing can be downloaded.
 await Promise.all([
   findNatsServer(installation.cacheDir),
   findResourceAgents(installation.cacheDir),
-  findDrbdFiles(),
-  findAlertSamples(),
-  findPythonGrpc(),
-  findDebianProgram({ package: "protobuf-compiler", name: "protoc" }),
-  findDebianProgram({ package: "prometheus", name: "prometheus" }),
-  findDebianProgram({ package: "prometheus-node-exporter", name: "prometheus-node-exporter" }),
 ]);
-if (kind === "namespaces") await Promise.all([findFirstClusterPrograms(), findPostgres()]);
+// The private network of the namespaces reaches no mirror. On loopback each test fetches its own.
+if (kind === "namespaces") {
+  await Promise.all([
+    findDrbdFiles(),
+    findAlertSamples(),
+    findPythonGrpc(),
+    findDebianProgram({ package: "protobuf-compiler", name: "protoc" }),
+    findDebianProgram({ package: "prometheus", name: "prometheus" }),
+    findDebianProgram({ package: "prometheus-node-exporter", name: "prometheus-node-exporter" }),
+    findFirstClusterPrograms(),
+    findPostgres(),
+  ]);
+}
 const dir = mkdtempSync(join(tmpdir(), "quorate-test-"));
 const cleanUp = cleanUpAfter(dir);
 process.exit(await runTests());

@@ -1,27 +1,20 @@
-// Why a step of `npm test` failed, from its output, which may have thousands of lines more.
+// Finds the reason for a suite's failure in its output, which may have thousands of lines.
 
 const LINES_MAX = 80;
 
-/**
- * What vitest says of failed tests, or else the last lines. Packages that are tested at the same
- * time may speak in turn: turbo puts the name of each before its lines.
- *
- * @param {string} text @returns {string}
- */
-export function whyItFailed(text) {
-  const lines = withoutColours(text).trimEnd().split("\n");
-  /** @type {Set<string>} */
-  const telling = new Set();
-  const told = lines.filter((line) => {
-    const [speaker] = /^(?:\S+:test: )?/.exec(line) ?? [""];
-    if (/⎯ (?:Failed (?:Tests|Suites)|Unhandled Errors) /.test(line)) telling.add(speaker);
-    if (/^ *Test Files /.test(line.slice(speaker.length))) telling.delete(speaker);
-    return telling.has(speaker);
+/** Vitest's reports of failed tests, or else the last lines. @param {string} output */
+export function whyItFailed(output) {
+  const lines = withoutColours(output).trimEnd().split("\n");
+  let isInReport = false;
+  const report = lines.filter((line) => {
+    if (/⎯ (?:Failed (?:Tests|Suites)|Unhandled Errors) /.test(line)) isInReport = true;
+    if (/^ *Test Files /.test(line)) isInReport = false;
+    return isInReport;
   });
-  if (told.length === 0) return lines.slice(-LINES_MAX).join("\n");
-  const more = told.length - LINES_MAX;
-  const rest = more > 0 ? [`... ${more} lines more above`] : [];
-  return [...told.slice(0, LINES_MAX), ...rest].join("\n");
+  if (report.length === 0) return lines.slice(-LINES_MAX).join("\n");
+  const more = report.length - LINES_MAX;
+  const rest = more > 0 ? [`... ${more} more lines above`] : [];
+  return [...report.slice(0, LINES_MAX), ...rest].join("\n");
 }
 
 /** @param {string} text @returns {string} */

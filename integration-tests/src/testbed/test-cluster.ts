@@ -38,7 +38,7 @@ export interface TestClusterOptions {
   readonly witnesses?: readonly string[];
   /** False: no nats-server reaches another one. Default: true. */
   readonly routes?: boolean;
-  /** See NodeSettings. */
+  /** See NodeSettings. Default: `QUORATE_TEST_DEAD_TIME_MS`, or else that of the program. */
   readonly deadTimeMs?: number;
   /** See NodeSettings. */
   readonly secure?: boolean;
@@ -152,6 +152,7 @@ async function bringUp(
   }
   const sinks = (await options.sinks?.(layout)) ?? [];
   const agents = agentsOf(layout, disks, options);
+  const deadTimeMs = options.deadTimeMs ?? Number(process.env["QUORATE_TEST_DEAD_TIME_MS"] ?? 0);
   const cluster = await makeTestbed({
     layout,
     kind: KIND,
@@ -177,7 +178,7 @@ async function bringUp(
       witnesses: options.witnesses ?? [],
       routes: options.routes ?? true,
       secure: options.secure ?? false,
-      ...(options.deadTimeMs === undefined ? {} : { deadTimeMs: options.deadTimeMs }),
+      ...(deadTimeMs === 0 ? {} : { deadTimeMs }),
       ...(options.metricsPort === undefined ? {} : { metricsPort: options.metricsPort }),
     },
     initialCib: (pdu) =>

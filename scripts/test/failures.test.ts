@@ -1,0 +1,27 @@
+/** The test runner repeats at its end why a suite failed. */
+import { expect, test } from "vitest";
+import { whyItFailed } from "./failures.mjs";
+
+const RED = "\u001b[31m";
+const PLAIN = "\u001b[39m";
+
+test("failed tests are found in coloured output, and before a later run that passed", () => {
+  const lines = [
+    " ✓ src/a.test.ts",
+    `${RED}⎯⎯⎯⎯⎯⎯⎯${PLAIN}${RED} Failed Tests 1 ${PLAIN}${RED}⎯⎯⎯⎯⎯⎯⎯${PLAIN}`,
+    `${RED} FAIL ${PLAIN} src/b.test.ts > counts`,
+    "AssertionError: expected 1 to be 2",
+    `${RED} Test Files ${PLAIN} 1 failed (1)`,
+    ...Array.from({ length: 200 }, (_, at) => ` ✓ src/${at}.test.ts`),
+  ];
+  expect(whyItFailed(lines.join("\n")).split("\n")).toEqual([
+    "⎯⎯⎯⎯⎯⎯⎯ Failed Tests 1 ⎯⎯⎯⎯⎯⎯⎯",
+    " FAIL  src/b.test.ts > counts",
+    "AssertionError: expected 1 to be 2",
+  ]);
+});
+
+test("any other output is cut to its last lines", () => {
+  const lines = Array.from({ length: 200 }, (_, at) => `line ${at}`);
+  expect(whyItFailed(lines.join("\n"))).toBe(lines.slice(-80).join("\n"));
+});

@@ -1,0 +1,51 @@
+import { expect, test } from "vitest";
+import { countSeeds, countVitest } from "./counts.mjs";
+import { runSuites } from "./run-suites.mjs";
+
+function suite(name, { prints = "", code = 0, count = undefined }) {
+  const script = `console.log(${JSON.stringify(prints)}); process.exit(${code})`;
+  return { name, summary: "", count, command: () => [process.execPath, "-e", script] };
+}
+
+async function run(...suites) {
+  let output = "";
+  const hasPassed = await runSuites(suites, (text) => (output += text));
+  return {
+    hasPassed,
+    closing: output
+      .trimEnd()
+      .split("\n")
+      .at(-1)
+      .replace(/ in .*/, ""),
+  };
+}
+
+test("the closing line counts the passed tests of a suite that failed", async () => {
+  const prints = "      Tests  1 failed | 8999 passed | 3 skipped (9003)";
+  expect(
+    await run(
+      suite("unit", { prints, code: 1, count: countVitest }),
+      suite("simulation", { prints: "40 seeds, 0 with a violation, 9 s", count: countSeeds }),
+      suite("lint", {}),
+    ),
+  ).toEqual({ hasPassed: false, closing: "9040 passed, 1 failed, 3 skipped" });
+});
+
+test("the runs of vitest in one suite are added up", async () => {
+  const prints = "      Tests  2 passed (2)\n      Tests  \u001b[32m3 passed\u001b[39m (3)";
+  expect(await run(suite("upgrade", { prints, count: countVitest }))).toEqual({
+    hasPassed: true,
+    closing: "5 passed, 0 failed, 0 skipped",
+  });
+});
+
+test.each([
+  { name: "a static check", failing: suite("lint", { code: 1 }) },
+  { name: "a crash before any test", failing: suite("unit", { code: 1, count: countVitest }) },
+  { name: "a missing program", failing: { name: "x", command: () => ["no-such-program"] } },
+])("$name counts as one failure", async ({ failing }) => {
+  expect(await run(failing)).toEqual({
+    hasPassed: false,
+    closing: "0 passed, 1 failed, 0 skipped",
+  });
+});

@@ -1,0 +1,249 @@
+// The catalogue of test suites. Every test file belongs to one (suites.test.ts checks that).
+import { globSync } from "node:fs";
+import { join } from "node:path";
+import { nodeBinary, projectDir } from "../setup.mjs";
+import { countSeeds, countVerdict, countVitest, countCases } from "./counts.mjs";
+import { DOCS_TESTS, UNIT_TESTS } from "./test-files.mjs";
+
+/**
+ * @typedef {object} Suite
+ * @property {string} name
+ * @property {string} summary at most 46 columns
+ * @property {"test" | "ci" | "system"} tier the first of `npm test`, CI and `test:system` to run it
+ * @property {number} seconds how long it takes on two quiet cores
+ * @property {() => string[]} command
+ * @property {Record<string, string>} [env]
+ * @property {string[]} [files] glob patterns of its test files, relative to the project's root
+ * @property {boolean} [needsRoot] without root it has no test to run
+ * @property {(output: string) => import("./counts.mjs").Counts} [count] absent: it is one check
+ */
+
+const SYSTEM_DIR = "integration-tests/";
+/** Its first twelve steps contain all nine kinds of administration, and three disturbances. */
+const YEAR_SEED = "950599";
+/** The tests of node-loss.test.ts that `quick` runs. */
+const FIRST_FAILOVER = "a crashed node is fenced";
+
+/** @type {Suite[]} */
+const FAST = [
+  check("types", "the type checker, on the source", 6, "tsc --project tsconfig.check.json"),
+  check("lint", "lint and format of all code", 20, "npm run --silent lint"),
+  check("contracts", "the Protobuf contracts", 1, "buf lint"),
+  check("licences", "licences of the dependencies", 1, "node scripts/licences.mjs --check"),
+  {
+    name: "docs",
+    summary: "links, citations and generated pages",
+    tier: "test",
+    seconds: 5,
+    files: DOCS_TESTS,
+    command: () => ["vitest", "run", "--project", "docs", "--reporter=dot"],
+    count: countVitest,
+  },
+  unit([]),
+  simulation(300),
+  {
+    ...clusters("clusters", "failover, quorum and recovery on loopback", 100, [
+      "node-loss",
+      "quorum",
+    ]),
+    tier: "test",
+    // A busy machine must not get a healthy node fenced
+    env: { QUORATE_TEST_KIND: "loopback", QUORATE_TEST_DEAD_TIME_MS: "3000" },
+  },
+];
+
+/** @type {Suite[]} */
+const CI = [
+  machines("debian-package", "the Debian package and its page", 240, ["systemd/debian-package"]),
+  machines("tutorial", "getting-started.md, word for word", 90, ["systemd/getting-started"]),
+  machines("guide", "the npm install guide, word for word", 240, ["systemd/guide"]),
+  {
+    name: "bare-machine",
+    summary: "the demo and npm package on a bare Debian",
+    seconds: 360,
+    needsRoot: true,
+    command: () => program("integration-tests/src/bare-machine/main.ts"),
+    count: countCases,
+  },
+  {
+    name: "chaos",
+    summary: "three minutes of random faults",
+    seconds: 210,
+    needsRoot: true,
+    command: () => program("integration-tests/src/chaos/main.ts", "--minutes", "3", "--optional"),
+    count: countVerdict,
+  },
+].map((suite) => ({ ...suite, tier: "ci" }));
+
+/** @type {Suite[]} */
+const SYSTEM = [
+  clusters("failures", "lost nodes, lost quorum, hung disks", 300, [
+    "detours",
+    "hangs",
+    "node-loss",
+    "pause-settings",
+    "power-cut-events",
+    "quorum",
+    "recovery",
+    "waiting-clients",
+  ]),
+  clusters("nodes", "adding nodes, restarting services, keys", 300, [
+    "new-addresses",
+    "node-identity",
+    "nodes",
+    "preflight",
+    "secure-bus",
+    "services",
+  ]),
+  clusters("resources", "groups, clones, PVFS2, PostgreSQL, DRBD", 300, [
+    "drbd-handlers",
+    "first-cluster",
+    "large-cib",
+    "postgresql",
+    "promotion",
+    "pvfs2-guide",
+    "resources",
+  ]),
+  clusters("interfaces", "alerts, metrics, clients, Pacemaker's tools", 180, [
+    "alert-agents",
+    "live-warnings",
+    "metrics",
+    "notify",
+    "programs",
+    "tool-calls",
+  ]),
+  machines("agents", "our resource agents beside Debian's", 120, ["agents/*"]),
+  machines("containers", "nodes in containers", 180, ["containers/*"]),
+  machines("administration", "init, join, import, roles, under systemd", 900, [
+    "systemd/{access,adopt,founding,import,installation,power,secure,units}",
+  ]),
+  machines("disturbances", "short pauses, outages and disk stalls", 150, [
+    "systemd/disturbances/basic",
+  ]),
+  machines("long-disturbances", "long outages, load, memory, clock jumps", 800, [
+    "systemd/disturbances/{load-and-clock,long-outages,memory,near-misses,random-pauses,suspects}",
+  ]),
+  {
+    ...machines("year", "twelve steps of a random year", 270, ["systemd/year/year"]),
+    env: {
+      QUORATE_YEAR_STEPS: "12",
+      QUORATE_YEAR_SEED: YEAR_SEED,
+      // The machine may be busy with other work
+      QUORATE_YEAR_GAP_MS: "30000",
+    },
+  },
+  machines("databases", "redis, PostgreSQL, MariaDB and NFS", 600, ["databases/*"]),
+  {
+    name: "chaos-notify",
+    summary: "event delivery under random faults",
+    seconds: 60,
+    needsRoot: true,
+    command: () => [
+      ...program("integration-tests/src/chaos-notify/main.ts"),
+      ...["--events", "200", "--seconds", "35", "--optional"],
+    ],
+    count: countVerdict,
+  },
+  {
+    ...clusters("endurance", "two rounds of cold starts and restarts", 180, ["endurance"]),
+    env: { QUORATE_ENDURANCE_ROUNDS: "2" },
+  },
+  {
+    ...clusters("many-nodes", "sixteen nodes lose seven at once", 120, ["many-nodes"]),
+    env: { QUORATE_MANY_NODES: "16" },
+  },
+  {
+    ...clusters("upgrade", "rolling upgrades from every release", 420, ["upgrade{,-events}"]),
+    command: () => ["node", "scripts/test-upgrade.mjs"],
+  },
+].map((suite) => ({ ...suite, tier: "system" }));
+
+/** @type {Suite[]} */
+export const SUITES = [...FAST, ...CI, ...SYSTEM];
+
+/**
+ * Names that stand for several suites.
+ *
+ * @type {Record<string, Suite[]>}
+ */
+export const GROUPS = {
+  ci: CI,
+  integration: named("failures", "nodes", "resources", "interfaces", "agents", "containers"),
+  quick: [
+    ...named("types", "lint"),
+    // The tests of `sim` and `runtime` take minutes, and those of the services start programs
+    unit(["libs/", "--exclude", "libs/{sim,runtime}/**"]),
+    simulation(40),
+    ...named("clusters").map((suite) => ({
+      ...suite,
+      command: () => [...runOnMachines(["src/node-loss.test.ts"]), "-t", FIRST_FAILOVER],
+    })),
+  ],
+};
+
+/** @param {string[]} names @returns {Suite[]} in the catalogue's order */
+export function named(...names) {
+  return SUITES.filter(({ name }) => names.includes(name));
+}
+
+/** @param {Suite} suite @returns {string[]} its test files, relative to the project's root */
+export function filesOf({ files = [] }) {
+  return globSync(files, { cwd: projectDir }).sort();
+}
+
+/** @param {string[]} filters arguments for vitest; none selects all unit tests @returns {Suite} */
+export function unit(filters) {
+  return {
+    name: "unit",
+    summary: "all unit tests",
+    tier: "test",
+    seconds: 270,
+    files: UNIT_TESTS,
+    command: () => ["vitest", "run", "--project", "unit*", "--passWithNoTests", ...filters],
+    count: countVitest,
+  };
+}
+
+/** @param {number} seeds @returns {Suite} */
+function simulation(seeds) {
+  return {
+    name: "simulation",
+    summary: `${seeds} seeds of simulated clusters`,
+    tier: "test",
+    seconds: 45,
+    command: () => program("libs/sim/run.ts", "--seeds", String(seeds)),
+    count: countSeeds,
+  };
+}
+
+/** A static check. @returns {Suite} */
+function check(name, summary, seconds, line) {
+  return { name, summary, tier: "test", seconds, command: () => line.split(" ") };
+}
+
+/**
+ * Test files in `integration-tests/src`, named without their extension. As root their machines are
+ * namespaces; otherwise they are processes on loopback addresses.
+ *
+ * @returns {Omit<Suite, "tier">}
+ */
+function clusters(name, summary, seconds, stems) {
+  const files = stems.map((stem) => `${SYSTEM_DIR}src/${stem}.test.ts`);
+  const command = () => runOnMachines(filesOf({ files }).map((to) => to.slice(SYSTEM_DIR.length)));
+  return { name, summary, seconds, files, command, count: countVitest };
+}
+
+/** The same, for tests that only root can run. @returns {Omit<Suite, "tier">} */
+function machines(name, summary, seconds, stems) {
+  return { ...clusters(name, summary, seconds, stems), needsRoot: true };
+}
+
+/** @param {string[]} files @returns {string[]} */
+function runOnMachines(files) {
+  return program("integration-tests/src/run-tests.ts", ...files);
+}
+
+/** @param {string} file @param {string[]} args @returns {string[]} */
+function program(file, ...args) {
+  return [nodeBinary, "--conditions=@quorate/source", join(projectDir, file), ...args];
+}
