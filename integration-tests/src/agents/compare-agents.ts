@@ -54,7 +54,7 @@ export interface AgentCase {
   readonly alone?: string;
   /** What ours writes to stderr. */
   readonly says?: RegExp;
-  /** Also in `npm test`. All others only in `npm run compare:agents`, as they take minutes. */
+  /** Part of the suite `agents`. The others take minutes, and need `npm run compare:agents`. */
   readonly always?: true;
 }
 

@@ -8,10 +8,7 @@ export interface Case {
   readonly name: string;
   readonly user: User;
   readonly command: string;
-  /**
-   * Runs with `--all` only: it would make every `npm test` minutes longer, and others come close to
-   * it.
-   */
+  /** Runs only with `--all`: it takes minutes, and other cases cover nearly the same. */
   readonly long?: true;
 }
 

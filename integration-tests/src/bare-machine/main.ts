@@ -1,5 +1,5 @@
 /**
- * `npm test -- bare-machine`: what the README tells a new user to type works on a Debian 12 that
+ * The suite `bare-machine`: what the README tells a new user to type works on a Debian 12 that
  * nobody has prepared. Whatever developers' machines have and a new one lacks shows here, and only
  * here. Needs root. `node --conditions=@quorate/source integration-tests/src/bare-machine/main.ts
  * [--commit REVISION] [--all]`

@@ -29,7 +29,7 @@ const values = readToolOptions({
   json: { type: "string" },
   plan: { type: "boolean", default: false },
   keep: { type: "boolean", default: false },
-  // For `npm test`: a machine that cannot do it is no failure
+  // For the test suites: skip the run on a machine that lacks the tools for it
   optional: { type: "boolean", default: false },
 });
 const options: ChaosOptions = {

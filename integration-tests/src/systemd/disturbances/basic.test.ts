@@ -1,4 +1,4 @@
-/** The short disturbances that `npm test` runs, on a cluster with default settings. */
+/** Short disturbances of a cluster with default settings. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
