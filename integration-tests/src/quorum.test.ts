@@ -15,6 +15,7 @@ import {
 const GROUPS = [0, 1, 2, 3];
 /** A node that is lost is fenced within a second, when there is quorum. */
 const CALM_MS = 3_000;
+const DEAD_TIME_MS = Number(process.env["QUORATE_TEST_DEAD_TIME_MS"] ?? 0);
 
 let cluster: TestCluster;
 beforeAll(async () => {
@@ -78,8 +79,11 @@ test("three of five lost at once: nothing is started any more, the survivors say
   await cluster.crash(...lost);
   for (const node of survivors) {
     await cluster.until(
-      `${node} to know that it has no quorum`,
-      async () => !(await cluster.status(node)).haveQuorum,
+      `${node} to have no quorum, and to miss all three nodes`,
+      async () => {
+        const { haveQuorum, votes } = await cluster.status(node);
+        return !haveQuorum && votes.present === survivors.length;
+      },
       PATIENCE_MS,
     );
     const status = await cluster.status(node);
@@ -161,7 +165,7 @@ test("a power cut of everything costs no configuration and no history, and no no
     async () => (await cluster.status("node1")).dc !== null,
     PATIENCE_MS,
   );
-  await sleep(3_000); // by now all of them miss it
+  await sleep(3_000 + DEAD_TIME_MS); // by now all of them miss it
   await cluster.powerOn("node5");
   await cluster.settled([...cluster.machines.keys()]);
   measured("from power on to all groups running", Date.now() - cutMs);

@@ -22,6 +22,7 @@ const SIMULATOR = "libs/sim";
 export function affectedBy(files, project) {
   // The docs name source files, so any change can break a link
   const suites = new Set(files.length === 0 ? [] : ["docs"]);
+  /** @type {Set<string>} */
   const unit = new Set();
   for (const file of files) {
     const folder = [...project.uses.keys()].find((one) => file.startsWith(`${one}/`));

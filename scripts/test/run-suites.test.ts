@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { countSeeds, countVitest } from "./counts.mjs";
 import { runSuites } from "./run-suites.mjs";
 
-function suite(name, { prints = "", code = 0, count = undefined }) {
+function suite(name, { prints = "", code = 0, count }) {
   const script = `console.log(${JSON.stringify(prints)}); process.exit(${code})`;
   return { name, summary: "", count, command: () => [process.execPath, "-e", script] };
 }

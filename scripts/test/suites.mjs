@@ -21,6 +21,7 @@ import { DOCS_TESTS, UNIT_TESTS } from "./test-files.mjs";
 const SYSTEM_DIR = "integration-tests/";
 /** Its first twelve steps contain all nine kinds of administration, and three disturbances. */
 const YEAR_SEED = "950599";
+const SHORT_NOTIFY_RUN = ["--events", "200", "--seconds", "35", "--optional"];
 /** The tests of node-loss.test.ts that `quick` runs. */
 const FIRST_FAILOVER = "a crashed node is fenced";
 
@@ -138,10 +139,7 @@ const SYSTEM = [
     summary: "event delivery under random faults",
     seconds: 60,
     needsRoot: true,
-    command: () => [
-      ...program("integration-tests/src/chaos-notify/main.ts"),
-      ...["--events", "200", "--seconds", "35", "--optional"],
-    ],
+    command: () => program("integration-tests/src/chaos-notify/main.ts", ...SHORT_NOTIFY_RUN),
     count: countVerdict,
   },
   {

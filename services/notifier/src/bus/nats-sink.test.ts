@@ -132,6 +132,8 @@ test("a server that comes back gets what comes next", async () => {
   const own = made();
   await tell(own);
   await server.kill();
+  // A message that is sent before the connections have closed waits for the whole timeout
+  await expect.poll(() => reader.connected()).toBe(false);
   expect(await tell(own)).toMatchObject({ kind: "failed" });
   await start();
   expect(await tell(own)).toEqual({ kind: "delivered" });
