@@ -61,7 +61,8 @@ export async function startSshd(options: {
   const server = [program, "-D", "-e", "-f", config];
   const isRoot = process.getuid?.() === 0;
   if (isRoot && !ownUsers) mkdirSync(RUN, { recursive: true });
-  const [first = "", ...args] = isRoot && ownUsers ? withOwnUsers(dir, server) : server;
+  const asRoot = (): readonly string[] => (ownUsers ? withOwnUsers(dir, server) : server);
+  const [first = "", ...args] = isRoot ? asRoot() : withTtyGroup(server);
   const child = spawn(first, args, { stdio: ["ignore", "ignore", "pipe"] });
   await isReady(child, port);
   const printed = execFileSync(keygen, ["-l", "-f", `${hostKey}.pub`], { encoding: "utf8" });
@@ -109,6 +110,17 @@ function withOwnUsers(dir: string, server: readonly string[]): readonly string[]
     'exec "$@"',
   ];
   return ["unshare", "--mount", "sh", "-c", script.join(" && "), "sh", ...server];
+}
+
+/**
+ * sshd gives each terminal to the group `tty`, which only root may do. Most systems mount
+ * `/dev/pts` so that terminals have that group already. Elsewhere a user namespace makes the user's
+ * own group appear as `tty`.
+ */
+function withTtyGroup(server: readonly string[]): readonly string[] {
+  const mounts = readFileSync("/proc/self/mounts", "utf8").match(/^\S+ \/dev\/pts .*$/gm);
+  if (mounts?.at(-1)?.includes("gid=") !== false) return server;
+  return ["unshare", `--map-user=${userInfo().uid}`, "--map-group=tty", ...server];
 }
 
 async function isReady(child: ChildProcess, port: number): Promise<void> {

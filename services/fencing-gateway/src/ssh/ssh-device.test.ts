@@ -93,7 +93,9 @@ describe.runIf(program)("by SSH", () => {
     const session = join(dir, "session");
     rmSync(session, { force: true });
     const result = run("apc-mute", "off", { timeoutMs: 3_000 });
-    while (!existsSync(session)) await sleep(10);
+    let hasEnded = false;
+    void result.then(() => (hasEnded = true));
+    while (!existsSync(session) && !hasEnded) await sleep(10);
     vi.advanceTimersByTime(3_000);
     expect(await result).toMatchObject({ kind: "unknown", detail: "no answer within 3000 ms" });
     expect(readFileSync(table, "utf8")).toBe(OUTLETS);

@@ -68,10 +68,11 @@ test("cib verify --live asks each agent once, without secrets", async () => {
     `live CIB:4:16: warning: a: ocf:shop:Shelf needs the program no-such-ping, which ${ONLY}\n`,
   );
   const calls = readFileSync(join(folder, "calls"), "utf8").trim().split("\n");
-  expect(calls.map((call) => call.trim()).filter((call) => !call.includes("meta-data"))).toEqual([
-    "Shelf validate-all oak",
-    "Till validate-all oak",
-  ]);
+  const validations = calls
+    .map((call) => call.trim())
+    .filter((call) => !call.includes("meta-data"));
+  // The agents run concurrently
+  expect(validations.toSorted()).toEqual(["Shelf validate-all oak", "Till validate-all oak"]);
 });
 
 test("an agent that does not know validate-all is not called with it", async () => {
