@@ -220,7 +220,7 @@ test("without systemctl no unit runs here, unless systemd does; a stop never cou
   }
 });
 
-test.concurrent.skipIf(!existsSync("/usr/bin/systemctl"))(
+test.skipIf(!existsSync("/usr/bin/systemctl")).concurrent(
   "the real systemctl in a chroot ends well and does nothing: that is no success",
   async () => {
     const dir = newDirectory();

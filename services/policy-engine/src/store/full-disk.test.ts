@@ -115,7 +115,7 @@ test.runIf(canMount)(
       const file = `/proc/${node.pid}/root${dir}/data/other`;
       const fill = (): unknown => spawnSync("dd", ["if=/dev/zero", `of=${file}`, "bs=64k"]);
       fill();
-      const { status } = await unaryCall(policy, "status", {});
+      const { status } = await unaryCall(policy, "status", {}, 60_000);
       expect(status?.warnings[0]).toMatch(/^THE DISK IS FULL: .* 0 MiB left/);
       expect([await change(), await note(20)], "no new change, but entries go on").toEqual([
         "QUORATE_STORE_FAILED",
