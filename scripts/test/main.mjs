@@ -58,14 +58,15 @@ function changedSuites() {
 
 /** @param {Suite["tier"][]} tiers @returns {string} */
 function listing(tiers) {
-  const row = ({ name, seconds, needsRoot, summary }) =>
-    `  ${name.padEnd(17)}${duration(seconds).padStart(9)} ${needsRoot ? "*" : " "} ${summary}\n`;
+  const row = ({ name, seconds, needsRoot, summary }) => {
+    const time = seconds === null ? "?" : duration(seconds);
+    return `  ${name.padEnd(17)}${time.padStart(9)} ${needsRoot ? "*" : " "} ${summary}\n`;
+  };
   const sections = tiers.map((tier) => {
     const suites = SUITES.filter((suite) => suite.tier === tier);
-    const seconds = suites.reduce((sum, suite) => sum + suite.seconds, 0);
-    return `${HEADINGS[tier]}: ${duration(seconds)}\n${suites.map(row).join("")}\n`;
+    return `${HEADINGS[tier]}\n${suites.map(row).join("")}\n`;
   });
-  return `${sections.join("")}Durations are for two quiet cores. * needs root.
+  return `${sections.join("")}Durations are for two cores. * needs root.
 Name suites to run only these: npm run test:system -- tutorial chaos
 Other names: quick, changed (what uncommitted changes can affect), integration
 `;

@@ -10,7 +10,7 @@ import { DOCS_TESTS, UNIT_TESTS } from "./test-files.mjs";
  * @property {string} name
  * @property {string} summary at most 46 columns
  * @property {"test" | "ci" | "system"} tier the first of `npm test`, CI and `test:system` to run it
- * @property {number} seconds how long it takes on two quiet cores
+ * @property {number | null} seconds how long it takes on two cores; null if it was not measured
  * @property {() => string[]} command
  * @property {Record<string, string>} [env]
  * @property {string[]} [files] glob patterns of its test files, relative to the project's root
@@ -27,15 +27,15 @@ const FIRST_FAILOVER = "a crashed node is fenced";
 
 /** @type {Suite[]} */
 const FAST = [
-  check("types", "the type checker, on the source", 6, "tsc --project tsconfig.check.json"),
-  check("lint", "lint and format of all code", 20, "npm run --silent lint"),
+  check("types", "the type checker, on the source", 7, "tsc --project tsconfig.check.json"),
+  check("lint", "lint and format of all code", 10, "npm run --silent lint"),
   check("contracts", "the Protobuf contracts", 1, "buf lint"),
   check("licences", "licences of the dependencies", 1, "node scripts/licences.mjs --check"),
   {
     name: "docs",
     summary: "links, citations and generated pages",
     tier: "test",
-    seconds: 5,
+    seconds: 14,
     files: DOCS_TESTS,
     command: () => ["vitest", "run", "--project", "docs", "--reporter=dot"],
     count: countVitest,
@@ -43,7 +43,7 @@ const FAST = [
   unit([]),
   simulation(300),
   {
-    ...clusters("clusters", "failover, quorum and recovery on loopback", 100, [
+    ...clusters("clusters", "failover, quorum and recovery on loopback", 140, [
       "node-loss",
       "quorum",
     ]),
@@ -55,13 +55,13 @@ const FAST = [
 
 /** @type {Suite[]} */
 const CI = [
-  machines("debian-package", "the Debian package and its page", 240, ["systemd/debian-package"]),
+  machines("debian-package", "the Debian package and its page", 190, ["systemd/debian-package"]),
   machines("tutorial", "getting-started.md, word for word", 90, ["systemd/getting-started"]),
-  machines("guide", "the npm install guide, word for word", 240, ["systemd/guide"]),
+  machines("guide", "the npm install guide, word for word", 175, ["systemd/guide"]),
   {
     name: "bare-machine",
     summary: "the demo and npm package on a bare Debian",
-    seconds: 360,
+    seconds: 330,
     needsRoot: true,
     command: () => program("integration-tests/src/bare-machine/main.ts"),
     count: countCases,
@@ -78,7 +78,7 @@ const CI = [
 
 /** @type {Suite[]} */
 const SYSTEM = [
-  clusters("failures", "lost nodes, lost quorum, hung disks", 300, [
+  clusters("failures", "lost nodes, lost quorum, hung disks", null, [
     "detours",
     "hangs",
     "node-loss",
@@ -88,7 +88,7 @@ const SYSTEM = [
     "recovery",
     "waiting-clients",
   ]),
-  clusters("nodes", "adding nodes, restarting services, keys", 300, [
+  clusters("nodes", "adding nodes, restarting services, keys", null, [
     "new-addresses",
     "node-identity",
     "nodes",
@@ -96,7 +96,7 @@ const SYSTEM = [
     "secure-bus",
     "services",
   ]),
-  clusters("resources", "groups, clones, PVFS2, PostgreSQL, DRBD", 300, [
+  clusters("resources", "groups, clones, PVFS2, PostgreSQL, DRBD", null, [
     "drbd-handlers",
     "first-cluster",
     "large-cib",
@@ -105,7 +105,7 @@ const SYSTEM = [
     "pvfs2-guide",
     "resources",
   ]),
-  clusters("interfaces", "alerts, metrics, clients, Pacemaker's tools", 180, [
+  clusters("interfaces", "alerts, metrics, clients, Pacemaker's tools", null, [
     "alert-agents",
     "live-warnings",
     "metrics",
@@ -113,19 +113,19 @@ const SYSTEM = [
     "programs",
     "tool-calls",
   ]),
-  machines("agents", "our resource agents beside Debian's", 120, ["agents/*"]),
-  machines("containers", "nodes in containers", 180, ["containers/*"]),
-  machines("administration", "init, join, import, roles, under systemd", 900, [
+  machines("agents", "our resource agents beside Debian's", null, ["agents/*"]),
+  machines("containers", "nodes in containers", null, ["containers/*"]),
+  machines("administration", "init, join, import, roles, under systemd", null, [
     "systemd/{access,adopt,founding,import,installation,power,secure,units}",
   ]),
-  machines("disturbances", "short pauses, outages and disk stalls", 150, [
+  machines("disturbances", "short pauses, outages and disk stalls", 180, [
     "systemd/disturbances/basic",
   ]),
-  machines("long-disturbances", "long outages, load, memory, clock jumps", 800, [
+  machines("long-disturbances", "long outages, load, memory, clock jumps", 780, [
     "systemd/disturbances/{load-and-clock,long-outages,memory,near-misses,random-pauses,suspects}",
   ]),
   {
-    ...machines("year", "twelve steps of a random year", 270, ["systemd/year/year"]),
+    ...machines("year", "twelve steps of a random year", 300, ["systemd/year/year"]),
     env: {
       QUORATE_YEAR_STEPS: "12",
       QUORATE_YEAR_SEED: YEAR_SEED,
@@ -133,7 +133,7 @@ const SYSTEM = [
       QUORATE_YEAR_GAP_MS: "30000",
     },
   },
-  machines("databases", "redis, PostgreSQL, MariaDB and NFS", 600, ["databases/*"]),
+  machines("databases", "redis, PostgreSQL, MariaDB and NFS", null, ["databases/*"]),
   {
     name: "chaos-notify",
     summary: "event delivery under random faults",
@@ -143,15 +143,15 @@ const SYSTEM = [
     count: countVerdict,
   },
   {
-    ...clusters("endurance", "two rounds of cold starts and restarts", 180, ["endurance"]),
+    ...clusters("endurance", "two rounds of cold starts and restarts", null, ["endurance"]),
     env: { QUORATE_ENDURANCE_ROUNDS: "2" },
   },
   {
-    ...clusters("many-nodes", "sixteen nodes lose seven at once", 120, ["many-nodes"]),
+    ...clusters("many-nodes", "sixteen nodes lose seven at once", null, ["many-nodes"]),
     env: { QUORATE_MANY_NODES: "16" },
   },
   {
-    ...clusters("upgrade", "rolling upgrades from every release", 420, ["upgrade{,-events}"]),
+    ...clusters("upgrade", "rolling upgrades from every release", 480, ["upgrade{,-events}"]),
     command: () => ["node", "scripts/test-upgrade.mjs"],
   },
 ].map((suite) => ({ ...suite, tier: "system" }));
@@ -208,7 +208,7 @@ function simulation(seeds) {
     name: "simulation",
     summary: `${seeds} seeds of simulated clusters`,
     tier: "test",
-    seconds: 45,
+    seconds: 80,
     command: () => program("libs/sim/run.ts", "--seeds", String(seeds)),
     count: countSeeds,
   };
