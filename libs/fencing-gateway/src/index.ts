@@ -61,3 +61,4 @@ export { WatchdogLoop } from "./watchdog/watchdog-loop.ts";
 export type { WatchdogPorts, WatchdogVerdict } from "./watchdog/watchdog-loop.ts";
 export { leaseBounds } from "./watchdog/self-fencing.ts";
 export type { LeaseBounds } from "./watchdog/self-fencing.ts";
+export { nodesAllowedFor } from "./devices/device-places.ts";

@@ -43,6 +43,17 @@ export function placeProblems(
   ];
 }
 
+/** The given nodes that no location constraint bans from this device. In doubt, all of them. */
+export function nodesAllowedFor(
+  root: XmlElement,
+  deviceId: string,
+  nodes: readonly NodeName[],
+): readonly NodeName[] {
+  const configuration = child(root, "configuration");
+  const element = configuration === null ? null : findById(configuration, deviceId);
+  return (element === null ? null : placesOf(root, element, nodes))?.nodes ?? nodes;
+}
+
 interface DevicePlaces {
   readonly nodes: readonly NodeName[];
   /** Ids of the constraints that speak of the device. */

@@ -1,9 +1,10 @@
 /**
  * Which node's fencing-gateway commands a device. Not every node has a way to every device, so each
- * request of a fencing has its own: a node where the device is started, else any.
+ * request of a fencing has its own: a node where the device is started, else one where it may run,
+ * else any.
  */
 import type { BootId, NodeName } from "@quorate/core";
-import type { FenceDevice } from "@quorate/fencing-gateway";
+import { type FenceDevice, nodesAllowedFor } from "@quorate/fencing-gateway";
 import { isStartedOn } from "../transition/activity.ts";
 import type { FenceRecord, Replica } from "../state/replica.ts";
 
@@ -41,7 +42,8 @@ export class Gateways {
     const inherited = this.#inherited.get(target);
     const isSame = inherited?.bootId === (replica.nodes.get(target)?.bootId ?? null);
     const first = able.filter((member) => isSame && member === inherited?.gateway);
-    const ranked = [...new Set([...first, ...free, ...nearest, ...able])];
+    const allowed = devices.flatMap(({ id }) => nodesAllowedFor(replica.cib.root, id, able));
+    const ranked = [...new Set([...first, ...free, ...nearest, ...allowed, ...able])];
     const failures = this.#failures.get(target)?.get(nameOf(devices)) ?? [];
     const count = (gateway: NodeName): number => failures.filter((one) => one === gateway).length;
     return ranked.toSorted((one, other) => count(one) - count(other))[0] ?? null;

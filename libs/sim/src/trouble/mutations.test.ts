@@ -74,7 +74,7 @@ const FOUND = [
   { mutation: "power-check-is-fencing", seed: 2, want: /^invariant 3: .* succeeded, and it runs/ },
   {
     mutation: "power-check-not-aborted",
-    seed: 25,
+    seed: 34,
     want: /^invariant 10: off of n\d while a power check/,
   },
   {
