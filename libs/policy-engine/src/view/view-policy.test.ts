@@ -100,6 +100,7 @@ const HEARD = [
   { link: "nats", silentMs: 80, up: true },
   { link: "udp:san", silentMs: 3, up: true },
 ];
+const UNSEEN = "lost: not seen within 60000 ms of the start (initial-dead-time)";
 const SILENCE = "lost: silent on nats for 612 ms; suspected by a, c";
 
 describe("a member of the view", () => {
@@ -210,6 +211,19 @@ describe("a member of the view", () => {
       given: { peers: [peer({ state: "pending", bootId: null })], nowMs: 60_000 },
       want: "lost: not seen within 60000 ms of the start (initial-dead-time)",
     },
+    ...[
+      { heardBy: ["c"], leadingSinceMs: 89_990, want: "awaited" },
+      { heardBy: ["c"], leadingSinceMs: 30_000, want: UNSEEN },
+      { heardBy: [], leadingSinceMs: 89_990, want: UNSEEN },
+    ].map(({ heardBy, leadingSinceMs, want }) => ({
+      name: `unseen at 90 s, heard by [${heardBy.join()}], with a DC since ${leadingSinceMs} ms`,
+      given: {
+        peers: [peer({ state: "pending", bootId: null, heardBy })],
+        nowMs: 90_000,
+        leadingSinceMs,
+      },
+      want,
+    })),
     { name: "that membership does not know is awaited", given: { peers: [] }, want: "awaited" },
     {
       name: "that was added a moment ago, and is not heard yet, stays",

@@ -124,7 +124,7 @@ function judge(input: ViewInput, node: NodeName, peer: PeerReport | undefined): 
   if (peer === undefined || peer.state === "pending" || peer.bootId === null) {
     const isKnown =
       inView !== undefined && (input.ownView || isVouchedFor(input, peer) || isNew(input, node));
-    return isKnown ? judgeUnheardMember(input, inView, peer) : judgeUnseen(input, node, inView);
+    return isKnown ? judgeUnheardMember(input, inView, peer) : judgeUnseen(input, node, peer);
   }
   if (mayBeAnother(replica.nodes.get(node)!, peer.bootId)) return { kind: "out" };
   if (isSentenced(replica, { node, bootId: peer.bootId })) {
@@ -238,17 +238,17 @@ function judgeUnheardMember(
 
 /**
  * Not heard since this process started: awaited at a cold start, lost when the time for that is
- * over.
+ * over. For a node that another one hears, that time starts with this leadership: the election may
+ * have been quicker than the node's first heartbeat on a link that has just come back.
  */
-function judgeUnseen(
-  { replica, nowMs, startedAtMs, rules }: ViewInput,
-  node: NodeName,
-  inView: ViewMember | undefined,
-): Verdict {
+function judgeUnseen(input: ViewInput, node: NodeName, peer: PeerReport | undefined): Verdict {
+  const { replica, nowMs, startedAtMs, leadingSinceMs = startedAtMs, rules } = input;
   const condition = replica.nodes.get(node)!.condition;
-  if (condition !== "pending" && condition !== "member" && inView === undefined)
-    return { kind: "out" };
-  if (nowMs - startedAtMs < rules.initialDeadTimeMs) return { kind: "awaited" };
+  const isInView = replica.view.members.some((member) => member.node === node);
+  if (condition !== "pending" && condition !== "member" && !isInView) return { kind: "out" };
+  const isAlive = peer?.majoritySuspects === false && (peer.heardBy ?? []).length > 0;
+  const sinceMs = isAlive ? Math.max(startedAtMs, leadingSinceMs) : startedAtMs;
+  if (nowMs - sinceMs < rules.initialDeadTimeMs) return { kind: "awaited" };
   return lost(
     node,
     `not seen within ${rules.initialDeadTimeMs} ms of the start (initial-dead-time)`,
