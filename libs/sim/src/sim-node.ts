@@ -293,6 +293,7 @@ export class SimNode implements Machine {
   #resume({ lastsMs, stopsClock, readsFirst }: Pause, beganAtMs: number): void {
     this.#world.note(`${this.name} resumes`);
     this.#pause = null;
+    this.#world.heard.resumed(this.name, lastsMs);
     if (stopsClock) this.clockSkewMs -= lastsMs;
     const held = this.#world.network.release(this.name);
     const read = (): void => {

@@ -21,6 +21,10 @@ export interface NodeLife {
 
 /** What a bad network, or a node that hung, held up may come for so long after it was healed. */
 const AFTERMATH_MS = 6_000;
+/** With one heartbeat interval on each side, a pause of this length reaches the dead time. */
+const SUSPECTED_PAUSE_MS = 400;
+/** For this long after such a pause, the suspicions that it caused may still be on their way. */
+const RESUMING_MS = 300;
 
 export class HeardNodes {
   readonly #now: () => number;
@@ -30,6 +34,7 @@ export class HeardNodes {
   readonly #heard = new Map<string, SessionId | null>();
   /** The first session that anybody heard of a life: with another one its daemons have failed. */
   readonly #first = new Map<BootId, SessionId | null>();
+  readonly #resumedAtMs = new Map<NodeName, number>();
   #troubledAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: { now: () => number; nodes: () => readonly NodeLife[]; network: Network }) {
@@ -48,6 +53,11 @@ export class HeardNodes {
     }
   }
 
+  /** `reported` sees a pause only if some node makes a report during it. */
+  resumed(node: NodeName, pausedMs: number): void {
+    if (pausedMs >= SUSPECTED_PAUSE_MS) this.#resumedAtMs.set(node, this.#now());
+  }
+
   /** The policy-engine of the observer takes it into account: some time after it was reported. */
   read(observer: NodeName, { peers }: MembershipReport): void {
     for (const { node, session, state } of peers) {
@@ -61,6 +71,7 @@ export class HeardNodes {
     for (const { node, reason, how } of command.gone) {
       const life = this.#nodes().find(({ name }) => name === node);
       if (how !== "lost" || reason.includes("being fenced") || life?.powered !== true) continue;
+      if (this.#now() - (this.#resumedAtMs.get(node) ?? -Infinity) < RESUMING_MS) continue;
       // It was to be switched off, and a device only said that it was
       if (isSentenced(known, { node, bootId: life.bootId })) continue;
       // It judged by the report before, in which it missed the life before
