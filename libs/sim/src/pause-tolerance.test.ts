@@ -35,6 +35,17 @@ test.each([
   expect([idle.bootId, idle.active.has("g0-fs")]).toEqual([bootId, true]);
 });
 
+test("a resource is recovered on a node whose clock is behind by more than failure-timeout", () => {
+  const { world, run } = settled();
+  const active = [...world.nodes.values()].find((node) => node.active.has("g0-ip"))!;
+  const dc = [...world.nodes.values()].find(({ engine }) => engine?.raftStatus.role === "leader");
+  expect(active).not.toBe(dc);
+  active.clockSkewMs = -60_000;
+  active.kill("g0-ip");
+  run(5_000);
+  expect([...world.nodes.values()].filter((node) => node.active.has("g0-ip"))).toHaveLength(1);
+});
+
 test("a frozen machine is fenced when the tolerance has passed", () => {
   const { idle, run } = settled();
   idle.pause({ lastsMs: 30_000, stopsClock: false, ...BUFFERS });

@@ -99,6 +99,8 @@ function look(world: World): void {
   }
   for (const name of world.names) {
     const node = world.nodes.get(name)!;
+    // Healing corrects all clocks, but a pause that outlasts it sets one back again
+    node.clockSkewMs = 0;
     if (!node.powered) node.powerOn();
     else if (!node.up) node.start();
   }
