@@ -20,7 +20,11 @@ export function outOfReach(world: World): readonly SimNode[] {
     .filter(({ name, bootId, powered }) => {
       const known = newest.nodes.get(name);
       const isSentenced = known?.condition === "fencing" && known.bootId === bootId;
-      if (powered && doubtful.includes(name) && !hasDevices) return true;
+      // The cluster no longer uses a device that wrongly reported this boot as off
+      const hasFalseReport = newest.fences.some(
+        (fence) => fence.contradicted === true && fence.bootId === known?.bootId,
+      );
+      if (powered && doubtful.includes(name) && (!hasDevices || hasFalseReport)) return true;
       return powered && isSentenced && !canSwitchOff(world, name, members);
     });
 }
