@@ -249,12 +249,16 @@ export class Administrator {
     return engine.replica.applied >= applied;
   }
 
-  /** Whether a majority without this node has all that it promised. */
+  /**
+   * Whether a majority without this node has all that it promised: its entries, and the term of its
+   * vote. Otherwise nobody may be left to notice the rollback (docs/adr/0025-old-stores.md).
+   */
   #isCovered({ name, disk }: SimNode): boolean {
-    const { lastIndex } = disk.log;
+    const { lastIndex, term } = disk.log;
     const { length } = this.#world.names;
     const holders = this.#shuffled().filter(
-      (other) => other.name !== name && other.disk.log.lastIndex >= lastIndex,
+      (other) =>
+        other.name !== name && other.disk.log.lastIndex >= lastIndex && other.disk.log.term >= term,
     );
     return holders.length * 2 > length;
   }

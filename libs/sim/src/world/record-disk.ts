@@ -17,6 +17,7 @@ import { storeCodec } from "./codec.ts";
 type Write = (batch: readonly RecordChange[], written: Written) => void;
 
 const LOG_PREFIX = "raft/log/";
+const HARD_STATE = "raft/hard-state";
 const SNAPSHOT = "raft/snapshot";
 const IDENTITY = "raft/identity";
 const PLACE = "raft/place";
@@ -135,6 +136,12 @@ export class RecordDisk {
     const indexes = keys.map((key) => Number(key.slice(LOG_PREFIX.length)));
     if (indexes.length > 0) return Math.max(...indexes);
     return this.hasSnapshot ? (JSON.parse(this.#text(SNAPSHOT)) as Snapshot).index : 0;
+  }
+
+  /** The Raft term that is stored; 0 if none is. */
+  get term(): number {
+    const record = this.#records.get(HARD_STATE);
+    return record === undefined ? 0 : storeCodec.decodeHardState(record).term;
   }
 
   /** Null: it has none of that index. */
