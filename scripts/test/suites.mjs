@@ -195,7 +195,7 @@ export function unit(filters) {
     name: "unit",
     summary: "all unit tests",
     tier: "test",
-    seconds: 270,
+    seconds: 280,
     files: UNIT_TESTS,
     command: () => ["vitest", "run", "--project", "unit*", "--passWithNoTests", ...filters],
     count: countVitest,

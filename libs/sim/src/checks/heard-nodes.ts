@@ -71,7 +71,8 @@ export class HeardNodes {
     for (const { node, reason, how } of command.gone) {
       const life = this.#nodes().find(({ name }) => name === node);
       if (how !== "lost" || reason.includes("being fenced") || life?.powered !== true) continue;
-      if (this.#now() - (this.#resumedAtMs.get(node) ?? -Infinity) < RESUMING_MS) continue;
+      const isResuming = this.#now() - (this.#resumedAtMs.get(node) ?? -Infinity) < RESUMING_MS;
+      if (isResuming && reason.startsWith("not heard by")) continue;
       // It was to be switched off, and a device only said that it was
       if (isSentenced(known, { node, bootId: life.bootId })) continue;
       // It judged by the report before, in which it missed the life before

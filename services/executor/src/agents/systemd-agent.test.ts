@@ -220,21 +220,23 @@ test("without systemctl no unit runs here, unless systemd does; a stop never cou
   }
 });
 
-test.skipIf(!existsSync("/usr/bin/systemctl")).concurrent(
-  "the real systemctl in a chroot ends well and does nothing: that is no success",
-  async () => {
-    const dir = newDirectory();
-    writeFileSync(
-      join(dir, "systemctl"),
-      `#!/bin/sh\nSYSTEMD_OFFLINE=1 exec /usr/bin/systemctl "$@"`,
-    );
-    chmodSync(join(dir, "systemctl"), 0o755);
-    const tasks = ["monitor", "start", "stop"];
-    for (const outcome of await Promise.all(tasks.map((task) => run(dir, task)))) {
-      expect(outcome).toEqual({
-        ...done(1),
-        exitReason: expect.stringContaining("it is not known whether web.service runs"),
-      });
-    }
-  },
-);
+test
+  .skipIf(!existsSync("/usr/bin/systemctl"))
+  .concurrent(
+    "the real systemctl in a chroot ends well and does nothing: that is no success",
+    async () => {
+      const dir = newDirectory();
+      writeFileSync(
+        join(dir, "systemctl"),
+        `#!/bin/sh\nSYSTEMD_OFFLINE=1 exec /usr/bin/systemctl "$@"`,
+      );
+      chmodSync(join(dir, "systemctl"), 0o755);
+      const tasks = ["monitor", "start", "stop"];
+      for (const outcome of await Promise.all(tasks.map((task) => run(dir, task)))) {
+        expect(outcome).toEqual({
+          ...done(1),
+          exitReason: expect.stringContaining("it is not known whether web.service runs"),
+        });
+      }
+    },
+  );
