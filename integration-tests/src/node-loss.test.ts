@@ -196,6 +196,8 @@ test("while the fence device refuses, nothing of a lost node starts elsewhere; w
   const mark = cluster.events.mark();
   const lostMs = Date.now();
   await (KIND === "namespaces" ? cluster.machine(node).disconnect() : cluster.crash(node));
+  // A crash takes a moment, during which a sample may still see the node hold its group
+  const goneMs = KIND === "namespaces" ? lostMs : Date.now() + 1;
   await cluster.until(
     "two failed attempts",
     async () => cluster.events.find({ type: "fencing.failed", node, after: mark }).length >= 2,
@@ -205,7 +207,7 @@ test("while the fence device refuses, nothing of a lost node starts elsewhere; w
   expect(
     cluster.events.find({ type: "resource.started", resource: "server3_*", after: mark }),
   ).toEqual([]);
-  expect(cluster.owners.heldSince(3, lostMs), "only the lost node ever held it").toEqual(
+  expect(cluster.owners.heldSince(3, goneMs), "only the lost node ever held it").toEqual(
     new Set([node].filter(() => KIND === "namespaces")),
   );
   expect((await cluster.status("node1")).nodes.find(({ name }) => name === node)).toMatchObject({
