@@ -88,5 +88,6 @@ function row(result) {
   const { name, counts, seconds } = result;
   const ran = counts.passed + counts.failed;
   const tests = `${String(ran).padStart(6)} ${ran === 1 ? "test " : "tests"}`;
-  return `${name.padEnd(18)}${verdict(result).padEnd(8)}${tests}${duration(seconds).padStart(10)}\n`;
+  const time = duration(seconds).padStart(10);
+  return `${name.padEnd(18)}${verdict(result).padEnd(8)}${tests}${time}\n`;
 }

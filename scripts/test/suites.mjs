@@ -191,13 +191,15 @@ export function filesOf({ files = [] }) {
 
 /** @param {string[]} filters arguments for vitest; none selects all unit tests @returns {Suite} */
 export function unit(filters) {
+  // A changed package may have no tests, but a full run that finds none must fail
+  const selection = filters.length === 0 ? [] : ["--passWithNoTests", ...filters];
   return {
     name: "unit",
     summary: "all unit tests",
     tier: "test",
     seconds: 280,
     files: UNIT_TESTS,
-    command: () => ["vitest", "run", "--project", "unit*", "--passWithNoTests", ...filters],
+    command: () => ["vitest", "run", "--project", "unit*", ...selection],
     count: countVitest,
   };
 }

@@ -34,7 +34,7 @@ printf %s '${HA_CF}' > /etc/ha.d/ha.cf
 printf %s '${SITE}' > /root/site.crm
 quorate crm cibadmin --empty > ${OLD_CIB}
 quorate configure --file ${OLD_CIB} load update /root/site.crm`;
-/** Of a script for version 0.2.0, which had these files. */
+/** Installs the files of an import, as a script written for version 0.2.0 does. */
 const FORMER_COPY = `
 set -e
 install -D -m 644 /root/new/quorate.yaml /etc/quorate/quorate.yaml

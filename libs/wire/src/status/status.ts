@@ -41,7 +41,7 @@ export interface ClusterStatus {
   /** Cold start: nodes not seen yet. */
   readonly pendingNodes: readonly PendingNode[];
   /**
-   * What is wrong and stays so until it is mended, worst first. Absent from nodes before 0.3.0.
+   * Problems that last until they are fixed, most severe first. Absent from nodes before 0.3.0.
    */
   readonly problems?: readonly Problem[];
   /** What could be better and harms nothing now. If absent, nothing is known of that. */
