@@ -53,8 +53,8 @@ export interface Entry {
   readonly network: string;
 }
 
-const READ_MS = 5_000;
 const INSPECT_MS = 60_000;
+/** Also for reads: the node checks every token against the state of the majority. */
 const CHANGE_MS = 15_000;
 
 /** `authority`: PEM of the certificate that the node's own must be signed by. */
@@ -62,7 +62,7 @@ export function connectToJoin(address: string, authority: string): JoinClient {
   const tls = { ca: Buffer.from(authority), isAnyName: true };
   const client = createRpcClient(JoinServiceClient, address, tls);
   return {
-    describeCluster: (request) => unaryCall(client, "describe", request, READ_MS, "join"),
+    describeCluster: (request) => unaryCall(client, "describe", request, CHANGE_MS, "join"),
     async inspectMachine(request) {
       const { report } = await unaryCall(client, "inspect", request, INSPECT_MS, "join");
       if (report === undefined || report === null) {

@@ -28,5 +28,7 @@ export const UNFENCING_LEVEL = 2;
 export const DOUBT_LEVEL = 3;
 export const DOCUMENTS_LEVEL = 4;
 export const OUTAGE_EVENTS_LEVEL = 5;
+/** From this level on every node refuses join tokens that were revoked or used up. */
+export const JOIN_TOKENS_LEVEL = 5;
 /** From this level on every possible DC honours `quorate node expect-pause`. */
 export const EXPECTED_PAUSE_LEVEL = 5;

@@ -25,6 +25,18 @@ export type {
 } from "./engine-io.ts";
 export { documentsRefusal } from "./state/documents.ts";
 export { ownAlarm } from "./outbox/event-draft.ts";
+export {
+  ALL_TOKENS_REVOKED,
+  JOIN_TOKENS_DOCUMENT,
+  joinTokensText,
+  parseJoinTokens,
+  tokenRefusal,
+  unexpiredTokens,
+  withToken,
+  withTokenUse,
+  withoutToken,
+} from "./members/join-tokens.ts";
+export type { JoinToken, JoinTokens } from "./members/join-tokens.ts";
 export type { MemberList } from "./members/members.ts";
 export { nodesOff, planEntry } from "./members/plan-entry.ts";
 export type { Entrant } from "./members/plan-entry.ts";

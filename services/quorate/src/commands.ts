@@ -20,6 +20,7 @@ import { addUpgradeCommands } from "./install/upgrade.ts";
 import { addHistoryCommand } from "./status/history.ts";
 import { addImportCommand } from "./import/import.ts";
 import { addInitCommands } from "./founding/init.ts";
+import { addTokenCommands } from "./founding/token.ts";
 import { addInstallCommand } from "./install/install.ts";
 import { addNetworkCommands } from "./network/network.ts";
 import { addNodeCommands } from "./nodes/node.ts";
@@ -57,6 +58,7 @@ export function addCommands(program: Command, cli: Cli): void {
   addFenceCommands(program, cli);
   addAgentCommands(program, cli);
   addInitCommands(program, cli);
+  addTokenCommands(program, cli);
   addInstallCommand(program, cli);
   addUpgradeCommands(program, cli);
   addKeysCommand(program, cli);

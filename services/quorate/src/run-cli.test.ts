@@ -176,7 +176,10 @@ const client: QuorateClient = {
     ),
   preflight: async () => answer("preflight", looked),
   getDocument: async (name) =>
-    answer(`document ${name}`, usersText === "" ? null : { version: 1, text: usersText }),
+    answer(
+      `document ${name}`,
+      usersText === "" || name !== "users" ? null : { version: 1, text: usersText },
+    ),
   putDocument: async ({ name }) => answer(`put ${name}`, 1),
   invite: async ({ user }) => answer(`invite ${user}`, { token: "t", addresses: [] }),
   listRecipients: async () => [],
@@ -390,7 +393,13 @@ describe("keys rotate", () => {
     expect(out).toBe(
       "cluster.key: node1 has the new key\ncluster.key: node2 has the new key\ncluster.key: the former key is not valid any more\n",
     );
-    expect(changes()).toStrictEqual(["keys begin", "keys go on", "keys go on", "document users"]);
+    expect(changes()).toStrictEqual([
+      "keys begin",
+      "keys go on",
+      "keys go on",
+      "document users",
+      "document join-tokens",
+    ]);
   });
 
   test("users from elsewhere have to log in again, and are named", async () => {
@@ -586,6 +595,13 @@ describe("cib changes", () => {
 });
 
 describe("nodes", () => {
+  test("removing a node advises a new cluster key, and adding one does not", async () => {
+    expect(await run(["node", "add", "node2"])).toBe(0);
+    expect(out).not.toContain("keys rotate");
+    expect(await run(["node", "remove", "node2"])).toBe(0);
+    expect(out).toMatch(/node2 still has the cluster key.*quorate keys rotate/);
+  });
+
   test("standby of a node without attributes makes a set of its own", async () => {
     expect(await run(["node", "standby", "node1"])).toBe(0);
     expect(serializeCib(cib)).toContain(

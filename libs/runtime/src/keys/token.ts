@@ -1,6 +1,6 @@
 /**
  * Tokens that let a stranger in once he is expected: a new node that joins, a person who logs in.
- * Nothing is kept about them. Each has the pin of the cluster's authority, so that whoever uses it
+ * A token is never stored. Each has the pin of the cluster's authority, so that whoever uses it
  * knows the right server before he sends anything, and a code that only holders of the cluster key
  * can make.
  *
@@ -16,7 +16,7 @@ export type TokenPurpose = "join" | "login";
 
 export interface TokenContent {
   readonly purpose: TokenPurpose;
-  /** Whom it is for, such as the name of a user. Default: anybody who has it. */
+  /** The user that a login token is for, or the id of a join token. Default: empty. */
   readonly name?: string;
   /** In whole seconds. */
   readonly expiresAt: Date;

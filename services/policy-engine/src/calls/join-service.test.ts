@@ -1,5 +1,5 @@
 /** What a machine with a token is told, on a control port that anybody may call. */
-import { DEFAULT_PORTS, networkText } from "@quorate/core";
+import { DEFAULT_PORTS, QuorateError, networkText } from "@quorate/core";
 import { makeToken, silentLogger } from "@quorate/runtime";
 import { expect, test } from "vitest";
 import { type JoinParts, createJoinService } from "./join-service.ts";
@@ -30,6 +30,7 @@ function serve({
   busy = 0,
   text = networkText(NETWORK) as string | null,
   peers = [] as object[],
+  hasQuorum = true,
 } = {}) {
   const written: Record<string, unknown>[] = [];
   const documents = new Map(text === null ? [] : [["network", { version: 7, text }]]);
@@ -42,6 +43,10 @@ function serve({
       report: { peers },
     },
     requests: {
+      ask: () =>
+        hasQuorum
+          ? Promise.resolve({})
+          : Promise.reject(new QuorateError("QUORATE_NO_QUORUM", "no quorum")),
       submit: (make: (id: string) => Record<string, unknown>) => {
         left -= 1;
         if (left >= 0)
@@ -80,6 +85,7 @@ test("with a token a machine gets its place, then the key, then is made a member
   expect([clusterKey, JSON.parse(String(network)).nodes.length]).toEqual([KEY, 2]);
   await call("admit", { token, node: "node2" });
   expect(written).toMatchObject([
+    { kind: "document", name: "join-tokens", expected: 0 },
     { kind: "document", name: "network", expected: 7, text: network },
     { kind: "members", change: "add", node: "node2" },
   ]);
@@ -97,6 +103,14 @@ test.each([
   await expect(call("inspect", { token, facts: "{}" })).rejects.toThrow(want);
   await expect(call("enter", { ...PLACE, token })).rejects.toThrow(want);
   await expect(call("admit", { token, node: "node2" })).rejects.toThrow(want);
+  expect(written).toEqual([]);
+});
+
+test("a node without quorum may have missed a revocation, and accepts no token", async () => {
+  const { call, written } = serve({ hasQuorum: false });
+  const token = tokenOf(KEY);
+  await expect(call("describe", { token })).rejects.toThrow(/no quorum/);
+  await expect(call("enter", { ...PLACE, token })).rejects.toThrow(/no quorum/);
   expect(written).toEqual([]);
 });
 

@@ -14,7 +14,6 @@ import {
   type LiveRing,
   type Logger,
   type QuorateConfig,
-  checkToken,
   commonKeyOf,
   rpcHandler,
 } from "@quorate/runtime";
@@ -32,12 +31,13 @@ import {
   preflightReportToProto,
 } from "@quorate/wire";
 import type { Preflight } from "../node/preflight.ts";
+import { createJoinTokenGuard } from "./join-token-guard.ts";
 import type { Requests } from "./requests.ts";
 
 export interface JoinParts {
   readonly config: Pick<QuorateConfig, "cluster" | "node">;
   readonly engine: Pick<Engine, "replica" | "electorate" | "report">;
-  readonly requests: Pick<Requests, "submit">;
+  readonly requests: Requests;
   readonly ring: Pick<LiveRing, "ring">;
   readonly preflight: Pick<Preflight, "needs" | "check">;
   readonly clock: Pick<Clock, "wallMs">;
@@ -51,10 +51,7 @@ export function createJoinService(parts: JoinParts): {
   readonly implementation: JoinServiceServer;
 } {
   const { config, engine, requests, ring, preflight, clock, log } = parts;
-
-  function demandToken(token: string): void {
-    checkToken(ring.ring, token, { purpose: "join", now: new Date(clock.wallMs()) });
-  }
+  const tokens = createJoinTokenGuard(parts);
 
   function network(): { readonly version: number; readonly network: ClusterNetwork } {
     const kept = engine.replica.documents.get(DOCUMENT);
@@ -77,8 +74,8 @@ export function createJoinService(parts: JoinParts): {
     return [...engine.electorate.voters, ...engine.electorate.learners];
   }
 
-  function describe({ token }: DescribeRequestProto): DescribeResponseProto {
-    demandToken(token);
+  async function describe({ token }: DescribeRequestProto): Promise<DescribeResponseProto> {
+    await tokens.check(token);
     return {
       cluster: config.cluster,
       network: networkText(network().network),
@@ -89,7 +86,7 @@ export function createJoinService(parts: JoinParts): {
   }
 
   async function inspect(request: InspectRequestProto): Promise<InspectResponseProto> {
-    demandToken(request.token);
+    await tokens.check(request.token);
     const { aheadMs, uncertaintyMs } = request;
     const facts = readFacts(request.facts);
     if (facts === null) {
@@ -103,26 +100,35 @@ export function createJoinService(parts: JoinParts): {
   }
 
   async function enter(request: EnterRequestProto): Promise<EnterResponseProto> {
-    demandToken(request.token);
-    const { token: _, links, ...asked } = request;
+    await tokens.check(request.token);
+    const { token, links, ...asked } = request;
     const { node, address } = asked;
-    const text = await place({ ...asked, links: Object.fromEntries(links) });
+    const entrant = { ...asked, links: Object.fromEntries(links) };
+    // Planned first, so that a refused machine does not use up a single-use token
+    networkWith(entrant, network().network);
+    await tokens.use(token, node);
+    const text = await place(entrant);
     log.info({ node, address }, "a machine joins: it has the cluster key now");
     return { clusterKey: commonKeyOf(ring.ring), network: text };
+  }
+
+  /** @throws QuorateError QUORATE_EXISTS if the name or address is taken. */
+  function networkWith(entrant: Entrant, present: ClusterNetwork): ClusterNetwork {
+    const peers = engine.report?.peers ?? [];
+    // A node that has stopped in good order is waited for, and counts as alive, for some seconds
+    const audible = peers.filter(({ links }) => links.some(({ up }) => up));
+    const heard = [config.node, ...audible.map((peer) => peer.node)];
+    const off = nodesOff(engine.replica);
+    const plan = planEntry(entrant, { network: present, members: members(), heard, off });
+    if (!plan.ok) throw new QuorateError("QUORATE_EXISTS", plan.error);
+    return plan.value;
   }
 
   /** Gives the text of the network with the machine in it. Two machines may join at once. */
   function place(entrant: Entrant): Promise<string> {
     return retryStale(async () => {
       const { version, network: present } = network();
-      const peers = engine.report?.peers ?? [];
-      // A node that has stopped in good order is waited for, and counts as alive, for some seconds
-      const audible = peers.filter(({ links }) => links.some(({ up }) => up));
-      const heard = [config.node, ...audible.map((peer) => peer.node)];
-      const off = nodesOff(engine.replica);
-      const plan = planEntry(entrant, { network: present, members: members(), heard, off });
-      if (!plan.ok) throw new QuorateError("QUORATE_EXISTS", plan.error);
-      const text = networkText(plan.value);
+      const text = networkText(networkWith(entrant, present));
       if (text === networkText(present)) return text;
       const by = `\`quorate join\` on ${entrant.node}`;
       const change = { name: DOCUMENT, expected: version, text, by };
@@ -133,7 +139,7 @@ export function createJoinService(parts: JoinParts): {
   }
 
   async function admit({ token, node }: AdmitRequestProto): Promise<AdmitResponseProto> {
-    demandToken(token);
+    await tokens.check(token, node);
     const change = members().includes(node) ? "replace" : "add";
     const by = `\`quorate join\` on ${node}`;
     const atMs = clock.wallMs();

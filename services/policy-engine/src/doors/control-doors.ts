@@ -36,7 +36,7 @@ export interface ControlDoors {
 
 export interface ControlDoorsOptions {
   readonly config: Pick<QuorateConfig, "node" | "paths">;
-  readonly engine: Pick<Engine, "replica">;
+  readonly engine: Pick<Engine, "replica" | "electorate">;
   /** `HOST:PORT`; null: no port. */
   readonly control: string | null;
   /** For those who have the right. Made for each way again, as it must know who calls. */
@@ -94,7 +94,8 @@ export async function openControlDoors(options: ControlDoorsOptions): Promise<Co
   /** What rights depend on; the status changes all the time, and is no part of that. */
   const source = (): readonly unknown[] => {
     const { cib, documents } = engine.replica;
-    return [child(cib.root, "configuration"), documents.get(USERS_DOCUMENT)?.version];
+    const members = membersOf(engine).join(" ");
+    return [child(cib.root, "configuration"), documents.get(USERS_DOCUMENT)?.version, members];
   };
   let seen = source();
   const stop = every(RECHECK_MS, () => {
@@ -143,10 +144,18 @@ export function controlAddresses({
 
 const STRANGER: Caller = { kind: "stranger" };
 
-function callerWith({ replica }: Pick<Engine, "replica">, peer: PeerCertificate | null): Caller {
+function membersOf({ electorate }: Pick<Engine, "electorate">): readonly string[] {
+  return [...electorate.voters, ...electorate.learners];
+}
+
+function callerWith(engine: ControlDoorsOptions["engine"], peer: PeerCertificate | null): Caller {
   if (peer === null) return STRANGER;
-  if (peer.isOfCluster) return { kind: "node" };
-  const users = parseUsers(replica.documents.get(USERS_DOCUMENT)?.text ?? null);
+  if (peer.isOfCluster) {
+    // The certificate of a removed node stays valid until the cluster key is rotated
+    const isMember = membersOf(engine).some((member) => isSameNode(member, peer.name));
+    return isMember ? { kind: "node" } : STRANGER;
+  }
+  const users = parseUsers(engine.replica.documents.get(USERS_DOCUMENT)?.text ?? null);
   const name = users.ok ? userOfKey(users.value, peer.pin) : null;
   return name === null ? STRANGER : { kind: "user", user: { name, groups: [] } };
 }

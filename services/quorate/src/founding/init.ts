@@ -1,6 +1,13 @@
-/** `quorate init`, `join` and `token`: a cluster is made, and grows. */
+/** `quorate init` and `join`: a cluster is made, and grows. */
 import type { JoinClient } from "@quorate/client";
-import { type Cli, CommandFailure, EXIT, addToldChange, exitOfCode } from "@quorate/console";
+import {
+  type Cli,
+  CommandFailure,
+  EXIT,
+  addToldChange,
+  exitOfCode,
+  lookUntil,
+} from "@quorate/console";
 import { type QuorateError, isQuorateError } from "@quorate/core";
 import type { Command } from "commander";
 import { adoptCluster } from "./adopt-cluster.ts";
@@ -61,11 +68,6 @@ export function addInitCommands(
   addToldChange(cli, joining, (on, host: string, options: JoinOptions) =>
     join(on, host, { options, machine: machine(), version: program.version() ?? "" }),
   );
-  const inviting = program
-    .command("token")
-    .description("print the command with which another machine joins this cluster")
-    .option("--hours <number>", "how long it counts", "24");
-  addToldChange(cli, inviting, (on, { hours }: { readonly hours: string }) => token(on, hours));
 }
 
 interface GivenInitOptions extends InitOptions {
@@ -74,7 +76,7 @@ interface GivenInitOptions extends InitOptions {
 
 async function init(cli: Cli, options: InitOptions, machine: FoundingMachine): Promise<number> {
   const { cluster, node, tolerance } = await foundCluster(cli, options, machine);
-  const { command, until, expiresAt } = await joinCommand();
+  const { command, until, expiresAt } = await joinCommand(cli);
   cli.note({ cluster, node, command, expiresAt, pauseTolerance: tolerance });
   cli.print(`The cluster ${cluster} runs on ${node}. On each machine that is to join it, run:`);
   cli.print(`\n  ${command}\n`);
@@ -102,7 +104,13 @@ async function adoption(
     return EXIT.ok;
   }
   cli.printText(`The cluster ${cluster} has its addresses and keys itself, and is encrypted.`);
-  const { command, expiresAt } = await joinCommand();
+  // The bus has just restarted, so the cluster may still be electing a leader
+  const invitation = await lookUntil(() => joinCommand(cli), { seconds: ELECTION_SECONDS });
+  if (invitation === null) {
+    cli.printText("`quorate token` prints the command with which another machine joins it.");
+    return EXIT.ok;
+  }
+  const { command, expiresAt } = invitation;
   cli.note({ command, expiresAt });
   cli.print(`Another machine joins it with:\n\n  ${command}\n`);
   return EXIT.ok;
@@ -147,19 +155,7 @@ function refusal({ code, message }: QuorateError, address: string): CommandFailu
   return new CommandFailure(exitOfCode(code), text);
 }
 
-async function token(cli: Cli, hours: string): Promise<number> {
-  const count = Number(hours);
-  if (!(count > 0 && count <= HOURS_MAX)) {
-    throw new CommandFailure(EXIT.usage, `--hours: expected 1 to ${HOURS_MAX}, got ${hours}`);
-  }
-  const { command, until, expiresAt } = await joinCommand(count);
-  cli.note({ command, expiresAt });
-  cli.print(command);
-  cli.environment.writeError(`It counts until ${until}.\n`);
-  return EXIT.ok;
-}
-
-const HOURS_MAX = 8_760;
+const ELECTION_SECONDS = 30;
 const CONTROL_PORT = 7_421;
 
 /** An IPv6 address may stand without brackets. */

@@ -1,10 +1,19 @@
 /** The command with which another machine joins the cluster of this node. */
-import { CommandFailure, EXIT } from "@quorate/console";
+import { randomBytes } from "node:crypto";
+import type { QuorateClient } from "@quorate/client";
+import { type Cli, CommandFailure, EXIT } from "@quorate/console";
+import { JOIN_TOKENS_LEVEL } from "@quorate/core";
+import { type JoinToken, withToken } from "@quorate/policy-engine";
+import { changeTokens } from "./token-document.ts";
 
 const HOUR_MS = 3_600_000;
 const HOURS = 24;
+const ID_BYTES = 4;
+export const TOKEN_ID: RegExp = /^[0-9a-f]{8}$/;
 
 export interface JoinCommand {
+  /** Names the token in `quorate token list` and `revoke`. It is no secret. */
+  readonly id: string;
   readonly command: string;
   /** For people. */
   readonly until: string;
@@ -12,11 +21,20 @@ export interface JoinCommand {
   readonly expiresAt: string;
 }
 
-/** Only who may read the cluster key can make one. @throws CommandFailure, QuorateError */
-export async function joinCommand(hours: number = HOURS): Promise<JoinCommand> {
-  const { configFileOf, findNetwork, loadConfig, makeToken, readKeyRing } =
+/**
+ * Creates a token and lists it in the cluster, which needs quorum and the right to read the cluster key.
+ * @throws CommandFailure, QuorateError
+ */
+export async function joinCommand(
+  cli: Cli,
+  { hours = HOURS, once = false }: { readonly hours?: number; readonly once?: boolean } = {},
+): Promise<JoinCommand> {
+  const { configFileOf, findNetwork, loadConfig, makeToken, readKeyRing, serviceAddress } =
     await import("@quorate/runtime");
-  const { node, nodes, paths, secure } = loadConfig({ file: configFileOf(process.env), env: {} });
+  const { node, nodes, paths, secure } = loadConfig({
+    file: configFileOf(cli.environment.env),
+    env: {},
+  });
   const { network } = findNetwork(paths);
   if (!secure || network === null) {
     const message =
@@ -30,10 +48,42 @@ export async function joinCommand(hours: number = HOURS): Promise<JoinCommand> {
     throw new CommandFailure(EXIT.unavailable, message);
   }
   const address = nodes.find(({ name }) => name === node)?.address ?? "";
-  const expiresAt = new Date(Date.now() + hours * HOUR_MS);
-  const token = makeToken({ ring: await readKeyRing(paths), purpose: "join", expiresAt });
+  const ring = await readKeyRing(paths);
+  const expiresAt = new Date(cli.environment.wallMs() + hours * HOUR_MS);
+  const id = randomBytes(ID_BYTES).toString("hex");
+  const createdBy = cli.environment.user;
+  // The key is this node's, so the token is listed here, whichever cluster the context selects
+  const client = await cli.environment.connect(serviceAddress(paths.run, "policy-engine"));
+  try {
+    await register(cli, client, {
+      id,
+      createdBy,
+      expiresAtMs: expiresAt.getTime(),
+      once,
+      usedBy: [],
+    });
+  } finally {
+    client.close();
+  }
+  const token = makeToken({ ring, purpose: "join", name: id, expiresAt });
   const host = address.includes(":") ? `[${address}]` : address;
-  const until = `${expiresAt.toISOString().slice(0, 16).replace("T", " ")} UTC`;
   const command = `quorate join ${host}:${network.ports.control} --token ${token}`;
-  return { command, until, expiresAt: expiresAt.toISOString() };
+  return { id, command, until: expiryText(expiresAt), expiresAt: expiresAt.toISOString() };
+}
+
+export function expiryText(time: Date): string {
+  return `${time.toISOString().slice(0, 16).replace("T", " ")} UTC`;
+}
+
+async function register(cli: Cli, client: QuorateClient, token: JoinToken): Promise<void> {
+  if (token.once && (await client.status()).featureLevel < JOIN_TOKENS_LEVEL) {
+    const advice = "upgrade all nodes and run `quorate upgrade finish` first";
+    const message = `nodes that run release 0.3.0 would accept the token more than once: ${advice}`;
+    throw new CommandFailure(EXIT.unavailable, message);
+  }
+  await changeTokens(client, token.createdBy, (list) => {
+    const changed = withToken(list, token, cli.environment.wallMs());
+    if (!changed.ok) throw new CommandFailure(EXIT.unavailable, changed.error);
+    return changed.value;
+  });
 }

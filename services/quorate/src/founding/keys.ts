@@ -4,10 +4,13 @@ import { USERS_DOCUMENT, parseUsers } from "@quorate/access";
 import type { KeyProgress, QuorateClient } from "@quorate/client";
 import { type Cli, CommandFailure, EXIT, addToldChange } from "@quorate/console";
 import type { Command } from "commander";
+import { clearTokenList } from "./token-document.ts";
 
 const LOOK_MS = 1_000;
 /** The former key is dropped ten seconds after the last node has the new one. */
 const PATIENCE_MS = 60_000;
+const STALE_TOKENS =
+  "Earlier join tokens are invalid now, but still listed. To remove them: quorate token revoke --all";
 
 export function addKeysCommand(program: Command, cli: Cli): void {
   const keys = program.command("keys").description("the secrets that all nodes share");
@@ -36,6 +39,7 @@ async function rotate(cli: Cli): Promise<number> {
     if (lines.length > 0) cli.printText(lines.join("\n"));
     if (progress.every(({ done }) => done)) {
       await tellOfUsers(cli, client);
+      await clearTokenList(client, by).catch(() => cli.printText(STALE_TOKENS));
       return EXIT.ok;
     }
     const isStuck = progress.every(isHeldUp) || performance.now() > untilMs;

@@ -95,6 +95,7 @@ function addMemberCommands(node: Command, cli: Cli): void {
       await client.changeNode({ change, node: name, by });
       const hasNetwork = change === "remove" && (await leaveNetwork(client, name, by));
       on.printText(hasNetwork ? `${name} does not belong to the cluster any more` : done(name));
+      if (change === "remove") on.printText(rotationAdvice(name));
       return EXIT.ok;
     });
   };
@@ -115,6 +116,10 @@ function addMemberCommands(node: Command, cli: Cli): void {
     "take a node in again whose store is new or was lost",
     (name) => `${name} gets the data from the others, and votes as soon as it has them`,
   );
+}
+
+function rotationAdvice(name: string): string {
+  return `${name} still has the cluster key. Unless its disk was wiped, replace the key while it is off: quorate keys rotate`;
 }
 
 /** One line per node: name, state, number of resource instances. */
