@@ -35,6 +35,7 @@ import {
   ExecutorServiceClient,
   MembershipServiceService,
   type WatchResponseProto,
+  decodeAddressClients,
   decodeExecutorReply,
   decodeExecutorReport,
   encodeExecutorRequest,
@@ -389,6 +390,17 @@ describe("an executor process with real agents", () => {
     expect(node.calls()).toHaveLength(calls);
     expect(node.progress).toBeGreaterThan(0);
     expect(node.log.join("")).not.toContain("hunter22");
+  });
+
+  test("asks the other nodes for their clients when it is first claimed", async () => {
+    const addresses: string[] = [];
+    const subscription = bus.subscribe("quorate.t.executor.n1.clients", (payload) => {
+      addresses.push(decodeAddressClients(payload).address);
+    });
+    await node.claim();
+    await until(() => addresses.length > 0, "the request");
+    subscription.unsubscribe();
+    expect(addresses[0]).toBe("00000000");
   });
 
   test("what an agent says is in the log, and its last line is the reason when it gives none", async () => {

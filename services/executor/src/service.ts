@@ -161,17 +161,27 @@ async function startExecutor({
     log,
   });
   intake.push(() => clients.close());
+  bus.onStatus(({ connected }) => {
+    if (!connected) clients.markStale();
+  });
   const membership = followMembership({
     run: config.paths.run,
     log,
     signs: signs ?? null,
-    onQuorum: (connected) => host.loop.quorum(connected),
+    onQuorum: (connected) => {
+      host.loop.quorum(connected);
+      if (!connected) clients.markStale();
+    },
     onState: (open) => readiness.set("membership", open, "membership is not heard"),
   });
   intake.push(() => membership.close());
   host.loop.start();
   intake.unshift(() => host.loop.stopTicks());
-  const subscription = listen(bus, subjects.executor(config.node), { loop: host.loop, log });
+  const subscription = listen(bus, subjects.executor(config.node), {
+    loop: host.loop,
+    onClaim: () => clients.requestLists(),
+    log,
+  });
   intake.push(() => subscription.unsubscribe());
   const rpc = await serveRpc({
     addresses: [serviceAddress(config.paths.run, "executor")],
@@ -196,11 +206,13 @@ async function startExecutor({
 function listen(
   bus: Bus,
   subject: string,
-  { loop, log }: { loop: ExecutorLoop; log: Logger },
+  { loop, onClaim, log }: { loop: ExecutorLoop; onClaim: () => void; log: Logger },
 ): { unsubscribe(): void } {
   return bus.subscribe(subject, (payload, { reply }) => {
     const request = decodeExecutorRequest(payload);
     log.debug({ kind: request.kind }, "request");
+    // A claim shows that the bus works, and precedes the first start on a node that joins
+    if (request.kind === "claim") onClaim();
     loop.request(request, "bus", (answer) => {
       try {
         reply?.(encodeExecutorReply(answer));

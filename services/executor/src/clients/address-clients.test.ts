@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { busSubjects } from "@quorate/core";
 import { type Bus, type BusHandler, silentLogger } from "@quorate/runtime";
+import { encodeAddressClients } from "@quorate/wire";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { type SharedClients, shareClients } from "./address-clients.ts";
 
@@ -13,15 +14,18 @@ const connected = (port: string): string =>
 
 let dir: string;
 /** What the kernels of two nodes have. */
-let tables: Record<"a" | "b", string>;
-let nodes: readonly SharedClients[];
+let tables: Record<string, string>;
+let nodes: SharedClients[];
+let reads = 0;
 const handlers: BusHandler[] = [];
 let messages = 0;
+let isBusUp = true;
 
-/** Each message reaches both nodes. */
+/** Each message reaches all nodes. */
 const bus = {
   publish(subject: string, payload: Uint8Array) {
     messages += 1;
+    if (!isBusUp) return;
     for (const handler of handlers) handler(payload, { subject } as never);
   },
   subscribe(_subject: string, handler: BusHandler) {
@@ -35,16 +39,11 @@ beforeEach(() => {
   dir = mkdtempSync(join(tmpdir(), "quorate-clients-"));
   tables = { a: "", b: "" };
   messages = 0;
-  nodes = (["a", "b"] as const).map((node) =>
-    shareClients({
-      folder: join(dir, node),
-      node,
-      bus,
-      subjects: busSubjects("c"),
-      log: silentLogger,
-      readTables: () => Promise.resolve(tables[node]),
-    }),
-  );
+  reads = 0;
+  isBusUp = true;
+  nodes = [];
+  start("a");
+  start("b");
   writeFileSync(join(dir, "a", `here-${ADDRESS}`), "");
 });
 afterEach(() => {
@@ -52,6 +51,22 @@ afterEach(() => {
   vi.useRealTimers();
   rmSync(dir, { recursive: true, force: true });
 });
+
+function start(node: string): SharedClients {
+  const shared = shareClients({
+    folder: join(dir, node),
+    node,
+    bus,
+    subjects: busSubjects("c"),
+    log: silentLogger,
+    readTables: () => {
+      reads += 1;
+      return Promise.resolve(tables[node] ?? "");
+    },
+  });
+  nodes.push(shared);
+  return shared;
+}
 
 /** A turn of the loop in which files are read and written. */
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
@@ -64,29 +79,96 @@ async function seconds(count: number): Promise<void> {
   }
 }
 
-async function expectKnown(text: string | null): Promise<void> {
+async function expectKnown(text: string | null, node = "b"): Promise<void> {
   const known = (): string | null => {
-    const file = join(dir, "b", ADDRESS);
+    const file = join(dir, node, ADDRESS);
     return existsSync(file) ? readFileSync(file, "utf8") : null;
   };
   for (const limit = Date.now() + LIMIT_MS; known() !== text && Date.now() < limit;) await turn();
   expect(known()).toBe(text);
 }
 
-test("the other node knows who is connected, and not who came for a moment", async () => {
+test("a connection is published at the first poll that finds it, and its end too", async () => {
   tables.a = connected("C350");
   await seconds(1);
-  expect(messages).toBe(0);
-  await seconds(1);
-  await expectKnown("0a000009 50000 3334\n");
-  tables.a += connected("C351");
-  await seconds(1);
-  tables.a = connected("C350");
-  await seconds(2);
   expect(messages).toBe(1);
+  await expectKnown("0a000009 50000 3334\n");
   tables.a = "";
-  await seconds(2);
+  await seconds(1);
   await expectKnown(null);
+});
+
+test("an idle address costs one poll a second and no message", async () => {
+  await seconds(30);
+  expect({ reads, messages }).toEqual({ reads: 30, messages: 0 });
+});
+
+test("an unchanged list is published only every ten seconds", async () => {
+  tables.a = connected("C350");
+  await seconds(25);
+  expect(messages).toBe(3);
+});
+
+test("a flood of new connections does not displace a lasting one", async () => {
+  tables.a = connected("C350");
+  await seconds(1);
+  const ports = Array.from({ length: 2_000 }, (_, at) => 0x1000 + at);
+  tables.a = ports.map((port) => connected(port.toString(16).toUpperCase())).join("") + tables.a;
+  await seconds(1);
+  const kept = [50_000, ...ports.slice(0, -1)];
+  await expectKnown(kept.map((port) => `0a000009 ${port} 3334\n`).join(""));
+});
+
+test("a node that joins gets the list without waiting for a poll", async () => {
+  tables.a = connected("C350");
+  await seconds(3);
+  start("c").requestLists();
+  await expectKnown("0a000009 50000 3334\n", "c");
+});
+
+test("a request that is lost is repeated, a limited number of times", async () => {
+  tables.a = connected("C350");
+  await seconds(1);
+  isBusUp = false;
+  start("c").requestLists();
+  isBusUp = true;
+  await seconds(1);
+  await expectKnown("0a000009 50000 3334\n", "c");
+  tables.a = "";
+  await seconds(5);
+  messages = 0;
+  await seconds(20);
+  expect(messages).toBe(0);
+});
+
+test("a node asks again only after it was cut off", () => {
+  const node = start("c");
+  node.requestLists();
+  node.requestLists();
+  expect(messages).toBe(1);
+  node.markStale();
+  node.requestLists();
+  expect(messages).toBe(2);
+});
+
+test("many requests get one answer at once and one at the next poll", async () => {
+  tables.a = connected("C350");
+  await seconds(1);
+  const request = encodeAddressClients({ address: "00000000", clients: [] });
+  messages = 0;
+  for (let count = 0; count < 16; count += 1) bus.publish("request", request);
+  expect(messages).toBe(16 + 1);
+  await seconds(3);
+  expect(messages).toBe(16 + 2);
+});
+
+test("a node that has given the address up answers no request", async () => {
+  tables.a = connected("C350");
+  await seconds(1);
+  rmSync(join(dir, "a", `here-${ADDRESS}`));
+  messages = 0;
+  start("c").requestLists();
+  expect(messages).toBe(1);
 });
 
 test("a node that had the address in a former life takes nobody off the list", async () => {

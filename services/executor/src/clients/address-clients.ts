@@ -1,32 +1,46 @@
 /**
- * Whoever waits for an answer of a server that lost its power waits long: nothing tells his machine
- * that the connection is gone. So each node tells the others who is connected to its clustered
- * addresses, and the one that gets an address next wakes them. ocf:quorate:IPaddr2 names the
- * addresses by files `here-DIGITS` in the folder, and finds the clients in files `DIGITS`.
+ * A TCP client whose server lost its power waits for its whole timeout, because nothing resets the
+ * connection. So each node publishes the clients of its clustered addresses, and the node that gets
+ * an address next wakes them. ocf:quorate:IPaddr2 marks the local addresses with files `here-DIGITS`
+ * in the folder, and reads the clients from files `DIGITS`.
  */
 import { mkdirSync, readdirSync } from "node:fs";
 import { rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { ANY_NAME, type BusSubjects, type NodeName } from "@quorate/core";
 import type { Bus, Logger } from "@quorate/runtime";
-import { type AddressClients, decodeAddressClients, encodeAddressClients } from "@quorate/wire";
+import {
+  type AddressClients,
+  type TcpClient,
+  decodeAddressClients,
+  encodeAddressClients,
+} from "@quorate/wire";
 import { kernelTables } from "./kernel-tables.ts";
 import { clientsOf } from "./tcp-table.ts";
 
-const LOOK_MS = 1_000;
+const POLL_MS = 1_000;
 /** A table of many thousand connections is read less often: at most 5 % of the time. */
-const PAUSE_PER_LOOK = 20;
-/** For nodes that have started meanwhile. */
+const PAUSE_PER_POLL = 20;
+/** In case a message was lost, and for nodes of older releases, which send no request. */
 const REPEAT_MS = 10_000;
+/** A request is repeated at so many polls: the bus may not have routes to all nodes yet. */
+const REQUEST_REPEATS = 2;
+/** Asks for all lists. Older releases read it as an empty list for 0.0.0.0, which does no harm. */
+const REQUEST: AddressClients = { address: "00000000", clients: [] };
 const CLIENTS_MAX = 2_000;
 const HERE = /^here-([0-9a-f]{8}|[0-9a-f]{32})$/;
 
 export interface SharedClients {
+  /** This node was cut off, and may have missed lists. That is also its state at the start. */
+  markStale(): void;
+  /** Asks the other nodes for their lists, if this node may have missed any. */
+  requestLists(): void;
   close(): void;
 }
 
-interface Told {
-  readonly text: string;
+interface Published {
+  /** Oldest connection first. */
+  readonly clients: readonly TcpClient[];
   readonly atMs: number;
 }
 
@@ -39,62 +53,103 @@ export function shareClients(options: {
   readonly readTables?: () => Promise<string>;
 }): SharedClients {
   const { folder, node, bus, subjects, log, readTables = kernelTables() } = options;
-  const told = new Map<string, Told>();
-  /** A connection that lives for a moment only needs nobody who wakes it. */
-  const before = new Map<string, ReadonlySet<string>>();
+  const published = new Map<string, Published>();
+  let isStale = true;
+  let requestsLeft = 0;
+  /** Since the last poll. The first is answered at once, all others together at the next poll. */
+  let requestsReceived = 0;
   mkdirSync(folder, { recursive: true });
 
-  const tell = (address: string, table: string): void => {
-    const found = new Map(clientsOf(address, table).map((one) => [JSON.stringify(one), one]));
-    const lasting = [...found].filter(([text]) => before.get(address)?.has(text) === true);
-    before.set(address, new Set(found.keys()));
-    const clients = lasting.slice(0, CLIENTS_MAX).map(([, client]) => client);
-    const text = JSON.stringify(clients);
-    const last = told.get(address);
-    const nowMs = performance.now();
-    // That nobody is connected is news only once: the address may be elsewhere by now
-    if (clients.length === 0 && (last === undefined || last.text === text)) return;
-    if (last?.text === text && nowMs - last.atMs < REPEAT_MS) return;
-    told.set(address, { text, atMs: nowMs });
-    bus.publish(subjects.clients(node), encodeAddressClients({ address, clients }));
+  const localAddresses = (): readonly string[] =>
+    readdirSync(folder).flatMap((name) => HERE.exec(name)?.[1] ?? []);
+  const send = (message: AddressClients): void =>
+    bus.publish(subjects.clients(node), encodeAddressClients(message));
+  const publish = (address: string, clients: readonly TcpClient[]): void => {
+    published.set(address, { clients, atMs: performance.now() });
+    send({ address, clients });
   };
-  const look = async (): Promise<void> => {
-    const addresses = readdirSync(folder).flatMap((name) => HERE.exec(name)?.[1] ?? []);
+
+  const update = (address: string, table: string, isRequested: boolean): void => {
+    const { clients: previous = [], atMs = 0 } = published.get(address) ?? {};
+    const clients = oldestFirst(clientsOf(address, table), previous).slice(0, CLIENTS_MAX);
+    const isChanged = JSON.stringify(clients) !== JSON.stringify(previous);
+    // An empty list is never repeated: the address may be on another node by now
+    const isDue = clients.length > 0 && (isRequested || performance.now() - atMs >= REPEAT_MS);
+    if (isChanged || isDue) publish(address, clients);
+  };
+  const poll = async (): Promise<void> => {
+    const isRequested = requestsReceived > 1;
+    requestsReceived = 0;
+    if (requestsLeft > 0) {
+      requestsLeft -= 1;
+      send(REQUEST);
+    }
+    const addresses = localAddresses();
     if (addresses.length === 0) return;
     const table = await readTables();
-    for (const address of addresses) tell(address, table);
+    for (const address of addresses) update(address, table, isRequested);
+  };
+  const answerRequest = (): void => {
+    requestsReceived += 1;
+    if (requestsReceived > 1) return;
+    for (const address of localAddresses()) {
+      const clients = published.get(address)?.clients ?? [];
+      if (clients.length > 0) publish(address, clients);
+    }
   };
 
   let writing: Promise<void> = Promise.resolve();
   const subscription = bus.subscribe(subjects.clients(ANY_NAME), (payload) => {
-    const news = decodeAddressClients(payload);
+    const message = decodeAddressClients(payload);
+    if (message.address === REQUEST.address) return answerRequest();
     const failed = (error: unknown): void => log.warn({ error }, "clients are not noted");
-    writing = writing.then(() => keep(folder, news)).catch(failed);
+    writing = writing.then(() => store(folder, message)).catch(failed);
   });
   let timer: NodeJS.Timeout;
-  let isOver = false;
-  const lookAgain = (): void => {
+  let isClosed = false;
+  const pollAgain = (): void => {
     const startedMs = performance.now();
-    look()
+    poll()
       .catch((error: unknown) => log.debug({ error }, "connections cannot be read"))
       .finally(() => {
         const tookMs = performance.now() - startedMs;
-        if (isOver) return;
-        timer = setTimeout(lookAgain, Math.max(LOOK_MS, tookMs * PAUSE_PER_LOOK));
+        if (isClosed) return;
+        timer = setTimeout(pollAgain, Math.max(POLL_MS, tookMs * PAUSE_PER_POLL));
       });
   };
-  timer = setTimeout(lookAgain, LOOK_MS);
+  timer = setTimeout(pollAgain, POLL_MS);
   return {
+    markStale() {
+      isStale = true;
+    },
+    requestLists() {
+      if (!isStale) return;
+      isStale = false;
+      requestsLeft = REQUEST_REPEATS;
+      send(REQUEST);
+    },
     close() {
-      isOver = true;
+      isClosed = true;
       clearTimeout(timer);
       subscription.unsubscribe();
     },
   };
 }
 
-/** For the agent: a line for each client, with his address, his port, and that of the server. */
-async function keep(folder: string, { address, clients }: AddressClients): Promise<void> {
+/** Known connections keep their position, so that a burst of new ones cannot displace them. */
+function oldestFirst(
+  found: readonly TcpClient[],
+  previous: readonly TcpClient[],
+): readonly TcpClient[] {
+  const keyOf = ({ address, port, serverPort }: TcpClient): string =>
+    `${address} ${port} ${serverPort}`;
+  const added = new Map(found.map((client) => [keyOf(client), client]));
+  const lasting = previous.filter((client) => added.delete(keyOf(client)));
+  return [...lasting, ...added.values()];
+}
+
+/** For the agent: a line for each client, with its address, its port, and the server's port. */
+async function store(folder: string, { address, clients }: AddressClients): Promise<void> {
   const file = join(folder, address);
   if (clients.length === 0) return rm(file, { force: true });
   const lines = clients.map((one) => `${one.address} ${one.port} ${one.serverPort}\n`);
