@@ -6,7 +6,8 @@ import { type ConfFile, readPvfs2Config } from "./pvfs2-config.ts";
 
 /** A file system of two servers with which nothing is wrong; a test changes one thing. */
 const GOOD = `<Defaults>
-  ClientRetryLimit 60
+  ClientRetryLimit 480
+  ClientRetryDelayMilliSecs 250
   ClientJobBMITimeoutSecs 5
   ClientJobFlowTimeoutSecs 5
   TCPBindSpecific yes
@@ -94,17 +95,17 @@ test.each([
   {
     name: "data that is not synchronized",
     change: ["TroveSyncData YES", "TroveSyncData no"],
-    want: /^fs\.conf:24 error: writes are acknowledged before they are on the disk.*\n > TroveSyncData yes$/,
+    want: /^fs\.conf:25 error: writes are acknowledged before they are on the disk.*\n > TroveSyncData yes$/,
   },
   {
     name: "metadata that is not synchronized, in another letter case",
     change: ["TroveSyncMeta yes", "trovesyncmeta No"],
-    want: /^fs\.conf:23 error: changes of names and attributes are .*\n > TroveSyncMeta yes$/,
+    want: /^fs\.conf:24 error: changes of names and attributes are .*\n > TroveSyncMeta yes$/,
   },
   {
     name: "a value that pvfs2-server does not take",
     change: ["TroveSyncMeta yes", "TroveSyncMeta on"],
-    want: /^fs\.conf:23 error: pvfs2-server does not start: TroveSyncMeta is yes or no, not "on"/,
+    want: /^fs\.conf:24 error: pvfs2-server does not start: TroveSyncMeta is yes or no, not "on"/,
   },
   {
     name: "without the option pvfs2-server synchronizes",
@@ -114,7 +115,7 @@ test.each([
   {
     name: "an option in the wrong section",
     change: ["  TCPBindSpecific yes", "  TCPBindSpecific yes\nTroveSyncData yes"],
-    want: /^fs\.conf:6 error: TroveSyncData stands in <defaults>.* move it to <StorageHints> within/,
+    want: /^fs\.conf:7 error: TroveSyncData stands in <defaults>.* move it to <StorageHints> within/,
   },
   {
     name: "servers that take all addresses",
@@ -124,42 +125,42 @@ test.each([
   {
     name: "the same for one of them",
     change: ["  Server v2", "  Server v2\n  TCPBindSpecific no"],
-    want: /^fs\.conf:18 error: .* where v2 runs/,
+    want: /^fs\.conf:19 error: .* where v2 runs/,
   },
   {
     name: "two servers with one storage space",
     change: ["StorageSpace /san/2/", "StorageSpace /san/1//data"],
-    want: /^fs\.conf:13 error: v1 and v2 keep their data in \/san\/1\/data: /,
+    want: /^fs\.conf:14 error: v1 and v2 keep their data in \/san\/1\/data: /,
   },
   {
     name: "a storage space that stays behind",
     change: ["/san/1/meta", "/san/10/meta"],
-    want: /^fs\.conf:14 error: no Filesystem resource mounts what \/san\/10\/meta lies on: another node does not have the data of v1$/,
+    want: /^fs\.conf:15 error: no Filesystem resource mounts what \/san\/10\/meta lies on: another node does not have the data of v1$/,
   },
   {
     name: "a storage space that another group mounts",
     change: ["/san/1/meta", "/san/2/meta"],
-    want: /^fs\.conf:14 error: pvfs1 needs fs2, which is not in its group/,
+    want: /^fs\.conf:15 error: pvfs1 needs fs2, which is not in its group/,
   },
   {
     name: "an alias with the address of a node",
     change: ["tcp://10.0.0.1:3334", "tcp://10.0.0.101:3334"],
-    want: /^fs\.conf:8 error: v1 is 10\.0\.0\.101, port 3334, and pvfs1 has ip 10\.0\.0\.1 and port 3334\n > Alias v1 tcp:\/\/10\.0\.0\.1:3334$/,
+    want: /^fs\.conf:9 error: v1 is 10\.0\.0\.101, port 3334, and pvfs1 has ip 10\.0\.0\.1 and port 3334\n > Alias v1 tcp:\/\/10\.0\.0\.1:3334$/,
   },
   {
     name: "an alias with another port",
     change: ["virtualnode2:3334", "virtualnode2:3335"],
-    want: /^fs\.conf:9 error: v2 is virtualnode2 \(10\.0\.0\.2\), port 3335, .*\n > Alias v2 tcp:\/\/virtualnode2:3334$/,
+    want: /^fs\.conf:10 error: v2 is virtualnode2 \(10\.0\.0\.2\), port 3335, .*\n > Alias v2 tcp:\/\/virtualnode2:3334$/,
   },
   {
     name: "a server that the cluster does not start",
     change: ["</Aliases>", "Alias v3 tcp://10.0.0.3:3334\n</Aliases>"],
-    want: /^fs\.conf:10 error: no IPaddr2 resource brings up 10\.0\.0\.3: the address stays on its node/,
+    want: /^fs\.conf:11 error: no IPaddr2 resource brings up 10\.0\.0\.3: the address stays on its node/,
   },
   {
     name: "a resource whose server is not there",
     change: ["Alias v2 tcp://virtualnode2:3334", "Alias V2 tcp://virtualnode2:3334"],
-    want: /^fs\.conf:9 error: no PVFS2 resource starts V2: it does not fail over\nfs\.conf:17 error: pvfs2-server does not start: Server names "v2", which is no Alias\ncib:\d+ error: pvfs2 starts the server v2, which the configuration does not have$/,
+    want: /^fs\.conf:10 error: no PVFS2 resource starts V2: it does not fail over\nfs\.conf:18 error: pvfs2-server does not start: Server names "v2", which is no Alias\ncib:\d+ error: pvfs2 starts the server v2, which the configuration does not have$/,
   },
   {
     name: "a file system that the agent does not ask for",
@@ -168,33 +169,36 @@ test.each([
   },
   {
     name: "clients that give up too early",
-    change: ["ClientRetryLimit 60", "ClientRetryLimit 5"],
-    want: /^fs\.conf:2 warning: clients may give up after 10s \(5 retries, 2s apart\), and a failover of g1 may take 1m40s: .*\n > ClientRetryLimit 55$/,
+    change: ["ClientRetryLimit 480", "ClientRetryLimit 40"],
+    want: /^fs\.conf:2 warning: clients may give up after 10s \(40 retries, 250ms apart\), and a failover of g1 may take 1m40s: .*\n > ClientRetryLimit 440$/,
   },
   {
     name: "clients that give up too early, by default",
-    change: ["  ClientRetryLimit 60\n", ""],
+    change: ["  ClientRetryLimit 480\n  ClientRetryDelayMilliSecs 250\n", ""],
     want: /^fs\.conf:1 warning: clients may give up after 10s /,
   },
   {
     name: "clients that take a busy server for a lost one",
-    change: ["ClientJobBMITimeoutSecs 5", "ClientJobBMITimeoutSecs 1"],
-    want: /^fs\.conf:2 warning: clients may give up after 1m0s .*\n > ClientJobBMITimeoutSecs 5$/,
+    change: [
+      "480\n  ClientRetryDelayMilliSecs 250\n  ClientJobBMITimeoutSecs 5",
+      "60\n  ClientRetryDelayMilliSecs 2000\n  ClientJobBMITimeoutSecs 1",
+    ],
+    want: /^fs\.conf:2 warning: clients may give up after 1m0s .*\n > ClientRetryLimit 440\n > ClientRetryDelayMilliSecs 250\n > ClientJobBMITimeoutSecs 5\nfs\.conf:3 advice: /,
   },
   {
     name: "clients that look for a server too seldom: the limit fits the new delay",
-    change: ["ClientRetryLimit 60", "ClientRetryLimit 25\nClientRetryDelayMilliSecs 25000"],
-    want: /^fs\.conf:3 advice: clients look for a lost server only every 25s.*\n > ClientRetryLimit 55\n > ClientRetryDelayMilliSecs 2000$/,
+    change: ["480\n  ClientRetryDelayMilliSecs 250", "60\n  ClientRetryDelayMilliSecs 2000"],
+    want: /^fs\.conf:3 advice: clients look for a lost server only every 2s.*\n > ClientRetryLimit 440\n > ClientRetryDelayMilliSecs 250$/,
   },
   {
     name: "clients that wait for an answer that never comes",
     change: ["ClientJobBMITimeoutSecs 5", "ClientJobBMITimeoutSecs 300"],
-    want: /^fs\.conf:3 advice: a client that waits for an answer .* waiting for 5m0s\n > ClientJobBMITimeoutSecs 5$/,
+    want: /^fs\.conf:4 advice: a client that waits for an answer .* waiting for 5m0s\n > ClientJobBMITimeoutSecs 5$/,
   },
   {
     name: "clients that wait for data for ever",
     change: ["ClientJobFlowTimeoutSecs 5", "ClientJobFlowTimeoutSecs -1"],
-    want: /^fs\.conf:4 advice: a client that waits for data .* for ever\n > ClientJobFlowTimeoutSecs 5$/,
+    want: /^fs\.conf:5 advice: a client that waits for data .* for ever\n > ClientJobFlowTimeoutSecs 5$/,
   },
 ] as const)("$name", ({ change: [old, now], want }) => {
   expect(GOOD).toContain(old);
@@ -204,7 +208,7 @@ test.each([
 test("an address that no resource brings up", () => {
   const resources = CLUSTER.replace('type="IPaddr2"', 'type="Dummy"');
   expect(linesOf(check({ resources }))).toBe(
-    "fs.conf:8 error: no IPaddr2 resource brings up 10.0.0.1, on which pvfs1 listens",
+    "fs.conf:9 error: no IPaddr2 resource brings up 10.0.0.1, on which pvfs1 listens",
   );
 });
 

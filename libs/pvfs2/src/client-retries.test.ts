@@ -14,7 +14,7 @@ test.each([0, 1_000, 332_700, 3_600_000])("proposals outlast a failover of %i ms
       for (const answerMs of [0, 30_000, 300_000, Number.POSITIVE_INFINITY]) {
         const better = betterRetries({ limit, delayMs, answerMs, transferMs: answerMs }, neededMs);
         expect(lastsMs(better)).toBeGreaterThanOrEqual(neededMs);
-        expect(better.delayMs).toBeLessThanOrEqual(5_000);
+        expect(better.delayMs).toBeLessThanOrEqual(1_000);
         expect(Number.isSafeInteger(better.limit)).toBe(true);
         expect(betterRetries(better, neededMs), "they are good enough for itself").toStrictEqual(
           better,
@@ -24,13 +24,18 @@ test.each([0, 1_000, 332_700, 3_600_000])("proposals outlast a failover of %i ms
   }
 });
 
-test("defaults are kept where they are good", () => {
-  expect(betterRetries(DEFAULT_RETRIES, 0)).toStrictEqual({
-    limit: 5,
-    delayMs: 2_000,
+test("the default delay is shortened, and the limit raised to match", () => {
+  expect(betterRetries(DEFAULT_RETRIES, 100_000)).toStrictEqual({
+    limit: 440,
+    delayMs: 250,
     answerMs: 5_000,
     transferMs: 5_000,
   });
+});
+
+test("a short delay and a high limit are kept", () => {
+  const good = { limit: 900, delayMs: 500, answerMs: 5_000, transferMs: 5_000 };
+  expect(betterRetries(good, 100_000)).toStrictEqual(good);
 });
 
 test.each([

@@ -23,8 +23,9 @@ export const DEFAULT_RETRIES: ClientRetries = {
   transferMs: 300_000,
 };
 
-/** A client that pauses for longer finds a server late that has failed over in a second or two. */
-const DELAY_MS_MAX = 5_000;
+/** The delay adds to every pause of a client, so it must be short against a failover. */
+const DELAY_MS = 250;
+const DELAY_MS_MAX = 1_000;
 /**
  * A client whose server is lost may wait for so long, if nobody wakes it. Less would look like a
  * failure when the server has much to do.
@@ -81,9 +82,9 @@ export function isLongWait(ms: number): boolean {
  * the limit never gets lower.
  */
 export function betterRetries(now: ClientRetries, neededMs: number): ClientRetries {
-  const isGoodDelay = now.delayMs >= 500 && !isLongDelay(now);
+  const isGoodDelay = now.delayMs >= DELAY_MS && !isLongDelay(now);
   const times = {
-    delayMs: isGoodDelay ? now.delayMs : DEFAULT_RETRIES.delayMs,
+    delayMs: isGoodDelay ? now.delayMs : DELAY_MS,
     answerMs: WAIT_MS,
     transferMs: WAIT_MS,
   };

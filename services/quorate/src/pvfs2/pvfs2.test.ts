@@ -161,6 +161,25 @@ test.each([
   expect(readdirSync(folder)).toStrictEqual(["cluster.yaml"]);
 });
 
+test.each([3, 120])(
+  "clients outlast the budget with a pause tolerance of %i s",
+  async (seconds) => {
+    const { out } = await run("pvfs2", "generate", "--example");
+    write("cluster.yaml", out.replace("pauseTolerance: 3s", `pauseTolerance: ${seconds}s`));
+    expect((await run("pvfs2", "generate", "cluster.yaml", "--output-dir", "new")).exit).toBe(0);
+    const budget = JSON.parse(
+      (await run("budget", "-f", "new/cib.xml", "--output-as", "json")).out,
+    );
+    const setting = (name: string): number =>
+      Number(new RegExp(`${name} (\\d+)`).exec(read("new/pvfs2-fs.conf"))![1]);
+    const longestMs = Math.max(...budget.groups.map(({ maxMs }: { maxMs: number }) => maxMs));
+    expect(budget.pauseToleranceMs).toBe(seconds * 1_000);
+    expect(longestMs).toBeGreaterThan(budget.pauseToleranceMs);
+    expect(setting("ClientRetryDelayMilliSecs")).toBe(250);
+    expect(setting("ClientRetryLimit") * 250).toBeGreaterThan(longestMs);
+  },
+);
+
 const CONF = `<Defaults>
 TCPBindSpecific yes
 ClientRetryLimit 5
@@ -180,7 +199,10 @@ test("check: findings with their lines, what was not checked, and a last line th
   const { exit, out } = await run("pvfs2", "check", "fs.conf");
   expect(exit).toBe(65);
   expect(out).toMatchInlineSnapshot(`
-    "fs.conf:1: advice: a client that waits for an answer when its server is lost goes on waiting for 5m0s
+    "fs.conf:1: advice: clients look for a lost server only every 2s, however quick the failover was
+        write: ClientRetryLimit 44
+               ClientRetryDelayMilliSecs 250
+    fs.conf:1: advice: a client that waits for an answer when its server is lost goes on waiting for 5m0s
         write: ClientJobBMITimeoutSecs 5
     fs.conf:1: advice: a client that waits for data when its server is lost goes on waiting for 5m0s
         write: ClientJobFlowTimeoutSecs 5
@@ -191,7 +213,7 @@ test("check: findings with their lines, what was not checked, and a last line th
       * whether the addresses of the servers are virtual ones
       * whether their storage moves with them
       * whether clients outlast a failover
-    fs.conf: NOT ready for failover (1 error, 0 warnings, 2 advice)
+    fs.conf: NOT ready for failover (1 error, 0 warnings, 3 advice)
     "
   `);
   const { out: json } = await run("pvfs2", "check", "fs.conf", "--output-as", "json");
@@ -224,7 +246,7 @@ test("check: warnings alone end with 0, and with 78 for those who ask for it", a
   const { exit, out } = await run(...args);
   expect([exit, out]).toStrictEqual([
     0,
-    expect.stringMatching(/^fs\.conf:15: warning: clients may give up after 18s/),
+    expect.stringMatching(/^fs\.conf:15: warning: clients may give up after 2\.3s/),
   ]);
   expect(await run(...args, "--strict")).toMatchObject({ exit: 78 });
 });
