@@ -215,7 +215,7 @@ export const EVENT_CATALOGUE = {
     meaning: "Which nodes work together has changed.",
     facts: {
       members: "their names, with spaces between them",
-      votes: "how many they are",
+      votes: "how many of them vote; a new node does not until it has all data",
       expected: "how many votes there are in all",
     },
     example: {

@@ -13,7 +13,8 @@
  * 4. Documents beside the CIB, such as the addresses of the nodes (documents.ts of
  *    @quorate/policy-engine).
  * 5. The event of a stop without quorum has its reason and its own time, and a lost node that
- *    returns with its resources running ends their failover.
+ *    returns with its resources running ends their failover. The record of a node lists the
+ *    history that cleanups removed, and the event of a view counts only voters.
  */
 
 /**
@@ -32,3 +33,5 @@ export const OUTAGE_EVENTS_LEVEL = 5;
 export const JOIN_TOKENS_LEVEL = 5;
 /** From this level on every possible DC honours `quorate node expect-pause`. */
 export const EXPECTED_PAUSE_LEVEL = 5;
+export const CLEANED_HISTORY_LEVEL = 5;
+export const VIEW_VOTES_LEVEL = 5;

@@ -42,6 +42,7 @@ export { WakeTimer } from "./wake-timer.ts";
 export type { KnownRoster, Log, LogFields, Time, Timers, Written } from "./ports.ts";
 export { editDistance } from "./edit-distance.ts";
 export {
+  CLEANED_HISTORY_LEVEL,
   DOCUMENTS_LEVEL,
   DOUBT_LEVEL,
   EXPECTED_PAUSE_LEVEL,
@@ -51,6 +52,7 @@ export {
   OUTAGE_EVENTS_LEVEL,
   SNAPSHOTS_LEVEL,
   UNFENCING_LEVEL,
+  VIEW_VOTES_LEVEL,
 } from "./feature-level.ts";
 export { QUORATE_ERRORS, QuorateError, isQuorateError, reasonOf } from "./errors.ts";
 export type { QuorateErrorCode } from "./errors.ts";

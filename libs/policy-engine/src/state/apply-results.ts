@@ -1,6 +1,7 @@
 /** Operation results, fail counts, clean-up and transient attributes. */
 import { type XmlElement, attribute } from "@quorate/cib";
 import {
+  CLEANED_HISTORY_LEVEL,
   DOCUMENTS_LEVEL,
   type EventFacts,
   type NodeName,
@@ -12,6 +13,7 @@ import { type OperationResult, isFailure } from "@quorate/executor";
 import { failCountAfter } from "@quorate/scheduler";
 import { activeOn, hasFailedStart } from "../transition/activity.ts";
 import { attributeEvents } from "../outbox/attribute-events.ts";
+import { withCleanupMarks } from "./cleaned-history.ts";
 import type { Command } from "./command.ts";
 import { type EventDraft, draft } from "../outbox/event-draft.ts";
 import { applyFenceRequest } from "../fencing/fence-order.ts";
@@ -235,6 +237,7 @@ export function applyCleanup(
   forgetFailures(replica, isMeant, node);
   for (const name of nodes) {
     if (nodeState(replica.cib, name) === null) continue;
+    if (replica.featureLevel >= CLEANED_HISTORY_LEVEL) markCleaned(replica, name, isMeant);
     replica.cib = changeNodeState(replica.cib, name, (state) => {
       const after = withoutHistory(state, isMeant);
       return withTransientAttributes(
@@ -258,6 +261,13 @@ export function applyCleanup(
     ],
     error: null,
   };
+}
+
+function markCleaned(replica: Replica, node: NodeName, isMeant: (id: ResourceId) => boolean): void {
+  const [record, state] = [replica.nodes.get(node), nodeState(replica.cib, node)];
+  if (record === undefined || state === null) return;
+  const removed = historyOf(state).filter((history) => isMeant(attribute(history, "id") ?? ""));
+  replica.nodes.set(node, withCleanupMarks(record, removed));
 }
 
 function historyIds(replica: Replica, node: NodeName): ResourceId[] {

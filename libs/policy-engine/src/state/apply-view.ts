@@ -1,8 +1,15 @@
 /** Views and joins: who is in, who is lost, and what a joining node says is running on it. */
 import { type Cib, type XmlElement, attribute } from "@quorate/cib";
-import { type LogIndex, type NodeName, OUTAGE_EVENTS_LEVEL, type WallMs } from "@quorate/core";
+import {
+  type LogIndex,
+  type NodeName,
+  OUTAGE_EVENTS_LEVEL,
+  VIEW_VOTES_LEVEL,
+  type WallMs,
+} from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
 import { activeOn, isActive } from "../transition/activity.ts";
+import { withoutCleanedResults } from "./cleaned-history.ts";
 import type { Command, LostNode } from "./command.ts";
 import { type EventDraft, draft } from "../outbox/event-draft.ts";
 import { withoutFenceRequest } from "../fencing/fence-order.ts";
@@ -50,20 +57,20 @@ export function applyView(
       }),
     );
   }
-  const names = command.members.map(({ node }) => node);
-  const expected =
-    replica.roster === null ? replica.nodes.size : votersOf(replica.roster.members).length;
-  const votes = { votes: String(names.length), expected: String(expected) };
-  events.push(
-    draft(
-      "quorum.view",
-      "info",
-      command.atMs,
-      `View ${index}: ${names.join(" ")} (${names.length} of ${expected} votes)`,
-      { data: { members: names.join(" "), ...votes } },
-    ),
-  );
+  events.push(viewEvent(replica));
   return { events, error: null };
+}
+
+function viewEvent({ view, roster, nodes, featureLevel }: Replica): EventDraft {
+  const names = view.members.map(({ node }) => node);
+  const voters = roster === null ? [...nodes.keys()] : votersOf(roster.members);
+  const isExact = featureLevel >= VIEW_VOTES_LEVEL;
+  const learners = isExact ? names.filter((name) => !voters.includes(name)) : [];
+  const [votes, expected] = [String(names.length - learners.length), String(voters.length)];
+  const waiting = learners.length === 0 ? "" : `; not voting yet: ${learners.join(" ")}`;
+  const members = names.join(" ");
+  const message = `View ${view.id}: ${members} (${votes} of ${expected} votes${waiting})`;
+  return draft("quorum.view", "info", view.atMs, message, { data: { members, votes, expected } });
 }
 
 /** The claim was answered: what the executor knows replaces what the CIB said of the node. */
@@ -81,8 +88,9 @@ export function applyJoined(
   }
   replica.unreached.delete(node);
   const rejoined = record.session === session;
+  const current = withoutCleanedResults(record, command.history);
   replica.nodes.set(node, {
-    ...record,
+    ...current.record,
     session,
     reportSequence: rejoined ? record.reportSequence : 0,
   });
@@ -91,7 +99,7 @@ export function applyJoined(
     "crmd",
   );
   replica.cib = changeNodeState(replica.cib, node, (state) =>
-    setStanding(withHistory(state, historyElements(command.history)), "member"),
+    setStanding(withHistory(state, historyElements(current.history)), "member"),
   );
   if (replica.featureLevel >= OUTAGE_EVENTS_LEVEL) forgetUndisplaced(replica, node);
   if (standingBefore === "online") return { events: [], error: null };
@@ -139,8 +147,13 @@ function admitNode(
   // view says so (decision D5).
   if (isSentenced(replica, { node, bootId })) return [];
   const newLife = record.bootId !== bootId;
-  const { session, reportSequence, order } = newLife ? newNodeRecord() : record;
-  const kept = { session, reportSequence, ...(order === undefined ? {} : { order }) };
+  const { session, reportSequence, order, cleaned } = newLife ? newNodeRecord() : record;
+  const kept = {
+    session,
+    reportSequence,
+    ...(order === undefined ? {} : { order }),
+    ...(cleaned === undefined ? {} : { cleaned }),
+  };
   replica.nodes.set(node, { condition: "member", bootId, ...kept, reason: "", sinceMs: atMs });
   // A new boot id proves that the old life is over: nothing of it runs any more, fenced or not.
   replica.cib = changeNodeState(replica.cib, node, (state) =>

@@ -51,6 +51,16 @@ export interface NodeRecord {
   readonly absent?: readonly ResourceId[];
   /** Of a lost node: only that it is off settles it (recovered-state.ts). */
   readonly isCutOff?: true;
+  /** History of this boot that cleanups removed (cleaned-history.ts). */
+  readonly cleaned?: readonly CleanupMark[];
+}
+
+/** The newest result of a resource on one node that a cleanup removed. */
+export interface CleanupMark {
+  readonly resource: ResourceId;
+  readonly callId: number;
+  /** By the clock of that node, as in `last-rc-change`. */
+  readonly atSeconds: number;
 }
 
 export interface FenceRecord {

@@ -1,0 +1,67 @@
+/**
+ * A cleanup removes operation history from the CIB only. The executor keeps its copy and sends it
+ * to every new DC, so the record of the node marks how far the history of each resource was removed.
+ * Marks belong to one boot of the node, as the executor's history does.
+ */
+import { type XmlElement, attribute } from "@quorate/cib";
+import type { ResourceId } from "@quorate/core";
+import type { OperationResult } from "@quorate/executor";
+import type { CleanupMark, NodeRecord } from "./replica.ts";
+
+/** Marks of deleted resources stay until the node is claimed again. The oldest are dropped. */
+const MARKS_MAX = 4_096;
+
+/** `removed`: `lrm_resource` elements. History without a failure needs no mark. */
+export function withCleanupMarks(record: NodeRecord, removed: readonly XmlElement[]): NodeRecord {
+  const added = removed.filter(hasFailure).map(markOf);
+  if (added.length === 0) return record;
+  const resources = new Set(added.map(({ resource }) => resource));
+  const others = (record.cleaned ?? []).filter(({ resource }) => !resources.has(resource));
+  return { ...record, cleaned: [...others, ...added].slice(-MARKS_MAX) };
+}
+
+/**
+ * Filters the history that an executor sent, and drops the marks that no longer cover any of it.
+ * Successful results are removed as well: a resource without history is probed again.
+ */
+export function withoutCleanedResults(
+  record: NodeRecord,
+  history: readonly OperationResult[],
+): { readonly record: NodeRecord; readonly history: readonly OperationResult[] } {
+  const { cleaned, ...unmarked } = record;
+  if (cleaned === undefined) return { record, history };
+  const marks = new Map(cleaned.map((mark) => [mark.resource, mark]));
+  const isCleaned = (result: OperationResult): boolean =>
+    covers(marks.get(result.operation.resource), result);
+  const used = new Set(history.filter(isCleaned).map(({ operation }) => operation.resource));
+  const kept = cleaned.filter(({ resource }) => used.has(resource));
+  return {
+    record: kept.length === 0 ? unmarked : { ...unmarked, cleaned: kept },
+    history: history.filter((result) => !isCleaned(result)),
+  };
+}
+
+/** An executor that restarts may reuse call ids, so the time must agree too. */
+function covers(mark: CleanupMark | undefined, result: OperationResult): boolean {
+  if (mark === undefined) return false;
+  return result.callId <= mark.callId && Math.floor(result.rcChangedAtMs / 1_000) <= mark.atSeconds;
+}
+
+function hasFailure(history: XmlElement): boolean {
+  const id = `${resourceOf(history)}_last_failure_0`;
+  return history.children.some((entry) => attribute(entry, "id") === id);
+}
+
+function markOf(history: XmlElement): CleanupMark {
+  const highest = (name: string): number =>
+    Math.max(...history.children.map((entry) => Number(attribute(entry, name) ?? 0)));
+  return {
+    resource: resourceOf(history),
+    callId: highest("call-id"),
+    atSeconds: highest("last-rc-change"),
+  };
+}
+
+function resourceOf(history: XmlElement): ResourceId {
+  return attribute(history, "id") ?? "";
+}
