@@ -152,7 +152,9 @@ describe("nodes that come and go", () => {
     );
     cluster.startEmpty("n4");
     cluster.run(20);
-    expect(cluster.engines.get("n4")!.bootstrapWhy).toContain("quorate node add n4");
+    expect(cluster.engines.get("n4")!.bootstrapWhy).toMatch(
+      /`quorate join`.*configured in files.*quorate node add n4/,
+    );
     expect(change(cluster, "n2", "add n4")).toBe("ok");
     cluster.run(40);
     expect(members(cluster)).toEqual(Array(4).fill("n1 n2 n3 n4"));
@@ -183,8 +185,8 @@ describe("nodes that come and go", () => {
     cluster.disks.set(lost, before); // somebody puts the old disk back
     cluster.start(lost);
     cluster.run(100);
-    expect(cluster.engines.get(lost)!.bootstrapWhy).toContain(
-      "was removed from the cluster, or replaced",
+    expect(cluster.engines.get(lost)!.bootstrapWhy).toMatch(
+      /was removed from the cluster, or replaced.*`quorate join`/,
     );
     expect([lost, ""]).not.toContain(cluster.leader);
   });
@@ -259,7 +261,9 @@ describe("nodes that come and go", () => {
     expect(change(cluster, "n1", `replace ${cluster.leader}`)).toContain(
       "with the store that it has",
     );
-    expect(change(cluster, "n1", "replace n9")).toMatch(/^n9 does not belong .* To add it/);
+    expect(change(cluster, "n1", "replace n9")).toMatch(
+      /^n9 does not belong .* To add it.*`quorate join`/,
+    );
     const [silent = "", asked = ""] = cluster.followers;
     cluster.away.add(silent);
     cluster.run(40);
@@ -277,8 +281,8 @@ describe("nodes that come and go", () => {
     cluster.away.clear();
     cluster.run(200);
     expect(cluster.leader).toBe(leader);
-    expect(cluster.engines.get(away)!.bootstrapWhy).toContain(
-      "was removed from the cluster, or replaced",
+    expect(cluster.engines.get(away)!.bootstrapWhy).toMatch(
+      /was removed from the cluster, or replaced.*`quorate join`/,
     );
   });
 });

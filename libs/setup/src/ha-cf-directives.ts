@@ -31,7 +31,10 @@ const failback: DirectiveFate = {
 export const DIRECTIVE_FATES: Readonly<Record<string, DirectiveFate>> = {
   apiauth: unneeded,
   auto_failback: failback,
-  autojoin: { kind: "changed", text: "a new node joins by `quorate node add`" },
+  autojoin: {
+    kind: "changed",
+    text: "a new node joins by `quorate join`, with a token from `quorate token`",
+  },
   baud: serial,
   compression: unneeded,
   compression_threshold: unneeded,

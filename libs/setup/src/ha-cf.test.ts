@@ -118,3 +118,8 @@ test("all problems are told at once, but not thousands", () => {
   const read = readHaCf("rubbish\n".repeat(5_000));
   expect(read.ok ? 0 : read.error.length).toBe(20);
 });
+
+test("autojoin is replaced by quorate join", () => {
+  const read = readHaCf("bcast eth0\nnode a b\ncrm yes\nautojoin any\n");
+  expect(JSON.stringify(read)).toContain("`quorate join`");
+});

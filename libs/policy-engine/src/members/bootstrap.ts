@@ -6,6 +6,7 @@
  * vote twice in one term. Source: decision D1.
  */
 import { FEATURE_LEVEL, FIRST_LEVEL, type LogIndex, type NodeName } from "@quorate/core";
+import { joinAdvice } from "./join-advice.ts";
 
 /** What a node says of its store until the cluster runs, and to anyone who asks. */
 export interface Hello {
@@ -228,8 +229,5 @@ function unlisted(strangers: readonly NodeName[]): string {
 }
 
 function unknown(node: NodeName): string {
-  return (
-    `${node} takes no part: the cluster exists without it. To add it, run on one of its nodes: ` +
-    `quorate node add ${node}`
-  );
+  return `${node} takes no part: the cluster exists without it. To add it, ${joinAdvice(node)}`;
 }

@@ -13,6 +13,7 @@ import { oldStoreText } from "./old-store.ts";
 import { type Promised, Promises } from "./promises.ts";
 import type { Speaker } from "./spoken-stores.ts";
 import { Electorate, type KnownMembers, checkOwnName } from "./voters.ts";
+import { joinAdvice } from "./join-advice.ts";
 
 export interface OwnStoreOptions {
   readonly config: Pick<EngineConfig, "node" | "cluster" | "voters" | "configHash">;
@@ -261,7 +262,7 @@ function hasPromised(before: HardState, now: HardState): boolean {
 function removedText(node: NodeName): string {
   return (
     `the store of ${node} was removed from the cluster, or replaced: it takes no part. To take ${node} ` +
-    "in again, stop its policy-engine, move its directory away, start it, and run on another node: " +
-    `quorate node add ${node}, or replace where it is still listed`
+    "in again, stop its policy-engine, move that service's directory away and start it. " +
+    `Then ${joinAdvice(node)}. If ${node} is still listed, run instead: quorate node replace ${node}`
   );
 }

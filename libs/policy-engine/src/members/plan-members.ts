@@ -8,6 +8,7 @@ import type { MemberChange } from "../state/command.ts";
 import type { MemberList } from "./members.ts";
 import type { NodeCondition, Replica } from "../state/replica.ts";
 import { anotherMachineText } from "./spoken-stores.ts";
+import { joinAdvice } from "./join-advice.ts";
 
 export interface MembersAsked {
   readonly change: MemberChange;
@@ -70,7 +71,7 @@ function replace(node: NodeName, known: MembersKnown): MembersPlan {
   const { members, applicants, replica, isAnswering, mayStillRun } = known;
   const member = members[node];
   if (member === undefined)
-    return no(`${node} does not belong to the cluster. To add it: quorate node add ${node}`);
+    return no(`${node} does not belong to the cluster. To add it, ${joinAdvice(node)}`);
   if (member.votes && votersOf(members).length === 1)
     return no(`${node} is the only node that votes`);
   if (isAnswering)
@@ -89,8 +90,9 @@ function withNewStore(
   const hello = applicants.get(node);
   if (hello === undefined) {
     return no(
-      `no policy-engine with an empty store is heard from ${node}. Start the services there, with the ` +
-        "cluster's name and nodes in quorate.yaml, and try again",
+      `no policy-engine with an empty store is heard from ${node}. On a new machine, run the ` +
+        "`quorate join` command that `quorate token` prints. In a cluster configured in files, start " +
+        "the services there, with the cluster's name and nodes in quorate.yaml, and try again",
     );
   }
   if ((hello.featureLevel ?? 1) < replica.featureLevel) {

@@ -14,7 +14,8 @@ import {
 } from "./meaning.ts";
 import { RESOURCE_WORDS, STONITH_WORDS, defaultsOf } from "./resource-words.ts";
 
-const IN_YAML = "nodes, addresses and keys are in quorate.yaml: see deploy/README.md";
+const BY_INIT_AND_JOIN =
+  "`quorate init` creates a cluster, and `quorate join` adds a machine to it";
 const BY_SYSTEMD =
   "systemctl starts and stops quorate.target on a node, and `quorate node stop` takes a node out first";
 
@@ -80,9 +81,11 @@ const PROPERTY_WORDS: PcsWords = {
 
 const CLUSTER_WORDS: PcsWords = {
   status: STATUS,
-  setup: refused(IN_YAML),
-  auth: refused(IN_YAML),
-  node: refused("`quorate node add`, `replace` and `remove` change which nodes there are"),
+  setup: refused(BY_INIT_AND_JOIN),
+  auth: refused(BY_INIT_AND_JOIN),
+  node: refused(
+    "`quorate join` on a new machine adds it, and `quorate node remove` removes a node",
+  ),
   start: refused(BY_SYSTEMD),
   stop: refused(BY_SYSTEMD),
   enable: refused("systemctl enable quorate.target starts the cluster at boot"),
@@ -106,7 +109,7 @@ const LEVELS: Readonly<Record<string, PcsWords>> = {
 const TOP_WORDS: PcsWords = {
   status: STATUS,
   config: () => calls(["configure", "show"]),
-  host: refused(IN_YAML),
+  host: refused(BY_INIT_AND_JOIN),
   quorum: refused("`quorate status` tells the votes; with two nodes a third machine is a witness"),
   acl: refused("roles are not there yet: whoever may use the socket of a node may do all"),
 };

@@ -178,7 +178,7 @@ test("what is there is shown, and removed", async () => {
 });
 
 test.each([
-  ["cluster setup web n1 n2", "nodes, addresses and keys are in quorate.yaml"],
+  ["cluster setup web n1 n2", "`quorate init` creates a cluster"],
   ["cluster start --all", "systemctl starts and stops quorate.target"],
   ["resource crate a Dummy", "did you mean create?"],
   ["resource create a", "pcs resource create ID AGENT"],
@@ -215,3 +215,11 @@ alert alert-1 /y
   expect(await pcs("alert recipient add nobody value=x")).not.toBe(0);
   expect(errors).toContain("there is no alert nobody");
 });
+
+test.each(["cluster node add n4", "cluster setup c n1 n2", "cluster auth n4"])(
+  "%s is refused with the commands that do it here",
+  async (line) => {
+    expect(await pcs(line)).not.toBe(0);
+    expect(errors).toContain("`quorate join`");
+  },
+);

@@ -1,5 +1,6 @@
 /** The units of this machine, as systemd runs them. */
 import { CommandFailure, EXIT } from "@quorate/console";
+import type { RunResult } from "@quorate/runtime";
 
 const UNITS = [
   "quorate.target",
@@ -30,11 +31,17 @@ export function unitsOf({ witness }: { readonly witness: boolean }): readonly st
   return witness ? UNITS : [...UNITS, ...WORKERS];
 }
 
-export async function startUnits(node: { readonly witness: boolean }): Promise<void> {
-  const { code, stderr } = await systemctl("enable", "--now", "--quiet", ...unitsOf(node));
-  if (code === 0) return;
+export async function startUnits(
+  node: { readonly witness: boolean },
+  call: typeof systemctl = systemctl,
+): Promise<void> {
+  const ended = await call("enable", "--now", "--quiet", ...unitsOf(node));
+  if (ended.code === 0) return;
   const advice = "`journalctl -u 'quorate-*' -n 50` says more. Then run this command again";
-  throw new CommandFailure(EXIT.error, `the services did not start: ${stderr.trim()}\n${advice}`);
+  throw new CommandFailure(
+    EXIT.error,
+    `the services did not start: ${startFailure(ended)}\n${advice}`,
+  );
 }
 
 export async function isActive(unit: string): Promise<boolean> {
@@ -56,25 +63,31 @@ export async function restartServices(say: (text: string) => void): Promise<void
     const unit = `quorate-${name}.service`;
     if (!(await isActive(unit))) continue;
     say(`Restarting quorate-${name}`);
-    const { code, stderr } = await systemctl("restart", unit);
-    if (code === 0) continue;
+    const ended = await systemctl("restart", unit);
+    if (ended.code === 0) continue;
     const advice = `\`journalctl -u ${unit} -n 50\` says more. Then run this command again`;
-    throw new CommandFailure(EXIT.error, `${unit} did not start: ${stderr.trim()}\n${advice}`);
+    throw new CommandFailure(
+      EXIT.error,
+      `${unit} did not start: ${startFailure(ended)}\n${advice}`,
+    );
   }
 }
 
-interface Ended {
-  /** Null: it did not start, or not end in time. */
-  readonly code: number | null;
-  readonly stdout: string;
-  readonly stderr: string;
+/** systemctl prints nothing while it waits for a job, and its jobs continue after it is killed. */
+function startFailure({ timedOut, spawnError, stderr, code, signal }: RunResult): string {
+  if (spawnError !== null) return `systemctl cannot be run: ${spawnError}`;
+  if (timedOut) {
+    const waited = `systemd was still starting them after ${SYSTEMCTL_MS / 1_000} s`;
+    return `${waited}, and continues. \`systemctl list-jobs\` shows what it waits for`;
+  }
+  return stderr.trim() || `systemctl ended with ${signal ?? `exit code ${code}`}`;
 }
 
-export function systemctl(...args: readonly string[]): Promise<Ended> {
+export function systemctl(...args: readonly string[]): Promise<RunResult> {
   return run("systemctl", args);
 }
 
-export async function run(command: string, args: readonly string[]): Promise<Ended> {
+export async function run(command: string, args: readonly string[]): Promise<RunResult> {
   const { runProcess } = await import("@quorate/runtime");
   const env = { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", LC_ALL: "C" };
   return runProcess({ command, args, env, timeoutMs: SYSTEMCTL_MS }).result;
