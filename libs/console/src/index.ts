@@ -39,6 +39,8 @@ export type { TypedLines } from "./environment/typed-lines.ts";
 export { defectLine, keepDetails } from "./failure/defect-report.ts";
 export { CommandFailure, EXIT, exitOfCode } from "./failure/exit-code.ts";
 export { explainError, type Failed } from "./failure/explain-error.ts";
+export { enabledUnitWarnings } from "./agents/unit-warnings.ts";
+export { parseDuration } from "./duration.ts";
 export { parseNumber, parseSeconds } from "./option-values.ts";
 export { countText, issueLine } from "./render/issue-text.ts";
 export { alarmLine, bullet, displayWidth, foldText, section, wrap } from "./render/layout.ts";

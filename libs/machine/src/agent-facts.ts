@@ -10,7 +10,13 @@ import {
   missingProgram,
   parseMetaData,
 } from "@quorate/ocf";
-import type { AgentFacts, AgentNeed, AlertAgentFacts, FenceAgentFacts } from "@quorate/preflight";
+import type {
+  AgentFacts,
+  AgentNeed,
+  AlertAgentFacts,
+  EnabledUnitFacts,
+  FenceAgentFacts,
+} from "@quorate/preflight";
 import {
   AGENT_FILE,
   type AgentPlaces,
@@ -20,6 +26,7 @@ import {
   isExecutable,
   ocfEnvironment,
 } from "./agents.ts";
+import { enabledUnits } from "./enabled-units.ts";
 import { type Looker, failureOf } from "./looker.ts";
 
 const FENCE_AGENT = /^(?:fence_[A-Za-z0-9_-]{1,64}|external\/[A-Za-z0-9_-][A-Za-z0-9_.-]{0,63})$/;
@@ -143,6 +150,17 @@ export async function fenceAgentFacts(
     return { ...is, missing: missing.flat() };
   });
   return found.filter((one) => one !== null);
+}
+
+export async function enabledUnitFacts(
+  needs: readonly AgentNeed[],
+  etcDirectory?: string,
+): Promise<readonly EnabledUnitFacts[]> {
+  const facts: EnabledUnitFacts[] = [];
+  for (const [agent, need] of new Map(needs.map((one) => [one.name, one]))) {
+    for (const unit of await enabledUnits(need, etcDirectory)) facts.push({ agent, unit });
+  }
+  return facts;
 }
 
 /** They are not run: without an event an agent may do anything. */

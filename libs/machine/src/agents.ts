@@ -12,6 +12,8 @@ import {
 } from "@quorate/ocf";
 import { readAgentEnvironment, withAgentEnvironment } from "@quorate/runtime/agents";
 
+export { enabledUnits } from "./enabled-units.ts";
+
 export interface AgentPlaces {
   readonly host: AgentHost;
   readonly resourceAgents: readonly string[];

@@ -198,3 +198,14 @@ test("alert agents are looked at, and not run", async () => {
   ]);
   expect(existsSync(join(dir, "ran"))).toBe(false);
 });
+
+test("a machine reports the enabled unit of a daemon that the cluster manages", async () => {
+  script("resource.d/heartbeat", "nginx", "exit 0");
+  script("etc/systemd/system/multi-user.target.wants", "nginx.service", "");
+  const agent = { standard: "ocf", provider: "heartbeat", type: "nginx", parameters: {} };
+  const need = { resource: "web", name: "ocf:heartbeat:nginx", isCloned: false, ...everywhere };
+  const needs = { ...nothing, agents: [{ ...need, ...agent }] };
+  const options = { node: "here", version: "1.0.0", paths, run, peers: null, needs };
+  const facts = await gatherFacts({ ...options, etcDirectory: join(dir, "etc") });
+  expect(facts.enabledUnits).toEqual([{ agent: "ocf:heartbeat:nginx", unit: "nginx.service" }]);
+});

@@ -9,7 +9,7 @@ import { FEATURE_LEVEL } from "@quorate/core";
 import type { NodeFacts, PeerFacts, PreflightNeeds } from "@quorate/preflight";
 import { type QuorateConfig, freeDiskBytes } from "@quorate/runtime";
 import { addressFacts, interfaceFacts } from "./address-facts.ts";
-import { agentFacts, alertAgentFacts, fenceAgentFacts } from "./agent-facts.ts";
+import { agentFacts, alertAgentFacts, enabledUnitFacts, fenceAgentFacts } from "./agent-facts.ts";
 import { detectPlatform } from "./detect-platform.ts";
 import { deviceFacts, drbdFacts, volumeGroupFacts } from "./device-facts.ts";
 import { type Run, createLooker } from "./looker.ts";
@@ -27,6 +27,8 @@ export interface FactsOptions {
   readonly run: Run;
   /** Whom this node hears; null: it is no member yet. */
   readonly peers: readonly PeerFacts[] | null;
+  /** Where enabled units are looked up. Default: /etc. */
+  readonly etcDirectory?: string;
 }
 
 export async function gatherFacts(options: FactsOptions): Promise<NodeFacts> {
@@ -67,6 +69,7 @@ export async function gatherFacts(options: FactsOptions): Promise<NodeFacts> {
     drbd,
     addresses,
     agents,
+    enabledUnits: await enabledUnitFacts(needs.agents, options.etcDirectory),
     fenceAgents,
     alertAgents: await alertAgentFacts(needs.alertAgents ?? []),
     problems: looker.problems,

@@ -25,6 +25,8 @@ export interface NodeFacts {
   readonly drbd: readonly DefinitionFacts[];
   readonly addresses: readonly AddressFacts[];
   readonly agents: readonly AgentFacts[];
+  /** Absent or empty if the node's version does not report them. */
+  readonly enabledUnits?: readonly EnabledUnitFacts[];
   readonly fenceAgents: readonly FenceAgentFacts[];
   readonly alertAgents: readonly AlertAgentFacts[];
   /** What could not be looked at, and why. */
@@ -100,6 +102,12 @@ export interface AgentFacts {
   readonly agent: string;
   readonly isThere: boolean;
   readonly missing: readonly ProgramFacts[];
+}
+
+/** A systemd unit that starts the daemon of an agent at boot. */
+export interface EnabledUnitFacts {
+  readonly agent: string;
+  readonly unit: string;
 }
 
 export interface ProgramFacts {
@@ -224,6 +232,7 @@ const nodeFacts = object<NodeFacts>({
       missing: list(object<ProgramFacts>({ name: string, package: orNull(string) })),
     }),
   ),
+  enabledUnits: list(object<EnabledUnitFacts>({ agent: string, unit: string })),
   fenceAgents: list(
     object<FenceAgentFacts>({
       agent: string,

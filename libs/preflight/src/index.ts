@@ -6,6 +6,7 @@ export type {
   ContentFacts,
   DefinitionFacts,
   DeviceFacts,
+  EnabledUnitFacts,
   FenceAgentFacts,
   InterfaceFacts,
   NameFacts,

@@ -5,7 +5,12 @@ import { type PreflightInput, toldFacts, workers } from "./report.ts";
 import type { PreflightRow } from "./row.ts";
 
 export function judgePrograms(input: PreflightInput): readonly PreflightRow[] {
-  return [...agentRows(input), ...fenceAgentRows(input), ...alertAgentRows(input)];
+  return [
+    ...agentRows(input),
+    ...enabledUnitRows(input),
+    ...fenceAgentRows(input),
+    ...alertAgentRows(input),
+  ];
 }
 
 function agentRows(input: PreflightInput): readonly PreflightRow[] {
@@ -22,6 +27,18 @@ function agentRows(input: PreflightInput): readonly PreflightRow[] {
         const remedy = debian === null ? `install ${name}` : `apt install ${debian}`;
         return row(node, "error", `${agent} needs the program ${name}, which is not there`, remedy);
       });
+    }),
+  );
+}
+
+/** Resources are probed even on nodes where they may not run, so every worker counts. */
+function enabledUnitRows(input: PreflightInput): readonly PreflightRow[] {
+  return workers(input).flatMap(({ node, facts }) =>
+    (facts.enabledUnits ?? []).flatMap(({ agent, unit }) => {
+      const user = input.needs.agents.find(({ name }) => name === agent);
+      if (user === undefined) return [];
+      const text = `${unit} is enabled: systemd starts it at boot, outside the control of the resource ${user.resource}`;
+      return [row(node, "warning", text, `systemctl disable --now ${unit}`)];
     }),
   );
 }

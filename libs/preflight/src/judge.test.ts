@@ -441,3 +441,12 @@ test("each node needs the alert agents", () => {
     `error programs b: the alert agent ${path} is not executable`,
   ]);
 });
+
+test("an enabled unit of a managed daemon is named, also where the resource may not run", () => {
+  const never = `<rsc_location id="l" rsc="proxy" node="b" score="-INFINITY"/>`;
+  const needs = needsOf(GROUP + primitive("proxy", "ocf:heartbeat:nginx", {}), never);
+  const enabledUnits = [{ agent: "ocf:heartbeat:nginx", unit: "nginx.service" }];
+  expect(judged({ b: { enabledUnits } }, { needs })).toEqual([
+    "warning programs b: nginx.service is enabled: systemd starts it at boot, outside the control of the resource proxy",
+  ]);
+});

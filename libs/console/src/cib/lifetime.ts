@@ -1,6 +1,6 @@
 /** How long the constraint of a move lasts: ISO 8601 durations, and short forms of them. Pure. */
+import { parseDuration } from "../duration.ts";
 
-const SHORT = /^(\d{1,6}) ?(s|m|min|h|d|w)$/i;
 const MINUTE_MS = 60_000;
 
 /**
@@ -8,11 +8,11 @@ const MINUTE_MS = 60_000;
  * seconds tells it. Null: it is no duration.
  */
 export function endOfSpan(text: string, nowMs: number): number | null {
-  const [, count = "", unit = ""] = SHORT.exec(text.trim()) ?? [];
-  const letter = unit.slice(0, 1).toUpperCase();
-  const short = `${["D", "W"].includes(letter) ? "P" : "PT"}${count}${letter}`;
-  const endMs = endOfLifetime(count === "" ? text.trim().toUpperCase() : short, nowMs);
-  return endMs === null ? null : Math.ceil(endMs / MINUTE_MS) * MINUTE_MS;
+  const spanMs = parseDuration(text);
+  // Months and years depend on the calendar
+  const endMs = spanMs === null ? endOfLifetime(text.trim().toUpperCase(), nowMs) : nowMs + spanMs;
+  if (endMs === null || endMs <= nowMs || endMs >= END_MAX) return null;
+  return Math.ceil(endMs / MINUTE_MS) * MINUTE_MS;
 }
 
 const DURATION =

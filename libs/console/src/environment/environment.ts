@@ -23,6 +23,8 @@ export interface CliEnvironment {
    * asked.
    */
   readonly agentDirectories?: readonly string[];
+  /** Where enabled systemd units are looked up. Default: /etc. */
+  readonly etcDirectory?: string;
   /** Who asks, for the log and the events: `root@node1`. */
   readonly user: string;
   /** Standard output is a terminal. */

@@ -28,6 +28,7 @@ import {
   askAgents,
   changesBetween,
   countText,
+  enabledUnitWarnings,
   fetchCib,
   issueLine,
   pretendedCluster,
@@ -242,6 +243,7 @@ async function changedRoot(
   const own = found.filter((issue) => !known.has(keyOf(issue)));
   const changedOnes = changedResources(before, root);
   const programs = isLive ? await programWarnings(cli.environment, root, changedOnes) : [];
+  const units = isLive ? await enabledUnitWarnings(cli.environment, root, changedOnes) : [];
   const isValidated = isLive && change.typed !== undefined;
   const { wrong, doubtful } = isValidated
     ? await refusals(cli.environment, root, changedOnes)
@@ -266,6 +268,7 @@ async function changedRoot(
       ...programs,
       ...wrong,
       ...doubtful,
+      ...units,
     ],
     mistakes: new Set(written.map(({ message }) => message)),
   };
@@ -325,7 +328,7 @@ function upgraded(before: XmlElement, after: XmlElement): Upgraded {
   return isStable ? asOld(after) : { root: after, issues: [] };
 }
 
-/** A how-to names its own nodes. A node joins by `quorate node add`, not by a line in the CIB. */
+/** A how-to names its own nodes. A node joins by `quorate join`, not by a line in the CIB. */
 async function unknownNodes(
   { client }: Target,
   before: XmlElement,

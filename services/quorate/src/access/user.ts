@@ -32,6 +32,7 @@ import {
   findContext,
   readContexts,
   withOutputAs,
+  parseDuration,
 } from "@quorate/console";
 import { retryStale } from "@quorate/core";
 import { type Command, InvalidArgumentError } from "commander";
@@ -269,7 +270,7 @@ function changeUsers(
 }
 
 function parseMinutes(text: string): number {
-  const minutes = Number(text);
+  const minutes = (parseDuration(text, { bareUnitMs: 60_000 }) ?? 0) / 60_000;
   if (Number.isInteger(minutes) && minutes >= 1 && minutes <= 7 * 1_440) return minutes;
   throw new InvalidArgumentError("a number of minutes from 1 to 10080 is expected");
 }

@@ -1,6 +1,5 @@
 /** `quorate node expect-pause`: announces a snapshot or a live migration of a node. */
-import { parseTimeMs } from "@quorate/cib";
-import { type Cli, CommandFailure, EXIT, addToldChange } from "@quorate/console";
+import { type Cli, CommandFailure, EXIT, addToldChange, parseDuration } from "@quorate/console";
 import type { Command } from "commander";
 
 interface Options {
@@ -15,9 +14,6 @@ announcement expires by itself; repeating the command starts the time again.
 
   quorate node expect-pause node2 --for 2min
   quorate node expect-pause node2 --cancel`;
-
-/** The unit is required: a bare 2 could mean seconds or minutes. */
-const DURATION = /^\d{1,9} ?(?:ms|s|sec|m|min|h)$/;
 
 export function addExpectPauseCommand(node: Command, cli: Cli): void {
   const command = node
@@ -35,9 +31,10 @@ export function addExpectPauseCommand(node: Command, cli: Cli): void {
 }
 
 async function announcePause(cli: Cli, node: string, duration: string): Promise<number> {
-  const durationMs = DURATION.test(duration) ? parseTimeMs(duration) : null;
+  // The unit is required: a bare 2 could mean seconds or minutes
+  const durationMs = parseDuration(duration);
   if (durationMs === null) {
-    const expected = "a whole number with a unit, such as 90s or 2min";
+    const expected = "a number with a unit, such as 90s or 2min";
     throw new CommandFailure(EXIT.usage, `--for: expected ${expected}, got "${duration}"`);
   }
   const { expectPause } = await import("@quorate/client");

@@ -1,5 +1,5 @@
 /** New services in the words of pcs, on a CIB in a file, with agents in a folder. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { emptyCib, parseCib, serializeCib } from "@quorate/cib";
@@ -43,6 +43,7 @@ function quorate(words: string | readonly string[], client?: QuorateClient): Pro
     agentDirectories: [join(folder, "agents")],
     env: client === undefined ? { CIB_file: file() } : {},
     cwd: folder,
+    etcDirectory: join(folder, "etc"),
     write: (text: string) => void (out += text),
     writeError: (text: string) => void (errors += text),
     connect: async () => client ?? Promise.reject(new Error("a cluster was asked")),
@@ -266,6 +267,21 @@ describe("a running cluster", () => {
     expect(errors).not.toContain("Shelf");
     expect(await quorate("configure --dry-run primitive a Shelf board=glass", client)).toBe(0);
     expect(errors).not.toContain("glass");
+  });
+
+  test("an enabled unit of the daemon is named, and the resource is accepted", async () => {
+    copyFileSync(join(folder, "agents/heartbeat/Shelf"), join(folder, "agents/heartbeat/nginx"));
+    const create = "resource create web nginx board=oak --dry-run";
+    const client = running();
+    expect(await quorate(create, client), errors).toBe(0);
+    expect(errors).not.toContain("nginx.service");
+    const wants = join(folder, "etc/systemd/system/multi-user.target.wants");
+    mkdirSync(wants, { recursive: true });
+    writeFileSync(join(wants, "nginx.service"), "");
+    expect(await quorate(create, client), errors).toBe(0);
+    expect(errors).toMatch(
+      /^warning: web: nginx.service is enabled.* systemctl disable --now nginx.service$/m,
+    );
   });
 
   test("a program that the agent needs and this machine lacks is found before", async () => {

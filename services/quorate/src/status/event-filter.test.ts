@@ -9,6 +9,8 @@ const at = (...parts: [number, number, number, number, number]): number =>
 
 test.each([
   { text: "90s", want: NOW.getTime() - 90_000 },
+  { text: "3min", want: NOW.getTime() - 180_000 },
+  { text: "1h30min", want: NOW.getTime() - 5_400_000 },
   { text: "2h", want: NOW.getTime() - 7_200_000 },
   { text: "1D", want: NOW.getTime() - 86_400_000 },
   { text: "14:05", want: at(2026, 11, 21, 14, 5) },

@@ -1,4 +1,5 @@
 /** Which events `quorate events` prints. */
+import { parseDuration } from "@quorate/console";
 import type { ClusterEvent } from "@quorate/core";
 import { matchesPattern } from "@quorate/notifier";
 
@@ -10,8 +11,6 @@ export interface EventFilter {
   /** Events that are about it; null: about anything. */
   readonly node: string | null;
 }
-
-const UNIT_MS = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 } as const;
 
 export function isWanted(event: ClusterEvent, { sinceMs, types, node }: EventFilter): boolean {
   if (sinceMs !== null && event.atMs < sinceMs) return false;
@@ -27,10 +26,8 @@ export function isWanted(event: ClusterEvent, { sinceMs, types, node }: EventFil
  * `2026-12-21`, `2026-12-21 14:05`. Null: none of these.
  */
 export function readSince(text: string, nowMs: number): number | null {
-  const [, count, unit] = /^(\d{1,6})\s*([smhd])$/i.exec(text.trim()) ?? [];
-  if (count !== undefined && unit !== undefined) {
-    return nowMs - Number(count) * UNIT_MS[unit.toLowerCase() as keyof typeof UNIT_MS];
-  }
+  const agoMs = parseDuration(text);
+  if (agoMs !== null) return nowMs - agoMs;
   const clock = /^(\d{1,2}):(\d{2})(?::(\d{2}))?$/.exec(text.trim());
   if (clock !== null) {
     const [hours = 0, minutes = 0, seconds = 0] = clock.slice(1).map((part) => Number(part ?? 0));

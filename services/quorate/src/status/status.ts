@@ -6,6 +6,7 @@ import {
   printStatus,
   watchStatus,
   withOutputAs,
+  parseDuration,
 } from "@quorate/console";
 import { type Command, InvalidArgumentError, Option } from "commander";
 
@@ -58,7 +59,7 @@ async function showStatus(
 }
 
 function parseSeconds(text: string): number {
-  const seconds = Number(text);
+  const seconds = (parseDuration(text, { bareUnitMs: 1_000 }) ?? 0) / 1_000;
   if (!(seconds >= 0.2 && seconds <= 86_400))
     throw new InvalidArgumentError("Seconds between 0.2 and 86400 are expected.");
   return seconds;

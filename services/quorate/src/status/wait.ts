@@ -1,6 +1,5 @@
 /** `quorate wait`: ends when the cluster, a resource or a node is as it should be, for scripts. */
-import { parseTimeMs } from "@quorate/cib";
-import { type Cli, CommandFailure, EXIT, lookUntil } from "@quorate/console";
+import { type Cli, CommandFailure, EXIT, lookUntil, parseDuration } from "@quorate/console";
 import { isQuorateError, reasonOf } from "@quorate/core";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { type WaitGoal, lackOf } from "./wait-goal.ts";
@@ -62,7 +61,7 @@ async function waitFor(cli: Cli, goal: WaitGoal, timeoutMs: number): Promise<num
 }
 
 function parseTimeout(text: string): number {
-  const ms = parseTimeMs(text);
+  const ms = parseDuration(text, { bareUnitMs: 1_000 });
   if (ms === null || ms <= 0) throw new InvalidArgumentError("A duration looks like 90s or 5min.");
   return ms;
 }

@@ -1,0 +1,84 @@
+/**
+ * Finds units that start a daemon at boot although a resource manages it. Debian enables the unit
+ * of every daemon that is installed. Reads the links that `systemctl enable` makes; runs nothing.
+ */
+import { readdir, readlink } from "node:fs/promises";
+import { join } from "node:path";
+
+/** The units in Debian and Red Hat of the daemons that OCF agents start themselves. */
+const UNITS_OF_AGENTS: ReadonlyMap<string, readonly string[]> = new Map(
+  Object.entries({
+    apache: ["apache2", "httpd"],
+    asterisk: ["asterisk"],
+    dhcpd: ["isc-dhcp-server", "dhcpd"],
+    dnsmasq: ["dnsmasq"],
+    dovecot: ["dovecot"],
+    galera: ["mariadb", "mysql", "mysqld"],
+    haproxy: ["haproxy"],
+    kamailio: ["kamailio"],
+    mariadb: ["mariadb", "mysql", "mysqld"],
+    mysql: ["mariadb", "mysql", "mysqld"],
+    named: ["named", "bind9"],
+    nfsserver: ["nfs-server"],
+    nginx: ["nginx"],
+    pgsql: ["postgresql"],
+    pgsqlms: ["postgresql"],
+    postfix: ["postfix"],
+    pound: ["pound"],
+    proftpd: ["proftpd"],
+    "Pure-FTPd": ["pure-ftpd"],
+    "rabbitmq-cluster": ["rabbitmq-server"],
+    redis: ["redis-server", "redis"],
+    rsyncd: ["rsync", "rsyncd"],
+    slapd: ["slapd"],
+    Squid: ["squid"],
+    tomcat: ["tomcat", "tomcat9", "tomcat10"],
+    varnish: ["varnish"],
+    vsftpd: ["vsftpd"],
+  }),
+);
+
+const UNIT_SUFFIX = /\.(?:service|socket|mount|automount|swap|target|timer|path)$/;
+const RUNLEVELS = ["2", "3", "4", "5"];
+
+export interface AgentType {
+  /** `ocf`, `systemd`, `service` or `lsb`. */
+  readonly standard: string;
+  readonly type: string;
+}
+
+/** Returns full unit names, such as `nginx.service`. */
+export async function enabledUnits(agent: AgentType, etc = "/etc"): Promise<readonly string[]> {
+  const candidates = unitsOf(agent);
+  if (candidates.length === 0) return [];
+  const system = join(etc, "systemd/system");
+  const folders = (await filesIn(system)).filter((name) => /\.(?:wants|requires)$/.test(name));
+  const links = await Promise.all(folders.map((name) => filesIn(join(system, name))));
+  const isScript = agent.standard === "lsb" || agent.standard === "service";
+  const enabled = new Set([...links.flat(), ...(isScript ? await enabledScripts(etc) : [])]);
+  const found: string[] = [];
+  for (const unit of candidates.filter((name) => enabled.has(name))) {
+    const isMasked = (await readlink(join(system, unit)).catch(() => null)) === "/dev/null";
+    if (!isMasked) found.push(unit);
+  }
+  return found;
+}
+
+function unitsOf({ standard, type }: AgentType): readonly string[] {
+  const own = ["systemd", "service", "lsb"].includes(standard) ? [type] : [];
+  const names = standard === "ocf" ? (UNITS_OF_AGENTS.get(type) ?? []) : own;
+  return names.flatMap((name) => {
+    const stem = name.replace(/\.service$/, "");
+    return UNIT_SUFFIX.test(stem) ? [stem] : [`${stem}.service`, `${stem}.socket`];
+  });
+}
+
+/** systemd generates a service for each init script. */
+async function enabledScripts(etc: string): Promise<readonly string[]> {
+  const links = await Promise.all(RUNLEVELS.map((level) => filesIn(join(etc, `rc${level}.d`))));
+  return links.flat().flatMap((link) => (/^S\d\d./.test(link) ? `${link.slice(3)}.service` : []));
+}
+
+function filesIn(directory: string): Promise<readonly string[]> {
+  return readdir(directory).catch(() => []);
+}
