@@ -843,3 +843,11 @@ test("a copy gets what follows together, and what is serious at once", () => {
   const many = Array.from({ length: 64 }, (_, at) => say(take(7 + at), 284));
   expect(many.map((text) => text.split(" ").length)).toEqual([...Array<number>(63).fill(1), 64]);
 });
+
+test("a copy that was expected to start empty is filled without an alarm", () => {
+  const { say } = desk();
+  say(activate(at(1)), 0);
+  say(news(event(2)), 1);
+  expect(say(answer({ kind: "behind", after: BEGINNING, isExpected: true }), 2)).toBe("follow");
+  expect([say(news(event(1)), 3), say("ok", 4)]).toEqual(["deliver:1.0", ""]);
+});

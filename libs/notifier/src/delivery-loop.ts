@@ -160,6 +160,8 @@ export class DeliveryLoop {
       const { more = 0 } = outcome;
       return log.info(more === 0 ? { ...fields } : { ...fields, more }, "delivered");
     }
+    if (outcome.kind === "behind" && outcome.isExpected === true)
+      return log.info({ ...fields }, "the recipient is new, and gets the earlier events");
     if (outcome.kind === "behind")
       return log.warn(
         { ...fields, from: outcome.after },

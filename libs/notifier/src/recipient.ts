@@ -114,6 +114,7 @@ export class Recipient {
   #deliveryId: number | null = null;
   /** It has lost events up to here, and has taken none since it said so. */
   #lostUntil: Position | null = null;
+  #isLossExpected = false;
   /** Another event is tried, to see whether it is only the head that is not taken. */
   #isOvertaking = false;
   /** Which one: its place in the queue. */
@@ -208,7 +209,10 @@ export class Recipient {
     this.#deliveryId = null;
     const hasOvertaken = this.#isOvertaking;
     this.#isOvertaking = false;
-    if (outcome.kind === "behind") return this.#goBack(event, outcome.after, nowMs);
+    if (outcome.kind === "behind") {
+      this.#isLossExpected = outcome.isExpected === true;
+      return this.#goBack(event, outcome.after, nowMs);
+    }
     if (outcome.kind === "off") {
       this.#passHead();
       this.#failures = 0;
@@ -381,7 +385,7 @@ export class Recipient {
     const lostUntil = this.#lostUntil;
     this.#lostUntil = null;
     if (lostUntil === null || comparePositions(positionOf(event), lostUntil) > 0) return [];
-    return [raise(repeatedAlarm(this.#route, event))];
+    return this.#isLossExpected ? [] : [raise(repeatedAlarm(this.#route, event))];
   }
 
   /** It took an event. */

@@ -28,8 +28,11 @@ export interface Delivery {
 export type DeliveryOutcome =
   /** `more`: so many of `next` too. Default: none. */
   | { readonly kind: "delivered"; readonly more?: number }
-  /** It has lost what it once took: delivery goes on from the event that follows this place. */
-  | { readonly kind: "behind"; readonly after: Position }
+  /**
+   * It has lost what it once took: delivery goes on from the event that follows this place.
+   * `isExpected`: a planned change emptied it, so no alarm is raised.
+   */
+  | { readonly kind: "behind"; readonly after: Position; readonly isExpected?: true }
   /** It is switched off on purpose: events pass, and nobody is told. */
   | { readonly kind: "off"; readonly reason: string }
   /** Not now. */

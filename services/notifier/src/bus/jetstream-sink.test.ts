@@ -7,7 +7,7 @@ import { connect } from "@nats-io/transport-node";
 import { type ClusterEvent, eventId, eventStreamName } from "@quorate/core";
 import type { DeliveryOutcome, EventSink, Position } from "@quorate/notifier";
 import { type Bus, connectBus, ensureEventStream, silentLogger } from "@quorate/runtime";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
 import {
   type NatsServerHandle,
@@ -28,6 +28,13 @@ beforeAll(async () => {
   server = await startNatsServer({ binary, ...own, ...place });
   bus = await connectBus({ servers: [server.url], name: "test", log: silentLogger });
   await new Promise<void>((resolve) => bus.onStatus(({ connected }) => connected && resolve()));
+});
+// Each stream reserves storage, and the server has room for only a few
+afterEach(async () => {
+  const connection = await connect({ servers: server.url });
+  const { streams } = await jetstreamManager(connection);
+  for (const name of await streams.names().next()) await streams.delete(name);
+  await connection.close();
 });
 afterAll(async () => {
   await bus?.close();
@@ -106,4 +113,24 @@ test("events go on when somebody has deleted the last one", async () => {
   await connection.close();
   const next = createJetStreamSink({ bus, cluster: "gap", servers: () => 1 });
   expect(await deliver(next, 3)).toEqual({ kind: "delivered" });
+});
+
+test("the stream that ends when the second server joins is no loss; a later one is", async () => {
+  let servers = 1;
+  const sink = createJetStreamSink({ bus, cluster: "grow", servers: () => servers });
+  const deliver = (index: number): Promise<DeliveryOutcome> => {
+    const event = { ...lost(), index };
+    return sink.deliver({ event, id: eventId(event), after: { index: index - 1, ordinal: 1 } });
+  };
+  const removeStream = async (): Promise<void> =>
+    (await ensureEventStream({ bus, cluster: "grow", servers: 1 })).remove();
+  const first = { ...lost(), index: 1 };
+  await sink.deliver({ event: first, id: eventId(first) });
+  await removeStream();
+  servers = 2;
+  const behind = { kind: "behind", after: { index: 0, ordinal: 0 } };
+  expect(await deliver(2)).toEqual({ ...behind, isExpected: true });
+  await removeStream();
+  expect(await deliver(2)).toMatchObject({ kind: "failed" });
+  expect(await deliver(2)).toEqual(behind);
 });

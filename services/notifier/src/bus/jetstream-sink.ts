@@ -16,6 +16,7 @@ import {
   type Delivery,
   type DeliveryOutcome,
   type EventSink,
+  type Position,
   comparePositions,
   copyLacks,
   positionOf,
@@ -50,9 +51,12 @@ const OFF_AFTER = 5;
 export function createJetStreamSink({ bus, cluster, servers }: JetStreamSinkOptions): EventSink {
   let way: Way | null = null;
   let timesOff = 0;
+  /** A single nats-server runs unclustered, and drops its streams when a second one joins it. */
+  let wasUnclustered = false;
 
   async function open(): Promise<Way> {
     const present = servers();
+    wasUnclustered ||= present === 1;
     if (way?.servers === present) return way;
     const stream = await ensureEventStream({ bus, cluster, servers: present });
     const end = await stream.end();
@@ -96,6 +100,12 @@ export function createJetStreamSink({ bus, cluster, servers }: JetStreamSinkOpti
     return taken;
   }
 
+  function behind({ servers: present, sequence }: Way, after: Position): DeliveryOutcome {
+    const isExpected = wasUnclustered && present > 1 && sequence === 0;
+    wasUnclustered = false;
+    return { kind: "behind", after, ...(isExpected && { isExpected }) };
+  }
+
   function troubleOf(error: unknown): DeliveryOutcome {
     const reason = reasonOf(error);
     const code = isQuorateError(error) ? error.code : null;
@@ -112,7 +122,7 @@ export function createJetStreamSink({ bus, cluster, servers }: JetStreamSinkOpti
         const lacks = way.end === null ? "nothingBefore" : copyLacks(way.end, delivery);
         if (lacks === "notThis") return { kind: "delivered" };
         way.end = null;
-        if (lacks !== "nothingBefore") return { kind: "behind", after: lacks };
+        if (lacks !== "nothingBefore") return behind(way, lacks);
         await publish(way, delivery);
         const { next = [] } = delivery;
         return {
