@@ -2,7 +2,7 @@
  * Every service that cannot start says why in one message, without a stack, and ends with its code.
  */
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -115,6 +115,16 @@ test.each<{ name: string; service: Service; text: () => string; line: string }>(
   const [head, problem, ...more] = said.split("\n");
   expect([code, head]).toEqual([78, `quorate-${service} cannot start (QUORATE_CONFIG_INVALID):`]);
   expect([problem, more]).toEqual([expect.stringContaining(line), []]);
+});
+
+test("without its data directory a service exits with a code that no unit restarts after", () => {
+  const text = `cluster: c\nnode: n1\nsecure: true\npaths:\n  data: ${dir}/data\n  run: ${dir}/run\n  keyFile: ${dir}/key\n`;
+  const { code, said } = start("membership", text);
+  expect([code, said]).toEqual([72, expect.stringContaining("mount")]);
+  for (const service of [...SERVICES, "watchdog"]) {
+    const unit = join(import.meta.dirname, `../../../deploy/systemd/quorate-${service}.service`);
+    expect(readFileSync(unit, "utf8"), service).toContain("\nRestartPreventExitStatus=72\n");
+  }
 });
 
 test("policy-engine: no initial CIB", () => {

@@ -42,7 +42,7 @@ export async function runCli(
     .version(version, "--version")
     .option(
       "--connect <address>",
-      "whom to ask: a cluster or host of `quorate login`, unix:PATH or HOST:PORT (default: QUORATE_SOCKET, then `quorate context use`, then this node)",
+      "whom to ask: a cluster of `quorate login`, one of its nodes, unix:PATH or HOST:PORT (default: QUORATE_SOCKET, then `quorate context use`, then this node)",
     )
     .addHelpText("after", EXIT_HELP)
     .showHelpAfterError("(see --help)")

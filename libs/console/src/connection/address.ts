@@ -25,21 +25,15 @@ export async function chooseAddress(
     return (await readContexts(env)).present ?? DEFAULT_ADDRESS;
   const { DEFAULT_CONFIG_FILE, loadConfig, serviceAddress, verifyConfig } =
     await import("@quorate/runtime"); // half a second that most calls need not wait
-  const own = withoutSocket(env);
-  const { reading } = verifyConfig({ file, env: own, service: "node" });
+  const { reading } = verifyConfig({ file, env, service: "node" });
   const written = reading?.holds(["paths", "run"]) === true ? reading.config?.paths.run : undefined;
   const address =
     written === undefined ? DEFAULT_ADDRESS : serviceAddress(written, "policy-engine");
   if (address !== DEFAULT_ADDRESS || file === DEFAULT_CONFIG_FILE) return address;
-  return serviceAddress(loadConfig({ file, env: own }).paths.run, "policy-engine");
+  return serviceAddress(loadConfig({ file, env }).paths.run, "policy-engine");
 }
 
 /** A path alone means a unix socket. */
 function addressOf(text: string): string {
   return text.startsWith("/") || text.startsWith("./") ? `unix:${text}` : text;
-}
-
-/** QUORATE_SOCKET is for this command only; the services' configuration does not know it. */
-function withoutSocket(env: EnvironmentVariables): EnvironmentVariables {
-  return Object.fromEntries(Object.entries(env).filter(([name]) => name !== "QUORATE_SOCKET"));
 }

@@ -6,10 +6,12 @@ import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { QuorateClient } from "@quorate/client";
+import { NODE_NAME } from "@quorate/core";
 import { CommandFailure, EXIT } from "../failure/exit-code.ts";
 import { type ClusterContext, readContexts } from "./context-file.ts";
 import type { EnvironmentVariables } from "../environment/variables.ts";
 import { findContext, hostAndPort, isHostAlone, withPort } from "./find-context.ts";
+import { addressOfNode } from "./node-address.ts";
 
 export async function connectTo(
   address: string,
@@ -17,10 +19,17 @@ export async function connectTo(
 ): Promise<QuorateClient> {
   const { connectAsOwnUser, connectClient } = await import("@quorate/client"); // loaded when it is needed
   if (address.startsWith("unix:")) return connectAsOwnUser(address);
-  const context = findContext(await readContexts(env), address);
+  const known = await readContexts(env);
+  const context = findContext(known, address);
   if (context !== null)
     return connectClient({ address: await targetOf(context, address), tls: tlsOf(context) });
   if (!isHostAlone(address)) return connectClient({ address });
+  const present = known.present === null ? null : findContext(known, known.present);
+  if (present !== null && isIP(address) === 0 && NODE_NAME.test(address)) {
+    const connect = async (target: string | null): Promise<QuorateClient> =>
+      connectClient({ address: target ?? (await targetOf(present, "")), tls: tlsOf(present) });
+    return connect(await addressOfNode(address, { context: present, connect }));
+  }
   const advice = `\`quorate user add NAME --role ROLE\` on a node of its cluster prints the command for that`;
   throw new CommandFailure(EXIT.usage, `you have not logged in to ${address}. ${advice}`);
 }

@@ -179,3 +179,22 @@ test("the times of the cluster hold, unless quorate.yaml has its own", () => {
     commandDeadTimeMs: 5_000,
   });
 });
+
+test("a node whose data directory is empty is told to mount it, not to create a cluster", () => {
+  const found = problems({ secure: true });
+  expect(found).toEqual([expect.stringMatching(/^DATA.network.json: .*mount.*--replace/)]);
+  expect(found[0]).not.toContain("quorate init");
+});
+
+test("a node that has its store but no network is told to copy the file", () => {
+  mkdirSync(join(data, "policy-engine"));
+  expect(problems({ secure: true })).toEqual([expect.stringContaining("copy the file")]);
+});
+
+test.each(["QUORATE_SOCKET", "QUORATE_ATTRIBUTES", "QUORATE_CLI", "QUORATE_LEAVE_SECONDS"])(
+  "%s is for commands, and does not stop a service from starting",
+  (name) => {
+    write(networkText(NETWORK));
+    expect(readConfig({ ...source({}), env: { [name]: "1" } }).problems).toEqual([]);
+  },
+);

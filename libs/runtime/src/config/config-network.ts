@@ -2,6 +2,8 @@
  * Addresses, links, ports and times that quorate.yaml leaves to the cluster's network
  * (network-file.ts).
  */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { type ClusterNetwork, type NetworkNode, checkNetwork, networkText } from "@quorate/core";
 import type { ConfigPath } from "./config-path.ts";
 import type { ConfigProblem } from "./config-problem.ts";
@@ -58,11 +60,29 @@ export function useNetwork(value: unknown, copy: NetworkCopy | null): NetworkUse
       const problem = say("warning", `${why}; its last good copy is used`);
       return filledFrom(kept, { value, file, state: "copied", problem });
     }
-    if (flaw === null) return useInitial(value, file);
+    if (flaw === null && !wasSetUp(value)) return useInitial(value, file);
+    if (flaw === null && !existsSync(join(paths.data, "policy-engine"))) {
+      const problem = say("error", `${why}, and ${missingDataAdvice(paths.data)}`);
+      return { ...nothing, state: "lost", problem: { ...problem, isDataMissing: true } };
+    }
     return { ...nothing, state: "lost", problem: say("error", `${why}; ${COPY_ADVICE}`) };
   }
   if (flaw === null) return { ...nothing, state: "absent", problem: null };
   return { ...nothing, state: "absent", problem: say("warning", `${flaw}; ${COPY_ADVICE}`) };
+}
+
+/** `quorate init` and `quorate join` write such a configuration, after they wrote the network. */
+function wasSetUp(value: unknown): boolean {
+  const isListed = ["initialNetwork", "nodes"].some((key) => valueAt(value, [key]) !== undefined);
+  return valueAt(value, ["secure"]) === true && !isListed;
+}
+
+function missingDataAdvice(folder: string): string {
+  return (
+    `neither is the other data of this node. If ${folder} is on a disk of its own, mount it and ` +
+    "run `systemctl restart quorate.target`. If the data is lost, move /etc/quorate away and run " +
+    "the command that `quorate token` prints on another node, with --replace"
+  );
 }
 
 /** A cluster that has not begun has its addresses in quorate.yaml of each node, if anywhere. */

@@ -18,6 +18,8 @@ export interface ConfigProblem {
   readonly field: string;
   /** What is wrong, what was expected, what to do. Holds no secret. */
   readonly message: string;
+  /** The data directory of a node is empty, so starting again does not help. */
+  readonly isDataMissing?: true;
 }
 
 /** `quorate.yaml:12: membership.deadTimeMs: expected integer 300..600000, got "x"`. */

@@ -14,8 +14,21 @@ import {
 } from "./config-source.ts";
 import { withPlainSpaces } from "./plain-spaces.ts";
 
-/** Names the file; every other QUORATE_* variable overrides one key. */
+/** Names the file. */
 export const FILE_VARIABLE = "QUORATE_CONFIG";
+
+/** Commands and scripts read these, and a service may inherit them from a shell or a container. */
+const COMMAND_VARIABLES: ReadonlySet<string> = new Set([
+  "QUORATE_ATTRIBUTES",
+  "QUORATE_CLI",
+  "QUORATE_LEAVE_SECONDS",
+  "QUORATE_SOCKET",
+]);
+
+/** Whether an environment variable must be the name of a configuration key. */
+export function isOverride(name: string): boolean {
+  return name.startsWith("QUORATE_") && name !== FILE_VARIABLE && !COMMAND_VARIABLES.has(name);
+}
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -141,7 +154,7 @@ function overridesOf(env: Environment): {
   const problems: ConfigProblem[] = [];
   for (const name of Object.keys(env).toSorted()) {
     const text = env[name];
-    if (!name.startsWith("QUORATE_") || name === FILE_VARIABLE || text === undefined) continue;
+    if (!isOverride(name) || text === undefined) continue;
     const key = keys.get(name);
     const message = "no configuration key has this name";
     if (key !== undefined) known.push({ name, key, text });

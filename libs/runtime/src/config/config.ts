@@ -53,7 +53,8 @@ export function readConfigFile(file: string): DecodedText {
 
 export function invalidConfig(problems: readonly ConfigProblem[]): QuorateError {
   const message = problems.map(problemText).join("\n");
-  const details = { problems: problems.length };
+  const isDataMissing = problems.some((problem) => problem.isDataMissing === true);
+  const details = { problems: problems.length, ...(isDataMissing ? { missing: "data" } : {}) };
   return new QuorateError("QUORATE_CONFIG_INVALID", message, { details });
 }
 

@@ -8,7 +8,7 @@ import { readFile, readdir, rm, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { writeDurable } from "../files.ts";
 import type { NetworkCopy } from "./config-network.ts";
-import { type Environment, FILE_VARIABLE } from "./config-reading.ts";
+import { type Environment, isOverride } from "./config-reading.ts";
 import type { ServiceName } from "./named-files.ts";
 
 export interface GoodConfig {
@@ -39,8 +39,6 @@ interface Context {
 
 /** Of an environment only what overrides keys. */
 export function overridesOf(env: Environment): Environment {
-  const isOverride = (name: string): boolean =>
-    name.startsWith("QUORATE_") && name !== FILE_VARIABLE;
   return Object.fromEntries(Object.entries(env).filter(([name]) => isOverride(name)));
 }
 

@@ -69,7 +69,10 @@ export function startFailure(error: unknown): QuorateError | null {
     : null;
 }
 
-function endStart(service: string, { code, message }: QuorateError): never {
+/** EX_OSFILE. The units list it in `RestartPreventExitStatus=`. */
+const EXIT_DATA_MISSING = 72;
+
+function endStart(service: string, { code, message, details }: QuorateError): never {
   process.stderr.write(`quorate-${service} cannot start (${code}):\n${message}\n`);
-  process.exit(QUORATE_ERRORS[code].exit);
+  process.exit(details["missing"] === "data" ? EXIT_DATA_MISSING : QUORATE_ERRORS[code].exit);
 }

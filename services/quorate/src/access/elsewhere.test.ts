@@ -83,6 +83,12 @@ test("a user gets a command, controls the cluster with it, and loses that at onc
   expect((await atHome("--connect", "shop", "node", "list")).out).toContain("n1");
   await meetDeadNodeFirst();
   expect((await atHome("node", "list")).out).toContain("n1");
+  expect((await atHome("--connect", "N1", "status", "-1")).out).toMatch(/Last updated: .* on n1/);
+  expect(await atHome("--connect", "n9", "node", "list")).toMatchObject({
+    exit: 64,
+    errors: expect.stringContaining("the cluster shop has no node of that name (it has n1)"),
+  });
+  expect((await atHome("budget")).errors).toBe("");
   expect((await atHome("--connect", "127.0.0.1", "node", "list")).errors).toContain(
     "you have not logged in",
   );

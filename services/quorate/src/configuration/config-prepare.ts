@@ -18,7 +18,7 @@ export function addConfigPrepareCommand(config: Command, cli: Cli): void {
 async function prepare(cli: Cli): Promise<number> {
   const { configFileOf, findNetwork, loadConfig, networkOfConfig, readKeyRing, writeBusFiles } =
     await import("@quorate/runtime"); // slow to load
-  const { QUORATE_SOCKET: _, ...env } = cli.environment.env; // for this command only
+  const { env } = cli.environment;
   const file = configFileOf(env);
   const config = loadConfig({ file, env: { ...env, ...(await environmentBeside(file)) } });
   if (!config.secure) {

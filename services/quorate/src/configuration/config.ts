@@ -46,7 +46,7 @@ async function verify(
   const { configFileOf, differenceNote, findNetwork, plainBusNote, verifyConfig } =
     await import("@quorate/runtime"); // slow to load
   const { environment } = cli;
-  const { QUORATE_SOCKET: _, ...env } = environment.env; // for this command only
+  const { env } = environment;
   const place = environment.env["INIT_CWD"] ?? environment.cwd;
   const file = given === undefined ? configFileOf(env) : resolve(place, given);
   const checked = verifyConfig({

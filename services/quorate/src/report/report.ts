@@ -95,10 +95,9 @@ async function nodeFacts(
   env: Readonly<Record<string, string | undefined>>,
 ): Promise<{ readonly configFile: string; readonly secrets: readonly string[] }> {
   const { configFileOf, loadConfig, secretsOfNode } = await import("@quorate/runtime");
-  const { QUORATE_SOCKET: _socket, ...own } = env;
-  const configFile = configFileOf(own);
+  const configFile = configFileOf(env);
   try {
-    return { configFile, secrets: secretsOfNode(loadConfig({ file: configFile, env: own })) };
+    return { configFile, secrets: secretsOfNode(loadConfig({ file: configFile, env })) };
   } catch {
     return { configFile, secrets: [] }; // what is wrong with it, its text in the archive shows
   }

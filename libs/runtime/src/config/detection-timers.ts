@@ -1,0 +1,13 @@
+import type { QuorateConfig } from "./config-schema.ts";
+
+/** The settings that determine how soon a lost node is detected. */
+export function detectionTimers({ membership, policyEngine }: QuorateConfig): {
+  readonly deadTimeMs: number;
+  readonly beatIntervalMs: number;
+  readonly electionMs: number;
+} {
+  const { deadTimeMs, beatIntervalMs } = membership;
+  // The election timeout is drawn between once and twice the configured time
+  const electionMs = 2 * policyEngine.electionTicks * policyEngine.tickMs;
+  return { deadTimeMs, beatIntervalMs, electionMs };
+}
