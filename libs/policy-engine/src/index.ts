@@ -59,9 +59,11 @@ export type { Outlook } from "./explain/outlook.ts";
 export type { Packet } from "./packet.ts";
 export { candidateLines, reasonsOf } from "./explain/reasons.ts";
 export type { StoredPromises } from "./members/promises.ts";
-export { ProblemHold } from "./problems/problem-hold.ts";
+export { ProblemHold, isMomentary } from "./problems/problem-hold.ts";
 export type { HoldTimes } from "./problems/problem-hold.ts";
 export { NearMissWarnings } from "./problems/near-miss-warnings.ts";
+export { currentProblems } from "./problems/current-problems.ts";
+export { maskedProblems } from "./problems/masked-problems.ts";
 export { problemNews } from "./problems/problem-news.ts";
 export {
   OWN_PROBLEMS,
@@ -76,7 +78,8 @@ export { clusterFindings } from "./problems/cluster-findings.ts";
 export { proofWarnings } from "./fencing/proof-warnings.ts";
 export { privateName, withoutPrivateAttributes } from "./state/private-attributes.ts";
 export { ProofWatch, proofOf } from "./fencing/proof-watch.ts";
-export type { ProofChange } from "./fencing/proof-watch.ts";
+export type { ProofChange } from "./fencing/proof-changes.ts";
+export { rehearsalChanges } from "./fencing/rehearsal-changes.ts";
 export { hasGapAfter } from "./outbox/outbox-trim.ts";
 export { createReplica, replicaDigest } from "./state/replica.ts";
 export type {

@@ -653,6 +653,7 @@ const clusterStatus: Arbitrary<ClusterStatus> = record({
   warnings: names,
   pendingNodes: few(record({ node: name, secondsLeft: nat32 })),
   notes: names,
+  timers: record({ deadTimeMs: nat32, beatIntervalMs: nat32, electionMs: nat32 }),
   problems: few(
     record({
       kind: name,

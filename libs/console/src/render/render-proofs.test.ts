@@ -11,6 +11,7 @@ function node(name: string, proof: string | null, online = true): NodeStatus {
 
 const status = {
   atMs: NOW,
+  options: { stonithEnabled: true },
   nodes: [
     node("n1", `proven=${NOW / 1_000 - 720}`),
     node("n2", `proven=${NOW / 1_000 - 9_000} failed=${NOW / 1_000 - 60} pdu by n1: no answer`),
@@ -22,7 +23,8 @@ const status = {
 
 test("each node that is there, with the age of its proof", () => {
   expect(renderProofs(status)).toEqual([
-    "  * Fencing proven: [ n1 (12m ago) n2 (FAILS) n3 (3h ago) ]",
+    "  * Fencing proven: [ n1 (12m ago) n3 (3h ago) ]",
+    "  * Fencing not proven: [ n2 (FAILS) ]",
   ]);
   expect(renderProofs({ ...status, nodes: [node("n4", null)] })).toEqual([]);
 });
@@ -38,4 +40,9 @@ test("programs get it as data", () => {
     { provenAtMs: NOW - 10_800_000, failedSinceMs: null, detail: "" },
     null,
   ]);
+});
+
+test("old proofs are not shown while fencing is disabled", () => {
+  const options = { ...status.options, stonithEnabled: false };
+  expect(renderProofs({ ...status, options })).toEqual([]);
 });

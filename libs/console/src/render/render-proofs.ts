@@ -14,23 +14,27 @@ export function withProofs(status: ClusterStatus): StatusWithProofs {
   return { ...status, nodes };
 }
 
-/** One line, or none: `Fencing proven: [ node1 (12m ago) node2 (FAILS) ]`. */
-export function renderProofs({ nodes, atMs }: ClusterStatus): string[] {
-  const names = nodes
-    .filter(({ online }) => online)
-    .flatMap((node) => {
-      const proof = proofOf(node);
-      return proof === null ? [] : [`${node.name} (${proofWords(proof, atMs)})`];
-    });
-  return names.length === 0 ? [] : bulletList(1, "Fencing proven", names);
+/** `Fencing proven: [ node1 (12m ago) ]` and `Fencing not proven: [ node2 (FAILS) ]`. */
+export function renderProofs({ nodes, atMs, options }: ClusterStatus): string[] {
+  if (!options.stonithEnabled) return [];
+  const [proven, failed]: [string[], string[]] = [[], []];
+  for (const node of nodes) {
+    const proof = node.online ? proofOf(node) : null;
+    if (proof === null) continue;
+    const { provenAtMs, failedSinceMs } = proof;
+    if (failedSinceMs !== null || provenAtMs === null) failed.push(`${node.name} (FAILS)`);
+    else proven.push(`${node.name} (${ageText(atMs - provenAtMs)})`);
+  }
+  const line = (title: string, names: readonly string[]): string[] =>
+    names.length === 0 ? [] : bulletList(1, title, names);
+  return [...line("Fencing proven", proven), ...line("Fencing not proven", failed)];
 }
 
 function proofOf({ attributes }: NodeStatus): FenceProof | null {
   return readProof(attributes[PROOF_ATTRIBUTE]);
 }
 
-function proofWords({ provenAtMs, failedSinceMs }: FenceProof, atMs: number): string {
-  if (failedSinceMs !== null || provenAtMs === null) return "FAILS";
-  const minutes = Math.max(0, Math.round((atMs - provenAtMs) / 60_000));
+function ageText(ageMs: number): string {
+  const minutes = Math.max(0, Math.round(ageMs / 60_000));
   return minutes < 120 ? `${minutes}m ago` : `${Math.round(minutes / 60)}h ago`;
 }

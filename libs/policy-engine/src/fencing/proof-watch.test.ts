@@ -196,3 +196,13 @@ test("a proof that is not renewed counts no more", () => {
   ]);
   expect(new Scene().warnings(4 * INTERVAL)[0]).toMatch(/^The way to fence a was never proven/);
 });
+
+test("a failure that a manual rehearsal recorded is checked again within a minute", () => {
+  const scene = new Scene();
+  scene.run(MINUTE);
+  const failed = { node: "c", name: "fencing-proof", value: "failed=5 no answer" };
+  const command = { kind: "attribute", atMs: 1, requestId: "manual", ...failed } as const;
+  applyCommand(scene.replica, scene.replica.applied + 1, command);
+  scene.run(MINUTE);
+  expect(scene.events).toEqual(["fencing.proven c"]);
+});

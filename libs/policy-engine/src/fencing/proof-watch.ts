@@ -7,26 +7,25 @@
 import { type XmlElement, child } from "@quorate/cib";
 import type { MonotonicMs, NodeName, Time } from "@quorate/core";
 import {
-  type FenceDevice,
   type FenceProof,
   PROOF_ATTRIBUTE,
   canConfirm,
   fenceDevices,
   isFencingEnabled,
-  proofText,
   readProof,
 } from "@quorate/fencing-gateway";
 import type { Command } from "../state/command.ts";
-import { ownAlarm } from "../outbox/event-draft.ts";
 import { type FenceLevel, fencePlan } from "./fence-plan.ts";
+import {
+  type CheckedNode,
+  type ProofChange,
+  failedChanges,
+  isPlanProven,
+  provenChanges,
+} from "./proof-changes.ts";
 import { type FencingProof, type RehearsalStep, planRehearsal } from "./rehearse.ts";
 import type { Replica } from "../state/replica.ts";
 import { nodeState, transientAttributes } from "../state/status-section.ts";
-
-type CommandOf<K extends Command["kind"]> = Extract<Command, { readonly kind: K }>;
-type WithoutId<C> = Omit<C, "requestId">;
-/** To be put into the log in this order, each with an id of its own. */
-export type ProofChange = WithoutId<CommandOf<"alarm">> | WithoutId<CommandOf<"attribute">>;
 
 /** After an election, or a change of the devices: both seldom come alone. */
 const SETTLE_MS = 10_000;
@@ -95,6 +94,7 @@ export class ProofWatch {
 
   #begin(replica: Replica, nowMs: MonotonicMs): Trial | null {
     const members = replica.view.members.map(({ node }) => node);
+    for (const member of members) this.#adoptFailure(replica, member, nowMs);
     const dueOf = (node: NodeName): number => this.#dueMs.get(node) ?? Number.NEGATIVE_INFINITY;
     const [node] = members
       .filter((one) => dueOf(one) <= nowMs)
@@ -111,13 +111,18 @@ export class ProofWatch {
     return null;
   }
 
+  /** A failure that `quorate fence rehearse` recorded is retried like one that was found here. */
+  #adoptFailure(replica: Replica, node: NodeName, nowMs: MonotonicMs): void {
+    const dueMs = this.#dueMs.get(node);
+    if (dueMs === undefined || dueMs <= nowMs + RETRY_MS || this.#failures.has(node)) return;
+    if ((proofOf(replica, node)?.failedSinceMs ?? null) === null) return;
+    this.#failures.set(node, 1);
+    this.#dueMs.set(node, nowMs + RETRY_MS);
+  }
+
   #judge(replica: Replica, { node, plan, proofs }: Trial, time: Time): readonly ProofChange[] {
     const before = proofOf(replica, node);
-    // What cannot be proven is not held against the node: it is believed when it fences, too
-    const isProven = (device: FenceDevice): boolean =>
-      !canConfirm(device) || proofs.some((one) => one.device === device.id && one.isProven);
-    const works = plan.some((level) => level.every((part) => part.some(isProven)));
-    if (works) {
+    if (isPlanProven(plan, proofs)) {
       this.#failures.delete(node);
       this.#dueMs.set(node, time.nowMs + this.#turnMs(replica, node));
       return this.#tellProven({ node, before, proofs }, time);
@@ -127,7 +132,9 @@ export class ProofWatch {
     const pauseMs = Math.min(RETRY_MS * 2 ** (count - 1), RETRY_MS_MAX, this.#intervalMs);
     this.#dueMs.set(node, time.nowMs + pauseMs);
     const isKnown = before !== null && before.failedSinceMs !== null;
-    return count < FAILURES_MIN || isKnown ? [] : tellFailed({ node, before, proofs }, time);
+    return count < FAILURES_MIN || isKnown
+      ? []
+      : failedChanges({ node, before, proofs }, time.wallMs);
   }
 
   /** The first time each gets its place in the interval, and keeps it from then on. */
@@ -137,25 +144,15 @@ export class ProofWatch {
     return (this.#intervalMs * (place + 1)) / view.members.length;
   }
 
-  #tellProven({ node, before, proofs }: Told, { wallMs: atMs }: Time): readonly ProofChange[] {
+  #tellProven(
+    { node, before, proofs }: CheckedNode,
+    { wallMs: atMs }: Time,
+  ): readonly ProofChange[] {
     const hasFailed = before !== null && before.failedSinceMs !== null;
     const ageMs = atMs - (before?.provenAtMs ?? Number.NEGATIVE_INFINITY);
     // What is written costs every node a place in its log
     if (!hasFailed && ageMs >= 0 && ageMs < this.#intervalMs / 2) return [];
-    const attribute = attributeOf(
-      node,
-      { provenAtMs: atMs, failedSinceMs: null, detail: "" },
-      atMs,
-    );
-    if (!hasFailed) return [attribute];
-    const message = `${node} can be fenced again: ${wordsOf(proofs, true)}`;
-    const head = {
-      kind: "alarm",
-      atMs,
-      severity: "info",
-      ...ownAlarm("fencing.proven", {}),
-    } as const;
-    return [{ ...head, node, resource: null, message }, attribute];
+    return provenChanges({ node, before, proofs }, atMs);
   }
 
   #haveDevicesChanged({ cib }: Replica): boolean {
@@ -170,37 +167,6 @@ export class ProofWatch {
     this.#devices = JSON.stringify([fenceDevices(cib.root), topology], withoutPlaces);
     return this.#devices !== before;
   }
-}
-
-interface Told {
-  readonly node: NodeName;
-  readonly before: FenceProof | null;
-  readonly proofs: readonly FencingProof[];
-}
-
-function tellFailed(
-  { node, before, proofs }: Told,
-  { wallMs: atMs }: Time,
-): readonly ProofChange[] {
-  const detail = wordsOf(proofs, false);
-  const message =
-    `${node} cannot be fenced at present: ${detail}. ` +
-    "If it is lost, nothing of it is started elsewhere until a device confirms that it is off";
-  const event = ownAlarm("fencing.unproven", {});
-  const head = { kind: "alarm", atMs, severity: "error", ...event } as const;
-  const proof = { provenAtMs: before?.provenAtMs ?? null, failedSinceMs: atMs, detail };
-  return [{ ...head, node, resource: null, message }, attributeOf(node, proof, atMs)];
-}
-
-function attributeOf(node: NodeName, proof: FenceProof, atMs: number): ProofChange {
-  return { kind: "attribute", atMs, node, name: PROOF_ATTRIBUTE, value: proofText(proof) };
-}
-
-function wordsOf(proofs: readonly FencingProof[], isProven: boolean): string {
-  return proofs
-    .filter((proof) => proof.isProven === isProven)
-    .map(({ device, gateway, detail }) => `${device} by ${gateway}: ${detail}`)
-    .join("; ");
 }
 
 export function proofOf({ cib }: Pick<Replica, "cib">, node: NodeName): FenceProof | null {

@@ -15,8 +15,20 @@ export interface HoldTimes {
   readonly endMs: number;
 }
 
+export interface HeldProblem extends Problem {
+  /** It is no longer found, but not known to be over (masked-problems.ts). */
+  readonly isMasked?: true;
+}
+
+export const FLAPPING_SUFFIX = " (it comes and goes)";
+
+/** The cluster repairs these within moments, but they are worth an alert however short they are. */
+export function isMomentary({ kind }: Finding): boolean {
+  return kind === "resource-multiple-active";
+}
+
 interface Entry {
-  problem: Problem;
+  problem: HeldProblem;
   /** Since when it is found without a break; null: it is gone. */
   foundSinceMs: MonotonicMs | null;
   /** When it was found last, and last as bad as `problem` says. */
@@ -39,7 +51,7 @@ export class ProblemHold {
   readonly #entries = new Map<string, Entry>();
 
   /** `known`: what counted before, in the word of whoever looked after it. */
-  constructor(times: HoldTimes, known: readonly Problem[], nowMs: MonotonicMs) {
+  constructor(times: HoldTimes, known: readonly HeldProblem[], nowMs: MonotonicMs) {
     this.#times = times;
     for (const problem of known) {
       const seen = { foundSinceMs: null, foundAtMs: nowMs, worstAtMs: nowMs };
@@ -48,18 +60,25 @@ export class ProblemHold {
     }
   }
 
-  /** What counts now, given what is found now. */
-  update(found: readonly Found[], time: Time): readonly Problem[] {
+  /** What counts now, given what is found now. `isMasked` keeps a missing problem from ending. */
+  update(
+    found: readonly Found[],
+    time: Time,
+    isMasked: (problem: Problem) => boolean = () => false,
+  ): readonly HeldProblem[] {
     const present = new Set(found.map(problemKey));
     for (const finding of found) this.#find(finding, time);
     for (const [key, entry] of this.#entries) {
-      if (!present.has(key)) this.#miss(key, entry, time.nowMs);
+      if (present.has(key)) continue;
+      if (entry.counts && isMasked(entry.problem)) {
+        entry.problem = { ...entry.problem, isMasked: true };
+        entry.foundAtMs = time.nowMs;
+      }
+      this.#miss(key, entry, time.nowMs);
     }
     const counting = [...this.#entries.values()].filter(({ counts }) => counts);
     return counting.map(({ problem, returns }) =>
-      returns < RETURNS_TOLD
-        ? problem
-        : { ...problem, text: `${problem.text} (it comes and goes)` },
+      returns < RETURNS_TOLD ? problem : { ...problem, text: problem.text + FLAPPING_SUFFIX },
     );
   }
 
@@ -77,15 +96,18 @@ export class ProblemHold {
       returns: 0,
     };
     this.#entries.set(key, entry);
+    entry.counts ||= isMomentary(finding);
     entry.counts ||= nowMs - (entry.foundSinceMs ?? nowMs) >= this.#times.beginMs;
     entry.hasCounted ||= entry.counts;
   }
 
   #findAgain(entry: Entry, finding: Found, { nowMs, wallMs }: Time): void {
+    const { isMasked = false, ...problem } = entry.problem;
+    entry.problem = problem;
     if (entry.foundSinceMs === null) {
       entry.foundSinceMs = nowMs;
       // One that was taken over may have been there all the time
-      if (nowMs > entry.foundAtMs) entry.returns += 1;
+      if (nowMs > entry.foundAtMs && !(isMasked && entry.counts)) entry.returns += 1;
       if (!entry.counts) entry.problem = { sinceMs: wallMs, ...finding };
     }
     entry.foundAtMs = nowMs;

@@ -12,6 +12,7 @@ import {
 import type { Command } from "../state/command.ts";
 import type { Replica } from "../state/replica.ts";
 import { transientAttribute } from "../state/status-section.ts";
+import type { HeldProblem } from "./problem-hold.ts";
 
 /** What is wrong with the node itself. */
 export const OWN_PROBLEMS = "#problems";
@@ -22,16 +23,19 @@ const PROBLEMS_MAX = 50;
 const TEXT_MAX = 400;
 
 /** Null: there is nothing to write down. */
-export function problemsNote(problems: readonly Problem[]): string | null {
+export function problemsNote(problems: readonly HeldProblem[]): string | null {
   if (problems.length === 0) return null;
-  const kept = problems.toSorted(compareProblems).slice(0, PROBLEMS_MAX);
-  const noted = kept.map(({ kind, severity, node, resource, text, sinceMs }) => ({
+  const maskedLast = (a: HeldProblem, b: HeldProblem): number =>
+    Number(a.isMasked === true) - Number(b.isMasked === true) || compareProblems(a, b);
+  const kept = problems.toSorted(maskedLast).slice(0, PROBLEMS_MAX);
+  const noted = kept.map(({ kind, severity, node, resource, text, sinceMs, isMasked }) => ({
     kind,
     severity,
     node,
     resource,
     text: text.slice(0, TEXT_MAX),
     sinceMs,
+    isMasked,
   }));
   return JSON.stringify(noted);
 }
@@ -74,10 +78,10 @@ export function toldProblems({ cib, nodes }: Source): readonly Problem[] {
 export function knownProblems(replica: Source): readonly Problem[] {
   const { dc } = replica.view;
   const told = dc === null ? [] : toldBy(replica.cib, dc);
-  return mergeProblems([told, ownProblems(replica)]);
+  return mergeProblems([told.filter(({ isMasked }) => isMasked !== true), ownProblems(replica)]);
 }
 
-function toldBy(cib: Replica["cib"], node: NodeName): readonly Problem[] {
+function toldBy(cib: Replica["cib"], node: NodeName): readonly HeldProblem[] {
   return readProblems(transientAttribute(cib, node, TOLD_PROBLEMS));
 }
 

@@ -33,11 +33,19 @@ export function reportState(cluster: Cluster): ClusterState {
     nodes: cluster.nodes.filter((node) => node.kind !== "ping").map(reportNode),
     resources: leaves.map(reportResource),
     tree: shown.map(reportTree),
-    failedOperations: [...cluster.failedOperations],
-    failCounts: cluster.nodes
-      .filter(countsFailures)
-      .flatMap((node) => leaves.flatMap((resource) => reportFailCount(cluster, resource, node))),
+    // The last failure can also be the last result, and then has two entries in the history
+    failedOperations: distinct(cluster.failedOperations),
+    // The instances of an anonymous clone share one fail count
+    failCounts: distinct(
+      cluster.nodes
+        .filter(countsFailures)
+        .flatMap((node) => leaves.flatMap((resource) => reportFailCount(cluster, resource, node))),
+    ),
   };
+}
+
+function distinct<T extends object>(items: readonly T[]): T[] {
+  return [...new Map(items.map((item) => [JSON.stringify(item), item])).values()];
 }
 
 /**

@@ -111,6 +111,31 @@ test.each<{ name: string; given: Sketch; want: readonly unknown[] }>([
     ],
   },
   {
+    name: "it is active on two nodes",
+    given: { resources: primitive("web"), history: ["start web n1 0", "start web n2 0"] },
+    want: [
+      expect.stringMatching(
+        /^critical resource-multiple-active: web is active on several nodes \(n1, n2\).*quorate preflight/,
+      ),
+    ],
+  },
+  {
+    name: "it is active on two nodes, and multiple-active is block",
+    given: {
+      resources: primitive("web", { "multiple-active": "block" }),
+      history: ["start web n1 0", "start web n2 0"],
+    },
+    want: [expect.stringMatching(/^critical resource-blocked: web is active on several nodes/)],
+  },
+  {
+    name: "wanted: a clone is active on two nodes",
+    given: {
+      resources: `<clone id="all">${primitive("web")}</clone>`,
+      history: ["start web n1 0", "start web n2 0"],
+    },
+    want: [],
+  },
+  {
     name: "a stop failed, and nothing can fence",
     given: { resources: primitive("web"), history: ["stop web n1 1"] },
     want: [

@@ -18,6 +18,7 @@ import { blockedText } from "../why/obstacles.ts";
 export function reportFindings(cluster: Cluster): readonly Finding[] {
   return [
     ...cluster.resources.flatMap((top) => findingsOf(cluster, top)),
+    ...cluster.resources.flatMap(multipleActiveFindings),
     ...nodeFindings(cluster),
   ];
 }
@@ -26,7 +27,10 @@ function findingsOf(cluster: Cluster, top: Resource): readonly Finding[] {
   const leaves = leavesOf(top).filter(({ orphan }) => !orphan);
   const blocked = leaves.find((leaf) => leaf.blocked);
   if (blocked !== undefined) {
-    const text = blockedText(blocked.configId, cluster.failedOperations);
+    const text = isActiveOnSeveral(blocked)
+      ? `${severalText(blocked)}, and multiple-active is block. Stop it by hand on all nodes ` +
+        `but one, then: quorate resource cleanup ${blocked.configId}`
+      : blockedText(blocked.configId, cluster.failedOperations);
     return [about(top, "resource-blocked", text)];
   }
   const failed = leaves.find((leaf) => leaf.failed && !leaf.managed);
@@ -45,6 +49,30 @@ function findingsOf(cluster: Cluster, top: Resource): readonly Finding[] {
     return [about(top, "resource-unpromoted", text)];
   }
   return bannedPlaces(cluster, leaves);
+}
+
+/** Unlike the other findings, this describes the state before the decision, which repairs it. */
+function multipleActiveFindings(top: Resource): readonly Finding[] {
+  const leaf = leavesOf(top).find((one) => one.managed && isActiveOnSeveral(one));
+  if (leaf === undefined) return [];
+  const text =
+    `${severalText(leaf)}: something outside the cluster has started it. ` +
+    "`quorate preflight` names systemd units that do so at boot";
+  return [about(top, "resource-multiple-active", text)];
+}
+
+/** A failure or a migration under way leaves it open where the resource is. */
+function isActiveOnSeveral(leaf: Resource): boolean {
+  const isMigrating = leaf.partialMigration !== null || leaf.danglingSources.length > 0;
+  return !leaf.failed && !isMigrating && activeNodes(leaf).length > 1;
+}
+
+function activeNodes({ runningOn }: Resource): readonly string[] {
+  return runningOn.filter(({ online, unclean }) => online && !unclean).map(({ name }) => name);
+}
+
+function severalText(leaf: Resource): string {
+  return `${displayId(leaf)} is active on several nodes (${activeNodes(leaf).toSorted().join(", ")})`;
 }
 
 function about({ id }: Resource, kind: string, text: string): Finding {

@@ -48,6 +48,7 @@ export function clusterStatusToProto(status: ClusterStatus): ClusterStatusProto 
     problems: (status.problems ?? []).map(problemToProto),
     notes: status.notes ?? [],
     featureLevelKnown: count32(status.featureLevelKnown ?? 0, at("feature_level_known")),
+    timers: status.timers ?? null,
   };
 }
 
@@ -90,6 +91,7 @@ export function clusterStatusFromProto(
     problems: given.problems.map(problemFromProto),
     notes: given.notes,
     ...(given.featureLevelKnown === 0 ? {} : { featureLevelKnown: given.featureLevelKnown }),
+    ...(given.timers ? { timers: given.timers } : {}),
   };
 }
 

@@ -51,6 +51,16 @@ export interface ClusterStatus {
    * an upgrade is not finished. Absent from nodes before 0.3.0.
    */
   readonly featureLevelKnown?: number;
+  /** Absent from nodes before 0.4.0. */
+  readonly timers?: StatusTimers;
+}
+
+/** The settings of the answering node that determine how soon a lost node is detected. */
+export interface StatusTimers {
+  readonly deadTimeMs: number;
+  readonly beatIntervalMs: number;
+  /** The longest election timeout. */
+  readonly electionMs: number;
 }
 
 export interface VoteStatus {

@@ -71,7 +71,10 @@ export function createPolicyService(options: PolicyServiceOptions): PolicyServic
       }));
       return {};
     }, log),
-    rehearseFencing: rpcHandler(rehearseCall({ engine, askGateway, newId: randomUUID }), log),
+    rehearseFencing: rpcHandler(
+      rehearseCall({ engine, askGateway, newId: randomUUID, requests, clock, log }),
+      log,
+    ),
     fenceHistory: rpcHandler(({ node }: FenceHistoryRequestProto) => {
       const records = engine.replica.fences
         .filter(({ target }) => (node ?? null) === null || target === node)

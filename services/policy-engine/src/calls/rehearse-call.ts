@@ -5,21 +5,30 @@ import {
   type RehearsalStep,
   judgeRehearsal,
   planRehearsal,
+  rehearsalChanges,
 } from "@quorate/policy-engine";
-import { type NodeName, QuorateError } from "@quorate/core";
+import { type NodeName, QuorateError, reasonOf } from "@quorate/core";
 import {
   type FenceReply,
   type FenceRequest,
   fenceDevices,
   requestTimes,
 } from "@quorate/fencing-gateway";
+import type { Clock, Logger } from "@quorate/runtime";
 import type { RehearseFencingRequestProto, RehearseFencingResponseProto } from "@quorate/wire";
+import type { Requests } from "./requests.ts";
 
 export interface RehearseCallParts {
   readonly engine: Pick<Engine, "replica" | "report">;
   /** Never rejects. */
   readonly askGateway: (gateway: NodeName, request: FenceRequest) => Promise<FenceReply>;
   readonly newId: () => string;
+}
+
+export interface RecordingParts extends RehearseCallParts {
+  readonly requests: Pick<Requests, "submit">;
+  readonly clock: Clock;
+  readonly log: Logger;
 }
 
 /**
@@ -50,14 +59,30 @@ export async function prove(
 }
 
 export function rehearseCall(
-  parts: RehearseCallParts,
+  parts: RecordingParts,
 ): (request: RehearseFencingRequestProto) => Promise<RehearseFencingResponseProto> {
   return async ({ device = null }) => {
     const { cib } = parts.engine.replica;
     const isKnown = device === null || fenceDevices(cib.root).some(({ id }) => id === device);
     if (!isKnown) throw new QuorateError("QUORATE_NOT_FOUND", `no fence device ${device}`);
-    return { proofs: await proveAll(parts, device) };
+    const proofs = await proveAll(parts, device);
+    await record(parts, proofs);
+    return { proofs };
   };
+}
+
+/** Never rejects: a node without quorum cannot record results, but its user still needs them. */
+async function record(
+  { engine, requests, clock, log }: RecordingParts,
+  proofs: readonly FencingProof[],
+): Promise<void> {
+  try {
+    for (const change of rehearsalChanges(engine.replica, proofs, clock.wallMs())) {
+      await requests.submit((requestId) => ({ ...change, requestId }));
+    }
+  } catch (error) {
+    log.warn({ why: reasonOf(error) }, "the results of the fence test were not recorded");
+  }
 }
 
 /** `device`: id of one; null: all. Sorted by node and device. */

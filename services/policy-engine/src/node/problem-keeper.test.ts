@@ -25,7 +25,9 @@ const STOPPED: Finding = {
 
 function cluster() {
   const parsed = parseCib(`<cib admin_epoch="0" epoch="0" num_updates="0"><configuration>
-    <crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>`);
+    <crm_config/><nodes/><resources><primitive id="db" class="ocf" provider="x" type="y"/>
+    <group id="site"><primitive id="app" class="ocf" provider="x" type="y"/></group></resources>
+    <constraints/></configuration><status/></cib>`);
   if (!parsed.ok) throw new Error("the document is valid");
   const replica = createReplica(NAMES, parsed.value.cib);
   const events: string[] = [];
@@ -39,6 +41,8 @@ function cluster() {
   const lead = (dc: string): void => {
     const members = NAMES.map((node) => ({ node, bootId: `${node}1` }));
     apply({ kind: "view", atMs: nowMs, dc, members, gone: [] });
+    for (const member of members)
+      apply({ kind: "joined", atMs: nowMs, ...member, session: "s", history: [] });
   };
   lead("a");
   let requests = 0;
@@ -72,6 +76,7 @@ function cluster() {
   return {
     events,
     lead,
+    apply,
     find: (node: string, findings: readonly Finding[]): void => void found.set(node, findings),
     decide: (node: string, findings: readonly Finding[]): void =>
       keepers.get(node)!.onDecision(findings),
@@ -111,4 +116,84 @@ test("a new DC goes on: nothing is told twice, and the end is told", async () =>
   decide("c", []);
   expect(await pass(30)).toEqual(NAMES.map(() => [FULL.text]));
   expect(events.slice(2)).toEqual([expect.stringContaining("Over after 77 s: web is stopped")]);
+});
+
+const banned = (resource: string): Finding => ({
+  kind: "resource-banned",
+  severity: "warning",
+  node: "b",
+  resource,
+  text: `${resource} may not run on b any more`,
+});
+const stopped = (resource: string): Finding => ({
+  ...STOPPED,
+  resource,
+  text: `${resource} is stopped`,
+});
+const ended = (events: readonly string[]): string[] =>
+  events.flatMap((event) => /Over after .*?: (.*)/.exec(event)?.[1] ?? []);
+
+test.each([
+  { name: "a ban becomes an outage", first: banned("db"), worse: stopped("db") },
+  { name: "a ban of a member stops its group", first: banned("app"), worse: stopped("site") },
+  {
+    name: "a stopped resource becomes blocked",
+    first: stopped("db"),
+    worse: { ...stopped("db"), kind: "resource-blocked", text: "db is blocked" },
+  },
+  {
+    name: "the resource that it depends on stops too",
+    first: stopped("site"),
+    worse: stopped("db"),
+  },
+])("no all-clear until the worse problem is over: $name", async ({ first, worse }) => {
+  const { events, lead, decide, pass } = cluster();
+  decide("a", [first]);
+  await pass(5);
+  decide("a", [worse]);
+  const shown = await pass(60);
+  lead("c");
+  decide("c", [worse]);
+  await pass(60);
+  expect(events).toEqual([`cluster.problem: ${first.text}`, `cluster.problem: ${worse.text}`]);
+  expect(shown).toEqual(NAMES.map(() => [worse.text]));
+  decide("c", []);
+  await pass(30);
+  expect(ended(events).toSorted()).toEqual([first.text, worse.text].toSorted());
+});
+
+test("a ban that outlasts the outage is one problem, and is shown again", async () => {
+  const { events, decide, pass } = cluster();
+  for (const finding of [banned("db"), stopped("db")]) {
+    decide("a", [finding]);
+    await pass(30);
+  }
+  decide("a", [banned("db")]);
+  expect(await pass(30)).toEqual(NAMES.map(() => [banned("db").text]));
+  expect([events.length, ended(events)]).toEqual([3, ["db is stopped"]]);
+});
+
+test("the problem of a node is not over because the node is lost", async () => {
+  const { events, apply, lead, decide, pass } = cluster();
+  const health = { ...FULL, kind: "node-health", text: "The health of b is red" };
+  decide("a", [health]);
+  await pass(5);
+  const members = ["a", "c"].map((node) => ({ node, bootId: `${node}1` }));
+  const gone = [{ node: "b", reason: "silent", how: "lost" } as const];
+  apply({ kind: "view", atMs: 1, dc: "a", members, gone });
+  decide("a", []);
+  await pass(60);
+  expect(ended(events)).toEqual([]);
+  lead("a");
+  await pass(30);
+  expect(ended(events)).toEqual([health.text]);
+});
+
+test("a resource that was active on several nodes is reported, however soon it is recovered", async () => {
+  const { events, decide, pass } = cluster();
+  const text = "db is active on several nodes";
+  decide("a", [{ ...stopped("db"), kind: "resource-multiple-active", text }]);
+  decide("a", []);
+  await pass(30);
+  expect([events[0], ended(events)]).toEqual([`cluster.problem: ${text}`, [text]]);
 });

@@ -8,7 +8,9 @@ import {
   ProblemHold,
   TOLD_PROBLEMS,
   clusterFindings,
+  isMomentary,
   knownProblems,
+  maskedProblems,
   mergeProblems,
   ownProblems,
   problemNews,
@@ -16,7 +18,7 @@ import {
   toldProblems,
   transientAttribute,
 } from "@quorate/policy-engine";
-import { type Finding, type NodeName, type Problem, reasonOf } from "@quorate/core";
+import { type Finding, type NodeName, type Problem, problemKey, reasonOf } from "@quorate/core";
 import type { Clock, Logger } from "@quorate/runtime";
 import type { AttributeDesk } from "../calls/attribute-desk.ts";
 import type { Requests } from "../calls/requests.ts";
@@ -63,6 +65,8 @@ export function createProblemKeeper(parts: ProblemKeeperParts): ProblemKeeper {
   const ownHold = new ProblemHold(OWN_TIMES, [], clock.nowMs());
   let mine: readonly Problem[] = [];
   let decided: readonly Finding[] | null = null;
+  /** By problem key: findings of the decisions since the last tick that the next one may lack. */
+  const momentary = new Map<string, Finding>();
   let office: Office | null = null;
   let wasDcAtMs = clock.nowMs();
   let isBusy = false;
@@ -85,8 +89,10 @@ export function createProblemKeeper(parts: ProblemKeeperParts): ProblemKeeper {
     const now = time();
     const before = office ?? takeOver(now.nowMs);
     office = before;
-    const found = [...ownProblems(replica), ...mine, ...findings, ...clusterFindings(replica)];
-    const problems = before.hold.update(found, now);
+    const ofResources = [...momentary.values(), ...findings];
+    momentary.clear();
+    const found = [...ownProblems(replica), ...mine, ...ofResources, ...clusterFindings(replica)];
+    const problems = before.hold.update(found, now, maskedProblems(replica, found, now.wallMs));
     for (const event of problemNews(before.told, problems, now.wallMs)) {
       await requests.submit((requestId) => ({ ...event, requestId }));
     }
@@ -108,6 +114,7 @@ export function createProblemKeeper(parts: ProblemKeeperParts): ProblemKeeper {
       return;
     }
     decided = null;
+    momentary.clear();
     office = null;
     const isOld = clock.nowMs() - wasDcAtMs > SUCCESSION_MS && engine.raftStatus.leader !== null;
     if (isOld && transientAttribute(engine.replica.cib, node, TOLD_PROBLEMS) !== null) {
@@ -129,6 +136,7 @@ export function createProblemKeeper(parts: ProblemKeeperParts): ProblemKeeper {
     },
     onDecision(findings) {
       decided = findings;
+      for (const one of findings.filter(isMomentary)) momentary.set(problemKey(one), one);
     },
     problems: () => mergeProblems([knownProblems(engine.replica), mine]),
   };

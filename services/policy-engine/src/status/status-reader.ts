@@ -1,6 +1,6 @@
 /** The state of the cluster as this node knows it, whenever somebody asks. */
 import type { Clock, QuorateConfig } from "@quorate/runtime";
-import { readConfigTrouble, rpcListen } from "@quorate/runtime";
+import { detectionTimers, readConfigTrouble, rpcListen } from "@quorate/runtime";
 import type { ClusterStatus } from "@quorate/wire";
 import { type StatusSource, briefStatus, clusterStatus } from "./status-view.ts";
 
@@ -30,7 +30,10 @@ export function createStatusReader({ config, clock, ...parts }: StatusReaderPart
     configTrouble: () => readConfigTrouble(config.paths),
     proofIntervalMs: config.fencing.rehearsalMinutes * 60_000,
   };
-  const whole = (): ClusterStatus =>
-    clusterStatus(source, { nowMs: clock.nowMs(), wallMs: clock.wallMs() });
+  const timers = detectionTimers(config);
+  const whole = (): ClusterStatus => ({
+    ...clusterStatus(source, { nowMs: clock.nowMs(), wallMs: clock.wallMs() }),
+    timers,
+  });
   return Object.assign(whole, { brief: () => briefStatus(source, clock.wallMs()) });
 }

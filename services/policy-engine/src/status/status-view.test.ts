@@ -98,7 +98,7 @@ function statusWith({
 }: Given) {
   const options = `<cluster_property_set id="o"><nvpair id="t" name="pause-tolerance" value="${tolerance}"/></cluster_property_set>`;
   const parsed =
-    parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config>${options}</crm_config><nodes/>
+    parseCib(`<cib crm_feature_set="3.19.0" admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config>${options}</crm_config><nodes/>
     <resources><primitive id="db" class="ocf" provider="test" type="Dummy"/>${devices}</resources><constraints/></configuration><status/></cib>`);
   if (!parsed.ok) throw new Error("the document is valid");
   const engine = new Engine({
@@ -350,4 +350,48 @@ test("stalled disks are named first", () => {
     "c: the data disk has not completed a write for 3 s. Its resources stay where they are",
     "No DC can be elected until the disks are back: nothing is started or stopped",
   ]);
+});
+
+const problemOf = (kind: string, text: string, node: string | null = null): Problem => ({
+  kind,
+  severity: "critical",
+  node,
+  resource: "db",
+  text,
+  sinceMs: 0,
+});
+const STARTED = [result("db", "start", 1, 0)];
+
+test.each([
+  problemOf("resource-stopped", "db is stopped though it should run"),
+  problemOf("resource-blocked", "db is blocked"),
+  problemOf("resource-failed", "db has failed"),
+  problemOf("resource-multiple-active", "db is active on several nodes"),
+  problemOf("resource-banned", "db may not run on b any more", "b"),
+])("$kind is not shown above a resource that is started and has no failures", (problem) => {
+  const { warnings, problems } = statusWith({ history: STARTED, problems: [problem] });
+  expect([warnings.filter((line) => line.includes("db")), problems]).toEqual([[], []]);
+});
+
+test("a resource that is stopped is reported as stopped", () => {
+  const problem = problemOf("resource-stopped", "db is stopped though it should run");
+  expect(statusWith({ problems: [problem] }).warnings).toContain(problem.text);
+});
+
+test("a resource that keeps stopping is reported as unstable while it runs", () => {
+  const problems = [problemOf("resource-stopped", "db is stopped (it comes and goes)")];
+  const { warnings } = statusWith({ history: STARTED, problems });
+  expect(warnings.filter((line) => line.includes("db"))).toEqual([
+    "db has recovered for now, but keeps failing. `quorate events` shows the failures",
+  ]);
+});
+
+test("the fail count of a clone is listed once, not once per instance", () => {
+  const devices = `${PDU}<clone id="all"><primitive id="ping" class="ocf" provider="test" type="Dummy"/></clone>`;
+  const results = [result("ping", "start", 1, 1)];
+  const more: Command[] = [
+    { kind: "results", atMs: 5_000, node: "a", session: "a", reportSequence: 1, results },
+  ];
+  const { failCounts } = statusWith({ devices, more });
+  expect(failCounts.map(({ node, resource }) => `${resource} ${node}`)).toEqual(["ping a"]);
 });

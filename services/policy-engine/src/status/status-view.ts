@@ -6,6 +6,7 @@ import {
   type FenceRecord as LedgerRecord,
   type Outlook,
   type Replica,
+  currentProblems,
   diskStallText,
   hasFailedStart,
   pauseText,
@@ -113,7 +114,7 @@ export function clusterStatus(
   const brief = briefStatus(source, time.wallMs);
   const { haveQuorum } = brief;
   const fences = replica.fences.toReversed().map(fenceRecord);
-  const known = problems();
+  const known = currentProblems(problems(), state);
   const stalled = stalls?.now().map((one) => diskStallText(one, { node, path: stalls.path })) ?? [];
   const isStalled = stalled.length > 0;
   const secondsLeft = Math.max(

@@ -1,7 +1,9 @@
 import { parseCib, serializeCib } from "@quorate/cib";
 import type { FollowOptions, QuorateClient } from "@quorate/client";
-import { expect, test } from "vitest";
+import type { ClusterStatus } from "@quorate/wire";
+import { expect, onTestFinished, test } from "vitest";
 import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
+import { fakeClusterStatus } from "../../../../integration-tests/peers/cluster-status.ts";
 import { runCli } from "../run-cli.ts";
 
 const dummy = (id: string): string =>
@@ -30,8 +32,12 @@ const completed = (elapsedMs: string) =>
     data: { from: "n1", to: "n2", elapsedMs },
   }) as const;
 
+/** Undefined: the node has a version that does not report them. */
+let timers: ClusterStatus["timers"];
+
 /** A cluster that has failed over twice. */
-const client: Pick<QuorateClient, "cibQuery" | "followEvents" | "close"> = {
+const client: Pick<QuorateClient, "status" | "cibQuery" | "followEvents" | "close"> = {
+  status: async () => fakeClusterStatus(timers === undefined ? {} : { timers }),
   async cibQuery() {
     const parsed = parseCib(CIB);
     if (!parsed.ok) throw new Error("the document is valid");
@@ -115,4 +121,15 @@ test("what does not move by itself has no budget", async () => {
     exit: 105,
     errors: expect.stringMatching(/no group or single resource ip: a member of a group moves/),
   });
+});
+
+test("a machine that is no node uses the timers of the node that it asks", async () => {
+  timers = { deadTimeMs: 5_000, beatIntervalMs: 500, electionMs: 4_000 };
+  onTestFinished(() => (timers = undefined));
+  const { out, errors } = await run("web", "--output-as", "json");
+  expect([JSON.parse(out).noticeMs, errors]).toEqual([9_500, ""]);
+});
+
+test("if that node does not report its timers, the budget says which ones it assumes", async () => {
+  expect((await run("web")).errors).toMatch(/does not report its timers.*default/);
 });

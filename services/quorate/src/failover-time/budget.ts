@@ -43,7 +43,8 @@ async function tellBudget(
   { file, outputAs }: Options,
 ): Promise<number> {
   const cib = file === undefined ? await fetchCib(await cli.client()) : await readGiven(cli, file);
-  const all = budgetOf(cib, await noticeSettings(cli), cli.environment.wallMs());
+  const settings = file === undefined ? await runningSettings(cli) : await noticeSettings(cli);
+  const all = budgetOf(cib, settings, cli.environment.wallMs());
   const groups = all.groups.filter(({ id }) => group === undefined || id === group);
   if (group !== undefined && groups.length === 0) {
     const advice = "a member of a group moves with it, and an instance of a clone does not move";
@@ -87,19 +88,38 @@ function preferredNodes({ root }: Cib): readonly string[] {
   });
 }
 
-/** Of this node's configuration, or what holds without one. */
+const DEFAULT_SETTINGS: NoticeSettings = {
+  deadTimeMs: 600,
+  beatIntervalMs: 100,
+  electionMs: 2_000,
+};
+
+/** Of the node that is asked, which need not be this machine or belong to its cluster. */
+export async function runningSettings(cli: Cli): Promise<NoticeSettings> {
+  const { timers, node } = await (await cli.client()).status();
+  if (timers !== undefined) return timers;
+  const isLocal = (await cli.address()).startsWith("unix:");
+  const own = isLocal ? await configuredSettings(cli) : null;
+  if (own !== null) return own;
+  cli.environment.writeError(
+    `warning: ${node} has an older version that does not report its timers, so the default ones ` +
+      "are assumed. Run this command on a node for exact times\n",
+  );
+  return DEFAULT_SETTINGS;
+}
+
+/** For a CIB in a file: of this machine's configuration, or the defaults if it is no node. */
 export async function noticeSettings(cli: Cli): Promise<NoticeSettings> {
-  const { DEFAULT_CONFIG_FILE, exists, loadConfig } = await import("@quorate/runtime");
+  return (await configuredSettings(cli)) ?? DEFAULT_SETTINGS;
+}
+
+async function configuredSettings(cli: Cli): Promise<NoticeSettings | null> {
+  const { DEFAULT_CONFIG_FILE, detectionTimers, exists, loadConfig } =
+    await import("@quorate/runtime");
   const { QUORATE_CONFIG: named = "" } = cli.environment.env;
   const file = named === "" ? DEFAULT_CONFIG_FILE : named;
-  if (named === "" && !(await exists(file))) {
-    return { deadTimeMs: 600, beatIntervalMs: 100, electionMs: 2_000 };
-  }
-  const { membership, policyEngine } = loadConfig({ file, env: {} });
-  const { deadTimeMs, beatIntervalMs } = membership;
-  // An election is begun again after once to twice that time
-  const electionMs = 2 * policyEngine.electionTicks * policyEngine.tickMs;
-  return { deadTimeMs, beatIntervalMs, electionMs };
+  if (named === "" && !(await exists(file))) return null;
+  return detectionTimers(loadConfig({ file, env: {} }));
 }
 
 /** By group; as far back as the cluster remembers. */

@@ -1,0 +1,44 @@
+/**
+ * A problem can vanish from the findings without being over: a worse one replaces it, or the node
+ * that had it is lost. Such a problem is masked. It stays open for alerts, and is not displayed.
+ */
+import type { Finding, Problem } from "@quorate/core";
+import { type ClusterState, readState } from "@quorate/scheduler";
+import type { NodeCondition, Replica } from "../state/replica.ts";
+import { familyOf, isDown } from "./resource-family.ts";
+
+const LOST: ReadonlySet<NodeCondition | undefined> = new Set(["lost", "fencing", "fenced"]);
+/** These describe a lost node itself, and are found for as long as they last. */
+const OF_LOST_NODES: ReadonlySet<string> = new Set(["fencing", "old-store"]);
+
+/** Returns a test for problems that are not among the current findings. */
+export function maskedProblems(
+  replica: Pick<Replica, "cib" | "nodes">,
+  found: readonly Finding[],
+  wallMs: number,
+): (problem: Problem) => boolean {
+  // Reading the state takes milliseconds, and is rarely needed
+  let state: ClusterState | null = null;
+  return (problem) => {
+    const { kind, node, resource } = problem;
+    const isNodeLost = node !== null && LOST.has(replica.nodes.get(node)?.condition);
+    if (resource === null) return isNodeLost && !OF_LOST_NODES.has(kind);
+    state ??= readState(replica.cib, wallMs);
+    const family = familyOf(state, resource);
+    if (family === null) return false;
+    if (isNodeLost || isStillBanned(problem, state)) return true;
+    const critical = found.filter((one) => one.resource !== null && one.severity === "critical");
+    if (critical.some((one) => one.resource === family.top.id)) return true;
+    // The scheduler does not report a stopped resource while one that it depends on is down too,
+    // or while a node is joining
+    const isUndecided = critical.length > 0 || state.nodes.some(({ pending }) => pending);
+    return isUndecided && isDown(state, family);
+  };
+}
+
+/** The scheduler reports bans only on available nodes, which excludes those in standby. */
+function isStillBanned({ kind, node, resource }: Problem, { failCounts }: ClusterState): boolean {
+  if (kind !== "resource-banned") return false;
+  const own = failCounts.find((count) => count.node === node && count.resource === resource);
+  return own !== undefined && own.migrationThreshold > 0 && own.count >= own.migrationThreshold;
+}

@@ -1,0 +1,39 @@
+/** Finds the primitives that a problem is about. */
+import type { ResourceId } from "@quorate/core";
+import type { ClusterState, ResourceState, ResourceTree } from "@quorate/scheduler";
+
+/** A top-level resource with the state of its primitives. */
+export interface ResourceFamily {
+  readonly top: ResourceTree;
+  readonly leaves: readonly ResourceState[];
+}
+
+/** `id`: of the top-level resource or of a primitive in it. Null: it is not configured. */
+export function familyOf(state: ClusterState, id: ResourceId): ResourceFamily | null {
+  const byId = new Map(state.resources.map((leaf) => [leaf.id, leaf]));
+  const leavesOf = (tree: ResourceTree): ResourceState[] =>
+    tree.kind === "primitive" ? [byId.get(tree.id) ?? []].flat() : tree.children.flatMap(leavesOf);
+  for (const top of state.tree) {
+    const leaves = leavesOf(top);
+    if (top.id === id || leaves.some((leaf) => isNamed(leaf, id))) return { top, leaves };
+  }
+  return null;
+}
+
+export function isNamed(leaf: ResourceState, id: ResourceId): boolean {
+  return leaf.id === id || leaf.configId === id;
+}
+
+/** Whether an enabled primitive does not run. One running instance of a clone is enough. */
+export function isDown(state: ClusterState, { top, leaves }: ResourceFamily): boolean {
+  const online = new Set(
+    state.nodes.flatMap(({ name, online: isOnline, unclean }) =>
+      isOnline && !unclean ? name : [],
+    ),
+  );
+  const runs = ({ failed, runningOn }: ResourceState): boolean =>
+    !failed && runningOn.some((node) => online.has(node));
+  const enabled = leaves.filter(({ disabled, orphan }) => !disabled && !orphan);
+  if (top.kind === "clone" && enabled.some(runs)) return false;
+  return !enabled.every(runs);
+}
