@@ -45,6 +45,24 @@ describe.runIf(HAS_MACHINES)("a cluster made with commands", { timeout: 20 * MIN
       `three nodes after ${seconds(madeMs - startMs)} s, the service after ${seconds(endMs - startMs)} s`,
     );
     expect(cluster.fencings()).toEqual([]);
+    const events = await type("node1", "quorate events --since 30min");
+    expect.soft(events).toMatch(/quorum.view: View \d+: node1 node2 node3 /);
+    expect.soft(events).not.toMatch(/2 of 1 votes|3 of [12] votes|had lost events/);
+  });
+
+  test("an enabled unit of the managed web server is named, and its start is reported", async () => {
+    const { resources } = await cluster.status("node1");
+    const holder = resources.find(({ id }) => id === "web")?.nodes[0];
+    const other = FIRST.find((name) => name !== holder) ?? "";
+    await type(other, "systemctl enable --now nginx");
+    const { stdout } = await cluster.machine("node1").run("quorate preflight");
+    expect(stdout).toContain("systemctl disable --now nginx.service");
+    await type(other, "systemctl disable nginx && quorate resource cleanup server");
+    const events = (): Promise<string> => type("node1", "quorate events");
+    await expect
+      .poll(events, { timeout: MINUTES, interval: 1_000 })
+      .toContain("server is active on several nodes");
+    await cluster.settled(2 * MINUTES, FIRST);
   });
 
   test("ordinary mistakes change nothing, and each is told with its remedy", async () => {
