@@ -141,6 +141,7 @@ test("a probe that finds nothing, and the next start of the executor, remove wha
   expect(loaded()).toEqual(["web.service.d"]);
   expect(await run("monitor")).toBe(7);
   await expect.poll(loaded).toEqual([]);
+  await overrides.release("web.service"); // returns after the reload that is still under way
 });
 
 test("what a socket starts is stopped as late as the socket; only services have a Restart", async () => {
