@@ -29,6 +29,8 @@ describe.runIf(HAS_MACHINES)("near misses", { timeout: LIMIT_MS }, () => {
     const report = await cluster.machine(active).must(`quorate report /tmp/report.tgz >&2
       tar --extract --to-stdout --wildcards --file /tmp/report.tgz '*/near-misses.txt'`);
     expect(report).toMatch(new RegExp(`${active} did not run for \\d{4,} ms`));
+    // The announcement would also excuse the silences of the next test
+    await cluster.machine(dc).must(`quorate node expect-pause ${spare} --cancel`);
   });
 
   test("a long network outage is attributed to the network", async () => {
