@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type QuorateClient, connectClient } from "@quorate/client";
 import {
+  type Logger,
   parseConfig,
   readKeyRing,
   rpcHandler,
@@ -36,13 +37,17 @@ export interface LoneNode {
 
 const NODE = "n1";
 const START_MS = 60_000;
+const REPORT_MS = 200;
 
 /** `cib`: its first one. The cluster is one with `secure: true`. */
 export async function startLoneNode(options: {
   readonly cluster: string;
   readonly cib: string;
+  readonly log?: Logger;
+  /** The directory with the providers of OCF agents. */
+  readonly agents?: string;
 }): Promise<LoneNode> {
-  const { cluster, cib } = options;
+  const { cluster, cib, log = silentLogger, agents } = options;
   const folder = mkdtempSync(join(tmpdir(), "quorate-lone-"));
   const [port] = await freePorts(1);
   const controlPort = `127.0.0.1:${port}`;
@@ -54,7 +59,7 @@ export async function startLoneNode(options: {
     node: NODE,
     secure: true,
     nodes: [{ name: NODE, address: "127.0.0.1" }],
-    paths,
+    paths: agents === undefined ? paths : { ...paths, ocfAgents: [agents] },
     nats: { servers: ["nats://127.0.0.1:1"] },
     rpc: { listen: controlPort },
     policyEngine: { tickMs: 10, initialCib: join(folder, "cib.xml") },
@@ -63,7 +68,7 @@ export async function startLoneNode(options: {
   const ring = await readKeyRing(paths);
   await writeTlsFiles({ paths, ring, cluster, node: NODE, addresses: [], now: new Date() });
   const membership = await serveMembership(folder);
-  const engine = createPolicyEngine({ config, log: silentLogger, clock: systemClock });
+  const engine = createPolicyEngine({ config, log, clock: systemClock });
   await engine.start();
   const client = connectClient({
     address: `unix:${join(folder, "policy-engine.sock")}`,
@@ -86,11 +91,20 @@ export async function startLoneNode(options: {
 
 /** It hears nobody, as there is nobody else. */
 function serveMembership(folder: string): ReturnType<typeof serveRpc> {
-  const alone = { node: NODE, bootId: "b", session: "s", sequence: 1, connectedQuorum: true };
-  const report = membershipReportToProto({ ...alone, peers: [] });
+  const alone = { node: NODE, bootId: "b", session: "s", connectedQuorum: true };
   const watch = rpcStreamHandler<unknown, WatchResponseProto>(
-    (_request, stream) => void stream.send({ report }),
-    { log: silentLogger, backlogMax: 1 },
+    (_request, stream) => {
+      let sequence = 0;
+      const send = (): void => {
+        sequence += 1;
+        stream.send({ report: membershipReportToProto({ ...alone, sequence, peers: [] }) });
+      };
+      send();
+      // A DC distrusts a report that is older than its own last delay
+      const timer = setInterval(send, REPORT_MS);
+      stream.onClose(() => clearInterval(timer));
+    },
+    { log: silentLogger, backlogMax: 1_000 },
   );
   const taken = rpcHandler(() => ({}), silentLogger);
   const implementation = { watch, reportProgress: taken, seed: taken, leave: taken };
@@ -104,8 +118,8 @@ function serveMembership(folder: string): ReturnType<typeof serveRpc> {
 async function founded(client: QuorateClient): Promise<void> {
   const untilMs = performance.now() + START_MS;
   while (performance.now() < untilMs) {
-    const { lastChange } = await client.status();
-    if (lastChange !== null) return;
+    const { lastChange, view } = await client.status();
+    if (lastChange !== null && view !== null) return;
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
   throw new Error(`no cluster was founded within ${START_MS} ms`);

@@ -4,7 +4,18 @@
  * wins, then the right to write. Where no permission holds there is no access. Pure.
  */
 import { type XmlElement, XpathError, findByXpath } from "@quorate/cib";
-import type { Permission, PermissionKind } from "./permissions.ts";
+
+export type PermissionKind = "read" | "write" | "deny";
+
+export interface Permission {
+  readonly kind: PermissionKind;
+  readonly xpath: string;
+  /**
+   * Limits the content that may be written; only built-in roles use it. An existing element with
+   * other content may still be removed or corrected.
+   */
+  readonly accepts?: (element: XmlElement) => boolean;
+}
 
 /** `none` and `deny` differ only for whoever asks why. */
 export type Access = PermissionKind | "none";
@@ -16,13 +27,19 @@ export interface AccessMap {
 
 const ORDER: readonly PermissionKind[] = ["read", "write", "deny"];
 
-export function accessMap(root: XmlElement, permissions: readonly Permission[]): AccessMap {
+/** `document` is "proposed" if `root` is the result of the user's change. */
+export function accessMap(
+  root: XmlElement,
+  permissions: readonly Permission[],
+  document: "current" | "proposed" = "current",
+): AccessMap {
   const kinds = new Map<XmlElement, PermissionKind>();
-  for (const { kind, xpath } of permissions) {
+  for (const { kind, xpath, accepts } of permissions) {
     const found = matches(root, xpath);
     // What it was to protect is not known
     if (found === null && kind === "deny") return { own: () => "deny" };
     for (const element of found ?? []) {
+      if (document === "proposed" && accepts?.(element) === false) continue;
       const present = kinds.get(element);
       const wins = present === undefined || ORDER.indexOf(kind) > ORDER.indexOf(present);
       if (wins) kinds.set(element, kind);

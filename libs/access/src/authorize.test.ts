@@ -37,7 +37,7 @@ const READY = READY_ROLES.map(
 ).join("");
 
 const idsRead = (cib: Cib, caller: Caller): string => {
-  const root = readableCib(cib, caller);
+  const { root } = readableCib(cib, caller, () => new Set());
   const text = root === null ? "" : serializeXml(root);
   return ["n1", "web", "web-t", "off-ip", "geheim"]
     .filter((word) => text.includes(`"${word}"`))

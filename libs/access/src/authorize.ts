@@ -4,18 +4,28 @@
  */
 import {
   type Cib,
+  type PrivateParameters,
   type XmlElement,
   attribute,
   child,
   children,
+  descendants,
   makeElement,
   withChildren,
   withSection,
 } from "@quorate/cib";
-import { type Access, type AccessMap, accessBelow, accessMap, mayRead } from "./access-map.ts";
+import {
+  type Access,
+  type AccessMap,
+  type Permission,
+  accessBelow,
+  accessMap,
+  mayRead,
+} from "./access-map.ts";
 import { rightOf } from "./calls.ts";
-import { type Permission, type User, areListsOn, permissionsOf } from "./permissions.ts";
-import { readablePart } from "./readable-cib.ts";
+import { refusedEffect } from "./indirect-effects.ts";
+import { type User, areListsOn, permissionsOf } from "./permissions.ts";
+import { type ReadableCib, readablePart, unreadableElements } from "./readable-cib.ts";
 import { refusedChange } from "./refused-change.ts";
 
 export type Caller =
@@ -31,13 +41,15 @@ export interface CallSubject {
   readonly resource?: string | undefined;
   readonly node?: string | null | undefined;
   readonly name?: string | undefined;
+  /** The new value of an attribute. If absent, the attribute is removed. */
+  readonly value?: string | null | undefined;
 }
 
 const STRANGER = "this cluster does not know you, or not any more";
 
 /**
  * `path`: as in `rightOf`. Null: the caller may. A change of the CIB is looked at by
- * `refusalOfChange` as well.
+ * `admitChange` as well.
  */
 export function refusalOf(
   call: { readonly path: string; readonly subject: CallSubject },
@@ -55,7 +67,7 @@ export function refusalOf(
   if (right === "readCib" || right === "changeCib" || isAdministrator(cib, permissions))
     return null;
   const { root } = cib;
-  const { resource = "", node = null, name = "" } = call.subject;
+  const { resource = "", node = null, name = "", value = null } = call.subject;
   if (right === "observe") {
     return seesAll(root, accessMap(root, permissions))
       ? null
@@ -63,14 +75,14 @@ export function refusalOf(
   }
   if (right === "cleanUp") {
     const history = within(["lrm", "lrm_resources"], makeElement("lrm_resource", { id: resource }));
-    return mayWriteStatus(root, { node, branch: history }, permissions)
+    return mayWriteStatus(root, { node, branch: history, hasContent: false }, permissions)
       ? null
       : `${user.name} may not clean up ${resource}`;
   }
   if (right === "setAttribute") {
-    const pair = makeElement("nvpair", { id: "new", name, value: "" });
+    const pair = makeElement("nvpair", { id: "new", name, value: value ?? "" });
     const branch = within(["transient_attributes", "instance_attributes"], pair);
-    return mayWriteStatus(root, { node, branch }, permissions)
+    return mayWriteStatus(root, { node, branch, hasContent: value !== null }, permissions)
       ? null
       : `${user.name} may not set ${name} of ${node ?? "nodes"}`;
   }
@@ -82,28 +94,62 @@ export function refusalOf(
   return `only administrators may do this, and ${user.name} is none`;
 }
 
-/** The CIB as the caller may read it, without passwords for all but administrators. */
-export function readableCib(cib: Cib, caller: Caller): XmlElement | null {
-  if (caller.kind === "local" || caller.kind === "node") return cib.root;
-  if (caller.kind === "stranger") return null;
-  const permissions = permissionsOf(cib, caller.user);
-  if (isAdministrator(cib, permissions)) return cib.root;
-  return readablePart(cib.root, accessMap(cib.root, permissions));
+/** True if the caller may neither read secrets nor write the whole CIB. */
+export function isRestricted(cib: Cib, caller: Caller): boolean {
+  if (caller.kind === "local" || caller.kind === "node") return false;
+  return caller.kind === "stranger" || !isAdministrator(cib, permissionsOf(cib, caller.user));
 }
 
-/** Why the caller may not change the first document to the second; null: it may. */
+/** The CIB as the caller may read it. Only administrators see secrets. */
+export function readableCib(
+  cib: Cib,
+  caller: Caller,
+  privateParameters: PrivateParameters,
+): ReadableCib {
+  if (!isRestricted(cib, caller)) return { root: cib.root, isPartial: false };
+  return readablePart(cib.root, accessMapOf(cib, caller), privateParameters);
+}
+
+/** The elements that a restricted caller may not read. */
+export function hiddenFrom(cib: Cib, caller: Caller): ReadonlySet<XmlElement> {
+  return unreadableElements(cib.root, accessMapOf(cib, caller));
+}
+
+function accessMapOf(cib: Cib, caller: Caller): AccessMap {
+  return accessMap(cib.root, caller.kind === "user" ? permissionsOf(cib, caller.user) : []);
+}
+
+/** Returns why the caller may not write the elements in which the documents differ, or null. */
 export function refusalOfChange(before: Cib, after: Cib, caller: Caller): string | null {
-  if (caller.kind === "local" || caller.kind === "node") return null;
-  if (caller.kind === "stranger") return STRANGER;
+  if (!isRestricted(before, caller)) return null;
+  if (caller.kind !== "user") return STRANGER;
   const { user } = caller;
   const path = refusedChange(before.root, after.root, permissionsOf(before, user));
   return path === null ? null : `${user.name} may not change ${path}`;
 }
 
-/** May write the whole document, and nothing is kept from it. */
+/** Returns why the caller may not cause the indirect effects of a change, or null. */
+export function refusalOfEffects(
+  { before, after }: { readonly before: Cib; readonly after: Cib },
+  caller: Caller,
+  privateParameters: PrivateParameters,
+): string | null {
+  if (!isRestricted(before, caller)) return null;
+  if (caller.kind !== "user") return STRANGER;
+  const { user } = caller;
+  const permissions = permissionsOf(before, user);
+  const change = { before: before.root, after: after.root, permissions, privateParameters };
+  const effect = refusedEffect(change);
+  return effect === null ? null : `${user.name} may not ${effect}`;
+}
+
+/** An administrator may write every element of the CIB, and is denied nothing. */
 function isAdministrator({ root }: Cib, permissions: readonly Permission[]): boolean {
   if (permissions.some(({ kind }) => kind === "deny")) return false;
-  return accessMap(root, permissions).own(root) === "write";
+  const map = accessMap(root, permissions);
+  if (map.own(root) !== "write") return false;
+  if (permissions.every(({ kind }) => kind === "write")) return true;
+  return [...descendants(root)].every((element) => map.own(element) !== "read");
 }
 
 function withoutRights(cib: Cib, { name }: User): string {
@@ -146,12 +192,14 @@ interface StatusChange {
   readonly node: string | null;
   /** What would be written below the state of the node; its last descendant is meant. */
   readonly branch: XmlElement;
+  /** True if the branch holds the content to be written, and does not just name a place. */
+  readonly hasContent: boolean;
 }
 
 /** The element may not be there yet: it is looked at as if it were. */
 function mayWriteStatus(
   root: XmlElement,
-  { node, branch }: StatusChange,
+  { node, branch, hasContent }: StatusChange,
   permissions: readonly Permission[],
 ): boolean {
   const status = child(root, "status") ?? makeElement("status");
@@ -162,7 +210,7 @@ function mayWriteStatus(
     states.length > 0 ? states : [makeElement("node_state", { id: node ?? "", uname: node ?? "" })];
   const pretended = present.map((state) => withChildren(state, [branch]));
   const document = withSection(root, withChildren(status, pretended));
-  const map = accessMap(document, permissions);
+  const map = accessMap(document, permissions, hasContent ? "proposed" : "current");
   const section = child(document, "status") ?? status;
   const above = accessBelow(map, section, accessBelow(map, document, "none"));
   return pretended.every((state) => accessOfLast(map, state, above) === "write");

@@ -1,4 +1,5 @@
-export { readableCib, refusalOf, refusalOfChange } from "./authorize.ts";
+export { admitChange, mayHaveMask } from "./admit-change.ts";
+export { hiddenFrom, isRestricted, readableCib, refusalOf } from "./authorize.ts";
 export type { CallSubject, Caller } from "./authorize.ts";
 export { listedCalls, rightOf } from "./calls.ts";
 export type { CallRight } from "./calls.ts";
@@ -14,4 +15,3 @@ export {
   withUserKey,
 } from "./user-list.ts";
 export type { KnownUser, UserKey, UserList } from "./user-list.ts";
-export { judgedText, unmasked } from "./unmasked.ts";

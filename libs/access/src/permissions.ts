@@ -8,19 +8,13 @@ import {
   clusterValue,
   elementPath,
 } from "@quorate/cib";
-import { readyRole } from "./ready-roles.ts";
+import type { Permission, PermissionKind } from "./access-map.ts";
+import { readyPermissions } from "./ready-roles.ts";
 
 export interface User {
   readonly name: string;
   /** Groups of the operating system; a user from elsewhere has none. */
   readonly groups: readonly string[];
-}
-
-export type PermissionKind = "read" | "write" | "deny";
-
-export interface Permission {
-  readonly kind: PermissionKind;
-  readonly xpath: string;
 }
 
 /** Accounts that no list restrains, as in Pacemaker. */
@@ -61,8 +55,7 @@ function isAbout(entry: XmlElement, { name, groups }: User): boolean {
 
 function permissionsOfRole(acls: XmlElement, id: string): readonly Permission[] {
   const written = children(acls, "acl_role").find((role) => attribute(role, "id") === id);
-  const role = written ?? readyRole(id);
-  return role === null ? [] : permissionsIn(role);
+  return written === undefined ? readyPermissions(id) : permissionsIn(written);
 }
 
 function permissionsIn(holder: XmlElement): readonly Permission[] {

@@ -1,24 +1,54 @@
-/** A document as one user may read it. Pure. */
-import { type XmlElement, attribute, maskSecrets, withChildren } from "@quorate/cib";
+/** The CIB as a user who is not an administrator may read it. Pure. */
+import {
+  type PrivateParameters,
+  type XmlElement,
+  attribute,
+  maskSecrets,
+  withChildren,
+} from "@quorate/cib";
 import { type Access, type AccessMap, accessBelow, mayRead } from "./access-map.ts";
 
-/**
- * Elements that may not be read are left out. One that stands above a readable one stays, with
- * nothing but its id. Passwords are masked. Null: nothing is readable.
- */
-export function readablePart(root: XmlElement, map: AccessMap): XmlElement | null {
-  const part = readableOf(root, map, "none");
-  return part === null ? null : maskSecrets(part);
+export interface ReadableCib {
+  /** Null if nothing is readable. */
+  readonly root: XmlElement | null;
+  /** True if elements were left out because the user may not read them. */
+  readonly isPartial: boolean;
 }
 
-function readableOf(element: XmlElement, map: AccessMap, above: Access): XmlElement | null {
-  const access = accessBelow(map, element, above);
-  const kept = element.children.flatMap((one) => readableOf(one, map, access) ?? []);
-  const isWhole =
-    kept.length === element.children.length &&
-    kept.every((one, at) => one === element.children[at]);
-  if (mayRead(access)) return isWhole ? element : withChildren(element, kept);
-  if (kept.length === 0) return null;
-  const id = attribute(element, "id");
-  return { ...element, attributes: id === null ? {} : { id }, children: kept };
+/**
+ * Masks secrets and leaves out unreadable elements. An unreadable ancestor of a readable element
+ * stays, with only its id.
+ */
+export function readablePart(
+  root: XmlElement,
+  map: AccessMap,
+  privateParameters: PrivateParameters,
+): ReadableCib {
+  let isPartial = false;
+  // Masking keeps the shape of the tree, and the map knows only the original elements
+  const visit = (original: XmlElement, masked: XmlElement, above: Access): XmlElement | null => {
+    const access = accessBelow(map, original, above);
+    const kept = original.children.flatMap(
+      (inner, at) => visit(inner, masked.children[at]!, access) ?? [],
+    );
+    if (mayRead(access)) return withChildren(masked, kept);
+    isPartial = true;
+    if (kept.length === 0) return null;
+    const id = attribute(original, "id");
+    return { ...masked, attributes: id === null ? {} : { id }, children: kept };
+  };
+  const part = visit(root, maskSecrets(root, { privateParameters }), "none");
+  return { root: part, isPartial };
+}
+
+/** The elements that the user may not read. */
+export function unreadableElements(root: XmlElement, map: AccessMap): ReadonlySet<XmlElement> {
+  const found = new Set<XmlElement>();
+  const visit = (element: XmlElement, above: Access): void => {
+    const access = accessBelow(map, element, above);
+    if (!mayRead(access)) found.add(element);
+    for (const inner of element.children) visit(inner, access);
+  };
+  visit(root, "none");
+  return found;
 }

@@ -1,37 +1,69 @@
 /**
- * Roles that every cluster has. An `acl_role` of the same id in the CIB takes the place of one.
- * Pure.
+ * The built-in roles, as docs/access.md lists them. An `acl_role` with the same id in the CIB
+ * replaces one. Pure.
  */
-import { READY_ROLES, type XmlElement, makeElement } from "@quorate/cib";
+import {
+  BAN_PREFIX,
+  PREFER_PREFIX,
+  READY_ROLES,
+  type XmlElement,
+  attribute,
+  parseBoolean,
+} from "@quorate/cib";
+import type { Permission } from "./access-map.ts";
+import { isMoveConstraint } from "./move-shape.ts";
 
 export type ReadyRole = (typeof READY_ROLES)[number];
 
-const PLACES: Readonly<Record<ReadyRole, Readonly<Record<string, readonly string[]>>>> = {
-  observer: { read: ["/cib"] },
-  operator: {
-    read: ["/cib"],
-    write: [
-      "/cib/configuration/crm_config//nvpair[@name='maintenance-mode']",
-      "/cib/configuration/nodes/node/instance_attributes/nvpair[@name='standby' or @name='maintenance']",
-      "/cib/configuration/resources//meta_attributes/nvpair[@name='target-role' or @name='is-managed' or @name='maintenance']",
-      "/cib/configuration/constraints/rsc_location[starts-with(@id,'cli-ban-') or starts-with(@id,'cli-prefer-')]",
-      "/cib/status/node_state/lrm",
-      "/cib/status/node_state/transient_attributes//nvpair[@name='standby' or @name='maintenance']",
-      // `quorate node expect-pause`
-      "/cib/status/node_state/transient_attributes//nvpair[@name='#private:quorate-expected-pause']",
-    ],
-  },
-  administrator: { write: ["/cib"] },
+const READ_ALL: Permission = { kind: "read", xpath: "/cib" };
+const RESOURCE_TYPES = ["primitive", "group", "clone", "master", "bundle"] as const;
+const NODE_MODE = "nvpair[@name='standby' or @name='maintenance']";
+const TRANSIENT = "/cib/status/node_state/transient_attributes";
+
+const TARGET_ROLE = /^(?:Started|Stopped|Promoted|Unpromoted|Master|Slave)$/i;
+/** The value that `quorate node expect-pause` writes. */
+const EXPECTED_PAUSE = /^\d{1,10}ms\/[\w.-]{1,64}$/;
+
+const isBoolean = pairWith((value) => parseBoolean(value) !== null);
+
+const ROLES: Readonly<Record<ReadyRole, readonly Permission[]>> = {
+  observer: [READ_ALL],
+  operator: [
+    READ_ALL,
+    write("/cib/configuration/crm_config//nvpair[@name='maintenance-mode']", isBoolean),
+    write(`/cib/configuration/nodes/node/instance_attributes/${NODE_MODE}`, isBoolean),
+    ...RESOURCE_TYPES.map((type) =>
+      write(
+        `/cib/configuration/resources//${type}/meta_attributes/nvpair[@name='target-role']`,
+        pairWith((value) => TARGET_ROLE.test(value)),
+      ),
+    ),
+    write(
+      "/cib/configuration/constraints/rsc_location" +
+        `[starts-with(@id,'${BAN_PREFIX}') or starts-with(@id,'${PREFER_PREFIX}')]`,
+      isMoveConstraint,
+    ),
+    { kind: "write", xpath: "/cib/status/node_state/lrm" },
+    write(`${TRANSIENT}//${NODE_MODE}`, isBoolean),
+    write(
+      `${TRANSIENT}//nvpair[@name='#private:quorate-expected-pause']`,
+      pairWith((value) => EXPECTED_PAUSE.test(value)),
+    ),
+  ],
+  administrator: [{ kind: "write", xpath: "/cib" }],
 };
 
-/** The role as the CIB would define it; null: it is none of ours. */
-export function readyRole(id: string): XmlElement | null {
+/** Returns the permissions of a built-in role, or none if `id` names no such role. */
+export function readyPermissions(id: string): readonly Permission[] {
   const name = READY_ROLES.find((role) => role === id);
-  if (name === undefined) return null;
-  const permissions = Object.entries(PLACES[name]).flatMap(([kind, paths]) =>
-    paths.map((xpath, at) =>
-      makeElement("acl_permission", { id: `${id}-${kind}-${at + 1}`, kind, xpath }),
-    ),
-  );
-  return makeElement("acl_role", { id }, permissions);
+  return name === undefined ? [] : ROLES[name];
+}
+
+function write(xpath: string, accepts: (element: XmlElement) => boolean): Permission {
+  return { kind: "write", xpath, accepts };
+}
+
+/** Accepts an `nvpair` that has a valid value of its own and is no reference. */
+function pairWith(isValid: (value: string) => boolean): (pair: XmlElement) => boolean {
+  return (pair) => attribute(pair, "id-ref") === null && isValid(attribute(pair, "value") ?? "");
 }

@@ -1,16 +1,20 @@
 /**
- * Whether a change of the CIB stays within what a user may write. What is removed or changed must
- * be writable in the document before; what is new or changed must be so in the one after. Elements
- * that only hold others, with no attribute but an id, may be made by everybody, except among the
- * lists themselves. Pure.
+ * Decides whether a change of the CIB stays within what a user may write. A removed or changed
+ * element must be writable in the document before, and a new or changed one in the document after.
+ * Pure.
  */
-import { type XmlElement, attribute, equalElements } from "@quorate/cib";
-import { type Access, type AccessMap, accessBelow, accessMap } from "./access-map.ts";
-import type { Permission } from "./permissions.ts";
+import { type XmlElement, attribute, equalElements, withAttributes } from "@quorate/cib";
+import {
+  type Access,
+  type AccessMap,
+  type Permission,
+  accessBelow,
+  accessMap,
+} from "./access-map.ts";
 
 interface Side {
   readonly element: XmlElement;
-  /** What the user has on it. */
+  /** The user's access to the element. */
   readonly access: Access;
 }
 
@@ -19,46 +23,44 @@ interface Maps {
   readonly after: AccessMap;
 }
 
-/** Written by the cluster with every change. */
-const ROOT_ATTRIBUTES =
-  /^(?:admin_epoch|epoch|num_updates|cib-last-written|update-(?:origin|client|user)|crm_feature_set|have-quorum|dc-uuid|validate-with)$/;
-
-/** The path of the first element that the user may not change so; null: all of it is allowed. */
+/** Returns the path of the first element that the user may not change so, or null. */
 export function refusedChange(
   before: XmlElement,
   after: XmlElement,
   permissions: readonly Permission[],
 ): string | null {
-  const maps = { before: accessMap(before, permissions), after: accessMap(after, permissions) };
-  const [was, is] = [before, after].map(withoutRootAttributes) as [XmlElement, XmlElement];
-  const access = (map: AccessMap, root: XmlElement): Access => accessBelow(map, root, "none");
-  return changeOf(
-    { element: was, access: access(maps.before, before) },
-    { element: is, access: access(maps.after, after) },
+  const maps = {
+    before: accessMap(before, permissions),
+    after: accessMap(after, permissions, "proposed"),
+  };
+  return refusedEdit(
+    { element: withoutCounters(before), access: accessBelow(maps.before, before, "none") },
+    { element: withoutCounters(after), access: accessBelow(maps.after, after, "none") },
     maps,
     "",
   );
 }
 
-function withoutRootAttributes(root: XmlElement): XmlElement {
-  const kept = Object.entries(root.attributes).filter(([name]) => !ROOT_ATTRIBUTES.test(name));
-  return { ...root, attributes: Object.fromEntries(kept) };
+/** Removes the counters that the cluster raises with every change. */
+export function withoutCounters(root: XmlElement): XmlElement {
+  return withAttributes(root, { epoch: null, num_updates: null });
 }
 
-function changeOf(was: Side, is: Side, maps: Maps, above: string): string | null {
+function refusedEdit(was: Side, is: Side, maps: Maps, above: string): string | null {
   if (equalElements(was.element, is.element)) return null;
-  const path = above + stepOf(is.element);
-  const isChanged =
-    !sameAttributes(was.element, is.element) || isReordered(was.element, is.element);
-  if (isChanged && (was.access !== "write" || is.access !== "write")) return path;
+  const path = above + pathStep(is.element);
   const [olds, news] = [byKey(was.element), byKey(is.element)];
+  const isChanged = !sameAttributes(was.element, is.element) || isReordered(olds, news);
+  if (isChanged && (was.access !== "write" || is.access !== "write")) return path;
+  // Removing a child can give a writable element a form that the user may not write
+  if (was.access === "write" && is.access !== "write") return path;
   for (const [key, element] of olds) {
     const side = { element, access: accessBelow(maps.before, element, was.access) };
     const successor = news.get(key);
     const refused =
       successor === undefined
-        ? wholeOf(side, maps.before, path, false)
-        : changeOf(
+        ? refusedSubtree(side, maps.before, path, "removed")
+        : refusedEdit(
             side,
             { element: successor, access: accessBelow(maps.after, successor, is.access) },
             maps,
@@ -69,42 +71,42 @@ function changeOf(was: Side, is: Side, maps: Maps, above: string): string | null
   for (const [key, element] of news) {
     if (olds.has(key)) continue;
     const side = { element, access: accessBelow(maps.after, element, is.access) };
-    const refused = wholeOf(side, maps.after, path, !isAmongLists(path));
+    const refused = refusedSubtree(side, maps.after, path, "added");
     if (refused !== null) return refused;
   }
   return null;
 }
 
-/** An element that comes or goes with all that is in it. */
-function wholeOf(
+function refusedSubtree(
   { element, access }: Side,
   map: AccessMap,
   above: string,
-  mayHold: boolean,
+  change: "added" | "removed",
 ): string | null {
-  const path = above + stepOf(element);
-  const isHolder =
-    mayHold &&
-    !isAmongLists(path) &&
-    Object.keys(element.attributes).every((name) => name === "id");
-  if (access !== "write" && !isHolder) return path;
-  for (const one of element.children) {
-    const refused = wholeOf(
-      { element: one, access: accessBelow(map, one, access) },
-      map,
-      path,
-      mayHold,
-    );
+  const path = above + pathStep(element);
+  const isAllowed = access === "write" || (change === "added" && isScaffolding(element, path));
+  if (!isAllowed) return path;
+  for (const inner of element.children) {
+    const side = { element: inner, access: accessBelow(map, inner, access) };
+    const refused = refusedSubtree(side, map, path, change);
     if (refused !== null) return refused;
   }
   return null;
 }
 
-function isAmongLists(path: string): boolean {
-  return path.includes("/acls");
+/**
+ * A new element that has only an id needs no permission if it has children, such as the set around
+ * a new `nvpair`. The children are judged in turn, so every branch ends in a writable element.
+ */
+function isScaffolding(element: XmlElement, path: string): boolean {
+  return (
+    element.children.length > 0 &&
+    !path.startsWith("/cib/configuration/acls") &&
+    Object.keys(element.attributes).every((name) => name === "id")
+  );
 }
 
-function stepOf(element: XmlElement): string {
+function pathStep(element: XmlElement): string {
   const id = attribute(element, "id");
   return `/${element.name}${id === null ? "" : `[@id='${id}']`}`;
 }
@@ -114,24 +116,23 @@ function sameAttributes(a: XmlElement, b: XmlElement): boolean {
   return [...names].every((name) => attribute(a, name) === attribute(b, name));
 }
 
-/** What stayed stands in another order: for the members of a group that is a change. */
-function isReordered(was: XmlElement, is: XmlElement): boolean {
-  const [olds, news] = [[...byKey(was).keys()], [...byKey(is).keys()]];
-  const [inBoth, also] = [new Set(news), new Set(olds)];
-  const [stayed, now] = [
-    olds.filter((key) => inBoth.has(key)),
-    news.filter((key) => also.has(key)),
-  ];
-  return stayed.some((key, at) => key !== now[at]);
+type Keyed = ReadonlyMap<string, XmlElement>;
+
+/** True if the remaining children have another order, which matters for the members of a group. */
+function isReordered(olds: Keyed, news: Keyed): boolean {
+  const before = [...olds.keys()].filter((key) => news.has(key));
+  const after = [...news.keys()].filter((key) => olds.has(key));
+  return before.some((key, at) => key !== after[at]);
 }
 
-/** By name and id; elements without one by their number among their like. */
-function byKey({ children }: XmlElement): ReadonlyMap<string, XmlElement> {
+/** Keys the children by name and id. Equal keys are numbered in document order. */
+function byKey({ children }: XmlElement): Keyed {
   const keyed = new Map<string, XmlElement>();
+  const counts = new Map<string, number>();
   for (const one of children) {
     const key = `${one.name} ${attribute(one, "id") ?? ""}`;
-    let number = 0;
-    while (keyed.has(`${key} ${number}`)) number += 1;
+    const number = counts.get(key) ?? 0;
+    counts.set(key, number + 1);
     keyed.set(`${key} ${number}`, one);
   }
   return keyed;

@@ -79,7 +79,7 @@ export {
 export type { Advice, AdvisedOperation } from "./check/operation-times.ts";
 export { CLUSTER_OPTIONS, META_ATTRIBUTES, NEWER_NAMES } from "./options/option-table.ts";
 export type { ClusterOptionName, MetaName, OptionTable } from "./options/option-table.ts";
-export { applyOperation, updateStatus } from "./operation.ts";
+export { LIVE_ATTRIBUTES, applyOperation, updateStatus } from "./operation.ts";
 export { XML_LIMITS, parseXml } from "./xml/parse-xml.ts";
 export type { XmlLimits } from "./xml/parse-xml.ts";
 export { compilePattern } from "./pattern.ts";
@@ -100,7 +100,19 @@ export {
 } from "./options/pause-tolerance.ts";
 export { PREFER_TAG, parsePreferredTag } from "./options/preferred-tag.ts";
 export type { PreferredTag } from "./options/preferred-tag.ts";
-export { SECRET_MASK, isSecretName, maskSecrets } from "./secrets.ts";
+export { SECRET_MASK, isSecretName } from "@quorate/core";
+export type { PrivateParameters } from "./secrets/find-secrets.ts";
+export { VALUE_ATTRIBUTES, maskSecrets, secretValues } from "./secrets/mask-secrets.ts";
+export type { MaskOptions } from "./secrets/mask-secrets.ts";
+export {
+  indexElements,
+  isMasked,
+  keepMaskedValues,
+  maskedValueErrors,
+} from "./secrets/masked-values.ts";
+export { nodeAttributeMasker } from "./secrets/node-attributes.ts";
+export { expandReferences, hasReferences, referenceResolver } from "./references.ts";
+export type { ResolveReference } from "./references.ts";
 export { freeId, nodeAttributePairs, nodeAttributeXml, pairIn } from "./pair-edit.ts";
 export type { PairSetting } from "./pair-edit.ts";
 export { plainParameters } from "./options/plain-parameters.ts";

@@ -57,7 +57,7 @@ export function updateStatus(cib: Cib, change: (status: XmlElement) => XmlElemen
 }
 
 /** Written by the cluster into its own document. */
-const LIVE_ATTRIBUTES = ["crm_feature_set", "have-quorum", "dc-uuid"] as const;
+export const LIVE_ATTRIBUTES: readonly string[] = ["crm_feature_set", "have-quorum", "dc-uuid"];
 
 /**
  * The version becomes that of the document when it is newer, else the next after the present one,

@@ -125,7 +125,14 @@ export interface QuorateClient extends DocumentCalls, LoginCalls, NotifyCalls, O
   cibQuery(
     section?: CibSection,
     options?: { readonly latest?: boolean },
-  ): Promise<{ xml: string; version: CibVersion; dc: NodeName | null; haveQuorum: boolean }>;
+  ): Promise<{
+    xml: string;
+    version: CibVersion;
+    dc: NodeName | null;
+    haveQuorum: boolean;
+    /** Present if the caller's role hides some elements of the CIB. */
+    partial?: true;
+  }>;
   /** `by` names who asks, for the log and the events. */
   cibApply(operation: CibOperation, by: string): Promise<{ version: CibVersion }>;
   cibVerify(xml: string): Promise<readonly Issue[]>;
@@ -367,14 +374,15 @@ function cibCalls(
     async cibQuery(section = "all", { latest = false } = {}) {
       const request = { section: cibSectionToProto(section), latest };
       const limit = latest ? limits.change : limits.read;
-      const { xml, version, dc, haveQuorum } = await unaryCall(
+      const { xml, version, dc, haveQuorum, partial } = await unaryCall(
         client,
         "query",
         request,
         limit,
         "cibQuery",
       );
-      return { xml, version: cibVersionFromProto(version), dc: dc ?? null, haveQuorum };
+      const answer = { xml, version: cibVersionFromProto(version), dc: dc ?? null, haveQuorum };
+      return partial === true ? { ...answer, partial } : answer;
     },
     async cibApply(operation, by) {
       const request = { operation: cibOperationToProto(operation), by };

@@ -87,3 +87,5 @@ export { retryStale } from "./retry-stale.ts";
 export type { Issue, Place, Result } from "./result.ts";
 export type { SinkAnswer, SinkCall, SinkModule } from "./sink-module.ts";
 export { DISK_STALL_MS, DiskWait } from "./disk-wait.ts";
+export { SECRET_MASK, isSecretName, maskValue, parameterSecrets } from "./secrets.ts";
+export type { MaskedValue, ValueContext } from "./secrets.ts";

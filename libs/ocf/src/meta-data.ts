@@ -34,6 +34,8 @@ export interface AgentParameter {
   readonly obsoletes: string | null;
   /** May change without a restart (`reload-agent`). */
   readonly reloadable: boolean;
+  /** The value is a secret. */
+  readonly private: boolean;
   readonly shortDescription: string;
   readonly longDescription: string;
 }
@@ -77,6 +79,14 @@ export function parseMetaData(xml: string): Result<AgentMetaData, Issue> {
     parameters: named(root, "parameters", "parameter").map(readParameter),
     actions: named(root, "actions", "action").map(readAction),
   });
+}
+
+/** The names of the parameters that hold secrets, or null if `xml` is no agent metadata. */
+export function privateParameterNames(xml: string): ReadonlySet<string> | null {
+  const parsed = parseMetaData(xml);
+  if (!parsed.ok) return null;
+  const secret = parsed.value.parameters.filter((parameter) => parameter.private);
+  return new Set(secret.flatMap(({ name, obsoletes }) => [name, obsoletes ?? name]));
 }
 
 /**
@@ -123,6 +133,7 @@ function readParameter(element: XmlElement): AgentParameter {
       childElements(element).some((child) => child.name === "deprecated"),
     obsoletes: attributes["obsoletes"] ?? null,
     reloadable: isTrue(attributes["reloadable"]),
+    private: isTrue(attributes["private"]),
     shortDescription: textOf(element, "shortdesc"),
     longDescription: textOf(element, "longdesc"),
   };

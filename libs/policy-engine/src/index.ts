@@ -80,6 +80,7 @@ export { privateName, withoutPrivateAttributes } from "./state/private-attribute
 export { ProofWatch, proofOf } from "./fencing/proof-watch.ts";
 export type { ProofChange } from "./fencing/proof-changes.ts";
 export { rehearsalChanges } from "./fencing/rehearsal-changes.ts";
+export { maskedEvent } from "./outbox/masked-event.ts";
 export { hasGapAfter } from "./outbox/outbox-trim.ts";
 export { createReplica, replicaDigest } from "./state/replica.ts";
 export type {

@@ -23,6 +23,7 @@ import type { Engine } from "./engine.ts";
 import type { EngineEffect, EngineInput, PersistEffect } from "./engine-io.ts";
 import type { OutgoingRequest } from "./transition/executor-link.ts";
 import { Outbox } from "./outbox.ts";
+import { maskedEvent } from "./outbox/masked-event.ts";
 import type { Packet } from "./packet.ts";
 import type { RosterKeeper } from "./roster-keeper.ts";
 
@@ -246,7 +247,7 @@ export class PolicyLoop {
   }
 
   #publish(events: readonly ClusterEvent[]): void {
-    for (const { type, message, index } of events) {
+    for (const { type, message, index } of events.map(maskedEvent)) {
       const level = index <= this.#restoredIndex ? "debug" : "info";
       this.#ports.log[level]({ event: type, index }, message);
     }

@@ -88,6 +88,7 @@ import { type Preflight, createPreflight } from "./node/preflight.ts";
 import { createPreflightService } from "./calls/preflight-service.ts";
 import { type ProblemKeeper, createProblemKeeper } from "./node/problem-keeper.ts";
 import { createProofKeeper } from "./leader/proof-keeper.ts";
+import { createAgentSecrets } from "./node/agent-secrets.ts";
 import { rebootMachine } from "./node/reboot-machine.ts";
 import { createRecoveryService } from "./calls/recovery-service.ts";
 import { type RehearseCallParts, proveAll } from "./calls/rehearse-call.ts";
@@ -411,7 +412,7 @@ async function startPolicyEngine({
       ...pauseNotes(engine.replica.cib),
     ],
   });
-  const policyService = createPolicyService({ ...parts, status, askGateway: askFencing });
+  const agentSecrets = createAgentSecrets(config, runProcess);
   const proofs = createProofKeeper({
     ...parts,
     node,
@@ -422,7 +423,8 @@ async function startPolicyEngine({
   intake.unshift(every(PROOF_TICK_MS, () => void proofs.tick()));
   const servicesFor = (callerOf?: CallerOf): RpcService[] => {
     const who = callerOf === undefined ? {} : { callerOf };
-    const changing = { engine, requests, disk, clock, log, ...who };
+    const changing = { engine, requests, disk, clock, agentSecrets, log, ...who };
+    const policyService = createPolicyService({ ...parts, ...who, status, askGateway: askFencing });
     const events = createEventService({ engine, requests, outbox, log });
     return [
       { definition: PolicyServiceService, implementation: policyService },

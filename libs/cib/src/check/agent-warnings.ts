@@ -2,8 +2,7 @@
  * Resources held against what their agents say of themselves: misspelt agents and parameters, and
  * parameters that are missing. All are warnings, for scripts rely on what was accepted once.
  */
-import type { Issue } from "@quorate/core";
-import { isSecretName } from "../secrets.ts";
+import { type Issue, maskValue } from "@quorate/core";
 import { similarName } from "../similar-name.ts";
 import type { XmlElement } from "../types.ts";
 import {
@@ -21,6 +20,8 @@ export interface KnownParameter {
   readonly required: boolean;
   readonly default: string | null;
   readonly deprecated: boolean;
+  /** The agent marks the value as a secret. */
+  readonly private?: boolean;
   /** The older name, which means the same. */
   readonly obsoletes: string | null;
   /** As the agent says it: integer, boolean, select ... */
@@ -122,7 +123,8 @@ function parameterWarnings(
     const value = attribute(pair, "value") ?? "";
     const expected = parameter === undefined ? null : expectedValue(parameter, value);
     if (expected === null) continue;
-    const shown = isSecretName(name) ? "..." : JSON.stringify(value.slice(0, VALUE_SHOWN));
+    const { secrets } = maskValue(name, value, { isPrivate: parameter?.private === true });
+    const shown = secrets.length > 0 ? "..." : JSON.stringify(value.slice(0, VALUE_SHOWN));
     const issue = warning(resource, `${agent} takes no ${name}=${shown}: expected ${expected}`);
     wrong.push({ ...issue, place: pair.place ?? issue.place });
   }

@@ -2,15 +2,8 @@
  * What another configuration changes, in words. Values are told of cluster options only: parameters
  * may be secret. Pure.
  */
-import {
-  SECRET_MASK,
-  type XmlElement,
-  attribute,
-  child,
-  descendants,
-  equalElements,
-  isSecretName,
-} from "@quorate/cib";
+import { type XmlElement, attribute, child, descendants, equalElements } from "@quorate/cib";
+import { SECRET_MASK, maskValue } from "@quorate/core";
 
 /** Sections whose content is options: name and value. */
 const OPTIONS: ReadonlySet<string> = new Set(["crm_config", "rsc_defaults", "op_defaults"]);
@@ -44,7 +37,8 @@ function optionChanges(before: Elements, after: Elements): string[] {
     if (was === is) return [];
     const shown = (value: string | undefined): string => {
       if (value === undefined) return "not set";
-      return isSecretName(name) ? SECRET_MASK : `"${value}"`;
+      const { text } = maskValue(name, value);
+      return text === SECRET_MASK ? text : `"${text}"`;
     };
     return [`option ${name}: ${shown(was)} becomes ${shown(is)}`];
   });

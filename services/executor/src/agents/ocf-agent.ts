@@ -2,11 +2,18 @@
 import { existsSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { type AgentHost, agentCandidates, operationEnvironment } from "@quorate/ocf";
-import { type ProcessStarter, readAgentEnvironment, withAgentEnvironment } from "@quorate/runtime";
+import {
+  type ProcessStarter,
+  type RunResult,
+  readAgentEnvironment,
+  runProcess,
+  withAgentEnvironment,
+} from "@quorate/runtime";
 import { type AgentHelpers, NO_HELPERS } from "../tools/agent-helpers.ts";
 import { type AgentRunner, notInstalled, processRun } from "./agent-run.ts";
 import { runMarker } from "./leftover.ts";
 import { runPatiently } from "./patient-run.ts";
+import { createPrivateValueHider } from "./private-output.ts";
 
 /**
  * No separators and no leading dot: a name from the CIB never leads out of the agents' directories.
@@ -15,6 +22,7 @@ const NAME = /^[A-Za-z0-9_][A-Za-z0-9_.+-]*$/;
 
 /** Agents leave some of their work to the background, such as announcing an address. */
 const LATE_MS = 60_000;
+const META_DATA_LIMITS = { timeoutMs: 2_000, outputLimit: 1_048_576 };
 
 export interface OcfRunnerOptions {
   readonly directories: readonly string[];
@@ -37,6 +45,7 @@ export function createOcfRunner(options: OcfRunnerOptions): AgentRunner {
     environment = "",
     start,
   } = options;
+  const hidePrivateValues = createPrivateValueHider();
   return ({ operation, session, callId, active }) => {
     const { provider, type } = operation.agent;
     const command = findAgent(directories, agentCandidates(operation.agent));
@@ -60,7 +69,13 @@ export function createOcfRunner(options: OcfRunnerOptions): AgentRunner {
       lateMs: LATE_MS,
       cwd: "/",
     };
-    return processRun(runPatiently(run, start), { operation, active });
+    const askMetaData = (): Promise<RunResult> => {
+      const call = { ...operation, task: "meta-data", intervalMs: 0, parameters: {} };
+      const plain = { command: run.command, env: operationEnvironment(call, host), cwd: "/" };
+      return (start ?? runProcess)({ ...plain, args: [call.task], ...META_DATA_LIMITS }).result;
+    };
+    const output = { command, parameters: operation.parameters, askMetaData };
+    return processRun(hidePrivateValues(runPatiently(run, start), output), { operation, active });
   };
 }
 

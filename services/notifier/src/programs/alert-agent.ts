@@ -1,7 +1,7 @@
 /**
  * A recipient of the CIB's section `alerts`: Pacemaker's alert agents, called as Pacemaker does.
  */
-import { isSecretName } from "@quorate/cib";
+import { parameterSecrets } from "@quorate/core";
 import { type AlertRecipient, type EventSink, alertRoute, alertVariables } from "@quorate/notifier";
 import { patientSink } from "../recipients/patient-sink.ts";
 import type { ProgramHost } from "./program-sink.ts";
@@ -23,9 +23,8 @@ export function alertAgent(alert: AlertRecipient, host: AlertAgentHost): Recipie
 function sinkOf(alert: AlertRecipient, host: AlertAgentHost): EventSink {
   const { node, runs, environment, nodeId } = host;
   const { path, timeoutMs, parameters } = alert;
-  const secrets = Object.entries(parameters).flatMap(([name, value]) =>
-    isSecretName(name) ? [value] : [],
-  );
+  const given = { ...parameters, CRM_alert_recipient: alert.value };
+  const secrets = parameterSecrets(given, () => ({ isWebhook: true }));
   return {
     async deliver({ event }) {
       if (alert.kinds.length === 0) return { kind: "off", reason: "it is disabled in the CIB" };

@@ -8,7 +8,6 @@ import {
   checkCib,
   child,
   children,
-  isSecretName,
   runtimeWarnings,
   serializeCib,
 } from "@quorate/cib";
@@ -24,6 +23,7 @@ import {
   tellTime,
   writeOutputFile,
 } from "@quorate/console";
+import { maskValue } from "@quorate/core";
 import { type PretendedResult, readState, schedule, simulateGraph } from "@quorate/scheduler";
 import type { Graph } from "@quorate/transition";
 import { type Command, InvalidArgumentError, Option } from "commander";
@@ -403,10 +403,7 @@ function show(
 function withoutSecrets(graph: Graph): Graph {
   const masked = (parameters: Readonly<Record<string, string>>): Record<string, string> =>
     Object.fromEntries(
-      Object.entries(parameters).map(([name, value]) => [
-        name,
-        isSecretName(name) ? "********" : value,
-      ]),
+      Object.entries(parameters).map(([name, value]) => [name, maskValue(name, value).text]),
     );
   return {
     ...graph,

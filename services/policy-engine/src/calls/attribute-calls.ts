@@ -13,6 +13,7 @@
  * when the attribute is made: from then on the name means the same attribute, with it and without.
  * `error CODE TEXT`: an exit code of Pacemaker's tools, and why.
  */
+import { isMasked } from "@quorate/cib";
 import { privateName } from "@quorate/policy-engine";
 import type { NodeName } from "@quorate/core";
 import type { AttributeDesk } from "./attribute-desk.ts";
@@ -71,6 +72,7 @@ export async function answerAttributeCall(
   if ((value ?? "").length > VALUE_MAX) {
     return failure(EXIT.usage, `a value has at most ${VALUE_MAX} characters`);
   }
+  if (isMasked(value ?? "")) return failure(EXIT.usage, "the value is masked: give the real one");
   const why = await attributes.set({ node, name: stored, value, dampenMs });
   return why === null ? "ok" : failure(EXIT.unavailable, why);
 }

@@ -1,11 +1,10 @@
 /** Changes of the CIB that clients ask for: judged by who asks, prepared, and handed to the log. */
-import { type Caller, judgedText, refusalOfChange, unmasked } from "@quorate/access";
+import { type Caller, admitChange, isRestricted, mayHaveMask } from "@quorate/access";
 import {
   type Cib,
   type CibOperation,
   applyOperation,
   earlyErrors,
-  equalElements,
   liveErrors,
   parseXml,
   pauseToleranceErrors,
@@ -14,6 +13,7 @@ import type { Engine } from "@quorate/policy-engine";
 import { type Issue, QuorateError, UNFENCING_LEVEL, isQuorateError } from "@quorate/core";
 import { watchdogErrors } from "@quorate/fencing-gateway";
 import type { Clock } from "@quorate/runtime";
+import { type AgentSecrets, UNKNOWN_AGENTS } from "../node/agent-secrets.ts";
 import type { DiskWatch } from "../store/disk-watch.ts";
 import { configurationText } from "../store/initial-cib.ts";
 import type { Requests } from "./requests.ts";
@@ -27,6 +27,8 @@ export interface CibChangerParts {
   readonly requests: Pick<Requests, "submit" | "ask">;
   readonly disk: Pick<DiskWatch, "demandRoom">;
   readonly clock: Clock;
+  /** If absent, every resource parameter counts as private. */
+  readonly agentSecrets?: AgentSecrets;
 }
 
 /** Resolves when the change is committed and applied. */
@@ -35,7 +37,8 @@ export type ChangeCib = (
   who: { readonly by: string; readonly caller: Caller },
 ) => Promise<void>;
 
-export function createCibChanger({ engine, requests, disk, clock }: CibChangerParts): ChangeCib {
+export function createCibChanger(parts: CibChangerParts): ChangeCib {
+  const { engine, requests, disk, clock, agentSecrets = UNKNOWN_AGENTS } = parts;
   const { replica } = engine;
 
   function refusedIn({ root }: Cib): string[] {
@@ -66,30 +69,23 @@ export function createCibChanger({ engine, requests, disk, clock }: CibChangerPa
       : operation;
   }
 
-  /**
-   * What a user asks for, or null when that is what the CIB has. Judged by what all have, not by
-   * what this node had a while ago; what cannot be judged here must not reach the log, as it might
-   * be done there.
-   */
-  async function askedByUser(asked: CibOperation, caller: Caller): Promise<CibOperation | null> {
-    await requests.ask((requestId) => ({ kind: "read", requestId }));
+  /** Returns the operation to submit, or null if it would change nothing. */
+  async function admit(asked: CibOperation, caller: Caller): Promise<CibOperation | null> {
+    const askAgents = isRestricted(replica.cib, caller) ? agentSecrets : UNKNOWN_AGENTS;
+    const privateParameters = await askAgents(replica.cib.root);
+    // Rights and masked values must be taken from the latest CIB, and this replica may lag
+    if (caller.kind === "user" || mayHaveMask(asked))
+      await requests.ask((requestId) => ({ kind: "read", requestId }));
     const { cib } = replica;
-    const judged = applyOperation(
-      cib,
-      asReadNow({ ...asked, xml: judgedText(asked.xml, cib) }, cib),
-    );
-    if (!judged.ok)
-      throw new QuorateError(judged.error.code, judged.error.issues.map(lineOf).join("\n"));
-    const refused = refusalOfChange(cib, judged.value, caller);
-    if (refused !== null) throw new QuorateError("QUORATE_FORBIDDEN", refused);
-    if (equalElements(judged.value.root, cib.root)) return null;
-    const complete = { ...asked, xml: unmasked(asked.xml, cib) };
-    return complete.kind === "replace" ? { ...complete, force: false } : complete;
+    const operation = caller.kind === "user" ? asReadNow(asked, cib) : asked;
+    const admitted = admitChange({ cib, operation, caller, privateParameters });
+    if (!admitted.ok) throw new QuorateError(admitted.error.code, admitted.error.message);
+    return admitted.value;
   }
 
   return async (asked, { by, caller }) => {
     disk.demandRoom();
-    const operation = caller.kind === "user" ? await askedByUser(asked, caller) : asked;
+    const operation = await admit(asked, caller);
     if (operation === null) return;
     for (let tries = 1; ; tries += 1) {
       const prepared = prepare(operation);

@@ -2,7 +2,7 @@
  * CibService: reads from this node's replica, writes through the log, checks without touching
  * anything.
  */
-import { type Caller, readableCib } from "@quorate/access";
+import { type Caller, isRestricted, readableCib } from "@quorate/access";
 import { child, parseCib, serializeXml } from "@quorate/cib";
 import { type Engine, withoutPrivateAttributes } from "@quorate/policy-engine";
 import { QuorateError } from "@quorate/core";
@@ -17,6 +17,7 @@ import {
   cibVersionToProto,
   issueToProto,
 } from "@quorate/wire";
+import { UNKNOWN_AGENTS } from "../node/agent-secrets.ts";
 import { type CibChangerParts, createCibChanger } from "./cib-changer.ts";
 
 export interface CibServiceOptions extends CibChangerParts {
@@ -29,7 +30,7 @@ export interface CibServiceOptions extends CibChangerParts {
 const LOCAL: Caller = { kind: "local" };
 
 export function createCibService(options: CibServiceOptions): CibServiceServer {
-  const { engine, requests, callerOf = () => LOCAL, log } = options;
+  const { engine, requests, callerOf = () => LOCAL, agentSecrets = UNKNOWN_AGENTS, log } = options;
   const { replica } = engine;
   const changeCib = createCibChanger(options);
 
@@ -41,10 +42,15 @@ export function createCibService(options: CibServiceOptions): CibServiceServer {
     version: ReturnType<typeof cibVersionToProto>;
     dc: string | undefined;
     haveQuorum: boolean;
+    partial: boolean;
   }> {
     if (request.latest) await requests.ask((requestId) => ({ kind: "read", requestId }));
     const section = cibSectionFromProto(request.section);
-    const root = readableCib(withoutPrivateAttributes(replica.cib), callerOf(call));
+    const caller = callerOf(call);
+    const askAgents = isRestricted(replica.cib, caller) ? agentSecrets : UNKNOWN_AGENTS;
+    const privateParameters = await askAgents(replica.cib.root);
+    const cib = withoutPrivateAttributes(replica.cib);
+    const { root, isPartial } = readableCib(cib, caller, privateParameters);
     if (root === null)
       throw new QuorateError("QUORATE_FORBIDDEN", "there is nothing in the CIB that you may read");
     const configuration = child(root, "configuration");
@@ -64,6 +70,7 @@ export function createCibService(options: CibServiceOptions): CibServiceServer {
       version: cibVersionToProto(replica.cib.version),
       dc: engine.raftStatus.leader ?? undefined,
       haveQuorum,
+      partial: isPartial,
     };
   }
 

@@ -10,7 +10,7 @@ import {
   type FollowResponseProto,
   clusterEventToProto,
 } from "@quorate/wire";
-import { withFounding } from "./founding.ts";
+import { publishedEvent } from "./published-event.ts";
 import type { Outbox } from "@quorate/policy-engine";
 import type { Requests } from "./requests.ts";
 
@@ -50,7 +50,7 @@ export function createEventService({
         const send = (events: readonly ClusterEvent[]): void => {
           const { founding } = engine.replica;
           for (const one of events) {
-            const event = clusterEventToProto(withFounding(one, founding));
+            const event = clusterEventToProto(publishedEvent(one, founding));
             stream.send(gap ? { event, gap } : { event });
             gap = false;
           }

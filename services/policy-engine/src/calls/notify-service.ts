@@ -46,7 +46,7 @@ import {
   eventFilterFromProto,
   recipientStatusToProto,
 } from "@quorate/wire";
-import { withFounding } from "./founding.ts";
+import { publishedEvent } from "./published-event.ts";
 import { notifyTest } from "./notify-test.ts";
 import type { Outbox } from "@quorate/policy-engine";
 import type { Requests } from "./requests.ts";
@@ -80,7 +80,7 @@ export function createNotifyService(parts: NotifyServiceParts): {
   function listLetters(): ListDeadLettersResponseProto {
     const { deadLetters, founding } = engine.replica;
     const letters = deadLetters.map((letter) =>
-      deadLetterToProto({ ...letter, event: withFounding(letter.event, founding) }),
+      deadLetterToProto({ ...letter, event: publishedEvent(letter.event, founding) }),
     );
     return { letters };
   }

@@ -3,12 +3,15 @@
  * node's replica.
  */
 import { randomUUID } from "node:crypto";
+import { type Caller, hiddenFrom, isRestricted } from "@quorate/access";
+import { isMasked } from "@quorate/cib";
 import { type Engine, explain } from "@quorate/policy-engine";
-import { FEATURE_LEVEL, QuorateError } from "@quorate/core";
+import { FEATURE_LEVEL, QuorateError, SECRET_MASK } from "@quorate/core";
 import { type Clock, type Logger, type QuorateConfig, rpcHandler } from "@quorate/runtime";
 import {
   type ChangeNodeRequestProto,
   type CleanupRequestProto,
+  type ClusterStatus,
   type ConfirmFenceRequestProto,
   type FenceHistoryRequestProto,
   type FinishUpgradeRequestProto,
@@ -26,6 +29,7 @@ import { fenceCall } from "./fence-call.ts";
 import type { Outbox } from "@quorate/policy-engine";
 import { type RehearseCallParts, rehearseCall } from "./rehearse-call.ts";
 import type { Requests } from "./requests.ts";
+import { maskedStatus } from "../status/masked-status.ts";
 import type { StatusReader } from "../status/status-reader.ts";
 import { fenceRecord } from "../status/status-view.ts";
 
@@ -37,6 +41,8 @@ export interface PolicyServiceOptions {
   readonly decisions: DecisionStore;
   readonly status: StatusReader;
   readonly askGateway: RehearseCallParts["askGateway"];
+  /** Who makes a call. If absent, every caller is an administrator. */
+  readonly callerOf?: (call: object) => Caller;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -54,9 +60,18 @@ export function createPolicyService(options: PolicyServiceOptions): PolicyServic
     return { lines: [...explained.value.lines], json: JSON.stringify(explained.value.facts) };
   }
 
+  function statusFor(call: object): ClusterStatus {
+    const caller = options.callerOf?.(call);
+    const { cib } = engine.replica;
+    if (caller === undefined || !isRestricted(cib, caller)) return status();
+    return maskedStatus(status(), cib, hiddenFrom(cib, caller));
+  }
+
   return {
     status: rpcHandler(
-      ({ brief }) => ({ status: clusterStatusToProto(brief === true ? status.brief() : status()) }),
+      ({ brief }, call: object) => ({
+        status: clusterStatusToProto(brief === true ? status.brief() : statusFor(call)),
+      }),
       log,
     ),
     why: rpcHandler(why, log),
@@ -93,6 +108,10 @@ export function createPolicyService(options: PolicyServiceOptions): PolicyServic
       return {};
     }, log),
     setAttribute: rpcHandler(async ({ node, name, value }: SetAttributeRequestProto) => {
+      if (isMasked(value ?? "")) {
+        const message = `${name} contains the mask ${SECRET_MASK} instead of a secret. Give the real value`;
+        throw new QuorateError("QUORATE_USAGE", message);
+      }
       await requests.submit((requestId) => ({
         kind: "attribute",
         atMs: clock.wallMs(),

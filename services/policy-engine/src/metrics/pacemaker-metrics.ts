@@ -5,20 +5,20 @@
 import {
   type Cib,
   INFINITY_SCORE,
-  SECRET_MASK,
   attribute,
   child,
   children,
   effectiveMeta,
-  isSecretName,
   parseScore,
   readMeta,
 } from "@quorate/cib";
 import type { ClusterStatus, NodeStatus, ResourceStatus } from "@quorate/wire";
+import { maskedStatus } from "../status/masked-status.ts";
 import { type MetricFamily, gauge, untyped } from "./family.ts";
 
 export function pacemakerMetrics(status: ClusterStatus, cib: Cib): readonly MetricFamily[] {
-  const { options, lastChange, haveQuorum, votes, nodes, failCounts } = status;
+  // Anybody who reaches the address may read the metrics
+  const { options, lastChange, haveQuorum, votes, nodes, failCounts } = maskedStatus(status, cib);
   const instances = status.resources.flatMap((resource) => instancesOf(resource));
   const records = failureRecords(instances, failCounts, cib);
   return [
@@ -37,7 +37,7 @@ export function pacemakerMetrics(status: ClusterStatus, cib: Cib): readonly Metr
       nodes.flatMap(({ name: node, attributes }) =>
         Object.entries(attributes)
           .filter(([name]) => !name.startsWith("#"))
-          .map(([name, value]) => [{ node, name, value: shownValue(name, value) }, 1] as const),
+          .map(([name, value]) => [{ node, name, value }, 1] as const),
       ),
     ),
     gauge(
@@ -125,11 +125,6 @@ function nodeStates(node: NodeStatus, dc: string | null): Readonly<Record<string
     expected_up: node.online && !node.shutdown,
     dc: node.name === dc,
   };
-}
-
-/** Anybody who reaches the address may read it. */
-function shownValue(name: string, value: string): string {
-  return isSecretName(name) ? SECRET_MASK : value;
 }
 
 /** Each link counts once, however many nodes are not heard on it. */

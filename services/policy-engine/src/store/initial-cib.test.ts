@@ -189,3 +189,13 @@ test("nothing is stored when the document is refused", async () => {
   await store.close();
   expect(existsSync(join(config.paths.data, "decisions"))).toBe(false);
 });
+
+test("a document with a masked password is refused", async () => {
+  const pair = `<nvpair id="p" name="password" value="********"/>`;
+  const resource = `<primitive id="a" class="ocf" provider="x" type="y"><instance_attributes id="i">${pair}</instance_attributes></primitive>`;
+  writeFileSync(
+    file,
+    `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/><resources>${resource}</resources><constraints/></configuration></cib>`,
+  );
+  await expect(readInitialCib(file)).rejects.toThrow(/password contains the mask/);
+});

@@ -1,6 +1,13 @@
 /** The document that a new cluster begins with, from its file to what the first leader proposes. */
 import { readFile } from "node:fs/promises";
-import { type Cib, liveErrors, parseCib, serializeXml, withoutChild } from "@quorate/cib";
+import {
+  type Cib,
+  liveErrors,
+  maskedValueErrors,
+  parseCib,
+  serializeXml,
+  withoutChild,
+} from "@quorate/cib";
 import { INITIAL_CIB_BYTES_MAX } from "@quorate/policy-engine";
 import { QuorateError, reasonOf } from "@quorate/core";
 import { decodeText } from "@quorate/runtime";
@@ -16,7 +23,9 @@ export async function readInitialCib(file: string | null): Promise<string | null
     throw invalid(`is not UTF-8: ${file}:${guessedLine}; convert it, for example with iconv`);
   }
   const parsed = parseCib(source);
-  const issues = parsed.ok ? liveErrors(parsed.value.cib.root) : parsed.error.issues;
+  const issues = parsed.ok
+    ? [...liveErrors(parsed.value.cib.root), ...maskedValueErrors(parsed.value.cib.root)]
+    : parsed.error.issues;
   const errors = issues.filter(({ severity }) => severity === "error");
   if (!parsed.ok || errors.length > 0) {
     const problems = errors.map(({ place, path, message }) => {

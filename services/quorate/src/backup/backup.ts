@@ -5,6 +5,8 @@ import {
   type XmlElement,
   equalElements,
   formatVersion,
+  keepMaskedValues,
+  maskedValueErrors,
   withSection,
 } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
@@ -28,7 +30,7 @@ import {
 import { QuorateError } from "@quorate/core";
 import { ATTEMPTS_MAX, configurationOf, replaceCib } from "@quorate/service-crmsh";
 import type { Command } from "commander";
-import { backupText, originOf } from "./backup-file.ts";
+import { backupText, contentText, originOf } from "./backup-file.ts";
 import { restored } from "./restored.ts";
 
 interface RestoreOptions {
@@ -41,7 +43,7 @@ export function addBackupCommands(program: Command, cli: Cli): void {
   const saving = program
     .command("backup <file>")
     .description(
-      "write the configuration of the cluster to a file (- for standard output), passwords included",
+      "write the configuration of the cluster to a file (- for standard output); only administrators get the passwords",
     );
   addToldChange(cli, saving, (on, file: string, { outputAs }: { readonly outputAs?: OutputAs }) => {
     if (file === "-" && outputAs === "json") {
@@ -53,7 +55,7 @@ export function addBackupCommands(program: Command, cli: Cli): void {
   withChangeFormat(cli, program.command("restore <file>"))
     .description("give the cluster the configuration of a backup (- for standard input)")
     .option("--dry-run", "only say what would change")
-    .option("--force", "even when the file is the backup of another cluster")
+    .option("--force", "even when the backup is partial or of another cluster")
     .action(
       cli.action((file: string, options: RestoreOptions) => {
         const { dryRun = false, outputAs = "text" } = options;
@@ -68,13 +70,18 @@ async function backup(cli: Cli, file: string, version: string): Promise<number> 
   const client = await cli.client();
   const { cluster, nodes, featureLevel } = await client.status();
   const cib = await fetchCib(client);
+  const { partial: isPartial = false } = await client.cibQuery("all");
   const names = nodes.map(({ name }) => name);
   const atMs = cli.environment.wallMs();
-  const origin = { cluster, atMs, nodes: names, featureLevel, program: version };
+  const origin = { cluster, atMs, nodes: names, featureLevel, program: version, isPartial };
   await replaceOutputFile(file, backupText(cib, origin), cli.environment);
-  if (file === "-") return EXIT.ok;
   const content = `the configuration of ${cluster}, version ${formatVersion(cib.version)}`;
-  cli.printText(`${file} has ${content}, with its passwords: only you can read it`);
+  const has = `${content}, ${contentText(cib, isPartial)}`;
+  const isComplete = !isPartial && maskedValueErrors(cib.root).length === 0;
+  const advice = "An administrator can make a complete backup";
+  if (file !== "-")
+    cli.printText(`${file} has ${has}${isComplete ? ": only you can read it" : `. ${advice}`}`);
+  else if (!isComplete) cli.environment.writeError(`The backup has ${has}. ${advice}\n`);
   return EXIT.ok;
 }
 
@@ -86,9 +93,14 @@ async function restore(cli: Cli, file: string, options: RestoreOptions): Promise
   const client = await cli.client();
   const status = await client.status();
   if (!force) refuseOther(name, text, status.cluster);
+  if (!force) refusePartial(name, text);
   const running = await fetchCib(client);
   const members = status.nodes.map((node) => node.name);
-  const { root, strangers } = restored(running.root, saved.root, members);
+  const { root: asSaved, strangers } = restored(running.root, saved.root, members);
+  const { element: root, issues } = keepMaskedValues(asSaved, running.root);
+  for (const issue of issues) cli.environment.writeError(`${issueLine(name, issue)}\n`);
+  if (issues.length > 0)
+    throw new QuorateError("QUORATE_CIB_INVALID", `${name} lacks secrets; nothing was changed`);
   const changes = changesBetween(running.root, root);
   if (dryRun && options.outputAs === "json") {
     cli.printJson({ changes, leftOut: strangers });
@@ -127,6 +139,14 @@ function refuseOther(name: string, text: string, cluster: string): void {
       ? "does not say of which cluster it is: it was not written by quorate backup"
       : `is a backup of the cluster ${origin.cluster}`;
   const message = `${name} ${what}. This one is ${cluster}; nothing was changed. If it is meant, use --force`;
+  throw new CommandFailure(EXIT.unsafe, message);
+}
+
+function refusePartial(name: string, text: string): void {
+  if (originOf(text)?.isPartial !== true) return;
+  const message =
+    `${name} has only the part of the configuration that its author could read, and restoring it ` +
+    "would delete the rest; nothing was changed. If that is meant, use --force";
   throw new CommandFailure(EXIT.unsafe, message);
 }
 

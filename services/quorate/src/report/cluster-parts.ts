@@ -1,9 +1,10 @@
 /** What any node of a cluster can tell for a report. */
-import { maskSecrets, serializeXml } from "@quorate/cib";
+import { serializeXml } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
 import { LOCAL_TIMES, fetchCib, fetchDecision, renderStatus } from "@quorate/console";
 import { type ClusterEvent, reasonOf } from "@quorate/core";
 import { eventLine } from "../status/events.ts";
+import type { CibMasker } from "./cib-masker.ts";
 import type { ReportPart } from "./collect.ts";
 
 /** Each has the whole configuration in it. */
@@ -12,6 +13,7 @@ const DECISIONS_MAX = 20;
 export function clusterParts(
   client: () => Promise<QuorateClient>,
   sinceMs: number,
+  masker: CibMasker,
 ): readonly ReportPart[] {
   const json = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;
   const decisions = async (): Promise<string> => {
@@ -20,7 +22,7 @@ export function clusterParts(
     const wanted = known.decisions.filter(({ atMs }) => atMs >= sinceMs);
     let text = "";
     for (const { id } of wanted.toReversed()) {
-      text += `${JSON.stringify(await decisionOf(node, id))}\n`;
+      text += `${JSON.stringify(await decisionOf(node, id, masker))}\n`;
     }
     return text;
   };
@@ -39,7 +41,7 @@ export function clusterParts(
       name: "cib.xml",
       make: async () => {
         const { root } = await fetchCib(await client());
-        return serializeXml(maskSecrets(root), { indent: true });
+        return serializeXml(await masker.mask(root), { indent: true });
       },
     },
     { name: "events.txt", make: async () => eventsSince(await client(), sinceMs) },
@@ -51,10 +53,10 @@ export function clusterParts(
 }
 
 /** One that a busy node does not give in time costs only itself. */
-async function decisionOf(client: QuorateClient, id: number): Promise<object> {
+async function decisionOf(client: QuorateClient, id: number, masker: CibMasker): Promise<object> {
   try {
     const { decision, cib, outline } = await fetchDecision(client, id);
-    return { ...decision, outline, cib: serializeXml(maskSecrets(cib.root)) };
+    return { ...decision, outline, cib: serializeXml(await masker.mask(cib.root)) };
   } catch (error) {
     return { id, missing: reasonOf(error) };
   }

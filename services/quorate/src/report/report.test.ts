@@ -22,6 +22,11 @@ const SECRETS = {
   proxy: "http://joe:proxy-word@10.0.0.1:3128",
   oldDecision: "former-password",
   inline: "typed-into-the-file",
+  apiKey: "module sink key",
+  inUrl: "url-word-41",
+  privateParameter: "marked-by-the-agent",
+  ofUnknownAgent: "maybe-private",
+  alertPath: "alert/T0KEN",
 };
 const xml = (text: string): string =>
   text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll('"', "&quot;");
@@ -31,9 +36,13 @@ const cibWith = (password: string): string => `<cib admin_epoch="0" epoch="1" nu
   <nvpair id="a1" name="api-token" value="${SECRETS.node}"/></instance_attributes></node></nodes>
   <resources><primitive id="pdu" class="stonith" type="fence_apc"><instance_attributes id="i">
   <nvpair id="i1" name="passwd" value="${xml(password)}"/><nvpair id="i2" name="ip" value="10.9.9.9"/>
+  <nvpair id="i3" name="licence" value="${SECRETS.privateParameter}"/>
+  <nvpair id="i4" name="dsn" value="postgres://app:${SECRETS.inUrl}@db/main"/>
   </instance_attributes></primitive><primitive id="db" class="ocf" provider="x" type="y">
   <instance_attributes id="d"><nvpair id="d1" name="rep_cred" value="${SECRETS.agent}"/>
-  </instance_attributes></primitive></resources><constraints/></configuration><status/></cib>`;
+  <nvpair id="d2" name="other" value="${SECRETS.ofUnknownAgent}"/>
+  </instance_attributes></primitive></resources><constraints/><alerts><alert id="l" path="/bin/l">
+  <recipient id="l1" value="https://chat.example/${SECRETS.alertPath}"/></alert></alerts></configuration><status/></cib>`;
 
 const event = (message: string): ClusterEvent => ({
   index: 1,
@@ -63,6 +72,7 @@ const CLIENT = {
   }),
   followEvents: (options: FollowOptions) => {
     options.onEvent(event(`the device said: ${btoa(SECRETS.fenceDevice)}`));
+    options.onEvent(event(`${SECRETS.privateParameter} ${SECRETS.inUrl} ${SECRETS.apiKey}`));
     options.onEvent(event(`password=${SECRETS.oldDecision} was refused`));
     return { ended: Promise.resolve(), close: () => {} };
   },
@@ -81,15 +91,19 @@ beforeEach(() => {
   const smtp = `{ host: localhost, passwordFile: ${file("mail", SECRETS.mail)}, user: u }`;
   const headers = `{ X-Token: ${file("header", SECRETS.webhookHeader)} }`;
   const url = `https://hooks.example/${SECRETS.webhookPath}`;
+  const parameter = `<parameter name="licence" private="1"/>`;
+  const metadata = `<resource-agent name="a"><parameters>${parameter}</parameters></resource-agent>`;
+  writeFileSync(join(dir, "fence_apc"), `#!/bin/sh\necho '${metadata}'\n`, { mode: 0o755 });
   const config = `cluster: c
 node: n1
 nodes: [ { name: n1, address: 127.0.0.1 } ]
-paths: { keyFile: ${file("key", SECRETS.clusterKey)}, agentEnvironment: ${file("environment", `https_proxy=${SECRETS.proxy}`)} }
+paths: { fenceAgents: [ ${dir} ], keyFile: ${file("key", SECRETS.clusterKey)}, agentEnvironment: ${file("environment", `https_proxy=${SECRETS.proxy}`)} }
 nats: { servers: [ "nats://127.0.0.1:1" ], user: u, passwordFile: ${file("nats", SECRETS.nats)} }
 notifier:
   sinks:
     - { name: chat, kind: webhook, url: "${url}", headers: ${headers} }
     - { name: ops, kind: email, from: a@b.example, to: [ c@b.example ], smtp: ${smtp} }
+    - { name: own, kind: module, file: ${file("sink.mjs", "")}, settings: { apiKey: "${SECRETS.apiKey}" } }
 # once it was: password: ${SECRETS.inline}
 `;
   file("quorate.yaml", config);

@@ -3,12 +3,14 @@ import { hostname } from "node:os";
 import { resolve } from "node:path";
 import type { QuorateClient } from "@quorate/client";
 import { type Cli, CommandFailure, EXIT, addToldChange, fetchCib } from "@quorate/console";
+import type { QuorateConfig } from "@quorate/runtime";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { readSince } from "../status/event-filter.ts";
 import { writeArchive } from "./archive.ts";
+import { type CibMasker, createCibMasker } from "./cib-masker.ts";
 import { clusterParts } from "./cluster-parts.ts";
 import { type Collected, collect } from "./collect.ts";
-import { secretHider, secretsOfCib } from "./hide-secrets.ts";
+import { secretHider } from "./hide-secrets.ts";
 import { machineParts } from "./machine-parts.ts";
 import { nearMissPart } from "./near-misses.ts";
 
@@ -49,7 +51,8 @@ async function report(cli: Cli, { file, since, version }: Wanted): Promise<numbe
   const path = resolve(environment.env["INIT_CWD"] ?? environment.cwd, name);
   const address = await cli.address();
   const isHere = address.startsWith("unix:");
-  const { configFile, secrets } = await nodeFacts(environment.env);
+  const { configFile, config, secrets } = await nodeFacts(environment.env);
+  const masker = await createCibMasker(config);
   const machine = { configFile, version, sinceMs, lengthMax: LENGTH_MAX };
   const nearMisses = nearMissPart(address, () => environment.wallMs());
   const client = (): Promise<QuorateClient> => cli.client();
@@ -59,10 +62,10 @@ async function report(cli: Cli, { file, since, version }: Wanted): Promise<numbe
   });
   const collected = await collect({
     parts: [
-      ...clusterParts(client, sinceMs),
+      ...clusterParts(client, sinceMs, masker),
       ...(isHere ? [nearMisses, ...machineParts(machine)] : []),
     ],
-    hide: secretHider([...secrets, ...(await clusterSecrets(client))]),
+    hide: secretHider([...secrets, ...(await clusterSecrets(client, masker))]),
     onPart: (part) => {
       if (interrupted) throw new CommandFailure(EXIT.interrupted, "nothing was written");
       environment.writeError(`Collecting ${part}\n`);
@@ -83,9 +86,12 @@ async function report(cli: Cli, { file, since, version }: Wanted): Promise<numbe
 }
 
 /** A cluster that does not answer is a reason to make a report. */
-async function clusterSecrets(client: () => Promise<QuorateClient>): Promise<readonly string[]> {
+async function clusterSecrets(
+  client: () => Promise<QuorateClient>,
+  masker: CibMasker,
+): Promise<readonly string[]> {
   try {
-    return secretsOfCib((await fetchCib(await client())).root);
+    return await masker.secrets((await fetchCib(await client())).root);
   } catch {
     return [];
   }
@@ -93,13 +99,18 @@ async function clusterSecrets(client: () => Promise<QuorateClient>): Promise<rea
 
 async function nodeFacts(
   env: Readonly<Record<string, string | undefined>>,
-): Promise<{ readonly configFile: string; readonly secrets: readonly string[] }> {
+): Promise<{
+  readonly configFile: string;
+  readonly config: QuorateConfig | null;
+  readonly secrets: readonly string[];
+}> {
   const { configFileOf, loadConfig, secretsOfNode } = await import("@quorate/runtime");
   const configFile = configFileOf(env);
   try {
-    return { configFile, secrets: secretsOfNode(loadConfig({ file: configFile, env })) };
+    const config = loadConfig({ file: configFile, env });
+    return { configFile, config, secrets: secretsOfNode(config) };
   } catch {
-    return { configFile, secrets: [] }; // what is wrong with it, its text in the archive shows
+    return { configFile, config: null, secrets: [] }; // what is wrong with it, its text in the archive shows
   }
 }
 

@@ -1,0 +1,158 @@
+/**
+ * Decides whether a CIB operation from a client may enter the log, and in which form. Pure.
+ *
+ * A change by a non-administrator is first applied to the CIB with its secrets masked, so neither an
+ * error message nor the difference between "refused" and "unchanged" reveals a secret.
+ */
+import {
+  type Cib,
+  type CibError,
+  type CibOperation,
+  LIVE_ATTRIBUTES,
+  type PrivateParameters,
+  type XmlElement,
+  applyOperation,
+  attribute,
+  compareVersions,
+  equalElements,
+  keepMaskedValues,
+  maskSecrets,
+  parseXml,
+  readVersion,
+  serializeXml,
+  withAttributes,
+} from "@quorate/cib";
+import { type Issue, type QuorateErrorCode, type Result, err, ok } from "@quorate/core";
+import {
+  type Caller,
+  hiddenFrom,
+  isRestricted,
+  refusalOfChange,
+  refusalOfEffects,
+} from "./authorize.ts";
+import { withoutCounters } from "./refused-change.ts";
+
+export interface ChangeRequest {
+  readonly cib: Cib;
+  readonly operation: CibOperation;
+  readonly caller: Caller;
+  readonly privateParameters: PrivateParameters;
+}
+
+export interface Rejection {
+  readonly code: QuorateErrorCode;
+  readonly message: string;
+}
+
+/** Returns the operation to submit, or null if it would change nothing. */
+export function admitChange(request: ChangeRequest): Result<CibOperation | null, Rejection> {
+  const { cib, caller } = request;
+  const restricted = isRestricted(cib, caller);
+  const operation = restricted ? withCurrentCounters(request) : request.operation;
+  const admitted = restricted
+    ? admitRestricted({ ...request, operation })
+    : withRealValues(operation, cib.root);
+  if (!admitted.ok || admitted.value === null) return admitted;
+  return withoutLiveAttributes(admitted.value, cib.root);
+}
+
+function admitRestricted(request: ChangeRequest): Result<CibOperation | null, Rejection> {
+  const { cib, operation, caller, privateParameters } = request;
+  const hidden = hiddenFrom(cib, caller);
+  const masked = { ...cib, root: maskSecrets(cib.root, { privateParameters, hidden }) };
+  const asShown = withRealValues(operation, masked.root);
+  if (!asShown.ok) return asShown;
+  const preview = applyOperation(masked, asShown.value);
+  if (!preview.ok) {
+    // The warnings may be about the masks
+    const issues = preview.error.issues.filter(({ severity }) => severity === "error");
+    return err(rejectionOf({ ...preview.error, issues }));
+  }
+  if (equalElements(withoutCounters(preview.value.root), withoutCounters(masked.root)))
+    return ok(null);
+  const refusedPreview = refusalOfChange(masked, preview.value, caller);
+  if (refusedPreview !== null) return err({ code: "QUORATE_FORBIDDEN", message: refusedPreview });
+
+  const real = withRealValues(operation, cib.root);
+  if (!real.ok) return real;
+  const changed = applyOperation(cib, real.value);
+  if (!changed.ok) {
+    const message = "the change conflicts with a value that only administrators may read";
+    return err({ code: changed.error.code, message });
+  }
+  const refused =
+    refusalOfChange(cib, changed.value, caller) ??
+    refusalOfEffects({ before: cib, after: changed.value }, caller, privateParameters);
+  if (refused !== null) return err({ code: "QUORATE_FORBIDDEN", message: refused });
+  // With `force` the document would also undo changes made after this judgement
+  return ok(real.value.kind === "replace" ? { ...real.value, force: false } : real.value);
+}
+
+/** Only the cluster raises the counters: a newer document counts as one of the current version. */
+function withCurrentCounters({ cib, operation }: ChangeRequest): CibOperation {
+  if (operation.kind !== "replace" || operation.section !== "all") return operation;
+  const { epoch, numUpdates } = cib.version;
+  return editXml(operation, (root) =>
+    compareVersions(readVersion(root), cib.version) > 0
+      ? withAttributes(root, { epoch: String(epoch), num_updates: String(numUpdates) })
+      : root,
+  );
+}
+
+/** Replaces each masked value by the one in `current`, so that the mask is never stored. */
+function withRealValues(
+  operation: CibOperation,
+  current: XmlElement,
+): Result<CibOperation, Rejection> {
+  if (operation.kind === "delete" || !mayHaveMask(operation)) return ok(operation);
+  const issues: Issue[] = [];
+  const real = editXml(operation, (element) => {
+    const kept = keepMaskedValues(element, current);
+    issues.push(...kept.issues);
+    return kept.element;
+  });
+  return issues.length === 0 ? ok(real) : err(rejectionOf({ code: "QUORATE_CIB_INVALID", issues }));
+}
+
+/** A quick test that spares most operations a parse. XML may write `*` as a character reference. */
+export function mayHaveMask({ xml }: CibOperation): boolean {
+  return xml.includes("*") || xml.includes("&#");
+}
+
+/**
+ * A whole document may carry these attributes, because it was read with them. A `modify` may
+ * repeat their current values, which are removed because they can change before it is applied.
+ */
+function withoutLiveAttributes(
+  operation: CibOperation,
+  current: XmlElement,
+): Result<CibOperation, Rejection> {
+  if (operation.section !== "all" || (operation.kind !== "modify" && operation.kind !== "replace"))
+    return ok(operation);
+  const changed: string[] = [];
+  const cleaned = editXml(operation, (root) => {
+    if (root.name !== "cib") return root;
+    const given = LIVE_ATTRIBUTES.filter((name) => attribute(root, name) !== null);
+    const isModify = operation.kind === "modify";
+    if (isModify)
+      changed.push(...given.filter((name) => attribute(root, name) !== attribute(current, name)));
+    // Replacing the document keeps the attributes that the cluster has already set
+    const removed = given.filter((name) => isModify || attribute(current, name) === null);
+    return withAttributes(root, Object.fromEntries(removed.map((name) => [name, null])));
+  });
+  if (changed.length === 0) return ok(cleaned);
+  const message = `only the cluster sets ${changed.join(", ")}; leave that out of <cib>`;
+  return err({ code: "QUORATE_UNSAFE", message });
+}
+
+/** XML that cannot be parsed stays as it is: applying it reports the error with its position. */
+function editXml(operation: CibOperation, edit: (root: XmlElement) => XmlElement): CibOperation {
+  const parsed = parseXml(operation.xml);
+  if (!parsed.ok) return operation;
+  const edited = edit(parsed.value);
+  return edited === parsed.value ? operation : { ...operation, xml: serializeXml(edited) };
+}
+
+function rejectionOf({ code, issues }: CibError): Rejection {
+  return { code, message: issues.map(({ path, message }) => `${path}: ${message}`).join("\n") };
+}

@@ -1,0 +1,173 @@
+/**
+ * Checks what a change by a non-administrator does beyond the elements that it touches: through
+ * references, to secrets, and to fence devices. Pure.
+ */
+import {
+  type PrivateParameters,
+  SECRET_MASK,
+  VALUE_ATTRIBUTES,
+  type XmlElement,
+  agentName,
+  attribute,
+  child,
+  children,
+  descendants,
+  equalElements,
+  expandReferences,
+  hasReferences,
+  indexElements,
+  maskSecrets,
+  referenceResolver,
+} from "@quorate/cib";
+import { type Permission, accessMap } from "./access-map.ts";
+import { unreadableElements } from "./readable-cib.ts";
+import { refusedChange } from "./refused-change.ts";
+
+export interface Change {
+  readonly before: XmlElement;
+  readonly after: XmlElement;
+  readonly permissions: readonly Permission[];
+  readonly privateParameters: PrivateParameters;
+}
+
+/** Returns what the user may not do, such as "change /cib/...", or null. */
+export function refusedEffect(change: Change): string | null {
+  const [before, after] = [expanded(change.before), expanded(change.after)];
+  const isExpanded = before !== change.before || after !== change.after;
+  return (
+    (isExpanded ? refusedReference(change) : null) ??
+    (isExpanded ? refusedSharedChange(before, after, change.permissions) : null) ??
+    revealedSecret(change) ??
+    disabledDevice(before, after)
+  );
+}
+
+function expanded(root: XmlElement): XmlElement {
+  return hasReferences(root) ? expandReferences(root, referenceResolver(root)) : root;
+}
+
+/** A new reference copies its target to another place, so the user must be able to read it. */
+function refusedReference({
+  before,
+  after,
+  permissions,
+  privateParameters,
+}: Change): string | null {
+  const known = new Set(referencesIn(before).map(({ key }) => key));
+  const added = referencesIn(after).filter(({ key }) => !known.has(key));
+  if (added.length === 0) return null;
+  const hidden = unreadableElements(after, accessMap(after, permissions));
+  const resolve = referenceResolver(after);
+  const resolveMasked = referenceResolver(maskSecrets(after, { privateParameters, hidden }));
+  const isReadable = (reference: XmlElement): boolean => {
+    const target = resolve(reference);
+    // A target that is created later could be anything
+    if (target === null || [...descendants(target)].some((one) => hidden.has(one))) return false;
+    return equalElements(
+      expandReferences(reference, resolve),
+      expandReferences(reference, resolveMasked),
+    );
+  };
+  const refused = added.find(({ element }) => !isReadable(element));
+  if (refused === undefined) return null;
+  return `refer to ${attribute(refused.element, "id-ref")}: id-ref needs the right to read its target`;
+}
+
+interface Reference {
+  readonly element: XmlElement;
+  /** Identifies the reference by its place and its attributes. */
+  readonly key: string;
+}
+
+function referencesIn(element: XmlElement, above = ""): readonly Reference[] {
+  const path = `${above}/${element.name} ${attribute(element, "id") ?? ""}`;
+  const inner = element.children.flatMap((one) => referencesIn(one, path));
+  const target = attribute(element, "id-ref");
+  if (target === null) return inner;
+  return [{ element, key: `${path} ${target} ${attribute(element, "name") ?? ""}` }, ...inner];
+}
+
+/** A change of a shared element takes effect wherever it is referenced. */
+function refusedSharedChange(
+  before: XmlElement,
+  after: XmlElement,
+  permissions: readonly Permission[],
+): string | null {
+  const path = refusedChange(before, after, permissions);
+  return path === null ? null : `change ${path}, which shares the changed element through id-ref`;
+}
+
+/** Renaming a password, or changing the agent that marks it private, would show it to everyone. */
+function revealedSecret({ before, after, privateParameters }: Change): string | null {
+  const [was, is] = [indexElements(before), indexElements(after)];
+  const wasShown = indexElements(maskSecrets(before, { privateParameters }));
+  // An agent that is new to a resource has not been asked, and may mark nothing private
+  const assumed: PrivateParameters = (definition) => {
+    const old = was.get(`${definition.name} ${attribute(definition, "id")}`);
+    const names = privateParameters(definition);
+    const isNew = old === undefined || agentName(old) !== agentName(definition);
+    return names === "unknown" && isNew ? new Set() : names;
+  };
+  const isShown = indexElements(maskSecrets(after, { privateParameters: assumed }));
+  for (const [key, element] of is) {
+    const old = was.get(key);
+    if (old === undefined) continue;
+    for (const name of VALUE_ATTRIBUTES) {
+      const value = attribute(old, name);
+      if (value === null || attribute(element, name) !== value) continue;
+      const shownBefore = attribute(wasShown.get(key)!, name) ?? "";
+      const shownAfter = attribute(isShown.get(key)!, name) ?? "";
+      const showsMore = shownAfter !== shownBefore && shownAfter !== SECRET_MASK;
+      if (shownBefore !== value && showsMore) return `reveal the secret in ${key}`;
+    }
+  }
+  return null;
+}
+
+/** A disabled fence device does not fence, which can block every failover. */
+function disabledDevice(before: XmlElement, after: XmlElement): string | null {
+  const old = deviceRoles(before);
+  for (const [id, roles] of deviceRoles(after)) {
+    const previous = old.get(id);
+    if (previous === undefined || JSON.stringify(previous) === JSON.stringify(roles)) continue;
+    if (roles.some(({ value }) => value.toLowerCase() === "stopped"))
+      return `disable the fence device ${id}: only administrators may`;
+  }
+  return null;
+}
+
+interface RoleSetting {
+  readonly value: string;
+  /** What decides whether the setting applies: the score and the rule of its set. */
+  readonly condition: readonly unknown[];
+}
+
+/** Every `target-role` that can apply to each fence device, by device id. */
+function deviceRoles(root: XmlElement): ReadonlyMap<string, readonly RoleSetting[]> {
+  const configuration = child(root, "configuration") ?? root;
+  const resources = children(configuration, "resources").flatMap((section) => section.children);
+  const found = new Map<string, readonly RoleSetting[]>();
+  const visit = (element: XmlElement, around: readonly XmlElement[]): void => {
+    if (element.name !== "primitive") {
+      for (const inner of element.children) visit(inner, [...around, element]);
+      return;
+    }
+    const name = attribute(element, "template");
+    const templates = name === null ? [] : resources.filter((one) => attribute(one, "id") === name);
+    const owners = [...around, ...templates, element];
+    if (owners.some((one) => attribute(one, "class") === "stonith"))
+      found.set(attribute(element, "id") ?? "", owners.flatMap(roleSettings));
+  };
+  for (const resource of resources) visit(resource, children(configuration, "rsc_defaults"));
+  return found;
+}
+
+function roleSettings(owner: XmlElement): readonly RoleSetting[] {
+  return children(owner, "meta_attributes").flatMap((set) => {
+    const rules = children(set, "rule").flatMap((rule) => [...descendants(rule)]);
+    const condition = [attribute(set, "score"), ...rules.map(({ attributes }) => attributes)];
+    return children(set, "nvpair")
+      .filter((pair) => attribute(pair, "name") === "target-role")
+      .map((pair) => ({ value: attribute(pair, "value") ?? "", condition }));
+  });
+}

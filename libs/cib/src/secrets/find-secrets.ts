@@ -1,0 +1,93 @@
+/**
+ * Finds the elements of a CIB that hold secrets by how they are used. A value is a secret under any
+ * name that an `id-ref` gives it, and for every resource that inherits it. Pure.
+ */
+import { type ValueContext, isSecretName } from "@quorate/core";
+import { type ResolveReference, referenceResolver } from "../references.ts";
+import type { XmlElement } from "../types.ts";
+import { attribute, child, children, descendants } from "../xml/element.ts";
+
+/**
+ * The parameters that the agent of a primitive or template marks `private`. "unknown" means that
+ * its metadata cannot be read, so any parameter may be private.
+ */
+export type PrivateParameters = (definition: XmlElement) => ReadonlySet<string> | "unknown";
+
+export interface SecretUses {
+  /** The context of each element that needs one beyond its own name and value. */
+  readonly contexts: ReadonlyMap<XmlElement, ValueContext>;
+  /** The `nvpair` elements that each primitive receives as parameters, by resource id. */
+  readonly parameters: ReadonlyMap<string, readonly XmlElement[]>;
+}
+
+export interface Pair {
+  readonly name: string;
+  /** The `nvpair` that holds the value. */
+  readonly holder: XmlElement;
+}
+
+const CONTAINERS: ReadonlySet<string> = new Set(["group", "clone", "master", "bundle"]);
+
+export function findSecretUses(root: XmlElement, privateOf: PrivateParameters): SecretUses {
+  const resolve = referenceResolver(root);
+  const contexts = new Map<XmlElement, ValueContext>();
+  const mark = (element: XmlElement, context: ValueContext): void =>
+    void contexts.set(element, { ...contexts.get(element), ...context });
+
+  for (const element of descendants(root)) {
+    if (element.name !== "nvpair" || attribute(element, "id-ref") === null) continue;
+    const { name, holder } = pairOf(element, resolve);
+    if (isSecretName(name)) mark(holder, { isPrivate: true });
+    if (/hook/i.test(name)) mark(holder, { isWebhook: true });
+  }
+
+  const configuration = child(root, "configuration") ?? root;
+  for (const element of children(configuration, "alerts").flatMap((one) => [...descendants(one)])) {
+    if (element.name === "recipient") mark(element, { isWebhook: true });
+    for (const { holder } of pairsOf(element, resolve)) mark(holder, { isWebhook: true });
+  }
+
+  const parameters = new Map<string, readonly XmlElement[]>();
+  const resources = children(configuration, "resources").flatMap((section) => section.children);
+  const templates = new Map(
+    resources.filter(({ name }) => name === "template").map((one) => [attribute(one, "id"), one]),
+  );
+  const visit = (element: XmlElement, inherited: readonly Pair[]): void => {
+    const own = [...inherited, ...parametersOf(element, resolve)];
+    if (CONTAINERS.has(element.name)) {
+      for (const inner of element.children) visit(inner, own);
+      return;
+    }
+    if (element.name !== "primitive" && element.name !== "template") return;
+    const template = templates.get(attribute(element, "template"));
+    const pairs = template === undefined ? own : [...own, ...parametersOf(template, resolve)];
+    const names = privateOf(template ?? element);
+    for (const { name, holder } of pairs)
+      if (names === "unknown" || names.has(name)) mark(holder, { isPrivate: true });
+    const holders = pairs.map(({ holder }) => holder);
+    parameters.set(attribute(element, "id") ?? "", holders);
+  };
+  for (const resource of resources) visit(resource, []);
+  return { contexts, parameters };
+}
+
+/** The parameters of a resource and of its operations, whatever their rules say. */
+function parametersOf(resource: XmlElement, resolve: ResolveReference): readonly Pair[] {
+  const operations = children(resource, "operations").flatMap(
+    (list) => (resolve(list) ?? list).children,
+  );
+  return [resource, ...operations].flatMap((owner) => pairsOf(owner, resolve));
+}
+
+/** The pairs in the `instance_attributes` of `owner`, with references resolved. */
+export function pairsOf(owner: XmlElement, resolve: ResolveReference): readonly Pair[] {
+  return children(owner, "instance_attributes")
+    .flatMap((set) => children(resolve(set) ?? set, "nvpair"))
+    .map((pair) => pairOf(pair, resolve));
+}
+
+function pairOf(pair: XmlElement, resolve: ResolveReference): Pair {
+  const target = resolve(pair) ?? pair;
+  const name = attribute(pair, "name") ?? attribute(target, "name") ?? "";
+  return { name, holder: attribute(pair, "value") === null ? target : pair };
+}

@@ -1,0 +1,94 @@
+/**
+ * The rule that decides what is a secret. Every output uses it: the CIB as non-administrators read
+ * it, agent output, events, metrics and reports. It is documented in docs/access.md.
+ */
+
+export const SECRET_MASK = "********";
+
+const SECRET_PART = /passw(?:or)?d(?!less)|passphrase|secret|token|community|credential/;
+const SECRET_WORD = /^(?:creds?|psk|pin)$|(?<!by|com)pass$|pwd?$/;
+const KEY_WORD = /(?<!mon|don|tur|hot)key$/;
+/** A parameter such as `password_file` or `token_timeout` describes a secret but holds none. */
+const DESCRIBING_WORD = /(?:file|path|dir|directory|timeout)$/;
+
+/** Longer names in free text are not examined, so that scanning takes linear time. */
+const ASSIGNMENT = /(?<![\w-])([\w-]{1,80})(\s{0,3}=\s{0,3})/g;
+const LONG_OPTION = /(?<![\w-])--([\w-]{1,80})(\s{1,3})(?!-)/g;
+const ASSIGNED_VALUE = /'[^']+'|"[^"]+"|[^\s,;&'"]+/y;
+/** The password may contain `@` and `/`. Digits before a slash are a port. */
+const URL_PASSWORD = /(:\/\/[^\s:/@]{0,200}:)(?!\d{1,5}\/)\S{1,300}(?=@)/g;
+const URL_TOKEN = /(\bhttps?:\/\/)[^\s:/@]{1,300}(?=@)/gi;
+const AUTHORIZATION = /(\b(?:Bearer|Basic)\s{1,3})[\w+/=.~-]{8,}/g;
+const URL_PATH = /(\bhttps?:\/\/[^\s/?"',]{1,300}[/?])[^\s"']+/gi;
+
+/** True for `passwd`, `ipmi_password`, `bindpw`, `apiKey` and similar names. */
+export function isSecretName(name: string): boolean {
+  const plain = name.replaceAll(/(?<=[a-z])(?=[A-Z])/g, "_").toLowerCase();
+  const words = plain.split(/[^a-z]+/).filter((word) => word !== "");
+  const last = words.at(-1) ?? "";
+  if (DESCRIBING_WORD.test(last)) return false;
+  return (
+    SECRET_PART.test(name.toLowerCase()) ||
+    KEY_WORD.test(last) ||
+    words.some((word) => SECRET_WORD.test(word))
+  );
+}
+
+export interface ValueContext {
+  /** The value is a secret whatever its name, for example because the agent marks it private. */
+  readonly isPrivate?: boolean;
+  /** HTTP URLs in the value are webhooks, whose path is the credential. */
+  readonly isWebhook?: boolean;
+}
+
+export interface MaskedValue {
+  readonly text: string;
+  /** The parts that were replaced by the mask. */
+  readonly secrets: readonly string[];
+}
+
+/** Masks the value of the parameter `name`: all of it, or the credentials that it contains. */
+export function maskValue(name: string, value: string, context: ValueContext = {}): MaskedValue {
+  if (context.isPrivate === true || isSecretName(name))
+    return { text: SECRET_MASK, secrets: [value] };
+  const secrets: string[] = [];
+  const mask = (match: string, prefix: string): string => {
+    secrets.push(match.slice(prefix.length));
+    return prefix + SECRET_MASK;
+  };
+  const isWebhook = context.isWebhook === true || /hook/i.test(name);
+  const patterns = [URL_PASSWORD, URL_TOKEN, AUTHORIZATION, ...(isWebhook ? [URL_PATH] : [])];
+  let text = patterns.reduce((rest, pattern) => rest.replaceAll(pattern, mask), value);
+  for (const pattern of [ASSIGNMENT, LONG_OPTION]) text = maskAssigned(text, pattern, secrets);
+  return { text, secrets: secrets.filter((secret) => secret !== SECRET_MASK) };
+}
+
+/** Masks the value after each secret name that `pattern` finds, and adds it to `secrets`. */
+function maskAssigned(text: string, pattern: RegExp, secrets: string[]): string {
+  let masked = "";
+  let copied = 0;
+  for (const match of text.matchAll(pattern)) {
+    if (match.index < copied || !isSecretName(match[1]!)) continue;
+    const start = match.index + match[0].length;
+    ASSIGNED_VALUE.lastIndex = start;
+    const [value] = ASSIGNED_VALUE.exec(text) ?? [];
+    if (value === undefined) continue;
+    secrets.push(value.replace(/^(["'])(.*)\1$/s, "$2"));
+    masked += text.slice(copied, start) + SECRET_MASK;
+    copied = start + value.length;
+  }
+  return masked + text.slice(copied);
+}
+
+/**
+ * The secrets in an agent's parameters, to be removed from its output. The longest comes first,
+ * because replacing a secret that another one contains would leave the rest of the other.
+ */
+export function parameterSecrets(
+  parameters: Readonly<Record<string, string>>,
+  contextOf: (name: string) => ValueContext = () => ({}),
+): string[] {
+  return Object.entries(parameters)
+    .flatMap(([name, value]) => maskValue(name, value, contextOf(name)).secrets)
+    .toSorted((a, b) => b.length - a.length);
+}

@@ -1,0 +1,83 @@
+/**
+ * Removes the values of private parameters from what an OCF agent wrote. Asking an agent for its
+ * metadata delays the result, so that happens only if the output contains a parameter's value.
+ */
+import { readFileSync, statSync } from "node:fs";
+import { privateParameterNames } from "@quorate/ocf";
+import type { RunResult, RunningProcess } from "@quorate/runtime";
+import { LENGTH_MIN, withoutSecrets } from "./redact.ts";
+
+export interface AgentOutput {
+  /** The agent's file. */
+  readonly command: string;
+  readonly parameters: Readonly<Record<string, string>>;
+  /** Runs the agent's `meta-data` action. */
+  readonly askMetaData: () => Promise<RunResult>;
+}
+
+/** Wraps a running agent so that its stderr has no private values. */
+export type HidePrivateValues = (process: RunningProcess, agent: AgentOutput) => RunningProcess;
+
+interface KnownAgent {
+  readonly modifiedMs: number;
+  readonly mentionsPrivate: boolean;
+  /** Null if the agent has not been asked yet. */
+  names: ReadonlySet<string> | null;
+}
+
+const NONE: ReadonlySet<string> = new Set();
+const AGENT_BYTES_MAX = 4 * 1_048_576;
+
+export function createPrivateValueHider(): HidePrivateValues {
+  const agents = new Map<string, KnownAgent>();
+
+  function knownAgent(command: string): KnownAgent {
+    try {
+      const { mtimeMs: modifiedMs, size } = statSync(command);
+      const known = agents.get(command);
+      if (known?.modifiedMs === modifiedMs) return known;
+      const mentionsPrivate = size > AGENT_BYTES_MAX || readFileSync(command).includes("private=");
+      const agent = { modifiedMs, mentionsPrivate, names: null };
+      agents.set(command, agent);
+      return agent;
+    } catch {
+      return { modifiedMs: 0, mentionsPrivate: true, names: null };
+    }
+  }
+
+  async function privateNames(
+    { command, parameters, askMetaData }: AgentOutput,
+    succeeded: boolean,
+  ): Promise<ReadonlySet<string>> {
+    const agent = knownAgent(command);
+    if (agent.names !== null) return agent.names;
+    // A successful start is on the path of a failover, and most agents have no private parameter
+    if (succeeded && !agent.mentionsPrivate) return NONE;
+    const { stdout, timedOut } = await askMetaData();
+    const isSilent = timedOut || agent.mentionsPrivate;
+    agent.names = privateParameterNames(stdout) ?? (isSilent ? null : NONE);
+    return agent.names ?? new Set(Object.keys(parameters));
+  }
+
+  async function hide(stderr: string, agent: AgentOutput, succeeded: boolean): Promise<string> {
+    const { parameters } = agent;
+    const isShown = (value: string): boolean =>
+      value.length >= LENGTH_MIN && stderr.includes(value);
+    if (!Object.values(parameters).some(isShown)) return stderr;
+    const names = await privateNames(agent, succeeded);
+    return names.size === 0 ? stderr : withoutSecrets(stderr, parameters, names);
+  }
+
+  return (process, agent) => ({
+    get pid() {
+      return process.pid;
+    },
+    started: process.started,
+    kill: () => process.kill(),
+    result: process.result.then(async (result) => ({
+      ...result,
+      stderr: await hide(result.stderr, agent, result.code === 0),
+    })),
+    lateStderr: process.lateStderr.then((stderr) => hide(stderr, agent, true)),
+  });
+}

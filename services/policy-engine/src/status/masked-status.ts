@@ -1,0 +1,17 @@
+/** The status for readers who may not see secrets. */
+import { type Cib, type XmlElement, nodeAttributeMasker } from "@quorate/cib";
+import type { ClusterStatus } from "@quorate/wire";
+
+/** Masks the node attributes. `hidden` has the elements that the reader's role does not show. */
+export function maskedStatus(
+  status: ClusterStatus,
+  { root }: Cib,
+  hidden?: ReadonlySet<XmlElement>,
+): ClusterStatus {
+  const mask = nodeAttributeMasker(root, hidden);
+  const nodes = status.nodes.map((node) => ({
+    ...node,
+    attributes: mask(node.name, node.attributes),
+  }));
+  return { ...status, nodes };
+}

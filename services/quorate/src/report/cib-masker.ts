@@ -1,0 +1,50 @@
+/** Masks CIBs for a report, including the parameters that the agents on this node mark private. */
+import {
+  type PrivateParameters,
+  type XmlElement,
+  maskSecrets,
+  resourcesOf,
+  secretValues,
+} from "@quorate/cib";
+import { ownDeviceParameters } from "@quorate/fencing-gateway";
+import type { QuorateConfig } from "@quorate/runtime";
+
+export interface CibMasker {
+  mask(root: XmlElement): Promise<XmlElement>;
+  /** The values to remove from all other texts of the report. */
+  secrets(root: XmlElement): Promise<readonly string[]>;
+}
+
+const NONE: ReadonlySet<string> = new Set();
+
+/** Without `config` no agent can be asked, and all resource parameters are masked. */
+export async function createCibMasker(config: QuorateConfig | null): Promise<CibMasker> {
+  const ask = config === null ? null : await agentReader(config);
+  const privateOf = (root: XmlElement): Promise<PrivateParameters> =>
+    ask?.(root) ?? Promise.resolve(() => "unknown");
+  return {
+    mask: async (root) => maskSecrets(root, { privateParameters: await privateOf(root) }),
+    async secrets(root) {
+      const namesOf = await privateOf(root);
+      // Hiding every parameter of an unknown agent would remove addresses and paths from the log
+      const privateParameters: PrivateParameters = (definition) => {
+        const names = namesOf(definition);
+        return names === "unknown" ? NONE : names;
+      };
+      return secretValues(root, { privateParameters });
+    },
+  };
+}
+
+async function agentReader({
+  node,
+  paths,
+}: QuorateConfig): Promise<(root: XmlElement) => Promise<PrivateParameters>> {
+  const [{ createPrivateParameterReader }, { runProcess }] = await Promise.all([
+    import("@quorate/machine"),
+    import("@quorate/runtime"),
+  ]);
+  const isBuiltIn = (type: string): boolean => ownDeviceParameters(type) !== null;
+  const read = createPrivateParameterReader({ node, paths, run: runProcess, isBuiltIn });
+  return (root) => read(resourcesOf(root));
+}
