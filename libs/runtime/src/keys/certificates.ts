@@ -66,6 +66,10 @@ export async function issueCertificate(
   const issuer = await importKeys(authority.key);
   const keys = await webcrypto.subtle.generateKey(ALGORITHM, true, ["sign", "verify"]);
   const { names, addresses } = subject.hosts;
+  const altNames = [
+    ...names.map((value) => ({ type: "dns" as const, value })),
+    ...addresses.map((value) => ({ type: "ip" as const, value })),
+  ];
   const made = await X509CertificateGenerator.create({
     subject: nameOf(subject.name),
     issuer: nameOf(authority.name),
@@ -78,10 +82,8 @@ export async function issueCertificate(
       new BasicConstraintsExtension(false, undefined, true),
       new KeyUsagesExtension(KeyUsageFlags.digitalSignature, true),
       new ExtendedKeyUsageExtension([ExtendedKeyUsage.serverAuth, ExtendedKeyUsage.clientAuth]),
-      new SubjectAlternativeNameExtension([
-        ...names.map((value) => ({ type: "dns" as const, value })),
-        ...addresses.map((value) => ({ type: "ip" as const, value })),
-      ]),
+      // RFC 5280, 4.2.1.6: if the extension is present, it has at least one entry
+      ...(altNames.length === 0 ? [] : [new SubjectAlternativeNameExtension(altNames)]),
       await AuthorityKeyIdentifierExtension.create(issuer.publicKey),
       await SubjectKeyIdentifierExtension.create(keys.publicKey),
     ],

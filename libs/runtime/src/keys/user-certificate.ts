@@ -8,15 +8,17 @@ import type { IssuedCertificate } from "./certificates.ts";
 const DAY_MS = 86_400_000;
 /** It ends when the user is removed from the cluster, not on a day. */
 const LIFE_MS = 100 * 365 * DAY_MS;
+/** RFC 5280, A.1: ub-common-name. The name is only a label: the key identifies the user. */
+const NAME_LENGTH_MAX = 64;
 
 export async function makeUserCertificate(name: string): Promise<IssuedCertificate> {
   const { issueCertificate } = await import("./certificates.ts");
   const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
   const nowMs = Date.now();
   return issueCertificate(
-    { key: privateKey, name: `Quorate user ${name}` },
+    { key: privateKey, name: `Quorate user ${name}`.slice(0, NAME_LENGTH_MAX) },
     {
-      name,
+      name: name.slice(0, NAME_LENGTH_MAX),
       hosts: { names: [], addresses: [] },
       notBefore: new Date(nowMs - DAY_MS),
       notAfter: new Date(nowMs + LIFE_MS),

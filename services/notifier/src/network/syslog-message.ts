@@ -41,8 +41,13 @@ export function syslogMessage(
   const values = Object.entries(about).flatMap(([name, value]) =>
     value === null || value === undefined ? [] : [` ${name}="${escaped(value)}"`],
   );
-  const text = `${head} [${ELEMENT}${values.join("")}] ${plain(event.message)}`;
+  const text = `${head} [${ELEMENT}${values.join("")}] ${withBom(plain(event.message))}`;
   return cut(Buffer.from(text));
+}
+
+/** RFC 5424, 6.4. ASCII is valid without a BOM, which would defeat filters on its first word. */
+function withBom(text: string): string {
+  return /^\p{ASCII}*$/u.test(text) ? text : `\ufeff${text}`;
 }
 
 /** One line: some servers take what follows for another message. */

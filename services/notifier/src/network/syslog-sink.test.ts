@@ -87,7 +87,7 @@ test.skipIf(rsyslogd === null).each(["udp", "tcp"])("rsyslog reads all by %s", a
   const [, time = "", ...rest] = received().at(-1)!.split("|");
   expect(received().at(-1)).toMatch(/^local3\.err/);
   expect(Date.parse(time)).toBe(EVENT.atMs);
-  expect(rest).toEqual([hostname(), "quorate", "node.lost", about, text]);
+  expect(rest).toEqual([hostname(), "quorate", "node.lost", about, `\ufeff${text}`]);
 });
 
 test.skipIf(rsyslogd === null)("the daemon of this machine gets it by its socket", async () => {
@@ -137,8 +137,17 @@ test("what a message cannot hold is written otherwise, or cut between two charac
   const message = syslogMessage(odd, origin);
   const head = `<27>1 2027-01-04T02:30:26.492Z - quorate - resource._ber-all `;
   const about = String.raw`[quorate@32473 id="812.1" cluster="a\"b\]c\\d"] `;
-  expect(message.toString().startsWith(`${head}${about}éé`)).toBe(true);
+  expect(message.toString().startsWith(`${head}${about}\ufefféé`)).toBe(true);
   expect(message.length).toBeGreaterThan(8_185);
   expect(message.length).toBeLessThanOrEqual(8_192);
   expect(message.toString()).not.toContain("\ufffd");
+});
+
+test.each([
+  { message: "l'été", want: "efbbbf6c27c3a974c3a9" },
+  { message: "lost", want: "6c6f7374" },
+])("RFC 5424, 6.4: only UTF-8 beyond ASCII starts with a BOM: $message", ({ message, want }) => {
+  const origin = { cluster: "web", host: "a", facility: "daemon" } as const;
+  const bytes = syslogMessage({ ...EVENT, message }, origin);
+  expect(bytes.subarray(bytes.indexOf("] ") + 2).toString("hex")).toBe(want);
 });
