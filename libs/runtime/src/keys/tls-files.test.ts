@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TLSSocket, connect, createServer } from "node:tls";
 import { afterAll, expect, test } from "vitest";
+import { issueCertificate } from "./certificates.ts";
 import { authorityKey, natsLogin, pinOf } from "./derived-keys.ts";
 import type { KeyRing } from "./key-ring.ts";
 import { tlsFilesOf, writeTlsFiles } from "./tls-files.ts";
@@ -123,9 +124,52 @@ test("the certificate has all addresses, and is renewed for others, at half its 
 
   expect(await write("c", ring, { days: 190 })).toBe(true);
   expect(await write("c", ring, { days: 190, addresses: ["10.77.0.1"] })).toBe(true);
-  expect(await write("c", ring, { days: -10, addresses: ["10.77.0.1"] })).toBe(true);
+  expect(await write("c", ring, { days: -10, addresses: ["10.77.0.1"] })).toBe(false);
   const text = readFileSync(certFile, "utf8");
   writeFileSync(certFile, text.slice(0, -100));
   expect(await write("c", ring, { addresses: ["10.77.0.1"], days: -10 })).toBe(true);
   expect(await write("c", ring, { addresses: ["10.77.0.1"], days: -10 })).toBe(false);
+});
+
+function isValidNow(node: string): boolean {
+  const { validFromDate, validToDate } = new X509Certificate(filesOf(node).own);
+  return validFromDate <= NOW && NOW <= validToDate;
+}
+
+test.each([
+  { name: "nothing else changed", ring: { key: OLD, former: null }, more: {} },
+  { name: "a new address", ring: { key: OLD, former: null }, more: { addresses: ["10.77.0.9"] } },
+  { name: "a new key", ring: { key: NEW, former: null }, more: {} },
+])("a clock that is years behind never shortens the validity: $name", async (given) => {
+  const node = given.name.replaceAll(" ", "-");
+  const expiry = (): string => new X509Certificate(filesOf(node).own).validTo;
+  await write(node, { key: OLD, former: null });
+  const before = expiry();
+  await write(node, given.ring, { ...given.more, days: -3_650 });
+  expect([expiry(), isValidNow(node)]).toEqual([before, true]);
+  expect(await write(node, given.ring, { ...given.more, days: -3_650 })).toBe(false);
+});
+
+test("a certificate issued while the clock is years ahead stays valid after the correction", async () => {
+  await write("ahead", { key: OLD, former: null }, { days: 1_000 });
+  expect(isValidNow("ahead")).toBe(true);
+});
+
+test("a certificate of 0.3.0 that is not valid yet is replaced by one that covers it", async () => {
+  const ring = { key: OLD, former: null };
+  await write("d", ring, { addresses: [] });
+  const { certificate, key } = await issueCertificate(
+    { key: authorityKey(OLD), name: "any" },
+    {
+      name: "d",
+      hosts: { names: ["d", "localhost"], addresses: ["127.0.0.1", "::1"] },
+      notBefore: new Date(NOW.getTime() + 999 * DAY_MS),
+      notAfter: new Date(NOW.getTime() + 1_365 * DAY_MS),
+    },
+  );
+  writeFileSync(tlsFilesOf({ data: join(dir, "d") }).certFile, certificate + key);
+  expect(await write("d", ring, { addresses: [] })).toBe(true);
+  expect(isValidNow("d")).toBe(true);
+  const { validTo } = new X509Certificate(filesOf("d").own);
+  expect(validTo).toBe(new X509Certificate(certificate).validTo);
 });

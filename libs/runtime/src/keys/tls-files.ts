@@ -28,6 +28,8 @@ export interface TlsFilesOptions {
 
 const DAY_MS = 86_400_000;
 const LIFE_MS = 365 * DAY_MS;
+/** The same as the authority's. A start that came from the clock could lie in the future. */
+const VALID_FROM_MS = Date.UTC(2020, 0, 1);
 const LOCAL = ["localhost", "127.0.0.1", "::1"];
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
@@ -80,11 +82,13 @@ async function renewNode(file: string, options: TlsFilesOptions): Promise<boolea
   const present = await textOf(file);
   if (isGood(present, { issuer: createPublicKey(authority.key), hosts, now })) return false;
   const { authorityCertificate, issueCertificate } = await import("./certificates.ts");
+  // The clock may be years behind, so a new certificate never expires before the one it replaces
+  const presentUntilMs = certificatesIn(present)[0]?.certificate.validToDate.getTime() ?? 0;
   const { certificate, key } = await issueCertificate(authority, {
     name: node,
     hosts,
-    notBefore: new Date(now.getTime() - DAY_MS),
-    notAfter: new Date(now.getTime() + LIFE_MS),
+    notBefore: new Date(VALID_FROM_MS),
+    notAfter: new Date(Math.max(Math.max(now.getTime(), VALID_FROM_MS) + LIFE_MS, presentUntilMs)),
   });
   await writeDurable(file, certificate + (await authorityCertificate(authority)) + key, 0o600);
   return true;
@@ -119,10 +123,8 @@ interface Wanted {
 function isGood(text: string, { issuer, hosts, now }: Wanted): boolean {
   const certificate = certificatesIn(text)[0]?.certificate;
   if (certificate === undefined || !certificate.verify(issuer)) return false;
-  const [from, until] = [certificate.validFrom, certificate.validTo].map((date) =>
-    Date.parse(date),
-  );
-  if (now.getTime() < from! || now.getTime() > (from! + until!) / 2) return false;
+  const isTooEarly = Math.max(now.getTime(), VALID_FROM_MS) < certificate.validFromDate.getTime();
+  if (isTooEarly || now.getTime() > certificate.validToDate.getTime() - LIFE_MS / 2) return false;
   const named = certificate.subjectAltName?.split(", ").length ?? 0;
   return (
     named === hosts.names.length + hosts.addresses.length &&
