@@ -1,7 +1,7 @@
 /** Programs of Debian for machines that do not have them installed. */
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
-import { mkdir, mkdtemp, readdir, rename, rm } from "node:fs/promises";
+import { mkdir, mkdtemp, readdir, rename, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 
@@ -10,10 +10,14 @@ const run = promisify(execFile);
 const STEP_MS = 600_000;
 /** Without a network nobody waits for long. */
 const BOUNDS = ["-o", "Acquire::http::Timeout=20", "-o", "Acquire::Retries=1"];
+const MIRROR = "http://deb.debian.org/debian";
+const KEYRING = "/usr/share/keyrings/debian-archive-keyring.gpg";
 
 export interface Unpacking {
   /** Also what the package depends on and this machine lacks. */
   readonly withDependencies?: boolean;
+  /** The code name of the Debian release to take it from. Default: this machine's sources. */
+  readonly suite?: string;
   /** Called with the unpacked files before they are in their place. */
   readonly prepare?: (root: string) => Promise<void>;
 }
@@ -27,7 +31,7 @@ export interface Unpacking {
 export async function unpackDebianPackage(
   name: string,
   home: string,
-  { withDependencies = false, prepare }: Unpacking = {},
+  { withDependencies = false, suite, prepare }: Unpacking = {},
 ): Promise<void> {
   const isBroken = existsSync(home); // or nobody would ask
   await mkdir(dirname(home), { recursive: true });
@@ -46,15 +50,15 @@ export async function unpackDebianPackage(
     "-o",
     `Dir::Cache=${work}/apt/cache`,
   ];
+  const updateAndDownload = async (...sources: readonly string[]): Promise<void> => {
+    await mkdir(join(work, "apt", "lists", "partial"), { recursive: true });
+    await mkdir(join(work, "apt", "cache", "archives", "partial"), { recursive: true });
+    await apt(...ownState, ...sources, "update");
+    await download(...ownState, ...sources);
+  };
   try {
-    try {
-      await download();
-    } catch {
-      await mkdir(join(work, "apt", "lists", "partial"), { recursive: true });
-      await mkdir(join(work, "apt", "cache", "archives", "partial"), { recursive: true });
-      await apt(...ownState, "update");
-      await download(...ownState);
-    }
+    if (suite === undefined) await download().catch(() => updateAndDownload());
+    else await updateAndDownload(...(await sourcesOf(suite, work)));
     const archives = (await readdir(work)).filter((file) => file.endsWith(".deb"));
     if (archives.length === 0) throw new Error("apt-get downloaded nothing");
     for (const archive of archives) {
@@ -73,6 +77,19 @@ export async function unpackDebianPackage(
 }
 
 type Apt = (...args: readonly string[]) => Promise<string>;
+
+/** Options that make apt see one Debian release, and nothing that this machine has installed. */
+async function sourcesOf(suite: string, work: string): Promise<readonly string[]> {
+  const [list, status] = [join(work, "sources.list"), join(work, "status")];
+  await writeFile(list, `deb [signed-by=${KEYRING}] ${MIRROR} ${suite} main\n`);
+  await writeFile(status, "");
+  return [
+    `Dir::Etc::SourceList=${list}`,
+    "Dir::Etc::SourceParts=-",
+    `Dir::State::status=${status}`,
+    "Acquire::Languages=none",
+  ].flatMap((option) => ["-o", option]);
+}
 
 /** What apt would install for a package: it says so without root. */
 async function missingPackages(

@@ -14,6 +14,7 @@ import { findDebianProgram } from "../peers/debian-programs.ts";
 import { findNatsServer } from "../peers/nats-server.ts";
 import { cleanUpAfter } from "./clean-up.ts";
 import { makeContainerImages } from "./containers/make-images.ts";
+import { fetchDebianServers } from "./debian-servers/packages.ts";
 import {
   hasClockJumps,
   isOfDebianPackage,
@@ -92,6 +93,7 @@ async function runTests(): Promise<number> {
   }
   const ofMachines = files.filter(isOfMachines);
   if (kind === "namespaces" && ofMachines.length > 0) makeMachineImages(ofMachines);
+  if (files.some((file) => file.includes("debian-servers/"))) await fetchDebianServers();
   if (ofMachines.length < files.length) bundlePrograms();
   if (kind === "namespaces" && files.some((file) => file.includes("containers/"))) {
     await makeContainerImages(join(dir, "engine"), `${basename(dir)}-engine`);

@@ -113,6 +113,7 @@ const SYSTEM = [
     "programs",
     "tool-calls",
   ]),
+  clusters("debian-servers", "NATS and Alertmanager of Debian 12 and 13", 60, ["debian-servers/*"]),
   machines("agents", "our resource agents beside Debian's", null, ["agents/*"]),
   machines("containers", "nodes in containers", null, ["containers/*"]),
   machines("administration", "init, join, import, roles, under systemd", null, [

@@ -33,7 +33,7 @@ export { isNamed, matchesPattern, wants } from "./routing.ts";
 export type { Route } from "./routing.ts";
 export type { Silence } from "./silence.ts";
 export type { Delivery, DeliveryOutcome, EventSink } from "./sink.ts";
-export { troubleOf } from "./trouble.ts";
+export { troublesOf } from "./trouble.ts";
 export type { Trouble } from "./trouble.ts";
 export { ActiveWatch } from "./active-watch.ts";
 export type { ActivePorts } from "./active-watch.ts";

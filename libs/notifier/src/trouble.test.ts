@@ -1,7 +1,7 @@
 import { type ClusterEvent, EVENT_CATALOGUE, type EventSeverity } from "@quorate/core";
 import { expect, test } from "vitest";
 import { wants } from "./routing.ts";
-import { endedBy, troubleOf } from "./trouble.ts";
+import { endedBy, troublesOf } from "./trouble.ts";
 
 interface Given extends Partial<ClusterEvent> {
   readonly type: string;
@@ -15,8 +15,9 @@ function event(given: Given): ClusterEvent {
 }
 
 function told(given: Given): string {
-  const trouble = troubleOf(event(given), "web");
-  return trouble === null ? "-" : `${trouble.key} ${trouble.isOver ? "over" : "on"}`;
+  const troubles = troublesOf(event(given), "web");
+  const texts = troubles.map(({ key, isOver }) => `${key} ${isOver ? "over" : "on"}`);
+  return [...new Set(texts)].join(", ") || "-";
 }
 
 test("a failover is one trouble, from the loss of the node until it is back", () => {
@@ -32,10 +33,10 @@ test("a failover is one trouble, from the loss of the node until it is back", ()
   expect(story.map(told)).toEqual([
     "web/node.lost/node2 on",
     "web/node.lost/node2 on",
-    "web/node.lost/node2 on",
+    "web/fencing.failed/node2 over",
     "web/resource.failed//ip over",
-    "web/node.lost/node2 on",
-    "web/node.lost/node2 over",
+    "-",
+    "web/node.lost/node2 over, web/fencing.failed/node2 over",
   ]);
 });
 
@@ -79,14 +80,32 @@ test.each<{ name: string; given: Given; want: string }>([
   { name: "a name that objects have", given: { type: "constructor" }, want: "web/constructor on" },
 ])("$name: $want", ({ given, want }) => expect(told(given)).toBe(want));
 
-test("each severity is that of the beginning, so that labels stay the same", () => {
-  const story = ["node.lost", "fencing.failed", "node.joined"];
-  expect(story.map((type) => troubleOf(event({ type }), "web")?.severity)).toEqual([
-    "error",
-    "error",
-    "error",
-  ]);
+test.each<{ given: Given; want: string[] }>([
+  { given: { type: "fencing.started" }, want: ["error"] },
+  { given: { type: "fencing.failed" }, want: ["critical"] },
+  { given: { type: "node.joined" }, want: ["error", "critical"] },
+  { given: { type: "resource.failed", severity: "warning" }, want: ["error"] },
+  { given: { type: "cluster.problem", severity: "critical" }, want: ["critical"] },
+  { given: { type: "cluster.problem-ended" }, want: ["warning", "critical"] },
+  { given: { type: "a.b", severity: "critical" }, want: ["critical"] },
+  { given: { type: "a.b", severity: "info" }, want: ["warning", "error", "critical"] },
+  { given: { type: "fencing.succeeded", data: { action: "on" } }, want: [] },
+])("an end resolves every severity that the alert can have: $given.type", ({ given, want }) => {
+  expect(troublesOf(event(given), "web").map(({ severity }) => severity)).toEqual(want);
 });
+
+test.each(["cluster.problem-ended", "fencing.succeeded", "node.joined"])(
+  "a recipient of critical alerts gets %s, which may end one",
+  (type) => {
+    const route = {
+      name: "pager",
+      match: ["*"],
+      severityMin: "critical",
+      wantsEnds: true,
+    } as const;
+    expect(wants(route, event({ type }))).toBe(true);
+  },
+);
 
 test("an end is news for whoever asked for the beginning, or for what came between", () => {
   const types = endedBy(event({ type: "node.joined", node: "a" })).map(({ type }) => type);

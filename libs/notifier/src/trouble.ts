@@ -2,44 +2,52 @@
  * Which events tell of something that lasts, and which tell that it is over: for services that keep
  * a list of alerts, such as PagerDuty and Alertmanager. Pure.
  */
-import { type ClusterEvent, EVENT_CATALOGUE, type EventSeverity, eventId } from "@quorate/core";
+import {
+  type ClusterEvent,
+  EVENT_CATALOGUE,
+  type EventSeverity,
+  PROBLEM_SEVERITIES,
+  eventId,
+} from "@quorate/core";
 
 export interface Trouble {
   /** The same in every event about it, and short. */
   readonly key: string;
   /** Type of the event with which it begins. */
   readonly name: string;
-  /** The usual one: it stays the same while the trouble lasts. */
+  /** Alertmanager identifies an alert by its labels, so each severity is an alert of its own. */
   readonly severity: EventSeverity;
   readonly node: string | null;
   readonly resource: string | null;
   readonly isOver: boolean;
 }
 
-/** More about a trouble that lasts. */
-const GOES_ON: ReadonlyMap<string, string> = new Map([
-  ["fencing.started", "node.lost"],
-  ["fencing.succeeded", "node.lost"],
-  ["fencing.failed", "node.lost"],
-  ["fencing.confirmed", "node.lost"],
-  ["group.failover-completed", "node.lost"],
+/**
+ * Events that open an alert of another name. Those that can come after the end of the alert, such
+ * as `group.failover-completed` after `node.joined`, must not be here: they would reopen it.
+ */
+const GOES_ON: ReadonlyMap<string, string> = new Map([["fencing.started", "node.lost"]]);
+
+const ENDS: ReadonlyMap<string, readonly string[]> = new Map([
+  ["node.joined", ["node.lost", "fencing.failed"]],
+  ["node.removed", ["node.lost", "fencing.failed"]],
+  ["fencing.succeeded", ["fencing.failed"]],
+  ["fencing.confirmed", ["fencing.failed"]],
+  ["node.store-current", ["node.store-old"]],
+  ["dc.reached", ["dc.unreached"]],
+  ["fencing.proven", ["fencing.unproven"]],
+  ["fencing.unfenced", ["fencing.unfencing-failed"]],
+  ["resource.started", ["resource.failed"]],
+  ["resource.promoted", ["resource.failed"]],
+  ["resource.migrated", ["resource.failed"]],
+  ["resource.cleaned-up", ["resource.failed"]],
+  ["transition.completed", ["transition.failed"]],
+  ["cluster.problem-ended", ["cluster.problem"]],
+  ["notifier.delivery-recovered", ["notifier.delivery-failing"]],
 ]);
 
-const ENDS: ReadonlyMap<string, string> = new Map([
-  ["node.joined", "node.lost"],
-  ["node.removed", "node.lost"],
-  ["node.store-current", "node.store-old"],
-  ["dc.reached", "dc.unreached"],
-  ["fencing.proven", "fencing.unproven"],
-  ["fencing.unfenced", "fencing.unfencing-failed"],
-  ["resource.started", "resource.failed"],
-  ["resource.promoted", "resource.failed"],
-  ["resource.migrated", "resource.failed"],
-  ["resource.cleaned-up", "resource.failed"],
-  ["transition.completed", "transition.failed"],
-  ["cluster.problem-ended", "cluster.problem"],
-  ["notifier.delivery-recovered", "notifier.delivery-failing"],
-]);
+/** The severities of an alarm that a script raises. */
+const ALARM_SEVERITIES: readonly EventSeverity[] = ["warning", "error", "critical"];
 
 /** Most of them are no answer to a failure: those that are belong to its incident. */
 const ENDS_INCIDENT: ReadonlySet<string> = new Set([
@@ -64,27 +72,33 @@ const ONCE: ReadonlySet<string> = new Set(["notifier.summary", "notifier.test"])
 const KEY_LENGTH_MAX = 250;
 
 /**
- * Null: it tells of no trouble. Nothing ends those that others raise but an event of the same type
- * that is only an information.
+ * The alerts that an event opens, updates or resolves. An alarm of a script is resolved by one of
+ * the same type with the severity `info`.
  */
-export function troubleOf(event: ClusterEvent, cluster: string): Trouble | null {
+export function troublesOf(event: ClusterEvent, cluster: string): readonly Trouble[] {
   const { type, severity, data } = event;
-  if (ENDS_INCIDENT.has(type) && event.incident === undefined) return null;
-  const name = GOES_ON.get(type) ?? ENDS.get(type) ?? type;
-  const usual = usualSeverity(name);
-  if (usual === "info" && !type.startsWith("notifier.")) return null; // a test of the notifier is to be seen
-  const node = ANYWHERE.has(name) ? null : nodeOf(event);
-  const resource = name === "node.lost" ? null : event.resource;
-  const fact = ONCE.has(name) ? eventId(event) : (data[FACTS.get(name) ?? ""] ?? "");
-  const key = [cluster, name, node ?? "", resource ?? "", fact].join("/").replace(/\/+$/, "");
-  return {
-    key: key.slice(0, KEY_LENGTH_MAX),
-    name,
-    severity: usual ?? "error",
-    node,
-    resource,
-    isOver: ENDS.has(type) || (usual === null && severity === "info"),
-  };
+  if (isNoAlert(event)) return [];
+  const isOver = ENDS.has(type) || (usualSeverity(type) === null && severity === "info");
+  return (ENDS.get(type) ?? [GOES_ON.get(type) ?? type]).flatMap((name) => {
+    // A test of the notifier is to be seen
+    if (usualSeverity(name) === "info" && !type.startsWith("notifier.")) return [];
+    const node = ANYWHERE.has(name) ? null : event.node;
+    const resource = name === "node.lost" ? null : event.resource;
+    const fact = ONCE.has(name) ? eventId(event) : (data[FACTS.get(name) ?? ""] ?? "");
+    const path = [cluster, name, node ?? "", resource ?? "", fact].join("/").replace(/\/+$/, "");
+    const key = path.slice(0, KEY_LENGTH_MAX);
+    const possible = severitiesOf(name);
+    // An end does not say how severe the trouble has been
+    const severities = !isOver && possible.includes(severity) ? [severity] : possible;
+    return severities.map((one) => ({ key, name, severity: one, node, resource, isOver }));
+  });
+}
+
+function isNoAlert({ type, incident, data }: ClusterEvent): boolean {
+  if (ENDS_INCIDENT.has(type)) return incident === undefined;
+  // Switching a node on neither loses it nor fences it
+  if (type === "fencing.started" || type === "fencing.succeeded") return data["action"] === "on";
+  return type === "group.failover-completed";
 }
 
 /**
@@ -92,21 +106,22 @@ export function troubleOf(event: ClusterEvent, cluster: string): Trouble | null 
  * know that it is over. Empty: it ends nothing.
  */
 export function endedBy(event: ClusterEvent): readonly ClusterEvent[] {
-  const name = ENDS.get(event.type);
-  if (name === undefined) return [];
-  const others = [...GOES_ON].flatMap(([type, trouble]) => (trouble === name ? [type] : []));
-  return [name, ...others].map((type) => {
-    return { ...event, type, severity: usualSeverity(type) ?? event.severity };
-  });
+  const names = ENDS.get(event.type) ?? [];
+  const others = [...GOES_ON].flatMap(([type, name]) => (names.includes(name) ? [type] : []));
+  return [...names, ...others].flatMap((type) =>
+    severitiesOf(type).map((severity) => ({ ...event, type, severity })),
+  );
+}
+
+/** The severities that an alert of this name can have. */
+function severitiesOf(name: string): readonly EventSeverity[] {
+  if (name === "cluster.problem") return PROBLEM_SEVERITIES;
+  const usual = usualSeverity(name);
+  return usual === null ? ALARM_SEVERITIES : [usual];
 }
 
 /** Null: others raise it. */
 function usualSeverity(type: string): EventSeverity | null {
   const known: Readonly<Record<string, { readonly severity: EventSeverity }>> = EVENT_CATALOGUE;
   return Object.hasOwn(known, type) ? (known[type]?.severity ?? null) : null;
-}
-
-/** Of a failover: the lost node, not the one where everything runs now. */
-function nodeOf({ type, node, data }: ClusterEvent): string | null {
-  return type === "group.failover-completed" ? (data["from"] ?? node) : node;
 }

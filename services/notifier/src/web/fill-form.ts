@@ -3,7 +3,7 @@
  * they can change nothing else in it. Pure.
  */
 import { type ClusterEvent, eventId, incidentId } from "@quorate/core";
-import { type Trouble, troubleOf } from "@quorate/notifier";
+import type { Trouble } from "@quorate/notifier";
 import {
   type FormValue,
   type Json,
@@ -17,17 +17,19 @@ export interface FormContext {
   readonly cluster: string;
   /** For services that want it in the text. */
   readonly token: string | null;
+  /** For forms about troubles: the alert to describe. */
+  readonly trouble?: Trouble;
+  /** The recipient's clock, if it is known: times of troubles are never later. */
+  readonly recipientMs?: number;
 }
 
 /** Alertmanager takes an alert for over after 5 minutes unless it is told when. */
 const TROUBLE_LASTS_MS = 30 * 86_400_000;
 const LAST_MOMENT_MS = 8.64e15;
 
-/** Null: nothing is to be sent, as the form is about troubles and the event is not. */
+/** Null: nothing is left of the form. */
 export function fillForm(form: WebhookForm, event: ClusterEvent, context: FormContext): Json {
-  const trouble = troubleOf(event, context.cluster);
-  if (form.isOfTroubles && trouble === null) return null;
-  const valueOf = valuesOf(form, event, { ...context, trouble });
+  const valueOf = valuesOf(form, event, context);
   const { markup, longestValue } = form;
   const write = (text: string): Json | undefined => {
     const names = [...text.matchAll(PLACEHOLDER)].map(([, name = ""]) => name);
@@ -87,9 +89,10 @@ type Values = Readonly<Record<FormValue, string | null>>;
 function valuesOf(
   { words }: WebhookForm,
   event: ClusterEvent,
-  context: FormContext & { readonly trouble: Trouble | null },
+  context: FormContext,
 ): (name: string) => string | null {
-  const { cluster, token, trouble } = context;
+  const { cluster, token, trouble, recipientMs = Infinity } = context;
+  const troubleMs = Math.min(event.atMs, recipientMs);
   const { node, resource, data } = event;
   const values: Values = {
     id: eventId(event),
@@ -116,8 +119,8 @@ function valuesOf(
     "trouble.state": trouble?.isOver === true ? "over" : "on",
     "trouble.node": trouble?.node ?? null,
     "trouble.resource": trouble?.resource ?? null,
-    "trouble.from": timeText(event.atMs),
-    "trouble.until": timeText(event.atMs + (trouble?.isOver === true ? 0 : TROUBLE_LASTS_MS)),
+    "trouble.from": timeText(troubleMs),
+    "trouble.until": timeText(troubleMs + (trouble?.isOver === true ? 0 : TROUBLE_LASTS_MS)),
   };
   const known = new Map<string, string | null>(Object.entries(values));
   return (name) => {

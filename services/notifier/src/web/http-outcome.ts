@@ -12,8 +12,14 @@ export interface Answer {
   readonly status: number;
   /** As the header has it: seconds or a date. */
   readonly retryAfter: string | null;
+  /** The header `Date`: the server's clock, rounded down to a second. */
+  readonly date?: string | undefined;
   /** First words of the body; empty: none that help. */
   readonly said?: string;
+}
+
+export function isAccepted({ status }: Pick<Answer, "status">): boolean {
+  return status >= 200 && status < 300;
 }
 
 /** `wallMs`: when it came. */
@@ -21,7 +27,7 @@ export function httpOutcome(
   { status, retryAfter, said = "" }: Answer,
   wallMs: number,
 ): DeliveryOutcome {
-  if (status >= 200 && status < 300) return { kind: "delivered" };
+  if (isAccepted({ status })) return { kind: "delivered" };
   const reason = `answered with ${status}${said === "" ? "" : `: ${said}`}`;
   if (status === GONE) return { kind: "gone", reason };
   if (OF_CONTENT.includes(status)) return { kind: "refused", reason };

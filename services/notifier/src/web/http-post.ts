@@ -71,7 +71,8 @@ export function createHttpPoster(given: PosterOptions): HttpPoster {
         attempt();
       });
       const { statusCode = 0, headers: answered } = response;
-      const answer = { status: statusCode, retryAfter: answered["retry-after"] ?? null };
+      const retryAfter = answered["retry-after"] ?? null;
+      const answer = { status: statusCode, retryAfter, date: answered.date };
       if (statusCode >= 300) return { ...answer, said: await firstWords(response) };
       response.on("error", () => undefined); // what it says beside the status is of no use
       response.resume();

@@ -2,18 +2,26 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { ClusterEvent } from "@quorate/core";
+import { troublesOf } from "@quorate/notifier";
 import { type WebhookForm, namesIn, parseWebhookForm } from "@quorate/runtime";
 import { type CloudEvent, eventToCloudEvent } from "@quorate/wire";
-import { fillForm } from "./fill-form.ts";
+import { type FormContext, fillForm } from "./fill-form.ts";
 
 export interface Content {
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
+  /**
+   * The body is a list of alerts that are resolved by their end time. Alertmanager fires an alert
+   * whose end lies in its own future, so the sender must know the recipient's clock first.
+   */
+  readonly needsClock?: boolean;
 }
 
 export interface ContentContext {
   readonly cluster: string;
   readonly token: string | null;
+  /** The recipient's clock, if it is known. */
+  readonly recipientMs?: number;
 }
 
 /** Whether its service keeps a list of alerts, and wants to know when they are over. */
@@ -27,25 +35,35 @@ export function isOfTroubles(form: string): boolean {
 }
 
 /**
- * Null: this form has nothing to say of the event. @throws Error that says what is wrong with the
- * form
+ * The requests for an event, in order: none or several if the form is about troubles.
+ * @throws Error that says what is wrong with the form
  */
-export function contentOf(
+export function contentsOf(
   event: ClusterEvent,
   form: string,
   context: ContentContext,
-): Content | null {
+): readonly Content[] {
   const cloudEvent = eventToCloudEvent(event, context.cluster);
-  if (form === "cloudevents") return structured(cloudEvent);
-  if (form === "cloudevents-binary") return binary(cloudEvent);
+  if (form === "cloudevents") return [structured(cloudEvent)];
+  if (form === "cloudevents-binary") return [binary(cloudEvent)];
   const read = readForm(form);
   if (context.token === null && namesIn(read.body).includes("token")) {
     throw new Error(`${fileOf(form)} has {{token}}: name the file of the token, as tokenFile`);
   }
-  const body = fillForm(read, event, context);
-  if (body === null) return null;
-  const headers = { "content-type": `${read.contentType}; charset=utf-8` };
-  return { headers, body: JSON.stringify(body) };
+  const contexts = read.isOfTroubles
+    ? troublesOf(event, context.cluster).map((trouble) => ({ ...context, trouble }))
+    : [context];
+  const contents = contexts.map((one) => formContent(read, event, one));
+  // A form without the severity, such as PagerDuty's, resolves all severities with one request
+  const distinct = new Map(contents.map((content) => [content.body, content]));
+  return [...distinct.values()].filter(({ body }) => body !== "null");
+}
+
+function formContent(form: WebhookForm, event: ClusterEvent, context: FormContext): Content {
+  const headers = { "content-type": `${form.contentType}; charset=utf-8` };
+  const body = JSON.stringify(fillForm(form, event, context));
+  const hasEndTime = Array.isArray(form.body) && namesIn(form.body).includes("trouble.until");
+  return { headers, body, needsClock: hasEndTime && context.trouble?.isOver === true };
 }
 
 /** Source: CloudEvents HTTP binding 1.0.2, 3.2. */

@@ -47,6 +47,13 @@ const JOINED: ClusterEvent = {
   message: "node2 joined and is ready to run resources",
   data: {},
 };
+const LOST: ClusterEvent = {
+  ...JOINED,
+  type: "node.lost",
+  severity: "error",
+  message: "node2 is lost: silent for 648 ms",
+  data: { reason: "silent for 648 ms", bootId: "b1" },
+};
 
 interface Given extends Partial<WebhookSinkConfig> {
   readonly event?: ClusterEvent;
@@ -108,37 +115,56 @@ test("mattermost: its markup and names that are called stay what they are", asyn
   });
 });
 
+/** The bodies of all requests for one event. */
+async function allSent<Body>(given: Given): Promise<readonly Body[]> {
+  const before = hook.events().length;
+  await sent(given);
+  return hook
+    .events()
+    .slice(before)
+    .map(({ event }) => event as Body);
+}
+
 test("pagerduty: one alert from the loss of a node until it is back", async () => {
   const given = { form: "pagerduty", tokenFile: join(directory, "token") };
-  const want = { routing_key: TOKEN, dedup_key: "web/node.lost/node2" };
-  expect(await sent(given)).toEqual({
-    ...want,
+  expect(await sent({ ...given, event: LOST })).toEqual({
+    routing_key: TOKEN,
+    dedup_key: "web/node.lost/node2",
     event_action: "trigger",
     client: "Quorate",
     payload: {
-      summary: FAILOVER.message,
-      source: "node1",
-      severity: "warning",
+      summary: LOST.message,
+      source: "node2",
+      severity: "error",
       timestamp: "2027-01-04T02:30:26.492Z",
-      component: "web",
       group: "web",
-      class: "group.failover-completed",
-      custom_details: FAILOVER.data,
+      class: "node.lost",
+      custom_details: LOST.data,
     },
   });
-  expect(await sent({ ...given, event: JOINED })).toMatchObject({
-    ...want,
-    event_action: "resolve",
-  });
-  const news = { ...JOINED, type: "cib.changed" };
-  expect(await deliver({ ...given, event: news })).toEqual({ kind: "delivered" });
-  expect(hook.requests(), "a change is no alert").toBe(2);
+  const actions = async (event: ClusterEvent): Promise<readonly string[]> => {
+    const bodies = await allSent<Record<string, string>>({ ...given, event });
+    return bodies.map((body) => `${body["event_action"]} ${body["dedup_key"]}`);
+  };
+  expect(await actions({ ...LOST, type: "fencing.failed", severity: "critical" })).toEqual([
+    "trigger web/fencing.failed/node2",
+  ]);
+  expect(await actions(JOINED)).toEqual([
+    "resolve web/node.lost/node2",
+    "resolve web/fencing.failed/node2",
+  ]);
+  expect(await actions(FAILOVER), "a late end of the failover reopens nothing").toEqual([]);
+  expect(await actions({ ...JOINED, type: "cib.changed" }), "a change is no alert").toEqual([]);
+  const ended = { ...JOINED, type: "cluster.problem-ended", data: { problem: "disk" } };
+  expect(await actions(ended)).toEqual(["resolve web/cluster.problem/node2//disk"]);
 });
 
+type Alerts = readonly { readonly labels: object; readonly endsAt: string }[];
+
 test("alertmanager: the alert that ends has the labels of the one that began", async () => {
-  type Alerts = readonly Readonly<Record<string, unknown>>[];
-  const [began] = (await sent({ form: "alertmanager" })) as unknown as Alerts;
-  const [ended] = (await sent({ form: "alertmanager", event: JOINED })) as unknown as Alerts;
+  const [began] = (await allSent<Alerts>({ form: "alertmanager", event: LOST })).flat();
+  const event = { ...JOINED, atMs: Date.UTC(2020, 0, 1) };
+  const [ended] = (await allSent<Alerts>({ form: "alertmanager", event })).flat();
   expect(began).toEqual({
     labels: {
       alertname: "node.lost",
@@ -148,15 +174,26 @@ test("alertmanager: the alert that ends has the labels of the one that began", a
       trouble: "web/node.lost/node2",
     },
     annotations: {
-      summary: FAILOVER.message,
-      description: "from: node2\nto: node1\ncause: node2 is lost: silent for 648 ms",
+      summary: LOST.message,
+      description: "reason: silent for 648 ms\nbootId: b1",
       event: "812.1-mjf3k2a9",
     },
     startsAt: "2027-01-04T02:30:26.492Z",
     endsAt: "2027-02-03T02:30:26.492Z",
   });
-  expect(ended?.["labels"]).toEqual(began?.["labels"]);
-  expect(ended?.["endsAt"]).toBe("2027-01-04T02:30:26.492Z");
+  expect(ended?.labels).toEqual(began?.labels);
+  expect(ended?.endsAt).toBe("2020-01-01T00:00:00.000Z");
+});
+
+test("alertmanager: no end lies in its future, however far the DC's clock is ahead", async () => {
+  const event = { ...JOINED, atMs: Date.now() + 3_600_000 };
+  const alerts = (await allSent<Alerts>({ form: "alertmanager", event })).flat();
+  expect(alerts.map(({ endsAt }) => Date.parse(endsAt) <= Date.now())).toEqual([true, true]);
+});
+
+test("an event that ends alerts is not delivered if a request fails", async () => {
+  hook.setFault({ kind: "status", status: 503, says: "" });
+  expect(await deliver({ form: "alertmanager", event: JOINED })).toMatchObject({ kind: "failed" });
 });
 
 test("a form of one's own: values change nothing but the text that they stand in", async () => {
@@ -208,7 +245,7 @@ test.each([
 });
 
 test("a page for browsers and a repeated token are not told", async () => {
-  const given = { form: "pagerduty", tokenFile: join(directory, "token") };
+  const given = { event: LOST, form: "pagerduty", tokenFile: join(directory, "token") };
   hook.setFault({ kind: "status", status: 400, says: `invalid key ${TOKEN}` });
   expect(await deliver(given)).toMatchObject({
     reason: "answered with 400: invalid key [redacted]",

@@ -1,13 +1,16 @@
-/** Webhooks: one POST for each event, in the form that the service takes; any 2xx is delivered. */
+/**
+ * Webhooks: one POST for each event, or for each alert that it concerns, in the form that the
+ * service takes. Any 2xx is delivered.
+ */
 import { reasonOf } from "@quorate/core";
 import type { DeliveryOutcome, EventSink } from "@quorate/notifier";
 import { RefusedAddressError, type WebhookSinkConfig, readSecret } from "@quorate/runtime";
 import { createFailoverTraces } from "./failover-trace.ts";
 import { formsOfLogin, hideSecrets } from "../programs/hide-secrets.ts";
-import { httpOutcome } from "./http-outcome.ts";
+import { type Answer, httpOutcome, isAccepted } from "./http-outcome.ts";
 import { createHttpPoster } from "./http-post.ts";
 import type { SinkContext } from "../recipients/recipient.ts";
-import { type Content, contentOf, isOfTroubles } from "./webhook-content.ts";
+import { type Content, contentsOf, isOfTroubles } from "./webhook-content.ts";
 import { timeLimit } from "../recipients/time-limit.ts";
 import { signedHeaders } from "./webhook-signature.ts";
 
@@ -43,29 +46,45 @@ export function createWebhookSink(options: WebhookOptions): EventSink {
       try {
         const given = await readSecrets(config);
         secrets = [...secrets, ...given.all];
-        let content: Content | null;
+        const context = { cluster, token: given.token };
+        const form = config.form ?? DEFAULT_FORM;
+        let contents: readonly Content[];
         try {
-          const context = { cluster, token: given.token };
-          const form = config.form ?? DEFAULT_FORM;
-          content = traces === null ? contentOf(event, form, context) : traces.contentOf(event);
+          contents =
+            traces === null
+              ? contentsOf(event, form, context)
+              : [traces.contentOf(event)].filter((content) => content !== null);
         } catch (error) {
           return { kind: "misconfigured", reason: reasonOf(error) };
         }
-        if (content === null) return { kind: "delivered" };
-        const { body } = content;
-        const answer = await poster.post({
-          url: target.url,
-          body,
-          headers: {
-            "user-agent": "quorate",
-            ...content.headers,
-            ...target.headers,
-            ...given.headers,
-            ...signedHeaders({ id, atMs: wallMs(), body }, given.secret),
-          },
-          signal: AbortSignal.any([closing.signal, limit.signal]),
-        });
-        return withoutSecrets(httpOutcome(answer, wallMs()), secrets);
+        const post = ({ headers, body }: Content, requestId: string): Promise<Answer> =>
+          poster.post({
+            url: target.url,
+            body,
+            headers: {
+              "user-agent": "quorate",
+              ...headers,
+              ...target.headers,
+              ...given.headers,
+              ...signedHeaders({ id: requestId, atMs: wallMs(), body }, given.secret),
+            },
+            signal: AbortSignal.any([closing.signal, limit.signal]),
+          });
+        const timed = contents.find(({ needsClock }) => needsClock === true);
+        if (timed !== undefined) {
+          // An empty list changes no alert, and its answer has the recipient's time
+          const { date = "" } = await post({ ...timed, body: "[]" }, `${id}_clock`);
+          const recipientMs = Date.parse(date);
+          if (recipientMs < event.atMs) {
+            contents = contentsOf(event, form, { ...context, recipientMs });
+          }
+        }
+        for (const [index, content] of contents.entries()) {
+          // Receivers drop a request whose id they have seen
+          const answer = await post(content, index === 0 ? id : `${id}_${index}`);
+          if (!isAccepted(answer)) return withoutSecrets(httpOutcome(answer, wallMs()), secrets);
+        }
+        return { kind: "delivered" };
       } catch (error) {
         const kind = error instanceof RefusedAddressError ? "misconfigured" : "failed";
         return withoutSecrets({ kind, reason: reasonFor(error, timeoutMs) }, secrets);

@@ -1,0 +1,32 @@
+/** Servers as each supported Debian release ships them, unpacked into the checkout's `.cache`. */
+import { execFileSync } from "node:child_process";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { unpackDebianPackage } from "../../peers/debian-package.ts";
+
+export const SUITES: readonly string[] = ["bookworm", "trixie"];
+const PACKAGES = ["nats-server", "prometheus-alertmanager"] as const;
+const CACHE = join(import.meta.dirname, "..", "..", "..", ".cache", "debian");
+
+/** The root of the unpacked package. Rejects if it is not cached and cannot be downloaded. */
+export async function debianServer(
+  name: (typeof PACKAGES)[number],
+  suite: string,
+): Promise<string> {
+  const home = join(CACHE, suite, name);
+  if (!existsSync(home)) await unpackDebianPackage(name, home, { suite });
+  return home;
+}
+
+/** Call before entering a network namespace, which reaches no mirror. */
+export async function fetchDebianServers(): Promise<void> {
+  for (const suite of SUITES) {
+    for (const name of PACKAGES) await debianServer(name, suite);
+  }
+}
+
+/** The loopback interface of a new network namespace is down. */
+export function enableLoopback(): void {
+  if (process.env["QUORATE_TEST_KIND"] !== "namespaces") return;
+  execFileSync("ip", ["link", "set", "lo", "up"], { timeout: 60_000 });
+}
