@@ -88,14 +88,9 @@ test(
         },
         (error: Error) => error.name,
       );
-    await cluster.until(
-      "the former passwords to end",
-      async () => {
-        await sleep(1_000);
-        const said = await Promise.all(nodes().map(outcome));
-        return said.every((one) => one === "AuthorizationError");
-      },
-      PATIENCE_MS,
+    const outcomes = await Promise.all(nodes().map(outcome));
+    expect(outcomes, "the former passwords are invalid when the command succeeds").toEqual(
+      nodes().map(() => "AuthorizationError"),
     );
     nodes().forEach((node, at) => {
       const authorities = read(node, "data/tls/ca.pem");

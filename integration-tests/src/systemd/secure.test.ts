@@ -55,4 +55,21 @@ describe.runIf(HAS_MACHINES)("a secure cluster under systemd", { timeout: LIMIT_
       told.filter((type) => /^(?:node|dc)\.|^resource\.(?:failed|stopped)/.test(type)),
     ).toEqual([]);
   });
+
+  test("`http` restarts it once, and `keys rotate` still revokes the old passwords", async () => {
+    const pid = (): Promise<string> => ask("node3", `systemctl show -P MainPID ${UNIT}`);
+    const [before, fenced] = [await pid(), cluster.fencings()];
+    await ask("node3", `echo 'http: "127.0.0.1:8222"' > /etc/quorate/nats-server-more.conf`);
+    const monitoring = "bash -c 'exec 3<>/dev/tcp/127.0.0.1/8222' && echo open || true";
+    await expect.poll(() => ask("node3", monitoring), { timeout: 120_000 }).toBe("open");
+    const restarted = await pid();
+    expect(restarted).not.toBe(before);
+    await cluster.settled();
+    await ask("node2", "quorate keys rotate");
+    const observers = `grep -c 'user: "observer-' /run/quorate-bus/nats-server.conf`;
+    expect(await onAll(observers)).toEqual(["1", "1", "1"]);
+    const rejected = `journalctl -u ${UNIT} | grep -c 'Failed to reload' || true`;
+    expect(await onAll(rejected)).toEqual(["0", "0", "0"]);
+    expect([await pid(), cluster.fencings()]).toEqual([restarted, fenced]);
+  });
 });

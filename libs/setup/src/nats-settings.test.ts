@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ownNatsSettings } from "./nats-settings.ts";
+import { ownNatsSettings, restartOnlySettings } from "./nats-settings.ts";
 
 test.each([
   { text: "", found: [] },
@@ -13,4 +13,14 @@ test.each([
   { text: 'authorization {\n  token: "}"\n}\ntls{}', found: ["authorization", "tls"] },
 ])("settings that are Quorate's own are found at the top only: $text", ({ text, found }) => {
   expect(ownNatsSettings(text)).toEqual(found);
+});
+
+test.each([
+  { text: '# a note\n\nDebug = true\nping_interval: "2s" # slower\n// more', found: [] },
+  { text: 'debug: true\n  http: "127.0.0.1:8222"', found: ['http: "127.0.0.1:8222"'] },
+  { text: "debug: true; http_port: 8222", found: ["debug: true; http_port: 8222"] },
+  { text: "a {\nping_max: 3\n}\nping_max: 4", found: ["a {", "ping_max: 3", "}"] },
+  { text: 'a: "{" # [\nping_max: 4', found: ['a: "{" # ['] },
+])("only settings known to be reloadable avoid a restart: $text", ({ text, found }) => {
+  expect(restartOnlySettings(text)).toEqual(found);
 });

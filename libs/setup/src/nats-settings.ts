@@ -18,6 +18,24 @@ const OWN: ReadonlySet<string> = new Set([
   "server_name",
   "tls",
 ]);
+/**
+ * Settings that every supported nats-server can change on a reload. A change of most others, such
+ * as `http`, makes it reject that reload and every later one.
+ */
+const RELOADABLE: ReadonlySet<string> = new Set([
+  "debug",
+  "logtime",
+  "max_connections",
+  "max_control_line",
+  "max_payload",
+  "ping_interval",
+  "ping_max",
+  "trace",
+  "trace_verbose",
+  "write_deadline",
+]);
+/** A line with one key and one plain value. */
+const SIMPLE_SETTING = /^(\w+)\s*[:=\s]\s*"?[\w.]+"?\s*(?:#.*)?$/;
 const STRING = /"(?:\\.|[^"\\])*"|'[^']*'/g;
 const COMMENT = /(?:#|\/\/).*/g;
 const INNERMOST = /\{[^{}]*\}|\[[^[\]]*\]/g;
@@ -31,4 +49,18 @@ export function ownNatsSettings(text: string): readonly string[] {
   }
   const keys = top.split(/[\n;,]/).map((line) => /^\s*(\w+)/.exec(line)?.[1]?.toLowerCase() ?? "");
   return [...new Set(keys)].filter((key) => OWN.has(key));
+}
+
+/** The lines whose change needs a restart of nats-server. In doubt a line is among them. */
+export function restartOnlySettings(text: string): readonly string[] {
+  const found: string[] = [];
+  let depth = 0;
+  for (const line of text.split("\n").map((one) => one.trim())) {
+    if (line === "" || /^(?:#|\/\/)/.test(line)) continue;
+    const key = SIMPLE_SETTING.exec(line)?.[1]?.toLowerCase() ?? "";
+    if (depth > 0 || !RELOADABLE.has(key)) found.push(line);
+    const code = line.replaceAll(STRING, "x").replaceAll(COMMENT, "");
+    depth += code.split(/[{[]/).length - code.split(/[}\]]/).length;
+  }
+  return found;
 }

@@ -32,6 +32,7 @@ import {
   lockService,
   openKeyRing,
   openStore,
+  probeBusServer,
   readConfigTrouble,
   rpcListen,
   serveLines,
@@ -53,7 +54,7 @@ import {
 import type { CallerOf } from "./doors/access-guard.ts";
 import { answerAttributeCall } from "./calls/attribute-calls.ts";
 import { createAttributeDesk } from "./calls/attribute-desk.ts";
-import { createBusKeeper } from "./bus/bus-keeper.ts";
+import { type BusKeeper, createBusKeeper } from "./bus/bus-keeper.ts";
 import { createBusServer } from "./bus/bus-server.ts";
 import { createCibService } from "./calls/cib-service.ts";
 import { controlAddresses, openControlDoors } from "./doors/control-doors.ts";
@@ -238,22 +239,28 @@ async function startPolicyEngine({
   closers.push(() => roster.close());
   const ring = await openKeyRing({ paths: config.paths, log });
   closers.push(() => ring.close());
+  const ownServer = (): string => live.present.nats.servers[0] ?? "";
+  let busKeeper: BusKeeper | null = null;
   if (config.secure) {
-    const server = createBusServer({ paths: config.paths, log });
+    const { paths } = config;
     const keeper = createBusKeeper({
       config,
       configFile: configFileOf(process.env),
       ring,
-      server,
+      server: createBusServer({ paths, log }),
+      probe:
+        config.nats.user === ""
+          ? (revoked) => probeBusServer({ server: ownServer(), paths, revoked })
+          : null,
       clock,
       log,
     });
     closers.push(() => keeper.close());
     await keeper.look();
+    busKeeper = keeper;
   }
   const bus = await connectServiceBus({ service: "policy-engine", config, log });
   closers.push(() => bus.close());
-  const ownServer = (): string => live.present.nats.servers[0] ?? "";
   let usesOwn = true;
   bus.onStatus(({ connected, server, isOwn }) => {
     readiness.set("bus", connected, server === null ? "no nats-server answers" : "");
@@ -291,6 +298,7 @@ async function startPolicyEngine({
     config,
     engine,
     ring,
+    busKeeper,
     detours,
     subjects: busSubjects(config.cluster),
     log,
@@ -390,6 +398,7 @@ async function startPolicyEngine({
         disk,
         stalls,
         bus: busNow,
+        busProblems: () => busKeeper?.problems() ?? [],
         configTrouble: () => readConfigTrouble(config.paths),
       }),
   });

@@ -4,12 +4,13 @@
  * (bin/quorate-bus-files). Paths in the configuration are relative, so that it
  * works in both places.
  */
+import { createHash } from "node:crypto";
 import { dirname, join, relative } from "node:path";
 import type { ClusterNetwork } from "@quorate/core";
-import { NATS_ROLES, type NatsLogin, secureNatsConfig } from "@quorate/setup";
+import { NATS_ROLES, type NatsLogin, restartOnlySettings, secureNatsConfig } from "@quorate/setup";
 import type { QuorateConfig } from "../config/config-schema.ts";
 import { readText, writeDurable } from "../files.ts";
-import { natsLogin, validKeysOf } from "../keys/derived-keys.ts";
+import { type DerivedLogin, natsLogin, validKeysOf } from "../keys/derived-keys.ts";
 import type { KeyRing } from "../keys/key-ring.ts";
 import { tlsFilesOf, writeTlsFiles } from "../keys/tls-files.ts";
 
@@ -32,9 +33,11 @@ export interface BusFilesOptions {
 export type BusChange = "none" | "reload" | "restart";
 
 /**
- * Keys that nats-server reads at its start only, and the first line of what makes it one of many.
+ * Keys that nats-server reads at its start only, the line that enables clustering, and the digest
+ * of the administrator's restart-only settings. deploy/containers/bin/bus has the same pattern.
  */
-const FIXED = /^\s*(?:(?:server_name|listen|store_dir):.*|cluster \{)$/gm;
+const FIXED = /^\s*(?:(?:server_name|listen|store_dir|# restart-only settings):.*|cluster \{)$/gm;
+const POLICY_ENGINE_LOGIN = /user: "(policy-engine-\w+)", password: "(\w+)"/g;
 
 export function busConfigOf({ data }: Pick<QuorateConfig["paths"], "data">): string {
   return join(data, "nats-server.conf");
@@ -47,7 +50,7 @@ export function busConfigOf({ data }: Pick<QuorateConfig["paths"], "data">): str
  */
 export async function writeBusFiles(options: BusFilesOptions): Promise<BusChange> {
   const { paths, network, node, more = "" } = options;
-  const text = `${HEAD}${configText(options)}${more}`;
+  const text = `${HEAD}${restartDigest(more)}${configText(options)}${more}`;
   const file = busConfigOf(paths);
   const present = await readText(file).catch(() => null);
   const addresses = [
@@ -58,6 +61,23 @@ export async function writeBusFiles(options: BusFilesOptions): Promise<BusChange
   if (present === text) return hasNewCertificates ? "reload" : "none";
   await writeDurable(file, text, 0o600);
   return present === null || fixedPart(present) !== fixedPart(text) ? "restart" : "reload";
+}
+
+/** The policy-engine's login for each cluster key in the written configuration, if there is one. */
+export async function readBusLogins(
+  paths: Pick<QuorateConfig["paths"], "data">,
+): Promise<readonly DerivedLogin[]> {
+  const text = await readText(busConfigOf(paths)).catch(() => "");
+  return [...text.matchAll(POLICY_ENGINE_LOGIN)].map(([, user = "", password = ""]) => {
+    return { user, password };
+  });
+}
+
+function restartDigest(more: string): string {
+  const lines = restartOnlySettings(more);
+  if (lines.length === 0) return "";
+  const digest = createHash("sha256").update(lines.join("\n")).digest("hex");
+  return `# restart-only settings: ${digest}\n`;
 }
 
 const HEAD = `# Written by Quorate, and again whenever keys or addresses change. Settings of your own belong in

@@ -1,12 +1,14 @@
 /**
  * What nats-server is given when keys, addresses and settings change, and when it must begin again.
  */
+import { X509Certificate } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { DEFAULT_PORTS, type NodeName } from "@quorate/core";
 import {
   type BusChange,
+  type BusProbe,
   type KeyRing,
   readFormerBus,
   silentLogger,
@@ -25,6 +27,9 @@ let nowMs: number;
 const keys: { ring: KeyRing } = { ring: { key: OLD, former: null } };
 let changes: BusChange[];
 let isDeaf = false;
+let clockStepMs: number;
+let probed: BusProbe;
+let probes: number;
 const errors: string[] = [];
 const log = { ...silentLogger, error: (_: object, text: string): void => void errors.push(text) };
 
@@ -32,6 +37,9 @@ beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), "quorate-bus-keeper-"));
   mkdirSync(join(folder, "data"));
   nowMs = 0;
+  clockStepMs = 0;
+  probed = { kind: "current" };
+  probes = 0;
   keys.ring = { key: OLD, former: null };
   changes = [];
   errors.length = 0;
@@ -53,7 +61,11 @@ beforeEach(() => {
         if (isDeaf) throw new Error("no answer");
       },
     },
-    clock: { nowMs: () => nowMs, wallMs: () => Date.now() + nowMs },
+    probe: async () => {
+      probes += 1;
+      return probed;
+    },
+    clock: { nowMs: () => nowMs, wallMs: () => Date.now() + nowMs + clockStepMs },
     log,
   });
 });
@@ -162,7 +174,63 @@ test("settings that nats-server would not take are named, and the last good ones
     `${file} was not taken: nats-server goes on as it was`,
     `${file} was not taken: nats-server goes on as it was`,
   ]);
+  expect(more.problem).toContain("is invalid and ignored");
   writeFileSync(join(folder, "data/nats-server.conf"), `listen: 1\n${good}`);
   expect(await make().read(), "also after a restart").toBe(good);
   expect(await read("")).toBe("");
+});
+
+async function pass(seconds: number): Promise<void> {
+  for (let second = 0; second < seconds; second += 1) {
+    await keeper.look(); // joins a poll that the keeper's own timer began
+    nowMs += 1_000;
+    await keeper.look();
+  }
+}
+
+test("a certificate issued with the clock years behind is renewed when the clock steps", async () => {
+  clockStepMs = -3 * 365 * 86_400_000;
+  await pass(1);
+  changes = [];
+  clockStepMs = 0;
+  await pass(1);
+  const { validToDate } = new X509Certificate(readFileSync(join(folder, "data/tls/node.pem")));
+  expect([validToDate > new Date(), changes]).toEqual([true, ["reload"]]);
+});
+
+test("adding, changing or removing a setting that cannot be reloaded restarts", async () => {
+  await pass(1);
+  changes = [];
+  const http = 'http: "127.0.0.1:8222"';
+  for (const settings of ["debug: true", http, `# on\n${http}\nping_max: 3`, "http: 8223", ""]) {
+    writeFileSync(join(folder, "nats-server-more.conf"), settings);
+    await pass(1);
+  }
+  expect(changes).toEqual(["reload", "restart", "reload", "restart", "restart"]);
+});
+
+test("a server with an old configuration is reloaded, restarted once, then reported", async () => {
+  await pass(10);
+  expect(probes, "a verified server is left alone").toBe(1);
+  changes = [];
+  probed = { kind: "stale", reason: "it refuses the current cluster key" };
+  keys.ring = { key: NEW, former: OLD };
+  await pass(19);
+  expect(keeper.problems()).toEqual([]);
+  await pass(30);
+  expect(changes).toEqual(["reload", "reload", "restart"]);
+  const fault = expect.stringMatching(/refuses the current cluster key.*systemctl restart/);
+  expect(keeper.keyStatus()).toEqual({ isLoaded: false, acceptsFormer: true, fault });
+  expect(keeper.problems()).toEqual([fault]);
+  probed = { kind: "current" };
+  await pass(10);
+  expect([keeper.problems(), keeper.keyStatus().isLoaded]).toEqual([[], true]);
+});
+
+test("a server that does not answer is not restarted, and its key is not confirmed", async () => {
+  probed = { kind: "unanswered", reason: "ECONNREFUSED" };
+  await pass(40);
+  expect(changes).toEqual(["restart"]); // for the first configuration
+  const fault = "its nats-server does not answer";
+  expect(keeper.keyStatus()).toMatchObject({ isLoaded: false, fault });
 });

@@ -1,6 +1,7 @@
 /**
  * Keeps what this node's nats-server reads in a cluster with `secure: true`: users and certificates
- * follow the cluster key, routes the cluster's network. nats-server takes it while it runs.
+ * follow the cluster key, routes the cluster's network. nats-server reloads them while it runs,
+ * and each reload is verified (reload-check.ts).
  */
 import { dirname, join } from "node:path";
 import { DEFAULT_PORTS, reasonOf } from "@quorate/core";
@@ -12,6 +13,7 @@ import {
   type Logger,
   type QuorateConfig,
   every,
+  readBusLogins,
   readNetwork,
   isSecureBus,
   networkOfConfig,
@@ -20,10 +22,24 @@ import {
 import type { BusServer } from "./bus-server.ts";
 import { createBusTakeover } from "./bus-takeover.ts";
 import { createMoreSettings } from "./more-settings.ts";
+import { ReloadCheck, type ReloadCheckOptions } from "./reload-check.ts";
+
+/** How far the local nats-server has followed the cluster key. */
+export interface BusKeyStatus {
+  /** It was seen to accept the current key. */
+  readonly isLoaded: boolean;
+  /** It accepts a former key, or was not yet seen to refuse it. */
+  readonly acceptsFormer: boolean;
+  /** Why waiting will not help; null if it may. */
+  readonly fault: string | null;
+}
 
 export interface BusKeeper {
   /** Looks now. Never rejects. */
   look(): Promise<void>;
+  keyStatus(): BusKeyStatus;
+  /** What an administrator has to fix, as sentences about this node. */
+  problems(): readonly string[];
   close(): Promise<void>;
 }
 
@@ -36,6 +52,8 @@ export interface BusKeeperOptions {
   readonly configFile: string;
   readonly ring: Pick<LiveRing, "ring">;
   readonly server: BusServer;
+  /** Null: the services use a nats-server of the administrator's own, which is not checked. */
+  readonly probe: ReloadCheckOptions["probe"] | null;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -44,13 +62,15 @@ const LOOK_MS = 500;
 /** Certificates are renewed at half their time: there is no hurry. */
 const RENEW_MS = 3_600_000;
 const RETRY_MS = 10_000;
+/** A larger step of the wall clock may have expired the certificate. */
+const CLOCK_STEP_MS = 60_000;
 /** Other nodes learn within seconds that a former key has ended, and use it until then. */
 const RETIRED_MS = 30_000;
 const MORE_FILE = "nats-server-more.conf";
 const FORMER_FILE = "nats-server.conf";
 
 export function createBusKeeper(options: BusKeeperOptions): BusKeeper {
-  const { config, configFile, ring, server, clock, log } = options;
+  const { config, configFile, ring, server, probe, clock, log } = options;
   const more = createMoreSettings({
     file: join(dirname(configFile), MORE_FILE),
     paths: config.paths,
@@ -64,6 +84,12 @@ export function createBusKeeper(options: BusKeeperOptions): BusKeeper {
     clock,
     log,
   });
+  const check = probe === null ? null : new ReloadCheck({ server, probe, clock, log });
+  /** The cluster key in the files. */
+  let writtenKey: string | null = null;
+  let hasWrittenFormer = false;
+  /** The wall clock minus the monotonic one, when the certificate was last examined. */
+  let clockOffsetMs = 0;
   let former: string | null = null;
   let retired: { readonly key: string; readonly untilMs: number } | null = null;
   /** What the files were last written from. */
@@ -96,12 +122,20 @@ export function createBusKeeper(options: BusKeeperOptions): BusKeeper {
       more: await more.read(),
     };
     const text = JSON.stringify({ ...state, stage });
-    if (text === seen && clock.nowMs() < againAtMs) return;
+    const offsetMs = clock.wallMs() - clock.nowMs();
+    const hasStepped = Math.abs(offsetMs - clockOffsetMs) > CLOCK_STEP_MS;
+    if (text === seen && clock.nowMs() < againAtMs && !hasStepped) return;
+    clockOffsetMs = offsetMs;
     againAtMs = clock.nowMs() + RETRY_MS;
     seen = text;
     const { paths, cluster, node } = config;
     const now = new Date(clock.wallMs());
+    const before = await readBusLogins(paths);
     const change = await writeBusFiles({ paths, cluster, node, now, ...state });
+    const after = await readBusLogins(paths);
+    if (stage !== "former") check?.onWritten(change, { before, after });
+    writtenKey = keys.key;
+    hasWrittenFormer = keys.former !== null || state.retired !== null;
     if (untold !== "restart" && change !== "none") untold = change;
     if (stage === "leaving") untold = "restart";
     if (untold !== "none" && stage !== "former") await server.take(untold);
@@ -110,8 +144,16 @@ export function createBusKeeper(options: BusKeeperOptions): BusKeeper {
     againAtMs = clock.nowMs() + RENEW_MS;
   }
 
+  async function verify(): Promise<void> {
+    if (check === null || check.isVerified) return;
+    await check.poll();
+    if (check.isVerified) more.confirm();
+    else if (check.isDown) more.withdraw();
+  }
+
   async function look(): Promise<void> {
     looking ??= write()
+      .then(verify)
       .catch((error: unknown) => {
         log.error(
           { why: reasonOf(error) },
@@ -127,6 +169,15 @@ export function createBusKeeper(options: BusKeeperOptions): BusKeeper {
   const stop = every(LOOK_MS, () => void look());
   return {
     look,
+    keyStatus() {
+      if (check === null) return { isLoaded: true, acceptsFormer: false, fault: null };
+      return {
+        isLoaded: check.isVerified && writtenKey === ring.ring.key,
+        acceptsFormer: hasWrittenFormer || check.isRevoking,
+        fault: check.isDown ? "its nats-server does not answer" : check.staleText,
+      };
+    },
+    problems: () => [check?.staleText ?? null, more.problem].filter((text) => text !== null),
     async close() {
       stop();
       await looking;

@@ -6,6 +6,7 @@ import { busSubjects } from "@quorate/core";
 import { type LiveRing, keepCommonKey, keyId, openKeyRing, silentLogger } from "@quorate/runtime";
 import type { KeyProgress } from "@quorate/wire";
 import { afterAll, expect, test } from "vitest";
+import type { BusKeyStatus } from "./bus-keeper.ts";
 import { type KeyExchange, createKeyExchange } from "./key-exchange.ts";
 
 const OLD = "the key that all nodes have";
@@ -17,7 +18,10 @@ afterAll(() => {
   rmSync(root, { recursive: true, force: true });
 });
 
+const LOADED: BusKeyStatus = { isLoaded: true, acceptsFormer: false, fault: null };
+
 class Nodes {
+  readonly buses = new Map<string, BusKeyStatus>();
   readonly away = new Set<string>();
   /** All that a listener on the bus could read. */
   readonly heard: Uint8Array[] = [];
@@ -69,6 +73,7 @@ class Nodes {
           config: { cluster: "t", node, paths: paths as never },
           engine: { electorate: { voters: NAMES, learners: [] }, report } as never,
           ring,
+          busKeeper: { keyStatus: () => this.buses.get(node) ?? LOADED },
           detours: { busTo: () => ({ request }) },
           subjects,
           log: silentLogger,
@@ -139,4 +144,24 @@ test("a node that never had the key of the others is named, and keeps its own", 
     detail: expect.stringContaining("it uses another cluster key"),
   });
   expect(nodes.keyOf("c")).toBe("another key from the beginning");
+});
+
+test("a rotation is not done until every nats-server refuses the former key", async () => {
+  const nodes = new Nodes("bus");
+  await nodes.start();
+  await nodes.rotate("a", true);
+  await nodes.settle();
+  const key = nodes.keyOf("a");
+  nodes.buses.set("b", { ...LOADED, acceptsFormer: true });
+  nodes.buses.set("c", { ...LOADED, isLoaded: false });
+  expect(standings(await nodes.rotate("a", false))).toBe("a done, b ready, c waiting");
+  nodes.buses.set("c", { isLoaded: false, acceptsFormer: true, fault: "it is stuck" });
+  const { done, nodes: holders } = await nodes.rotate("a", true);
+  expect([done, holders[2]]).toEqual([
+    false,
+    { node: "c", standing: "failed", detail: "it is stuck" },
+  ]);
+  expect(nodes.keyOf("a"), "the unfinished rotation continues").toBe(key);
+  nodes.buses.clear();
+  expect(await nodes.rotate("a", false)).toMatchObject({ done: true });
 });

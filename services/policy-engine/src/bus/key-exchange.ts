@@ -35,6 +35,7 @@ import {
   encodeKeyBoxes,
   encodeKeyOrder,
 } from "@quorate/wire";
+import type { BusKeeper } from "./bus-keeper.ts";
 import type { Detours } from "./detours.ts";
 
 export interface KeyExchange {
@@ -48,6 +49,8 @@ export interface KeyExchangeParts {
   readonly config: Pick<QuorateConfig, "cluster" | "node" | "paths">;
   readonly engine: Pick<Engine, "electorate" | "report">;
   readonly ring: LiveRing;
+  /** Null without `secure: true`: the bus does not depend on the cluster key then. */
+  readonly busKeeper: Pick<BusKeeper, "keyStatus"> | null;
   readonly detours: Pick<Detours, "busTo">;
   readonly subjects: Pick<BusSubjects, "keys">;
   readonly log: Logger;
@@ -159,7 +162,13 @@ export function createKeyExchange(parts: KeyExchangeParts): KeyExchange {
     const { key, former } = await ring.reload();
     // Membership is a process of its own, and sends the beats
     const inUse = engine.report?.key?.id === keyId(key);
-    return { key, hasFormer: former !== null, inUse, problem };
+    const bus = parts.busKeeper?.keyStatus();
+    return {
+      key,
+      hasFormer: former !== null || bus?.acceptsFormer === true,
+      inUse: inUse && bus?.isLoaded !== false,
+      problem: problem ?? bus?.fault ?? undefined,
+    };
   }
 
   return {

@@ -13,6 +13,15 @@ import { ownNatsSettings } from "@quorate/setup";
 export interface MoreSettings {
   /** What belongs at the end of nats-server.conf; "" for nothing. */
   read(): Promise<string>;
+  /** Why the file is not in use; null if it is. Quotes nothing of it: it may hold passwords. */
+  readonly problem: string | null;
+  /** nats-server runs with what `read` returned last. */
+  confirm(): void;
+  /**
+   * nats-server does not answer. Goes back to the last settings that it ran with, until the file
+   * changes again.
+   */
+  withdraw(): void;
 }
 
 const TIMEOUT_MS = 10_000;
@@ -38,6 +47,9 @@ export function createMoreSettings({
   /** Null: not looked at yet. */
   let seen: string | null = null;
   let good = "";
+  /** What nats-server was last seen running with, or what it had when this service started. */
+  let confirmed = "";
+  let problem: string | null = null;
 
   async function whatIsUsed(): Promise<string> {
     const text = await readText(busConfigOf(paths)).catch(() => "");
@@ -62,12 +74,29 @@ export function createMoreSettings({
     async read() {
       const text = (await readText(file).catch(() => "")).trimEnd();
       if (text === seen) return good;
-      if (seen === null) good = await whatIsUsed();
+      if (seen === null) {
+        good = await whatIsUsed();
+        confirmed = good;
+      }
       seen = text;
       const flaw = text === "" ? null : await flawOf(text);
       if (flaw === null) good = text === "" ? "" : `${head}${text}\n`;
       else log.error({ why: flaw }, `${file} was not taken: nats-server goes on as it was`);
+      problem =
+        flaw === null ? null : `${file} is invalid and ignored; the policy-engine's log says why`;
       return good;
+    },
+    get problem() {
+      return problem;
+    },
+    confirm() {
+      confirmed = good;
+    },
+    withdraw() {
+      if (confirmed === good) return;
+      good = confirmed;
+      problem = `nats-server did not start with ${file}, which is ignored until it changes. The log of nats-server says why`;
+      log.error({}, problem);
     },
   };
 }

@@ -17,6 +17,8 @@ export interface OwnSource {
   readonly node: NodeName;
   readonly engine: Pick<Engine, "elsewhere" | "inDoubt" | "report">;
   readonly bus: () => BusState;
+  /** Why its nats-server does not run with the configuration that it should have. */
+  readonly busProblems: () => readonly string[];
   readonly disk: Pick<DiskWatch, "finding">;
   /** The nodes that wait for their data disks. */
   readonly stalls: () => readonly DiskStall[];
@@ -27,6 +29,7 @@ export function ownFindings({
   node,
   engine,
   bus,
+  busProblems,
   disk,
   stalls,
   configTrouble,
@@ -36,6 +39,7 @@ export function ownFindings({
   };
   const full = disk.finding();
   const { connected, usesOwn, ownServer } = bus();
+  const [busProblem] = busProblems();
   const { elsewhere } = engine;
   return [
     ...(full === null ? [] : [of("disk", full.severity, full.text)]),
@@ -43,6 +47,7 @@ export function ownFindings({
     ...(connected && !usesOwn
       ? [of("bus", "warning", `its nats-server (${ownServer}) does not answer`)]
       : []),
+    ...(busProblem === undefined ? [] : [of("bus-config", "warning", busProblem)]),
     ...(elsewhere.length === 0
       ? []
       : [of("two-clusters", "critical", `hears ${elsewhere.join(", ")} work for another cluster`)]),

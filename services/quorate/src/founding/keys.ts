@@ -7,8 +7,8 @@ import type { Command } from "commander";
 import { clearTokenList } from "./token-document.ts";
 
 const LOOK_MS = 1_000;
-/** The former key is dropped ten seconds after the last node has the new one. */
-const PATIENCE_MS = 60_000;
+/** The former key is dropped 10 s after the last node has the new one, on a secure bus after 40 s. */
+const PATIENCE_MS = 120_000;
 const STALE_TOKENS =
   "Earlier join tokens are invalid now, but still listed. To remove them: quorate token revoke --all";
 
@@ -84,6 +84,6 @@ function leftText(progress: readonly KeyProgress[]): string {
           `${name}: ${node} does not have the new key: ${detail || "it is busy"}`,
       ),
   );
-  const what = left.length > 0 ? left : ["not every node was heard with the new key yet"];
+  const what = left.length > 0 ? left : ["the former key is still valid on some nodes"];
   return [...what, "Nothing is lost meanwhile. Go on with: quorate keys rotate"].join("\n");
 }

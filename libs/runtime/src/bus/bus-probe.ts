@@ -1,0 +1,116 @@
+/**
+ * Checks that the local nats-server serves the files that were written for it. A rejected reload
+ * shows only in the server's own log, so we compare its certificate and log in.
+ * Source: NATS client protocol (INFO, CONNECT, PING, PONG, -ERR).
+ */
+import { X509Certificate } from "node:crypto";
+import { once } from "node:events";
+import { type Socket, connect as connectTcp } from "node:net";
+import { connect as connectTls } from "node:tls";
+import { reasonOf } from "@quorate/core";
+import type { QuorateConfig } from "../config/config-schema.ts";
+import { readText } from "../files.ts";
+import type { DerivedLogin } from "../keys/derived-keys.ts";
+import { tlsFilesOf } from "../keys/tls-files.ts";
+import { readBusLogins } from "./bus-files.ts";
+
+export type BusProbe =
+  | { readonly kind: "current" }
+  | { readonly kind: "stale" | "unanswered"; readonly reason: string };
+
+export interface BusProbeOptions {
+  /** URL of this node's server. */
+  readonly server: string;
+  readonly paths: Pick<QuorateConfig["paths"], "data">;
+  /** Logins of earlier configurations, which the server must refuse now. */
+  readonly revoked: readonly DerivedLogin[];
+  /** For each login. */
+  readonly timeoutMs?: number;
+}
+
+const TIMEOUT_MS = 4_000;
+const REPLY_LENGTH_MAX = 65_536;
+
+/** Never rejects. */
+export async function probeBusServer(options: BusProbeOptions): Promise<BusProbe> {
+  const { server, paths, revoked, timeoutMs = TIMEOUT_MS } = options;
+  try {
+    const certificate = new X509Certificate(await readText(tlsFilesOf(paths).certFile));
+    const valid = await readBusLogins(paths);
+    for (const login of [...valid, ...revoked]) {
+      const outcome = await logIn(new URL(server), { login, certificate, timeoutMs });
+      if (outcome === "other-certificate") return stale("it presents another certificate");
+      if (outcome === "refused" && valid.includes(login)) {
+        return stale("it refuses the current cluster key");
+      }
+      if (outcome === "accepted" && revoked.includes(login)) {
+        return stale("it still accepts a former cluster key");
+      }
+    }
+    return { kind: "current" };
+  } catch (error) {
+    return { kind: "unanswered", reason: reasonOf(error) };
+  }
+}
+
+function stale(reason: string): BusProbe {
+  return { kind: "stale", reason };
+}
+
+interface Attempt {
+  readonly login: DerivedLogin;
+  readonly certificate: X509Certificate;
+  readonly timeoutMs: number;
+}
+
+/** The client library does not expose the server's certificate, so this speaks the protocol. */
+async function logIn(
+  { hostname, port }: URL,
+  { login, certificate, timeoutMs }: Attempt,
+): Promise<"accepted" | "refused" | "other-certificate"> {
+  const plain = connectTcp({ host: hostname.replace(/^\[|\]$/g, ""), port: Number(port) });
+  let socket = plain;
+  const expire = (): void => void socket.destroy(new Error(`no answer within ${timeoutMs} ms`));
+  const timer = setTimeout(expire, timeoutMs);
+  try {
+    await receive(plain, /^INFO .*\r\n/);
+    // Pinned instead of validated: no password is sent unless it is exactly our certificate
+    const secure = connectTls({ socket: plain, rejectUnauthorized: false });
+    socket = secure;
+    await once(secure, "secureConnect");
+    if (secure.getPeerX509Certificate()?.raw.equals(certificate.raw) !== true) {
+      return "other-certificate";
+    }
+    const { user, password: pass } = login;
+    const request = { name: "reload-check", user, pass, verbose: false, tls_required: true };
+    secure.write(`CONNECT ${JSON.stringify(request)}\r\nPING\r\n`);
+    const reply = await receive(secure, /^(?:PONG|-ERR .*)\r\n/m);
+    if (reply.startsWith("PONG")) return "accepted";
+    if (/authorization violation/i.test(reply)) return "refused";
+    throw new Error(reply.trim());
+  } finally {
+    clearTimeout(timer);
+    socket.destroy();
+    plain.destroy();
+  }
+}
+
+/** Resolves with the first match. The error listener stays, so that a late error is harmless. */
+function receive(socket: Socket, pattern: RegExp): Promise<string> {
+  return new Promise((resolve, reject) => {
+    let text = "";
+    const onData = (chunk: Buffer): void => {
+      text += chunk.toString("latin1");
+      const [match] = pattern.exec(text) ?? [];
+      if (match !== undefined) {
+        socket.off("data", onData);
+        resolve(match);
+      } else if (text.length > REPLY_LENGTH_MAX) {
+        socket.destroy(new Error("the answer is not that of a nats-server"));
+      }
+    };
+    socket.on("data", onData);
+    socket.on("error", reject);
+    socket.once("close", () => reject(new Error("the server closed the connection")));
+  });
+}
