@@ -22,6 +22,10 @@ export function maskedProblems(
   return (problem) => {
     const { kind, node, resource } = problem;
     const isNodeLost = node !== null && LOST.has(replica.nodes.get(node)?.condition);
+    // A node that lacks the new cluster key now has one that the others do not accept at all
+    if (kind === "key-former" && found.some((one) => one.kind === "key" && one.node === node)) {
+      return true;
+    }
     if (resource === null) return isNodeLost && !OF_LOST_NODES.has(kind);
     state ??= readState(replica.cib, wallMs);
     const family = familyOf(state, resource);

@@ -142,6 +142,16 @@ test.each([
     worse: { ...stopped("db"), kind: "resource-blocked", text: "db is blocked" },
   },
   {
+    name: "an unpromoted resource stops",
+    first: { ...stopped("db"), kind: "resource-unpromoted", text: "db is not promoted" },
+    worse: stopped("db"),
+  },
+  {
+    name: "a node without the new key gets a foreign one",
+    first: { ...FULL, kind: "key-former", text: "b does not have the new cluster key" },
+    worse: { ...FULL, kind: "key", text: "b uses another cluster key" },
+  },
+  {
     name: "the resource that it depends on stops too",
     first: stopped("site"),
     worse: stopped("db"),
