@@ -164,7 +164,7 @@ describe.runIf(HAS_MACHINES)("a cluster made with commands", { timeout: 20 * MIN
       await machine.replaceDisk();
       await machine.powerOn();
       const asker = ALL.find((name) => name !== node)!;
-      const join = joinCommand(await type(asker, "quorate token"));
+      const join = joinCommand(await type(asker, "quorate token --once"));
       const refused = await machine.run(join);
       expect(`${refused.code} ${refused.stderr}`).toMatch(/^108 .*--replace/s);
       await type(node, `${join} --replace`);
