@@ -1,5 +1,5 @@
 /**
- * A minimal Debian 12 as an archive, made with debootstrap: the machine's own, or Debian's package
+ * A minimal Debian as an archive, made with debootstrap: the machine's own, or Debian's package
  * unpacked, as it is a shell script. Needs root.
  */
 import { spawnSync } from "node:child_process";
@@ -7,14 +7,14 @@ import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs"
 import { homedir, tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { unpackDebianPackage } from "./debian-package.ts";
+import { DEBIAN_12, type DebianRelease } from "./debian-release.ts";
 
-export const SUITE = "bookworm";
 const MIRROR = "http://deb.debian.org/debian";
 /** A slow mirror and a busy machine; it takes a minute on a quiet one. */
 const LIMIT_MS = 30 * 60_000;
 /** In memory, as its post-installation scripts flush every file. What is mounted ends with it. */
 const MAKE = `mount -t tmpfs -o mode=0755 tmpfs "$1" &&
-"$2" --variant=minbase ${SUITE} "$1" ${MIRROR} &&
+"$2" --variant=minbase "$4" "$1" ${MIRROR} &&
 tar --create --numeric-owner --exclude='./proc/*' --exclude='./sys/*' --file "$3" --directory "$1" .`;
 
 /** For what tests make once for all checkouts: each CI run has a new one. */
@@ -26,15 +26,15 @@ export function debianCache(): string {
  * The archive that tests share: made once, then kept.
  * @throws Error with the end of debootstrap's output when there is none and none can be made.
  */
-export async function keptMinimalDebian(): Promise<string> {
-  const archive = join(debianCache(), `debian-${SUITE}.tar`);
-  if (!existsSync(archive)) await makeMinimalDebian(archive);
+export async function keptMinimalDebian(release: DebianRelease = DEBIAN_12): Promise<string> {
+  const archive = join(debianCache(), `debian-${release.suite}.tar`);
+  if (!existsSync(archive)) await makeMinimalDebian(archive, release);
   return archive;
 }
 
 /** @throws Error with the end of debootstrap's output. */
-export async function makeMinimalDebian(archive: string): Promise<void> {
-  process.stderr.write(`Making a minimal Debian 12 (${archive}) ...\n`);
+export async function makeMinimalDebian(archive: string, release: DebianRelease = DEBIAN_12): Promise<void> {
+  process.stderr.write(`Making a minimal Debian ${release.version} (${archive}) ...\n`);
   mkdirSync(dirname(archive), { recursive: true });
   const work = mkdtempSync(join(tmpdir(), "quorate-debian-"));
   try {
@@ -43,7 +43,7 @@ export async function makeMinimalDebian(archive: string): Promise<void> {
     mkdirSync(root);
     const unfinished = `${archive}.${process.pid}`;
     const alone = ["--mount", "--propagation", "private", "sh", "-c", MAKE, "sh"];
-    const done = spawnSync("unshare", [...alone, root, program, unfinished], {
+    const done = spawnSync("unshare", [...alone, root, program, unfinished, release.suite], {
       encoding: "utf8",
       env: { ...process.env, ...env },
       maxBuffer: 64 * 1024 * 1024,

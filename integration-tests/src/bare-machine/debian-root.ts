@@ -1,11 +1,12 @@
 /**
- * A minimal Debian 12 with Debian's own `npm` and `git`, and nothing else: made once, then kept.
+ * A minimal Debian with Debian's own `npm` and `git`, and nothing else: made once, then kept.
  */
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { SUITE, debianCache, keptMinimalDebian } from "../../peers/minimal-debian.ts";
+import { selectedDebian } from "../../peers/debian-release.ts";
+import { debianCache, keptMinimalDebian } from "../../peers/minimal-debian.ts";
 import { mustRun } from "../testbed/must-run.ts";
 import { shareNetwork } from "./network.ts";
 
@@ -17,10 +18,11 @@ const PACKAGES = ["npm", "git"];
  * @throws Error with the end of a program's output when there is no root and none can be made.
  */
 export async function debianRoot(): Promise<string> {
-  const archive = join(debianCache(), `debian-${SUITE}-${PACKAGES.join("-")}.tar`);
+  const release = selectedDebian();
+  const archive = join(debianCache(), `debian-${release.suite}-${PACKAGES.join("-")}.tar`);
   if (existsSync(archive)) return archive;
-  const minimal = await keptMinimalDebian();
-  process.stdout.write(`Making a Debian 12 with ${PACKAGES.join(" and ")} (${archive}) ...\n`);
+  const minimal = await keptMinimalDebian(release);
+  process.stdout.write(`Making a Debian ${release.version} with ${PACKAGES.join(" and ")} (${archive}) ...\n`);
   const root = mkdtempSync(join(tmpdir(), "quorate-debian-"));
   try {
     // Post-installation scripts flush every file: in memory that costs nothing.

@@ -7,6 +7,7 @@ import { createHash } from "node:crypto";
 import { copyFileSync, mkdirSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import { DEBIAN_12, selectedDebian } from "../../../peers/debian-release.ts";
 import { installation } from "../../testbed/installation.ts";
 import { unshareArgs } from "../../testbed/private-namespaces.ts";
 import { withoutNpm } from "./image-shell.ts";
@@ -22,7 +23,7 @@ const LINTIAN = join(import.meta.dirname, "lintian.ts");
 
 /** All machines read them, none writes to them. What no test of this run needs is not made. */
 export interface Images {
-  /** Folder with the files of a Debian 12 under systemd, on which nothing was installed. */
+  /** Folder with the files of a Debian under systemd, on which nothing was installed. */
   readonly bare: string;
   /** The same with the Debian packages that a cluster needs. */
   readonly debian: string;
@@ -41,15 +42,17 @@ export interface Images {
 /** Another recipe makes other images. */
 function imagesFor(tarball: string, debianPackage: string): Images {
   const cacheDir = join(process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "quorate");
+  const release = selectedDebian();
+  const prefix = release === DEBIAN_12 ? "debian" : `debian-${release.suite}`;
   const recipe = hashOf(DEBIAN);
   const version = tarball === "" ? "" : hashOf(PROGRAM, DEBIAN, tarball);
   return {
-    bare: join(cacheDir, `debian-systemd-${recipe}`),
-    debian: join(cacheDir, `debian-cluster-${recipe}`),
-    servers: join(cacheDir, `debian-servers-${hashOf(DEBIAN, SERVERS)}`),
-    lintian: join(cacheDir, `debian-lintian-${hashOf(DEBIAN, LINTIAN)}`),
-    faketime: join(cacheDir, `debian-faketime-${hashOf(DEBIAN, FAKETIME)}`),
-    installed: join(installation.cacheDir, "machines", `${version}.tar`),
+    bare: join(cacheDir, `${prefix}-systemd-${recipe}`),
+    debian: join(cacheDir, `${prefix}-cluster-${recipe}`),
+    servers: join(cacheDir, `${prefix}-servers-${hashOf(DEBIAN, SERVERS)}`),
+    lintian: join(cacheDir, `${prefix}-lintian-${hashOf(DEBIAN, LINTIAN)}`),
+    faketime: join(cacheDir, `${prefix}-faketime-${hashOf(DEBIAN, FAKETIME)}`),
+    installed: join(installation.cacheDir, "machines", release.suite, `${version}.tar`),
     debianPackage,
   };
 }

@@ -3,6 +3,7 @@
  */
 import { copyFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { selectedDebian } from "../../../peers/debian-release.ts";
 import { installPackages, makeBare } from "./debian-images.ts";
 import { installFaketime } from "./faketime.ts";
 import { run, typeInto } from "./image-shell.ts";
@@ -22,7 +23,8 @@ interface Options {
 
 const options = JSON.parse(process.argv[2] ?? "") as Options;
 const { tarball, images, withServers, withLintian, withFaketime } = options;
-await once(images.bare, "a Debian 12 with systemd", makeBare);
+const debian = `Debian ${selectedDebian().version}`;
+await once(images.bare, `a ${debian} with systemd`, makeBare);
 if (withLintian) {
   await once(images.lintian, "a layer with lintian", (place) => installLintian(images.bare, place));
 }
@@ -32,7 +34,7 @@ if (withFaketime) {
   );
 }
 if (tarball !== "" || withServers) {
-  await once(images.debian, "a Debian 12 with what a cluster needs", (root) =>
+  await once(images.debian, `a ${debian} with what a cluster needs`, (root) =>
     installPackages(images.bare, root),
   );
 }
