@@ -30,6 +30,7 @@ const STOPS: Readonly<Record<string, string>> = {
 };
 const NODE_STOPS: Readonly<Record<string, string>> = {
   "by glob": "systemctl stop 'quorate-*'",
+  "by the target": "systemctl stop quorate.target",
   "quorate-node first": stop(["quorate-node", ...BUS]),
 };
 
@@ -70,6 +71,23 @@ describe.runIf(HAS_MACHINES).each([
     expect(cluster.events.find({ type: "node.left", after: mark })).toEqual([]);
     expect(cluster.fencings()).toEqual([]);
   });
+
+  test.runIf(programs === "services")(
+    "a crashed executor does not make the node leave",
+    async () => {
+      const mark = cluster.events.mark();
+      const machine = cluster.machine(NODE);
+      const unit = "quorate-executor";
+      const leaveId = "systemctl show -P InvocationID quorate-leave";
+      const before = await machine.must(leaveId);
+      await machine.must(`systemctl kill --kill-whom=main --signal=KILL ${unit}`);
+      const restarts = (): Promise<string> => machine.must(`systemctl show -P NRestarts ${unit}`);
+      await expect.poll(restarts, { timeout: 60_000 }).toBe("1\n");
+      await cluster.settled();
+      expect(await machine.must(leaveId)).toBe(before);
+      expect(cluster.events.find({ type: "node.left", after: mark })).toEqual([]);
+    },
+  );
 
   test("reboots", async () => {
     await cluster.machine(NODE).reboot();

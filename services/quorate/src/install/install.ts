@@ -12,6 +12,8 @@ interface Options {
 }
 
 const RELOAD_MS = 60_000;
+const GUARD_UNIT = "quorate-needs@.service";
+const GUARDED_SERVICES = ["membership", "policy-engine", "executor", "node", "watchdog"];
 const PRIORITY = 10;
 
 export function addInstallCommand(program: Command, cli: Cli): void {
@@ -45,20 +47,30 @@ async function install(cli: Cli, { back = false, root }: Options): Promise<numbe
     ? await installPrevious(options)
     : await installVersion(fileURLToPath(new URL("..", import.meta.url)), options);
   const isReloaded = root !== "/" || installed.units.changed.length === 0 || (await reload());
+  if (root === "/" && installed.units.changed.includes(GUARD_UNIT)) await startGuards();
   cli.printText(report(installed, isReloaded));
   cli.note({ version: installed.version });
   return EXIT.ok;
 }
 
 /** systemd reads the units that were changed. False: it could not. */
-async function reload(): Promise<boolean> {
+function reload(): Promise<boolean> {
+  return systemctl("daemon-reload");
+}
+
+/** Services that an earlier version started lack the unit that makes the node leave first. */
+async function startGuards(): Promise<void> {
+  for (const name of GUARDED_SERVICES) {
+    if (!(await systemctl("is-active", "--quiet", `quorate-${name}.service`))) continue;
+    await systemctl("start", "--no-block", GUARD_UNIT.replace("@", `@${name}`));
+  }
+}
+
+async function systemctl(...args: readonly string[]): Promise<boolean> {
   const { runProcess } = await import("@quorate/runtime");
-  const { code } = await runProcess({
-    command: "systemctl",
-    args: ["daemon-reload"],
-    env: { PATH: "/usr/bin:/bin" },
-    timeoutMs: RELOAD_MS,
-  }).result;
+  const env = { PATH: "/usr/bin:/bin" };
+  const { code } = await runProcess({ command: "systemctl", args, env, timeoutMs: RELOAD_MS })
+    .result;
   return code === 0;
 }
 
