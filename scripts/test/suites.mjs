@@ -117,8 +117,14 @@ const SYSTEM = [
   machines("agents", "our resource agents beside Debian's", null, ["agents/*"]),
   machines("containers", "nodes in containers", null, ["containers/*"]),
   machines("administration", "init, join, import, roles, under systemd", null, [
-    "systemd/{access,adopt,founding,import,installation,power,secure,units}",
+    "systemd/{access,adopt,founding,import,installation,power,secure,units,witness}",
   ]),
+  {
+    ...machines("debian-13", "units, reboots and a witness on Debian 13", null, [
+      "systemd/{power,units,witness}",
+    ]),
+    env: { QUORATE_TEST_DEBIAN: "13" },
+  },
   machines("disturbances", "short pauses, outages and disk stalls", 180, [
     "systemd/disturbances/basic",
   ]),

@@ -150,3 +150,19 @@ export {
 export type { HealthScores } from "./values.ts";
 export { XpathError, elementPath, findByXpath, pathOf } from "./xml/xpath.ts";
 export type { XpathMatch } from "./xml/xpath.ts";
+export {
+  WATCHDOG_ATTRIBUTE,
+  configuredWait,
+  disarmingText,
+  hasSelfFencing,
+  isSelfFencing,
+  isWatchdogArmed,
+  leastWaitMs,
+  longestNoticeMs,
+  noticeOf,
+  noticeText,
+  parseNotice,
+  tooShortText,
+  watchdogWait,
+} from "./watchdog-notice.ts";
+export type { WatchdogNotice, WatchdogWait } from "./watchdog-notice.ts";

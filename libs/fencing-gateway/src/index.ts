@@ -8,7 +8,10 @@ export type {
   PersistEffect,
   ReplyToken,
 } from "./gateway/core.ts";
-export { fenceDevices } from "./devices/configured-devices.ts";
+export { allFenceDevices, fenceDevices } from "./devices/configured-devices.ts";
+export { disabledDevicesGap } from "./devices/disabled-devices-gap.ts";
+export { fencePlan } from "./devices/fence-plan.ts";
+export type { FenceLevel } from "./devices/fence-plan.ts";
 export type { ConfiguredDevice } from "./devices/configured-devices.ts";
 export { readActionOptions, readDeviceOptions } from "./devices/device-options.ts";
 export type { ActionOptions, DeviceOptions, HostCheck } from "./devices/device-options.ts";
@@ -34,19 +37,8 @@ export { parsePowerFile, withPlug } from "./devices/power-file.ts";
 export type { PowerFile } from "./devices/power-file.ts";
 export { devicesFor, isAsked, plugFor, sameName } from "./devices/targets.ts";
 export type { DeviceTarget } from "./devices/targets.ts";
-export {
-  WATCHDOG_ATTRIBUTE,
-  WATCHDOG_DEVICE,
-  configuredWait,
-  hasSelfFencing,
-  isSelfFencing,
-  noticeOf,
-  noticeText,
-  parseNotice,
-  resetsWithinMs,
-  watchdogWait,
-} from "./watchdog/self-fencing.ts";
-export type { WatchdogNotice, WatchdogTimes, WatchdogWait } from "./watchdog/self-fencing.ts";
+export { WATCHDOG_DEVICE, resetsWithinMs } from "./watchdog/self-fencing.ts";
+export type { WatchdogTimes } from "./watchdog/self-fencing.ts";
 export type {
   KeeperConfig,
   KeeperEffect,

@@ -10,7 +10,7 @@ import {
   isSecretName,
   plainParameters,
 } from "@quorate/cib";
-import { fenceDevices, ownDeviceParameters } from "@quorate/fencing-gateway";
+import { allFenceDevices, ownDeviceParameters } from "@quorate/fencing-gateway";
 import { type Places, placesOf } from "./places.ts";
 
 export interface PreflightNeeds {
@@ -66,7 +66,7 @@ export function preflightNeeds(cib: Cib, nodes: readonly NodeNeed[]): PreflightN
   const volumeGroups = named(agents, /^LVM(?:-activate)?$/, ["vgname", "volgrpname"]);
   const drbd = named(agents, /^drbd$/, ["drbd_resource"]);
   const makers = agents.filter(({ type }) => MAKERS.test(type));
-  const fencing = fenceDevices(cib.root).map(({ agent }) => agent);
+  const fencing = allFenceDevices(cib.root).map(({ agent }) => agent);
   return {
     nodes,
     agents,

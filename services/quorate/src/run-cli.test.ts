@@ -722,6 +722,39 @@ describe("nodes", () => {
       expect(out).toMatch(/not heard yet: node2\nnode1 takes part\n$/);
     });
 
+    const ARMED = { attributes: { "quorate-watchdog": "20000ms/b" } };
+    const LEFT = { online: false, shutdown: true };
+
+    test("stop returns only when the watchdog is disarmed", async () => {
+      nodes(ARMED, {});
+      const disarming = { attributes: { "quorate-watchdog": "disarming/b" } };
+      const steps = [{ ...LEFT, ...ARMED }, { ...LEFT, ...disarming }, LEFT];
+      afterStatus = [...steps.map((step) => () => nodes(step, {})), () => {}];
+      expect(await run(["node", "stop"])).toBe(0);
+      expect(afterStatus).toEqual([]);
+      expect(out).toMatch(/^waiting for node1 to disarm its watchdog\nnode1 has left/);
+    });
+
+    test("a watchdog that stays armed: 124", async () => {
+      nodes(ARMED, {});
+      afterStatus = [() => nodes({ ...LEFT, ...ARMED }, {})];
+      expect(await run(["node", "stop", "--wait", "0.1"])).toBe(124);
+      expect(errors).toMatch(/its watchdog is still armed.*journalctl -u quorate-watchdog/s);
+    });
+
+    test("the last node is warned that its watchdog stays armed", async () => {
+      nodes(ARMED, { online: false });
+      expect(await run(["node", "stop"])).toBe(0);
+      expect(out).toMatch(/Its watchdog is still armed, and resets the machine/);
+    });
+
+    test.each(["start", "stop"])("%s changes nothing on a witness", async (verb) => {
+      nodes({ online: false, state: "witness", bootId: null }, {});
+      expect(await run(["node", verb])).toBe(0);
+      expect(changes()).toStrictEqual(["status"]);
+      expect(out).toMatch(/^node1 is a witness/);
+    });
+
     test("start takes the wish back", async () => {
       nodes({}, { online: false, shutdown: true });
       expect(await meanwhile(run(["node", "start", "node2"]), {}, {})).toBe(0);

@@ -4,9 +4,18 @@
  * util-linux sets the time-out, and what the device really has is read back from sysfs.
  * Source: Documentation/watchdog/watchdog-api.rst and ABI/testing/sysfs-class-watchdog of Linux.
  */
-import { closeSync, constants, openSync, readFileSync, statSync, writeSync } from "node:fs";
+import {
+  closeSync,
+  constants,
+  existsSync,
+  openSync,
+  readFileSync,
+  statSync,
+  writeSync,
+} from "node:fs";
 import { join } from "node:path";
 import { runProcess } from "@quorate/runtime";
+import { parseOptions, refuseUnsafeFlags } from "./device-flags.ts";
 
 export interface WatchdogDevice {
   /**
@@ -25,6 +34,8 @@ export interface WatchdogPaths {
   readonly attributes?: string;
   /** Sets the time-out of a device that does not run. Default: wdctl. */
   readonly setTimeout?: (device: string, seconds: number) => Promise<void>;
+  /** Lists the flags of a device that does not run, where sysfs lacks them. Default: wdctl. */
+  readonly readFlags?: (device: string) => Promise<readonly string[]>;
 }
 
 /** Any character but the magic one. */
@@ -36,7 +47,7 @@ const WDCTL_MS = 5_000;
 const PATH = "/usr/sbin:/usr/bin:/sbin:/bin";
 
 export function openWatchdog(paths: WatchdogPaths): WatchdogDevice {
-  const { device, setTimeout = wdctl } = paths;
+  const { device, setTimeout = wdctlSetTimeout, readFlags = wdctlFlags } = paths;
   let file: number | null = null;
   const write = (text: string): void => {
     if (file === null) throw new Error(`${device} is not open`);
@@ -55,6 +66,12 @@ export function openWatchdog(paths: WatchdogPaths): WatchdogDevice {
       throw new Error(
         `${device} cannot be disarmed (nowayout): the machine would be reset when it shuts down`,
       );
+    }
+    if (existsSync(join(attributes, "options"))) {
+      refuseUnsafeFlags(device, parseOptions(read("options")));
+    } else if (timeoutMs !== null) {
+      // wdctl would stop a running device. The process that started one has checked its flags
+      refuseUnsafeFlags(device, await readFlags(device));
     }
     const seconds = timeoutMs === null ? null : Math.ceil(timeoutMs / 1_000);
     if (seconds !== null && Number(read("timeout")) !== seconds) await setTimeout(device, seconds);
@@ -94,10 +111,22 @@ function attribute(folder: string, name: string): string {
   }
 }
 
-async function wdctl(device: string, seconds: number): Promise<void> {
-  const args = ["--settimeout", String(seconds), device];
+async function wdctlSetTimeout(device: string, seconds: number): Promise<void> {
+  await wdctl(["--settimeout", String(seconds), device], `set the time-out of ${device}`);
+}
+
+async function wdctlFlags(device: string): Promise<readonly string[]> {
+  const args = ["--flags-only", "--noheadings", "--raw", "--output", "FLAG", device];
+  const goal = `list the flags of ${device}`;
+  const flags = (await wdctl(args, goal)).match(/\S+/g);
+  if (flags === null) throw new Error(`wdctl did not ${goal}: does another program use it?`);
+  return flags;
+}
+
+/** Returns its output. `goal` completes the error message. */
+async function wdctl(args: readonly string[], goal: string): Promise<string> {
   const run = { command: "wdctl", args, env: { PATH, LC_ALL: "C" }, timeoutMs: WDCTL_MS };
-  const { code, stderr, spawnError } = await runProcess(run).result;
-  if (code === 0) return;
-  throw new Error(`wdctl did not set the time-out of ${device}: ${spawnError ?? stderr.trim()}`);
+  const { code, stdout, stderr, spawnError } = await runProcess(run).result;
+  if (code === 0) return stdout;
+  throw new Error(`wdctl did not ${goal}: ${spawnError ?? stderr.trim()}`);
 }

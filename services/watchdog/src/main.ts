@@ -38,9 +38,9 @@ await runUntilSignal({
       timeoutMs,
       device: openWatchdog({ device }),
       log,
-      ask: async (session, { number, resetsWithinMs }) => {
+      ask: async (session, { number, resetsWithinMs, isDisarming = false }) => {
         const word = resetsWithinMs === null ? {} : { resetsWithinMs };
-        const request = { bootId, session, number, ...word };
+        const request = { bootId, session, number, disarming: isDisarming, ...word };
         const answer = await strictUnaryCall(client, "mayLive", request, ANSWER_MS);
         const standing = standingFromProto(answer.standing);
         return {

@@ -29,8 +29,9 @@ const tell = (name: string, value: string): void => writeFileSync(join(dir, name
 
 function open(
   setTimeout = async (_: string, seconds: number) => tell("timeout", String(seconds)),
+  readFlags = async () => ["KEEPALIVEPING", "MAGICCLOSE", "SETTIMEOUT"],
 ): WatchdogDevice {
-  return openWatchdog({ device: device(), attributes: dir, setTimeout });
+  return openWatchdog({ device: device(), attributes: dir, setTimeout, readFlags });
 }
 
 describe("a device", () => {
@@ -67,6 +68,26 @@ describe("a device", () => {
     tell(attribute, value);
     await expect(open(async () => {}).arm(5_000)).rejects.toThrow(want);
     expect(written()).toBe(left);
+  });
+
+  test.each([
+    { flags: ["KEEPALIVEPING", "SETTIMEOUT"], options: "0x8080", want: /lacks MAGICCLOSE/ },
+    { flags: ["MAGICCLOSE", "ALARMONLY"], options: "0x500", want: /only raises an alarm/ },
+    { flags: [], options: "0x0", want: /lacks MAGICCLOSE/ },
+  ])("with the flags $flags is refused before it is opened", async ({ flags, options, want }) => {
+    await expect(open(undefined, async () => flags).arm(5_000)).rejects.toThrow(want);
+    tell("options", options);
+    await expect(open().arm(5_000)).rejects.toThrow(want);
+    await expect(open().arm(null)).rejects.toThrow(want);
+    expect(written()).toBe("");
+  });
+
+  test("that may be running is not passed to wdctl, which would stop it", async () => {
+    const readFlags = vi.fn(async () => []);
+    await open(undefined, readFlags).arm(null);
+    tell("options", "0x8180");
+    await open(undefined, readFlags).arm(5_000);
+    expect(readFlags).not.toHaveBeenCalled();
   });
 
   test("that is a plain file is refused where the kernel is asked for it", async () => {
@@ -131,9 +152,47 @@ describe("the service", () => {
   test("does not disarm it when it is stopped on a member", async () => {
     const { close } = run();
     await vi.advanceTimersByTimeAsync(5_000);
-    await close();
+    const closed = vi.fn();
+    void close().then(closed);
+    await vi.advanceTimersByTimeAsync(2_000);
+    expect(closed).toHaveBeenCalled();
     await vi.advanceTimersByTimeAsync(5_000);
     expect(written()).toMatch(/^1+$/);
+  });
+
+  test("stops without disarming when the cluster does not answer", async () => {
+    const { cluster, close } = run();
+    await vi.advanceTimersByTimeAsync(5_000);
+    cluster.verdict = null;
+    const closed = close();
+    await vi.advanceTimersByTimeAsync(8_100);
+    await closed;
+    expect(written()).toMatch(/^1+$/);
+  });
+
+  test("disarms it when it is stopped before a poll has shown that the node left", async () => {
+    const { cluster, close } = run();
+    await vi.advanceTimersByTimeAsync(5_000);
+    cluster.verdict = { standing: "left", announcedMs: 20_000 };
+    const closed = close();
+    await vi.advanceTimersByTimeAsync(8_000);
+    await closed;
+    expect(written()).toMatch(/^1+V$/);
+  });
+
+  test("reports that it is disarming until the device is closed", async () => {
+    const { cluster, words } = run();
+    await vi.advanceTimersByTimeAsync(5_000);
+    cluster.verdict = { standing: "left", announcedMs: 20_000 };
+    words.length = 0;
+    await vi.advanceTimersByTimeAsync(4_000);
+    expect(words).toEqual([
+      { number: 1, resetsWithinMs: 20_000 },
+      { number: 2, resetsWithinMs: null, isDisarming: true },
+      { number: 2, resetsWithinMs: null, isDisarming: true },
+      { number: 2, resetsWithinMs: null },
+    ]);
+    expect(written()).toMatch(/^1+V$/);
   });
 
   test("disarms it when the node has left", async () => {

@@ -6,7 +6,6 @@
  */
 import { randomUUID } from "node:crypto";
 import { uptime } from "node:os";
-import { setTimeout as sleep } from "node:timers/promises";
 import { reasonOf } from "@quorate/core";
 import { WatchdogLoop, type WatchdogVerdict, type WatchdogWord } from "@quorate/fencing-gateway";
 import { type Logger, systemTimers } from "@quorate/runtime";
@@ -32,7 +31,7 @@ export interface WatchdogService {
   close(): Promise<void>;
 }
 
-/** A node that has left disarms its watchdog after three answers. */
+/** A node that has left disarms its watchdog after three answers, and reports it with a fourth. */
 const DISARM_MS = 8_000;
 const LOOK_MS = 100;
 
@@ -63,8 +62,17 @@ export function createWatchdogService(options: WatchdogServiceOptions): Watchdog
   return {
     start: () => loop.start(),
     async close() {
-      const untilMs = nowMs() + DISARM_MS;
-      while (loop.isArmed && loop.standing === "left" && nowMs() < untilMs) await sleep(LOOK_MS);
+      const startMs = nowMs();
+      const waitWhile = async (holds: () => boolean): Promise<void> => {
+        while (holds() && nowMs() < startMs + DISARM_MS) {
+          await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
+        }
+      };
+      const wasArmed = loop.isArmed;
+      await waitWhile(() => loop.mayDisarm(startMs));
+      // The next question tells the cluster that the device is closed
+      const endMs = nowMs();
+      await waitWhile(() => wasArmed && !loop.isArmed && !loop.hasAnswerSince(endMs));
       loop.stop();
       if (!loop.isArmed) return;
       const message =

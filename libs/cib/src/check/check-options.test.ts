@@ -178,3 +178,8 @@ test.each([
     expect.stringMatching(new RegExp(`^warning ${name}="${bad}": expected .*; ${instead}$`)),
   ]);
 });
+
+test.each(["stonith-watchdog-timeout", "fencing-watchdog-timeout"])("%s=-1 is accepted", (name) => {
+  const set = `<cluster_property_set id="o">${pair(name, "-1")}</cluster_property_set>`;
+  expect(messages(set)).toEqual([]);
+});

@@ -15,7 +15,6 @@ export const OPTIONS_WITHOUT_EFFECT: ReadonlyMap<string, string> = new Map([
   ["fence-reaction", ""],
   ["fencing-max-attempts", "fencing is repeated until it succeeds"],
   ["fencing-reaction", ""],
-  ["fencing-watchdog-timeout", ""],
   ["join-finalization-timeout", ""],
   ["join-integration-timeout", ""],
   ["load-threshold", ""],
@@ -26,7 +25,6 @@ export const OPTIONS_WITHOUT_EFFECT: ReadonlyMap<string, string> = new Map([
   ["pe-warn-series-max", ""],
   ["shutdown-escalation", ""],
   ["stonith-max-attempts", "fencing is repeated until it succeeds"],
-  ["stonith-watchdog-timeout", ""],
   ["transition-delay", ""],
 ]);
 

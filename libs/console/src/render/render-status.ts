@@ -3,7 +3,7 @@
  * status gives the same text.
  */
 import type { MoveInForce } from "@quorate/cib";
-import { WATCHDOG_ATTRIBUTE, parseNotice } from "@quorate/fencing-gateway";
+import { WATCHDOG_ATTRIBUTE, parseNotice } from "@quorate/cib";
 import type { ClusterStatus } from "@quorate/wire";
 import { alarmLine, bullet, section } from "./layout.ts";
 import { renderFailCounts, renderFailedOperations, renderFenceRecords } from "./render-history.ts";

@@ -8,6 +8,7 @@ import {
   plainParameters,
 } from "@quorate/cib";
 import type { FenceDevice } from "../types.ts";
+import { isDisabled } from "./is-disabled.ts";
 import { unfencingDevices } from "./unfencing-devices.ts";
 
 export interface ConfiguredDevice {
@@ -16,7 +17,13 @@ export interface ConfiguredDevice {
   readonly element: XmlElement;
 }
 
+/** The devices that may be used: all but the disabled ones. */
 export function fenceDevices(root: XmlElement): readonly FenceDevice[] {
+  return allFenceDevices(root).filter(({ id }) => !isDisabled(root, id));
+}
+
+/** Including the disabled ones. */
+export function allFenceDevices(root: XmlElement): readonly FenceDevice[] {
   return configuredDevices(root).map(({ device }) => device);
 }
 

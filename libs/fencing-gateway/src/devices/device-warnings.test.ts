@@ -343,3 +343,60 @@ test("a reboot in one go is believed, and that is said", () => {
     expect.stringMatching(/is believed without a look at the power: pcmk_reboot_action=cycle/),
   ]);
 });
+
+const roleSet = (id: string, value: string): string =>
+  `<meta_attributes id="${id}-m"><nvpair id="${id}-r" name="target-role" value="${value}"/></meta_attributes>`;
+const withRole = (primitive: string, value = "Stopped"): string =>
+  primitive.replace("</primitive>", `${roleSet("own", value)}</primitive>`);
+const SHARED_PDU = pdu("pcmk_host_list=node1,node2");
+const DUMMY = '<primitive id="x" class="ocf" provider="test" type="Dummy">';
+
+test.each([
+  { name: "its own target-role", resources: withRole(SHARED_PDU, "stopped") },
+  { name: "its group", resources: `<group id="g">${roleSet("g", "Stopped")}${SHARED_PDU}</group>` },
+  { name: "its clone", resources: `<clone id="c">${roleSet("c", "Stopped")}${SHARED_PDU}</clone>` },
+  {
+    name: "its template",
+    resources: `<template id="t" class="stonith" type="fence_x">${roleSet("t", "Stopped")}</template>
+      <primitive id="pdu" template="t"/>`,
+  },
+  {
+    name: "a referenced set",
+    resources: `${DUMMY}${roleSet("x", "Stopped")}</primitive>
+      ${SHARED_PDU.replace("</primitive>", '<meta_attributes id-ref="x-m"/></primitive>')}`,
+  },
+  {
+    name: "a referenced pair",
+    resources: `${DUMMY}${roleSet("x", "Stopped")}</primitive>
+      ${SHARED_PDU.replace("</primitive>", '<meta_attributes id="m"><nvpair id-ref="x-r"/></meta_attributes></primitive>')}`,
+  },
+  {
+    name: "rsc_defaults",
+    resources: SHARED_PDU,
+    tags: `<rsc_defaults>${roleSet("d", "Stopped")}</rsc_defaults>`,
+  },
+])("a device that is disabled by $name is not used", ({ resources, tags }) => {
+  expect(fenceDevices(rootOf(resources, { tags }))).toEqual([]);
+});
+
+test("a device that is enabled in a disabled group is used", () => {
+  const group = `<group id="g">${roleSet("g", "Stopped")}${withRole(SHARED_PDU, "Started")}</group>`;
+  expect(fenceDevices(rootOf(group)).map(({ id }) => id)).toEqual(["pdu"]);
+});
+
+test("a warning names each node that a disabled device leaves without fencing", () => {
+  expect(messages(withRole(SHARED_PDU) + pdu("pcmk_host_list=node1", "ipmi"))).toEqual([
+    "no fence device can switch node2: pdu is disabled. If node2 is lost, its resources do not " +
+      "start elsewhere. Run `quorate resource enable pdu`",
+  ]);
+  expect(messages(withRole(SHARED_PDU) + pdu("pcmk_host_list=node1,node2", "ipmi"))).toEqual([]);
+});
+
+test("a disabled device takes its whole topology level with it", () => {
+  const tags = `<fencing-topology>
+    <fencing-level id="l" target="node1" index="1" devices="pdu,second"/></fencing-topology>`;
+  const resources = withRole(SHARED_PDU) + pdu("pcmk_host_list=node1,node2", "second");
+  expect(messages(resources, { tags })).toEqual([
+    expect.stringMatching(/^no fence device can switch node1: pdu is disabled/),
+  ]);
+});

@@ -3,15 +3,15 @@
  * may switch another machine than the one that is meant. Said early: when a node must be fenced, it
  * is too late.
  */
-import { type XmlElement, attribute, clusterValue, makeCib } from "@quorate/cib";
+import { type XmlElement, attribute, clusterValue, isSelfFencing, makeCib } from "@quorate/cib";
 import type { Issue, NodeName } from "@quorate/core";
 import { type AgentActions, NOTHING_TOLD, agentProblems } from "./agent-facts.ts";
 import { clusterNodes, nameOfNode } from "./cluster-nodes.ts";
 import { type ConfiguredDevice, configuredDevices } from "./configured-devices.ts";
 import { type DeviceOptions, readDeviceOptions } from "./device-options.ts";
 import { placeProblems } from "./device-places.ts";
+import { disabledDevicesGap } from "./disabled-devices-gap.ts";
 import { switchesOneMachine } from "./one-machine.ts";
-import { isSelfFencing } from "../watchdog/self-fencing.ts";
 import { sharedOutlets } from "./shared-outlets.ts";
 import { devicesFor, isAsked, sameName } from "./targets.ts";
 import type { FenceDevice } from "../types.ts";
@@ -52,7 +52,17 @@ export function fencingWarnings(root: XmlElement, told: AgentActions = NOTHING_T
   const unfed = nodes.filter(isUnfed);
   // Without any device there is nothing to say of single nodes
   if (configured.length === 0) return ofDevices;
-  return [...unfed.map(unfedNode), ...ofDevices];
+  return [
+    ...unfed.map(unfedNode),
+    ...nodes.flatMap((node) => disabledGap(root, node)),
+    ...ofDevices,
+  ];
+}
+
+function disabledGap(root: XmlElement, node: XmlElement): Issue[] {
+  const name = nameOfNode(node);
+  const gap = disabledDevicesGap(makeCib(root), name);
+  return gap === null || isSelfFencing(root, name) ? [] : [issueAt(node, "nodes/node", gap)];
 }
 
 const WHICH_MACHINE =

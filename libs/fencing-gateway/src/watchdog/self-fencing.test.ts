@@ -1,14 +1,14 @@
-import { parseXml } from "@quorate/cib";
-import { expect, test } from "vitest";
 import {
   configuredWait,
   leastWaitMs,
   noticeOf,
   noticeText,
   parseNotice,
-  resetsWithinMs,
+  parseXml,
   watchdogWait,
-} from "./self-fencing.ts";
+} from "@quorate/cib";
+import { expect, test } from "vitest";
+import { resetsWithinMs } from "./self-fencing.ts";
 
 /** node1 lives in boot b1 and has said `notice`. */
 function document(option: string | null, notice: string | null): Parameters<typeof noticeOf>[0] {

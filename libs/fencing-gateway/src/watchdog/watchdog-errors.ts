@@ -2,15 +2,19 @@
  * A `stonith-watchdog-timeout` that no watchdog, or not that of each node, can keep. The DC does
  * not count on it then: said before somebody relies on it.
  */
-import { type XmlElement, attribute, child, children, descendants } from "@quorate/cib";
-import type { Issue } from "@quorate/core";
 import {
+  type XmlElement,
+  attribute,
+  child,
+  children,
   configuredWait,
+  descendants,
   leastWaitMs,
   noticeOf,
-  resetsWithinMs,
   tooShortText,
-} from "./self-fencing.ts";
+} from "@quorate/cib";
+import type { Issue } from "@quorate/core";
+import { resetsWithinMs } from "./self-fencing.ts";
 
 const NAMES: ReadonlySet<string> = new Set([
   "fencing-watchdog-timeout",

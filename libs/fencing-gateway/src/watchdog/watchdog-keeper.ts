@@ -25,6 +25,8 @@ export interface WatchdogWord {
   readonly number: number;
   /** Null: the node has none, or none any more. */
   readonly resetsWithinMs: number | null;
+  /** The notice is withdrawn, but the device still runs. */
+  readonly isDisarming?: boolean;
 }
 
 export type KeeperInput =
@@ -115,7 +117,9 @@ export class WatchdogKeeper {
     const everyMs = Math.min(ASK_MS_MAX, this.#leaseMs / QUESTIONS);
     if (this.#isSentenced || nowMs - this.#askedAtMs < everyMs) return effects;
     this.#askedAtMs = nowMs;
-    return [...effects, { kind: "ask", askedAtMs: nowMs, word: this.#word }];
+    const isDisarming = this.#device === "armed" && this.#word.resetsWithinMs === null;
+    const word = isDisarming ? { ...this.#word, isDisarming } : this.#word;
+    return [...effects, { kind: "ask", askedAtMs: nowMs, word }];
   }
 
   #pet(nowMs: MonotonicMs): readonly KeeperEffect[] {

@@ -44,6 +44,8 @@ export class WatchdogLoop {
   readonly #keeper: WatchdogKeeper;
   readonly #everyMs: number;
   #standing: NodeStanding = "out";
+  /** When the newest question that has an answer was asked. */
+  #confirmedAtMs: MonotonicMs = Number.NEGATIVE_INFINITY;
   #stopTicks = (): void => {};
 
   constructor(config: KeeperConfig, ports: WatchdogPorts) {
@@ -57,9 +59,18 @@ export class WatchdogLoop {
     return this.#keeper.isArmed;
   }
 
-  /** As the cluster said last. */
-  get standing(): NodeStanding {
-    return this.#standing;
+  /** Whether a question that was asked after `atMs` has been answered. */
+  hasAnswerSince(atMs: MonotonicMs): boolean {
+    return this.#confirmedAtMs > atMs;
+  }
+
+  /**
+   * Whether a stop that was requested at `atMs` should wait for the device to be disarmed. An older
+   * answer does not decide that: the node may have left since.
+   */
+  mayDisarm(atMs: MonotonicMs): boolean {
+    if (!this.isArmed || this.#standing === "sentenced") return false;
+    return this.#standing === "left" || !this.hasAnswerSince(atMs);
   }
 
   start(): void {
@@ -96,7 +107,10 @@ export class WatchdogLoop {
 
   #ask(askedAtMs: MonotonicMs, word: WatchdogWord): void {
     this.#ports.ask(word, (verdict) => {
-      this.#standing = verdict.standing;
+      if (askedAtMs >= this.#confirmedAtMs) {
+        this.#confirmedAtMs = askedAtMs;
+        this.#standing = verdict.standing;
+      }
       this.#feed({ kind: "answer", askedAtMs, ...verdict });
     });
   }

@@ -7,15 +7,17 @@
 import { type Authority, type BootId, type NodeName, type Time, assert } from "@quorate/core";
 import type { FenceAction, FenceDevice, FenceReply, FenceRequest } from "@quorate/fencing-gateway";
 import {
+  type FenceLevel,
   canConfirm,
+  disabledDevicesGap,
   fenceDevices,
+  fencePlan,
   readActionOptions,
   requestTimes,
 } from "@quorate/fencing-gateway";
 import type { Command } from "../state/command.ts";
 import type { DcEffect } from "../effects.ts";
 import { orderedAction } from "./fence-order.ts";
-import { type FenceLevel, fencePlan } from "./fence-plan.ts";
 import { Gateways } from "./gateways.ts";
 import type { FenceRecord, Replica } from "../state/replica.ts";
 import { RetryPauses } from "../transition/retry-pauses.ts";
@@ -398,7 +400,7 @@ export class DcFencing {
     const candidates = [...new Set(plan.flat(2))];
     if (candidates.length === 0)
       return liars.size === 0
-        ? `no fence device can switch ${waiting.target}${watchdogGap(replica, waiting)}`
+        ? noDeviceText(replica, waiting)
         : `${[...liars].join(", ")} confirmed that ${waiting.target} is off, which it is not; no other fence device can switch it`;
     const busy = this.#fencings.map(gatewayOf);
     const gateways = plan.map((level) =>
@@ -469,6 +471,13 @@ export class DcFencing {
       },
     };
   }
+}
+
+function noDeviceText(replica: Replica, waiting: Waiting): string {
+  return (
+    disabledDevicesGap(replica.cib, waiting.target) ??
+    `no fence device can switch ${waiting.target}${watchdogGap(replica, waiting)}`
+  );
 }
 
 /** Id of the request under way; the gateway knows each by its own. */

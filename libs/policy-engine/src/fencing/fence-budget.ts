@@ -3,7 +3,7 @@
  * do not fit into each other. The times are those by which the DC waits (dc-fencing.ts) and the
  * fencing-gateway works (libs/fencing-gateway/src/gateway/device-times.ts).
  */
-import { type Cib, clusterValue } from "@quorate/cib";
+import { type Cib, clusterValue, noticeOf, watchdogWait } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import {
   type ActionAsked,
@@ -11,13 +11,11 @@ import {
   type FenceDevice,
   WATCHDOG_DEVICE,
   fenceDevices,
+  fencePlan,
   isFencingEnabled,
-  noticeOf,
   requestTimes,
   timeProblems,
-  watchdogWait,
 } from "@quorate/fencing-gateway";
-import { fencePlan } from "./fence-plan.ts";
 
 /** One request to a gateway: any one of the devices is enough. */
 export interface FenceStep {

@@ -2,14 +2,14 @@
  * Fencing that somebody asks for. The transient attribute `terminate` makes the scheduler plan
  * it, as in Pacemaker; beside it stands how the node is to be fenced, and who asked.
  */
-import { type XmlElement, attribute, parseBoolean } from "@quorate/cib";
+import { type XmlElement, attribute, isSelfFencing, parseBoolean } from "@quorate/cib";
 import {
   type FenceAction,
   devicesFor,
+  disabledDevicesGap,
   fenceDevices,
   isAsked,
   isFencingEnabled,
-  isSelfFencing,
 } from "@quorate/fencing-gateway";
 import type { NodeName } from "@quorate/core";
 import type { Command, FenceOrder } from "../state/command.ts";
@@ -84,10 +84,12 @@ export function whyNotFenced(replica: Replica, node: NodeName): string | null {
   if (absence !== null) return `${node} ${absence}`;
   const { root } = replica.cib;
   if (!isFencingEnabled(root)) return "fencing is disabled (stonith-enabled=false)";
+  if (isSelfFencing(root, node)) return null;
+  const gap = disabledDevicesGap(replica.cib, node);
+  if (gap !== null) return gap;
   const devices = fenceDevices(root);
   if (devices.some((device) => isAsked(device)) || devicesFor(node, devices).length > 0)
     return null;
-  if (isSelfFencing(root, node)) return null;
   return `no fence device can switch ${node}: none names it in pcmk_host_list or pcmk_host_map`;
 }
 

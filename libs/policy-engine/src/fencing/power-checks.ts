@@ -9,12 +9,12 @@ import {
   type FenceRequest,
   canConfirm,
   fenceDevices,
+  fencePlan,
   isFencingEnabled,
 } from "@quorate/fencing-gateway";
 import type { DcEffect } from "../effects.ts";
 import type { Replica } from "../state/replica.ts";
 import type { Suspect } from "../view/allowances.ts";
-import { fencePlan } from "./fence-plan.ts";
 import { probeRequest } from "./gateway-probes.ts";
 import { Gateways } from "./gateways.ts";
 

@@ -1,6 +1,5 @@
 /** Members of which nobody knows whether they could be fenced now. */
-import { canConfirm, fenceDevices, isFencingEnabled } from "@quorate/fencing-gateway";
-import { fencePlan } from "./fence-plan.ts";
+import { canConfirm, fenceDevices, fencePlan, isFencingEnabled } from "@quorate/fencing-gateway";
 import { proofOf } from "./proof-watch.ts";
 import type { Replica } from "../state/replica.ts";
 

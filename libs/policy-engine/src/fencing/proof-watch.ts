@@ -7,15 +7,16 @@
 import { type XmlElement, child } from "@quorate/cib";
 import type { MonotonicMs, NodeName, Time } from "@quorate/core";
 import {
+  type FenceLevel,
   type FenceProof,
   PROOF_ATTRIBUTE,
   canConfirm,
   fenceDevices,
+  fencePlan,
   isFencingEnabled,
   readProof,
 } from "@quorate/fencing-gateway";
 import type { Command } from "../state/command.ts";
-import { type FenceLevel, fencePlan } from "./fence-plan.ts";
 import {
   type CheckedNode,
   type ProofChange,

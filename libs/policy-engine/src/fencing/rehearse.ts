@@ -3,9 +3,14 @@
  * node that would fence it, and compared with what is known of the node.
  */
 import type { NodeName } from "@quorate/core";
-import { type FenceDevice, type FenceReply, fenceDevices } from "@quorate/fencing-gateway";
+import {
+  type FenceDevice,
+  type FenceReply,
+  disabledDevicesGap,
+  fenceDevices,
+  fencePlan,
+} from "@quorate/fencing-gateway";
 import { isStartedOn } from "../transition/activity.ts";
-import { fencePlan } from "./fence-plan.ts";
 import type { Replica } from "../state/replica.ts";
 
 export interface RehearsalStep {
@@ -41,7 +46,9 @@ export function planRehearsal(replica: Replica, only: string | null): Rehearsal 
     const own = [...new Set(fencePlan({ cib, target, devices }).flat(2))];
     const gap = (device: string | null, detail: string): void =>
       void gaps.push({ node: target, device, gateway: null, isProven: false, detail });
-    if (own.length === 0 && only === null) gap(null, "no fence device can switch it");
+    if (own.length === 0 && only === null) {
+      gap(null, disabledDevicesGap(cib, target) ?? "no fence device can switch it");
+    }
     for (const device of own.filter(({ id }) => only === null || id === only)) {
       const others = view.members.map(({ node }) => node).filter((node) => node !== target);
       const gateway = others.find((node) => isStartedOn(replica, device.id, node)) ?? others[0];

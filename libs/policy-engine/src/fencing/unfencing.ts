@@ -12,6 +12,7 @@
  */
 import type { Authority, BootId, MonotonicMs, NodeName, Time } from "@quorate/core";
 import {
+  type FenceLevel,
   type FenceReply,
   type FenceRequest,
   devicesFor,
@@ -24,7 +25,6 @@ import type { Command } from "../state/command.ts";
 import type { FenceNews } from "./dc-fencing.ts";
 import type { DcEffect } from "../effects.ts";
 import { ownAlarm } from "../outbox/event-draft.ts";
-import type { FenceLevel } from "./fence-plan.ts";
 import type { Replica } from "../state/replica.ts";
 import { RetryPauses } from "../transition/retry-pauses.ts";
 

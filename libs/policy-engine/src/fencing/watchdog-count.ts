@@ -3,14 +3,9 @@
  * long enough ago. Source: docs/adr/0024-watchdog.md.
  */
 import type { BootId, MonotonicMs, NodeName } from "@quorate/core";
-import {
-  type FenceAction,
-  WATCHDOG_DEVICE,
-  configuredWait,
-  watchdogWait,
-} from "@quorate/fencing-gateway";
+import { configuredWait, watchdogWait } from "@quorate/cib";
+import { type FenceAction, type FenceLevel, WATCHDOG_DEVICE } from "@quorate/fencing-gateway";
 import type { MembershipReport } from "@quorate/membership";
-import type { FenceLevel } from "./fence-plan.ts";
 import type { Replica } from "../state/replica.ts";
 
 export interface Sentenced {

@@ -1,17 +1,18 @@
-import { clusterOption, parseCib } from "@quorate/cib";
+import { parseCib } from "@quorate/cib";
 import type { WatchdogWord } from "@quorate/fencing-gateway";
 import { expect, test } from "vitest";
 import { applyCommand } from "../state/apply.ts";
 import { type Replica, createReplica } from "../state/replica.ts";
-import { watchdogNotice, watchdogView, withWatchdogs } from "./watchdog-state.ts";
+import { nodeState, transientAttributes } from "../state/status-section.ts";
+import { watchdogNotice, watchdogView } from "./watchdog-state.ts";
 
 const LIFE = { node: "a", bootId: "a1" };
 
 /** a and b are members in their first lives. */
-function cluster(options = ""): Replica {
+function cluster(): Replica {
   const parsed =
     parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config>
-    <cluster_property_set id="o">${options}</cluster_property_set></crm_config><nodes/><resources/>
+    <cluster_property_set id="o"></cluster_property_set></crm_config><nodes/><resources/>
     <constraints/></configuration><status/></cib>`);
   if (!parsed.ok) throw new Error("not a CIB");
   const replica = createReplica(["a", "b"], parsed.value.cib);
@@ -86,14 +87,13 @@ test("a notice ends with its life", () => {
   expect(standing).toEqual({ standing: "member", announcedMs: null });
 });
 
-const ON = '<nvpair id="w" name="stonith-watchdog-timeout" value="-1"/>';
-
-test.each([
-  { name: "a node with one", options: ON, speaks: true, want: "true" },
-  { name: "no node with one", options: ON, speaks: false, want: null },
-  { name: "one that is not to be counted on", options: "", speaks: true, want: null },
-])("the scheduler is told of watchdogs: $name", ({ options, speaks, want }) => {
-  const replica = cluster(options);
-  if (speaks) say(replica, { number: 1, resetsWithinMs: 20_000 });
-  expect(clusterOption(withWatchdogs(replica.cib), "have-watchdog")).toBe(want);
+test("a withdrawn notice leaves a marker until the device is disarmed", () => {
+  const replica = cluster();
+  const value = () => transientAttributes(nodeState(replica.cib, "a")!).get("quorate-watchdog");
+  say(replica, { number: 1, resetsWithinMs: 20_000 });
+  expect(say(replica, { number: 2, resetsWithinMs: null, isDisarming: true })).toBe(true);
+  expect(say(replica, { number: 2, resetsWithinMs: null, isDisarming: true })).toBe(false);
+  expect([watchdogView(replica, LIFE).announcedMs, value()]).toEqual([null, "disarming/a1"]);
+  expect(say(replica, { number: 2, resetsWithinMs: null })).toBe(true);
+  expect(value()).toBeUndefined();
 });

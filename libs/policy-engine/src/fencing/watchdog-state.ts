@@ -2,21 +2,17 @@
  * What a node is told that asks whether it may live on, and how its notice of a watchdog gets into
  * the log: as a transient attribute, which every version knows, and which ends with its life.
  */
-import { type Cib, child, clusterOption, makeElement, withChild } from "@quorate/cib";
+import { WATCHDOG_ATTRIBUTE, disarmingText, noticeOf, noticeText } from "@quorate/cib";
 import type { BootId, NodeName, WallMs } from "@quorate/core";
 import {
   type LeaseBounds,
   type NodeStanding,
-  WATCHDOG_ATTRIBUTE,
   type WatchdogWord,
-  configuredWait,
-  hasSelfFencing,
   leaseBounds,
-  noticeOf,
-  noticeText,
 } from "@quorate/fencing-gateway";
 import type { Command } from "../state/command.ts";
 import type { Replica } from "../state/replica.ts";
+import { nodeState, transientAttributes } from "../state/status-section.ts";
 import { isSentenced } from "./sentenced.ts";
 
 export interface Life {
@@ -57,29 +53,22 @@ export function watchdogNotice(
 ): Extract<Command, { kind: "attribute" }> | null {
   const { node, bootId } = life;
   const { session, word, atMs } = about;
-  const { standing, announcedMs } = watchdogView(replica, life);
-  const isToBeSaid = standing === "member" || standing === "left";
-  if (!isToBeSaid || announcedMs === word.resetsWithinMs) return null;
-  const requestId = `watchdog/${bootId}/${session}/${word.number}`;
-  const { resetsWithinMs } = word;
-  const value = resetsWithinMs === null ? null : noticeText({ bootId, resetsWithinMs });
+  const standing = standingOf(replica, life);
+  if (standing !== "member" && standing !== "left") return null;
+  const state = nodeState(replica.cib, node);
+  const present = state === null ? null : transientAttributes(state).get(WATCHDOG_ATTRIBUTE);
+  const value = attributeValue(word, bootId);
+  if ((present ?? null) === value) return null;
+  // The marker and its removal share a number, and each is written once
+  const step = word.isDisarming === true ? "/disarming" : "";
+  const requestId = `watchdog/${bootId}/${session}/${word.number}${step}`;
   return { kind: "attribute", atMs, requestId, node, name: WATCHDOG_ATTRIBUTE, value };
 }
 
-/**
- * For the scheduler, which starts nothing where no node can be fenced: as in Pacemaker the cluster
- * says itself that there are watchdogs.
- */
-export function withWatchdogs(cib: Cib): Cib {
-  if (clusterOption(cib, HAVE_WATCHDOG) !== null || configuredWait(cib.root) === 0) return cib;
-  const configuration = child(cib.root, "configuration");
-  const options = configuration === null ? null : child(configuration, "crm_config");
-  if (configuration === null || options === null || !hasSelfFencing(cib.root)) return cib;
-  const pair = { id: `${SET}-${HAVE_WATCHDOG}`, name: HAVE_WATCHDOG, value: "true" };
-  const set = makeElement("cluster_property_set", { id: SET }, [makeElement("nvpair", pair)]);
-  const more = { ...options, children: [...options.children, set] };
-  return { ...cib, root: withChild(cib.root, withChild(configuration, more)) };
+function attributeValue(
+  { resetsWithinMs, isDisarming }: WatchdogWord,
+  bootId: BootId,
+): string | null {
+  if (resetsWithinMs !== null) return noticeText({ bootId, resetsWithinMs });
+  return isDisarming === true ? disarmingText(bootId) : null;
 }
-
-const HAVE_WATCHDOG = "have-watchdog";
-const SET = "quorate-watchdogs";

@@ -14,7 +14,7 @@ import {
 } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import { startDelayMs } from "@quorate/executor";
-import { fenceDevices } from "@quorate/fencing-gateway";
+import { allFenceDevices } from "@quorate/fencing-gateway";
 import type { Action, ActionId, Graph } from "@quorate/transition";
 import { type BudgetWarning, type FenceBudget, fencingBudgets } from "../fencing/fence-budget.ts";
 
@@ -87,7 +87,7 @@ export function failoverBudget({ cib, nodes, graph, settings }: BudgetSource): F
 function topResources({ root }: Cib): readonly XmlElement[] {
   const configuration = child(root, "configuration");
   const resources = configuration === null ? null : child(configuration, "resources");
-  const devices = new Set(fenceDevices(root).map(({ id }) => id));
+  const devices = new Set(allFenceDevices(root).map(({ id }) => id));
   return (resources === null ? [] : children(resources)).filter(
     (element) =>
       element.name === "group" ||

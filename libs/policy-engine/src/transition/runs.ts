@@ -33,7 +33,6 @@ import { Unfencing, type UnfencingContext } from "../fencing/unfencing.ts";
 import { UntoldChanges, withoutLateNotices } from "./untold-changes.ts";
 import type { HeldPlan } from "./unresponsive-nodes.ts";
 import type { LastHeard } from "../fencing/watchdog-count.ts";
-import { withWatchdogs } from "../fencing/watchdog-state.ts";
 
 export interface RunsPorts {
   readonly emit: (effect: DcEffect) => void;
@@ -144,7 +143,7 @@ export class Runs {
     this.#asked = true;
     this.#ended = [];
     const { replica } = this.#options;
-    const known = withWatchdogs(withoutFailedLeaving(replica.cib, replica));
+    const known = withoutFailedLeaving(replica.cib, replica);
     return withPending(known, this.#left, wallMs);
   }
 

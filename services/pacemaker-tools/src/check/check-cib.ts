@@ -19,7 +19,7 @@ import {
   documentTimeMs,
   programWarnings,
 } from "@quorate/console";
-import { fenceDevices } from "@quorate/fencing-gateway";
+import { allFenceDevices } from "@quorate/fencing-gateway";
 import { schedulerWarnings } from "./scheduler-warnings.ts";
 
 /**
@@ -63,7 +63,7 @@ async function checkWithAgents(
   live: boolean,
 ): Promise<Checked> {
   const checked = checkText(source, live);
-  const devices = checked.cib === null ? [] : fenceDevices(checked.cib.root);
+  const devices = checked.cib === null ? [] : allFenceDevices(checked.cib.root);
   const agents = devices.map(({ agent }) => agent);
   const told = await askFenceAgents(cli.environment, agents);
   const actions = [...told].flatMap(([agent, said]) =>

@@ -4,6 +4,7 @@ import {
   attribute,
   child,
   children,
+  hasSelfFencing,
   makeCib,
   makeElement,
   withSection,
@@ -16,7 +17,13 @@ export function asFreshCluster(
   nodes: readonly string[] = fullNodes(cib),
 ): Cib {
   const fresh = makeCib(withSection(cib.root, makeElement("status")));
-  const injected = inject(fresh, { ...NO_INJECTION, quorum: true, nodeUp: nodes }, nowMs);
+  // The nodes announce their watchdogs in the status section, which is dropped here
+  const setOption = hasSelfFencing(cib.root) ? [{ name: "have-watchdog", value: "true" }] : [];
+  const injected = inject(
+    fresh,
+    { ...NO_INJECTION, quorum: true, nodeUp: nodes, setOption },
+    nowMs,
+  );
   return injected.ok ? injected.value.cib : fresh;
 }
 

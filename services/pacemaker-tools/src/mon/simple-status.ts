@@ -1,6 +1,7 @@
 /** `crm_mon -s`: one line, and the exit code that Nagios expects. Pure. */
 import { visibleLine } from "@quorate/console";
 import type { Problem } from "@quorate/core";
+import { type NodeStatus, isParticipating } from "@quorate/wire";
 import { plural } from "./text.ts";
 import type { MonNode, MonView } from "./view.ts";
 
@@ -19,12 +20,18 @@ export interface SimpleSource {
   readonly dc: unknown;
   readonly counts: Pick<MonView["counts"], "instances">;
   /** Null: the CIB is from a file. */
-  readonly live: { readonly problems?: readonly Problem[] } | null;
+  readonly live: {
+    readonly problems?: readonly Problem[];
+    readonly nodes?: readonly NodeStatus[];
+  } | null;
 }
 
 export function simpleStatus(view: SimpleSource): SimpleStatus {
   const { nodes, dc, live } = view;
-  const offline = nodes.filter(({ online }) => !online).map(({ name }) => `offline node: ${name}`);
+  const participating = new Set(live?.nodes?.filter(isParticipating).map(({ name }) => name));
+  const offline = nodes
+    .filter(({ name, online }) => !online && !participating.has(name))
+    .map(({ name }) => `offline node: ${name}`);
   const known = live?.problems ?? [];
   const critical = known.filter(({ severity }) => severity === "critical");
   const warnings = [

@@ -11,6 +11,7 @@ import { type NodeName, QuorateError, reasonOf } from "@quorate/core";
 import {
   type FenceReply,
   type FenceRequest,
+  allFenceDevices,
   fenceDevices,
   requestTimes,
 } from "@quorate/fencing-gateway";
@@ -63,8 +64,12 @@ export function rehearseCall(
 ): (request: RehearseFencingRequestProto) => Promise<RehearseFencingResponseProto> {
   return async ({ device = null }) => {
     const { cib } = parts.engine.replica;
-    const isKnown = device === null || fenceDevices(cib.root).some(({ id }) => id === device);
+    const isKnown = device === null || allFenceDevices(cib.root).some(({ id }) => id === device);
     if (!isKnown) throw new QuorateError("QUORATE_NOT_FOUND", `no fence device ${device}`);
+    if (device !== null && !fenceDevices(cib.root).some(({ id }) => id === device)) {
+      const message = `fence device ${device} is disabled. Run \`quorate resource enable ${device}\``;
+      throw new QuorateError("QUORATE_USAGE", message);
+    }
     const proofs = await proveAll(parts, device);
     await record(parts, proofs);
     return { proofs };

@@ -23,12 +23,12 @@ export function createWatchdogService({ node, loop, clock, log }: WatchdogParts)
   readonly implementation: WatchdogServiceServer;
 } {
   function mayLive(request: MayLiveRequestProto): Promise<MayLiveResponseProto> {
-    const { bootId, session, number, resetsWithinMs = null } = request;
+    const { bootId, session, number, resetsWithinMs = null, disarming } = request;
     const question = {
       requestId: randomUUID(),
       life: { node, bootId },
       session,
-      word: { number, resetsWithinMs },
+      word: { number, resetsWithinMs, isDisarming: disarming },
       wallMs: () => clock.wallMs(),
     };
     return new Promise((resolve, reject) => {

@@ -77,6 +77,8 @@ interface Given {
   /** Applied after all nodes have joined. */
   readonly more?: readonly Command[];
   readonly stalls?: readonly DiskStall[];
+  /** Further cluster options. */
+  readonly properties?: Readonly<Record<string, string>>;
 }
 
 /** Status of node a; `history` is that of a. */
@@ -95,8 +97,12 @@ function statusWith({
   tolerance = "0",
   more = [],
   stalls = [],
+  properties = {},
 }: Given) {
-  const options = `<cluster_property_set id="o"><nvpair id="t" name="pause-tolerance" value="${tolerance}"/></cluster_property_set>`;
+  const pairs = Object.entries(properties).map(
+    ([name, value]) => `<nvpair id="${name}" name="${name}" value="${value}"/>`,
+  );
+  const options = `<cluster_property_set id="o"><nvpair id="t" name="pause-tolerance" value="${tolerance}"/>${pairs.join("")}</cluster_property_set>`;
   const parsed =
     parseCib(`<cib crm_feature_set="3.19.0" admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config>${options}</crm_config><nodes/>
     <resources><primitive id="db" class="ocf" provider="test" type="Dummy"/>${devices}</resources><constraints/></configuration><status/></cib>`);
@@ -394,4 +400,50 @@ test("the fail count of a clone is listed once, not once per instance", () => {
   ];
   const { failCounts } = statusWith({ devices, more });
   expect(failCounts.map(({ node, resource }) => `${resource} ${node}`)).toEqual(["ping a"]);
+});
+
+const WATCHED = { "stonith-watchdog-timeout": "-1" };
+const armed = (node: string): Command => {
+  const notice = { name: "quorate-watchdog", value: `20000ms/${node}1` };
+  return { kind: "attribute", atMs: 4, requestId: `armed/${node}`, node, ...notice };
+};
+
+test.each<{ name: string; given: Given; want: RegExp[] }>([
+  {
+    name: "all nodes have a watchdog",
+    given: { properties: WATCHED, more: ["a", "b", "c"].map(armed) },
+    want: [],
+  },
+  {
+    name: "one node lacks a watchdog",
+    given: { properties: WATCHED, more: ["a", "b"].map(armed) },
+    want: [/^c CANNOT BE FENCED: .*quorate-watchdog/],
+  },
+  {
+    name: "no watchdog is armed, and a resource still runs",
+    given: { properties: WATCHED, history: [result("db", "start", 1, 0)] },
+    want: [/^RESOURCES ARE NOT MANAGED: .*no node has an armed watchdog/],
+  },
+  {
+    name: "the watchdogs are not enabled in the CIB",
+    given: { more: ["a", "b", "c"].map(armed) },
+    want: [/^NOTHING IS STARTED: .*property set stonith-watchdog-timeout=-1/],
+  },
+  {
+    name: "have-watchdog lets resources start without one",
+    given: { properties: { "have-watchdog": "true" } },
+    want: [/^NO NODE CAN BE FENCED: /],
+  },
+])("without a fence device, the warning fits the facts: $name", ({ given, want }) => {
+  const { warnings } = statusWith({ devices: "", ...given });
+  const ofFencing = warnings.filter((text) => /fenc/i.test(text));
+  expect(ofFencing).toEqual(want.map((pattern) => expect.stringMatching(pattern)));
+});
+
+test("a disabled fence device is reported for each node, and resources still start", () => {
+  const disabled = `<meta_attributes id="m"><nvpair id="m1" name="target-role" value="Stopped"/>
+    </meta_attributes></primitive>`;
+  const text = statusWith({ devices: PDU.replace("</primitive>", disabled) }).warnings.join("\n");
+  expect(text.match(/No fence device can switch .: pdu is disabled/g)).toHaveLength(3);
+  expect(text).not.toContain("NOTHING IS STARTED");
 });

@@ -27,6 +27,7 @@ import {
   type FenceRecord,
   type NodeStatus,
   type ResourceStatus,
+  WITNESS_STATES,
 } from "@quorate/wire";
 import type { ConfigTrouble } from "@quorate/runtime";
 import { configWarnings } from "../node/config-warning.ts";
@@ -85,7 +86,7 @@ export function briefStatus(
     atMs,
     dc: haveQuorum && replica.view.dc === leader && !isStalledDc ? leader : null,
     haveQuorum,
-    votes: { present: votesPresent(engine), expected, needed },
+    votes: { present: presentVoters(engine, node).length, expected, needed },
     featureLevel: replica.featureLevel,
     cibVersion: replica.cib.version,
     lastChange: null,
@@ -117,6 +118,8 @@ export function clusterStatus(
   const known = currentProblems(problems(), state);
   const stalled = stalls?.now().map((one) => diskStallText(one, { node, path: stalls.path })) ?? [];
   const isStalled = stalled.length > 0;
+  const isActive = state.resources.some(({ runningOn }) => runningOn.length > 0);
+  const voters = presentVoters(engine, node);
   const secondsLeft = Math.max(
     0,
     Math.round((initialDeadTimeMs - (time.nowMs - startedAtMs)) / 1000),
@@ -136,7 +139,9 @@ export function clusterStatus(
         : { id: replica.view.id, members: replica.view.members.map((member) => member.node) },
     nodes: [...state.nodes]
       .sort((a, b) => (a.name < b.name ? -1 : 1))
-      .map((item) => nodeStatus(item, { replica, report, state, outlook, witnesses: witnesses() }))
+      .map((item) =>
+        nodeStatus(item, { replica, report, state, outlook, witnesses: witnesses(), voters }),
+      )
       .map((status) => withWaiting(status, engine, time.nowMs)),
     resources: state.tree.map((tree) => resourceStatus(tree, { state, outlook })),
     failedOperations: state.failedOperations,
@@ -149,7 +154,15 @@ export function clusterStatus(
       ...stalled,
       ...[disk.warning()].filter((warning) => warning !== null),
       ...configWarnings(node, configTrouble?.() ?? []),
-      ...statusWarnings({ engine, outlook, haveQuorum, isStalled, bus: bus(), closedAddress }),
+      ...statusWarnings({
+        engine,
+        outlook,
+        haveQuorum,
+        isStalled,
+        isActive,
+        bus: bus(),
+        closedAddress,
+      }),
       ...waitingWarnings(engine),
       ...proofWarnings(replica, { intervalMs: proofIntervalMs, wallMs: time.wallMs }),
       ...waitingRestarts(replica, time.wallMs).map(pauseText),
@@ -190,18 +203,17 @@ export function fenceRecord(record: LedgerRecord): FenceRecord {
 }
 
 /**
- * Votes that can be cast: a node that is heard, but has another store than the cluster knows, or an
- * old one, has none.
+ * The nodes that can vote now. A reachable node cannot if its store is stale, or is not the one
+ * that the cluster knows.
  */
-function votesPresent(engine: Engine): number {
+function presentVoters(engine: Engine, self: NodeName): readonly NodeName[] {
   const { report, electorate, storeless, clusterUuid, inDoubt, doubtWhy } = engine;
   const heard = (report?.peers ?? []).filter(({ mutual, state }) => mutual && state === "alive");
   const cannot = clusterUuid === null ? [] : [...storeless, ...inDoubt];
-  const own = doubtWhy === "" ? 1 : 0;
-  return (
-    own +
-    heard.filter(({ node }) => electorate.voters.includes(node) && !cannot.includes(node)).length
-  );
+  const peers = heard
+    .map(({ node }) => node)
+    .filter((node) => electorate.voters.includes(node) && !cannot.includes(node));
+  return doubtWhy === "" ? [self, ...peers] : peers;
 }
 
 function statusOptions({ cib }: Replica): ClusterStatus["options"] {
@@ -222,11 +234,13 @@ interface NodeContext extends Known {
   readonly replica: Replica;
   readonly report: MembershipReport | null;
   readonly witnesses: readonly NodeName[];
+  /** The nodes that can vote now. */
+  readonly voters: readonly NodeName[];
 }
 
 function nodeStatus(
   node: NodeState,
-  { replica, report, state, outlook, witnesses }: NodeContext,
+  { replica, report, state, outlook, witnesses, voters }: NodeContext,
 ): NodeStatus {
   const reason = outlook.missing.get(node.name) ?? replica.nodes.get(node.name)?.reason ?? "";
   const peer = report?.peers.find((other) => other.node === node.name);
@@ -253,7 +267,7 @@ function nodeStatus(
     attributes,
     state:
       replica.nodes.get(name)?.bootId === null && witnesses.includes(name)
-        ? witnessWords(name, report)
+        ? witnessWords(name, report, voters)
         : stateWords(node),
     bootId: replica.nodes.get(name)?.bootId ?? null,
     links: (peer?.links ?? []).map(({ link, up, silentMs }) => ({ name: link, up, silentMs })),
@@ -272,11 +286,16 @@ function versionOf(name: NodeName, report: MembershipReport | null): Pick<NodeSt
 }
 
 /** It is no member for those who run resources, but it votes. */
-function witnessWords(name: NodeName, report: MembershipReport | null): string {
+function witnessWords(
+  name: NodeName,
+  report: MembershipReport | null,
+  voters: readonly NodeName[],
+): string {
   const isHeard =
     name === report?.node ||
     report?.peers.some(({ node, state }) => node === name && state === "alive") === true;
-  return isHeard ? "witness" : "OFFLINE (witness)";
+  if (!isHeard) return WITNESS_STATES.offline;
+  return voters.includes(name) ? WITNESS_STATES.voting : WITNESS_STATES.withoutVote;
 }
 
 /** In the order and words that crm_mon users know. */

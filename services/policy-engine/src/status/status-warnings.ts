@@ -7,12 +7,7 @@ import {
   oldStoreText,
 } from "@quorate/policy-engine";
 import type { NodeName, Problem } from "@quorate/core";
-import {
-  fenceDevices,
-  fencingWarnings,
-  hasSelfFencing,
-  isFencingEnabled,
-} from "@quorate/fencing-gateway";
+import { fencingState } from "./fencing-state.ts";
 
 export interface WarningSource {
   readonly engine: Pick<
@@ -30,6 +25,8 @@ export interface WarningSource {
   readonly haveQuorum: boolean;
   /** Some node waits for its data disk. */
   readonly isStalled: boolean;
+  /** Some resource is active. */
+  readonly isActive: boolean;
   readonly bus: BusState;
   /** Configured address of the control interface that was not opened; null: there is none. */
   readonly closedAddress: string | null;
@@ -45,7 +42,8 @@ export interface BusState {
 export function statusWarnings(source: WarningSource): string[] {
   const { engine, outlook } = source;
   const { awaited } = outlook;
-  const { closedAddress } = source;
+  const { closedAddress, isActive } = source;
+  const { cib, view } = engine.replica;
   const { listWarning } = engine.electorate;
   return [
     ...(engine.bootstrapWhy === "" ? [] : [engine.bootstrapWhy]),
@@ -57,7 +55,7 @@ export function statusWarnings(source: WarningSource): string[] {
     ...busWarnings(source),
     ...quorumWarnings(source),
     ...(closedAddress === null ? [] : [closedAddressText(closedAddress)]),
-    ...fencingState(engine.replica.cib.root),
+    ...fencingState({ cib, members: view.members.map(({ node }) => node), isActive }),
     ...(awaited.length === 0
       ? []
       : [`Nothing is started yet: waiting for ${awaited.join(", ")} (cold start)`]),
@@ -114,23 +112,4 @@ function quorumWarnings({ engine, haveQuorum, isStalled, outlook }: WarningSourc
     "This node has NO QUORUM: it starts nothing, and decides alone what to stop",
     ...(missing.length === 0 ? [] : [unknown]),
   ];
-}
-
-function fencingState(root: Parameters<typeof fencingWarnings>[0]): string[] {
-  if (!isFencingEnabled(root)) {
-    return [
-      "FENCING IS DISABLED: resources of a lost node start elsewhere " +
-        "while it may still run them. Data can be lost",
-    ];
-  }
-  const isWatched = hasSelfFencing(root);
-  if (fenceDevices(root).length === 0 && !isWatched) {
-    return [
-      "NOTHING IS STARTED: fencing is enabled, and no fence device is configured. " +
-        "Configure one (class stonith)",
-    ];
-  }
-  return fencingWarnings(root).map(({ message }) =>
-    message.replace(/^./, (first) => first.toUpperCase()),
-  );
 }

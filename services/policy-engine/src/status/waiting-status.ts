@@ -1,7 +1,7 @@
 /** The parts of a status about nodes that are waited for, or that came back too late. */
-import { clusterValue } from "@quorate/cib";
+import { clusterValue, noticeOf } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
-import { isFencingEnabled, leaseBounds, noticeOf } from "@quorate/fencing-gateway";
+import { isFencingEnabled, leaseBounds } from "@quorate/fencing-gateway";
 import { type Engine, secondsText } from "@quorate/policy-engine";
 import type { NodeStatus } from "@quorate/wire";
 

@@ -15,7 +15,7 @@ import {
 } from "@quorate/console";
 import { type FailoverBudget, type NoticeSettings, failoverBudget } from "@quorate/policy-engine";
 import type { ClusterEvent } from "@quorate/core";
-import { fenceDevices, readDeviceOptions } from "@quorate/fencing-gateway";
+import { allFenceDevices, readDeviceOptions } from "@quorate/fencing-gateway";
 import { schedule } from "@quorate/scheduler";
 import { asFreshCluster, fullNodes } from "@quorate/service-pacemaker-tools";
 import type { Command } from "commander";
@@ -71,7 +71,7 @@ export function budgetOf(cib: Cib, settings: NoticeSettings, nowMs: number): Fai
 function nodesOf(cib: Cib): readonly string[] {
   const listed = fullNodes(cib);
   if (listed.length > 0) return listed;
-  const options = fenceDevices(cib.root).map((device) => readDeviceOptions(device));
+  const options = allFenceDevices(cib.root).map((device) => readDeviceOptions(device));
   const fed = options.flatMap(({ hostMap, hostList }) => [...hostMap.keys(), ...hostList]);
   return [...new Set(fed.length > 0 ? fed : preferredNodes(cib))];
 }

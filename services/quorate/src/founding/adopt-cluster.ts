@@ -16,6 +16,7 @@ import {
 } from "@quorate/core";
 import type { QuorateConfig } from "@quorate/runtime";
 import { CONFIG_FOLDER, weaknessOfKey } from "@quorate/setup";
+import { isParticipating } from "@quorate/wire";
 import { environmentBeside } from "../configuration/environment-file.ts";
 import { networkChanges } from "../network/render-network.ts";
 import type { FoundingMachine } from "./machine.ts";
@@ -204,7 +205,7 @@ async function waitForBus(client: QuorateClient, { node, paths }: QuorateConfig)
     async () => {
       if ((await readFormerBus(paths)) !== null) return null;
       const { haveQuorum, nodes } = await client.status();
-      const isOnline = nodes.some(({ name, online }) => name === node && online);
+      const isOnline = nodes.some((one) => one.name === node && isParticipating(one));
       return haveQuorum && isOnline ? true : null;
     },
     { seconds: READY_SECONDS },

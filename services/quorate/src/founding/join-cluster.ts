@@ -2,6 +2,7 @@
 import type { JoinClient } from "@quorate/client";
 import { type Cli, CommandFailure, EXIT, lookUntil } from "@quorate/console";
 import { type ClusterNetwork, parseNetwork } from "@quorate/core";
+import { isParticipating } from "@quorate/wire";
 import { accept } from "./found-cluster.ts";
 import type { FoundingMachine } from "./machine.ts";
 import { refuseUnfit } from "./inspect-machine.ts";
@@ -22,7 +23,7 @@ export interface JoinOptions {
 export interface Joined {
   readonly cluster: string;
   readonly node: string;
-  /** Nodes of the cluster that are online, this one among them. */
+  /** Nodes of the cluster that are online or vote as a witness, including this one. */
   readonly online: readonly string[];
 }
 
@@ -128,7 +129,7 @@ async function becomeMember(cli: Cli, admit: () => Promise<void>): Promise<reado
   const online = await lookUntil(
     async () => {
       const { nodes, node } = await client.status();
-      const names = nodes.filter((one) => one.online).map(({ name }) => name);
+      const names = nodes.filter(isParticipating).map(({ name }) => name);
       if (names.includes(node)) return names;
       if (isAdmitted) return null;
       await admit().then(

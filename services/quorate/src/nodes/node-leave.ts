@@ -10,8 +10,9 @@ import {
   lookUntil,
   parseSeconds,
 } from "@quorate/console";
-import type { ClusterStatus, NodeStatus } from "@quorate/wire";
+import { type ClusterStatus, type NodeStatus, isWitness } from "@quorate/wire";
 import { type Command, Option } from "commander";
+import { awaitDisarmed, armedWarning } from "./await-disarmed.ts";
 
 /** As Pacemaker calls it, with the time at which it was asked for. */
 const REQUEST = "shutdown";
@@ -52,13 +53,16 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
     cli.printText("there is no cluster yet: nothing runs here");
     return EXIT.ok;
   }
-  const { name, online, unclean, pending } = nodeOf(before, wanted);
+  const target = nodeOf(before, wanted);
+  if (isWitness(target)) return reportWitness(cli, target);
+  const { name, online, unclean, pending } = target;
   let wasOut = !online && !pending;
   if (wasOut) {
     if (unclean) throw new CommandFailure(EXIT.error, lostText(name));
     // A node that answers may be on its way in: only a wish that follows in the log keeps it out
     if (name !== before.node || !before.haveQuorum) {
-      cli.printText(outText(name));
+      if (before.haveQuorum) await awaitDisarmed(cli, before, { name, seconds: wait });
+      cli.printText(outText(name) + (before.haveQuorum ? "" : armedWarning(target)));
       return EXIT.ok;
     }
   }
@@ -70,7 +74,9 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
   }
   let told = -1;
   let looksOut = 0;
+  let latest = before;
   const said = await until(cli, wait, (status) => {
+    latest = status;
     const node = nodeOf(status, name);
     const isOut = !node.online && !node.pending;
     wasOut &&= isOut;
@@ -83,7 +89,8 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
       throw new CommandFailure(EXIT.error, lostText(name));
     }
     if (isOut) return leftText(name);
-    if (node.resourceCount === 0 && isLast(status, name)) return lastText(name);
+    if (node.resourceCount === 0 && isLast(status, name))
+      return lastText(name) + armedWarning(node);
     if (node.resourceCount !== told && node.resourceCount > 0) {
       const resources =
         node.resourceCount === 1 ? "1 resource is" : `${node.resourceCount} resources are`;
@@ -98,6 +105,7 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
       `is still active there. If it is switched off now, it is fenced. To keep it in the cluster: quorate node start ${name}`;
     throw new CommandFailure(EXIT.timeout, message);
   }
+  await awaitDisarmed(cli, latest, { name, seconds: wait });
   cli.printText(said);
   return EXIT.ok;
 }
@@ -105,7 +113,9 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
 async function start(cli: Cli, wanted: string | undefined, { wait }: Waiting): Promise<number> {
   const client = await cli.client();
   const before = await founded(cli, wanted, wait);
-  const { name, shutdown, online } = nodeOf(before, wanted);
+  const target = nodeOf(before, wanted);
+  if (isWitness(target)) return reportWitness(cli, target);
+  const { name, shutdown, online } = target;
   // A node that has just started may not know yet that it was stopped
   if (shutdown || name === before.node) {
     await client.setAttribute({ node: name, name: REQUEST, value: null });
@@ -124,6 +134,11 @@ async function start(cli: Cli, wanted: string | undefined, { wait }: Waiting): P
     }
   }
   cli.printText(`${name} may run resources again`);
+  return EXIT.ok;
+}
+
+function reportWitness(cli: Cli, { name }: NodeStatus): number {
+  cli.printText(`${name} is a witness: it runs no resources, and votes while its services run`);
   return EXIT.ok;
 }
 

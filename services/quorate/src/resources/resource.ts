@@ -2,7 +2,7 @@
  * `quorate resource ...`: enable, disable, meta attributes, cleanup, move, and which resources
  * there are.
  */
-import { metaOperation } from "@quorate/cib";
+import { type XmlElement, metaOperation } from "@quorate/cib";
 import {
   type Cli,
   EXIT,
@@ -11,7 +11,9 @@ import {
   fetchCib,
   renderResources,
   withOutputAs,
+  visibleLine,
 } from "@quorate/console";
+import { fenceDevices, fencingWarnings } from "@quorate/fencing-gateway";
 import type { ResourceStatus } from "@quorate/wire";
 import type { Command } from "commander";
 import {
@@ -79,5 +81,16 @@ async function setMeta(cli: Cli, resource: string, name: string, value: string):
   if (operation === null) throw noResource(resource);
   await client.cibApply(operation, cli.environment.user);
   cli.print(`${resource}: ${name}=${value}`);
+  if (name === "target-role" && fenceDevices(root).length > 0) {
+    warnAboutFencing(cli, root, (await fetchCib(client)).root);
+  }
   return EXIT.ok;
+}
+
+/** Disabling a fence device, or its group, may leave a node without one. */
+function warnAboutFencing(cli: Cli, before: XmlElement, after: XmlElement): void {
+  const known = new Set(fencingWarnings(before).map(({ message }) => message));
+  for (const { message } of fencingWarnings(after)) {
+    if (!known.has(message)) cli.environment.writeError(`warning: ${visibleLine(message)}\n`);
+  }
 }

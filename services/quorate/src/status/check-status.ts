@@ -3,7 +3,7 @@
  */
 import { countResources } from "@quorate/console";
 import { type SimpleStatus, simpleStatus } from "@quorate/service-pacemaker-tools";
-import type { ClusterStatus, ResourceStatus } from "@quorate/wire";
+import { type ClusterStatus, type ResourceStatus, isParticipating } from "@quorate/wire";
 
 export function checkStatus(status: ClusterStatus): SimpleStatus {
   const { nodes, dc, haveQuorum, node, problems = [] } = status;
@@ -13,7 +13,10 @@ export function checkStatus(status: ClusterStatus): SimpleStatus {
     nodes,
     dc,
     counts: countResources(status.resources),
-    live: { problems: haveQuorum ? problems : [{ ...alone, sinceMs: status.atMs }, ...problems] },
+    live: {
+      nodes,
+      problems: haveQuorum ? problems : [{ ...alone, sinceMs: status.atMs }, ...problems],
+    },
   });
   return { ...verdict, line: `${verdict.line} | ${measuredValues(status).join(" ")}` };
 }
@@ -26,7 +29,7 @@ function measuredValues(status: ClusterStatus): readonly string[] {
   const leaves = status.resources.flatMap(leavesOf);
   const of = (name: string, value: number, max: number): string => `${name}=${value};;;0;${max}`;
   return [
-    of("nodes_online", nodes.filter(({ online }) => online).length, nodes.length),
+    of("nodes_online", nodes.filter(isParticipating).length, nodes.length),
     of("votes", votes.present, votes.expected),
     of("resources_running", leaves.filter((leaf) => leaf.nodes.length > 0).length, leaves.length),
     `problems=${problems.length};;;0`,

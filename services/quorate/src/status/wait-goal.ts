@@ -1,5 +1,5 @@
 /** What a cluster still lacks of what `quorate wait` waits for. Pure. */
-import type { ClusterStatus, ResourceStatus } from "@quorate/wire";
+import { type ClusterStatus, type ResourceStatus, isParticipating } from "@quorate/wire";
 
 export type WaitGoal =
   | { readonly kind: "healthy" }
@@ -64,6 +64,6 @@ function findResource(resources: readonly ResourceStatus[], id: string): Resourc
   return null;
 }
 
-function isUp({ online, unclean, suspect }: ClusterStatus["nodes"][number]): boolean {
-  return online && !unclean && suspect === undefined;
+function isUp(node: ClusterStatus["nodes"][number]): boolean {
+  return isParticipating(node) && !node.unclean && node.suspect === undefined;
 }

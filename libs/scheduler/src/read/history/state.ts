@@ -20,7 +20,7 @@ import { askParameterRules } from "../operations.ts";
 import { readOptionValues, typedOptions } from "../options.ts";
 import { ensureRemoteNode, linkRemoteNodes } from "../remote-nodes.ts";
 import { isTrue } from "../rules.ts";
-import { child } from "@quorate/cib";
+import { child, hasSelfFencing } from "@quorate/cib";
 
 export interface KnownState {
   readonly cluster: Cluster;
@@ -101,6 +101,6 @@ function emptyCluster(root: XmlElement, nowMs: number): Cluster {
     recheckAtMs: recheck,
     unfencing: options.fencingEnabled && outline.usesUnfencing,
     wishes: new WishBudget(),
-    haveFenceDevice: options.haveWatchdog || outline.hasFenceDevice,
+    haveFenceDevice: options.haveWatchdog || outline.hasFenceDevice || hasSelfFencing(root),
   };
 }

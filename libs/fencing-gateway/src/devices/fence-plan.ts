@@ -13,7 +13,8 @@ import {
   readNvpairs,
 } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
-import { type FenceDevice, devicesFor, isAsked } from "@quorate/fencing-gateway";
+import type { FenceDevice } from "../types.ts";
+import { devicesFor, isAsked } from "./targets.ts";
 
 /** Lists of devices that must all do it, each list one request: in it any one device is enough. */
 export type FenceLevel = readonly (readonly FenceDevice[])[];

@@ -1,0 +1,23 @@
+/** Finds nodes that cannot be fenced because their devices are disabled. */
+import type { Cib } from "@quorate/cib";
+import type { NodeName } from "@quorate/core";
+import { allFenceDevices, fenceDevices } from "./configured-devices.ts";
+import { fencePlan } from "./fence-plan.ts";
+
+/** The cause and its remedy. Null if an enabled device covers the node, or if no device does. */
+export function disabledDevicesGap(cib: Cib, target: NodeName): string | null {
+  const all = allFenceDevices(cib.root);
+  const enabled = fenceDevices(cib.root);
+  if (enabled.length === all.length) return null;
+  if (fencePlan({ cib, target, devices: enabled }).length > 0) return null;
+  const needed = fencePlan({ cib, target, devices: all }).flat(2);
+  const ids = [...new Set(needed.map(({ id }) => id))].filter(
+    (id) => !enabled.some((device) => device.id === id),
+  );
+  if (ids.length === 0) return null;
+  return (
+    `no fence device can switch ${target}: ${ids.join(", ")} ${ids.length === 1 ? "is" : "are"} ` +
+    `disabled. If ${target} is lost, its resources do not start elsewhere. ` +
+    `Run ${ids.map((id) => `\`quorate resource enable ${id}\``).join(", ")}`
+  );
+}

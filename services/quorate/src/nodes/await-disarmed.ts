@@ -1,0 +1,45 @@
+/** The last step of `quorate node stop`: a node is safe to stop once its watchdog is disarmed. */
+import { WATCHDOG_ATTRIBUTE, isWatchdogArmed } from "@quorate/cib";
+import { type Cli, CommandFailure, EXIT, lookUntil } from "@quorate/console";
+import type { ClusterStatus, NodeStatus } from "@quorate/wire";
+
+/** Disarming takes four polls of one second each; the rest covers an election. */
+const DISARM_SECONDS_MAX = 30;
+
+/**
+ * Returns at once if `status` shows no armed watchdog on a node that has left, or `seconds` is 0.
+ * @throws CommandFailure if the watchdog is still armed when the time is over.
+ */
+export async function awaitDisarmed(
+  cli: Cli,
+  status: ClusterStatus,
+  { name, seconds }: { readonly name: string; readonly seconds: number },
+): Promise<void> {
+  if (seconds === 0 || !isDisarming(status, name)) return;
+  cli.printText(`waiting for ${name} to disarm its watchdog`);
+  const client = await cli.client();
+  const limit = Math.min(seconds, DISARM_SECONDS_MAX);
+  const poll = async (): Promise<true | null> => !isDisarming(await client.status(), name) || null;
+  if ((await lookUntil(poll, { seconds: limit })) !== null) return;
+  const message =
+    `${name} has left the cluster, but its watchdog is still armed after ${limit} s and may reset ` +
+    "the machine. Disarming needs quorum: see `journalctl -u quorate-watchdog` there";
+  throw new CommandFailure(EXIT.timeout, message);
+}
+
+/** A sentence to append for a node that cannot disarm its watchdog; empty if it has none. */
+export function armedWarning(node: NodeStatus): string {
+  if (!isArmed(node)) return "";
+  return ". Its watchdog is still armed, and resets the machine once quorum or the services are gone";
+}
+
+/** A node that is unreachable may be off already, and will never report that it has disarmed. */
+function isDisarming({ nodes, node: self }: ClusterStatus, name: string): boolean {
+  const node = nodes.find((one) => one.name === name);
+  if (node === undefined || node.online || node.pending) return false;
+  return isArmed(node) && (name === self || node.links.some(({ up }) => up));
+}
+
+function isArmed({ attributes, bootId }: NodeStatus): boolean {
+  return isWatchdogArmed(attributes[WATCHDOG_ATTRIBUTE] ?? null, bootId);
+}

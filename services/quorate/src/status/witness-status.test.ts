@@ -1,0 +1,28 @@
+/** A witness never comes online, so the commands judge it by its vote. */
+import type { ClusterStatus } from "@quorate/wire";
+import { expect, test } from "vitest";
+import { checkStatus } from "./check-status.ts";
+import { lackOf } from "./wait-goal.ts";
+
+function statusWith(state: string): ClusterStatus {
+  const nodes = [
+    { name: "n1", online: true, unclean: false, state: "online" },
+    { name: "n2", online: false, unclean: false, state },
+  ];
+  const votes = { present: 2, expected: 2, needed: 2 };
+  const idle = { resources: [], pendingFencing: [], failedOperations: [] };
+  return { dc: "n1", haveQuorum: true, votes, nodes, ...idle } as object as ClusterStatus;
+}
+
+test("a voting witness is healthy", () => {
+  const status = statusWith("witness");
+  expect(lackOf({ kind: "healthy" }, status)).toBeNull();
+  expect(lackOf({ kind: "node", name: "n2" }, status)).toBeNull();
+  expect(checkStatus(status).line).toMatch(/^CLUSTER OK: 2 nodes online.* nodes_online=2;/);
+});
+
+test.each(["OFFLINE (witness)", "witness (no vote)"])("%s is not healthy", (state) => {
+  const status = statusWith(state);
+  expect(lackOf({ kind: "healthy" }, status)?.text).toBe(`n2 is ${state}`);
+  expect(checkStatus(status).line).toMatch(/^CLUSTER WARN: offline node: n2 /);
+});
