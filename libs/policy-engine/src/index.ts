@@ -106,7 +106,7 @@ export { pauseText, waitingRestarts } from "./transition/restart-pause.ts";
 export type { RestartPause } from "./transition/restart-pause.ts";
 export { isSentenced } from "./fencing/sentenced.ts";
 export type { SnapshotLimits } from "./state/snapshot-plan.ts";
-export { transientAttribute } from "./state/status-section.ts";
+export { transientAttribute, withConfiguredNodes } from "./state/status-section.ts";
 export { listWarning } from "./members/voters.ts";
 export { explain } from "./explain/why.ts";
 export type { Explanation, WhyQuestion } from "./explain/why.ts";

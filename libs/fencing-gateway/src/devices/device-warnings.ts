@@ -60,9 +60,8 @@ export function fencingWarnings(root: XmlElement, told: AgentActions = NOTHING_T
 }
 
 function disabledGap(root: XmlElement, node: XmlElement): Issue[] {
-  const name = nameOfNode(node);
-  const gap = disabledDevicesGap(makeCib(root), name);
-  return gap === null || isSelfFencing(root, name) ? [] : [issueAt(node, "nodes/node", gap)];
+  const gap = disabledDevicesGap(makeCib(root), nameOfNode(node));
+  return gap === null ? [] : [issueAt(node, "nodes/node", gap)];
 }
 
 const WHICH_MACHINE =

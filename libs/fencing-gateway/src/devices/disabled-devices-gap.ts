@@ -1,14 +1,14 @@
 /** Finds nodes that cannot be fenced because their devices are disabled. */
-import type { Cib } from "@quorate/cib";
+import { type Cib, isSelfFencing } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import { allFenceDevices, fenceDevices } from "./configured-devices.ts";
 import { fencePlan } from "./fence-plan.ts";
 
-/** The cause and its remedy. Null if an enabled device covers the node, or if no device does. */
+/** The cause and its remedy. Null if the node can be fenced, or if enabling would not help. */
 export function disabledDevicesGap(cib: Cib, target: NodeName): string | null {
   const all = allFenceDevices(cib.root);
   const enabled = fenceDevices(cib.root);
-  if (enabled.length === all.length) return null;
+  if (enabled.length === all.length || isSelfFencing(cib.root, target)) return null;
   if (fencePlan({ cib, target, devices: enabled }).length > 0) return null;
   const needed = fencePlan({ cib, target, devices: all }).flat(2);
   const ids = [...new Set(needed.map(({ id }) => id))].filter(

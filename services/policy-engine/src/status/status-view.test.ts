@@ -77,6 +77,7 @@ interface Given {
   /** Applied after all nodes have joined. */
   readonly more?: readonly Command[];
   readonly stalls?: readonly DiskStall[];
+  readonly witnesses?: readonly string[];
   /** Further cluster options. */
   readonly properties?: Readonly<Record<string, string>>;
 }
@@ -98,6 +99,7 @@ function statusWith({
   more = [],
   stalls = [],
   properties = {},
+  witnesses = [],
 }: Given) {
   const pairs = Object.entries(properties).map(
     ([name, value]) => `<nvpair id="${name}" name="${name}" value="${value}"/>`,
@@ -181,7 +183,7 @@ function statusWith({
   const about = {
     cluster: "c",
     node: "a",
-    witnesses: () => [],
+    witnesses: () => witnesses,
     initialDeadTimeMs: 60_000,
     startedAtMs: 0,
   };
@@ -446,4 +448,26 @@ test("a disabled fence device is reported for each node, and resources still sta
   const text = statusWith({ devices: PDU.replace("</primitive>", disabled) }).warnings.join("\n");
   expect(text.match(/No fence device can switch .: pdu is disabled/g)).toHaveLength(3);
   expect(text).not.toContain("NOTHING IS STARTED");
+});
+
+test("a witness is listed as soon as it is added, although no new view follows", () => {
+  const voter = (storeId: string) => [storeId, { storeId, votes: true }];
+  const members = {
+    ...Object.fromEntries(["a", "b", "c"].map(voter)),
+    w: { storeId: "w", votes: false },
+  };
+  const added = {
+    kind: "members",
+    atMs: 4,
+    requestId: "w",
+    change: "add",
+    node: "w",
+    by: "root",
+    members,
+  };
+  const given = { witnesses: ["w"], more: [added as Command] };
+  expect(states(given).at(-1)).toBe("w OFFLINE (witness)");
+  expect(states({ ...given, peers: ["b", "c", "w"].map((name) => peer(name)) }).at(-1)).toBe(
+    "w witness (no vote)",
+  );
 });

@@ -12,6 +12,7 @@ import {
   pauseText,
   proofWarnings,
   waitingRestarts,
+  withConfiguredNodes,
 } from "@quorate/policy-engine";
 import { FEATURE_LEVEL, type NodeName, type Problem } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
@@ -111,7 +112,9 @@ export function clusterStatus(
   const { problems, closedAddress, configTrouble, proofIntervalMs, notes } = source;
   const { replica, report } = engine;
   const { outlook } = engine;
-  const state = readState(outlook.cib, time.wallMs);
+  // A node enters the CIB with the next view, and a new witness does not cause one
+  const admitted = witnesses().filter((name) => replica.nodes.has(name));
+  const state = readState(withConfiguredNodes(outlook.cib, admitted), time.wallMs);
   const brief = briefStatus(source, time.wallMs);
   const { haveQuorum } = brief;
   const fences = replica.fences.toReversed().map(fenceRecord);
@@ -119,7 +122,9 @@ export function clusterStatus(
   const stalled = stalls?.now().map((one) => diskStallText(one, { node, path: stalls.path })) ?? [];
   const isStalled = stalled.length > 0;
   const isActive = state.resources.some(({ runningOn }) => runningOn.length > 0);
-  const voters = presentVoters(engine, node);
+  const voters = presentVoters(engine, node).filter((name) =>
+    engine.electorate.voters.includes(name),
+  );
   const secondsLeft = Math.max(
     0,
     Math.round((initialDeadTimeMs - (time.nowMs - startedAtMs)) / 1000),
