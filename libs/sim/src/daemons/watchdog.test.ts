@@ -44,7 +44,8 @@ test("a node that is cut off is reset, and only then the others start what it ra
   const { bootId } = node;
   cutOff(started);
   world.run(world.queue.nowMs + 2_000);
-  expect([node.bootId, placesOf(world, resource)]).toEqual([bootId, [node.name]]);
+  // Without quorum it has stopped the resource itself, but the others cannot know that
+  expect([node.bootId, placesOf(world, resource)]).toEqual([bootId, []]);
   // It boots, and is cut off still
   world.run(world.queue.nowMs + 9_000);
   expect(resets(world)).toHaveLength(1);
