@@ -2,6 +2,7 @@
 import type { NodeName } from "@quorate/core";
 import {
   type FenceDevice,
+  type FenceLevel,
   type FenceProof,
   PROOF_ATTRIBUTE,
   canConfirm,
@@ -9,7 +10,6 @@ import {
 } from "@quorate/fencing-gateway";
 import { ownAlarm } from "../outbox/event-draft.ts";
 import type { Command } from "../state/command.ts";
-import type { FenceLevel } from "./fence-plan.ts";
 import type { FencingProof } from "./rehearse.ts";
 
 type CommandOf<K extends Command["kind"]> = Extract<Command, { readonly kind: K }>;

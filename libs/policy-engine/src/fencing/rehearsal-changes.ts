@@ -4,10 +4,10 @@ import {
   PROOF_ATTRIBUTE,
   canConfirm,
   fenceDevices,
+  fencePlan,
   isFencingEnabled,
 } from "@quorate/fencing-gateway";
 import type { Replica } from "../state/replica.ts";
-import { fencePlan } from "./fence-plan.ts";
 import { type ProofChange, failedChanges, isPlanProven, provenChanges } from "./proof-changes.ts";
 import { proofOf } from "./proof-watch.ts";
 import type { FencingProof } from "./rehearse.ts";
