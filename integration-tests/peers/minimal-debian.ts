@@ -33,7 +33,10 @@ export async function keptMinimalDebian(release: DebianRelease = DEBIAN_12): Pro
 }
 
 /** @throws Error with the end of debootstrap's output. */
-export async function makeMinimalDebian(archive: string, release: DebianRelease = DEBIAN_12): Promise<void> {
+export async function makeMinimalDebian(
+  archive: string,
+  release: DebianRelease = DEBIAN_12,
+): Promise<void> {
   process.stderr.write(`Making a minimal Debian ${release.version} (${archive}) ...\n`);
   mkdirSync(dirname(archive), { recursive: true });
   const work = mkdtempSync(join(tmpdir(), "quorate-debian-"));

@@ -22,7 +22,9 @@ export async function debianRoot(): Promise<string> {
   const archive = join(debianCache(), `debian-${release.suite}-${PACKAGES.join("-")}.tar`);
   if (existsSync(archive)) return archive;
   const minimal = await keptMinimalDebian(release);
-  process.stdout.write(`Making a Debian ${release.version} with ${PACKAGES.join(" and ")} (${archive}) ...\n`);
+  process.stdout.write(
+    `Making a Debian ${release.version} with ${PACKAGES.join(" and ")} (${archive}) ...\n`,
+  );
   const root = mkdtempSync(join(tmpdir(), "quorate-debian-"));
   try {
     // Post-installation scripts flush every file: in memory that costs nothing.
