@@ -258,7 +258,7 @@ describe("masked values that are written back", () => {
     writeFileSync(join(cluster.folder, "edited.xml"), xml.replaceAll("*", "&#42;"));
     const file = join(cluster.folder, "edited.xml");
     expect(await cluster.run("root", "cibadmin", "-R", "-x", file)).toMatchObject({ code: 0 });
-    expect([await valueOf("web-port"), await valueOf("db-pw")]).toEqual(["81", `${PLANTED}-pw`]);
+    expect([await valueOf("web-port"), await valueOf("pdu-pw")]).toEqual(["81", `${PLANTED}-pdu`]);
   });
 
   test("a new masked value is refused", async () => {
