@@ -48,9 +48,9 @@ test("an event that was given up is shown with its id, goes again, and is forgot
   await tell("notifier.dead-letter", { ...data, type: "test.note", reason: "554 no" });
   const [letter] = await client.listDeadLetters();
   expect(letter).toMatchObject({ recipient: "ops/ada@example.org", reason: "554 no", event: note });
-  await expect(client.takeDeadLetters({ ids: [letter!.id, 7_000], forget: true, by })).rejects.toThrow(
-    /there is no dead letter 7000, or not any more\. Nothing was done/,
-  );
+  await expect(
+    client.takeDeadLetters({ ids: [letter!.id, 7_000], forget: true, by }),
+  ).rejects.toThrow(/there is no dead letter 7000, or not any more\. Nothing was done/);
   await client.takeDeadLetters({ ids: [letter!.id], forget: false, by });
   expect(await client.listDeadLetters()).toEqual([]);
   expect((await newest("notifier.redelivery")).original).toEqual(note);

@@ -97,9 +97,7 @@ async function clusterSecrets(
   }
 }
 
-async function nodeFacts(
-  env: Readonly<Record<string, string | undefined>>,
-): Promise<{
+async function nodeFacts(env: Readonly<Record<string, string | undefined>>): Promise<{
   readonly configFile: string;
   readonly config: QuorateConfig | null;
   readonly secrets: readonly string[];
