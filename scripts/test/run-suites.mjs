@@ -1,5 +1,6 @@
-// Runs suites one after the other, and reports on them. A failure does not stop the run.
+// Runs suites in order, and reports on them. A failure does not stop the run.
 import { spawn } from "node:child_process";
+import { constants, setPriority } from "node:os";
 import { environment, projectDir } from "../setup.mjs";
 import { NO_TESTS, countsText, total } from "./counts.mjs";
 import { whyItFailed } from "./failures.mjs";
@@ -23,16 +24,25 @@ import { whyItFailed } from "./failures.mjs";
 export async function runSuites(suites, write) {
   /** @type {Result[]} */
   const results = [];
-  for (const [index, suite] of suites.entries()) {
-    write(`\n== ${suite.name} (${index + 1} of ${suites.length}): ${suite.summary}\n`);
-    const result = await runSuite(suite, write);
-    write(`== ${suite.name}: ${verdict(result)} after ${duration(result.seconds)}\n`);
+  const startedMs = performance.now();
+  const report = async (index, run) => {
+    const { name, summary } = suites[index];
+    write(`\n== ${name} (${index + 1} of ${suites.length}): ${summary}\n`);
+    const result = await run();
+    write(`== ${name}: ${verdict(result)} after ${duration(result.seconds)}\n`);
     results.push(result);
+  };
+  /** @type {Map<Suite, () => Promise<Result>>} */
+  const started = new Map();
+  for (const [index, suite] of suites.entries()) {
+    for (const other of suites.slice(index + 1))
+      if (other.startsWith === suite.name) started.set(other, startInBackground(other, write));
+    await report(index, started.get(suite) ?? (() => runSuite(suite, write)));
   }
   const failed = results.filter(({ counts }) => counts.failed > 0);
   for (const { name, output } of failed) write(`\n== ${name} FAILED:\n${whyItFailed(output)}\n`);
   write(`\n${results.map(row).join("")}`);
-  const seconds = results.reduce((sum, result) => sum + result.seconds, 0);
+  const seconds = (performance.now() - startedMs) / 1000;
   write(`\n${countsText(total(results.map(({ counts }) => counts)))} in ${duration(seconds)}\n`);
   return failed.length === 0;
 }
@@ -42,15 +52,35 @@ export function duration(seconds) {
   return seconds < 100 ? `${Math.round(seconds)} s` : `${(seconds / 60).toFixed(1)} min`;
 }
 
-/** @param {Suite} suite @param {(text: string) => void} write @returns {Promise<Result>} */
-async function runSuite(suite, write) {
+/**
+ * Runs a suite on the CPU time that others leave.
+ *
+ * @param {Suite} suite @param {(text: string) => void} write
+ * @returns {() => Promise<Result>} writes the output so far, and waits for the rest
+ */
+function startInBackground(suite, write) {
+  let held = "";
+  let take = (text) => void (held += text);
+  const result = runSuite(suite, (text) => take(text), constants.priority.PRIORITY_LOW);
+  return () => {
+    write(held);
+    take = write;
+    return result;
+  };
+}
+
+/**
+ * @param {Suite} suite @param {(text: string) => void} write @param {number} [priority]
+ * @returns {Promise<Result>}
+ */
+async function runSuite(suite, write, priority) {
   const { name, needsRoot, count = () => ({ ...NO_TESTS, passed: 1 }) } = suite;
   if (needsRoot && process.getuid?.() !== 0) {
     write("This suite needs root.\n");
     return { name, counts: { ...NO_TESTS, skipped: 1 }, seconds: 0, output: "" };
   }
   const startedMs = performance.now();
-  const { code, output } = await execute(suite, write);
+  const { code, output } = await execute(suite, write, priority);
   const seconds = (performance.now() - startedMs) / 1000;
   if (code === 0) return { name, counts: count(output), seconds, output };
   const counted = suite.count?.(output) ?? NO_TESTS;
@@ -58,7 +88,7 @@ async function runSuite(suite, write) {
 }
 
 /** @param {Suite} suite @returns {Promise<{ code: number, output: string }>} */
-function execute({ command, env }, write) {
+function execute({ command, env }, write, priority) {
   const [program, ...args] = command();
   return new Promise((resolve) => {
     const child = spawn(program, args, {
@@ -66,6 +96,7 @@ function execute({ command, env }, write) {
       env: { ...environment(), ...env },
       stdio: ["ignore", "pipe", "pipe"],
     });
+    if (priority !== undefined && child.pid !== undefined) setPriority(child.pid, priority);
     let output = "";
     const take = (part) => {
       output += part;

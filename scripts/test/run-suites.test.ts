@@ -1,4 +1,7 @@
-import { expect, test } from "vitest";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
 import { countSeeds, countVitest } from "./counts.mjs";
 import { runSuites } from "./run-suites.mjs";
 
@@ -48,4 +51,16 @@ test.each([
     hasPassed: false,
     closing: "0 passed, 1 failed, 0 skipped",
   });
+});
+
+test("a suite can run beside an earlier one, and its output follows in order", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-suites-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, "started");
+  const shell = (name, script) => ({ name, summary: "", command: () => ["sh", "-c", script] });
+  const first = shell("first", `timeout 60 sh -c 'until [ -e ${file} ]; do sleep 0.05; done'`);
+  const second = { ...shell("second", `echo early; touch ${file}; exit 1`), startsWith: "first" };
+  let output = "";
+  expect(await runSuites([first, second], (text) => (output += text))).toBe(false);
+  expect(output).toMatch(/== first: ok[^]*== second \(2 of 2\): \nearly\n== second: FAILED/);
 });

@@ -14,6 +14,7 @@ import { DOCS_TESTS, UNIT_TESTS } from "./test-files.mjs";
  * @property {() => string[]} command
  * @property {Record<string, string>} [env]
  * @property {string[]} [files] glob patterns of its test files, relative to the project's root
+ * @property {string} [startsWith] an earlier suite that mostly waits; this one runs beside it
  * @property {boolean} [needsRoot] without root it has no test to run
  * @property {(output: string) => import("./counts.mjs").Counts} [count] absent: it is one check
  */
@@ -41,7 +42,6 @@ const FAST = [
     count: countVitest,
   },
   unit([]),
-  simulation(300),
   {
     ...clusters("clusters", "failover, quorum and recovery on loopback", 140, [
       "node-loss",
@@ -51,6 +51,7 @@ const FAST = [
     // A busy machine must not get a healthy node fenced
     env: { QUORATE_TEST_KIND: "loopback", QUORATE_TEST_DEAD_TIME_MS: "3000" },
   },
+  { ...simulation(300), startsWith: "clusters" },
 ];
 
 /** @type {Suite[]} */
