@@ -37,6 +37,7 @@ function bench(tolerance: string | null, { isFencing = true, featureLevel = 5 } 
   report(true);
   return {
     allowances,
+    replica,
     report,
     run: (durationMs: number): void => {
       for (const endMs = nowMs + durationMs; nowMs < endMs;) allowances.advance((nowMs += 50));
@@ -134,6 +135,16 @@ describe("after quorum has returned", () => {
     run(30_000);
     report(true, SILENT);
     expect(leftMs()).toBe(40_000);
+  });
+
+  test("the allowance remains if a longer tolerance is removed meanwhile", () => {
+    const { replica, report, run, leftMs } = bench("90s");
+    report(false, { ...SILENT, majoritySuspects: false });
+    report(true, { mutual: false, suspectedBy: ["n1"] });
+    run(1_000);
+    replica.cib = bench(null).replica.cib;
+    report(true, SILENT);
+    expect(leftMs()).toBe(59_000);
   });
 
   test("a node that was back is judged as usual", () => {

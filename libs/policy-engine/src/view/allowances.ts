@@ -55,6 +55,11 @@ export class Allowances {
   readonly #diskWaitAtMs = new Map<NodeName, number>();
   /** Peers that have not been reachable for everyone since an outage, with `#quorateMs` then. */
   readonly #notBack = new Map<NodeName, number>();
+  /** Entries moved out of `#notBack` because a tolerance of `toleranceMs` gives them more time. */
+  readonly #covered = new Map<
+    NodeName,
+    { readonly sinceMs: number; readonly toleranceMs: number }
+  >();
   /** Nodes whose executor has not answered this node since quorum returned. */
   readonly #notAnswering = new Set<NodeName>();
   #tolerance: { readonly cib: Cib; readonly ms: number } | null = null;
@@ -122,6 +127,7 @@ export class Allowances {
     const silentMs = this.#clock.runningMs - silence.sinceMs;
     const leftMs = Math.max(
       this.#comebackLeftMs(node) ?? this.#toleranceLeftMs(silentMs),
+      this.#uncoveredLeftMs(node),
       this.expectedPauses.leftMs(node, this.#nowMs),
     );
     return leftMs > 0 ? { node, episode: silence.episode, silentMs, leftMs } : null;
@@ -197,6 +203,13 @@ export class Allowances {
     return limitMs - (this.#quorateMs - sinceMs);
   }
 
+  /** What remains of a peer's time after an outage if the tolerance that replaced it was lowered. */
+  #uncoveredLeftMs(node: NodeName): number {
+    const covered = this.#covered.get(node);
+    if (covered === undefined || this.toleranceMs >= covered.toleranceMs) return 0;
+    return this.#rules.initialDeadTimeMs - (this.#quorateMs - covered.sinceMs);
+  }
+
   #onQuorumBack(peers: readonly PeerReport[]): void {
     this.#quorumLostAtMs = null;
     this.#quorumBackAtMs = this.#clock.runningMs;
@@ -207,11 +220,17 @@ export class Allowances {
   }
 
   #notePeer({ node, bootId, mutual, suspectedBy, majoritySuspects }: PeerReport): void {
-    if (mutual && suspectedBy.length === 0) this.#notBack.delete(node);
+    if (mutual && suspectedBy.length === 0) {
+      this.#notBack.delete(node);
+      this.#covered.delete(node);
+    }
     // One broken path may keep a peer suspected by a minority for good
     const isLate =
       (this.#comebackLeftMs(node) ?? Infinity) <= Math.max(this.#toleranceLeftMs(0), 0);
-    if (isLate && !majoritySuspects) this.#notBack.delete(node);
+    if (isLate && !majoritySuspects) {
+      this.#covered.set(node, { sinceMs: this.#notBack.get(node)!, toleranceMs: this.toleranceMs });
+      this.#notBack.delete(node);
+    }
     if (!majoritySuspects) return void this.#silences.delete(node);
     const known = this.#silences.get(node);
     if (known !== undefined && (bootId === null || (known.bootId ?? bootId) === bootId)) return;
