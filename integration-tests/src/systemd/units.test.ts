@@ -105,8 +105,10 @@ describe.runIf(HAS_MACHINES)("the first node of a new cluster", { timeout: LIMIT
       await clusterFiles(SITE)(machine, [...rack.machines.values()]);
       await machine.must(`systemctl enable --now ${UNITS.join(" ")}`, 60_000);
       const awaited = "first start: not heard yet: node2, node3";
-      const status = await machine.must("systemctl show -P StatusText quorate-policy-engine");
-      expect(status.trim()).toBe(`Waiting: ${awaited}`);
+      const status = async (): Promise<string> =>
+        (await machine.must("systemctl show -P StatusText quorate-policy-engine")).trim();
+      // The bus may connect after the service has reported that it is ready
+      await expect.poll(status, { timeout: 60_000 }).toBe(`Waiting: ${awaited}`);
       expect(await machine.must("quorate status")).toContain(awaited);
     } finally {
       await rack.close();
