@@ -59,3 +59,10 @@ test("a successful agent without private parameters is not asked for its metadat
   expect(outcome.exitReason).toBe("ABCD-1234 at db://app:[redacted]@host");
   expect(calls()).toEqual(["start"]);
 });
+
+test("all values are hidden if the request for metadata is killed", async () => {
+  const start = agent("kill -9 $$", 1);
+  for (const { outcome } of [await start(), await start()])
+    expect(outcome.exitReason).toBe("[redacted] at [redacted]");
+  expect(calls().filter((call) => call === "meta-data")).toHaveLength(2);
+});

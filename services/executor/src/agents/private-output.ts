@@ -53,9 +53,10 @@ export function createPrivateValueHider(): HidePrivateValues {
     if (agent.names !== null) return agent.names;
     // A successful start is on the path of a failover, and most agents have no private parameter
     if (succeeded && !agent.mentionsPrivate) return NONE;
-    const { stdout, timedOut } = await askMetaData();
-    const isSilent = timedOut || agent.mentionsPrivate;
-    agent.names = privateParameterNames(stdout) ?? (isSilent ? null : NONE);
+    const { stdout, code, timedOut } = await askMetaData();
+    // Only an agent that ran to its end can show that it has no metadata
+    const isUnknown = timedOut || code === null || agent.mentionsPrivate;
+    agent.names = privateParameterNames(stdout) ?? (isUnknown ? null : NONE);
     return agent.names ?? new Set(Object.keys(parameters));
   }
 
