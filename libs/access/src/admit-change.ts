@@ -1,7 +1,7 @@
 /**
  * Decides whether a CIB operation from a client may enter the log, and in which form. Pure.
  *
- * A change by a non-administrator is first applied to the CIB with its secrets masked, so neither an
+ * A change by a non-administrator is first applied to the masked CIB, so that neither an
  * error message nor the difference between "refused" and "unchanged" reveals a secret.
  */
 import {

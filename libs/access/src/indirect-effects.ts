@@ -138,7 +138,7 @@ function disabledDevice(before: XmlElement, after: XmlElement): string | null {
 
 interface RoleSetting {
   readonly value: string;
-  /** What decides whether the setting applies: the score and the rule of its set. */
+  /** The score and the rule of its set, which decide whether the setting applies. */
   readonly condition: readonly unknown[];
 }
 

@@ -8,7 +8,7 @@ import { clusterValue } from "./options/read-option.ts";
 import type { XmlElement } from "./types.ts";
 import { attribute, child, children } from "./xml/element.ts";
 
-/** What a node says of its watchdog in its present life. */
+/** The watchdog that a node has announced for its current boot. */
 export interface WatchdogNotice {
   readonly bootId: BootId;
   /** After a sentence the machine is reset within this time, by its own clocks. */
@@ -54,7 +54,7 @@ export function parseNotice(text: string | null): WatchdogNotice | null {
   return match === null ? null : { resetsWithinMs: Number(match[1]), bootId: match[2]! };
 }
 
-/** What stands in the status section of the document; null: the node has no watchdog. */
+/** Reads a node's notice from the status section. Null if it has announced no watchdog. */
 export function noticeOf(root: XmlElement, node: NodeName): WatchdogNotice | null {
   const status = child(root, "status");
   const states = status === null ? [] : children(status, "node_state");

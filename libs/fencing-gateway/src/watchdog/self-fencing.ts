@@ -1,5 +1,5 @@
 /**
- * Self-fencing by a watchdog: how long a node may live on after it was sentenced.
+ * Self-fencing by a watchdog: how long a node can keep running after its fencing has begun.
  * The argument is in docs/adr/0024-watchdog.md.
  */
 import {

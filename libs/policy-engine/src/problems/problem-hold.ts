@@ -60,7 +60,7 @@ export class ProblemHold {
     }
   }
 
-  /** What counts now, given what is found now. `isMasked` keeps a missing problem from ending. */
+  /** Returns the active problems. One that is no longer found stays active while `isMasked`. */
   update(
     found: readonly Found[],
     time: Time,

@@ -203,7 +203,7 @@ export class Allowances {
     return limitMs - (this.#quorateMs - sinceMs);
   }
 
-  /** What remains of a peer's time after an outage if the tolerance that replaced it was lowered. */
+  /** The rest of a peer's allowance after an outage, if the tolerance was lowered meanwhile. */
   #uncoveredLeftMs(node: NodeName): number {
     const covered = this.#covered.get(node);
     if (covered === undefined || this.toleranceMs >= covered.toleranceMs) return 0;

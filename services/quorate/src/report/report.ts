@@ -108,7 +108,8 @@ async function nodeFacts(env: Readonly<Record<string, string | undefined>>): Pro
     const config = loadConfig({ file: configFile, env });
     return { configFile, config, secrets: secretsOfNode(config) };
   } catch {
-    return { configFile, config: null, secrets: [] }; // what is wrong with it, its text in the archive shows
+    // The archive has the file's text, which shows why it cannot be loaded
+    return { configFile, config: null, secrets: [] };
   }
 }
 
