@@ -1,5 +1,5 @@
 /** A `CliEnvironment` for unit tests that run a command line inside the test process. */
-import { type CliEnvironment, processEnvironment } from "@quorate/console";
+import { type CliEnvironment, processEnvironment } from "@quorate/cli";
 
 /**
  * Files and the clock are real. By default the command sees no environment variables, terminal,

@@ -4,7 +4,8 @@
  * that a million entries take minutes.
  */
 import { join } from "node:path";
-import { type CommandOutcome, PolicyLoop, type RequestCommand } from "@quorate/policy-engine";
+import type { CommandOutcome } from "@quorate/replica";
+import { PolicyLoop, type RequestCommand } from "@quorate/policy-engine";
 import { assert } from "@quorate/core";
 import { type QuorateConfig, openStore, silentLogger } from "@quorate/runtime";
 import { createEngine, createLogStore } from "@quorate/service-policy-engine";

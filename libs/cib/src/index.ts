@@ -166,3 +166,4 @@ export {
   watchdogWait,
 } from "./watchdog-notice.ts";
 export type { WatchdogNotice, WatchdogWait } from "./watchdog-notice.ts";
+export { failCountAfter } from "./fail-count.ts";

@@ -10,7 +10,7 @@
  * 2. Snapshots: the log drops the entries that they cover, so a lagging node needs one. Also
  *    unfencing, which a DC of level 1 would not record.
  * 3. Members whose store may be stale are not counted (doubt.ts of @quorate/raft).
- * 4. Documents beside the CIB, such as the addresses of the nodes (documents.ts of
+ * 4. Documents beside the CIB, such as the addresses of the nodes (apply-documents.ts of
  *    @quorate/policy-engine).
  * 5. The event of a stop without quorum has its reason and its own time, and a lost node that
  *    returns with its resources running ends their failover. The record of a node lists the

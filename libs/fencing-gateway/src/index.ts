@@ -1,5 +1,30 @@
 export type { AgentActions } from "./devices/agent-facts.ts";
-export type { FenceAction, FenceDevice, FenceReply, FenceRequest } from "./types.ts";
+export { allFenceDevices, fenceDevices } from "./devices/configured-devices.ts";
+export type { ConfiguredDevice } from "./devices/configured-devices.ts";
+export { readActionOptions, readDeviceOptions } from "./devices/device-options.ts";
+export type { ActionOptions, DeviceOptions, HostCheck } from "./devices/device-options.ts";
+export {
+  OWN_DEVICES,
+  managerParameters,
+  ownDeviceParameters,
+} from "./devices/device-parameters.ts";
+export type { DeviceParameter } from "./devices/device-parameters.ts";
+export { nodesAllowedFor } from "./devices/device-places.ts";
+export { fencingWarnings, isFencingEnabled } from "./devices/device-warnings.ts";
+export { disabledDevicesGap } from "./devices/disabled-devices-gap.ts";
+export { parseDurationMs } from "./devices/duration.ts";
+export { fencePlan } from "./devices/fence-plan.ts";
+export type { FenceLevel } from "./devices/fence-plan.ts";
+export { PROOF_ATTRIBUTE, proofText, readProof } from "./devices/fence-proof.ts";
+export type { FenceProof } from "./devices/fence-proof.ts";
+export { agentArguments } from "./devices/host-argument.ts";
+export type { HostArgument } from "./devices/host-argument.ts";
+export type { Plug } from "./devices/host-map.ts";
+export { parsePowerFile, withPlug } from "./devices/power-file.ts";
+export type { PowerFile } from "./devices/power-file.ts";
+export { devicesFor, isAsked, plugFor, sameName } from "./devices/targets.ts";
+export type { DeviceTarget } from "./devices/targets.ts";
+export { WATCHDOG_DEVICE } from "./devices/watchdog-device.ts";
 export { createFencingCore } from "./gateway/core.ts";
 export type {
   FencingCore,
@@ -8,49 +33,11 @@ export type {
   PersistEffect,
   ReplyToken,
 } from "./gateway/core.ts";
-export { allFenceDevices, fenceDevices } from "./devices/configured-devices.ts";
-export { disabledDevicesGap } from "./devices/disabled-devices-gap.ts";
-export { fencePlan } from "./devices/fence-plan.ts";
-export type { FenceLevel } from "./devices/fence-plan.ts";
-export type { ConfiguredDevice } from "./devices/configured-devices.ts";
-export { readActionOptions, readDeviceOptions } from "./devices/device-options.ts";
-export type { ActionOptions, DeviceOptions, HostCheck } from "./devices/device-options.ts";
+export type { DeviceResult, DeviceRun } from "./gateway/device-run.ts";
 export { requestTimes, timeProblems } from "./gateway/device-times.ts";
 export type { ActionAsked, DeviceTimes } from "./gateway/device-times.ts";
-export {
-  OWN_DEVICES,
-  managerParameters,
-  ownDeviceParameters,
-} from "./devices/device-parameters.ts";
-export type { DeviceParameter } from "./devices/device-parameters.ts";
-export { fencingWarnings, isFencingEnabled } from "./devices/device-warnings.ts";
-export type { DeviceResult, DeviceRun } from "./gateway/device-run.ts";
-export { parseDurationMs } from "./devices/duration.ts";
-export { PROOF_ATTRIBUTE, proofText, readProof } from "./devices/fence-proof.ts";
-export type { FenceProof } from "./devices/fence-proof.ts";
-export { agentArguments } from "./devices/host-argument.ts";
-export type { HostArgument } from "./devices/host-argument.ts";
-export type { Plug } from "./devices/host-map.ts";
-export type { LedgerEntry, StoredFencing } from "./gateway/ledger.ts";
-export { canConfirm, whyUseless } from "./gateway/power-command.ts";
-export { parsePowerFile, withPlug } from "./devices/power-file.ts";
-export type { PowerFile } from "./devices/power-file.ts";
-export { devicesFor, isAsked, plugFor, sameName } from "./devices/targets.ts";
-export type { DeviceTarget } from "./devices/targets.ts";
-export { WATCHDOG_DEVICE, resetsWithinMs } from "./watchdog/self-fencing.ts";
-export type { WatchdogTimes } from "./watchdog/self-fencing.ts";
-export type {
-  KeeperConfig,
-  KeeperEffect,
-  KeeperInput,
-  NodeStanding,
-  WatchdogWord,
-} from "./watchdog/watchdog-keeper.ts";
-export { watchdogErrors } from "./watchdog/watchdog-errors.ts";
 export { GatewayLoop } from "./gateway/gateway-loop.ts";
 export type { GatewayPorts } from "./gateway/gateway-loop.ts";
-export { WatchdogLoop } from "./watchdog/watchdog-loop.ts";
-export type { WatchdogPorts, WatchdogVerdict } from "./watchdog/watchdog-loop.ts";
-export { leaseBounds } from "./watchdog/self-fencing.ts";
-export type { LeaseBounds } from "./watchdog/self-fencing.ts";
-export { nodesAllowedFor } from "./devices/device-places.ts";
+export type { LedgerEntry, StoredFencing } from "./gateway/ledger.ts";
+export { canConfirm, whyUseless } from "./gateway/power-command.ts";
+export type { FenceAction, FenceDevice, FenceReply, FenceRequest } from "./types.ts";

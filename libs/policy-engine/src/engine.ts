@@ -5,7 +5,7 @@
  *
  * It says who hears of what, and when. What is done then, its parts know: the store's place among
  * the others (members/own-store.ts), a cluster that is not there yet (members/founding.ts), Raft
- * (consensus.ts), changes and reads (requests/intake.ts), the replicated state
+ * (raft-driver.ts), changes and reads (requests/intake.ts), the replicated state
  * (state/replica-keeper.ts), the DC (dc.ts), and what a node does alone (transition/alone.ts).
  */
 import { type Cib, clusterValue, serializeCib } from "@quorate/cib";
@@ -20,43 +20,43 @@ import {
 import type { OperationResult } from "@quorate/executor";
 import type { MembershipReport } from "@quorate/membership";
 import type { Entry, Message, RaftStatus, Ready, Snapshot } from "@quorate/raft";
-import { Consensus } from "./consensus.ts";
-import { Dc } from "./dc.ts";
-import type {
-  CommandCodec,
-  EngineConfig,
-  EngineEffect,
-  EngineInput,
-  EngineStored,
-} from "./engine-io.ts";
-import { DeviceWatch } from "./fencing/device-watch.ts";
-import type { StoredIdentity } from "./members/bootstrap.ts";
-import { Doubts } from "./members/doubts.ts";
-import { Founding } from "./members/founding.ts";
-import { MemberDesk } from "./members/member-desk.ts";
-import { membersOf } from "./members/members.ts";
-import { OwnStore, senderOf } from "./members/own-store.ts";
-import { LEAP, recoverState, tidingsFor } from "./members/recovered-state.ts";
-import { type RecoveryPlan, planRecovery } from "./members/recovery.ts";
-import { SpokenStores, mayStillRun } from "./members/spoken-stores.ts";
-import type { Electorate } from "./members/voters.ts";
-import { Witness } from "./members/witness.ts";
-import type { Packet } from "./packet.ts";
+import { Consensus } from "./consensus/raft-driver.ts";
+import { Dc } from "./dc/dc.ts";
+import type { CommandCodec, EngineEffect, EngineInput, EngineStored } from "./io/engine-io.ts";
+import type { EngineConfig } from "./io/engine-config.ts";
+import { DeviceWatch } from "./device-checks/device-warning-reporter.ts";
+import type { StoredIdentity } from "./io/store-identity.ts";
+import { Doubts } from "./consensus/stale-store-alarms.ts";
+import { Founding } from "./consensus/cluster-discovery.ts";
+import { MemberDesk } from "./requests/member-changes.ts";
+import { membersOf } from "./consensus/member-identity.ts";
+import { OwnStore, senderOf } from "./consensus/local-store.ts";
+import { LEAP, recoverState, tidingsFor } from "./consensus/recovered-state.ts";
+import { type RecoveryPlan, planRecovery } from "./consensus/recovery.ts";
+import { SpokenStores, mayStillRun } from "./consensus/peer-stores.ts";
+import type { Electorate } from "./consensus/voters.ts";
+import { Witness } from "./consensus/witness.ts";
+import type { Packet } from "./io/packet.ts";
 import { Intake } from "./requests/intake.ts";
-import { Situation } from "./situation.ts";
-import { INITIAL_CIB_REQUEST } from "./state/apply-cib.ts";
-import { applyCommand } from "./state/apply.ts";
-import { FIRST_LEVEL_REQUEST, KnownLevels } from "./state/feature-level.ts";
-import { type Outlook, outlookOf } from "./explain/outlook.ts";
-import { ReplicaKeeper } from "./state/replica-keeper.ts";
-import { restoreReplica } from "./state/replica-state.ts";
-import { type Replica, createReplica, resetNodes } from "./state/replica.ts";
-import { StepOutput } from "./step-output.ts";
-import { Alone } from "./transition/alone.ts";
-import { QuorumOutages } from "./transition/quorum-outages.ts";
-import { Allowances } from "./view/allowances.ts";
-import { EXPECTED_PAUSE_ATTRIBUTE } from "./view/expected-pause.ts";
-import { LifeSigns } from "./view/life-signs.ts";
+import { Situation } from "./io/local-observations.ts";
+import {
+  FIRST_LEVEL_REQUEST,
+  INITIAL_CIB_REQUEST,
+  KnownLevels,
+  type Replica,
+  applyCommand,
+  createReplica,
+  resetNodes,
+  restoreReplica,
+} from "@quorate/replica";
+import { type Outlook, outlookOf } from "./explain/cluster-outlook.ts";
+import { ReplicaKeeper } from "./consensus/replica-maintenance.ts";
+import { StepOutput } from "./io/step-output.ts";
+import { Alone } from "./local/no-quorum-controller.ts";
+import { QuorumOutages } from "./local/quorum-outages.ts";
+import { Allowances } from "./liveness/pause-allowances.ts";
+import { EXPECTED_PAUSE_ATTRIBUTE } from "./state-queries/expected-pause.ts";
+import { LifeSigns } from "./liveness/fence-confirmation-guard.ts";
 
 export interface ListedNodes extends Required<Pick<EngineConfig, "voters" | "witnesses">> {
   /** They come from the cluster, and not from a file of this node. */

@@ -3,10 +3,8 @@ import type { OperationResult } from "@quorate/executor";
 import { schedule } from "@quorate/scheduler";
 import type { Action } from "@quorate/transition";
 import { describe, expect, test } from "vitest";
-import { applyCommand } from "./state/apply.ts";
-import { recordResult } from "./state/history.ts";
-import { operationOf } from "./transition/operation-of.ts";
-import { type Replica, createReplica } from "./state/replica.ts";
+import { type Replica, applyCommand, createReplica, recordResult } from "@quorate/replica";
+import { operationOf } from "./io/action-to-operation.ts";
 
 const DONE = { status: "done", rc: 0 } as const;
 

@@ -3,7 +3,7 @@ import type { ClusterEvent, Log } from "@quorate/core";
 import type { FenceReply } from "@quorate/fencing-gateway";
 import { expect, test } from "vitest";
 import type { Engine } from "./engine.ts";
-import type { EngineEffect, EngineInput } from "./engine-io.ts";
+import type { EngineEffect, EngineInput } from "./io/engine-io.ts";
 import { type GatewayAnswer, PolicyLoop, type PolicyPorts } from "./policy-loop.ts";
 
 const REQUEST = {

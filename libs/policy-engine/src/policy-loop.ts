@@ -18,14 +18,14 @@ import type { ExecutorReply, Operation } from "@quorate/executor";
 import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
 import type { MembershipReport } from "@quorate/membership";
 import type { Snapshot } from "@quorate/raft";
-import type { CommandOutcome } from "./state/command.ts";
+import type { CommandOutcome } from "@quorate/replica";
 import type { Engine } from "./engine.ts";
-import type { EngineEffect, EngineInput, PersistEffect } from "./engine-io.ts";
-import type { OutgoingRequest } from "./transition/executor-link.ts";
-import { Outbox } from "./outbox.ts";
-import { maskedEvent } from "./outbox/masked-event.ts";
-import type { Packet } from "./packet.ts";
-import type { RosterKeeper } from "./roster-keeper.ts";
+import type { EngineEffect, EngineInput, PersistEffect } from "./io/engine-io.ts";
+import type { OutgoingRequest } from "./io/effects.ts";
+import { Outbox } from "./event-subscriptions.ts";
+import { maskedEvent } from "./masked-event.ts";
+import type { Packet } from "./io/packet.ts";
+import type { RosterKeeper } from "./roster-publisher.ts";
 
 type Of<K extends EngineEffect["kind"]> = Extract<EngineEffect, { readonly kind: K }>;
 

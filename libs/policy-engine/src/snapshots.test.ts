@@ -4,8 +4,7 @@
  */
 import { describe, expect, test } from "vitest";
 import { Cluster, NAMES, codec } from "./testbed/small-cluster.ts";
-import { stateOf } from "./state/replica-state.ts";
-import { replicaDigest } from "./state/replica.ts";
+import { replicaDigest, stateOf } from "@quorate/replica";
 
 /** One of the three has a program of version 0.1.0, and does not lead. */
 function withOldNode(): Cluster {

@@ -6,15 +6,17 @@ import { parseCib } from "@quorate/cib";
 import type { ExecutorReply, ExecutorRequest, OperationResult } from "@quorate/executor";
 import type { Decision } from "@quorate/scheduler";
 import { describe, expect, test } from "vitest";
-import { activeOn } from "./transition/activity.ts";
-import { applyCommand } from "./state/apply.ts";
-import type { Command } from "./state/command.ts";
-import type { ReplicaState } from "./state/replica-state.ts";
+import {
+  type Command,
+  type ReplicaState,
+  activeOn,
+  applyCommand,
+  createReplica,
+} from "@quorate/replica";
 import { Engine } from "./engine.ts";
-import type { EngineEffect, EngineInput } from "./engine-io.ts";
-import { refusedConfirmation } from "./view/life-signs.ts";
-import { privateName } from "./state/private-attributes.ts";
-import { createReplica } from "./state/replica.ts";
+import type { EngineEffect, EngineInput } from "./io/engine-io.ts";
+import { refusedConfirmation } from "./liveness/fence-confirmation-guard.ts";
+import { privateName } from "./state-queries/private-attributes.ts";
 
 const NAMES = ["n1", "n2", "n3"];
 const TICK_MS = 50;

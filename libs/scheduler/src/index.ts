@@ -1,4 +1,3 @@
-export { failCountAfter } from "./fail-count.ts";
 export { injectOperation } from "./inject-operation.ts";
 export type { Injected, PretendedResult } from "./inject-operation.ts";
 export { moveOutlook, moveSubject } from "./move-outlook.ts";

@@ -8,6 +8,7 @@ import {
   attribute,
   child,
   descendants,
+  failCountAfter,
   makeCib,
   makeElement,
   readNvpairs,
@@ -16,7 +17,6 @@ import {
   withSection,
 } from "@quorate/cib";
 import { type Result, err, ok } from "@quorate/core";
-import { failCountAfter } from "./fail-count.ts";
 import { findNode } from "./model/find-node.ts";
 import { presentDigest } from "./read/history/digests.ts";
 import { hasPlainFailCounts } from "./read/history/fail-counts.ts";

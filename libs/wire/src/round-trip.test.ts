@@ -4,7 +4,8 @@
  */
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
 import type { CibOperation, CibSection } from "@quorate/cib";
-import type { Command, Packet } from "@quorate/policy-engine";
+import type { Command } from "@quorate/replica";
+import type { Packet } from "@quorate/policy-engine";
 import { EVENT_SEVERITIES, type Authority, type ClusterEvent, isQuorateError } from "@quorate/core";
 import type {
   ExecutorReply,

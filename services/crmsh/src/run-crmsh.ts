@@ -1,5 +1,6 @@
 /** Carries out what command lines of crmsh mean. */
-import { type CliEnvironment, EXIT, visibleText } from "@quorate/console";
+import { type CliEnvironment, EXIT } from "@quorate/cli";
+import { visibleText } from "@quorate/terminal";
 import type { Translation } from "./translate.ts";
 
 /** `run`: one command line of `quorate`. Returns the exit code of the last that ran. */

@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Cib, applyOperation, parseCib, serializeCib } from "@quorate/cib";
 import type { EventStream, QuorateClient } from "@quorate/client";
-import type { CliEnvironment } from "@quorate/console";
+import type { CliEnvironment } from "@quorate/cli";
 import { QuorateError } from "@quorate/core";
 import type { ClusterStatus, FenceRecord } from "@quorate/wire";
 import { beforeEach, describe, expect, test } from "vitest";

@@ -1,5 +1,5 @@
 /** Where a tool writes, and in which form: `--output-as` and `--output-to`. */
-import { CommandFailure, EXIT, replaceOutputFile } from "@quorate/console";
+import { CommandFailure, EXIT, replaceOutputFile } from "@quorate/cli";
 import type { FlagValues, ToolContext } from "./tool.ts";
 
 /** Of tools that have OUTPUT_FLAGS. */

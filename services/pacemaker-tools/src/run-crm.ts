@@ -10,8 +10,8 @@ import {
   type Failed,
   createCli,
   explainError,
-  visibleText,
-} from "@quorate/console";
+} from "@quorate/cli";
+import { visibleText } from "@quorate/terminal";
 import { isQuorateError } from "@quorate/core";
 import { cibFileClient } from "./cib-file/cib-file-client.ts";
 import { HELP_GROUP } from "./common-flags.ts";

@@ -1,7 +1,7 @@
 /** The thread in which the executor answers calls of Pacemaker's tools: see calls/tool-calls.ts. */
 import { parentPort } from "node:worker_threads";
 import { type QuorateClient, connectClient } from "@quorate/client";
-import { processEnvironment } from "@quorate/console";
+import { processEnvironment } from "@quorate/cli";
 import { programVersion } from "@quorate/runtime/version";
 import { knowingCib } from "./calls/known-cib.ts";
 import { answerToolCall } from "./calls/tool-calls.ts";

@@ -1,5 +1,5 @@
 /** What a tool of Pacemaker's is here: a table of its flags, and what it does with them. */
-import type { CliRun } from "@quorate/console";
+import type { CliRun } from "@quorate/cli";
 
 export interface ToolFlag {
   /** As the help shows it: `-r, --resource=ID`; `[=ID]` where the value may be left out. */

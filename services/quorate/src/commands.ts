@@ -1,5 +1,5 @@
 /** All commands of `quorate`. Those that scripts call often stand in load-commands.ts too. */
-import type { Cli } from "@quorate/console";
+import type { Cli } from "@quorate/cli";
 import { addSimulateCommand } from "@quorate/service-pacemaker-tools";
 import type { Command } from "commander";
 import { addAgentCommands } from "./agents/agent.ts";

@@ -1,4 +1,4 @@
-import { createCli, processEnvironment } from "@quorate/console";
+import { createCli, processEnvironment } from "@quorate/cli";
 import { Command } from "commander";
 import { expect, test } from "vitest";
 import { addCommands } from "./commands.ts";

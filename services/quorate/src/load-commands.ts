@@ -2,7 +2,7 @@
  * Loads the commands that a command line may mean. All of them take longer to load than most take
  * to run, so those that scripts call often are loaded alone.
  */
-import type { Cli } from "@quorate/console";
+import type { Cli } from "@quorate/cli";
 import type { Command } from "commander";
 
 type AddCommands = (program: Command, cli: Cli) => void;

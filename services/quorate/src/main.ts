@@ -2,7 +2,7 @@
 /** The quorate command. Read next: run-cli.ts, then the folder of a subject, such as status/. */
 import { basename } from "node:path";
 import { setFlagsFromString } from "node:v8";
-import { EXIT, defectLine, keepDetails, processEnvironment } from "@quorate/console";
+import { EXIT, defectLine, keepDetails, processEnvironment } from "@quorate/cli";
 import { programVersion } from "@quorate/runtime/version";
 import { runCli } from "./run-cli.ts";
 

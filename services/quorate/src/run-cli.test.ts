@@ -17,7 +17,7 @@ import type {
   QuorateClient,
   RecoveryPlan,
 } from "@quorate/client";
-import type { CliEnvironment } from "@quorate/console";
+import type { CliEnvironment } from "@quorate/cli";
 import { type ClusterEvent, QuorateError } from "@quorate/core";
 import { outlineOf, schedule } from "@quorate/scheduler";
 import type { ClusterStatus, FenceRecord, KeptDecision } from "@quorate/wire";

@@ -1,5 +1,6 @@
 /** Runs one command line to its exit code. Every error ends here, in words. */
-import { type CliEnvironment, createCli, explainError, visibleText } from "@quorate/console";
+import { type CliEnvironment, createCli, explainError } from "@quorate/cli";
+import { visibleText } from "@quorate/terminal";
 import { toolCallOf } from "@quorate/service-crmsh";
 import { Command } from "commander";
 import { commandsFor } from "./load-commands.ts";

@@ -5,7 +5,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { WatchdogVerdict as Verdict, WatchdogWord } from "@quorate/fencing-gateway";
+import type { WatchdogVerdict as Verdict, WatchdogWord } from "@quorate/watchdog";
 import { silentLogger } from "@quorate/runtime";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { type WatchdogDevice, openWatchdog } from "./device.ts";

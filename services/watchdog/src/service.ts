@@ -7,7 +7,7 @@
 import { randomUUID } from "node:crypto";
 import { uptime } from "node:os";
 import { reasonOf } from "@quorate/core";
-import { WatchdogLoop, type WatchdogVerdict, type WatchdogWord } from "@quorate/fencing-gateway";
+import { WatchdogLoop, type WatchdogVerdict, type WatchdogWord } from "@quorate/watchdog";
 import { type Logger, systemTimers } from "@quorate/runtime";
 import type { WatchdogDevice } from "./device.ts";
 

@@ -2,8 +2,7 @@
 import { type Cib, attribute } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
-import { recordResult } from "../state/history.ts";
-import { changeNodeState, changeResourceHistory } from "../state/status-section.ts";
+import { changeNodeState, changeResourceHistory, recordResult } from "@quorate/replica";
 
 /** What the document has of the same resource and is as new stays. */
 export function withResults(cib: Cib, node: NodeName, results: Iterable<OperationResult>): Cib {

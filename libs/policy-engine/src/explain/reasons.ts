@@ -1,8 +1,8 @@
 /** Turns a decision into the sentences that `why` shows later. */
 import { scoreText } from "@quorate/cib";
 import type { Assignment, Candidate } from "@quorate/scheduler";
-import type { ResourceReason } from "../state/command.ts";
-import type { DecisionInBrief } from "../effects.ts";
+import type { ResourceReason } from "@quorate/replica";
+import type { DecisionInBrief } from "../io/effects.ts";
 
 const CANDIDATES_MAX = 16;
 

@@ -1,8 +1,12 @@
 import { parseCib } from "@quorate/cib";
 import { describe, expect, test } from "vitest";
-import { applyCommand } from "../state/apply.ts";
-import type { Command, ResourceReason } from "../state/command.ts";
-import { type Replica, createReplica } from "../state/replica.ts";
+import {
+  type Command,
+  type Replica,
+  type ResourceReason,
+  applyCommand,
+  createReplica,
+} from "@quorate/replica";
 import { type WhyQuestion, explain } from "./why.ts";
 
 const primitive = (id: string): string =>

@@ -1,9 +1,14 @@
 /** Answers `why RESOURCE` from the replicated decision history, not from logs. */
 import { type NodeName, type ResourceId, type Result, err, ok } from "@quorate/core";
-import { activeOn } from "../transition/activity.ts";
-import type { DecisionRecord, FenceRecord, Replica } from "../state/replica.ts";
-import { configuredId, resourceIndex } from "../state/resource-index.ts";
-import { pauseText, waitingRestarts } from "../transition/restart-pause.ts";
+import {
+  type DecisionRecord,
+  type FenceRecord,
+  type Replica,
+  activeOn,
+  configuredId,
+  resourceIndex,
+} from "@quorate/replica";
+import { pauseText, waitingRestarts } from "../state-queries/restart-pause.ts";
 
 export interface Explanation {
   /** For people, in reading order. */

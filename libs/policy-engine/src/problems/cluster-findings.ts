@@ -1,8 +1,8 @@
 /** What is wrong with the cluster's power to fence, as the DC finds it in the log. */
 import type { Finding, NodeName } from "@quorate/core";
 import { isFencingEnabled } from "@quorate/fencing-gateway";
-import { proofOf } from "../fencing/proof-watch.ts";
-import type { Replica } from "../state/replica.ts";
+import { proofOf } from "../device-checks/check-schedule.ts";
+import type { Replica } from "@quorate/replica";
 
 export function clusterFindings(replica: Replica): readonly Finding[] {
   if (!isFencingEnabled(replica.cib.root)) return [];

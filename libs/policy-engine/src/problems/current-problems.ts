@@ -4,7 +4,7 @@
  */
 import type { Problem } from "@quorate/core";
 import type { ClusterState } from "@quorate/scheduler";
-import { FLAPPING_SUFFIX } from "./problem-hold.ts";
+import { FLAPPING_SUFFIX } from "./problem-debounce.ts";
 import { type ResourceFamily, familyOf, isDown, isNamed } from "./resource-family.ts";
 
 /** Drops the problems that `state` contradicts. One that flaps stays, with a text that says so. */

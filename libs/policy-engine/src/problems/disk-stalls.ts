@@ -1,7 +1,7 @@
 /** Which nodes wait for their data disks, as their heartbeats report it. */
 import type { Finding, NodeName } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
-import { secondsText } from "../view/seconds-text.ts";
+import { secondsText } from "../liveness/format-seconds.ts";
 
 export interface DiskStall {
   readonly node: NodeName;

@@ -1,10 +1,8 @@
 import { parseCib } from "@quorate/cib";
 import type { NearMiss } from "@quorate/membership";
 import { expect, test } from "vitest";
-import { applyCommand } from "../state/apply.ts";
-import type { Command } from "../state/command.ts";
-import { createReplica } from "../state/replica.ts";
-import { EXPECTED_PAUSE_ATTRIBUTE, expectedPauseText } from "../view/expected-pause.ts";
+import { type Command, applyCommand, createReplica } from "@quorate/replica";
+import { EXPECTED_PAUSE_ATTRIBUTE, expectedPauseText } from "../state-queries/expected-pause.ts";
 import { NearMissWarnings } from "./near-miss-warnings.ts";
 
 const PAUSE: NearMiss = { node: "b", durationMs: 6_240, cause: "paused", ageMs: 3_000 };

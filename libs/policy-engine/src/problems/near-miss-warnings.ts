@@ -6,11 +6,8 @@
 import { clusterValue } from "@quorate/cib";
 import type { ClusterEvent, MonotonicMs, NodeName, WallMs } from "@quorate/core";
 import type { DelayCause, NearMiss } from "@quorate/membership";
-import { ownAlarm } from "../outbox/event-draft.ts";
-import type { Command } from "../state/command.ts";
-import type { Replica } from "../state/replica.ts";
-import { EXPECTED_PAUSE_ATTRIBUTE } from "../view/expected-pause.ts";
-import { transientAttribute } from "../state/status-section.ts";
+import { type Command, type Replica, ownAlarm, transientAttribute } from "@quorate/replica";
+import { EXPECTED_PAUSE_ATTRIBUTE } from "../state-queries/expected-pause.ts";
 
 type Alarm = Omit<Extract<Command, { readonly kind: "alarm" }>, "requestId">;
 

@@ -12,24 +12,29 @@ import {
   isQuorateError,
 } from "@quorate/core";
 import type { Ready } from "@quorate/raft";
-import type { Consensus } from "../consensus.ts";
-import type { CommandCodec, EngineConfig } from "../engine-io.ts";
-import type { MemberDesk } from "../members/member-desk.ts";
-import { membersOf } from "../members/members.ts";
-import type { OwnStore } from "../members/own-store.ts";
-import { mayStillRun } from "../members/spoken-stores.ts";
-import type { Packet } from "../packet.ts";
-import type { Situation } from "../situation.ts";
-import type { Command, CommandOutcome } from "../state/command.ts";
-import { documentsRefusal } from "../state/documents.ts";
-import type { KnownLevels } from "../state/feature-level.ts";
-import type { Replica } from "../state/replica.ts";
-import type { StepOutput } from "../step-output.ts";
-import type { Allowances } from "../view/allowances.ts";
-import { type LifeSigns, refusedConfirmation } from "../view/life-signs.ts";
-import { ReadDesk } from "./read-desk.ts";
+import type { Consensus } from "../consensus/raft-driver.ts";
+import type { CommandCodec } from "../io/engine-io.ts";
+import type { EngineConfig } from "../io/engine-config.ts";
+import type { MemberDesk } from "./member-changes.ts";
+import { membersOf } from "../consensus/member-identity.ts";
+import type { OwnStore } from "../consensus/local-store.ts";
+import { mayStillRun } from "../consensus/peer-stores.ts";
+import type { Packet } from "../io/packet.ts";
+import type { Situation } from "../io/local-observations.ts";
+import {
+  type Command,
+  type CommandOutcome,
+  type KnownLevels,
+  type Replica,
+  documentsRefusal,
+} from "@quorate/replica";
+import type { StepOutput } from "../io/step-output.ts";
+import type { Allowances } from "../liveness/pause-allowances.ts";
+import { type LifeSigns, refusedConfirmation } from "../liveness/fence-confirmation-guard.ts";
+import { ReadDesk } from "./pending-reads.ts";
 import { refusalOf } from "./refusal.ts";
-import { type RequestCommand, RequestDesk } from "./request-desk.ts";
+import type { RequestCommand } from "../io/request-command.ts";
+import { RequestDesk } from "./pending-requests.ts";
 
 export interface IntakeOptions {
   readonly config: Pick<EngineConfig, "node" | "requestTimeoutMs">;
@@ -214,7 +219,7 @@ export class Intake {
 
   /**
    * Not before an entry of this leader's own term is committed: until then it may not know the last
-   * change, and two changes at once could make two majorities (members.ts of @quorate/raft).
+   * change, and two changes at once could make two majorities (member-identity.ts of @quorate/raft).
    */
   #decideMembers(command: Extract<Command, { kind: "members" }>, { nowMs }: Time): Command | null {
     const { config, store, consensus, situation, replica, isDc } = this.#options;

@@ -3,7 +3,7 @@
  * kind of entry that an older version does not know would end its nodes, now and at each start.
  * This one they take for the confirmation of a node that does not exist, and refuse it too.
  */
-import type { Command } from "../state/command.ts";
+import type { Command } from "@quorate/replica";
 
 type Refusal = Extract<Command, { kind: "fenceConfirmed" }>;
 

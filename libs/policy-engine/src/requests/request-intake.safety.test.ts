@@ -5,10 +5,9 @@
 import { emptyCib } from "@quorate/cib";
 import { QuorateError } from "@quorate/core";
 import { expect, test } from "vitest";
-import type { Command } from "../state/command.ts";
-import type { ReplicaState } from "../state/replica-state.ts";
+import type { Command, ReplicaState } from "@quorate/replica";
 import { Engine } from "../engine.ts";
-import type { RequestCommand } from "./request-desk.ts";
+import type { RequestCommand } from "../io/request-command.ts";
 
 const TIME = { nowMs: 0, wallMs: 1_000 };
 const CLEANUP = {

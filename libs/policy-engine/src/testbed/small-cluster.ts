@@ -1,10 +1,9 @@
 /** Three engines that only write and read their log, on a network and disks of their own. */
 import { emptyCib } from "@quorate/cib";
-import type { Command } from "../state/command.ts";
+import type { Command, ReplicaState } from "@quorate/replica";
 import { Engine } from "../engine.ts";
-import type { CommandCodec, EngineEffect, EngineStored } from "../engine-io.ts";
-import type { Packet } from "../packet.ts";
-import type { ReplicaState } from "../state/replica-state.ts";
+import type { CommandCodec, EngineEffect, EngineStored } from "../io/engine-io.ts";
+import type { Packet } from "../io/packet.ts";
 
 export const NAMES: readonly string[] = ["n1", "n2", "n3"];
 const TICK_MS = 50;

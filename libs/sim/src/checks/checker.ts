@@ -4,13 +4,12 @@
  */
 import {
   type Command,
-  type Engine,
   type MemberList,
-  type Packet,
   type Replica,
   activeOn,
   replicaDigest,
-} from "@quorate/policy-engine";
+} from "@quorate/replica";
+import type { Engine, Packet } from "@quorate/policy-engine";
 import {
   type Authority,
   type BootId,

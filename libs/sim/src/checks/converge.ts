@@ -3,7 +3,7 @@
  * and nothing acknowledged lost.
  */
 import { watchdogView } from "@quorate/policy-engine";
-import { replicaDigest } from "@quorate/policy-engine";
+import { replicaDigest } from "@quorate/replica";
 import type { Administrator } from "../trouble/administrator.ts";
 import { valuesOf } from "../trouble/clients.ts";
 import type { World } from "../world.ts";

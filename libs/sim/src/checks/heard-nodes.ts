@@ -2,7 +2,7 @@
  * Whoever was switched on, is heard by the DC and has not failed since is not declared lost: not
  * because others still miss its life before, and not because it came late.
  */
-import { type Command, type Replica, isSentenced } from "@quorate/policy-engine";
+import { type Command, type Replica, isSentenced } from "@quorate/replica";
 import type { BootId, NodeName, SessionId } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 import { CALM, type Network } from "../world/network.ts";

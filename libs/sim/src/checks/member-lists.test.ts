@@ -1,4 +1,4 @@
-import type { Command, MemberList, Replica } from "@quorate/policy-engine";
+import type { Command, MemberList, Replica } from "@quorate/replica";
 import { expect, test } from "vitest";
 import { MemberLists } from "./member-lists.ts";
 

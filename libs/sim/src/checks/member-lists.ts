@@ -2,7 +2,7 @@
  * Who belonged to the cluster, and when: by the entries that were committed, whatever anybody
  * believes.
  */
-import type { Command, MemberList, Replica } from "@quorate/policy-engine";
+import type { Command, MemberList, Replica } from "@quorate/replica";
 import type { LogIndex, NodeName } from "@quorate/core";
 
 interface Term {

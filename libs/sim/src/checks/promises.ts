@@ -4,7 +4,7 @@
  * node. Then that is told, nothing is started until the node is off or restarted, and the device is
  * not asked for it again. Until then resources may run twice (decision D5).
  */
-import type { Replica } from "@quorate/policy-engine";
+import type { Replica } from "@quorate/replica";
 import type { BootId, NodeName } from "@quorate/core";
 import type { ExecutorRequest } from "@quorate/executor";
 import type { FenceRequest } from "@quorate/fencing-gateway";

@@ -4,7 +4,7 @@
  */
 import { type Cib, type XmlElement, child, clusterValue } from "@quorate/cib";
 import type { BootId, NodeName } from "@quorate/core";
-import type { Replica } from "@quorate/policy-engine";
+import type { Replica } from "@quorate/replica";
 import type { Machine } from "../machine.ts";
 import type { EventQueue } from "../world/event-queue.ts";
 import type { Network } from "../world/network.ts";

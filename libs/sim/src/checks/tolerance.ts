@@ -5,7 +5,7 @@
  */
 import type { BootId, NodeName } from "@quorate/core";
 import type { Operation } from "@quorate/executor";
-import type { Command } from "@quorate/policy-engine";
+import type { Command } from "@quorate/replica";
 import type { Machine } from "../machine.ts";
 import { type Observed, Silences } from "./silences.ts";
 import { StaleStarts } from "./stale-starts.ts";

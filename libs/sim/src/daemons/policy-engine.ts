@@ -1,7 +1,6 @@
 /** One life of the policy-engine: its loop on the simulated disk and network. */
 import {
   type Answer,
-  type Command,
   type CommandCodec,
   Engine,
   type EngineConfig,
@@ -13,10 +12,10 @@ import {
   PolicyLoop,
   type PolicyPorts,
   type RecordChange,
-  type ReplicaState,
   type RequestCommand,
   RosterKeeper,
 } from "@quorate/policy-engine";
+import type { Command, ReplicaState } from "@quorate/replica";
 import {
   type ClusterEvent,
   type LogIndex,

@@ -1,6 +1,7 @@
 /** A fault of the program: the node list in its configuration tells a node who votes. */
 import type { NodeName } from "@quorate/core";
-import { type Replica, type StoredIdentity, createReplica } from "@quorate/policy-engine";
+import { type Replica, createReplica } from "@quorate/replica";
+import type { StoredIdentity } from "@quorate/policy-engine";
 
 /** The identity of a store, with the members that the list names. */
 export function withRosterOf(

@@ -9,7 +9,7 @@ import {
   type WatchdogPorts,
   type WatchdogVerdict,
   resetsWithinMs,
-} from "@quorate/fencing-gateway";
+} from "@quorate/watchdog";
 import type { Machine } from "../machine.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { Process } from "./process.ts";

@@ -5,7 +5,8 @@
  * Where a store is new, the node list in the configuration is written again too: an empty one asks
  * those in the list.
  */
-import type { MemberChange, RequestCommand } from "@quorate/policy-engine";
+import type { MemberChange } from "@quorate/replica";
+import type { RequestCommand } from "@quorate/policy-engine";
 import type { NodeName, Prng } from "@quorate/core";
 import type { SimNode } from "../sim-node.ts";
 import type { World } from "../world.ts";

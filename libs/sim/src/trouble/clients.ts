@@ -4,7 +4,7 @@
  */
 import { attribute, findById, serializeXml, withChildren } from "@quorate/cib";
 import type { Cib, CibOperation } from "@quorate/cib";
-import type { Replica } from "@quorate/policy-engine";
+import type { Replica } from "@quorate/replica";
 import type { Prng } from "@quorate/core";
 import { type Change, type ChangeKind, CibHistory, type Values } from "../checks/cib-history.ts";
 import type { PolicyEngine } from "../daemons/policy-engine.ts";

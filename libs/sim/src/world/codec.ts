@@ -2,7 +2,8 @@
  * Commands as bytes and back. What was encoded here is decoded once, and frozen: replicas share it,
  * and none may change it.
  */
-import type { Command, CommandCodec, LogStoreOptions, ReplicaState } from "@quorate/policy-engine";
+import type { Command, ReplicaState } from "@quorate/replica";
+import type { CommandCodec, LogStoreOptions } from "@quorate/policy-engine";
 import type { Entry } from "@quorate/raft";
 import { decodeEntry, decodeHardState, encodeEntry, encodeHardState } from "@quorate/wire";
 

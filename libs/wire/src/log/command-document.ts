@@ -1,5 +1,5 @@
 /** A change of a document that the cluster keeps, as entries say it. */
-import type { Command } from "@quorate/policy-engine";
+import type { Command } from "@quorate/replica";
 import type { WallMs } from "@quorate/core";
 import type { DocumentChangedProto } from "../gen/quorate/policy/v1/command.ts";
 import { count, fieldsOf, text } from "../wire-field.ts";

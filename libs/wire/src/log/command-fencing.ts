@@ -1,5 +1,5 @@
 /** Commands of the fencing ledger. */
-import type { Command } from "@quorate/policy-engine";
+import type { Command } from "@quorate/replica";
 import type { WallMs } from "@quorate/core";
 import { FenceOutcomeProto } from "../gen/quorate/fencing/v1/fencing.ts";
 import type {

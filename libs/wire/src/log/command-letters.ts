@@ -1,5 +1,5 @@
 /** What becomes of dead letters, as entries say it. */
-import type { Command } from "@quorate/policy-engine";
+import type { Command } from "@quorate/replica";
 import type { WallMs } from "@quorate/core";
 import type { LettersTakenProto } from "../gen/quorate/policy/v1/command.ts";
 import { countFromOne, fieldsOf, text } from "../wire-field.ts";

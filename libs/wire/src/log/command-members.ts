@@ -1,5 +1,5 @@
 /** Who belongs to the cluster, as entries say it. */
-import type { Command, MemberChange, MemberList } from "@quorate/policy-engine";
+import type { Command, MemberChange, MemberList } from "@quorate/replica";
 import type { WallMs } from "@quorate/core";
 import {
   MemberChangeProto,

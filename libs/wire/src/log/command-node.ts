@@ -1,5 +1,5 @@
 /** Commands about nodes: views, joins, and what their executors report. */
-import type { Command, LostNode } from "@quorate/policy-engine";
+import type { Command, LostNode } from "@quorate/replica";
 import type { WallMs } from "@quorate/core";
 import {
   LossKindProto,

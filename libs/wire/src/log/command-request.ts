@@ -1,5 +1,5 @@
 /** Commands that somebody asked for: administrators, agents, notifiers. */
-import type { Command, FenceOrder } from "@quorate/policy-engine";
+import type { Command, FenceOrder } from "@quorate/replica";
 import type { WallMs } from "@quorate/core";
 import type {
   AlarmProto,

@@ -1,5 +1,5 @@
 /** Commands that frame the walk through a transition graph. */
-import type { Command, ResourceReason } from "@quorate/policy-engine";
+import type { Command, ResourceReason } from "@quorate/replica";
 import type { WallMs } from "@quorate/core";
 import {
   TransitionOutcomeProto,

@@ -3,7 +3,7 @@
  * nothing is tolerated here: what is not known is an error, and the replica stops applying instead
  * of going on with a state that differs.
  */
-import type { Command } from "@quorate/policy-engine";
+import type { Command } from "@quorate/replica";
 import { FEATURE_LEVEL, FIRST_LEVEL } from "@quorate/core";
 import { CommandEnvelopeProto, type CommandProto } from "../gen/quorate/policy/v1/command.ts";
 import {

@@ -1,5 +1,5 @@
 /** How a node stands, as the process that keeps its watchdog is told. */
-import type { NodeStanding } from "@quorate/fencing-gateway";
+import type { NodeStanding } from "@quorate/watchdog";
 import { NodeStandingProto } from "../gen/quorate/policy/v1/watchdog_service.ts";
 import { type EnumTable, enumTable, fieldsOf } from "../wire-field.ts";
 

@@ -24,19 +24,17 @@ import {
   CommandFailure,
   EXIT,
   type OutputAs,
-  type ToldEffect,
-  askAgents,
   changesBetween,
-  countText,
-  enabledUnitWarnings,
   fetchCib,
-  issueLine,
-  pretendedCluster,
+} from "@quorate/cli";
+import { type ToldEffect, pretendedCluster, tellEffect } from "@quorate/dry-run";
+import {
+  askAgents,
+  enabledUnitWarnings,
   programWarnings,
   refusals,
-  tellEffect,
-  visibleLine,
-} from "@quorate/console";
+} from "@quorate/agent-discovery";
+import { countText, issueLine, visibleLine } from "@quorate/terminal";
 import { type Issue, QuorateError, isQuorateError } from "@quorate/core";
 import {
   type ChangeMode,

@@ -1,5 +1,5 @@
 /** `quorate configure` at the prompt: lines as they are typed, and what becomes of the CIB. */
-import { type Cli, EXIT, type TypedLines } from "@quorate/console";
+import { type Cli, EXIT, type TypedLines } from "@quorate/cli";
 import { type ReadStatements } from "@quorate/crmsh";
 import { QuorateError } from "@quorate/core";
 import { expect, test } from "vitest";

@@ -2,7 +2,8 @@
  * Statements that somebody types: each is checked at once, and `commit` does all of them in one
  * step.
  */
-import { type Cli, EXIT, type TypedLines, explainError, issueLine } from "@quorate/console";
+import { type Cli, EXIT, type TypedLines, explainError } from "@quorate/cli";
+import { issueLine } from "@quorate/terminal";
 import { type ReadStatements, type Statement, readStatements } from "@quorate/crmsh";
 
 export interface SessionActs {

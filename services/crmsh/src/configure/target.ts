@@ -1,6 +1,6 @@
 /** Whose configuration it is: that of the cluster, or that of a file. */
 import type { QuorateClient } from "@quorate/client";
-import { type Cli, CommandFailure, EXIT } from "@quorate/console";
+import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
 import { cibFileClient, cibFileOf, refuseSources } from "@quorate/service-pacemaker-tools";
 
 export interface Target {

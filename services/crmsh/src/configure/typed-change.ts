@@ -11,7 +11,7 @@ import {
   tellChange,
   tellFailure,
   withChangeFormat,
-} from "@quorate/console";
+} from "@quorate/cli";
 import { type ReadStatements, type Statement, readWords } from "@quorate/crmsh";
 import type { Command } from "commander";
 import { pairOf } from "../pcs/meaning.ts";

@@ -6,9 +6,9 @@ import {
   createCli,
   explainError,
   fetchCib,
-  visibleText,
   writeOutputFile,
-} from "@quorate/console";
+} from "@quorate/cli";
+import { visibleText } from "@quorate/terminal";
 import { readWords } from "@quorate/crmsh";
 import { changeCib } from "../configure/change-cib.ts";
 import { targetOf } from "../configure/target.ts";

@@ -3,13 +3,8 @@
  * here: after anything else the command starts a process of its own, which has the words for it.
  */
 import { parseArgs } from "node:util";
-import {
-  type CliEnvironment,
-  EXIT,
-  type StatusOptions,
-  createCli,
-  printStatus,
-} from "@quorate/console";
+import { type CliEnvironment, EXIT, createCli } from "@quorate/cli";
+import { type StatusOptions, printStatus } from "@quorate/status-view";
 
 type Flags = ReturnType<typeof parseArgs<{ options: typeof FLAGS }>>["values"];
 

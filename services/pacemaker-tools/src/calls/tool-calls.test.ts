@@ -1,6 +1,6 @@
 /** Calls as the executor hands them on: see deploy/ocf/tools/quorate-tool. */
 import { join } from "node:path";
-import { processEnvironment } from "@quorate/console";
+import { processEnvironment } from "@quorate/cli";
 import type { NodeStatus } from "@quorate/wire";
 import { expect, test } from "vitest";
 import { fakeClusterStatus } from "../../../../integration-tests/peers/cluster-status.ts";

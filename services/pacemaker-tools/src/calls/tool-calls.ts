@@ -8,7 +8,7 @@
  * it is `none`: the call needs a process of its own, because it reads or writes files, or may take
  * long.
  */
-import type { CliEnvironment } from "@quorate/console";
+import type { CliEnvironment } from "@quorate/cli";
 import { QuorateError } from "@quorate/core";
 import { runStatusCall, statusCall } from "./status-call.ts";
 import { parseFlags } from "../parse-flags.ts";

@@ -9,16 +9,13 @@ import {
   resourcesOf,
   timeoutWarnings,
 } from "@quorate/cib";
+import { type Checked, type Cli, checkText, documentTimeMs } from "@quorate/cli";
 import {
-  type Checked,
-  type Cli,
   alertAgentWarnings,
   askAgents,
   askFenceAgents,
-  checkText,
-  documentTimeMs,
   programWarnings,
-} from "@quorate/console";
+} from "@quorate/agent-discovery";
 import { allFenceDevices } from "@quorate/fencing-gateway";
 import { schedulerWarnings } from "./scheduler-warnings.ts";
 

@@ -9,7 +9,9 @@ import {
   upgradeFragment,
   withUsualCase,
 } from "@quorate/cib";
-import { type Cli, changeWarnings, checkText, countText, issueLine } from "@quorate/console";
+import { type Cli, checkText } from "@quorate/cli";
+import { changeWarnings } from "@quorate/agent-discovery";
+import { countText, issueLine } from "@quorate/terminal";
 import { type Issue, QuorateError } from "@quorate/core";
 import type { CibOperation } from "@quorate/wire";
 

@@ -18,13 +18,8 @@ import {
   withAttribute,
 } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
-import {
-  type CliEnvironment,
-  CommandFailure,
-  EXIT,
-  issueLine,
-  readInputFile,
-} from "@quorate/console";
+import { type CliEnvironment, CommandFailure, EXIT, readInputFile } from "@quorate/cli";
+import { issueLine } from "@quorate/terminal";
 import { type Issue, QuorateError } from "@quorate/core";
 import type { CibSection } from "@quorate/wire";
 import { keepComments } from "./keep-comments.ts";

@@ -3,7 +3,7 @@
  * makes all commands work on the copy. As with Pacemaker, each user has his own.
  */
 import { join } from "node:path";
-import { type CliEnvironment, CommandFailure, EXIT } from "@quorate/console";
+import { type CliEnvironment, CommandFailure, EXIT } from "@quorate/cli";
 
 const NAME = /^[A-Za-z0-9][\w.-]{0,63}$/;
 

@@ -1,5 +1,6 @@
 /** `crm_mon --brief`: how many primitives of each agent run, and where. Pure. */
-import { type ResourceOptions, type ResourceView, bullet, renderResources } from "@quorate/console";
+import { type ResourceOptions, type ResourceView, renderResources } from "@quorate/status-view";
+import { bullet } from "@quorate/terminal";
 
 /** Primitives are counted, groups keep their title, and clones are short already. */
 export function briefLines(resources: readonly ResourceView[], options: ResourceOptions): string[] {

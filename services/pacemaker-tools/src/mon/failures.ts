@@ -1,5 +1,5 @@
 /** Failed operations with all that the history has of them. Pure. */
-import { type TimeText, bullet } from "@quorate/console";
+import { type TimeText, bullet } from "@quorate/terminal";
 import { ocfExitName } from "@quorate/ocf";
 import type { FailedOperation } from "@quorate/scheduler";
 import { historyOf } from "./history.ts";

@@ -1,6 +1,6 @@
 /** The operations of each node, or only its fail counts. Pure. */
 import { effectiveMeta, readMeta } from "@quorate/cib";
-import { type TimeText, bullet } from "@quorate/console";
+import { type TimeText, bullet } from "@quorate/terminal";
 import { ocfExitName } from "@quorate/ocf";
 import { type HistoryOperation, type ResourceHistory, historyOf } from "./history.ts";
 import type { Shown } from "./sections.ts";

@@ -1,5 +1,6 @@
 /** Nodes one by one: with their ids, or with what runs on each. Pure. */
-import { type ResourceView, bullet } from "@quorate/console";
+import type { ResourceView } from "@quorate/status-view";
+import { bullet } from "@quorate/terminal";
 import { agentOf } from "./brief.ts";
 import { historyOf } from "./history.ts";
 import type { MonNode, MonView } from "./view.ts";

@@ -1,5 +1,5 @@
 /** Asks the cluster, or the file that stands in for it. */
-import { fetchCib } from "@quorate/console";
+import { fetchCib } from "@quorate/cli";
 import type { ToolContext } from "../tool.ts";
 import { type MonView, monView } from "./view.ts";
 

@@ -1,6 +1,6 @@
 /** `--node` and `--resource`: only what belongs to one node, or to one resource. Pure. */
 import { type Cib, findTag } from "@quorate/cib";
-import type { ResourceView } from "@quorate/console";
+import type { ResourceView } from "@quorate/status-view";
 import type { MonView } from "./view.ts";
 
 export interface Selection {

@@ -1,5 +1,5 @@
 /** `crm_mon -s`: one line, and the exit code that Nagios expects. Pure. */
-import { visibleLine } from "@quorate/console";
+import { visibleLine } from "@quorate/terminal";
 import type { Problem } from "@quorate/core";
 import { type NodeStatus, isParticipating } from "@quorate/wire";
 import { plural } from "./text.ts";

@@ -10,15 +10,17 @@ import {
   type TimeText,
   alarmLine,
   bullet,
+  section,
+  textOfLines,
+} from "@quorate/terminal";
+import {
   renderFailedOperations,
   renderFenceRecords,
   renderMoves,
   renderNodes,
   renderProofs,
   renderResources,
-  section,
-  textOfLines,
-} from "@quorate/console";
+} from "@quorate/status-view";
 import { bansOf } from "./bans.ts";
 import { briefLines } from "./brief.ts";
 import { failureDetails } from "./failures.ts";

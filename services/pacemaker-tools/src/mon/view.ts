@@ -3,7 +3,7 @@
  * Pure.
  */
 import { type Cib, type XmlElement, attribute, child, children, descendants } from "@quorate/cib";
-import { type ResourceCounts, type ResourceView, countResources } from "@quorate/console";
+import { type ResourceCounts, type ResourceView, countResources } from "@quorate/status-view";
 import { type ClusterState, type NodeState, readState } from "@quorate/scheduler";
 import type { ClusterStatus } from "@quorate/wire";
 import { nodeViews, resourceViews } from "../simulate/state-view.ts";

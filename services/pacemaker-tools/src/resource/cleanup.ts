@@ -2,7 +2,7 @@
  * `crm_resource --cleanup`, `--refresh`: the cluster forgets what it knows of a resource, and looks
  * anew.
  */
-import { EXIT } from "@quorate/console";
+import { EXIT } from "@quorate/cli";
 import type { ResourceGiven } from "./given-flags.ts";
 import type { ToolContext } from "../tool.ts";
 

@@ -1,6 +1,8 @@
 /** `crm_resource -L`, `-l`, `-W`, `-O`: which resources there are, and where. */
 import { makeElement } from "@quorate/cib";
-import { EXIT, type ResourceView, localTimeText, renderResources } from "@quorate/console";
+import { EXIT } from "@quorate/cli";
+import { type ResourceView, renderResources } from "@quorate/status-view";
+import { localTimeText } from "@quorate/terminal";
 import { resourceElement } from "../simulate/render-xml.ts";
 import type { ResourceGiven } from "./given-flags.ts";
 import { type HistoryOperation, historyOf } from "../mon/history.ts";

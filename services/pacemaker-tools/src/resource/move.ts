@@ -15,7 +15,8 @@ import {
   putConstraint,
   removeConstraints,
 } from "@quorate/cib";
-import { CommandFailure, EXIT, type ResourceView, endOfLifetime } from "@quorate/console";
+import { CommandFailure, EXIT, endOfLifetime } from "@quorate/cli";
+import type { ResourceView } from "@quorate/status-view";
 import type { CibOperation } from "@quorate/wire";
 import type { ResourceGiven } from "./given-flags.ts";
 import { readMonView } from "../mon/read-view.ts";

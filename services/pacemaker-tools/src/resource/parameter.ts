@@ -9,7 +9,9 @@ import {
   pairIn,
   serializeXml,
 } from "@quorate/cib";
-import { CommandFailure, EXIT, changeWarnings, fetchCib, issueLine } from "@quorate/console";
+import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
+import { changeWarnings } from "@quorate/agent-discovery";
+import { issueLine } from "@quorate/terminal";
 import { type PairPlace, pairsIn, removalOf } from "../tools/attribute-store.ts";
 import type { ResourceGiven } from "./given-flags.ts";
 import { wantsXml, writeResult } from "../output.ts";

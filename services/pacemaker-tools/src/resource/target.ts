@@ -1,6 +1,6 @@
 /** The resource and the node that a command of crm_resource is about. */
 import { type XmlElement, child, pathTo } from "@quorate/cib";
-import { CommandFailure, EXIT } from "@quorate/console";
+import { CommandFailure, EXIT } from "@quorate/cli";
 import { nodePlace } from "../tools/attribute-store.ts";
 import type { ResourceGiven } from "./given-flags.ts";
 

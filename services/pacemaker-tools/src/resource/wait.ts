@@ -1,7 +1,7 @@
 /** `crm_resource --wait`: until the scheduler finds nothing left to do. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseTimeMs } from "@quorate/cib";
-import { CommandFailure, EXIT, fetchCib } from "@quorate/console";
+import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import { schedule } from "@quorate/scheduler";
 import type { ResourceGiven } from "./given-flags.ts";
 import type { ToolContext } from "../tool.ts";

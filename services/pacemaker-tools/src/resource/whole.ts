@@ -7,7 +7,8 @@ import {
   makeElement,
   serializeXml,
 } from "@quorate/cib";
-import { CommandFailure, EXIT, renderResources } from "@quorate/console";
+import { CommandFailure, EXIT } from "@quorate/cli";
+import { renderResources } from "@quorate/status-view";
 import type { ResourceGiven } from "./given-flags.ts";
 import { readMonView } from "../mon/read-view.ts";
 import { wantsXml } from "../output.ts";

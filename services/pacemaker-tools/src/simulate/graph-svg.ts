@@ -2,7 +2,7 @@
  * A transition graph as a picture: self-contained SVG, no fonts or scripts from outside, readable
  * in print. Pure.
  */
-import { spanText } from "@quorate/console";
+import { spanText } from "@quorate/terminal";
 import type { Action, Graph } from "@quorate/transition";
 import { type Layout, type Place, layoutGraph } from "./graph-layout.ts";
 

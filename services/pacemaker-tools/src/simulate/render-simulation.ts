@@ -1,6 +1,6 @@
 /** A simulation as text, in the sections and words that users of crm_simulate know. Pure. */
 import { scoreText } from "@quorate/cib";
-import { alarmLine, bullet, section, textOfLines } from "@quorate/console";
+import { alarmLine, bullet, section, textOfLines } from "@quorate/terminal";
 import type {
   Amounts,
   Candidate,

@@ -3,7 +3,7 @@
  * Pure.
  */
 import { type XmlElement, makeElement, scoreText, serializeXml } from "@quorate/cib";
-import type { ResourceView } from "@quorate/console";
+import type { ResourceView } from "@quorate/status-view";
 import type { Amounts, ClusterState, Decision, NodeState, SummaryAction } from "@quorate/scheduler";
 import { ocfExitName } from "@quorate/ocf";
 import { API_VERSION } from "../pacemaker-result.ts";

@@ -2,7 +2,7 @@
  * Options of crm_simulate that are done in another way here. Who types them is told how, instead of
  * that they are unknown.
  */
-import { CommandFailure, EXIT } from "@quorate/console";
+import { CommandFailure, EXIT } from "@quorate/cli";
 import { type Command, Option } from "commander";
 
 const REPLACED: readonly (readonly [flags: string, instead: string])[] = [

@@ -17,12 +17,12 @@ import {
   EXIT,
   fetchCib,
   fetchTransition,
-  localTimeText,
   parseNumber,
   readCibFile,
   tellTime,
   writeOutputFile,
-} from "@quorate/console";
+} from "@quorate/cli";
+import { localTimeText } from "@quorate/terminal";
 import { maskValue } from "@quorate/core";
 import { type PretendedResult, readState, schedule, simulateGraph } from "@quorate/scheduler";
 import type { Graph } from "@quorate/transition";

@@ -1,14 +1,12 @@
 /** The state of a simulated cluster as text, in the sections that crm_simulate has. Pure. */
+import { type TimeText, bullet, section } from "@quorate/terminal";
 import {
-  type TimeText,
-  bullet,
   countResources,
   renderFailCounts,
   renderFailedOperations,
   renderNodes,
   renderResources,
-  section,
-} from "@quorate/console";
+} from "@quorate/status-view";
 import type { ClusterState, NodeState } from "@quorate/scheduler";
 import { nodeViews, resourceViews } from "./state-view.ts";
 

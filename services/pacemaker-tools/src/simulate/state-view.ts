@@ -1,5 +1,5 @@
 /** The scheduler's view of a cluster in the form that the status renderers take. */
-import type { NodeView, ResourceView } from "@quorate/console";
+import type { NodeView, ResourceView } from "@quorate/status-view";
 import type { ClusterState, NodeState, ResourceState, ResourceTree } from "@quorate/scheduler";
 
 /** Sorted by name. */

@@ -20,7 +20,8 @@ import {
   withAttributes,
   withChildren,
 } from "@quorate/cib";
-import { CommandFailure, EXIT, issueLine, readInputFile } from "@quorate/console";
+import { CommandFailure, EXIT, readInputFile } from "@quorate/cli";
+import { issueLine } from "@quorate/terminal";
 import { QuorateError } from "@quorate/core";
 import { md5Hex } from "@quorate/ocf";
 import type { CibOperation, CibSection } from "@quorate/wire";

@@ -1,7 +1,7 @@
 /** `crm_attribute`: cluster options, defaults, and permanent attributes of nodes. */
 import { makeElement } from "@quorate/cib";
 import type { XmlElement } from "@quorate/cib";
-import { CommandFailure, EXIT, fetchCib } from "@quorate/console";
+import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import {
   type PairPlace,
   type StoredPair,

@@ -1,6 +1,7 @@
 /** `crm_diff`: what differs between two CIBs, as a patch; or one of them with a patch applied. */
 import { type XmlElement, parseXml, serializeXml } from "@quorate/cib";
-import { CommandFailure, EXIT, issueLine, readInputFile } from "@quorate/console";
+import { CommandFailure, EXIT, readInputFile } from "@quorate/cli";
+import { issueLine } from "@quorate/terminal";
 import { generalFlags } from "../common-flags.ts";
 import { applyPatch } from "../diff/apply-patch.ts";
 import { makePatch } from "../diff/make-patch.ts";

@@ -1,6 +1,6 @@
 /** `crm_failcount`: how often a resource failed on a node. */
 import { INFINITY_SCORE, parseIntervalMs, parseScore, scoreText } from "@quorate/cib";
-import { CommandFailure, EXIT, fetchCib } from "@quorate/console";
+import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import { nodePlace, transientPairs } from "./attribute-store.ts";
 import { generalFlags } from "../common-flags.ts";
 import { noNode, pairLine } from "./crm-attribute.ts";

@@ -1,13 +1,8 @@
 /** `crm_mon`: the state of the cluster. */
 import { movesInForce, parseTimeMs } from "@quorate/cib";
-import {
-  CommandFailure,
-  EXIT,
-  LOCAL_TIMES,
-  replacePublicFile,
-  watchScreen,
-  withProofs,
-} from "@quorate/console";
+import { CommandFailure, EXIT, replacePublicFile } from "@quorate/cli";
+import { LOCAL_TIMES } from "@quorate/terminal";
+import { watchScreen, withProofs } from "@quorate/status-view";
 import type { ClusterStatus } from "@quorate/wire";
 import { generalFlags } from "../common-flags.ts";
 import { htmlPage } from "../mon/html.ts";

@@ -1,5 +1,5 @@
 /** `crm_node`: which nodes there are, and whether they have quorum. */
-import { CommandFailure, EXIT } from "@quorate/console";
+import { CommandFailure, EXIT } from "@quorate/cli";
 import { nodeNumber } from "@quorate/ocf";
 import { generalFlags } from "../common-flags.ts";
 import { readMonView } from "../mon/read-view.ts";

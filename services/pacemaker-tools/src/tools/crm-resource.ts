@@ -2,7 +2,7 @@
  * `crm_resource`: where resources run, their settings, and moving them. The commands are in
  * resource/.
  */
-import { CommandFailure, EXIT } from "@quorate/console";
+import { CommandFailure, EXIT } from "@quorate/cli";
 import { OUTPUT_FLAGS, generalFlags } from "../common-flags.ts";
 import { cleanUp, refresh } from "../resource/cleanup.ts";
 import type { ResourceGiven } from "../resource/given-flags.ts";

@@ -15,7 +15,7 @@ import {
   withAttribute,
   withSection,
 } from "@quorate/cib";
-import { CommandFailure, EXIT, fetchCib } from "@quorate/console";
+import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import { generalFlags } from "../common-flags.ts";
 import { makePatch } from "../diff/make-patch.ts";
 import { shadowFile } from "../cib-file/shadow-file.ts";

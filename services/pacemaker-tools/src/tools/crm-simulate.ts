@@ -1,7 +1,8 @@
 /**
  * `crm_simulate`: what the cluster would do. `quorate simulate` has the same flags, and does it.
  */
-import { EXIT, fetchCib, localTimeText, readCibFile } from "@quorate/console";
+import { EXIT, fetchCib, readCibFile } from "@quorate/cli";
+import { localTimeText } from "@quorate/terminal";
 import { Command } from "commander";
 import { addSimulateCommand } from "../simulate/simulate-command.ts";
 import { stateLines } from "../simulate/state-lines.ts";

@@ -1,6 +1,6 @@
 /** `crm_standby`: whether a node may run resources. */
 import { isTrue, parseBoolean } from "@quorate/cib";
-import { CommandFailure, EXIT, fetchCib, setNodeAttribute } from "@quorate/console";
+import { CommandFailure, EXIT, fetchCib, setNodeAttribute } from "@quorate/cli";
 import { nodePlace, pairsIn, removalOf, transientPairs } from "./attribute-store.ts";
 import { generalFlags } from "../common-flags.ts";
 import { noNode, pairLine } from "./crm-attribute.ts";

@@ -1,6 +1,7 @@
 /** `crm_ticket`: the tickets of a CIB. A running cluster has none: see docs/limits.md. */
 import { type Cib, attribute, child, children, makeElement, serializeXml } from "@quorate/cib";
-import { CommandFailure, EXIT, fetchCib, localTimeText } from "@quorate/console";
+import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
+import { localTimeText } from "@quorate/terminal";
 import { generalFlags } from "../common-flags.ts";
 import { type Ticket, ticketsOf } from "../mon/tickets.ts";
 import { type CrmTool, type GivenFlags, type ToolFlag, differs, refused, works } from "../tool.ts";

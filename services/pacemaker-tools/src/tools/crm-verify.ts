@@ -1,5 +1,6 @@
 /** `crm_verify`: whether a CIB is valid, and what the cluster would find wrong with it. */
-import { EXIT, issueLine, readInputFile, replaceOutputFile } from "@quorate/console";
+import { EXIT, readInputFile, replaceOutputFile } from "@quorate/cli";
+import { issueLine } from "@quorate/terminal";
 import type { Issue } from "@quorate/core";
 import { checkCib, checkRunningCib } from "../check/check-cib.ts";
 import { OUTPUT_FLAGS, generalFlags } from "../common-flags.ts";

@@ -3,7 +3,7 @@
  * there are.
  */
 import { type XmlElement, makeElement } from "@quorate/cib";
-import { CommandFailure, EXIT } from "@quorate/console";
+import { CommandFailure, EXIT } from "@quorate/cli";
 import type { ClusterStatus, NodeStatus, ResourceStatus } from "@quorate/wire";
 import { OUTPUT_FLAGS, generalFlags } from "../common-flags.ts";
 import { readMonView } from "../mon/read-view.ts";

@@ -1,6 +1,6 @@
 /** Options by the names that Heartbeat 2 and Pacemaker 1 gave them. Pure. */
 import { CLUSTER_OPTION_CHANGES, HEARTBEAT_META_NAMES } from "@quorate/cib";
-import { CommandFailure, EXIT } from "@quorate/console";
+import { CommandFailure, EXIT } from "@quorate/cli";
 
 export interface NamedOption {
   readonly scope: string;

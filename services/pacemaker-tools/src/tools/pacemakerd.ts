@@ -3,7 +3,7 @@
  * where they find a pacemakerd of version 1.1.8 or later, and take the name of the host otherwise.
  */
 import { FEATURE_SET } from "@quorate/cib";
-import { CommandFailure, EXIT } from "@quorate/console";
+import { CommandFailure, EXIT } from "@quorate/cli";
 import { PACEMAKER_VERSION } from "@quorate/ocf";
 import { type CrmTool, type GivenFlags, differs, refused, works } from "../tool.ts";
 

@@ -1,12 +1,8 @@
 /** `stonith_admin`: fences nodes, and tells of fence devices and past fencing. */
 import { makeElement, parseTimeMs } from "@quorate/cib";
-import {
-  CommandFailure,
-  EXIT,
-  fetchCib,
-  localTimeText,
-  renderFenceRecords,
-} from "@quorate/console";
+import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
+import { localTimeText } from "@quorate/terminal";
+import { renderFenceRecords } from "@quorate/status-view";
 import { fenceDevices, isAsked, plugFor } from "@quorate/fencing-gateway";
 import type { FenceRecord } from "@quorate/wire";
 import { OUTPUT_FLAGS, generalFlags } from "../common-flags.ts";

@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Command, KeptDocument } from "@quorate/policy-engine";
+import type { Command, KeptDocument } from "@quorate/replica";
 import { DEFAULT_PORTS, networkText } from "@quorate/core";
 import { createLogger, parseConfig, systemClock } from "@quorate/runtime";
 import { afterEach, beforeEach, expect, test } from "vitest";

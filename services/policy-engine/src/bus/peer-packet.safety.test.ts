@@ -1,4 +1,5 @@
-import type { Command, Packet } from "@quorate/policy-engine";
+import type { Command } from "@quorate/replica";
+import type { Packet } from "@quorate/policy-engine";
 import {
   decodeExecutorReply,
   decodeExecutorReport,

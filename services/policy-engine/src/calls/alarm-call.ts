@@ -2,7 +2,8 @@
  * `quorate alarm`: an event from outside. It is checked here, for every recipient must take it
  * later.
  */
-import type { Replica, RequestCommand } from "@quorate/policy-engine";
+import type { Replica } from "@quorate/replica";
+import type { RequestCommand } from "@quorate/policy-engine";
 import { DOCUMENTS_LEVEL, QuorateError, flawOfAlarmType, isOwnEventType } from "@quorate/core";
 import type { Clock } from "@quorate/runtime";
 import {

@@ -4,7 +4,8 @@
  * last one counts. It is about the present life of a node: a promotion score of before a reboot
  * must not reach the node that came back, perhaps with old data.
  */
-import { type Engine, transientAttribute } from "@quorate/policy-engine";
+import type { Engine } from "@quorate/policy-engine";
+import { transientAttribute } from "@quorate/replica";
 import { type BootId, type NodeName, isQuorateError, reasonOf } from "@quorate/core";
 import type { Clock, Logger } from "@quorate/runtime";
 import type { Requests } from "./requests.ts";
@@ -21,7 +22,7 @@ export interface AttributeSetting {
   readonly node: NodeName;
   readonly name: string;
   readonly value: string | null;
-  /** See dampening.ts of @quorate/policy-engine. */
+  /** See attribute-dampening.ts of @quorate/policy-engine. */
   readonly dampenMs: number;
 }
 

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { emptyCib } from "@quorate/cib";
-import { type Command, applyCommand, createReplica } from "@quorate/policy-engine";
+import { type Command, applyCommand, createReplica } from "@quorate/replica";
 import { QuorateError } from "@quorate/core";
 import { type LineServer, serveLines, silentLogger, systemClock } from "@quorate/runtime";
 import { afterEach, beforeEach, expect, test } from "vitest";

@@ -11,7 +11,7 @@ import {
 } from "@quorate/cib";
 import type { Engine } from "@quorate/policy-engine";
 import { type Issue, QuorateError, UNFENCING_LEVEL, isQuorateError } from "@quorate/core";
-import { watchdogErrors } from "@quorate/fencing-gateway";
+import { watchdogErrors } from "@quorate/watchdog";
 import type { Clock } from "@quorate/runtime";
 import { type AgentSecrets, UNKNOWN_AGENTS } from "../node/agent-secrets.ts";
 import type { DiskWatch } from "../store/disk-watch.ts";

@@ -1,7 +1,8 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Outbox, type Replica } from "@quorate/policy-engine";
+import { Outbox } from "@quorate/policy-engine";
+import type { Replica } from "@quorate/replica";
 import type { ClusterEvent } from "@quorate/core";
 import { createRpcClient, serveRpc, silentLogger } from "@quorate/runtime";
 import { EventServiceClient, EventServiceService, type FollowResponseProto } from "@quorate/wire";

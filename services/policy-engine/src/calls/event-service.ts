@@ -1,6 +1,7 @@
 /** EventService: the outbox for notifiers and followers, and how far each recipient is. */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { type Engine, hasGapAfter } from "@quorate/policy-engine";
+import type { Engine, Outbox } from "@quorate/policy-engine";
+import { hasGapAfter } from "@quorate/replica";
 import { type ClusterEvent, QuorateError } from "@quorate/core";
 import { type Logger, rpcHandler, rpcStreamHandler } from "@quorate/runtime";
 import {
@@ -11,7 +12,6 @@ import {
   clusterEventToProto,
 } from "@quorate/wire";
 import { publishedEvent } from "./published-event.ts";
-import type { Outbox } from "@quorate/policy-engine";
 import type { Requests } from "./requests.ts";
 
 export interface EventServiceOptions {

@@ -1,13 +1,7 @@
 /** The call against a replica that applies what it asks for, as the log would. */
 import { parseCib } from "@quorate/cib";
-import {
-  type Command,
-  Outbox,
-  type PolicyLoop,
-  type Replica,
-  applyCommand,
-  createReplica,
-} from "@quorate/policy-engine";
+import { type Command, type Replica, applyCommand, createReplica } from "@quorate/replica";
+import { Outbox, type PolicyLoop } from "@quorate/policy-engine";
 import { silentLogger, systemClock } from "@quorate/runtime";
 import { fenceActionFromProto, fenceActionToProto, fenceOutcomeFromProto } from "@quorate/wire";
 import { expect, test } from "vitest";

@@ -1,12 +1,12 @@
 /** `quorate fence NODE`: asks for it through the log, and waits for what the ledger says of it. */
 import {
   type Engine,
-  type FenceOrder,
-  type FenceRecord,
+  type Outbox,
   fenceRequest,
   fencingBudgets,
   whyNotFenced,
 } from "@quorate/policy-engine";
+import type { FenceOrder, FenceRecord } from "@quorate/replica";
 import { type LogIndex, type NodeName, QuorateError } from "@quorate/core";
 import { type Clock, type Logger, deferred } from "@quorate/runtime";
 import {
@@ -16,7 +16,6 @@ import {
   fenceActionToProto,
   fenceOutcomeToProto,
 } from "@quorate/wire";
-import type { Outbox } from "@quorate/policy-engine";
 import type { Requests } from "./requests.ts";
 
 export interface FenceCallParts {

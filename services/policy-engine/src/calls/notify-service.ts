@@ -3,12 +3,8 @@
  * alone.
  */
 import { randomUUID } from "node:crypto";
-import {
-  type DeadLetter,
-  type Engine,
-  type Replica,
-  documentsRefusal,
-} from "@quorate/policy-engine";
+import { type DeadLetter, type Replica, documentsRefusal } from "@quorate/replica";
+import type { Engine, Outbox } from "@quorate/policy-engine";
 import { type NodeName, QuorateError, retryStale } from "@quorate/core";
 import {
   type ListedRecipient,
@@ -48,7 +44,6 @@ import {
 } from "@quorate/wire";
 import { publishedEvent } from "./published-event.ts";
 import { notifyTest } from "./notify-test.ts";
-import type { Outbox } from "@quorate/policy-engine";
 import type { Requests } from "./requests.ts";
 
 export interface NotifyServiceParts {

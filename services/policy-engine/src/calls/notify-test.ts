@@ -2,11 +2,11 @@
  * `quorate notify test`: an event for one recipient, and what the notifier that delivers says of
  * it.
  */
-import { type Engine, ownAlarm } from "@quorate/policy-engine";
+import type { Engine, Outbox } from "@quorate/policy-engine";
+import { ownAlarm } from "@quorate/replica";
 import type { ClusterEvent, NodeName } from "@quorate/core";
 import { type Clock, deferred } from "@quorate/runtime";
 import type { TestRecipientRequestProto, TestRecipientResponseProto } from "@quorate/wire";
-import type { Outbox } from "@quorate/policy-engine";
 import type { Requests } from "./requests.ts";
 
 export interface NotifyTestParts {

@@ -5,7 +5,7 @@
 import { randomUUID } from "node:crypto";
 import { type Caller, hiddenFrom, isRestricted } from "@quorate/access";
 import { isMasked } from "@quorate/cib";
-import { type Engine, explain } from "@quorate/policy-engine";
+import { type Engine, type Outbox, explain } from "@quorate/policy-engine";
 import { FEATURE_LEVEL, QuorateError, SECRET_MASK } from "@quorate/core";
 import { type Clock, type Logger, type QuorateConfig, rpcHandler } from "@quorate/runtime";
 import {
@@ -26,7 +26,6 @@ import { alarmCall } from "./alarm-call.ts";
 import { decisionCalls } from "./decision-calls.ts";
 import type { DecisionStore } from "../store/decision-store.ts";
 import { fenceCall } from "./fence-call.ts";
-import type { Outbox } from "@quorate/policy-engine";
 import { type RehearseCallParts, rehearseCall } from "./rehearse-call.ts";
 import type { Requests } from "./requests.ts";
 import { maskedStatus } from "../status/masked-status.ts";

@@ -1,6 +1,7 @@
 /** What `quorate fence rehearse` finds is what the status says afterwards. */
 import { parseCib } from "@quorate/cib";
-import { type Command, applyCommand, createReplica, proofOf } from "@quorate/policy-engine";
+import { type Command, applyCommand, createReplica } from "@quorate/replica";
+import { proofOf } from "@quorate/policy-engine";
 import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
 import { silentLogger } from "@quorate/runtime";
 import { expect, test } from "vitest";

@@ -3,12 +3,8 @@
  * answer.
  */
 import { randomUUID } from "node:crypto";
-import type {
-  CommandOutcome,
-  EngineInput,
-  PolicyLoop,
-  RequestCommand,
-} from "@quorate/policy-engine";
+import type { CommandOutcome } from "@quorate/replica";
+import type { EngineInput, PolicyLoop, RequestCommand } from "@quorate/policy-engine";
 import { QUORATE_ERRORS, QuorateError, type QuorateErrorCode } from "@quorate/core";
 
 type Refusal = NonNullable<CommandOutcome["error"]>;

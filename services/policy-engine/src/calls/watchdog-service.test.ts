@@ -1,6 +1,7 @@
 /** What the process that keeps the watchdog is told, and what becomes of its word. */
 import { emptyCib } from "@quorate/cib";
-import { type Engine, type EngineInput, applyCommand, createReplica } from "@quorate/policy-engine";
+import type { Engine, EngineInput } from "@quorate/policy-engine";
+import { applyCommand, createReplica } from "@quorate/replica";
 import { silentLogger } from "@quorate/runtime";
 import {
   type MayLiveRequestProto,

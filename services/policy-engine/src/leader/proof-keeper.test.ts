@@ -1,5 +1,5 @@
 import { parseCib } from "@quorate/cib";
-import { createReplica } from "@quorate/policy-engine";
+import { createReplica } from "@quorate/replica";
 import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
 import { silentLogger } from "@quorate/runtime";
 import { expect, test } from "vitest";

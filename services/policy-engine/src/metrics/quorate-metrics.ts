@@ -3,7 +3,7 @@ import type { ClusterEvent, WallMs } from "@quorate/core";
 import type { RecipientReport } from "@quorate/notifier";
 import type { FenceProof } from "@quorate/fencing-gateway";
 import type { PeerReport } from "@quorate/membership";
-import { configuredId } from "@quorate/policy-engine";
+import { configuredId } from "@quorate/replica";
 import type { ClusterStatus, ResourceStatus } from "@quorate/wire";
 import { type MetricFamily, counter, gauge } from "./family.ts";
 import type { ResourceCounts } from "./resource-counts.ts";

@@ -3,7 +3,7 @@
  * the cluster keeps, whenever somebody asks.
  */
 import type { ClusterEvent, WallMs } from "@quorate/core";
-import { configuredId } from "@quorate/policy-engine";
+import { configuredId } from "@quorate/replica";
 
 export interface ResourceCounts {
   /** By the id in the CIB, which all instances of a clone share. */

@@ -1,6 +1,6 @@
 /** Three nodes with one log: what is wrong with one of them, all know, and the DC tells it once. */
 import { parseCib } from "@quorate/cib";
-import { type Command, applyCommand, createReplica } from "@quorate/policy-engine";
+import { type Command, applyCommand, createReplica } from "@quorate/replica";
 import type { Finding } from "@quorate/core";
 import { silentLogger } from "@quorate/runtime";
 import { expect, test } from "vitest";

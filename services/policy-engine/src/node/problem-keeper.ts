@@ -1,5 +1,5 @@
 /**
- * Keeps the list of problems (libs/policy-engine/src/problems/problem-notes.ts): each node writes
+ * Keeps the list of problems (libs/policy-engine/src/problems/problem-attributes.ts): each node writes
  * down its own, and the DC tells of all of them when they begin and end.
  */
 import {
@@ -16,8 +16,8 @@ import {
   problemNews,
   problemsNote,
   toldProblems,
-  transientAttribute,
 } from "@quorate/policy-engine";
+import { transientAttribute } from "@quorate/replica";
 import { type Finding, type NodeName, type Problem, problemKey, reasonOf } from "@quorate/core";
 import type { Clock, Logger } from "@quorate/runtime";
 import type { AttributeDesk } from "../calls/attribute-desk.ts";

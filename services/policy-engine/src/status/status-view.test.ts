@@ -1,6 +1,7 @@
 /** What one node says of the cluster, from a log that was applied and what it hears now. */
 import { parseCib } from "@quorate/cib";
-import { type Command, type DiskStall, Engine, applyCommand } from "@quorate/policy-engine";
+import { type Command, applyCommand } from "@quorate/replica";
+import { type DiskStall, Engine } from "@quorate/policy-engine";
 import { FEATURE_LEVEL, type Problem } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
 import type { PeerReport } from "@quorate/membership";

@@ -3,17 +3,19 @@ import { clusterValue } from "@quorate/cib";
 import {
   type DiskStall,
   type Engine,
-  type FenceRecord as LedgerRecord,
   type Outlook,
-  type Replica,
   currentProblems,
   diskStallText,
-  hasFailedStart,
   pauseText,
   proofWarnings,
   waitingRestarts,
-  withConfiguredNodes,
 } from "@quorate/policy-engine";
+import {
+  type FenceRecord as LedgerRecord,
+  type Replica,
+  hasFailedStart,
+  withConfiguredNodes,
+} from "@quorate/replica";
 import { FEATURE_LEVEL, type NodeName, type Problem } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 import {

@@ -1,7 +1,8 @@
 /** The parts of a status about nodes that are waited for, or that came back too late. */
 import { clusterValue, noticeOf } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
-import { isFencingEnabled, leaseBounds } from "@quorate/fencing-gateway";
+import { isFencingEnabled } from "@quorate/fencing-gateway";
+import { leaseBounds } from "@quorate/watchdog";
 import { type Engine, secondsText } from "@quorate/policy-engine";
 import type { NodeStatus } from "@quorate/wire";
 

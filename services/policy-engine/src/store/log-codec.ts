@@ -1,5 +1,6 @@
 /** How entries and snapshots are written: entries as the contracts have them, snapshots as JSON. */
-import type { CommandCodec, ReplicaState } from "@quorate/policy-engine";
+import type { CommandCodec } from "@quorate/policy-engine";
+import type { ReplicaState } from "@quorate/replica";
 import { decodeCommand, encodeCommand } from "@quorate/wire";
 
 export const logCodec: CommandCodec = {

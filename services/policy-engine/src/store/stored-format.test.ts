@@ -21,7 +21,7 @@ import {
   replicaDigest,
   restoreReplica,
   stateOf as stateOfReplica,
-} from "@quorate/policy-engine";
+} from "@quorate/replica";
 import type { Entry } from "@quorate/raft";
 import {
   type QuorateConfig,

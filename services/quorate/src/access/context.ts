@@ -12,7 +12,7 @@ import {
   readContexts,
   withPort,
   writeContexts,
-} from "@quorate/console";
+} from "@quorate/cli";
 import type { Command } from "commander";
 
 /** Means this machine, where a context is named. */

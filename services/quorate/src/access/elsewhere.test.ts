@@ -5,7 +5,7 @@
 import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
-import { connectTo, processEnvironment, readContexts, writeContexts } from "@quorate/console";
+import { connectTo, processEnvironment, readContexts, writeContexts } from "@quorate/cli";
 import { tlsFilesOf, writeTlsFiles } from "@quorate/runtime";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type LoneNode, startLoneNode } from "../../../../integration-tests/peers/lone-node.ts";

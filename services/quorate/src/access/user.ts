@@ -33,7 +33,7 @@ import {
   readContexts,
   withOutputAs,
   parseDuration,
-} from "@quorate/console";
+} from "@quorate/cli";
 import { retryStale } from "@quorate/core";
 import { type Command, InvalidArgumentError } from "commander";
 

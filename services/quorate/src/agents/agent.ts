@@ -2,19 +2,19 @@
 import {
   AGENT_CLASSES,
   type AgentClass,
+  findAgent,
+  installedAgents,
+  metaDataOf,
+} from "@quorate/agent-discovery";
+import {
   type Cli,
   CommandFailure,
   EXIT,
   type OutputAs,
   columnsOf,
-  findAgent,
-  foldText,
-  installedAgents,
-  metaDataOf,
-  visibleLine,
-  visibleText,
   withOutputAs,
-} from "@quorate/console";
+} from "@quorate/cli";
+import { foldText, visibleLine, visibleText } from "@quorate/terminal";
 import { managerParameters, ownDeviceParameters } from "@quorate/fencing-gateway";
 import type { AgentMetaData } from "@quorate/ocf";
 import type { Command } from "commander";

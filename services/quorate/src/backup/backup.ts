@@ -18,15 +18,14 @@ import {
   addToldChange,
   changesBetween,
   checkText,
-  countText,
   fetchCib,
-  issueLine,
   readInputFile,
   replaceOutputFile,
   tellChange,
   tellFailure,
   withChangeFormat,
-} from "@quorate/console";
+} from "@quorate/cli";
+import { countText, issueLine } from "@quorate/terminal";
 import { QuorateError } from "@quorate/core";
 import { ATTEMPTS_MAX, configurationOf, replaceCib } from "@quorate/service-crmsh";
 import type { Command } from "commander";

@@ -1,7 +1,8 @@
 /** `quorate recover`: a new cluster of this node's data, when the majority is lost for good. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { QuorateClient, RecoveryPlan } from "@quorate/client";
-import { type Cli, CommandFailure, EXIT, addToldChange, localTimeText } from "@quorate/console";
+import { type Cli, CommandFailure, EXIT, addToldChange } from "@quorate/cli";
+import { localTimeText } from "@quorate/terminal";
 import { QuorateError, isQuorateError } from "@quorate/core";
 import type { Command } from "commander";
 

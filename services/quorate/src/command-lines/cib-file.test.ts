@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { CliEnvironment } from "@quorate/console";
+import type { CliEnvironment } from "@quorate/cli";
 import { runCrm } from "@quorate/service-pacemaker-tools";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";

@@ -2,7 +2,7 @@
  * What a program gets of each command that changes something: one JSON object, also of a failure.
  */
 import type { QuorateClient } from "@quorate/client";
-import { type CliEnvironment, createCli } from "@quorate/console";
+import { type CliEnvironment, createCli } from "@quorate/cli";
 import { QuorateError } from "@quorate/core";
 import { Command } from "commander";
 import { beforeEach, expect, test } from "vitest";

@@ -4,7 +4,7 @@
  */
 import { type Cib, applyOperation, parseCib, serializeCib } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
-import type { CliEnvironment } from "@quorate/console";
+import type { CliEnvironment } from "@quorate/cli";
 import { explainResource } from "@quorate/scheduler";
 import { expect, test } from "vitest";
 import { runCli } from "../run-cli.ts";

@@ -1,7 +1,8 @@
 /**
  * Names that this machine and its cluster know, for the shell's completion: quickly, or not at all.
  */
-import { type Cli, findAgent, installedAgents, metaDataOf } from "@quorate/console";
+import type { Cli } from "@quorate/cli";
+import { findAgent, installedAgents, metaDataOf } from "@quorate/agent-discovery";
 import { managerParameters, ownDeviceParameters } from "@quorate/fencing-gateway";
 import type { AgentParameter } from "@quorate/ocf";
 import type { ClusterStatus, ResourceStatus } from "@quorate/wire";

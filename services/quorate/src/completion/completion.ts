@@ -1,5 +1,6 @@
 /** `quorate completion`: the script that a shell loads; and what that script asks. */
-import { type Cli, EXIT, visibleLine } from "@quorate/console";
+import { type Cli, EXIT } from "@quorate/cli";
+import { visibleLine } from "@quorate/terminal";
 import { Argument, type Command } from "commander";
 import { candidatesFor } from "./candidates.ts";
 import { SCRIPTS, SHELLS, type Shell } from "./scripts.ts";

@@ -1,6 +1,6 @@
 /** What the words of pcs may be, one after the other: `resource create ID AGENT ...`. Pure. */
 import { CLUSTER_OPTIONS, META_ATTRIBUTES, type OptionTable } from "@quorate/cib";
-import type { AgentClass } from "@quorate/console";
+import type { AgentClass } from "@quorate/agent-discovery";
 
 export interface Candidate {
   readonly value: string;

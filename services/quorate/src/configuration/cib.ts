@@ -1,14 +1,8 @@
 /** `quorate cib ...`: read, check and change the CIB. */
 import { formatVersion } from "@quorate/cib";
-import {
-  type Cli,
-  CommandFailure,
-  EXIT,
-  addChange,
-  countText,
-  issueLine,
-  readInputFile,
-} from "@quorate/console";
+import { type Cli, CommandFailure, EXIT, readInputFile } from "@quorate/cli";
+import { addChange } from "@quorate/dry-run";
+import { countText, issueLine } from "@quorate/terminal";
 import { checkCib, checkRunningCib, sendChange } from "@quorate/service-pacemaker-tools";
 import type { CibOperation, CibSection } from "@quorate/wire";
 import { type Command, Option } from "commander";

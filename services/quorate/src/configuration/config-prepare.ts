@@ -3,7 +3,7 @@
  * Afterwards the policy-engine renews it. The unit of nats-server runs this.
  */
 import { mkdir } from "node:fs/promises";
-import { type Cli, EXIT, addToldChange } from "@quorate/console";
+import { type Cli, EXIT, addToldChange } from "@quorate/cli";
 import { DEFAULT_PORTS } from "@quorate/core";
 import type { Command } from "commander";
 import { environmentBeside } from "./environment-file.ts";

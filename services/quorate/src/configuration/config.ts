@@ -1,14 +1,7 @@
 /** `quorate config verify`: everything that is wrong with quorate.yaml, also where nothing runs. */
 import { resolve } from "node:path";
-import {
-  type Cli,
-  type CliEnvironment,
-  EXIT,
-  type OutputAs,
-  countText,
-  visibleLine,
-  withOutputAs,
-} from "@quorate/console";
+import { type Cli, type CliEnvironment, EXIT, type OutputAs, withOutputAs } from "@quorate/cli";
+import { countText, visibleLine } from "@quorate/terminal";
 import type { ConfigProblem } from "@quorate/runtime";
 import type { Command } from "commander";
 import { environmentBeside } from "./environment-file.ts";

@@ -14,7 +14,7 @@ import {
   withAttribute,
 } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
-import type { CliEnvironment } from "@quorate/console";
+import type { CliEnvironment } from "@quorate/cli";
 import { QuorateError } from "@quorate/core";
 import type { ClusterStatus } from "@quorate/wire";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";

@@ -11,9 +11,9 @@ import {
   readInputFile,
   tellChange,
   tellFailure,
-  visibleText,
   withChangeFormat,
-} from "@quorate/console";
+} from "@quorate/cli";
+import { visibleText } from "@quorate/terminal";
 import {
   type ChangeMode,
   type ReadStatements,

@@ -2,7 +2,8 @@
 import { readFile, stat } from "node:fs/promises";
 import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
-import { type CliEnvironment, checkText, programsMissingHere } from "@quorate/console";
+import { type CliEnvironment, checkText } from "@quorate/cli";
+import { programsMissingHere } from "@quorate/agent-discovery";
 import { listWarning } from "@quorate/policy-engine";
 import type { ConfigPath, ConfigProblem, ConfigReading, QuorateConfig } from "@quorate/runtime";
 

@@ -3,7 +3,7 @@
  */
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { type Cli, CommandFailure, EXIT } from "@quorate/console";
+import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
 import type { Command } from "commander";
 
 /** In the npm package the demo is built beside this module; in a checkout it is a script. */

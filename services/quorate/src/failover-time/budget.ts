@@ -9,10 +9,10 @@ import {
   EXIT,
   type OutputAs,
   fetchCib,
-  localTimeText,
   readCibFile,
   withOutputAs,
-} from "@quorate/console";
+} from "@quorate/cli";
+import { localTimeText } from "@quorate/terminal";
 import { type FailoverBudget, type NoticeSettings, failoverBudget } from "@quorate/policy-engine";
 import type { ClusterEvent } from "@quorate/core";
 import { allFenceDevices, readDeviceOptions } from "@quorate/fencing-gateway";

@@ -1,6 +1,6 @@
 /** How long a failover of a PVFS2 server may take by the configuration of its cluster. */
 import type { Cib } from "@quorate/cib";
-import type { Cli } from "@quorate/console";
+import type { Cli } from "@quorate/cli";
 import { type FailoverTime, clusterParts } from "@quorate/pvfs2";
 import { budgetOf, noticeSettings } from "./budget.ts";
 

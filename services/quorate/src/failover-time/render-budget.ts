@@ -1,5 +1,5 @@
 /** The time budget of failovers as text. Pure. */
-import { type TimeText, alarmLine, spanText } from "@quorate/console";
+import { type TimeText, alarmLine, spanText } from "@quorate/terminal";
 import type { FailoverBudget, FenceBudget, GroupBudget } from "@quorate/policy-engine";
 
 /** A failover as the cluster saw it. */

@@ -4,7 +4,7 @@
  * ready all use the nats-servers as they were.
  */
 import type { QuorateClient } from "@quorate/client";
-import { type Cli, CommandFailure, EXIT, lookUntil } from "@quorate/console";
+import { type Cli, CommandFailure, EXIT, lookUntil } from "@quorate/cli";
 import {
   type ClusterNetwork,
   DEFAULT_PORTS,

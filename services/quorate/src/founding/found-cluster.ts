@@ -1,7 +1,7 @@
 /** `quorate init`: makes a cluster of this machine alone, which others can join. */
 import { randomBytes } from "node:crypto";
 import type { QuorateClient } from "@quorate/client";
-import { type Cli, CommandFailure, EXIT, lookUntil } from "@quorate/console";
+import { type Cli, CommandFailure, EXIT, lookUntil } from "@quorate/cli";
 import { type ClusterNetwork, DEFAULT_PORTS } from "@quorate/core";
 import {
   type ToleranceChoice,

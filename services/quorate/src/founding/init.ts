@@ -1,13 +1,6 @@
 /** `quorate init` and `join`: a cluster is made, and grows. */
 import type { JoinClient } from "@quorate/client";
-import {
-  type Cli,
-  CommandFailure,
-  EXIT,
-  addToldChange,
-  exitOfCode,
-  lookUntil,
-} from "@quorate/console";
+import { type Cli, CommandFailure, EXIT, addToldChange, exitOfCode, lookUntil } from "@quorate/cli";
 import { type QuorateError, isQuorateError } from "@quorate/core";
 import type { Command } from "commander";
 import { adoptCluster } from "./adopt-cluster.ts";

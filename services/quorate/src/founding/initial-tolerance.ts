@@ -13,7 +13,7 @@ import {
   readClusterOption,
 } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
-import { CommandFailure, EXIT, fetchCib } from "@quorate/console";
+import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import { type Platform, platformText, recommendedPauseTolerance } from "@quorate/preflight";
 
 export interface ToleranceChoice {

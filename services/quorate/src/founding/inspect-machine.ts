@@ -1,6 +1,6 @@
 /** What `quorate preflight` would say of this machine, before it joins. */
 import type { ClusterDescription, JoinClient, PreflightFinding } from "@quorate/client";
-import { type Cli, CommandFailure, EXIT } from "@quorate/console";
+import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
 import { isQuorateError } from "@quorate/core";
 import type { PreflightNeeds } from "@quorate/preflight";
 import { type Membership, pathsOf } from "./node-files.ts";

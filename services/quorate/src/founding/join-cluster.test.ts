@@ -2,7 +2,7 @@
  * What a machine finds out before it changes anything. The rest: founding.test.ts of the
  * integration tests.
  */
-import type { Cli } from "@quorate/console";
+import type { Cli } from "@quorate/cli";
 import { DEFAULT_PORTS, networkText } from "@quorate/core";
 import { expect, test } from "vitest";
 import { type Joining, joinCluster } from "./join-cluster.ts";

@@ -1,6 +1,6 @@
 /** `quorate join`: makes this machine a node of a cluster that runs. */
 import type { JoinClient } from "@quorate/client";
-import { type Cli, CommandFailure, EXIT, lookUntil } from "@quorate/console";
+import { type Cli, CommandFailure, EXIT, lookUntil } from "@quorate/cli";
 import { type ClusterNetwork, parseNetwork } from "@quorate/core";
 import { isParticipating } from "@quorate/wire";
 import { accept } from "./found-cluster.ts";

@@ -1,7 +1,7 @@
 /** The command with which another machine joins the cluster of this node. */
 import { randomBytes } from "node:crypto";
 import type { QuorateClient } from "@quorate/client";
-import { type Cli, CommandFailure, EXIT } from "@quorate/console";
+import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
 import { JOIN_TOKENS_LEVEL } from "@quorate/core";
 import { type JoinToken, withToken } from "@quorate/policy-engine";
 import { changeTokens } from "./token-document.ts";

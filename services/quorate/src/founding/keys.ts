@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { USERS_DOCUMENT, parseUsers } from "@quorate/access";
 import type { KeyProgress, QuorateClient } from "@quorate/client";
-import { type Cli, CommandFailure, EXIT, addToldChange } from "@quorate/console";
+import { type Cli, CommandFailure, EXIT, addToldChange } from "@quorate/cli";
 import type { Command } from "commander";
 import { clearTokenList } from "./token-document.ts";
 

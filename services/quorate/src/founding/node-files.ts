@@ -1,7 +1,7 @@
 /** The files of a node whose cluster has its addresses: written by `quorate init` and `join`. */
 import { mkdir, readdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { CommandFailure, EXIT } from "@quorate/console";
+import { CommandFailure, EXIT } from "@quorate/cli";
 import type { ClusterNetwork } from "@quorate/core";
 import type { QuorateConfig } from "@quorate/runtime";
 import { CONFIG_FOLDER, clusterYaml } from "@quorate/setup";

@@ -1,6 +1,6 @@
 /** Reads and changes the cluster's list of join tokens. */
 import type { QuorateClient } from "@quorate/client";
-import { CommandFailure, EXIT } from "@quorate/console";
+import { CommandFailure, EXIT } from "@quorate/cli";
 import { retryStale } from "@quorate/core";
 import {
   ALL_TOKENS_REVOKED,

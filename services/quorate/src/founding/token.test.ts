@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type JoinClient, type QuorateClient, connectToJoin } from "@quorate/client";
-import { connectTo, processEnvironment } from "@quorate/console";
+import { connectTo, processEnvironment } from "@quorate/cli";
 import { DEFAULT_PORTS, networkText } from "@quorate/core";
 import { makeToken, pinnedAuthority, readKeyRing, readToken, writeNetwork } from "@quorate/runtime";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -7,7 +7,7 @@ import {
   type OutputAs,
   addToldChange,
   withOutputAs,
-} from "@quorate/console";
+} from "@quorate/cli";
 import { JOIN_TOKENS_LEVEL } from "@quorate/core";
 import { type JoinToken, unexpiredTokens, withoutToken } from "@quorate/policy-engine";
 import type { Command } from "commander";

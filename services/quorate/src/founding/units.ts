@@ -1,5 +1,5 @@
 /** The units of this machine, as systemd runs them. */
-import { CommandFailure, EXIT } from "@quorate/console";
+import { CommandFailure, EXIT } from "@quorate/cli";
 import type { RunResult } from "@quorate/runtime";
 
 const UNITS = [

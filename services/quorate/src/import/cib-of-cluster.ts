@@ -8,15 +8,8 @@ import {
   serializeXml,
   withSection,
 } from "@quorate/cib";
-import {
-  type Cli,
-  CommandFailure,
-  EXIT,
-  checkText,
-  countText,
-  issueLine,
-  readInputFile,
-} from "@quorate/console";
+import { type Cli, CommandFailure, EXIT, checkText, readInputFile } from "@quorate/cli";
+import { countText, issueLine } from "@quorate/terminal";
 import { INITIAL_CIB_BYTES_MAX } from "@quorate/policy-engine";
 import { QuorateError } from "@quorate/core";
 import type { CibNode, SetupFile } from "@quorate/setup";

@@ -3,7 +3,7 @@
  * that version 0.2.0 imported have all that in files: a node that comes back to one must fit it.
  */
 import { join } from "node:path";
-import { CommandFailure, EXIT } from "@quorate/console";
+import { CommandFailure, EXIT } from "@quorate/cli";
 import { type NodeSetup, type SetupFile, plainFiles, secureFiles } from "@quorate/setup";
 import type { Machine } from "./this-machine.ts";
 

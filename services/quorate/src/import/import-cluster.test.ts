@@ -14,7 +14,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { clusterOption, parseCib } from "@quorate/cib";
-import { CommandFailure, checkText, createCli } from "@quorate/console";
+import { CommandFailure, checkText, createCli } from "@quorate/cli";
 import {
   type QuorateConfig,
   createPacketSeal,

@@ -1,5 +1,6 @@
 /** From the files of an old cluster to those of one node here. */
-import { type Cli, CommandFailure, EXIT, countText, issueLine } from "@quorate/console";
+import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
+import { countText, issueLine } from "@quorate/terminal";
 import { type Issue, type NodeName, type Result, isSameNode } from "@quorate/core";
 import {
   type AddressSources,

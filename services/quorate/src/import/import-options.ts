@@ -1,5 +1,5 @@
 /** The options of `quorate import`, checked. */
-import { CommandFailure, EXIT } from "@quorate/console";
+import { CommandFailure, EXIT } from "@quorate/cli";
 import { isSameNode } from "@quorate/core";
 import { isNumericAddress } from "@quorate/setup";
 

@@ -1,5 +1,5 @@
 /** `quorate import`: what a node needs here, from the files of Heartbeat or Corosync. */
-import { type Cli, EXIT, type OutputAs, tellFailure, withOutputAs } from "@quorate/console";
+import { type Cli, EXIT, type OutputAs, tellFailure, withOutputAs } from "@quorate/cli";
 import type { Command } from "commander";
 import { importCluster } from "./import-cluster.ts";
 import type { ImportOptions } from "./import-options.ts";

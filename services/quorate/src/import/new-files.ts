@@ -1,7 +1,7 @@
 /** Files that must not take the place of others: all of them are written, or none. */
 import { chmod, mkdir, open, readFile, rm, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { CommandFailure, EXIT } from "@quorate/console";
+import { CommandFailure, EXIT } from "@quorate/cli";
 import type { SetupFile } from "@quorate/setup";
 
 const PRIVATE = 0o600;

@@ -1,7 +1,7 @@
 /** Files of another cluster manager, as people's editors saved them. */
 import { open } from "node:fs/promises";
 import { resolve } from "node:path";
-import { type CliEnvironment, CommandFailure, EXIT } from "@quorate/console";
+import { type CliEnvironment, CommandFailure, EXIT } from "@quorate/cli";
 
 /** Far more than any of them has. */
 const BYTES_MAX = 131_072;

@@ -1,6 +1,6 @@
 /** Whether a version can run on this machine, tried before it replaces the one that does. */
 import { join } from "node:path";
-import { CommandFailure, EXIT } from "@quorate/console";
+import { CommandFailure, EXIT } from "@quorate/cli";
 import { runProcess } from "@quorate/runtime";
 
 /** Each loads all its modules, and then ends because it finds no configuration. */

@@ -13,7 +13,7 @@ import {
   rmSync,
 } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
-import { CommandFailure, EXIT } from "@quorate/console";
+import { CommandFailure, EXIT } from "@quorate/cli";
 import { checkVersion } from "./check-version.ts";
 import { copyDurably, digestOf, sync } from "./file-tree.ts";
 import { installCompletions } from "./install-completions.ts";

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { setPriority } from "node:os";
 import { fileURLToPath } from "node:url";
-import { type Cli, CommandFailure, EXIT, addToldChange } from "@quorate/console";
+import { type Cli, CommandFailure, EXIT, addToldChange } from "@quorate/cli";
 import type { Command } from "commander";
 import type { Installed } from "./install-version.ts";
 

@@ -1,5 +1,5 @@
 /** `quorate upgrade ...`: what the cluster can do with the versions of its nodes. */
-import { type Cli, EXIT, addToldChange } from "@quorate/console";
+import { type Cli, EXIT, addToldChange } from "@quorate/cli";
 import { FEATURE_LEVEL } from "@quorate/core";
 import type { Command } from "commander";
 

@@ -1,6 +1,6 @@
 /** `quorate network`, with a cluster that keeps one document. */
 import type { QuorateClient } from "@quorate/client";
-import type { CliEnvironment } from "@quorate/console";
+import type { CliEnvironment } from "@quorate/cli";
 import { type ClusterNetwork, QuorateError, networkText } from "@quorate/core";
 import type { ClusterStatus } from "@quorate/wire";
 import { beforeEach, expect, test } from "vitest";

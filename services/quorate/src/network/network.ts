@@ -11,7 +11,7 @@ import {
   tellFailure,
   withChangeFormat,
   withOutputAs,
-} from "@quorate/console";
+} from "@quorate/cli";
 import {
   type ClusterNetwork,
   LINK_PORT,

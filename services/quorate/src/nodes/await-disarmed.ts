@@ -1,6 +1,6 @@
 /** The last step of `quorate node stop`: a node is safe to stop once its watchdog is disarmed. */
 import { WATCHDOG_ATTRIBUTE, isWatchdogArmed } from "@quorate/cib";
-import { type Cli, CommandFailure, EXIT, lookUntil } from "@quorate/console";
+import { type Cli, CommandFailure, EXIT, lookUntil } from "@quorate/cli";
 import type { ClusterStatus, NodeStatus } from "@quorate/wire";
 
 /** Disarming takes four polls of one second each; the rest covers an election. */

@@ -1,5 +1,5 @@
 /** `quorate node expect-pause`: announces a snapshot or a live migration of a node. */
-import { type Cli, CommandFailure, EXIT, addToldChange, parseDuration } from "@quorate/console";
+import { type Cli, CommandFailure, EXIT, addToldChange, parseDuration } from "@quorate/cli";
 import type { Command } from "commander";
 
 interface Options {

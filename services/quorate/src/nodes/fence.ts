@@ -8,13 +8,12 @@ import {
   CommandFailure,
   EXIT,
   type OutputAs,
-  addChange,
   addToldChange,
-  localTimeText,
-  renderFenceRecords,
-  visibleLine,
   withOutputAs,
-} from "@quorate/console";
+} from "@quorate/cli";
+import { addChange } from "@quorate/dry-run";
+import { localTimeText, visibleLine } from "@quorate/terminal";
+import { renderFenceRecords } from "@quorate/status-view";
 import type { FenceAction } from "@quorate/wire";
 import type { Command } from "commander";
 import { addFenceCreateCommand } from "../resources/resource-create.ts";

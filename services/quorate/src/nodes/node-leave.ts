@@ -9,7 +9,7 @@ import {
   addToldChange,
   lookUntil,
   parseSeconds,
-} from "@quorate/console";
+} from "@quorate/cli";
 import { type ClusterStatus, type NodeStatus, isWitness } from "@quorate/wire";
 import { type Command, Option } from "commander";
 import { awaitDisarmed, armedWarning } from "./await-disarmed.ts";

@@ -3,12 +3,12 @@ import {
   type Cli,
   EXIT,
   type OutputAs,
-  addChange,
   addToldChange,
   setNodeAttribute,
-  textOfLines,
   withOutputAs,
-} from "@quorate/console";
+} from "@quorate/cli";
+import { addChange } from "@quorate/dry-run";
+import { textOfLines } from "@quorate/terminal";
 import type { NodeStatus } from "@quorate/wire";
 import { type Command, Option } from "commander";
 import { addExpectPauseCommand } from "./expect-pause.ts";

@@ -1,12 +1,6 @@
 /** `quorate preflight`: what is well on the machines of the cluster, and what is not. */
-import {
-  type Cli,
-  EXIT,
-  type OutputAs,
-  columnsOf,
-  hasColours,
-  withOutputAs,
-} from "@quorate/console";
+import { type Cli, EXIT, type OutputAs, columnsOf, withOutputAs } from "@quorate/cli";
+import { hasColours } from "@quorate/status-view";
 import type { Command } from "commander";
 import { paintPreflight, renderPreflight } from "./render-preflight.ts";
 

@@ -3,7 +3,8 @@
  * well.
  */
 import type { PreflightFinding, PreflightReport } from "@quorate/client";
-import { painted, visibleLine, wrap } from "@quorate/console";
+import { painted } from "@quorate/status-view";
+import { visibleLine, wrap } from "@quorate/terminal";
 
 const LEVEL_COLUMNS = 9;
 const CHECK_COLUMNS = 11;

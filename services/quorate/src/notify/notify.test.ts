@@ -1,6 +1,6 @@
 /** `quorate notify` in front of a policy-engine that only answers. */
 import type { DeadLetterStatus, QuorateClient, RecipientStatus } from "@quorate/client";
-import type { CliEnvironment } from "@quorate/console";
+import type { CliEnvironment } from "@quorate/cli";
 import { expect, test } from "vitest";
 import { runCli } from "../run-cli.ts";
 

@@ -7,13 +7,13 @@ import {
   type Cli,
   CommandFailure,
   EXIT,
-  LOCAL_TIMES,
   type OutputAs,
   addToldChange,
   endOfSpan,
   tellFailure,
   withOutputAs,
-} from "@quorate/console";
+} from "@quorate/cli";
+import { LOCAL_TIMES } from "@quorate/terminal";
 import type { Command } from "commander";
 import { letterLines, recipientLines } from "./render-recipients.ts";
 

@@ -5,7 +5,7 @@ import type {
   RecipientStatus,
   SilenceStatus,
 } from "@quorate/client";
-import type { TimeText, Times } from "@quorate/console";
+import type { TimeText, Times } from "@quorate/terminal";
 
 const NAME_WIDTH_MAX = 30;
 

@@ -1,5 +1,5 @@
 /** Addresses by /etc/hosts: what every node must know when no name server answers. */
-import type { CliEnvironment } from "@quorate/console";
+import type { CliEnvironment } from "@quorate/cli";
 
 const HOSTS_FILE = "/etc/hosts";
 

@@ -1,7 +1,7 @@
 /** Files that a command makes for the user to keep: all of them or none, and never over another. */
 import { mkdir, unlink, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { type CliEnvironment, CommandFailure, EXIT } from "@quorate/console";
+import { type CliEnvironment, CommandFailure, EXIT } from "@quorate/cli";
 
 export interface NewFile {
   readonly name: string;

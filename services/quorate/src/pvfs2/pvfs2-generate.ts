@@ -8,10 +8,9 @@ import {
   EXIT,
   addToldChange,
   checkText,
-  issueLine,
   readInputFile,
-  visibleLine,
-} from "@quorate/console";
+} from "@quorate/cli";
+import { issueLine, visibleLine } from "@quorate/terminal";
 import { platformText, recommendedPauseTolerance } from "@quorate/preflight";
 import {
   CONF_PLACE,

@@ -7,7 +7,7 @@ import {
   readCibFile,
   readInputFile,
   withOutputAs,
-} from "@quorate/console";
+} from "@quorate/cli";
 import { type Pvfs2Check, checkPvfs2, readPvfs2Config } from "@quorate/pvfs2";
 import type { Command } from "commander";
 import { readHosts } from "./hosts-file.ts";

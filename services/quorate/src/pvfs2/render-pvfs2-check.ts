@@ -1,7 +1,7 @@
 /**
  * Findings about the configuration of a PVFS2 file system, in the form that editors can jump to.
  */
-import { textOfLines } from "@quorate/console";
+import { textOfLines } from "@quorate/terminal";
 import type { Pvfs2Check } from "@quorate/pvfs2";
 
 export interface FindingCounts {

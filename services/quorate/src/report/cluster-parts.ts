@@ -1,7 +1,9 @@
 /** What any node of a cluster can tell for a report. */
 import { serializeXml } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
-import { LOCAL_TIMES, fetchCib, fetchDecision, renderStatus } from "@quorate/console";
+import { LOCAL_TIMES } from "@quorate/terminal";
+import { fetchCib, fetchDecision } from "@quorate/cli";
+import { renderStatus } from "@quorate/status-view";
 import { type ClusterEvent, reasonOf } from "@quorate/core";
 import { eventLine } from "../status/events.ts";
 import type { CibMasker } from "./cib-masker.ts";

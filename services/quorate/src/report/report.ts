@@ -2,7 +2,7 @@
 import { hostname } from "node:os";
 import { resolve } from "node:path";
 import type { QuorateClient } from "@quorate/client";
-import { type Cli, CommandFailure, EXIT, addToldChange, fetchCib } from "@quorate/console";
+import { type Cli, CommandFailure, EXIT, addToldChange, fetchCib } from "@quorate/cli";
 import type { QuorateConfig } from "@quorate/runtime";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { readSince } from "../status/event-filter.ts";

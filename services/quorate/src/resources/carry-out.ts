@@ -17,15 +17,9 @@ import {
   removeConstraints,
 } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
-import {
-  type Cli,
-  CommandFailure,
-  EXIT,
-  fetchCib,
-  localMomentText,
-  lookUntil,
-  placeOfMove,
-} from "@quorate/console";
+import { type Cli, CommandFailure, EXIT, fetchCib, lookUntil } from "@quorate/cli";
+import { localMomentText } from "@quorate/terminal";
+import { placeOfMove } from "@quorate/status-view";
 import { QuorateError, isQuorateError } from "@quorate/core";
 import {
   type MoveOutlook,

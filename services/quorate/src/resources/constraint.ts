@@ -1,5 +1,5 @@
 /** `quorate constraint ...` and `quorate property set`. */
-import { type Cli, CommandFailure, EXIT } from "@quorate/console";
+import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
 import { readWords } from "@quorate/crmsh";
 import { type TypedWords, addTypedChange, pairsOf } from "@quorate/service-crmsh";
 import type { Command } from "commander";

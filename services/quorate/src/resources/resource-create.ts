@@ -1,7 +1,8 @@
 /**
  * `quorate resource create`, `clone` and `group`, and `fence create`: new services, without XML.
  */
-import { type AgentClass, type Cli, CommandFailure, EXIT } from "@quorate/console";
+import type { AgentClass } from "@quorate/agent-discovery";
+import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
 import type { PairChange, Statement } from "@quorate/crmsh";
 import { type TypedWords, addTypedChange, pairOf, pairsOf } from "@quorate/service-crmsh";
 import type { Command } from "commander";

@@ -1,15 +1,8 @@
 /**
  * `quorate resource move` and `clear`: a resource goes to another node, and stays there by itself.
  */
-import {
-  type Cli,
-  CommandFailure,
-  EXIT,
-  addChange,
-  endOfSpan,
-  fetchCib,
-  parseSeconds,
-} from "@quorate/console";
+import { type Cli, CommandFailure, EXIT, endOfSpan, fetchCib, parseSeconds } from "@quorate/cli";
+import { addChange } from "@quorate/dry-run";
 import { moveSubject } from "@quorate/scheduler";
 import { type MoveWish, findResource, movesOf, clearOperation } from "@quorate/cib";
 import { nodePlace } from "@quorate/service-pacemaker-tools";

@@ -3,16 +3,10 @@
  * there are.
  */
 import { type XmlElement, metaOperation } from "@quorate/cib";
-import {
-  type Cli,
-  EXIT,
-  type OutputAs,
-  addChange,
-  fetchCib,
-  renderResources,
-  withOutputAs,
-  visibleLine,
-} from "@quorate/console";
+import { type Cli, EXIT, type OutputAs, fetchCib, withOutputAs } from "@quorate/cli";
+import { addChange } from "@quorate/dry-run";
+import { renderResources } from "@quorate/status-view";
+import { visibleLine } from "@quorate/terminal";
 import { fenceDevices, fencingWarnings } from "@quorate/fencing-gateway";
 import type { ResourceStatus } from "@quorate/wire";
 import type { Command } from "commander";

@@ -1,7 +1,7 @@
 /**
  * `quorate check`: the verdict of `crm_mon -s`, with measured values for Nagios and Icinga. Pure.
  */
-import { countResources } from "@quorate/console";
+import { countResources } from "@quorate/status-view";
 import { type SimpleStatus, simpleStatus } from "@quorate/service-pacemaker-tools";
 import { type ClusterStatus, type ResourceStatus, isParticipating } from "@quorate/wire";
 

@@ -2,7 +2,7 @@
  * `quorate check`: a plug-in for Nagios and Icinga. One line on standard output, whatever happens.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Cli } from "@quorate/console";
+import type { Cli } from "@quorate/cli";
 import { isQuorateError, reasonOf } from "@quorate/core";
 import { NAGIOS, nagiosText } from "@quorate/service-pacemaker-tools";
 import type { Command } from "commander";

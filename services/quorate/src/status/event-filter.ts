@@ -1,5 +1,5 @@
 /** Which events `quorate events` prints. */
-import { parseDuration } from "@quorate/console";
+import { parseDuration } from "@quorate/cli";
 import type { ClusterEvent } from "@quorate/core";
 import { matchesPattern } from "@quorate/notifier";
 

@@ -1,13 +1,6 @@
 /** `quorate events` and `quorate alarm`: what happened, and telling the cluster about something. */
-import {
-  type Cli,
-  EXIT,
-  type OutputAs,
-  addToldChange,
-  localTimeText,
-  visibleLine,
-  withOutputAs,
-} from "@quorate/console";
+import { type Cli, EXIT, type OutputAs, addToldChange, withOutputAs } from "@quorate/cli";
+import { localTimeText, visibleLine } from "@quorate/terminal";
 import {
   EVENT_SEVERITIES,
   type ClusterEvent,

@@ -9,11 +9,10 @@ import {
   type FetchedDecision,
   type OutputAs,
   fetchDecision,
-  localTimeText,
   parseNumber,
-  visibleLine,
   withOutputAs,
-} from "@quorate/console";
+} from "@quorate/cli";
+import { localTimeText, visibleLine } from "@quorate/terminal";
 import {
   type DecisionOutline,
   type OutlineDifference,

@@ -1,13 +1,6 @@
 /** `quorate status`: once, or as a screen that follows the cluster. */
-import {
-  type Cli,
-  EXIT,
-  type OutputAs,
-  printStatus,
-  watchStatus,
-  withOutputAs,
-  parseDuration,
-} from "@quorate/console";
+import { type Cli, EXIT, type OutputAs, parseDuration, withOutputAs } from "@quorate/cli";
+import { printStatus, watchStatus } from "@quorate/status-view";
 import { type Command, InvalidArgumentError, Option } from "commander";
 
 const WATCH_SECONDS = 5;

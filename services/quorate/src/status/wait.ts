@@ -1,5 +1,5 @@
 /** `quorate wait`: ends when the cluster, a resource or a node is as it should be, for scripts. */
-import { type Cli, CommandFailure, EXIT, lookUntil, parseDuration } from "@quorate/console";
+import { type Cli, CommandFailure, EXIT, lookUntil, parseDuration } from "@quorate/cli";
 import { isQuorateError, reasonOf } from "@quorate/core";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { type WaitGoal, lackOf } from "./wait-goal.ts";

@@ -12,12 +12,12 @@ import {
   type OutputAs,
   fetchCib,
   fetchTransition,
-  localTimeText,
   parseNumber,
   readCibFile,
   tellTime,
   withOutputAs,
-} from "@quorate/console";
+} from "@quorate/cli";
+import { localTimeText } from "@quorate/terminal";
 import { isQuorateError } from "@quorate/core";
 import { explainResource, explanationLines } from "@quorate/scheduler";
 import { type Command, InvalidArgumentError, Option } from "commander";

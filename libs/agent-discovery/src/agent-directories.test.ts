@@ -1,0 +1,29 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { processEnvironment } from "@quorate/cli";
+import type { AgentPlaces } from "@quorate/machine/agents";
+import { agentPlaces } from "./agent-directories.ts";
+
+test("a file without paths means what the configuration has by default", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-places-"));
+  const file = join(folder, "quorate.yaml");
+  const read = (more: string, env = {}): Promise<AgentPlaces> => {
+    const nodes = "nodes: [{ name: n1, address: 127.0.0.1 }]";
+    const nats = "nats: { servers: [nats://127.0.0.1:4222] }";
+    writeFileSync(file, `cluster: c\nnode: n1\n${nodes}\n${nats}\n${more}`);
+    return agentPlaces({ ...processEnvironment(), env: { ...env, QUORATE_CONFIG: file } });
+  };
+  try {
+    const usual = await read("");
+    expect(usual.host.node).toBe("n1");
+    expect(await read("paths: {}\n")).toEqual(usual);
+    const own = await read("paths: { ocfAgents: [/opt/agents] }\n");
+    expect(own).toEqual({ ...usual, resourceAgents: ["/opt/agents"] });
+    const other = await read("paths: {}\n", { QUORATE_PATHS_OCF_AGENTS: "/opt/agents" });
+    expect(other).toEqual(own);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+});

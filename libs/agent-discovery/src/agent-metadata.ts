@@ -1,0 +1,118 @@
+/**
+ * What is known here of the agents of resources: which time-outs they advise, and their parameters.
+ */
+import {
+  type Advice,
+  type AdvisedOperation,
+  type AgentFacts,
+  type FactsOf,
+  type XmlElement,
+  agentName,
+  attribute,
+} from "@quorate/cib";
+import { managerParameters, ownDeviceParameters } from "@quorate/fencing-gateway";
+import type { AgentMetaData } from "@quorate/ocf";
+import type { CliEnvironment } from "@quorate/cli";
+import { askFenceAgents, similarFenceAgent } from "./fence-agents.ts";
+import { similarService } from "./init-scripts.ts";
+import { type OcfAnswer, askOcfAgents } from "./ocf-agents.ts";
+
+/** What Pacemaker says for units of systemd, which have no meta-data. */
+const SYSTEMD: readonly AdvisedOperation[] = ["start", "stop", "monitor"].map((name) => ({
+  name,
+  timeoutMs: 100_000,
+  intervalMs: name === "monitor" ? 60_000 : null,
+  role: null,
+  depth: 0,
+}));
+
+export interface AskedAgents {
+  readonly advice: Advice;
+  readonly factsOf: FactsOf;
+  /**
+   * Agents that cannot be asked here, and for which nothing else was meant: `ocf:heartbeat:nginx`.
+   */
+  readonly silent: readonly string[];
+}
+
+/** `resources`: primitives and templates; those that name no agent are passed over. */
+export async function askAgents(
+  environment: CliEnvironment,
+  resources: readonly XmlElement[],
+): Promise<AskedAgents> {
+  const definitions = resources.filter((one) => attribute(one, "type") !== null);
+  const answers = await askOcfAgents(environment, definitions);
+  const byName = new Map(definitions.map((one) => [agentName(one), one]));
+  const facts = new Map(
+    await Promise.all(
+      [...byName].map(async ([name, definition]) => {
+        const about = await factsAbout(environment, definition, answers.get(name));
+        return [name, about] as const;
+      }),
+    ),
+  );
+  return {
+    advice: (resource) => {
+      if (attribute(resource, "class") === "systemd") return SYSTEMD;
+      return answers.get(agentName(resource))?.metaData?.actions ?? null;
+    },
+    factsOf: (definition) => facts.get(agentName(definition)) ?? null,
+    silent: [...answers].flatMap(([name, { metaData, similar }]) =>
+      metaData === null && similar === null ? [name] : [],
+    ),
+  };
+}
+
+async function factsAbout(
+  environment: CliEnvironment,
+  definition: XmlElement,
+  answer: OcfAnswer | undefined,
+): Promise<AgentFacts | null> {
+  const type = attribute(definition, "type") ?? "";
+  const standard = attribute(definition, "class") ?? "";
+  const isAsking = environment.agentDirectories?.length !== 0;
+  switch (standard) {
+    case "ocf":
+      if (answer === undefined) return null;
+      return answer.similar === null ? parametersOf(answer.metaData) : absent(answer.similar);
+    case "stonith": {
+      const own = ownDeviceParameters(type);
+      if (own !== null) return { kind: "known", parameters: [...own, ...managerParameters()] };
+      const said = parametersOf((await askFenceAgents(environment, [type])).get(type) ?? null);
+      if (said !== null) return ofDevice(said);
+      const similar = isAsking ? await similarFenceAgent(environment, type) : null;
+      return similar === null ? null : absent(`stonith:${similar}`);
+    }
+    case "systemd":
+    case "lsb":
+    case "service": {
+      const similar = isAsking ? await similarService(standard, type) : null;
+      // They are given no parameters
+      return similar === null
+        ? { kind: "known", parameters: [] }
+        : absent(`${standard}:${similar}`);
+    }
+    default:
+      return null;
+  }
+}
+
+function absent(similar: string): AgentFacts {
+  return { kind: "absent", similar };
+}
+
+type Known = Extract<AgentFacts, { readonly kind: "known" }>;
+
+/** A small script may list none of those that it takes. */
+function parametersOf(metaData: AgentMetaData | null): Known | null {
+  if (metaData === null || metaData.parameters.length === 0) return null;
+  return { kind: "known", parameters: metaData.parameters };
+}
+
+/** What the manager tells the agent itself, such as the plug of a node, is not required. */
+function ofDevice({ parameters }: Known): Known {
+  const ofManager = managerParameters();
+  const names = new Set(ofManager.map(({ name }) => name));
+  const own = parameters.filter(({ name }) => !names.has(name));
+  return { kind: "known", parameters: [...ofManager, ...own] };
+}

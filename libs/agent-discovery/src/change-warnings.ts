@@ -1,0 +1,50 @@
+/**
+ * A change of the CIB in XML, held against the agents of the resources that it adds or changes.
+ * Only warnings come of it: scripts send such changes too.
+ */
+import {
+  type Cib,
+  agentWarnings,
+  applyOperation,
+  changedResources,
+  definitionsOf,
+  parseCib,
+  withoutPlaces,
+} from "@quorate/cib";
+import type { Issue } from "@quorate/core";
+import type { CibOperation, CibSection } from "@quorate/wire";
+import type { Cli } from "@quorate/cli";
+import { askAgents } from "./agent-metadata.ts";
+
+const WITH_RESOURCES: ReadonlySet<CibSection> = new Set(["all", "configuration", "resources"]);
+
+/** What the change brings with it, not what was wrong before. Places are those in its own text. */
+export async function changeWarnings(cli: Cli, operation: CibOperation): Promise<readonly Issue[]> {
+  const { agentDirectories, env } = cli.environment;
+  // An agent that changes the CIB is under way, and must not wait for others
+  const isByAgent = env["OCF_RESOURCE_INSTANCE"] !== undefined;
+  const isAsking = agentDirectories?.length !== 0 && !isByAgent;
+  if (!isAsking || operation.kind === "delete" || !WITH_RESOURCES.has(operation.section)) return [];
+  const present = await presentCib(cli);
+  if (present === null) return [];
+  const forced = operation.kind === "replace" ? { ...operation, force: true } : operation;
+  const changed = applyOperation(present, forced);
+  if (!changed.ok) return []; // it will be refused, and the reason told
+  const [before, after] = [present.root, changed.value.root];
+  const resources = changedResources(before, after);
+  const { factsOf } = await askAgents(cli.environment, definitionsOf(after, resources));
+  const ids = new Set(resources.map((one) => one.attributes["id"]));
+  const old = changedResources(after, before).filter((one) => ids.has(one.attributes["id"]));
+  const known = new Set(agentWarnings(before, old, factsOf).map(({ message }) => message));
+  return agentWarnings(after, resources, factsOf).filter(({ message }) => !known.has(message));
+}
+
+/** Null: it cannot be had. Whoever sends the change is told why. */
+async function presentCib(cli: Cli): Promise<Cib | null> {
+  const client = await cli.client();
+  const answer = await client.cibQuery("all").catch(() => null);
+  const loaded = answer === null ? null : parseCib(answer.xml);
+  if (loaded?.ok !== true) return null;
+  const { cib } = loaded.value;
+  return { ...cib, root: withoutPlaces(cib.root) };
+}

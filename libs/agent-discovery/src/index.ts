@@ -1,0 +1,9 @@
+export { askAgents } from "./agent-metadata.ts";
+export { alertAgentWarnings } from "./alert-agents.ts";
+export { changeWarnings } from "./change-warnings.ts";
+export { askFenceAgents } from "./fence-agents.ts";
+export { AGENT_CLASSES, findAgent, installedAgents, metaDataOf } from "./installed-agents.ts";
+export type { AgentClass } from "./installed-agents.ts";
+export { programWarnings, programsMissingHere } from "./required-programs.ts";
+export { enabledUnitWarnings } from "./unit-warnings.ts";
+export { refusals } from "./validate-parameters.ts";

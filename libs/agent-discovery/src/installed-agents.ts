@@ -1,0 +1,154 @@
+/**
+ * The agents of this machine, by the names that a configuration has for them:
+ * `ocf:heartbeat:IPaddr2`.
+ */
+import { access, constants, stat } from "node:fs/promises";
+import { join } from "node:path";
+import { makeElement, similarName } from "@quorate/cib";
+import type { XmlElement } from "@quorate/cib";
+import { OWN_DEVICES } from "@quorate/fencing-gateway";
+import type { AgentMetaData } from "@quorate/ocf";
+import type { CliEnvironment } from "@quorate/cli";
+import { FENCE_AGENT_NAME, askFenceAgents } from "./fence-agents.ts";
+import { INIT_PLACES, filesIn, findService, serviceNames } from "./init-scripts.ts";
+import { askOcfAgents, namesIn } from "./ocf-agents.ts";
+import { agentPlaces } from "./agent-directories.ts";
+
+export const AGENT_CLASSES = ["ocf", "stonith", "systemd", "lsb"] as const;
+export type AgentClass = (typeof AGENT_CLASSES)[number];
+
+/** Where cluster-glue installs `external/ipmi` and its like. */
+const PLUGINS = "/usr/lib/stonith/plugins/external";
+/** What a short name is looked for in, one after the other. */
+const SHORT_CLASSES: readonly AgentClass[] = ["ocf", "stonith"];
+/** What the system itself starts: these take no parameters. */
+const OF_SYSTEM: readonly string[] = ["systemd", "lsb", "service"];
+/** Of several that have the type: those that Pacemaker takes too. */
+const USUAL_PROVIDERS: readonly string[] = ["heartbeat", "pacemaker"];
+
+/** In the order of their names. */
+export async function installedAgents(
+  environment: CliEnvironment,
+  standard: AgentClass,
+): Promise<readonly string[]> {
+  const { resourceAgents, fenceAgents } = await agentPlaces(environment);
+  const types = async (): Promise<readonly string[]> => {
+    switch (standard) {
+      case "ocf":
+        return ocfAgents(resourceAgents);
+      case "stonith": {
+        const agents = (await programsIn(fenceAgents)).filter((one) => FENCE_AGENT_NAME.test(one));
+        const plugins = (await programsIn([PLUGINS])).map((name) => `external/${name}`);
+        return [...OWN_DEVICES, ...agents, ...plugins];
+      }
+      case "systemd":
+        return serviceNames(INIT_PLACES.units);
+      case "lsb":
+        return (await filesIn(INIT_PLACES.scripts)).toSorted();
+    }
+  };
+  return (await types()).map((type) => `${standard}:${type}`);
+}
+
+async function ocfAgents(directories: readonly string[]): Promise<readonly string[]> {
+  const providers = await namesIn(directories);
+  const agents = await Promise.all(
+    providers.map(async (provider) => {
+      const types = await programsIn(directories.map((directory) => join(directory, provider)));
+      return types.map((type) => `${provider}:${type}`);
+    }),
+  );
+  return agents.flat();
+}
+
+/** Files that can be run; there are folders and libraries beside agents. */
+async function programsIn(directories: readonly string[]): Promise<readonly string[]> {
+  const names = await namesIn(directories);
+  const are = await Promise.all(
+    names.map(async (name) => {
+      const found = await Promise.all(directories.map((one) => isProgram(join(one, name))));
+      return found.includes(true);
+    }),
+  );
+  return names.filter((_, at) => are[at]);
+}
+
+async function isProgram(path: string): Promise<boolean> {
+  return access(path, constants.X_OK)
+    .then(() => stat(path))
+    .then(
+      (found) => found.isFile(),
+      () => false,
+    );
+}
+
+export type FoundAgent =
+  | { readonly kind: "found"; readonly name: string }
+  | { readonly kind: "several"; readonly names: readonly string[] }
+  /** `similar`: what may have been meant. */
+  | { readonly kind: "absent"; readonly similar: string | null };
+
+/**
+ * `given`: a whole name, or a short one such as `nginx`, `ocf:nginx` and `fence_ipmilan`.
+ * `classes`: where a name without a class is looked for.
+ */
+export async function findAgent(
+  environment: CliEnvironment,
+  given: string,
+  classes: readonly AgentClass[] = SHORT_CLASSES,
+): Promise<FoundAgent> {
+  const parts = given.split(":").filter((part) => part !== "");
+  const [first = "", second] = parts;
+  const ofSystem = OF_SYSTEM.find((standard) => standard === first.toLowerCase());
+  if (ofSystem !== undefined && second !== undefined) return foundService(ofSystem, second);
+  const named = AGENT_CLASSES.find((standard) => standard === first.toLowerCase());
+  const searched = parts.length > 1 && named !== undefined ? [named] : classes;
+  const lists = await Promise.all(searched.map((one) => installedAgents(environment, one)));
+  const rest = searched.length === 1 && named !== undefined ? parts.slice(1) : parts;
+  for (const names of lists) {
+    const same = fitting(names, rest, (text) => text);
+    const fits = same.length > 0 ? same : fitting(names, rest, (text) => text.toLowerCase());
+    const usual = fits.find((name) => USUAL_PROVIDERS.includes(name.split(":")[1]!));
+    const [only = usual] = fits.length === 1 ? fits : [];
+    if (only !== undefined) return { kind: "found", name: only };
+    if (fits.length > 1) return { kind: "several", names: fits };
+  }
+  const all = lists.flat();
+  const typeOf = (name: string): string => name.slice(name.lastIndexOf(":") + 1);
+  const similar = similarName(parts.at(-1) ?? "", all.map(typeOf));
+  return { kind: "absent", similar: all.find((name) => typeOf(name) === similar) ?? null };
+}
+
+async function foundService(standard: string, type: string): Promise<FoundAgent> {
+  const { isHere, similar } = await findService(standard, type);
+  if (isHere) return { kind: "found", name: `${standard}:${type}` };
+  return { kind: "absent", similar: similar === null ? null : `${standard}:${similar}` };
+}
+
+/** `parts`: `[PROVIDER, ]TYPE`. */
+function fitting(
+  names: readonly string[],
+  parts: readonly string[],
+  plain: (text: string) => string,
+): readonly string[] {
+  const end = plain(`:${parts.join(":")}`);
+  return parts.length === 0 ? [] : names.filter((name) => plain(name).endsWith(end));
+}
+
+/** Null: it has none, as with units of systemd, or does not answer. `name`: a whole one. */
+export async function metaDataOf(
+  environment: CliEnvironment,
+  name: string,
+): Promise<AgentMetaData | null> {
+  const definition = definitionOf(name);
+  const { class: standard = "", type = "" } = definition.attributes;
+  if (standard === "stonith") return (await askFenceAgents(environment, [type])).get(type) ?? null;
+  return (await askOcfAgents(environment, [definition])).get(name)?.metaData ?? null;
+}
+
+/** A primitive without an id that has this agent. */
+export function definitionOf(name: string): XmlElement {
+  const [standard = "", second = "", third] = name.split(":");
+  if (third === undefined) return makeElement("primitive", { class: standard, type: second });
+  return makeElement("primitive", { class: standard, provider: second, type: third });
+}

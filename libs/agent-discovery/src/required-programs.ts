@@ -1,0 +1,137 @@
+/**
+ * Programs that the agents of a running cluster need and its nodes lack. On this machine the agents
+ * say it themselves, by `validate-all`, which changes nothing; of the others the history tells what
+ * was found there.
+ */
+import {
+  type XmlElement,
+  agentName,
+  attribute,
+  child,
+  children,
+  definitionsOf,
+  descendants,
+  resourcesOf,
+} from "@quorate/cib";
+import type { Issue } from "@quorate/core";
+import { type MissingProgram, OCF_EXIT, lastWords, missingProgram } from "@quorate/ocf";
+import type { CliEnvironment } from "@quorate/cli";
+import { agentPlaces } from "./agent-directories.ts";
+import { validate } from "./validate-parameters.ts";
+
+/** A configuration with more kinds of agents is no ordinary one. */
+const AGENTS_MAX = 32;
+
+/** `resources`: primitives and templates of the document `root`. */
+export async function programWarnings(
+  environment: CliEnvironment,
+  root: XmlElement,
+  resources: readonly XmlElement[],
+): Promise<readonly Issue[]> {
+  const primitives = resources.filter(({ name }) => name === "primitive");
+  const here = await missingHere(environment, root, primitives);
+  const { host } = await agentPlaces(environment);
+  const told = new Set(here.map(({ resource, program }) => keyOf(resource, program, host.node)));
+  const elsewhere = foundByCluster(root, primitives).filter(
+    ({ resource, program, node }) => !told.has(keyOf(resource, program, node)),
+  );
+  return [
+    ...here.map(({ resource, agent, program }) => {
+      const where = "is not on this machine, the only one that was asked";
+      return warning(
+        resource,
+        `${agent} needs the program ${program.name}, which ${where}`,
+        program,
+      );
+    }),
+    ...elsewhere.map(({ resource, program, node }) => {
+      const id = attribute(resource, "id");
+      const then = `afterwards: quorate resource cleanup ${id}`;
+      const issue = warning(resource, `${node} lacks the program ${program.name}`, program);
+      return { ...issue, message: `${issue.message}; ${then}` };
+    }),
+  ];
+}
+
+/** For a node's own check: what the agents of this CIB lack on this machine. */
+export async function programsMissingHere(
+  environment: CliEnvironment,
+  root: XmlElement,
+): Promise<readonly string[]> {
+  const primitives = resourcesOf(root).filter(({ name }) => name === "primitive");
+  const found = await missingHere(environment, root, primitives);
+  return found.map(({ agent, program }) => {
+    return `${agent} needs the program ${program.name}, which is not here${remedyFor(program)}`;
+  });
+}
+
+function keyOf(resource: XmlElement, { name }: MissingProgram, node: string): string {
+  return [attribute(resource, "id"), name, node].join(" ");
+}
+
+function warning(resource: XmlElement, text: string, program: MissingProgram): Issue {
+  const message = `${attribute(resource, "id")}: ${text}${remedyFor(program)}`;
+  return { severity: "warning", path: "", place: resource.place, message };
+}
+
+function remedyFor({ package: name }: MissingProgram): string {
+  return name === null ? "" : `; on Debian: apt install ${name}`;
+}
+
+interface Missing {
+  readonly resource: XmlElement;
+  readonly agent: string;
+  readonly program: MissingProgram;
+}
+
+/** Each agent is asked for the first of its resources. */
+async function missingHere(
+  environment: CliEnvironment,
+  root: XmlElement,
+  primitives: readonly XmlElement[],
+): Promise<readonly Missing[]> {
+  const byAgent = new Map<string, XmlElement>();
+  for (const resource of primitives) {
+    const [definition = resource] = definitionsOf(root, [resource]);
+    const agent = agentName(definition);
+    if (!byAgent.has(agent)) byAgent.set(agent, resource);
+  }
+  const found = await Promise.all(
+    [...byAgent].slice(0, AGENTS_MAX).map(async ([agent, resource]) => {
+      const run = (await validate(environment, root, resource))?.run;
+      const lines = run?.code === OCF_EXIT.notInstalled ? run.stderr.split("\n") : [];
+      const programs = lines.flatMap((line) => missingProgram(lastWords(line)) ?? []);
+      return programs.slice(0, 1).map((program) => ({ resource, agent, program }));
+    }),
+  );
+  return found.flat();
+}
+
+interface Found {
+  readonly resource: XmlElement;
+  readonly program: MissingProgram;
+  readonly node: string;
+}
+
+/** Each node looked for the resource when it was configured, and keeps what the agent said. */
+function foundByCluster(root: XmlElement, primitives: readonly XmlElement[]): readonly Found[] {
+  const byId = new Map(primitives.map((one) => [attribute(one, "id") ?? "", one]));
+  const status = child(root, "status");
+  const found = new Map<string, Found>();
+  for (const state of status === null ? [] : children(status, "node_state")) {
+    const node = attribute(state, "uname") ?? "";
+    const histories = [...descendants(state)].filter(({ name }) => name === "lrm_resource");
+    for (const history of histories) {
+      // `web:0` is an instance of a clone
+      const resource = byId.get((attribute(history, "id") ?? "").replace(/:\d+$/, ""));
+      const reasons = children(history, "lrm_rsc_op")
+        .filter((entry) => attribute(entry, "rc-code") === String(OCF_EXIT.notInstalled))
+        .map((entry) => attribute(entry, "exit-reason") ?? "");
+      for (const program of reasons.flatMap((reason) => missingProgram(reason) ?? [])) {
+        if (resource === undefined) continue;
+        found.set(keyOf(resource, program, node), { resource, program, node });
+      }
+    }
+  }
+  return [...found.values()];
+}

@@ -1,0 +1,28 @@
+/** Warns of resources whose daemon systemd also starts at boot on this machine. */
+import { type XmlElement, attribute, definitionsOf } from "@quorate/cib";
+import type { Issue } from "@quorate/core";
+import { enabledUnits } from "@quorate/machine/agents";
+import type { CliEnvironment } from "@quorate/cli";
+
+/** `resources`: primitives and templates of the document `root`. */
+export async function enabledUnitWarnings(
+  { agentDirectories, etcDirectory }: CliEnvironment,
+  root: XmlElement,
+  resources: readonly XmlElement[],
+): Promise<readonly Issue[]> {
+  if (agentDirectories?.length === 0) return [];
+  const issues: Issue[] = [];
+  for (const resource of resources.filter(({ name }) => name === "primitive")) {
+    const [definition = resource] = definitionsOf(root, [resource]);
+    const standard = attribute(definition, "class") ?? "";
+    const type = attribute(definition, "type") ?? "";
+    for (const unit of await enabledUnits({ standard, type }, etcDirectory)) {
+      const message =
+        `${attribute(resource, "id")}: ${unit} is enabled on this machine. A node that boots ` +
+        "starts a second copy, and the cluster then restarts the resource. " +
+        `Run on every node: systemctl disable --now ${unit}`;
+      issues.push({ severity: "warning", path: "", place: resource.place, message });
+    }
+  }
+  return issues;
+}

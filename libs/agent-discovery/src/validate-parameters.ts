@@ -1,0 +1,114 @@
+/**
+ * What agents of this machine say about the parameters of a resource: `validate-all` changes
+ * nothing.
+ */
+import {
+  type XmlElement,
+  agentName,
+  attribute,
+  definitionsOf,
+  isSecretName,
+  plainParameters,
+} from "@quorate/cib";
+import type { Issue } from "@quorate/core";
+import { OCF_EXIT, lastWords, missingProgram } from "@quorate/ocf";
+import type { RunResult } from "@quorate/runtime/agents";
+import type { CliEnvironment } from "@quorate/cli";
+import { askOcfAgents, runOcfAgent } from "./ocf-agents.ts";
+
+const TIMEOUT_MS = 5_000;
+/** Nobody types more at once. */
+const RESOURCES_MAX = 8;
+
+export interface Validation {
+  readonly agent: string;
+  readonly run: RunResult;
+  /** Without the secrets, which are told to no agent that is only asked. */
+  readonly parameters: Readonly<Record<string, string>>;
+  readonly hasSecrets: boolean;
+}
+
+/** What was told in this call of the command, by agent and parameters. */
+const told = new WeakMap<CliEnvironment, Map<string, Promise<RunResult | null>>>();
+
+/** Null: the agent is not here, or cannot be asked. */
+export async function validate(
+  environment: CliEnvironment,
+  root: XmlElement,
+  resource: XmlElement,
+): Promise<Validation | null> {
+  const [definition = resource] = definitionsOf(root, [resource]);
+  const agent = agentName(definition);
+  const { metaData = null } = (await askOcfAgents(environment, [definition])).get(agent) ?? {};
+  // A script that does not know the action could do anything
+  if (metaData?.actions.some(({ name }) => name === "validate-all") !== true) return null;
+  const owners = definition === resource ? [resource] : [definition, resource];
+  const all = Object.entries(plainParameters(root, owners));
+  const open = all.filter(([name]) => !isSecretName(name));
+  const parameters = Object.fromEntries(open);
+  const known = told.get(environment) ?? new Map<string, Promise<RunResult | null>>();
+  told.set(environment, known);
+  const key = JSON.stringify([agent, open]);
+  const asked =
+    known.get(key) ??
+    runOcfAgent(environment, definition, {
+      task: "validate-all",
+      timeoutMs: TIMEOUT_MS,
+      parameters,
+    });
+  known.set(key, asked);
+  const run = await asked;
+  return run === null ? null : { agent, run, parameters, hasSecrets: open.length < all.length };
+}
+
+export interface Refusals {
+  /** The agent would refuse them on every node. */
+  readonly wrong: readonly Issue[];
+  /** Elsewhere, or later, they may do: a disk that is not mounted here has the file. */
+  readonly doubtful: readonly Issue[];
+}
+
+/** `resources`: of the document `root`. Missing programs are not told of. */
+export async function refusals(
+  environment: CliEnvironment,
+  root: XmlElement,
+  resources: readonly XmlElement[],
+): Promise<Refusals> {
+  const primitives = resources.filter(({ name }) => name === "primitive").slice(0, RESOURCES_MAX);
+  const found = await Promise.all(
+    primitives.map(async (resource) => {
+      const answer = await validate(environment, root, resource);
+      const text = answer === null || answer.hasSecrets ? "" : complaint(answer);
+      if (answer === null || text === "") return [];
+      const { agent, run, parameters } = answer;
+      const isOfPlace = Object.values(parameters).some(
+        (value) => value.startsWith("/") && text.includes(value),
+      );
+      const isWrong = run.code === OCF_EXIT.notConfigured && !isOfPlace;
+      const verb = isWrong ? "refuses these parameters" : "says on this machine";
+      const message = `${attribute(resource, "id")}: ${agent} ${verb}: ${text}`;
+      const issue: Issue = { severity: "warning", path: "", place: resource.place, message };
+      return [{ isWrong, issue }];
+    }),
+  );
+  const all = found.flat();
+  const issuesOf = (isWrong: boolean): readonly Issue[] =>
+    all.filter((one) => one.isWrong === isWrong).map(({ issue }) => issue);
+  return { wrong: issuesOf(true), doubtful: issuesOf(false) };
+}
+
+const COMPLAINTS: ReadonlySet<number | null> = new Set([
+  OCF_EXIT.error,
+  OCF_EXIT.invalidParameter,
+  OCF_EXIT.notInstalled,
+  OCF_EXIT.notConfigured,
+]);
+
+/** "": there is none. The log often says more than the reason that the agent gives. */
+function complaint({ run }: Validation): string {
+  if (!COMPLAINTS.has(run.code)) return "";
+  const lines = run.stderr.split("\n").map((line) => lastWords(line));
+  if (lines.some((line) => missingProgram(line) !== null)) return "";
+  const logged = lines.findLast((line) => line.startsWith("ERROR: "));
+  return logged?.slice("ERROR: ".length) ?? lastWords(run.stderr);
+}

@@ -1,0 +1,104 @@
+/** `--output-as` of commands that change something: what was done, for people or for programs. */
+import { formatVersion } from "@quorate/cib";
+import type { QuorateClient } from "@quorate/client";
+import { type Command, Option } from "commander";
+import type { Cli, Facts, OutputAs } from "./cli.ts";
+import { EXIT, codeOfExit } from "./failure/exit-code.ts";
+import { type ToldFailure, failureOf } from "./failure/failure-json.ts";
+
+type Change<Args extends readonly unknown[]> = (cli: Cli, ...args: Args) => Promise<number>;
+
+/** A program answers no questions. */
+const UNATTENDED = { isTerminal: false, isTyped: false, askLine: async () => null } as const;
+
+/**
+ * Makes `change` the action of the command. It must use the `cli` that it is given, and no other.
+ */
+export function addToldChange<Args extends readonly unknown[]>(
+  cli: Cli,
+  command: Command,
+  change: Change<Args>,
+): void {
+  withChangeFormat(cli, command).action(
+    cli.action((...args: Args) => {
+      const { outputAs = "text" } = command.opts<{ readonly outputAs?: OutputAs }>();
+      return tellChange(cli, outputAs, (on) => change(on, ...args));
+    }),
+  );
+}
+
+/** Adds `--output-as`. With it a wrong use of the command is told as JSON too. */
+export function withChangeFormat(cli: Cli, command: Command): Command {
+  const format = new Option("--output-as <format>", "form of the output").choices(["text", "json"]);
+  return command.addOption(format).exitOverride((error) => {
+    const { outputAs } = command.opts<{ readonly outputAs?: OutputAs }>();
+    if (error.exitCode !== 0 && outputAs === "json") cli.printJson({ error: failureOf(error) });
+    throw error;
+  });
+}
+
+/**
+ * As JSON: `{ "cib": "0.13.0", "said": ["web now prefers node2"] }`, and the facts that the change
+ * notes. `cib`: version of the CIB that the change made, null when it changed no configuration. A
+ * failure adds `error`, and is told on standard error as always.
+ */
+export async function tellChange(
+  cli: Cli,
+  outputAs: OutputAs,
+  change: (cli: Cli) => Promise<number>,
+): Promise<number> {
+  if (outputAs === "text") return change(cli);
+  let text = "";
+  let cib: string | null = null;
+  let facts: Facts = {};
+  const write = (more: string): void => void (text += more);
+  const print = (line: string): void => write(`${line}\n`);
+  const quiet: Cli = {
+    ...cli,
+    environment: { ...cli.environment, ...UNATTENDED, write },
+    print,
+    printText: print,
+    printLine: print,
+    note: (more) => void (facts = { ...facts, ...more }),
+    client: async () => watched(await cli.client(), (version) => (cib = version)),
+  };
+  const tell = (error?: ToldFailure): void => {
+    const said = text.split("\n").filter((line) => line !== "");
+    cli.printJson({ cib, said, ...facts, ...(error === undefined ? {} : { error }) });
+  };
+  let exit: number;
+  try {
+    exit = await change(quiet);
+  } catch (error) {
+    tell(failureOf(error));
+    throw error;
+  }
+  const isDone = exit === EXIT.ok;
+  tell(isDone ? undefined : { code: codeOfExit(exit), message: `exit code ${exit}` });
+  return exit;
+}
+
+/** For work that prints its own JSON when it succeeds. */
+export async function tellFailure<T>(
+  cli: Cli,
+  outputAs: OutputAs,
+  work: () => Promise<T>,
+): Promise<T> {
+  try {
+    return await work();
+  } catch (error) {
+    if (outputAs === "json") cli.printJson({ error: failureOf(error) });
+    throw error;
+  }
+}
+
+function watched(client: QuorateClient, onVersion: (version: string) => void): QuorateClient {
+  return {
+    ...client,
+    async cibApply(operation, by) {
+      const made = await client.cibApply(operation, by);
+      onVersion(formatVersion(made.version));
+      return made;
+    },
+  };
+}

@@ -1,0 +1,53 @@
+/** A CIB from a file, upgraded when it is old. */
+import { type Cib, attribute, parseCib } from "@quorate/cib";
+import { QuorateError } from "@quorate/core";
+import type { Cli } from "../cli.ts";
+import { CommandFailure, EXIT } from "../failure/exit-code.ts";
+import { readInputFile } from "../environment/input-file.ts";
+import { countText, issueLine } from "@quorate/terminal";
+
+export interface CibFile {
+  readonly cib: Cib;
+  /**
+   * The time that the document bears, as those do that Pacemaker's scheduler keeps (pe-input-*);
+   * null: none.
+   */
+  readonly atMs: number | null;
+}
+
+/**
+ * Notes of an upgrade go to standard error, so that they do not mix with the result. @throws
+ * QuorateError QUORATE_CIB_INVALID
+ */
+export async function readCibFile(cli: Cli, file: string): Promise<CibFile> {
+  const text = await readInputFile(file, cli.environment);
+  if (text.startsWith("BZh"))
+    throw new CommandFailure(
+      EXIT.badData,
+      `${file} is compressed. Give its contents on standard input: bzcat FILE | quorate ... -x -`,
+    );
+  const loaded = parseCib(text);
+  const issues = loaded.ok ? loaded.value.issues : loaded.error.issues;
+  const name = file === "-" ? "standard input" : file;
+  for (const issue of issues) cli.environment.writeError(`${issueLine(name, issue)}\n`);
+  if (!loaded.ok)
+    throw new QuorateError(
+      "QUORATE_CIB_INVALID",
+      `${name} is not a valid CIB (${countText(issues)})`,
+    );
+  const { cib } = loaded.value;
+  return { cib, atMs: documentTimeMs(cib) };
+}
+
+/** The time that the document bears; null: none. */
+export function documentTimeMs({ root }: Cib): number | null {
+  const seconds = Number(attribute(root, "execution-date") ?? Number.NaN);
+  return Number.isFinite(seconds) && seconds > 0 ? seconds * 1000 : null;
+}
+
+/** Rules and failures are held against this time: who reads the answer has to know. */
+export function tellTime(cli: Cli, atMs: number): void {
+  cli.environment.writeError(
+    `quorate: decided as of ${new Date(atMs).toISOString().slice(0, 19).replace("T", " ")} UTC, the time that the file bears\n`,
+  );
+}

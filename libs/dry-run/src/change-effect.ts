@@ -1,0 +1,71 @@
+/** What the cluster would do because of a change, beside what it does anyhow. Pure. */
+import { type Cib, movesInForce } from "@quorate/cib";
+import { type Decision, schedule } from "@quorate/scheduler";
+import { placeOfMove } from "@quorate/status-view";
+import { localMomentText } from "@quorate/terminal";
+import type { PretendedCluster } from "./in-memory-cluster.ts";
+import {
+  type FencingStep,
+  type Step,
+  fencingText,
+  stepTexts,
+  stepsOf,
+} from "./transition-steps.ts";
+
+export interface Effect {
+  readonly fencing: readonly FencingStep[];
+  readonly actions: readonly Step[];
+  /** What the cluster is about to do now, and would not do any more. */
+  readonly dropped: readonly Step[];
+}
+
+export interface ToldEffect {
+  readonly effect: Effect;
+  /** Empty: all stays where it is. */
+  readonly lines: readonly string[];
+}
+
+/** `tried`: a pretended cluster that began with `before`, and took the change. */
+export function tellEffect(before: Cib, tried: PretendedCluster, nowMs: number): ToldEffect {
+  const { decisions, cib } = tried.finish();
+  const effect = effectOf(schedule(before, nowMs, "acted"), decisions);
+  return { effect, lines: [...linesOf(effect), ...keptLines(before, cib, nowMs)] };
+}
+
+/** Without what the cluster does anyhow. */
+function effectOf(anyhow: Decision, decisions: readonly Decision[]): Effect {
+  const keyOf = ({ cause: _cause, ...step }: Step): string => JSON.stringify(step);
+  const planned = stepsOf(anyhow);
+  const steps = decisions.flatMap(stepsOf);
+  const [old, now] = [new Set(planned.map(keyOf)), new Set(steps.map(keyOf))];
+  const fenced = new Set(anyhow.fencing.map(({ node }) => node));
+  return {
+    fencing: decisions
+      .flatMap(({ fencing }) => fencing)
+      .filter(({ node }) => !fenced.has(node))
+      .map(({ node, op, reason }) => ({ node, op, reason })),
+    actions: steps.filter((step) => !old.has(keyOf(step))),
+    dropped: decisions.length === 0 ? [] : planned.filter((step) => !now.has(keyOf(step))),
+  };
+}
+
+function linesOf({ fencing, actions, dropped }: Effect): readonly string[] {
+  const fenced = new Set(fencing.map(({ node }) => node));
+  return [
+    ...fencing.map((one) => `would ${fencingText(one)}`),
+    ...stepTexts(actions, fenced).map((text) => `would ${text}`),
+    ...stepTexts(dropped, fenced).map((text) => `would no longer ${text}`),
+  ];
+}
+
+/** Constraints that a move would leave. */
+function keptLines(before: Cib, after: Cib, nowMs: number): readonly string[] {
+  const known = new Set(movesInForce(before.root).map((move) => JSON.stringify(move)));
+  return movesInForce(after.root)
+    .filter((move) => !known.has(JSON.stringify(move)))
+    .map((move) => {
+      const { endMs, resource } = move;
+      const end = endMs === null ? "it is cleared" : localMomentText(endMs, nowMs);
+      return `would keep ${resource} ${placeOfMove(move)} until ${end}`;
+    });
+}

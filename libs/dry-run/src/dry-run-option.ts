@@ -1,0 +1,60 @@
+/**
+ * `--dry-run` of every command that changes the cluster: the same command, on a cluster in memory.
+ */
+import type { Command } from "commander";
+import {
+  type Cli,
+  EXIT,
+  type OutputAs,
+  fetchCib,
+  tellChange,
+  tellFailure,
+  withChangeFormat,
+} from "@quorate/cli";
+import { tellEffect } from "./change-effect.ts";
+import { pretendedCluster } from "./in-memory-cluster.ts";
+
+interface DryRunOptions {
+  readonly dryRun?: boolean;
+  readonly outputAs?: OutputAs;
+}
+
+/**
+ * Makes `change` the action of the command. It must use the `cli` that it is given, and no other.
+ */
+export function addChange<Args extends readonly unknown[]>(
+  cli: Cli,
+  command: Command,
+  change: (cli: Cli, ...args: Args) => Promise<number>,
+): void {
+  withChangeFormat(cli, command)
+    .option("--dry-run", "only say what the cluster would do, and change nothing")
+    .action(
+      cli.action((...args: Args) => {
+        const { dryRun = false, outputAs = "text" } = command.opts<DryRunOptions>();
+        const work = (on: Cli): Promise<number> => change(on, ...args);
+        if (!dryRun) return tellChange(cli, outputAs, work);
+        return tellFailure(cli, outputAs, () => tryChange(cli, outputAs, work));
+      }),
+    );
+}
+
+async function tryChange(
+  cli: Cli,
+  outputAs: OutputAs,
+  change: (cli: Cli) => Promise<number>,
+): Promise<number> {
+  const real = await cli.client();
+  const before = await fetchCib(real);
+  const nowMs = cli.environment.wallMs();
+  const tried = pretendedCluster(real, before, nowMs);
+  const say = (): void => {};
+  const silent = { print: say, printText: say, printLine: say, printJson: say };
+  const exit = await change({ ...cli, ...silent, client: async () => tried.client });
+  if (exit !== EXIT.ok) return exit;
+  const { effect, lines: changes } = tellEffect(before, tried, nowMs);
+  if (outputAs === "json") cli.printJson({ changes, ...effect });
+  else if (changes.length === 0) cli.printText("nothing would change: all stays where it is");
+  else for (const line of changes) cli.printLine(line);
+  return EXIT.ok;
+}

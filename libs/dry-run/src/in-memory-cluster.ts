@@ -1,0 +1,185 @@
+/**
+ * A cluster in memory that takes changes by the rules of the real one and carries out what follows
+ * from them, so that a command can be tried as it is. It reads from the real one, and changes
+ * nothing there.
+ */
+import {
+  type Cib,
+  applyOperation,
+  compareVersions,
+  liveErrors,
+  pauseToleranceErrors,
+  makeCib,
+  serializeCib,
+  withAttribute,
+} from "@quorate/cib";
+import type { QuorateClient } from "@quorate/client";
+import { type Command, type Replica, applyCommand, createReplica } from "@quorate/replica";
+import { fenceRequest, orderedAction, whyNotFenced } from "@quorate/policy-engine";
+import { QuorateError, type QuorateErrorCode } from "@quorate/core";
+import {
+  type Decision,
+  type ResourceState,
+  injectOperation,
+  readState,
+  schedule,
+  simulateGraph,
+} from "@quorate/scheduler";
+import { CommandFailure, EXIT } from "@quorate/cli";
+
+export interface PretendedCluster {
+  readonly client: QuorateClient;
+  /** What was decided after each change, once the last one is carried out. */
+  finish(this: void): { readonly decisions: readonly Decision[]; readonly cib: Cib };
+}
+
+/** Requests have ids so that none is applied twice. */
+interface About {
+  readonly atMs: number;
+  readonly requestId: string;
+}
+
+export function pretendedCluster(real: QuorateClient, start: Cib, nowMs: number): PretendedCluster {
+  const replica = replicaOf(start, nowMs);
+  const decisions: Decision[] = [];
+  let index = 0;
+  const apply = (commandOf: (about: About) => Command): void => {
+    index += 1;
+    const command = commandOf({ atMs: nowMs, requestId: `dry-run/${index}` });
+    const { error } = applyCommand(replica, index, command);
+    if (error !== null) throw new QuorateError(error.code as QuorateErrorCode, error.message);
+  };
+  /** A cluster decides about what it has by then: changes in a row make one transition. */
+  const settle = (): void => {
+    if (index === 0) return;
+    const decision = schedule(replica.cib, nowMs, "acted");
+    const fencing = decision.fencing.map((one) => {
+      const op = orderedAction(replica, one.node, one.op);
+      return op === "off" || op === "reboot" ? { ...one, op } : one;
+    });
+    decisions.push({ ...decision, fencing });
+    replica.cib = simulateGraph(replica.cib, decision, nowMs).after;
+  };
+  const client: QuorateClient = {
+    ...readingCalls(real),
+    async cibQuery() {
+      settle();
+      const { cib } = replica;
+      return { xml: serializeCib(cib), version: cib.version, dc: null, haveQuorum: true };
+    },
+    async cibApply(operation, by) {
+      refuseUnsupported(replica.cib, operation);
+      apply((about) => ({ kind: "cib", ...about, by, operation }));
+      return { version: replica.cib.version };
+    },
+    async setAttribute(setting) {
+      apply((about) => ({ kind: "attribute", ...about, ...setting }));
+    },
+    async cleanup({ resource, node = null, by }) {
+      const known = readState(replica.cib, nowMs).resources;
+      apply((about) => ({ kind: "cleanup", ...about, resource, node, by }));
+      replica.cib = lookedAtAnew(replica.cib, known, nowMs);
+    },
+    async fenceNode({ node, action, by }) {
+      if (action !== "off" && action !== "reboot") {
+        throw new QuorateError("QUORATE_UNSAFE", "only off and reboot can be asked for");
+      }
+      if (!replica.nodes.has(node)) throw new QuorateError("QUORATE_NOT_FOUND", `no node ${node}`);
+      const why = whyNotFenced(replica, node);
+      if (why !== null) throw new QuorateError("QUORATE_UNSAFE", `nothing would be fenced: ${why}`);
+      apply((about) => fenceRequest({ action, by }, { ...about, node }));
+      return { outcome: "succeeded", detail: "", action };
+    },
+  };
+  return {
+    client,
+    finish() {
+      settle();
+      return { decisions, cib: replica.cib };
+    },
+  };
+}
+
+/**
+ * As the nodes of the CIB are now. Its status changes all the time: a document read before counts
+ * as new.
+ */
+function replicaOf(cib: Cib, nowMs: number): Replica {
+  const { nodes } = readState(cib, nowMs);
+  const names = nodes.map(({ name }) => name);
+  const replica = createReplica(names, makeCib(withAttribute(cib.root, "num_updates", "0")));
+  for (const { name, online, pending, unclean } of nodes) {
+    const condition = unclean ? "lost" : online || pending ? "member" : "left";
+    replica.nodes.set(name, { ...replica.nodes.get(name)!, condition });
+  }
+  // Without a first change it would still wait for its initial CIB
+  replica.lastChange = { atMs: Math.max(1, nowMs), by: "" };
+  return replica;
+}
+
+/** What a running cluster cannot do is refused, unless it stands in the CIB already. */
+function refuseUnsupported(cib: Cib, operation: Parameters<typeof applyOperation>[1]): void {
+  const changed = applyOperation(cib, operation);
+  if (!changed.ok || compareVersions(changed.value.version, cib.version) === 0) return;
+  const linesOf = ({ root }: Cib): string[] =>
+    [...liveErrors(root), ...pauseToleranceErrors(root)].map(
+      ({ path, message }) => `${path}: ${message}`,
+    );
+  const standing = new Set(linesOf(cib));
+  const problems = linesOf(changed.value).filter((line) => !standing.has(line));
+  if (problems.length > 0) throw new QuorateError("QUORATE_CIB_INVALID", problems.join("\n"));
+}
+
+/** After a cleanup the nodes are asked what runs there: they find what ran before. */
+function lookedAtAnew(cib: Cib, known: readonly ResourceState[], nowMs: number): Cib {
+  const now = new Map(readState(cib, nowMs).resources.map((one) => [one.id, one.runningOn]));
+  const forgotten = known.flatMap(({ id, role, runningOn }) =>
+    runningOn
+      .filter((node) => now.get(id)?.includes(node) !== true)
+      .map((node) => ({ resource: id, node, rc: role === "Promoted" ? 8 : 0 })),
+  );
+  return forgotten.reduce((before, found) => {
+    const injected = injectOperation(before, { ...found, task: "monitor", intervalMs: 0 }, nowMs);
+    return injected.ok ? injected.value.cib : before;
+  }, cib);
+}
+
+type Changing = "cibApply" | "cibQuery" | "cleanup" | "fenceNode" | "setAttribute";
+
+/** Each call is named, so that a new one that changes something is never passed on unseen. */
+function readingCalls(real: QuorateClient): Omit<QuorateClient, Changing> {
+  const refuse = (): Promise<never> =>
+    Promise.reject(new CommandFailure(EXIT.usage, "there is no dry run of this"));
+  return {
+    status: () => real.status(),
+    why: (request) => real.why(request),
+    cibVerify: (xml) => real.cibVerify(xml),
+    fenceHistory: (request) => real.fenceHistory(request),
+    listDecisions: (request) => real.listDecisions(request),
+    getDecision: (id) => real.getDecision(id),
+    followEvents: (options) => real.followEvents(options),
+    planRecovery: () => real.planRecovery(),
+    getDocument: (name) => real.getDocument(name),
+    preflight: () => real.preflight(),
+    listRecipients: () => real.listRecipients(),
+    listDeadLetters: () => real.listDeadLetters(),
+    confirmFence: refuse,
+    changeNode: refuse,
+    finishUpgrade: refuse,
+    recover: refuse,
+    rotateKeys: refuse,
+    rehearseFencing: refuse,
+    raiseAlarm: refuse,
+    putDocument: refuse,
+    invite: refuse,
+    testRecipient: refuse,
+    takeDeadLetters: refuse,
+    silenceRecipients: refuse,
+    endSilences: refuse,
+    moveResource: refuse,
+    clearMoves: refuse,
+    enableResource: refuse,
+    standbyNode: refuse,
+    close() {},
+  };
+}

@@ -1,0 +1,84 @@
+/** What a store does that belongs to no cluster: it looks for one, or founds it with the others. */
+import type { MonotonicMs, NodeName } from "@quorate/core";
+import type { EngineConfig } from "../io/engine-config.ts";
+import type { Situation } from "../io/local-observations.ts";
+import type { StepOutput } from "../io/step-output.ts";
+import type { StoredIdentity } from "../io/store-identity.ts";
+import type { Surroundings } from "./bootstrap.ts";
+import type { OwnStore } from "./local-store.ts";
+import { unlistedNodes } from "./voters.ts";
+
+export interface FoundingOptions {
+  /** Its `voters` change when the configuration lists other nodes. */
+  readonly config: Pick<EngineConfig, "node" | "voters" | "foundingListenMs" | "helloIntervalMs">;
+  readonly store: OwnStore;
+  readonly situation: Readonly<Situation>;
+  readonly out: StepOutput;
+}
+
+export class Founding {
+  readonly #options: FoundingOptions;
+  #helloAtMs = Number.NEGATIVE_INFINITY;
+  #why = "";
+  #isRefused = false;
+
+  constructor(options: FoundingOptions) {
+    this.#options = options;
+  }
+
+  /** Why there is no cluster for this store yet. */
+  get why(): string {
+    return this.#why;
+  }
+
+  /** A cluster is there, and does not take it. */
+  get isRefused(): boolean {
+    return this.#isRefused;
+  }
+
+  /** Membership has listened for long enough to know who is there. */
+  hasListened(nowMs: MonotonicMs): boolean {
+    const { foundingListenMs = 0 } = this.#options.config;
+    return foundingListenMs === 0 || (this.#listenedMs(nowMs) ?? -1) >= foundingListenMs;
+  }
+
+  /** Gives what is stored when it belongs to a cluster from now on. */
+  tick(nowMs: MonotonicMs): StoredIdentity | null {
+    const { store, out } = this.#options;
+    this.#sayHello(nowMs);
+    const step = store.bootstrap.step(this.#surroundings(nowMs));
+    if (step.kind === "initialise") {
+      store.persist({ identity: step.identity });
+      return step.identity;
+    }
+    this.#isRefused = step.kind === "refused";
+    if (step.kind === "refused") store.learn({ roster: step.roster });
+    if (step.why !== this.#why) {
+      this.#why = step.why;
+      out.log(step.kind === "refused" ? "error" : "info", step.why);
+    }
+    return null;
+  }
+
+  /** Whoever is heard may know a cluster that this node belongs to, though its list is wrong. */
+  #sayHello(nowMs: MonotonicMs): void {
+    const { config, store } = this.#options;
+    if (nowMs - this.#helloAtMs < config.helloIntervalMs) return;
+    this.#helloAtMs = nowMs;
+    const others = new Set<NodeName>([...config.voters, ...this.#surroundings(nowMs).strangers]);
+    others.delete(config.node);
+    for (const to of others) store.sendHello(to);
+  }
+
+  #surroundings(nowMs: MonotonicMs): Surroundings {
+    const { situation, config } = this.#options;
+    return {
+      strangers: unlistedNodes(situation.report, config.voters),
+      listened: this.hasListened(nowMs),
+    };
+  }
+
+  #listenedMs(nowMs: MonotonicMs): number | null {
+    return this.#options.situation.listenedMs(nowMs);
+  }
+}

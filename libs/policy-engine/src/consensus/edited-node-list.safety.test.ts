@@ -1,0 +1,138 @@
+/** A list of nodes that was edited after the cluster was made changes no vote. */
+import { emptyCib } from "@quorate/cib";
+import type { MembershipReport, PeerReport } from "@quorate/membership";
+import { expect, test } from "vitest";
+import type { StoredIdentity } from "../io/store-identity.ts";
+import type { Command, ReplicaState } from "@quorate/replica";
+import { Engine } from "../engine.ts";
+import type { EngineEffect } from "../io/engine-io.ts";
+
+const ROSTER = { a: "store-a", b: "store-b", c: "store-c" };
+const MADE: StoredIdentity = { storeId: "store-c", clusterUuid: "u", roster: ROSTER };
+const EMPTY: StoredIdentity = { storeId: "store-c", clusterUuid: null, roster: null };
+const TICK_MS = 50;
+const REPORT: MembershipReport = {
+  node: "c",
+  bootId: "b",
+  session: "s",
+  sequence: 1,
+  connectedQuorum: true,
+  peers: [],
+};
+const PEER: PeerReport = {
+  node: "b",
+  state: "suspected",
+  bootId: "b1",
+  session: "b",
+  suspectedBy: ["c"],
+  majoritySuspects: false,
+  mutual: false,
+  progress: null,
+  links: [],
+};
+
+function engineOf(listed: readonly string[], identity: StoredIdentity): Engine {
+  return new Engine({
+    config: {
+      cluster: "t",
+      node: "c",
+      session: "s",
+      voters: listed,
+      configHash: "h",
+      foundingListenMs: 3_000,
+      electionTicks: 20,
+      heartbeatTicks: 2,
+      campaignStaggerMs: 60,
+      helloIntervalMs: 200,
+      requestTimeoutMs: 10_000,
+      aloneGraceMs: 10_000,
+      initialCib: null,
+      commandDeadTimeMs: 5_000,
+      admitProgressMs: 2_000,
+      initialDeadTimeMs: 60_000,
+      claimTimeoutMs: 5_000,
+      nodeActionLimit: 4,
+    },
+    codec: {
+      encode: (command) => new TextEncoder().encode(JSON.stringify(command)),
+      decode: (data) => JSON.parse(new TextDecoder().decode(data)) as Command,
+      encodeState: (state) => new TextEncoder().encode(JSON.stringify(state)),
+      decodeState: (data) => JSON.parse(new TextDecoder().decode(data)) as ReplicaState,
+    },
+    emptyCib: emptyCib(),
+    seed: 1,
+    hash: (text) => text,
+    time: { nowMs: 0, wallMs: 0 },
+    stored: { hardState: { term: 0, votedFor: null, commit: 0 }, entries: [], identity },
+  });
+}
+
+/** All effects of this time alone, with what membership says at each tick. */
+function run(engine: Engine, { ms, report }: { ms: number; report: MembershipReport | null }) {
+  const effects: EngineEffect[] = [];
+  for (let nowMs = 0; nowMs <= ms; nowMs += TICK_MS) {
+    const time = { nowMs, wallMs: nowMs };
+    const heard = report === null ? [] : [{ kind: "membership" as const, report }];
+    effects.push(...engine.step([...heard, { kind: "tick" }], time));
+  }
+  return effects;
+}
+
+const warnings = (effects: readonly EngineEffect[]): string[] =>
+  effects.flatMap((effect) =>
+    effect.kind === "log" && effect.level === "warn" ? effect.message : [],
+  );
+
+test("alone in its list, a voter of three does not lead, and says what is wrong", () => {
+  const engine = engineOf(["c"], MADE);
+  const effects = run(engine, { ms: 20_000, report: REPORT });
+  expect(engine.raftStatus.role).not.toBe("leader");
+  expect([engine.electorate.voters, [...engine.replica.nodes.keys()]]).toEqual([
+    ["a", "b", "c"],
+    ["a", "b", "c"],
+  ]);
+  expect(warnings(effects)).toEqual([engine.electorate.listWarning]);
+  expect(engine.electorate.listWarning).toContain("lacks a, b");
+  // The list may be mended while all runs, and that of the cluster is ahead of a node that joins
+  const list = (voters: string[], isOfCluster = false): string => {
+    engine.list({ voters, witnesses: [], isOfCluster });
+    return engine.electorate.listWarning;
+  };
+  expect(list(["a", "b", "c", "d"])).toContain("has d, not of this cluster");
+  expect([list(["a", "b", "c", "d"], true), list(["c", "b", "a"])]).toEqual(["", ""]);
+});
+
+test("an empty store founds no cluster beside others, nor before it could hear them", () => {
+  const founded = (report: MembershipReport | null, ms: number): boolean => {
+    const engine = engineOf(["c"], EMPTY);
+    run(engine, { ms, report });
+    return engine.clusterUuid !== null;
+  };
+  expect(founded({ ...REPORT, strangers: ["a", "b"] }, 60_000)).toBe(false);
+  // Membership still has the roster of the store that was lost
+  expect(founded({ ...REPORT, peers: [PEER] }, 60_000)).toBe(false);
+  expect(founded(null, 60_000)).toBe(false);
+  expect(founded(REPORT, 2_500)).toBe(false);
+  expect(founded(REPORT, 3_500)).toBe(true);
+});
+
+test("a refused store has no vote, and membership learns who has one", () => {
+  const engine = engineOf(["a", "b", "c"], EMPTY);
+  const hello = {
+    node: "a",
+    storeId: "store-a",
+    initialised: true,
+    configHash: "h",
+    clusterUuid: "u",
+    roster: { a: "store-a", b: "store-b", c: "another" },
+  };
+  expect(engine.electorate.roster).toBeNull();
+  engine.step([{ kind: "packet", packet: { clusterId: "t", kind: "hello", hello } }], {
+    nowMs: 1,
+    wallMs: 1,
+  });
+  const told = run(engine, { ms: 500, report: REPORT }).filter(({ kind }) => kind === "roster");
+  expect(told).toEqual([{ kind: "roster", names: ["a", "b", "c"], learners: [] }]);
+  expect(engine.clusterUuid).toBeNull();
+  expect(engine.bootstrapWhy).toContain("another store of c");
+});

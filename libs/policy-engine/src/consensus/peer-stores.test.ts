@@ -1,0 +1,63 @@
+import { emptyCib, parseCib } from "@quorate/cib";
+import { expect, test } from "vitest";
+import { type NodeCondition, createReplica, newNodeRecord } from "@quorate/replica";
+import { type Speaker, SpokenStores, mayStillRun } from "./peer-stores.ts";
+
+const LIFE_MS = 100_000;
+const NOW_MS = 120_000;
+
+/** What is known of the store behind a life that was first heard at 100 s, 20 s later. */
+test.each<{ name: string; spoke: Partial<Record<Speaker, number>>; want: string | null }>([
+  { name: "nobody has spoken", spoke: {}, want: null },
+  { name: "only in the last life", spoke: { known: LIFE_MS - 1 }, want: null },
+  { name: "in this life", spoke: { known: LIFE_MS }, want: "known" },
+  {
+    name: "another store speaks too",
+    spoke: { known: NOW_MS, other: NOW_MS - 2_999 },
+    want: "other",
+  },
+  { name: "another one did once", spoke: { known: NOW_MS, other: NOW_MS - 3_000 }, want: "known" },
+  { name: "it said that it is a copy", spoke: { known: NOW_MS, copy: LIFE_MS + 1 }, want: "other" },
+  {
+    name: "and that before its first beat",
+    spoke: { known: NOW_MS, copy: LIFE_MS - 5_000 },
+    want: "other",
+  },
+  {
+    name: "the last life was one of a copy",
+    spoke: { known: NOW_MS, copy: LIFE_MS - 5_001 },
+    want: "known",
+  },
+])("$name: $want", ({ spoke, want }) => {
+  const stores = new SpokenStores();
+  const life = { node: "b", bootId: "b2" };
+  const report = (atMs: number): void => stores.onReport({ peers: [life] as never }, atMs);
+  report(LIFE_MS);
+  report(LIFE_MS + 10_000); // the same life, heard again
+  for (const [speaker, atMs] of Object.entries(spoke)) stores.note("b", speaker as Speaker, atMs);
+  expect(stores.of("b", NOW_MS)).toBe(want);
+});
+
+const UNFENCED = `<cib admin_epoch="0" epoch="0" num_updates="0"><configuration><crm_config>
+  <cluster_property_set id="o"><nvpair id="f" name="stonith-enabled" value="false"/></cluster_property_set>
+  </crm_config><nodes/><resources/><constraints/></configuration><status/></cib>`;
+
+test.each<{ condition: NodeCondition; heard: string | null; fencing?: false; want: boolean }>([
+  { condition: "lost", heard: "b2", want: true },
+  { condition: "fencing", heard: "b2", want: true },
+  { condition: "lost", heard: null, want: true },
+  { condition: "lost", heard: "b1", want: false },
+  { condition: "fenced", heard: "b2", want: false },
+  { condition: "left", heard: "b2", want: false },
+  { condition: "member", heard: "b2", want: false },
+  { condition: "lost", heard: "b2", fencing: false, want: false },
+])(
+  "$condition, and $heard is heard: it may still run: $want",
+  ({ condition, heard, fencing, want }) => {
+    const parsed = parseCib(UNFENCED);
+    if (!parsed.ok) throw new Error("the document is valid");
+    const replica = createReplica(["b"], fencing === false ? parsed.value.cib : emptyCib());
+    replica.nodes.set("b", { ...newNodeRecord(), condition, bootId: "b1" });
+    expect(mayStillRun(replica, { node: "b", bootId: heard })).toBe(want);
+  },
+);

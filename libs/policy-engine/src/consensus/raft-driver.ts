@@ -1,0 +1,153 @@
+/**
+ * Raft as the engine drives it: when it ticks, campaigns and hands over, who votes in it, and what
+ * becomes of proposals. What Raft decides: @quorate/raft.
+ */
+import type { LogIndex, MonotonicMs, NodeName } from "@quorate/core";
+import type { MembershipReport } from "@quorate/membership";
+import { type Entry, type Raft, type Ready, type StoredState, createRaft } from "@quorate/raft";
+import type { EngineConfig } from "../io/engine-config.ts";
+import type { OwnStore } from "./local-store.ts";
+import type { Situation } from "../io/local-observations.ts";
+import type { Replica } from "@quorate/replica";
+import type { StepOutput } from "../io/step-output.ts";
+import { isAskedToLeave } from "../state-queries/leave-request.ts";
+
+export interface ConsensusOptions {
+  readonly config: Pick<
+    EngineConfig,
+    "node" | "witnesses" | "electionTicks" | "heartbeatTicks" | "campaignStaggerMs"
+  >;
+  readonly store: OwnStore;
+  readonly stored: StoredState;
+  readonly seed: number;
+  readonly out: StepOutput;
+}
+
+/** A Raft group of this size moves this much per message. */
+const APPEND_BYTES_MAX = 192 * 1024;
+const IN_FLIGHT_MAX = 64;
+const EMPTY_STORE: StoredState = { hardState: { term: 0, votedFor: null, commit: 0 }, entries: [] };
+
+export class Consensus {
+  readonly #options: ConsensusOptions;
+  #raft: Raft;
+  /** Proposals that Raft did not take because leadership was about to move. */
+  #rejected: Uint8Array[] = [];
+  #campaignAtMs: MonotonicMs | null = null;
+
+  constructor(options: ConsensusOptions) {
+    this.#options = options;
+    this.#raft = this.#start(options.stored);
+  }
+
+  /** A cluster was just made, with another roster and an empty log. */
+  restart(): void {
+    this.#raft = this.#start(EMPTY_STORE);
+  }
+
+  get status(): ReturnType<Raft["status"]> {
+    return this.#raft.status();
+  }
+
+  isUpToDate(node: NodeName): boolean {
+    return this.#raft.isUpToDate(node);
+  }
+
+  entry(index: LogIndex): Entry | null {
+    return this.#raft.entry(index);
+  }
+
+  termAt(index: LogIndex): number | null {
+    return this.#raft.termAt(index);
+  }
+
+  step(inputs: Parameters<Raft["step"]>[0]): Ready {
+    const ready = this.#raft.step(inputs);
+    this.#rejected.push(...ready.rejected);
+    return ready;
+  }
+
+  /** An entry of this leader. Not before what waits: reports of one executor are a sequence. */
+  propose(data: Uint8Array): void {
+    if (this.#rejected.length > 0) this.#rejected.push(data);
+    else this.#options.out.raft({ kind: "propose", data: [data] });
+  }
+
+  /** `mayCampaign` false: its word does not count now. */
+  tick(mayCampaign: boolean): void {
+    const { store, out } = this.#options;
+    if (store.hasPart) out.raft({ kind: "tick", ...(mayCampaign ? {} : { isPassive: true }) });
+  }
+
+  /**
+   * The DC made them once and waits for them to be applied: a transfer that came to nothing must not
+   * lose them.
+   */
+  proposeAgain(isLeader: boolean): void {
+    if (this.#rejected.length > 0 && isLeader)
+      this.#options.out.raft({ kind: "propose", data: this.#rejected });
+    this.#rejected = [];
+  }
+
+  /** The turn of this node has come. */
+  campaignIfDue(nowMs: MonotonicMs, mayCampaign: () => boolean): void {
+    if (this.#campaignAtMs === null || nowMs < this.#campaignAtMs) return;
+    this.#campaignAtMs = null;
+    if (mayCampaign()) this.#options.out.raft({ kind: "campaign" });
+  }
+
+  onLeader(): void {
+    this.#campaignAtMs = null;
+  }
+
+  /**
+   * The verdict "leader dead" makes followers campaign at once, staggered by rank among those that
+   * live. True: this node has a turn, which may have come.
+   */
+  leaderMayBeDead(
+    report: MembershipReport,
+    { raft }: Pick<Situation, "raft">,
+    { replica, nowMs }: { readonly replica: Replica; readonly nowMs: MonotonicMs },
+  ): boolean {
+    const { config, store, out } = this.#options;
+    const { leader, role } = raft;
+    if (leader === null || role === "leader" || store.clusterUuid === null) return false;
+    const peer = report.peers.find(({ node }) => node === leader);
+    if (peer === undefined || !peer.majoritySuspects || this.#campaignAtMs !== null) return false;
+    const heard = report.peers.filter(({ state }) => state === "alive").map(({ node }) => node);
+    const { witnesses = [], campaignStaggerMs } = config;
+    const alive = byRank([report.node, ...heard], { replica, witnesses });
+    this.#campaignAtMs = nowMs + alive.indexOf(report.node) * campaignStaggerMs;
+    out.raft({ kind: "peerDead", node: leader });
+    return true;
+  }
+
+  /** Leadership goes to the first of them that has everything. */
+  handOver(nodes: readonly NodeName[]): void {
+    const next = nodes.find((node) => this.isUpToDate(node));
+    if (next !== undefined) this.#options.out.raft({ kind: "transfer", to: next });
+  }
+
+  #start(state: StoredState): Raft {
+    const { config, store, seed } = this.#options;
+    const { node, electionTicks, heartbeatTicks } = config;
+    const { voters, learners } = store.electorate;
+    const limits = { appendBytesMax: APPEND_BYTES_MAX, inFlightMax: IN_FLIGHT_MAX };
+    const settings = { node, voters, learners, electionTicks, heartbeatTicks, ...limits };
+    return createRaft(settings, state, seed);
+  }
+}
+
+/**
+ * A witness, and who has left or is to leave, campaigns last: it would have to let another one
+ * lead.
+ */
+function byRank(
+  nodes: readonly NodeName[],
+  { replica, witnesses }: { replica: Replica; witnesses: readonly NodeName[] },
+): readonly NodeName[] {
+  const last = new Set(
+    nodes.filter((node) => witnesses.includes(node) || isAskedToLeave(replica.cib, node)),
+  );
+  return nodes.toSorted((a, b) => Number(last.has(a)) - Number(last.has(b)) || (a < b ? -1 : 1));
+}

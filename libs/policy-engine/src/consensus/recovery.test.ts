@@ -1,0 +1,450 @@
+/**
+ * Whole engines of which most are lost for good, and one goes on as a new cluster: docs/adr/0023.
+ */
+import { attribute, emptyCib } from "@quorate/cib";
+import { describe, expect, test } from "vitest";
+import { type Command, type ReplicaState, nodeState } from "@quorate/replica";
+import { Engine } from "../engine.ts";
+import type { EngineEffect, EngineInput, EngineStored } from "../io/engine-io.ts";
+import { LEAP } from "./recovered-state.ts";
+
+const TICK_MS = 50;
+const codec = {
+  encode: (command: Command): Uint8Array => new TextEncoder().encode(JSON.stringify(command)),
+  decode: (data: Uint8Array): Command => JSON.parse(new TextDecoder().decode(data)) as Command,
+  encodeState: (state: ReplicaState): Uint8Array => new TextEncoder().encode(JSON.stringify(state)),
+  decodeState: (data: Uint8Array): ReplicaState =>
+    JSON.parse(new TextDecoder().decode(data)) as ReplicaState,
+};
+const RULES = {
+  cluster: "c",
+  configHash: "h",
+  electionTicks: 20,
+  heartbeatTicks: 2,
+  campaignStaggerMs: 60,
+  helloIntervalMs: 200,
+  requestTimeoutMs: 10_000,
+  aloneGraceMs: 10_000,
+  initialCib: null,
+  commandDeadTimeMs: 5_000,
+  admitProgressMs: 2_000,
+  initialDeadTimeMs: 8_000,
+  claimTimeoutMs: 5_000,
+  nodeActionLimit: 4,
+};
+
+/** Nodes that reach each other, or not; executors that answer with nothing running. */
+class Room {
+  nowMs = 0;
+  readonly engines = new Map<string, Engine>();
+  readonly disks = new Map<string, EngineStored>();
+  /** Nodes that nothing reaches; they go on for themselves. */
+  readonly away = new Set<string>();
+  readonly answers = new Map<string, string>();
+  /** Those that start from now on know it. */
+  readonly witnesses: string[] = [];
+  readonly claims: { readonly from: string; readonly term: number }[] = [];
+  readonly #lives = new Map<string, number>();
+  readonly #names: readonly string[];
+  readonly #queue: (() => void)[] = [];
+  #sequence = 0;
+
+  constructor(...names: string[]) {
+    this.#names = names;
+    for (const name of names) this.startEmpty(name);
+    this.run(400);
+  }
+
+  startEmpty(node: string): void {
+    this.#sequence += 1;
+    const identity = { storeId: `store${this.#sequence}`, clusterUuid: null, roster: null };
+    const hardState = { term: 0, votedFor: null, commit: 0 };
+    this.disks.set(node, { hardState, entries: [], identity });
+    this.boot(node);
+  }
+
+  /** The machine starts: a new boot id. */
+  boot(node: string): void {
+    this.#lives.set(node, (this.#lives.get(node) ?? 0) + 1);
+    this.start(node);
+  }
+
+  start(node: string): void {
+    const { witnesses } = this;
+    const config = { ...RULES, node, session: node, voters: this.#names, witnesses };
+    const stored = this.disks.get(node)!;
+    const time = { nowMs: this.nowMs, wallMs: 1_000 + this.nowMs };
+    const hash = (text: string): string => `uuid-${text.length}`;
+    const seed = node.charCodeAt(1);
+    this.engines.set(
+      node,
+      new Engine({ config, codec, stored, emptyCib: emptyCib(), seed, hash, time }),
+    );
+  }
+
+  /** Machine and disks. */
+  burn(...nodes: readonly string[]): void {
+    for (const node of nodes) this.engines.delete(node);
+  }
+
+  bootIdOf(node: string): string {
+    return `boot-${node}-${this.#lives.get(node)}`;
+  }
+
+  get leaders(): string[] {
+    const leads = ([, { raftStatus }]: [string, Engine]): boolean => raftStatus.role === "leader";
+    return [...this.engines].filter(leads).map(([node]) => node);
+  }
+
+  run(ticks: number): void {
+    for (let done = 0; done < ticks; done += 1) {
+      this.nowMs += TICK_MS;
+      for (const node of this.engines.keys()) {
+        this.give(node, this.#report(node), { kind: "tick" });
+      }
+      for (let act = this.#queue.shift(); act !== undefined; act = this.#queue.shift()) act();
+    }
+  }
+
+  give(node: string, ...inputs: readonly EngineInput[]): void {
+    const time = { nowMs: this.nowMs, wallMs: 1_000 + this.nowMs };
+    const step = (given: readonly EngineInput[]): void => {
+      const effects = this.engines.get(node)?.step(given, time) ?? [];
+      for (const effect of effects) this.#perform(node, effect);
+    };
+    step(inputs);
+    while (this.engines.get(node)?.pending === true) step([]);
+  }
+
+  /** What the client on `node` is told. */
+  ask(node: string, command: object): string | undefined {
+    this.#sequence += 1;
+    const requestId = `q${this.#sequence}`;
+    const whole = { atMs: 1_000 + this.nowMs, requestId, by: "root", ...command };
+    this.give(node, { kind: "request", requestId, command: whole as never });
+    this.run(40);
+    return this.answers.get(requestId);
+  }
+
+  recover(node: string, cluster = "c"): string | undefined {
+    this.#sequence += 1;
+    const requestId = `r${this.#sequence}`;
+    const clusterUuid = `new-${node}`;
+    this.give(node, { kind: "recover", requestId, cluster, clusterUuid, by: "root" });
+    return this.answers.get(requestId);
+  }
+
+  #reaches(one: string, other: string): boolean {
+    return !this.away.has(one) && !this.away.has(other) && this.engines.has(other);
+  }
+
+  #report(node: string): EngineInput {
+    this.#sequence += 1;
+    const { voters, learners } = this.engines.get(node)!.electorate;
+    const peers = [...voters, ...learners]
+      .filter((name) => name !== node)
+      .map((name) => {
+        const isThere = this.#reaches(node, name);
+        return {
+          node: name,
+          state: isThere ? ("alive" as const) : ("suspected" as const),
+          bootId: this.bootIdOf(name),
+          session: name,
+          suspectedBy: isThere ? [] : [node],
+          majoritySuspects: !isThere,
+          mutual: isThere,
+          progress: { policyEngineAgeMs: 1, executorAgeMs: 1 },
+          links: [],
+        };
+      });
+    const there = peers.filter(({ node: name, mutual }) => mutual && voters.includes(name)).length;
+    const own = voters.includes(node) ? 1 : 0;
+    const connectedQuorum = there + own > voters.length / 2;
+    const self = { node, bootId: this.bootIdOf(node), session: node, sequence: this.#sequence };
+    return { kind: "membership", report: { ...self, connectedQuorum, peers } };
+  }
+
+  #perform(node: string, effect: EngineEffect): void {
+    const disk = this.disks.get(node)!;
+    switch (effect.kind) {
+      case "persist": {
+        const { install, append, hardState, identity } = effect;
+        const first = install === null ? (append[0]?.index ?? Infinity) : 0;
+        const entries = [...disk.entries.filter(({ index }) => index < first), ...append];
+        const snapshot = install ?? disk.snapshot;
+        this.disks.set(node, {
+          hardState: hardState ?? disk.hardState,
+          identity: identity ?? disk.identity,
+          entries,
+          ...(snapshot === undefined ? {} : { snapshot }),
+        });
+        return;
+      }
+      case "beginAgain":
+        return this.start(node);
+      case "send":
+        if (!this.#reaches(node, effect.to)) return;
+        this.#queue.push(() => this.give(effect.to, { kind: "packet", packet: effect.packet }));
+        return;
+      case "executorRequest": {
+        const { request, token, node: to } = effect;
+        if (request.kind !== "claim" || (to !== node && !this.#reaches(node, to))) return;
+        const { authority } = request;
+        this.claims.push({ from: node, term: authority.term });
+        const known = { node: to, bootId: this.bootIdOf(to), session: `x-${to}`, authority };
+        const reply = { kind: "claimed", ...known, history: [], inFlight: [] } as const;
+        this.#queue.push(() => this.give(node, { kind: "executorReply", node: to, token, reply }));
+        return;
+      }
+      case "answer": {
+        const { requestId, outcome } = effect.answer;
+        this.answers.set(requestId, outcome.error?.message ?? "ok");
+        return;
+      }
+      case "events":
+      case "executeLocal":
+      case "fenceRequest":
+      case "log":
+      case "raftStatus":
+      case "rebootMachine":
+      case "roster":
+      case "schedule":
+      case "seed":
+      case "snapshot":
+        return;
+    }
+  }
+}
+
+const note = { kind: "alarm", type: "a.b", severity: "info", node: null, resource: null, data: {} };
+const conditions = (room: Room, node: string): string[] =>
+  [...room.engines.get(node)!.replica.nodes].map(([name, { condition }]) => `${name} ${condition}`);
+const viewOf = (room: Room, node: string): string[] =>
+  room.engines.get(node)!.replica.view.members.map((member) => member.node);
+const votersOf = (room: Room, node: string): string => {
+  const { voters, learners } = room.engines.get(node)!.electorate;
+  return [...voters, ...learners.map((name) => `(${name})`)].join(" ");
+};
+
+/** n1 and n2 are burnt; n3 has listened for long enough. */
+function burnt(): Room {
+  const room = new Room("n1", "n2", "n3");
+  expect(room.ask("n3", { ...note, message: "before" })).toBe("ok");
+  room.burn("n1", "n2");
+  room.run(60);
+  return room;
+}
+
+describe("a new cluster of one node's store", () => {
+  test("keeps what was known, and one vote is enough", () => {
+    const room = burnt();
+    const before = room.engines.get("n3")!;
+    const { term } = before.raftStatus;
+    const { applied } = before.replica;
+    expect(room.recover("n3")).toBe("ok");
+    room.run(100);
+    const after = room.engines.get("n3")!;
+    expect([room.leaders, votersOf(room, "n3")]).toEqual([["n3"], "n3 (n1) (n2)"]);
+    expect([after.clusterUuid, after.bootstrapWhy]).toEqual(["new-n3", ""]);
+    expect(after.replica.outbox.map(({ message }) => message)).toContain("before");
+    expect(room.ask("n3", { ...note, message: "after" })).toBe("ok");
+    const event = after.replica.outbox.find(({ type }) => type === "cluster.recovered");
+    expect(event).toMatchObject({ index: applied + LEAP, data: { by: "root", cutOff: "n1 n2" } });
+    expect(room.claims.at(-1)!.term).toBeGreaterThan(term + LEAP);
+    room.start("n3"); // once more from its disk
+    room.run(100);
+    expect(room.ask("n3", { ...note, message: "later" })).toBe("ok");
+  });
+
+  test("takes nobody for off, whatever was known, until somebody vouches for it", () => {
+    const room = burnt();
+    const { replica: old } = room.engines.get("n3")!;
+    old.nodes.set("n1", { ...old.nodes.get("n1")!, condition: "fenced" });
+    room.recover("n3");
+    room.run(100);
+    expect(conditions(room, "n3")).toEqual(["n1 lost", "n2 lost", "n3 member"]);
+    const { replica } = room.engines.get("n3")!;
+    const standing = nodeState(replica.cib, "n1")!;
+    expect([attribute(standing, "in_ccm"), attribute(standing, "expected")]).toEqual([
+      "false",
+      "member",
+    ]);
+    expect(room.ask("n3", { kind: "fenceConfirmed", target: "n1" })).toBe("ok");
+    expect(conditions(room, "n3")).toEqual(["n1 fenced", "n2 lost", "n3 member"]);
+  });
+
+  test("another machine under a lost name proves nothing, and is taken in after that", () => {
+    const room = burnt();
+    room.recover("n3");
+    room.run(100);
+    room.startEmpty("n1");
+    room.run(100);
+    expect(room.engines.get("n1")!.bootstrapWhy).toContain("quorate node replace n1");
+    expect([viewOf(room, "n3"), conditions(room, "n3")[0]]).toEqual([["n3"], "n1 lost"]);
+    room.burn("n1");
+    room.run(100);
+    expect(room.ask("n3", { kind: "fenceConfirmed", target: "n1" })).toBe("ok");
+    room.boot("n1");
+    room.run(100);
+    expect(viewOf(room, "n3")).toEqual(["n1", "n3"]);
+    expect(room.ask("n3", { kind: "members", change: "replace", node: "n1" })).toBe("ok");
+    room.run(100);
+    expect([votersOf(room, "n3"), votersOf(room, "n1")]).toEqual(["n1 n3 (n2)", "n1 n3 (n2)"]);
+  });
+
+  test("has what the store holds beyond the last word that it was committed", () => {
+    const room = new Room("n1", "n2", "n3");
+    const [leader = ""] = room.leaders;
+    for (const name of ["n1", "n2", "n3"]) if (name !== leader) room.burn(name);
+    expect(room.ask(leader, { ...note, message: "the last" })).toBeUndefined();
+    const { replica } = room.engines.get(leader)!;
+    expect(replica.outbox.map(({ message }) => message)).not.toContain("the last");
+    room.run(60);
+    expect(room.recover(leader)).toBe("ok");
+    const after = room.engines.get(leader)!.replica.outbox.map(({ message }) => message);
+    expect(after.slice(-2)).toEqual(["the last", expect.stringContaining("made a new cluster")]);
+  });
+});
+
+describe("is refused, and nothing changes,", () => {
+  const refusals: readonly (readonly [string, () => readonly [Room, string?], RegExp])[] = [
+    [
+      "while a majority is there",
+      () => [new Room("n1", "n2", "n3")],
+      /^the cluster works: n\d lea/,
+    ],
+    ["for another cluster's name", () => [burnt(), "d"], /^the cluster of n3 is c, not d$/],
+    [
+      "while another store is heard",
+      () => {
+        const room = new Room("n1", "n2", "n3", "n4", "n5");
+        room.burn("n1", "n2", "n4");
+        room.run(60);
+        return [room];
+      },
+      /^n5 can be heard, and may have newer data than n3/,
+    ],
+    [
+      "by a node that has just started",
+      () => {
+        const room = burnt();
+        room.start("n3");
+        room.run(60);
+        return [room];
+      },
+      /^n3 has not listened for long enough .* try again in 8 s$/,
+    ],
+    [
+      "by a witness",
+      () => {
+        const room = burnt();
+        room.witnesses.push("n3");
+        room.start("n3");
+        room.run(60);
+        return [room];
+      },
+      /^n3 is a witness, and cannot lead/,
+    ],
+    [
+      "by a node that was to be fenced",
+      () => {
+        const room = burnt();
+        room.engines.get("n3")!.replica.fencedBootIds.add(`${room.bootIdOf("n3")} n3`);
+        return [room];
+      },
+      /^n3 was to be fenced/,
+    ],
+  ];
+  test.each(refusals)("%s", (_, make, why) => {
+    const [room, name] = make();
+    const before = JSON.stringify(room.disks.get("n3"));
+    expect(room.recover("n3", name)).toMatch(why);
+    expect(JSON.stringify(room.disks.get("n3"))).toBe(before);
+  });
+
+  test("by a store that belongs to no cluster", () => {
+    const room = new Room("n1", "n2", "n3");
+    room.startEmpty("n3");
+    room.run(20);
+    expect(room.recover("n3")).toMatch(/^there is no cluster to recover here: n3 takes no part/);
+  });
+});
+
+test("another survivor whose store was emptied does not stand in the way", () => {
+  const room = new Room("n1", "n2", "n3", "n4", "n5");
+  room.burn("n1", "n2", "n4");
+  room.run(60);
+  const before = room.disks.get("n5")!;
+  const identity = { storeId: "empty", clusterUuid: null, roster: null };
+  room.disks.set("n5", {
+    hardState: { term: 0, votedFor: null, commit: 0 },
+    entries: [],
+    identity,
+  });
+  room.start("n5"); // the machine goes on
+  room.run(100);
+  expect(room.recover("n3")).toBe("ok");
+  room.run(100);
+  expect(viewOf(room, "n3")).toEqual(["n3", "n5"]); // in the life that was known: what runs there is told
+  expect(before.identity.clusterUuid).not.toBeNull();
+});
+
+test("two survivors that were recovered apart say so when they hear each other", () => {
+  const room = new Room("n1", "n2", "n3");
+  room.burn("n2");
+  room.away.add("n3");
+  room.run(400);
+  const elsewhere = (): unknown => ["n1", "n3"].map((node) => room.engines.get(node)!.elsewhere);
+  for (const node of ["n1", "n3"]) expect(room.recover(node)).toBe("ok");
+  room.run(100);
+  expect(elsewhere()).toEqual([[], []]);
+  room.away.clear();
+  room.run(20);
+  expect(elsewhere()).toEqual([["n3"], ["n1"]]);
+});
+
+describe("the old majority comes back", () => {
+  /** Nobody was burnt: n1 and n2 worked on, where n3 did not see them. */
+  function parted(): Room {
+    const room = new Room("n1", "n2", "n3");
+    room.away.add("n3");
+    room.run(400);
+    expect(room.recover("n3")).toBe("ok");
+    room.run(100);
+    expect(room.leaders).toHaveLength(2);
+    return room;
+  }
+
+  test("and stands back at once: there is one leader, and its word is the highest", () => {
+    const room = parted();
+    room.away.clear();
+    room.run(100);
+    expect(room.leaders).toEqual(["n3"]);
+    for (const node of ["n1", "n2"]) {
+      const { bootstrapWhy, elsewhere } = room.engines.get(node)!;
+      expect([bootstrapWhy.includes("takes no part"), elsewhere]).toEqual([true, []]);
+    }
+    expect(viewOf(room, "n3")).toEqual(["n1", "n2", "n3"]);
+  });
+
+  test("and tells nobody who starts what it knew", () => {
+    const room = parted();
+    room.away.clear();
+    room.run(100);
+    for (const empty of ["n1", "n2"]) {
+      room.startEmpty(empty);
+      room.run(20);
+      expect(room.engines.get(empty)!.bootstrapWhy).toContain(`quorate node replace ${empty}`);
+    }
+  });
+
+  test("and stands back for good, also while the new cluster is away", () => {
+    const room = parted();
+    room.away.clear();
+    room.run(100);
+    room.burn("n3");
+    for (const node of ["n1", "n2"]) room.boot(node);
+    room.run(400);
+    expect(room.leaders).toEqual([]);
+  });
+});

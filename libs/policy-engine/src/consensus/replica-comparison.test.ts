@@ -1,0 +1,84 @@
+/** A replica that is not what the log makes of it is found, and gets the state again. */
+import { expect, test } from "vitest";
+import { Cluster, NAMES } from "../testbed/small-cluster.ts";
+import { Comparison } from "./replica-comparison.ts";
+import { replicaDigest } from "@quorate/replica";
+
+const digests = (cluster: Cluster): ReadonlySet<string> =>
+  new Set(NAMES.map((name) => replicaDigest(cluster.engines.get(name)!.replica)));
+const differences = (cluster: Cluster): string[] =>
+  cluster.told.filter((line) => line.includes("differs"));
+
+/** As a damaged memory would. */
+function damage(cluster: Cluster, node: string): void {
+  const { replica } = cluster.engines.get(node)!;
+  replica.transition += 1;
+  replica.fencedBootIds.add("never fenced");
+}
+
+test("replicas that are equal stay as they are, however they got their state", () => {
+  const cluster = new Cluster();
+  const [away = ""] = cluster.followers;
+  cluster.away.add(away);
+  cluster.write(cluster.leader, 100);
+  cluster.away.clear();
+  cluster.run(40);
+  expect(cluster.installed).toEqual([away]);
+  cluster.write(cluster.leader, 100);
+  expect([differences(cluster), digests(cluster).size, cluster.installed]).toEqual([[], 1, [away]]);
+});
+
+test.each(["follower", "leader"])(
+  "a %s that differs is mended, and somebody is told once",
+  (role) => {
+    const cluster = new Cluster();
+    const node = role === "leader" ? cluster.leader : cluster.followers[0]!;
+    damage(cluster, node);
+    cluster.write(cluster.leader, 30);
+    for (let number = 100; number < 120; number += 1) {
+      cluster.ask(cluster.leader, { kind: "alarm", type: "test.note", message: `note ${number}` });
+      cluster.run(2);
+    }
+    expect(cluster.installed).toEqual([node]);
+    expect(digests(cluster).size).toBe(1);
+    expect(cluster.engines.get(node)!.replica.fencedBootIds.has("never fenced")).toBe(false);
+    expect(differences(cluster)).toHaveLength(NAMES.length);
+    const own = cluster.told.filter((line) => line.startsWith(`${node}: `));
+    expect(own, "no event twice").toHaveLength(new Set(own).size);
+    cluster.write(cluster.leader, 100);
+    expect([cluster.installed, digests(cluster).size]).toEqual([[node], 1]);
+  },
+);
+
+test.each([
+  { name: "all equal", known: { a: 1, b: 1, c: 1 }, found: null },
+  {
+    name: "one of three differs",
+    known: { a: 1, b: 2, c: 1 },
+    found: { nodes: ["b"], models: ["a", "c"] },
+  },
+  {
+    name: "this one differs",
+    known: { a: 1, b: 2, c: 2 },
+    found: { nodes: ["a"], models: ["b", "c"] },
+  },
+  { name: "nobody can say yet who is right", known: { a: 1, b: 2 }, found: null },
+  {
+    name: "each has its own: the leader's holds",
+    known: { a: 1, b: 2, c: 3 },
+    found: { nodes: ["b", "c"], models: ["a"] },
+  },
+  {
+    name: "a learner differs",
+    known: { a: 1, b: 1, learner: 2 },
+    found: { nodes: ["learner"], models: ["a", "b"] },
+  },
+])("$name", ({ known, found }) => {
+  const comparison = new Comparison("a", 10);
+  for (const [node, digest] of Object.entries(known)) {
+    if (node === "a") comparison.made({ index: 10, digest });
+    else comparison.note(node, { index: 10, digest });
+  }
+  const difference = comparison.find(["a", "b", "c"]);
+  expect(difference && { nodes: difference.nodes, models: difference.models }).toEqual(found);
+});

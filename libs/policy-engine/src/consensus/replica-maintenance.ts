@@ -1,0 +1,156 @@
+/**
+ * Keeps the replicated state of this node: whole, equal to that of the others, and in snapshots
+ * that take the place of old entries.
+ */
+import {
+  type ClusterEvent,
+  type LogIndex,
+  type NodeName,
+  SNAPSHOTS_LEVEL,
+  type Time,
+  assert,
+} from "@quorate/core";
+import { type Snapshot, crc32 } from "@quorate/raft";
+import type { Consensus } from "./raft-driver.ts";
+import type { CommandCodec } from "../io/engine-io.ts";
+import type { EngineConfig } from "../io/engine-config.ts";
+import type { OwnStore } from "./local-store.ts";
+import type { Packet } from "../io/packet.ts";
+import type { Situation } from "../io/local-observations.ts";
+import type { StepOutput } from "../io/step-output.ts";
+import { type Command, type Replica, ownAlarm, restoreReplica, stateOf } from "@quorate/replica";
+import { COMPARED_EVERY, Comparison } from "./replica-comparison.ts";
+import { SNAPSHOT_LIMITS, SnapshotPlan } from "./snapshot-schedule.ts";
+
+export interface ReplicaKeeperOptions {
+  readonly config: Pick<EngineConfig, "node" | "snapshots" | "comparedEvery">;
+  readonly codec: CommandCodec;
+  readonly replica: Replica;
+  readonly store: OwnStore;
+  readonly consensus: Consensus;
+  readonly situation: Readonly<Situation>;
+  readonly out: StepOutput;
+}
+
+export class ReplicaKeeper {
+  readonly #options: ReplicaKeeperOptions;
+  readonly #snapshots: SnapshotPlan;
+  readonly #comparison: Comparison;
+
+  constructor(options: ReplicaKeeperOptions) {
+    const { config, replica } = options;
+    this.#options = options;
+    this.#snapshots = new SnapshotPlan(config.snapshots ?? SNAPSHOT_LIMITS, replica.applied);
+    this.#comparison = new Comparison(config.node, config.comparedEvery ?? COMPARED_EVERY);
+  }
+
+  /** `byteLength`: of the entry. */
+  onApplied(byteLength: number): void {
+    this.#snapshots.onApplied(byteLength);
+  }
+
+  // Snapshots.
+
+  make(): { readonly index: LogIndex; readonly data: Uint8Array } {
+    const { replica, codec } = this.#options;
+    return { index: replica.applied, data: codec.encodeState(stateOf(replica)) };
+  }
+
+  /** From time to time, once all nodes know what to do without the entries that it replaces. */
+  keepSnapshot(): void {
+    const { replica, consensus, out } = this.#options;
+    const { applied, featureLevel } = replica;
+    if (featureLevel < SNAPSHOTS_LEVEL || !this.#snapshots.isDue(applied)) return;
+    const term = consensus.termAt(applied);
+    assert(term !== null, `entry ${applied} was applied, and is not in the log`);
+    this.#snapshots.begin();
+    out.effect({ kind: "snapshot", snapshot: { term, ...this.make() } });
+  }
+
+  /** Entries that a stored snapshot replaces may go. */
+  onSnapshotDone(index: LogIndex, isStored: boolean): void {
+    this.#options.out.raft({ kind: "compact", index: this.#snapshots.end(index, isStored) });
+  }
+
+  /** A leader's takes the place of what is here. Gives the events after entry `toldUpTo`. */
+  install({ index, data }: Snapshot, toldUpTo: LogIndex): readonly ClusterEvent[] {
+    const { replica, codec } = this.#options;
+    this.#comparison.replaced();
+    restoreReplica(replica, codec.decodeState(data));
+    const { applied, outbox } = replica;
+    assert(applied === index, `the snapshot of entry ${index} is one of ${applied}`);
+    this.#snapshots.installed(index);
+    return outbox.filter((event) => event.index > toldUpTo);
+  }
+
+  // Replicas that applied the same entries are equal: see replica-comparison.ts.
+
+  compare(): void {
+    const { applied: index, featureLevel } = this.#options.replica;
+    if (featureLevel < SNAPSHOTS_LEVEL || !this.#comparison.isDue(index)) return;
+    this.#comparison.made({ index, digest: crc32(this.make().data) });
+    this.#tellDigest();
+  }
+
+  onLeader(): void {
+    this.#comparison.leaderChanged();
+    this.#tellDigest();
+  }
+
+  hear(packet: Extract<Packet, { readonly kind: "digest" }>): void {
+    this.#comparison.note(packet.from, packet);
+  }
+
+  #tellDigest(): void {
+    const { config, store, situation, out } = this.#options;
+    const { leader } = situation.raft;
+    const { own } = this.#comparison;
+    if (own === null || leader === null || leader === config.node) return;
+    const head = store.head(store.clusterUuid!, leader);
+    out.send(leader, { ...head, kind: "digest", from: config.node, ...own });
+  }
+
+  /**
+   * What the leader does about nodes that differ from the majority. Gives the alarm to be written;
+   * null: none.
+   */
+  mend({ wallMs }: Time): Command | null {
+    const { config, store, consensus, out } = this.#options;
+    const difference = this.#comparison.find(store.electorate.voters);
+    if (difference === null) return null;
+    const { nodes, models, index, isNew } = difference;
+    const isWrong = nodes.includes(config.node);
+    // Nothing is taken on while leadership moves: only to one that can have it
+    if (isWrong) consensus.handOver(models);
+    else for (const node of nodes) out.raft({ kind: "differs", node });
+    if (!isNew) return null;
+    const message = differenceText(difference);
+    out.log("error", message, { index });
+    if (isWrong) return null; // the next leader finds it too, and tells
+    return {
+      kind: "alarm",
+      atMs: wallMs,
+      requestId: `differs-${nodes.join(", ")}-${index}`,
+      ...ownAlarm("quorum.replica-differed", { index: String(index) }),
+      severity: "error",
+      node: nodes[0]!,
+      resource: null,
+      message,
+    };
+  }
+}
+
+function differenceText({
+  nodes,
+  models,
+  index,
+}: {
+  readonly nodes: readonly NodeName[];
+  readonly models: readonly NodeName[];
+  readonly index: LogIndex;
+}): string {
+  return (
+    `${nodes.join(", ")}: the replicated state differs from that of ${models.join(", ")} at entry ${index}, ` +
+    "and is fetched again. Check the memory of the machine"
+  );
+}

@@ -1,0 +1,116 @@
+/**
+ * A store comes back that is older than what it promised: from a backup, or with the whole machine.
+ */
+import { expect, test } from "vitest";
+import { whyNotCampaign } from "./stale-store.ts";
+import { replicaDigest } from "@quorate/replica";
+import { Cluster, NAMES } from "../testbed/small-cluster.ts";
+
+/** What every node was told of it: each says it once. */
+const told = (cluster: Cluster): string[] =>
+  cluster.told.filter((text) => /store|votes again/.test(text)).map((text) => text.slice(0, 60));
+
+function expectEqualReplicas(cluster: Cluster): void {
+  const digests = NAMES.map((name) => replicaDigest(cluster.engines.get(name)!.replica));
+  expect(new Set(digests).size).toBe(1);
+}
+
+test.each([
+  { name: "a copy of the files", isCopy: true },
+  { name: "the whole machine went back, and others remember", isCopy: false },
+])("$name: it catches up before it votes, and everybody is told", ({ isCopy }) => {
+  const cluster = new Cluster();
+  const { leader } = cluster;
+  const [old = "", other = ""] = cluster.followers;
+  const backup = cluster.disks.get(old)!;
+  cluster.write(leader, 10);
+  cluster.told.length = 0;
+  cluster.disks.set(old, { ...backup, isCopy });
+  cluster.away.add(other);
+  cluster.start(old);
+  cluster.run(5);
+  expect(new Set(cluster.doubted)).toEqual(new Set([old]));
+  expect(cluster.engines.get(old)!.doubtWhy).toContain("has no vote until it has caught up");
+  expect(cluster.engines.get(leader)!.inDoubt).toEqual([old]);
+  cluster.away.clear();
+  cluster.run(100);
+  expect(cluster.engines.get(old)!.doubtWhy).toBe("");
+  expect(cluster.engines.get(cluster.leader)!.inDoubt).toEqual([]);
+  expectEqualReplicas(cluster);
+  expect(told(cluster).filter((text) => text.startsWith(other))).toEqual([
+    `${other}: The store of ${old} is older than what ${old} promised, or a copy: it came`.slice(
+      0,
+      60,
+    ),
+    `${other}: ${old} has caught up, and votes again`,
+  ]);
+});
+
+test("what others heard outlives a restart of all of them", () => {
+  const cluster = new Cluster();
+  const [old = ""] = cluster.followers;
+  const backup = cluster.disks.get(old)!;
+  cluster.write(cluster.leader, 10);
+  cluster.run(30); // a second for what was heard last
+  cluster.disks.set(old, backup);
+  for (const name of NAMES) cluster.start(name);
+  cluster.run(200);
+  expect(new Set(cluster.doubted)).toEqual(new Set([old]));
+  expectEqualReplicas(cluster);
+});
+
+test("a follower that remembers more tells it, too: nobody else may know", () => {
+  const cluster = new Cluster();
+  const { leader } = cluster;
+  const [old = ""] = cluster.followers;
+  const backup = cluster.disks.get(old)!;
+  for (let round = 0; round < 20; round += 1) cluster.write(leader, 1);
+  cluster.away.add(leader);
+  cluster.disks.set(old, backup);
+  cluster.start(old);
+  cluster.run(100);
+  expect([cluster.leader === leader, cluster.doubted]).toEqual([false, []]);
+  cluster.away.clear();
+  cluster.run(250);
+  expect(new Set(cluster.doubted)).toEqual(new Set([old]));
+  expect(cluster.engines.get(old)!.doubtWhy).toBe("");
+  expectEqualReplicas(cluster);
+});
+
+test("an ordinary restart raises no doubt, whoever comes first", () => {
+  const cluster = new Cluster();
+  for (let round = 0; round < 6; round += 1) {
+    cluster.write(cluster.leader, 3);
+    cluster.start(NAMES[round % 3]!);
+    cluster.run(60);
+  }
+  expect([cluster.doubted, told(cluster)]).toEqual([[], []]);
+});
+
+test("a program that does not know of doubts gets no answer that it would count", () => {
+  const cluster = new Cluster();
+  const { leader } = cluster;
+  const [old = ""] = cluster.followers;
+  const backup = cluster.disks.get(old)!;
+  cluster.write(leader, 10);
+  cluster.old.add(leader);
+  cluster.disks.set(old, { ...backup, isCopy: true });
+  cluster.start(old);
+  cluster.run(100);
+  expect(cluster.leader).toBe(leader);
+  expect(cluster.engines.get(old)!.doubtWhy).not.toBe("");
+  cluster.old.clear();
+  cluster.run(20);
+  expect(cluster.engines.get(old)!.doubtWhy).toBe("");
+});
+
+test("a store of the time when its node was alone does not lead beside the others", () => {
+  const alone = { members: ["a"], listed: ["a"], hasListened: true };
+  const beat = { node: "b", state: "alive" };
+  const report = { node: "a", peers: [beat] } as never;
+  expect(whyNotCampaign({ ...alone, report: null })).toBe(null);
+  expect(whyNotCampaign({ ...alone, report: null, hasListened: false })).toContain("listens");
+  expect(whyNotCampaign({ ...alone, report })).toContain("lacks b, and may be old");
+  expect(whyNotCampaign({ ...alone, listed: ["a", "c"], report })).toContain("lacks b, c");
+  expect(whyNotCampaign({ ...alone, members: ["a", "b"], report })).toBe(null);
+});

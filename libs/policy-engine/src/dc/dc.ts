@@ -1,0 +1,454 @@
+/**
+ * The Designated Controller: on the Raft leader's node it keeps the view, claims executors, and
+ * drives the cluster from one decision of the scheduler to the next. Pure: everything that happens
+ * comes in through the methods, everything to be done goes out through `drain`. It never rests on
+ * what is not committed: views, joins, fencing and results take effect when their entry is applied.
+ * Each job has a file: executors.ts, planner.ts, transition-controller.ts, leadership-transfer.ts, view-policy.ts,
+ * suspect-members.ts.
+ * Source: docs/architecture.md; decisions D4 and D5.
+ */
+import type { Cib } from "@quorate/cib";
+import type { LogIndex, MonotonicMs, NodeName, Time } from "@quorate/core";
+import type { ExecutorReply, ExecutorReport } from "@quorate/executor";
+import type { FenceReply } from "@quorate/fencing-gateway";
+import type { MembershipReport } from "@quorate/membership";
+import type { Graph } from "@quorate/transition";
+import type { HeldPlan } from "./transition/unresponsive-nodes.ts";
+import {
+  type Command,
+  type CommandOutcome,
+  type LostNode,
+  type Replica,
+  isSentenced,
+} from "@quorate/replica";
+import type { DcEffect, DecisionInBrief } from "../io/effects.ts";
+import type { Allowances } from "../liveness/pause-allowances.ts";
+import { DeviceRetries } from "./fencing/device-retries.ts";
+import { GatewayProbes } from "./fencing/gateway-probes.ts";
+import type { RecentChecks } from "./fencing/power-checks.ts";
+import { WaitedMembers } from "./view/suspect-members.ts";
+import { Dampening } from "./attribute-dampening.ts";
+import { Executors } from "./transition/executors.ts";
+import { FencedWatch } from "./fencing/fenced-node-monitor.ts";
+import { HandOver } from "./view/leadership-transfer.ts";
+import { HeardSince } from "./view/peer-contact-times.ts";
+import { OldNews } from "./view/stale-reports.ts";
+import { Planner } from "./transition/planner.ts";
+import { isProblemNote } from "../problems/problem-attributes.ts";
+import { isPrivateNote, withoutPrivateAttributes } from "../state-queries/private-attributes.ts";
+import { isProofNote } from "../device-checks/check-schedule.ts";
+import { excuseUnreached } from "./transition/executor-reachability.ts";
+import { type RunContext, Runs } from "./transition/transition-controller.ts";
+import type { SpokenStores } from "../consensus/peer-stores.ts";
+import { type ViewProposal, proposeView, viewDiffers } from "./view/view-policy.ts";
+import { LastHeard } from "./fencing/watchdog-countdown.ts";
+import type { DcConfig } from "../io/engine-config.ts";
+
+/**
+ * After a longer time without a tick this process was held up: it has heard nobody because it did
+ * not listen.
+ */
+const TICK_GAP_MS_MAX = 500;
+/**
+ * What every new DC needs to hear of the executors, and nodes that are lost together of each other.
+ */
+const HASTE_MS = 500;
+/** A view that was not applied within this time was lost with a leader: it is proposed again. */
+const PROPOSAL_PATIENCE_MS = 3_000;
+
+interface Leading {
+  readonly term: number;
+  readonly sinceMs: MonotonicMs;
+  readonly executors: Executors;
+  readonly planner: Planner;
+  readonly handOver: HandOver;
+  readonly dampening: Dampening;
+  readonly waited: WaitedMembers;
+  readonly probes: GatewayProbes;
+  readonly deviceRetries: DeviceRetries;
+  viewProposedAtMs: number | null;
+}
+
+type CommandOf<K extends Command["kind"]> = Extract<Command, { readonly kind: K }>;
+
+export class Dc {
+  readonly #config: DcConfig;
+  readonly #replica: Replica;
+  readonly #stores: SpokenStores;
+  readonly #allowances: Allowances;
+  /** Since when this node's present membership process listens. */
+  #listeningSinceMs: number;
+  readonly #runs: Runs;
+  readonly #watch: FencedWatch = new FencedWatch();
+  readonly #heard: HeardSince = new HeardSince();
+  readonly #lastHeard: LastHeard = new LastHeard();
+  readonly #oldNews: OldNews = new OldNews();
+  readonly #recentChecks: RecentChecks = new Map();
+  #report: MembershipReport | null = null;
+  #tickedAtMs: MonotonicMs | null = null;
+  #leading: Leading | null = null;
+  #effects: DcEffect[] = [];
+  #token = 0;
+  #requestToken = 0;
+  #awaited: readonly NodeName[] = [];
+  /** As the last applied entry left it; kept while this node leads. */
+  #cibBefore: Cib;
+
+  constructor(options: {
+    config: DcConfig;
+    replica: Replica;
+    stores: SpokenStores;
+    allowances: Allowances;
+    startedAtMs: number;
+  }) {
+    this.#config = options.config;
+    this.#replica = options.replica;
+    this.#stores = options.stores;
+    this.#allowances = options.allowances;
+    this.#cibBefore = options.replica.cib;
+    this.#listeningSinceMs = options.startedAtMs;
+    const { node, session, nodeActionLimit } = options.config;
+    this.#runs = new Runs({
+      node,
+      session,
+      nodeActionLimit,
+      replica: options.replica,
+      ports: {
+        emit: (effect) => this.#emit(this.#probedFirst(effect)),
+        want: this.#want,
+        command: (to, tag, body, time) =>
+          this.#leading?.executors.send({ node: to, tag, body }, time),
+        // This node itself lets another lead first: see leadership-transfer.ts
+        leave: (leaver, time) => {
+          if (leaver !== node) this.#leading?.executors.close(leaver, time);
+        },
+      },
+    });
+  }
+
+  /** Effects since the last call, to be performed in order. */
+  drain(): readonly DcEffect[] {
+    const effects = this.#effects;
+    this.#effects = [];
+    return effects;
+  }
+
+  /** Nodes a cold start is waiting for; empty when it waits for none. */
+  get awaited(): readonly NodeName[] {
+    return this.#leading === null ? [] : this.#awaited;
+  }
+
+  get leading(): boolean {
+    return this.#leading !== null;
+  }
+
+  /** The first entry of this leader's term is applied: everything committed before is known. */
+  lead(term: number, time: Time): void {
+    const { node, session } = this.#config;
+    const replica = this.#replica;
+    const emit = this.#emit;
+    this.#cibBefore = replica.cib;
+    const allowances = this.#allowances;
+    const recentChecks = this.#recentChecks;
+    const name = this.#runs.nameOf(term);
+    const executors = new Executors({
+      node,
+      term,
+      replica,
+      rules: this.#config,
+      ports: {
+        emit,
+        want: this.#want,
+        runs: this.#runs,
+        nextToken: () => ++this.#requestToken,
+        allowsPauses: () => allowances.allowsPauses,
+      },
+    });
+    this.#leading = {
+      term,
+      sinceMs: time.nowMs,
+      executors,
+      waited: new WaitedMembers({ node, name, replica, allowances, recentChecks, executors, emit }),
+      probes: new GatewayProbes(),
+      deviceRetries: new DeviceRetries({ name, replica }),
+      planner: new Planner({ session, emit, nextToken: () => ++this.#token }),
+      handOver: new HandOver({ session, replica, rules: this.#config, emit }),
+      dampening: new Dampening(),
+      viewProposedAtMs: null,
+    };
+    this.#runs.closeOpenFences(time);
+    this.#advance(time);
+  }
+
+  stepDown(): void {
+    this.#leading = null;
+    this.#runs.abandon();
+  }
+
+  onMembership(report: MembershipReport, time: Time): void {
+    if (this.#report !== null && this.#report.session !== report.session) {
+      this.#listeningSinceMs = time.nowMs;
+    }
+    this.#report = report;
+    this.#oldNews.step(time.nowMs);
+    this.#oldNews.onReport(time.nowMs);
+    this.#watch.onReport(report, this.#replica, time.nowMs);
+    this.#heard.onReport(report, this.#replica.nodes, time.nowMs);
+    this.#lastHeard.onReport(report, time.nowMs);
+    this.#advance(time);
+  }
+
+  tick(time: Time): void {
+    this.#oldNews.step(time.nowMs);
+    const gapMs = time.nowMs - (this.#tickedAtMs ?? time.nowMs);
+    this.#tickedAtMs = time.nowMs;
+    const leading = this.#leading;
+    if (leading === null) return;
+    // The silence of a whole node, or of all nodes, says nothing about an executor
+    const isExcused = (node: NodeName): boolean =>
+      this.#allowances.suspect(node) !== null || this.#report?.connectedQuorum === false;
+    const heldUpMs = Math.max(gapMs - TICK_GAP_MS_MAX, 0);
+    leading.executors.tick((node) => (isExcused(node) ? gapMs : heldUpMs), time);
+    for (const command of leading.deviceRetries.tick(time))
+      this.#emit({ kind: "propose", command });
+    leading.planner.tick(time);
+    const [settled] = leading.dampening.settled(time.nowMs);
+    if (settled !== undefined) this.#want(`attribute ${settled} changed`);
+    const proposedAtMs = leading.viewProposedAtMs ?? time.nowMs;
+    if (time.nowMs - proposedAtMs > PROPOSAL_PATIENCE_MS) leading.viewProposedAtMs = null;
+    this.#advance(time);
+  }
+
+  onExecutorReply(
+    reply: { readonly node: NodeName; readonly token: number; readonly reply: ExecutorReply },
+    time: Time,
+  ): void {
+    this.#allowances.onExecutorReply(reply.node);
+    this.#leading?.executors.onReply(reply, time);
+    this.#advance(time);
+  }
+
+  onExecutorReport(report: ExecutorReport, time: Time): void {
+    this.#leading?.executors.onReport(report, time);
+  }
+
+  onFenceReply(reply: FenceReply, time: Time): void {
+    const leading = this.#leading;
+    if (leading === null) return;
+    const probe = leading.probes.onReply(reply);
+    if (probe?.kind === "answered") {
+      if (this.#runs.awaitsFenceReply(probe.order.request.fenceId)) this.#emit(probe.order);
+      return;
+    }
+    this.#runs.onFenceReply(probe?.reply ?? reply, this.#context(leading), time);
+    if (leading.waited.onFenceReply(reply, time)) this.#advance(time);
+  }
+
+  /** Replaces an order to cut power by a probe, if its gateway might be paused. */
+  #probedFirst(effect: DcEffect): DcEffect {
+    if (effect.kind !== "fenceRequest" || this.#leading === null) return effect;
+    const { gateway, request } = effect;
+    const cutsPower = request.action === "off" || request.action === "reboot";
+    const mayBePaused = gateway !== this.#config.node && this.#allowances.allowsPauses;
+    return cutsPower && mayBePaused ? this.#leading.probes.hold(effect) : effect;
+  }
+
+  onScheduled(token: number, decision: DecisionInBrief, time: Time): void {
+    const leading = this.#leading;
+    const trigger = leading?.planner.onDecision(token, decision) ?? null;
+    if (leading === null || trigger === null) return;
+    this.#runs.renewDelays();
+    // Something changed while the scheduler thought: its answer is about a world that is gone.
+    if (leading.planner.wanted === null) {
+      const { term, waited } = leading;
+      const restrict = (graph: Graph): HeldPlan => waited.unresponsive.restrict(graph);
+      this.#runs.start({ decision, trigger, term, restrict }, time);
+    }
+    this.#advance(time);
+  }
+
+  onScheduleFailed(token: number, why: string, time: Time): void {
+    this.#leading?.planner.onFailure(token, why, time);
+  }
+
+  /** Every applied entry passes here, after the replica changed. */
+  onApplied(index: LogIndex, command: Command, outcome: CommandOutcome, time: Time): void {
+    const leading = this.#leading;
+    if (leading === null) return;
+    const cibBefore = this.#cibBefore;
+    this.#cibBefore = this.#replica.cib;
+    switch (command.kind) {
+      case "view":
+        this.#onView(leading, index, command, time);
+        break;
+      case "joined":
+        leading.executors.onJoined(command.node, outcome.error === null);
+        break;
+      case "results":
+        this.#onResults(leading, command, time);
+        break;
+      case "fenceStarted":
+        this.#runs.onFenceStarted(command.fenceId, this.#context(leading), time);
+        break;
+      case "fenceEnded":
+        this.#runs.onFenceEnded(command, time);
+        break;
+      case "fenceConfirmed":
+      case "cib":
+      case "cleanup":
+        this.#onChange(leading, command, outcome, time);
+        break;
+      case "attribute": {
+        if (outcome.error === null) leading.waited.onAttribute(command, time);
+        if (isPrivateNote(command)) break;
+        const told = { ...command, dampenMs: command.dampenMs ?? 0 };
+        const isStored = outcome.error === null;
+        if (isStored && leading.dampening.note(told, cibBefore, time.nowMs)) break;
+        this.#onChange(leading, command, outcome, time);
+        break;
+      }
+      case "transitionStarted":
+      case "transitionEnded":
+      case "alarm":
+      case "members":
+      case "featureLevel":
+      case "document":
+      case "letters":
+      case "cursor":
+        break;
+    }
+    this.#advance(time);
+  }
+
+  #onView(leading: Leading, index: LogIndex, command: CommandOf<"view">, time: Time): void {
+    leading.viewProposedAtMs = null;
+    if (command.dc !== this.#config.node) return;
+    leading.executors.onView(index, command.members, time);
+    this.#want(reasonOf(command.gone));
+  }
+
+  #onResults({ executors }: Leading, command: CommandOf<"results">, time: Time): void {
+    const { node, session, reportSequence: sequence, results } = command;
+    executors.acknowledge({ node, session, sequence });
+    for (const result of results) this.#runs.onResult(node, result, time);
+  }
+
+  #onChange(
+    leading: Leading,
+    command: CommandOf<"cib" | "cleanup" | "attribute" | "fenceConfirmed">,
+    outcome: CommandOutcome,
+    time: Time,
+  ): void {
+    if (isProofNote(command) || isProblemNote(command)) return;
+    const mine = command.requestId.startsWith(`${this.#runs.nameOf(leading.term)}/`);
+    if (mine && this.#runs.onProposalApplied(command.requestId, time)) return;
+    if (outcome.error !== null) return;
+    if (mine) this.#want(`${command.kind} of an earlier transition`);
+    else if (command.kind === "cib")
+      leading.planner.onChange(`${command.by} changed the CIB`, this.#runs.running, time);
+    else this.#want(`${command.kind} by request`);
+  }
+
+  /** What follows from the state as it is now; called after everything that happens. */
+  #advance(time: Time): void {
+    this.#oldNews.step(time.nowMs);
+    const leading = this.#leading;
+    const report = this.#report;
+    if (leading === null) return;
+    const { planner, executors, waited } = leading;
+    waited.unresponsive.noteUnclaimed(executors.unclaimed);
+    if (report === null || !report.connectedQuorum || this.#oldNews.isAll) return;
+    const givenUp = this.#considerHandOver(leading, report, time);
+    const uncommandable = waited.lostExecutors(givenUp, report, time);
+    const proposal = proposeView({
+      replica: this.#replica,
+      report,
+      nowMs: time.nowMs,
+      startedAtMs: this.#listeningSinceMs,
+      leadingSinceMs: leading.sinceMs,
+      heardSinceMs: (node) => this.#heard.of(node),
+      addedAtMs: (node) => this.#heard.addedAt(node),
+      storeOf: (node) => this.#stores.of(node, time.nowMs),
+      ownView: leading.executors.authority !== null,
+      uncommandable,
+      contradicted: this.#watch.contradicted,
+      closed: leading.executors.closed,
+      allowances: this.#allowances,
+      rules: this.#config,
+    });
+    this.#awaited = proposal.awaited;
+    const change = waited.update(report, proposal.gone, time);
+    if (change !== null) planner.want(change);
+    const isViewChanging = this.#changeView(leading, proposal, time);
+    if (!isViewChanging) {
+      if (planner.wanted !== null) this.#runs.abort(planner.wanted, time);
+      this.#runs.advance(this.#context(leading), time);
+    }
+    const authority = executors.authority ?? { term: leading.term, view: 0 };
+    waited.checkPower(authority, this.#runs.devicesInUse, time);
+    if (isViewChanging) return;
+    if (this.#runs.running || !planner.isDue(time) || !this.#mayDecide(leading)) return;
+    const transition = this.#runs.nextTransition;
+    const cib = withoutPrivateAttributes(leading.dampening.asBefore(this.#runs.outline(time)));
+    planner.ask({ cib: waited.unresponsive.withBans(cib), transition }, time);
+  }
+
+  /** Returns the nodes that cannot be commanded, and for which no other DC is to be tried. */
+  #considerHandOver(
+    { executors, handOver, sinceMs, waited }: Leading,
+    report: MembershipReport,
+    time: Time,
+  ): ReadonlyMap<NodeName, string> {
+    const reach = { replica: this.#replica, report, leading: executors, rules: this.#config };
+    const unreached = excuseUnreached(reach, time.nowMs);
+    const uncommandable = waited.unreachable;
+    const isOver = isSentenced(this.#replica, report);
+    const sentenced = isOver && this.#runs.fencingIdle;
+    const leaves = this.#runs.isLeaving(report.node);
+    const isDue = executors.isUrgent && time.nowMs - sinceMs > HASTE_MS;
+    const missing = isDue ? executors.missing : [];
+    return handOver.consider(
+      { report, sentenced, leaves, uncommandable, unreached, missing },
+      time,
+    );
+  }
+
+  #changeView(leading: Leading, { members, gone, awaited }: ViewProposal, time: Time): boolean {
+    if (leading.viewProposedAtMs !== null) return true;
+    const { node: dc } = this.#config;
+    const isOwn = leading.executors.authority !== null;
+    if (isOwn && !viewDiffers({ members, gone, awaited }, this.#replica, dc)) return false;
+    leading.viewProposedAtMs = time.nowMs;
+    this.#emit({
+      kind: "propose",
+      command: { kind: "view", atMs: time.wallMs, dc, members, gone },
+    });
+    return true;
+  }
+
+  /** Nothing is decided while a cold start waits for nodes. */
+  #mayDecide({ executors, waited }: Leading): boolean {
+    if (executors.authority === null || this.#awaited.length > 0) return false;
+    return executors.missing.every((node) => waited.unresponsive.has(node));
+  }
+
+  #context({ term, executors, waited }: Leading): RunContext {
+    const { authority } = executors;
+    return { term, authority, heard: this.#lastHeard, gateways: waited.responsive };
+  }
+
+  readonly #emit = (effect: DcEffect): void => {
+    this.#effects.push(effect);
+  };
+
+  readonly #want = (why: string): void => {
+    this.#leading?.planner.want(why);
+  };
+}
+
+/** Why a new decision is due after a change of the view. */
+function reasonOf(gone: readonly LostNode[]): string {
+  const lost = gone.filter(({ how }) => how === "lost").map(({ node }) => node);
+  if (lost.length > 0) return `${lost.join(", ")} ${lost.length > 1 ? "were" : "was"} lost`;
+  return gone.length > 0 ? `${gone.map(({ node }) => node).join(", ")} left` : "a new view";
+}

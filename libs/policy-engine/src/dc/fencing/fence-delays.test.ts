@@ -1,0 +1,84 @@
+import type { Action } from "@quorate/transition";
+import { describe, expect, test } from "vitest";
+import type { DcEffect } from "../../io/effects.ts";
+import { FenceDelays } from "./fence-delays.ts";
+import { type NodeRecord, newNodeRecord } from "@quorate/replica";
+
+const LOST_AT_MS = 1_000_000;
+
+function fencing(delay: string | null, more: Partial<Action> = {}): Action {
+  return {
+    id: 0,
+    kind: "fence",
+    task: "reboot",
+    key: "stonith-b-reboot",
+    node: "b",
+    resource: null,
+    intervalMs: 0,
+    timeoutMs: 60_000,
+    targetRc: 0,
+    canFail: false,
+    priority: 0,
+    parameters: {},
+    agent: null,
+    after: [],
+    reason: "silent",
+    meta: delay === null ? {} : { priority_fencing_delay: delay },
+    ...more,
+  };
+}
+
+/** One DC, whose monotonic clock shows 500 when the node is lost. */
+class Desk {
+  readonly delays = new FenceDelays();
+  readonly said: DcEffect[] = [];
+  record: NodeRecord = { ...newNodeRecord(), condition: "lost", sinceMs: LOST_AT_MS };
+
+  /** `wallMs` differs from what has passed where a clock is wrong. */
+  wait(passedMs: number, action = fencing("15"), wallMs = LOST_AT_MS + passedMs): number {
+    const replica = { nodes: new Map([["b", this.record]]) };
+    const time = { nowMs: 500 + passedMs, wallMs };
+    return this.delays.before(action, { replica, time, emit: (effect) => this.said.push(effect) });
+  }
+}
+
+test("a loss is waited for once, however often the decision is made again, and told once", () => {
+  const desk = new Desk();
+  expect([0, 6_000, 14_999, 15_000, 40_000].map((ms) => desk.wait(ms))).toEqual([
+    15_000, 9_000, 1, 0, 0,
+  ]);
+  expect(desk.said).toMatchObject([{ kind: "log", fields: { node: "b", waitMs: 15_000 } }]);
+});
+
+test("the next loss of the same node has a wait of its own", () => {
+  const desk = new Desk();
+  desk.wait(0);
+  desk.record = { ...desk.record, sinceMs: LOST_AT_MS + 20_000 };
+  expect(desk.wait(20_000)).toBe(15_000);
+});
+
+describe("a new DC", () => {
+  test("goes on with the wait", () => expect(new Desk().wait(6_000)).toBe(9_000));
+
+  test.each([
+    { name: "an hour behind", skewMs: -3_600_000, want: [15_000, 0] },
+    { name: "an hour ahead", skewMs: 3_600_000, want: [0, 0] },
+  ])("whose wall clock is $name waits for the delay at most", ({ skewMs, want }) => {
+    const desk = new Desk();
+    const at = (ms: number): number => desk.wait(ms, fencing("15"), LOST_AT_MS + ms + skewMs);
+    expect([at(0), at(15_000)]).toEqual(want);
+  });
+});
+
+test.each<{ name: string; action?: Action; record?: Partial<NodeRecord> }>([
+  { name: "the other side", action: fencing("0") },
+  { name: "any fencing without the option", action: fencing(null) },
+  { name: "what cannot be read", action: fencing("soon") },
+  { name: "no fencing at all", action: fencing("15", { kind: "rsc" }) },
+  { name: "a node that was sentenced before", record: { condition: "fencing" } },
+  { name: "what somebody asked for", record: { order: { action: "off", by: "ann" } } },
+])("no wait: $name", ({ action, record = {} }) => {
+  const desk = new Desk();
+  desk.record = { ...desk.record, ...record };
+  expect([desk.wait(0, action), desk.said]).toEqual([0, []]);
+});

@@ -1,0 +1,130 @@
+/** Recovery that waits for one fencing, and not for all. */
+import { parseCib } from "@quorate/cib";
+import type { OperationResult } from "@quorate/executor";
+import { schedule } from "@quorate/scheduler";
+import { expect, test } from "vitest";
+import { type Command, type Replica, applyCommand, createReplica } from "@quorate/replica";
+import { withoutNeedlessFencing } from "./fencing-dependencies.ts";
+
+const NODES = ["n1", "n2", "n3", "n4", "n5"];
+const AGENT = { class: "ocf", provider: "test", type: "Dummy" };
+
+function resultOf(resource: string, task: string, callId: number): OperationResult {
+  const operation = { transitionKey: `${callId}:1:0:s`, resource, agent: AGENT, task };
+  const rest = { intervalMs: 0, timeoutMs: 1_000, targetRc: 0, parameters: {}, meta: {} };
+  const times = { startedAtMs: 0, rcChangedAtMs: 0, execMs: 1, queueMs: 0 };
+  return {
+    operation: { ...operation, ...rest },
+    callId,
+    status: "done",
+    rc: 0,
+    exitReason: "",
+    ...times,
+  };
+}
+
+/** r2 ran on n2 and r3 on n3; both nodes are lost, n2 first. `free` was never started. */
+function lostTwo({ option = "", meta = "" } = {}): Replica {
+  const primitive = (id: string): string =>
+    `<primitive id="${id}" class="ocf" provider="test" type="Dummy">${meta}</primitive>`.replaceAll(
+      "ID",
+      id,
+    );
+  const device = `<primitive id="pdu" class="stonith" type="fence_x"><instance_attributes id="i"><nvpair id="h" name="pcmk_host_list" value="${NODES.join(" ")}"/></instance_attributes></primitive>`;
+  const parsed = parseCib(
+    `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config><cluster_property_set id="p">` +
+      `<nvpair id="e" name="stonith-enabled" value="true"/>${option}</cluster_property_set></crm_config><nodes/>` +
+      `<resources>${["r2", "r3", "free"].map(primitive).join("")}${device}</resources><constraints/></configuration><status/></cib>`,
+  );
+  if (!parsed.ok) throw new Error(parsed.error.issues.map(({ message }) => message).join("\n"));
+  const replica = createReplica(NODES, parsed.value.cib);
+  const member = (node: string): { node: string; bootId: string } => ({
+    node,
+    bootId: `boot-${node}`,
+  });
+  const view = (members: readonly string[], gone: readonly string[]): Command => ({
+    kind: "view",
+    atMs: 0,
+    dc: "n1",
+    members: members.map(member),
+    gone: gone.map((node) => ({ node, reason: "silent", how: "lost" })),
+  });
+  const joined = (node: string): Command => {
+    const runs = { n2: "r2", n3: "r3" }[node];
+    const history = runs === undefined ? [] : [resultOf(runs, "start", 1)];
+    return { kind: "joined", atMs: 0, node, bootId: `boot-${node}`, session: "x", history };
+  };
+  const log = [
+    view(NODES, []),
+    ...NODES.map(joined),
+    view(["n1", "n3", "n4", "n5"], ["n2"]),
+    view(["n1", "n4", "n5"], ["n3"]),
+  ];
+  log.forEach((command, at) => applyCommand(replica, at + 1, command));
+  return replica;
+}
+
+/** `r2<n2` means: the start of r2 waits for the fencing of n2. */
+function waits(replica: Replica): string {
+  const { actions } = withoutNeedlessFencing(schedule(replica.cib, 0).graph, replica);
+  const fenced = (ids: readonly number[]): string =>
+    ids.flatMap((id) => (actions[id]!.kind === "fence" ? [actions[id]!.node] : [])).join();
+  return actions
+    .filter(({ kind, task }) => kind === "fence" || task === "start")
+    .filter(({ resource }) => resource !== "pdu")
+    .map(({ resource, node, after }) => `${resource ?? node}<${fenced(after)}`)
+    .sort()
+    .join(" ");
+}
+
+test("what ran on one lost node does not wait for the fencing of another", () => {
+  expect(waits(lostTwo())).toBe("free<n2,n3 n2< n3< r2<n2 r3<n3");
+});
+
+test("fencings wait for each other when concurrent-fencing is off", () => {
+  const option = `<nvpair id="c" name="concurrent-fencing" value="false"/>`;
+  expect(waits(lostTwo({ option }))).toBe("free<n2,n3 n2< n3<n2 r2<n2 r3<n3");
+});
+
+test("what can migrate may live on both", () => {
+  const meta = `<meta_attributes id="ID-m"><nvpair id="ID-n" name="allow-migrate" value="true"/></meta_attributes>`;
+  expect(waits(lostTwo({ meta }))).toBe("free<n2,n3 n2< n3< r2<n2,n3 r3<n2,n3");
+});
+
+test("a stop that is in the log ends the certainty: a start may have been ordered since", () => {
+  const replica = lostTwo();
+  expect(replica.nodes.get("n2")?.absent).toEqual(["r3"]);
+  const stopped = createReplica(NODES, replica.cib);
+  const member = (node: string): { node: string; bootId: string } => ({
+    node,
+    bootId: `boot-${node}`,
+  });
+  const entries: Command[] = [
+    { kind: "view", atMs: 0, dc: "n1", members: NODES.map(member), gone: [] },
+    {
+      kind: "joined",
+      atMs: 0,
+      node: "n3",
+      bootId: "boot-n3",
+      session: "x",
+      history: [resultOf("r3", "start", 1)],
+    },
+    {
+      kind: "results",
+      atMs: 0,
+      node: "n3",
+      session: "x",
+      reportSequence: 1,
+      results: [resultOf("r3", "stop", 2)],
+    },
+    {
+      kind: "view",
+      atMs: 0,
+      dc: "n1",
+      members: ["n1", "n3"].map(member),
+      gone: [{ node: "n2", reason: "silent", how: "lost" }],
+    },
+  ];
+  entries.forEach((command, at) => applyCommand(stopped, at + 1, command));
+  expect(stopped.nodes.get("n2")?.absent).toEqual([]);
+});

@@ -1,0 +1,46 @@
+/**
+ * Holds back an order to cut power until its gateway has answered a probe. An order that waited for
+ * a paused gateway would be carried out after the target was fenced by another one and has rejoined.
+ * Source: decision D14.
+ */
+import type { Authority } from "@quorate/core";
+import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
+import type { DcEffect } from "../../io/effects.ts";
+
+type Order = Extract<DcEffect, { readonly kind: "fenceRequest" }>;
+
+export type ProbeOutcome =
+  | { readonly kind: "answered"; readonly order: Order }
+  /** `reply` stands for the answer to the order, which was never sent. */
+  | { readonly kind: "silent"; readonly reply: FenceReply };
+
+const PROBE_TIMEOUT_MS = 4_000;
+
+/** A request that touches no device. The gateway aborts its power checks, and answers at once. */
+export function probeRequest(fenceId: string, authority: Authority): FenceRequest {
+  const nothing = { target: null, targetBootId: null, devices: [] };
+  const limits = { timeoutMs: PROBE_TIMEOUT_MS, isAdvisory: true } as const;
+  return { authority, fenceId, action: "monitor", ...nothing, ...limits };
+}
+
+export class GatewayProbes {
+  /** By the id of their probe. Every probe gets a reply, from the gateway or from a timeout. */
+  readonly #held = new Map<string, Order>();
+
+  /** Returns the probe to send in place of the order. */
+  hold(order: Order): Order {
+    const request = probeRequest(`${order.request.fenceId}/probe`, order.request.authority);
+    this.#held.set(request.fenceId, order);
+    return { ...order, request };
+  }
+
+  /** Null if the reply is not that of a probe. */
+  onReply(reply: FenceReply): ProbeOutcome | null {
+    const order = this.#held.get(reply.fenceId);
+    if (order === undefined) return null;
+    this.#held.delete(reply.fenceId);
+    if (reply.outcome !== "unknown") return { kind: "answered", order };
+    const { fenceId } = order.request;
+    return { kind: "silent", reply: { ...reply, fenceId, outcome: "failed" } };
+  }
+}

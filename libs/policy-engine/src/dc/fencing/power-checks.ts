@@ -1,0 +1,204 @@
+/**
+ * Asks the fence devices whether a suspect still has power. The answer "off" only ends the wait:
+ * the node is then declared lost, and fenced and confirmed as usual. Source: decision D14.
+ */
+import type { Authority, MonotonicMs, NodeName, Time } from "@quorate/core";
+import {
+  type FenceDevice,
+  type FenceReply,
+  type FenceRequest,
+  canConfirm,
+  fenceDevices,
+  fencePlan,
+  isFencingEnabled,
+} from "@quorate/fencing-gateway";
+import type { DcEffect } from "../../io/effects.ts";
+import type { Replica } from "@quorate/replica";
+import type { Suspect } from "../../liveness/pause-allowances.ts";
+import { probeRequest } from "./gateway-probes.ts";
+import { Gateways } from "./gateway-selection.ts";
+
+/** Pauses between the checks of one device in one silence; the last one repeats. */
+const PAUSES_MS: readonly number[] = [1_000, 2_000, 4_000, 8_000, 10_000];
+/** For one node and device, also when the node keeps falling silent. Cloud APIs have rate limits. */
+const CHECKS_PER_MINUTE_MAX = 12;
+/** After a check that gave way to a fencing. */
+const REFUSED_PAUSE_MS = 300;
+const MINUTE_MS = 60_000;
+const TIMEOUT_MS_MAX = 20_000;
+/** With less time left, an answer would come too late to shorten anything. */
+const TIMEOUT_MS_MIN = 200;
+
+export interface PowerCheckContext {
+  readonly suspects: readonly Suspect[];
+  readonly authority: Authority;
+  /** The members that can act as a gateway. */
+  readonly members: readonly NodeName[];
+  /** Ids of the devices that a fencing is using. */
+  readonly devicesInUse: ReadonlySet<string>;
+}
+
+/** One request of a fencing level: any one of its devices answers for it. */
+interface Supply {
+  readonly devices: readonly FenceDevice[];
+  /** Names the node and the devices. */
+  readonly key: string;
+  pending: { readonly fenceId: string; readonly gateway: NodeName; isCancelled: boolean } | null;
+  checks: number;
+  dueAtMs: MonotonicMs;
+  /** The device whose last answer was "off". */
+  offBy: string | null;
+}
+
+/** By supply: when it was checked during the last minute. It outlives a leadership. */
+export type RecentChecks = Map<string, readonly MonotonicMs[]>;
+
+interface Watch {
+  readonly episode: number;
+  /** The node is off when all supplies of any one level are. */
+  readonly levels: readonly (readonly Supply[])[];
+}
+
+export class PowerChecks {
+  readonly #node: NodeName;
+  readonly #name: string;
+  readonly #replica: Replica;
+  readonly #gateways = new Gateways();
+  readonly #watches = new Map<NodeName, Watch>();
+  /** Checks of nodes that are no longer suspects. They may still hold a device's only login. */
+  #abandoned: Supply[] = [];
+  readonly #checkedAtMs: RecentChecks;
+  #count = 0;
+
+  /** `name` identifies this leadership. */
+  constructor(options: {
+    node: NodeName;
+    name: string;
+    replica: Replica;
+    recentChecks: RecentChecks;
+  }) {
+    this.#checkedAtMs = options.recentChecks;
+    this.#node = options.node;
+    this.#name = options.name;
+    this.#replica = options.replica;
+  }
+
+  /** Returns the requests that are due. */
+  advance(context: PowerCheckContext, { nowMs }: Time): readonly DcEffect[] {
+    const { suspects } = context;
+    if (suspects.length + this.#watches.size + this.#abandoned.length === 0) return [];
+    this.#dropEnded(suspects);
+    const effects = this.#abandoned.flatMap((supply) => this.#cancelIfInUse(supply, context));
+    for (const suspect of suspects) {
+      const watch = this.#watches.get(suspect.node) ?? this.#newWatch(suspect);
+      this.#watches.set(suspect.node, watch);
+      for (const supply of watch.levels.flat()) {
+        effects.push(...this.#cancelIfInUse(supply, context));
+        effects.push(...this.#checkIfDue(supply, suspect, context, nowMs));
+      }
+    }
+    return effects;
+  }
+
+  /** Returns the suspect that this reply shows to be off, with the devices that say so. */
+  onReply(
+    reply: FenceReply,
+    { nowMs }: Time,
+  ): { readonly node: NodeName; readonly episode: number; readonly devices: string } | null {
+    const isAnswered = ({ pending }: Supply): boolean => pending?.fenceId === reply.fenceId;
+    this.#abandoned = this.#abandoned.filter((supply) => !isAnswered(supply));
+    for (const [node, { episode, levels }] of this.#watches) {
+      const supply = levels.flat().find(isAnswered);
+      if (supply === undefined) continue;
+      this.#noteAnswer(node, supply, reply, nowMs);
+      const off = levels.find((level) => level.every(({ offBy }) => offBy !== null));
+      if (off === undefined) return null;
+      return { node, episode, devices: off.map(({ offBy }) => offBy).join(", ") };
+    }
+    return null;
+  }
+
+  #noteAnswer(node: NodeName, supply: Supply, reply: FenceReply, nowMs: MonotonicMs): void {
+    const { gateway } = supply.pending!;
+    supply.pending = null;
+    const isOff = reply.outcome === "succeeded" && reply.powered === false;
+    supply.offBy = isOff ? (reply.device ?? "its fence device") : null;
+    supply.dueAtMs = nowMs + REFUSED_PAUSE_MS;
+    if (reply.outcome === "refused") return;
+    if (reply.outcome !== "succeeded") this.#gateways.failed(node, supply.devices, gateway);
+    supply.dueAtMs = nowMs + PAUSES_MS[Math.min(supply.checks, PAUSES_MS.length - 1)]!;
+    supply.checks += 1;
+  }
+
+  #dropEnded(suspects: readonly Suspect[]): void {
+    for (const [node, { episode, levels }] of this.#watches) {
+      if (suspects.some((one) => one.node === node && one.episode === episode)) continue;
+      this.#watches.delete(node);
+      this.#abandoned.push(...levels.flat().filter(({ pending }) => pending !== null));
+    }
+  }
+
+  #newWatch({ node, episode }: Suspect): Watch {
+    const { cib } = this.#replica;
+    if (!isFencingEnabled(cib.root)) return { episode, levels: [] };
+    const plan = fencePlan({ cib, target: node, devices: fenceDevices(cib.root) });
+    const levels = plan
+      .map((level) => level.map((part) => newSupply(node, part.filter(canConfirm))))
+      .filter((level) => level.every(({ devices }) => devices.length > 0));
+    return { episode, levels };
+  }
+
+  /** The fencing may go through another gateway, which cannot abort this check itself. */
+  #cancelIfInUse(supply: Supply, context: PowerCheckContext): readonly DcEffect[] {
+    const { pending } = supply;
+    if (pending === null || pending.isCancelled || !isInUse(supply, context)) return [];
+    pending.isCancelled = true;
+    const request = probeRequest(`${pending.fenceId}/cancel`, context.authority);
+    return [{ kind: "fenceRequest", gateway: pending.gateway, request }];
+  }
+
+  #checkIfDue(
+    supply: Supply,
+    { node: target, leftMs }: Suspect,
+    context: PowerCheckContext,
+    nowMs: MonotonicMs,
+  ): readonly DcEffect[] {
+    const { authority, members } = context;
+    const { devices, key, pending, dueAtMs } = supply;
+    // The answer of a gateway that has become unresponsive itself is not waited for
+    const isAwaited = pending !== null && members.includes(pending.gateway);
+    if (isAwaited || nowMs < dueAtMs || leftMs < TIMEOUT_MS_MIN) return [];
+    const recent = (this.#checkedAtMs.get(key) ?? []).filter((atMs) => nowMs - atMs <= MINUTE_MS);
+    if (recent.length >= CHECKS_PER_MINUTE_MAX || isInUse(supply, context)) return [];
+    const replica = this.#replica;
+    const wanted = { replica, target, devices, node: this.#node, members, busy: [] };
+    const gateway = this.#gateways.choose(wanted);
+    if (gateway === null) return [];
+    this.#checkedAtMs.set(key, [...recent, nowMs]);
+    this.#count += 1;
+    const fenceId = `power/${this.#name}/${this.#count}`;
+    supply.pending = { fenceId, gateway, isCancelled: false };
+    const request: FenceRequest = {
+      authority,
+      fenceId,
+      action: "status",
+      target,
+      targetBootId: replica.nodes.get(target)?.bootId ?? null,
+      devices,
+      // It ends before the fencing begins, also on a gateway of a version that cannot abort it
+      timeoutMs: Math.floor(Math.min(leftMs, TIMEOUT_MS_MAX)),
+      isAdvisory: true,
+    };
+    return [{ kind: "fenceRequest", gateway, request }];
+  }
+}
+
+function newSupply(node: NodeName, devices: readonly FenceDevice[]): Supply {
+  const key = [node, ...devices.map(({ id }) => id)].join(" ");
+  const dueAtMs = Number.NEGATIVE_INFINITY;
+  return { devices, key, pending: null, checks: 0, dueAtMs, offBy: null };
+}
+
+function isInUse({ devices }: Supply, { devicesInUse }: PowerCheckContext): boolean {
+  return devices.some(({ id }) => devicesInUse.has(id));
+}

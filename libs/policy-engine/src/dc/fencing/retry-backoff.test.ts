@@ -1,0 +1,22 @@
+import { expect, test } from "vitest";
+import { RetryPauses } from "./retry-backoff.ts";
+
+/** Pauses after failures that follow each other at once. */
+function pauses(turns: number, failures: number): readonly number[] {
+  const retry = new RetryPauses(16_000);
+  let nowMs = 0;
+  return Array.from({ length: failures }, () => {
+    const failedMs = nowMs;
+    retry.failed("node2", nowMs, turns);
+    while (!retry.isOver("node2", nowMs)) nowMs += 500;
+    return nowMs - failedMs;
+  });
+}
+
+test("each pause is twice as long as the one before, up to the longest", () => {
+  expect(pauses(1, 7)).toEqual([500, 1_000, 2_000, 4_000, 8_000, 16_000, 16_000]);
+});
+
+test("pauses grow only when every gateway had its turn", () => {
+  expect(pauses(3, 7)).toEqual([500, 500, 500, 1_000, 1_000, 1_000, 2_000]);
+});

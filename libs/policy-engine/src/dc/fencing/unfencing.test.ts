@@ -1,0 +1,230 @@
+import { parseCib } from "@quorate/cib";
+import type { FenceReply } from "@quorate/fencing-gateway";
+import type { Action } from "@quorate/transition";
+import { describe, expect, test } from "vitest";
+import {
+  type Replica,
+  applyCommand,
+  createReplica,
+  nodeState,
+  transientAttributes,
+} from "@quorate/replica";
+import type { FenceNews } from "./dc-fencing.ts";
+import type { DcEffect } from "../../io/effects.ts";
+import { Unfencing, type UnfencingContext } from "./unfencing.ts";
+
+/** After the command, until the status must say so. */
+const CONFIRM_MS = 20_000;
+const TIMEOUT_MS = 20_000;
+const BOTH = "scsi:fence_scsi:111,fabric:0:fence_brocade:222,";
+
+function device(id: string, hosts: string): string {
+  const pair = `<nvpair id="${id}-h" name="pcmk_host_list" value="${hosts}"/>`;
+  const set = `<instance_attributes id="${id}-i">${pair}</instance_attributes>`;
+  return `<primitive id="${id}" class="stonith" type="fence_x">${set}</primitive>`;
+}
+
+/** a and b are members; scsi and fabric feed both, pdu feeds b only. */
+function known(): Replica {
+  const devices = device("scsi", "a b") + device("fabric", "a b") + device("pdu", "b");
+  const parsed = parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>
+    <crm_config/><nodes/><resources>${devices}</resources><constraints/></configuration><status/></cib>`);
+  if (!parsed.ok) throw new Error("the document is valid");
+  const replica = createReplica(["a", "b"], parsed.value.cib);
+  const members = ["a", "b"].map((node) => ({ node, bootId: `${node}1` }));
+  applyCommand(replica, 1, { kind: "view", atMs: 0, dc: "a", members, gone: [] });
+  return replica;
+}
+
+function letIn(digests: string | null): Action {
+  return {
+    id: 4,
+    kind: "fence",
+    task: "on",
+    key: "stonith-b-on",
+    node: "b",
+    resource: null,
+    intervalMs: 0,
+    timeoutMs: TIMEOUT_MS,
+    targetRc: 0,
+    canFail: false,
+    priority: 0,
+    parameters: {},
+    agent: null,
+    after: [],
+    reason: "required by r start",
+    meta: digests === null ? {} : { digests_all: digests, digests_secure: "s," },
+  };
+}
+
+/** One DC whose log takes everything at once, and what it asks for and hears. */
+class Desk {
+  readonly replica = known();
+  readonly unfencing = new Unfencing();
+  readonly said: string[] = [];
+  nowMs = 0;
+  isFencing = false;
+  members: readonly string[] = ["a", "b"];
+  #asked = "";
+
+  ask(digests: string | null = BOTH): void {
+    this.unfencing.request(letIn(digests), this.replica);
+    this.pass(0);
+  }
+
+  pass(ms: number): void {
+    this.nowMs += ms;
+    this.#take(this.unfencing.advance(this.#context(), this.#time()));
+  }
+
+  answer(outcome: FenceReply["outcome"], fenceId = this.#asked): void {
+    const about = { device: "x", detail: "words", powered: null, targets: [], elapsedMs: 1 };
+    const reply = { fenceId, outcome, ...about };
+    this.#take(this.unfencing.onReply(reply, this.#context(), this.#time()));
+  }
+
+  get attributes(): Readonly<Record<string, string>> {
+    const state = nodeState(this.replica.cib, "b");
+    return state === null ? {} : Object.fromEntries(transientAttributes(state));
+  }
+
+  #context(): UnfencingContext {
+    const { replica, members } = this;
+    const isFencing = (): boolean => this.isFencing;
+    return { replica, authority: { term: 2, view: 1 }, members, name: "S-2", isFencing };
+  }
+
+  #time(): { nowMs: number; wallMs: number } {
+    return { nowMs: this.nowMs, wallMs: 5_000_000 + this.nowMs };
+  }
+
+  #take({ effects, news }: { effects: readonly DcEffect[]; news: readonly FenceNews[] }): void {
+    for (const effect of effects) {
+      if (effect.kind === "fenceRequest") {
+        const { request, gateway } = effect;
+        this.#asked = request.fenceId;
+        const devices = request.devices.map(({ id }) => id).join("/");
+        this.said.push(`${request.action} ${request.target} by ${devices} at ${gateway}`);
+      }
+      if (effect.kind !== "propose") continue;
+      const { command } = effect;
+      applyCommand(this.replica, this.replica.applied + 1, command);
+      if (command.kind === "alarm") this.said.push(command.type);
+      if (command.kind !== "attribute") continue;
+      this.#tell(this.unfencing.onApplied(command.requestId) ?? []);
+    }
+    this.#tell(news);
+  }
+
+  #tell(news: readonly FenceNews[]): void {
+    for (const { actionId, succeeded } of news) {
+      this.said.push(`${succeeded ? "done" : "failed"} ${actionId}`);
+    }
+  }
+}
+
+test("each device lets the node in at the node itself; then it is recorded, and only then done", () => {
+  const desk = new Desk();
+  desk.ask();
+  desk.answer("succeeded");
+  expect(desk.attributes).toEqual({});
+  desk.answer("succeeded");
+  expect(desk.said).toEqual([
+    "on b by scsi at b",
+    "on b by fabric at b",
+    "done 4",
+    "fencing.unfenced",
+  ]);
+  const digests = { "#digests-all": BOTH, "#digests-secure": "s," };
+  expect(desk.attributes).toEqual({ ...digests, "#node-unfenced": "5000" });
+});
+
+test("where no device provides it, any that can switch the node will do", () => {
+  const desk = new Desk();
+  desk.ask(null);
+  expect(desk.said).toEqual(["on b by scsi/fabric/pdu at b"]);
+});
+
+describe("what is not confirmed is no success", () => {
+  test.each(["failed", "unknown", "refused"] as const)("%s by the second device", (outcome) => {
+    const desk = new Desk();
+    desk.ask();
+    desk.answer("succeeded");
+    desk.answer(outcome);
+    expect(desk.said.slice(2)).toEqual(["fencing.unfencing-failed", "failed 4"]);
+    expect(desk.attributes).toEqual({});
+  });
+
+  test("no answer in time, and one that comes afterwards", () => {
+    const desk = new Desk();
+    desk.ask("scsi:fence_scsi:111,");
+    desk.pass(TIMEOUT_MS + CONFIRM_MS + 2_000);
+    expect(desk.said).toHaveLength(1);
+    desk.pass(1);
+    desk.answer("succeeded");
+    expect(desk.said.slice(1)).toEqual(["fencing.unfencing-failed", "failed 4"]);
+    expect(desk.attributes).toEqual({});
+  });
+
+  test("no device that provides it can switch the node", () => {
+    const desk = new Desk();
+    desk.ask("other:fence_scsi:111,");
+    expect(desk.said).toEqual(["fencing.unfencing-failed", "failed 4"]);
+  });
+});
+
+test("it is tried again after a growing pause, and told once", () => {
+  const desk = new Desk();
+  const begun: number[] = [];
+  for (let round = 0; round < 8; round += 1) {
+    const sinceMs = desk.nowMs;
+    const before = desk.said.length;
+    desk.ask("scsi:fence_scsi:111,");
+    for (let step = 0; step < 200 && desk.said.length === before; step += 1) desk.pass(100);
+    begun.push(desk.nowMs - sinceMs);
+    desk.answer("failed");
+  }
+  expect(begun).toEqual([0, 500, 1_000, 2_000, 4_000, 8_000, 10_000, 10_000]);
+  expect(desk.said.filter((word) => word.startsWith("fencing."))).toHaveLength(1);
+});
+
+test.each<{ name: string; change: (desk: Desk) => void }>([
+  { name: "out of the view", change: (desk) => void (desk.members = ["a"]) },
+  {
+    name: "in a new life",
+    change: ({ replica }) =>
+      void replica.nodes.set("b", { ...replica.nodes.get("b")!, bootId: "b2" }),
+  },
+])("a node that is $name was not let in, whatever it answers", ({ change }) => {
+  const desk = new Desk();
+  desk.ask("scsi:fence_scsi:111,");
+  change(desk);
+  desk.pass(1);
+  desk.answer("succeeded");
+  expect(desk.said).toEqual(["on b by scsi at b", "failed 4"]);
+  expect(desk.attributes).toEqual({});
+});
+
+test("a walk that ends leaves what is under way to the next one, if it wants the same", () => {
+  const desk = new Desk();
+  desk.ask("scsi:fence_scsi:111,");
+  desk.unfencing.detach();
+  desk.ask("scsi:fence_scsi:111,");
+  desk.answer("succeeded");
+  desk.unfencing.detach();
+  desk.ask("scsi:fence_scsi:999,");
+  expect(desk.said).toEqual([
+    "on b by scsi at b",
+    "done 4",
+    "fencing.unfenced",
+    "on b by scsi at b",
+  ]);
+});
+
+test("nobody is let in who is being switched off", () => {
+  const desk = new Desk();
+  desk.isFencing = true;
+  desk.ask();
+  desk.pass(60_000);
+  expect(desk.said).toEqual([]);
+});

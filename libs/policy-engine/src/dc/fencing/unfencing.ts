@@ -1,0 +1,268 @@
+/**
+ * Unfencing, as the DC drives it: fence devices that cut a node off from something else than its
+ * power (a SCSI reservation, a port of a switch) let it in again by `on`, before anything starts
+ * there that requires it. The scheduler says when, and with which devices; each of them must
+ * confirm.
+ *
+ * It is asked of the node's own fencing-gateway: such a device may register the machine on which
+ * its agent runs. What was done stands in the node's transient attributes, as in Pacemaker, and
+ * goes with them when the node is fenced or restarts. One `on` that comes late does no harm: until
+ * it is confirmed nothing that requires it runs there, and a node that was lost is never admitted
+ * again in the life that was fenced.
+ */
+import type { Authority, BootId, MonotonicMs, NodeName, Time } from "@quorate/core";
+import {
+  type FenceLevel,
+  type FenceReply,
+  type FenceRequest,
+  devicesFor,
+  fenceDevices,
+  isAsked,
+  requestTimes,
+} from "@quorate/fencing-gateway";
+import type { Action } from "@quorate/transition";
+import { type Command, type Replica, ownAlarm } from "@quorate/replica";
+import type { FenceNews } from "./dc-fencing.ts";
+import type { DcEffect } from "../../io/effects.ts";
+import { RetryPauses } from "./retry-backoff.ts";
+
+const PAUSE_MAX_MS = 10_000;
+/** The gateway gets this much longer than its own budget before its answer counts as unknown. */
+const REPLY_SLACK_MS = 2_000;
+
+export interface UnfencingContext {
+  readonly replica: Replica;
+  readonly authority: Authority;
+  readonly members: readonly NodeName[];
+  /** Begins the ids of what this DC proposes. */
+  readonly name: string;
+  /** Whether the power of the node is being switched off. */
+  readonly isFencing: (node: NodeName) => boolean;
+}
+
+/** What one `on` is for. */
+interface Order {
+  readonly target: NodeName;
+  readonly bootId: BootId | null;
+  /** Of the walk that waits for it; null: none does any more. */
+  actionId: number | null;
+  /** `stonith-timeout`. */
+  readonly deviceTimeoutMs: number;
+  /** Node attributes that say with which parameters of the devices it was done. */
+  readonly digests: Readonly<Record<string, string>>;
+}
+
+interface RunningOrder extends Order {
+  readonly id: string;
+  readonly devices: FenceLevel;
+  /** Which part of them is asked now. */
+  at: number;
+  deadlineMs: MonotonicMs;
+  /** Changes that are on their way into the log; null while devices are asked. */
+  notes: Set<string> | null;
+}
+
+interface Step {
+  readonly effects: readonly DcEffect[];
+  readonly news: readonly FenceNews[];
+}
+
+const NOTHING: Step = { effects: [], news: [] };
+
+export class Unfencing {
+  #orders: Order[] = [];
+  #running: RunningOrder[] = [];
+  readonly #pauses = new RetryPauses(PAUSE_MAX_MS);
+  #counter = 0;
+
+  /** One under way for the same life and the same devices will do. */
+  request({ id, node, timeoutMs, meta }: Action, replica: Replica): void {
+    const target = node!;
+    const bootId = replica.nodes.get(target)?.bootId ?? null;
+    const digests = digestsOf(meta);
+    const order: Order = { target, bootId, actionId: id, deviceTimeoutMs: timeoutMs, digests };
+    const same = this.#running.find((running) => isSame(running, order));
+    if (same !== undefined && same.actionId === null) same.actionId = id;
+    else this.#orders.push(order);
+  }
+
+  /** The walk is over: what was not begun is given up, what is under way goes on by itself. */
+  detach(): void {
+    this.#orders = [];
+    for (const running of this.#running) running.actionId = null;
+  }
+
+  /** This node is not the DC any more. */
+  abandon(): void {
+    this.#orders = [];
+    this.#running = [];
+  }
+
+  /** Begins what is due, and gives up what was not answered or whose node is gone. */
+  advance(context: UnfencingContext, time: Time): Step {
+    const steps: Step[] = [];
+    for (const running of this.#running) {
+      const { target, bootId, deadlineMs, notes } = running;
+      const isThere = context.members.includes(target);
+      if (!isThere || context.replica.nodes.get(target)?.bootId !== bootId) {
+        this.#forget(running);
+        steps.push({ effects: [], news: [newsOf(running, `${target} is gone`)] });
+      } else if (notes === null && time.nowMs > deadlineMs) {
+        steps.push(this.#fail(running, `no answer from the fencing-gateway on ${target}`, time));
+      }
+    }
+    for (const order of this.#orders) {
+      const { target } = order;
+      if (!this.#pauses.isOver(target, time.nowMs) || context.isFencing(target)) continue;
+      if (this.#running.some((running) => running.target === target)) continue;
+      this.#orders = this.#orders.filter((other) => other !== order);
+      steps.push(this.#begin(order, context, time));
+    }
+    return joined(steps);
+  }
+
+  onReply(reply: FenceReply, context: UnfencingContext, time: Time): Step {
+    const running = this.#running.find((one) => requestId(one) === reply.fenceId);
+    if (running === undefined || running.notes !== null) return NOTHING;
+    if (reply.outcome !== "succeeded") return this.#fail(running, reply.detail, time);
+    running.at += 1;
+    if (running.at < running.devices.length) return this.#ask(running, context, time);
+    return this.#record(running, time);
+  }
+
+  /** Null when the change is none of these. */
+  onApplied(change: string): readonly FenceNews[] | null {
+    const running = this.#running.find(({ notes }) => notes?.has(change) === true);
+    if (running === undefined) return null;
+    running.notes!.delete(change);
+    if (running.notes!.size > 0) return [];
+    this.#forget(running);
+    this.#pauses.succeeded(running.target);
+    return [{ ...newsOf(running, ""), succeeded: true }];
+  }
+
+  #begin(order: Order, context: UnfencingContext, time: Time): Step {
+    const { target } = order;
+    const devices = devicesOf(order, context.replica);
+    this.#counter += 1;
+    const id = `${context.name}/on/${this.#counter}/${target}/${time.wallMs}`;
+    const rest = { id, devices, at: 0, deadlineMs: 0, notes: null } as const;
+    const running: RunningOrder = { ...order, ...rest };
+    this.#running.push(running);
+    if (devices.length > 0) return this.#ask(running, context, time);
+    return this.#fail(running, `no fence device that can let in ${target}`, time);
+  }
+
+  #ask(running: RunningOrder, { authority }: UnfencingContext, time: Time): Step {
+    const { target, bootId, deviceTimeoutMs, at } = running;
+    const devices = running.devices[at]!;
+    const times = requestTimes(devices, { action: "on", target, deviceTimeoutMs });
+    running.deadlineMs = time.nowMs + times.timeoutMs + REPLY_SLACK_MS;
+    const request: FenceRequest = {
+      authority,
+      fenceId: requestId(running),
+      action: "on",
+      target,
+      targetBootId: bootId,
+      devices,
+      ...times,
+    };
+    return { effects: [{ kind: "fenceRequest", gateway: target, request }], news: [] };
+  }
+
+  /** Whoever reads that the node was let in must find with which devices: that comes last. */
+  #record(running: RunningOrder, { wallMs: atMs }: Time): Step {
+    const { id, target, digests, devices } = running;
+    const values = { ...digests, "#node-unfenced": String(Math.floor(atMs / 1_000)) };
+    const changes = Object.entries(values).map(
+      ([attribute, value]): Command & { kind: "attribute" } => {
+        const change = `${id}/${attribute}`;
+        return { kind: "attribute", atMs, requestId: change, node: target, name: attribute, value };
+      },
+    );
+    running.notes = new Set(changes.map(({ requestId: change }) => change));
+    const by = devices.map((part) => part.map((device) => device.id).join(" or ")).join(", ");
+    const event = alarm({ target, atMs, id: `${id}/event` }, "fencing.unfenced", {
+      severity: "info",
+      message: `${target} is unfenced by ${by}: what requires that may start there`,
+    });
+    const proposals = [...changes, event].map((command) => ({ kind: "propose", command }) as const);
+    return { effects: proposals, news: [] };
+  }
+
+  #fail(running: RunningOrder, detail: string, { nowMs, wallMs: atMs }: Time): Step {
+    const { id, target } = running;
+    this.#forget(running);
+    const isFirst = this.#pauses.count(target) === 0;
+    this.#pauses.failed(target, nowMs);
+    const fields = { node: target, why: detail };
+    const log = { kind: "log", level: "error", message: "cannot unfence", fields } as const;
+    const event = alarm({ target, atMs, id: `${id}/event` }, "fencing.unfencing-failed", {
+      severity: "error",
+      message: `${target} is not unfenced: ${detail}. Nothing that requires it starts there`,
+    });
+    const told = isFirst ? [{ kind: "propose", command: event } as const] : [];
+    return { effects: [log, ...told], news: [newsOf(running, detail)] };
+  }
+
+  #forget(running: RunningOrder): void {
+    this.#running = this.#running.filter((other) => other !== running);
+  }
+}
+
+/** Names of node attributes, and of what the scheduler gives for them. */
+const DIGESTS = { "#digests-all": "digests_all", "#digests-secure": "digests_secure" } as const;
+
+function digestsOf(meta: Action["meta"]): Readonly<Record<string, string>> {
+  const known = Object.entries(DIGESTS).flatMap(([name, key]) => {
+    const value = meta[key];
+    return value === undefined ? [] : [[name, value] as const];
+  });
+  return Object.fromEntries(known);
+}
+
+/**
+ * The devices that provide unfencing, as the scheduler lists them (`id:agent:digest,`), and can
+ * switch the node. Where none provides it, any that can switch the node.
+ */
+function devicesOf({ target, digests }: Order, { cib }: Replica): FenceLevel {
+  const able = fenceDevices(cib.root).filter(
+    (device) => isAsked(device) || devicesFor(target, [device]).length > 0,
+  );
+  const listed = (digests["#digests-all"] ?? "").split(",").filter((entry) => entry !== "");
+  if (listed.length === 0) return able.length === 0 ? [] : [able];
+  const ids = new Set(listed.map((entry) => entry.replace(/(?::\d+)?:[^:]*:[^:]*$/, "")));
+  return able.filter(({ id }) => ids.has(id)).map((device) => [device]);
+}
+
+function isSame(a: Order, b: Order): boolean {
+  const places = [a, b].map(({ target, bootId, digests }) => [target, bootId, digests]);
+  return JSON.stringify(places[0]) === JSON.stringify(places[1]);
+}
+
+function requestId({ id, at }: RunningOrder): string {
+  return `${id}/${at}`;
+}
+
+function newsOf({ target, actionId }: RunningOrder, detail: string): FenceNews {
+  return { target, actionId, succeeded: false, detail };
+}
+
+type Alarm = Extract<Command, { readonly kind: "alarm" }>;
+
+/** An older program that applies it tells an event, and nothing else. */
+function alarm(
+  { target, atMs, id }: { readonly target: NodeName; readonly atMs: number; readonly id: string },
+  type: "fencing.unfenced" | "fencing.unfencing-failed",
+  what: Pick<Alarm, "severity" | "message">,
+): Alarm {
+  const about = { node: target, resource: null } as const;
+  return { kind: "alarm", atMs, requestId: id, ...ownAlarm(type, {}), ...about, ...what };
+}
+
+function joined(steps: readonly Step[]): Step {
+  return {
+    effects: steps.flatMap(({ effects }) => effects),
+    news: steps.flatMap(({ news }) => news),
+  };
+}

@@ -1,0 +1,150 @@
+import { parseCib } from "@quorate/cib";
+import type { MembershipReport } from "@quorate/membership";
+import { describe, expect, test } from "vitest";
+import { DcFencing, type DcFencingContext } from "./dc-fencing.ts";
+import type { DcEffect } from "../../io/effects.ts";
+import { type Replica, createReplica } from "@quorate/replica";
+import { LastHeard } from "./watchdog-countdown.ts";
+
+interface Given {
+  readonly option?: string;
+  /** What d said of its watchdog. */
+  readonly notice?: string;
+  readonly devices?: string;
+}
+
+const NOTICE = "20000ms/d1";
+const PDU =
+  '<primitive id="pdu" class="stonith" type="fence_x"><instance_attributes id="i">' +
+  '<nvpair id="l" name="pcmk_host_list" value="d"/></instance_attributes></primitive>';
+
+/** d is lost in life d1. */
+function replicaWith({ option = "-1", notice = NOTICE, devices = "" }: Given): Replica {
+  const parsed = parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>
+    <crm_config><cluster_property_set id="o"><nvpair id="w" name="stonith-watchdog-timeout"
+    value="${option}"/></cluster_property_set></crm_config><nodes/><resources>${devices}</resources>
+    <constraints/></configuration><status><node_state id="d" uname="d"><transient_attributes id="d">
+    <instance_attributes id="s"><nvpair id="n" name="quorate-watchdog" value="${notice}"/>
+    </instance_attributes></transient_attributes></node_state></status></cib>`);
+  if (!parsed.ok) throw new Error(parsed.error.issues.map(({ message }) => message).join("\n"));
+  const replica = createReplica(["a", "d"], parsed.value.cib);
+  const life = { bootId: "d1", session: null, reportSequence: 0, reason: "silent", sinceMs: 0 };
+  replica.nodes.set("d", { condition: "lost", ...life });
+  return replica;
+}
+
+/** `d` was heard `silentMs` ago in life `bootId`. */
+function report(bootId: string, silentMs: number): MembershipReport {
+  const links = [{ link: "nats", silentMs, up: true }];
+  const peer = { node: "d", state: "alive", bootId, session: "s", links, heardBy: [] };
+  const rest = { suspectedBy: [], majoritySuspects: false, mutual: false, progress: null };
+  const peers = [{ ...peer, ...rest }] as unknown as MembershipReport["peers"];
+  return { node: "a", bootId: "a1", session: "m", sequence: 1, connectedQuorum: true, peers };
+}
+
+/**
+ * Steps: `ask`, `begun` (the sentence is in the log), `+MS` passes time in one step, `withdrawn`
+ * (the state holds no notice any more), `heard:LIFE:AGE`, `reply:OUTCOME` of a fence device.
+ */
+function trace(script: string, given: Given = {}): string {
+  const fencing = new DcFencing();
+  const heard = new LastHeard();
+  const replica = replicaWith(given);
+  const authority = { term: 3, view: 8 };
+  const context: DcFencingContext = { replica, authority, node: "a", members: ["a"], heard };
+  let nowMs = 0;
+  let fenceId = "";
+  const texts: string[] = [];
+  const told = (effects: readonly DcEffect[]): void => {
+    for (const effect of effects) {
+      const command = effect.kind === "propose" ? effect.command : null;
+      if (command?.kind === "fenceStarted") {
+        fenceId = command.fenceId;
+        texts.push(`sentence(${command.devices.join(" ")})`);
+      } else if (command?.kind === "fenceEnded") {
+        texts.push(`${command.outcome}(${command.device} at ${nowMs})`);
+      } else texts.push(effect.kind === "log" ? String(effect.fields["why"]) : effect.kind);
+    }
+  };
+  const advance = (): void => {
+    const { effects } = fencing.advance(context, { nowMs, wallMs: nowMs }, 1);
+    told(effects);
+  };
+  for (const step of script.split(" ")) {
+    const [verb = "", first = "", second = "0"] = step.split(":");
+    if (verb.startsWith("+")) nowMs += Number(verb);
+    if (verb === "heard") heard.onReport(report(first, Number(second)), nowMs);
+    if (verb === "withdrawn") replica.cib = replicaWith({ ...given, notice: "" }).cib;
+    if (verb === "begun") told(fencing.onFenceStarted(fenceId, context, { nowMs, wallMs: nowMs }));
+    const outcome = first as "failed" | "unknown";
+    const reply = { device: "pdu", detail: "", powered: null, targets: [], elapsedMs: 1 };
+    if (verb === "reply")
+      told(fencing.onReply({ fenceId, outcome, ...reply }, authority, { nowMs, wallMs: nowMs }));
+    const what = { bootId: "d1", action: "reboot", actionId: 7, timeoutMs: 60_000 } as const;
+    if (verb === "ask") fencing.request({ target: "d", reason: "lost", ...what });
+    advance();
+  }
+  return texts.join(" | ");
+}
+
+describe("a node with a watchdog", () => {
+  test.each<{ name: string; script: string; given?: Given; want: string }>([
+    {
+      name: "is off when it had the time that it needs, from the step after the sentence",
+      script: "ask +1000 begun +50 +21199 +1",
+      want: "sentence(watchdog) | succeeded(watchdog at 22250)",
+    },
+    {
+      name: "is waited for as long as the option says",
+      script: "ask begun +50 +29999 +1",
+      given: { option: "30s" },
+      want: "sentence(watchdog) | succeeded(watchdog at 30050)",
+    },
+    {
+      name: "is not off before the sentence is in the log",
+      script: "ask +50 +100000",
+      want: "sentence(watchdog)",
+    },
+    {
+      name: "is switched by its fence device first",
+      script: "ask begun +50 reply:succeeded",
+      given: { devices: PDU },
+      want: "sentence(pdu watchdog) | fenceRequest | succeeded(pdu at 50)",
+    },
+    {
+      name: "is waited for when the device fails, from the sentence on",
+      script: "ask begun +50 +5000 reply:failed +16199 +1",
+      given: { devices: PDU },
+      want: "sentence(pdu watchdog) | fenceRequest | succeeded(watchdog at 21250)",
+    },
+    {
+      name: "that is still heard is not off",
+      script: "ask begun +50 +21190 heard:d1:100 +10",
+      want: "sentence(watchdog) | unknown(watchdog at 21250)",
+    },
+    {
+      name: "that was heard before its reset, or after it, is off",
+      script: "ask begun +50 +21190 heard:d1:900 heard:d2 +10",
+      want: "sentence(watchdog) | succeeded(watchdog at 21250)",
+    },
+    {
+      name: "that withdrew its notice before the sentence is not waited for",
+      script: "ask withdrawn begun +50 +100000",
+      want: "sentence(watchdog) | failed(watchdog at 0)",
+    },
+    {
+      name: "that withdraws it afterwards is: it cannot disarm its watchdog any more",
+      script: "ask begun withdrawn +50 +21200",
+      want: "sentence(watchdog) | succeeded(watchdog at 21250)",
+    },
+  ])("$name", ({ script, given = {}, want }) => expect(trace(script, given)).toBe(want));
+});
+
+test.each<{ name: string; given: Given; want: RegExp }>([
+  { name: "another life", given: { notice: "20000ms/d0" }, want: /switch d; d has not said in/ },
+  { name: "no notice", given: { notice: "" }, want: /switch d; d has not said in this life/ },
+  { name: "too short a time", given: { option: "21s" }, want: /21000 ms, and .* up to 21200 ms/ },
+  { name: "not wanted", given: { option: "0" }, want: /^no fence device can switch d$/ },
+])("nothing is counted on: $name", ({ given, want }) => {
+  expect(trace("ask +100000", given).split(" | ")[0]).toMatch(want);
+});

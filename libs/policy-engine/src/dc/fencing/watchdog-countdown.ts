@@ -1,0 +1,109 @@
+/**
+ * The DC's side of self-fencing: a node whose watchdog is counted on is off when it was sentenced
+ * long enough ago. Source: docs/adr/0024-watchdog.md.
+ */
+import type { BootId, MonotonicMs, NodeName } from "@quorate/core";
+import { configuredWait, watchdogWait } from "@quorate/cib";
+import { type FenceAction, type FenceLevel, WATCHDOG_DEVICE } from "@quorate/fencing-gateway";
+import type { MembershipReport } from "@quorate/membership";
+import type { Replica } from "@quorate/replica";
+
+export interface Sentenced {
+  readonly target: NodeName;
+  /** The life that is to end. */
+  readonly bootId: BootId | null;
+}
+
+export interface WatchdogOutcome {
+  readonly outcome: "succeeded" | "failed" | "unknown";
+  readonly device: string;
+  readonly detail: string;
+}
+
+/** A node that was reset has been silent for longer than this when its time is over. */
+const HEARD_LATELY_MS = 800;
+
+/** The plan with the watchdog as the last way, where it is counted on. */
+export function withWatchdog(
+  plan: readonly FenceLevel[],
+  replica: Replica,
+  about: Sentenced & { readonly action: FenceAction; readonly distrusted: ReadonlySet<string> },
+): readonly FenceLevel[] {
+  const { target: node, bootId, action, distrusted } = about;
+  const isUsable = action !== "on" && !distrusted.has(WATCHDOG_DEVICE.id);
+  const counts = isUsable && watchdogWait(replica.cib.root, { node, bootId }).ok;
+  return counts ? [...plan, [[WATCHDOG_DEVICE]]] : plan;
+}
+
+/** Why the watchdog does not help where no device does; "" where nobody counts on watchdogs. */
+export function watchdogGap(replica: Replica, { target: node, bootId }: Sentenced): string {
+  const { root } = replica.cib;
+  const wait = watchdogWait(root, { node, bootId });
+  return configuredWait(root) === 0 || wait.ok ? "" : `; ${wait.why}`;
+}
+
+export function isWatchdog(level: FenceLevel | undefined): boolean {
+  return level?.[0]?.[0] === WATCHDOG_DEVICE;
+}
+
+/**
+ * Made when the sentence is applied, by the state of that moment: the node can withdraw its notice,
+ * and disarm its watchdog, only by an entry before the sentence.
+ */
+export class WatchdogCount {
+  readonly #sentenced: Sentenced;
+  readonly #wait: ReturnType<typeof watchdogWait>;
+  #appliedAtMs: MonotonicMs | null = null;
+  #sinceMs: MonotonicMs | null = null;
+
+  constructor(replica: Replica, sentenced: Sentenced) {
+    const { target: node, bootId } = sentenced;
+    this.#sentenced = sentenced;
+    this.#wait = watchdogWait(replica.cib.root, { node, bootId });
+  }
+
+  /**
+   * The time of a step is read before its messages are: the first time that certainly lies after
+   * the sentence is that of a later step.
+   */
+  tick(nowMs: MonotonicMs): void {
+    this.#appliedAtMs ??= nowMs;
+    if (nowMs > this.#appliedAtMs) this.#sinceMs ??= nowMs;
+  }
+
+  /** Null: it is not over yet. */
+  outcome(nowMs: MonotonicMs, heard: LastHeard): WatchdogOutcome | null {
+    const device = WATCHDOG_DEVICE.id;
+    if (!this.#wait.ok) return { outcome: "failed", device, detail: this.#wait.why };
+    const { waitMs } = this.#wait;
+    if (this.#sinceMs === null || nowMs - this.#sinceMs < waitMs) return null;
+    const { target } = this.#sentenced;
+    if (heard.isHeard(this.#sentenced, nowMs)) {
+      const detail = `${target} is still heard: its watchdog did not reset it within ${waitMs} ms`;
+      return { outcome: "unknown", device, detail };
+    }
+    const detail = `${waitMs} ms have passed, within which the watchdog of ${target} resets it`;
+    return { outcome: "succeeded", device, detail };
+  }
+}
+
+/** When each life was heard last, by any link of this node. */
+export class LastHeard {
+  readonly #lives = new Map<NodeName, { readonly bootId: BootId; readonly atMs: MonotonicMs }>();
+
+  onReport({ peers }: MembershipReport, nowMs: MonotonicMs): void {
+    for (const { node, bootId, links } of peers) {
+      const silentMs = Math.min(...links.map((link) => link.silentMs ?? Number.POSITIVE_INFINITY));
+      const known = this.#lives.get(node);
+      const atMs = nowMs - silentMs;
+      const isNews = known?.bootId !== bootId || known.atMs < atMs;
+      if (bootId !== null && Number.isFinite(atMs) && isNews)
+        this.#lives.set(node, { bootId, atMs });
+    }
+  }
+
+  isHeard({ target, bootId }: Sentenced, nowMs: MonotonicMs): boolean {
+    const life = this.#lives.get(target);
+    return life !== undefined && life.bootId === bootId && nowMs - life.atMs < HEARD_LATELY_MS;
+  }
+}

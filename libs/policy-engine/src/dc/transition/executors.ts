@@ -1,0 +1,277 @@
+/**
+ * The executors of the view, as one leadership talks with them: each is claimed, its history goes
+ * into the log, commands go out, results come in. Source: decision D4.
+ */
+import {
+  type Authority,
+  type LogIndex,
+  type NodeName,
+  type SessionId,
+  type Time,
+} from "@quorate/core";
+import type { ExecutorReply, ExecutorReport } from "@quorate/executor";
+import type { NodeCondition, Replica, ViewMember } from "@quorate/replica";
+import type { DcEffect, OutgoingRequest } from "../../io/effects.ts";
+import { type CommandBody, ExecutorLink, type LinkNews } from "./executor-link.ts";
+import { type ReachRules, patienceWith } from "./executor-reachability.ts";
+import type { Runs } from "./transition-controller.ts";
+
+export interface ExecutorsPorts {
+  readonly emit: (effect: DcEffect) => void;
+  /** The scheduler must run. */
+  readonly want: (why: string) => void;
+  /** Whose commands they are. */
+  readonly runs: Pick<Runs, "isFencing" | "onFound" | "onNodeGone" | "onRefused" | "onTaken">;
+  /** Never the same twice, over all leaderships of this process. */
+  readonly nextToken: () => number;
+  /** Whether a paused node may resume as a member. */
+  readonly allowsPauses: () => boolean;
+}
+
+export interface ExecutorsOptions {
+  readonly node: NodeName;
+  readonly term: number;
+  readonly replica: Replica;
+  readonly rules: ReachRules;
+  readonly ports: ExecutorsPorts;
+}
+
+const TO_FENCE: ReadonlySet<NodeCondition> = new Set(["lost", "fencing"]);
+
+type Claimed = Extract<ExecutorReply, { kind: "claimed" }>;
+
+interface SeenReport {
+  readonly session: SessionId;
+  readonly sequence: number;
+}
+
+export class Executors {
+  readonly links: Map<NodeName, ExecutorLink> = new Map();
+  /** Nodes that cannot be commanded, with the words for it. */
+  readonly uncommandable: Map<NodeName, string> = new Map();
+  /** Nodes that have closed their gate under the present authority: they may leave the view. */
+  readonly closed: Set<NodeName> = new Set();
+  readonly #options: ExecutorsOptions;
+  /** The view that this leader committed itself; null until then. */
+  #authority: Authority | null = null;
+  /** Nodes whose history of this leadership is in the log. */
+  readonly #joined = new Set<NodeName>();
+  readonly #joining = new Set<NodeName>();
+  readonly #reportsProposed = new Map<NodeName, SeenReport>();
+
+  constructor(options: ExecutorsOptions) {
+    this.#options = options;
+  }
+
+  get authority(): Authority | null {
+    return this.#authority;
+  }
+
+  /** A node is to be fenced and recovered. */
+  get isUrgent(): boolean {
+    const { nodes } = this.#options.replica;
+    return [...nodes.values()].some(({ condition }) => TO_FENCE.has(condition));
+  }
+
+  /**
+   * Whose history is not known, which a decision needs of each member that may run something. One
+   * that was never told anything holds up nobody while it is urgent.
+   */
+  get missing(): readonly NodeName[] {
+    const { replica, ports } = this.#options;
+    const { isUrgent } = this;
+    const isMissing = (node: NodeName): boolean => {
+      const isNew = replica.nodes.get(node)?.session === null;
+      return !this.#joined.has(node) && !(isNew && (isUrgent || ports.runs.isFencing(node)));
+    };
+    return replica.view.members.map(({ node }) => node).filter(isMissing);
+  }
+
+  /** A view of this leadership was committed: who is in it is claimed under it. */
+  onView(index: LogIndex, view: readonly ViewMember[], time: Time): void {
+    const { replica, term, node: dc } = this.#options;
+    const authority: Authority = { term, view: index };
+    this.#authority = authority;
+    const members = new Set(view.map(({ node }) => node));
+    for (const node of this.links.keys()) if (!members.has(node)) this.#drop(node, time);
+    for (const { node } of view) {
+      // A new life: what the old one was told is void
+      if (replica.nodes.get(node)?.session === null) this.#drop(node, time);
+      const link = this.links.get(node) ?? this.#newLink(node, authority, time);
+      this.links.set(node, link);
+      this.closed.delete(node);
+      this.#request([link.claim(authority, dc, time.nowMs)]);
+    }
+  }
+
+  /** The members whose history this leadership does not have. */
+  get unclaimed(): readonly NodeName[] {
+    const { members } = this.#options.replica.view;
+    return members.filter(({ node }) => !this.#joined.has(node)).map(({ node }) => node);
+  }
+
+  /**
+   * Repeats what was not answered. `excusedMs`: the part of the time since the last tick that does
+   * not count against a node's executor.
+   */
+  tick(excusedMs: (node: NodeName) => number, time: Time): void {
+    const { node, rules } = this.#options;
+    for (const link of this.links.values()) {
+      link.excuse(excusedMs(link.node), time.nowMs);
+      this.#request(link.tick(node, time.nowMs));
+      const silentMs = link.silentMs(time.nowMs);
+      const { uncommandable } = this;
+      if (silentMs <= patienceWith(link, rules)) uncommandable.delete(link.node);
+      else {
+        const reason = `its executor did not answer for ${Math.round(silentMs)} ms`;
+        uncommandable.set(link.node, reason);
+      }
+    }
+  }
+
+  send({ node, tag, body }: { node: NodeName; tag: string; body: CommandBody }, time: Time): void {
+    const link = this.links.get(node);
+    if (link !== undefined) return this.#request(link.send(tag, body, time.nowMs));
+    this.#options.ports.runs.onRefused(tag, `${node} is not in the view`, time);
+  }
+
+  /** All that ran there is elsewhere: nothing may start there any more. */
+  close(node: NodeName, time: Time): void {
+    const link = this.links.get(node);
+    if (link !== undefined) this.#request(link.close(time.nowMs));
+  }
+
+  onReply(
+    { node, token, reply }: { node: NodeName; token: number; reply: ExecutorReply },
+    time: Time,
+  ): void {
+    const link = this.links.get(node);
+    if (link === undefined) return;
+    const { news, send } = link.receive(token, reply, time.nowMs);
+    this.#request(send);
+    for (const item of news) this.#onNews(link, item, time);
+  }
+
+  /** Results on their way into the log. */
+  onReport(report: ExecutorReport, time: Time): void {
+    const { replica, ports } = this.#options;
+    const { node, session, sequence } = report;
+    const link = this.links.get(node);
+    if (link === undefined || !link.claimed) return;
+    // Late, or the executor restarted: its answer tells
+    if (link.session !== session) return this.#request(link.acknowledge(0));
+    if (!this.#joined.has(node) && !this.#joining.has(node)) return;
+    const record = replica.nodes.get(node);
+    const known = record?.session === session ? record.reportSequence : 0;
+    const proposed = this.#reportsProposed.get(node);
+    const highest = Math.max(known, proposed?.session === session ? proposed.sequence : 0);
+    if (sequence <= known) this.#request(link.acknowledge(known));
+    if (sequence <= highest || report.results.length === 0) return;
+    this.#reportsProposed.set(node, { session, sequence });
+    // The rest is in the log or on its way
+    const results = report.results.slice(-Math.min(report.results.length, sequence - highest));
+    const command = { atMs: time.wallMs, node, session, reportSequence: sequence, results };
+    ports.emit({ kind: "propose", command: { kind: "results", ...command } });
+  }
+
+  /** Results are in the log: the executor need not repeat them. */
+  acknowledge({ node, session, sequence }: SeenReport & { readonly node: NodeName }): void {
+    const link = this.links.get(node);
+    if (link?.session === session) this.#request(link.acknowledge(sequence));
+  }
+
+  /** A history was applied, or refused. */
+  onJoined(node: NodeName, accepted: boolean): void {
+    this.#joining.delete(node);
+    if (!accepted) return;
+    this.#joined.add(node);
+    this.#options.ports.want(`${node} joined`);
+  }
+
+  #newLink(node: NodeName, authority: Authority, time: Time): ExecutorLink {
+    const { nextToken, allowsPauses } = this.#options.ports;
+    const mayBePaused = (): boolean => node !== this.#options.node && allowsPauses();
+    return new ExecutorLink({ node, authority, nextToken, mayBePaused }, time.nowMs);
+  }
+
+  #drop(node: NodeName, time: Time): void {
+    this.links.delete(node);
+    this.#joined.delete(node);
+    this.#joining.delete(node);
+    this.uncommandable.delete(node);
+    this.closed.delete(node);
+    this.#reportsProposed.delete(node);
+    this.#options.ports.runs.onNodeGone(node, time);
+  }
+
+  #onNews(link: ExecutorLink, news: LinkNews, time: Time): void {
+    const { ports, node: dc } = this.#options;
+    switch (news.kind) {
+      case "claimed":
+        if (news.restarted) this.#onRestarted(link, time);
+        return this.#onClaimed(link, news.reply, time);
+      case "taken":
+        for (const tag of news.tags) ports.runs.onTaken(tag, time);
+        return;
+      case "closed":
+        this.closed.add(link.node);
+        return;
+      case "refused":
+        for (const tag of news.tags) ports.runs.onRefused(tag, news.message, time);
+        return;
+      case "restarted":
+        this.#onRestarted(link, time);
+        link.forgetCommands();
+        if (this.#authority !== null) {
+          this.#request([link.claim(this.#authority, dc, time.nowMs)]);
+        }
+        return;
+      case "deposed": {
+        const { term, view } = news.authority;
+        const fields = { node: link.node, term, view };
+        ports.emit({ kind: "log", level: "warn", message: "an executor obeys a newer DC", fields });
+        return;
+      }
+    }
+  }
+
+  /**
+   * What the executor was told before may be lost with its life: the run goes on without it, and
+   * its history is read again.
+   */
+  #onRestarted({ node }: ExecutorLink, time: Time): void {
+    const { ports } = this.#options;
+    const message = "executor restarted: claiming it again";
+    ports.emit({ kind: "log", level: "warn", message, fields: { node } });
+    this.#joined.delete(node);
+    this.#joining.delete(node);
+    ports.runs.onNodeGone(node, time);
+    ports.want(`the executor of ${node} restarted`);
+  }
+
+  /**
+   * A first claim brings the history into the log; a repeated one (new view, same DC and session)
+   * finds it there already.
+   */
+  #onClaimed(link: ExecutorLink, reply: Claimed, time: Time): void {
+    const { replica, ports } = this.#options;
+    const { node } = link;
+    const { bootId, session, history } = reply;
+    this.uncommandable.delete(node);
+    if (replica.view.members.find((member) => member.node === node)?.bootId !== bootId) return;
+    const known = replica.nodes.get(node)?.session === session;
+    if (known && this.#joined.has(node)) return;
+    // The device switches off whatever life it finds: nothing is begun there before that is over
+    if (ports.runs.isFencing(node)) return link.reclaimLater(time.nowMs);
+    ports.runs.onFound(node, reply.inFlight);
+    this.#joined.delete(node);
+    this.#joining.add(node);
+    const command = { kind: "joined", atMs: time.wallMs, node, bootId, session, history } as const;
+    ports.emit({ kind: "propose", command });
+  }
+
+  #request(requests: readonly OutgoingRequest[]): void {
+    const { emit } = this.#options.ports;
+    for (const request of requests) emit({ kind: "executorRequest", ...request });
+  }
+}

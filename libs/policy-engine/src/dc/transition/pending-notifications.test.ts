@@ -1,0 +1,149 @@
+import { parseCib } from "@quorate/cib";
+import type { OperationResult } from "@quorate/executor";
+import type { Action } from "@quorate/transition";
+import { expect, test } from "vitest";
+import { applyCommand, createReplica } from "@quorate/replica";
+import type { DecisionInBrief } from "../../io/effects.ts";
+import { Runs } from "./transition-controller.ts";
+
+const TIME = { nowMs: 0, wallMs: 1_000 };
+const AGENT = { class: "ocf", provider: "test", type: "Database" };
+
+/** Two nodes with a clone `db`, and an address that comes after it. */
+function known(): ReturnType<typeof createReplica> {
+  const primitive = (id: string): string =>
+    `<primitive id="${id}" class="ocf" provider="test" type="Database"/>`;
+  const order = `<rsc_order id="o" first="db-clone" first-action="promote" then="address"/>`;
+  const parsed = parseCib(
+    `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/><resources>` +
+      `<clone id="db-clone">${primitive("db")}</clone>${primitive("address")}</resources>` +
+      `<constraints>${order}</constraints></configuration><status/></cib>`,
+  );
+  if (!parsed.ok) throw new Error("the document is valid");
+  const replica = createReplica(["a", "b"], parsed.value.cib);
+  const members = ["a", "b"].map((node) => ({ node, bootId: node }));
+  applyCommand(replica, 1, { kind: "view", atMs: 0, dc: "a", members, gone: [] });
+  return replica;
+}
+
+/** `promote.db@a`, `post.db@b<0`: a notification after a promotion. Numbered from 0. */
+function actionOf(text: string, id: number): Action {
+  const [, word = "", resource = "", node = "", after] =
+    /^(\w+)\.(\w+)@(\w)(?:<([\d,]+))?$/.exec(text) ?? [];
+  const isNotice = word === "pre" || word === "post";
+  return {
+    id,
+    kind: "rsc",
+    task: isNotice ? "notify" : word,
+    key: text,
+    node,
+    resource,
+    intervalMs: 0,
+    timeoutMs: 1_000,
+    targetRc: 0,
+    canFail: isNotice,
+    priority: 0,
+    parameters: {},
+    meta: isNotice ? { notify_type: word, notify_operation: "promote" } : {},
+    agent: AGENT,
+    after: after === undefined ? [] : after.split(",").map(Number),
+    reason: "",
+  };
+}
+
+interface Desk {
+  /** What is ordered, in words. */
+  decide(graph: string): string;
+  abort(): void;
+  /** The operation that was ordered so ended. */
+  ended(order: string, rc?: number): string;
+}
+
+function desk(): Desk {
+  const ordered = new Map<string, OperationResult["operation"]>();
+  let said: string[] = [];
+  const runs = new Runs({
+    node: "a",
+    session: "s",
+    nodeActionLimit: 9,
+    replica: known(),
+    ports: {
+      emit: () => {},
+      want: () => {},
+      leave: () => {},
+      command(node, _tag, body) {
+        if (body.kind !== "execute") return;
+        const { task, resource, meta } = body.operation;
+        const text = `${meta["notify_type"] ?? task}.${resource}@${node}`;
+        ordered.set(text, body.operation);
+        said.push(text);
+      },
+    },
+  });
+  const news = (): string => said.splice(0).join(" ");
+  return {
+    decide(text) {
+      const actions = text.split(" ").filter(Boolean).map(actionOf);
+      const graph = { actions, batchLimit: 0, recheckAtMs: null };
+      const decision = { graph, assignments: [], actions: [], warnings: [] } as unknown;
+      runs.start({ decision: decision as DecisionInBrief, trigger: "", term: 1 }, TIME);
+      return news();
+    },
+    abort: () => runs.abort("something changed", TIME),
+    ended(order, rc = 0) {
+      const times = { startedAtMs: 0, rcChangedAtMs: 0, execMs: 0, queueMs: 0 };
+      const result = {
+        operation: ordered.get(order)!,
+        callId: 1,
+        status: "done",
+        rc,
+        exitReason: "",
+        ...times,
+      } as const;
+      runs.onResult(order.split("@")[1]!, result, TIME);
+      return news();
+    },
+  };
+}
+
+const PROMOTION = "pre.db@a pre.db@b promote.db@a<0,1 post.db@a<2 post.db@b<2 start.address@a<3,4";
+
+function untilPromotion(): Desk {
+  const cluster = desk();
+  expect(cluster.decide(PROMOTION)).toBe("pre.db@a pre.db@b");
+  cluster.ended("pre.db@a");
+  expect(cluster.ended("pre.db@b")).toBe("promote.db@a");
+  return cluster;
+}
+
+test("a promotion that ends after its transition is told to all, before anything depends on it", () => {
+  const cluster = untilPromotion();
+  cluster.abort();
+  cluster.ended("promote.db@a");
+  expect(cluster.decide("start.address@a")).toBe("post.db@a post.db@b");
+  expect(cluster.ended("post.db@a")).toBe("");
+  expect(cluster.ended("post.db@b")).toBe("start.address@a");
+  cluster.abort();
+  expect(cluster.decide("")).toBe("");
+});
+
+test("who is being told when the transition ends is not told again", () => {
+  const cluster = untilPromotion();
+  expect(cluster.ended("promote.db@a")).toBe("post.db@a post.db@b");
+  cluster.abort();
+  expect(cluster.decide("")).toBe("");
+});
+
+test("a promotion that failed is not told", () => {
+  const cluster = untilPromotion();
+  cluster.abort();
+  cluster.ended("promote.db@a", 1);
+  expect(cluster.decide("start.address@a")).toBe("start.address@a");
+});
+
+test("a promotion under way is not announced again", () => {
+  const cluster = untilPromotion();
+  cluster.abort();
+  expect(cluster.decide(PROMOTION)).toBe("");
+  expect(cluster.ended("promote.db@a")).toBe("post.db@a post.db@b");
+});

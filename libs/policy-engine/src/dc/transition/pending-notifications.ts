@@ -1,0 +1,156 @@
+/**
+ * The instances of a clone with `notify` are told of a change before and after it. A transition
+ * that ends early must not keep the second from them: a replica that never hears of a promotion
+ * follows nobody. What is left to tell goes first in the next transition.
+ */
+import type { NodeName, ResourceId } from "@quorate/core";
+import type { OperationResult } from "@quorate/executor";
+import type { Action, ActionId, Graph } from "@quorate/transition";
+import type { OpenOperation } from "./open-operations.ts";
+import type { Reconciled } from "./reconcile.ts";
+import type { Replica } from "@quorate/replica";
+import { tiedTo, topOf } from "./related-resources.ts";
+
+interface Untold {
+  readonly clone: ResourceId;
+  /** start, stop, promote or demote. */
+  readonly change: string;
+  /** Where it was done, or is being done. */
+  readonly nodes: readonly NodeName[];
+  /** As they were to be sent. */
+  readonly notifications: readonly Action[];
+}
+
+/** A transition that ended. */
+export interface EndedRun {
+  readonly graph: Graph;
+  /** Whether it was ordered, and did not fail. */
+  hasBegun(id: ActionId): boolean;
+}
+
+export class UntoldChanges {
+  readonly #replica: Replica;
+  #untold: readonly Untold[] = [];
+  /** Notifications of earlier changes in the present transition. */
+  #sent: ReadonlyMap<ActionId, Untold> = new Map();
+
+  constructor(replica: Replica) {
+    this.#replica = replica;
+  }
+
+  forget(): void {
+    this.#untold = [];
+    this.#sent = new Map();
+  }
+
+  /** Keeps what it did not come to tell. */
+  onEnd(run: EndedRun): void {
+    const { actions } = run.graph;
+    const late = actions.filter((action) => tells(action, "post") && !run.hasBegun(action.id));
+    const again = [...new Set(this.#sent.values())].map((untold) => ({
+      ...untold,
+      notifications: late.filter(({ id }) => this.#sent.get(id) === untold),
+    }));
+    const begun = actions.filter(({ id, kind }) => kind === "rsc" && run.hasBegun(id));
+    const fresh = new Map<string, Untold>();
+    for (const notification of late.filter(({ id }) => !this.#sent.has(id))) {
+      const clone = topOf(this.#replica, notification.resource!);
+      const change = changeOf(notification);
+      const key = `${clone} ${change}`;
+      const known = fresh.get(key) ?? {
+        clone,
+        change,
+        nodes: begun.flatMap((one) => (this.#isOf({ clone, change }, one) ? [one.node!] : [])),
+        notifications: [],
+      };
+      fresh.set(key, { ...known, notifications: [...known.notifications, notification] });
+    }
+    const left = [...again, ...fresh.values()];
+    this.#untold = [
+      ...this.#untold,
+      ...left.filter(({ nodes, notifications }) => nodes.length > 0 && notifications.length > 0),
+    ];
+    this.#sent = new Map();
+  }
+
+  /** There is nothing to tell of what failed. */
+  onFailure(node: NodeName, { operation }: OperationResult): void {
+    this.#untold = this.#untold
+      .map((one) =>
+        this.#isOf(one, operation) ? { ...one, nodes: one.nodes.filter((it) => it !== node) } : one,
+      )
+      .filter(({ nodes }) => nodes.length > 0);
+  }
+
+  /** The new transition begins with what is untold; what is tied to the clone waits for it. */
+  addTo({ graph, adopted, left }: Reconciled): Graph {
+    const isAmong = (one: Untold, open: Iterable<OpenOperation>): boolean =>
+      [...open].some(
+        ({ node, operation }) => this.#isOf(one, operation) && one.nodes.includes(node),
+      );
+    // Who adopted the change tells of it, too
+    const mine = this.#untold.filter((one) => !isAmong(one, adopted.values()));
+    this.#untold = mine.filter((one) => isAmong(one, left));
+    const members = new Set(this.#replica.view.members.map(({ node }) => node));
+    const due = mine.filter(
+      (one) => !this.#untold.includes(one) && one.nodes.every((node) => members.has(node)),
+    );
+    const actions = [...graph.actions];
+    const sent = new Map<ActionId, Untold>();
+    for (const one of due) {
+      const tied = tiedTo(this.#replica, [one.clone]);
+      const first = actions.length;
+      const notifications = one.notifications
+        .filter(({ node }) => node !== null && members.has(node))
+        .map((action, at) => ({ ...action, id: first + at, after: [] }));
+      for (const { id } of notifications) sent.set(id, one);
+      const ids = notifications.map(({ id }) => id);
+      for (const [at, action] of actions.entries()) {
+        const waits = action.resource !== null && tied.has(topOf(this.#replica, action.resource));
+        if (waits) actions[at] = { ...action, after: [...action.after, ...ids] };
+      }
+      actions.push(...notifications);
+    }
+    this.#sent = sent;
+    return sent.size === 0 ? graph : { ...graph, actions };
+  }
+
+  #isOf(
+    { clone, change }: Pick<Untold, "clone" | "change">,
+    { resource, task }: Pick<Action, "resource" | "task">,
+  ): boolean {
+    return task === change && resource !== null && topOf(this.#replica, resource) === clone;
+  }
+}
+
+/**
+ * Leaves out the notices before changes that are under way already: an agent would take them for
+ * those of another change.
+ */
+export function withoutLateNotices(
+  { graph, adopted }: Pick<Reconciled, "graph" | "adopted">,
+  replica: Replica,
+): Graph {
+  if (adopted.size === 0) return graph;
+  const isLate = (notice: Action): boolean => {
+    if (!tells(notice, "pre")) return false;
+    const clone = topOf(replica, notice.resource!);
+    const changes = graph.actions.filter(
+      ({ kind, task, resource }) =>
+        kind === "rsc" && task === changeOf(notice) && topOf(replica, resource!) === clone,
+    );
+    return changes.length > 0 && changes.every(({ id }) => adopted.has(id));
+  };
+  const actions = graph.actions.map((action): Action =>
+    isLate(action) ? { ...action, kind: "pseudo" } : action,
+  );
+  return { ...graph, actions };
+}
+
+function tells({ kind, task, meta }: Action, when: "pre" | "post"): boolean {
+  return kind === "rsc" && task === "notify" && meta["notify_type"] === when;
+}
+
+function changeOf({ meta }: Action): string {
+  return meta["notify_operation"] ?? "";
+}

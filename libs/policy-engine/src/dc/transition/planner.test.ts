@@ -1,0 +1,73 @@
+import { emptyCib } from "@quorate/cib";
+import { expect, test } from "vitest";
+import type { DcEffect, DecisionInBrief } from "../../io/effects.ts";
+import { Planner } from "./planner.ts";
+
+const NOTHING_TO_DO: DecisionInBrief = {
+  graph: { actions: [], batchLimit: 0, recheckAtMs: null },
+  assignments: [],
+  actions: [],
+  warnings: [],
+};
+
+/** What the scheduler is asked, with the time; each question is answered at once. */
+class Desk {
+  readonly asked: string[] = [];
+  readonly #planner: Planner;
+  #token = 0;
+  #nowMs = 0;
+
+  constructor() {
+    const emit = (effect: DcEffect): void => {
+      if (effect.kind !== "schedule") return;
+      this.asked.push(`${this.#nowMs} ${effect.about?.trigger}`);
+    };
+    this.#planner = new Planner({ session: "s", emit, nextToken: () => ++this.#token });
+  }
+
+  /** Until then a tick every 50 ms, and what happens at its time. */
+  run(untilMs: number, happens: Readonly<Record<number, (planner: Planner) => void>> = {}): void {
+    for (; this.#nowMs <= untilMs; this.#nowMs += 10) {
+      const time = { nowMs: this.#nowMs, wallMs: this.#nowMs };
+      happens[this.#nowMs]?.(this.#planner);
+      if (this.#nowMs % 50 === 0) this.#planner.tick(time);
+      if (!this.#planner.isDue(time)) continue;
+      this.#planner.ask({ cib: emptyCib(), transition: 1 }, time);
+      this.#planner.onDecision(this.#token, NOTHING_TO_DO);
+    }
+  }
+}
+
+function changeAt(nowMs: number, why: string): (planner: Planner) => void {
+  return (planner) => planner.onChange(why, false, { nowMs, wallMs: nowMs });
+}
+
+test("a change of the configuration is looked at once, those that follow soon together", () => {
+  const desk = new Desk();
+  const times = [1_000, 1_010, 1_100, 1_200, 2_000];
+  desk.run(3_000, Object.fromEntries(times.map((ms) => [ms, changeAt(ms, `change ${ms}`)])));
+  expect(desk.asked).toEqual([
+    "0 a new DC takes over",
+    "1000 change 1000",
+    "1250 change 1010",
+    "2000 change 2000",
+  ]);
+});
+
+test("what else happens does not wait for that", () => {
+  const desk = new Desk();
+  desk.run(2_000, {
+    1_000: changeAt(1_000, "a change"),
+    1_010: changeAt(1_010, "another"),
+    1_020: (planner) => planner.want("node2 was lost"),
+  });
+  expect(desk.asked).toEqual(["0 a new DC takes over", "1000 a change", "1020 node2 was lost"]);
+});
+
+test("a change while the scheduler thinks makes its answer old at once", () => {
+  const planner = new Planner({ session: "s", emit: () => {}, nextToken: () => 1 });
+  const time = { nowMs: 1_000, wallMs: 1_000 };
+  planner.ask({ cib: emptyCib(), transition: 1 }, time);
+  planner.onChange("maintenance", false, time);
+  expect(planner.wanted).toBe("maintenance");
+});

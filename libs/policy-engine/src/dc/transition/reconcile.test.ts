@@ -1,0 +1,133 @@
+import { parseCib } from "@quorate/cib";
+import type { Action } from "@quorate/transition";
+import { describe, expect, test } from "vitest";
+import type { OpenOperation } from "./open-operations.ts";
+import { reconcile } from "./reconcile.ts";
+import { type Replica, createReplica } from "@quorate/replica";
+
+const AGENT = { class: "ocf", provider: "test", type: "Dummy" };
+
+/** a, b and c are primitives, g a group of x and y. */
+function known(constraints: string): Replica {
+  const primitive = (id: string): string =>
+    `<primitive id="${id}" class="ocf" provider="test" type="Dummy"/>`;
+  const group = `<group id="g">${primitive("x")}${primitive("y")}</group>`;
+  const resources = `${["a", "b", "c"].map(primitive).join("")}${group}`;
+  const parsed = parseCib(
+    `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/>` +
+      `<resources>${resources}</resources><constraints>${constraints}</constraints>` +
+      `<tags><tag id="all-b"><obj_ref id="b"/></tag></tags></configuration><status/></cib>`,
+  );
+  if (!parsed.ok) throw new Error(parsed.error.issues.map(({ message }) => message).join("\n"));
+  return createReplica(["n1", "n2"], parsed.value.cib);
+}
+
+/** `start.a@n1<0,1`: numbered from 0, after 0 and 1; `.a=5` has other parameters. */
+function actionOf(text: string, id: number): Action {
+  const [, task = "", resource = "", value, node = "", after] =
+    /^(\w+)\.(\w+)(?:=(\d))?@(\w+)(?:<([\d,]+))?$/.exec(text) ?? [];
+  return {
+    id,
+    kind: "rsc",
+    task,
+    key: `${resource}_${task}_0`,
+    node,
+    resource,
+    intervalMs: 0,
+    timeoutMs: 1_000,
+    targetRc: 0,
+    canFail: false,
+    priority: 0,
+    parameters: value === undefined ? {} : { value },
+    meta: {},
+    agent: AGENT,
+    after: after === undefined ? [] : after.split(",").map(Number),
+    reason: "",
+  };
+}
+
+function openOf(text: string): OpenOperation {
+  const { task, resource, node, parameters } = actionOf(text, 0);
+  const what = { resource: resource!, agent: AGENT, task, intervalMs: 0, timeoutMs: 1_000 };
+  const operation = { transitionKey: text, ...what, targetRc: 0, parameters, meta: {} };
+  return { node: node!, operation, tag: null };
+}
+
+function trace(graph: string, open: string, constraints = ""): string {
+  const words = (text: string): string[] => text.split(" ").filter((word) => word !== "");
+  const actions = words(graph).map(actionOf);
+  const result = reconcile(
+    { actions, batchLimit: 0, recheckAtMs: null },
+    words(open).map(openOf),
+    known(constraints),
+  );
+  const shown = result.graph.actions.map(({ id, task, resource, node, after }) => {
+    const mark = result.adopted.has(id) ? "*" : "";
+    return `${mark}${task}.${resource}@${node}${after.length === 0 ? "" : `<${after.join()}`}`;
+  });
+  return [...shown, ...result.left.map(({ operation }) => `left(${operation.transitionKey})`)].join(
+    " ",
+  );
+}
+
+const ORDER = `<rsc_order id="o" first="a" then="b"/>`;
+
+describe("what is under way when a new decision comes", () => {
+  test.each([
+    {
+      name: "is adopted when the decision asks for it, and what comes after it waits",
+      graph: "start.a@n1 start.b@n2<0 start.c@n2",
+      open: "start.a@n1",
+      want: "*start.a@n1 start.b@n2<0 start.c@n2",
+    },
+    {
+      name: "is left alone when the decision wants something else; all others go on",
+      graph: "stop.a@n1 start.a@n2<0 start.c@n2",
+      open: "start.a@n1",
+      want: "start.c@n2 left(start.a@n1)",
+    },
+    {
+      name: "holds what a constraint ties to it, which may count on it",
+      graph: "start.b@n2 start.c@n2",
+      open: "stop.a@n1",
+      constraints: ORDER,
+      want: "start.c@n2 left(stop.a@n1)",
+    },
+    {
+      name: "holds what is tied by a tag, a set, and through others",
+      graph: "start.b@n2 start.y@n2 start.c@n2",
+      open: "stop.a@n1",
+      constraints:
+        `<rsc_order id="o" first="a" then="all-b"/><rsc_colocation id="with"><resource_set id="s">` +
+        `<resource_ref id="b"/><resource_ref id="x"/></resource_set></rsc_colocation>`,
+      want: "start.c@n2 left(stop.a@n1)",
+    },
+    {
+      name: "holds the rest of its group",
+      graph: "start.y@n1 start.c@n2",
+      open: "stop.x@n1",
+      want: "start.c@n2 left(stop.x@n1)",
+    },
+    {
+      name: "is not the start of after a restart",
+      graph: "stop.a@n1 start.a@n1<0",
+      open: "start.a@n1",
+      want: "left(start.a@n1)",
+    },
+    {
+      name: "is another operation when its parameters changed meanwhile",
+      graph: "start.a=2@n1 start.c@n2",
+      open: "start.a=1@n1",
+      want: "start.c@n2 left(start.a=1@n1)",
+    },
+    {
+      name: "holds nothing when it only looks",
+      graph: "start.a@n2 start.b@n2",
+      open: "monitor.a@n1",
+      constraints: ORDER,
+      want: "start.a@n2 start.b@n2 left(monitor.a@n1)",
+    },
+  ])("$name", ({ graph, open, constraints, want }) => {
+    expect(trace(graph, open, constraints)).toBe(want);
+  });
+});

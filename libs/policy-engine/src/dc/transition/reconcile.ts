@@ -1,0 +1,95 @@
+/**
+ * Fits a new decision to the operations that are still under way from before it.
+ *
+ * - What the decision asks for and is being done already is adopted: what comes after it waits for
+ *   it.
+ * - What is being done otherwise is left alone until it ends, and so is every resource that a
+ *   constraint ties to it: the decision about them rests on a state that is about to change.
+ * - Everything else goes on at once.
+ */
+import type { ResourceId } from "@quorate/core";
+import { type Operation, changesState } from "@quorate/executor";
+import { type Action, type ActionId, type Graph, withoutActions } from "@quorate/transition";
+import type { OpenOperation } from "./open-operations.ts";
+import type { Replica } from "@quorate/replica";
+import { tiedTo, topOf } from "./related-resources.ts";
+
+export interface Reconciled {
+  readonly graph: Graph;
+  readonly adopted: ReadonlyMap<ActionId, OpenOperation>;
+  /** Under way, and no part of the graph. */
+  readonly left: readonly OpenOperation[];
+  /** Top-level resources that nothing is done with until what is left has ended. */
+  readonly held: ReadonlySet<ResourceId>;
+}
+
+const MIGRATION = ["migrate_source", "migrate_target"] as const;
+
+export function reconcile(
+  graph: Graph,
+  open: readonly OpenOperation[],
+  replica: Replica,
+): Reconciled {
+  if (open.length === 0) return { graph, adopted: new Map(), left: [], held: new Set() };
+  const all = adopt(graph, open);
+  const changing = all.left.filter(({ operation }) => changesState(operation.task));
+  const held = tiedTo(
+    replica,
+    changing.map(({ operation }) => operation.resource),
+  );
+  const without = graph.actions.filter(
+    ({ resource }) => resource !== null && held.has(topOf(replica, resource)),
+  );
+  const rest = withoutActions(graph, new Set(without.map(({ id }) => id)));
+  return { graph: rest, held, ...(rest === graph ? all : adopt(rest, open)) };
+}
+
+function adopt(graph: Graph, open: readonly OpenOperation[]): Pick<Reconciled, "adopted" | "left"> {
+  const adopted = new Map<ActionId, OpenOperation>();
+  const left: OpenOperation[] = [];
+  for (const one of open) {
+    const action = graph.actions.find((other) => !adopted.has(other.id) && isSame(other, one));
+    if (action === undefined || comesAfterChange(graph, action)) left.push(one);
+    else adopted.set(action.id, one);
+  }
+  return { adopted, left };
+}
+
+function isSame(action: Action, { node, operation }: OpenOperation): boolean {
+  return (
+    action.kind === "rsc" &&
+    action.node === node &&
+    action.resource === operation.resource &&
+    action.task === operation.task &&
+    action.intervalMs === operation.intervalMs &&
+    MIGRATION.every((name) => action.meta[name] === operation.meta[name]) &&
+    sameAgent(action, operation) &&
+    sameValues(action.parameters, operation.parameters)
+  );
+}
+
+function sameAgent({ agent }: Action, operation: Operation): boolean {
+  const { class: kind, provider, type } = operation.agent;
+  return agent?.class === kind && agent.provider === provider && agent.type === type;
+}
+
+function sameValues(
+  a: Readonly<Record<string, string>>,
+  b: Readonly<Record<string, string>>,
+): boolean {
+  const names = Object.keys(a);
+  return names.length === Object.keys(b).length && names.every((name) => a[name] === b[name]);
+}
+
+/** A start that comes after a stop of the same resource is another start than the one under way. */
+function comesAfterChange(graph: Graph, action: Action): boolean {
+  const seen = new Set<ActionId>();
+  const isChanged = (id: ActionId): boolean => {
+    if (seen.has(id)) return false;
+    seen.add(id);
+    const { resource, kind, task, after } = graph.actions[id]!;
+    const changes = resource === action.resource && kind === "rsc" && changesState(task);
+    return changes || after.some(isChanged);
+  };
+  return action.after.some(isChanged);
+}

@@ -1,0 +1,57 @@
+import { parseCib } from "@quorate/cib";
+import { expect, test } from "vitest";
+import type { DecisionInBrief } from "../../io/effects.ts";
+import { createReplica } from "@quorate/replica";
+import { Runs } from "./transition-controller.ts";
+
+const TIME = { nowMs: 0, wallMs: 1_000 };
+
+test("a monitor that the executor put off is ordered again by the next decision", () => {
+  const parsed = parseCib(
+    `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>`,
+  );
+  if (!parsed.ok) throw new Error("the document is valid");
+  const tags: string[] = [];
+  const runs = new Runs({
+    node: "a",
+    session: "s",
+    nodeActionLimit: 9,
+    replica: createReplica(["a"], parsed.value.cib),
+    ports: {
+      emit: () => {},
+      want: () => {},
+      command: (_node, tag) => void tags.push(tag),
+      leave: () => {},
+    },
+  });
+  const monitor = {
+    id: 0,
+    kind: "rsc",
+    task: "monitor",
+    key: "r_monitor_1000",
+    node: "a",
+    resource: "r",
+    intervalMs: 1_000,
+    timeoutMs: 1,
+    targetRc: 0,
+    canFail: false,
+    priority: 0,
+    parameters: {},
+    meta: { start_delay: "60000" },
+    agent: { class: "ocf", provider: "p", type: "t" },
+    after: [],
+    reason: "",
+  };
+  const graph = { actions: [monitor], batchLimit: 0, recheckAtMs: null };
+  const decision = {
+    graph,
+    assignments: [],
+    actions: [],
+    warnings: [],
+  } as unknown as DecisionInBrief;
+  runs.start({ decision, trigger: "", term: 1 }, TIME);
+  runs.abort("something changed", TIME);
+  runs.onTaken(tags[0]!, TIME);
+  runs.start({ decision, trigger: "", term: 1 }, TIME);
+  expect(tags).toEqual(["1/0", "2/0"]);
+});

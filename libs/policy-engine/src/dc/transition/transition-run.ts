@@ -1,0 +1,295 @@
+/**
+ * One transition under way: the walk, and what each of its actions became. Holds no policy: it
+ * turns actions into commands, fencings and proposals, and results back into steps of the walk.
+ */
+import { attribute } from "@quorate/cib";
+import { type NodeName, type Time, assert } from "@quorate/core";
+import { type OperationResult, isFailure, isPutOff } from "@quorate/executor";
+import { type Action, type Graph, Walk, type WalkEffect } from "@quorate/transition";
+import { type Command, type Replica, nodeState, transientAttributes } from "@quorate/replica";
+import type { DcEffect } from "../../io/effects.ts";
+import type { CommandBody } from "./executor-link.ts";
+import { actionIdOf, operationOf } from "../../io/action-to-operation.ts";
+import type { OpenOperation } from "./open-operations.ts";
+
+/** What the run needs done; the DC knows how. */
+export interface RunPorts {
+  command(node: NodeName, tag: string, body: CommandBody, time: Time): void;
+  fence(action: Action): void;
+  emit(effect: DcEffect): void;
+  /** Lets a node leave; the action is done when the node is out of the view. */
+  leave(node: NodeName, time: Time): void;
+  /**
+   * How long an operation or fencing has still to wait before it is ordered. If absent, none waits.
+   */
+  waitMs?(action: Action, time: Time): number;
+}
+
+export interface RunEnd {
+  readonly outcome: "complete" | "aborted" | "failed";
+  readonly detail: string;
+}
+
+/** Done with when the executor has taken them. */
+const WITHOUT_RESULT: ReadonlySet<string> = new Set(["cancel", "delete"]);
+
+/** All that ran on the node has stopped there. */
+const LEAVE = "do_shutdown";
+
+export class TransitionRun {
+  readonly transition: number;
+  readonly trigger: string;
+  readonly #walk: Walk;
+  readonly #session: string;
+  readonly #replica: Replica;
+  readonly #ports: RunPorts;
+  /** Proposals that stand for an action: request id -> action id. */
+  readonly #proposals = new Map<string, number>();
+  /** Operations and fencings that wait for their time, and when it comes. */
+  readonly #waiting = new Map<number, number>();
+  /** Actions that were under way before this transition. */
+  readonly #adopted: ReadonlyMap<number, OpenOperation>;
+  #end: RunEnd | null = null;
+
+  constructor(options: {
+    transition: number;
+    trigger: string;
+    graph: Graph;
+    nodeActionLimit: number;
+    session: string;
+    replica: Replica;
+    ports: RunPorts;
+    adopted?: ReadonlyMap<number, OpenOperation>;
+  }) {
+    this.transition = options.transition;
+    this.trigger = options.trigger;
+    this.#walk = new Walk(options.graph, options.nodeActionLimit);
+    this.#session = options.session;
+    this.#replica = options.replica;
+    this.#ports = options.ports;
+    this.#adopted = options.adopted ?? new Map();
+  }
+
+  get end(): RunEnd | null {
+    return this.#end;
+  }
+
+  get graph(): Graph {
+    return this.#walk.graph;
+  }
+
+  /** Whether the action was ordered, and did not fail. */
+  hasBegun(id: number): boolean {
+    return this.#walk.hasBegun(id);
+  }
+
+  /** Operations that executors were told and have not answered. */
+  get open(): readonly OpenOperation[] {
+    return this.#walk.inFlight().flatMap((action) => {
+      const adopted = this.#adopted.get(action.id);
+      if (adopted !== undefined) return [adopted];
+      if (action.kind !== "rsc" || action.node === null || WITHOUT_RESULT.has(action.task))
+        return [];
+      const operation = operationOf(action, {
+        transition: this.transition,
+        session: this.#session,
+      });
+      return [{ node: action.node, operation, tag: this.#tagOf(action) }];
+    });
+  }
+
+  begin(time: Time): void {
+    this.#walk.adopt([...this.#adopted.keys()]);
+    this.#perform(this.#walk.begin(), time);
+  }
+
+  /** Orders what has waited long enough. */
+  tick(time: Time): void {
+    for (const [id, dueAtMs] of this.#waiting) {
+      if (dueAtMs > time.nowMs) continue;
+      this.#waiting.delete(id);
+      this.#perform(this.#walk.resume(id), time);
+    }
+  }
+
+  /** True when the result belongs to this transition (and so is no surprise). */
+  onResult(result: OperationResult, time: Time): boolean {
+    const id = this.#actionOfResult(result);
+    if (id === null || !this.#walk.inFlight().some((action) => action.id === id)) return false;
+    if (result.status === "cancelled" || isFailure(result))
+      this.actionFailed(id, `${result.status}, rc ${result.rc}`, time);
+    else this.actionSucceeded(id, time);
+    return true;
+  }
+
+  actionSucceeded(id: number, time: Time): void {
+    this.#perform(this.#walk.succeeded(id), time);
+  }
+
+  actionFailed(id: number, detail: string, time: Time): void {
+    this.#perform(this.#walk.failed(id, detail), time);
+  }
+
+  /**
+   * A command was taken: cancel and forget are done with that, and so is a monitor that comes only
+   * after its start-delay, which nobody waits for. Other operations answer later.
+   */
+  onTaken(tag: string, time: Time): void {
+    const id = this.#actionOfTag(tag);
+    const action = id === null ? undefined : this.#walk.graph.actions[id];
+    if (action === undefined) return;
+    if (action.task === "cancel" || action.task === "delete") this.#afterTaken(action, time);
+    else if (isPutOff(action)) this.actionSucceeded(action.id, time);
+  }
+
+  onRefused(tag: string, detail: string, time: Time): void {
+    const id = this.#actionOfTag(tag);
+    if (id !== null) this.actionFailed(id, detail, time);
+  }
+
+  /** What ran on the node is elsewhere, and it has not left yet. */
+  isLeaving(node: NodeName): boolean {
+    return this.#walk.inFlight().some((action) => action.task === LEAVE && action.node === node);
+  }
+
+  /** False when the proposal is none of this transition. */
+  onProposalApplied(requestId: string, time: Time): boolean {
+    const id = this.#proposals.get(requestId);
+    if (id === undefined) return false;
+    this.#proposals.delete(requestId);
+    if (![...this.#proposals.values()].includes(id)) this.actionSucceeded(id, time);
+    return true;
+  }
+
+  /** The node is out of the view: nothing it was doing will be heard of. */
+  onNodeGone(node: NodeName, time: Time): void {
+    for (const action of this.#walk.inFlight()) {
+      if (action.node !== node) continue;
+      if (action.kind === "rsc") this.actionFailed(action.id, `${node} is out of the view`, time);
+      else if (action.task === LEAVE) this.actionSucceeded(action.id, time);
+    }
+  }
+
+  #actionOfResult({ operation }: OperationResult): number | null {
+    const { transitionKey, resource } = operation;
+    for (const [id, { operation: known }] of this.#adopted) {
+      if (known.transitionKey === transitionKey && known.resource === resource) return id;
+    }
+    return actionIdOf(transitionKey, { transition: this.transition, session: this.#session });
+  }
+
+  #perform(effects: readonly WalkEffect[], time: Time): void {
+    for (const effect of effects) {
+      if (effect.kind === "ended") this.#end = { outcome: effect.outcome, detail: effect.detail };
+      else this.#start(effect.action, time);
+    }
+  }
+
+  #start(action: Action, time: Time): void {
+    switch (action.kind) {
+      case "rsc":
+      case "fence":
+        this.#startInTime(action, time);
+        return;
+      case "cluster":
+        this.#startClusterAction(action, time);
+        return;
+      case "pseudo":
+        return;
+    }
+  }
+
+  #startInTime(action: Action, time: Time): void {
+    const waitMs = this.#ports.waitMs?.(action, time) ?? 0;
+    if (waitMs <= 0 && action.kind === "fence") return this.#ports.fence(action);
+    if (waitMs <= 0) return this.#startOperation(action, time);
+    this.#waiting.set(action.id, time.nowMs + waitMs);
+    this.#perform(this.#walk.postpone(action.id), time);
+  }
+
+  #startOperation(action: Action, time: Time): void {
+    const { node, resource } = action;
+    assert(node !== null && resource !== null, `action ${action.key} has no node or resource`);
+    const tag = this.#tagOf(action);
+    const command = (body: CommandBody): void => this.#ports.command(node, tag, body, time);
+    if (action.task === "cancel") {
+      const task = action.meta["operation"] ?? "monitor";
+      const intervalMs =
+        action.intervalMs > 0 ? action.intervalMs : Number(action.meta["interval"] ?? "0");
+      command({ kind: "cancel", resource, task, intervalMs });
+    } else if (action.task === "delete") {
+      command({ kind: "forget", resource });
+    } else {
+      const operation = operationOf(action, {
+        transition: this.transition,
+        session: this.#session,
+      });
+      command({ kind: "execute", budgetMs: Math.max(action.timeoutMs, 1_000), operation });
+    }
+  }
+
+  #afterTaken(action: Action, time: Time): void {
+    if (action.task === "cancel") {
+      this.actionSucceeded(action.id, time);
+      return;
+    }
+    this.#propose(action, {
+      kind: "cleanup",
+      atMs: time.wallMs,
+      requestId: `${this.#session}/${this.transition}/${action.id}`,
+      resource: action.resource!,
+      node: action.node,
+      by: "the DC",
+    });
+  }
+
+  /**
+   * Actions the DC does itself. Clearing a fail count removes its transient attributes; others need
+   * nothing here.
+   */
+  #startClusterAction(action: Action, time: Time): void {
+    if (action.task === LEAVE && action.node !== null) return this.#ports.leave(action.node, time);
+    const names =
+      action.task === "clear_failcount" && action.node !== null && action.resource !== null
+        ? this.#failureAttributes(action.node, action.resource)
+        : [];
+    if (names.length === 0) {
+      this.actionSucceeded(action.id, time);
+      return;
+    }
+    names.forEach((name, ordinal) => {
+      this.#propose(action, {
+        kind: "attribute",
+        atMs: time.wallMs,
+        requestId: `${this.#session}/${this.transition}/${action.id}/${ordinal}`,
+        node: action.node!,
+        name,
+        value: null,
+      });
+    });
+  }
+
+  #failureAttributes(node: NodeName, resource: string): string[] {
+    const state = nodeState(this.#replica.cib, node);
+    if (state === null || attribute(state, "uname") === null) return [];
+    return [...transientAttributes(state).keys()].filter(
+      (name) =>
+        name.startsWith(`fail-count-${resource}#`) || name.startsWith(`last-failure-${resource}#`),
+    );
+  }
+
+  #propose(action: Action, command: Command & { readonly requestId: string }): void {
+    this.#proposals.set(command.requestId, action.id);
+    this.#ports.emit({ kind: "propose", command });
+  }
+
+  #tagOf({ id }: Action): string {
+    return `${this.transition}/${id}`;
+  }
+
+  #actionOfTag(tag: string): number | null {
+    for (const [id, adopted] of this.#adopted) if (adopted.tag === tag) return id;
+    const [transition, id] = tag.split("/");
+    return Number(transition) === this.transition && id !== undefined ? Number(id) : null;
+  }
+}

@@ -1,0 +1,33 @@
+import { expect, test } from "vitest";
+import { OldNews } from "./stale-reports.ts";
+
+/** Steps at these times, `r` with a report; gives the times at which there is nothing to go by. */
+function withoutNews(steps: string): string {
+  const news = new OldNews();
+  return steps
+    .split(" ")
+    .filter((step) => {
+      const nowMs = Number.parseInt(step, 10);
+      news.step(nowMs);
+      if (step.endsWith("r")) news.onReport(nowMs);
+      return news.isAll;
+    })
+    .join(" ");
+}
+
+test.each([
+  { name: "a process on time", steps: "0r 50 100 150r 300 700", want: "" },
+  {
+    name: "after a pause, until a report of now",
+    steps: "0r 9000 9000r 9050 9120r 9200",
+    want: "9000 9000r 9050",
+  },
+  { name: "a second pause", steps: "0r 9000 9150r 20000r 20100r", want: "9000 20000r" },
+])("$name", ({ steps, want }) => {
+  expect(withoutNews(steps)).toBe(want);
+});
+
+test("a process that is late for ever decides in the end", () => {
+  const steps = Array.from({ length: 12 }, (_, at) => `${at * 2_500}r`);
+  expect(withoutNews(steps.join(" ")).split(" ")).toEqual(steps.slice(1, 9));
+});

@@ -1,0 +1,108 @@
+/** The events with which the DC records suspects and announced pauses. */
+import type { MonotonicMs, NodeName, SessionId, Time } from "@quorate/core";
+import type { MembershipReport } from "@quorate/membership";
+import { type Command, type Replica, ownAlarm } from "@quorate/replica";
+import type { Allowances, Suspect } from "../../liveness/pause-allowances.ts";
+import {
+  EXPECTED_PAUSE_ATTRIBUTE,
+  parseExpectedPause,
+} from "../../state-queries/expected-pause.ts";
+import { secondsText } from "../../liveness/format-seconds.ts";
+
+type Alarm = Extract<Command, { readonly kind: "alarm" }>;
+
+/** A removal that was not applied within this time is proposed again. */
+const EXPIRY_RETRY_MS = 3_000;
+
+export interface SuspectEventsOptions {
+  /** Identifies this leadership. */
+  readonly name: SessionId;
+  readonly replica: Replica;
+  readonly allowances: Allowances;
+}
+
+export class SuspectEvents {
+  readonly #options: SuspectEventsOptions;
+  /** The suspects that were reported, with the start of their silence. */
+  readonly #reported = new Map<NodeName, MonotonicMs>();
+  #expiryAtMs = Number.NEGATIVE_INFINITY;
+  #count = 0;
+
+  constructor(options: SuspectEventsOptions) {
+    this.#options = options;
+  }
+
+  /** Returns the commands to propose, given the current suspects. */
+  update(suspects: readonly Suspect[], report: MembershipReport, time: Time): readonly Command[] {
+    const commands: Command[] = [];
+    for (const [node, sinceMs] of this.#reported) {
+      if (suspects.some((suspect) => suspect.node === node)) continue;
+      this.#reported.delete(node);
+      if (this.#hasResumed(node, report))
+        commands.push(this.#resumed(node, time.nowMs - sinceMs, time));
+    }
+    for (const suspect of suspects) {
+      if (this.#reported.has(suspect.node)) continue;
+      this.#reported.set(suspect.node, time.nowMs - suspect.silentMs);
+      commands.push(this.#suspected(suspect, time));
+    }
+    return [...commands, ...this.#expiries(time)];
+  }
+
+  /** Returns the event for an applied attribute change that announces a pause, otherwise null. */
+  onAttribute(change: Extract<Command, { kind: "attribute" }>, time: Time): Alarm | null {
+    const { node, name, value } = change;
+    const durationMs = name === EXPECTED_PAUSE_ATTRIBUTE ? parseExpectedPause(value) : null;
+    if (durationMs === null) return null;
+    return {
+      ...this.#head(node, time),
+      ...ownAlarm("node.pause-expected", { durationMs: String(durationMs) }),
+      message: `${node} may pause during the next ${secondsText(durationMs)} without being fenced`,
+    };
+  }
+
+  #hasResumed(node: NodeName, { peers }: MembershipReport): boolean {
+    const peer = peers.find((one) => one.node === node);
+    const record = this.#options.replica.nodes.get(node);
+    const isSameBoot = record?.condition === "member" && record.bootId === peer?.bootId;
+    return isSameBoot && !peer.majoritySuspects;
+  }
+
+  #suspected({ node, leftMs }: Suspect, time: Time): Alarm {
+    return {
+      ...this.#head(node, time),
+      ...ownAlarm("node.suspect", { leftMs: String(Math.round(leftMs)) }),
+      message:
+        `${node} does not respond. Its resources stay where they are for up to ` +
+        `${secondsText(leftMs)}, unless its fence device reports that it is off`,
+    };
+  }
+
+  #resumed(node: NodeName, silentMs: number, time: Time): Alarm {
+    return {
+      ...this.#head(node, time),
+      ...ownAlarm("node.resumed", { silentMs: String(Math.round(silentMs)) }),
+      message: `${node} responds again after ${secondsText(silentMs)}, and was not fenced`,
+    };
+  }
+
+  #expiries({ nowMs, wallMs: atMs }: Time): readonly Command[] {
+    if (nowMs - this.#expiryAtMs < EXPIRY_RETRY_MS) return [];
+    const expired = this.#options.allowances.expectedPauses.expired(nowMs);
+    if (expired.length > 0) this.#expiryAtMs = nowMs;
+    return expired.map(({ node }): Command => {
+      const change = { node, name: EXPECTED_PAUSE_ATTRIBUTE, value: null };
+      return { kind: "attribute", atMs, requestId: this.#nextId(), ...change };
+    });
+  }
+
+  #head(node: NodeName, { wallMs: atMs }: Time): Omit<Alarm, "type" | "data" | "message"> {
+    const requestId = this.#nextId();
+    return { kind: "alarm", atMs, requestId, severity: "info", node, resource: null };
+  }
+
+  #nextId(): string {
+    this.#count += 1;
+    return `suspects/${this.#options.name}/${this.#count}`;
+  }
+}

@@ -1,0 +1,129 @@
+/**
+ * The DC's dealings with members that do not respond and are not lost yet: it asks their fence
+ * devices, records events, and tells the planning which nodes to work around. How long each is
+ * waited for is decided in pause-allowances.ts. One instance lasts for one leadership.
+ */
+import type { Authority, NodeName, Time } from "@quorate/core";
+import type { FenceReply } from "@quorate/fencing-gateway";
+import type { MembershipReport } from "@quorate/membership";
+import type { DcEffect } from "../../io/effects.ts";
+import { PowerChecks, type RecentChecks } from "../fencing/power-checks.ts";
+import type { Command, LostNode, Replica } from "@quorate/replica";
+import type { Executors } from "../transition/executors.ts";
+import { UnresponsiveNodes } from "../transition/unresponsive-nodes.ts";
+import type { Allowances } from "../../liveness/pause-allowances.ts";
+import { secondsText } from "../../liveness/format-seconds.ts";
+import { SuspectEvents } from "./suspect-events.ts";
+
+export interface WaitedMembersOptions {
+  readonly node: NodeName;
+  /** Identifies this leadership. */
+  readonly name: string;
+  readonly replica: Replica;
+  readonly allowances: Allowances;
+  readonly recentChecks: RecentChecks;
+  readonly executors: Pick<Executors, "links" | "uncommandable" | "unclaimed">;
+  readonly emit: (effect: DcEffect) => void;
+}
+
+type Reasons = ReadonlyMap<NodeName, string>;
+
+export class WaitedMembers {
+  readonly unresponsive: UnresponsiveNodes;
+  readonly #options: WaitedMembersOptions;
+  readonly #checks: PowerChecks;
+  readonly #events: SuspectEvents;
+
+  constructor(options: WaitedMembersOptions) {
+    this.#options = options;
+    this.unresponsive = new UnresponsiveNodes(options.replica);
+    this.#checks = new PowerChecks(options);
+    this.#events = new SuspectEvents(options);
+  }
+
+  /** The members that can be given work, such as driving a fence device. */
+  get responsive(): readonly NodeName[] {
+    const members = this.#options.replica.view.members.map(({ node }) => node);
+    return members.filter((node) => !this.unresponsive.has(node));
+  }
+
+  /** The unresponsive executors that another DC might reach: a stalled disk is no broken path. */
+  get unreachable(): Reasons {
+    const { node: self, executors, allowances } = this.#options;
+    const { uncommandable } = executors;
+    if (uncommandable.size === 0) return uncommandable;
+    const isOwnFault = (node: NodeName): boolean =>
+      node !== self && (allowances.isWaitingForDisk(node) || allowances.suspect(node) !== null);
+    return new Map([...uncommandable].filter(([node]) => !isOwnFault(node)));
+  }
+
+  /**
+   * Returns the nodes to declare lost because their executors do not answer. `givenUp`: those of
+   * `unreachable` for which no other DC is to be tried.
+   */
+  lostExecutors(givenUp: Reasons, report: MembershipReport, { nowMs }: Time): Reasons {
+    const { executors, allowances } = this.#options;
+    const lost = new Map<NodeName, string>();
+    for (const node of executors.uncommandable.keys()) {
+      const isDisk = allowances.isWaitingForDisk(node);
+      const silentMs = executors.links.get(node)?.silentMs(nowMs) ?? 0;
+      const reason = isDisk
+        ? `its executor has waited for its data disk for ${secondsText(silentMs)}`
+        : givenUp.get(node);
+      if (reason !== undefined && !this.#isTolerated(node, report, nowMs)) lost.set(node, reason);
+    }
+    return lost;
+  }
+
+  /**
+   * Returns why the scheduler must run, or null. `gone`: the nodes that are about to leave the view.
+   * They stay unresponsive until that is committed, because a plan may already be on its way.
+   */
+  update(report: MembershipReport, gone: readonly LostNode[], time: Time): string | null {
+    const { node: self, executors, allowances, emit } = this.#options;
+    const { suspects } = allowances;
+    for (const command of this.#events.update(suspects, report, time))
+      emit({ kind: "propose", command });
+    const nodes = new Set([
+      ...suspects.map(({ node }) => node),
+      ...[...executors.uncommandable.keys()].filter((node) =>
+        this.#isTolerated(node, report, time.nowMs),
+      ),
+      // A claim needs a write, so it cannot be answered before the disk is back
+      ...executors.unclaimed.filter((node) => allowances.isWaitingForDisk(node)),
+      ...gone.map(({ node }) => node).filter((node) => this.unresponsive.has(node)),
+    ]);
+    nodes.delete(self);
+    return this.unresponsive.update([...nodes]);
+  }
+
+  checkPower(authority: Authority, devicesInUse: ReadonlySet<string>, time: Time): void {
+    const { allowances, emit } = this.#options;
+    const { suspects } = allowances;
+    const members = suspects.length === 0 ? [] : this.responsive;
+    const context = { suspects, authority, members, devicesInUse };
+    for (const effect of this.#checks.advance(context, time)) emit(effect);
+  }
+
+  /** Returns true if the reply ended the wait for a suspect. */
+  onFenceReply(reply: FenceReply, time: Time): boolean {
+    const { allowances } = this.#options;
+    const off = this.#checks.onReply(reply, time);
+    if (off === null || allowances.suspect(off.node)?.episode !== off.episode) return false;
+    allowances.endWait(off.node, `powered off according to ${off.devices}`);
+    return true;
+  }
+
+  onAttribute(change: Extract<Command, { kind: "attribute" }>, time: Time): void {
+    const command = this.#events.onAttribute(change, time);
+    if (command !== null) this.#options.emit({ kind: "propose", command });
+  }
+
+  /** A node that has rebooted has lost its resources, so there is nothing to wait for. */
+  #isTolerated(node: NodeName, { peers }: MembershipReport, nowMs: number): boolean {
+    const { replica, executors, allowances } = this.#options;
+    const bootId = peers.find((peer) => peer.node === node)?.bootId ?? null;
+    if (bootId !== null && bootId !== replica.nodes.get(node)?.bootId) return false;
+    return allowances.toleratesExecutor(node, executors.links.get(node)?.silentMs(nowMs) ?? 0);
+  }
+}

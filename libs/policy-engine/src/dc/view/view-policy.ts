@@ -1,0 +1,284 @@
+/**
+ * Who should be in the view, by what this DC knows now. Pure; called at every step of the DC.
+ * Source: decisions D3 (removal needs suspicion by a majority of voters), D4 (silence to a claim),
+ * D5 (boot ids, cold start).
+ */
+import { DOCUMENTS_LEVEL, type MonotonicMs, type NodeName } from "@quorate/core";
+import type { MembershipReport, PeerReport } from "@quorate/membership";
+import { type LostNode, type Replica, type ViewMember, isSentenced } from "@quorate/replica";
+import type { Allowances } from "../../liveness/pause-allowances.ts";
+import { isAskedToLeave } from "../../state-queries/leave-request.ts";
+import { mayBeAnother } from "../../consensus/recovered-state.ts";
+import { mayStillRun } from "../../consensus/peer-stores.ts";
+import type { ViewRules } from "../../io/engine-config.ts";
+
+export interface ViewInput {
+  readonly replica: Replica;
+  readonly report: MembershipReport;
+  readonly nowMs: MonotonicMs;
+  /**
+   * Since when this node listens: the start of its policy-engine or of its membership process,
+   * whichever was later.
+   */
+  readonly startedAtMs: MonotonicMs;
+  /** Since when this node leads, and hears another one. Default: always. */
+  readonly leadingSinceMs?: MonotonicMs;
+  readonly heardSinceMs?: (node: NodeName) => MonotonicMs;
+  /** When a node was added while this policy-engine ran. Default: none was. */
+  readonly addedAtMs?: (node: NodeName) => MonotonicMs;
+  /**
+   * Which store speaks for a node that is heard; null: none has yet. Default: the one that the
+   * cluster knows.
+   */
+  readonly storeOf?: (node: NodeName) => "known" | "other" | null;
+  /** The committed view is one that this DC made: its members were heard and claimed by it. */
+  readonly ownView: boolean;
+  /** Nodes whose executor did not answer a claim or command in time, with the words for it. */
+  readonly uncommandable: ReadonlyMap<NodeName, string>;
+  /** Nodes that are heard although their fencing succeeded. */
+  readonly contradicted?: ReadonlySet<NodeName>;
+  /** Nodes that were asked to leave, and whose executors start nothing any more. */
+  readonly closed?: ReadonlySet<NodeName>;
+  /** Which unresponsive nodes are still waited for. Default: none is. */
+  readonly allowances?: Pick<Allowances, "suspect" | "endedBy" | "toleratesExecutor">;
+  readonly rules: ViewRules;
+}
+
+export interface ViewProposal {
+  readonly members: readonly ViewMember[];
+  readonly gone: readonly LostNode[];
+  /**
+   * Configured nodes that were not seen since the cold start: nothing is scheduled while there are
+   * any.
+   */
+  readonly awaited: readonly NodeName[];
+}
+
+type Verdict =
+  | { readonly kind: "member"; readonly member: ViewMember }
+  | { readonly kind: "gone"; readonly gone: LostNode }
+  | { readonly kind: "awaited" }
+  | { readonly kind: "out" };
+
+export function proposeView(input: ViewInput): ViewProposal {
+  const members: ViewMember[] = [{ node: input.report.node, bootId: input.report.bootId }];
+  const gone: LostNode[] = [];
+  const awaited: NodeName[] = [];
+  const peers = new Map(input.report.peers.map((peer) => [peer.node, peer]));
+  for (const node of input.replica.nodes.keys()) {
+    if (node === input.report.node) continue;
+    const verdict = judge(input, node, peers.get(node));
+    switch (verdict.kind) {
+      case "member":
+        members.push(verdict.member);
+        break;
+      case "gone":
+        gone.push(verdict.gone);
+        break;
+      case "awaited":
+        awaited.push(node);
+        break;
+      case "out":
+        break;
+    }
+  }
+  return { members: members.sort((a, b) => (a.node < b.node ? -1 : 1)), gone, awaited };
+}
+
+/** Whether the proposal differs from the committed view. */
+export function viewDiffers(proposal: ViewProposal, replica: Replica, dc: NodeName): boolean {
+  const now = replica.view.members;
+  return (
+    replica.view.dc !== dc ||
+    proposal.gone.length > 0 ||
+    now.length !== proposal.members.length ||
+    proposal.members.some(
+      ({ node, bootId }, index) => now[index]?.node !== node || now[index]?.bootId !== bootId,
+    )
+  );
+}
+
+function judge(input: ViewInput, node: NodeName, peer: PeerReport | undefined): Verdict {
+  const { replica, uncommandable, rules } = input;
+  const { condition, bootId, isCutOff } = replica.nodes.get(node)!;
+  // Only what never was a member runs nothing for sure, whatever the configuration of this DC calls
+  // it
+  if (bootId === null && isCutOff !== true && rules.witnesses?.includes(node) === true) {
+    return condition === "left"
+      ? { kind: "out" }
+      : { kind: "gone", gone: { node, reason: "it is a witness, and runs nothing", how: "left" } };
+  }
+  const inView = replica.view.members.find((member) => member.node === node);
+  if (inView !== undefined && input.closed?.has(node) === true)
+    return { kind: "gone", gone: { node, reason: "it was stopped", how: "left" } };
+  if (peer === undefined || peer.state === "pending" || peer.bootId === null) {
+    const isKnown =
+      inView !== undefined && (input.ownView || isVouchedFor(input, peer) || isNew(input, node));
+    return isKnown ? judgeUnheardMember(input, inView, peer) : judgeUnseen(input, node, peer);
+  }
+  if (mayBeAnother(replica.nodes.get(node)!, peer.bootId)) return { kind: "out" };
+  if (isSentenced(replica, { node, bootId: peer.bootId })) {
+    if (inView?.bootId === peer.bootId) return lost(node, "it is being fenced");
+    // The last DC took it in again since, and this one has not heard that life yet
+    if (inView !== undefined) return judgeUnheardMember(input, inView, peer);
+    return condition === "fenced" && (input.contradicted?.has(node) ?? false)
+      ? lost(node, "it is still heard although it was confirmed to be off")
+      : { kind: "out" };
+  }
+  if (condition === "left" && peer.bootId === bootId && isAskedToLeave(replica.cib, node))
+    return { kind: "out" };
+  if (inView === undefined)
+    return condition === "member" && peer.majoritySuspects
+      ? judgeSilent(input, peer, { kind: "awaited" })
+      : judgeCandidate(input, peer);
+  if (peer.majoritySuspects) return judgeSilent(input, peer, { kind: "member", member: inView });
+  const unanswered = uncommandable.get(node);
+  if (unanswered !== undefined) return lost(node, unanswered);
+  if (peer.state === "leaving") return { kind: "member", member: inView };
+  if (peer.bootId !== inView.bootId) return judgeCandidate(input, peer);
+  const age = peer.progress?.executorAgeMs ?? null;
+  const isHung = peer.state === "alive" && age !== null && age > rules.commandDeadTimeMs;
+  if (isHung && input.allowances?.toleratesExecutor(node, age) !== true)
+    return lost(node, `its executor shows no progress for ${age} ms`);
+  return { kind: "member", member: inView };
+}
+
+/**
+ * A node that is not in the view in this life: admitted when heard both ways and ready to be
+ * commanded, and when its last life is certainly over. Who was heard but cannot be commanded is not
+ * waited for longer than who was never heard, or one broken executor would keep a whole cluster
+ * from starting. But a node that boots so late that it makes the quorum has its time too, once: its
+ * services may begin one after the other. A member in a new life stays as the old one meanwhile,
+ * but at a cold start, when all are in new lives, it is waited for.
+ */
+function judgeCandidate(input: ViewInput, peer: PeerReport): Verdict {
+  const {
+    rules,
+    replica,
+    nowMs,
+    startedAtMs,
+    ownView,
+    leadingSinceMs = Number.NEGATIVE_INFINITY,
+    storeOf = () => "known",
+  } = input;
+  const ready = (age: number | null | undefined): boolean =>
+    age !== null && age !== undefined && age <= rules.admitProgressMs;
+  const isReady = ready(peer.progress?.executorAgeMs) && ready(peer.progress?.policyEngineAgeMs);
+  // Whom most of the others do not hear would be lost again at the next step
+  const isOver = !mayStillRun(replica, peer) || storeOf(peer.node) === "known";
+  if (isOver && peer.state === "alive" && peer.mutual && !peer.majoritySuspects && isReady) {
+    return { kind: "member", member: { node: peer.node, bootId: peer.bootId! } };
+  }
+  const old = replica.view.members.find(({ node }) => node === peer.node);
+  const limitMs = rules.initialDeadTimeMs + rules.commandDeadTimeMs;
+  const isStarting = nowMs - startedAtMs < limitMs;
+  if (old !== undefined && (ownView || !isStarting)) return { kind: "member", member: old };
+  const condition = replica.nodes.get(peer.node)!.condition;
+  if (condition !== "pending" && condition !== "member") return { kind: "out" };
+  const heardSinceMs = input.heardSinceMs?.(peer.node) ?? Number.NEGATIVE_INFINITY;
+  const isLate = nowMs - Math.min(heardSinceMs, leadingSinceMs) < limitMs;
+  return isStarting || isLate
+    ? { kind: "awaited" }
+    : lost(
+        peer.node,
+        `it was heard, but could not be commanded within ${limitMs} ms of the start (initial-dead-time and command-dead-time)`,
+      );
+}
+
+/**
+ * A member of the view hears it, in the same life in which the view has that member: so this is no
+ * cold start, and the node is there, though no way leads from it to here.
+ */
+function isVouchedFor({ replica, report }: ViewInput, peer: PeerReport | undefined): boolean {
+  const lives = new Map(report.peers.map(({ node, bootId }) => [node, bootId]));
+  const hearers = peer?.heardBy ?? [];
+  return replica.view.members.some(
+    ({ node, bootId }) => hearers.includes(node) && lives.get(node) === bootId,
+  );
+}
+
+/**
+ * The last DC heard it and took it in; this one has hardly had time to, however long it has
+ * listened to others. Not at a start, when it may read in its log of a node that was added long
+ * ago.
+ */
+function isNew({ addedAtMs, nowMs, startedAtMs, rules }: ViewInput, node: NodeName): boolean {
+  const sinceMs = addedAtMs?.(node) ?? Number.NEGATIVE_INFINITY;
+  return (
+    nowMs - sinceMs < rules.initialDeadTimeMs && nowMs - startedAtMs >= rules.initialDeadTimeMs
+  );
+}
+
+/**
+ * This node's membership process restarted: that it has not heard a member yet says nothing; only a
+ * majority can.
+ */
+function judgeUnheardMember(
+  input: ViewInput,
+  inView: ViewMember,
+  peer: PeerReport | undefined,
+): Verdict {
+  if (peer !== undefined && peer.majoritySuspects)
+    return judgeSilent(input, peer, { kind: "member", member: inView });
+  const unanswered = input.uncommandable.get(inView.node);
+  return unanswered === undefined
+    ? { kind: "member", member: inView }
+    : lost(inView.node, unanswered);
+}
+
+/**
+ * Not heard since this process started: awaited at a cold start, lost when the time for that is
+ * over. For a node that another one hears, that time starts with this leadership: the election may
+ * have been quicker than the node's first heartbeat on a link that has just come back.
+ */
+function judgeUnseen(input: ViewInput, node: NodeName, peer: PeerReport | undefined): Verdict {
+  const { replica, nowMs, startedAtMs, leadingSinceMs = startedAtMs, rules } = input;
+  const condition = replica.nodes.get(node)!.condition;
+  const isInView = replica.view.members.some((member) => member.node === node);
+  if (condition !== "pending" && condition !== "member" && !isInView) return { kind: "out" };
+  const isAlive = peer?.majoritySuspects === false && (peer.heardBy ?? []).length > 0;
+  const sinceMs = isAlive ? Math.max(startedAtMs, leadingSinceMs) : startedAtMs;
+  if (nowMs - sinceMs < rules.initialDeadTimeMs) return { kind: "awaited" };
+  return lost(
+    node,
+    `not seen within ${rules.initialDeadTimeMs} ms of the start (initial-dead-time)`,
+  );
+}
+
+function lost(node: NodeName, reason: string): Verdict {
+  return { kind: "gone", gone: { node, reason, how: "lost" } };
+}
+
+/** A node that a majority suspects. `meanwhile`: the verdict for as long as it is waited for. */
+function judgeSilent(input: ViewInput, peer: PeerReport, meanwhile: Verdict): Verdict {
+  const { allowances, replica } = input;
+  const isMember = replica.nodes.get(peer.node)?.condition === "member";
+  if (isMember && (allowances?.suspect(peer.node) ?? null) !== null) return meanwhile;
+  const endedBy = allowances?.endedBy(peer.node) ?? null;
+  const reason = `${silence(input, peer)}${endedBy === null ? "" : `; ${endedBy}`}`;
+  const times = peer.links.flatMap(({ silentMs }) => silentMs ?? []);
+  const isKnown = times.length > 0 && input.replica.featureLevel >= DOCUMENTS_LEVEL; // older programs would not note it
+  const more = isKnown ? { silentMs: Math.round(Math.min(...times)) } : {};
+  return { kind: "gone", gone: { node: peer.node, reason, how: "lost", ...more } };
+}
+
+/** Who misses it, and since when. The DC may still hear what most of the others do not. */
+function silence({ report }: ViewInput, { links, state, suspectedBy }: PeerReport): string {
+  const self = report.node;
+  const suspecting = suspectedBy.join(", ");
+  if (state !== "suspected" && state !== "pending") {
+    const heard = links.flatMap(({ link, silentMs }) =>
+      silentMs === null ? [] : [{ link, silentMs }],
+    );
+    const last = heard.toSorted((a, b) => a.silentMs - b.silentMs)[0];
+    const own =
+      last === undefined
+        ? ""
+        : `; ${self} heard it ${Math.round(last.silentMs)} ms ago on ${last.link}`;
+    return `not heard by ${suspecting}, which are most of the nodes${own}`;
+  }
+  const silent = links.map(({ link, silentMs }) =>
+    silentMs === null ? `${link} since ${self} listens` : `${link} for ${Math.round(silentMs)} ms`,
+  );
+  return `silent on ${silent.join(", ")}; suspected by ${suspecting}`;
+}

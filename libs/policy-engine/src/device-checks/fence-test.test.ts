@@ -1,0 +1,74 @@
+import { parseCib } from "@quorate/cib";
+import type { FenceReply } from "@quorate/fencing-gateway";
+import { expect, test } from "vitest";
+import { judgeRehearsal, planRehearsal } from "./fence-test.ts";
+import { type Replica, createReplica } from "@quorate/replica";
+
+const device = (id: string, hosts: string): string =>
+  `<primitive id="${id}" class="stonith" type="fence_x"><instance_attributes id="${id}-i">
+    <nvpair id="${id}-h" name="pcmk_host_list" value="${hosts}"/></instance_attributes></primitive>`;
+
+function cluster(resources: string, members = ["a", "b"]): Replica {
+  const parsed =
+    parseCib(`<cib admin_epoch="0" epoch="0" num_updates="0"><configuration><crm_config/><nodes/>
+    <resources>${resources}</resources><constraints/></configuration><status/></cib>`);
+  if (!parsed.ok) throw new Error("the document is valid");
+  const replica = createReplica(["a", "b"], parsed.value.cib);
+  const view = members.map((node) => ({ node, bootId: `${node}1` }));
+  replica.view = { id: 1, dc: "a", members: view, atMs: 0 };
+  return replica;
+}
+
+const words = (replica: Replica, only: string | null = null): string[] => {
+  const { steps, gaps } = planRehearsal(replica, only);
+  return [
+    ...steps.map(({ target, device: { id }, gateway }) => `${target} ${id} by ${gateway}`),
+    ...gaps.map(({ node, detail }) => `${node}: ${detail}`),
+  ];
+};
+
+test("every node is asked for through each of its devices, by another node", () => {
+  const both = cluster(device("one", "a b") + device("two", "b"));
+  expect(words(both)).toEqual(["a one by b", "b one by a", "b two by a"]);
+  expect(words(both, "two")).toEqual(["b two by a"]);
+});
+
+test("a node without a device, and one that nobody is there to fence, are named", () => {
+  expect(words(cluster(device("one", "b")))).toEqual([
+    "b one by a",
+    "a: no fence device can switch it",
+  ]);
+  expect(words(cluster(device("one", "a b"), ["a"]))).toEqual([
+    "b one by a",
+    "a: no other node is there to fence it",
+  ]);
+});
+
+test.each([
+  { outcome: "succeeded", powered: true, isHeard: true, want: "proven: power on" },
+  { outcome: "succeeded", powered: false, isHeard: false, want: "proven: power off" },
+  {
+    outcome: "succeeded",
+    powered: false,
+    isHeard: true,
+    want: "open: power off, and b runs: the device switches something else",
+  },
+  { outcome: "succeeded", powered: null, isHeard: true, want: "open: said" },
+  { outcome: "unknown", powered: null, isHeard: true, want: "open: said" },
+] as const)(
+  "$outcome, power $powered, heard $isHeard: $want",
+  ({ outcome, powered, isHeard, want }) => {
+    const [step] = planRehearsal(cluster(device("one", "b")), null).steps;
+    const reply: FenceReply = {
+      fenceId: "f",
+      outcome,
+      powered,
+      device: "one",
+      detail: "said",
+      targets: [],
+      elapsedMs: 1,
+    };
+    const { isProven, detail } = judgeRehearsal(step!, reply, isHeard);
+    expect(`${isProven ? "proven" : "open"}: ${detail}`).toBe(want);
+  },
+);

@@ -1,0 +1,80 @@
+/**
+ * The cluster as one node can know it now, for displays. The replica says what was committed: a
+ * node that has gone since, or that is not heard without quorum, still stands there as online.
+ */
+import type { Cib } from "@quorate/cib";
+import type { NodeName } from "@quorate/core";
+import type { OperationResult } from "@quorate/executor";
+import type { MembershipReport, PeerReport } from "@quorate/membership";
+import { withResults } from "./known-results.ts";
+import { withoutFailedLeaving } from "../state-queries/leave-request.ts";
+import { withoutPrivateAttributes } from "../state-queries/private-attributes.ts";
+import { type Replica, changeNodeState, setStanding } from "@quorate/replica";
+
+export interface Outlook {
+  /** The replica's document with what is known beyond it: never written anywhere. */
+  readonly cib: Cib;
+  /** Members whose state is not known now, with the words for it. */
+  readonly missing: ReadonlyMap<NodeName, string>;
+  /** Not seen since the cluster started: nothing is scheduled before they come or are lost. */
+  readonly awaited: readonly NodeName[];
+}
+
+export interface OutlookInput {
+  readonly replica: Replica;
+  readonly node: NodeName;
+  /** Null before the first one. */
+  readonly report: MembershipReport | null;
+  /** Last results of this node's own executor. */
+  readonly own: Iterable<OperationResult>;
+  /** Silent members that are still waited for. Default: none. */
+  readonly suspects?: readonly NodeName[];
+}
+
+export function outlookOf(input: OutlookInput): Outlook {
+  const { replica, node, report, own, suspects = [] } = input;
+  const missing = new Map<NodeName, string>();
+  for (const [other, { condition }] of replica.nodes) {
+    if (other === node || condition !== "member" || suspects.includes(other)) continue;
+    const peer = report?.peers.find((one) => one.node === other);
+    const why = whyMissing(replica, { other, peer, hasQuorum: report?.connectedQuorum ?? false });
+    if (why !== null) missing.set(other, why);
+  }
+  const lost = [...missing.keys()].reduce(
+    (cib, other) => changeNodeState(cib, other, (state) => setStanding(state, "lost")),
+    withoutFailedLeaving(withoutPrivateAttributes(replica.cib), replica, missing),
+  );
+  const cib = report?.connectedQuorum === true ? lost : withResults(lost, node, own);
+  return { cib, missing, awaited: awaitedNodes(replica) };
+}
+
+interface Sight {
+  readonly other: NodeName;
+  readonly peer: PeerReport | undefined;
+  readonly hasQuorum: boolean;
+}
+
+/** With quorum the word of the majority counts, so that every node says the same. */
+function whyMissing(replica: Replica, { other, peer, hasQuorum }: Sight): string | null {
+  const isIn = replica.view.members.some((member) => member.node === other);
+  if (hasQuorum && !isIn) return "not seen since the cluster started";
+  if (hasQuorum) return peer?.majoritySuspects === true ? silence(peer) : null;
+  return peer?.state === "alive" || peer?.state === "leaving" ? null : silence(peer);
+}
+
+function silence(peer: PeerReport | undefined): string {
+  const silentMs = (peer?.links ?? []).flatMap((link) => link.silentMs ?? []);
+  if (silentMs.length === 0) return "not heard since membership started here";
+  return `not heard for ${Math.round(Math.min(...silentMs) / 1000)} s`;
+}
+
+/** A member by the log that the present view does without: only a cold start makes such ones. */
+function awaitedNodes({ nodes, view }: Replica): readonly NodeName[] {
+  if (view.id === 0) return [];
+  const isAwaited = (node: NodeName): boolean => {
+    const condition = nodes.get(node)?.condition;
+    const isOpen = condition === "member" || condition === "pending";
+    return isOpen && !view.members.some((member) => member.node === node);
+  };
+  return [...nodes.keys()].filter(isAwaited);
+}

@@ -1,0 +1,53 @@
+import type { MembershipReport, PeerReport } from "@quorate/membership";
+import { expect, test } from "vitest";
+import { LifeSigns } from "./fence-confirmation-guard.ts";
+
+function report(peer: Partial<PeerReport>, connectedQuorum = true): MembershipReport {
+  const c: PeerReport = {
+    node: "c",
+    state: "suspected",
+    bootId: "c1",
+    session: "C1",
+    suspectedBy: [],
+    majoritySuspects: false,
+    mutual: false,
+    progress: null,
+    links: [],
+    ...peer,
+  };
+  return { node: "a", bootId: "a1", session: "A1", sequence: 1, connectedQuorum, peers: [c] };
+}
+
+const heardOnlyByB = { heardBy: ["b"] };
+
+test.each<{ name: string; report: MembershipReport | null; leads: boolean; want: RegExp | null }>([
+  { name: "nobody hears it", report: report({ heardBy: [] }), leads: true, want: null },
+  { name: "never heard here", report: report({ state: "pending" }), leads: true, want: null },
+  {
+    name: "heard here",
+    report: report({ state: "alive" }),
+    leads: true,
+    want: /^c is heard by a,/,
+  },
+  {
+    name: "it says that it leaves",
+    report: report({ state: "leaving" }),
+    leads: true,
+    want: /by a,/,
+  },
+  { name: "heard elsewhere", report: report(heardOnlyByB), leads: true, want: /^c is heard by b,/ },
+  { name: "a follower hears so too", report: report(heardOnlyByB), leads: false, want: /by b,/ },
+  {
+    name: "a DC that hears few",
+    report: report({}, false),
+    leads: true,
+    want: /^the DC does not hear/,
+  },
+  { name: "a DC that hears nothing yet", report: null, leads: true, want: /^the DC does not hear/ },
+  { name: "a follower leaves it to the DC", report: null, leads: false, want: null },
+])("what speaks against c being off: $name", ({ report: known, leads, want }) => {
+  const claim = { target: "c", askedOn: "a" };
+  const why = new LifeSigns().against(claim, { report: known, leads }, 10_000);
+  if (want === null) expect(why).toBeNull();
+  else expect(why).toMatch(want);
+});

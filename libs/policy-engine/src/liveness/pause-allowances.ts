@@ -1,0 +1,234 @@
+/**
+ * How long an unresponsive node is waited for before it is declared lost, and how long this node
+ * waits without quorum. Every node counts the silence of its peers, so that a new DC continues
+ * that count. They only delay a decision; none of them proves anything. Source: decision D14.
+ */
+import { type Cib, clusterValue } from "@quorate/cib";
+import { type BootId, type MonotonicMs, type NodeName, OUTAGE_EVENTS_LEVEL } from "@quorate/core";
+import { isFencingEnabled } from "@quorate/fencing-gateway";
+import type { MembershipReport, PeerReport } from "@quorate/membership";
+import type { Replica } from "@quorate/replica";
+import { ExpectedPauses } from "../state-queries/expected-pause.ts";
+import { RunningClock } from "./running-clock.ts";
+import type { AllowanceRules } from "../io/engine-config.ts";
+
+/** A node that a majority suspects, and that is still waited for. */
+export interface Suspect {
+  readonly node: NodeName;
+  /** Identifies this silence among all that this process has seen. */
+  readonly episode: number;
+  /** A lower bound: time in which this node did not listen is not counted. */
+  readonly silentMs: number;
+  readonly leftMs: number;
+}
+
+/** How long an executor that waits for its disk may go without answering the DC. */
+export const DISK_ALLOWANCE_MS = 120_000;
+
+/** Without fencing: how long a node that resumes from an announced pause waits for its quorum. */
+const UNFENCED_RESUME_MS = 2_000;
+
+/** Times are those of the running clock. */
+interface Silence {
+  readonly episode: number;
+  readonly bootId: BootId | null;
+  readonly sinceMs: number;
+  /** Why the wait was ended early; null if it was not. */
+  endedBy: string | null;
+}
+
+export class Allowances {
+  readonly expectedPauses: ExpectedPauses;
+  readonly #node: NodeName;
+  readonly #replica: Replica;
+  readonly #rules: Required<AllowanceRules>;
+  readonly #clock = new RunningClock();
+  readonly #silences = new Map<NodeName, Silence>();
+  /** When each peer last reported a wait for its disk. */
+  readonly #diskWaitAtMs = new Map<NodeName, number>();
+  /** Peers that have not been reachable for everyone since an outage, with `#quorateMs` then. */
+  readonly #notBack = new Map<NodeName, number>();
+  /** Entries moved out of `#notBack` because a tolerance of `toleranceMs` gives them more time. */
+  readonly #covered = new Map<
+    NodeName,
+    { readonly sinceMs: number; readonly toleranceMs: number }
+  >();
+  /** Nodes whose executor has not answered this node since quorum returned. */
+  readonly #notAnswering = new Set<NodeName>();
+  #tolerance: { readonly cib: Cib; readonly ms: number } | null = null;
+  #nowMs: MonotonicMs = 0;
+  /** The part of the running time in which this node had quorum. */
+  #quorateMs = 0;
+  #episodes = 0;
+  #hadQuorum = false;
+  #quorumLostAtMs: number | null = null;
+  #quorumBackAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(options: { node: NodeName; replica: Replica; rules: AllowanceRules }) {
+    this.#node = options.node;
+    this.#replica = options.replica;
+    this.#rules = { deadTimeMs: 600, beatIntervalMs: 100, ...options.rules };
+    this.expectedPauses = new ExpectedPauses(options.replica);
+  }
+
+  /** Call before anything else in each step. */
+  advance(nowMs: MonotonicMs): void {
+    this.#nowMs = nowMs;
+    const beforeMs = this.#clock.runningMs;
+    this.#clock.advance(nowMs);
+    if (this.#quorumLostAtMs === null) this.#quorateMs += this.#clock.runningMs - beforeMs;
+  }
+
+  onReport({ connectedQuorum, peers }: MembershipReport): void {
+    const { runningMs } = this.#clock;
+    for (const { node, state, progress } of peers) {
+      const isWaiting = state === "alive" && progress?.diskWaitMs !== undefined;
+      if (isWaiting) this.#diskWaitAtMs.set(node, runningMs);
+    }
+    if (!connectedQuorum) {
+      // The fault may be this node's own link, so nothing that it saw counts against a peer
+      this.#quorumLostAtMs ??= runningMs;
+      this.#silences.clear();
+      return;
+    }
+    if (this.#quorumLostAtMs !== null) this.#onQuorumBack(peers);
+    this.#hadQuorum = true;
+    for (const peer of peers) this.#notePeer(peer);
+  }
+
+  onExecutorReply(node: NodeName): void {
+    this.#notAnswering.delete(node);
+  }
+
+  /** `pause-tolerance`; 0 if it is not set. */
+  get toleranceMs(): number {
+    const { cib } = this.#replica;
+    if (this.#tolerance?.cib !== cib)
+      this.#tolerance = { cib, ms: Math.max(clusterValue(cib, "pause-tolerance"), 0) };
+    return this.#tolerance.ms;
+  }
+
+  /** Whether a paused node may resume as a member, and find old messages waiting for it. */
+  get allowsPauses(): boolean {
+    return this.toleranceMs > 0 || this.expectedPauses.isAnnounced;
+  }
+
+  /** Null if no majority suspects the node, or if its allowance is used up. */
+  suspect(node: NodeName): Suspect | null {
+    const silence = this.#silences.get(node);
+    if (silence === undefined || silence.endedBy !== null) return null;
+    const silentMs = this.#clock.runningMs - silence.sinceMs;
+    const leftMs = Math.max(
+      this.#comebackLeftMs(node) ?? this.#toleranceLeftMs(silentMs),
+      this.#uncoveredLeftMs(node),
+      this.expectedPauses.leftMs(node, this.#nowMs),
+    );
+    return leftMs > 0 ? { node, episode: silence.episode, silentMs, leftMs } : null;
+  }
+
+  /** The suspects among the cluster's members, sorted by name. */
+  get suspects(): readonly Suspect[] {
+    if (this.#silences.size === 0) return [];
+    const isMember = (node: NodeName): boolean =>
+      this.#replica.nodes.get(node)?.condition === "member";
+    const names = [...this.#silences.keys()].filter(isMember).toSorted();
+    return names.flatMap((node) => this.suspect(node) ?? []);
+  }
+
+  /** Stops waiting for a suspect. `why` becomes part of the reason for its loss. */
+  endWait(node: NodeName, why: string): void {
+    const silence = this.#silences.get(node);
+    if (silence !== undefined) silence.endedBy ??= why;
+  }
+
+  /** Why the wait for a silent node was ended early; null if it was not. */
+  endedBy(node: NodeName): string | null {
+    return this.#silences.get(node)?.endedBy ?? null;
+  }
+
+  /** Whether the node reports a stalled disk, or did until a moment ago. */
+  isWaitingForDisk(node: NodeName): boolean {
+    const atMs = this.#diskWaitAtMs.get(node) ?? Number.NEGATIVE_INFINITY;
+    return this.#clock.runningMs - atMs <= this.#rules.commandDeadTimeMs;
+  }
+
+  /** Whether a node is still waited for whose executor has been unresponsive for `silentMs`. */
+  toleratesExecutor(node: NodeName, silentMs: number): boolean {
+    if (this.isWaitingForDisk(node) && silentMs < DISK_ALLOWANCE_MS) return true;
+    // After an outage the bus may take longer to recover than the heartbeat links
+    const backForMs = this.#clock.runningMs - this.#quorumBackAtMs;
+    if (this.#notAnswering.has(node) && backForMs < this.#rules.initialDeadTimeMs) return true;
+    return this.#toleranceLeftMs(silentMs) > 0 || this.expectedPauses.leftMs(node, this.#nowMs) > 0;
+  }
+
+  /**
+   * The time left until this node applies `no-quorum-policy`; 0 if it has quorum. It counts as the
+   * other side does, so it starts to stop its resources no later than it is declared lost there.
+   */
+  get quorumWaitLeftMs(): number {
+    if (this.#quorumLostAtMs === null) return 0;
+    const silentMs = this.#clock.runningMs - this.#quorumLostAtMs + this.#rules.deadTimeMs;
+    const announcedMs = this.expectedPauses.leftMs(this.#node, this.#nowMs);
+    const { cib, featureLevel } = this.#replica;
+    if (isFencingEnabled(cib.root)) return Math.max(this.#toleranceLeftMs(silentMs), announcedMs);
+    // Without fencing, only this node's own stops end an overlap. An older DC does not wait at all,
+    // and the majority may count an announcement differently.
+    if (featureLevel < OUTAGE_EVENTS_LEVEL) return 0;
+    const resumeMs = Math.min(announcedMs, UNFENCED_RESUME_MS - silentMs);
+    return Math.max(this.#toleranceLeftMs(silentMs), resumeMs, 0);
+  }
+
+  #toleranceLeftMs(silentMs: number): number {
+    const { toleranceMs } = this;
+    // A disturbance is preceded and followed by up to one interval without a heartbeat
+    const limitMs = toleranceMs === 0 ? 0 : toleranceMs + 2 * this.#rules.beatIntervalMs;
+    return limitMs - silentMs;
+  }
+
+  /**
+   * Switch ports come back seconds apart, so after an outage a peer gets as long as at a cold start.
+   * Further outages suspend that time and do not renew it. Null if the peer has been back since.
+   */
+  #comebackLeftMs(node: NodeName): number | null {
+    const sinceMs = this.#notBack.get(node);
+    if (sinceMs === undefined) return null;
+    const limitMs = Math.max(this.#rules.initialDeadTimeMs, this.#toleranceLeftMs(0));
+    return limitMs - (this.#quorateMs - sinceMs);
+  }
+
+  /** The rest of a peer's allowance after an outage, if the tolerance was lowered meanwhile. */
+  #uncoveredLeftMs(node: NodeName): number {
+    const covered = this.#covered.get(node);
+    if (covered === undefined || this.toleranceMs >= covered.toleranceMs) return 0;
+    return this.#rules.initialDeadTimeMs - (this.#quorateMs - covered.sinceMs);
+  }
+
+  #onQuorumBack(peers: readonly PeerReport[]): void {
+    this.#quorumLostAtMs = null;
+    this.#quorumBackAtMs = this.#clock.runningMs;
+    for (const { node } of peers) {
+      if (!this.#notBack.has(node)) this.#notBack.set(node, this.#quorateMs);
+      if (this.#hadQuorum) this.#notAnswering.add(node);
+    }
+  }
+
+  #notePeer({ node, bootId, mutual, suspectedBy, majoritySuspects }: PeerReport): void {
+    if (mutual && suspectedBy.length === 0) {
+      this.#notBack.delete(node);
+      this.#covered.delete(node);
+    }
+    // One broken path may keep a peer suspected by a minority for good
+    const isLate =
+      (this.#comebackLeftMs(node) ?? Infinity) <= Math.max(this.#toleranceLeftMs(0), 0);
+    if (isLate && !majoritySuspects) {
+      this.#covered.set(node, { sinceMs: this.#notBack.get(node)!, toleranceMs: this.toleranceMs });
+      this.#notBack.delete(node);
+    }
+    if (!majoritySuspects) return void this.#silences.delete(node);
+    const known = this.#silences.get(node);
+    if (known !== undefined && (bootId === null || (known.bootId ?? bootId) === bootId)) return;
+    this.#episodes += 1;
+    const sinceMs = this.#clock.runningMs - this.#rules.deadTimeMs;
+    this.#silences.set(node, { episode: this.#episodes, bootId, sinceMs, endedBy: null });
+  }
+}

@@ -1,0 +1,147 @@
+/** A node alone that must end itself, as `Alone` decides it. */
+import { type Cib, parseCib } from "@quorate/cib";
+import type { OperationResult } from "@quorate/executor";
+import type { Action } from "@quorate/transition";
+import { describe, expect, test } from "vitest";
+import { Alone } from "./no-quorum-controller.ts";
+import type { DecisionInBrief } from "../io/effects.ts";
+
+const STOP_MS = 20_000;
+
+function document(policy: string, fencing = "true"): Cib {
+  const pairs = { "no-quorum-policy": policy, "stonith-enabled": fencing };
+  const options = Object.entries(pairs).map(
+    ([name, value], at) => `<nvpair id="o-${at}" name="${name}" value="${value}"/>`,
+  );
+  const set = `<cluster_property_set id="o">${options.join("")}</cluster_property_set>`;
+  const parsed = parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>
+    <crm_config>${set}</crm_config><nodes/><resources/><constraints/></configuration><status/></cib>`);
+  if (!parsed.ok) throw new Error("the document is valid");
+  return parsed.value.cib;
+}
+
+const AGENT = { class: "ocf", provider: "test", type: "Dummy" };
+
+function planOf(resources: readonly string[]): DecisionInBrief {
+  const actions = resources.map((resource, id): Action => {
+    const about = { key: `${resource}_stop_0`, node: "a", resource, agent: AGENT, after: [] };
+    const limits = { intervalMs: 0, timeoutMs: 90_000, targetRc: 0, canFail: false, priority: 0 };
+    return {
+      id,
+      kind: "rsc",
+      task: "stop",
+      parameters: {},
+      meta: {},
+      reason: "",
+      ...about,
+      ...limits,
+    };
+  });
+  const graph = { actions, batchLimit: 0, recheckAtMs: null };
+  return { graph, assignments: [], actions: [], warnings: [] };
+}
+
+class LoneNode {
+  readonly #alone = new Alone({ node: "a", session: "S", graceMs: 0, retryMs: 500 }, 0);
+  readonly #cib: Cib;
+  readonly #isThisLife: boolean;
+  readonly #runs: readonly string[];
+  #round = 0;
+  /** Why the machine was to be rebooted, and when. */
+  readonly reboots: string[] = [];
+  nowMs = 0;
+
+  constructor(cib: Cib, { runs = ["r"], isThisLife = true } = {}) {
+    this.#cib = cib;
+    this.#isThisLife = isThisLife;
+    this.#runs = runs;
+    this.#alone.onQuorum(true);
+    this.pass(0);
+  }
+
+  /** The scheduler answers at once. */
+  pass(ms: number): void {
+    this.nowMs += ms;
+    const time = { nowMs: this.nowMs, wallMs: 9 };
+    this.#alone.tick(this.#cib, -1 - this.#round, time, this.#isThisLife);
+    for (const effect of this.#alone.drain()) {
+      if (effect.kind === "rebootMachine") this.reboots.push(`${this.nowMs}: ${effect.why}`);
+      if (effect.kind !== "schedule") continue;
+      this.#round += 1;
+      this.#alone.onScheduled(effect.token, planOf(this.#runs), time);
+    }
+  }
+
+  stopped(status: OperationResult["status"], rc: number): void {
+    const transitionKey = `0:${this.#round}:0:alone-S`;
+    const about = { resource: "r", agent: AGENT, task: "stop", parameters: {}, meta: {} };
+    const operation = { transitionKey, ...about, intervalMs: 0, timeoutMs: 1, targetRc: 0 };
+    const times = { startedAtMs: 0, rcChangedAtMs: 0, execMs: 0, queueMs: 0 };
+    const result = { operation, callId: 1, status, rc, exitReason: "", ...times };
+    this.#alone.onResult(result, { nowMs: this.nowMs, wallMs: 9 });
+  }
+
+  quorum(): void {
+    this.#alone.onQuorum(true);
+  }
+}
+
+describe.each(["suicide", "fence", "Suicide"])("no-quorum-policy=%s", (policy) => {
+  test("a stop that fails: rebooted at once, and again until it is", () => {
+    const node = new LoneNode(document(policy));
+    node.stopped("done", 1);
+    for (const ms of [1, 9_999, 1]) node.pass(ms);
+    expect(node.reboots).toEqual([
+      expect.stringMatching(/^1: no quorum .*, and the stop of r failed$/),
+      expect.stringMatching(/^10001: /),
+    ]);
+  });
+
+  test("a stop that takes too long", () => {
+    const node = new LoneNode(document(policy));
+    node.pass(STOP_MS - 1);
+    expect(node.reboots).toEqual([]);
+    node.pass(1);
+    expect(node.reboots).toEqual([expect.stringContaining("not all has stopped within 20000 ms")]);
+  });
+});
+
+test.each<{ name: string; node: () => LoneNode; act?: (node: LoneNode) => void }>([
+  {
+    name: "all has stopped",
+    node: () => new LoneNode(document("suicide")),
+    act: (node) => node.stopped("done", 0),
+  },
+  { name: "nothing runs", node: () => new LoneNode(document("suicide"), { runs: [] }) },
+  {
+    name: "quorum is back",
+    node: () => new LoneNode(document("suicide")),
+    act: (node) => {
+      node.stopped("timeout", 1);
+      node.quorum();
+      node.stopped("done", 0);
+      node.pass(1);
+      node.stopped("done", 0);
+    },
+  },
+  {
+    name: "what the document says is of another life: it was rebooted before",
+    node: () => new LoneNode(document("suicide"), { isThisLife: false }),
+    act: (node) => node.stopped("done", 1),
+  },
+  {
+    name: "another policy",
+    node: () => new LoneNode(document("stop")),
+    act: (node) => node.stopped("done", 1),
+  },
+  {
+    name: "fencing is disabled",
+    node: () => new LoneNode(document("suicide", "false")),
+    act: (node) => node.stopped("done", 1),
+  },
+])("it is not rebooted: $name", ({ node: begin, act }) => {
+  const node = begin();
+  act?.(node);
+  for (let round = 0; round < 10; round += 1) node.pass(STOP_MS);
+  expect(node.reboots).toEqual([]);
+});

@@ -1,0 +1,72 @@
+import type { Finding } from "@quorate/core";
+import { expect, test } from "vitest";
+import { ProblemHold } from "./problem-debounce.ts";
+import { problemNews } from "./problem-events.ts";
+
+const DISK: Finding = {
+  kind: "disk",
+  severity: "warning",
+  node: "n1",
+  resource: null,
+  text: "n1: the disk fills up",
+};
+const FULL: Finding = { ...DISK, severity: "critical", text: "n1: the disk is full" };
+const FINDINGS: Readonly<Record<string, readonly Finding[]>> = { ".": [], w: [DISK], F: [FULL] };
+
+/** Each character is what is found in one second; the events stand with their second. */
+function eventsOf(seconds: string): string {
+  const hold = new ProblemHold({ beginMs: 2_000, endMs: 5_000 }, [], 0);
+  let told = hold.update([], { nowMs: 0, wallMs: 0 });
+  return seconds
+    .split("")
+    .flatMap((found, second) => {
+      const time = { nowMs: second * 1_000, wallMs: second * 1_000 };
+      const now = hold.update(FINDINGS[found] ?? [], time);
+      const news = problemNews(told, now, time.wallMs);
+      told = now;
+      return news.map(({ type, severity }) => {
+        return `${second}: ${type === "cluster.problem" ? severity : "over"}`;
+      });
+    })
+    .join(", ");
+}
+
+test.each([
+  {
+    name: "one event when it begins, one when it ends",
+    seconds: "..wwwwwwww.......",
+    want: "4: warning, 14: over",
+  },
+  { name: "a moment is no problem", seconds: ".w..F..ww...........", want: "" },
+  { name: "a gap is no end", seconds: "wwww...wwww..wwww", want: "2: warning" },
+  {
+    name: "what gets worse is told again, what gets better is not",
+    seconds: "wwwwFFFFwwwwwwwww",
+    want: "2: warning, 4: critical",
+  },
+  {
+    name: "one that flaps is held longer each time",
+    seconds: `${"www....".repeat(5)}${".".repeat(60)}`,
+    want: "2: warning",
+  },
+])("$name", ({ seconds, want }) => {
+  expect(eventsOf(seconds)).toBe(want);
+});
+
+test("a new DC goes on with what was told, and tells the end of what is gone meanwhile", () => {
+  const told = [
+    { ...DISK, sinceMs: 7 },
+    { ...FULL, node: "n2", sinceMs: 8 },
+  ];
+  const hold = new ProblemHold({ beginMs: 2_000, endMs: 5_000 }, told, 100_000);
+  const first = hold.update([DISK], { nowMs: 100_000, wallMs: 1_000_000 });
+  const later = hold.update([DISK], { nowMs: 106_000, wallMs: 1_006_000 });
+  expect(problemNews(told, first, 0)).toEqual([]);
+  expect(later).toEqual([told[0]]);
+  const [event] = problemNews(first, later, 1_006_000);
+  expect(event).toMatchObject({
+    type: "cluster.problem-ended",
+    node: "n2",
+    message: "Over after 17 min: n1: the disk is full",
+  });
+});

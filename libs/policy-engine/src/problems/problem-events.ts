@@ -1,0 +1,49 @@
+/** The events about problems: one when each begins or gets worse, and one when it is over. */
+import { type Finding, type Problem, problemKey } from "@quorate/core";
+import { type Command, ownAlarm } from "@quorate/replica";
+
+type Alarm = Omit<Extract<Command, { readonly kind: "alarm" }>, "requestId">;
+
+/** Events of their own tell of these. */
+const TOLD_OTHERWISE: ReadonlySet<Finding["kind"]> = new Set(["fencing", "old-store"]);
+
+/** What is to be told between `before` and `now`. */
+export function problemNews(
+  before: readonly Problem[],
+  now: readonly Problem[],
+  atMs: number,
+): readonly Alarm[] {
+  const known = new Map(before.map((problem) => [problemKey(problem), problem]));
+  const present = new Set(now.map(problemKey));
+  const begun = now.filter((problem) => {
+    const old = known.get(problemKey(problem));
+    return old === undefined || (old.severity === "warning" && problem.severity === "critical");
+  });
+  const ended = before.filter((problem) => !present.has(problemKey(problem)));
+  const isNews = ({ kind }: Problem): boolean => !TOLD_OTHERWISE.has(kind);
+  return [
+    ...begun.filter(isNews).map((problem) => beginning(problem, atMs)),
+    ...ended.filter(isNews).map((problem) => end(problem, atMs)),
+  ];
+}
+
+function beginning({ kind, severity, node, resource, text }: Problem, atMs: number): Alarm {
+  const head = { kind: "alarm", severity, atMs } as const;
+  const event = ownAlarm("cluster.problem", { problem: kind });
+  return { ...head, ...event, node, resource, message: text };
+}
+
+function end({ kind, node, resource, text, sinceMs }: Problem, atMs: number): Alarm {
+  const head = { kind: "alarm", severity: "info", atMs } as const;
+  const lastedMs = Math.max(0, atMs - sinceMs);
+  const message = `Over after ${durationText(lastedMs)}: ${text}`;
+  const facts = { problem: kind, lastedMs: String(lastedMs) };
+  return { ...head, ...ownAlarm("cluster.problem-ended", facts), node, resource, message };
+}
+
+function durationText(ms: number): string {
+  const seconds = Math.round(ms / 1_000);
+  if (seconds < 120) return `${seconds} s`;
+  const minutes = Math.round(seconds / 60);
+  return minutes < 120 ? `${minutes} min` : `${Math.round(minutes / 60)} h`;
+}

@@ -1,0 +1,83 @@
+import { DEFAULT_PORTS } from "@quorate/core";
+import { expect, test } from "vitest";
+import { type Entrant, planEntry } from "./join-plan.ts";
+
+const NETWORK = {
+  nodes: [
+    { name: "node1", address: "10.0.0.1", witness: false },
+    { name: "node2", address: "10.0.0.2", witness: false },
+  ],
+  links: [
+    { name: "udp:lan", port: 7_694, addresses: { node1: "10.0.0.1", node2: "10.0.0.2" } },
+    { name: "udp:san", port: 7_694, addresses: { node1: "10.1.0.1", node2: "10.1.0.2" } },
+  ],
+  ports: DEFAULT_PORTS,
+};
+const ENTRANT = { links: {}, hasStore: false, replaces: false, witness: false };
+
+/**
+ * The addresses that the machine has then, or why it is refused. `heard`, `members`: default both
+ * nodes.
+ */
+function entered(
+  entrant: Partial<Entrant>,
+  known: {
+    readonly members?: readonly string[];
+    readonly heard?: readonly string[];
+    readonly off?: readonly string[];
+  } = {},
+): string {
+  const { members = ["node1", "node2"], heard = ["node1", "node2"], off = [] } = known;
+  const asked = { ...ENTRANT, node: "node3", address: "10.0.0.3", ...entrant };
+  const plan = planEntry(asked, { network: NETWORK, members, heard, off });
+  if (!plan.ok) return plan.error;
+  const { nodes, links } = plan.value;
+  const name = nodes.find((node) => node.name.toLowerCase() === asked.node.toLowerCase())!.name;
+  const own = [nodes.find((node) => node.name === name)!.address];
+  return [name, ...own, ...links.map(({ addresses }) => addresses[name] ?? "-")].join(" ");
+}
+
+test.each([
+  {
+    what: "a new machine",
+    asks: { links: { "udp:san": "10.1.0.3" } },
+    want: "node3 10.0.0.3 10.0.0.3 10.1.0.3",
+  },
+  { what: "one without a card in the second network", asks: {}, want: "node3 10.0.0.3 10.0.0.3 -" },
+  {
+    what: "one with the address of another",
+    asks: { address: "10.0.0.2" },
+    want: /10\.0\.0\.2 is the address of node2/,
+  },
+  {
+    what: "a second machine of one name",
+    asks: { node: "NODE2" },
+    want: /a node node2 already, at 10\.0\.0\.2\. Each machine needs a name of its own/,
+  },
+])("$what", ({ asks, want }) => {
+  expect(entered(asks)).toMatch(typeof want === "string" ? new RegExp(`^${want}$`) : want);
+});
+
+test("who takes the place of a machine that is gone must say so", () => {
+  const silent = { heard: ["node1"], off: ["node2"] };
+  const asks = { node: "node2", address: "10.0.0.9" };
+  expect(entered(asks, silent)).toMatch(/takes its place: quorate join \.\.\. --replace/);
+  expect(entered({ ...asks, replaces: true }, silent)).toBe("node2 10.0.0.9 10.0.0.9 -");
+  // A new disk in the machine, which kept its address
+  expect(entered({ ...asks, address: "10.0.0.2" }, silent)).toMatch(/--replace/);
+});
+
+test("an interrupted join goes on", () => {
+  const asks = { node: "node2", address: "10.0.0.2" };
+  expect(entered(asks, { members: ["node1"] })).toBe("node2 10.0.0.2 10.0.0.2 -");
+  expect(entered({ ...asks, hasStore: true })).toBe("node2 10.0.0.2 10.0.0.2 -");
+});
+
+test("no machine takes the name of one that may still run resources: its beats would say that they ended", () => {
+  const asks = { node: "node2", replaces: true };
+  for (const address of ["10.0.0.2", "10.0.0.9"]) {
+    expect(entered({ ...asks, address }, { heard: ["node1"] })).toMatch(
+      /quorate fence node2 --off/,
+    );
+  }
+});

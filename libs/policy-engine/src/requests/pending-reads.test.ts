@@ -1,0 +1,70 @@
+/** `read`: a client is answered when this node has all that was acknowledged before it asked. */
+import { expect, test } from "vitest";
+import { Cluster } from "../testbed/small-cluster.ts";
+import { ReadDesk } from "./pending-reads.ts";
+
+const appliedBy = (cluster: Cluster, node: string): number =>
+  cluster.engines.get(node)!.replica.applied;
+
+test("a follower reads what its leader had acknowledged", () => {
+  const cluster = new Cluster();
+  const [follower = ""] = cluster.followers;
+  cluster.write(cluster.leader, 5);
+  const acknowledged = appliedBy(cluster, cluster.leader);
+  cluster.give(follower, { kind: "read", requestId: "r" });
+  cluster.run(5);
+  expect(cluster.answers.get("r")).toBe("ok");
+  expect(appliedBy(cluster, follower)).toBeGreaterThanOrEqual(acknowledged);
+});
+
+test("a node that is cut off says that it does not know, after a while", () => {
+  const cluster = new Cluster();
+  const { leader } = cluster;
+  cluster.away.add(leader);
+  cluster.give(leader, { kind: "read", requestId: "r" });
+  cluster.run(150);
+  expect(cluster.answers.has("r")).toBe(false);
+  cluster.run(60);
+  expect(cluster.answers.get("r")).toContain("may be old");
+});
+
+test("one question serves all that wait, and whoever comes later needs another", () => {
+  const desk = new ReadDesk(10_000);
+  desk.add("a", 0);
+  desk.add("b", 0);
+  expect(desk.due(0)).toBe(1);
+  desk.add("c", 1);
+  expect(desk.due(1)).toBeNull();
+  desk.answered({ id: 1, index: 7 });
+  expect([desk.ready(6), desk.ready(7)]).toEqual([[], ["a", "b"]]);
+  expect(desk.due(2)).toBe(2);
+  expect([desk.due(501), desk.due(502)], "no answer came").toEqual([null, 3]);
+  desk.answered({ id: 2, index: 8 });
+  expect(desk.ready(9), "an answer that was only late").toEqual(["c"]);
+});
+
+test("an answer to a question of the life before does not count", () => {
+  for (const [before, now] of [
+    [1_000, 5],
+    [5, 1_000],
+  ] as const) {
+    const old = new ReadDesk(10_000, before);
+    old.add("a", 0);
+    const desk = new ReadDesk(10_000, now);
+    desk.add("b", 0);
+    desk.due(0);
+    desk.answered({ id: old.due(0)!, index: 3 });
+    expect(desk.ready(9)).toEqual([]);
+  }
+});
+
+test("an answer to a question from before does not count", () => {
+  const desk = new ReadDesk(10_000);
+  desk.add("a", 0);
+  expect(desk.due(0)).toBe(1);
+  desk.add("b", 1);
+  expect(desk.due(500)).toBe(2);
+  desk.answered({ id: 1, index: 3 });
+  expect(desk.ready(9)).toEqual(["a"]);
+  expect(desk.expire(10_002)).toEqual(["b"]);
+});

@@ -1,0 +1,82 @@
+/**
+ * Announced pauses (`quorate node expect-pause`). The announcement is a private transient node
+ * attribute, so every version replicates it and it ends with the node's boot.
+ */
+import type { MonotonicMs, NodeName } from "@quorate/core";
+import { privateName } from "./private-attributes.ts";
+import { type Replica, transientAttribute } from "@quorate/replica";
+
+export const EXPECTED_PAUSE_ATTRIBUTE: string = privateName("quorate-expected-pause");
+/** The longest pause that can be announced. */
+export const EXPECTED_PAUSE_MS_MAX = 3_600_000;
+
+/** The attribute's value. `id` must be unique, so that a repeated announcement starts again. */
+export function expectedPauseText(durationMs: number, id: string): string {
+  return `${Math.round(durationMs)}ms/${id}`;
+}
+
+/** Returns the announced duration, or null if the value is not an announcement. */
+export function parseExpectedPause(text: string | null): number | null {
+  const match = /^([1-9]\d{0,9})ms\/\S+$/.exec(text ?? "");
+  return match === null ? null : Math.min(Number(match[1]), EXPECTED_PAUSE_MS_MAX);
+}
+
+interface Window {
+  readonly text: string;
+  readonly endsAtMs: MonotonicMs;
+}
+
+/**
+ * The announcements that this node knows. Each node counts the duration from the moment it applied
+ * the announcement, so wall clocks play no part. The DC removes the attribute when it has expired.
+ */
+export class ExpectedPauses {
+  readonly #replica: Replica;
+  readonly #windows = new Map<NodeName, Window>();
+
+  constructor(replica: Replica) {
+    this.#replica = replica;
+  }
+
+  /** Call when the attribute was set, and when the replica was restored from a snapshot. */
+  refresh(nowMs: MonotonicMs): void {
+    for (const node of this.#replica.nodes.keys()) {
+      const text = this.#textOf(node);
+      const durationMs = parseExpectedPause(text);
+      if (text === null || durationMs === null) this.#windows.delete(node);
+      else if (this.#windows.get(node)?.text !== text)
+        this.#windows.set(node, { text, endsAtMs: nowMs + durationMs });
+    }
+  }
+
+  /** Whether any node has an announcement, expired or not. */
+  get isAnnounced(): boolean {
+    return [...this.#windows.keys()].some((node) => this.#windowOf(node) !== null);
+  }
+
+  /** The time left of the node's announced pause; 0 if there is none. */
+  leftMs(node: NodeName, nowMs: MonotonicMs): number {
+    return Math.max((this.#windowOf(node)?.endsAtMs ?? nowMs) - nowMs, 0);
+  }
+
+  /** The announcements that have expired and are still in the replica. */
+  expired(nowMs: MonotonicMs): readonly { readonly node: NodeName; readonly text: string }[] {
+    return [...this.#windows.keys()].flatMap((node) => {
+      const window = this.#windowOf(node);
+      return window !== null && window.endsAtMs <= nowMs ? [{ node, text: window.text }] : [];
+    });
+  }
+
+  /** A reboot or a fencing clears the attribute without a command of its own. */
+  #windowOf(node: NodeName): Window | null {
+    const window = this.#windows.get(node);
+    if (window === undefined) return null;
+    if (window.text === this.#textOf(node)) return window;
+    this.#windows.delete(node);
+    return null;
+  }
+
+  #textOf(node: NodeName): string | null {
+    return transientAttribute(this.#replica.cib, node, EXPECTED_PAUSE_ATTRIBUTE);
+  }
+}

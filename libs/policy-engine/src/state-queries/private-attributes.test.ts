@@ -1,0 +1,38 @@
+import { type Cib, parseCib, serializeCib } from "@quorate/cib";
+import { expect, test } from "vitest";
+import { applyCommand, createReplica, transientAttribute } from "@quorate/replica";
+import { isPrivateNote, privateName, withoutPrivateAttributes } from "./private-attributes.ts";
+
+function cibWith(...names: readonly string[]): Cib {
+  const parsed = parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>
+    <crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>`);
+  if (!parsed.ok) throw new Error("the document is valid");
+  const replica = createReplica(["a", "b"], parsed.value.cib);
+  const members = ["a", "b"].map((node) => ({ node, bootId: node }));
+  applyCommand(replica, 1, { kind: "view", atMs: 0, dc: "a", members, gone: [] });
+  for (const [index, name] of names.entries()) {
+    const about = { requestId: name, node: "a", name, value: "1#500" };
+    applyCommand(replica, index + 2, { kind: "attribute", atMs: 0, ...about });
+  }
+  return replica.cib;
+}
+
+test("every node has a private attribute, and no document that is given out", () => {
+  const cib = cibWith("load", privateName("lsn"));
+  expect(transientAttribute(cib, "a", privateName("lsn"))).toBe("1#500");
+  const seen = withoutPrivateAttributes(cib);
+  expect(transientAttribute(seen, "a", "load")).toBe("1#500");
+  expect(serializeCib(seen)).not.toContain("lsn");
+  expect(seen.version).toEqual(cib.version);
+});
+
+test("a document without any stays the same object", () => {
+  const cib = cibWith("load");
+  expect(withoutPrivateAttributes(cib)).toBe(cib);
+});
+
+test("a private attribute is no reason to decide again", () => {
+  const about = { kind: "attribute", atMs: 0, requestId: "1", node: "a", value: "1" } as const;
+  expect(isPrivateNote({ ...about, name: privateName("lsn") })).toBe(true);
+  expect(isPrivateNote({ ...about, name: "lsn" })).toBe(false);
+});

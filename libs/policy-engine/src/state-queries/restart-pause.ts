@@ -1,0 +1,104 @@
+/**
+ * A resource that fails again and again soon after its start is started again after a growing
+ * pause: at once the first time, then after 1 s, 2 s, 4 s and so on up to a minute. Only this start
+ * waits, and only on this node. The count begins again when the resource ran well for a while, was
+ * cleaned up or configured otherwise, and when its node has a new life.
+ * Derived from the log, so that a new DC goes on with the same pause.
+ */
+import type { MonotonicMs, NodeName, ResourceId, Time, WallMs } from "@quorate/core";
+import type { Action } from "@quorate/transition";
+import {
+  type Replica,
+  type ResourceOnNode,
+  STARTING_TASKS,
+  activeOn,
+  currentStreak,
+  streakKey,
+} from "@quorate/replica";
+import type { DcEffect } from "../io/effects.ts";
+
+const PAUSE_FIRST_MS = 1_000;
+const PAUSE_MAX_MS = 60_000;
+
+export interface RestartPause {
+  readonly resource: ResourceId;
+  readonly node: NodeName;
+  readonly failures: number;
+  readonly failedAtMs: WallMs;
+  readonly untilMs: WallMs;
+  /** More than 0, and never more than the pause itself, whatever the clocks say. */
+  readonly waitMs: number;
+}
+
+/** Null: a start there need not wait. */
+export function restartPause(
+  replica: Replica,
+  place: ResourceOnNode,
+  wallMs: WallMs,
+): RestartPause | null {
+  const row = currentStreak(replica, place);
+  if (row === null || row.count < 2 || row.startedAtMs !== null) return null;
+  const pauseMs = Math.min(PAUSE_FIRST_MS * 2 ** (row.count - 2), PAUSE_MAX_MS);
+  const untilMs = row.failedAtMs + pauseMs;
+  const waitMs = Math.min(pauseMs, untilMs - wallMs);
+  return waitMs <= 0
+    ? null
+    : { ...place, failures: row.count, failedAtMs: row.failedAtMs, untilMs, waitMs };
+}
+
+interface PauseContext {
+  readonly replica: Replica;
+  readonly time: Time;
+  readonly emit: (effect: DcEffect) => void;
+}
+
+/**
+ * The pauses that the DC keeps. Each ends by its own monotonic clock at the latest: the failure may
+ * carry the time of a node whose clock was hours ahead.
+ */
+export class RestartPauses {
+  readonly #ends = new Map<
+    string,
+    { readonly failedAtMs: WallMs; readonly dueAtMs: MonotonicMs }
+  >();
+
+  /** How long an action has still to wait for such a pause, which is logged. */
+  before(action: Action, { replica, time, emit }: PauseContext): number {
+    const { task, resource, node } = action;
+    if (!STARTING_TASKS.has(task) || resource === null || node === null) return 0;
+    const key = streakKey({ resource, node });
+    const pause = restartPause(replica, { resource, node }, time.wallMs);
+    if (pause === null) {
+      this.#ends.delete(key);
+      return 0;
+    }
+    const { failures, failedAtMs } = pause;
+    const known = this.#ends.get(key);
+    const isSame = known?.failedAtMs === failedAtMs;
+    const dueAtMs = isSame ? known.dueAtMs : time.nowMs + pause.waitMs;
+    this.#ends.set(key, { failedAtMs, dueAtMs });
+    const waitMs = Math.min(pause.waitMs, dueAtMs - time.nowMs);
+    if (waitMs <= 0) return 0;
+    const fields = { resource, node, failures, waitMs };
+    emit({ kind: "log", level: "warn", message: pauseText({ ...pause, waitMs }), fields });
+    return waitMs;
+  }
+}
+
+/** Starts that wait, and that the last decision about their resource asked for. */
+export function waitingRestarts(replica: Replica, wallMs: WallMs): readonly RestartPause[] {
+  return [...replica.failureRows.values()]
+    .flatMap((row) => restartPause(replica, row, wallMs) ?? [])
+    .filter(({ resource, node }) => {
+      const decided = replica.decisions.get(resource)?.at(-1)?.reason.to;
+      return decided === node && !activeOn(replica, resource).includes(node);
+    })
+    .toSorted((a, b) => (streakKey(a) < streakKey(b) ? -1 : 1));
+}
+
+export function pauseText({ resource, node, failures, untilMs, waitMs }: RestartPause): string {
+  const time = new Date(untilMs).toISOString().slice(11, 19);
+  const wait = `waits ${Math.ceil(waitMs / 1000)} s, until ${time} UTC`;
+  const why = `it failed ${failures} times in a row, at or soon after its start`;
+  return `The start of ${resource} on ${node} ${wait}: ${why}`;
+}

@@ -1,0 +1,103 @@
+import { parseCib } from "@quorate/cib";
+import type { WatchdogWord } from "@quorate/watchdog";
+import { expect, test } from "vitest";
+import {
+  type Replica,
+  applyCommand,
+  createReplica,
+  nodeState,
+  transientAttributes,
+} from "@quorate/replica";
+import { watchdogNotice, watchdogView } from "./watchdog-notice.ts";
+
+const LIFE = { node: "a", bootId: "a1" };
+
+/** a and b are members in their first lives. */
+function cluster(): Replica {
+  const parsed =
+    parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config>
+    <cluster_property_set id="o"></cluster_property_set></crm_config><nodes/><resources/>
+    <constraints/></configuration><status/></cib>`);
+  if (!parsed.ok) throw new Error("not a CIB");
+  const replica = createReplica(["a", "b"], parsed.value.cib);
+  view(replica, "a1");
+  return replica;
+}
+
+function view(replica: Replica, bootId: string): void {
+  const members = [LIFE, { node: "b", bootId: "b1" }].map((one) =>
+    one.node === "a" ? { ...one, bootId } : one,
+  );
+  apply(replica, { kind: "view", atMs: 1, dc: "b", members, gone: [] });
+}
+
+function apply(replica: Replica, command: Parameters<typeof applyCommand>[2]): void {
+  expect(applyCommand(replica, replica.applied + 1, command).error).toBeNull();
+}
+
+function say(replica: Replica, word: WatchdogWord, session = "s"): boolean {
+  const command = watchdogNotice(replica, LIFE, { session, word, atMs: 1 });
+  if (command !== null) apply(replica, command);
+  return command !== null;
+}
+
+test("a member has its notice written once, and nobody else has", () => {
+  const replica = cluster();
+  expect(watchdogView(replica, LIFE)).toEqual({ standing: "member", announcedMs: null });
+  expect(say(replica, { number: 0, resetsWithinMs: null })).toBe(false);
+  expect(say(replica, { number: 1, resetsWithinMs: 20_000 })).toBe(true);
+  expect(watchdogView(replica, LIFE)).toEqual({ standing: "member", announcedMs: 20_000 });
+  expect(say(replica, { number: 1, resetsWithinMs: 20_000 })).toBe(false);
+  const other = watchdogView(replica, { node: "a", bootId: "a2" });
+  expect(other).toEqual({ standing: "out", announcedMs: null });
+});
+
+test("a notice that was withdrawn does not come back with a late copy", () => {
+  const replica = cluster();
+  const late = watchdogNotice(replica, LIFE, {
+    session: "s",
+    word: { number: 1, resetsWithinMs: 20_000 },
+    atMs: 1,
+  });
+  say(replica, { number: 1, resetsWithinMs: 20_000 });
+  say(replica, { number: 2, resetsWithinMs: null });
+  apply(replica, late!);
+  expect(watchdogView(replica, LIFE).announcedMs).toBeNull();
+});
+
+test("a sentence shows while the node is a member still, and for good", () => {
+  const replica = cluster();
+  say(replica, { number: 1, resetsWithinMs: 20_000 });
+  const about = {
+    fenceId: "f",
+    target: "a",
+    bootId: "a1",
+    action: "reboot",
+    gateway: "b",
+  } as const;
+  apply(replica, { kind: "fenceStarted", atMs: 2, ...about, devices: ["watchdog"], reason: "" });
+  expect(watchdogView(replica, LIFE).standing).toBe("sentenced");
+  const ended = { fenceId: "f", outcome: "succeeded", device: "watchdog", detail: "" } as const;
+  apply(replica, { kind: "fenceEnded", atMs: 3, ...ended });
+  view(replica, "a2");
+  expect(watchdogView(replica, LIFE).standing).toBe("sentenced");
+});
+
+test("a notice ends with its life", () => {
+  const replica = cluster();
+  say(replica, { number: 1, resetsWithinMs: 20_000 });
+  view(replica, "a2");
+  const standing = watchdogView(replica, { node: "a", bootId: "a2" });
+  expect(standing).toEqual({ standing: "member", announcedMs: null });
+});
+
+test("a withdrawn notice leaves a marker until the device is disarmed", () => {
+  const replica = cluster();
+  const value = () => transientAttributes(nodeState(replica.cib, "a")!).get("quorate-watchdog");
+  say(replica, { number: 1, resetsWithinMs: 20_000 });
+  expect(say(replica, { number: 2, resetsWithinMs: null, isDisarming: true })).toBe(true);
+  expect(say(replica, { number: 2, resetsWithinMs: null, isDisarming: true })).toBe(false);
+  expect([watchdogView(replica, LIFE).announcedMs, value()]).toEqual([null, "disarming/a1"]);
+  expect(say(replica, { number: 2, resetsWithinMs: null })).toBe(true);
+  expect(value()).toBeUndefined();
+});

@@ -1,0 +1,47 @@
+import { parseCib } from "@quorate/cib";
+import type { NodeName, SessionId } from "@quorate/core";
+import type { Operation } from "@quorate/executor";
+import { expect, test } from "vitest";
+import { applyCommand } from "./apply.ts";
+import { createReplica } from "../state/replica.ts";
+
+/** The facts that are told of a monitor that failed. */
+function factsAt(featureLevel: number): Readonly<Record<string, string>> | undefined {
+  const parsed = parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>
+    <crm_config/><nodes/><resources><primitive id="r" class="ocf" provider="x" type="y"/></resources>
+    <constraints/></configuration><status/></cib>`);
+  if (!parsed.ok) throw new Error("the CIB has errors");
+  const [node, session] = ["a" as NodeName, "S" as SessionId];
+  const replica = createReplica([node], parsed.value.cib);
+  replica.featureLevel = featureLevel;
+  replica.nodes.set(node, { ...replica.nodes.get(node)!, session, reportSequence: 0 });
+  const operation: Operation = {
+    transitionKey: "1:1:8:x",
+    resource: "r",
+    agent: { class: "ocf", provider: "x", type: "y" },
+    task: "monitor",
+    intervalMs: 10_000,
+    timeoutMs: 20_000,
+    targetRc: 8,
+    parameters: {},
+    meta: {},
+  };
+  const times = { startedAtMs: 0, rcChangedAtMs: 0, execMs: 31, queueMs: 0 };
+  const outcome = { status: "done", rc: 7, exitReason: "gone" } as const;
+  const results = [{ operation, callId: 1, ...outcome, ...times }];
+  const about = { node, session, atMs: 5, reportSequence: 1 };
+  const { events } = applyCommand(replica, 1, { kind: "results", ...about, results });
+  return events.find(({ type }) => type === "resource.failed")?.data;
+}
+
+test("a failure tells what was expected and how long it took, but not beside older programs", () => {
+  const known = {
+    task: "monitor",
+    intervalMs: "10000",
+    rc: "7",
+    status: "done",
+    exitReason: "gone",
+  };
+  expect(factsAt(3)).toEqual(known);
+  expect(factsAt(4)).toEqual({ ...known, targetRc: "8", execMs: "31" });
+});

@@ -1,0 +1,309 @@
+/** Operation results, fail counts, clean-up and transient attributes. */
+import { type XmlElement, attribute, failCountAfter } from "@quorate/cib";
+import {
+  CLEANED_HISTORY_LEVEL,
+  DOCUMENTS_LEVEL,
+  type EventFacts,
+  type NodeName,
+  OUTAGE_EVENTS_LEVEL,
+  type ResourceId,
+  type WallMs,
+} from "@quorate/core";
+import { type OperationResult, isFailure } from "@quorate/executor";
+import { activeOn, hasFailedStart } from "../state/resource-activity.ts";
+import { attributeEvents } from "../events/attribute-events.ts";
+import { withCleanupMarks } from "../state/cleaned-history.ts";
+import type { Command } from "../state/command.ts";
+import { type EventDraft, draft } from "../state/event-draft.ts";
+import { applyFenceRequest } from "../state/fence-request.ts";
+import { dropRecurring, isStateless, recordResult } from "../state/operation-history.ts";
+import type { Applied, Displaced, Replica } from "../state/replica.ts";
+import { configuredId, resourceIndex } from "../state/resource-index.ts";
+import { isOrderedAlone } from "../state/local-operations.ts";
+import { forgetFailures, noteResult } from "../state/failure-streaks.ts";
+import {
+  changeNodeState,
+  changeResourceHistory,
+  historyOf,
+  nodeState,
+  transientAttributes,
+  withHistory,
+  withTransientAttributes,
+} from "../state/status-section.ts";
+
+export function applyResults(
+  replica: Replica,
+  command: Extract<Command, { kind: "results" }>,
+): Applied {
+  const record = replica.nodes.get(command.node);
+  if (record === undefined || record.session !== command.session) {
+    return {
+      events: [],
+      error: {
+        code: "QUORATE_UNSAFE",
+        message: `results of ${command.node} are of a session that was replaced`,
+      },
+    };
+  }
+  if (command.reportSequence <= record.reportSequence) return { events: [], error: null };
+  const fresh = command.results.slice(
+    -Math.min(command.results.length, command.reportSequence - record.reportSequence),
+  );
+  replica.nodes.set(command.node, { ...record, reportSequence: command.reportSequence });
+  const events = fresh.flatMap((result) =>
+    applyResult(replica, command.node, result, command.atMs),
+  );
+  return { events, error: null };
+}
+
+function applyResult(
+  replica: Replica,
+  node: NodeName,
+  result: OperationResult,
+  atMs: WallMs,
+): EventDraft[] {
+  const { resource, task, intervalMs } = result.operation;
+  if (result.status === "cancelled") {
+    if (intervalMs > 0)
+      replica.cib = changeNodeState(replica.cib, node, (state) =>
+        changeResourceHistory(state, resource, (history) =>
+          history === null ? null : dropRecurring(history, task, intervalMs),
+        ),
+      );
+    return [];
+  }
+  if (isStateless(result)) {
+    return isFailure(result)
+      ? [failureEvent(replica, node, result, { severity: "warning", atMs })]
+      : [];
+  }
+  replica.cib = changeNodeState(replica.cib, node, (state) =>
+    changeResourceHistory(state, resource, (history) => recordResult(history, result)),
+  );
+  noteResult(replica, result, { node, atMs, failed: isFailure(result) });
+  if (isFailure(result)) return [countFailure(replica, node, result, atMs)];
+  const events: EventDraft[] = [];
+  const past: Readonly<
+    Record<string, "started" | "stopped" | "promoted" | "demoted" | "migrated">
+  > = {
+    start: "started",
+    stop: "stopped",
+    promote: "promoted",
+    demote: "demoted",
+    migrate_from: "migrated",
+  };
+  const word = past[task];
+  if (word !== undefined) {
+    const event = draft(`resource.${word}`, "info", atMs, `${resource} ${word} on ${node}`, {
+      node,
+      resource,
+      data: { execMs: String(result.execMs) },
+    });
+    const isExplained = replica.featureLevel >= OUTAGE_EVENTS_LEVEL && isOrderedAlone(result);
+    events.push(isExplained ? asWithoutQuorum(event, result) : event);
+  }
+  if (task === "start") events.push(...completeFailover(replica, resource, { node, atMs }));
+  return events;
+}
+
+/** The result reaches the log only after quorum has returned, long after the operation ended. */
+function asWithoutQuorum(event: EventDraft, { startedAtMs, execMs }: OperationResult): EventDraft {
+  return {
+    ...event,
+    atMs: startedAtMs + execMs,
+    message: `${event.message} because the node had no quorum (no-quorum-policy)`,
+    data: { ...event.data, reason: "no-quorum" },
+  };
+}
+
+/**
+ * Fail counts live in transient attributes, as Pacemaker keeps them
+ * (`fail-count-RSC#TASK_INTERVAL`); an instance that is unique has its own.
+ */
+function countFailure(
+  replica: Replica,
+  node: NodeName,
+  result: OperationResult,
+  atMs: WallMs,
+): EventDraft {
+  const { resource, task, intervalMs } = result.operation;
+  const key = `${resource}#${task}_${intervalMs}`;
+  replica.cib = changeNodeState(replica.cib, node, (state) => {
+    const values = new Map(transientAttributes(state));
+    values.set(
+      `fail-count-${key}`,
+      failCountAfter(replica.cib, task, values.get(`fail-count-${key}`) ?? null),
+    );
+    values.set(`last-failure-${key}`, String(Math.floor(atMs / 1000)));
+    return withTransientAttributes(state, values);
+  });
+  return failureEvent(replica, node, result, { severity: "error", atMs });
+}
+
+function failureEvent(
+  { featureLevel }: Replica,
+  node: NodeName,
+  result: OperationResult,
+  { severity, atMs }: { readonly severity: "warning" | "error"; readonly atMs: WallMs },
+): EventDraft {
+  const { rc, status, exitReason, execMs } = result;
+  const { resource, task, intervalMs, targetRc } = result.operation;
+  const message = `${task} of ${resource} on ${node} ${wordsFor(result)}`;
+  const data = { task, intervalMs: String(intervalMs), rc: String(rc), status, exitReason };
+  const all = { ...data, targetRc: String(targetRc), execMs: String(execMs) };
+  const event = draft("resource.failed", severity, atMs, message, { node, resource, data: all });
+  return featureLevel < DOCUMENTS_LEVEL ? { ...event, data } : event; // as older programs
+}
+
+function wordsFor({ status, execMs, rc, exitReason }: OperationResult): string {
+  const why = exitReason === "" ? "" : `: ${exitReason}`;
+  if (status === "timeout") return `timed out after ${execMs} ms${why}`;
+  return status === "lost" ? `was lost with its executor${why}` : `failed (rc ${rc})${why}`;
+}
+
+/** When everything of a group that lost its node runs again on one node, the failover is over. */
+function completeFailover(
+  replica: Replica,
+  resource: ResourceId,
+  { node, atMs }: { node: NodeName; atMs: WallMs },
+): EventDraft[] {
+  const index = resourceIndex(replica);
+  const top = index.topOf.get(configuredId(resource));
+  const displaced = top === undefined ? undefined : replica.displaced.get(top);
+  if (top === undefined || displaced === undefined) return [];
+  const everything = index.primitivesOf.get(top) ?? [];
+  const runs = (primitive: ResourceId): boolean =>
+    activeOn(replica, primitive).includes(node) && !hasFailedStart(replica.cib, [primitive], node);
+  if (!everything.every(runs)) return [];
+  replica.displaced.delete(top);
+  const elapsedMs = atMs - displaced.sinceMs;
+  const message = `${top} runs on ${node} again, ${elapsedMs} ms after ${displaced.from} was declared lost`;
+  return [
+    draft("group.failover-completed", "warning", atMs, message, {
+      node,
+      resource: top,
+      data: {
+        from: displaced.from,
+        to: node,
+        elapsedMs: String(elapsedMs),
+        ...phasesOf(replica, displaced, atMs),
+      },
+    }),
+  ];
+}
+
+type Phases = Pick<
+  EventFacts<"group.failover-completed">,
+  "cause" | "silentMs" | "fencingMs" | "startMs"
+>;
+
+/** Why the node was given up, and how long each part of the failover took. */
+function phasesOf({ fences, nodes }: Replica, displaced: Displaced, atMs: WallMs): Phases {
+  const { from, sinceMs, silentMs } = displaced;
+  const done = fences.findLast(
+    ({ target, outcome, action }) => target === from && outcome === "succeeded" && action !== "on",
+  );
+  const offAtMs = Math.max(sinceMs, done?.endedAtMs ?? sinceMs);
+  const isOfThisLoss = offAtMs > sinceMs;
+  return {
+    cause: (isOfThisLoss ? done?.reason : undefined) ?? nodes.get(from)?.reason ?? "",
+    silentMs: silentMs === undefined ? "" : String(silentMs),
+    fencingMs: String(offAtMs - sinceMs),
+    startMs: String(atMs - offAtMs),
+  };
+}
+
+/**
+ * History and fail counts are forgotten; the scheduler then probes again. Instances of a clone go
+ * by the name of what is cloned.
+ */
+export function applyCleanup(
+  replica: Replica,
+  command: Extract<Command, { kind: "cleanup" }>,
+): Applied {
+  const { resource, node, by, atMs } = command;
+  const configured = resourceIndex(replica).primitivesOf.get(resource);
+  const isMeant = (id: ResourceId): boolean =>
+    id === resource || (configured?.includes(configuredId(id)) ?? false);
+  const nodes = node === null ? [...replica.nodes.keys()] : [node];
+  if (nodes.some((name) => !replica.nodes.has(name)))
+    return { events: [], error: { code: "QUORATE_NOT_FOUND", message: `no node ${node}` } };
+  const known =
+    configured !== undefined ||
+    [...replica.nodes.keys()].some((name) => historyIds(replica, name).includes(resource));
+  if (!known)
+    return { events: [], error: { code: "QUORATE_NOT_FOUND", message: `no resource ${resource}` } };
+  forgetFailures(replica, isMeant, node);
+  for (const name of nodes) {
+    if (nodeState(replica.cib, name) === null) continue;
+    if (replica.featureLevel >= CLEANED_HISTORY_LEVEL) markCleaned(replica, name, isMeant);
+    replica.cib = changeNodeState(replica.cib, name, (state) => {
+      const after = withoutHistory(state, isMeant);
+      return withTransientAttributes(
+        after,
+        new Map(
+          [...transientAttributes(after)].filter(
+            ([attributeName]) => !isMeant(failedResource(attributeName) ?? ""),
+          ),
+        ),
+      );
+    });
+  }
+  const where = node === null ? "all nodes" : node;
+  return {
+    events: [
+      draft("resource.cleaned-up", "info", atMs, `${by} cleaned up ${resource} on ${where}`, {
+        resource,
+        ...(node === null ? {} : { node }),
+        data: {},
+      }),
+    ],
+    error: null,
+  };
+}
+
+function markCleaned(replica: Replica, node: NodeName, isMeant: (id: ResourceId) => boolean): void {
+  const [record, state] = [replica.nodes.get(node), nodeState(replica.cib, node)];
+  if (record === undefined || state === null) return;
+  const removed = historyOf(state).filter((history) => isMeant(attribute(history, "id") ?? ""));
+  replica.nodes.set(node, withCleanupMarks(record, removed));
+}
+
+function historyIds(replica: Replica, node: NodeName): ResourceId[] {
+  const state = nodeState(replica.cib, node);
+  return state === null ? [] : historyOf(state).map((history) => attribute(history, "id") ?? "");
+}
+
+function withoutHistory(state: XmlElement, isMeant: (id: ResourceId) => boolean): XmlElement {
+  const all = historyOf(state);
+  const kept = all.filter((history) => !isMeant(attribute(history, "id") ?? ""));
+  return kept.length === all.length ? state : withHistory(state, kept);
+}
+
+/** The resource of an attribute that counts failures; null: it is about something else. */
+function failedResource(attributeName: string): ResourceId | null {
+  return /^(?:fail-count|last-failure)-(.+)#[^#]*$/.exec(attributeName)?.[1] ?? null;
+}
+
+export function setTransientAttribute(
+  replica: Replica,
+  command: Extract<Command, { kind: "attribute" }>,
+): Applied {
+  if (!replica.nodes.has(command.node))
+    return { events: [], error: { code: "QUORATE_NOT_FOUND", message: `no node ${command.node}` } };
+  const state = nodeState(replica.cib, command.node);
+  if (state === null || attribute(state, "in_ccm") === null)
+    return {
+      events: [],
+      error: { code: "QUORATE_NOT_FOUND", message: `${command.node} was never seen` },
+    };
+  const former = transientAttributes(state).get(command.name) ?? null;
+  replica.cib = changeNodeState(replica.cib, command.node, (before) => {
+    const values = new Map(transientAttributes(before));
+    if (command.value === null) values.delete(command.name);
+    else values.set(command.name, command.value);
+    return withTransientAttributes(before, values);
+  });
+  applyFenceRequest(replica, command);
+  return { events: former === command.value ? [] : attributeEvents(replica, command), error: null };
+}

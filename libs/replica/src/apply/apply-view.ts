@@ -1,0 +1,291 @@
+/** Views and joins: who is in, who is lost, and what a joining node says is running on it. */
+import { type Cib, type XmlElement, attribute } from "@quorate/cib";
+import {
+  type LogIndex,
+  type NodeName,
+  OUTAGE_EVENTS_LEVEL,
+  VIEW_VOTES_LEVEL,
+  type WallMs,
+} from "@quorate/core";
+import type { OperationResult } from "@quorate/executor";
+import { activeOn, isActive } from "../state/resource-activity.ts";
+import { withoutCleanedResults } from "../state/cleaned-history.ts";
+import type { Command, LostNode } from "../state/command.ts";
+import { type EventDraft, draft } from "../state/event-draft.ts";
+import { withoutFenceRequest } from "../state/fence-request.ts";
+import { recordResult } from "../state/operation-history.ts";
+import { absentFrom } from "../state/absent-resources.ts";
+import {
+  type Applied,
+  type NodeCondition,
+  type NodeRecord,
+  type Replica,
+  newNodeRecord,
+} from "../state/replica.ts";
+import { isSentenced } from "../state/fence-intents.ts";
+import { votersOf } from "../state/member-list.ts";
+import { resourceIndex } from "../state/resource-index.ts";
+import {
+  changeNodeState,
+  changeResourceHistory,
+  clearHistory,
+  historyOf,
+  nodeState,
+  setStanding,
+  withConfiguredNodes,
+  withFenceReason,
+  withHistory,
+} from "../state/status-section.ts";
+
+export function applyView(
+  replica: Replica,
+  index: LogIndex,
+  command: Extract<Command, { kind: "view" }>,
+): Applied {
+  const events: EventDraft[] = [];
+  const before = replica.view;
+  replica.cib = withConfiguredNodes(replica.cib, [...replica.nodes.keys()]);
+  for (const gone of command.gone) events.push(...removeNode(replica, gone, command.atMs));
+  for (const member of command.members) events.push(...admitNode(replica, member, command.atMs));
+  replica.view = { id: index, dc: command.dc, members: command.members, atMs: command.atMs };
+  replica.cib = withDc(replica.cib, command.dc);
+  if (before.dc !== command.dc) {
+    events.push(
+      draft("dc.elected", "info", command.atMs, `${command.dc} is the DC`, {
+        node: command.dc,
+        data: { dc: command.dc, previous: before.dc ?? "" },
+      }),
+    );
+  }
+  events.push(viewEvent(replica));
+  return { events, error: null };
+}
+
+function viewEvent({ view, roster, nodes, featureLevel }: Replica): EventDraft {
+  const names = view.members.map(({ node }) => node);
+  const voters = roster === null ? [...nodes.keys()] : votersOf(roster.members);
+  const isExact = featureLevel >= VIEW_VOTES_LEVEL;
+  const learners = isExact ? names.filter((name) => !voters.includes(name)) : [];
+  const [votes, expected] = [String(names.length - learners.length), String(voters.length)];
+  const waiting = learners.length === 0 ? "" : `; not voting yet: ${learners.join(" ")}`;
+  const members = names.join(" ");
+  const message = `View ${view.id}: ${members} (${votes} of ${expected} votes${waiting})`;
+  return draft("quorum.view", "info", view.atMs, message, { data: { members, votes, expected } });
+}
+
+/** The claim was answered: what the executor knows replaces what the CIB said of the node. */
+export function applyJoined(
+  replica: Replica,
+  command: Extract<Command, { kind: "joined" }>,
+): Applied {
+  const { node, bootId, session, atMs } = command;
+  const record = replica.nodes.get(node);
+  if (record === undefined || record.condition !== "member" || record.bootId !== bootId) {
+    return {
+      events: [],
+      error: { code: "QUORATE_UNSAFE", message: `${node} is not a member with boot id ${bootId}` },
+    };
+  }
+  replica.unreached.delete(node);
+  const rejoined = record.session === session;
+  const current = withoutCleanedResults(record, command.history);
+  replica.nodes.set(node, {
+    ...current.record,
+    session,
+    reportSequence: rejoined ? record.reportSequence : 0,
+  });
+  const standingBefore = attribute(
+    nodeState(replica.cib, node) ?? { name: "", attributes: {}, children: [], place: null },
+    "crmd",
+  );
+  replica.cib = changeNodeState(replica.cib, node, (state) =>
+    setStanding(withHistory(state, historyElements(current.history)), "member"),
+  );
+  if (replica.featureLevel >= OUTAGE_EVENTS_LEVEL) forgetUndisplaced(replica, node);
+  if (standingBefore === "online") return { events: [], error: null };
+  return {
+    events: [
+      draft("node.joined", "info", atMs, `${node} joined and is ready to run resources`, {
+        node,
+        data: { bootId },
+      }),
+    ],
+    error: null,
+  };
+}
+
+/** A lost node came back with these resources still running: no failover of them is under way. */
+function forgetUndisplaced(replica: Replica, node: NodeName): void {
+  const { primitivesOf } = resourceIndex(replica);
+  for (const [top, { from }] of replica.displaced) {
+    const runsThere = (primitive: string): boolean => activeOn(replica, primitive).includes(node);
+    if (from === node && primitivesOf.get(top)?.every(runsThere) === true)
+      replica.displaced.delete(top);
+  }
+}
+
+function historyElements(history: readonly OperationResult[]): ReturnType<typeof historyOf> {
+  let state = { name: "node_state", attributes: {}, children: [], place: null } as Parameters<
+    typeof changeResourceHistory
+  >[0];
+  for (const result of [...history].sort((a, b) => a.callId - b.callId)) {
+    state = changeResourceHistory(state, result.operation.resource, (before) =>
+      recordResult(before, result),
+    );
+  }
+  return historyOf(state).filter(({ children }) => children.length > 0);
+}
+
+function admitNode(
+  replica: Replica,
+  { node, bootId }: { node: NodeName; bootId: string },
+  atMs: WallMs,
+): EventDraft[] {
+  const record = replica.nodes.get(node) ?? newNodeRecord();
+  if (record.condition === "member" && record.bootId === bootId) return [];
+  // The view was proposed before the sentence was known: this life is on its way out, and the next
+  // view says so (decision D5).
+  if (isSentenced(replica, { node, bootId })) return [];
+  const newLife = record.bootId !== bootId;
+  const { session, reportSequence, order, cleaned } = newLife ? newNodeRecord() : record;
+  const kept = {
+    session,
+    reportSequence,
+    ...(order === undefined ? {} : { order }),
+    ...(cleaned === undefined ? {} : { cleaned }),
+  };
+  replica.nodes.set(node, { condition: "member", bootId, ...kept, reason: "", sinceMs: atMs });
+  // A new boot id proves that the old life is over: nothing of it runs any more, fenced or not.
+  replica.cib = changeNodeState(replica.cib, node, (state) =>
+    setStanding(newLife ? clearHistory(state) : state, "joining"),
+  );
+  return [
+    draft("node.up", "info", atMs, `${node} is heard and in the view`, {
+      node,
+      data: { bootId, newLife: String(newLife) },
+    }),
+  ];
+}
+
+function removeNode(replica: Replica, gone: LostNode, atMs: WallMs): EventDraft[] {
+  const { node, reason, how, silentMs } = gone;
+  const record = replica.nodes.get(node) ?? newNodeRecord();
+  const settled: readonly NodeCondition[] = ["fenced", "fencing", "left", "lost"];
+  if (record.condition === "fencing" && how === "lost") condemn(replica, node, atMs);
+  if (
+    record.condition === "fenced" &&
+    how === "lost" &&
+    !replica.view.members.some((member) => member.node === node)
+  )
+    return contradict(replica, { node, record, reason }, atMs);
+  if (settled.includes(record.condition) && how === "lost") return [];
+  const absent = how === "lost" ? { absent: absentFrom(replica, node) } : {};
+  replica.nodes.set(node, { ...record, condition: how, reason, sinceMs: atMs, ...absent });
+  replica.unreached.delete(node);
+  if (how === "lost") markDisplaced(replica, node, atMs, silentMs);
+  const stand = (state: XmlElement): XmlElement =>
+    how === "lost" ? asLost(state, reason) : setStanding(state, "down");
+  replica.cib = changeNodeState(replica.cib, node, stand);
+  if (how === "left")
+    return [
+      draft("node.left", "info", atMs, `${node} left the cluster in good order`, {
+        node,
+        data: { reason },
+      }),
+    ];
+  return [
+    draft("node.lost", "error", atMs, `${node} is lost: ${reason}`, {
+      node,
+      data: { reason, bootId: record.bootId ?? "" },
+    }),
+  ];
+}
+
+/**
+ * Sentenced while it was a member, and out of the view now: whatever becomes of the reason, only
+ * its being off settles it.
+ */
+function condemn(replica: Replica, node: NodeName, atMs: WallMs): void {
+  markDisplaced(replica, node, atMs);
+  const record = replica.nodes.get(node);
+  if (record !== undefined && record.absent === undefined) {
+    replica.nodes.set(node, { ...record, absent: absentFrom(replica, node) });
+  }
+  const reason = record?.reason ?? "";
+  replica.cib = changeNodeState(replica.cib, node, (state) => asLost(state, reason));
+}
+
+/** What was known before it was lost is nearer to the cause than that it is being fenced. */
+export function asLost(state: XmlElement, reason: string): XmlElement {
+  const known = attribute(state, "fence-reason") ?? reason;
+  return withoutFenceRequest(withFenceReason(setStanding(state, "lost"), known));
+}
+
+/**
+ * It is out of the view and confirmed off, and lives: it must be fenced again, by other devices
+ * than those that were wrong about it (decision D5).
+ */
+function contradict(
+  replica: Replica,
+  { node, record, reason }: { node: NodeName; record: NodeRecord; reason: string },
+  atMs: WallMs,
+): EventDraft[] {
+  replica.nodes.set(node, { ...record, condition: "lost", reason, sinceMs: atMs });
+  replica.cib = changeNodeState(replica.cib, node, (state) => asLost(state, reason));
+  const wrong = replica.fences.filter(
+    (fence) =>
+      fence.target === node &&
+      fence.bootId === record.bootId &&
+      fence.outcome === "succeeded" &&
+      fence.action !== "on",
+  );
+  for (const fence of wrong)
+    replica.fences[replica.fences.indexOf(fence)] = { ...fence, contradicted: true };
+  const devices = wrong.flatMap(({ device }) => device ?? []).join(",");
+  const message = `${node} lives: ${reason}. What ran there may run twice. ${devices === "" ? "It was confirmed by hand" : `Not trusted for it any more: ${devices}`}; nothing more is started until it is fenced or restarted`;
+  return [
+    draft("fencing.contradicted", "critical", atMs, message, {
+      node,
+      data: { reason, devices, bootId: record.bootId ?? "" },
+    }),
+  ];
+}
+
+/**
+ * Remembers which top-level resources were active on the node, so that their return can be told.
+ */
+export function markDisplaced(
+  replica: Replica,
+  node: NodeName,
+  atMs: WallMs,
+  silentMs?: number,
+): void {
+  const state = nodeState(replica.cib, node);
+  if (state === null) return;
+  const index = resourceIndex(replica);
+  for (const history of historyOf(state)) {
+    const id = attribute(history, "id") ?? "";
+    const top = index.topOf.get(id);
+    if (top === undefined || attribute(history, "class") === "stonith" || !isActive(history))
+      continue;
+    if (index.elementOf.get(top)?.name === "clone" || index.elementOf.get(top)?.name === "master")
+      continue;
+    const more = silentMs === undefined ? {} : { silentMs };
+    if (!replica.displaced.has(top)) {
+      replica.displaced.set(top, { from: node, sinceMs: atMs, ...more });
+    }
+  }
+}
+
+/** The document says who the DC is and that it has quorum: a view exists only with quorum. */
+function withDc(cib: Cib, dc: NodeName): Cib {
+  if (attribute(cib.root, "dc-uuid") === dc && attribute(cib.root, "have-quorum") === "1")
+    return cib;
+  return {
+    ...cib,
+    root: {
+      ...cib.root,
+      attributes: { ...cib.root.attributes, "dc-uuid": dc, "have-quorum": "1" },
+    },
+  };
+}

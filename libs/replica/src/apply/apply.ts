@@ -1,0 +1,110 @@
+/**
+ * Applies one command of the log to the replica. Deterministic; the only code that changes a
+ * `Replica`. Events are derived here and nowhere else (decision D9).
+ */
+import type { ClusterEvent, LogIndex } from "@quorate/core";
+import { INITIAL_CIB_REQUEST, applyCibCommand } from "./apply-cib.ts";
+import { applyFenceConfirmed, applyFenceEnded, applyFenceStarted } from "./apply-fencing.ts";
+import { applyCleanup, applyResults, setTransientAttribute } from "./apply-results.ts";
+import { applyMembers } from "./apply-members.ts";
+import { applyTransitionEnded, applyTransitionStarted } from "./apply-transition.ts";
+import { applyJoined, applyView } from "./apply-view.ts";
+import type { Command, CommandOutcome } from "../state/command.ts";
+import { applyLetters, keepDeadLetter } from "../events/dead-letters.ts";
+import { applyDocument } from "./apply-documents.ts";
+import type { EventDraft } from "../state/event-draft.ts";
+import { withGroup } from "../events/event-group.ts";
+import { applyFeatureLevel } from "./apply-feature-level.ts";
+import { withIncident } from "../events/incidents.ts";
+import { noteReach } from "../state/unreachable-nodes.ts";
+import { trimOutbox } from "../events/outbox-trim.ts";
+import { type Applied, REQUESTS_REMEMBERED_MAX, type Replica } from "../state/replica.ts";
+
+/**
+ * Applies the command of entry `index`. A refused command changes nothing but the applied index.
+ */
+export function applyCommand(replica: Replica, index: LogIndex, command: Command): CommandOutcome {
+  replica.applied = index;
+  const requestId = "requestId" in command ? command.requestId : null;
+  if (requestId !== null && replica.requests.has(requestId))
+    return { index, error: replica.requests.get(requestId)!, events: [] };
+  const { events: drafts, error } = dispatch(replica, index, command);
+  // A refused initial document may be mended and proposed again; for all others the first outcome
+  // stands.
+  if (requestId !== null && (requestId !== INITIAL_CIB_REQUEST || error === null))
+    remember(replica, requestId, error);
+  const placed = (draft: EventDraft, ordinal: number): ClusterEvent =>
+    withIncident(replica, withGroup(replica, { index, ordinal, ...draft }));
+  const events = drafts.map(placed);
+  replica.outbox.push(...events);
+  const news = trimOutbox(replica).map((draft, at) => placed(draft, events.length + at));
+  replica.outbox.push(...news);
+  return { index, error, events: [...events, ...news] };
+}
+
+function dispatch(replica: Replica, index: LogIndex, command: Command): Applied {
+  switch (command.kind) {
+    case "view":
+      return applyView(replica, index, command);
+    case "joined":
+      return applyJoined(replica, command);
+    case "results":
+      return applyResults(replica, command);
+    case "cib":
+      return applyCibCommand(replica, command);
+    case "fenceStarted":
+      return applyFenceStarted(replica, command);
+    case "fenceEnded":
+      return applyFenceEnded(replica, index, command);
+    case "fenceConfirmed":
+      return applyFenceConfirmed(replica, command);
+    case "transitionStarted":
+      return applyTransitionStarted(replica, command);
+    case "transitionEnded":
+      return applyTransitionEnded(replica, command);
+    case "cleanup":
+      return applyCleanup(replica, command);
+    case "attribute":
+      return setTransientAttribute(replica, command);
+    case "alarm":
+      noteReach(replica, command);
+      return {
+        events: keepDeadLetter(replica, index, command) ? [] : [eventOf(command)],
+        error: null,
+      };
+    case "members":
+      return applyMembers(replica, index, command);
+    case "featureLevel":
+      return applyFeatureLevel(replica, command);
+    case "document":
+      return applyDocument(replica, index, command);
+    case "letters":
+      return applyLetters(replica, command);
+    case "cursor":
+      return applyCursor(replica, command);
+  }
+}
+
+function eventOf(alarm: Extract<Command, { kind: "alarm" }>): EventDraft {
+  const { type, severity, atMs, node, resource, message, data } = alarm;
+  return { type, severity, atMs, node, resource, message, data };
+}
+
+/** A cursor only moves forward. */
+function applyCursor(replica: Replica, command: Extract<Command, { kind: "cursor" }>): Applied {
+  const before = replica.cursors.get(command.recipient);
+  if (
+    before === undefined ||
+    before.index < command.index ||
+    (before.index === command.index && before.ordinal < command.ordinal)
+  ) {
+    replica.cursors.set(command.recipient, { index: command.index, ordinal: command.ordinal });
+  }
+  return { events: [], error: null };
+}
+
+function remember(replica: Replica, requestId: string, error: CommandOutcome["error"]): void {
+  replica.requests.set(requestId, error);
+  if (replica.requests.size > REQUESTS_REMEMBERED_MAX)
+    replica.requests.delete(replica.requests.keys().next().value!);
+}

@@ -1,0 +1,101 @@
+/**
+ * Which events the cluster keeps: those that a recipient has not got yet, up to a bound, and the
+ * newest for who asks later. Many small events must not push out the last failover, so the serious
+ * ones stay longer. Who has not got what must go is told.
+ */
+import { type ClusterEvent, DOCUMENTS_LEVEL, eventId } from "@quorate/core";
+import { type EventDraft, draft } from "../state/event-draft.ts";
+import { OUTBOX_KEPT_MAX, OUTBOX_KEPT_MIN, type Replica } from "../state/replica.ts";
+
+/** Looking through the outbox costs as much as it holds. */
+const TRIM_EVERY_ENTRIES = 50;
+/** Dropped at once, so that few events tell of it. */
+const DROPPED_MIN = 2_000;
+
+type Cursors = Replica["cursors"];
+
+/** What there is to tell. */
+export function trimOutbox(replica: Replica): readonly EventDraft[] {
+  const { outbox, cursors, applied, featureLevel } = replica;
+  if (outbox.length < 2 * OUTBOX_KEPT_MIN || applied % TRIM_EVERY_ENTRIES !== 0) return [];
+  if (featureLevel < DOCUMENTS_LEVEL) {
+    trimAsBefore(replica);
+    return [];
+  }
+  const spare = spareEvents(outbox);
+  const last = lastPlace(cursors);
+  const settled = spare.filter(({ index }) => index < last);
+  const waitedFor = spare.slice(settled.length);
+  const dropped = tooMany(waitedFor, outbox.length - settled.length);
+  if (settled.length + dropped.length === 0) return [];
+  const gone = new Set([...settled, ...dropped]);
+  const kept = outbox.filter((event) => !gone.has(event));
+  outbox.splice(0, outbox.length);
+  for (const event of kept) outbox.push(event); // too many for one call
+  return dropped.length === 0 ? [] : newsOf(dropped, cursors, kept.at(-1)?.atMs ?? 0);
+}
+
+/** All but the newest, and the newest serious ones; oldest first. */
+function spareEvents(outbox: readonly ClusterEvent[]): readonly ClusterEvent[] {
+  const past = outbox.slice(0, -OUTBOX_KEPT_MIN);
+  const serious = new Set(past.filter(isSerious).slice(-OUTBOX_KEPT_MIN));
+  return past.filter((event) => !serious.has(event));
+}
+
+/**
+ * Whether events after the place may have been dropped. What is dropped is always older than the
+ * oldest `info` that is kept. Who has seen none yet, at 0, asks for what there is.
+ */
+export function hasGapAfter(
+  outbox: readonly ClusterEvent[],
+  place: Pick<ClusterEvent, "index" | "ordinal">,
+): boolean {
+  if (place.index === 0 || outbox.length < OUTBOX_KEPT_MIN) return false;
+  const oldest = outbox.slice(0, -OUTBOX_KEPT_MIN).find((event) => !isSerious(event));
+  const complete = oldest ?? outbox.at(-OUTBOX_KEPT_MIN)!;
+  const isBefore = place.index === complete.index && place.ordinal < complete.ordinal;
+  return place.index < complete.index || isBefore;
+}
+
+function isSerious({ severity }: ClusterEvent): boolean {
+  return severity !== "info";
+}
+
+function lastPlace(cursors: Cursors): number {
+  return Math.min(Number.POSITIVE_INFINITY, ...[...cursors.values()].map(({ index }) => index));
+}
+
+function tooMany(spare: readonly ClusterEvent[], length: number): readonly ClusterEvent[] {
+  if (length <= OUTBOX_KEPT_MAX) return [];
+  const [serious, others] = [spare.filter(isSerious), spare.filter((event) => !isSerious(event))];
+  return [...others, ...serious].slice(0, length - OUTBOX_KEPT_MAX + DROPPED_MIN);
+}
+
+function newsOf(
+  dropped: readonly ClusterEvent[],
+  cursors: Cursors,
+  atMs: number,
+): readonly EventDraft[] {
+  return [...cursors].flatMap(([recipient, place]) => {
+    const missed = dropped.filter(
+      ({ index, ordinal }) =>
+        index > place.index || (index === place.index && ordinal > place.ordinal),
+    );
+    const [first] = missed;
+    if (first === undefined) return [];
+    const types = [...new Set(missed.map(({ type }) => type))].sort().join(" ");
+    const count = String(missed.length);
+    const message = `${recipient} will not get ${count} events, as too many waited for it: ${types}`;
+    const sink = recipient.split("/")[0] ?? recipient;
+    const data = { sink, recipient, count, types, first: eventId(first) };
+    return [draft("notifier.events-dropped", "error", atMs, message, { data })];
+  });
+}
+
+/** Trims as releases before 0.3.0 do, because all replicas must stay equal. */
+function trimAsBefore({ outbox, cursors }: Replica): void {
+  const last = lastPlace(cursors);
+  const newest = outbox.slice(0, -OUTBOX_KEPT_MIN);
+  const removable = newest.findLastIndex(({ index }) => index < last) + 1;
+  outbox.splice(0, Math.max(removable, outbox.length - OUTBOX_KEPT_MAX));
+}

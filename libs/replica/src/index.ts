@@ -1,0 +1,59 @@
+export { INITIAL_CIB_REQUEST } from "./apply/apply-cib.ts";
+export { documentsRefusal } from "./apply/apply-documents.ts";
+export { FIRST_LEVEL_REQUEST, KnownLevels } from "./apply/apply-feature-level.ts";
+export { asLost, markDisplaced } from "./apply/apply-view.ts";
+export { applyCommand } from "./apply/apply.ts";
+export { hasGapAfter } from "./events/outbox-trim.ts";
+export type {
+  Command,
+  CommandOutcome,
+  FenceOrder,
+  LostNode,
+  MemberChange,
+  ResourceReason,
+  ViewMember,
+} from "./state/command.ts";
+export { draft, ownAlarm } from "./state/event-draft.ts";
+export { STARTING_TASKS, currentStreak, streakKey } from "./state/failure-streaks.ts";
+export type { ResourceOnNode } from "./state/failure-streaks.ts";
+export { isSentenced } from "./state/fence-intents.ts";
+export { FENCE_REQUEST } from "./state/fence-request.ts";
+export { ALONE_SESSION_PREFIX } from "./state/local-operations.ts";
+export { votersOf } from "./state/member-list.ts";
+export type { MemberList, Roster } from "./state/member-list.ts";
+export { isSurprise, recordResult } from "./state/operation-history.ts";
+export { createReplica, newNodeRecord, replicaDigest, resetNodes } from "./state/replica.ts";
+export type {
+  DeadLetter,
+  DecisionRecord,
+  Displaced,
+  FenceRecord,
+  KeptDocument,
+  NodeCondition,
+  NodeRecord,
+  Replica,
+  View,
+} from "./state/replica.ts";
+export {
+  activeOn,
+  hasFailedStart,
+  isActive,
+  isHealthy,
+  isStartedOn,
+} from "./state/resource-activity.ts";
+export { configuredId, resourceIndex } from "./state/resource-index.ts";
+export { restoreReplica, stateOf } from "./state/snapshot-state.ts";
+export type { ReplicaState } from "./state/snapshot-state.ts";
+export {
+  changeNodeState,
+  changeResourceHistory,
+  historyOf,
+  nodeAttribute,
+  nodeState,
+  setStanding,
+  transientAttribute,
+  transientAttributes,
+  withConfiguredNodes,
+  withTransientAttributes,
+} from "./state/status-section.ts";
+export { REACHED, UNREACHED } from "./state/unreachable-nodes.ts";

@@ -1,0 +1,55 @@
+/**
+ * Finds the resources that cannot be active on a node that is leaving the view. Their starts need
+ * not wait for its fencing.
+ */
+import { type XmlElement, attribute, child, children, parseBoolean } from "@quorate/cib";
+import type { NodeName, ResourceId } from "@quorate/core";
+import { isActive } from "./resource-activity.ts";
+import type { Replica } from "./replica.ts";
+import { resourceIndex } from "./resource-index.ts";
+import { historyOf, nodeState } from "./status-section.ts";
+
+const COPIED: ReadonlySet<string> = new Set(["clone", "master", "bundle"]);
+
+/** Primitives that are certainly not active on a node that leaves the view now, sorted. */
+export function absentFrom(replica: Replica, lost: NodeName): readonly ResourceId[] {
+  const { topOf, elementOf } = resourceIndex(replica);
+  const here = activeIds(replica, lost);
+  const elsewhere = new Set(
+    [...replica.nodes.keys()]
+      .filter((node) => node !== lost)
+      .flatMap((node) => activeIds(replica, node)),
+  );
+  if (mayMigrateByDefault(replica)) return [];
+  const isSingle = (id: ResourceId): boolean => {
+    const top = elementOf.get(topOf.get(id) ?? "");
+    return top !== undefined && !COPIED.has(top.name) && !mayMigrate(top);
+  };
+  return [...elsewhere].filter((id) => !here.includes(id) && isSingle(id)).sort();
+}
+
+function activeIds(replica: Replica, node: NodeName): ResourceId[] {
+  const state = nodeState(replica.cib, node);
+  if (state === null) return [];
+  return historyOf(state).flatMap((history) => {
+    const id = attribute(history, "id");
+    const counts = id !== null && attribute(history, "class") !== "stonith" && isActive(history);
+    return counts ? [id] : [];
+  });
+}
+
+/** By the defaults, or by a template that anything may follow. */
+function mayMigrateByDefault({ cib }: Replica): boolean {
+  const configuration = child(cib.root, "configuration");
+  const resources = configuration === null ? null : child(configuration, "resources");
+  return [
+    ...(configuration === null ? [] : children(configuration, "rsc_defaults")),
+    ...(resources === null ? [] : children(resources, "template")),
+  ].some(mayMigrate);
+}
+
+function mayMigrate(element: XmlElement): boolean {
+  const named = attribute(element, "name") === "allow-migrate";
+  if (named && parseBoolean(attribute(element, "value") ?? "") !== false) return true;
+  return element.children.some(mayMigrate);
+}

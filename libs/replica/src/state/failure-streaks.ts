@@ -1,0 +1,98 @@
+/**
+ * Counts how often a resource has failed in a row, at or soon after its start. The DC derives the
+ * restart pause from this count, so a new DC continues with the same pause.
+ */
+import { attribute, children, digestElement } from "@quorate/cib";
+import type { NodeName, ResourceId, WallMs } from "@quorate/core";
+import type { OperationResult } from "@quorate/executor";
+import type { FailureRow, Replica } from "./replica.ts";
+import { configuredId, resourceIndex } from "./resource-index.ts";
+
+/** A resource that was seen to run for so long before it failed is started again at once. */
+const RAN_WELL_MS = 30_000;
+
+/** A failure so long after the one before has nothing to do with it. */
+const FORGOTTEN_MS = 10 * 60_000;
+
+export const STARTING_TASKS: ReadonlySet<string> = new Set(["start", "promote"]);
+
+export interface ResourceOnNode {
+  readonly resource: ResourceId;
+  readonly node: NodeName;
+}
+
+/** Every result of an operation passes here when it is applied. */
+export function noteResult(
+  replica: Replica,
+  result: Pick<OperationResult, "operation" | "execMs">,
+  {
+    node,
+    atMs,
+    failed,
+  }: { readonly node: NodeName; readonly atMs: WallMs; readonly failed: boolean },
+): void {
+  const { resource, task, intervalMs } = result.operation;
+  const begins = STARTING_TASKS.has(task);
+  if (!begins && !(task === "monitor" && intervalMs > 0)) return;
+  const place = { resource, node };
+  const key = streakKey(place);
+  const row = currentStreak(replica, place);
+  if (!failed) {
+    if (begins && row !== null) replica.failureRows.set(key, { ...row, startedAtMs: atMs });
+    return;
+  }
+  if (row !== null && !begins && row.startedAtMs === null) return; // more news of the same failure
+  // A monitor can only vouch for the time up to the run before
+  const seenWellMs = atMs - result.execMs - intervalMs - (row?.startedAtMs ?? atMs);
+  const goesOn = row !== null && seenWellMs < RAN_WELL_MS && atMs - row.failedAtMs < FORGOTTEN_MS;
+  for (const [other, { failedAtMs }] of replica.failureRows) {
+    if (atMs - failedAtMs >= FORGOTTEN_MS) replica.failureRows.delete(other);
+  }
+  const bootId = replica.nodes.get(node)?.bootId ?? null;
+  const definition = definitionOf(replica, resource);
+  const count = goesOn ? row.count + 1 : 1;
+  replica.failureRows.set(key, {
+    ...place,
+    bootId,
+    definition,
+    count,
+    failedAtMs: atMs,
+    startedAtMs: null,
+  });
+}
+
+/** `node` null: on every node. */
+export function forgetFailures(
+  replica: Replica,
+  isMeant: (resource: ResourceId) => boolean,
+  node: NodeName | null,
+): void {
+  for (const [key, row] of replica.failureRows) {
+    if (isMeant(row.resource) && (node === null || node === row.node))
+      replica.failureRows.delete(key);
+  }
+}
+
+export function streakKey({ resource, node }: ResourceOnNode): string {
+  return `${resource} ${node}`;
+}
+
+/** Null also when the resource or the life of its node is another one than then. */
+export function currentStreak(replica: Replica, place: ResourceOnNode): FailureRow | null {
+  const row = replica.failureRows.get(streakKey(place));
+  if (row === undefined || row.bootId !== (replica.nodes.get(place.node)?.bootId ?? null))
+    return null;
+  return row.definition === definitionOf(replica, place.resource) ? row : null;
+}
+
+/** All that stands for the resource: with what it is in, and with its template. */
+function definitionOf(replica: Replica, resource: ResourceId): string {
+  const { source, topOf, elementOf } = resourceIndex(replica);
+  const id = configuredId(resource);
+  const top = elementOf.get(topOf.get(id) ?? id);
+  const template = attribute(elementOf.get(id) ?? source, "template");
+  const parts = children(source, "template").filter(
+    (element) => attribute(element, "id") === template,
+  );
+  return [...(top === undefined ? [] : [top]), ...parts].map(digestElement).join(" ");
+}

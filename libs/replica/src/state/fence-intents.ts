@@ -1,0 +1,24 @@
+/**
+ * Lives that were sentenced by a fencing and are never admitted again (decision D5). A life is a
+ * node and its boot id: nodes in containers of one machine have the same one, and only one was
+ * sentenced.
+ */
+import type { BootId, NodeName } from "@quorate/core";
+import type { Replica } from "./replica.ts";
+
+interface Life {
+  readonly node: NodeName;
+  readonly bootId: BootId;
+}
+
+/** As it is stored. */
+export function sentenceOf({ node, bootId }: Life): string {
+  return `${bootId} ${node}`;
+}
+
+export function isSentenced(
+  { fencedBootIds }: Pick<Replica, "fencedBootIds">,
+  life: Life,
+): boolean {
+  return fencedBootIds.has(sentenceOf(life));
+}

@@ -1,0 +1,51 @@
+/** What the operation history says about where a resource is active. */
+import { type Cib, type XmlElement, attribute } from "@quorate/cib";
+import type { NodeName, ResourceId } from "@quorate/core";
+import type { Replica } from "./replica.ts";
+import { historyOf, nodeState } from "./status-section.ts";
+
+/** Whether the newest entry of a resource's history says it is active; unknown counts as active. */
+export function isActive(history: XmlElement): boolean {
+  const newest = newestOperation(history);
+  if (newest === undefined) return false;
+  const rc = Number(attribute(newest, "rc-code"));
+  if (attribute(newest, "operation") === "stop") return rc !== 0;
+  return rc !== 7 && rc !== 5;
+}
+
+/** Whether the newest entry of a resource's history shows it running, with no stop or move begun. */
+export function isHealthy(history: XmlElement): boolean {
+  const newest = newestOperation(history);
+  if (newest === undefined || attribute(newest, "rc-code") !== "0") return false;
+  return !["stop", "migrate_to"].includes(attribute(newest, "operation") ?? "");
+}
+
+/** Whether the last operation there was a start that failed. `ids`: how the resource is called. */
+export function hasFailedStart(cib: Cib, ids: readonly ResourceId[], node: NodeName): boolean {
+  const state = nodeState(cib, node);
+  const all = state === null ? [] : historyOf(state);
+  const history = all.find((e) => ids.includes(attribute(e, "id") ?? ""));
+  const newest = history === undefined ? undefined : newestOperation(history);
+  if (newest === undefined || attribute(newest, "operation") !== "start") return false;
+  return attribute(newest, "rc-code") !== "0";
+}
+
+function newestOperation(history: XmlElement): XmlElement | undefined {
+  const callId = (operation: XmlElement): number => Number(attribute(operation, "call-id"));
+  return [...history.children].sort((a, b) => callId(b) - callId(a))[0];
+}
+
+/** Nodes on which a primitive is active by its history. */
+export function activeOn(replica: Replica, resource: ResourceId): NodeName[] {
+  return [...replica.nodes.keys()].filter((node) => {
+    const state = nodeState(replica.cib, node);
+    const history =
+      state === null ? undefined : historyOf(state).find((e) => attribute(e, "id") === resource);
+    return history !== undefined && isActive(history);
+  });
+}
+
+/** The device runs there, so that node has reached it. */
+export function isStartedOn(replica: Replica, device: ResourceId, node: NodeName): boolean {
+  return activeOn(replica, device).includes(node) && !hasFailedStart(replica.cib, [device], node);
+}

@@ -1,0 +1,14 @@
+export { fetchView } from "./fetch-status.ts";
+export { placeOfMove } from "./move-line.ts";
+export { printStatus } from "./print-status.ts";
+export type { StatusOptions } from "./print-status.ts";
+export { renderProofs, withProofs } from "./render-device-checks.ts";
+export { renderFailCounts, renderFailedOperations, renderFenceRecords } from "./render-history.ts";
+export { renderMoves } from "./render-moves.ts";
+export { renderNodes } from "./render-nodes.ts";
+export type { NodeView } from "./render-nodes.ts";
+export { countResources, renderResources } from "./render-resources.ts";
+export type { ResourceCounts, ResourceOptions, ResourceView } from "./render-resources.ts";
+export { renderStatus } from "./render-status.ts";
+export { hasColours, paintStatus, painted } from "./status-colours.ts";
+export { watchScreen, watchStatus } from "./watch-status.ts";

@@ -1,0 +1,48 @@
+import type { ClusterStatus, NodeStatus } from "@quorate/wire";
+import { expect, test } from "vitest";
+import { renderProofs, withProofs } from "./render-device-checks.ts";
+
+const NOW = 1_766_205_000_000;
+
+function node(name: string, proof: string | null, online = true): NodeStatus {
+  const attributes = proof === null ? {} : { "fencing-proof": proof };
+  return { name, online, attributes } as Partial<NodeStatus> as NodeStatus;
+}
+
+const status = {
+  atMs: NOW,
+  options: { stonithEnabled: true },
+  nodes: [
+    node("n1", `proven=${NOW / 1_000 - 720}`),
+    node("n2", `proven=${NOW / 1_000 - 9_000} failed=${NOW / 1_000 - 60} pdu by n1: no answer`),
+    node("n3", `proven=${NOW / 1_000 - 10_800}`),
+    node("n4", null),
+    node("n5", `proven=${NOW / 1_000}`, false),
+  ],
+} as Partial<ClusterStatus> as ClusterStatus;
+
+test("each node that is there, with the age of its proof", () => {
+  expect(renderProofs(status)).toEqual([
+    "  * Fencing proven: [ n1 (12m ago) n3 (3h ago) ]",
+    "  * Fencing not proven: [ n2 (FAILS) ]",
+  ]);
+  expect(renderProofs({ ...status, nodes: [node("n4", null)] })).toEqual([]);
+});
+
+test("programs get it as data", () => {
+  const proofs = withProofs(status).nodes.map(({ fencingProof }) => fencingProof);
+  expect(proofs.slice(1, 4)).toEqual([
+    {
+      provenAtMs: NOW - 9_000_000,
+      failedSinceMs: NOW - 60_000,
+      detail: "pdu by n1: no answer",
+    },
+    { provenAtMs: NOW - 10_800_000, failedSinceMs: null, detail: "" },
+    null,
+  ]);
+});
+
+test("old proofs are not shown while fencing is disabled", () => {
+  const options = { ...status.options, stonithEnabled: false };
+  expect(renderProofs({ ...status, options })).toEqual([]);
+});

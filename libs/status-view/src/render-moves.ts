@@ -1,0 +1,13 @@
+/** What moves have left in the CIB, with how to end it. Pure. */
+import type { MoveInForce } from "@quorate/cib";
+import { moveLine } from "./move-line.ts";
+import { type MomentText, bullet, section } from "@quorate/terminal";
+
+export function renderMoves(
+  moves: readonly MoveInForce[],
+  nowMs: number,
+  moment: MomentText,
+): string[] {
+  const lines = moves.flatMap((move) => bullet(1, moveLine(move, nowMs, moment)));
+  return section(0, "Moves in Force", lines);
+}

@@ -1,0 +1,83 @@
+/**
+ * Colours on the status: green is well, yellow is on its way or was asked for, red needs somebody.
+ * They only repeat what the words say. Pure.
+ */
+import { foldText } from "@quorate/terminal";
+
+type Colour = "green" | "red" | "yellow";
+
+const CODES: Readonly<Record<Colour, string>> = { green: "32", red: "1;31", yellow: "33" };
+
+export function painted(colour: Colour, text: string): string {
+  return text === "" ? text : `\u001B[${CODES[colour]}m${text}\u001B[0m`;
+}
+
+/** Source: no-color.org. */
+export function hasColours(
+  env: Readonly<Record<string, string | undefined>>,
+  isTerminal: boolean,
+): boolean {
+  return isTerminal && (env["NO_COLOR"] ?? "") === "" && env["TERM"] !== "dumb";
+}
+
+/**
+ * The text of `renderStatus`, folded as by `foldText`. A line that goes on below keeps its colour.
+ */
+export function paintStatus(text: string, columns: number): string {
+  return text
+    .split("\n")
+    .map((line) => paintLine(line, foldText(line, columns).split("\n")))
+    .join("\n");
+}
+
+interface Rule {
+  /** The second group gets the colour. */
+  readonly pattern: RegExp;
+  readonly colour: Colour | ((text: string) => Colour);
+}
+
+const RULES: readonly Rule[] = [
+  { pattern: /^()( *\*\*\* .+)$/, colour: "red" },
+  { pattern: /^()(Failed .+ Actions:)$/, colour: "red" },
+  { pattern: /^()(Pending .+ Actions:)$/, colour: "yellow" },
+  { pattern: /^( *\* Current DC: .*)(partition with quorum)$/, colour: "green" },
+  { pattern: /^( *\* Current DC: .*)(partition WITHOUT quorum)$/, colour: "red" },
+  { pattern: /^( *\* \d+ resource instances? configured )(\(.+\))$/, colour: "yellow" },
+  { pattern: /^( *\* (?:Remote|Guest)?)(Online|OFFLINE)(?=: \[ )/, colour: stateColour },
+  { pattern: /^( *\* (?:Remote|Guest)?Node \S+: )(.+)$/, colour: stateColour },
+  {
+    pattern: /^( *\* )(Started|Promoted|Unpromoted|Stopped(?: \(disabled\))?)(?=: \[ )/,
+    colour: stateColour,
+  },
+  // `vip (ocf:heartbeat:IPaddr2): Started node1`
+  { pattern: /^( *\* \S+\s+\([^\s()]+\):\s+)(.+)$/, colour: stateColour },
+];
+
+/** The whole line decides; `parts` are what a terminal has room for. */
+function paintLine(line: string, parts: readonly string[]): string {
+  for (const { pattern, colour } of RULES) {
+    const [whole, , text = ""] = pattern.exec(line) ?? [];
+    if (whole === undefined) continue;
+    const chosen = typeof colour === "string" ? colour : colour(text);
+    const isToEnd = whole.length === line.length;
+    return parts
+      .map((part, at) => {
+        if (at > 0) return isToEnd ? painted(chosen, part) : part;
+        const [start, before = "", own = ""] = pattern.exec(part) ?? [];
+        return start === undefined
+          ? part
+          : before + painted(chosen, own) + part.slice(start.length);
+      })
+      .join("\n");
+  }
+  return parts.join("\n").replaceAll("(FAILS)", painted("red", "(FAILS)"));
+}
+
+const WELL = /^(?:Online|Started|Promoted|Unpromoted)\b/;
+const WRONG = /^(?:OFFLINE|UNCLEAN|ORPHANED|FAILED)\b|[(, ](?:UNCLEAN|blocked)[,)]/;
+
+function stateColour(text: string): Colour {
+  if (WRONG.test(text)) return "red";
+  if (/^Stopped$/.test(text)) return "red";
+  return WELL.test(text) && !/\((?:.*, )?(?:disabled|unmanaged)\b/.test(text) ? "green" : "yellow";
+}

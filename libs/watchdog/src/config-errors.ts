@@ -1,0 +1,53 @@
+/**
+ * A `stonith-watchdog-timeout` that no watchdog, or not that of each node, can keep. The DC does
+ * not count on it then: said before somebody relies on it.
+ */
+import {
+  type XmlElement,
+  attribute,
+  child,
+  children,
+  configuredWait,
+  descendants,
+  leastWaitMs,
+  noticeOf,
+  tooShortText,
+} from "@quorate/cib";
+import type { Issue } from "@quorate/core";
+import { resetsWithinMs } from "./lease-times.ts";
+
+const NAMES: ReadonlySet<string> = new Set([
+  "fencing-watchdog-timeout",
+  "stonith-watchdog-timeout",
+]);
+/** The shortest times that quorate.yaml takes. */
+const SHORTEST_MS = leastWaitMs({
+  resetsWithinMs: resetsWithinMs({ leaseMs: 2_000, timeoutMs: 2_000 }),
+});
+
+/** `state`: a document whose status section tells which nodes have a watchdog. */
+export function watchdogErrors(root: XmlElement, state: XmlElement = root): Issue[] {
+  const configured = configuredWait(root);
+  if (configured === "as needed" || configured === 0) return [];
+  const status = child(state, "status");
+  const nodes = (status === null ? [] : children(status, "node_state")).flatMap(
+    (element) => attribute(element, "uname") ?? [],
+  );
+  const problems = nodes.flatMap((node) => {
+    const notice = noticeOf(state, node);
+    const leastMs = notice === null ? 0 : leastWaitMs(notice);
+    return configured < leastMs ? [tooShortText(node, configured, leastMs)] : [];
+  });
+  if (problems.length === 0 && configured < SHORTEST_MS) {
+    problems.push(tooShortText("any node", configured, SHORTEST_MS));
+  }
+  const place = placeOf(root);
+  const path = "/cib/configuration/crm_config";
+  return problems.map((message) => ({ severity: "error", path, place, message }));
+}
+
+function placeOf(root: XmlElement): XmlElement["place"] {
+  const options = child(child(root, "configuration") ?? root, "crm_config");
+  const pairs = options === null ? [] : [...descendants(options)];
+  return pairs.find((pair) => NAMES.has(attribute(pair, "name") ?? ""))?.place ?? null;
+}

@@ -1,0 +1,197 @@
+import { describe, expect, test } from "vitest";
+import { type NodeStanding, WatchdogKeeper } from "./watchdog-core.ts";
+
+/**
+ * Steps: `+MS` passes time without a tick, `tick`, `armed:S` and `refused` answer for the device,
+ * `STANDING[:NOTICE[:AGE]]` is an answer to a question put AGE ms ago; the notice is in ms, or `-`.
+ * `bounds:LEASE[:NOTICE]` sets the least lease and the longest notice in later answers.
+ * The trace leaves out questions (see below) and what is only said.
+ */
+function trace(script: string): string {
+  let bounds = {};
+  const keeper = new WatchdogKeeper({ leaseMs: 10_000, timeoutMs: 5_000 });
+  let nowMs = 1_000;
+  const step = (text: string): string => {
+    const [verb = "", first = "-", second = "0"] = text.split(":");
+    if (verb.startsWith("+")) nowMs += Number(verb);
+    if (verb === "bounds") {
+      const limit = second === "0" ? {} : { resetsWithinMsMax: Number(second) };
+      bounds = { leastLeaseMs: Number(first), ...limit };
+    }
+    if (verb.startsWith("+") || verb === "bounds") return "";
+    const effects =
+      verb === "tick"
+        ? keeper.step({ kind: "tick" }, nowMs)
+        : verb === "armed"
+          ? keeper.step({ kind: "armed", timeoutMs: Number(first) * 1_000 }, nowMs)
+          : verb === "refused"
+            ? keeper.step({ kind: "notArmed", why: "busy" }, nowMs)
+            : keeper.step(
+                {
+                  kind: "answer",
+                  ...bounds,
+                  askedAtMs: nowMs - Number(second),
+                  standing: verb as NodeStanding,
+                  announcedMs: first === "-" ? null : Number(first),
+                },
+                nowMs,
+              );
+    return effects
+      .flatMap((effect) => {
+        if (effect.kind === "arm") return [`arm(${effect.timeoutMs ?? "as it is"})`];
+        if (effect.kind === "ask")
+          return [`ask(${effect.word.number}:${effect.word.resetsWithinMs})`];
+        return effect.kind === "log" ? [] : [effect.kind];
+      })
+      .join(" ");
+  };
+  return script
+    .split(" ")
+    .map(step)
+    .filter((text) => text !== "")
+    .join(" | ");
+}
+
+const ARMED = "member armed:5";
+
+describe("a lease", () => {
+  test.each([
+    {
+      name: "arms the device, which is then told to the cluster",
+      script: `tick ${ARMED} +1000 tick member:20000 +1000 tick`,
+      want: "ask(0:null) | arm(5000) | pet | pet ask(1:20000) | pet ask(1:20000)",
+    },
+    {
+      name: "ends 10 s after the question, not after its answer",
+      script: `${ARMED} member:20000:4000 +9999 tick +1 tick`,
+      want: "arm(5000) | pet | pet ask(1:20000)",
+    },
+    {
+      name: "of a question that was put later is longer, whatever order the answers have",
+      script: `${ARMED} +5000 member:20000 member:20000:4000 +9999 tick +1 tick`,
+      want: "arm(5000) | pet | pet ask(1:20000)",
+    },
+    {
+      name: "that has ended is renewed, if the device waited so long",
+      script: `${ARMED} +10000 tick +1000 member:20000 tick`,
+      want: "arm(5000) | pet | ask(1:20000) | pet ask(1:20000)",
+    },
+    {
+      name: "is not renewed for a node that is no member",
+      script: `${ARMED} +5000 out:20000 +5000 tick`,
+      want: "arm(5000) | pet | ask(1:20000)",
+    },
+    {
+      name: "ends at once with a sentence, and no later answer brings it back",
+      script: `${ARMED} +1000 tick sentenced:20000 tick member:20000 tick`,
+      want: "arm(5000) | pet | pet ask(1:20000)",
+    },
+    {
+      name: "does not come from a state that holds another notice",
+      script: `${ARMED} +5000 member:12000 +5000 tick`,
+      want: "arm(5000) | pet | ask(1:20000)",
+    },
+  ])("$name", ({ script, want }) => expect(trace(script)).toBe(want));
+});
+
+describe("the device", () => {
+  test.each([
+    {
+      name: "is not armed before the cluster has the node for a member",
+      script: "tick out tick",
+      want: "ask(0:null)",
+    },
+    {
+      name: "is not armed by an answer that came too late",
+      script: "+20000 member:-:10000",
+      want: "",
+    },
+    {
+      name: "that cannot be used is tried again after 10 s",
+      script: "member refused member +9999 member +1 member",
+      want: "arm(5000) | arm(5000)",
+    },
+    {
+      name: "counts with the time-out that it has",
+      script: "member armed:30 +1000 tick",
+      want: "arm(5000) | pet | pet ask(1:70000)",
+    },
+    {
+      name: "that an earlier process left running keeps the promise of that one",
+      script: "member:16000 armed:5 +5999 tick +1 tick",
+      want: "arm(as it is) | pet | pet ask(1:16000)",
+    },
+    {
+      name: "is left alone when the promise cannot be kept",
+      script: "member:16000 armed:8 tick",
+      want: "arm(as it is)",
+    },
+  ])("$name", ({ script, want }) => expect(trace(script)).toBe(want));
+});
+
+describe("a node that leaves", () => {
+  test.each([
+    {
+      name: "withdraws its notice first, and disarms when the state has none",
+      script: `${ARMED} member:20000 left:20000 +1000 tick left:20000 left tick`,
+      want: "arm(5000) | pet | pet ask(2:null) | disarm",
+    },
+    {
+      name: "waits for a notice that is still on its way",
+      script: `${ARMED} left left +1000 tick left:20000 +1000 tick left`,
+      want: "arm(5000) | pet | pet ask(1:20000) | pet ask(2:null) | disarm",
+    },
+    {
+      name: "does not disarm once it is sentenced",
+      script: `${ARMED} member:20000 left:20000 sentenced left +1000 tick`,
+      want: "arm(5000) | pet",
+    },
+    {
+      name: "and comes back arms again, and says so again",
+      script: `${ARMED} member:20000 left:20000 left member armed:5 +1000 tick`,
+      want: "arm(5000) | pet | disarm | arm(5000) | pet | pet ask(3:20000)",
+    },
+    {
+      name: "and comes back before that says so again",
+      script: `${ARMED} member:20000 left:20000 member +1000 tick`,
+      want: "arm(5000) | pet | pet ask(3:20000)",
+    },
+  ])("$name", ({ script, want }) => expect(trace(script)).toBe(want));
+});
+
+test("a notice that somebody removed is written again, under a new number", () => {
+  expect(trace(`${ARMED} member:20000 member +1000 tick`)).toBe(
+    "arm(5000) | pet | pet ask(2:20000)",
+  );
+});
+
+describe("a lease that follows pause-tolerance", () => {
+  const RAISED = `${ARMED} member:20000 bounds:35000 member:20000`;
+  test.each([
+    {
+      name: "is announced from the start",
+      script: `bounds:35000 ${ARMED} +1000 tick`,
+      want: "arm(5000) | pet | pet ask(1:45000)",
+    },
+    {
+      name: "does not grow before the state holds the longer notice",
+      script: `${RAISED} +5000 member:20000 +9999 tick +1 tick`,
+      want: "arm(5000) | pet | pet ask(2:45000)",
+    },
+    {
+      name: "grows once the state holds it",
+      script: `${RAISED} member:45000 +34999 tick +1 tick`,
+      want: "arm(5000) | pet | pet ask(2:45000)",
+    },
+    {
+      name: "shrinks before the shorter notice is sent",
+      script: `${RAISED} member:45000 bounds:0 member:45000 +9999 tick +1 tick`,
+      want: "arm(5000) | pet | pet ask(3:20000)",
+    },
+    {
+      name: "never outgrows a fixed stonith-watchdog-timeout",
+      script: `bounds:35000:24000 ${ARMED} +1000 tick`,
+      want: "arm(5000) | pet | pet ask(1:24000)",
+    },
+  ])("$name", ({ script, want }) => expect(trace(script)).toBe(want));
+});

@@ -1,0 +1,41 @@
+/** The folders of the policy engine are layers: a source file imports only from lower ones. */
+import { globSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { expect, test } from "vitest";
+
+const SOURCE = join(import.meta.dirname, "../../libs/policy-engine/src");
+
+/** From the lowest to the highest. */
+const LAYERS = [
+  "io",
+  "state-queries",
+  "liveness",
+  "device-checks",
+  "problems",
+  "explain",
+  "consensus",
+  "requests",
+  "local",
+  "dc/fencing",
+  "dc/transition",
+  "dc/view",
+  "dc",
+  ".",
+  "testbed",
+];
+
+const files = globSync("**/*.ts", { cwd: SOURCE }).filter((file) => !file.endsWith(".test.ts"));
+
+test("every folder is a layer", () => {
+  expect([...new Set(files.map(dirname))].sort()).toEqual(LAYERS.toSorted());
+});
+
+test("no file imports from a higher layer", () => {
+  const upward = files.flatMap((file) =>
+    [...readFileSync(join(SOURCE, file), "utf8").matchAll(/(?:from |import\()"(\.[^"]+)"/g)]
+      .map(([, path]) => join(dirname(file), path!))
+      .filter((target) => LAYERS.indexOf(dirname(target)) > LAYERS.indexOf(dirname(file)))
+      .map((target) => `${file} imports ${target}`),
+  );
+  expect(upward).toEqual([]);
+});
