@@ -32,9 +32,10 @@ export class Isolation {
     const sinceMs = this.#heardAtMs ?? nowMs;
     this.#heardAtMs = nowMs;
     if (nowMs - sinceMs < this.#gapMsMin) return;
+    const beforeGapMs = sinceMs - this.#missingMs;
     for (const peer of peers) {
-      const wasHeard = peer.isHeardBeside([], sinceMs - this.#missingMs);
-      if (wasHeard) this.#excused.set(peer.node, nowMs + this.#deadTimeMs);
+      const isExcused = peer.isHeardBeside([], beforeGapMs) || peer.isExpectedSince(beforeGapMs);
+      if (isExcused) this.#excused.set(peer.node, nowMs + this.#deadTimeMs);
     }
   }
 

@@ -752,3 +752,18 @@ test("a node that heard nobody gives the peers that it lost meanwhile another de
   hear("bc", 3_800);
   expect(bench.sent().at(-1)!.suspects).toEqual(["d", "e"]);
 });
+
+test("a member that was first expected just before an outage gets another dead time too", () => {
+  const bench = new Bench();
+  const hear = (senders: string, untilMs: number): void => {
+    for (; bench.nowMs < untilMs; bench.until(bench.nowMs + 100))
+      for (const from of senders) bench.receive(bench.beat(from));
+  };
+  hear("bcd", 1_000);
+  bench.feed({ kind: "seed", members: ["b", "c", "d", "e"], nowMs: bench.nowMs });
+  bench.until(3_000);
+  hear("bcd", 3_500);
+  expect(bench.sent().at(-1)!.suspects).toEqual([]);
+  hear("bcd", 3_800);
+  expect(bench.sent().at(-1)!.suspects).toEqual(["e"]);
+});

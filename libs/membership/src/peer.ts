@@ -153,6 +153,12 @@ export class Peer {
     return false;
   }
 
+  /** Whether the peer was never heard, and this node began to expect it at `sinceMs` or later. */
+  isExpectedSince(sinceMs: MonotonicMs): boolean {
+    const startMs = this.#silentSinceMs;
+    return this.#heardAtMs === null && startMs !== null && startMs >= sinceMs;
+  }
+
   /**
    * Its own beats come, so that what they say of others is of now; not so while the policy-engine
    * stands in.
