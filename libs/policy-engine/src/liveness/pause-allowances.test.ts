@@ -220,6 +220,18 @@ describe("an announced pause", () => {
     expect(leftMs()).toBe(0);
   });
 
+  test("is shortened only by cancelling it first", () => {
+    const { announce, report, run, leftMs } = bench(null);
+    announce("n3", 120_000);
+    run(20_000);
+    report(true, SILENT);
+    announce("n3", 5_000);
+    expect(leftMs()).toBe(100_000);
+    announce("n3", null);
+    announce("n3", 5_000);
+    expect(leftMs()).toBe(5_000);
+  });
+
   test("lets the node itself wait for quorum", () => {
     const { allowances, announce, report } = bench(null);
     announce("n1", 120_000);

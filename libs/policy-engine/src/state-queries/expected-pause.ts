@@ -44,9 +44,16 @@ export class ExpectedPauses {
       const text = this.#textOf(node);
       const durationMs = parseExpectedPause(text);
       if (text === null || durationMs === null) this.#windows.delete(node);
-      else if (this.#windows.get(node)?.text !== text)
-        this.#windows.set(node, { text, endsAtMs: nowMs + durationMs });
+      else this.#extend(node, { text, endsAtMs: nowMs + durationMs });
     }
+  }
+
+  /** A new announcement never shortens the current one, on which a paused node may depend. */
+  #extend(node: NodeName, announced: Window): void {
+    const current = this.#windows.get(node);
+    if (current?.text === announced.text) return;
+    const endsAtMs = Math.max(announced.endsAtMs, current?.endsAtMs ?? announced.endsAtMs);
+    this.#windows.set(node, { ...announced, endsAtMs });
   }
 
   /** Whether any node has an announcement, expired or not. */
