@@ -57,6 +57,10 @@ export class CoreLoop<Input, Effect extends AnyEffect> {
     return this.#waiting.length + (this.isIdle ? 0 : 1);
   }
 
+  get isStopped(): boolean {
+    return this.#isStopped;
+  }
+
   get isIdle(): boolean {
     return !this.#isRunning && !this.#isWriting;
   }

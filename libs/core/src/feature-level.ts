@@ -35,3 +35,5 @@ export const JOIN_TOKENS_LEVEL = 5;
 export const EXPECTED_PAUSE_LEVEL = 5;
 export const CLEANED_HISTORY_LEVEL = 5;
 export const VIEW_VOTES_LEVEL = 5;
+/** From this level on every node answers the lease requests of watchdogs. */
+export const LEASE_QUORUM_LEVEL = 5;

@@ -36,7 +36,8 @@ import { type RecoveryPlan, planRecovery } from "./consensus/recovery.ts";
 import { SpokenStores, mayStillRun } from "./consensus/peer-stores.ts";
 import type { Electorate } from "./consensus/voters.ts";
 import { Witness } from "./consensus/witness.ts";
-import type { Packet } from "./io/packet.ts";
+import { type Packet, isLeasePacket } from "./io/packet.ts";
+import { LeaseQuorum } from "./consensus/lease-quorum.ts";
 import { Intake } from "./requests/intake.ts";
 import { Situation } from "./io/local-observations.ts";
 import {
@@ -77,6 +78,8 @@ export class Engine {
   readonly replica: Replica;
   /** How long unresponsive nodes, and the return of quorum, are still waited for. */
   readonly allowances: Allowances;
+  /** Used between steps, also while the disk stalls. */
+  readonly leases: LeaseQuorum;
   /** The parts read the same object: `list` changes it. */
   readonly #config: { -readonly [Key in keyof EngineConfig]: EngineConfig[Key] };
   readonly #codec: CommandCodec;
@@ -135,6 +138,7 @@ export class Engine {
     this.#doubts = new Doubts({ config, store, founding: this.#founding, situation, saved });
     const shared = { config, codec, replica, store, consensus, situation, out };
     this.#keeper = new ReplicaKeeper(shared);
+    this.leases = new LeaseQuorum(shared);
     this.#intake = new Intake({
       ...shared,
       levels: this.#levels,
@@ -448,6 +452,7 @@ export class Engine {
   }
 
   #onPacket(packet: Packet, time: Time): void {
+    if (isLeasePacket(packet)) return; // the loop gives these to `leases`
     const sender = senderOf(packet);
     const { nowMs } = time;
     this.#signs.note(sender, nowMs);

@@ -50,7 +50,7 @@ export type {
   EngineStored,
   PersistEffect,
 } from "./io/engine-io.ts";
-export type { Packet } from "./io/packet.ts";
+export type { LeaseRequest, Packet } from "./io/packet.ts";
 export { isRequestCommand } from "./io/request-command.ts";
 export type { RequestCommand } from "./io/request-command.ts";
 export type { Hello, StoredIdentity, StoredPromises } from "./io/store-identity.ts";
@@ -113,5 +113,6 @@ export { pauseText, waitingRestarts } from "./state-queries/restart-pause.ts";
 export type { RestartPause } from "./state-queries/restart-pause.ts";
 export { watchdogNotice, watchdogView } from "./state-queries/watchdog-notice.ts";
 export type { Life, WatchdogView } from "./state-queries/watchdog-notice.ts";
-export { answerWatchdog } from "./watchdog-query.ts";
-export type { WatchdogQuestion } from "./watchdog-query.ts";
+export { LeaseQuorum } from "./consensus/lease-quorum.ts";
+export { WatchdogQueries } from "./watchdog-query.ts";
+export type { WatchdogQueryLoop, WatchdogQuestion } from "./watchdog-query.ts";

@@ -4,6 +4,7 @@
  * answers come back as inputs. Read next: engine.ts.
  */
 import {
+  type BootId,
   type ClusterEvent,
   CoreLoop,
   DiskWait,
@@ -24,7 +25,7 @@ import type { EngineEffect, EngineInput, PersistEffect } from "./io/engine-io.ts
 import type { OutgoingRequest } from "./io/effects.ts";
 import { Outbox } from "./event-subscriptions.ts";
 import { maskedEvent } from "./masked-event.ts";
-import type { Packet } from "./io/packet.ts";
+import { type Packet, isLeasePacket } from "./io/packet.ts";
 import type { RosterKeeper } from "./roster-publisher.ts";
 
 type Of<K extends EngineEffect["kind"]> = Extract<EngineEffect, { readonly kind: K }>;
@@ -97,6 +98,7 @@ export class PolicyLoop {
   /** Who waits for what became of a request, by its id. */
   readonly #asking = new Map<string, OnOutcome>();
   #stopTicks = (): void => {};
+  readonly #send = (to: NodeName, packet: Packet): void => this.#ports.nodes.send(to, packet);
 
   constructor(
     { engine, tickMs, restoredIndex, stepper = engine }: PolicyLoopOptions,
@@ -145,6 +147,9 @@ export class PolicyLoop {
         if (!this.#loop.offer(input)) this.#loop.postLatest(input.kind, input);
         return;
       case "packet":
+        if (!isLeasePacket(input.packet)) return void this.#loop.offer(input);
+        if (this.#loop.isStopped) return;
+        return this.engine.leases.receive(input.packet, this.#send);
       case "executorReply":
       case "executorReport":
       case "localResult":
@@ -172,6 +177,14 @@ export class PolicyLoop {
     if (this.#loop.offer(input)) return;
     this.#asking.delete(input.requestId);
     throw new QuorateError("QUORATE_OVERLOADED", `${INPUTS_MAX} inputs wait`);
+  }
+
+  /** Asks the voters to confirm the watchdog's lease. It does not wait for the disk. */
+  requestLease(
+    request: { readonly id: string; readonly bootId: BootId },
+    onGranted: () => void,
+  ): void {
+    if (!this.#loop.isStopped) this.engine.leases.request(request, { send: this.#send, onGranted });
   }
 
   /** Takes nothing more. `onStopped`: the step under way is done, and the store may be closed. */

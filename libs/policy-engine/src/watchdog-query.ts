@@ -1,33 +1,59 @@
-/** Answers the watchdog service of this node, which asks whether its life may go on. */
+/** Answers this node's watchdog service, which asks whether the node may keep running. */
 import type { SessionId, WallMs } from "@quorate/core";
-import type { WatchdogVerdict, WatchdogWord } from "@quorate/watchdog";
 import type { CommandOutcome } from "@quorate/replica";
+import type { WatchdogVerdict, WatchdogWord } from "@quorate/watchdog";
 import type { PolicyLoop } from "./policy-loop.ts";
 import { type Life, watchdogNotice, watchdogView } from "./state-queries/watchdog-notice.ts";
 
 export interface WatchdogQuestion {
   readonly requestId: string;
   readonly life: Life;
-  /** Of the process that asks. */
+  /** Identifies the watchdog process that asks. */
   readonly session: SessionId;
   readonly word: WatchdogWord;
   readonly wallMs: () => WallMs;
 }
 
-/** Only when this node has everything that the cluster had acknowledged by then. */
-export function answerWatchdog(
-  loop: Pick<PolicyLoop, "ask" | "post" | "engine">,
-  { requestId, life, session, word, wallMs }: WatchdogQuestion,
-  onAnswer: (failure: CommandOutcome["error"], verdict: WatchdogVerdict) => void,
-): void {
-  loop.ask({ kind: "read", requestId }, ({ error }) => {
+export type WatchdogQueryLoop = Pick<PolicyLoop, "ask" | "post" | "engine" | "requestLease">;
+type OnAnswer = (failure: CommandOutcome["error"], verdict: WatchdogVerdict) => void;
+
+/** One for each policy loop. */
+export class WatchdogQueries {
+  readonly #loop: WatchdogQueryLoop;
+  /** The id of the newest question, until its read succeeds. */
+  #unanswered: string | null = null;
+  /** Until a read has succeeded, the replica may be older than what the watchdog has seen. */
+  #hasRead = false;
+
+  constructor(loop: WatchdogQueryLoop) {
+    this.#loop = loop;
+  }
+
+  /**
+   * Answers once, after a linearizable read. While reads are late, a majority of the voters can
+   * confirm the lease instead (lease-quorum.ts).
+   */
+  answer(question: WatchdogQuestion, onAnswer: OnAnswer): void {
+    const { requestId, life, session, word, wallMs } = question;
+    const loop = this.#loop;
     const { replica } = loop.engine;
-    const verdict = watchdogView(replica, life);
-    if (error !== null) return onAnswer(error, verdict);
-    const notice = watchdogNotice(replica, life, { session, word, atMs: wallMs() });
-    // Nobody waits for it: the next answer shows whether it was written
-    if (notice !== null)
-      loop.post({ kind: "request", requestId: notice.requestId, command: notice });
-    onAnswer(null, verdict);
-  });
+    let isAnswered = false;
+    const answer = (failure: CommandOutcome["error"]): void => {
+      if (!isAnswered) onAnswer(failure, watchdogView(replica, life));
+      isAnswered = true;
+    };
+    if (this.#hasRead && this.#unanswered !== null)
+      loop.requestLease({ id: requestId, bootId: life.bootId }, () => answer(null));
+    this.#unanswered = requestId;
+    loop.ask({ kind: "read", requestId }, ({ error }) => {
+      if (error !== null) return answer(error);
+      this.#hasRead = true;
+      if (this.#unanswered === requestId) this.#unanswered = null;
+      const notice = watchdogNotice(replica, life, { session, word, atMs: wallMs() });
+      // The next answer shows whether the notice was written
+      if (notice !== null)
+        loop.post({ kind: "request", requestId: notice.requestId, command: notice });
+      answer(null);
+    });
+  }
 }

@@ -228,6 +228,15 @@ const raftPacket: Arbitrary<Packet> = fc.oneof(
   }),
   record({
     clusterId: name,
+    kind: fc.constant("leaseRequest"),
+    from: name,
+    id: name,
+    bootId: name,
+    announcedMs: fromOne,
+  }),
+  record({ clusterId: name, kind: fc.constant("leaseGrant"), from: name, id: name }),
+  record({
+    clusterId: name,
     kind: fc.constant("digest"),
     from: name,
     index: fromOne,

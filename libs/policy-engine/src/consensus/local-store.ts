@@ -6,7 +6,7 @@ import { FEATURE_LEVEL, type MonotonicMs, type NodeName } from "@quorate/core";
 import type { HardState, Ready } from "@quorate/raft";
 import type { EngineConfig } from "../io/engine-config.ts";
 import type { EngineStored, PersistEffect } from "../io/engine-io.ts";
-import type { Packet } from "../io/packet.ts";
+import type { LeasePacket, Packet } from "../io/packet.ts";
 import type { StepOutput } from "../io/step-output.ts";
 import { Bootstrap } from "./bootstrap.ts";
 import type { Hello, Promised, StoredIdentity } from "../io/store-identity.ts";
@@ -222,6 +222,20 @@ export class OwnStore {
   }
 
   /**
+   * True if the sender is a member with the same member list, and the write counters show neither
+   * store to be stale. Records nothing: the sender's counter may include a write in progress.
+   */
+  agreesWith(packet: LeasePacket): boolean {
+    const { clusterId, from, storeId, changedAt = 0, promises = 0, remembered } = packet;
+    const member = membersOf(this.identity)?.[from];
+    if (clusterId !== this.clusterUuid || changedAt !== (this.identity.changedAt ?? 0))
+      return false;
+    if (member === undefined || member.storeId !== storeId) return false;
+    if (promises < (this.#promises.of(storeId)?.count ?? 0)) return false;
+    return (remembered?.count ?? 0) <= this.#promises.made;
+  }
+
+  /**
    * False: the sender has promised more than this packet knows. It is late, or its store is old,
    * which the answer tells.
    */
@@ -252,6 +266,8 @@ export function senderOf(packet: Packet): NodeName {
       return packet.message.from;
     case "propose":
     case "digest":
+    case "leaseRequest":
+    case "leaseGrant":
       return packet.from;
   }
 }

@@ -1,5 +1,5 @@
 /** What policy-engines say to each other on `raft.<node>`. */
-import type { LogIndex, NodeName } from "@quorate/core";
+import type { BootId, LogIndex, NodeName } from "@quorate/core";
 import type { Message } from "@quorate/raft";
 import type { Hello, Promised } from "./store-identity.ts";
 
@@ -27,7 +27,25 @@ export type Packet = {
   | { readonly kind: "propose"; readonly from: NodeName; readonly data: readonly Uint8Array[] }
   /** What the sender made of the log: see replica-comparison.ts. */
   | ({ readonly kind: "digest"; readonly from: NodeName } & StateDigest)
+  /** Renewal of a watchdog lease without the leader: see lease-quorum.ts. */
+  | ({ readonly kind: "leaseRequest" } & LeaseRequest)
+  | { readonly kind: "leaseGrant"; readonly from: NodeName; readonly id: string }
 );
+
+export type LeasePacket = Extract<Packet, { readonly kind: "leaseRequest" | "leaseGrant" }>;
+
+export interface LeaseRequest {
+  readonly from: NodeName;
+  /** Unique for each request. The grant repeats it. */
+  readonly id: string;
+  readonly bootId: BootId;
+  /** The watchdog notice that the sender's replica holds for this boot. */
+  readonly announcedMs: number;
+}
+
+export function isLeasePacket(packet: Packet): packet is LeasePacket {
+  return packet.kind === "leaseRequest" || packet.kind === "leaseGrant";
+}
 
 export interface StateDigest {
   /** The last entry that was applied. */

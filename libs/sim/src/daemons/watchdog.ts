@@ -3,7 +3,7 @@
  * on counting when the process is gone, stands still, or writes too late, and while the machine is
  * paused: a watchdog that is paused with its machine proves nothing.
  */
-import { type PolicyLoop, answerWatchdog } from "@quorate/policy-engine";
+import { type PolicyLoop, WatchdogQueries, type WatchdogQueryLoop } from "@quorate/policy-engine";
 import {
   WatchdogLoop,
   type WatchdogPorts,
@@ -33,6 +33,7 @@ export class Watchdog {
   /** Null: it does not run. */
   #resetsAtMs: number | null = null;
   #process: Process | null = null;
+  readonly #queries = new WeakMap<PolicyLoop, WatchdogQueries>();
 
   constructor(node: Machine, world: Surroundings) {
     this.#node = node;
@@ -111,18 +112,21 @@ export class Watchdog {
         : word,
       wallMs: () => this.#node.time().wallMs,
     };
-    answerWatchdog(this.#spoilt(loop), question, (failure, verdict) => {
+    const queries = this.#queries.get(loop) ?? new WatchdogQueries(this.#spoilt(loop));
+    this.#queries.set(loop, queries);
+    queries.answer(question, (failure, verdict) => {
       if (failure !== null) return;
       process.after(this.#world.prng.below(5), () => onVerdict(this.#asHeard(verdict, word)));
     });
   }
 
   /** A fault: the cluster is told of a third of the time. */
-  #spoilt(loop: PolicyLoop): Pick<PolicyLoop, "ask" | "post" | "engine"> {
+  #spoilt(loop: PolicyLoop): WatchdogQueryLoop {
     if (!this.#world.mutated("watchdog-counted-early")) return loop;
     return {
       engine: loop.engine,
       ask: (input, onOutcome) => loop.ask(input, onOutcome),
+      requestLease: (request, onGranted) => loop.requestLease(request, onGranted),
       post(input) {
         if (input.kind !== "request" || input.command.kind !== "attribute") return;
         const [time = ""] = input.command.value?.split("ms/") ?? [];

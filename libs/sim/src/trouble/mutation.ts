@@ -64,6 +64,8 @@ export type Mutation =
   | "device-not-retried"
   | "lease-ignores-tolerance"
   | "lease-outlasts-notice"
+  | "lease-needs-leader"
+  | "lease-without-majority"
   | "ticks-pile-up"
   | "isolated-node-accuses"
   | "own-pause-is-hang"
@@ -284,6 +286,14 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
   },
   "lease-outlasts-notice": {
     fault: "a watchdog uses a longer lease that the log does not hold",
+    profile: "watchdog",
+  },
+  "lease-needs-leader": {
+    fault: "only a read through the leader renews a watchdog's lease",
+    profile: "watchdog",
+  },
+  "lease-without-majority": {
+    fault: "a node renews its watchdog's lease without asking the voters",
     profile: "watchdog",
   },
   "ticks-pile-up": {

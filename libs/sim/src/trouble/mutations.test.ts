@@ -104,6 +104,8 @@ const FOUND = [
   },
   { mutation: "lease-ignores-tolerance", seed: 1, want: /^invariant 7: .* within pause-tolerance/ },
   { mutation: "lease-outlasts-notice", seed: 134, want: /^invariant 3: .* succeeded, and it runs/ },
+  { mutation: "lease-needs-leader", seed: 393006156, want: /^invariant 8: the watchdog of n3/ },
+  { mutation: "lease-without-majority", seed: 3, want: /^invariant 3: .* succeeded, and it runs/ },
   { mutation: "ticks-pile-up", seed: 1, want: /^unbounded queue: \d+ ticks waited on n\d/ },
   { mutation: "isolated-node-accuses", seed: 2, want: /^invariant 10: n\d heard nobody in a/ },
   { mutation: "own-pause-is-hang", seed: 59, want: /^heard node lost: .* shows no progress/ },

@@ -9,6 +9,7 @@ import {
   DeviceRetries,
   ExpectedPauses,
   GatewayProbes,
+  LeaseQuorum,
   PowerChecks,
   UnresponsiveNodes,
 } from "@quorate/policy-engine";
@@ -56,6 +57,9 @@ const PATCHES: Partial<Record<Mutation, () => Undo>> = {
   "order-waits-in-pause": () => replace(GatewayProbes, "hold", () => (order) => order),
   "unclaimed-node-ignored": () => replace(UnresponsiveNodes, "noteUnclaimed", () => () => {}),
   "device-not-retried": () => replace(DeviceRetries, "tick", () => () => []),
+  "lease-needs-leader": () => replace(LeaseQuorum, "request", () => () => {}),
+  "lease-without-majority": () =>
+    replace(LeaseQuorum, "request", () => (_request, ports) => ports.onGranted()),
   "ticks-pile-up": () =>
     replace(
       CoreLoop,

@@ -2,7 +2,7 @@
  * What travels on `quorate.<cluster>.raft.<node>`: consensus, the greeting of nodes that start, and
  * proposals on their way to the leader.
  */
-import type { Hello, Packet } from "@quorate/policy-engine";
+import type { Hello, LeaseRequest, Packet } from "@quorate/policy-engine";
 import { RaftPacketProto, type HelloProto } from "../gen/quorate/raft/v1/packet.ts";
 import { messageFromProto, messageToProto } from "./raft-message.ts";
 import {
@@ -20,6 +20,8 @@ import {
 const inPacket = fieldsOf("RaftPacket");
 const inHello = fieldsOf("Hello");
 const inDigest = fieldsOf("StateDigest");
+const inLease = fieldsOf("LeaseRequest");
+const inGrant = fieldsOf("LeaseGrant");
 const inPropose = fieldsOf("ForwardedProposal");
 
 export function encodeRaftPacket(packet: Packet): Uint8Array {
@@ -58,6 +60,10 @@ function bodyToProto(packet: Packet): NonNullable<RaftPacketProto["body"]> {
       const index = countFromOne(packet.index, inDigest("index"));
       return { $case: "digest", value: { from, index, digest: packet.digest } };
     }
+    case "leaseRequest":
+      return { $case: "leaseRequest", value: checkedLeaseRequest(packet) };
+    case "leaseGrant":
+      return { $case: "leaseGrant", value: checkedLeaseGrant(packet) };
   }
 }
 
@@ -86,7 +92,27 @@ function raftPacketFromProto(proto: RaftPacketProto): Packet {
       const at = countFromOne(index, inDigest("index"));
       return { ...head, kind: "digest", from: text(from, inDigest("from")), index: at, digest };
     }
+    case "leaseRequest":
+      return { ...head, kind: "leaseRequest", ...checkedLeaseRequest(body.value) };
+    case "leaseGrant":
+      return { ...head, kind: "leaseGrant", ...checkedLeaseGrant(body.value) };
   }
+}
+
+function checkedLeaseRequest({ from, id, bootId, announcedMs }: LeaseRequest): LeaseRequest {
+  return {
+    from: text(from, inLease("from")),
+    id: text(id, inLease("id")),
+    bootId: text(bootId, inLease("boot_id")),
+    announcedMs: countFromOne(announcedMs, inLease("announced_ms")),
+  };
+}
+
+function checkedLeaseGrant({ from, id }: { from: string; id: string }): {
+  from: string;
+  id: string;
+} {
+  return { from: text(from, inGrant("from")), id: text(id, inGrant("id")) };
 }
 
 /** Version 0.1.0 does not tell. */

@@ -31,6 +31,7 @@ test("an answer is of the state after a confirmed read, and the notice goes into
         const view = { kind: "view", atMs: 1, dc: "a", members, gone: [] } as const;
         onOutcome(applyCommand(replica, 1, view));
       },
+      requestLease: () => expect.unreachable("no read is late"),
       post: (input) => void posted.push(input),
     },
     clock: { wallMs: () => 7 },

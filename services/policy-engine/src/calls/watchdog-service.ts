@@ -1,6 +1,6 @@
 /** WatchdogService: whether this life of the node may go on. Offered on its unix socket only. */
 import { randomUUID } from "node:crypto";
-import { type PolicyLoop, answerWatchdog } from "@quorate/policy-engine";
+import { WatchdogQueries, type WatchdogQueryLoop } from "@quorate/policy-engine";
 import { type Clock, type Logger, rpcHandler } from "@quorate/runtime";
 import {
   type MayLiveRequestProto,
@@ -13,7 +13,7 @@ import { refusalError } from "./requests.ts";
 
 export interface WatchdogParts {
   readonly node: string;
-  readonly loop: Pick<PolicyLoop, "ask" | "post" | "engine">;
+  readonly loop: WatchdogQueryLoop;
   readonly clock: Pick<Clock, "wallMs">;
   readonly log: Logger;
 }
@@ -22,6 +22,8 @@ export function createWatchdogService({ node, loop, clock, log }: WatchdogParts)
   readonly definition: typeof WatchdogServiceService;
   readonly implementation: WatchdogServiceServer;
 } {
+  const queries = new WatchdogQueries(loop);
+
   function mayLive(request: MayLiveRequestProto): Promise<MayLiveResponseProto> {
     const { bootId, session, number, resetsWithinMs = null, disarming } = request;
     const question = {
@@ -32,7 +34,7 @@ export function createWatchdogService({ node, loop, clock, log }: WatchdogParts)
       wallMs: () => clock.wallMs(),
     };
     return new Promise((resolve, reject) => {
-      answerWatchdog(loop, question, (failure, { standing, announcedMs, ...bounds }) => {
+      queries.answer(question, (failure, { standing, announcedMs, ...bounds }) => {
         if (failure !== null) reject(refusalError(failure));
         else
           resolve({

@@ -1,0 +1,115 @@
+/**
+ * Renews a watchdog lease without the Raft leader, for times when a stalled disk blocks reads. The
+ * node asks the voters directly, and each answers from memory. Every majority contains a voter that
+ * holds any committed entry, so a majority of grants proves that no fence intent for this boot was
+ * committed before the request. Source: docs/adr/0024-watchdog.md.
+ */
+import { WATCHDOG_ATTRIBUTE } from "@quorate/cib";
+import { type BootId, LEASE_QUORUM_LEVEL, type NodeName } from "@quorate/core";
+import type { Command, Replica } from "@quorate/replica";
+import type { CommandCodec } from "../io/engine-io.ts";
+import type { Situation } from "../io/local-observations.ts";
+import type { LeasePacket, LeaseRequest } from "../io/packet.ts";
+import { watchdogView } from "../state-queries/watchdog-notice.ts";
+import type { OwnStore } from "./local-store.ts";
+import type { Consensus } from "./raft-driver.ts";
+
+/** A voter with more unapplied entries than this does not search them, and grants nothing. */
+const UNAPPLIED_MAX = 1_000;
+
+export interface LeaseQuorumOptions {
+  readonly config: { readonly node: NodeName };
+  readonly codec: CommandCodec;
+  readonly replica: Replica;
+  readonly store: OwnStore;
+  readonly consensus: Pick<Consensus, "entry">;
+  readonly situation: Readonly<Situation>;
+}
+
+export type SendLeasePacket = (to: NodeName, packet: LeasePacket) => void;
+
+interface Round {
+  readonly request: LeaseRequest;
+  /** The version of the member list when the round began. */
+  readonly changedAt: number;
+  readonly granted: Set<NodeName>;
+  readonly onGranted: () => void;
+}
+
+export class LeaseQuorum {
+  readonly #options: LeaseQuorumOptions;
+  #round: Round | null = null;
+
+  constructor(options: LeaseQuorumOptions) {
+    this.#options = options;
+  }
+
+  /** Starts a round, and abandons the previous one. `onGranted` is called at most once. */
+  request(
+    { id, bootId }: { readonly id: string; readonly bootId: BootId },
+    ports: { readonly send: SendLeasePacket; readonly onGranted: () => void },
+  ): void {
+    const { config, replica, store } = this.#options;
+    const { node } = config;
+    const { announcedMs } = watchdogView(replica, { node, bootId });
+    this.#round = null;
+    if (replica.featureLevel < LEASE_QUORUM_LEVEL || announcedMs === null) return;
+    const request = { from: node, id, bootId, announcedMs };
+    if (!this.mayGrant(request)) return;
+    const { onGranted } = ports;
+    this.#round = { request, changedAt: this.#changedAt, granted: new Set([node]), onGranted };
+    for (const to of store.electorate.voters.filter((voter) => voter !== node))
+      ports.send(to, { ...store.head(store.clusterUuid!, to), kind: "leaseRequest", ...request });
+    this.#countGrants();
+  }
+
+  /** Changes nothing that is stored, so it may be called while a write is in progress. */
+  receive(packet: LeasePacket, send: SendLeasePacket): void {
+    const { config, store } = this.#options;
+    if (!store.agreesWith(packet)) return;
+    if (packet.kind === "leaseRequest") {
+      if (!this.mayGrant(packet)) return;
+      const head = store.head(packet.clusterId, packet.from);
+      send(packet.from, { ...head, kind: "leaseGrant", from: config.node, id: packet.id });
+    } else if (packet.id === this.#round?.request.id) {
+      this.#round.granted.add(packet.from);
+      this.#countGrants();
+    }
+  }
+
+  /** True if neither this replica nor its unapplied entries contradict the request. */
+  mayGrant({ from: node, bootId, announcedMs }: LeaseRequest): boolean {
+    const { codec, consensus, replica, situation, store } = this.#options;
+    // A restored store is marked as stale in the first step
+    if (situation.tickedAtMs === 0 || situation.raft.isInDoubt || !store.hasPart) return false;
+    const view = watchdogView(replica, { node, bootId });
+    if (view.standing !== "member" || view.announcedMs !== announcedMs) return false;
+    for (let ahead = 1; ahead <= UNAPPLIED_MAX; ahead += 1) {
+      const entry = consensus.entry(replica.applied + ahead);
+      if (entry === null) return true;
+      if (entry.data.length === 0) continue;
+      if (affectsLease(codec.peek?.(entry.data) ?? codec.decode(entry.data), node)) return false;
+    }
+    return false;
+  }
+
+  get #changedAt(): number {
+    return this.#options.store.identity.changedAt ?? 0;
+  }
+
+  #countGrants(): void {
+    const round = this.#round;
+    if (round === null || round.changedAt !== this.#changedAt) return;
+    const { voters } = this.#options.store.electorate;
+    if (2 * voters.filter((voter) => round.granted.has(voter)).length <= voters.length) return;
+    this.#round = null;
+    if (this.mayGrant(round.request)) round.onGranted();
+  }
+}
+
+function affectsLease(command: Command, node: NodeName): boolean {
+  if (command.kind === "fenceStarted") return command.target === node;
+  if (command.kind === "attribute")
+    return command.node === node && command.name === WATCHDOG_ATTRIBUTE;
+  return command.kind === "members";
+}
