@@ -1,4 +1,4 @@
-/** Programs of Debian for machines that do not have them installed. */
+/** Downloads and unpacks Debian packages, for machines that do not have them installed. */
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { mkdir, mkdtemp, readdir, rename, rm, writeFile } from "node:fs/promises";
@@ -6,34 +6,34 @@ import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 
 const run = promisify(execFile);
-/** For each step. What hangs is the network, and that has its own limit below. */
+/** Timeout for each step. It is generous: network hangs have their own timeout below. */
 const STEP_MS = 600_000;
-/** Without a network nobody waits for long. */
+/** Makes apt fail quickly when there is no network. */
 const BOUNDS = ["-o", "Acquire::http::Timeout=20", "-o", "Acquire::Retries=1"];
 const MIRROR = "http://deb.debian.org/debian";
 const KEYRING = "/usr/share/keyrings/debian-archive-keyring.gpg";
 
 export interface Unpacking {
-  /** Also what the package depends on and this machine lacks. */
+  /** Also unpacks the dependencies that are not installed on this machine. */
   readonly withDependencies?: boolean;
-  /** The code name of the Debian release to take it from. Default: this machine's sources. */
+  /** The code name of the Debian release to download from. Default: this machine's apt sources. */
   readonly suite?: string;
-  /** Called with the unpacked files before they are in their place. */
+  /** Called with the unpacked files before they are moved to their final directory. */
   readonly prepare?: (root: string) => Promise<void>;
 }
 
 /**
- * Downloads a package and unpacks it into the folder `home`, without root and without installing
- * it. `apt-get download` works as any user when the package lists are there; otherwise lists of our
- * own are fetched first. Several processes may do so at once. Rejects with the last line of what
- * failed.
+ * Downloads a package and unpacks it into the directory `home`, without root and without installing
+ * it. `apt-get download` works for any user if the package lists exist; otherwise private lists are
+ * fetched first. Safe to call from several processes at once. Rejects with the last line of the
+ * failed command's output.
  */
 export async function unpackDebianPackage(
   name: string,
   home: string,
   { withDependencies = false, suite, prepare }: Unpacking = {},
 ): Promise<void> {
-  const isBroken = existsSync(home); // or nobody would ask
+  const isBroken = existsSync(home); // callers only ask if an existing copy is unusable
   await mkdir(dirname(home), { recursive: true });
   const work = await mkdtemp(`${home}.`);
   const apt: Apt = async (...args) => {
@@ -67,7 +67,7 @@ export async function unpackDebianPackage(
     await prepare?.(join(work, "root"));
     if (isBroken) await rm(home, { recursive: true, force: true });
     await rename(join(work, "root"), home).catch((error: unknown) => {
-      if (!isTaken(error)) throw error; // another process was first
+      if (!isTaken(error)) throw error; // another process unpacked it first
     });
   } catch (error) {
     throw new Error(lastLine(error), { cause: error });
@@ -78,7 +78,7 @@ export async function unpackDebianPackage(
 
 type Apt = (...args: readonly string[]) => Promise<string>;
 
-/** Options that make apt see one Debian release, and nothing that this machine has installed. */
+/** Returns options that make apt see only one Debian release, and no installed packages. */
 async function sourcesOf(suite: string, work: string): Promise<readonly string[]> {
   const [list, status] = [join(work, "sources.list"), join(work, "status")];
   await writeFile(list, `deb [signed-by=${KEYRING}] ${MIRROR} ${suite} main\n`);
@@ -91,7 +91,7 @@ async function sourcesOf(suite: string, work: string): Promise<readonly string[]
   ].flatMap((option) => ["-o", option]);
 }
 
-/** What apt would install for a package: it says so without root. */
+/** Returns the packages that apt would install for `name`. A simulated install needs no root. */
 async function missingPackages(
   apt: Apt,
   lists: readonly string[],
@@ -112,6 +112,6 @@ function lastLine(error: unknown): string {
     readonly message?: string;
     readonly killed?: boolean;
   };
-  if (killed === true) return `no end within ${STEP_MS / 1_000} s`;
+  if (killed === true) return `timed out after ${STEP_MS / 1_000} s`;
   return (stderr || message || String(error)).trim().split("\n").at(-1) ?? "";
 }

@@ -1,6 +1,6 @@
 /**
- * Programs that tests run against, as Debian has them: the machine's own, or else those of the
- * package, unpacked into the checkout's `.cache` with all that they need. That needs no root.
+ * Finds the Debian programs that tests run against. If a program is not installed, its package is
+ * unpacked with its dependencies into the checkout's `.cache`. Needs no root.
  */
 import { existsSync } from "node:fs";
 import { mkdir, readFile, readdir, stat, writeFile } from "node:fs/promises";
@@ -9,21 +9,22 @@ import { unpackDebianPackage } from "./debian-package.ts";
 
 const CACHE = join(import.meta.dirname, "..", "..", ".cache", "debian");
 const INSTALLED = ["/usr/sbin", "/usr/bin", "/usr/lib/stonith/plugins"];
-/** Where packages have programs, below `/usr` or `/`. */
+/** The directories in which packages install programs, relative to the root. */
 const PLACES = ["usr/sbin", "usr/bin", "sbin", "bin", "usr/lib/stonith/plugins/external"];
-/** In the folder of a package: its programs, each started with what it needs. */
+/** The subdirectory of an unpacked package that holds a wrapper script for each program. */
 const STARTERS = "run";
 const MISSING_MS = 600_000;
 
 export interface DebianProgram {
   readonly package: string;
-  /** `sshd`; plug-ins are `external/ipmi`. */
+  /** For example `sshd`, or `external/ipmi` for a plug-in. */
   readonly name: string;
 }
 
 /**
- * Path of a program, in one of the `searched` folders or unpacked. Null when it cannot be had: then
- * stderr names the package, and whoever tests with it skips the test.
+ * Returns the path of a program, found in one of the `searched` directories or unpacked from its
+ * package. Returns null if it is unavailable: the package is then named on stderr, and the caller
+ * should skip its tests.
  */
 export async function findDebianProgram(
   program: DebianProgram,
@@ -40,7 +41,7 @@ export async function findDebianProgram(
     const options = { withDependencies: true, prepare: writeStarters };
     await unpackDebianPackage(program.package, home, options);
     if (existsSync(unpacked)) return unpacked;
-    throw new Error(`it has no ${program.name}`);
+    throw new Error(`the package does not contain ${program.name}`);
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
     await writeFile(`${home}.missing`, reason);
@@ -49,18 +50,21 @@ export async function findDebianProgram(
 }
 
 function skip(missing: string, why: string): null {
-  process.stderr.write(`Tests are skipped: no Debian package ${missing}: ${why}\n`);
+  process.stderr.write(`Skipping tests: Debian package ${missing} is unavailable: ${why}\n`);
   return null;
 }
 
-/** Why it could not be had a moment ago: the next test file does not wait for the network again. */
+/**
+ * Returns the reason for a recent failed download, or null. This saves the next test file from
+ * waiting for the network again.
+ */
 async function readMissing(home: string): Promise<string | null> {
   const file = `${home}.missing`;
   const { mtimeMs } = await stat(file).catch(() => ({ mtimeMs: 0 }));
   return Date.now() - mtimeMs < MISSING_MS ? readFile(file, "utf8") : null;
 }
 
-/** One script for each program, which says where its things are and then becomes the program. */
+/** Writes a wrapper for each program, which sets the search paths and then execs the program. */
 async function writeStarters(root: string): Promise<void> {
   const libraries = (await libraryFolders(root)).map((folder) => `$home/${folder}`).join(":");
   for (const place of PLACES) {
@@ -95,7 +99,10 @@ function namesIn(folder: string): Promise<readonly string[]> {
   return readdir(folder).catch(() => []);
 }
 
-/** What a script's first line names, if only the unpacked packages have it. */
+/**
+ * Returns the interpreter from a script's `#!` line if it exists only in the unpacked packages.
+ * Otherwise returns "".
+ */
 async function missingInterpreter(root: string, file: string): Promise<string> {
   const start = (await readFile(file, "latin1").catch(() => "")).slice(0, 256);
   const [, interpreter = "", options = ""] = /^#! *(\S+)(.*)/.exec(start) ?? [];

@@ -1,6 +1,6 @@
 import { type Server, createServer } from "node:net";
 
-/** Distinct TCP ports that were free on `host` a moment ago. */
+/** Returns distinct TCP ports that were free on `host` a moment ago. */
 export async function freePorts(count: number, host = "127.0.0.1"): Promise<number[]> {
   const servers: Server[] = [];
   const ports: number[] = [];

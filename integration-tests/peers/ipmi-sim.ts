@@ -1,6 +1,6 @@
 /**
- * A machine with a BMC that speaks IPMI over LAN: OpenIPMI's simulator, whose chassis has its power
- * in a file. For tests against a BMC that is not ours.
+ * Runs OpenIPMI's simulator, to test against a third-party BMC that speaks IPMI over LAN. The power
+ * state of the chassis is kept in a file.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { createSocket } from "node:dgram";
@@ -19,14 +19,14 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 const READY_MS = 60_000;
 const ASK_PAUSE_MS = 250;
-/** Begins the name of a file that holds an order for the machine. */
+/** The name prefix of the files that hold pending power commands. */
 const ORDER = "order-";
-/** RMCP's question whether anybody is there. Source: IPMI 2.0, 13.2.3 (presence ping). */
+/** An RMCP presence ping. Source: IPMI 2.0, 13.2.3. */
 const PING = Buffer.from([6, 0, 0xff, 6, 0, 0, 0x11, 0xbe, 0x80, 0, 0, 0]);
 
 export interface IpmiSim {
   hasPower(): boolean;
-  /** What the chassis was told, oldest first: `power 0`, `power 1`, `reset 1`. */
+  /** The commands that the chassis received, oldest first: `power 0`, `power 1`, `reset 1`. */
   orders(): readonly string[];
   close(): Promise<void>;
 }
@@ -40,9 +40,9 @@ export async function startIpmiSim(options: {
   readonly port: number;
   /** Default: true. */
   readonly hasPower?: boolean;
-  /** It says that it obeys, and does not. */
+  /** If true, the BMC acknowledges power commands but ignores them. */
   readonly isStuck?: boolean;
-  /** The chassis obeys; the order is answered when this is done. */
+  /** Called when the power changes. The BMC answers a power-off only after this resolves. */
   readonly onPower?: (powered: boolean) => Promise<void>;
   readonly user: string;
   readonly password: string;
@@ -56,7 +56,7 @@ export async function startIpmiSim(options: {
   mkdirSync(dir, { recursive: true });
   writeFileSync(power, options.hasPower === false ? "0" : "1");
   writeFileSync(log, "");
-  // Called as `get power` and `set power 0`
+  // ipmi_sim calls this script with arguments such as `get power` and `set power 0`
   const script = [
     "#!/bin/sh",
     `if [ "$1" = get ]; then echo "$2:$(cat ${power})"; exit; fi`,
@@ -102,7 +102,7 @@ export async function startIpmiSim(options: {
   };
 }
 
-/** Lines of the chassis script: the order is a file until the machine has obeyed. */
+/** Returns shell lines that write the command to a file and wait until the test deletes it. */
 function waitForMachine(dir: string): readonly string[] {
   return [
     `order=${dir}/${ORDER}$$`,
@@ -124,7 +124,7 @@ function carryOut(dir: string, onPower: (powered: boolean) => Promise<void>): FS
   });
 }
 
-/** A machine that boots is not waited for. */
+/** Executes a power command. Waits for a power-off, but not for the machine to boot. */
 async function obey(order: string, onPower: (powered: boolean) => Promise<void>): Promise<void> {
   if (order !== "power 1") await onPower(false);
   if (order !== "power 0") void onPower(true);
@@ -140,7 +140,7 @@ async function isReady(
   }
   child.once("error", (error) => (said += error.message));
   const socket = createSocket("udp4");
-  socket.on("error", () => {}); // nobody listens yet
+  socket.on("error", () => {}); // the simulator may not be listening yet
   let isThere = false;
   socket.on("message", () => (isThere = true));
   const limit = performance.now() + READY_MS;
@@ -148,7 +148,7 @@ async function isReady(
     while (!isThere) {
       if (child.pid === undefined || child.exitCode !== null || performance.now() > limit) {
         child.kill("SIGKILL");
-        throw new Error(`ipmi_sim does not start: ${said.trim()}`);
+        throw new Error(`ipmi_sim did not start: ${said.trim()}`);
       }
       socket.send(PING, port, address);
       await sleep(ASK_PAUSE_MS);

@@ -1,6 +1,6 @@
 /**
- * A policy-engine for tests: the only node of its cluster, with a leader, and with no other service
- * or bus.
+ * A single-node cluster for tests: one policy-engine that has elected itself leader, with no other
+ * service and no bus.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -26,11 +26,11 @@ import { createPolicyEngine } from "../../services/policy-engine/src/service.ts"
 import { freePorts } from "./free-ports.ts";
 
 export interface LoneNode {
-  /** Holds its sockets, its key (`key`) and its data (`data`). */
+  /** The directory with the node's sockets, key (`key`) and data (`data`). */
   readonly folder: string;
   /** `127.0.0.1:PORT`. */
   readonly controlPort: string;
-  /** With all rights. */
+  /** A client with full access. */
   readonly client: QuorateClient;
   stop(): Promise<void>;
 }
@@ -39,12 +39,12 @@ const NODE = "n1";
 const START_MS = 60_000;
 const REPORT_MS = 200;
 
-/** `cib`: its first one. The cluster is one with `secure: true`. */
+/** Starts a single-node cluster with `secure: true`. `cib` is its initial CIB. */
 export async function startLoneNode(options: {
   readonly cluster: string;
   readonly cib: string;
   readonly log?: Logger;
-  /** The directory with the providers of OCF agents. */
+  /** The directory that contains the OCF provider directories. */
   readonly agents?: string;
 }): Promise<LoneNode> {
   const { cluster, cib, log = silentLogger, agents } = options;
@@ -89,7 +89,7 @@ export async function startLoneNode(options: {
   };
 }
 
-/** It hears nobody, as there is nobody else. */
+/** Serves a fake membership service that reports quorum and no peers. */
 function serveMembership(folder: string): ReturnType<typeof serveRpc> {
   const alone = { node: NODE, bootId: "b", session: "s", connectedQuorum: true };
   const watch = rpcStreamHandler<unknown, WatchResponseProto>(
@@ -100,7 +100,7 @@ function serveMembership(folder: string): ReturnType<typeof serveRpc> {
         stream.send({ report: membershipReportToProto({ ...alone, sequence, peers: [] }) });
       };
       send();
-      // A DC distrusts a report that is older than its own last delay
+      // Report repeatedly: the DC ignores a report that predates its own last stall
       const timer = setInterval(send, REPORT_MS);
       stream.onClose(() => clearInterval(timer));
     },
@@ -122,5 +122,5 @@ async function founded(client: QuorateClient): Promise<void> {
     if (lastChange !== null && view !== null) return;
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
-  throw new Error(`no cluster was founded within ${START_MS} ms`);
+  throw new Error(`the cluster did not bootstrap within ${START_MS} ms`);
 }

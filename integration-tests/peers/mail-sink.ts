@@ -1,10 +1,10 @@
 /**
- * An SMTP server that keeps what it gets, for tests and the demo. Speaks enough of RFC 5321 for
- * real clients: EHLO, HELO, AUTH (any user, one password), MAIL, RCPT, DATA with dot-stuffing,
- * RSET, NOOP, QUIT. Delivers nothing.
+ * An SMTP server that records mail instead of delivering it, for tests and the demo. It implements
+ * enough of RFC 5321 for real clients: EHLO, HELO, AUTH (any user, one password), MAIL, RCPT, DATA
+ * with dot-stuffing, RSET, NOOP, QUIT.
  *
- * As a program (Node 24): `node integration-tests/peers/mail-sink.ts [--listen 127.0.0.1:2525]`;
- * prints one JSON line when it listens and one per mail.
+ * To run it standalone (Node 24): `node integration-tests/peers/mail-sink.ts [--listen
+ * 127.0.0.1:2525]`. It prints one JSON line once it listens, and one per mail.
  */
 import { type AddressInfo, type Server, type Socket, createServer } from "node:net";
 import { TLSSocket } from "node:tls";
@@ -13,18 +13,23 @@ import { parseArgs } from "node:util";
 export interface ReceivedMail {
   readonly from: string;
   readonly to: readonly string[];
-  /** By lower-case name, unfolded, encoded words decoded; of repeated headers the last. */
+  /** Unfolded and decoded headers, keyed by lower-case name. If a header repeats, the last wins. */
   readonly headers: Readonly<Record<string, string>>;
-  /** The text, decoded. */
+  /** The decoded body. */
   readonly text: string;
   readonly atMs: number;
 }
 
 /**
- * `noTls`: STARTTLS is offered, and refused with 454. `repeats`: a refused login is repeated.
- * `busy`: 451 after the data. `filter`: 554 after the data of mails with that text. `reject`: 550,
- * or `code`, to the recipients named, or all. `hang`: no greeting. `late`: the greeting comes after
- * `afterMs`. `slow`: mail is kept, and said to be so after `afterMs`.
+ * A fault to inject:
+ * - `noTls`: offers STARTTLS, then refuses it with 454.
+ * - `repeats`: echoes the credentials when it rejects a login.
+ * - `busy`: answers DATA with 451.
+ * - `filter`: answers DATA with 554 if the body contains `text`.
+ * - `reject`: answers 550 (or `code`) for the given recipients, or for all.
+ * - `hang`: never sends the greeting.
+ * - `late`: sends the greeting after `afterMs`.
+ * - `slow`: records the mail at once, but acknowledges it after `afterMs`.
  */
 export type MailFault =
   | { readonly kind: "none" | "busy" | "hang" | "noTls" | "repeats" }
@@ -35,13 +40,13 @@ export type MailFault =
 export interface MailSink {
   readonly address: string;
   readonly port: number;
-  /** In order of arrival. */
+  /** The accepted mails, in order of arrival. */
   mails(): readonly ReceivedMail[];
-  /** What clients called themselves, at each EHLO. */
+  /** The host name that the client gave in each EHLO. */
   greetings(): readonly string[];
-  /** That clients have sent, right or wrong. */
+  /** All passwords that clients have sent, right or wrong. */
   passwords(): readonly string[];
-  /** Subjects of mails that were refused, at each try. */
+  /** The subjects of the mails that the `filter` fault refused, one entry per attempt. */
   refused(): readonly string[];
   setFault(fault: MailFault): void;
   close(): Promise<void>;
@@ -52,9 +57,9 @@ export interface MailSinkOptions {
   readonly address?: string;
   /** Default 0: any free port. */
   readonly port?: number;
-  /** When given, mail is only taken after AUTH with it. */
+  /** If set, clients must authenticate with this password before they send mail. */
   readonly password?: string;
-  /** PEM. When given, STARTTLS is offered with it. */
+  /** A key and certificate in PEM format. If set, the server offers STARTTLS. */
   readonly certificate?: { readonly key: string; readonly cert: string };
   readonly onMail?: (mail: ReceivedMail) => void;
 }
@@ -112,7 +117,7 @@ interface Session {
   data: string[] | null;
   authenticated: boolean;
   offersTls: boolean;
-  /** AUTH LOGIN: what the next line is. */
+  /** The line that AUTH LOGIN expects next. */
   awaits: "user" | "password" | null;
 }
 
@@ -143,7 +148,7 @@ function converse(socket: Socket, sink: Sink, isSecured = false): void {
         say("220 go on");
         socket.removeAllListeners("data");
         const secured = new TLSSocket(socket, { isServer: true, ...certificate });
-        secured.on("error", () => {}); // a client that does not like the certificate
+        secured.on("error", () => {}); // the client may reject the certificate
         return converse(secured, sink, true);
       }
       const isContent = session.data !== null;
@@ -262,7 +267,7 @@ function parseMessage(lines: readonly string[]): { headers: Record<string, strin
   const body = blank === -1 ? [] : lines.slice(blank + 1);
   const [, boundary] = /boundary="?([^";]+)/.exec(headers["content-type"] ?? "") ?? [];
   if (boundary !== undefined) {
-    // The same in several forms: the first is plain text
+    // In a multipart message, the first part is the plain text
     const [start, end] = body.flatMap((line, at) => (line.startsWith(`--${boundary}`) ? [at] : []));
     return { headers, text: parseMessage(body.slice((start ?? -1) + 1, end)).text };
   }

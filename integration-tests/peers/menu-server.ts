@@ -1,6 +1,6 @@
 /**
- * The menus of PDUs behind an SSH server in this very process, for tests that want many of them,
- * and their faults. OpenSSH's own server is in sshd.ts.
+ * An in-process SSH server that emulates PDU menus, for tests that need many servers or injected
+ * faults. See sshd.ts for a real OpenSSH server.
  */
 import { generateKeyPairSync } from "node:crypto";
 import { type AddressInfo, type Socket, createServer } from "node:net";
@@ -9,14 +9,17 @@ import ssh2 from "ssh2";
 import { type PowerMenu, openPowerMenu } from "./power-menu.ts";
 
 /**
- * `mute`: lets users in and says nothing. `cut`: ends the session when something is switched, and
- * every session after it; `hangUp`: at the first answer. `noise`: answers with what is no menu.
+ * A fault to inject:
+ * - `mute`: accepts the login, then prints nothing.
+ * - `cut`: closes the session when an outlet is switched, and closes all later sessions.
+ * - `hangUp`: closes the session on the first input.
+ * - `noise`: prints garbage instead of a menu.
  */
 export type MenuFault = "none" | "mute" | "cut" | "hangUp" | "noise";
 
 export interface MenuServer {
   readonly port: number;
-  /** Connections that the server has not closed its end of. */
+  /** The number of connections that are still open on the server's side. */
   openConnections(): number;
   close(): Promise<void>;
 }
@@ -24,7 +27,7 @@ export interface MenuServer {
 export interface MenuServerOptions extends Pick<PowerMenu, "kind" | "outlets" | "turn"> {
   readonly user: string;
   readonly password: string;
-  /** Asked for each session, counted from 1. */
+  /** Returns the fault for a session. Sessions are numbered from 1. */
   readonly faultOf: (session: number) => MenuFault;
 }
 
@@ -48,7 +51,7 @@ interface Session {
   on(event: "shell", handler: (accept: () => Duplex) => void): this;
 }
 
-/** What of ssh2's server side is used here; the package ships no types. */
+/** The part of ssh2's server API that is used here. The package ships no types. */
 interface Ssh2 {
   readonly Server: new (
     options: { readonly hostKeys: readonly string[] },
@@ -57,7 +60,7 @@ interface Ssh2 {
 }
 
 const { Server } = ssh2 as unknown as Ssh2;
-// Some of the keys that ssh2 makes it cannot read
+// Generate the key with Node, because ssh2 cannot parse some of the keys that it generates
 const { privateKey } = generateKeyPairSync("ec", { namedCurve: "prime256v1" });
 const HOST_KEY = privateKey.export({ type: "sec1", format: "pem" }).toString();
 const NOISE = "\r\n%%% 0x7f 2- ?? \r\n> ";
@@ -68,7 +71,7 @@ export async function startMenuServer(options: MenuServerOptions): Promise<MenuS
   let isCut = false;
   const server = new Server({ hostKeys: [HOST_KEY] }, (connection) => {
     connections.add(connection);
-    connection.on("error", () => {}); // whoever is not let in goes
+    connection.on("error", () => {}); // rejected clients disconnect abruptly
     connection.on("authentication", (login) => {
       const isKnown = login.username === options.user && login.password === options.password;
       if (login.method === "password" && isKnown) login.accept();
@@ -112,7 +115,7 @@ export async function startMenuServer(options: MenuServerOptions): Promise<MenuS
   }
 
   const sockets = new Set<Socket>();
-  // ssh2's server does not pass on the sockets of the TCP server that it wraps
+  // Use our own TCP server, because ssh2's server does not expose its sockets
   const listener = createServer((socket) => {
     sockets.add(socket);
     socket.once("close", () => sockets.delete(socket));

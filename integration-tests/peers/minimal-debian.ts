@@ -1,6 +1,6 @@
 /**
- * A minimal Debian as an archive, made with debootstrap: the machine's own, or Debian's package
- * unpacked, as it is a shell script. Needs root.
+ * Builds an archive of a minimal Debian with debootstrap. If debootstrap is not installed, it is
+ * unpacked from its Debian package (it is only a shell script). Needs root.
  */
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
@@ -10,21 +10,24 @@ import { unpackDebianPackage } from "./debian-package.ts";
 import { DEBIAN_12, type DebianRelease } from "./debian-release.ts";
 
 const MIRROR = "http://deb.debian.org/debian";
-/** A slow mirror and a busy machine; it takes a minute on a quiet one. */
+/** Allows for a slow mirror and a busy machine. An idle machine needs about a minute. */
 const LIMIT_MS = 30 * 60_000;
-/** In memory, as its post-installation scripts flush every file. What is mounted ends with it. */
+/**
+ * Builds on a tmpfs, because the post-installation scripts sync every file. The mount disappears
+ * with the script's mount namespace.
+ */
 const MAKE = `mount -t tmpfs -o mode=0755 tmpfs "$1" &&
 "$2" --variant=minbase "$4" "$1" ${MIRROR} &&
 tar --create --numeric-owner --exclude='./proc/*' --exclude='./sys/*' --file "$3" --directory "$1" .`;
 
-/** For what tests make once for all checkouts: each CI run has a new one. */
+/** Returns the cache directory that all checkouts share (each CI run has a new checkout). */
 export function debianCache(): string {
   return join(process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "quorate");
 }
 
 /**
- * The archive that tests share: made once, then kept.
- * @throws Error with the end of debootstrap's output when there is none and none can be made.
+ * Returns the path of the shared archive, and builds it on first use.
+ * @throws Error with the end of debootstrap's output if the build fails.
  */
 export async function keptMinimalDebian(release: DebianRelease = DEBIAN_12): Promise<string> {
   const archive = join(debianCache(), `debian-${release.suite}.tar`);
@@ -37,7 +40,7 @@ export async function makeMinimalDebian(
   archive: string,
   release: DebianRelease = DEBIAN_12,
 ): Promise<void> {
-  process.stderr.write(`Making a minimal Debian ${release.version} (${archive}) ...\n`);
+  process.stderr.write(`Building a minimal Debian ${release.version} (${archive}) ...\n`);
   mkdirSync(dirname(archive), { recursive: true });
   const work = mkdtempSync(join(tmpdir(), "quorate-debian-"));
   try {

@@ -1,4 +1,4 @@
-/** Finding a nats-server binary, and running one. */
+/** Finds a nats-server binary and runs it. */
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { createWriteStream, existsSync } from "node:fs";
 import { mkdir, writeFile } from "node:fs/promises";
@@ -14,10 +14,10 @@ const VERSION_MIN: readonly [number, number] = [2, 9];
 const READY_MS = 60_000;
 
 /**
- * Path of a nats-server of version 2.9 or later: in one of the `searched` directories (default:
- * PATH and the sbin directories), or under `cacheDir`, where Debian's package is unpacked when
- * there is none. That needs no root, and several processes may ask at once.
- * @throws QuorateError QUORATE_NOT_FOUND, in words, when none of that is possible.
+ * Returns the path of a nats-server of version 2.9 or later. Searches the `searched` directories
+ * (default: PATH and the sbin directories), then unpacks Debian's package under `cacheDir`. Needs
+ * no root, and is safe to call from several processes at once.
+ * @throws QuorateError QUORATE_NOT_FOUND if no suitable binary can be obtained.
  */
 export async function findNatsServer(
   cacheDir: string,
@@ -67,19 +67,18 @@ export interface NatsServerHandle {
   readonly pid: number;
   /** URL for clients. */
   readonly url: string;
-  /** Resolves with what ended the process. */
+  /** Resolves with the reason why the process exited: a signal, an exit code or a spawn error. */
   readonly exited: Promise<string>;
-  /** SIGTERM, and SIGKILL after `graceMs`. Resolves when the process is gone. */
+  /** Sends SIGTERM, then SIGKILL after `graceMs`. Resolves when the process has exited. */
   stop(graceMs?: number): Promise<void>;
-  /** SIGKILL: the server is lost, not left. Resolves when the process is gone. */
+  /** Sends SIGKILL, to simulate a crash. Resolves when the process has exited. */
   kill(): Promise<void>;
 }
 
 /**
- * Writes the configuration and the log into `dir` and starts a server. Resolves when clients can
- * connect.
- * @throws QuorateError QUORATE_SPAWN_FAILED with the end of its log when it does not come up within
- * `readyMs`.
+ * Starts a server with its configuration and log in `dir`. Resolves when clients can connect.
+ * @throws QuorateError QUORATE_SPAWN_FAILED with the end of the server's log if it is not ready
+ *   within `readyMs`.
  */
 export async function startNatsServer(
   options: NatsServerOptions & { binary: string; dir: string; readyMs?: number },
@@ -93,17 +92,17 @@ export async function startNatsServer(
 export interface RunNatsServerOptions {
   readonly binary: string;
   readonly file: string;
-  /** For its log. */
+  /** The directory for the server's log. */
   readonly dir: string;
-  /** Whatever the file says, for people. */
+  /** The server's name in error messages. It need not match the configuration file. */
   readonly name: string;
   readonly listen: string;
   readonly readyMs?: number;
-  /** Where paths in the file begin. Default: the folder of this process. */
+  /** The base for relative paths in the file. Default: the current directory. */
   readonly cwd?: string;
 }
 
-/** The same with a configuration that is there. */
+/** Like `startNatsServer`, but with an existing configuration file. */
 export async function runNatsServer(options: RunNatsServerOptions): Promise<NatsServerHandle> {
   const { binary, file, cwd } = options;
   const child = spawn(binary, ["-c", file], { stdio: ["ignore", "pipe", "pipe"], cwd });
@@ -138,7 +137,8 @@ export async function runNatsServer(options: RunNatsServerOptions): Promise<Nats
 
 interface ServerLog {
   /**
-   * Resolves when this server says that it serves; another one on the same port says nothing here.
+   * Resolves when the server logs that it is ready. Unlike a connection test, this cannot be fooled
+   * by another server on the same port.
    */
   readonly ready: Promise<true>;
   tail(): string;

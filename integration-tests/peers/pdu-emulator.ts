@@ -1,13 +1,13 @@
 /**
- * An APC switched rack PDU that is not there: answers SNMP v1, v2c and v3 over UDP and switches its
- * outlets by hooks. An `off` is answered when the hook has finished, so that what is reported as
- * off is off.
+ * Emulates an APC switched rack PDU. It answers SNMP v1, v2c and v3 over UDP, and runs a hook when
+ * an outlet is switched. It answers an `off` only after the hook has finished, so an outlet that is
+ * reported as off really is off.
  *
- * As a program (Node 24): `node integration-tests/peers/pdu-emulator.ts --listen 127.0.0.1:1161
- * --outlet 1=node1 --outlet 2=node2
- *   --off-command 'kill -9 $(cat run/$PDU_NAME.pid)' --on-command 'start-node $PDU_NAME' [--community private] [--read-community public]
- *   [--user name[:md5|sha:password[:aes:password]]]`. Commands run by `sh -c` with PDU_OUTLET and PDU_NAME set.
- * Prints one JSON line when it answers and one per switch.
+ * To run it standalone (Node 24): `node integration-tests/peers/pdu-emulator.ts --listen
+ * 127.0.0.1:1161 --outlet 1=node1 --outlet 2=node2 --off-command 'kill -9 $(cat run/$PDU_NAME.pid)'
+ * --on-command 'start-node $PDU_NAME' [--community private] [--read-community public] [--user
+ * name[:md5|sha:password[:aes:password]]]`. The commands are run by `sh -c`, with PDU_OUTLET and
+ * PDU_NAME set. It prints one JSON line once it listens, and one per switch.
  */
 import { spawn } from "node:child_process";
 import { parseArgs } from "node:util";
@@ -27,12 +27,12 @@ export interface PduEmulatorOptions {
     readonly outlet: PduOutlet;
     readonly powered: boolean;
   }) => Promise<void> | void;
-  /** Default `public` to read, `private` to write; null: none. */
+  /** SNMP communities. Default: `public` to read, `private` to write. Null disables one. */
   readonly communities?: { readonly read: string | null; readonly write: string | null };
   readonly users?: readonly PduUser[];
 }
 
-/** `command` is what somebody at the panel of the PDU does: 1 on, 2 off, 3 reboot. */
+/** `command` switches an outlet as if from the PDU's front panel: 1 on, 2 off, 3 reboot. */
 export interface PduEmulator extends Pick<Outlets, "state" | "setFault" | "command"> {
   readonly address: string;
   readonly port: number;

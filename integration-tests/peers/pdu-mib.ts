@@ -1,15 +1,15 @@
 /**
- * The part of the PowerNet MIB that a switched rack PDU shows, served by net-snmp's agent. Knows
- * SNMP, not power: the outlets behind it are in pdu-outlets.ts. Source: APC PowerNet-MIB
- * (rPDUOutletControl, rPDUOutletStatus), RFC 3418 (system).
+ * Serves the switched rack PDU subset of the PowerNet MIB with net-snmp's agent. This file only
+ * handles SNMP; the outlets are in pdu-outlets.ts. Source: APC PowerNet-MIB (rPDUOutletControl,
+ * rPDUOutletStatus), RFC 3418 (system).
  */
 import { createSocket } from "node:dgram";
 import type { AddressInfo } from "node:net";
 import netSnmp from "net-snmp";
 
 /**
- * An SNMPv3 user who may read and write. Protocols as net-snmp names them; DES is not there, as
- * OpenSSL 3 no longer has it.
+ * An SNMPv3 user with read and write access. Protocol names are net-snmp's. DES is omitted because
+ * OpenSSL 3 dropped it.
  */
 export interface PduUser {
   readonly name: string;
@@ -19,12 +19,12 @@ export interface PduUser {
   readonly privKey?: string;
 }
 
-/** What the agent asks the outlets. Commands: 1 on, 2 off, 3 reboot. */
+/** The outlets behind the SNMP agent. Commands: 1 on, 2 off, 3 reboot. */
 export interface OutletBoard {
   readonly outlets: readonly { readonly number: number; readonly name: string }[];
-  /** What the device says; it may lie. Null: no answer at all. */
+  /** Returns the reported power state, which may be wrong. Null means that no reply is sent. */
   read(outlet: number): Promise<boolean | null>;
-  /** Resolves when the command has taken effect. Null: no answer at all. */
+  /** Resolves when the command has taken effect. Null means that no reply is sent. */
   command(outlet: number, command: number): Promise<"done" | "refused" | null>;
 }
 
@@ -59,7 +59,7 @@ interface SnmpAgent {
   close(done: () => void): void;
 }
 
-/** What of net-snmp's agent side is used here; the package ships no types. */
+/** The part of net-snmp's agent API that is used here. The package ships no types. */
 interface NetSnmp {
   createAgent(options: object, callback: (error: Error | null) => void): SnmpAgent;
   readonly PduType: Record<"SetRequest", number>;
@@ -85,8 +85,8 @@ const ON = 1;
 const OFF = 2;
 
 /**
- * Serves the outlets on `address:port` (port 0: any free one). @throws the socket's error when it
- * cannot be bound.
+ * Serves the outlets on `address:port`. Port 0 picks a free port.
+ * @throws the socket's error if the address cannot be bound.
  */
 export async function serveRackPdu(options: {
   readonly address: string;
@@ -101,7 +101,7 @@ export async function serveRackPdu(options: {
       dgramModule: { createSocket: () => socket },
       accessControlModelType: snmp.AccessControlModelType.Simple,
     },
-    () => {}, // packets that are not for us or not genuine: a PDU says nothing to them
+    () => {}, // like a real PDU, ignore malformed and unauthenticated packets
   );
   allow(agent, options.communities, options.users);
   const mib = agent.getMib();
@@ -120,15 +120,15 @@ export async function serveRackPdu(options: {
     address: options.address,
     port: (socket.address() as AddressInfo).port,
     close() {
-      socket.send = () => {}; // an answer that becomes ready later goes to nobody
+      socket.send = () => {}; // drop replies that become ready after the close
       return new Promise((resolve) => agent.close(() => resolve()));
     },
   };
 }
 
 /**
- * net-snmp's agent cannot be asked for a free port, nor whether it could bind; so it gets a socket
- * that is bound already.
+ * Binds a socket in advance for net-snmp's agent, which can neither pick a free port nor report a
+ * bind error.
  */
 async function boundSocket(
   address: string,
@@ -219,8 +219,8 @@ function addScalars(mib: ReturnType<SnmpAgent["getMib"]>, outlets: number): void
 }
 
 /**
- * Columns 1 index, 2 name, 3 phase, 4 command or state, 6 bank; the control table answers to writes
- * of column 4.
+ * Adds an outlet table. Columns: 1 index, 2 name, 3 phase, 4 command or state, 6 bank. Only column
+ * 4 of the control table is writable.
  */
 function addOutletTable(
   mib: ReturnType<SnmpAgent["getMib"]>,
@@ -264,7 +264,8 @@ async function handle(board: OutletBoard, request: MibRequest): Promise<void> {
     return request.done();
   }
   if (![1, 2, 3].includes(request.setValue)) return refuse(snmp.ErrorStatus.WrongValue);
-  if (request.testSet === true) return request.done(); // first phase of a write: nothing may happen yet
+  // the test phase of a SET must have no effect
+  if (request.testSet === true) return request.done();
   const outcome = await board.command(outlet, request.setValue);
   if (outcome === "refused") refuse(snmp.ErrorStatus.GeneralError);
   if (outcome === "done") request.done();

@@ -1,7 +1,4 @@
-/**
- * The outlets of the emulated PDU: what has power, what a switch makes happen, and the faults that
- * tests ask for.
- */
+/** The outlets of the emulated PDU: power state, switching and injected faults. */
 import type { OutletBoard } from "./pdu-mib.ts";
 
 export interface PduOutlet {
@@ -10,29 +7,31 @@ export interface PduOutlet {
 }
 
 /**
- * `refuse`: commands are answered with an error. `hang`: no answer. `stuck`: commands are taken,
- * nothing happens, the status is honest. `lie`: commands are taken, nothing happens, the status
- * says what was asked for. Questions are answered but for `hang`.
+ * A fault to inject. Status queries are still answered, except with `hang`.
+ * - `refuse`: answers commands with an error.
+ * - `hang`: never answers.
+ * - `stuck`: acknowledges commands but ignores them, and reports the true state.
+ * - `lie`: acknowledges commands but ignores them, and reports the requested state.
  */
 export type PduFault = "none" | "refuse" | "hang" | "stuck" | "lie";
 
 export interface Outlets extends OutletBoard {
-  /** What really has power, by outlet number. */
+  /** Returns the true power state, by outlet number. */
   state(): Record<number, boolean>;
-  /** For one outlet, or all with `"all"`. `delayMs` holds every answer back. */
+  /** Sets the fault of one outlet, or of `"all"`. `delayMs` delays every reply. */
   setFault(outlet: number | "all", fault: PduFault, delayMs?: number): void;
 }
 
 interface Socket {
   readonly outlet: PduOutlet;
   powered: boolean;
-  /** What the status says when the outlet lies; else null. */
+  /** The state that is reported under the `lie` fault, otherwise null. */
   claimed: boolean | null;
   fault: PduFault;
   delayMs: number;
-  /** The switch in progress; commands of one outlet are carried out one after the other. */
+  /** The most recently queued command. The commands for one outlet run sequentially. */
   last: Promise<unknown>;
-  /** A repeated command joins the one in progress, as a repeated packet means the same. */
+  /** The pending command. An identical command shares its outcome, as a retransmission should. */
   current: {
     readonly command: number;
     readonly outcome: Promise<"done" | "refused" | null>;
@@ -40,8 +39,8 @@ interface Socket {
 }
 
 /**
- * `onSwitch` runs when power really changes; when it fails, the outlet keeps its state and the
- * command is refused.
+ * Creates the outlets. `onSwitch` runs when the power really changes. If it fails, the outlet keeps
+ * its state and the command is refused.
  */
 export function createOutlets(
   outlets: readonly PduOutlet[],

@@ -1,8 +1,8 @@
 /**
- * The menus by which PDUs are driven over SSH, as a program for a terminal: `power-menu.ts KIND
- * FILE`. FILE has an outlet a line, `NUMBER NAME ON|OFF`. Kinds: `apc` (menu), `apc-cli`,
- * `baytech`; with `-stuck` nothing is switched though it says so, with `-mute` it falls silent
- * after the first word.
+ * Emulates the terminal menus of PDUs that are controlled over SSH. Usage: `power-menu.ts KIND
+ * FILE`. FILE has one outlet per line: `NUMBER NAME ON|OFF`. KIND is `apc` (menu), `apc-cli` or
+ * `baytech`. With the suffix `-stuck` it reports success but switches nothing; with `-mute` it
+ * prints nothing after the first prompt.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 
@@ -20,7 +20,7 @@ export interface PowerMenu {
   readonly end: () => void;
 }
 
-/** Says the first words, and returns what takes the keys that are typed. */
+/** Prints the first prompt, and returns a function that handles keystrokes. */
 export function openPowerMenu(menu: PowerMenu): (keys: string) => void {
   const say = (text: string): void => menu.say(text.replaceAll("\n", "\r\n"));
   const drives = { apc: apcMenu, "apc-cli": commandLine, baytech };
@@ -29,7 +29,7 @@ export function openPowerMenu(menu: PowerMenu): (keys: string) => void {
   let last = "";
   return (keys) => {
     for (const key of keys) {
-      const isRest = last === "\r" && key === "\n"; // both together end one line
+      const isRest = last === "\r" && key === "\n"; // CR LF ends only one line
       last = key;
       if (isRest) continue;
       if (key !== "\r" && key !== "\n" && key !== TO_MAIN_MENU) typed += key;
@@ -46,7 +46,7 @@ const TO_MAIN_MENU = "\u0003";
 
 type Drive = (answer: string) => void;
 
-/** Screens by name: what they show, and where an answer leads. */
+/** Emulates APC's menu as a set of named screens, each with its text and its transitions. */
 function apcMenu({ outlets, turn, say, end }: PowerMenu): Drive {
   let chosen = "";
   let order = "";
@@ -193,7 +193,7 @@ function main([kind = "", file = ""]: readonly string[]): void {
     say: (text) => void process.stdout.write(text),
     end: () => process.exit(0),
   });
-  // As a device has it: control characters are keys, and not signals
+  // As on a real device, treat control characters as keys and not as signals
   if (process.stdin.isTTY) process.stdin.setRawMode(true);
   process.stdin.on("data", (part: Buffer) => {
     if (!isMute) type(part.toString("latin1"));

@@ -1,25 +1,25 @@
-/** A real Prometheus that scrapes what a test has started, and answers its questions. */
+/** Runs a real Prometheus that scrapes a test's targets and answers its queries. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 export interface PrometheusOptions {
-  /** From `findDebianProgram`. */
+  /** The path that `findDebianProgram` returned. */
   readonly binary: string;
-  /** For its configuration and data. */
+  /** The directory for the configuration and the data. */
   readonly dir: string;
-  /** `127.0.0.1:9090`. */
+  /** For example `127.0.0.1:9090`. */
   readonly listen: string;
-  /** Name of the job of all targets. */
+  /** The job name for all targets. */
   readonly job: string;
-  /** Scraped once a second. */
+  /** Each target is scraped once a second. */
   readonly targets: readonly ScrapeTarget[];
 }
 
 export interface ScrapeTarget {
   readonly address: string;
-  /** They win over labels of the same name in what is scraped. */
+  /** Target labels. They override scraped labels of the same name. */
   readonly labels?: Readonly<Record<string, string>>;
 }
 
@@ -29,7 +29,7 @@ export interface Sample {
 }
 
 export interface Prometheus {
-  /** Nothing while it still starts. Rejects when the query is not valid. */
+  /** Returns no samples while Prometheus is starting. Rejects if the query is invalid. */
   ask(query: string): Promise<readonly Sample[]>;
   close(): Promise<void>;
 }
@@ -41,7 +41,7 @@ export function startPrometheus(options: PrometheusOptions): Prometheus {
   const groups = targets.map(({ address, labels = {} }) => ({ targets: [address], labels }));
   const jobs = [{ job_name: job, static_configs: groups }];
   const config = { global: { scrape_interval: "1s" }, scrape_configs: jobs };
-  writeFileSync(file, JSON.stringify(config)); // JSON is YAML
+  writeFileSync(file, JSON.stringify(config)); // JSON is valid YAML
   const args = [
     `--config.file=${file}`,
     `--storage.tsdb.path=${join(dir, "tsdb")}`,

@@ -13,9 +13,9 @@ import {
 } from "@quorate/cib";
 import type { Prng } from "@quorate/core";
 
-/** One element of the document and what is to become of it. */
+/** A change to one element of the document. */
 export interface RandomEdit {
-  /** From the root to the element. */
+  /** The elements from the root down to the edited element. */
   readonly path: readonly XmlElement[];
   /** Null removes the element. */
   readonly replacement: XmlElement | null;
@@ -33,7 +33,7 @@ const ROOT_ATTRIBUTES = (
   "cib-last-written execution-date no-quorum-panic"
 ).split(" ");
 const ATTRIBUTES = "name value value score type rsc node resource-discovery id-ref".split(" ");
-/** Most new pairs are close to one that an operator may write. */
+/** The nvpairs that an operator may write, by set type. Most generated pairs resemble these. */
 const OPERATOR_PAIRS: Readonly<Record<string, readonly [string, readonly string[]]>> = {
   meta_attributes: ["target-role", ["Started", "Stopped"]],
   instance_attributes: ["standby", ["on", "off"]],
@@ -169,7 +169,7 @@ export function editedDocument({ path, replacement }: RandomEdit): XmlElement {
   return withSection(changed ?? path[0]!, makeElement("status"));
 }
 
-/** The edit as one of the operations that can express it. */
+/** Expresses the edit as a randomly chosen CIB operation. */
 export function randomOperation(prng: Prng, edit: RandomEdit): CibOperation {
   const { path, replacement, added } = edit;
   const element = path.at(-1)!;

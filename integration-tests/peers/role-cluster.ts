@@ -32,7 +32,7 @@ export interface RoleCluster {
   readonly log: () => string;
   client(user: RoleName): QuorateClient;
   run(user: RoleName, ...args: string[]): Promise<CommandResult>;
-  /** The CIB as `user` reads it; by default the real one. */
+  /** Returns the CIB as `user` sees it. The default user, root, sees it unredacted. */
   cib(user?: RoleName): Promise<XmlElement>;
   stop(): Promise<void>;
 }

@@ -1,6 +1,7 @@
 /**
- * net-snmp's own agent with a table of outlets: `pass_persist` asks this very file for them, and it
- * keeps them in a file, one line `OID value` each. For tests against an agent that is not ours.
+ * Runs Net-SNMP's snmpd with a table of outlets, to test against a third-party agent. This file is
+ * also snmpd's `pass_persist` handler, which keeps the table in a file with one `OID value` per
+ * line.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -19,14 +20,14 @@ export interface SnmpdOptions {
   readonly sysObjectId: string;
   /** OIDs below 1.3.6.1.4.1.318.1.1 with their values. */
   readonly rows: Readonly<Record<string, string | number>>;
-  /** What is written at the first OID stands at the second as well: a command, and the state. */
+  /** A write to the key OID is copied to the value OID, so that a command changes the state. */
   readonly effects?: Readonly<Record<string, string>>;
-  /** SNMPv3: SHA and AES, authPriv. Eight characters at least. */
+  /** An SNMPv3 user (authPriv, SHA and AES). Passwords need at least eight characters. */
   readonly user?: { readonly name: string; readonly auth: string; readonly priv: string };
 }
 
 export interface Snmpd {
-  /** What stands at an OID now. */
+  /** Returns the current value of an OID. */
   value(oid: string): string | undefined;
   close(): Promise<void>;
 }
@@ -73,7 +74,7 @@ async function isReady(child: ChildProcess): Promise<void> {
   while (!said.includes("NET-SNMP version")) {
     if (child.exitCode !== null || performance.now() > limit) {
       child.kill("SIGKILL");
-      throw new Error(`snmpd does not start: ${said.trim().split("\n").at(-1)}`);
+      throw new Error(`snmpd did not start: ${said.trim().split("\n").at(-1)}`);
     }
     await sleep(20);
   }
@@ -92,7 +93,7 @@ function writeRows(file: string, rows: ReadonlyMap<string, string>): void {
   writeFileSync(file, [...rows].map(([oid, value]) => `${oid} ${value}\n`).join(""));
 }
 
-/** The protocol of `pass_persist`: a word a line, and for each question an answer. */
+/** Implements snmpd's line-based `pass_persist` protocol on stdin and stdout. */
 async function answer(file: string): Promise<void> {
   const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
   const next = async (): Promise<string | undefined> => {
@@ -108,7 +109,7 @@ async function answer(file: string): Promise<void> {
   };
   for (let word = await next(); word !== undefined; word = await next()) {
     if (word === "PING") say("PONG");
-    if (word === "PING" || word === "") continue; // after a value comes an empty line
+    if (word === "PING" || word === "") continue; // an empty line follows each value
     const oid = ((await next()) ?? "").slice(APC.length + 1);
     if (word === "get") tell(oid);
     else if (word === "getnext")

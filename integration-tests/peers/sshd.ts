@@ -1,7 +1,4 @@
-/**
- * OpenSSH's own server on 127.0.0.1, which lets one key in and runs one command, whatever is asked
- * for.
- */
+/** Runs OpenSSH's sshd on 127.0.0.1. It accepts one key and always runs the same command. */
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
@@ -15,9 +12,9 @@ const USERS = "/etc/passwd";
 
 export interface Sshd {
   readonly user: string;
-  /** Of the private key that is let in. */
+  /** The path of the private key that the server accepts. */
   readonly keyFile: string;
-  /** `SHA256:…` of the server's key. */
+  /** The fingerprint of the host key: `SHA256:…`. */
   readonly hostKey: string;
   close(): Promise<void>;
 }
@@ -28,7 +25,9 @@ export async function startSshd(options: {
   readonly dir: string;
   readonly port: number;
   readonly command: string;
-  /** As on a machine where nobody installed it. Default: where it has no user `sshd`. */
+  /**
+   * Uses a private /etc/passwd with a user `sshd`. Default: true if the machine has no such user.
+   */
   readonly ownUsers?: boolean;
 }): Promise<Sshd> {
   const { program, dir, port, command, ownUsers = !hasUser() } = options;
@@ -53,7 +52,7 @@ export async function startSshd(options: {
     "PidFile none",
     "PrintMotd no",
     "PrintLastLog no",
-    "SetEnv SHLVL=2", // or bash would first read the user's own files, whatever they do
+    "SetEnv SHLVL=2", // stops bash from sourcing the user's startup files
     `ForceCommand ${command}`,
     ...helpersOf(program),
   ];
@@ -79,7 +78,10 @@ export async function startSshd(options: {
   };
 }
 
-/** OpenSSH 9.8 and later is in several programs, and looks for them where it would be installed. */
+/**
+ * Returns the options that point an unpacked sshd to its helper binaries. OpenSSH 9.8 and later has
+ * these, and expects them at their installed paths.
+ */
 function helpersOf(program: string): readonly string[] {
   const unpacked = join(dirname(program), "..", "usr", "lib", "openssh");
   const helpers = [
@@ -96,8 +98,8 @@ function hasUser(): boolean {
 }
 
 /**
- * Root's sshd wants a user of its own, with a home. It gets both in a mount namespace, so the
- * machine's files stay as they are.
+ * When run as root, sshd needs a user `sshd` with a home directory. This provides both in a mount
+ * namespace, so that the machine's files stay unchanged.
  */
 function withOwnUsers(dir: string, server: readonly string[]): readonly string[] {
   const users = join(dir, "passwd");
@@ -130,7 +132,7 @@ async function isReady(child: ChildProcess, port: number): Promise<void> {
   while (!(await answers(port))) {
     if (child.exitCode !== null || performance.now() > limit) {
       child.kill("SIGKILL");
-      throw new Error(`sshd does not start: ${said.trim()}`);
+      throw new Error(`sshd did not start: ${said.trim()}`);
     }
     await sleep(20);
   }

@@ -1,4 +1,4 @@
-/** Stands between a client and a device that speaks UDP, and decides which answers arrive. */
+/** A UDP relay between a client and a device that can drop or alter the device's replies. */
 import { type Socket, createSocket } from "node:dgram";
 import type { AddressInfo } from "node:net";
 
@@ -10,11 +10,11 @@ export interface UdpRelay {
 export async function startUdpRelay(options: {
   /** Port of the device on 127.0.0.1. */
   readonly to: number;
-  /** What arrives of the answer to a packet, which are counted from 1; null: nothing. */
+  /** Returns the reply to deliver, or null to drop it. `packet` counts requests from 1. */
   readonly answer: (content: Buffer, packet: number) => Buffer | null;
 }): Promise<UdpRelay> {
   const front = await boundSocket();
-  /** One for each client, by its port: the device answers to the sender. */
+  /** One upstream socket per client port, because the device replies to the sender's port. */
   const backs = new Map<number, Socket>();
   let packets = 0;
   front.on("message", (question, client) => {

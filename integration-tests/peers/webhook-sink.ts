@@ -1,10 +1,11 @@
 /**
- * An HTTP server that keeps the events it is sent, for tests and the demo, and checks their
- * signature as a receiver should: `Quorate-Signature: sha256=<hex>` is the HMAC-SHA-256 of the body
- * under the shared secret.
+ * An HTTP server that records the events it receives, for tests and the demo. It verifies their
+ * signature as a real receiver should: `Quorate-Signature: sha256=<hex>` is the HMAC-SHA-256 of the
+ * body under the shared secret.
  *
- * As a program (Node 24): `node integration-tests/peers/webhook-sink.ts [--listen 127.0.0.1:8080]
- * [--secret-file FILE]`; prints one JSON line when it listens and one per request.
+ * To run it standalone (Node 24): `node integration-tests/peers/webhook-sink.ts [--listen
+ * 127.0.0.1:8080] [--secret-file FILE]`. It prints one JSON line once it listens, and one per
+ * request.
  */
 import { createHmac, timingSafeEqual } from "node:crypto";
 import { readFileSync } from "node:fs";
@@ -13,17 +14,19 @@ import type { AddressInfo } from "node:net";
 import { parseArgs } from "node:util";
 
 export interface ReceivedEvent {
-  /** The signature fits the body; always false when there is no secret to check it by. */
+  /** True if the signature matches the body. Always false if the sink has no secret. */
   readonly verified: boolean;
   readonly headers: Readonly<Record<string, string>>;
-  /** The JSON document; null when it is none. */
+  /** The parsed body, or null if it is not a JSON object. */
   readonly event: Readonly<Record<string, unknown>> | null;
   readonly atMs: number;
 }
 
 /**
- * `status`: answered with it (and `location`, `retryAfter`), nothing kept; with `text` only
- * requests that have it. `hang`: no answer.
+ * A fault to inject:
+ * - `status`: answers with that status (plus `location`, `retryAfter` and the body `says`) and
+ *   records nothing. With `text`, only requests that contain the text are affected.
+ * - `hang`: never answers.
  */
 export type WebhookFault =
   | { readonly kind: "none" | "hang" }
@@ -38,9 +41,9 @@ export type WebhookFault =
 
 export interface WebhookSink {
   readonly url: string;
-  /** In order of arrival; only those that were answered with 204. */
+  /** The accepted events (answered with 204), in order of arrival. */
   events(): readonly ReceivedEvent[];
-  /** Requests so far, whatever the answer. */
+  /** The number of requests so far, including rejected ones. */
   requests(): number;
   setFault(fault: WebhookFault): void;
   close(): Promise<void>;
@@ -51,7 +54,7 @@ export interface WebhookSinkOptions {
   readonly address?: string;
   /** Default 0: any free port. */
   readonly port?: number;
-  /** With it, a request without a fitting signature is answered with 401 and not kept. */
+  /** If set, a request without a valid signature gets a 401 and is not recorded. */
   readonly secret?: string;
   readonly onEvent?: (event: ReceivedEvent) => void;
 }
@@ -112,7 +115,7 @@ function headersOf({
   };
 }
 
-/** Compares in constant time. */
+/** Verifies the signature header in constant time. */
 export function signatureFits(body: Buffer, header: string, secret: string): boolean {
   const wanted = Buffer.from(`sha256=${createHmac("sha256", secret).update(body).digest("hex")}`);
   const given = Buffer.from(header);

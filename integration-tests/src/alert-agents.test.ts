@@ -1,6 +1,6 @@
 /**
- * ClusterLabs' own alert agents, unchanged, with alerts written for Pacemaker: into a file, as
- * mails and as SNMP traps.
+ * Runs ClusterLabs' unmodified sample alert agents (file, SMTP and SNMP) with alerts that were
+ * configured for Pacemaker.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -51,8 +51,8 @@ afterAll(async () => {
 });
 
 /**
- * Where Pacemaker is or was installed, agents would run as `hacluster`, who can reach neither the
- * folder of this test nor, maybe, the checkout.
+ * Removes the user `hacluster`, which exists if Pacemaker was ever installed. Alert agents would
+ * run as that user, who cannot access the test directory and maybe not the checkout.
  */
 async function hideAgentUser(): Promise<void> {
   if (KIND !== "namespaces") return;
@@ -64,17 +64,14 @@ async function hideAgentUser(): Promise<void> {
   }
 }
 
-/**
- * In the form of the examples of "Pacemaker Explained"; the variables say what differs on this
- * machine.
- */
+/** Returns alerts in the style of the examples in "Pacemaker Explained", with local paths. */
 function alertsXml(trapTo: string): string {
   const { agents = "", mibs = [], snmptrap = "", msmtp = "" } = samples ?? {};
   const { dir, hostAddress } = cluster.layout;
   const programs = join(dir, "bin");
   mkdirSync(programs, { recursive: true });
   const host = `--host=${hostAddress} --port=${mail.port}`;
-  // Debian's msmtp knows `-f` for what other sendmails call `-r` too
+  // Debian's msmtp has `-f`, but not the synonym `-r` that other sendmails accept
   const sendmail = `#!/bin/sh\n[ "$1 $2" = "-t -r" ] && exec ${msmtp} ${host} -t -f "$3"\nexit 64\n`;
   writeFileSync(join(programs, "sendmail"), sendmail, { mode: 0o755 });
   const tools = join(installation.root, "deploy", "ocf", "tools");
@@ -112,7 +109,7 @@ function alertsXml(trapTo: string): string {
   </alerts>`;
 }
 
-test.skipIf(samples === null)("a lost node is told by all three, each time once", async () => {
+test.skipIf(samples === null)("all three agents report a lost node exactly once", async () => {
   const resource = `<primitive id="seen" class="ocf" provider="heartbeat" type="Dummy"/>`;
   const args = ["--section", "resources", "--xml-text", resource];
   expect(await cluster.cli("node1", "cib", "create", ...args)).toMatchObject({ code: 0 });
@@ -144,7 +141,7 @@ test.skipIf(samples === null)("a lost node is told by all three, each time once"
   expect(first).toMatchObject({ from: "donotreply@example.com", to: ["admin@example.com"] });
   expect(first?.text).toContain("CRM_alert_kind=node");
 
-  // pacemakerNotificationNode, -Operation, -Description
+  // The OIDs are pacemakerNotificationNode, -Operation and -Description
   const isTrapped = (...texts: readonly string[]): boolean =>
     trapped.split("\n").some((line) => texts.every((text) => line.includes(text)));
   const loss = [`.32723.1.1 = STRING: "node3"`, `.32723.1.4 = STRING: "lost"`];

@@ -1,6 +1,6 @@
 /**
- * Takes away what a run of tests leaves, whatever ended it, SIGKILL too: the program is started
- * with the run, and begins when the pipe from it is closed. `clean-up.ts FOLDER`
+ * Cleans up after a test run, however it ends, even by SIGKILL. A shell that starts with the run
+ * waits until its pipe closes, and then runs `clean-up.ts DIRECTORY`.
  */
 import { spawn } from "node:child_process";
 import { existsSync, rmSync } from "node:fs";
@@ -11,16 +11,16 @@ import { thawDataDisks } from "./systemd/machines/data-disk.ts";
 import { detachLoopDevices } from "./testbed/loop-devices.ts";
 import { killAllOf } from "./testbed/processes.ts";
 
-/** Resolves when it is done. */
+/** Triggers the cleanup, and resolves when it is done. */
 export type CleanUp = () => Promise<void>;
 
-/** Call it before anything is in the folder. */
+/** Schedules the cleanup of `dir`. Call it before creating anything in the directory. */
 export function cleanUpAfter(dir: string): CleanUp {
   const program = [process.execPath, ...process.execArgv, import.meta.filename, dir];
-  const script = 'cat >/dev/null; exec "$@"'; // a shell waits in a hundredth of the memory
+  const script = 'cat >/dev/null; exec "$@"'; // a waiting shell is far smaller than Node
   const waiting = spawn("sh", ["-c", script, "sh", ...program], {
     stdio: ["pipe", "inherit", "inherit"],
-    detached: true, // Ctrl-C is not for it
+    detached: true, // so that Ctrl-C does not kill it
   });
   const done = new Promise<void>((resolve) => waiting.once("close", () => resolve()));
   return () => {
@@ -37,7 +37,7 @@ async function cleanUp(dir: string): Promise<void> {
   }
   const group = groupOfRun(basename(dir));
   if (group !== null && existsSync(group)) {
-    await killGroup(group); // machines need a moment to end
+    await killGroup(group); // machines need a moment to exit
     removeGroup(group);
   }
   removeGroups(basename(dir));

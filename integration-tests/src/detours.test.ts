@@ -1,6 +1,6 @@
 /**
- * Nodes whose nats-servers do not reach each other hear each other by UDP, and must decide
- * together.
+ * Tests fallback routes: the nats-servers cannot reach each other, but the nodes exchange
+ * heartbeats over UDP and must still form a working cluster.
  */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { PATIENCE_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
@@ -11,7 +11,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster?.close());
 
-test("the cluster is made and runs, though no route holds", async () => {
+test("the cluster bootstraps and runs without any NATS route", async () => {
   const { nodes, votes } = await cluster.status("node1");
   expect(votes).toEqual({ present: 3, expected: 3, needed: 2 });
   const links = nodes.find(({ name }) => name === "node2")!.links;
@@ -19,7 +19,7 @@ test("the cluster is made and runs, though no route holds", async () => {
   expect(cluster.switchings).toEqual([]);
 });
 
-test("the way to the fence device is proven, and nothing is switched", async () => {
+test("a fence test reaches the device and switches nothing", async () => {
   const proven = await cluster.cli("node2", "fence", "rehearse");
   expect(proven, proven.stderr).toMatchObject({ code: 0 });
   const lines = proven.stdout.trimEnd().split("\n");
@@ -29,7 +29,7 @@ test("the way to the fence device is proven, and nothing is switched", async () 
   expect(cluster.switchings).toEqual([]);
 });
 
-test("preflight names the link that does not work, on all nodes at once", async () => {
+test("preflight reports the broken link once for all nodes", async () => {
   const { code, stdout } = await cluster.cli("node2", "preflight");
   expect(code, stdout).toBe(1);
   const [, , head, text] = stdout.split("\n");
@@ -38,7 +38,7 @@ test("preflight names the link that does not work, on all nodes at once", async 
   );
 });
 
-test("a node that is lost is fenced, and its group runs elsewhere", async () => {
+test("a lost node is fenced, and its group runs elsewhere", async () => {
   const lost = (await cluster.nodeOf(0))!;
   await cluster.crash(lost);
   await cluster.until(

@@ -1,7 +1,8 @@
 /**
- * What DRBD's kernel module starts when a replication link is lost: Debian's handlers, unchanged,
- * with the environment that it gives them. DRBD holds all writes until they end. A `drbdsetup` of
- * the test's own tells the state of the disks, and the exit codes are those with Pacemaker's tools.
+ * Runs the handlers that DRBD's kernel module calls when a replication link is lost. They are
+ * Debian's, unmodified, and get the kernel's environment. DRBD blocks all writes until they exit. A
+ * fake `drbdsetup` reports the disk states. The exit codes must be the same as with Pacemaker's
+ * tools.
  */
 import { copyFileSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -42,7 +43,7 @@ const DISK = `<clone id="ms_r0">
     </operations>
   </primitive>
 </clone>`;
-/** The disk here is good. That of the peer is too, once the file `synced` is there. */
+/** A fake `drbdsetup`. The local disk is up to date, and so is the peer's once `synced` exists. */
 const DRBDSETUP = `#!/bin/sh
 peer=DUnknown
 [ ! -e "\${0%/*}/synced" ] || peer=UpToDate
@@ -96,7 +97,7 @@ describe.runIf(drbd !== null)("DRBD's handlers", { timeout: 3 * PATIENCE_MS }, (
   }, 5 * PATIENCE_MS);
   afterAll(() => cluster?.close());
 
-  /** Also says how long it took. */
+  /** Runs a handler and prints how long it took. */
   async function handle(name: string, upToDate = "0x1"): Promise<RunResult> {
     const env = {
       HOME: "/",
@@ -110,7 +111,7 @@ describe.runIf(drbd !== null)("DRBD's handlers", { timeout: 3 * PATIENCE_MS }, (
       DRBD_NODE_ID_1: "node2",
       DRBD_PEER_NODE_ID: "1",
       UP_TO_DATE_NODES: upToDate,
-      // The only thing that the kernel does not say: the machines of a test share their file system
+      // The kernel does not set this, but test machines share one file system and need it
       QUORATE_SOCKET: `unix:${join(cluster.machine("node1").place.dir, "run", "policy-engine.sock")}`,
     };
     const args = name.startsWith("crm-") ? ["--lock-file=NONE"] : [];
@@ -124,7 +125,7 @@ describe.runIf(drbd !== null)("DRBD's handlers", { timeout: 3 * PATIENCE_MS }, (
   const constraints = async (): Promise<string> =>
     (await cluster.client("node1").cibQuery("constraints")).xml;
 
-  test("a peer that is alive is kept from being promoted, until it is in sync again", async () => {
+  test("a live peer cannot be promoted until it is in sync again", async () => {
     const { code, stderr } = await handle("crm-fence-peer.9.sh");
     expect(code, stderr).toBe(4);
     expect(await constraints()).toContain('id="drbd-fence-by-handler-r0-ms_r0"');

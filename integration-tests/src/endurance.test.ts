@@ -1,8 +1,7 @@
 /**
- * What happens to every cluster now and then, again and again, beside a busy processor: the power
- * of all nodes comes back with one of them late, and all services of a node are restarted for an
- * upgrade. Nobody may be fenced. Only with `npm run endurance -- --rounds 20`: quorum.test.ts and
- * services.test.ts try each of it once.
+ * Repeats two routine events under CPU load: power returns to all nodes with one node late, and all
+ * services of a node restart for an upgrade. No node may be fenced. Run it with `npm run endurance
+ * -- --rounds 20`; quorum.test.ts and services.test.ts test each case once.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -46,7 +45,7 @@ const nodeAt = (round: number): string =>
   [...cluster.machines.keys()][round % cluster.machines.size]!;
 
 test.runIf(ROUNDS > 0)(
-  `${ROUNDS} times: the power comes back everywhere, and one node starts late`,
+  `${ROUNDS} times: power returns to all nodes, and one node starts late`,
   { timeout: ROUNDS * ROUND_MS },
   async () => {
     for (let round = 0; round < ROUNDS; round++) {
@@ -70,7 +69,7 @@ test.runIf(ROUNDS > 0)(
 );
 
 test.runIf(ROUNDS > 0)(
-  `${ROUNDS} times: all services of a node are restarted at once, and no resource notices`,
+  `${ROUNDS} times: all services of a node restart at once, and no resource is affected`,
   { timeout: ROUNDS * ROUND_MS },
   async () => {
     await cluster.settled();
@@ -82,7 +81,7 @@ test.runIf(ROUNDS > 0)(
       await Promise.all(UNITS.map((unit) => machine.stopProgram(unit)));
       for (const unit of UNITS) machine.startProgram(unit);
       await cluster.until(`${name} to vote again`, () => votes(name), ROUND_MS);
-      await sleep(6_000); // longer than an executor may be silent
+      await sleep(6_000); // longer than the timeout for a silent executor
       await cluster.settled();
       measured(`${round + 1}: the services of ${name} are restarted`, Date.now() - startedMs);
       expectNobodyLost(mark);
@@ -95,7 +94,7 @@ test.runIf(ROUNDS > 0)(
   },
 );
 
-/** It is heard on all links, and knows the cluster. */
+/** True if the node is reachable on all links, has quorum and sees all votes. */
 async function votes(name: string): Promise<boolean> {
   const other = [...cluster.machines.keys()].find((node) => node !== name)!;
   const seen = (await cluster.status(other)).nodes.find((node) => node.name === name);

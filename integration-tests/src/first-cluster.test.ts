@@ -1,6 +1,6 @@
 /**
- * The cluster of 2008, whose CIB is in the old grammar and fences by `external/ipmi`: taken as it
- * is, but for the addresses. Needs the document, root, and programs of Debian.
+ * Runs a real cluster configuration from 2008, whose CIB uses the old syntax and fences with
+ * `external/ipmi`. Only its addresses are changed. Needs that CIB, root and some Debian packages.
  */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
@@ -29,7 +29,7 @@ const programs = KIND === "namespaces" ? await findFirstClusterPrograms() : null
 
 let cluster: Cluster;
 let events: EventLog;
-/** Moments at which two nodes held the same. */
+/** Each observation of two nodes holding the same group. */
 const doubles: string[] = [];
 const cleanups: (() => Promise<void> | void)[] = [];
 
@@ -58,7 +58,7 @@ describe.runIf(programs !== null)("the cluster of 2008", { timeout: 5 * PATIENCE
     expect(cluster.switchings.map(({ node }) => node)).toContain("node2");
   });
 
-  test("node2 has booted again, and its server stays where it is", async () => {
+  test("node2 rejoins after its reboot, and its server does not move back", async () => {
     await cluster.until(
       "node2 to be back",
       async () => {
@@ -114,7 +114,7 @@ async function start(): Promise<void> {
   );
 }
 
-/** Nothing but the addresses is changed: 1 to 4 are of servers, 10 to 13 of BMCs. */
+/** Reads the CIB and rewrites its addresses: .1 to .4 are servers, .10 to .13 are BMCs. */
 function readDocument({ virtualAddresses }: Layout): string {
   return readFileSync(DOCUMENT, "utf8").replace(/192\.168\.0\.(\d+)/g, (_, last: string) => {
     const number = Number(last);
@@ -139,7 +139,7 @@ async function startBmc(node: string, address: string): Promise<void> {
   cleanups.push(() => bmc.close());
 }
 
-/** The SAN: a disk that each node finds by its label. */
+/** Creates a fake SAN disk, which each node finds by its label. */
 function makeDisk({ sharedDir }: Layout, group: number): () => void {
   mkdirSync(sharedDir, { recursive: true });
   const image = join(sharedDir, `disk${group}.img`);
@@ -149,14 +149,14 @@ function makeDisk({ sharedDir }: Layout, group: number): () => void {
   return () => void execFileSync("losetup", ["-d", device]);
 }
 
-/** What the document asks of each node: PVFS2 with its configuration, the plug-in, mount points. */
+/** Installs the CIB's prerequisites: PVFS2 and its configuration, the plug-in and mount points. */
 function install(files: string, { virtualAddresses }: Layout, ocfRoot: string): void {
   const standins = join(installation.root, "deploy", "ocf", "standin");
   const put = (path: string, text: string): void => {
     mkdirSync(dirname(join(files, path)), { recursive: true });
     writeFileSync(join(files, path), text, { mode: 0o755 });
   };
-  const findif = "usr/libexec/heartbeat/findif"; // of the resource agents
+  const findif = "usr/libexec/heartbeat/findif"; // a helper of the resource agents
   const all = { ...programs!.installed, [findif]: join(ocfRoot, "..", "..", "..", findif) };
   for (const [path, program] of Object.entries(all)) {
     if (program !== `/${path}`) put(path, `#!/bin/sh\nexec ${program} "$@"\n`);
@@ -172,7 +172,7 @@ function install(files: string, { virtualAddresses }: Layout, ocfRoot: string): 
   for (const group of GROUPS) mkdirSync(join(files, `san_mount${group}`));
 }
 
-/** Whether server N runs as a whole on the Nth node, as the cluster and the kernels say. */
+/** Returns a check that all of group N runs on the Nth node, by both cluster and kernel state. */
 function serversRunOn(nodes: readonly string[]): () => Promise<boolean> {
   return async () => {
     const { resources } = await cluster.client("node1").status();
@@ -184,7 +184,7 @@ function serversRunOn(nodes: readonly string[]): () => Promise<boolean> {
   };
 }
 
-/** Nodes that have the address, then those that have the disk. */
+/** Returns the nodes that hold the group's address, followed by the nodes that hold its disk. */
 function holders(group: number): readonly string[] {
   const machines = [...cluster.machines].map(([node, one]) => ({ node, ...one.holdings() }));
   const address = cluster.layout.virtualAddresses[group]!;

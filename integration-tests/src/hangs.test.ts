@@ -1,7 +1,4 @@
-/**
- * Servers and storage networks that do not answer any more, though everything still seems to be
- * there.
- */
+/** Tests servers and storage networks that stop answering while they still appear to be present. */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -22,7 +19,7 @@ beforeAll(async () => {
 afterAll(() => cluster?.close());
 afterEach(() => expect([...cluster.owners.conflicts(), ...cluster.events.problems()]).toEqual([]));
 
-test("a PVFS2 server that is stopped in the middle of its work is replaced", async () => {
+test("a PVFS2 server that is frozen with SIGSTOP is replaced", async () => {
   const [before] = serversOf(cluster);
   const mark = cluster.events.mark();
   const stoppedMs = Date.now();
@@ -40,7 +37,7 @@ test("a PVFS2 server that is stopped in the middle of its work is replaced", asy
   expect(serversOf(cluster).map(({ pid }) => pid)).not.toContain(before!.pid);
 });
 
-describe.runIf(KIND === "namespaces")("a disk of a SAN", () => {
+describe.runIf(KIND === "namespaces")("a SAN disk", () => {
   let device: string;
   beforeAll(() => {
     const image = join(cluster.layout.sharedDir, "san.img");
@@ -49,7 +46,7 @@ describe.runIf(KIND === "namespaces")("a disk of a SAN", () => {
     device = execFileSync("losetup", ["-f", "--show", image], { encoding: "utf8" }).trim();
   });
   afterAll(async () => {
-    await cluster.close(); // it has the disk mounted
+    await cluster.close(); // first, because it has the disk mounted
     execFileSync("losetup", ["-d", device]);
   });
 

@@ -1,6 +1,6 @@
 /**
- * Runs the files of tests, one after the other, or in several lanes beside each other, each with a
- * network and processes of its own. The largest files begin, as they take longest.
+ * Runs test files sequentially or in parallel lanes, each lane with its own network and processes.
+ * The largest files start first, because they take longest.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { globSync, mkdirSync, statSync } from "node:fs";
@@ -8,57 +8,57 @@ import { constants } from "node:os";
 import { join } from "node:path";
 import { PRIVATE_NAMESPACES } from "./testbed/private-namespaces.ts";
 
-/** One cluster that starts keeps two processors busy. */
+/** The default is one lane, because a starting cluster keeps two CPUs busy. */
 const LANES = Number(process.env["QUORATE_TEST_LANES"] ?? 1);
 
 export interface LaneOptions {
   readonly kind: "namespaces" | "loopback";
   readonly packageDir: string;
-  /** For vitest. */
+  /** Extra command-line options for vitest. */
   readonly vitestOptions: readonly string[];
-  /** All that the tests write lies there. */
+  /** The directory for all files that the tests write. */
   readonly dir: string;
 }
 
 export interface Lanes {
-  /** 0 when every file passed, else the exit code of one that did not. */
+  /** Resolves with 0 if every file passed, otherwise with the exit code of a failed one. */
   readonly done: Promise<number>;
-  /** Ends what runs; nothing more is begun. */
+  /** Signals the running tests, and starts no more. */
   kill(signal: NodeJS.Signals): void;
 }
 
-/** They take long, and need much of a machine: by name only, or with a script of their own. */
+/** Tests on whole machines. They are slow and heavy, so they run only when selected explicitly. */
 const MACHINES = /^src\/(systemd|databases)\/.*(?<!plan)\.test\.ts$/;
-/** Their machines have more installed. */
+/** Tests whose machines need database and file servers installed. */
 const SERVERS = /^src\/databases\//;
-/** Their machines have the Debian package, and not the npm package. */
+/** Tests whose machines get the Debian package instead of the npm package. */
 const DEBIAN_PACKAGE = /^src\/systemd\/(debian-package|getting-started)\.test\.ts$/;
-/** They make the wall clock of a machine jump. */
+/** Tests that make a machine's wall clock jump. */
 const CLOCK_JUMPS = /^src\/systemd\/(year\/year|disturbances\/load-and-clock)\.test\.ts$/;
 
-/** Whether a file tests Debian machines under systemd. */
+/** True if the file tests Debian machines under systemd. */
 export function isOfMachines(file: string): boolean {
   return MACHINES.test(file);
 }
 
-/** Whether a file tests databases or file servers. */
+/** True if the file tests databases or file servers. */
 export function isOfServers(file: string): boolean {
   return SERVERS.test(file);
 }
 
-/** Whether a file needs libfaketime. */
+/** True if the file needs libfaketime. */
 export function hasClockJumps(file: string): boolean {
   return CLOCK_JUMPS.test(file);
 }
 
-/** Whether a file tests the Debian package. */
+/** True if the file tests the Debian package. */
 export function isOfDebianPackage(file: string): boolean {
   return DEBIAN_PACKAGE.test(file);
 }
 
 /**
- * Paths from `packageDir` on that contain one of the filters; without a filter all but those of
- * whole machines.
+ * Returns the test files, relative to `packageDir`, whose path contains one of the filters. Without
+ * filters, returns all except the tests on whole machines.
  */
 export function testFiles(packageDir: string, filters: readonly string[]): string[] {
   const sizeOf = (file: string): number => statSync(join(packageDir, file)).size;
@@ -98,7 +98,7 @@ export function makeLanes(files: readonly string[], options: LaneOptions): Lanes
   };
 }
 
-/** What it says comes as a whole when it has ended, unless it runs alone. */
+/** Starts vitest. When lanes run in parallel, its output is buffered until it exits. */
 function start(
   files: readonly string[],
   dir: string,

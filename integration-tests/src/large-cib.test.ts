@@ -1,4 +1,4 @@
-/** As many resources, with as much to say of each, as no single message of the bus can hold. */
+/** Tests a CIB whose resource parameters do not fit into a single bus message. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -14,7 +14,7 @@ const PARAMETER_LENGTH = 30_000;
 const PER_CHANGE = 20;
 const PATIENCE_MS = 300_000;
 
-/** Its state is a file that a reboot clears. */
+/** An agent that keeps its state in a file, which a reboot removes. */
 const AGENT = `#!/bin/sh
 state=$HA_RSCTMP/$OCF_RESOURCE_INSTANCE
 case $1 in
@@ -41,7 +41,7 @@ function primitive(number: number): string {
     <operations><op id="${id}-m" name="monitor" interval="600s"/></operations></primitive>`;
 }
 
-/** Nodes that run the resources; null while one does not run. */
+/** Returns the nodes that run the resources, or null while any resource is not running. */
 async function places(): Promise<ReadonlySet<string> | null> {
   const { resources } = await cluster.status();
   const plain = resources.filter(({ id }) => /^r\d+$/.test(id));
@@ -52,7 +52,7 @@ async function places(): Promise<ReadonlySet<string> | null> {
 }
 
 test(
-  "when the DC is lost, it alone is fenced, and all that it ran runs elsewhere",
+  "when the DC is lost, only the DC is fenced, and all its resources run elsewhere",
   async () => {
     const client = cluster.client("node1");
     for (let first = 0; first < RESOURCES; first += PER_CHANGE) {

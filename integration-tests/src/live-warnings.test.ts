@@ -1,4 +1,4 @@
-/** What `cib verify --live` warns of is true: each warning is tried on a running cluster. */
+/** Checks each warning of `cib verify --live` against the real behaviour of a running cluster. */
 import { execFile } from "node:child_process";
 import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,7 +12,7 @@ import {
   testAgents,
 } from "./testbed/test-cluster.ts";
 
-/** Promotes the instance for which it reports the higher score, as agents of databases do. */
+/** An agent that sets a promotion score, as database agents do. */
 const AGENT = `#!/bin/sh
 state=/run/$OCF_RESOURCE_INSTANCE
 case $1 in
@@ -23,7 +23,7 @@ case $1 in
   monitor) [ -e $state ] || exit 7; grep -q unpromoted $state || exit 8;;
 esac
 `;
-/** Longer than a service needs for anything that it does at once. */
+/** How long to wait before concluding that the cluster will take no action. */
 const SILENCE_MS = 3_000;
 
 let cluster: TestCluster;
@@ -80,7 +80,7 @@ test("a promotable clone is promoted by its agent's score, and there is no warni
   await remove("resources", `<clone id="db-clone"/>`);
 });
 
-test("a program that one node lacks is named until it is there and the resource cleaned up", async () => {
+test("a program missing on one node is reported until it is installed and the resource is cleaned up", async () => {
   const installed = join(cluster.layout.dir, "installed");
   const agent = `#!/bin/sh
 state=/run/$OCF_RESOURCE_INSTANCE
@@ -101,7 +101,7 @@ case $1 in start) touch $state;; stop) rm -f $state;; monitor) [ -e $state ] || 
   await remove("resources", `<primitive id="cellar"/>`);
 });
 
-test("a class that nothing runs, and a library of Heartbeat, stay stopped", async () => {
+test("resources of an unsupported class, and Heartbeat 2 fencing libraries, stay stopped", async () => {
   await create("resources", `<primitive id="job" class="upstart" type="cron"/>`);
   await create("resources", `<primitive id="library" class="stonith" type="apcmastersnmp"/>`);
   const told = await warnings();
@@ -113,7 +113,7 @@ test("a class that nothing runs, and a library of Heartbeat, stay stopped", asyn
   await remove("resources", `<primitive id="library"/>`);
 });
 
-/** Speaks to the policy-engine in its folder as a user who may not open the main socket. */
+/** A script that calls the policy-engine as `nobody`, who may not open the main socket. */
 const AS_NOBODY = `
   import { connectAsOwnUser } from "@quorate/client";
   process.chdir(process.argv[1]);
@@ -128,7 +128,7 @@ const AS_NOBODY = `
   process.exit(0);
 `;
 
-test.runIf(process.getuid?.() === 0)("access control lists are obeyed", async () => {
+test.runIf(process.getuid?.() === 0)("access control lists are enforced", async () => {
   await create("acls", `<acl_target id="nobody"><role id="observer"/></acl_target>`);
   await create("crm_config", option("enable-acl", "true"));
   const run = join(cluster.machine("node1").place.dir, "run");
@@ -143,7 +143,7 @@ test.runIf(process.getuid?.() === 0)("access control lists are obeyed", async ()
   await remove("crm_config", option("enable-acl", "true"));
 });
 
-/** Each would delay, limit or end something in Pacemaker. */
+/** Options that would delay, limit or abort some step in Pacemaker. */
 const WITHOUT_EFFECT = {
   "cluster-delay": "1ms",
   "cluster-ipc-limit": "1",
@@ -164,7 +164,7 @@ const WITHOUT_EFFECT = {
   "transition-delay": "1h",
 };
 
-test("options of Pacemaker's daemons have no effect: a lost node is fenced and replaced as ever", async () => {
+test("options of Pacemaker's daemons have no effect: a lost node is fenced and replaced as usual", async () => {
   const pairs = Object.entries(WITHOUT_EFFECT).map(
     ([name, value]) => `<nvpair id="tried-${name}" name="${name}" value="${value}"/>`,
   );

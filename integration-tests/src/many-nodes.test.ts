@@ -1,7 +1,7 @@
 /**
- * Sixteen real policy-engines with membership: they elect, lose seven at once and go on. Three of
- * them run resources; the others are witnesses, for sixteen whole nodes need more than a small
- * machine has. Only with `npm run many-nodes`.
+ * Runs sixteen real policy-engines with membership: they elect a leader, lose seven nodes at once
+ * and continue. Three nodes run resources. The rest are witnesses, because sixteen full nodes would
+ * overload a small machine. Run it with `npm run many-nodes`.
  */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import {
@@ -12,11 +12,13 @@ import {
 } from "./testbed/test-cluster.ts";
 
 const NODES = Number(process.env["QUORATE_MANY_NODES"] ?? "0");
-/** More than half are left. */
+/** The largest number of nodes whose loss leaves a majority. */
 const LOST = Math.floor((NODES - 1) / 2);
 const WORKERS = 3;
 const START_MS = 10 * 60_000;
-/** Every node beats to all others: sixteen at the default pace leave two processors no time. */
+/**
+ * A longer dead time slows the heartbeats. At the default rate, sixteen nodes saturate two CPUs.
+ */
 const DEAD_MS = 3_000;
 
 const names = Array.from({ length: NODES }, (_, index) => `node${index + 1}`);
@@ -41,7 +43,7 @@ async function write(node: string, value: string): Promise<void> {
 }
 
 test.runIf(NODES > 0)(
-  `${LOST} of ${NODES} lose their power at once, and the others go on`,
+  `${LOST} of ${NODES} nodes lose power at once, and the others continue`,
   async () => {
     const last = names.at(-1)!;
     expect((await cluster.status(last)).votes.present).toBe(NODES);

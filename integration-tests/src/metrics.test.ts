@@ -1,6 +1,7 @@
 /**
- * A real Prometheus scrapes three nodes that lose one: the panels of our board for Grafana, and
- * those of the dashboards that ClusterLabs' ha_cluster_exporter comes with, have data all the time.
+ * A real Prometheus scrapes three nodes, one of which is lost. All panels must have data
+ * throughout, both in our Grafana dashboard and in the dashboards of ClusterLabs'
+ * ha_cluster_exporter.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
@@ -43,13 +44,13 @@ function ownPanels(): readonly Panel[] {
   );
 }
 
-/** What the dashboards call `$dc_instance`. */
+/** The query behind the dashboards' variable `$dc_instance`. */
 const DC =
   `label_replace((ha_cluster_pacemaker_nodes{job='${JOB}',status='dc'} == 1), 'ip', '$1', ` +
   "'instance', '(.*):.*') + on(node, ip) group_left label_replace(label_replace(0 * " +
   `node_uname_info{job='${JOB}'}, 'node', '$1', 'nodename', '(.*)'), 'ip', '$1', 'instance','(.*):.*')`;
 
-/** "HA Cluster details", but for SBD, and units of systemd, which the node exporter tells. */
+/** The panels of "HA Cluster details", except SBD and the node exporter's systemd units. */
 function panelsOfDetails(instance: string): readonly Panel[] {
   const [nodes, resources] = ["ha_cluster_pacemaker_nodes", "ha_cluster_pacemaker_resources"];
   const votes = "ha_cluster_corosync_quorum_votes";
@@ -90,7 +91,7 @@ function panelsOfDetails(instance: string): readonly Panel[] {
   return queries.map(([title, query]) => ({ title, query }));
 }
 
-/** "Multi-Cluster Overview", its part about the cluster, but for SBD. */
+/** The cluster panels of "Multi-Cluster Overview", except SBD. */
 const OVERVIEW: readonly Panel[] = [
   {
     title: "Online Pacemaker Nodes",
@@ -117,7 +118,7 @@ const OVERVIEW: readonly Panel[] = [
   },
 ];
 
-/** Panels without data now. */
+/** Returns the titles of the panels that have no data. */
 async function emptyPanels(): Promise<readonly string[]> {
   const [dc] = await prometheus.ask(DC);
   if (dc === undefined) return ["$dc_instance"];
@@ -145,7 +146,7 @@ describe.skipIf(binary === null || exporter === null)("panels have data", () => 
       stdio: "ignore",
     });
     const ofNodes = nodes.map(({ address }) => ({ address: `${address}:${METRICS_PORT}` }));
-    // The machines of the test share a kernel, and so its name
+    // The test machines share one kernel and host name, so set `nodename` for each target
     const ofKernel = nodes.map(({ name, address }) => ({
       address: machine,
       labels: { instance: `${address}:9100`, nodename: name },
@@ -169,9 +170,9 @@ describe.skipIf(binary === null || exporter === null)("panels have data", () => 
     await cluster?.close();
   });
 
-  test("before, while and after a node is lost", { timeout: 4 * PATIENCE_MS }, async () => {
+  test("before, during and after the loss of a node", { timeout: 4 * PATIENCE_MS }, async () => {
     const lost = (await cluster.nodeOf(0))!;
-    // Nothing was taken over yet
+    // There has been no failover yet
     await expect.poll(emptyPanels, patience).toEqual(["Last failover of each group"]);
     expect(await valueOf("Nodes online")).toBe(3);
 

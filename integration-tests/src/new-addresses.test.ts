@@ -1,6 +1,4 @@
-/**
- * A cluster that keeps its addresses itself gets others while a group runs, and nothing restarts.
- */
+/** Changes the node addresses of a running cluster with `quorate network`. Nothing may restart. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { KIND, PATIENCE_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
@@ -21,7 +19,7 @@ beforeAll(async () => {
   mark = cluster.events.mark();
 });
 
-/** Nothing may be fenced, nobody may be lost, no resource and no service may begin again. */
+/** After each test: no node was fenced or lost, and no resource or service restarted. */
 afterEach(async () => {
   const events = cluster.events
     .find({ after: mark })
@@ -45,7 +43,7 @@ async function network(...words: readonly string[]): Promise<string> {
   return stdout;
 }
 
-/** Every node hears every other one on exactly these links. */
+/** Waits until every node reaches every other node on exactly these links. */
 async function allHeardOn(...links: readonly string[]): Promise<void> {
   await cluster.until(
     `all to be heard on ${links.join(", ")}`,
@@ -70,9 +68,9 @@ const onMachine = async (node: string, script: string): Promise<void> => {
 };
 
 test.skipIf(KIND !== "namespaces")(
-  "a node with one link has the new address before the old one goes",
+  "a node with one link needs the new address before the old one is removed",
   async () => {
-    // Else Linux removes all addresses of a network with the first of them
+    // Otherwise Linux deletes all addresses of a subnet together with the primary one
     const keep = "echo 1 > /proc/sys/net/ipv4/conf/eth0/promote_secondaries";
     for (const node of nodes()) await onMachine(node, keep);
     const refused = await cluster.cli("node1", "network", "set", "node3", "10.77.0.53");
@@ -88,12 +86,12 @@ test.skipIf(KIND !== "namespaces")(
 );
 
 test.skipIf(KIND !== "namespaces")(
-  "a second link, another address of a node, and no first link any more",
+  "adds a second link, changes a node's address and removes the first link",
   async () => {
     await allHeardOn("udp:lan", "nats");
     const second = ["10.78.0.1", "10.78.0.2", "10.78.0.3"];
     const places = nodes().map((node, at) => `${node}=${second[at]}`);
-    // The cluster hears of the link before the machines have the addresses
+    // Add the link before the machines have its addresses
     expect(await network("add-link", "udp:san", ...places)).toContain("new link udp:san");
     for (const [at, node] of nodes().entries()) {
       await onMachine(node, `ip addr add ${second[at]}/24 dev eth0`);
@@ -112,13 +110,13 @@ test.skipIf(KIND !== "namespaces")(
 
     await network("remove-link", "udp:lan");
     await allHeardOn("udp:san", "nats");
-    await sleep(2_000); // whatever it has broken is noticed by then
+    await sleep(2_000); // long enough to detect any breakage
     await cluster.settled();
   },
   4 * PATIENCE_MS,
 );
 
-test.skipIf(KIND !== "namespaces")("the only link of a node is not taken away", async () => {
+test.skipIf(KIND !== "namespaces")("refuses to remove a node's only link", async () => {
   const refused = await cluster.cli("node1", "network", "remove-link", "udp:san");
   expect(refused.code).toBe(64);
   expect(refused.stderr).toContain("udp:san is the last link of node1, node2, node3");

@@ -1,6 +1,6 @@
 /**
- * What makes a node a member: not its list of nodes, but its store. docs/errors.md, "The node list
- * was changed" and "A store is lost": what is said there is true.
+ * Membership is determined by a node's store, not by its configured node list. Verifies the
+ * sections "The node list was changed" and "A store is lost" of docs/errors.md.
  */
 import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -21,7 +21,7 @@ const SERVICES: readonly ProgramName[] = [
 
 let cluster: TestCluster;
 let servers: readonly Server[];
-/** quorate.yaml of node3 as it was when the cluster was made. */
+/** The initial contents of node3's quorate.yaml. */
 let original: string;
 beforeAll(async () => {
   cluster = await startTestCluster({ nodes: 3, groups: 2, programs: "services" });
@@ -33,7 +33,7 @@ afterAll(() => cluster?.close());
 
 const configFile = (): string => join(cluster.machine("node3").place.dir, "quorate.yaml");
 
-/** Shortens the list of node3 to itself. Whoever is not listed can have no address either. */
+/** Reduces node3's node list to itself. The other nodes' link addresses must be removed too. */
 function listItselfOnly(): void {
   const config = JSON.parse(original) as QuorateConfig;
   const nodes = config.nodes.filter(({ name }) => name === "node3");
@@ -47,7 +47,7 @@ function listItselfOnly(): void {
 const nodes = (): readonly string[] => [...cluster.machines.keys()];
 const running = (): Server[] => serversOf(cluster).sort((a, b) => a.group - b.group);
 
-/** Moves a directory of the node's data away, "" for all of it. */
+/** Moves away a subdirectory of the node's data directory, or all of it for "". */
 function empty(node: string, directory: string): void {
   const { dir } = cluster.machine(node).place;
   renameSync(join(dir, "data", directory), join(dir, `lost-${directory}`));
@@ -60,7 +60,7 @@ async function restart(program: ProgramName): Promise<void> {
   machine.startProgram(program);
 }
 
-/** How often membership of node3 found itself in the majority. */
+/** Counts how often node3's membership service has logged that it has quorum. */
 function majorities(): number {
   const log = readFileSync(
     join(cluster.machine("node3").place.dir, "log", "membership.log"),
@@ -75,9 +75,9 @@ function change(node: string, name: string): Promise<unknown> {
   return cluster.client(node).cibApply(operation, "test");
 }
 
-test("a node that lists only itself makes no second DC, says so, and votes on", async () => {
+test("a node that lists only itself does not become a second DC, warns, and keeps voting", async () => {
   listItselfOnly();
-  // One after the other, as always: each beats for the other meanwhile
+  // Restart them one at a time, so that each sends heartbeats while the other is down
   const before = majorities();
   await restart("membership");
   await cluster.until("its membership", async () => majorities() > before, PATIENCE_MS);
@@ -96,7 +96,7 @@ test("a node that lists only itself makes no second DC, says so, and votes on", 
   expect(status.warnings.join("\n")).toContain("of node3 lacks node1, node2. This changes no vote");
   expect([...dcs]).toEqual([(await cluster.status("node1")).dc]);
 
-  // Two of three: without the vote of node3 nothing is taken
+  // With node1 down, a change commits only if node3 votes
   await cluster.machine("node1").killProgram("policy-engine");
   await cluster.until(
     "a change by node2 and node3",
@@ -109,7 +109,7 @@ test("a node that lists only itself makes no second DC, says so, and votes on", 
   expect(cluster.switchings).toEqual([]);
 });
 
-test("with an empty store, too, it founds no cluster of its own, and says what to do", async () => {
+test("even with an empty store, that node bootstraps no cluster, and prints the remedy", async () => {
   const node3 = cluster.machine("node3");
   await node3.killProgram("policy-engine");
   empty("node3", "policy-engine");
@@ -131,7 +131,7 @@ test("with an empty store, too, it founds no cluster of its own, and says what t
   expect(await refusal(), "a whole list is no store either").toContain(
     "quorate node replace node3",
   );
-  // Of three votes as before, but that of node3 cannot be cast
+  // There are still three voters, but node3 cannot vote
   const votes = { present: 2, expected: 3, needed: 2 };
   await cluster.until(
     "node1 to count two votes of three, and to have quorum",
@@ -145,7 +145,7 @@ test("with an empty store, too, it founds no cluster of its own, and says what t
   expect(cluster.switchings).toEqual([]);
 });
 
-test("that node is taken in again with its new store, and its vote counts", async () => {
+test("that node is readmitted with its new store, and its vote counts", async () => {
   expect(await cluster.cli("node1", "node", "replace", "node3")).toMatchObject({ code: 0 });
   await cluster.until(
     "node3 to have all data",
@@ -165,7 +165,7 @@ test("that node is taken in again with its new store, and its vote counts", asyn
   servers = running();
 });
 
-test("a backup of its store comes back: it catches up by itself, and then its vote counts", async () => {
+test("a node whose store is restored from a backup catches up, and then its vote counts", async () => {
   const node3 = cluster.machine("node3");
   const store = join(node3.place.dir, "data", "policy-engine");
   const backup = join(node3.place.dir, "backup");
@@ -203,7 +203,7 @@ test("a backup of its store comes back: it catches up by itself, and then its vo
   expect(cluster.switchings.filter(({ atMs }) => atMs > begunMs)).toEqual([]);
 });
 
-test("the cluster is made again from its saved CIB, and what runs goes on", async () => {
+test("the cluster is rebuilt from its saved CIB while its resources keep running", async () => {
   const begunMs = Date.now();
   const { stdout: saved } = await cluster.cli("node1", "cib", "query");
   const resting = saved

@@ -1,6 +1,5 @@
 /**
- * The main path: a node is lost in one way or another, fenced, and its group runs elsewhere; and it
- * comes back.
+ * The main path: a node is lost in various ways and fenced, its group fails over, and it rejoins.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { mkdirSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
@@ -26,7 +25,7 @@ const TOLD = ["node.lost", "fencing.*", "group.*"];
 let cluster: TestCluster;
 let mail: MailSink;
 let webhook: WebhookSink;
-/** Before the first loss. What happened earlier was delivered then. */
+/** The event position before the first node loss. Earlier events were already delivered. */
 let beforeLoss: EventPosition;
 beforeAll(async () => {
   cluster = await startTestCluster({
@@ -60,10 +59,7 @@ afterAll(async () => {
 beforeEach(async () => void (await cluster.settled()));
 afterEach(() => expect([...cluster.owners.conflicts(), ...cluster.events.problems()]).toEqual([]));
 
-/**
- * Waits until the group has come back from a lost node, and checks the order of events that makes
- * it safe.
- */
+/** Waits until the group has failed over, and checks that the events occurred in a safe order. */
 async function expectFailover({
   node,
   group,
@@ -99,8 +95,7 @@ async function expectFailover({
     measured(`since the loss of ${node}: ${event.message.split("; ")[0]}`, event.atMs - lostMs);
   const off = cluster.switchings.findLast((switching) => switching.node === node);
   expect(off, "the outlet was really switched").toMatchObject({ powered: false });
-  // The node that is asked for the status may have heard of it a moment later than the one that
-  // told
+  // The queried node may lag slightly behind the node that reported the event
   const target = await cluster.until(
     `the status to say where ${resource} runs`,
     () => cluster.nodeOf(group),
@@ -115,7 +110,7 @@ async function expectFailover({
 }
 
 test("a crashed node is fenced, and the fencing confirmed, before its group starts on the spare; no other group is touched", async () => {
-  mail.setFault({ kind: "busy" }); // for the test after this
+  mail.setFault({ kind: "busy" }); // for the next test
   webhook.setFault({ kind: "status", status: 503 });
   const mark = cluster.events.mark();
   beforeLoss = mark;
@@ -131,7 +126,7 @@ test("a crashed node is fenced, and the fencing confirmed, before its group star
   expect(touched.map(({ message }) => message)).toEqual([]);
 });
 
-test("mail and webhook of a failover arrive, each at least once and in order, though nobody took them while it happened", async () => {
+test("the mails and webhooks of a failover arrive at least once and in order, although the recipients were down during it", async () => {
   const told = ["node.lost", "fencing.started", "fencing.succeeded", "group.failover-completed"]
     .flatMap((type) => cluster.events.find({ type, after: beforeLoss }))
     .sort(compareEvents)
@@ -185,7 +180,7 @@ test.runIf(KIND === "namespaces")(
     const target = await expectFailover({ node: "node3", group: 2, mark, lostMs });
     expect(target).not.toBe("node3");
     expect(cluster.machine("node3").isOn(), "the power switch took its power").toBe(false);
-    await cluster.powerOn("node3"); // with a new cable
+    await cluster.powerOn("node3"); // this also reconnects its cable
     await cluster.settled();
   },
 );
@@ -215,7 +210,7 @@ test("while the fence device refuses, nothing of a lost node starts elsewhere; w
     state: "UNCLEAN (offline)",
   });
   if (KIND === "namespaces") {
-    // It lives, alone: without quorum it must have given up what it held (no-quorum-policy=stop).
+    // The node is alive without quorum, so it must stop its resources (no-quorum-policy=stop)
     await cluster.until(
       "the node that is cut off to stop its group",
       async () => isHeldByNobody(ownersOf(cluster, 3)),
@@ -233,7 +228,7 @@ test("while the fence device refuses, nothing of a lost node starts elsewhere; w
   await cluster.powerOn(node);
 });
 
-test("a resource that takes long to start elsewhere does not hold up a failover", async () => {
+test("a slow start on another node does not delay a failover", async () => {
   const home = `<rsc_location id="slow-home" rsc="slow" node="node1" score="INFINITY"/>`;
   const mayStart = join(cluster.layout.dir, "slow-may-start");
   const agents = join(testAgents(cluster.layout.dir), "test");
@@ -269,13 +264,13 @@ test("a resource that takes long to start elsewhere does not hold up a failover"
   await cluster.settled();
 });
 
-test("when the DC crashes another is elected, and it recovers what ran there", async () => {
+test("when the DC crashes, another is elected and recovers the old DC's resources", async () => {
   const before = await cluster.status();
   const dc = before.dc!;
   const groups = [0, 1, 2, 3].filter((group) =>
     before.resources.find(({ id }) => id === `server${group}`)?.nodes.includes(dc),
   );
-  // So that there is something to recover wherever the DC is by now.
+  // Make sure that the DC runs a group, so that there is something to recover
   const [witness] = groups.length > 0 ? groups : [0];
   if (groups.length === 0) {
     expect(await cluster.cli(dc, "resource", "move", "server0", dc)).toMatchObject({ code: 0 });
@@ -298,7 +293,8 @@ test("when the DC crashes another is elected, and it recovers what ran there", a
   expect(elected!.node).not.toBe(dc);
   await expectFailover({ node: dc, group: witness!, mark, lostMs });
   const lastElected = (): string | null | undefined =>
-    cluster.events.find({ type: "dc.elected" }).at(-1)?.node; // on a busy machine it may be yet another by now
+    // a busy machine may have held another election
+    cluster.events.find({ type: "dc.elected" }).at(-1)?.node;
   await cluster.until(
     "the status to name the DC that was elected last",
     async () => (await cluster.status()).dc === lastElected(),
@@ -308,7 +304,7 @@ test("when the DC crashes another is elected, and it recovers what ran there", a
   await cluster.settled();
 });
 
-/** Its start ends when there is such a file. */
+/** Returns an agent whose start blocks until `file` exists. */
 function slowAgent(file: string): string {
   return `#!/bin/sh
 state=$HA_RSCTMP/$OCF_RESOURCE_INSTANCE
@@ -322,13 +318,13 @@ esac
 `;
 }
 
-/** Whether a process was started with this in its command line. */
+/** True if some process has `words` in its command line. */
 function isRunning(words: string): boolean {
   return readdirSync("/proc").some((pid) => {
     try {
       return /^\d+$/.test(pid) && readFileSync(`/proc/${pid}/cmdline`, "utf8").includes(words);
     } catch {
-      return false; // it has ended
+      return false; // the process has exited
     }
   });
 }

@@ -1,7 +1,4 @@
-/**
- * Nodes that come and go while everything runs, in a cluster that begins with two nodes and a
- * witness.
- */
+/** Adds and removes nodes in a running cluster that starts with two nodes and a witness. */
 import { setTimeout } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Server, serversOf } from "./testbed/ownership.ts";
@@ -13,7 +10,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster?.close());
 
-/** A node that is lost is fenced sooner. */
+/** A lost node is fenced within this time. */
 const NOTICED_MS = 1_500;
 
 const switchedOff = (): number => cluster.switchings.filter(({ powered }) => !powered).length;
@@ -26,7 +23,7 @@ test("the witness votes and runs nothing", async () => {
   expect(witness).toMatchObject({ state: "witness", resourceCount: 0 });
 });
 
-test("of the two others one is lost, and its group runs on the other", async () => {
+test("when one of the two full nodes is lost, its group runs on the other", async () => {
   const lost = (await cluster.status()).dc!;
   const other = lost === "node1" ? "node2" : "node1";
   await cluster.crash(lost);
@@ -40,7 +37,7 @@ test("of the two others one is lost, and its group runs on the other", async () 
   expect(cluster.switchings.map(({ node }) => node)).not.toContain("node3");
 });
 
-test("a fourth node is added, and three of four are needed from then on", async () => {
+test("a fourth node is added, after which quorum needs three of four votes", async () => {
   const servers = running();
   const offBefore = switchedOff();
   const early = await cluster.cli("node1", "node", "add", "node4");
@@ -65,7 +62,7 @@ test("a fourth node is added, and three of four are needed from then on", async 
   expect([running(), switchedOff()]).toEqual([servers, offBefore]);
 });
 
-test("it runs resources, and its loss is survived", async () => {
+test("the new node runs resources, and the cluster survives its loss", async () => {
   expect(await cluster.cli("node4", "resource", "move", "server0", "node4")).toMatchObject({
     code: 0,
   });
@@ -82,8 +79,8 @@ test("it runs resources, and its loss is survived", async () => {
   );
 });
 
-test("a node that reboots in good order is not fenced, and its group moves once", async () => {
-  // Else the group would go back to where it was moved
+test("a node that reboots cleanly is not fenced, and its group moves once", async () => {
+  // Otherwise the group would return to the node that it was moved to
   expect(await cluster.cli("node1", "resource", "clear", "server0")).toMatchObject({ code: 0 });
   await cluster.powerOn("node4");
   await cluster.settled();
@@ -96,7 +93,7 @@ test("a node that reboots in good order is not fenced, and its group moves once"
     PATIENCE_MS,
   );
   expect(place).not.toBe(node);
-  await cluster.crash(node); // what the machine does when its services have ended
+  await cluster.crash(node); // the machine powers off after its services have stopped
   await setTimeout(2 * NOTICED_MS);
   expect(switchedOff()).toBe(offBefore);
   await cluster.powerOn(node);

@@ -1,7 +1,4 @@
-/**
- * Who is notified of events, as people ask for it: `quorate notify` on nodes that deliver nothing
- * themselves.
- */
+/** Tests `quorate notify`, run on nodes other than the one that delivers events. */
 import type { DeadLetterStatus, RecipientStatus } from "@quorate/client";
 import type { RunResult } from "@quorate/runtime";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -32,7 +29,7 @@ afterAll(async () => {
   await Promise.all([tickets?.close(), pager?.close()]);
 });
 
-/** On a node whose notifier only watches. */
+/** Runs the command on a node that is not the DC, whose notifier delivers nothing. */
 async function quorate(...args: string[]): Promise<RunResult> {
   const { dc, nodes } = await cluster.status();
   const other = nodes.find(({ name, online }) => online && name !== dc)!;
@@ -48,7 +45,7 @@ async function answerOf<T>(...args: string[]): Promise<T> {
 const happens = (message: string): Promise<RunResult> =>
   quorate("alarm", "--type", "test.note", "--message", message);
 
-/** `TYPE message`, in order of arrival, each once. */
+/** Returns the sink's events as `TYPE message`, in order of arrival and without duplicates. */
 function told(sink: WebhookSink): readonly string[] {
   const texts = sink.events().map(({ event }) => {
     const { type, data } = event as { type: string; data: { message: string } };
@@ -57,7 +54,7 @@ function told(sink: WebhookSink): readonly string[] {
   return [...new Set(texts)];
 }
 
-test("every node knows the recipients, and a test reaches each of them at once", async () => {
+test("every node lists the recipients, and a test message reaches each of them at once", async () => {
   const names = await cluster.until("the list", async () => {
     const list = await answerOf<readonly RecipientStatus[]>("notify", "list");
     return list.length > 0 && list.map(({ name }) => name);
@@ -75,7 +72,7 @@ test("every node knows the recipients, and a test reaches each of them at once",
   expect(copy.stdout).toMatch(/^jetstream +delivered after \d+ ms$/m);
 });
 
-test("an event that was given up outlives the node that delivered, and is delivered again", async () => {
+test("a dead letter survives the loss of the delivering node, and can be retried", async () => {
   tickets.setFault({ kind: "status", status: 400, text: "poison" });
   await happens("poison");
   const letters = (): Promise<readonly DeadLetterStatus[]> => answerOf("notify", "deadletters");
@@ -101,7 +98,7 @@ test("an event that was given up outlives the node that delivered, and is delive
   expect(told(pager).filter((text) => text.includes("poison"))).toEqual(["test.note poison"]);
 });
 
-test("a silenced recipient gets one summary when the silence ends, and others what happens", async () => {
+test("a silenced recipient gets one summary when the silence ends, while others get every event", async () => {
   await quorate("notify", "silence", "tickets", "--for", "1h", "--reason", "new switch");
   await happens("first");
   await happens("second");

@@ -22,7 +22,7 @@ function quorate(line: string): Promise<RunResult> {
   return cluster.cli("node1", ...line.split(" "));
 }
 
-/** The remaining time of the pause announced for node2. */
+/** Returns the remaining time of the pause that was announced for node2. */
 async function leftMs(): Promise<number> {
   const { nodes } = await cluster.status("node1");
   return nodes.find(({ name }) => name === "node2")?.expectedPauseLeftMs ?? 0;

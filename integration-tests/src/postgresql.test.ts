@@ -1,6 +1,6 @@
 /**
- * A pair of PostgreSQL servers with Debian's agent `pgsql`, configured in the words of the how-tos
- * for it. A client on a third machine writes rows while the primary loses its power.
+ * Runs a pair of PostgreSQL servers with Debian's agent `pgsql`, configured as in the agent's
+ * how-tos. A client on a third machine writes rows while the primary loses power.
  */
 import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -44,7 +44,7 @@ describe.runIf(postgres !== null)("PostgreSQL", { timeout: 5 * PATIENCE_MS }, ()
     for (const cleanup of cleanups.toReversed()) await cleanup();
   });
 
-  test("one server is promoted, and the other follows it", async () => {
+  test("one server is promoted, and the other replicates from it", async () => {
     await configure(howTo(cluster.layout));
     const [primary] = await cluster.until(
       "a primary and its standby",
@@ -54,7 +54,7 @@ describe.runIf(postgres !== null)("PostgreSQL", { timeout: 5 * PATIENCE_MS }, ()
     expect(PAIR).toContain(primary);
   });
 
-  test("when the primary dies the other is promoted, and every acknowledged row is there", async () => {
+  test("when the primary dies, the standby is promoted and has every acknowledged row", async () => {
     const [primary = "", standby] = (await synchronous())!;
     const acknowledged = startClient();
     await cluster.until("the client to write", async () => acknowledged().length > 20);
@@ -71,7 +71,7 @@ describe.runIf(postgres !== null)("PostgreSQL", { timeout: 5 * PATIENCE_MS }, ()
     const [fenced] = events.find({ type: "fencing.succeeded", node: primary, after: mark });
     const [promoted] = events.find({ type: "resource.promoted", after: mark });
     expect([promoted?.node, promoted!.index > fenced!.index]).toEqual([standby, true]);
-    const sure = acknowledged(); // first: the client writes on
+    const sure = acknowledged(); // before the query, as the client keeps writing
     const written = new Set((await query("select number from rows")).split("\n"));
     const lost = sure.filter((number) => !written.has(number));
     expect(lost).toEqual([]);
@@ -79,8 +79,9 @@ describe.runIf(postgres !== null)("PostgreSQL", { timeout: 5 * PATIENCE_MS }, ()
 });
 
 /**
- * As in the how-tos for this agent: two servers, one of them promoted, and the address beside it.
- * But the agent promotes after one monitor, not after three that are 4 s apart.
+ * The configuration from the agent's how-tos: two servers, one promoted, and an address colocated
+ * with the primary. The only change is that the agent promotes after one monitor instead of three
+ * that are 4 s apart.
  */
 function howTo({ virtualAddresses: [address = ""] }: Layout): string {
   const programs = postgres!.programs;
@@ -122,7 +123,7 @@ async function configure(text: string): Promise<void> {
   expect(`${code} ${stderr}`).toMatch(/^0 /);
 }
 
-/** The primary, and its standby that has every row before the client hears of it; null: not yet. */
+/** Returns the primary and its synchronous standby, or null if there is no such pair yet. */
 async function synchronous(): Promise<readonly string[] | null> {
   const { xml } = await cluster.client(WITNESS).cibQuery("nodes");
   const { resources } = await cluster.client(WITNESS).status();
@@ -144,7 +145,7 @@ async function query(sql: string): Promise<string> {
   return stdout.trim();
 }
 
-/** Writes numbers until the machine is off. Returns those that were acknowledged. */
+/** Starts a client that writes numbers. Returns a function that lists the acknowledged ones. */
 function startClient(): () => readonly string[] {
   const file = join(cluster.machine(WITNESS).place.dir, "acknowledged");
   writeFileSync(file, "");
@@ -208,7 +209,7 @@ function firstCib(address: string): string {
     </primitive></resources><constraints/></configuration><status/></cib>`;
 }
 
-/** Both servers begin with the same data. */
+/** Initializes a database on one node and copies it to the other. */
 async function makeDatabase(): Promise<void> {
   const { programs } = postgres!;
   const copy = join(cluster.layout.dir, "database.tar");

@@ -1,4 +1,4 @@
-/** What the cluster has committed is told, also after a power cut of all nodes. */
+/** Committed events are delivered, even after all nodes lose power. */
 import { cpSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { jetstreamManager } from "@nats-io/jetstream";
@@ -32,7 +32,7 @@ afterAll(async () => {
 
 const everyNode = (): string[] => [...cluster.machines.keys()];
 
-/** Resolves when all are committed. */
+/** Raises an alarm for each message, and resolves when all are committed. */
 async function raise(...messages: readonly string[]): Promise<void> {
   const client = cluster.client("node2");
   for (const message of messages) {
@@ -46,7 +46,7 @@ const told = (): readonly string[] => [
 const happened = (): readonly string[] =>
   cluster.events.find({}).toSorted(compareEvents).map(eventId);
 
-/** Ids in the order of the stream, as one of the servers has them. */
+/** Returns the event ids in the JetStream stream, in order. */
 async function copied(): Promise<readonly string[]> {
   const servers = cluster.layout.nodes.map(({ address }) => `nats://${address}:${NATS_PORT}`);
   const connection = await connect({ servers });
@@ -64,10 +64,11 @@ async function copied(): Promise<readonly string[]> {
   }
 }
 
-/** And the cluster has committed that they are. */
+/** Waits until the stream has all events and the cluster has committed its delivery cursor. */
 async function untilCopied(): Promise<void> {
   const isCopied = async (): Promise<boolean> => {
-    const ids = await copied().catch(() => []); // JetStream elects its leaders later than we do
+    // JetStream elects its leaders later than our Raft group
+    const ids = await copied().catch(() => []);
     if (ids.length < happened().length) return false;
     const recipients = await cluster.client("node1").listRecipients();
     return recipients.some(({ kind, waiting }) => kind === "jetstream" && waiting === 0);
@@ -75,7 +76,7 @@ async function untilCopied(): Promise<void> {
   await cluster.until("the stream to have all events", isCopied, PATIENCE_MS);
 }
 
-test("events that wait when all nodes lose their power are delivered later, in order", async () => {
+test("events that are pending when all nodes lose power are delivered later, in order", async () => {
   await cluster.until(
     "the start to be told",
     async () => told().length >= happened().length,
@@ -91,11 +92,11 @@ test("events that wait when all nodes lose their power are delivered later, in o
   await cluster.settled();
   const alarms = cluster.events.find({ type: "resource.alarm" });
   expect(alarms.map(({ message }) => message)).toEqual(["one", "two", "three"]);
-  // After a power cut this test may hear of an event later than the recipient
+  // After a power cut, the test may receive an event later than the webhook does
   await vi.waitFor(() => expect(told()).toEqual(happened()), { timeout: PATIENCE_MS });
 });
 
-test("what all disks lose of the stream is copied again, each event once", async () => {
+test("events that the stream lost on all disks are copied again, each exactly once", async () => {
   await untilCopied();
   const stores = cluster.layout.nodes.map(({ dir }) => join(dir, "nats"));
   await cluster.crash(...everyNode());

@@ -1,14 +1,11 @@
-/**
- * `quorate preflight` on a running cluster: what is well is called so, and what somebody breaks is
- * found.
- */
+/** Tests `quorate preflight` on a running cluster, both healthy and deliberately broken. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { PreflightFinding } from "@quorate/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { KIND, type TestCluster, startTestCluster, testAgents } from "./testbed/test-cluster.ts";
 
-/** It asks for the program only where it may. */
+/** An agent that reports a missing program in `validate-all`, except on node1. */
 const AGENT = `#!/bin/sh
 case $1 in
   meta-data) echo '<resource-agent name="Needy"><actions><action name="validate-all"/></actions></resource-agent>';;
@@ -33,7 +30,7 @@ async function findings(): Promise<readonly PreflightFinding[]> {
 }
 
 // Without namespaces all nodes have the host name of this machine
-test.runIf(KIND === "namespaces")("a healthy cluster is well", async () => {
+test.runIf(KIND === "namespaces")("a healthy cluster passes all checks", async () => {
   const { code, stdout, stderr } = await cluster.cli("node2", "preflight");
   expect(code, stdout + stderr).toBe(0);
   process.stdout.write(stdout);
@@ -54,11 +51,11 @@ test.runIf(KIND === "namespaces")("a healthy cluster is well", async () => {
   expect(cluster.switchings).toEqual([]);
 });
 
-test.runIf(KIND === "namespaces")("what is wrong is found, with a remedy for each", async () => {
+test.runIf(KIND === "namespaces")("reports each problem with a remedy", async () => {
   const provider = join(testAgents(cluster.layout.dir), "test");
   mkdirSync(provider, { recursive: true });
   writeFileSync(join(provider, "Needy"), AGENT, { mode: 0o755 });
-  // The switch, which is no node, has this address
+  // This address is in use by the bridge, which is not a node
   const taken = cluster.layout.hostAddress;
   const off = (id: string): string =>
     `<meta_attributes id="${id}-m"><nvpair id="${id}-r" name="target-role" value="Stopped"/></meta_attributes>`;
@@ -95,7 +92,7 @@ test.runIf(KIND === "namespaces")("what is wrong is found, with a remedy for eac
   await node3.run(`hostname node3; umount ${disk}`);
 });
 
-test("a node that is off is reported, and the others are looked at all the same", async () => {
+test("reports a node that is off, and still checks the others", async () => {
   await cluster.crash("node3");
   await cluster.until("the others to miss it", async () => {
     const { nodes } = await cluster.client("node1").status();

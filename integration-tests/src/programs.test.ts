@@ -1,6 +1,4 @@
-/**
- * The examples of docs/programs.md, run as they stand there, against a cluster that loses a node.
- */
+/** Runs the examples of docs/programs.md as written, against a cluster that loses a node. */
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -35,7 +33,7 @@ afterAll(async () => {
   await cluster?.close();
 });
 
-/** A block of the page with what is different here: names, addresses, the socket. */
+/** Writes an example to a file, with this test's names, addresses and socket. Returns its path. */
 function example(name: string): string {
   const text = PAGE.slice(PAGE.indexOf(`\`${name}\``));
   const [, code = ""] = /```\w+\n([^]*?)```/.exec(text) ?? [];
@@ -60,7 +58,7 @@ function environment(more: Readonly<Record<string, string>> = {}): Record<string
   return { PATH: path, HOME: folder, ...more };
 }
 
-/** Starts a program that goes on; the function gives what it has written so far. */
+/** Starts a long-running program, and returns a function that reads its output so far. */
 function follow(command: string, file: string, env: Record<string, string>): () => string {
   let said = "";
   const child = spawn(command, [file], { cwd: folder, env, stdio: ["ignore", "pipe", "pipe"] });
@@ -73,7 +71,7 @@ function follow(command: string, file: string, env: Record<string, string>): () 
 
 const wait = { timeout: PATIENCE_MS, interval: 200 };
 
-test("the shell script moves the resource, and knows an error by its code", async () => {
+test("the shell script moves the resource, and recognizes an error by its code", async () => {
   const env = environment({ QUORATE_SOCKET: socketOf("node1") });
   const script = { command: "sh", args: [example("move.sh")], env, cwd: folder };
   const { code, stdout, stderr } = await runProcess({ ...script, timeoutMs: PATIENCE_MS }).result;
@@ -82,7 +80,7 @@ test("the shell script moves the resource, and knows an error by its code", asyn
   expect(await cluster.nodeOf(0)).toBe("node2");
 });
 
-test("the programs see a failover, also when the node dies that they talk to", async () => {
+test("the example clients see a failover, even when the node that they talk to dies", async () => {
   const library = join(folder, "node_modules", "quorate");
   mkdirSync(library, { recursive: true });
   writeFileSync(join(library, "package.json"), '{ "type": "module", "exports": "./index.js" }');
@@ -102,7 +100,7 @@ test("the programs see a failover, also when the node dies that they talk to", a
   const events = follow(PYTHON, example("events.py"), environment(nats));
   await expect.poll(() => cluster.nodeOf(0), wait).toBe("node3");
 
-  await cluster.crash("node3"); // the first address of the login
+  await cluster.crash("node3"); // the first address that the client tries
 
   await expect.poll(watched, wait).toMatch(/trying again[^]*server0 runs on node[12] now/);
   await expect.poll(events, wait).toMatch(/org\.quorate\.group\.failover-completed server0/);

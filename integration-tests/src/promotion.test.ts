@@ -1,4 +1,4 @@
-/** Agents say who is to be promoted, and what each node measures; the cluster goes by it. */
+/** Tests that the cluster follows the promotion scores and node attributes that agents set. */
 import { execFile } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -13,7 +13,7 @@ import {
   testAgents,
 } from "./testbed/test-cluster.ts";
 
-/** Speaks to the cluster as Debian's agents of databases do. */
+/** An agent that calls Pacemaker's tools in the same way as Debian's database agents. */
 const AGENT = `#!/bin/sh
 state=/run/$OCF_RESOURCE_INSTANCE # gone after a boot
 master="$HA_SBIN_DIR/crm_master -l reboot"
@@ -56,7 +56,7 @@ async function create(section: string, xml: string): Promise<void> {
   expect(await cluster.cli("node1", ...args)).toMatchObject({ code: 0 });
 }
 
-/** Nodes with a promoted instance, when all others are unpromoted. */
+/** Returns the nodes with a promoted instance, or null until every online node runs an instance. */
 async function promoted(): Promise<readonly string[] | null> {
   const { resources, nodes } = await cluster.status();
   const instances = resources.find(({ id }) => id === "db-clone")?.children ?? [];
@@ -70,7 +70,7 @@ const onePromoted = async (): Promise<string | null> => {
   return nodes?.length === 1 ? nodes[0]! : null;
 };
 
-test("the instance with the highest score is promoted, and every instance is told", async () => {
+test("the instance with the highest score is promoted, and every instance is notified", async () => {
   await create("resources", DATABASE);
   const node = await cluster.until("an instance to be promoted", onePromoted, PATIENCE_MS);
   await cluster.until("the instances to be told", async () =>
@@ -82,7 +82,7 @@ test("the instance with the highest score is promoted, and every instance is tol
   );
 });
 
-test("when its node dies, another one is promoted after the fencing", async () => {
+test("when the promoted node dies, another instance is promoted after the fencing", async () => {
   const node = (await onePromoted())!;
   const mark = cluster.events.mark();
   const lostMs = Date.now();
@@ -101,7 +101,7 @@ test("when its node dies, another one is promoted after the fencing", async () =
   await cluster.settled();
 });
 
-/** What a `ping` agent does on a node. */
+/** Sets the `pingd` attribute of a node, as a `ping` agent would. */
 async function measure(node: string, reached: number): Promise<void> {
   const { dir } = cluster.machine(node).place;
   const tool = join(installation.root, "deploy", "ocf", "tools", "attrd_updater");
@@ -113,7 +113,7 @@ async function measure(node: string, reached: number): Promise<void> {
   await promisify(execFile)(tool, args, { env });
 }
 
-test("a group leaves the node that reaches nothing; when none does, it stays", async () => {
+test("a group leaves a node that loses connectivity, but stays if all nodes lose it", async () => {
   const nodes = [...cluster.machines.keys()];
   for (const node of nodes) await measure(node, 1);
   await create(

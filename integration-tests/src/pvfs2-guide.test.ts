@@ -29,11 +29,11 @@ import { KIND, PATIENCE_MS } from "./testbed/test-cluster.ts";
 
 const GUIDE = join(installation.root, "docs", "pvfs2-guide.md");
 const LUNS = [1, 2, 3, 4];
-/** The kernel's /dev is not a machine's own. */
+/** The test machines share the host's /dev, so the LUNs are in another directory. */
 const LUN_DIR = { inGuide: "/dev/mapper/", here: "/srv/" };
-/** What these print comes true after a while. */
+/** Commands that are repeated until their output matches the page. */
 const IS_WATCHED = /^crm_mon /;
-/** Exit codes after which anybody tries again: no connection, no quorum, no DC, no answer. */
+/** Exit codes that a user would retry: no connection, no quorum, no DC, timeout. */
 const NOT_YET: ReadonlySet<number | null> = new Set([102, 106, 114, 124]);
 const AGAIN_MS = 500;
 
@@ -121,7 +121,9 @@ async function start(): Promise<void> {
   await Promise.all([...cluster.machines.values()].map((machine) => machine.powerOn()));
 }
 
-/** OrangeFS puts the server into `sbin`, and what clients use too into `bin`. */
+/**
+ * Finds a program under `prefix`. OrangeFS installs its server in `sbin` and its tools in `bin`.
+ */
 function programIn(prefix: string, name: string): string {
   const places = ["sbin", "bin"].map((folder) => join(prefix, folder, name));
   const found = places.find((path) => existsSync(path));
@@ -143,16 +145,16 @@ function install(
   const standin = (name: string): string => join(root, "deploy", "ocf", "standin", name);
   symlinkSync(root, place("usr/lib/quorate"));
   symlinkSync(join(root, "deploy", "ocf"), place("usr/share/quorate/ocf"));
-  // Where it is installed in that place already, a wrapper would call itself
+  // If nats-server is already installed at that path, a wrapper would exec itself
   const hasOwn = at.natsServer === "/usr/sbin/nats-server";
   if (!hasOwn) put("usr/sbin/nats-server", `#!/bin/sh\nexec ${at.natsServer} "$@"\n`);
   symlinkSync("/usr/lib/quorate/bin/quorate", place("usr/local/bin/quorate"));
   copyFileSync(join(import.meta.dirname, "testbed", "systemctl.sh"), place("usr/bin/systemctl"));
-  // Machines of the test have one kernel, and nodes of one kernel one boot id
+  // The test machines share one kernel, so each needs a fake boot id
   const boot = "cat /proc/sys/kernel/random/uuid > /run/boot-id";
   put("etc/rc.local", `#!/bin/sh\n${boot}\nexec env -i PATH="$PATH" systemctl boot\n`);
   put("etc/quorate/environment", "QUORATE_PATHS_BOOT_ID=/run/boot-id\n");
-  // The units, where `quorate install` puts them
+  // Copy the units to where `quorate install` puts them
   cpSync(join(root, "deploy", "systemd"), place("etc/systemd/system"), { recursive: true });
   const prefix = process.env["PVFS2_PREFIX"];
   const programs = {

@@ -1,6 +1,6 @@
 /**
- * How many nodes may be lost at once, and what is left of a cluster that lost more, or everything.
- * Fencing reboots, so nodes come back by themselves.
+ * Tests the loss of a minority, a majority and all of the nodes. Fencing reboots here, so fenced
+ * nodes return on their own.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
@@ -13,7 +13,7 @@ import {
 } from "./testbed/test-cluster.ts";
 
 const GROUPS = [0, 1, 2, 3];
-/** A node that is lost is fenced within a second, when there is quorum. */
+/** Long enough to show that nothing is fenced. With quorum, fencing takes under a second. */
 const CALM_MS = 3_000;
 const DEAD_TIME_MS = Number(process.env["QUORATE_TEST_DEAD_TIME_MS"] ?? 0);
 
@@ -29,7 +29,7 @@ afterAll(() => cluster?.close());
 beforeEach(async () => void (await cluster.settled()));
 afterEach(() => expect([...cluster.owners.conflicts(), ...cluster.events.problems()]).toEqual([]));
 
-test("two of five lost at once: the rest goes on, and both come back when fencing has rebooted them", async () => {
+test("two of five nodes lost at once: the others continue, and both rejoin after fencing reboots them", async () => {
   const mark = cluster.events.mark();
   const lostMs = Date.now();
   await cluster.crash("node2", "node4");
@@ -68,7 +68,7 @@ test("two of five lost at once: the rest goes on, and both come back when fencin
   );
 });
 
-test("three of five lost at once: nothing is started any more, the survivors say so and stop what they run; with the three back all runs again", async () => {
+test("three of five nodes lost at once: the survivors report it, stop their resources and start nothing until the three return", async () => {
   const lost = ["node1", "node2", "node3"];
   const survivors = ["node4", "node5"];
   const place = new Map(
@@ -143,7 +143,7 @@ test("three of five lost at once: nothing is started any more, the survivors say
   ).toEqual(lost);
 });
 
-test("a power cut of everything costs no configuration and no history, and no node is fenced for it: not the one that boots last either", async () => {
+test("a power cut of all nodes loses no configuration or history, and not even the last node to boot is fenced", async () => {
   const before = await cluster.status("node3");
   await cluster.client("node3").cibApply(
     {
@@ -165,7 +165,7 @@ test("a power cut of everything costs no configuration and no history, and no no
     async () => (await cluster.status("node1")).dc !== null,
     PATIENCE_MS,
   );
-  await sleep(3_000 + DEAD_TIME_MS); // by now all of them miss it
+  await sleep(3_000 + DEAD_TIME_MS); // until all of them suspect node5
   await cluster.powerOn("node5");
   await cluster.settled([...cluster.machines.keys()]);
   measured("from power on to all groups running", Date.now() - cutMs);
@@ -189,7 +189,7 @@ test("a power cut of everything costs no configuration and no history, and no no
   expect(cluster.switchings.filter(({ atMs, powered }) => atMs >= cutMs && !powered)).toEqual([]);
 });
 
-test("fence --off leaves a node off in a cluster that reboots, and says who asked", async () => {
+test("fence --off leaves a node off despite stonith-action=reboot, and records the requester", async () => {
   const asked = await cluster.cli("node1", "fence", "node5", "--off");
   expect(asked).toMatchObject({ code: 0, stdout: expect.stringContaining("off of node5") });
   await sleep(5_000); // a reboot would have brought it back by now
@@ -205,7 +205,7 @@ function optionXml(name: string, value: string): string {
   return `<cluster_property_set id="cib-bootstrap-options"><nvpair id="option-${name}" name="${name}" value="${value}"/></cluster_property_set>`;
 }
 
-/** num_updates and the DC live on. */
+/** Strips the root's attributes, because `num_updates` and the DC change over time. */
 function withoutVersion(xml: string): string {
   return xml.replace(/^<cib [^>]*>/, "<cib>");
 }

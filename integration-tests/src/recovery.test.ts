@@ -1,4 +1,7 @@
-/** docs/errors.md, "The majority is lost": one node of three goes on, and nothing runs twice. */
+/**
+ * Tests "The majority is lost" in docs/errors.md: one of three nodes continues, and no resource
+ * runs twice.
+ */
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -12,7 +15,7 @@ import {
 } from "./testbed/test-cluster.ts";
 
 const GROUPS = [0, 1];
-/** What may start does so within a second. */
+/** Long enough to show that nothing starts. A permitted start happens within a second. */
 const CALM_MS = 3_000;
 const CONFIRMED = "--yes-i-have-checked-that-it-is-off";
 
@@ -37,7 +40,7 @@ async function setDelay(value: string): Promise<void> {
   await cluster.client("node1").cibApply(operation, "test");
 }
 
-test("a backup brings the configuration back, while everything runs", async () => {
+test("a backup restores the configuration while all resources run", async () => {
   await setDelay("77s");
   const file = join(cluster.layout.dir, "backup.xml");
   expect(await cluster.cli("node2", "backup", file)).toMatchObject({ code: 0 });
@@ -49,13 +52,13 @@ test("a backup brings the configuration back, while everything runs", async () =
   await cluster.settled();
 });
 
-test("while the cluster works, nobody can make another of it", async () => {
+test("--force-new-cluster is refused while the cluster works", async () => {
   const refused = await cluster.cli("node3", "recover", "--force-new-cluster", "--cluster", "test");
   expect(refused).toMatchObject({ code: 107 });
   expect(refused.stderr).toContain("the cluster works");
 });
 
-test("two of three are lost for good: the third goes on when they are known to be off", async () => {
+test("two of three nodes are lost for good: the third continues once both are confirmed off", async () => {
   for (const node of ["node1", "node2"]) cluster.pdu.setFault(cluster.outletOf(node), "refuse");
   await cluster.crash("node1", "node2");
   rmSync(join(cluster.machine("node1").place.dir, "data"), { recursive: true });
@@ -85,7 +88,7 @@ test("two of three are lost for good: the third goes on when they are known to b
   ]);
   expect(await delayOf("node3")).toBe("77s");
 
-  await sleep(CALM_MS); // the devices refuse meanwhile
+  await sleep(CALM_MS); // the fence devices still refuse
   expect(nobodyRuns()).toBe(true);
   expect(await cluster.cli("node3", "fence", "confirm", "node1", CONFIRMED)).toMatchObject({
     code: 0,
@@ -100,7 +103,7 @@ test("two of three are lost for good: the third goes on when they are known to b
   expect(told.stdout).toContain("made a new cluster of what node3 has");
 });
 
-test("a new machine takes the place of a lost one, and an old store has no part", async () => {
+test("a new machine replaces a lost one, and a node with the previous cluster's store is kept out", async () => {
   for (const node of ["node1", "node2"]) cluster.pdu.setFault(cluster.outletOf(node), "none");
   mkdirSync(join(cluster.machine("node1").place.dir, "data"), { recursive: true });
   await cluster.powerOn("node1", "node2");

@@ -1,7 +1,4 @@
-/**
- * What a cluster does with its resources while all its nodes live: failures, standby, and changes
- * of the configuration.
- */
+/** Tests resource handling while all nodes are up: failures, standby and configuration changes. */
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -15,7 +12,7 @@ import { KIND, type TestCluster, measured, startTestCluster } from "./testbed/te
 
 let cluster: TestCluster;
 beforeAll(async () => {
-  // Debian's agents, unmodified: the other tests run ours
+  // Use Debian's unmodified agents here; the other tests run ours
   cluster = await startTestCluster({
     nodes: 3,
     groups: 2,
@@ -38,7 +35,8 @@ test("a CIB with stray end tags is refused by line and column, and changes nothi
     Promise.all(
       nodes.map(async (node) => {
         const { version, xml } = await cluster.client(node).cibQuery("configuration");
-        return { adminEpoch: version.adminEpoch, epoch: version.epoch, xml }; // the status section, counted by num_updates, goes on living
+        // without num_updates, which status changes keep raising
+        return { adminEpoch: version.adminEpoch, epoch: version.epoch, xml };
       }),
     );
   const before = await configurations();
@@ -86,7 +84,7 @@ test.each([
   { args: ["cib", "query", "--section", "alerts"], code: 105, name: "QUORATE_NOT_FOUND" },
   { args: ["resource", "cleanup", "nosuch"], code: 105, name: "QUORATE_NOT_FOUND" },
 ])(
-  "the administrator is told in words what a running cluster refuses: $args.0 $args.1, $name",
+  "a refused command prints a readable error: $args.0 $args.1, $name",
   async ({ args, code, name }) => {
     const refused = await cluster.cli("node2", ...args);
     expect(refused.stderr).toMatch(new RegExp(`^quorate: [^]+\\n.{20,}\\n\\(${name}\\)\\n$`));
@@ -95,7 +93,7 @@ test.each([
   },
 );
 
-test("a part of a CIB in the grammar of Heartbeat 2.0 is taken, and goes again", async () => {
+test("a CIB fragment in Heartbeat 2.0 syntax can be created and deleted", async () => {
   const xml = `<cluster_property_set id="old"><attributes><nvpair id="old-1" name="startup_fencing" value="true"/></attributes></cluster_property_set>`;
   expect(
     await cluster.cli("node1", "cib", "create", "--section", "crm_config", "--xml-text", xml),
@@ -111,7 +109,7 @@ test("a part of a CIB in the grammar of Heartbeat 2.0 is taken, and goes again",
   ).toMatchObject({ code: 0 });
 });
 
-test("a server that dies is found by its monitor and started again on the same node", async () => {
+test("a server that dies is detected by its monitor and restarted on the same node", async () => {
   const before = serverOf(1);
   const mark = cluster.events.mark();
   const killedMs = Date.now();
@@ -139,10 +137,10 @@ test("a server that dies is found by its monitor and started again on the same n
   ).toEqual([]);
 });
 
-test("a server that hangs has failed, though its process is there", async () => {
+test("a server that hangs counts as failed, although its process exists", async () => {
   const before = serverOf(0);
   const mark = cluster.events.mark();
-  process.kill(before.pid, "SIGUSR1"); // takes connections, answers none
+  process.kill(before.pid, "SIGUSR1"); // it now accepts connections but never answers
   const [failed] = await cluster.until("the failure to be noticed", async () =>
     nonEmpty(
       cluster.events.find({ type: "resource.failed", resource: "server0_daemon", after: mark }),
@@ -157,7 +155,7 @@ test("a server that hangs has failed, though its process is there", async () => 
   expect(serverOf(0).node).toBe(before.node);
 });
 
-test("standby moves a group away in good order, and online lets it stay where stickiness outweighs preference", async () => {
+test("standby moves a group in order, and after online it stays if stickiness outweighs preference", async () => {
   expect(await cluster.nodeOf(1)).toBe("node2");
   const mark = cluster.events.mark();
   const startedMs = Date.now();
@@ -192,7 +190,7 @@ test("standby moves a group away in good order, and online lets it stay where st
   );
 });
 
-test("cleanup makes the failures of a group forgotten and nothing more: it runs on, where it is", async () => {
+test("cleanup only clears a group's failures: the group keeps running on its node", async () => {
   const failures = async (): Promise<unknown[]> => {
     const { failCounts, failedOperations } = await cluster.status();
     return [...failCounts, ...failedOperations].filter(({ resource }) =>
@@ -240,7 +238,8 @@ withNetwork("clients are told at once where an address has moved to", async () =
   const address = cluster.layout.virtualAddresses[1]!;
   const from = (await cluster.nodeOf(1))!;
   const cardOf = (place: string): string => {
-    execFileSync("bash", ["-c", `echo >/dev/udp/${place}/9`]); // we talk to it, so we know its card
+    // send a packet to learn its MAC address
+    execFileSync("bash", ["-c", `echo >/dev/udp/${place}/9`]);
     return knownCard(place);
   };
   await cluster.until("the card that has the address", async () => cardOf(address) !== "");
@@ -261,7 +260,7 @@ withNetwork("clients are told at once where an address has moved to", async () =
   await cluster.settled();
 });
 
-/** What the neighbour table of this client says, without asking anybody. */
+/** Returns the MAC address in this client's neighbour table, without sending a request. */
 function knownCard(address: string): string {
   const entry = execFileSync("ip", ["neigh", "show", address], { encoding: "utf8" });
   return /lladdr ([0-9a-f:]+)/.exec(entry)?.[1] ?? "";
@@ -271,7 +270,7 @@ function nonEmpty<T>(items: readonly T[]): readonly T[] | null {
   return items.length === 0 ? null : items;
 }
 
-test("a resource that should run and cannot is told by every node, by one event, and to Nagios", async () => {
+test("a resource that cannot run is reported by every node, by one event and to Nagios", async () => {
   const mark = cluster.events.mark();
   // Without an address it can run nowhere
   const xml = `<primitive id="broken" class="ocf" provider="heartbeat" type="IPaddr2"/>`;
@@ -310,7 +309,7 @@ test("a resource that should run and cannot is told by every node, by one event,
   expect(told()).toEqual(["cluster.problem", "cluster.problem-ended"]);
 });
 
-test("every decision is kept by the DC, with its input, and is the same when it is made again", async () => {
+test("the DC stores every decision with its input, and replaying it gives the same result", async () => {
   await cluster.settled();
   const { dc } = await cluster.client("node1").listDecisions();
   if (dc === null) throw new Error("a settled cluster has a DC");

@@ -1,10 +1,11 @@
 /**
- * Runs the integration tests: `node --conditions=@quorate/source integration-tests/src/run-tests.ts
- * [FILTER…] [OPTION OF VITEST…]` (Node 24). As root, with the tools for it, machines are
- * namespaces, and everything happens in a network, mount and process namespace of its own; else
- * they are processes on 127.0.0.0/8 and the tests that need more are skipped. When it ends, however
- * the tests ended, no process, mount, loop device or file of them is left. With QUORATE_TEST_KEEP=1
- * the logs of all nodes stay, and it says where.
+ * Runs the integration tests (Node 24): `node --conditions=@quorate/source
+ * integration-tests/src/run-tests.ts [FILTER…] [VITEST OPTION…]`.
+ *
+ * As root, and with the necessary tools, machines are namespaces, and the whole run has private
+ * network, mount and PID namespaces. Otherwise machines are processes on 127.0.0.0/8, and tests
+ * that need more are skipped. No process, mount, loop device or file is left behind, however the
+ * run ends. With QUORATE_TEST_KEEP=1, the logs of all nodes are kept and their path is printed.
  */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync } from "node:fs";
@@ -33,7 +34,7 @@ import { findPostgres } from "./testbed/postgres-programs.ts";
 import { findPythonGrpc } from "./testbed/python-grpc.ts";
 import { findResourceAgents } from "./testbed/resource-agents.ts";
 
-/** The last one is for Debian's Filesystem agent. */
+/** `fuser` is needed by Debian's Filesystem agent. */
 const NEEDED_FOR_NAMESPACES = [
   "unshare",
   "nsenter",
@@ -43,10 +44,7 @@ const NEEDED_FOR_NAMESPACES = [
   "mount",
   "fuser",
 ];
-/**
- * Over this something hangs that no time-out of the tests has caught. A busy machine takes half an
- * hour.
- */
+/** Kills a run that hangs despite the tests' own timeouts. A busy machine needs half an hour. */
 const LIMIT_MS = Number(process.env["QUORATE_TEST_LIMIT_MS"] ?? 60 * 60_000);
 const GRACE_MS = 20_000;
 
@@ -102,7 +100,7 @@ async function runTests(): Promise<number> {
   const limit = setTimeout(() => lanes.kill("SIGKILL"), LIMIT_MS);
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
     process.on(signal, () => {
-      lanes.kill("SIGTERM"); // a terminal has signalled it already; twice does no harm
+      lanes.kill("SIGTERM"); // harmless if a terminal has already signalled them
       setTimeout(() => lanes.kill("SIGKILL"), GRACE_MS).unref();
     });
   }

@@ -1,4 +1,4 @@
-/** A cluster with `secure: true` gets a new cluster key while it works. */
+/** Rotates the cluster key of a running cluster with `secure: true`. */
 import { readFileSync } from "node:fs";
 import { createConnection } from "node:net";
 import { join } from "node:path";
@@ -14,7 +14,7 @@ import { PATIENCE_MS, type TestCluster, startTestCluster } from "./testbed/test-
 let cluster: TestCluster;
 beforeAll(async () => {
   const programs = "services";
-  // Patient: a busy machine that loses a node says nothing about keys
+  // A long dead time, so that a busy machine does not fail this test by losing a node
   const deadTimeMs = 10_000;
   cluster = await startTestCluster({ nodes: 3, groups: 1, secure: true, programs, deadTimeMs });
 });
@@ -27,7 +27,7 @@ function read(node: string, file: string): string {
   return readFileSync(join(cluster.machine(node).place.dir, file), "utf8").trim();
 }
 
-/** As somebody outside who was given the password. */
+/** Connects as an external client that was given the observer's password. */
 function observe(node: string, key: string): Promise<NatsConnection> {
   return logIn(node, key, "observer");
 }
@@ -40,7 +40,7 @@ function logIn(node: string, key: string, role: string): Promise<NatsConnection>
   return connect({ servers, user, pass, tls, reconnect: false, inboxPrefix: `_INBOX.${role}` });
 }
 
-/** Asks the group's server again and again, until it is stopped. The result has what went wrong. */
+/** Keeps connecting to the group's server. The returned function stops and lists the failures. */
 function startVisitor(): () => Promise<readonly string[]> {
   const [host] = cluster.layout.virtualAddresses;
   const failures: string[] = [];
@@ -67,14 +67,14 @@ function startVisitor(): () => Promise<readonly string[]> {
 }
 
 test(
-  "`keys rotate` changes authority and passwords, and nobody notices",
+  "`keys rotate` replaces the CA and the passwords without any outage",
   async () => {
     const mark = cluster.events.mark();
     const oldKey = read("node1", "cluster.key");
     const oldAuthorities = nodes().map((node) => read(node, "data/tls/ca.pem"));
     const stopVisitor = startVisitor();
 
-    // On a busy machine it may have to go on, as it says then
+    // On a busy machine the command may time out and ask to be repeated
     const rotate = async (): Promise<boolean> =>
       (await cluster.cli("node1", "keys", "rotate")).code === 0;
     await cluster.until("all nodes to have the new key", rotate, PATIENCE_MS);
@@ -98,7 +98,7 @@ test(
       expect(authorities).not.toBe(oldAuthorities[at]);
     });
 
-    // The services talk with what is new: the group moves there and back
+    // Move the group, to show that the services communicate with the new credentials
     const home = (await cluster.nodeOf(0))!;
     expect(await stopVisitor()).toEqual([]);
     expect(await cluster.cli(home, "node", "standby", home)).toMatchObject({ code: 0 });
@@ -114,7 +114,7 @@ test(
   4 * PATIENCE_MS,
 );
 
-test("an observer reads events, old ones too, and stops no service", async () => {
+test("an observer can read stored events", async () => {
   const observer = await observe("node2", read("node1", "cluster.key"));
   const stream = eventStreamName(cluster.layout.cluster);
   const ask = async (call: string, question: object): Promise<unknown> =>
@@ -127,7 +127,7 @@ test("an observer reads events, old ones too, and stops no service", async () =>
 });
 
 test(
-  "JetStream no longer counts on a node that was removed",
+  "JetStream drops a node that was removed",
   async () => {
     const system = await logIn("node1", read("node1", "cluster.key"), "jetstream");
     const size = async (): Promise<unknown> => {

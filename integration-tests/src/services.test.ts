@@ -1,6 +1,6 @@
 /**
- * Each service is a program of its own here: what the death of one costs, and whom an executor
- * obeys.
+ * Runs each service as its own process, to test the effect of killing one, and which commands an
+ * executor accepts.
  */
 import { spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
@@ -21,13 +21,13 @@ import {
   startTestCluster,
 } from "./testbed/test-cluster.ts";
 
-/** Longer than a node may be silent before it counts as lost. */
+/** Longer than the silence after which a node counts as lost. */
 const DEAD_MS = 1_000;
-/** The same for its answers to commands. */
+/** The timeout after which a node that does not answer commands counts as lost. */
 const COMMAND_DEAD_MS = 5_000;
 
 let cluster: TestCluster;
-/** Before anything was killed. */
+/** The event position before any process was killed. */
 let calm: EventPosition;
 beforeAll(async () => {
   cluster = await startTestCluster({
@@ -44,7 +44,7 @@ afterEach(() => expect([...cluster.owners.conflicts(), ...cluster.events.problem
 
 const servers = (): Server[] => serversOf(cluster).sort((a, b) => a.group - b.group);
 
-/** Nobody was lost or fenced, nothing stopped, and the servers are the same processes. */
+/** Expects no lost or fenced node, no stopped resource, and the same server processes. */
 function expectUntouched(mark: EventPosition, before: readonly Server[]): void {
   const harm = cluster.events
     .find({ after: mark })
@@ -64,7 +64,7 @@ async function killAndRestart(node: string, program: ProgramName): Promise<void>
 }
 
 test.each<ProgramName>(["notifier", "fencing-gateway", "executor", "policy-engine", "membership"])(
-  "kill -9 of %s stops no resource and costs its node nothing",
+  "kill -9 of %s stops no resource and does not get its node fenced",
   async (program) => {
     const before = servers();
     const mark = cluster.events.mark();
@@ -80,7 +80,7 @@ test.each<ProgramName>(["notifier", "fencing-gateway", "executor", "policy-engin
   },
 );
 
-test("a membership process that hangs for 3 s costs its node nothing", async () => {
+test("a membership process that hangs for 3 s does not get its node fenced", async () => {
   const before = servers();
   const mark = cluster.events.mark();
   cluster.machine("node2").signalProgram("membership", "SIGSTOP");
@@ -91,7 +91,7 @@ test("a membership process that hangs for 3 s costs its node nothing", async () 
   expectUntouched(mark, before);
 });
 
-test("all services of a node are restarted at once, as for an upgrade, and no resource notices", async () => {
+test("all services of a node restart at once, as for an upgrade, and no resource is affected", async () => {
   const before = servers();
   const mark = cluster.events.mark();
   const machine = cluster.machine("node2");
@@ -113,7 +113,7 @@ test("all services of a node are restarted at once, as for an upgrade, and no re
   expectUntouched(mark, before);
 });
 
-test("all services of a node are restarted with a misspelt key: they go on as before, and status says so", async () => {
+test("services that restart with a misspelt key keep the last good configuration, and status warns", async () => {
   const before = servers();
   const mark = cluster.events.mark();
   const machine = cluster.machine("node2");
@@ -156,7 +156,7 @@ test("all services of a node are restarted with a misspelt key: they go on as be
   expectUntouched(mark, before);
 });
 
-test("SIGHUP: services take what has changed, and no resource or node notices", async () => {
+test("SIGHUP reloads the configuration without affecting any resource or node", async () => {
   const before = servers();
   const mark = cluster.events.mark();
   const machine = cluster.machine("node2");
@@ -183,7 +183,7 @@ test("SIGHUP: services take what has changed, and no resource or node notices", 
   expectUntouched(mark, before);
 });
 
-test("kill -9 of the policy-engine of the DC stops no resource and fences nobody; there is a DC again", async () => {
+test("kill -9 of the DC's policy-engine stops no resource and fences no node, and a DC is elected", async () => {
   const before = servers();
   const { dc } = await cluster.status();
   const mark = cluster.events.mark();
@@ -204,7 +204,7 @@ test("kill -9 of the policy-engine of the DC stops no resource and fences nobody
   expectUntouched(mark, before);
 });
 
-test("all that was killed and restarted costs nothing later either, and an executor that was restarted goes on watching", async () => {
+test("the restarts have no delayed effect, and a restarted executor keeps monitoring", async () => {
   const before = servers();
   const mark = cluster.events.mark();
   await sleep(COMMAND_DEAD_MS + 1_000);
@@ -244,7 +244,7 @@ test("a node that loses its nats-server is degraded, not dead", async () => {
     "the other link never fails",
   ).toEqual([]);
   expectUntouched(mark, before);
-  // What only works over the bus works: the node takes commands through the servers of the others.
+  // The node still receives commands, through the nats-servers of the other nodes
   expect(await cluster.cli("node2", "node", "standby", "node2")).toMatchObject({ code: 0 });
   await cluster.until(
     "server1 to leave node2",
@@ -252,7 +252,7 @@ test("a node that loses its nats-server is degraded, not dead", async () => {
     PATIENCE_MS,
   );
   expect(await cluster.cli("node2", "node", "online", "node2")).toMatchObject({ code: 0 });
-  // Everybody says so, whichever node is asked
+  // The other nodes report the problem too
   const told = (node: string): Promise<boolean> =>
     cluster
       .status(node)
@@ -301,7 +301,7 @@ test("a node that loses its nats-server is degraded, not dead", async () => {
 
 const keyFileOf = (node: string): string => join(cluster.machine(node).place.dir, "cluster.key");
 
-test("a new cluster key on one node by hand costs nothing, and `keys rotate` gives it to all", async () => {
+test("changing the cluster key on one node is harmless, and `keys rotate` distributes it", async () => {
   const before = servers();
   const mark = cluster.events.mark();
   const key = randomBytes(32).toString("hex");
@@ -327,7 +327,7 @@ test("a new cluster key on one node by hand costs nothing, and `keys rotate` giv
     nodes.map(() => key),
   );
   expectUntouched(mark, before);
-  // In no log, store or event. What belongs to the last good configuration is kept as it was
+  // The key appears in no log, store or event, except the copy of the last good configuration
   const holders = spawnSync("grep", ["-rlF", key, cluster.layout.dir], { encoding: "utf8" })
     .stdout.trim()
     .split("\n");
@@ -336,7 +336,7 @@ test("a new cluster key on one node by hand costs nothing, and `keys rotate` giv
   ).toEqual([]);
 });
 
-test("a node with another cluster key is named as that, and joins when it has the right one", async () => {
+test("a node with the wrong cluster key is reported, and joins once it has the right one", async () => {
   const key = readFileSync(keyFileOf("node3"), "utf8");
   const mark = cluster.events.mark();
   await cluster.crash("node3");
@@ -361,7 +361,7 @@ test("a node with another cluster key is named as that, and joins when it has th
   await cluster.settled(["node1", "node2", "node3"]);
 });
 
-test("a command that was delayed past a view change is refused, and nothing of it is run", async () => {
+test("a command that was delayed past a view change is refused and not run", async () => {
   const bus = await connectBus({
     servers: cluster.layout.nodes.map(({ address }) => `nats://${address}:${NATS_PORT}`),
     name: "test",
@@ -370,8 +370,7 @@ test("a command that was delayed past a view change is refused, and nothing of i
   try {
     await cluster.until("the bus", async () => bus.connected());
     const { node, payload } = await captureStart(bus);
-    // The group goes away from there again, and the world goes on: the DC is lost, another one
-    // claims everybody.
+    // Move the group away again, then force a view change, so that the executors are claimed anew
     expect(await cluster.cli(node, "node", "standby", node)).toMatchObject({ code: 0 });
     await cluster.until(
       `server1 to leave ${node}`,
@@ -421,8 +420,8 @@ test("a command that was delayed past a view change is refused, and nothing of i
       cluster.machine(node).holdings().addresses,
       "the address was not brought up there",
     ).not.toContain(cluster.layout.virtualAddresses[1]);
-    // The same words from the one who may: they are taken. (A probe, so that no harm is done; the
-    // DC is not expected to like it.)
+    // With the current authority, the same request is accepted. Use a probe, which is harmless even
+    // though the DC does not expect it.
     const probe = {
       ...late,
       authority,
@@ -439,9 +438,7 @@ test("a command that was delayed past a view change is refused, and nothing of i
   }
 });
 
-/**
- * Moves server1 and listens in: the DC's own command to start its address, as it went over the bus.
- */
+/** Moves server1, and captures from the bus the DC's command to start its address. */
 async function captureStart(bus: Bus): Promise<{ node: string; payload: Uint8Array }> {
   const heard: { node: string; payload: Uint8Array }[] = [];
   const ears = [...cluster.machines.keys()].map((node) =>
@@ -469,7 +466,7 @@ async function captureStart(bus: Bus): Promise<{ node: string; payload: Uint8Arr
   return start;
 }
 
-test("nobody can say of a node that lives that it is off: not there, not elsewhere, and not by an alarm", async () => {
+test("a live node cannot be confirmed as off, on any node or with an alarm", async () => {
   const { dc } = await cluster.status();
   const node = [...cluster.machines.keys()].find((name) => name !== dc)!;
   const mark = cluster.events.mark();

@@ -168,7 +168,7 @@ const SYSTEM = [
 export const SUITES = [...FAST, ...CI, ...SYSTEM];
 
 /**
- * Names that stand for several suites.
+ * Aliases for sets of suites.
  *
  * @type {Record<string, Suite[]>}
  */
@@ -241,7 +241,7 @@ function clusters(name, summary, seconds, stems) {
   return { name, summary, seconds, files, command, count: countVitest };
 }
 
-/** The same, for tests that only root can run. @returns {Omit<Suite, "tier">} */
+/** Like `clusters`, for tests that need root. @returns {Omit<Suite, "tier">} */
 function machines(name, summary, seconds, stems) {
   return { ...clusters(name, summary, seconds, stems), needsRoot: true };
 }

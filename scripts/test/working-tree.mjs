@@ -1,4 +1,4 @@
-// Reads from the checkout what changed.mjs decides on.
+// Reads the changed files and the package graph from the checkout, as input for changed.mjs.
 import { spawnSync } from "node:child_process";
 import { globSync, readFileSync } from "node:fs";
 import { dirname, join, matchesGlob } from "node:path";

@@ -1,4 +1,4 @@
-/** `ocf:quorate:IPaddr2` does what Debian's does, but for its faults. */
+/** Checks that `ocf:quorate:IPaddr2` behaves like Debian's agent, except for that agent's bugs. */
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { parseMetaData } from "@quorate/ocf";
@@ -14,7 +14,10 @@ import {
   wantedCases,
 } from "./compare-agents.ts";
 
-/** eth0 leads to a client, eth1 nowhere. There are no link-local addresses: they come late. */
+/**
+ * eth0 leads to a client and eth1 leads nowhere. Link-local addresses are disabled, because they
+ * appear with a delay.
+ */
 const BOOT = `
   ip netns add client
   ip -batch - <<END
@@ -32,7 +35,10 @@ END
   printf 'addr\\nroute\\nlink\\n' >show4
   printf 'addr\\nroute\\n' >show6`;
 
-/** What `listen.pl` hears is a fact once a step has written it to the file \`heard\`. */
+/**
+ * The packets that `listen.pl` captures enter the transcript once a step copies them to the file
+ * `heard`.
+ */
 const compare = agentComparison({
   type: "IPaddr2",
   boot: BOOT,
@@ -46,7 +52,7 @@ const compare = agentComparison({
 
 const LISTEN = `$ ip netns exec client perl ${join(import.meta.dirname, "listen.pl")} >all &
   until grep -q listening all; do sleep 0.05; done`;
-/** Waits for so many packets, and a moment more for those that are too many. */
+/** A step that waits for `count` packets, then briefly for any unexpected extra ones. */
 const hear = (count: number): string => `$
   for try in $(seq 200); do
     [ "$(wc -l <all)" -le ${count} ] || break
@@ -347,7 +353,7 @@ const NEIGHBOURS: readonly AgentCase[] = [
     name: "IPv4: another machine has the address, and run_arping looks for it",
     parameters: { ip, run_arping: "true" },
     steps: [
-      // For machines without arping.
+      // Fake arping, which may not be installed
       "$ printf '#!/bin/sh\\nexit 1\\n' >stand-ins/arping; chmod 755 stand-ins/arping",
       "$ ip -n client addr add 192.0.2.7/24 dev eth0",
       "start 1",
@@ -365,7 +371,7 @@ const NEIGHBOURS: readonly AgentCase[] = [
   },
 ];
 
-/** Wrong on every node, and each agent says so: one start each. */
+/** Parameters that are invalid on every node. Both agents must reject each at start. */
 const WRONG: Readonly<Record<string, readonly Record<string, string>[]>> = {
   addresses: [
     { ip: "" },
@@ -396,7 +402,7 @@ const WRONG: Readonly<Record<string, readonly Record<string, string>[]>> = {
   ],
 };
 
-/** Debian's agent leaves these to `ip`, and ends with 1. */
+/** Invalid parameters that Debian's agent passes on to `ip`, so that it exits with 1. */
 const FOUND_LATE: readonly Record<string, string>[] = [
   { ip: "2001:db8::12345" },
   { ip, cidr_netmask: "024" },
@@ -477,7 +483,7 @@ const INPUT: readonly AgentCase[] = [
   },
 ];
 
-describe.runIf(canCompareAgents)("IPaddr2 does what Debian's does", () => {
+describe.runIf(canCompareAgents)("IPaddr2 behaves like Debian's agent", () => {
   test.concurrent.each(wantedCases([...STATES, ...NEIGHBOURS, ...INPUT]))("$name", compare);
 });
 
@@ -496,7 +502,7 @@ describe.runIf(canCompareAgents)("IPaddr2", () => {
   ): ReturnType<AgentSandbox["run"]> =>
     machine.run([agent, action], { HA_RSCTMP: "/run/resource-agents", ...environment });
 
-  test("takes every parameter of Debian's", async () => {
+  test("accepts every parameter of Debian's agent", async () => {
     const root = (await findResourceAgents(installation.cacheDir)) ?? "";
     const env = { ...process.env, OCF_ROOT: root, HA_RSCTMP: "/run/resource-agents" };
     const parametersOf = (file: string): string[] => {
@@ -508,7 +514,7 @@ describe.runIf(canCompareAgents)("IPaddr2", () => {
     expect(parametersOf(agent)).toEqual(theirs);
   });
 
-  test("has told the client when a start ends, and whoever waits for its output goes on", async () => {
+  test("announces the address before start returns, and does not hold its output open", async () => {
     await machine.shell(`
       ip netns exec client sh -c 'echo 0 >/proc/sys/net/ipv4/neigh/eth0/locktime'
       ip -n client addr add 192.0.2.100/24 dev eth0
@@ -520,7 +526,7 @@ describe.runIf(canCompareAgents)("IPaddr2", () => {
     expect(known.stdout).toContain("lladdr 02:00:00:00:00:01");
   });
 
-  test("refuses an address that several nodes would share, and stops it", async () => {
+  test("refuses to start an address that several nodes would share, but can stop it", async () => {
     const clone = {
       OCF_RESKEY_ip: ip,
       OCF_RESKEY_CRM_meta_clone_max: "2",
@@ -533,9 +539,9 @@ describe.runIf(canCompareAgents)("IPaddr2", () => {
     expect(await act("stop", clone)).toMatchObject({ code: 0 });
   });
 
-  test("finds out that another machine has an IPv6 address", async () => {
+  test("detects a duplicate IPv6 address", async () => {
     await machine.shell(`ip -n client addr add ${ip6}/64 dev eth0 nodad`);
-    // The first start may be over before the other machine answers.
+    // The first start may finish before the other machine answers
     await expect
       .poll(() => act("start", { OCF_RESKEY_ip: ip6 }), { timeout: 20_000 })
       .toMatchObject({
@@ -545,9 +551,9 @@ describe.runIf(canCompareAgents)("IPaddr2", () => {
     expect(await machine.shell(`ip addr show to ${ip6}`)).toBe("");
   });
 
-  test("an IPv6 address on a card without carrier cannot be used: the start fails in time", async () => {
+  test("fails to start an IPv6 address on an interface without carrier, within the timeout", async () => {
     await machine.shell("ip -n client link set eth0 down");
-    // IPv6 learns it a moment after the state changes, up to a second after the carrier is gone
+    // The link state changes up to a second after carrier loss, and IPv6 notices a little later
     await machine.shell(
       `while ip link show eth0 | grep -q "state UP"; do sleep 0.05; done; sleep 0.5`,
     );

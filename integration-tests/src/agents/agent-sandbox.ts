@@ -11,23 +11,27 @@ import { unshareArgs } from "../testbed/private-namespaces.ts";
 import { firstChild } from "../testbed/processes.ts";
 
 export interface AgentSandbox {
-  /** Runs a program there as root, in /. Nothing is inherited by its environment but PATH. */
+  /**
+   * Runs a program in the sandbox as root, in /. Its environment inherits nothing from the test.
+   */
   run(command: readonly string[], environment?: Record<string, string>): Promise<RunResult>;
-  /** Runs a shell script there, in /run, and gives its output. Throws when it fails. */
+  /** Runs a shell script in the sandbox, in /run, and returns its output. Throws if it fails. */
   shell(script: string): Promise<string>;
   remove(): Promise<void>;
 }
 
 const LIMIT_MS = 60_000;
 
-/** A case starts many programs, and each would cost more in this process than it does itself. */
+/**
+ * Spawns through a small helper, because forking this large process would dominate the run time.
+ */
 const starter = createProcessStarter(silentLogger);
 afterAll(() => starter.close());
 
-/** The last place has what agents insist on and this machine may lack. */
+/** The last directory holds fakes of programs that agents require and this machine may lack. */
 const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/run/stand-ins";
 
-/** The first process reaps what agents leave in the background. */
+/** The sandbox's init script. It also reaps the background processes that agents leave behind. */
 const INIT = `set -e
 mount --make-rprivate /
 mount -t tmpfs -o mode=755 tmpfs /run
@@ -45,7 +49,8 @@ export async function startAgentSandbox(): Promise<AgentSandbox> {
   });
   const ended = once(holder, "exit");
   await Promise.race([once(holder.stdout, "data"), ended]);
-  if (holder.exitCode !== null) throw new Error("no namespaces can be made for an agent");
+  if (holder.exitCode !== null)
+    throw new Error("cannot create the namespaces for an agent sandbox");
   const inside = ["--target", String(firstChild(holder.pid!)), "--net", "--mount", "--pid", "--"];
 
   const run: AgentSandbox["run"] = (command, environment = {}) => {
@@ -57,11 +62,11 @@ export async function startAgentSandbox(): Promise<AgentSandbox> {
     run,
     async shell(script) {
       const { code, stdout, stderr } = await run(["sh", "-ec", `cd /run\n${script}`]);
-      if (code !== 0) throw new Error(`exit code ${code} of: ${script}\n${stdout}${stderr}`);
+      if (code !== 0) throw new Error(`exit code ${code} from: ${script}\n${stdout}${stderr}`);
       return stdout;
     },
     async remove() {
-      holder.kill("SIGKILL"); // the first process dies with it, and all others with that
+      holder.kill("SIGKILL"); // kills the sandbox's init, and with it all its processes
       await ended;
     },
   };

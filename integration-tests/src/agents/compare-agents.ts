@@ -1,10 +1,10 @@
 /**
- * Compares an agent of ours with Debian's of the same name: each gets the same parameters and finds
- * the same state, on a machine of its own (see agent-sandbox.ts). Exit codes and effects must be
- * those of Debian's, but for the differences that a case names with their reason.
+ * Compares one of our resource agents with Debian's agent of the same name. Each runs in its own
+ * sandbox (see agent-sandbox.ts), with the same parameters and initial state. Exit codes and
+ * effects must match, except for the differences that a case lists with a reason.
  *
  *     const compare = agentComparison({ type: "IPaddr2", boot: "ip link add …", observe: "ip …" });
- *     describe.runIf(canCompareAgents)("IPaddr2 does what Debian's does", () => {
+ *     describe.runIf(canCompareAgents)("IPaddr2 behaves like Debian's agent", () => {
  *       test.concurrent.each(wantedCases([
  *         {
  *           name: "starts and stops",
@@ -14,17 +14,18 @@
  *       ]))("$name", compare);
  *     });
  *
- * `boot`, `observe`, `end` and what follows a `$` are shell scripts, run in /run of the machine,
- * which is empty at first. `observe` prints the state that an action may change, one fact a line,
- * without what differs by chance (times, process ids, numbers of loop devices). From it and the
- * steps comes a transcript, where `+` and `-` stand before facts that are new or gone:
+ * `boot`, `observe`, `end` and steps that start with `$` are shell scripts. They run in the
+ * sandbox's /run, which starts empty. `observe` prints the state that an action may change, one
+ * fact per line, and omits values that vary between runs (times, process ids, loop device
+ * numbers). The steps and the facts form a transcript, in which `+` and `-` mark added and removed
+ * facts:
  *
  *     start 0
  *     + 192.0.2.7/24 dev eth0
  *
- * An entry of `differences` replaces a part of Debian's transcript before the two are compared; it
- * is an error when that part is not there. The cases run side by side: they share loop devices
- * and the files outside /run, and a time measured here says nothing.
+ * Each entry of `differences` replaces a part of Debian's transcript before the comparison, and
+ * fails if that part is missing. Cases run concurrently: they share loop devices and the files
+ * outside /run, and timings are meaningless.
  */
 import { join } from "node:path";
 import { operationEnvironment } from "@quorate/ocf";
@@ -36,10 +37,10 @@ import { type AgentSandbox, startAgentSandbox } from "./agent-sandbox.ts";
 export interface ComparedAgent {
   /** Name of both agents. */
   readonly type: string;
-  /** Makes the state that every case begins with. */
+  /** A script that sets up the initial state of every case. */
   readonly boot?: string;
   readonly observe: string;
-  /** Undoes what does not end with the machine. It runs also when a step failed. */
+  /** A script that cleans up anything that outlives the sandbox. It also runs after a failure. */
   readonly end?: string;
 }
 
@@ -47,14 +48,17 @@ export interface AgentCase {
   readonly name: string;
   readonly parameters: Readonly<Record<string, string>>;
   readonly steps: readonly (string | AgentStep)[];
-  /** What the manager says of the resource, such as `{ "clone-max": "2" }`. */
+  /** The resource's meta attributes, such as `{ "clone-max": "2" }`. */
   readonly meta?: Readonly<Record<string, string>>;
   readonly differences?: readonly Difference[];
-  /** Why Debian's agent is left out. Exit codes and scripts alone judge ours then. */
+  /** If set, the reason why Debian's agent is not run. Only exit codes and scripts are checked. */
   readonly alone?: string;
-  /** What ours writes to stderr. */
+  /** The expected stderr of our agent. */
   readonly says?: RegExp;
-  /** Part of the suite `agents`. The others take minutes, and need `npm run compare:agents`. */
+  /**
+   * Runs the case in the suite `agents`. The other cases take minutes, and run only with `npm run
+   * compare:agents`.
+   */
   readonly always?: true;
 }
 
@@ -64,14 +68,17 @@ export function wantedCases<Case extends AgentCase>(cases: readonly Case[]): rea
     : cases.filter(({ always }) => always);
 }
 
-/** In short: `ACTION CODE`, or `$ SCRIPT` for something that happens between actions. */
+/**
+ * The long form of a step. The short forms are `ACTION CODE`, and `$ SCRIPT` for a shell script
+ * that runs between actions.
+ */
 export interface AgentStep {
   readonly action: string;
-  /** Exit code of ours. */
+  /** The expected exit code of our agent. */
   readonly code: number;
-  /** Monitors: 0 is a probe. Default 0. */
+  /** The monitor interval. Default: 0, which is a probe. */
   readonly intervalMs?: number;
-  /** Beside or in place of those of the case. */
+  /** Parameters that add to or override the parameters of the case. */
   readonly parameters?: Readonly<Record<string, string>>;
 }
 
@@ -96,7 +103,7 @@ const OURS = join(installation.root, "deploy", "ocf");
 const ACTION_MS = 20_000;
 
 const debianRoot = await findResourceAgents(installation.cacheDir);
-/** Else the cases are skipped: without root (see run-tests.ts), or without Debian's agents. */
+/** False without root (see run-tests.ts) or without Debian's agents. The cases are then skipped. */
 export const canCompareAgents: boolean =
   process.env["QUORATE_TEST_KIND"] === "namespaces" && debianRoot !== null;
 
@@ -108,9 +115,9 @@ export function agentComparison(agent: ComparedAgent): (each: AgentCase) => Prom
     if (each.alone === undefined) {
       recordings.push(record(join(ocfRoot, "resource.d/heartbeat", agent.type)));
     }
-    await Promise.allSettled(recordings); // when one fails, the other's machine must go as well
+    await Promise.allSettled(recordings); // if one side fails, let the other remove its sandbox
     const [ours, debian = ours] = (await Promise.all(recordings)) as [Recording, Recording?];
-    const said = `Debian's said:\n${debian.said}\nours said:\n${ours.said}\n`;
+    const said = `stderr of Debian's agent:\n${debian.said}\nstderr of our agent:\n${ours.said}\n`;
     const steps = ours.transcript.split("\n").filter((line) => !/^[+-] /.test(line));
     expect(steps, said).toEqual(each.steps.map((step) => headline(readStep(step))));
     let wanted = debian.transcript;
@@ -151,7 +158,9 @@ async function perform(agent: ComparedAgent, each: AgentCase, side: Side): Promi
   return { transcript: lines.join("\n"), said };
 }
 
-/** One shell does both, because starting one costs more than what it does. */
+/**
+ * Runs a script and then `observe`, in a single shell because starting a shell is the main cost.
+ */
 async function factsAfter(
   script: string,
   machine: AgentSandbox,
@@ -190,7 +199,7 @@ function act(
   return machine.run([side.file, step.action], { ...rest, HA_BIN: join(OURS, "helpers") });
 }
 
-/** A script as it is, an action in its long form. */
+/** Parses a short-form step into a script (a string) or an `AgentStep`. */
 function readStep(step: string | AgentStep): string | AgentStep {
   if (typeof step !== "string") return step;
   if (step.startsWith("$")) return step.slice(1).trim();
@@ -198,7 +207,7 @@ function readStep(step: string | AgentStep): string | AgentStep {
   return { action, code: Number(code) };
 }
 
-/** One line of the transcript. */
+/** Formats a step as a line of the transcript. */
 function headline(step: string | AgentStep): string {
   return typeof step === "string"
     ? `$ ${step.replaceAll(/\s+/g, " ")}`

@@ -1,4 +1,6 @@
-/** `ocf:quorate:Filesystem` does what Debian's does, but for its faults. */
+/**
+ * Checks that `ocf:quorate:Filesystem` behaves like Debian's agent, except for that agent's bugs.
+ */
 import { existsSync } from "node:fs";
 import { describe, test } from "vitest";
 import {
@@ -11,15 +13,15 @@ import {
 
 const compare = agentComparison({
   type: "Filesystem",
-  // The number of the loop device is not known before; agents are given the link. The image lies
-  // where run-tests.ts finds the device, should this test be killed.
+  // Agents get a symlink, because the loop device's number is not known in advance. The image is in
+  // the test directory, so that run-tests.ts can detach the device if this test is killed.
   boot: `
     image=$(mktemp "${process.env["QUORATE_TEST_DIR"]}/disk-XXXXXX")
     truncate -s 8M "$image"
     mkfs.ext4 -q -F -L shared "$image"
     ln -s "$(losetup -f --show "$image")" disk
     mkdir mnt`,
-  // What is mounted in /run, and the processes that a case has started. Others come and go.
+  // Lists the mounts under /run and the `sleep` processes of the case, ignoring other processes
   observe: `
     sed -nE '
       s|^.* /[^ ]* (/run/[^ ]*) (r[ow])[^ ]* .*- ([^ ]+) .*|\\1 \\3 \\2|p
@@ -29,7 +31,7 @@ const compare = agentComparison({
 });
 
 const DISK = { device: "/run/disk", directory: "/run/mnt", fstype: "ext4" };
-/** A /dev as udev leaves it. The one of this machine is not the test's to change. */
+/** Mounts a private /dev with udev's symlinks, because the test must not change the real /dev. */
 const UDEV = `$
   mkdir -p dev/disk/by-label dev/disk/by-uuid
   cp -a /dev/null /dev/loop* dev
@@ -417,14 +419,14 @@ const CASES: readonly AgentCase[] = [
   },
 ];
 
-/** A disk in a network that fails: `kill -STOP $(cat server)` makes whoever uses it hang. */
+/** Sets up a fake network disk. After `kill -STOP $(cat server)`, all I/O on it hangs. */
 const FAR_DISK = `$
   touch far
   perl ${import.meta.dirname}/far-disk.pl "$(losetup -n -O BACK-FILE "$(readlink disk)")" far server
   losetup -d "$(readlink disk)"
   ln -sfn "$(losetup -f --show far)" disk`;
 const HANGS = "Debian's hangs until the manager kills it";
-/** An action that finds the disk away. It has less time than others, for it takes all of it. */
+/** An action that must fail on the hung disk. Its timeout is short, because it uses all of it. */
 const fails = (action: string, level = "0"): AgentStep => ({
   action,
   code: 1,
@@ -514,7 +516,7 @@ const HANGING: readonly AgentCase[] = [
   },
 ];
 
-describe.runIf(canCompareAgents)("Filesystem does what Debian's does", () => {
+describe.runIf(canCompareAgents)("Filesystem behaves like Debian's agent", () => {
   test.runIf(existsSync("/dev/fuse")).concurrent.each(wantedCases(HANGING))("$name", compare);
   test.concurrent.each(wantedCases(CASES))("$name", compare);
 });

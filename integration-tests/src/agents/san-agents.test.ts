@@ -1,6 +1,6 @@
 /**
- * How the agents for file systems see that the storage network is gone. This kernel needs neither
- * dm-multipath nor PowerPath: files stand for /sys, and scripts for `dmsetup` and `powermt`.
+ * Tests how the file system agents detect a lost storage network. Neither dm-multipath nor
+ * PowerPath is needed: /sys, `dmsetup` and `powermt` are faked.
  */
 import { describe, test } from "vitest";
 import {
@@ -29,7 +29,9 @@ interface PathOfDisk {
   readonly device: string;
 }
 
-/** A partition on a multipath device stands where /sys has the loop device. */
+/**
+ * Returns a step that makes the loop device appear in /sys as a partition of a multipath device.
+ */
 function multipath(paths: readonly PathOfDisk[], dmsetup = "exit 0"): string {
   const status = paths.map(({ kernel }, at) => `A 0 1 2 8:${16 * (at + 1)} ${kernel} 0 0 1`);
   const groups = `${paths.length} ${paths.length === 0 ? 0 : 1}`;
@@ -57,7 +59,7 @@ function pathFolder(at: number, state: string): string {
   return `mkdir -p ${folder}/device; echo 8:${16 * (at + 1)} >${folder}/dev; echo ${state} >${folder}/device/state`;
 }
 
-/** Fails every direct read of the disk, so that it shows when one is done. */
+/** Makes `dd` fail, so that the test notices any direct read of the disk. */
 const NO_READ = `$
   printf '#!/bin/sh\\necho no read is wanted here; exit 1\\n' >stand-ins/dd
   chmod 755 stand-ins/dd
@@ -110,7 +112,7 @@ const SAN_CHECK: readonly AgentCase[] = [
   ],
 }));
 
-/** `powermt display dev=emcpowera`, as PowerPath 5 writes it. */
+/** Returns a step that fakes `powermt display dev=emcpowera`, in PowerPath 5's output format. */
 function powermt(paths: readonly string[], end = "exit 0"): string {
   return `$
     cat >powermt <<'END'

@@ -1,6 +1,4 @@
-/**
- * Clients that wait for an answer of a machine without power go on when the address is elsewhere.
- */
+/** Clients that wait for a reply from a powered-off node are reset after the address has moved. */
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { installation } from "../testbed/installation.ts";
@@ -9,7 +7,7 @@ import { canCompareAgents } from "./compare-agents.ts";
 
 const AGENT = join(installation.root, "deploy/ocf/quorate/IPaddr2");
 const PORT = 3_334;
-/** The machine is on a bridge with a client, and with the former machine of the address. */
+/** Bridges the sandbox with a client and with the previous owner of the address. */
 const BOOT = `
   ip link add lan0 type bridge
   ip addr add 192.0.2.1/24 dev lan0
@@ -31,10 +29,7 @@ const SERVE = `
   socket(my $s, AF_INET6, SOCK_STREAM, 0); setsockopt($s, SOL_SOCKET, SO_REUSEADDR, 1);
   bind($s, pack_sockaddr_in6(${PORT}, IN6ADDR_ANY)) or die $!; listen($s, 5); print "ready\\n"; close STDOUT;
   my @kept; while (accept(my $c, $s)) { push @kept, $c }`;
-/**
- * Asks, prints its port, and at the end why and after how many milliseconds it did not wait any
- * more.
- */
+/** A client that prints its port, sends a request, and prints the error that ends its wait. */
 const ASK = `
   use Socket qw(:all); $| = 1;
   my $to = $ARGV[0] =~ /:/ ? pack_sockaddr_in6(${PORT}, inet_pton(AF_INET6, $ARGV[0])) : pack_sockaddr_in(${PORT}, inet_aton($ARGV[0]));
@@ -60,8 +55,10 @@ test.runIf(canCompareAgents).each([
     address: "20010db8000000000000000000000007",
     client: "20010db8000000000000000000000009",
   },
-])("$ip: a client is woken when its server listens here", async ({ ip, address, client }) => {
-  const text = await machine.shell(`
+])(
+  "$ip: resets a waiting client once the server listens on the new node",
+  async ({ ip, address, client }) => {
+    const text = await machine.shell(`
     mkdir -p agents/clients
     ip netns exec old perl -e '${SERVE}' >served &
     until grep -q ready served; do sleep 0.02; done
@@ -76,5 +73,6 @@ test.runIf(canCompareAgents).each([
     perl -e '${SERVE}' >served2 &
     for try in $(seq 300); do [ "$(wc -l <asked)" -lt 2 ] || break; sleep 0.01; done
     echo "with one: $(sed 1d asked)"`);
-  expect(text).toBe("without a server: \nwith one: Connection reset by peer\n");
-});
+    expect(text).toBe("without a server: \nwith one: Connection reset by peer\n");
+  },
+);

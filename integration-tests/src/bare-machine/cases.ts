@@ -1,4 +1,7 @@
-/** What a new user types on a new machine. Later cases find what earlier ones left in the homes. */
+/**
+ * The commands that a new user types on a fresh machine. Later cases depend on the files that
+ * earlier cases left in the home directories.
+ */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { guideSections } from "../testbed/guide-steps.ts";
@@ -12,15 +15,15 @@ export interface Case {
   readonly long?: true;
 }
 
-/** Where the project's repository is on the bare machine. */
+/** The path of the project's repository on the bare machine. */
 export const REPOSITORY = "/srv/quorate.git";
 
 const clone = `git clone --quiet ${REPOSITORY}`;
 const cloneOnce = `{ [ -d quorate ] || ${clone}; }`;
 const demo = "cd quorate && npm run demo";
-/** psmisc and kmod are for Debian's Filesystem agent. */
+/** Debian's Filesystem agent needs psmisc and kmod. */
 const install = "apt-get -q update && apt-get -qy install iproute2 psmisc kmod";
-/** The section "Install" of its page. */
+/** The commands in the section "Install" of docs/install-npm.md. */
 const installPackage = guideSections(
   readFileSync(join(import.meta.dirname, "../../../docs/install-npm.md"), "utf8"),
 )

@@ -1,6 +1,4 @@
-/**
- * A minimal Debian with Debian's own `npm` and `git`, and nothing else: made once, then kept.
- */
+/** Builds and caches a minimal Debian root with only Debian's `npm` and `git` added. */
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -10,12 +8,13 @@ import { debianCache, keptMinimalDebian } from "../../peers/minimal-debian.ts";
 import { mustRun } from "../testbed/must-run.ts";
 import { shareNetwork } from "./network.ts";
 
-/** Named in the file, so that another list makes another root. */
+/** The list is part of the archive's name, so changing it triggers a rebuild. */
 const PACKAGES = ["npm", "git"];
 
 /**
- * Path of an archive of the root. It outlives the checkout, because each CI run has a new one.
- * @throws Error with the end of a program's output when there is no root and none can be made.
+ * Returns the path of the root's archive, and builds it on first use. The archive is kept outside
+ * the checkout, because each CI run has a new checkout.
+ * @throws Error with the end of the failed command's output if the build fails.
  */
 export async function debianRoot(): Promise<string> {
   const release = selectedDebian();
@@ -23,14 +22,14 @@ export async function debianRoot(): Promise<string> {
   if (existsSync(archive)) return archive;
   const minimal = await keptMinimalDebian(release);
   process.stdout.write(
-    `Making a Debian ${release.version} with ${PACKAGES.join(" and ")} (${archive}) ...\n`,
+    `Building Debian ${release.version} with ${PACKAGES.join(" and ")} (${archive}) ...\n`,
   );
   const root = mkdtempSync(join(tmpdir(), "quorate-debian-"));
   try {
-    // Post-installation scripts flush every file: in memory that costs nothing.
+    // Use a tmpfs, because the post-installation scripts sync every file
     mustRun("mount", ["-t", "tmpfs", "-o", "mode=0755", "tmpfs", root]);
     mustRun("tar", ["--extract", "--numeric-owner", "--file", minimal, "--directory", root]);
-    // debootstrap does not understand every dependency of npm's; apt does.
+    // Install with apt, because debootstrap cannot resolve all of npm's dependencies
     const profile = shareNetwork(root);
     const install = `apt-get -q update && apt-get -qy install --no-install-recommends ${PACKAGES.join(" ")} && apt-get clean`;
     mustRun("chroot", [root, "sh", "-c", `. ${profile}; ${install}`], {

@@ -1,6 +1,6 @@
 /**
- * A machine that nobody has prepared: the minimal Debian, unpacked into memory, with this machine's
- * network and devices. It must be made inside a mount namespace of its own; it vanishes with that.
+ * A fresh machine: the minimal Debian on a tmpfs, sharing the host's network and devices. Create it
+ * inside a private mount namespace, so that it disappears with the namespace.
  */
 import { spawn } from "node:child_process";
 import { mkdirSync } from "node:fs";
@@ -10,17 +10,13 @@ import { shareNetwork } from "./network.ts";
 
 export type User = "root" | "user";
 
-/**
- * Makes a folder the root for good: with chroot, programs that enter namespaces would find this
- * machine's.
- */
+/** Uses pivot_root: under chroot, a program that enters a namespace would see the host's root. */
 const PIVOT = 'cd "$0" && pivot_root . mnt && cd / && umount --lazy /mnt && exec "$@"';
 const ENTER = ["unshare", "--mount", "--propagation", "private", "--", "sh", "-c", PIVOT];
 
 export interface BareMachine {
   /**
-   * Runs a shell command as a login of that user would, its output shown. Resolves with its exit
-   * code.
+   * Runs a command in a login shell of `user` and shows its output. Resolves with its exit code.
    */
   run(user: User, command: string, limitMs: number): Promise<number>;
 }

@@ -1,8 +1,9 @@
 /**
- * The suite `bare-machine`: what the README tells a new user to type works on a Debian 12 that
- * nobody has prepared. Whatever developers' machines have and a new one lacks shows here, and only
- * here. Needs root. `node --conditions=@quorate/source integration-tests/src/bare-machine/main.ts
- * [--commit REVISION] [--all]`
+ * The suite `bare-machine`: checks that the README's commands work on a fresh Debian 12. Only this
+ * suite detects a dependency that developers' machines happen to have. Needs root.
+ *
+ * `node --conditions=@quorate/source integration-tests/src/bare-machine/main.ts [--commit REVISION]
+ * [--all]`
  */
 import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -15,7 +16,7 @@ import { CASES, REPOSITORY } from "./cases.ts";
 import { debianRoot } from "./debian-root.ts";
 import { makeBareMachine } from "./machine.ts";
 
-/** Set for the process inside the namespaces. */
+/** The environment variable that marks the process inside the namespaces. */
 const INSIDE = "QUORATE_BARE_MACHINE";
 const CASE_LIMIT_MS = 15 * 60_000;
 
@@ -29,8 +30,8 @@ const inside = process.env[INSIDE];
 process.exit(await (inside === undefined ? enter() : tryEverything(inside)));
 
 /**
- * In mount and process namespaces of its own nothing of the bare machine outlives its first
- * process.
+ * Re-runs this program in new mount and PID namespaces, so that nothing of the bare machine
+ * outlives it.
  */
 async function enter(): Promise<number> {
   if (process.getuid?.() !== 0) {
@@ -59,7 +60,7 @@ async function tryEverything(place: string): Promise<number> {
   const root = join(dir, "root");
   const machine = makeBareMachine(archive, root);
   copyRepository(join(root, REPOSITORY));
-  // It belongs to root, and git asks whether others may trust it.
+  // The repository belongs to root, so git refuses it for other users by default
   await machine.run("root", "git config --system --add safe.directory '*'", CASE_LIMIT_MS);
   let failed = 0;
   for (const { name, user, command } of cases) {
@@ -75,7 +76,7 @@ async function tryEverything(place: string): Promise<number> {
   return failed === 0 ? 0 : 1;
 }
 
-/** The commit alone, as the branch that a clone checks out. */
+/** Copies only the selected commit into a bare repository, as its default branch. */
 function copyRepository(target: string): void {
   git("init", "--quiet", "--bare", "--initial-branch=main", target);
   git(

@@ -1,4 +1,4 @@
-/** A root on this machine uses its network. */
+/** Gives a chroot access to the host's network. */
 import { copyFileSync, existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
@@ -7,8 +7,8 @@ const PROFILE = "/etc/profile.d/network.sh";
 const SETTING = /^(https?_proxy|no_proxy|npm_config_(registry|proxy|https_proxy))$/i;
 
 /**
- * Copies the name service and, where this machine reaches registries through a proxy, its settings
- * and certificates. Returns the file there that a shell reads for them.
+ * Copies the host's DNS configuration, proxy settings and extra CA certificates into `root`.
+ * Returns the path, inside `root`, of a shell profile that exports the settings.
  */
 export function shareNetwork(root: string): string {
   for (const file of ["/etc/resolv.conf", "/etc/hosts"]) {

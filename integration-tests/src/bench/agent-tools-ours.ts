@@ -1,10 +1,10 @@
 /**
- * Monitors of virtual machines on a running cluster, as a program in namespaces of its own
- * (agent-tools.ts starts it): Debian's VirtualDomain, unchanged, which asks `crm_resource` three
- * times in each. A `virsh` of the benchmark's own answers for the machines. `node
- * agent-tools-ours.ts
- * --rounds N --machines N --ocf ROOT`; one line of JSON per round, in turns with our tools and with
- * one that only prints.
+ * Measures monitors of virtual machines on a running cluster. agent-tools.ts starts this program in
+ * its own namespaces. Debian's unmodified VirtualDomain agent calls `crm_resource` three times per
+ * monitor; `virsh` is faked.
+ *
+ * Usage: `node agent-tools-ours.ts --rounds N --machines N --ocf ROOT`. It prints one JSON line per
+ * measurement, alternating between our tools and a stub that only prints.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -14,12 +14,12 @@ import { installation } from "../testbed/installation.ts";
 import { startTestCluster } from "../testbed/test-cluster.ts";
 import { processorSeconds } from "./rest-cost.ts";
 
-/** What one round took of the processor, for each monitor. */
+/** The CPU time per monitor in one round. */
 export interface MonitorCost {
   readonly tools: "ours" | "none";
-  /** Agent, tools, and all that they start. */
+  /** CPU time of the agent, the tools and their child processes. */
   readonly agentMs: number;
-  /** The cluster's own programs on all nodes, without what they take at rest. */
+  /** CPU time of the cluster's services on all nodes, minus their idle usage. */
   readonly servicesMs: number;
 }
 
@@ -36,7 +36,7 @@ case "$*" in
   *uri*) echo qemu:///system;;
 esac
 `;
-/** Gives the value that the agent expects. */
+/** A stub for `crm_resource` that prints the value that the agent expects. */
 const NO_TOOL = `#!/bin/sh
 case "$*" in *cpu) echo ${CPUS};; *) echo ${MEMORY_MB};; esac
 `;
@@ -78,7 +78,7 @@ function prepare(folder: string): void {
   }
 }
 
-/** In the CIB it is only something that has the same name and utilization. */
+/** Returns a Dummy resource with the name and utilization of the virtual machine. */
 function machineXml(at: number): string {
   const pairs = Object.entries({ cpu: CPUS, host_memory: MEMORY_MB, hv_memory: MEMORY_MB });
   const nvpairs = pairs.map(
@@ -104,7 +104,10 @@ async function measure(folder: string, tools: MonitorCost["tools"]): Promise<Mon
   return { tools, agentMs: each(user + system), servicesMs: each(services) };
 }
 
-/** Runs each monitor once, with the environment of an agent, and prints what that took. */
+/**
+ * Writes a script that runs each monitor once in an agent's environment and prints the CPU time.
+ * Returns the command that runs it.
+ */
 function script(folder: string, tools: MonitorCost["tools"]): string {
   const run = join(cluster.machine("node1").place.dir, "run");
   const first = tools === "ours" ? join(installation.root, "deploy/ocf/tools") : `${folder}/none`;

@@ -1,7 +1,7 @@
 /**
- * `npm run bench:agent-tools [-- --rounds N]`: what the calls of Pacemaker's tools in a monitor
- * cost, for twenty virtual machines that Debian's VirtualDomain monitors every 10 seconds. The same
- * monitors with a tool that only prints say what the agent itself takes. Needs root.
+ * `npm run bench:agent-tools [-- --rounds N]`: measures the cost of calling Pacemaker's tools from
+ * a monitor, for twenty virtual machines that Debian's VirtualDomain monitors every 10 seconds. A
+ * run with a stub tool gives the cost of the agent itself. Needs root.
  */
 import { availableParallelism, cpus } from "node:os";
 import { findNatsServer } from "../../peers/nats-server.ts";
@@ -13,15 +13,15 @@ import { median } from "./median.ts";
 import { runBenchmarkProgram } from "./private-program.ts";
 
 const MACHINES = 20;
-/** As the agent advises. */
+/** The monitor interval that the agent recommends. */
 const INTERVAL_MS = 10_000;
 
 const values = readToolOptions({ rounds: { type: "string", default: "5" } });
 const rounds = whole("--rounds", values.rounds, 1);
-if (process.getuid?.() !== 0) usage("nodes are namespaces, which need root");
+if (process.getuid?.() !== 0) usage("this benchmark needs root, because its nodes are namespaces");
 await findNatsServer(installation.cacheDir);
 const ocf = await findResourceAgents(installation.cacheDir);
-if (ocf === null) usage("resource-agents are needed");
+if (ocf === null) usage("this benchmark needs the package resource-agents");
 bundlePrograms();
 const options = { rounds: String(rounds), machines: String(MACHINES), ocf };
 const words = Object.entries(options).flatMap(([name, value]) => [`--${name}`, value]);

@@ -1,8 +1,8 @@
 /**
- * What a change of the configuration costs, as a program in namespaces of its own (started with
- * `runBenchmarkProgram`): `node changes.ts --seconds N --many N`. Writers of a cluster of five
- * nodes change options through the API, each waiting for its answer before the next change. One
- * line of JSON per measurement.
+ * Measures the cost of a configuration change. `runBenchmarkProgram` starts this program in its own
+ * namespaces: `node changes.ts --seconds N --many N`. Writers change options of a five-node cluster
+ * through the API, and each waits for its reply before the next change. Prints one JSON line per
+ * measurement.
  */
 import { readdirSync, readlinkSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -16,30 +16,30 @@ import { isProgram, processorSecondsOf } from "./rest-cost.ts";
 export type ChangesSample =
   | {
       readonly kind: "changes";
-      /** Changes that are under way at a time. */
+      /** The number of concurrent changes. */
       readonly writers: number;
       readonly perSecond: number;
       readonly p50Ms: number;
       readonly p99Ms: number;
-      /** Processor time of a node for one change, without its nats-server. */
+      /** CPU time per change on one node, excluding its nats-server. */
       readonly leaderMs: number;
       readonly followerMs: number;
     }
-  /** What `--many` changes did. */
+  /** The effect of `--many` changes on memory and throughput. */
   | {
       readonly kind: "lasting";
-      /** Of each node. */
+      /** Memory use per node. */
       readonly beforeMb: readonly number[];
       readonly afterMb: readonly number[];
-      /** In each quarter of them. */
+      /** Throughput in each quarter of the run. */
       readonly perSecond: readonly number[];
     };
 
 const NODES = 5;
 const GROUPS = 4;
-/** A policy-engine rehearses decisions for a while after its start. */
+/** Long enough for the JIT warm-up that a policy-engine runs after it starts. */
 const CALM_MS = 20_000;
-/** Who writes many changes. */
+/** The number of concurrent writers for `--many`. */
 const WRITERS_OF_MANY = 8;
 const QUARTERS = 4;
 
@@ -107,7 +107,9 @@ async function writeMany(): Promise<ChangesSample> {
   return { kind: "lasting", beforeMb, afterMb: nodeMemories(program), perSecond };
 }
 
-/** Each writer has a node and an option of its own. */
+/**
+ * Runs writers until `isEnough`. They are spread over the nodes, and each changes its own option.
+ */
 async function write(
   writers: number,
   isEnough: (asked: number, ms: number) => boolean,
@@ -140,7 +142,7 @@ function connectTo(node: string): QuorateClient {
   return connectClient({ address: `unix:${dir}/run/policy-engine.sock` });
 }
 
-/** The quorate-node of each machine: it lives in the network of the machine. */
+/** Returns the pid of each machine's quorate-node, found by its network namespace. */
 async function nodeProcesses(): Promise<ReadonlyMap<string, number>> {
   const program = installation.program("node");
   const running = readdirSync("/proc").filter(
@@ -150,7 +152,7 @@ async function nodeProcesses(): Promise<ReadonlyMap<string, number>> {
   for (const [name, machine] of cluster.machines) {
     const { stdout } = await machine.run("readlink /proc/self/ns/net");
     const pid = running.find((one) => readlinkSync(`/proc/${one}/ns/net`) === stdout.trim());
-    if (pid === undefined) throw new Error(`${name} runs no quorate-node`);
+    if (pid === undefined) throw new Error(`no quorate-node is running on ${name}`);
     found.set(name, Number(pid));
   }
   return found;

@@ -1,15 +1,15 @@
-/** What `npm run bench:cluster` measures: its rows, and the figures that each of them has. */
+/** The rows of `npm run bench:cluster`, and the figures in each row. */
 
-/** At least or at most so much is wanted. */
+/** An upper or lower bound for a figure. */
 export interface Goal {
   readonly most?: number;
   readonly least?: number;
-  /** `most` is a part of what the peer takes in the same run. */
+  /** If true, `most` is a fraction of Pacemaker's result in the same run. */
   readonly ofPeer?: boolean;
 }
 
 export interface Figure {
-  /** The row to which it belongs: what can be chosen with `--rows`. */
+  /** The row that the figure belongs to, as selected with `--rows`. */
   readonly row: string;
   readonly title: string;
   readonly digits?: number;

@@ -1,4 +1,4 @@
-/** Who measures the rows of `npm run bench:cluster`. */
+/** The measurements that produce the rows of `npm run bench:cluster`. */
 import type { ChangesSample } from "./changes.ts";
 import type { RowName, Value } from "./cluster-figures.ts";
 import { POWER_LOSS, type Plan, type Sample, TOLERANCE_MS } from "./failover/samples.ts";
@@ -9,14 +9,14 @@ import { numberOf, withPeerCluster } from "./peer-cluster.ts";
 import { runBenchmarkProgram } from "./private-program.ts";
 import { simulateOurs, simulatePeer } from "./simulate.ts";
 
-/** Writers at a time. */
+/** The number of concurrent writers in the throughput measurement. */
 const MANY = 32;
 const LASTING_CHANGES = "65000";
-/** Beside five whole nodes: sixteen of those need more than a small machine has. */
+/** Added to five full nodes. Sixteen full nodes would overload a small machine. */
 const WITNESSES = 11;
 const DUMMIES = 500;
 
-/** What one turn has to measure. */
+/** The measurements to take in one turn. */
 export interface Turn {
   readonly rows: ReadonlySet<RowName>;
   readonly runs: number;
@@ -25,14 +25,17 @@ export interface Turn {
 
 export interface Source {
   readonly rows: readonly RowName[];
-  /** It takes minutes, and is measured in the first turn only. */
+  /** If true, the measurement takes minutes and runs only in the first turn. */
   readonly isOnce?: boolean;
   ours(turn: Turn): Promise<readonly Value[]>;
-  /** If absent, the peer has nothing to compare with. `dir`: the folder that makes its clusters. */
+  /**
+   * Measures Pacemaker; absent if there is no equivalent. `dir` holds the scripts that create a
+   * Pacemaker cluster.
+   */
   peer?(turn: Turn, dir: string): Promise<readonly Value[]>;
 }
 
-/** Five nodes with their groups. */
+/** Measures a cluster of five nodes with resource groups. */
 const fiveNodes: Source = {
   rows: ["crash", "cold", "rest", "memory", "status"],
   async ours(turn) {
@@ -47,14 +50,14 @@ const fiveNodes: Source = {
   },
 };
 
-/** A decision from a file. */
+/** Measures one scheduler run on a CIB file. */
 const simulate: Source = {
   rows: ["simulate"],
   ours: async () => (await simulateOurs()).map((value) => ({ figure: "simulate", value })),
   peer: async () => (await simulatePeer()).map((value) => ({ figure: "simulate", value })),
 };
 
-/** Writers of the configuration. */
+/** Measures the latency and throughput of configuration changes. */
 const changes: Source = {
   rows: ["change", "writers"],
   async ours({ rows }) {
@@ -70,7 +73,7 @@ const changes: Source = {
       ];
     });
   },
-  /** With the start of `cibadmin`, on a node that is not the DC. */
+  /** Includes the startup time of `cibadmin`, on a node that is not the DC. */
   async peer({ rows }, dir) {
     if (!rows.has("change")) return [];
     const records = await withPeerCluster({ dir, nodes: 5 }, (measure) =>
@@ -82,7 +85,7 @@ const changes: Source = {
   },
 };
 
-/** Whether a node grows, or gets slower, with use. */
+/** Measures whether a node grows or slows down over many changes. */
 const lasting: Source = {
   rows: ["lasting"],
   isOnce: true,
@@ -120,7 +123,7 @@ const dummies: Source = {
   },
 };
 
-/** Sixteen real nodes. */
+/** Measures a cluster of sixteen real nodes. */
 const sixteen: Source = {
   rows: ["sixteen"],
   isOnce: true,
@@ -134,7 +137,7 @@ const sixteen: Source = {
   },
 };
 
-/** One real node among 63 that are emulated. */
+/** Measures one real node among 63 emulated ones. */
 const manyPeers: Source = {
   rows: ["many"],
   async ours() {
@@ -162,7 +165,7 @@ export const SOURCES: readonly Source[] = [
   manyPeers,
 ];
 
-/** A crash is a power loss, in a cluster with the tolerance that `quorate init` writes. */
+/** Crashes are power losses, in a cluster with the pause tolerance that `quorate init` writes. */
 function planOf({ rows, runs, colds }: Turn, looks: Plan["looks"]): Plan {
   return {
     toleranceMs: TOLERANCE_MS,

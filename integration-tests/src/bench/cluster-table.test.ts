@@ -5,7 +5,7 @@ import { linesOf, renderLines } from "./cluster-table.ts";
 const values = (figure: FigureName, ...found: readonly number[]): Value[] =>
   found.map((value) => ({ figure, value }));
 
-test("what was measured has a line each: median, spread, goal; a missed goal is marked", () => {
+test("prints median, range and goal for each measured figure, and marks a missed goal", () => {
   const ours = [...values("crash", 950, 800, 870), ...values("rest", 8.84, 7.5)];
   const peer = [...values("crash", 12_823), ...values("rest", 1.2)];
   expect(`\n${renderLines(linesOf(ours, peer))}\n`).toBe(`
@@ -19,12 +19,12 @@ test.each([
   { name: "met", ours: 290, peer: 1_000, isMet: true },
   { name: "missed", ours: 310, peer: 1_000, isMet: false },
   { name: "unknown without the peer", ours: 290, peer: null, isMet: null },
-])("a goal that is a part of what the peer takes: $name", ({ ours, peer, isMet }) => {
+])("a goal relative to Pacemaker's result: $name", ({ ours, peer, isMet }) => {
   const theirs = peer === null ? [] : values("simulate", peer);
   expect(linesOf(values("simulate", ours), theirs)).toMatchObject([{ isMet }]);
 });
 
-test("a value that could not be read does not count", () => {
+test("ignores a value that could not be read", () => {
   const [line] = linesOf(values("cold", Number.NaN, 9_000), []);
   expect(line).toMatchObject({ ours: { median: 9_000, count: 1 }, peer: null });
 });

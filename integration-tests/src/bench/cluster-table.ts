@@ -1,4 +1,4 @@
-/** The table of `npm run bench:cluster`, of at most 80 columns, and the same as data. */
+/** The results of `npm run bench:cluster`, as data and as a table of at most 80 columns. */
 import {
   FIGURES,
   FIGURE_NAMES,
@@ -18,16 +18,16 @@ export interface Side {
 export interface Line {
   readonly figure: FigureName;
   readonly title: string;
-  /** Null: not measured. */
+  /** Null if not measured. */
   readonly ours: Side | null;
   readonly peer: Side | null;
-  /** Null: without the peer, or without a goal, nobody can say. */
+  /** Null if there is no goal, or a measurement that the goal needs is missing. */
   readonly isMet: boolean | null;
 }
 
 const WIDTHS = { title: 29, side: 20, goal: 11 } as const;
 
-/** Those of which something was measured, in the order of the figures. */
+/** Returns a line for each figure that was measured, in the order of `FIGURES`. */
 export function linesOf(ours: readonly Value[], peer: readonly Value[]): readonly Line[] {
   return FIGURE_NAMES.flatMap((figure) => {
     const sides = { ours: sideOf(figure, ours), peer: sideOf(figure, peer) };

@@ -1,7 +1,8 @@
 /**
- * `npm run bench:cluster [-- --rows rest,memory --runs 10 --colds 4 --json --peer DIR]`: what a
- * cluster costs and how fast it is, beside a real Pacemaker where the folder that makes one is
- * there. Both sides take turns, because a machine has better and worse minutes. Needs root.
+ * `npm run bench:cluster [-- --rows rest,memory --runs 10 --colds 4 --json --peer DIR]`: measures a
+ * cluster's resource use and speed. If DIR holds the scripts that create a Pacemaker cluster,
+ * Pacemaker is measured too. The two take turns, because a machine's speed varies over time. Needs
+ * root.
  */
 import { availableParallelism, cpus } from "node:os";
 import { findNatsServer } from "../../peers/nats-server.ts";
@@ -26,7 +27,7 @@ const values = readToolOptions({
 const rows = new Set(values.rows.split(",").map(rowOf));
 const runs = whole("--runs", values.runs, 1);
 const colds = whole("--colds", values.colds, 1);
-if (process.getuid?.() !== 0) usage("nodes are namespaces, which need root");
+if (process.getuid?.() !== 0) usage("this benchmark needs root, because its nodes are namespaces");
 const withPeer = !values["no-peer"] && isPeerReady(values.peer);
 await Promise.all([
   findNatsServer(installation.cacheDir),
@@ -46,7 +47,7 @@ process.stdout.write(
 );
 
 function rowOf(name: string): RowName {
-  return oneOf("--rows", name, ROW_NAMES) ?? usage("--rows names none");
+  return oneOf("--rows", name, ROW_NAMES) ?? usage("--rows needs at least one row");
 }
 
 async function measureAll(number: number): Promise<void> {

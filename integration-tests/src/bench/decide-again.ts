@@ -1,9 +1,8 @@
 /**
- * One event after the other in a cluster with the given CIB, as a program: `node decide-again.ts
- * FILE NOW_MS ROUNDS`. In each round one result of a monitor is new, and the policy-engine's
- * scheduler thread is asked what to do. Prints one line of JSON: how many actions it found, CPU of
- * each round in ms (all threads, from the question to the answer), and the peak memory of the
- * process.
+ * Measures repeated scheduler runs on one CIB: `node decide-again.ts FILE NOW_MS ROUNDS`. Each
+ * round changes one monitor result and queries the policy-engine's scheduler thread. Prints one
+ * JSON line with the number of actions, the CPU time of each round in ms (all threads, from request
+ * to reply), and the peak memory of the process.
  */
 import { readFileSync } from "node:fs";
 import { type Cib, type XmlElement, parseCib, updateStatus } from "@quorate/cib";
@@ -27,7 +26,7 @@ const desk = createSchedulerDesk({
     onAnswer(input.decision.graph.actions.length);
   },
 });
-// As every policy-engine does after its start, until the scheduler's thread has had enough of it
+// Warm up the JIT, as every policy-engine does after it starts
 for (let run = 0; run < REHEARSALS; run++) desk.rehearse(cib, Number(nowText));
 const cpuMs: number[] = [];
 let actions = 0;
@@ -46,7 +45,7 @@ process.stdout.write(
   `${JSON.stringify({ actions, cpuMs, peakKb: process.resourceUsage().maxRSS })}\n`,
 );
 
-/** The same CIB with a new entry in one history: everything else is shared. */
+/** Returns the CIB with one history entry changed. All other elements are shared with `before`. */
 function withNewResult(before: Cib, round: number): Cib {
   return updateStatus(before, (status) => {
     const at = round % status.children.length;

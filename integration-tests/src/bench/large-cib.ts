@@ -1,8 +1,10 @@
 /**
- * Large CIBs of one fixed layout: groups of four; every two groups prefer a node, the second
- * follows the first (order and colocation), and every eighth group is kept apart from its next but
- * one. All run, with full history on every node. `recover`: the second node was just lost and must
- * be fenced; `steady`: all is well; `fresh`: nothing was ever started.
+ * Generates large CIBs with a fixed layout. Resources form groups of four. Each pair of groups
+ * prefers one node, and the second group follows the first (order and colocation). Every eighth
+ * group is anti-colocated with the group two after it. Scenarios:
+ * - `steady`: all resources run, with full history on every node.
+ * - `recover`: the same, but the second node was just lost and must be fenced.
+ * - `fresh`: nothing was ever started.
  */
 import { operationDigest } from "@quorate/ocf";
 
@@ -21,7 +23,7 @@ const ONE_HOUR = 3_600;
 const PROBE = operationDigest({}, { recurringTimeoutMs: null });
 const MONITOR = operationDigest({}, { recurringTimeoutMs: 20_000 });
 
-/** Wall time at which the layout is to be decided about. */
+/** The wall-clock time to give the scheduler for these CIBs. */
 export const LARGE_CIB_NOW_MS: number = (STARTED_AT + ONE_HOUR) * 1_000;
 
 export function largeCib({ nodes, resources, scenario }: LargeCibOptions): string {

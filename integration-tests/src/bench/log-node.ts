@@ -1,6 +1,6 @@
 /**
- * One quorate-node with its nats-server on the loopback network, for the benchmark of the log: it
- * is started again and again on a store that grows.
+ * One quorate-node with its nats-server on loopback, for the log benchmark. The node is restarted
+ * repeatedly on a growing store.
  */
 import { lstatSync, mkdtempSync, readFileSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -20,27 +20,27 @@ export interface LogNode {
   start(): Promise<Start>;
   stop(): Promise<void>;
   /**
-   * While it is stopped: until its log has had so many entries. `onIndex` is told how far it is.
+   * Grows the log to `entries` entries and reports progress to `onIndex`. The node must be stopped.
    */
   write(entries: number, onIndex: (index: number) => void): Promise<void>;
-  /** While it is stopped. */
+  /** Reads the size of the store. The node must be stopped. */
   stored(): Promise<Stored>;
   close(): Promise<void>;
 }
 
-/** Until it answers with quorum. */
+/** The time from starting the node until it reports quorum. */
 export interface Start {
   readonly startMs: number;
-  /** Of all processors together; hardly depends on what else the machine does. */
+  /** CPU time on all cores. It barely depends on the machine's other load. */
   readonly processorMs: number;
 }
 
 export interface Stored {
-  /** Entries that were ever written. */
+  /** The number of entries ever written. */
   readonly entries: number;
-  /** Those that a start applies: they lie behind the snapshot. */
+  /** The number of entries after the snapshot, which a start must replay. */
   readonly behind: number;
-  /** All files of the data directory: blocks on the disk, and the lengths of the files. */
+  /** The size of the data directory: allocated blocks here, file lengths in `fileBytes`. */
   readonly diskBytes: number;
   readonly fileBytes: number;
 }
@@ -48,7 +48,7 @@ export interface Stored {
 const NAME = "node1";
 const START_MS_MAX = 120_000;
 const ASK_AGAIN_MS = 25;
-/** In which /proc counts. */
+/** The unit of the CPU times in /proc. */
 const TICK_MS = 10;
 
 export async function makeLogNode(natsServer: string): Promise<LogNode> {
@@ -101,7 +101,7 @@ export async function makeLogNode(natsServer: string): Promise<LogNode> {
   };
 }
 
-/** A client of its own for each question: one that was refused waits before it dials again. */
+/** Waits for quorum. Each poll uses a new client, because a refused client backs off. */
 async function quorum(address: string): Promise<void> {
   const limitMs = performance.now() + START_MS_MAX;
   let last = "it has no quorum";
@@ -120,7 +120,7 @@ async function quorum(address: string): Promise<void> {
   throw new Error(`the node did not start within ${START_MS_MAX} ms: ${last}`);
 }
 
-/** What the node's process has used. */
+/** Returns the CPU time that the node's process has used. */
 function processorMs(marker: string): number {
   const pid = processesOf(marker).find((one) =>
     readFileSync(`/proc/${one}/cmdline`, "latin1").includes(installation.program("node")),

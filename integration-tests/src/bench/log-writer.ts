@@ -1,7 +1,6 @@
 /**
- * Writes into the store of a policy-engine that is stopped, with the engine, the loop and the log
- * store that it has itself, snapshots included. Only clients, bus and scheduler are left out, so
- * that a million entries take minutes.
+ * Fills the store of a stopped policy-engine, using the real engine, loop and log store, including
+ * snapshots. Clients, bus and scheduler are left out, so that a million entries take only minutes.
  */
 import { join } from "node:path";
 import type { CommandOutcome } from "@quorate/replica";
@@ -12,14 +11,14 @@ import { createEngine, createLogStore } from "@quorate/service-policy-engine";
 
 export interface Writing {
   readonly config: QuorateConfig;
-  /** The log has had so many entries at the end, or a few more. */
+  /** The target number of log entries. A few more may be written. */
   readonly entries: number;
   readonly onIndex: (index: number) => void;
 }
 
-/** Requests that wait for their answer at a time: as many go into one write to the disk. */
+/** The number of concurrent requests, which is also the batch size of a disk write. */
 const IN_FLIGHT = 200;
-/** Attributes and options that are changed. */
+/** The number of distinct attributes and options that are changed. */
 const NAMES = 20;
 const TICKS_MAX = 1_000;
 
@@ -27,7 +26,7 @@ export async function writeLog({ config, entries, onIndex }: Writing): Promise<v
   const store = openStore(join(config.paths.data, "policy-engine"));
   const logStore = createLogStore(store);
   const stored = await logStore.load();
-  // Time goes on with ticks only: nothing that is missing here is waited for
+  // Time advances only with ticks, so the engine never times out on the omitted services
   let nowMs = 0;
   const clock = { nowMs: () => nowMs, wallMs: () => Date.now() };
   const never = (): (() => void) => () => {};
@@ -93,13 +92,13 @@ interface Change {
   readonly requestId: string;
   readonly node: string;
   readonly atMs: number;
-  /** The newest event. */
+  /** The log index of the newest event. */
   readonly last: number;
 }
 
 /**
- * Of twenty changes one is of the configuration, four set an attribute, eight are events, and seven
- * say that somebody has them.
+ * Returns the command with this number. Out of every twenty, one changes the configuration, four
+ * set an attribute, seven advance a delivery cursor and eight raise an event.
  */
 function changeOf(number: number, { requestId, node, atMs, last }: Change): RequestCommand {
   const kind = number % 20;

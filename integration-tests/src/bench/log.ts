@@ -1,8 +1,8 @@
 /**
- * `npm run bench:log [-- --entries N] [--runs N] [--json]`: how long a node takes to start, and how
- * large its data directory is, after so many entries of the replicated log (log-writer.ts says what
- * they are). The last entries before each measured size are written in parts, with a start after
- * each, so that the starts see all that can lie between two snapshots.
+ * `npm run bench:log [-- --entries N] [--runs N] [--json]`: measures a node's startup time and data
+ * directory size after N entries of the replicated log (see log-writer.ts for the mix). The last
+ * entries before each measured size are written in steps, with a start after each step, so that the
+ * starts cover the whole interval between two snapshots.
  */
 import { availableParallelism, cpus } from "node:os";
 import { findNatsServer } from "../../peers/nats-server.ts";
@@ -16,21 +16,21 @@ type Measured = Stored & Start;
 interface Row {
   readonly entries: number;
   readonly startMs: { readonly median: number; readonly min: number; readonly max: number };
-  /** Median. */
+  /** The median CPU time of a start. */
   readonly processorMs: number;
-  /** The most that a start applied. */
+  /** The largest number of entries that a start replayed. */
   readonly behind: number;
-  /** The most that was seen. */
+  /** The largest size that was observed. */
   readonly diskBytes: number;
   readonly fileBytes: number;
 }
 
 const GOAL = { startMs: 3_000, bytes: 50_000_000 };
-/** Smaller sizes show what grows. */
+/** Smaller sizes that are also measured, to show the growth. */
 const SIZES = [10_000, 100_000];
-/** As many entries lie between two snapshots. */
+/** The number of entries between two snapshots. */
 const CYCLE = 10_000;
-/** Of the line that shows the progress. */
+/** The width of the progress line. */
 const LINE = 50;
 
 const values = readToolOptions({
@@ -43,7 +43,7 @@ const runs = whole("--runs", values.runs, 1);
 const natsServer = await findNatsServer(installation.cacheDir);
 bundlePrograms();
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
-  process.once(signal, () => process.exit(1)); // what it started ends with it
+  process.once(signal, () => process.exit(1)); // the exit handler kills the node
 }
 
 const node = await makeLogNode(natsServer);
@@ -56,7 +56,7 @@ await node.close();
 process.stdout.write(values.json ? `${JSON.stringify(rows, null, 2)}\n` : textOf(rows));
 process.exit(0);
 
-/** The node runs before and afterwards. */
+/** Measures several starts up to this log size. The node is running before and after the call. */
 async function measure(size: number): Promise<Measured[]> {
   const step = Math.floor(Math.min(CYCLE, size / 2) / runs);
   const measured: Measured[] = [];

@@ -1,25 +1,25 @@
 /**
- * Many small resources that are added at once, as a program in namespaces of its own
- * (runBenchmarkProgram starts it): `node many-resources.ts --resources N`. Three nodes find out
- * that none of them runs yet, and start all. Prints one line of JSON.
+ * Measures adding many small resources at once. `runBenchmarkProgram` starts this program in its
+ * own namespaces: `node many-resources.ts --resources N`. Three nodes probe and then start all the
+ * resources. Prints one JSON line.
  */
 import { readToolOptions, whole } from "../../../scripts/tool-options.ts";
 import { installation } from "../testbed/installation.ts";
 import { startTestCluster } from "../testbed/test-cluster.ts";
 import { processorSeconds } from "./rest-cost.ts";
 
-/** Times since the configuration was changed. */
+/** Times are measured from the configuration change. */
 export interface ManyStarted {
   readonly resources: number;
   readonly halfMs: number;
   readonly allMs: number;
-  /** Processor time of our programs on all nodes, without agents. */
+  /** CPU time of our services on all nodes, excluding agents. */
   readonly servicesS: number;
 }
 
 const NODES = 3;
 const PATIENCE_MS = 300_000;
-/** A policy-engine rehearses decisions for a while after its start. */
+/** Long enough for the JIT warm-up that a policy-engine runs after it starts. */
 const CALM_MS = 20_000;
 
 const values = readToolOptions({ resources: { type: "string", default: "500" } });
@@ -27,7 +27,7 @@ const resources = whole("--resources", values.resources, 1);
 
 const cluster = await startTestCluster({ nodes: NODES, groups: 1, logLevel: "info" });
 try {
-  // Looking who holds what costs the processor more than the cluster does
+  // Watching who owns each resource uses more CPU than the cluster does
   cluster.owners.stop();
   await new Promise((resolve) => setTimeout(resolve, CALM_MS));
   process.stdout.write(`${JSON.stringify(await startMany())}\n`);

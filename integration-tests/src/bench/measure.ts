@@ -1,27 +1,24 @@
-/**
- * Runs a program and says what it cost: CPU of user and system as the shell's `times` has it, and
- * the greatest memory seen.
- */
+/** Runs a program and measures its CPU time (user plus system) and its peak memory. */
 import { spawn } from "node:child_process";
 import { readFileSync, readdirSync } from "node:fs";
 
 export interface Cost {
   readonly cpuS: number;
   readonly wallS: number;
-  /** Peak resident memory in KiB, looked at every few milliseconds. */
+  /** Peak resident memory in KiB, sampled every few milliseconds. */
   readonly peakKb: number;
   readonly stdout: string;
 }
 
 const LOOK_MS = 10;
 
-/** Null when the program is not there, failed or took too long. */
+/** Returns null if the program is missing, fails or times out. */
 export async function measure(
   command: readonly string[],
   { timeoutMs, env }: { timeoutMs: number; env: Record<string, string> },
 ): Promise<Cost | null> {
   const startedMs = performance.now();
-  // bash waits for the program and tells the CPU of it in its last line.
+  // bash's `time` prints the program's CPU time as the last line on stderr
   const script = `TIMEFORMAT='quorate-cpu %U %S'; time "$@"`;
   const child = spawn("bash", ["-c", script, "bench", ...command], {
     env: { PATH: process.env["PATH"] ?? "", LC_ALL: "C", ...env },
@@ -73,6 +70,6 @@ function read(file: string): string {
   try {
     return readFileSync(file, "utf8");
   } catch {
-    return ""; // it ended meanwhile
+    return ""; // the process has exited
   }
 }

@@ -1,13 +1,13 @@
-/** How much memory the nodes of a test cluster take. */
+/** Measures the memory use of the nodes of a test cluster. */
 import { readFileSync, readdirSync, readlinkSync } from "node:fs";
 import { isProgram } from "./rest-cost.ts";
 
 const KB_PER_MB = 1_024;
 
 /**
- * Proportional set size in MB of each node: of the process whose command line has `program` in it,
- * of the helpers that it started itself, and of the node's nats-server. What resource agents
- * started is not counted.
+ * Returns the proportional set size of each node in MB. It sums the process whose command line
+ * contains `program`, its direct children, and the node's nats-server. Processes that resource
+ * agents started are not counted.
  */
 export function nodeMemories(program: string): number[] {
   const pids = readdirSync("/proc").filter((name) => /^\d+$/.test(name));
@@ -22,12 +22,12 @@ export function nodeMemories(program: string): number[] {
     });
 }
 
-/** Each machine has a process namespace of its own. */
+/** Identifies the machine of a process by its PID namespace. */
 function machineOf(pid: string): string {
   try {
     return readlinkSync(`/proc/${pid}/ns/pid`);
   } catch {
-    return ""; // it ended meanwhile
+    return ""; // the process has exited
   }
 }
 

@@ -1,6 +1,6 @@
 /**
- * The cluster of the notifier's benchmark, as a program in namespaces of its own (notify.ts starts
- * it). One line of JSON per measurement.
+ * Runs the cluster for the notifier benchmark. notify.ts starts this program in its own namespaces.
+ * Prints one JSON line per measurement.
  */
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -13,12 +13,12 @@ import { processorSeconds } from "./rest-cost.ts";
 import type { NotifySample } from "./notify-table.ts";
 
 const TYPE = "test.note";
-/** A policy-engine rehearses decisions for a while after its start. */
+/** Long enough for the JIT warm-up that a policy-engine runs after it starts. */
 const CALM_MS = 20_000;
-/** Between events of a quiet cluster; not in step with anything that happens every so often. */
+/** The pause between events. It varies, so that it does not synchronize with periodic timers. */
 const QUIET_MS = { least: 50, more: 100 };
 const AT_ONCE = 100;
-/** Longer than the notifier waits before it tries again. */
+/** Must exceed the notifier's longest retry delay. */
 const PATIENCE_MS = 120_000;
 const MEMORY_LOOKS = 4;
 
@@ -31,7 +31,7 @@ const values = readToolOptions({
   backlog: { type: "string", default: "0" },
   waiting: { type: "string", default: "0" },
 });
-/** By number of the event. */
+/** The arrival time of each event, by event number. */
 const received = new Map<string, number>();
 let webhook: WebhookSink;
 const cluster = await startTestCluster({
@@ -107,7 +107,7 @@ async function measureMemory(count: number): Promise<void> {
   }
 }
 
-/** Gives its number, when it is committed. */
+/** Raises an event, and returns its number once it is committed. */
 async function raise(): Promise<string> {
   last += 1;
   const number = String(last);
@@ -127,7 +127,7 @@ async function arrival(number: string): Promise<void> {
   await cluster.until(`event ${number} to arrive`, async () => received.has(number), PATIENCE_MS);
 }
 
-/** The most that a program of any node has now. */
+/** Returns the largest resident size of this service on any node. */
 function residentBytes(program: OwnProgram): number {
   const sizes = processesOf(installation.program(program)).map((pid) => {
     const status = readFileSync(`/proc/${pid}/status`, "utf8");

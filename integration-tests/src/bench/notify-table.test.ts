@@ -10,7 +10,7 @@ const memory = (events: number, notifierMb: number): NotifySample => ({
   policyEngineBytes: 400e6,
 });
 
-test("every figure has its row, and fits into 80 columns", () => {
+test("prints a row for every figure, within 80 columns", () => {
   const samples = [
     ...trips(2, 3, 40),
     { kind: "backlog", events: 10_000, ms: 12_500, processorMs: 3_200 } as const,

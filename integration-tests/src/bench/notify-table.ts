@@ -1,24 +1,24 @@
-/** What the benchmark of the notifier measured, and whether that is enough. Pure. */
+/** Formats the results of the notifier benchmark and checks them against the goals. Pure. */
 
-/** One event, on its way to a webhook. */
+/** The latency of one event to a webhook. */
 export interface Trip {
-  /** From the call that raises it until it is committed. */
+  /** The time from raising the event until it is committed. */
   readonly commitMs: number;
-  /** From the same call until the webhook has it. */
+  /** The time from raising the event until the webhook receives it. */
   readonly receivedMs: number;
 }
 
 export interface Backlog {
   readonly events: number;
-  /** From the first to the last that the webhook took. */
+  /** The time from the first to the last event that the webhook accepted. */
   readonly ms: number;
-  /** That all notifiers took for it; hardly depends on what else the machine does. */
+  /** CPU time of all notifiers. It barely depends on the machine's other load. */
   readonly processorMs: number;
 }
 
-/** Resident memory while a webhook takes nothing. */
+/** Resident memory while a webhook rejects all events. */
 export interface Memory {
-  /** That were raised so far. */
+  /** The number of events raised so far. */
   readonly events: number;
   readonly notifierBytes: number;
   readonly policyEngineBytes: number;
@@ -33,7 +33,7 @@ export const GOALS = {
   medianMs: 30,
   p99Ms: 250,
   perSecond: 500,
-  /** Of each program, from the first size that is measured to the last. */
+  /** The allowed memory growth of each service, from the first measurement to the last. */
   growthBytes: 100_000_000,
 } as const;
 
@@ -65,7 +65,7 @@ function tripRows(trips: readonly Trip[]): readonly Row[] {
   if (trips.length === 0) return [];
   const commit = trips.map(({ commitMs }) => commitMs);
   const received = trips.map(({ receivedMs }) => receivedMs);
-  // The answer to whoever raised it may come after the event
+  // The event may reach the webhook before the caller gets its reply
   const delivery = trips.map(({ commitMs, receivedMs }) => Math.max(0, receivedMs - commitMs));
   const isMet =
     percentile(delivery, 50) <= GOALS.medianMs && percentile(delivery, 99) <= GOALS.p99Ms;
@@ -118,7 +118,7 @@ function spread(values: readonly number[]): readonly string[] {
   return [50, 99, 100].map((percent) => percentile(values, percent).toFixed(1));
 }
 
-/** The least value that so many percent do not exceed. */
+/** Returns the percentile by the nearest-rank method. */
 export function percentile(values: readonly number[], percent: number): number {
   const sorted = values.toSorted((a, b) => a - b);
   const rank = Math.max(1, Math.ceil((percent / 100) * sorted.length));

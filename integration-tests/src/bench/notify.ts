@@ -1,7 +1,7 @@
 /**
- * `npm run bench:notify [-- --events N --backlog N --waiting N]`: how long an event takes to a
- * webhook, how many a second it gets when many have waited, and what memory it costs when it takes
- * nothing. Three nodes as namespaces, which need root. Exit code 1: a goal is missed.
+ * `npm run bench:notify [-- --events N --backlog N --waiting N]`: measures the latency of an event
+ * to a webhook, the throughput when a backlog drains, and the memory use while the webhook is down.
+ * Runs three nodes as namespaces, so it needs root. Exits with 1 if a goal is missed.
  */
 import { availableParallelism, cpus } from "node:os";
 import { findNatsServer } from "../../peers/nats-server.ts";
@@ -21,7 +21,7 @@ const counts = {
   backlog: whole("--backlog", values.backlog, 0),
   waiting: whole("--waiting", values.waiting, 0),
 };
-if (process.getuid?.() !== 0) usage("nodes are namespaces, which need root");
+if (process.getuid?.() !== 0) usage("this benchmark needs root, because its nodes are namespaces");
 await Promise.all([
   findNatsServer(installation.cacheDir),
   findResourceAgents(installation.cacheDir),

@@ -1,6 +1,6 @@
 /**
- * Real Pacemaker and Corosync clusters, made and measured by the programs in a folder that is not
- * part of the project (see its README).
+ * Creates and measures real Pacemaker and Corosync clusters (the "peer"), using scripts in a
+ * directory outside the project. See that directory's README.
  */
 import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { installation } from "../testbed/installation.ts";
 
-/** Where the folder is, if there is one. */
+/** The default directory of the peer's scripts. It may not exist. */
 export const PEER_DIR: string = join(installation.root, "..", "shared", "peer");
 const PYTHON = "/usr/bin/python3";
 const INSTANCE = "qbench";
@@ -18,21 +18,21 @@ const NEEDED = ["pacemakerd", "corosync", "crmadmin", "losetup", "mkfs.ext4"];
 const SIDE_MS_MAX = 60 * 60_000;
 
 export interface PeerCluster {
-  /** Folder with peer.py and measure.py. */
+  /** The directory with peer.py and measure.py. */
   readonly dir: string;
   readonly nodes: number;
-  /** It begins without the groups of address, file system and server. */
+  /** If true, the cluster starts without the groups of address, file system and server. */
   readonly isEmpty?: boolean;
-  /** The effective token timeout. Default: Corosync's own, which grows with the nodes. */
+  /** The effective token timeout. Default: Corosync's own, which grows with the number of nodes. */
   readonly tokenMs?: number;
 }
 
-/** One result, with the names that the peer's programs give its parts. */
+/** One result record, with the field names that measure.py uses. */
 export type Measured = Readonly<Record<string, number | string | null>>;
-/** `what`: a command of measure.py, once for each cluster. */
+/** Runs the measure.py command `what`. Use each command at most once per cluster. */
 export type Measure = (what: string, ...options: readonly string[]) => readonly Measured[];
 
-/** Says why not. */
+/** True if Pacemaker can be measured. Otherwise prints the reason to stderr. */
 export function isPeerReady(dir: string): boolean {
   if (!existsSync(join(dir, "measure.py"))) {
     process.stderr.write(`No peer in ${dir}: only our cluster is measured.\n`);
@@ -46,12 +46,15 @@ pacemaker corosync crmsh resource-agents cluster-glue e2fsprogs psmisc kmod.\n`;
   return false;
 }
 
-/** Programs that the peer lacks on this machine. */
+/** Returns the programs that the peer needs and that are not installed. */
 function missingForPeer(): readonly string[] {
   return NEEDED.filter((name) => spawnSync("sh", ["-c", `command -v ${name}`]).status !== 0);
 }
 
-/** The cluster is gone when this resolves. `runDir` holds its power switch's socket and its logs. */
+/**
+ * Runs `act` on a new Pacemaker cluster, then removes the cluster. `runDir` holds the power
+ * switch's socket and the logs.
+ */
 export async function withPeerCluster<T>(
   { dir, nodes, isEmpty = false, tokenMs }: PeerCluster,
   act: (measure: Measure, runDir: string) => T | Promise<T>,
@@ -85,7 +88,7 @@ export async function withPeerCluster<T>(
   }
 }
 
-/** NaN: the peer did not get that far. */
+/** Returns a numeric field, or NaN if the peer did not measure it. */
 export function numberOf(record: Measured, name: string): number {
   const value = record[name];
   return typeof value === "number" ? value : Number.NaN;

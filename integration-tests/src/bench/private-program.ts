@@ -1,6 +1,4 @@
-/**
- * Runs a measuring program in namespaces that end with it: nothing of its cluster can be left over.
- */
+/** Runs a benchmark program in private namespaces, so that nothing of its cluster outlives it. */
 import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -12,8 +10,8 @@ import { PRIVATE_NAMESPACES } from "../testbed/private-namespaces.ts";
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /**
- * `name`: of a module in this folder. Each line of JSON that it prints is a sample. Its output is
- * shown, unless `onSample` is given to receive each sample as it arrives.
+ * Runs the module `name` in this directory and returns the JSON lines that it prints as samples.
+ * Its output is shown, unless `onSample` is given to receive each sample as it arrives.
  */
 export async function runBenchmarkProgram<Sample>(
   name: string,
@@ -36,12 +34,12 @@ export async function runBenchmarkProgram<Sample>(
     samples.push(sample);
     onSample?.(sample);
   });
-  const stop = (): void => void child.kill("SIGKILL"); // all that it started ends with it
+  const stop = (): void => void child.kill("SIGKILL"); // also kills everything in its namespaces
   for (const signal of SIGNALS) process.once(signal, stop);
   const code = await new Promise((resolve) => child.once("close", resolve));
   for (const signal of SIGNALS) process.off(signal, stop);
   detachLoopDevices(dir);
   rmSync(dir, { recursive: true, force: true });
-  if (code !== 0) throw new Error(`${name} ended before it had measured everything`);
+  if (code !== 0) throw new Error(`${name} exited before it finished measuring`);
   return samples;
 }

@@ -1,13 +1,13 @@
-/** What the programs of a test cluster take of the processor. */
+/** Measures the CPU use of a test cluster's processes. */
 import { readFileSync, readdirSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 
-/** USER_HZ: /proc counts in it on every Linux that we run on. */
+/** USER_HZ, the unit of CPU times in /proc. It is 100 on every Linux that we support. */
 const TICKS_PER_SECOND = 100;
 
 /**
- * Percent of one core that each process whose command line has `word` in it takes, over `forMs`.
- * nsenter, which starts a program in another namespace, has it too and takes nothing.
+ * Returns the CPU use over `forMs`, in percent of a core, of each process whose command line
+ * contains `word`. `nsenter` wrappers are excluded.
  */
 export async function processorShares(word: string, forMs: number): Promise<number[]> {
   const pids = readdirSync("/proc").filter((name) => /^\d+$/.test(name) && isProgram(name, word));
@@ -19,18 +19,18 @@ export async function processorShares(word: string, forMs: number): Promise<numb
   return pids.map((pid, index) => share(ticksOf(pid) - before[index]!));
 }
 
-/** What the same processes have taken since they began. */
+/** Returns the total CPU time of the processes whose command line contains `word`. */
 export function processorSeconds(word: string): number {
   const pids = readdirSync("/proc").filter((name) => /^\d+$/.test(name) && isProgram(name, word));
   return pids.reduce((sum, pid) => sum + ticksOf(pid), 0) / TICKS_PER_SECOND;
 }
 
-/** What one process has taken since it began. */
+/** Returns the total CPU time of one process. */
 export function processorSecondsOf(pid: number): number {
   return ticksOf(String(pid)) / TICKS_PER_SECOND;
 }
 
-/** Whether the process has `word` in its command line, and did not only start one that has. */
+/** True if the process's command line contains `word` and it is not an `nsenter` wrapper. */
 export function isProgram(pid: string, word: string): boolean {
   const [command = "", ...args] = read(`/proc/${pid}/cmdline`).split("\0");
   return !command.endsWith("nsenter") && [command, ...args].some((part) => part.includes(word));

@@ -1,10 +1,9 @@
 /**
- * `npm run bench:scheduler [-- --cases 16x1000,64x1000:recover] [--repeat N]`: our decision about
- * large CIBs beside Pacemaker's `crm_simulate`, on the same files in the same run. CPU seconds are
- * compared, because they suffer less from a busy machine than the clock does. Ours is measured
- * twice: `quorate simulate` with the same options, which reads the text (start of Node included),
- * and the scheduler thread of a policy-engine, which has the CIB in memory and is told of one new
- * result.
+ * `npm run bench:scheduler [-- --cases 16x1000,64x1000:recover] [--repeat N]`: compares our
+ * scheduler with Pacemaker's `crm_simulate` on the same large CIB files. It compares CPU seconds,
+ * which a busy machine distorts less than wall time. Our scheduler is measured twice: as `quorate
+ * simulate` with the same options (including parsing and Node's startup), and as a policy-engine's
+ * scheduler thread, which has the CIB in memory and gets one new result.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -25,13 +24,10 @@ interface Ours {
 }
 
 const DEFAULT_CASES = "16x64,16x256,16x1000,64x1000,16x4000";
-/**
- * Rounds in memory: the first ones are spent on the JIT, as in a daemon that has just started, and
- * are not counted.
- */
+/** The number of in-memory rounds, and how many of them are discarded as JIT warm-up. */
 const [ROUNDS, ROUNDS_WARM] = [50, 10];
 const COMMAND = join(import.meta.dirname, "../../../services/quorate/dist/quorate.js");
-/** As whoever calls the command starts it: by its first line. */
+/** The Node flags from the command's `#!` line, so that it starts as it does for users. */
 const [, ...NODE_FLAGS] = readFileSync(COMMAND, "utf8")
   .split("\n", 1)[0]!
   .replace(/^.* node/, "node")
@@ -83,7 +79,7 @@ async function runCase(one: Case): Promise<void> {
       timeoutMs: TIMEOUT_MS,
       env: {},
     });
-    if (own === null) throw new Error("our decision failed");
+    if (own === null) throw new Error("quorate simulate failed");
     cold.push(own);
   }
   const memory = await measure(
@@ -96,7 +92,7 @@ async function runCase(one: Case): Promise<void> {
     ],
     { timeoutMs: TIMEOUT_MS, env: {} },
   );
-  if (memory === null) throw new Error("our decisions in memory failed");
+  if (memory === null) throw new Error("the in-memory scheduler benchmark failed");
   const ours = JSON.parse(memory.stdout) as Ours;
   const rounds = ours.cpuMs.slice(ROUNDS_WARM).toSorted((a, b) => a - b);
   const ratio =
@@ -112,7 +108,7 @@ async function runCase(one: Case): Promise<void> {
       20,
     ),
     theirs === null
-      ? "crm_simulate is not there"
+      ? "crm_simulate is missing"
       : theirs === ours.actions
         ? `yes, ${ours.actions}`
         : `NO: ${theirs} and ${ours.actions}`,

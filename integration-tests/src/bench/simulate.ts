@@ -1,6 +1,6 @@
 /**
- * What it costs to decide about a CIB of 16 nodes and 1,000 resources from a file: our `quorate
- * simulate` and Pacemaker's `crm_simulate`, whole processes each.
+ * Measures one scheduler run on a CIB file with 16 nodes and 1,000 resources, for `quorate
+ * simulate` and for Pacemaker's `crm_simulate`. Process startup is included.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -12,7 +12,7 @@ import { measure } from "./measure.ts";
 const ROUNDS = 5;
 const TIMEOUT_MS = 200_000;
 
-/** Processor time in ms of each run. */
+/** Returns the CPU time of each run in ms. */
 export async function simulateOurs(): Promise<readonly number[]> {
   const command = join(dirname(installation.program("quorate")), "..", "bin", "quorate");
   const took = await simulate([command, "simulate"]);
@@ -20,7 +20,7 @@ export async function simulateOurs(): Promise<readonly number[]> {
   return took;
 }
 
-/** Empty where there is no `crm_simulate`. */
+/** Returns an empty list if `crm_simulate` is not installed. */
 export function simulatePeer(): Promise<readonly number[]> {
   return simulate(["crm_simulate"]);
 }

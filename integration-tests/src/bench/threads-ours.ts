@@ -1,6 +1,6 @@
 /**
- * What each thread of a node takes at rest, as a program in namespaces of its own (threads.ts
- * starts it): `node threads-ours.ts --nodes N --seconds N`. One line of JSON per thread of each
+ * Measures the CPU use of each thread of an idle node. threads.ts starts this program in its own
+ * namespaces: `node threads-ours.ts --nodes N --seconds N`. Prints one JSON line per thread of each
  * node.
  */
 import { readFileSync, readdirSync } from "node:fs";
@@ -11,12 +11,12 @@ import { startTestCluster } from "../testbed/test-cluster.ts";
 import { isProgram } from "./rest-cost.ts";
 
 export interface ThreadCost {
-  /** Of the process. Threads of the same name, such as V8's, are counted together. */
+  /** The process id. Its threads with the same name, such as V8's, are summed. */
   readonly pid: number;
   readonly thread: string;
-  /** Of one core. */
+  /** CPU use in percent of one core. */
   readonly percent: number;
-  /** How often a second it was woken. */
+  /** Wake-ups per second. */
   readonly wakes: number;
 }
 
@@ -26,7 +26,7 @@ interface Count {
 }
 
 const GROUPS = 4;
-/** A policy-engine rehearses decisions for a while after its start. */
+/** Long enough for the JIT warm-up that a policy-engine runs after it starts. */
 const CALM_MS = 35_000;
 
 const values = readToolOptions({

@@ -1,6 +1,6 @@
 /**
- * `npm run bench:threads [-- --nodes N --seconds N]`: what each thread of a node takes of the
- * processor when nothing happens, and how often it is woken. Needs root.
+ * `npm run bench:threads [-- --nodes N --seconds N]`: measures the CPU use and wake-up rate of each
+ * thread of an idle node. Needs root.
  */
 import { availableParallelism, cpus } from "node:os";
 import { findNatsServer } from "../../peers/nats-server.ts";
@@ -10,7 +10,7 @@ import { median } from "./median.ts";
 import { runBenchmarkProgram } from "./private-program.ts";
 import type { ThreadCost } from "./threads-ours.ts";
 
-/** Of one core. */
+/** Threads that use less than this percentage of a core are not listed. */
 const SHOWN_PERCENT = 0.02;
 
 const values = readToolOptions({
@@ -19,7 +19,7 @@ const values = readToolOptions({
 });
 const nodes = whole("--nodes", values.nodes, 2);
 const seconds = whole("--seconds", values.seconds, 1);
-if (process.getuid?.() !== 0) usage("nodes are namespaces, which need root");
+if (process.getuid?.() !== 0) usage("this benchmark needs root, because its nodes are namespaces");
 await findNatsServer(installation.cacheDir);
 bundlePrograms();
 const words = ["--nodes", String(nodes), "--seconds", String(seconds)];

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import { checkArrivals } from "./arrivals.ts";
 
-/** `a1 b2`: event 1 is of resource a, event 2 of b; each happens at its number. */
+/** In `a1 b2`, event 1 belongs to resource a and event 2 to b. An event's number is its time. */
 const sent = (text: string) =>
   text
     .split(" ")
     .map((word) => ({ id: word.slice(1), resource: word[0]!, atMs: Number(word.slice(1)) }));
-/** Ids in the order in which they arrive, from 100 on. */
+/** Parses ids in order of arrival. Arrival times start at 100. */
 const arrived = (text: string) =>
   text.split(" ").flatMap((id, at) => (id === "" ? [] : [{ id, atMs: 100 + at }]));
 
@@ -24,7 +24,7 @@ test.each([
   expect(checkArrivals(sent("a1 b2 a3 b4"), arrived(got))).toMatchObject({ ...NOTHING, ...want });
 });
 
-test("the slowest event counts from when it happened to its first arrival", () => {
+test("measures the slowest event from its creation to its first arrival", () => {
   const { events, slowestMs } = checkArrivals(sent("a1 b2 a3"), arrived("1 3 3 2 2"));
   expect({ events, slowestMs }).toEqual({ events: 3, slowestMs: 103 - 2 });
 });

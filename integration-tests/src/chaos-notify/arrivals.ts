@@ -1,36 +1,36 @@
-/** Compares what a recipient got with what happened. Pure. */
+/** Compares the events that a recipient received with the events that were raised. Pure. */
 
 export interface SentEvent {
   readonly id: string;
   readonly resource: string | null;
-  /** Wall clock, when it happened. */
+  /** The wall-clock time of the event. */
   readonly atMs: number;
 }
 
 export interface Arrival {
   readonly id: string;
-  /** Wall clock, when the recipient accepted it. */
+  /** The wall-clock time at which the recipient accepted the event. */
   readonly atMs: number;
 }
 
 export interface Finding {
-  /** Different ones that arrived. */
+  /** The number of distinct events that arrived. */
   readonly events: number;
-  /** Arrivals of what was there already. */
+  /** The number of repeated deliveries. */
   readonly duplicates: number;
-  /** From the event until the recipient had it; 0: nothing came. */
+  /** The longest delivery latency, or 0 if nothing arrived. */
   readonly slowestMs: number;
-  /** Ids of what must not be, each list in the order of the events. */
+  /** The ids of events that never arrived, in event order. */
   readonly missing: readonly string[];
-  /** Came before an earlier event of the same resource. */
+  /** The ids of events that arrived before an earlier event of the same resource. */
   readonly early: readonly string[];
-  /** Nothing of that id has happened. */
+  /** The ids that arrived but belong to no raised event. */
   readonly unknown: readonly string[];
 }
 
 /**
- * Both in their order. A recipient that gets an event again knows it by its id, so only the first
- * counts.
+ * Both lists must be in order. Only the first arrival of an event counts, because recipients
+ * deduplicate by id.
  */
 export function checkArrivals(sent: readonly SentEvent[], arrivals: readonly Arrival[]): Finding {
   const firsts = new Map<string, number>();
@@ -49,7 +49,7 @@ export function checkArrivals(sent: readonly SentEvent[], arrivals: readonly Arr
 }
 
 function earlyOf(got: readonly SentEvent[], places: ReadonlyMap<string, number>): string[] {
-  /** Of all events so far, the place of the one that came last, by resource. */
+  /** For each resource, the latest arrival position among its events so far. */
   const latest = new Map<string | null, number>();
   return got.flatMap(({ id, resource }) => {
     const place = places.get(id)!;

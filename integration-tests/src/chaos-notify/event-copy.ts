@@ -1,4 +1,4 @@
-/** The copy of the events on JetStream, as a subscriber finds it. */
+/** Reads the JetStream copy of the events, as a subscriber would see it. */
 import { eventStreamName } from "@quorate/core";
 import type { Bus } from "@quorate/runtime";
 import type { Arrival } from "./arrivals.ts";
@@ -13,7 +13,10 @@ interface StoredMessage {
 
 const ANSWER_MS = 5_000;
 
-/** Events whose type begins so, in the order of the stream. Rejects while JetStream is away. */
+/**
+ * Returns the events whose type starts with `typePrefix`, in stream order. Rejects while JetStream
+ * is unavailable.
+ */
 export async function readEventCopy(
   bus: Bus,
   cluster: string,

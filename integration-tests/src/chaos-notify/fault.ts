@@ -1,4 +1,4 @@
-/** What happens to the cluster and to its recipients in `npm run chaos:notify`, as data. */
+/** The faults that `npm run chaos:notify` injects into the cluster and its recipients. */
 import type { ProgramName } from "../testbed/machine.ts";
 
 export const WEB_FAULTS = [
@@ -12,19 +12,19 @@ export const WEB_FAULTS = [
 ] as const;
 export type WebFault = (typeof WEB_FAULTS)[number];
 
-/** `dc`: whichever node that is when it happens. */
+/** `dc` means the node that is the DC when the fault begins. */
 export type Victim = "dc" | "node1" | "node2" | "node3";
 
 export type NotifyFault =
-  /** kill -9. The program is started again when the fault is over. */
+  /** kill -9. The process is restarted when the fault ends. */
   | { readonly kind: "kill"; readonly victim: Victim; readonly program: ProgramName }
   | { readonly kind: "power-off"; readonly victim: Victim }
   | { readonly kind: "web"; readonly how: WebFault }
-  /** kill -9 of all its processes, or SIGSTOP. */
+  /** Sends SIGKILL or SIGSTOP to all of the mail server's processes. */
   | { readonly kind: "mail"; readonly how: "killed" | "hang" };
 
 export interface PlannedFault {
-  /** Since the first event. */
+  /** The start time, relative to the first event. */
   readonly atMs: number;
   readonly forMs: number;
   readonly fault: NotifyFault;
@@ -36,11 +36,11 @@ const WEB_WORDS: Readonly<Record<WebFault, string>> = {
   hang: "takes requests and does not answer",
   reset: "resets its connections",
   slow: "answers late",
-  "wrong-certificate": "has a certificate that nobody has signed",
+  "wrong-certificate": "has an untrusted certificate",
   killed: "is killed",
 };
 
-/** At most 60 characters. */
+/** Describes a fault in at most 60 characters. */
 export function describeFault(fault: NotifyFault): string {
   switch (fault.kind) {
     case "kill":

@@ -1,6 +1,7 @@
 /**
- * Debian's Exim with a configuration of its own: whatever it is given goes into one maildir, and it
- * knows no way to any other server. In namespaces of the test's own only: it borrows a user there.
+ * Runs Debian's Exim with a private configuration that delivers all mail to one maildir and cannot
+ * relay. Use it only inside the test's namespaces, because it bind-mounts /etc/passwd and
+ * /etc/group.
  */
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -21,7 +22,7 @@ import { findDebianProgram } from "../../peers/debian-programs.ts";
 import type { Arrival } from "./arrivals.ts";
 
 export interface MailServer {
-  /** What a mailbox has, in the order in which the server accepted it. */
+  /** Returns the mails in a mailbox, in the order in which the server accepted them. */
   arrivals(mailbox: string): readonly Arrival[];
   begin(how: "killed" | "hang"): Promise<void>;
   end(): Promise<void>;
@@ -29,11 +30,14 @@ export interface MailServer {
 }
 
 export const SMTP_PORT = 2525;
-/** The program insists on it, and on being another one than root. */
+/** Exim requires this user, and refuses to deliver as root. */
 const USER = { name: "Debian-exim", id: 1_025 };
 const START_MS_MAX = 20_000;
 
-/** Null: it cannot be had. Before the private network is entered, as that leads nowhere. */
+/**
+ * Returns null if Exim is unavailable. Call it before entering the private network, where nothing
+ * can be downloaded.
+ */
 export function findExim(): Promise<string | null> {
   return findDebianProgram({ package: "exim4-daemon-light", name: "exim4" });
 }
@@ -45,7 +49,7 @@ export async function startMailServer(options: {
 }): Promise<MailServer> {
   const { exim, dir, address } = options;
   borrowUser(dir);
-  // In memory: a disk that others keep busy would make each mail wait
+  // Use a tmpfs, because a busy disk would delay every mail
   execFileSync("mount", ["-t", "tmpfs", "-o", "mode=755", "tmpfs", dir]);
   for (const name of ["spool", "log", "mail"]) {
     mkdirSync(join(dir, name));
@@ -56,7 +60,7 @@ export async function startMailServer(options: {
 
   let daemon: ChildProcess | null = null;
   const signal = (name: NodeJS.Signals): void => {
-    if (daemon?.pid !== undefined) process.kill(-daemon.pid, name); // with those that it has forked
+    if (daemon?.pid !== undefined) process.kill(-daemon.pid, name); // the whole process group
   };
   const start = async (): Promise<void> => {
     const log = openSync(join(dir, "log", "daemon"), "a");
@@ -89,7 +93,9 @@ export async function startMailServer(options: {
   };
 }
 
-/** All that it says of a mail's time is in whole seconds, but for this header: microseconds. */
+/**
+ * A header with the acceptance time in microseconds. Exim's own timestamps are in whole seconds.
+ */
 const ACCEPTED = "X-Accepted-At";
 
 function configuration({
@@ -139,7 +145,7 @@ begin retry
 `;
 }
 
-/** Nobody else sees it: the mounts are the test's own. */
+/** Adds Exim's user through bind mounts, which are visible only in the test's mount namespace. */
 function borrowUser(dir: string): void {
   const { name, id } = USER;
   const lines = { passwd: `${name}:x:${id}:${id}::/:/bin/false\n`, group: `${name}:x:${id}:\n` };
@@ -151,7 +157,7 @@ function borrowUser(dir: string): void {
     writeFileSync(own, `${others.join("\n")}\n${line}`);
     execFileSync("mount", ["--bind", own, `/etc/${file}`]);
   }
-  // It must reach its folder
+  // Let that user traverse the parent directories
   for (let at = dirname(dir); at !== "/tmp" && at !== "/"; at = dirname(at)) chmodSync(at, 0o711);
 }
 
@@ -174,7 +180,7 @@ async function answer(address: string): Promise<void> {
     if (isThere) return;
     await sleep(50);
   }
-  throw new Error(`the mail server does not answer within ${START_MS_MAX} ms`);
+  throw new Error(`the mail server did not answer within ${START_MS_MAX} ms`);
 }
 
 function readMaildir(folder: string, mailbox: string): readonly Arrival[] {

@@ -1,7 +1,7 @@
 /**
- * `npm run chaos:notify [-- --events N --seconds N --seed S --keep --plan]`: events are raised
- * while the cluster and its recipients suffer faults; every recipient must have each of them in the
- * end. docs/chaos.md says more. Needs root.
+ * `npm run chaos:notify [-- --events N --seconds N --seed S --keep --plan]`: raises events while
+ * injecting faults into the cluster and its recipients. Every recipient must eventually receive
+ * every event. See docs/chaos.md. Needs root.
  */
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
@@ -18,7 +18,7 @@ import { planFaults } from "./plan.ts";
 
 const NEEDED = ["unshare", "nsenter", "ip", "mount", "openssl"];
 const LEVELS = ["debug", "info"] as const;
-/** Beside the faults: start, and until everybody has everything. Over this something hangs. */
+/** The extra time allowed for startup and final delivery. A longer run counts as hung. */
 const LIMIT_MS = 6 * 60_000;
 
 const values = readToolOptions({
@@ -52,11 +52,11 @@ async function run(): Promise<number> {
     spawnSync("sh", ["-c", `command -v ${name}`]).status === 0;
   const missing = NEEDED.filter((name) => !isInstalled(name));
   if (process.getuid?.() !== 0) missing.unshift("root");
-  // Inside the private network nothing can be downloaded
+  // Fetch Exim now, because nothing can be downloaded inside the private network
   const exim = missing.length === 0 ? await findExim() : null;
   if (exim === null) {
     const lack = missing.join(", ") || "Exim";
-    if (!values.optional) return usage(`nodes are namespaces, and get mail: it needs ${lack}`);
+    if (!values.optional) return usage(`this test needs ${lack}`);
     process.stdout.write(`Skipped: it needs ${lack}.\n`);
     return 0;
   }

@@ -1,10 +1,10 @@
-/** Options of a run, as main.ts hands them to the process in the namespaces. */
+/** The options that main.ts passes to the process inside the namespaces. */
 export interface NotifyChaosOptions {
   readonly seed: number;
-  /** For how long events are raised, and faults happen. */
+  /** How long events are raised and faults are injected. */
   readonly ms: number;
   readonly events: number;
   readonly logLevel: string;
-  /** The mail server's program. */
+  /** The path of the Exim binary. */
   readonly exim: string;
 }

@@ -1,4 +1,4 @@
-/** Makes the faults of a plan happen, and ends them. */
+/** Injects the faults of a plan, and ends them. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Supervisor } from "../chaos/supervisor.ts";
 import type { TestCluster } from "../testbed/test-cluster.ts";
@@ -7,7 +7,7 @@ import type { MailServer } from "./mail-server.ts";
 import type { WebServer } from "./web-server.ts";
 
 export interface Performer {
-  /** Gives what ends the fault. */
+  /** Injects a fault, and returns a function that ends it. */
   begin(fault: NotifyFault): Promise<() => Promise<void> | void>;
 }
 
@@ -22,7 +22,7 @@ const DC_MS_MAX = 10_000;
 const LOOK_MS = 50;
 
 export function createPerformer({ cluster, supervisor, web, mail }: PerformerOptions): Performer {
-  /** Without a DC it is the first node that is on. */
+  /** Resolves a victim to a node. If there is no DC, `dc` means the first node that is on. */
   async function nodeOf(victim: Victim): Promise<string> {
     if (victim !== "dc") return victim;
     const untilMs = performance.now() + DC_MS_MAX;

@@ -7,13 +7,13 @@ const LANES = [["kill", "power-off"], ["web"], ["mail"]];
 
 const endMs = ({ atMs, forMs }: PlannedFault): number => atMs + forMs;
 
-test("the same seed gives the same plan, another seed another one", () => {
+test("the plan depends only on the seed", () => {
   expect(planFaults({ seed: 7, ms: HOUR_MS })).toEqual(planFaults({ seed: 7, ms: HOUR_MS }));
   expect(planFaults({ seed: 7, ms: HOUR_MS })).not.toEqual(planFaults({ seed: 8, ms: HOUR_MS }));
 });
 
 test.each(Array.from({ length: 50 }, (_, seed) => seed))(
-  "seed %i: faults of one part come one after the other, and all pass in time",
+  "seed %i: faults of one component never overlap, and all end in time",
   (seed) => {
     const planned = planFaults({ seed, ms: 180_000 });
     expect(planned.filter((one) => endMs(one) > 180_000)).toEqual([]);
@@ -24,7 +24,7 @@ test.each(Array.from({ length: 50 }, (_, seed) => seed))(
   },
 );
 
-test("a long plan has every fault, and each fits into its line", () => {
+test("a long plan contains every fault, and each description fits its line", () => {
   const faults = planFaults({ seed: 1, ms: HOUR_MS }).map(({ fault }) => fault);
   const web = new Set(faults.flatMap((fault) => (fault.kind === "web" ? fault.how : [])));
   expect([...web].toSorted()).toEqual([...WEB_FAULTS].toSorted());

@@ -1,8 +1,8 @@
 /**
- * Draws from a seed what goes wrong while events are sent. Pure: the same seed gives the same plan.
+ * Generates the faults to inject while events are sent. Pure: the same seed gives the same plan.
  *
- * Cluster, web server and mail server have faults of their own, each one at a time, so that two of
- * three nodes always work and each recipient is well now and then.
+ * The cluster, the web server and the mail server each have at most one fault at a time. So two of
+ * the three nodes always work, and each recipient has healthy periods.
  */
 import { Chance } from "../chaos/chance.ts";
 import { type NotifyFault, type PlannedFault, WEB_FAULTS } from "./fault.ts";
@@ -15,19 +15,19 @@ interface Range {
 interface Draw {
   readonly forMs: number;
   readonly fault: NotifyFault;
-  /** Until the next one of its kind may begin. */
+  /** The time after the fault until the same component may have another. */
   readonly recoveryMs: number;
 }
 
 const PAUSE_MS: Range = { least: 500, most: 4_000 };
-/** As systemd does it. */
+/** systemd's restart delay. */
 const AT_ONCE_MS = 100;
 const PROGRAM_RECOVERY_MS = 4_000;
-/** A node that was fenced is switched on again, boots and joins in less. */
+/** Long enough for a fenced node to be powered on, boot and rejoin. */
 const POWER_RECOVERY_MS = 20_000;
 const VICTIMS = ["dc", "dc", "dc", "node1", "node2", "node3"] as const;
 const PROGRAMS = ["notifier", "notifier", "policy-engine", "nats-server"] as const;
-/** One in so many faults of the cluster: it takes long. */
+/** Only one in this many cluster faults is a power loss, because its recovery is slow. */
 const POWER_OFF_EVERY = 5;
 
 export function planFaults({ seed, ms }: { seed: number; ms: number }): readonly PlannedFault[] {

@@ -18,7 +18,7 @@ const resultOf = (finding: Partial<Finding>): NotifyResult => ({
   recipients: [{ name: "web", finding: { ...FINE, ...finding } }],
 });
 
-test("a table of 80 columns", () => {
+test("renders a table of 80 columns", () => {
   expect(renderResult(resultOf({}))).toBe(
     `
 seed 1: 100 events, 12 faults
@@ -31,14 +31,14 @@ web                        100         0         0         0         1       1.2
 
 test.each([
   { finding: { missing: ["1", "2", "3", "4"] }, flaw: "web did not get 1, 2, 3 and 1 more" },
-  { finding: { early: ["7"] }, flaw: "web got too early 7" },
-  { finding: { unknown: ["7-x"] }, flaw: "web got what has not happened: 7-x" },
-  { finding: { duplicates: 2 }, flaw: "2.0 % came again; 1 % is the most" },
+  { finding: { early: ["7"] }, flaw: "web got out of order: 7" },
+  { finding: { unknown: ["7-x"] }, flaw: "web got events that were never raised: 7-x" },
+  { finding: { duplicates: 2 }, flaw: "2.0 % were duplicates; the limit is 1 %" },
 ])("$flaw", ({ finding, flaw }) => {
   expect(flawsOf(resultOf(finding))).toEqual([flaw]);
 });
 
-test("an event that was confirmed must be in the log", () => {
+test("reports an acknowledged event that is missing from the log", () => {
   const result = { ...resultOf({}), lost: ["17"] };
-  expect(flawsOf(result)).toEqual(["confirmed, and not in the log: 17"]);
+  expect(flawsOf(result)).toEqual(["acknowledged but not in the log: 17"]);
 });

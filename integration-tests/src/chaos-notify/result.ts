@@ -1,4 +1,4 @@
-/** What came out of `npm run chaos:notify`, as a table of at most 80 columns. Pure. */
+/** Formats the result of `npm run chaos:notify` as a table of at most 80 columns. Pure. */
 import type { Finding } from "./arrivals.ts";
 
 export interface RecipientResult {
@@ -9,14 +9,14 @@ export interface RecipientResult {
 export interface NotifyResult {
   readonly seed: number;
   readonly faults: number;
-  /** That the cluster has confirmed. */
+  /** The number of events that the cluster committed. */
   readonly events: number;
-  /** Confirmed ones that no node knows. */
+  /** The events that were acknowledged but that no node has. */
   readonly lost: readonly string[];
   readonly recipients: readonly RecipientResult[];
 }
 
-/** Percent of all arrivals. */
+/** The allowed number of duplicates, in percent of the delivered events. */
 export const DUPLICATES_MAX = 1;
 
 const NAME_WIDTH = 20;
@@ -41,12 +41,12 @@ export function renderResult({ seed, faults, events, recipients }: NotifyResult)
   ].join("\n");
 }
 
-/** What must not be, in words. */
+/** Describes each violation in the result. */
 export function flawsOf({ lost, recipients }: NotifyResult): readonly string[] {
   const flaws = recipients.flatMap(({ name, finding }) => [
     ...listed(`${name} did not get`, finding.missing),
-    ...listed(`${name} got too early`, finding.early),
-    ...listed(`${name} got what has not happened:`, finding.unknown),
+    ...listed(`${name} got out of order:`, finding.early),
+    ...listed(`${name} got events that were never raised:`, finding.unknown),
   ]);
   const sum = (read: (finding: Finding) => number): number =>
     recipients.reduce((all, { finding }) => all + read(finding), 0);
@@ -57,9 +57,9 @@ export function flawsOf({ lost, recipients }: NotifyResult): readonly string[] {
       1,
       sum((finding) => finding.events),
     );
-  const repeated = `${percent.toFixed(1)} % came again; ${DUPLICATES_MAX} % is the most`;
+  const repeated = `${percent.toFixed(1)} % were duplicates; the limit is ${DUPLICATES_MAX} %`;
   return [
-    ...listed("confirmed, and not in the log:", lost),
+    ...listed("acknowledged but not in the log:", lost),
     ...flaws,
     ...(percent > DUPLICATES_MAX ? [repeated] : []),
   ];

@@ -1,7 +1,7 @@
 /**
- * A run of `npm run chaos:notify`, as a program in namespaces of its own (main.ts starts it): three
- * nodes, recipients of every kind, and events that are raised while all of these suffer faults.
- * Ends with 1 when a recipient did not get what it should.
+ * One run of `npm run chaos:notify`. main.ts starts this program in its own namespaces. It raises
+ * events on three nodes while injecting faults into the nodes and into recipients of every kind.
+ * Exits with 1 if a recipient did not get the right events.
  */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
@@ -32,8 +32,8 @@ const RESOURCES = ["web", "database", "files"] as const;
 const MAILBOXES = ["ops@example.org", "night@example.org"] as const;
 const RETRY_MS = 250;
 /**
- * After the last fault events arrive until everybody has everything. Longer than a notifier waits
- * before it tries again; a busy machine delivers slowly, but it does.
+ * After the last fault, the run gives up once no event has arrived for this long. It must exceed
+ * the notifier's retry delay. A busy machine delivers slowly, but makes progress.
  */
 const STANDSTILL_MS_MAX = 90_000;
 const LOOK_MS = 1_000;
@@ -56,7 +56,7 @@ const cluster = await startTestCluster({
   },
 });
 cluster.owners.stop();
-/** Those that were confirmed, by number. */
+/** The numbers of the events that the cluster acknowledged. */
 const confirmed = new Set<string>();
 let result: NotifyResult;
 try {
@@ -71,11 +71,11 @@ for (const flaw of flaws) process.stdout.write(`WRONG: ${flaw}\n`);
 process.exit(flaws.length === 0 ? 0 : 1);
 
 interface Servers {
-  /** Has no faults: what others suffer is nothing to it. */
+  /** A server without faults, which must be unaffected by the faults of other recipients. */
   readonly good: WebServer;
   readonly bad: WebServer;
   readonly mail: MailServer;
-  /** Certificates that nodes trust. */
+  /** The file with the certificates that the nodes trust. */
   readonly trusted: string;
   readonly sinks: readonly object[];
 }
@@ -105,7 +105,7 @@ async function suffer({ good, bad, mail }: Servers): Promise<NotifyResult> {
   const supervisor = startSupervisor({
     cluster,
     programs,
-    onEnded: (node, program) => say(`${program} of ${node} has ended, and is started again`),
+    onEnded: (node, program) => say(`${program} on ${node} exited; restarting it`),
     onPowerOn: (node) => say(`${node}: switched on`),
   });
   const performer = createPerformer({ cluster, supervisor, web: bad, mail });
@@ -124,7 +124,7 @@ async function suffer({ good, bad, mail }: Servers): Promise<NotifyResult> {
     await raise({ number: String(at), resource, node });
   });
   await Promise.all([...faults, ...raised]);
-  say("all faults have passed, and all events are raised");
+  say("all faults have ended, and all events were raised");
   const bus = await connectBus({
     servers: cluster.layout.nodes.map(({ address }) => `nats://${address}:${NATS_PORT}`),
     name: "chaos",
@@ -159,7 +159,7 @@ async function suffer({ good, bad, mail }: Servers): Promise<NotifyResult> {
     seen = await look();
     if (arrived(seen) > before) movedMs = performance.now();
   }
-  say(isIncomplete(seen) ? "nothing arrives any more" : "everybody has everything");
+  say(isIncomplete(seen) ? "delivery has stalled" : "all recipients have all events");
   await Promise.all([supervisor.stop(), bus.close()]);
   return seen;
 }
@@ -175,11 +175,11 @@ function isIncomplete({ lost, recipients }: NotifyResult): boolean {
 interface Raised {
   readonly number: string;
   readonly resource: string;
-  /** Where it is tried first. */
+  /** The index of the node to try first. */
   readonly node: number;
 }
 
-/** Until a node says that it is in the log. One that failed may be there all the same. */
+/** Retries until a node acknowledges the event. A failed attempt may still have been committed. */
 async function raise({ number, resource, node }: Raised): Promise<void> {
   const alarm = { type: TYPE, severity: "warning", message: `note ${number}` } as const;
   for (let tries = 0; !confirmed.has(number); tries += 1) {
@@ -216,7 +216,7 @@ async function readCopy(bus: Bus): Promise<readonly Arrival[]> {
   }
 }
 
-/** A line that fits on any screen, with the time since the start. */
+/** Prints a line of at most 80 columns, prefixed with the elapsed time. */
 function say(text: string): void {
   const time = seconds(performance.now() - startedMs).padStart(7);
   process.stdout.write(`${fit(`${time} ${text}`, COLUMNS)}\n`);

@@ -1,4 +1,4 @@
-/** A web server that gets events over TLS, and misbehaves when it is told to. */
+/** An HTTPS server that receives events, with injectable faults. */
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
@@ -17,7 +17,7 @@ export interface Certificate {
 
 export interface WebServer {
   readonly url: string;
-  /** What it has answered with 204, in that order. */
+  /** The events that the server accepted with 204, in order. */
   arrivals(): readonly Arrival[];
   begin(fault: WebFault): Promise<void>;
   end(): Promise<void>;
@@ -30,7 +30,7 @@ const RETRY_AFTER_S = "2";
 export async function startWebServer(options: {
   readonly address: string;
   readonly certificate: Certificate;
-  /** Nobody trusts it. */
+  /** An untrusted certificate, for the fault `wrong-certificate`. */
   readonly wrong: Certificate;
 }): Promise<WebServer> {
   const { address, certificate, wrong } = options;
@@ -46,14 +46,14 @@ export async function startWebServer(options: {
       return void response.writeHead(429, { "retry-after": RETRY_AFTER_S }).end();
     }
     if (fault === "slow") await sleep(SLOW_MS);
-    if (response.destroyed) return; // whoever sent it has gone
+    if (response.destroyed) return; // the sender has disconnected
     arrivals.push({ id, atMs: Date.now() });
     response.writeHead(204).end();
   };
   const server = createServer(certificate, (request, response) => {
     take(request, response).catch(() => response.destroy());
   });
-  server.on("tlsClientError", () => {}); // clients that do not trust it
+  server.on("tlsClientError", () => {}); // clients reject the untrusted certificate
   await listen(server, 0, address);
   const { port } = server.address() as AddressInfo;
 

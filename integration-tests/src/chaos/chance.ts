@@ -1,4 +1,4 @@
-/** What a plan draws from its seed. Pure. */
+/** Seeded random choices for a fault plan. Pure. */
 import { Prng } from "@quorate/core";
 
 export class Chance {
@@ -12,7 +12,7 @@ export class Chance {
     return this.#prng.below(bound);
   }
 
-  /** Both ends included. */
+  /** Returns an integer in the range, including both ends. */
   between({ least, most }: { readonly least: number; readonly most: number }): number {
     return least + this.below(most - least + 1);
   }

@@ -1,25 +1,25 @@
-/** The faults of a chaos run, as data: what each is called, and which nodes it is in. */
+/** The faults of a chaos run, with their descriptions and the nodes that they affect. */
 import type { ProgramName } from "../testbed/machine.ts";
 
 export const AGENT_TASKS = ["start", "stop", "monitor"] as const;
 export const SWITCH_FAULTS = ["refuse", "hang", "stuck"] as const;
 
 export type Fault =
-  /** kill -9. The program is started again when the fault is over. */
+  /** kill -9. The process is restarted when the fault ends. */
   | { readonly kind: "kill"; readonly node: string; readonly program: ProgramName }
   /** SIGSTOP, then SIGCONT. */
   | { readonly kind: "hang"; readonly node: string; readonly program: ProgramName }
-  /** All programs of the node hang at once, as when the machine itself does. */
+  /** All processes of the node hang at once, as if the machine had frozen. */
   | { readonly kind: "freeze"; readonly node: string }
-  /** Nodes hear only those of their own part. All reach the power switch. */
+  /** Nodes reach only the nodes in their own part. All nodes still reach the power switch. */
   | { readonly kind: "partition"; readonly parts: readonly (readonly string[])[] }
-  /** One node does not hear one other. */
+  /** Packets from `from` to `to` are dropped. */
   | { readonly kind: "one-way"; readonly from: string; readonly to: string }
-  /** Packets from and to the node are lost; 100: its cable is pulled. */
+  /** Drops a percentage of the node's packets in both directions. 100 is a pulled cable. */
   | { readonly kind: "packet-loss"; readonly node: string; readonly percent: number }
   | { readonly kind: "power-off"; readonly nodes: readonly string[] }
   | { readonly kind: "full-disk"; readonly node: string }
-  /** So many programs of somebody else want the processors, which all nodes share. */
+  /** Runs this many busy loops on the CPUs that all nodes share. */
   | { readonly kind: "busy"; readonly programs: number }
   | {
       readonly kind: "agents";
@@ -27,19 +27,19 @@ export type Fault =
       readonly task: (typeof AGENT_TASKS)[number];
       readonly how: "hang" | "fail";
     }
-  /** It refuses commands, does not answer, or takes commands and does nothing. */
+  /** The power switch refuses commands, hangs, or acknowledges commands but ignores them. */
   | { readonly kind: "power-switch"; readonly how: (typeof SWITCH_FAULTS)[number] };
 
 export type FaultKind = Fault["kind"];
 
 export interface PlannedFault {
-  /** Since the beginning of its round. */
+  /** The start time, relative to the start of the round. */
   readonly atMs: number;
   readonly forMs: number;
   readonly fault: Fault;
 }
 
-/** At most 55 characters. */
+/** Describes a fault in at most 55 characters. */
 export function describeFault(fault: Fault): string {
   switch (fault.kind) {
     case "kill":
@@ -47,11 +47,11 @@ export function describeFault(fault: Fault): string {
     case "hang":
       return `${fault.node}: ${fault.program} hangs`;
     case "freeze":
-      return `${fault.node}: all its programs hang`;
+      return `${fault.node}: all processes hang`;
     case "partition":
       return `partition ${fault.parts.map((part) => part.map(shortName).join(" ")).join(" | ")}`;
     case "one-way":
-      return `${fault.to} does not hear ${fault.from}`;
+      return `packets from ${fault.from} to ${fault.to} are lost`;
     case "packet-loss":
       return fault.percent === 100
         ? `${fault.node}: its cable is pulled`
@@ -69,12 +69,12 @@ export function describeFault(fault: Fault): string {
   }
 }
 
-/** `node3` -> `3`: five names fit into a line. */
+/** Shortens `node3` to `3`, so that five names fit on a line. */
 function shortName(node: string): string {
   return node.replace(/^node/, "");
 }
 
-/** Nodes that something is wrong with. A node that others do not hear is not among them. */
+/** Returns the nodes that are themselves faulty. A node that is only partitioned does not count. */
 export function touchedNodes(fault: Fault): readonly string[] {
   switch (fault.kind) {
     case "kill":
@@ -94,7 +94,7 @@ export function touchedNodes(fault: Fault): readonly string[] {
   }
 }
 
-/** Whether what `from` sends does not arrive at `to`. */
+/** True if the faults drop all packets from `from` to `to`. */
 export function isCut(faults: readonly Fault[], from: string, to: string): boolean {
   return faults.some((fault) => {
     if (fault.kind === "one-way") return fault.from === from && fault.to === to;

@@ -56,7 +56,7 @@ test.each<{ name: string; away?: string[]; faults: Fault[]; want: string[] }>([
   expect([...troubledNodes(situation)]).toEqual(want);
 });
 
-test("a node is healthy again some time after its trouble, and was healthy until the next", () => {
+test("a node is healthy from AFTERMATH_MS after a fault until its next fault", () => {
   const health = new Health();
   const hang: Fault = { kind: "hang", node: "node1", program: "executor" };
   health.look(1_000, { nodes: NODES, away: NOBODY, faults: [hang] });

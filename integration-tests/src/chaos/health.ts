@@ -1,28 +1,27 @@
 /**
- * Which nodes are healthy, that is, must not be fenced whatever the cluster thinks of them. A node
- * is healthy when for AFTERMATH_MS
+ * Tracks which nodes are healthy, and so must never be fenced. A node is healthy if all of these
+ * held for AFTERMATH_MS:
+ * - It had power and was a cluster member.
+ * - It had no fault in its processes, agents, disk or cable.
+ * - It exchanged messages in both directions with more than half of all nodes (counting itself),
+ *   and those nodes had no faults either.
  *
- * - it had power, and was in the cluster,
- * - no fault was in it: its programs, agents, disk and cable were sound, and
- * - it exchanged messages, in both directions, with more than half of all nodes, itself included,
- *   of which all the others were sound too.
- *
- * This is invariant 8, and narrower than what the simulation asks for: there, too, two nodes that
- * do not hear each other are healthy while most hear both.
+ * This is invariant 8, in a narrower form than the simulation checks. As in the simulation, two
+ * nodes that cannot reach each other are healthy while a majority reaches both.
  */
 import { type Fault, isCut, touchedNodes } from "./fault.ts";
 
-/** Longest time in which a fault that is over may still have consequences for a node. */
+/** How long a fault may still affect a node after it has ended. */
 export const AFTERMATH_MS = 15_000;
 
 export interface Situation {
   readonly nodes: readonly string[];
-  /** Without power, or lost, and not in the cluster again yet. */
+  /** The nodes that were powered off or lost, and have not rejoined yet. */
   readonly away: ReadonlySet<string>;
   readonly faults: readonly Fault[];
 }
 
-/** Nodes that something is wrong with now. */
+/** Returns the nodes that are faulty now, or cut off from a fault-free majority. */
 export function troubledNodes({ nodes, away, faults }: Situation): ReadonlySet<string> {
   const touched = new Set([...away, ...faults.flatMap(touchedNodes)]);
   const sound = nodes.filter((node) => !touched.has(node));
@@ -37,15 +36,15 @@ export function troubledNodes({ nodes, away, faults }: Situation): ReadonlySet<s
 
 interface Trouble {
   readonly fromMs: number;
-  /** Null while it lasts. */
+  /** Null while the fault lasts. */
   untilMs: number | null;
 }
 
-/** Remembers the troubles of each node, for events are heard of later than they happen. */
+/** Keeps each node's fault history, because events are received later than they happen. */
 export class Health {
   readonly #troubles = new Map<string, Trouble[]>();
 
-  /** To be called whenever something may have changed. */
+  /** Records the current situation. Call it whenever the situation may have changed. */
   look(atMs: number, situation: Situation): void {
     const troubled = troubledNodes(situation);
     for (const node of situation.nodes) {
@@ -58,7 +57,7 @@ export class Health {
     }
   }
 
-  /** For how long nothing had been wrong with the node at that moment; 0 when something was. */
+  /** Returns how long the node had been fault-free at `atMs`, or 0 if it had a fault then. */
   soundMs(node: string, atMs: number): number {
     const last = this.#troubles.get(node)?.findLast(({ fromMs }) => fromMs <= atMs);
     if (last === undefined) return Number.POSITIVE_INFINITY;

@@ -1,6 +1,6 @@
 /**
- * Resources that cannot be active twice without being noticed, however short it is: each is an
- * exclusive lock on a file that all nodes share (lock-agent.sh). Their agents also fail on demand.
+ * Resources that detect even the briefest double start: each holds an exclusive lock on a file that
+ * all nodes share (lock-agent.sh). Their agents can also be made to fail.
  */
 import { copyFileSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,16 +11,16 @@ import { AGENT_TASKS, type Fault } from "./fault.ts";
 
 export interface LockResources {
   readonly names: readonly string[];
-  /** Names of those that run somewhere at this moment. */
+  /** Returns the names of the resources that are running on some node. */
   running(): readonly string[];
-  /** Moments at which one was started while it ran elsewhere, in words. Must stay empty. */
+  /** Describes each start of a resource that was already running elsewhere. Must stay empty. */
   conflicts(): readonly string[];
-  /** Agents of a node fail or hang from now on. */
+  /** Makes the agents on a node fail or hang from now on. */
   spoil(fault: Extract<Fault, { kind: "agents" }>): void;
   mend(fault: Extract<Fault, { kind: "agents" }>): void;
 }
 
-/** A node that failed to start a resource may have it again after this. */
+/** After this time, a node on which a resource failed may run it again. */
 const FAILURE_TIMEOUT = "20s";
 
 export async function addLockResources(
@@ -80,7 +80,7 @@ function primitiveXml(name: string, parameters: Readonly<Record<string, string>>
   </primitive>`;
 }
 
-/** A line is `1: FLOCK  ADVISORY  WRITE <pid> <major>:<minor>:<inode> 0 EOF`. */
+/** Parses /proc/locks: `1: FLOCK  ADVISORY  WRITE <pid> <major>:<minor>:<inode> 0 EOF`. */
 function lockedInodes(): string[] {
   const locks = readFileSync("/proc/locks", "utf8");
   return [...locks.matchAll(/FLOCK .* \w+:\w+:(\d+) /g)].map(([, inode]) => inode!);
@@ -90,6 +90,6 @@ function linesOf(file: string): string[] {
   try {
     return readFileSync(file, "utf8").trim().split("\n");
   } catch {
-    return []; // nobody wrote to it
+    return []; // the file was never written
   }
 }

@@ -1,6 +1,5 @@
 /**
- * How long something was missing at most, told by those who look again and again whether it is
- * there.
+ * Tracks the longest time between two observations of the same item, such as a running resource.
  */
 export interface Gap {
   readonly what: string;
@@ -11,7 +10,7 @@ export class LongestGap {
   readonly #seenMs = new Map<string, number>();
   #longest: Gap | null = null;
 
-  /** It is there now. Gives for how long it had not been seen. */
+  /** Records an observation of `what`, and returns the time since the previous one. */
   see(what: string, atMs: number): number {
     const missingMs = atMs - (this.#seenMs.get(what) ?? atMs);
     this.#longest = this.at(atMs, [what]);
@@ -19,13 +18,15 @@ export class LongestGap {
     return missingMs;
   }
 
-  /** Nobody looks any more, until something is seen again. */
+  /** Suspends tracking. Each item is tracked again from its next observation. */
   pause(nowMs: number): void {
     this.#longest = this.at(nowMs);
     this.#seenMs.clear();
   }
 
-  /** Those that are still missing count too. Null when nothing was ever missing. */
+  /**
+   * Returns the longest gap, including gaps that are still open. Returns null if there was none.
+   */
   at(nowMs: number, whats: Iterable<string> = this.#seenMs.keys()): Gap | null {
     let longest = this.#longest;
     for (const what of whats) {

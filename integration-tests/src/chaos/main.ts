@@ -1,7 +1,7 @@
 /**
- * `npm run chaos [-- --minutes N --seed S --programs services|node --json FILE --keep --plan]`: a
- * cluster of five real nodes that suffers faults at random, while clients write and an observer
- * looks on. docs/chaos.md says what happens and what is checked. Needs root.
+ * `npm run chaos [-- --minutes N --seed S --programs services|node --json FILE --keep --plan]`:
+ * injects random faults into a cluster of five real nodes, while clients write and an observer
+ * checks invariants. See docs/chaos.md for the faults and checks. Needs root.
  */
 import { spawnSync } from "node:child_process";
 import { join, resolve } from "node:path";
@@ -18,7 +18,7 @@ import { seconds } from "./result.ts";
 
 const NEEDED = ["unshare", "nsenter", "ip", "tc", "losetup", "mkfs.ext4", "mount", "flock"];
 const LEVELS = ["debug", "info"] as const;
-/** Beside the faults: start, and coming to rest. Over this something hangs. */
+/** A run counts as hung after `factor` times its planned length, plus `ms` to start and settle. */
 const LIMIT = { ms: 10 * 60_000, factor: 2 };
 
 const values = readToolOptions({
@@ -37,7 +37,7 @@ const options: ChaosOptions = {
   minutes: whole("--minutes", values.minutes, 1),
   layout: oneOf("--programs", values.programs, ["services", "node"]) ?? "services",
   logLevel: oneOf("--log-level", values["log-level"], LEVELS) ?? "info",
-  // npm runs a script in the project's folder, wherever its user is
+  // npm runs scripts in the project's directory; INIT_CWD is the user's directory
   json: values.json === undefined ? null : resolve(process.env["INIT_CWD"] ?? "", values.json),
 };
 if (values.plan) printPlan();
@@ -56,7 +56,7 @@ function printPlan(): void {
   }
 }
 
-/** What this machine lacks for it; "" when it has everything. */
+/** Returns the prerequisites that this machine lacks, or "" if it has them all. */
 function findLack(): string {
   if (process.getuid?.() !== 0) return "root";
   const works = (command: string): boolean => spawnSync("sh", ["-c", command]).status === 0;
@@ -70,11 +70,11 @@ function findLack(): string {
 async function run(): Promise<number> {
   const lack = findLack();
   if (lack !== "") {
-    if (!values.optional) return usage(`nodes are namespaces, which need ${lack}`);
+    if (!values.optional) return usage(`this test runs its nodes in namespaces, and needs ${lack}`);
     process.stdout.write(`Skipped: it needs ${lack}.\n`);
     return 0;
   }
-  // Inside the private network nothing can be downloaded
+  // Fetch these now, because nothing can be downloaded inside the private network
   const { cacheDir } = installation;
   await Promise.all([findNatsServer(cacheDir), findResourceAgents(cacheDir)]);
   bundlePrograms();

@@ -1,9 +1,9 @@
-/** What the faults of a plan mean for the cable of each node. */
+/** Translates the active faults into packet loss rules for each node. */
 import type { Place } from "../testbed/layout.ts";
 import type { PacketLoss } from "../testbed/machine.ts";
 import { type Fault, isCut } from "./fault.ts";
 
-/** Cuts between two nodes are made where the one that is not heard sends. */
+/** Returns the rules for one node. Traffic between two nodes is dropped at the sender. */
 export function lossesOf(
   node: string,
   faults: readonly Fault[],

@@ -1,6 +1,6 @@
 /**
- * Looks at the cluster from outside while it suffers: whether there is a DC, whether each resource
- * runs, and whether anybody is fenced who must not be.
+ * Watches the cluster from outside during a chaos run: whether there is a DC, whether each resource
+ * runs, and whether a healthy node is fenced.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterEvent } from "@quorate/core";
@@ -16,7 +16,7 @@ export interface Observer {
   longestWithoutDc(): Gap | null;
   longestOutage(): Gap | null;
   wasHealthy(node: string, atMs: number): boolean;
-  /** A fault begins: whatever comes of it comes later. */
+  /** Call this just before a fault is injected, so that its effects are attributed to it. */
   noteFault(): void;
   stop(): Promise<void>;
 }
@@ -25,17 +25,17 @@ export interface ObserverOptions {
   readonly cluster: TestCluster;
   readonly locks: LockResources;
   readonly faults: () => readonly Fault[];
-  /** In the order in which the cluster tells it. */
+  /** Called for each fencing, in the order of the cluster's events. */
   readonly onFencing: (fencing: Fencing) => void;
-  /** A resource runs again that did not for a long time. */
+  /** Called when a resource runs again after a long outage. */
   readonly onReturn: (resource: string, missingMs: number) => void;
-  /** Each once, with the time at which it was seen first. */
+  /** Called once per violation, when it is first seen. */
   readonly onViolation: (violation: Violation) => void;
 }
 
 const LOOK_MS = 100;
 const DC_LOOK_MS = 500;
-/** Longer than a failover takes, with a node that boots meanwhile. */
+/** An outage is long if it exceeds a failover that includes a node's reboot. */
 const LONG_MS = 15_000;
 
 export function startObserver(options: ObserverOptions): Observer {
@@ -45,13 +45,13 @@ export function startObserver(options: ObserverOptions): Observer {
   const resources = new LongestGap();
   const fencings: Fencing[] = [];
   const told = new Set<string>();
-  /** When each node that is not in the cluster was last known to be out of it. */
+  /** For each node outside the cluster, the last time at which it was known to be out. */
   const awayMs = new Map<string, number>();
   let mark = cluster.events.mark();
   let stopped = false;
 
   const tellOnce = (kind: ViolationKind, text: string): void => {
-    const what = text.replace(/^[\d-]+T[\d:.]+Z:? /, ""); // it may last for many looks
+    const what = text.replace(/^[\d-]+T[\d:.]+Z:? /, ""); // ignore the timestamp, to report it once
     if (told.has(what)) return;
     told.add(what);
     onViolation({ kind, text });
@@ -104,7 +104,7 @@ export function startObserver(options: ObserverOptions): Observer {
   };
   const watchDc = async (node: string): Promise<void> => {
     while (!stopped) {
-      const seen = await cluster.status(node).catch(() => null); // it may be off, or hang
+      const seen = await cluster.status(node).catch(() => null); // the node may be off or hung
       if (seen !== null && seen.haveQuorum && seen.dc !== null) dc.see("DC", Date.now());
       await sleep(DC_LOOK_MS);
     }

@@ -1,4 +1,4 @@
-/** Options of a chaos run, as main.ts hands them to the process in the namespaces. */
+/** The options that main.ts passes to the process inside the namespaces. */
 import type { NodeLayout } from "../testbed/layout.ts";
 import type { ProgramName } from "../testbed/machine.ts";
 
@@ -7,7 +7,7 @@ export interface ChaosOptions {
   readonly minutes: number;
   readonly layout: NodeLayout;
   readonly logLevel: string;
-  /** Where the result goes as JSON; null: nowhere. */
+  /** The file to write the result to as JSON, or null for none. */
   readonly json: string | null;
 }
 

@@ -1,4 +1,4 @@
-/** Makes the faults of a plan happen on the machines of the test bed, and ends them. */
+/** Injects the faults of a plan into the test machines, and ends them. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Machine, ProgramName } from "../testbed/machine.ts";
@@ -10,7 +10,7 @@ import { lossesOf } from "./network.ts";
 import type { Supervisor } from "./supervisor.ts";
 
 export interface Performer {
-  /** Those that last at this moment. */
+  /** Returns the faults that are in effect. */
   active(): readonly Fault[];
   begin(fault: Fault): Promise<void>;
   end(fault: Fault): Promise<void>;
@@ -21,7 +21,7 @@ export interface PerformerOptions {
   readonly programs: readonly ProgramName[];
   readonly locks: LockResources;
   readonly supervisor: Supervisor;
-  /** A fault is about to happen; it is among the active ones. */
+  /** Called just before a fault is injected. `active()` already includes the fault. */
   readonly onBegin: () => void;
 }
 
@@ -127,8 +127,8 @@ export function createPerformer(options: PerformerOptions): Performer {
 }
 
 /**
- * Program and machine may end at any moment: what was to be done to them is of no account then. A
- * program that is just being started has no process yet.
+ * Runs `action` on a process, and retries because a starting process has no pid yet. Does nothing
+ * once the process or its machine is gone, which can happen at any moment.
  */
 async function whileRunning(
   machine: Machine,
@@ -145,7 +145,10 @@ async function whileRunning(
   }
 }
 
-/** In a session of its own, as agents are: Linux shares the processors out between those. */
+/**
+ * Starts a busy loop in its own session, like an agent, because Linux shares CPU time between
+ * sessions.
+ */
 function startBusyProgram(): ChildProcess {
   return spawn("sh", ["-c", "while :; do :; done"], { stdio: "ignore", detached: true });
 }

@@ -9,18 +9,18 @@ const plan = (seed: number, minutes = 5): Round[] =>
 const PLANS = Array.from({ length: 50 }, (_, seed) => plan(seed)[0]!);
 const endMs = ({ atMs, forMs }: PlannedFault): number => atMs + forMs;
 
-test("the same seed gives the same plan, another seed another one", () => {
+test("the plan depends only on the seed", () => {
   expect(plan(7)).toEqual(plan(7));
   expect(plan(7)).not.toEqual(plan(8));
 });
 
-test("a long run has several rounds, with faults of their own", () => {
+test("a long run has several rounds, each with different faults", () => {
   const rounds = plan(1, 12);
   expect(rounds.map(({ ms }) => ms)).toEqual([4 * MINUTE_MS, 4 * MINUTE_MS, 4 * MINUTE_MS]);
   expect(rounds[1]!.faults).not.toEqual(rounds[0]!.faults);
 });
 
-test("every kind of fault comes, and every fault passes within its round", () => {
+test("plans contain every kind of fault, and every fault ends within its round", () => {
   const kinds = new Set(PLANS.flatMap(({ faults }) => faults.map(({ fault }) => fault.kind)));
   expect([...kinds].toSorted()).toEqual([
     "agents",
@@ -41,13 +41,13 @@ test("every kind of fault comes, and every fault passes within its round", () =>
   }
 });
 
-/** Nobody is left who could decide. */
+/** True if the fault leaves no majority. */
 function isTotal({ fault }: PlannedFault): boolean {
   if (fault.kind === "partition") return fault.parts.length > 2;
   return fault.kind === "power-off" && fault.nodes.length === NODES.length;
 }
 
-test("now and then there is no majority, and nothing else is wrong then", () => {
+test("a fault that leaves no majority occurs regularly, and never overlaps an earlier one", () => {
   const rounds = PLANS.filter(({ faults }) => faults.some(isTotal));
   expect(rounds.length).toBeGreaterThan(PLANS.length / 2);
   for (const { faults } of rounds) {
@@ -59,7 +59,7 @@ test("now and then there is no majority, and nothing else is wrong then", () => 
   }
 });
 
-test("at most two faults at a time, and else never is something wrong with a majority", () => {
+test("at most two faults overlap, and other faults never affect a majority", () => {
   for (const { faults } of PLANS) {
     for (const { atMs } of faults) {
       const now = faults.filter((one) => one.atMs <= atMs && endMs(one) > atMs);

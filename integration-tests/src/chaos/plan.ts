@@ -1,9 +1,9 @@
 /**
- * Draws the faults of a chaos run from a seed. Pure: the same seed gives the same plan.
+ * Generates the faults of a chaos run. Pure: the same seed gives the same plan.
  *
- * At most two faults at a time, each of which passes. Together with those that have just passed
- * they endanger only so many nodes that the others are a majority. Now and then a fault takes
- * everybody's majority away; it waits until nothing else is wrong.
+ * All faults are temporary, and at most two overlap. Active and recent faults together endanger
+ * only a minority of the nodes. Occasionally a fault leaves no majority; such a fault starts only
+ * after the cluster has recovered from all others.
  */
 import type { ProgramName } from "../testbed/machine.ts";
 import { Chance } from "./chance.ts";
@@ -17,30 +17,30 @@ import {
 
 export interface PlanOptions {
   readonly seed: number;
-  /** For how long there are faults, in all. */
+  /** The total time during which faults are injected. */
   readonly ms: number;
   readonly nodes: readonly string[];
-  /** What runs on each node. */
+  /** The processes that run on each node. */
   readonly programs: readonly ProgramName[];
 }
 
-/** After each round everything heals, and is checked. */
+/** After each round, the cluster recovers and is checked. */
 export interface Round {
   readonly ms: number;
-  /** In order of time. */
+  /** Sorted by start time. */
   readonly faults: readonly PlannedFault[];
 }
 
 const ROUND_MS_MAX = 5 * 60_000;
 const FAULTS_MAX = 2;
 const PAUSE_MS = { least: 500, most: 4_000 };
-/** A node that was fenced is switched on again, boots and joins in less. */
+/** Long enough for a fenced node to be powered on, boot and rejoin. */
 const RECOVERY_MS = 15_000;
-/** What passes so soon costs no node its place. */
+/** A fault this short does not get a node fenced, so its recovery is shorter. */
 const BRIEF = { ms: 500, recoveryMs: 5_000 };
-/** One attempt in so many: everything waits for it. */
+/** Only one in this many faults leaves no majority, because all other faults must wait for it. */
 const TOTAL_EVERY = 50;
-/** So many faults of a kind are drawn until one fits to those that there are already. */
+/** How often a fault is redrawn until it is compatible with the faults already planned. */
 const DRAWS_MAX = 20;
 
 export function planRounds({ seed, ms, nodes, programs }: PlanOptions): Round[] {
@@ -72,7 +72,7 @@ function planFaults(
   return planned;
 }
 
-/** Whether the fault leaves the cluster a chance, beside those planned before it. */
+/** True if the cluster can tolerate `next` in addition to the faults already planned. */
 function isBearable(
   nodes: readonly string[],
   planned: readonly PlannedFault[],
@@ -94,7 +94,7 @@ function recoveredMs({ atMs, forMs, fault }: PlannedFault): number {
   return atMs + forMs + (isBrief ? BRIEF.recoveryMs : RECOVERY_MS);
 }
 
-/** Nodes that may be fenced for it, or that cannot do their share. */
+/** Returns the nodes that the fault may impair or get fenced. */
 function endangeredNodes(nodes: readonly string[], fault: Fault): readonly string[] {
   if (fault.kind !== "partition") return touchedNodes(fault);
   const majority = fault.parts.find((part) => 2 * part.length > nodes.length) ?? [];
@@ -104,10 +104,10 @@ function endangeredNodes(nodes: readonly string[], fault: Fault): readonly strin
 type DrawnFault = Omit<PlannedFault, "atMs">;
 type Draw = (chance: Chance, options: Pick<PlanOptions, "nodes" | "programs">) => DrawnFault;
 
-/** Faults that may cost a node its place. */
+/** Faults that may get a node fenced. */
 const GRAVE: readonly Draw[] = [
   (chance, { nodes, programs }) => ({
-    // Half of them as systemd does it: back at once
+    // Half of the killed processes restart at once, as under systemd
     forMs: chance.below(2) === 0 ? 100 : chance.between({ least: 200, most: 5_000 }),
     fault: { kind: "kill", node: chance.pick(nodes), program: chance.pick(programs) },
   }),
@@ -159,7 +159,9 @@ const GRAVE: readonly Draw[] = [
   }),
 ];
 
-/** Faults that every node must survive. They go with any other, so they are drawn less often. */
+/**
+ * Faults that every node must survive. They fit with any other fault, so they are drawn less often.
+ */
 const SLIGHT: readonly Draw[] = [
   (chance, { nodes }) => {
     const [from = "", to = ""] = chance.shuffle(nodes);
@@ -195,12 +197,12 @@ const TOTAL: readonly Draw[] = [
 
 const PARTIAL = [...GRAVE, ...GRAVE, ...SLIGHT];
 
-/** The greatest number of nodes that is no majority. */
+/** Returns the size of the largest minority. */
 function minorityOf(nodes: readonly string[]): number {
   return Math.floor((nodes.length - 1) / 2);
 }
 
-/** Mixes the nodes and cuts them into parts, after so many of them. */
+/** Shuffles the nodes and splits them into parts at the given positions. */
 function cut(
   chance: Chance,
   nodes: readonly string[],

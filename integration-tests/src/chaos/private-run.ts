@@ -1,7 +1,4 @@
-/**
- * A chaos run in namespaces that end with their first process: nothing of its cluster can be left
- * over.
- */
+/** Runs a chaos test in private namespaces, so that nothing of its cluster outlives it. */
 import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { constants, tmpdir } from "node:os";
@@ -10,22 +7,22 @@ import { detachLoopDevices } from "../testbed/loop-devices.ts";
 import { PRIVATE_NAMESPACES } from "../testbed/private-namespaces.ts";
 
 export interface PrivateRun {
-  /** As its last line names it. */
+  /** The name to print in the final line. */
   readonly name: string;
-  /** Module that gets the options as JSON, and ends with 0 when nothing went wrong. */
+  /** The module to run. It gets the options as JSON, and exits with 0 on success. */
   readonly program: string;
   readonly options: object;
-  /** Over this something hangs. */
+  /** After this time the run counts as hung and is killed. */
   readonly limitMs: number;
-  /** Whether logs and data stay, whatever came out. */
+  /** If true, logs and data are kept even after a successful run. */
   readonly isKept: boolean;
 }
 
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
-/** Exit code when the user ends it, as a shell gives it for SIGINT. */
+/** The exit code after an interrupt, as a shell reports it for SIGINT. */
 const STOPPED = 130;
 
-/** Gives its exit code. */
+/** Returns the exit code of the run. */
 export async function runChaosProgram(run: PrivateRun): Promise<number> {
   const { name, isKept } = run;
   const dir = mkdtempSync(join(tmpdir(), "quorate-chaos-"));
@@ -48,9 +45,9 @@ async function suffer({ program, options, limitMs }: PrivateRun, dir: string): P
     QUORATE_TEST_DIR: dir,
     QUORATE_TEST_KEEP: "1",
   };
-  // A session of its own, for the program may set the niceness of its session
+  // Detach into a new session, because the program may renice its session
   const child = spawn(command, [...words, ...node], { stdio: "inherit", env, detached: true });
-  const kill = (): void => void child.kill("SIGKILL"); // all that it started ends with it
+  const kill = (): void => void child.kill("SIGKILL"); // also kills everything in its namespaces
   let stopped = false;
   const stop = (): void => {
     stopped = true;

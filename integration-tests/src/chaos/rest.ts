@@ -1,4 +1,6 @@
-/** After the faults: the cluster comes to rest, with everything running and nothing lost. */
+/**
+ * Waits for the cluster to settle after the faults, with all resources running and no write lost.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { reasonOf } from "@quorate/core";
 import type { ResourceStatus } from "@quorate/wire";
@@ -8,15 +10,15 @@ import type { LockResources } from "./lock-resources.ts";
 import type { Violation } from "./result.ts";
 import type { Writers } from "./writes.ts";
 
-/** After the last fault everything runs again within this. */
+/** All resources must run again within this time after the last fault. */
 const REST_MS_MAX = 120_000;
 const LOOK_MS = 500;
-/** The rest must last: looks in a row that find everything as it should be. */
+/** The number of consecutive successful checks after which the cluster counts as settled. */
 const LOOKS = 4;
 
 /**
- * Gives what is still wrong when the time is over. Without `writers` only whether everything runs.
- * `tell` hears what is waited for, whenever it is something else.
+ * Returns the violations that remain at the timeout, or none. Without `writers`, the CIB contents
+ * are not checked. The callback is called whenever the reason for waiting changes.
  */
 export async function comeToRest(
   cluster: TestCluster,
@@ -47,14 +49,14 @@ export async function comeToRest(
   return [];
 }
 
-/** What is not as it should be, as the nodes and the kernels say; "" when all is. */
+/** Returns the first problem that the nodes or their kernels show, or "" if there is none. */
 async function unrest(cluster: TestCluster, locks: LockResources): Promise<string> {
   const names = [...cluster.machines.keys()];
   const off = names.filter((name) => !cluster.machine(name).isOn());
   if (off.length > 0) return `${off.join(" ")} without power`;
   for (const name of names) {
     const { nodes, haveQuorum, dc, resources } = await cluster.status(name);
-    if (!haveQuorum || dc === null) return `${name} knows of no DC`;
+    if (!haveQuorum || dc === null) return `${name} has no DC`;
     const absent = nodes.filter(({ online, pending, unclean }) => !online || pending || unclean);
     if (absent.length > 0) return `${name} says: ${absent.map(sayState).join(", ")}`;
     const stopped = resources.flatMap(primitives).filter((resource) => !runsOnce(resource));
@@ -72,13 +74,13 @@ async function unrest(cluster: TestCluster, locks: LockResources): Promise<strin
   return "";
 }
 
-/** What is wrong with the configuration of any node: writes that are lost, and differences. */
+/** Checks every node's configuration for lost writes, applied rejected writes and divergence. */
 async function wrongInCibs(cluster: TestCluster, writers: Writers): Promise<Violation[]> {
   const names = [...cluster.machines.keys()];
   const answers = await Promise.all(
     names.map((name) => cluster.client(name).cibQuery("configuration")),
   );
-  // Numbers of status changes differ for a moment, and say nothing
+  // Ignore the root's attributes: `num_updates` may briefly differ between nodes
   const texts = answers.map(({ xml }) => xml.replace(/^<cib [^>]*>/, "<cib>"));
   const wrong = texts.flatMap((text, index): Violation[] => {
     const { missing, unwanted } = writers.compare(text);
@@ -90,7 +92,7 @@ async function wrongInCibs(cluster: TestCluster, writers: Writers): Promise<Viol
   });
   const other = names.find((_, index) => texts[index] !== texts[0]);
   if (other === undefined) return wrong;
-  return [...wrong, { kind: "CIBs differ", text: `those of ${names[0]} and ${other}` }];
+  return [...wrong, { kind: "CIBs differ", text: `${names[0]} differs from ${other}` }];
 }
 
 function sayState({ name, state }: { readonly name: string; readonly state: string }): string {

@@ -1,9 +1,9 @@
-/** What came out of a chaos run, as data (`--json`) and as a table of at most 80 columns. */
+/** The result of a chaos run, as data (`--json`) and as a table of at most 80 columns. */
 import type { FaultKind } from "./fault.ts";
 import type { Gap } from "./longest-gap.ts";
 import type { WriteCounts } from "./writes.ts";
 
-/** What must never happen, whatever fails. */
+/** The kinds of invariant violation. None may occur under any fault. */
 export const VIOLATIONS = [
   "double activity",
   "healthy node fenced",
@@ -34,12 +34,12 @@ export interface ChaosResult {
   readonly fencings: readonly Fencing[];
   readonly withoutDc: Gap | null;
   readonly outage: Gap | null;
-  /** From the end of the faults until everything ran again, the longest of all rounds. */
+  /** The longest time, over all rounds, from the last fault until all resources ran again. */
   readonly restMs: number;
   readonly writes: WriteCounts;
   /**
-   * Longest time in which the run itself, and so its power switch, did nothing: the machine is too
-   * busy.
+   * The longest stall of this process, which also hosts the power switch. A high value means that
+   * the machine was overloaded.
    */
   readonly stallMs: number;
   readonly violations: readonly Violation[];
@@ -72,7 +72,7 @@ export function renderResult(result: ChaosResult): string {
   return lines.join("\n");
 }
 
-/** So that those that mean the same look the same. */
+/** Strips node names and durations from a reason, so that similar reasons are counted together. */
 function withoutDetails(reason: string): string {
   return reason.replaceAll(/node\d+/g, "N").replaceAll(/ (for )?\d+ ms( ago)?/g, "");
 }
@@ -89,12 +89,12 @@ function line(name: string, value: number | string): string {
   return `${fit(name, width).padEnd(width)}${String(value).padStart(NUMBER_WIDTH)}`;
 }
 
-/** Cut where it is too long. */
+/** Truncates the text to `width`, with an ellipsis. */
 export function fit(text: string, width: number): string {
   return text.length <= width ? text : `${text.slice(0, width - 1)}…`;
 }
 
-/** Broken between words; a word that is longer stays whole. */
+/** Wraps the text between words. A word longer than `width` is not split. */
 export function wrap(text: string, width: number): string {
   const lines = [""];
   for (const word of text.split(" ")) {

@@ -1,6 +1,6 @@
 /**
- * A chaos run, as a program in namespaces of its own (main.ts starts it): five nodes, faults at
- * random, clients that write, and an observer. Ends with 1 when anything happened that must not.
+ * One chaos run: five nodes, random faults, writing clients and an observer. main.ts starts this
+ * program in its own namespaces. Exits with 1 if an invariant was violated.
  */
 import { writeFileSync } from "node:fs";
 import { monitorEventLoopDelay } from "node:perf_hooks";
@@ -58,14 +58,14 @@ async function suffer(): Promise<ChaosResult> {
   const { seed, minutes } = options;
   const locks = await addLockResources(cluster.layout, cluster.client("node1"), LOCKS);
   const early = await comeToRest(cluster, locks, null, () => {});
-  if (early.length > 0) throw new Error(`the cluster does not start: ${early[0]!.text}`);
+  if (early.length > 0) throw new Error(`the cluster did not start: ${early[0]!.text}`);
   const supervisor = startSupervisor({
     cluster,
     programs,
     onEnded(node, program) {
       const text = `${program} of ${node}`;
       if (observer.wasHealthy(node, Date.now())) violate({ kind: "program ended by itself", text });
-      else say(`${text} has ended, and is started again`);
+      else say(`${text} exited; restarting it`);
     },
     onPowerOn: (node) => say(`${node}: switched on`),
   });
@@ -116,7 +116,7 @@ async function suffer(): Promise<ChaosResult> {
   };
 }
 
-/** Resolves when the last fault has passed. */
+/** Resolves when the round is over and all its faults have ended. */
 async function perform({ ms, faults }: Round, performer: Performer): Promise<void> {
   const happen = faults.map(async ({ atMs, forMs, fault }) => {
     await sleep(atMs);
@@ -129,18 +129,18 @@ async function perform({ ms, faults }: Round, performer: Performer): Promise<voi
 }
 
 /**
- * The power switch and the cables are hardware: they do not wait until the processors have time.
- * Linux shares those out between sessions; what is started from here has others.
+ * Raises this session's CPU priority, because it emulates hardware (the power switch and the
+ * cables) that would not wait for a CPU. Child processes run in other sessions.
  */
 function hurry(): void {
   try {
     writeFileSync("/proc/self/autogroup", "-15");
   } catch {
-    // a kernel without such groups
+    // the kernel has no autogroup support
   }
 }
 
-/** A line that fits on any screen, with the time since the start. */
+/** Prints a line of at most 80 columns, prefixed with the elapsed time. */
 function say(text: string): void {
   const time = seconds(performance.now() - startedMs).padStart(7);
   process.stdout.write(`${fit(`${time} ${text}`, COLUMNS)}\n`);

@@ -1,7 +1,6 @@
 /**
- * What brings things back: each program that has ended is started again, as systemd does it by our
- * units, and each machine without power is switched on again, as an administrator does it. A fault
- * holds down what it is about.
+ * Restarts processes that have exited, as systemd would, and powers machines back on, as an
+ * administrator would. A fault can hold a process or a machine down until it ends.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ProgramName } from "../testbed/machine.ts";
@@ -18,20 +17,20 @@ export interface Supervisor {
 export interface SupervisorOptions {
   readonly cluster: TestCluster;
   readonly programs: readonly ProgramName[];
-  /** A program has ended, and no fault has killed it. */
+  /** Called when a process exits that no fault has killed. */
   readonly onEnded: (node: string, program: ProgramName) => void;
   readonly onPowerOn: (node: string) => void;
 }
 
 const LOOK_MS = 100;
-/** Somebody notices, and walks to the switch. */
+/** How long a machine stays off, simulating an administrator's reaction time. */
 const OFF_MS = 4_000;
 
 export function startSupervisor(options: SupervisorOptions): Supervisor {
   const { cluster, programs, onEnded, onPowerOn } = options;
   const heldPrograms = new Set<string>();
   const heldPower = new Set<string>();
-  /** Programs that a fault has killed, until they are started. */
+  /** The processes that a fault has killed and that have not been restarted yet. */
   const killed = new Set<string>();
   const offSinceMs = new Map<string, number>();
   const keyOf = (node: string, program: ProgramName): string => `${node} ${program}`;
@@ -53,7 +52,7 @@ export function startSupervisor(options: SupervisorOptions): Supervisor {
       await cluster.powerOn(node);
     } catch (error) {
       if (cluster.pdu.state()[cluster.outletOf(node)]) throw error;
-      return; // the power switch has a fault; it passes
+      return; // the power switch has a temporary fault
     }
     for (const program of programs) killed.delete(keyOf(node, program));
     offSinceMs.delete(node);

@@ -1,6 +1,6 @@
 /**
- * Small changes of the CIB by clients of random nodes, throughout a run. Each adds a tag of its
- * own, which means nothing to the cluster, so that what became of it can be seen at the end.
+ * Makes small CIB changes through random nodes throughout a run. Each write adds a unique tag,
+ * which has no effect on the cluster, so that its outcome can be checked at the end.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Prng, QuorateError } from "@quorate/core";
@@ -10,25 +10,24 @@ import { type Gap, LongestGap } from "./longest-gap.ts";
 export interface WriteCounts {
   readonly acknowledged: number;
   readonly refused: number;
-  /** It may have been done or not. */
+  /** The number of writes that may or may not have been applied. */
   readonly unknown: number;
-  /** Longest time without an acknowledged one. */
+  /** The longest time without an acknowledged write. */
   readonly gap: Gap | null;
 }
 
 export interface Writers {
-  /** Ends the writing; resolves when the last write has its answer. */
+  /** Stops writing. Resolves when the last write has finished. */
   pause(): Promise<void>;
   resume(): void;
   /**
-   * What is wrong in the CIB of a node: writes that it lacks, and such that were refused and are
-   * there.
+   * Checks a node's CIB for acknowledged writes that are missing and rejected writes that exist.
    */
   compare(xml: string): {
     readonly missing: readonly string[];
     readonly unwanted: readonly string[];
   };
-  /** Begins again with an empty list, in the CIB too. */
+  /** Forgets all writes, and deletes their tags from the CIB. */
   clear(): Promise<void>;
   counts(): WriteCounts;
 }
@@ -37,8 +36,8 @@ const WRITERS = 2;
 const PAUSE_MS = { least: 200, most: 1_000 };
 const BY = "chaos";
 /**
- * After these it is not known whether a change was made (docs/errors.md); after all others it was
- * not.
+ * After these errors the outcome of a change is unknown (docs/errors.md). After any other error the
+ * change was not applied.
  */
 const UNKNOWN = new Set(["QUORATE_TIMEOUT", "QUORATE_DISCONNECTED", "QUORATE_NO_QUORUM"]);
 

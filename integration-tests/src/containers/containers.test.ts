@@ -1,6 +1,7 @@
 /**
- * docs/containers.md, "Try it on one machine": its commands start three nodes from the images,
- * driven by testcontainers. One is killed, and programs outside the containers see its group move.
+ * Runs the commands of "Try it on one machine" in docs/containers.md, which start three nodes from
+ * the images, using testcontainers. Then it kills a node and checks from outside the containers
+ * that its group moves.
  */
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -46,7 +47,7 @@ describe.runIf(programs !== null)("containers", { timeout: 5 * PATIENCE_MS }, ()
     engine = await startEngine(programs!, { dir: join(dir, "engine"), hasNetworks: true, group });
     const own = { TESTCONTAINERS_RYUK_DISABLED: "true", ENGINE_SOCKET: engine.socket };
     Object.assign(process.env, engine.env, own, {
-      // testcontainers leaves a file there
+      // testcontainers leaves a file in TMPDIR
       TMPDIR: process.env["QUORATE_TEST_DIR"] ?? tmpdir(),
       PATH: `${engine.env["PATH"]}:${process.env["PATH"]}`,
     });
@@ -66,7 +67,7 @@ describe.runIf(programs !== null)("containers", { timeout: 5 * PATIENCE_MS }, ()
     ({ step }) => follow(step),
   );
 
-  test("another program logs in by gRPC", async () => {
+  test("an external client logs in over gRPC", async () => {
     const { stdout } = run("docker exec quorate-node1 quorate user add alice --role operator");
     const [, login = ""] = /quorate (login .*)/.exec(stdout) ?? [];
     const command = `"${process.execPath}" "${installation.program("quorate")}" ${login}`;
@@ -85,7 +86,7 @@ describe.runIf(programs !== null)("containers", { timeout: 5 * PATIENCE_MS }, ()
     expect(known.filter(({ online }) => online).map(({ name }) => name)).toEqual(NODES);
   });
 
-  test("a node is killed: its group moves, and it comes back to a new life", async () => {
+  test("a killed node's group fails over, and the node rejoins with a new boot id", async () => {
     const before = await placeOfGroup();
     const lives = bootIds();
     const asked = NODES.find((name) => name !== before)!;
@@ -118,7 +119,7 @@ describe.runIf(programs !== null)("containers", { timeout: 5 * PATIENCE_MS }, ()
     await events.close();
   });
 
-  test("a container that is stopped leaves its cluster, and nobody fences it", async () => {
+  test("a stopped container leaves the cluster and is not fenced", async () => {
     const leaving = await placeOfGroup();
     const other = NODES.find((name) => name !== leaving);
     const { status, stderr } = run(`docker stop --time 120 quorate-${leaving}`);
@@ -157,7 +158,7 @@ interface Ended {
   readonly stderr: string;
 }
 
-/** In the folder of the compose file, as somebody who has no other clusters. */
+/** Runs a command in the compose file's directory, as a user with no other cluster contexts. */
 function run(command: string): Ended {
   const env = { ...process.env, HOME: dir, XDG_CONFIG_HOME: join(dir, ".config") };
   const options = { cwd: join(dir, PLACE), env, timeout: 4 * PATIENCE_MS };
@@ -165,7 +166,7 @@ function run(command: string): Ended {
 }
 
 async function online(): Promise<readonly string[]> {
-  const status = await client!.status().catch(() => null); // the node that was asked is away
+  const status = await client!.status().catch(() => null); // the queried node may be down
   return (status?.nodes ?? []).filter((node) => node.online).map(({ name }) => name);
 }
 
@@ -180,7 +181,7 @@ function bootIds(): readonly string[] {
   return NODES.map((name) => run(`docker exec quorate-${name} cat ${file}`).stdout);
 }
 
-/** The types of all events from now on, from the bus, which may bring one more than once. */
+/** Collects the types of all future events from the bus, skipping duplicate deliveries. */
 async function listen(
   node: string,
 ): Promise<{ readonly types: readonly string[]; close(): Promise<void> }> {

@@ -1,6 +1,6 @@
 /**
- * A docker of our own: Debian's, with its files in a folder of the checkout, and a socket that
- * nobody else has. It changes no packet filter.
+ * Runs a private Docker daemon from Debian's package, with its data in the checkout's cache and its
+ * own socket. It does not change any firewall rules.
  */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { createWriteStream, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -11,19 +11,19 @@ import { installation } from "../testbed/installation.ts";
 import { ownGroup } from "./engine-groups.ts";
 
 export interface Engine {
-  /** What `docker` and its like need to find this engine, and no other. */
+  /** The environment variables that point `docker` and related tools to this daemon. */
   readonly env: Readonly<Record<string, string>>;
   readonly socket: string;
-  /** Its containers end with it. */
+  /** Stops the daemon and its containers. */
   stop(): Promise<void>;
 }
 
 export interface EngineOptions {
-  /** For its socket, its log and what it needs while it runs. */
+  /** The directory for the daemon's socket, log and runtime files. */
   readonly dir: string;
-  /** False: containers have the network of this process, as builds need that download something. */
+  /** If false, containers share this process's network, which builds need for downloads. */
   readonly hasNetworks: boolean;
-  /** Of the control group of its containers. */
+  /** The name of the cgroup for the containers. */
   readonly group: string;
 }
 
@@ -33,27 +33,27 @@ export interface EnginePrograms {
 }
 
 const IMAGES = join(installation.cacheDir, "containers");
-/** Docker's own default may be in use by others. */
+/** Avoids Docker's default bridge subnet, which may be in use. */
 const UNUSED_BRIDGE = ["--bip", "172.31.255.1/28"];
 const START_MS = 60_000;
 const STOP_MS = 30_000;
 const LOOK_MS = 100;
-/** One group weighs as much as one process: three busy nodes are more. */
+/** By default a cgroup has the CPU weight of one process, too little for three busy nodes. */
 const SHARES = "8192";
 
-/** What a run has left that was killed. Images stay. */
+/** Removes the containers, networks and volumes that a killed run left behind, but not images. */
 const FORGET =
   "docker ps --all --quiet | xargs --no-run-if-empty docker rm --force --volumes; " +
   "docker network prune --force; docker volume prune --force";
 
-/** Null: they cannot be had, and stderr says why. */
+/** Returns null if the programs are unavailable, and prints the reason to stderr. */
 export async function findEngine(): Promise<EnginePrograms | null> {
   const dockerd = await findDebianProgram({ package: "docker.io", name: "dockerd" });
   const compose = await findDebianProgram({ package: "docker-compose", name: "docker-compose" });
   return dockerd === null || compose === null ? null : { dockerd, compose };
 }
 
-/** @throws Error with the end of its log when it does not answer in time. */
+/** @throws Error with the end of the daemon's log if it does not answer in time. */
 export async function startEngine(
   { dockerd, compose }: EnginePrograms,
   { dir, hasNetworks, group }: EngineOptions,
@@ -65,9 +65,9 @@ export async function startEngine(
   const others = ["--pidfile", join(dir, "dockerd.pid"), "--host", `unix://${socket}`];
   const network = hasNetworks ? UNUSED_BRIDGE : ["--bridge", "none"];
   const filter = ["--iptables=false", "--ip6tables=false", "--cgroup-parent", ownGroup(group)];
-  // Its own programs go before others of their names
+  // Prefer the binaries next to dockerd over others of the same name
   const path = `${dirname(dockerd)}:${dirname(compose)}:/usr/sbin:/usr/bin:/sbin:/bin`;
-  // What it mounts goes with it
+  // Use a private mount namespace, so that the daemon's mounts disappear with it
   const alone = ["--mount", "--propagation", "private", dockerd];
   const child = spawn("unshare", [...alone, ...places, ...others, ...network, ...filter], {
     env: { PATH: path },
@@ -107,7 +107,7 @@ function shareProcessors(group: string): void {
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, SHARES);
   } catch {
-    // Groups of the second version, where each container weighs for itself
+    // cgroup v2, where each container has its own weight
   }
 }
 

@@ -1,6 +1,6 @@
 /**
- * The container images that the tests start. They are built before the tests have a network of
- * their own, as nothing can be downloaded from there.
+ * Builds the container images for the tests. This runs before the tests enter their private
+ * network, where nothing can be downloaded.
  */
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
@@ -10,11 +10,11 @@ import { installation } from "../testbed/installation.ts";
 import { removeGroups } from "./engine-groups.ts";
 import { findEngine, startEngine } from "./engine.ts";
 
-/** Set for the tests when the images are there. */
+/** The environment variable that enables the container tests. */
 export const IMAGES_MADE = "QUORATE_CONTAINER_IMAGES";
 const LIMIT_MS = 30 * 60_000;
 
-/** Where none can be made it says why, and the tests are skipped. */
+/** If this machine cannot build images, prints the reason, and the tests are skipped. */
 export async function makeContainerImages(dir: string, group: string): Promise<void> {
   const programs = await findEngine();
   if (programs === null) return;
@@ -34,7 +34,7 @@ export async function makeContainerImages(dir: string, group: string): Promise<v
         stdio: ["ignore", "inherit", "inherit"],
         timeout: LIMIT_MS,
       });
-      // A failure of ours is none of the machine's: the tests run, and fail
+      // A failed build is our bug, not a limit of the machine, so let the tests run and fail
       if (built.status !== 0) process.stderr.write("The container images cannot be built.\n");
       process.env[IMAGES_MADE] = "1";
       spawnSync("docker", ["image", "prune", "--force"], { env, timeout: LIMIT_MS });

@@ -1,6 +1,6 @@
 /**
- * The life of a replicated server on three Debian machines: it is set up as docs/databases.md says,
- * a client writes, the primary loses its power, and comes back as a replica.
+ * Tests a replicated database on three Debian machines: it is set up as in docs/databases.md, a
+ * client writes, and the primary loses power and returns as a replica.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { HAS_MACHINES } from "../systemd/machines/systemd-machines.ts";
@@ -10,30 +10,30 @@ import { type Site, startSite } from "./site.ts";
 import type { Writer } from "./workstation.ts";
 
 export interface ReplicatedServer {
-  /** Its section in docs/databases.md. */
+  /** The title of the server's section in docs/databases.md. */
   readonly section: string;
-  /** The primitive there, and the promotable clone of it. */
+  /** The ids of the primitive and of its promotable clone in that section. */
   readonly primitive: string;
   readonly clone: string;
-  /** How many nodes have a promotion score while all is well: its agent knows whom to promote. */
+  /** The number of nodes that have a promotion score in a healthy cluster. */
   readonly scores: number;
-  /** Commands of a client. */
+  /** Shell commands that run on the client. */
   readonly client: {
-    /** Typed once, before the first row. */
+    /** Runs once, before the first row is written. */
     readonly prepare: string;
-    /** Writes `$row`, and succeeds when the server has promised to keep it. */
+    /** Writes `$row`, and succeeds once the server has acknowledged it. */
     readonly write: string;
-    /** Prints all rows, one a line. */
+    /** Prints all rows, one per line. */
     readonly read: string;
   };
-  /** Typed on a node: prints all rows of its copy. */
+  /** A command that prints all rows of a node's local copy. */
   readonly readCopy: string;
 }
 
-/** Of a test. Machines boot in it, and a busy computer boots them slowly. */
+/** The timeout per test. It includes booting machines, which is slow on a busy host. */
 export const LIMIT_MS = 15 * 60_000;
 export const WAIT = { timeout: 5 * 60_000, interval: 250 };
-/** The client has written so many rows when it is said to write. */
+/** The client counts as working once it has written this many rows. */
 export const ROWS = 20;
 
 export function testFailover(server: ReplicatedServer): void {
@@ -42,7 +42,7 @@ export function testFailover(server: ReplicatedServer): void {
   let writer: Writer;
   let primary = "";
 
-  /** Nodes whose instance has this role, or has failed, as `observer` sees it. */
+  /** Returns the nodes whose instance has this role (or "failed"), as `observer` sees them. */
   const nodesOf = async (role: string, observer: string): Promise<readonly string[]> => {
     const status = await site.cluster.status(observer).catch(() => null);
     const instances = status?.resources.find(({ id }) => id === server.clone)?.children ?? [];
@@ -50,7 +50,9 @@ export function testFailover(server: ReplicatedServer): void {
       .filter((one) => (one.failed ? "failed" : one.role) === role)
       .flatMap(({ nodes }) => nodes);
   };
-  /** Some agents set them for good, others until the node restarts. */
+  /**
+   * Counts promotion scores. Some agents store them as permanent attributes, others as transient.
+   */
   const scores = async (): Promise<number> => {
     const client = site.cluster.client("node1");
     const sections = await Promise.all([client.cibQuery("nodes"), client.cibQuery("status")]);
@@ -73,7 +75,7 @@ export function testFailover(server: ReplicatedServer): void {
       [primary = ""] = await nodesOf("Promoted", "node1");
     });
 
-    test("when the primary loses its power, a replica is promoted that has every row", async () => {
+    test("when the primary loses power, a replica with every row is promoted", async () => {
       const { cluster, workstation } = site;
       await expect.poll(() => succeeds(() => workstation.must(client.prepare)), WAIT).toBe(true);
       writer = workstation.startWriter(client.write);
@@ -87,7 +89,7 @@ export function testFailover(server: ReplicatedServer): void {
       const next = writer.written().find(({ atMs }) => atMs > lostMs)!;
       measured(`from the power cut to the promotion on ${promoted!.node}`, promoted!.atMs - lostMs);
       measured("from the power cut to the next row of the client", next.atMs - lostMs);
-      const acknowledged = writer.written(); // first: the client writes on
+      const acknowledged = writer.written(); // before the read, as the client keeps writing
       const kept = linesOf(workstation.must(client.read));
       expect(acknowledged.filter(({ row }) => !kept.has(row))).toEqual([]);
     });

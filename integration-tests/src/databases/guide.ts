@@ -1,4 +1,4 @@
-/** docs/databases.md, typed line by line on the machines of a cluster. */
+/** Runs the steps of docs/databases.md on the machines of a cluster. */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { SystemdMachine } from "../systemd/machines/machine.ts";
@@ -7,7 +7,7 @@ import { installation } from "../testbed/installation.ts";
 
 const PAGE = join(installation.root, "docs", "databases.md");
 
-/** Does what the section with this title says. */
+/** Runs the steps of the section with this title. */
 export async function followSection(
   title: string,
   machines: ReadonlyMap<string, SystemdMachine>,
@@ -23,7 +23,7 @@ export async function followSection(
     } else if (step.kind === "command") {
       const some = step.on === "each" ? all : [machines.get(step.on)!];
       await Promise.all(some.map((machine) => machine.must(step.command)));
-    } else throw new Error(`this page has no ${step.kind}`);
+    } else throw new Error(`steps of kind ${step.kind} are not supported on this page`);
   }
 }
 

@@ -1,4 +1,4 @@
-/** MariaDB with Debian's agent `mariadb`. */
+/** Tests MariaDB failover with Debian's agent `mariadb`. */
 import { testFailover } from "./failover.ts";
 
 const CLIENT = "mariadb -h 10.77.0.100 -u replicator -psecret --connect-timeout=1 -N";

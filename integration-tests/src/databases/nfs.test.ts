@@ -1,7 +1,7 @@
 /**
- * Files over NFS with Debian's agents `nfsserver`, `exportfs` and `nfsnotify`. The kernel of a test
- * machine may have no NFS server: a user-space server takes its place, with the kernel's file that
- * the agent reads. All else is as on any machine: rpcbind, statd, sm-notify, the table of exports.
+ * Tests NFS failover with Debian's agents `nfsserver`, `exportfs` and `nfsnotify`. The test kernel
+ * may have no NFS server, so a user-space server replaces it, with a fake of the kernel file that
+ * the agent reads. rpcbind, statd, sm-notify and the export table are real.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -69,7 +69,7 @@ describe.runIf(HAS_MACHINES)("Files over NFS", { timeout: LIMIT_MS }, () => {
     await expect.poll(() => serving("node1"), WAIT).not.toBeNull();
   });
 
-  test("when the server loses its power, another one has every file", async () => {
+  test("when the server loses power, another node serves every file", async () => {
     const { cluster, workstation } = site;
     writer = workstation.startWriter(
       `echo $row > /tmp/file && nfs-cp /tmp/file ${FILES}/$row | grep -q copied`,
@@ -82,7 +82,7 @@ describe.runIf(HAS_MACHINES)("Files over NFS", { timeout: LIMIT_MS }, () => {
     await expect.poll(() => since(lostMs), WAIT).toBeGreaterThan(ROWS);
     const next = writer.written().find(({ atMs }) => atMs > lostMs)!;
     measured("from the power cut to the next file of the client", next.atMs - lostMs);
-    const written = writer.written(); // first: the client writes on
+    const written = writer.written(); // before the listing, as the client keeps writing
     const names = new Set(
       workstation
         .must(`nfs-ls ${FILES}`)

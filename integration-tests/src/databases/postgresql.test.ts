@@ -1,4 +1,4 @@
-/** PostgreSQL with the agent of PAF, `pgsqlms`. */
+/** Tests PostgreSQL failover with PAF's agent `pgsqlms`. */
 import { testFailover } from "./failover.ts";
 
 const PSQL = `PGPASSWORD=secret PGCONNECT_TIMEOUT=1 psql -h 10.77.0.100 -U app -qAt`;

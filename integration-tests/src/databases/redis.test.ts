@@ -1,4 +1,4 @@
-/** redis with Debian's agent `redis`. It promises to keep what all its replicas have. */
+/** Tests Redis failover with Debian's agent `redis`. A write counts once all replicas have it. */
 import { testFailover } from "./failover.ts";
 
 const REDIS = "REDISCLI_AUTH=secret redis-cli";

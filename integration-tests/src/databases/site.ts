@@ -1,11 +1,10 @@
-/** Three Debian machines with databases and file servers, a power switch, and a user's machine. */
+/** The site for the database tests: three Debian nodes, a power switch and a client machine. */
 import { type SystemdCluster, startSystemdCluster } from "../systemd/machines/cluster.ts";
 import { TEST_ADDRESS } from "../systemd/machines/network.ts";
 import { type Workstation, makeWorkstation } from "./workstation.ts";
 
 /**
- * What a cluster has before it gets servers. Who was fenced stays off: these machines boot too
- * soon.
+ * The initial configuration. Fenced nodes stay off, because these machines would reboot too fast.
  */
 const FENCING = `property stonith-enabled=true stonith-action=off
 rsc_defaults resource-stickiness=1

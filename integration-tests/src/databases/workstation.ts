@@ -1,16 +1,16 @@
-/** The machine of a user, who has the clients of all servers: it is in the network of the test. */
+/** A client machine on the test network, with the client tools of all servers. */
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { join } from "node:path";
 import { images, serverLayers } from "../systemd/machines/images.ts";
 import { mountReadOnlyRoot, unmountRoot } from "../systemd/machines/overlay.ts";
 
-/** A client gives up on a server that does not answer, and goes on with the next row. */
+/** After this many seconds, the client gives up on a row and continues with the next. */
 const ATTEMPT_S = 3;
 const PAUSE_S = 0.05;
 
 export interface WrittenRow {
   readonly row: string;
-  /** Wall clock when the client had its acknowledgement. */
+  /** The wall-clock time at which the write was acknowledged. */
   readonly atMs: number;
 }
 
@@ -21,17 +21,16 @@ export interface Writer {
 }
 
 export interface Workstation {
-  /** Types a script into a shell. Gives what it prints. */
+  /** Runs a shell script and returns its output. Throws if it fails. */
   must(script: string): string;
   /**
-   * Runs a script for row 1, 2, ... until it is stopped. It must succeed when `$row` is
-   * acknowledged.
+   * Runs a script for `$row` = 1, 2, ... until stopped. Exit code 0 means an acknowledged write.
    */
   startWriter(script: string): Writer;
   remove(): Promise<void>;
 }
 
-/** `dir`: work folder of the machines. */
+/** `dir` is the working directory of the test machines. */
 export function makeWorkstation(dir: string): Workstation {
   const root = join(dir, "workstation");
   mountReadOnlyRoot(serverLayers(images()!), root);

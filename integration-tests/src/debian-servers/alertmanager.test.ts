@@ -1,4 +1,4 @@
-/** The form `alertmanager` against the Alertmanager of each Debian release. */
+/** Tests the webhook form `alertmanager` against the Alertmanager of each Debian release. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
@@ -12,7 +12,7 @@ import { type WebhookSink, startWebhookSink } from "../../peers/webhook-sink.ts"
 import { SUITES, debianServer, enableLoopback } from "./packages.ts";
 
 const WAIT = { timeout: 60_000 };
-/** Debian's build reads its templates from /usr/share, so it gets a mount namespace of its own. */
+/** Debian's build reads its templates from /usr/share, so it runs in a private mount namespace. */
 const START =
   'mount --bind "$0/usr/share" /usr/share && exec "$0/usr/bin/prometheus-alertmanager" "$@"';
 
@@ -22,7 +22,7 @@ interface Alert {
 }
 
 let directory: string;
-/** The receiver of critical alerts, and that of all others. */
+/** `pager` receives critical alerts, and `chat` all others. */
 let pager: WebhookSink;
 let chat: WebhookSink;
 let manager: ChildProcess;
@@ -105,7 +105,7 @@ describe.each(SUITES)("Alertmanager of %s", (suite) => {
     },
   );
 
-  test("events that complete a failover after node.joined reopen nothing", async () => {
+  test("failover events that arrive after node.joined reopen no alert", async () => {
     await send("node.lost", "error");
     await send("node.joined", "info");
     const failover = { node: "node1", resource: "web", data: { from: "node2" } };
@@ -119,7 +119,7 @@ describe.each(SUITES)("Alertmanager of %s", (suite) => {
     { end: "fencing.succeeded", left: ["node.lost error"] },
     { end: "fencing.confirmed", left: ["node.lost error"] },
     { end: "node.joined", left: [] },
-  ])("fencing.failed takes the route for critical alerts until $end", async ({ end, left }) => {
+  ])("fencing.failed is routed as a critical alert until $end", async ({ end, left }) => {
     await send("node.lost", "error");
     await send("fencing.failed", "critical");
     expect(await openAlerts()).toEqual(["fencing.failed critical", "node.lost error"]);
@@ -131,13 +131,16 @@ describe.each(SUITES)("Alertmanager of %s", (suite) => {
   test.each([
     { type: "cluster.problem", end: "cluster.problem-ended" },
     { type: "storage.disk-full", end: "storage.disk-full" },
-  ])("$type that becomes critical pages, and one event ends it", async ({ type, end }) => {
-    const disk = { data: { problem: "disk" } };
-    await send(type, "warning", disk);
-    await send(type, "critical", disk);
-    expect(await openAlerts()).toEqual([`${type} critical`, `${type} warning`]);
-    await expect.poll(() => notifications(pager), WAIT).toEqual([`firing ${type}`]);
-    await send(end, "info", disk);
-    expect(await openAlerts()).toEqual([]);
-  });
+  ])(
+    "$type pages when it becomes critical, and one event resolves both alerts",
+    async ({ type, end }) => {
+      const disk = { data: { problem: "disk" } };
+      await send(type, "warning", disk);
+      await send(type, "critical", disk);
+      expect(await openAlerts()).toEqual([`${type} critical`, `${type} warning`]);
+      await expect.poll(() => notifications(pager), WAIT).toEqual([`firing ${type}`]);
+      await send(end, "info", disk);
+      expect(await openAlerts()).toEqual([]);
+    },
+  );
 });

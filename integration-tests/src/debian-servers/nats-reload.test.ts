@@ -1,6 +1,6 @@
 /**
- * Reloads and restarts of the nats-server of each Debian release. The test takes the part of
- * systemd, and advances the policy-engine's clock by one second for each poll.
+ * Tests reloads and restarts of the nats-server of each Debian release. The test stands in for
+ * systemd, and advances the policy-engine's clock by one second per poll.
  */
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
@@ -42,7 +42,7 @@ let server: NatsServerHandle | null;
 let nowMs: number;
 let clockStepMs: number;
 let changes: BusChange[];
-/** False: the server was started by hand, so a restart request only reloads it. */
+/** If false, the server was started by hand, so a restart request only reloads it. */
 let isSupervised: boolean;
 let oldAuthority: string;
 const keys: { ring: KeyRing } = { ring: { key: OLD, former: null } };
@@ -65,7 +65,7 @@ async function reload(): Promise<void> {
 
 async function pass(seconds: number): Promise<void> {
   for (let second = 0; second < seconds; second += 1) {
-    await keeper.look(); // joins a poll that the keeper's own timer began
+    await keeper.look(); // may join a poll that a timer already started
     nowMs += 1_000;
     await keeper.look();
   }
@@ -78,7 +78,7 @@ async function rotate(): Promise<void> {
   await pass(45);
 }
 
-/** The keys that an independent client can log in with. */
+/** Returns the keys that an independent client can log in with. */
 async function acceptedKeys(): Promise<readonly string[]> {
   const ca = oldAuthority + readFileSync(tlsFilesOf(paths).caFile, "utf8");
   const tls = { ca, host: "127.0.0.1" };
@@ -142,7 +142,7 @@ describe.each(SUITES)("nats-server of %s", (suite) => {
     rmSync(dir, { recursive: true, force: true });
   });
 
-  test("`http` takes one restart, and a later key rotation revokes the old key", async () => {
+  test("adding `http` needs one restart, and a later key rotation revokes the old key", async () => {
     setMore(http());
     await pass(2);
     await rotate();
@@ -153,7 +153,7 @@ describe.each(SUITES)("nats-server of %s", (suite) => {
     expect(keeper.problems()).toEqual([]);
   });
 
-  test("every setting that counts as reloadable is", async () => {
+  test("every setting that we treat as reloadable can be reloaded", async () => {
     const settings = [
       "debug: true",
       "trace: true",
@@ -186,7 +186,7 @@ describe.each(SUITES)("nats-server of %s", (suite) => {
     expect(keeper.problems()).toEqual([]);
   });
 
-  test("a server that cannot be restarted is a problem until it has the new key", async () => {
+  test("a server that cannot be restarted is reported until it has the new key", async () => {
     isSupervised = false;
     setMore(http());
     await pass(2);
@@ -201,7 +201,7 @@ describe.each(SUITES)("nats-server of %s", (suite) => {
     expect([keeper.keyStatus().fault, keeper.problems()]).toEqual([null, []]);
   });
 
-  test("a rejection of only the last reload, which revokes the old key, is noticed", async () => {
+  test("detects when only the final reload, which revokes the old key, is rejected", async () => {
     isSupervised = false;
     keys.ring = { key: NEW, former: OLD };
     await pass(2);
@@ -213,7 +213,7 @@ describe.each(SUITES)("nats-server of %s", (suite) => {
     expect(keeper.problems()).toEqual([expect.stringContaining("still accepts")]);
   });
 
-  test("a renewed certificate that was not loaded is noticed", async () => {
+  test("detects a renewed certificate that the server has not loaded", async () => {
     isSupervised = false;
     setMore(http());
     await pass(2);
@@ -224,7 +224,7 @@ describe.each(SUITES)("nats-server of %s", (suite) => {
     expect(keeper.problems()).toEqual([expect.stringContaining("another certificate")]);
   });
 
-  test("settings with which the server does not start are withdrawn", async () => {
+  test("rolls back settings that prevent the server from starting", async () => {
     const occupier = createServer().listen(0, "127.0.0.1");
     await once(occupier, "listening");
     try {

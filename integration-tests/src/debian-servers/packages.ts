@@ -8,7 +8,7 @@ export const SUITES: readonly string[] = ["bookworm", "trixie"];
 const PACKAGES = ["nats-server", "prometheus-alertmanager"] as const;
 const CACHE = join(import.meta.dirname, "..", "..", "..", ".cache", "debian");
 
-/** The root of the unpacked package. Rejects if it is not cached and cannot be downloaded. */
+/** Returns the root of the unpacked package. Rejects if it is not cached and the download fails. */
 export async function debianServer(
   name: (typeof PACKAGES)[number],
   suite: string,
@@ -18,14 +18,14 @@ export async function debianServer(
   return home;
 }
 
-/** Call before entering a network namespace, which reaches no mirror. */
+/** Call this before entering a network namespace, where no mirror is reachable. */
 export async function fetchDebianServers(): Promise<void> {
   for (const suite of SUITES) {
     for (const name of PACKAGES) await debianServer(name, suite);
   }
 }
 
-/** The loopback interface of a new network namespace is down. */
+/** Brings up the loopback interface, which is down in a new network namespace. */
 export function enableLoopback(): void {
   if (process.env["QUORATE_TEST_KIND"] !== "namespaces") return;
   execFileSync("ip", ["link", "set", "lo", "up"], { timeout: 60_000 });

@@ -1,9 +1,9 @@
-/** The nine steps of a failover (docs/demo.md), each with the time it took since the crash. */
+/** Reports the nine steps of a failover (docs/demo.md), each with its time since the crash. */
 import type { ClusterEvent } from "@quorate/core";
 
 export interface SeenEvent {
   readonly event: ClusterEvent;
-  /** Wall clock when the follower had it: it is committed by then. */
+  /** The wall-clock time at which the demo received the event, which was committed by then. */
   readonly seenMs: number;
 }
 
@@ -88,7 +88,7 @@ export function failoverSteps(facts: FailoverFacts): Step[] {
   ];
 }
 
-/** 80 columns: number, milliseconds since the crash, words. */
+/** Renders the steps in 80 columns: number, milliseconds since the crash, description. */
 export function renderSteps(steps: readonly Step[]): string {
   const lines = steps.flatMap(({ number, text, atMs }) =>
     wrap(text, 64).map((part, index) =>
@@ -100,7 +100,7 @@ export function renderSteps(steps: readonly Step[]): string {
   return lines.join("\n");
 }
 
-/** Milliseconds from the crash to the last resource started; null when it did not come to that. */
+/** Returns the ms from the crash until the last resource started, or null if none started. */
 export function failoverMs(steps: readonly Step[]): number | null {
   return steps.filter(({ number }) => number === 8).at(-1)?.atMs ?? null;
 }

@@ -1,6 +1,5 @@
 /**
- * The demo: a five-node cluster comes up, loses node2, fences it and brings its group up on the
- * spare.
+ * The demo: a five-node cluster starts, loses node2, fences it and starts its group on the spare.
  */
 import { execFile } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -29,7 +28,7 @@ const values = readToolOptions({
 });
 const kind = values.kind === "namespaces" ? "namespaces" : "loopback";
 const GROUPS = 4;
-/** Nothing of it is needed: all agents of the demo are ours. */
+/** This directory need not exist, because the demo only uses our own agents. */
 const OCF_ROOT = "/usr/lib/ocf";
 const VICTIM = "node2";
 const GROUP = "server1";
@@ -38,7 +37,7 @@ const PAUSE_TOLERANCE = "10s";
 /** The SNMP command of an APC PDU that switches an outlet off. */
 const OUTLET_OFF = 2;
 const SECRET = "demo-webhook-secret";
-/** A busy machine takes its time; the demo itself is no slower for this. */
+/** A generous timeout for busy machines. It does not slow down the demo. */
 const PATIENCE_MS = 180_000;
 const startedMs = performance.now();
 const cleanups: Cleanups = [];
@@ -220,7 +219,7 @@ async function failOver(cluster: Cluster): Promise<{ crashedMs: number; failover
     );
   const observer = "node1";
   await cluster.until(`${GROUP} to run again`, () => Promise.resolve(done()), PATIENCE_MS);
-  // The daemon's start ends when its server answers: what the client gets after that counts.
+  // The daemon's start completes when its server answers, so only later replies count
   const startedAtMs =
     events.findLast(
       ({ event }) =>
@@ -277,7 +276,7 @@ function textOf(value: unknown): string {
   return typeof value === "string" ? value : "";
 }
 
-/** The operator's view, by the operator's own tool. */
+/** Prints the output of `quorate status -1`. */
 async function showStatus(cluster: Cluster, node: string): Promise<void> {
   const socket = `unix:${join(cluster.machine(node).place.dir, "run", "policy-engine.sock")}`;
   const { stdout } = await promisify(execFile)(process.execPath, [
@@ -295,7 +294,7 @@ async function keepRunning(cluster: Cluster): Promise<void> {
   process.stdout.write(
     `\nThe cluster goes on running; Ctrl-C ends it and removes everything. In another shell:\n  ${installation.command} --connect unix:${socket} status --watch\n  ${installation.command} --connect unix:${socket} events --follow\nLogs: ${cluster.layout.dir}/node*/log\n`,
   );
-  await new Promise(() => {}); // until a signal
+  await new Promise(() => {}); // wait for a signal
 }
 
 function say(text: string): void {
@@ -306,7 +305,7 @@ function seconds(): string {
   return ((performance.now() - startedMs) / 1000).toFixed(1);
 }
 
-/** Leaves nothing behind: no process, mount, loop device or file. */
+/** Removes all processes, mounts, loop devices and files, prints `message` and exits. */
 async function finish(message: string, code: number): Promise<void> {
   if (ending) return;
   ending = true;

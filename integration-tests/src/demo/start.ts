@@ -1,7 +1,7 @@
 /**
- * Entry of `npm run demo` and `quorate demo`: fetches what the demo needs from outside, and becomes
- * the demo (main.ts). As root every node is a set of namespaces, else a group of processes on
- * 127.0.0.0/8.
+ * The entry point of `npm run demo` and `quorate demo`. It downloads the demo's prerequisites and
+ * then execs main.ts. As root, each node is a set of namespaces; otherwise it is a group of
+ * processes on 127.0.0.0/8.
  */
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
@@ -24,14 +24,13 @@ const options = [
   "--kind",
   namespaces ? "namespaces" : "loopback",
 ];
-// In a private network and mount namespace the demo's switch, cards and mounts vanish with the last
-// of its processes
+// Private namespaces make the demo's bridge, interfaces and mounts vanish when it exits
 const wrapper = namespaces ? ["unshare", "--net", "--mount", "--propagation", "private", "--"] : [];
 process.execve?.("/usr/bin/env", ["env", ...wrapper, ...program, ...options], process.env);
 
 /**
- * Inside the demo's private network nothing can be downloaded, so it is done here. Returns whether
- * nodes can be namespaces.
+ * Downloads the prerequisites, which is impossible inside the demo's private network. Returns true
+ * if nodes can run as namespaces.
  */
 async function prepare(root: boolean): Promise<boolean> {
   try {

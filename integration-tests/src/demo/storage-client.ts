@@ -1,17 +1,17 @@
 /**
- * A client of one virtual address that tries again and again, as a PVFS2 client does, and notes
- * when it got no answer.
+ * A client that keeps reconnecting to one virtual address, as a PVFS2 client does, and records each
+ * success and failure.
  */
 import { connect } from "node:net";
 
 export interface StorageClient {
   /**
-   * Wall clock of the first attempt without an answer after `sinceMs`; null when there was none.
+   * Returns the wall-clock time of the first failure after `sinceMs`, or null if there was none.
    */
   firstFailureAfter(sinceMs: number): number | null;
   /**
-   * Wall clock of the first answer after the last failure since `sinceMs`, and not before
-   * `notBeforeMs`.
+   * Returns the wall-clock time of the first success that follows the last failure since `sinceMs`
+   * and is not before `notBeforeMs`.
    */
   recoveredAfter(sinceMs: number, notBeforeMs?: number): number | null;
   stop(): void;

@@ -1,6 +1,4 @@
-/**
- * People control a cluster from a machine that is no node of it, and as ordinary users of a node.
- */
+/** Tests controlling a cluster from a machine outside it, and as unprivileged users on a node. */
 import { appendFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { HAS_MACHINES, makeSystemdMachines } from "./machines/systemd-machines.ts";
@@ -10,11 +8,11 @@ import type { Result } from "./machines/shell.ts";
 
 const MINUTES = 60_000;
 const NODES = ["node1", "node2", "node3"];
-/** No node: people work there. */
+/** The users' workstation, which is not a cluster node. */
 const DESK = "node4";
 const FORBIDDEN = 4;
 const DISCONNECTED = 102;
-/** Reads all, and changes one resource only. */
+/** A role that may read everything and change only one resource. */
 const WEB_TEAM = `<acl_role id="web-team"><acl_permission id="w1" kind="read" xpath="/cib"/>
   <acl_permission id="w2" kind="write" reference="web"/></acl_role>`;
 const ERIN = `<acl_target id="erin"><role id="web-team"/></acl_target>`;
@@ -24,7 +22,7 @@ const NOT_THIS = /\w+ may not change \/cib\//;
 
 let cluster: ObservedCluster;
 
-describe.runIf(HAS_MACHINES)("control of a cluster by its users", { timeout: 20 * MINUTES }, () => {
+describe.runIf(HAS_MACHINES)("access control", { timeout: 20 * MINUTES }, () => {
   beforeAll(async () => {
     cluster = observe(await makeSystemdMachines({ machines: 4 }));
     await Promise.all([...NODES, DESK].map((name) => cluster.machine(name).powerOn()));
@@ -38,7 +36,7 @@ describe.runIf(HAS_MACHINES)("control of a cluster by its users", { timeout: 20 
   }, 20 * MINUTES);
   afterAll(() => cluster?.close());
 
-  test("from another machine each may do what the role says", async () => {
+  test("remote users may do exactly what their role allows", async () => {
     const roles = { alice: "operator", bob: "observer", carol: "administrator" };
     for (const [name, role] of Object.entries(roles)) {
       await logIn(name, `--role ${role}`);
@@ -63,7 +61,7 @@ describe.runIf(HAS_MACHINES)("control of a cluster by its users", { timeout: 20 
     expect(cluster.fencings()).toEqual([]);
   });
 
-  test("users of a node need no token", async () => {
+  test("local users of a node need no token", async () => {
     await refused(on("node2", "erin", "quorate status"), /erin has no role in this cluster/);
     expect((await on("node2", "alice", "quorate node list")).stdout).toContain("node3  online");
     await refused(on("node2", "alice", "quorate fence node3"), ONLY_ADMINISTRATORS);
@@ -76,7 +74,7 @@ describe.runIf(HAS_MACHINES)("control of a cluster by its users", { timeout: 20 
     await refused(on("node2", "erin", "quorate node standby node3"), NOT_THIS);
   });
 
-  test("when the node that was logged in to is off, another one answers", async () => {
+  test("when the node that a user logged in to is off, another node answers", async () => {
     await cluster.machine("node1").powerCut();
     const startMs = performance.now();
     expect((await as("alice", "quorate node list")).stdout).toContain("node2  online");
@@ -89,12 +87,12 @@ describe.runIf(HAS_MACHINES)("control of a cluster by its users", { timeout: 20 
     await cluster.settled(2 * MINUTES, NODES);
   });
 
-  test("a user who was removed is told so", async () => {
+  test("a removed user gets a clear error", async () => {
     await type("node1", "quorate user remove bob");
     await refused(as("bob", "quorate status"), /does not know you, or not any more/);
   });
 
-  test("after new keys a user is told how to log in again", async () => {
+  test("after a key rotation, the error explains how to log in again", async () => {
     const rotated = await type("node2", "quorate keys rotate");
     expect(rotated).toMatch(/users have to log in again: alice, carol\./);
     const { code, stderr } = await as("alice", "quorate status");
@@ -126,14 +124,14 @@ async function placeOfWeb(): Promise<string | undefined> {
 
 const as = (user: string, command: string): Promise<Result> => on(DESK, user, command);
 
-/** What an ordinary user types. */
+/** Runs a command as an unprivileged user. */
 async function on(machine: string, user: string, command: string): Promise<Result> {
   const result = await cluster.machine(machine).run(`runuser -l ${user} -c '${command}'`);
   tell(`${user}@${machine}$ ${withoutTokens(command)}\n${result.stdout}${result.stderr}`);
   return result;
 }
 
-/** What root types, and what must succeed. */
+/** Runs a command as root, and throws if it fails. */
 async function type(machine: string, command: string): Promise<string> {
   const said = await cluster.machine(machine).must(command);
   tell(`root@${machine}# ${withoutTokens(command)}\n${withoutTokens(said)}`);
@@ -148,7 +146,7 @@ function commandIn(said: string, name: "join" | "login"): string {
 
 const withoutTokens = (text: string): string => text.replaceAll(/--token \S+/g, "--token ...");
 
-/** Everything that people read is shown, and kept where the environment names a file for it. */
+/** Prints text, and appends it to the file in QUORATE_FIGURES if that is set. */
 function tell(text: string): void {
   process.stdout.write(`${text}\n`);
   const file = process.env["QUORATE_FIGURES"];

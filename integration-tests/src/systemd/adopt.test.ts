@@ -1,6 +1,4 @@
-/**
- * `quorate init --adopt`: a cluster that was configured in files, while a client uses its service.
- */
+/** Runs `quorate init --adopt` on a cluster that was configured in files, under client load. */
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { HAS_MACHINES } from "./machines/systemd-machines.ts";
 import { type SystemdCluster, startSystemdCluster } from "./machines/cluster.ts";
@@ -29,7 +27,7 @@ describe.runIf(HAS_MACHINES)("a cluster configured in files", { timeout: LIMIT_M
   };
   const isEncrypted = async (): Promise<void> => {
     for (const node of NODES) {
-      // Encrypted connections of the services, and what is left of the time before
+      // The control port and the bus use TLS, and the files of the old bus are gone
       const bus = await type(
         node,
         `openssl s_client -connect 127.0.0.1:7421 </dev/null 2>&1 | grep -c 'BEGIN CERT'
@@ -43,7 +41,7 @@ describe.runIf(HAS_MACHINES)("a cluster configured in files", { timeout: LIMIT_M
     }
   };
 
-  test("is taken over without a stop, node by node", async () => {
+  test("is adopted node by node, without an outage", async () => {
     await type("node1", "echo QUORATE_NATS_USER=quorate > /etc/quorate/environment");
     const own = await cluster.machine("node1").run("quorate init --adopt");
     expect(own.stderr).toContain("QUORATE_NATS_USER is set for the services");
@@ -78,7 +76,7 @@ describe.runIf(HAS_MACHINES)("a cluster configured in files", { timeout: LIMIT_M
     expect(await adopt("node3")).toContain("quorate join");
   });
 
-  test("a node that was off when the others left the old bus finds them again", async () => {
+  test("a node that was off when the others left the old bus reconnects to them", async () => {
     await adopt("node1");
     await adopt("node2");
     await cluster.machine("node2").shutDown();

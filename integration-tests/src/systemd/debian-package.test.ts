@@ -1,6 +1,6 @@
 /**
- * The Debian package on machines on which nothing was installed: a cluster is made, loses a node,
- * and is upgraded and removed. What docs/install-debian.md shows is typed as it stands there.
+ * Tests the Debian package on fresh machines: a cluster is created, loses a node, and is upgraded
+ * and removed. The commands of docs/install-debian.md run exactly as written.
  */
 import { execFileSync } from "node:child_process";
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -25,7 +25,7 @@ const RESTART = commandsOf(OPERATION, "Upgrading a running cluster").join("\n");
 const [LEAVE = "", REMOVE = "", PURGE = "", FORGET = ""] = commandsOf(PAGE, "Remove");
 /** Version of the package that the cluster is upgraded to. */
 const NEWER = "99.0.0";
-/** Looks every 100 ms whether the agents are there. */
+/** Runs a command, checks every 100 ms that the agents exist, and prints the number of misses. */
 const WATCHED = (command: string): string => `agent=/usr/share/quorate/ocf/quorate/IPaddr2
 rm -f /tmp/done
 (${command}; echo $? >/tmp/done) >/tmp/said 2>&1 &
@@ -36,7 +36,7 @@ while [ ! -s /tmp/done ]; do
 done
 [ "$(cat /tmp/done)" = 0 ] || { cat /tmp/said >&2; exit 1; }
 echo $missing`;
-/** Lets a service still run when the node has left the cluster. */
+/** Delays a service's stop, so that it still runs after the node has left the cluster. */
 const SLOW_STOP = `dir=/etc/systemd/system/quorate-notifier.service.d
 mkdir -p $dir
 printf '[Service]\\nExecStop=/bin/sleep 8\\n' >$dir/override.conf
@@ -85,7 +85,7 @@ describe.runIf(HAS_MACHINES)("the Debian package", { timeout: 20 * MINUTES }, ()
     expect(cluster.fencings()).toEqual([]);
   });
 
-  test("is upgraded on one node after the other, and nothing stops", async () => {
+  test("is upgraded one node at a time, and nothing stops", async () => {
     const start = cluster.events.mark();
     const newer = release(file, NEWER, cluster.dir);
     for (const name of NODES) {
@@ -108,7 +108,7 @@ describe.runIf(HAS_MACHINES)("the Debian package", { timeout: 20 * MINUTES }, ()
     expect(cluster.fencings()).toEqual([]);
   });
 
-  test("its removal stops nothing, and after a purge nothing is left", async () => {
+  test("removing it stops nothing, and a purge leaves no files", async () => {
     const node = "node3";
     if ((await holder()) !== node) await must("node1", `quorate resource move web ${node}`);
     await expect.poll(holder, { timeout: MINUTES }).toBe(node);
@@ -134,13 +134,13 @@ describe.runIf(HAS_MACHINES)("the Debian package", { timeout: 20 * MINUTES }, ()
   });
 });
 
-/** What a section of a page tells its reader to type, in order. */
+/** Returns the commands in a section of a page, in order. */
 function commandsOf(page: string, title: string): readonly string[] {
   const { steps = [] } = guideSections(page).find((section) => section.title === title) ?? {};
   return steps.flatMap((step) => (step.kind === "command" ? [step.command] : []));
 }
 
-/** The package with another version, as a later release is. Gives its path. */
+/** Repacks the package with another version, to simulate a later release. Returns its path. */
 function release(file: string, version: string, dir: string): string {
   const root = join(dir, "release");
   const folder = join(dir, "newer");
@@ -174,7 +174,7 @@ function versionOf(file: string): string {
   return basename(file).split("_")[1] ?? "";
 }
 
-/** Where the address is. */
+/** Returns the node that runs the address. */
 async function holder(): Promise<string> {
   const { resources } = await cluster.status();
   return resources.find(({ id }) => id === "web")?.children[0]?.nodes[0] ?? "";

@@ -1,4 +1,4 @@
-/** A cluster is made, grows and changes with commands only: no file is edited on any machine. */
+/** Creates, grows and changes a cluster with commands only. No file is edited on any machine. */
 import { appendFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -8,9 +8,9 @@ import { TEST_ADDRESS, plugIntoSecond } from "./machines/network.ts";
 import { type ObservedCluster, observe } from "./machines/observe.ts";
 
 const MINUTES = 60_000;
-/** A client that waits longer has lost an answer. */
+/** A longer gap between the client's replies counts as an outage. */
 const GAP_MS_MAX = 1_000;
-/** A node that somebody takes for lost is so within this time. */
+/** Long enough for a wrongly suspected node to be declared lost. */
 const LATE_MS = 8_000;
 const FIRST = ["node1", "node2", "node3"];
 const ALL = [...FIRST, "node4"];
@@ -25,14 +25,14 @@ const COMMANDS = [
 
 let cluster: ObservedCluster;
 
-describe.runIf(HAS_MACHINES)("a cluster made with commands", { timeout: 20 * MINUTES }, () => {
+describe.runIf(HAS_MACHINES)("a cluster created with commands", { timeout: 20 * MINUTES }, () => {
   beforeAll(async () => {
     cluster = observe(await makeSystemdMachines({ machines: 4 }));
     await Promise.all(ALL.map((name) => cluster.machine(name).powerOn()));
   }, 20 * MINUTES);
   afterAll(() => cluster?.close());
 
-  test("three machines with a service: five commands on one, one on each other", async () => {
+  test("three nodes and a service need five commands on the first node and one on each other", async () => {
     const startMs = performance.now();
     const [init = "", ...services] = COMMANDS;
     const join = joinCommand(await type("node1", init));
@@ -50,7 +50,7 @@ describe.runIf(HAS_MACHINES)("a cluster made with commands", { timeout: 20 * MIN
     expect.soft(events).not.toMatch(/2 of 1 votes|3 of [12] votes|had lost events/);
   });
 
-  test("an enabled unit of the managed web server is named, and its start is reported", async () => {
+  test("an enabled unit of the managed web server is reported, and so is its start", async () => {
     const { resources } = await cluster.status("node1");
     const holder = resources.find(({ id }) => id === "web")?.nodes[0];
     const other = FIRST.find((name) => name !== holder) ?? "";
@@ -65,7 +65,7 @@ describe.runIf(HAS_MACHINES)("a cluster made with commands", { timeout: 20 * MIN
     await cluster.settled(2 * MINUTES, FIRST);
   });
 
-  test("ordinary mistakes change nothing, and each is told with its remedy", async () => {
+  test("common mistakes change nothing, and each error names its remedy", async () => {
     const machine = cluster.machine("node4");
     const join = joinCommand(await type("node1", "quorate token"));
     const [host = "", token = ""] = /join (\S+) --token (\S+)/.exec(join)?.slice(1) ?? [];
@@ -118,7 +118,7 @@ describe.runIf(HAS_MACHINES)("a cluster made with commands", { timeout: 20 * MIN
       const join = joinCommand(await type("node2", "quorate token"));
       await cluster.machine("node4").run(`timeout --signal=KILL 4 ${join}`);
       await type("node4", join);
-      // Once more, on a node that has settings of its own
+      // Join again, now on a node that has custom settings
       await type("node4", "echo 'log: { level: debug }' >> /etc/quorate/quorate.yaml");
       await type("node4", join);
       await type("node4", "grep -q debug /etc/quorate/quorate.yaml");
@@ -139,7 +139,7 @@ describe.runIf(HAS_MACHINES)("a cluster made with commands", { timeout: 20 * MIN
     });
   });
 
-  test("a second network is added, and counts", async () => {
+  test("a second network is added and carries heartbeats", async () => {
     const addresses = ALL.map((name, index) => [name, `10.78.0.${index + 1}`] as const);
     for (const [name, address] of addresses) {
       await plugIntoSecond(name, cluster.machine(name).root, address);
@@ -156,7 +156,7 @@ describe.runIf(HAS_MACHINES)("a cluster made with commands", { timeout: 20 * MIN
     await expect.poll(heard, { timeout: 10_000 }).toBe(ALL.length - 1);
   });
 
-  test("a machine is replaced by another one of its name", async () => {
+  test("a machine is replaced by a new one with the same name", async () => {
     const node = await idleNode();
     const machine = cluster.machine(node);
     await change("a replaced machine", ALL, async () => {
@@ -171,14 +171,14 @@ describe.runIf(HAS_MACHINES)("a cluster made with commands", { timeout: 20 * MIN
     });
   });
 
-  test("all keys are new: authority, passwords, certificates", async () => {
+  test("the CA, passwords and certificates are rotated", async () => {
     await change("new keys", ALL, async () => {
       await type("node3", "quorate keys rotate");
     });
   });
 });
 
-/** A node on which nothing of the service runs, and that is not the one that is asked. */
+/** Returns a node that runs no resource and is not node1, which the tests query. */
 async function idleNode(): Promise<string> {
   const { resources } = await cluster.status("node1");
   const busy = resources.flatMap((one) => [one, ...one.children]).flatMap(({ nodes }) => nodes);
@@ -187,7 +187,7 @@ async function idleNode(): Promise<string> {
   return idle;
 }
 
-/** Nobody is fenced for it, and no client waits. */
+/** Runs `work`, and checks that no node is fenced and the client sees no outage. */
 async function change(
   what: string,
   nodes: readonly string[],
@@ -206,7 +206,7 @@ async function change(
   expect(gapMs).toBeLessThan(GAP_MS_MAX);
 }
 
-/** What it prints. If it fails, the logs of the services say more. */
+/** Runs a command and returns its output. On failure, throws with the services' logs. */
 async function type(name: string, command: string): Promise<string> {
   const machine = cluster.machine(name);
   const { code, stdout, stderr } = await machine.run(command);
@@ -215,7 +215,7 @@ async function type(name: string, command: string): Promise<string> {
   throw new Error(`${name}: ${command}: exit code ${code}\n${stdout}${stderr}\n${logs.stdout}`);
 }
 
-/** As `quorate init` and `quorate token` print it. */
+/** Extracts the join command from the output of `quorate init` or `quorate token`. */
 function joinCommand(said: string): string {
   const [command] = /quorate join \S+ --token \S+/.exec(said) ?? [];
   if (command === undefined) throw new Error(`no command to join with in: ${said}`);
@@ -226,7 +226,7 @@ function seconds(ms: number): string {
   return (ms / 1_000).toFixed(1);
 }
 
-/** What is measured is shown, and kept where the environment names a file for it. */
+/** Prints a line, and appends it to the file in QUORATE_FIGURES if that is set. */
 function tell(line: string): void {
   process.stdout.write(`${line}\n`);
   const file = process.env["QUORATE_FIGURES"];

@@ -1,6 +1,6 @@
 /**
- * docs/getting-started.md, typed word for word on three Debian machines on which nothing was
- * installed. They are plugged into an emulated APC PDU, which the cluster drives over SNMP.
+ * Runs docs/getting-started.md word for word on three fresh Debian machines. They are plugged into
+ * an emulated APC PDU, which the cluster drives over SNMP.
  */
 import type { EventPosition } from "@quorate/client";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -108,6 +108,6 @@ async function switchOutlet(node: string, powered: boolean): Promise<void> {
   switched.push(`${node} ${powered ? "on" : "off"}`);
   const machine = cluster.machine(node);
   if (!powered) await machine.powerCut();
-  // A PDU does not wait for the boot. If that fails, the next command on the machine does too.
+  // A PDU does not wait for the boot. A failed boot shows up in the machine's next command.
   else if (!unplugged.has(node)) void machine.powerOn().catch(() => undefined);
 }

@@ -1,7 +1,6 @@
 /**
- * docs/install-npm.md and deploy/README.md, typed line by line on three Debian machines on which
- * nothing was installed. Between the sections they get resources, so that the later ones have
- * something to lose.
+ * Runs docs/install-npm.md and deploy/README.md line by line on three fresh Debian machines.
+ * Resources are added between the sections, so that later sections could cause an outage.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -49,7 +48,7 @@ describe.runIf(HAS_MACHINES)("the manual", { timeout: STEP_MS }, () => {
     }
   }
 
-  test("nobody was switched off, and everything runs", async () => {
+  test("no node was fenced, and all resources run", async () => {
     await cluster.settled();
     expect(cluster.fencings()).toEqual([]);
   });

@@ -1,6 +1,6 @@
 /**
- * Three nodes take over a cluster of Heartbeat with the commands of deploy/README.md. What comes
- * out is a cluster as `quorate init` makes it: it grows and changes with commands only.
+ * Three nodes import a Heartbeat 2 cluster with the commands of deploy/README.md. The result must
+ * behave like a cluster from `quorate init`: it grows and changes with commands only.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -15,7 +15,7 @@ const MINUTES = 60_000;
 const FIRST = ["node1", "node2", "node3"];
 const ALL = [...FIRST, "node4"];
 const PAGE = readFileSync(join(installation.root, "deploy", "README.md"), "utf8");
-/** The old cluster. */
+/** The configuration of the Heartbeat 2 cluster. */
 const HA_CF = `logfacility user
 keepalive 1
 deadtime 10
@@ -41,86 +41,80 @@ install -D -m 644 /root/new/quorate.yaml /etc/quorate/quorate.yaml
 install -m 600 /root/new/nats-server.conf /root/new/cib.xml /etc/quorate
 install -D -m 600 /root/new/keys/cluster.key /etc/quorate/keys/cluster.key
 install -m 600 /root/new/keys/nats.password /etc/quorate/keys`;
-/** Of the nats-server of such a node, to the first who asks. */
+/** Fakes the nats-server of a node that version 0.2.0 imported, for a single connection. */
 const GREETING = `perl -MIO::Socket::INET -e '
 $server = IO::Socket::INET->new(LocalPort => 4222, Listen => 1, ReuseAddr => 1);
 $client = $server->accept;
 print $client qq(INFO {"cluster":"linux-ha"}\\r\\n)' > /dev/null 2>&1 &
 sleep 1`;
-/** A node that begins alone would have done so. */
+/** Long enough that a node would have bootstrapped on its own, if it wrongly could. */
 const ALONE_MS = 8_000;
 
 let cluster: ObservedCluster;
 
-describe.runIf(HAS_MACHINES)(
-  "a cluster of Heartbeat is taken over",
-  { timeout: 15 * MINUTES },
-  () => {
-    beforeAll(async () => {
-      cluster = observe(await makeSystemdMachines({ machines: ALL.length }));
-      await Promise.all(ALL.map((name) => cluster.machine(name).powerOn()));
-      await onEach(OLD_FILES);
-    }, 15 * MINUTES);
-    afterAll(() => cluster?.close());
+describe.runIf(HAS_MACHINES)("importing a Heartbeat 2 cluster", { timeout: 15 * MINUTES }, () => {
+  beforeAll(async () => {
+    cluster = observe(await makeSystemdMachines({ machines: ALL.length }));
+    await Promise.all(ALL.map((name) => cluster.machine(name).powerOn()));
+    await onEach(OLD_FILES);
+  }, 15 * MINUTES);
+  afterAll(() => cluster?.close());
 
-    test("with the commands of the manual", async () => {
-      const line = command("quorate import --ha-cf");
-      for (const name of ["node1", "node2"]) {
-        const said = await cluster.machine(name).must(line);
-        expect(said).toContain("Written to /etc/quorate: quorate.yaml, ");
-      }
-      await cluster.machine("node3").must(line.replace("/etc/quorate", "/root/new") + FORMER_COPY);
-      await onEach(command("systemctl disable"));
-      const start = command("systemctl enable");
-      await cluster.machine("node1").must(start);
-      await sleep(ALONE_MS);
-      const { haveQuorum, votes, resources } = await cluster.status("node1");
-      expect([haveQuorum, votes.expected, resources.flatMap(({ nodes }) => nodes)]).toEqual([
-        false,
-        FIRST.length,
-        [],
-      ]);
-      await onEach(start);
-      await cluster.settled(3 * MINUTES, FIRST);
-      expect(cluster.fencings()).toEqual([]);
-    });
+  test("works with the commands of the manual", async () => {
+    const line = command("quorate import --ha-cf");
+    for (const name of ["node1", "node2"]) {
+      const said = await cluster.machine(name).must(line);
+      expect(said).toContain("Written to /etc/quorate: quorate.yaml, ");
+    }
+    await cluster.machine("node3").must(line.replace("/etc/quorate", "/root/new") + FORMER_COPY);
+    await onEach(command("systemctl disable"));
+    const start = command("systemctl enable");
+    await cluster.machine("node1").must(start);
+    await sleep(ALONE_MS);
+    const { haveQuorum, votes, resources } = await cluster.status("node1");
+    expect([haveQuorum, votes.expected, resources.flatMap(({ nodes }) => nodes)]).toEqual([
+      false,
+      FIRST.length,
+      [],
+    ]);
+    await onEach(start);
+    await cluster.settled(3 * MINUTES, FIRST);
+    expect(cluster.fencings()).toEqual([]);
+  });
 
-    test("nodes hear each other on all links of before, and everything is encrypted", async () => {
-      const down = async (): Promise<string[]> => {
-        const { nodes } = await cluster.status("node1");
-        const links = nodes.flatMap((node) =>
-          node.links.map((link) => ({ ...link, of: node.name })),
-        );
-        expect(new Set(links.map(({ name }) => name))).toContain("udp:eth0-group-694");
-        return links.filter(({ up }) => !up).map(({ name, of }) => `${name} of ${of}`);
-      };
-      await expect.poll(down, { timeout: 30_000 }).toEqual([]);
-      const status = await cluster.machine("node1").must("quorate status");
-      expect(status).toContain("Online: [ node1 node2 node3 ]");
-      expect(status).not.toMatch(/not encrypted|quorate\.yaml/);
-      const network = await cluster.machine("node2").must("quorate network show");
-      for (const address of ["10.77.0.1", "10.77.0.2", "10.77.0.3"]) {
-        expect(network).toContain(address);
-      }
-    });
+  test("nodes reach each other on all imported links, and all traffic is encrypted", async () => {
+    const down = async (): Promise<string[]> => {
+      const { nodes } = await cluster.status("node1");
+      const links = nodes.flatMap((node) => node.links.map((link) => ({ ...link, of: node.name })));
+      expect(new Set(links.map(({ name }) => name))).toContain("udp:eth0-group-694");
+      return links.filter(({ up }) => !up).map(({ name, of }) => `${name} of ${of}`);
+    };
+    await expect.poll(down, { timeout: 30_000 }).toEqual([]);
+    const status = await cluster.machine("node1").must("quorate status");
+    expect(status).toContain("Online: [ node1 node2 node3 ]");
+    expect(status).not.toMatch(/not encrypted|quorate\.yaml/);
+    const network = await cluster.machine("node2").must("quorate network show");
+    for (const address of ["10.77.0.1", "10.77.0.2", "10.77.0.3"]) {
+      expect(network).toContain(address);
+    }
+  });
 
-    test("keys change, and another machine joins, without a file that is edited", async () => {
-      await cluster.machine("node2").must("quorate keys rotate");
-      const said = await cluster.machine("node3").must("quorate token");
-      const [join = ""] = /quorate join \S+ --token \S+/.exec(said) ?? [];
-      await cluster.machine("node4").must(join, 5 * MINUTES);
-      await cluster.settled(3 * MINUTES, ALL);
-      expect(cluster.fencings()).toEqual([]);
-    });
+  test("keys are rotated and another machine joins, without editing any file", async () => {
+    await cluster.machine("node2").must("quorate keys rotate");
+    const said = await cluster.machine("node3").must("quorate token");
+    const [join = ""] = /quorate join \S+ --token \S+/.exec(said) ?? [];
+    await cluster.machine("node4").must(join, 5 * MINUTES);
+    await cluster.settled(3 * MINUTES, ALL);
+    expect(cluster.fencings()).toEqual([]);
+  });
 
-    test("to import once more does not bring the former key back", async () => {
-      const said = await cluster.machine("node1").run(command("quorate import --ha-cf"));
-      expect(`${said.code} ${said.stderr}`).toMatch(
-        /^73 .*cluster\.key exists and has another content/,
-      );
-    });
-  },
-);
+  test("a second import does not restore the previous key", async () => {
+    const said = await cluster.machine("node1").run(command("quorate import --ha-cf"));
+    expect(`${said.code} ${said.stderr}`).toMatch(
+      /^73 .*cluster\.key exists and has another content/,
+    );
+  });
+});
 
 describe.runIf(HAS_MACHINES)("nodes that version 0.2.0 imported", { timeout: 15 * MINUTES }, () => {
   beforeAll(async () => {
@@ -130,9 +124,9 @@ describe.runIf(HAS_MACHINES)("nodes that version 0.2.0 imported", { timeout: 15 
   }, 15 * MINUTES);
   afterAll(() => cluster?.close());
 
-  test("another one gets files that fit them", async () => {
+  test("a newly imported node gets files that are compatible with them", async () => {
     await onEach(command("systemctl disable"));
-    await cluster.machine("node2").must(GREETING); // the first of them
+    await cluster.machine("node2").must(GREETING); // pretend that node2 was imported by 0.2.0
     for (const name of FIRST) {
       const said = await cluster.machine(name).must(command("quorate import --ha-cf"));
       expect(said).toContain("NOT ENCRYPTED: this node got what an earlier version gave");
@@ -142,7 +136,7 @@ describe.runIf(HAS_MACHINES)("nodes that version 0.2.0 imported", { timeout: 15 
     expect(await cluster.machine("node1").must("quorate status")).toContain("not encrypted");
   });
 
-  test("and all are encrypted as the report advises", async () => {
+  test("the command that the report recommends encrypts them all", async () => {
     for (const name of FIRST) {
       await cluster.machine(name).must("quorate init --adopt", 5 * MINUTES);
     }
@@ -157,7 +151,7 @@ function onEach(shell: string): Promise<string[]> {
   return Promise.all(FIRST.map((name) => cluster.machine(name).must(shell, 5 * MINUTES)));
 }
 
-/** As the manual has it, with the lines in which it goes on. */
+/** Returns the manual's command that begins with `start`, including its continuation lines. */
 function command(start: string): string {
   const lines = PAGE.split("\n").map((line) => line.trim());
   const first = lines.findIndex((line) => line.startsWith(start));

@@ -1,19 +1,18 @@
 /**
- * What administrators do to installed nodes: a new version, and a reboot of one that runs systemd
- * units.
+ * Tests maintenance of installed nodes: an upgrade, and rebooting a node that runs systemd units.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { HAS_MACHINES } from "./machines/systemd-machines.ts";
 import { type SystemdCluster, startSystemdCluster } from "./machines/cluster.ts";
 import { SITE } from "./machines/files.ts";
 
-/** systemd runs the web server, and what is above it in the group takes its time to stop. */
+/** The web server is a systemd unit, and the resource after it in the group is slow to stop. */
 const UNITS = `${SITE.slice(0, SITE.indexOf("primitive server"))}
 primitive server systemd:nginx op monitor interval=2s timeout=60s op stop timeout=90s interval=0
 primitive slow Delay params startdelay=0 stopdelay=10 mondelay=0 op monitor interval=30s
 group web address disk server slow
 `;
-/** As deploy/README.md says. Looks every 100 ms whether the agents are there. */
+/** Upgrades as in deploy/README.md, while checking every 100 ms that the agents exist. */
 const UPGRADE = `agent=/usr/share/quorate/ocf/quorate/IPaddr2
 rm -f /tmp/done
 (
@@ -41,7 +40,7 @@ describe.runIf(HAS_MACHINES)("installed nodes", { timeout: 4 * UPGRADE_MS }, () 
   }, UPGRADE_MS);
   afterAll(() => cluster?.close());
 
-  test("an upgrade of all nodes takes no agent away, and is no failure of anything", async () => {
+  test("upgrading all nodes never removes an agent, and no resource fails", async () => {
     const start = cluster.events.mark();
     for (const machine of cluster.machines.values()) {
       expect(await machine.must(UPGRADE, UPGRADE_MS)).toBe("0\n");
@@ -53,7 +52,7 @@ describe.runIf(HAS_MACHINES)("installed nodes", { timeout: 4 * UPGRADE_MS }, () 
     expect(cluster.fencings()).toEqual([]);
   });
 
-  test("at a reboot a systemd unit stops after what is above it in its group", async () => {
+  test("at a reboot, a systemd unit stops after the later members of its group", async () => {
     const start = cluster.events.mark();
     const { resources } = await cluster.status();
     const node = resources.find(({ id }) => id === "web")?.children[0]?.nodes[0] ?? "";

@@ -24,7 +24,10 @@ export function freeze({ pid: namespace }: Namespaces): number {
   return frozenMs;
 }
 
-/** Goes by the network namespace to include each `nsenter`, which stops when its child does. */
+/**
+ * Resumes a frozen machine. Selects by network namespace to include each `nsenter`, which stops
+ * when its child does.
+ */
 export function thaw({ net }: Namespaces): void {
   for (const pid of processesIn("net", net)) signal(pid, "SIGCONT");
 }
@@ -37,7 +40,7 @@ function processesIn(kind: keyof Namespaces, namespace: string): number[] {
     .map(Number);
 }
 
-/** Returns "" if the process has ended. */
+/** Returns "" if the process has exited. */
 export function namespaceOf(pid: string, kind: keyof Namespaces): string {
   try {
     return readlinkSync(`/proc/${pid}/ns/${kind}`);
@@ -50,6 +53,6 @@ function signal(pid: number, name: NodeJS.Signals): void {
   try {
     process.kill(pid, name);
   } catch {
-    // It ended after the listing
+    // The process exited after the listing
   }
 }

@@ -40,7 +40,7 @@ const HELP = `npm run bench:failover -- [OPTIONS]
 const SYSTEMS = ["quorate", "pacemaker"] as const;
 const CASES = [...FAULTS, "pause", "rest"] as const;
 const LONG_RUNS = 3;
-/** Corosync's consensus cannot be shorter than its token allows. */
+/** Below this, Corosync's consensus timeout would be too short for its token timeout. */
 const TOLERANCE_S_MIN = 2;
 const TOLERANCE_S_MAX = 60;
 
@@ -77,7 +77,7 @@ const searchSteps = whole("--search-steps", values["search-steps"], 0);
 const colds = whole("--colds", values.colds, 0);
 const agents = oneOf("--agents", values.agents, AGENT_PROVIDERS) ?? "quorate";
 const commit = values.against === undefined ? null : commitOf(values.against);
-if (process.getuid?.() !== 0) usage("nodes are namespaces, which need root");
+if (process.getuid?.() !== 0) usage("this benchmark needs root, because its nodes are namespaces");
 const withPeer = chosen.includes("pacemaker") && !values["no-peer"] && isPeerReady(values.peer);
 const turns = schedule({
   systems: [
@@ -157,7 +157,7 @@ function toleranceOf(text: string): number {
   return usage(`--pause-tolerance is whole seconds ${range}; not "${text}"`);
 }
 
-/** The abbreviated hash, so that a branch that has moved does not find an old build. */
+/** Resolves a revision to its short hash, so that a branch that has moved gets a fresh build. */
 function commitOf(name: string): string {
   const words = ["rev-parse", "--verify", "--short=8", "--end-of-options", `${name}^{commit}`];
   const { status, stdout } = spawnSync("git", words, { cwd: installation.root, encoding: "utf8" });
@@ -165,7 +165,10 @@ function commitOf(name: string): string {
   return usage(`--against: this clone has no commit "${name}"; try git fetch --unshallow`);
 }
 
-/** Returns null if the build fails; the other systems are still measured. */
+/**
+ * Builds a commit's executables and returns their directory. Returns null if the build fails; the
+ * other systems are still measured.
+ */
 function programsOf(hash: string): string | null {
   const script = join(installation.root, "scripts", "bundle-old-release.mjs");
   const { status, stdout } = spawnSync(process.execPath, [script, hash], {
@@ -183,7 +186,7 @@ function jsonText(): string {
 }
 
 function save(): void {
-  // npm runs a workspace's script in that workspace's folder
+  // npm runs a workspace's script in that workspace's directory
   const base = process.env["INIT_CWD"] ?? ".";
   if (values.output !== undefined) writeFileSync(resolve(base, values.output), jsonText());
 }

@@ -19,11 +19,11 @@ const run = promisify(execFile);
 export interface PacemakerCluster extends ClusterUnderTest {
   /** Resolves when Corosync uses this timeout on every node. */
   setConsensus(consensusMs: number): Promise<void>;
-  /** Resources then stay where they are when a node returns, as in Quorate's cluster. */
+  /** Keeps resources where they are when a node returns, as in Quorate's cluster. */
   disableFailback(): Promise<void>;
 }
 
-/** `dir` holds the power switch's socket and a folder for each node. */
+/** `dir` holds the power switch's socket and a directory for each node. */
 export function pacemakerCluster(dir: string): PacemakerCluster {
   async function ask(request: string): Promise<string> {
     const signal = AbortSignal.timeout(CALL_MS_MAX);
@@ -34,7 +34,7 @@ export function pacemakerCluster(dir: string): PacemakerCluster {
     return answer;
   }
 
-  /** The first process of a node; null if it is off. */
+  /** Returns the pid of a node's init process, or null if the node is off. */
   async function pidOf(node: string): Promise<string | null> {
     return /^on (\d+)$/.exec(await ask(`status ${node}`))?.[1] ?? null;
   }
@@ -128,7 +128,10 @@ export function pacemakerCluster(dir: string): PacemakerCluster {
   };
 }
 
-/** Reads `crm_mon`'s XML. Null unless exactly the powered nodes are online and all groups run. */
+/**
+ * Parses `crm_mon`'s XML. Returns null unless exactly the powered nodes are online and all groups
+ * are running.
+ */
 function readPlacement(xml: string, powered: readonly string[]): Placement | null {
   const dc = /<current_dc present="true"[^>]* name="([^"]+)"/.exec(xml)?.[1];
   const online = [...xml.matchAll(/<node name="([^"]+)"[^>]* online="true"[^>]*pending="false"/g)];

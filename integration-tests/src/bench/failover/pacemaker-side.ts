@@ -1,6 +1,6 @@
 /**
  * Measures a Pacemaker cluster of five nodes. sides.ts starts this program in private namespaces.
- * `--peer DIR` is the folder that makes the cluster.
+ * `--peer DIR` is the directory with the scripts that create the cluster.
  */
 import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
@@ -28,7 +28,7 @@ const values = readToolOptions({
 const plan = JSON.parse(values.plan) as Plan;
 const consensusMs = plan.toleranceMs + UNUSABLE_MS - TOKEN_MS;
 
-// The names of the nodes' network namespaces then vanish with this program
+// Mount a private /run/netns, so that the nodes' named namespaces vanish with this program
 mkdirSync("/run/netns", { recursive: true });
 execFileSync("mount", ["-t", "tmpfs", "tmpfs", "/run/netns"]);
 
@@ -36,7 +36,7 @@ const peer = { dir: values.peer, nodes: NODES, tokenMs: TOKEN_MS };
 await withPeerCluster(peer, async (measure, runDir) => {
   const cluster = pacemakerCluster(runDir);
   await cluster.setConsensus(consensusMs);
-  // These two need each group on its first node, which the trials change
+  // Measure cold starts and idle cost first: they expect each group on its initial node
   for (const record of plan.colds > 0 ? measure("cold", "-k", String(plan.colds)) : [])
     print({ kind: "cold", runningMs: numberOf(record, "all_running") });
   for (const record of plan.looks.length > 0 ? measure("idle", "--secs", WATCHED_SECONDS) : []) {

@@ -18,9 +18,9 @@ import { processorShares } from "../rest-cost.ts";
 import { GROUPS, NODES, type Plan, print } from "./samples.ts";
 import { type ClusterUnderTest, WAIT, lastStart, runTrials } from "./trials.ts";
 
-/** So that what follows a recovery (monitors, placement) is over before the next fault. */
+/** Lets the monitors and placement changes after a recovery finish before the next fault. */
 const REST_MS = 3_000;
-/** A policy-engine rehearses decisions for a while after its start. */
+/** Long enough for the JIT warm-up that a policy-engine runs after it starts. */
 const CALM_MS = 20_000;
 const WATCHED_MS = 20_000;
 const STATUS_CALLS = 10;
@@ -95,7 +95,7 @@ function underTest(): ClusterUnderTest {
         lastMs: lastStart(groups, "daemon", startOf),
       });
     },
-    // Unlike `crash`, which leaves the outlet on
+    // Switch off the outlet; `crash` would leave it on
     powerOff: async (node) => void (await cluster.pdu.command(cluster.outletOf(node), OUTLET_OFF)),
     powerOn: (node) => cluster.powerOn(node),
     hasPower: async (node) => cluster.pdu.state()[cluster.outletOf(node)] === true,

@@ -39,7 +39,7 @@ export interface Goal {
 
 export interface PauseRow extends PauseLimit {
   readonly system: System;
-  /** It survived a pause just below the tolerance, and was fenced for one just above. */
+  /** True if the system survived a pause just below the tolerance and fenced for one just above. */
   readonly verified: boolean;
 }
 

@@ -32,19 +32,19 @@ export interface Plan {
 
 /** Milliseconds since the fault; null if the system did not report that step. */
 export interface Phases {
-  /** The cluster declared the node lost. */
+  /** When the cluster declared the node lost. */
   readonly noticedMs: number | null;
   readonly orderedMs: number | null;
   readonly confirmedMs: number | null;
   readonly addressMs: number | null;
   readonly filesystemMs: number | null;
-  /** The last resource has started, which ends the failover. */
+  /** When the last resource started, which ends the failover. */
   readonly lastMs: number;
 }
 
 export interface Pause {
   readonly pauseMs: number;
-  /** The node was not fenced and kept its resources. */
+  /** True if the node was not fenced and kept its resources. */
   readonly survived: boolean;
 }
 

@@ -1,4 +1,4 @@
-/** Which cluster measures what, and in which order. */
+/** Plans which cluster takes which measurements, and in which order. */
 import type { Plan, Scenario } from "./samples.ts";
 
 /** `against` is Quorate at the commit given with `--against`. */

@@ -8,7 +8,7 @@ export type Side =
       readonly system: "quorate";
       readonly agents?: string;
       readonly witnesses?: number;
-      /** The folder with the bundled programs of another version. */
+      /** The directory with the bundled executables of another version. */
       readonly programs?: string;
     }
   | { readonly system: "pacemaker"; readonly peer: string };

@@ -1,4 +1,4 @@
-/** Failovers and pauses. Both systems go through this one procedure. */
+/** Runs the failover and pause trials, with the same procedure for both cluster managers. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { reasonOf } from "@quorate/core";
 import { until } from "../../testbed/until.ts";
@@ -20,7 +20,7 @@ const AFTER_PAUSE_MS = 3_000;
 
 export interface Placement {
   readonly dc: string;
-  /** The node of each group. */
+  /** The node that runs each group. */
   readonly nodes: readonly string[];
 }
 
@@ -32,7 +32,7 @@ export interface ClusterUnderTest {
   readonly restMs: number;
   /** Waits until every node that has power is online and every group runs. */
   settle(): Promise<Placement>;
-  /** Starts to follow the failover of these groups, which is about to be caused. */
+  /** Call before injecting the fault. Returns a function that reads the failover's progress. */
   watch(victim: string, groups: readonly number[]): () => Steps;
   /** Cuts the power at the power switch. */
   powerOff(node: string): Promise<void>;
@@ -138,7 +138,7 @@ async function chooseVictim(
 ): Promise<{ victim: string; groups: readonly number[] }> {
   const before = await cluster.settle();
   if (role === "dc" && !before.nodes.includes(before.dc)) {
-    // The DC is the spare; its successor runs a group
+    // The DC is the spare node, so force the election of a DC that runs a group
     await powerCycle(cluster, before.dc);
     await cluster.settle();
   }

@@ -1,7 +1,7 @@
 /**
- * The policy-engines and executors of all nodes but one, as far as a healthy cluster needs them: they
- * found it with the real node, vote for it, have on their disks what it sends, and run nothing.
- * Then one of them can lead instead.
+ * Emulates the policy-engines and executors of all nodes except the real one, as far as a healthy
+ * cluster needs. They bootstrap with the real node, vote for it, acknowledge its log entries and
+ * run no resources. One of them can later take over as leader.
  */
 import { type NodeName, busSubjects } from "@quorate/core";
 import type { Packet } from "@quorate/policy-engine";
@@ -24,12 +24,12 @@ export interface EnginesOptions {
 
 type Append = Extract<Message, { kind: "append" }>;
 
-/** Default of the program: two ticks of 50 ms. */
+/** The policy-engine's default: two ticks of 50 ms. */
 const HEARTBEAT_MS = 100;
 
 export class EmulatedEngines {
   readonly #options: EnginesOptions;
-  /** What the real node said last as the leader. */
+  /** The last append that the real node sent as leader. */
   #last: { readonly packet: Packet; readonly append: Append } | null = null;
   #leading: NodeJS.Timeout | undefined;
 
@@ -52,7 +52,7 @@ export class EmulatedEngines {
     clearInterval(this.#leading);
   }
 
-  /** From now on this node leads, and the real one follows. */
+  /** Makes the emulated `node` the leader, and the real node a follower. */
   lead(node: NodeName): void {
     const { packet, append } = this.#last!;
     const at = append.entries.at(-1);
@@ -116,7 +116,7 @@ function storeOf(node: NodeName): string {
   return `store-${node}`;
 }
 
-/** Of an executor that has nothing to do. */
+/** Returns the reply of an idle executor. */
 function answerOf(node: NodeName, payload: Uint8Array): Uint8Array {
   const request = decodeExecutorRequest(payload);
   if (request.kind !== "claim") return encodeExecutorReply({ kind: "accepted", sequence: 0 });

@@ -1,7 +1,7 @@
 /**
- * The membership services of all nodes but one, in one process, as the real node hears them: signed
- * beats of each on every link, which say what healthy nodes say of each other. When one is switched
- * off, the others suspect it after the dead time.
+ * Emulates, in one process, the membership services of all nodes except the real one. Each sends
+ * signed heartbeats on every link, as a healthy node would. When one is switched off, the others
+ * suspect it after the dead time.
  */
 import type { NodeName, SessionId } from "@quorate/core";
 import type { Beat, LinkName } from "@quorate/membership";
@@ -15,25 +15,25 @@ export interface MembersOptions {
   readonly peers: readonly Place[];
   readonly seal: PacketSeal;
   readonly bus: Bus;
-  /** Subject of the beats. */
+  /** The NATS subject for heartbeats. */
   readonly subject: string;
 }
 
 const UDP: LinkName = "udp:lan";
 const NATS: LinkName = "nats";
-/** Defaults of the program. */
+/** The membership service's defaults. */
 const BEAT_MS = 100;
 const DEAD_MS = 600;
-/** Not all nodes beat at the same moment. */
+/** Heartbeats are staggered over this many slots per interval. */
 const PHASES = 10;
-/** What services of a healthy node show. */
+/** The progress that the services of a healthy node report. */
 const PROGRESS = { policyEngineAgeMs: 200, executorAgeMs: 200 };
 
 export class EmulatedMembers {
   readonly #options: MembersOptions;
   readonly #sockets = new Map<NodeName, UdpSocket>();
   readonly #offAtMs = new Map<NodeName, number>();
-  /** Of the real node, once it was heard. */
+  /** The real node's session, known after its first heartbeat. */
   #session: SessionId | null = null;
   #sequence = 0;
   #beating: NodeJS.Timeout | undefined;
@@ -46,7 +46,7 @@ export class EmulatedMembers {
     const { peers } = this.#options;
     for (const { name, address } of peers) {
       const socket = await openUdp({ bind: `${address}:${BEAT_PORT}` });
-      // Each gets a copy on each link; to read one is enough
+      // Every emulated node receives the same heartbeats, so reading one socket is enough
       socket.onMessage(name === peers[0]!.name ? (packet) => this.#receive(packet) : () => {});
       this.#sockets.set(name, socket);
     }
@@ -62,12 +62,15 @@ export class EmulatedMembers {
     return Math.floor(this.#sequence / PHASES);
   }
 
-  /** The machine loses its power. */
+  /** Simulates a power loss. */
   switchOff(node: NodeName): void {
     this.#offAtMs.set(node, performance.now());
   }
 
-  /** It is heard on the bus first, or the real node would look for another way to its bus. */
+  /**
+   * Sends the first heartbeat over NATS. Otherwise the real node would open a fallback route to
+   * this node's nats-server.
+   */
   switchOn(node: NodeName): void {
     this.#beat(node, [NATS]);
     setTimeout(() => this.#offAtMs.delete(node), BEAT_MS);
@@ -85,7 +88,7 @@ export class EmulatedMembers {
     if (from === this.#options.real.name) this.#session = session;
   }
 
-  /** The bus gets every second beat. */
+  /** Sends a heartbeat of `node`. By default only every second one also goes over NATS. */
   #beat(node: NodeName, links: readonly LinkName[] = this.#round % 2 === 0 ? [UDP, NATS] : [UDP]) {
     const { real, seal, bus, subject } = this.#options;
     const content = this.#contentOf(node);
@@ -129,7 +132,7 @@ export function bootIdOf(node: NodeName): string {
   return `boot-${node}`;
 }
 
-/** As long as real ones. */
+/** Returns a session id of realistic length. */
 export function sessionOf(node: NodeName): SessionId {
   return node.padEnd(16, "-");
 }

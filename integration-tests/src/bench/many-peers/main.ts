@@ -1,8 +1,8 @@
 /**
- * One real node among many that are emulated, as a program in namespaces of its own (started with
- * `runBenchmarkProgram`): `node main.ts --nodes 64 --seconds 20`. What the real one takes of a
- * processor while nothing happens, as the DC and as a node that follows another; and how soon it
- * tells, as the DC, that one of the others is lost. One line of JSON per measurement.
+ * Measures one real node among many emulated ones. `runBenchmarkProgram` starts this program in its
+ * own namespaces: `node main.ts --nodes 64 --seconds 20`. It measures the real node's idle CPU use
+ * as DC and as follower, and how soon the DC reports a lost node. Prints one JSON line per
+ * measurement.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -18,13 +18,13 @@ import { CLUSTER, startOneOf } from "./one-node.ts";
 
 export type ManyPeersSample =
   | { readonly kind: "leads" | "follows"; readonly percent: number }
-  /** Since the node fell silent. */
+  /** The time from the node's last heartbeat until its loss is reported. */
   | { readonly kind: "lost"; readonly noticedMs: number };
 
-/** The first decisions are over, and the compiler has seen the code. */
+/** Long enough for the first transitions and the JIT warm-up to finish. */
 const CALM_MS = 20_000;
 const START_MS = 120_000;
-/** So many are lost, one after the other. */
+/** The number of nodes that are lost, one at a time. */
 const LOST = 5;
 const LOST_PAUSE_MS = 2_000;
 

@@ -1,4 +1,7 @@
-/** A real node in a namespace of its own, whose cluster has many others that are not there yet. */
+/**
+ * Starts one real node in its own namespace, configured as a member of a large cluster whose other
+ * nodes are not running.
+ */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { natsServerConfig } from "@quorate/setup";
@@ -27,12 +30,12 @@ export interface OneNode {
   readonly cluster: Cluster;
   readonly real: Place;
   readonly peers: readonly Place[];
-  /** Where the others are on the bus. */
+  /** The NATS URL for the emulated nodes. */
   readonly busUrl: string;
   readonly stop: () => Promise<void>;
 }
 
-/** Nothing runs but what must: no resources, no fence devices. */
+/** A minimal CIB, without resources or fence devices. */
 const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9">
   <configuration>
     <crm_config><cluster_property_set id="options">
@@ -74,18 +77,18 @@ export async function startOneOf(nodes: number, dir: string): Promise<OneNode> {
   return { cluster, real: real!, peers, busUrl: buses[0]!.url, stop };
 }
 
-/** All others live on this machine. */
+/** Adds the addresses of the emulated nodes to the host's bridge. */
 async function addAddresses(peers: readonly Place[], { networkBits }: Layout): Promise<void> {
   const lines = peers.map(({ address }) => `addr add ${address}/${networkBits} dev ${BRIDGE}`);
   const args = ["-c", `echo '${lines.join("\n")}' | ip -batch -`];
   const env = { PATH: process.env["PATH"] ?? "" };
   const { code } = await runProcess({ command: "sh", args, env, timeoutMs: COMMAND_MS }).result;
-  if (code !== 0) throw new Error("the addresses of the other nodes cannot be added");
+  if (code !== 0) throw new Error("cannot add the addresses of the emulated nodes");
 }
 
 /**
- * Servers of the real node and of two others, so that JetStream has a majority; the emulated nodes
- * use the first of these two.
+ * Configures the real node's nats-server and starts two more, so that JetStream has a majority. The
+ * emulated nodes connect to the first of the two.
  */
 async function startBuses(layout: Layout, binary: string): Promise<readonly NatsServerHandle[]> {
   const places = layout.nodes.slice(0, SERVERS);

@@ -89,7 +89,7 @@ describe.runIf(HAS_MACHINES)("short disturbances", { timeout: LIMIT_MS }, () => 
   test("the fence device fails for 15 s: it is retried without an administrator", async () => {
     const cluster = shared();
     const { dc, active, spare } = await separateRoles(cluster);
-    // When that node is lost the device has to start elsewhere, fails there, and is banned
+    // When that node is lost, the device must start elsewhere, where it fails and is banned
     await cluster.machine(dc).must(`quorate resource move power ${active} --keep`);
     await cluster.machine(dc).must("quorate wait healthy");
     const trial = await beginTrial(cluster);

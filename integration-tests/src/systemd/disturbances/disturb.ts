@@ -1,6 +1,7 @@
 /**
- * Disturbances of the network and the processors. Each lasts as long as `work` does, and ends even
- * if `work` fails. Machines can pause and stall their disks themselves, and the power switch fail.
+ * Injects network and CPU disturbances. Each lasts as long as `work` does, and ends even if `work`
+ * fails. Pauses and disk stalls are methods of the machines, and failures of the power switch are a
+ * method of the switch.
  */
 import { availableParallelism } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -11,7 +12,7 @@ type Work = () => Promise<void>;
 
 const HOGS_PER_CPU = 4;
 
-/** The switch forwards nothing from or to these nodes, nor between them and the power switch. */
+/** Drops all traffic from and to these nodes, including their traffic with the power switch. */
 export async function blockPortsDuring(nodes: readonly string[], work: Work): Promise<void> {
   try {
     await Promise.all(nodes.map((node) => setForwarding(node, false)));
@@ -28,7 +29,7 @@ export async function blockPortsFor(durationsMs: Readonly<Record<string, number>
   );
 }
 
-/** Each node loses that share of the packets sent to it. */
+/** Drops this percentage of the packets that are sent to each node. */
 export async function losePacketsDuring(
   nodes: readonly string[],
   percent: number,

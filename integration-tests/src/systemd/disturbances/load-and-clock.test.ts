@@ -1,4 +1,4 @@
-/** A busy processor, a lossy network and a wall clock that jumps have no effect on the cluster. */
+/** CPU load, packet loss and wall clock jumps must have no effect on the cluster. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
@@ -8,14 +8,14 @@ import { LIMIT_MS, TOLERANCE_MS, shareCluster } from "./shared-cluster.ts";
 import { EVENTUALLY, beginTrial, harmlessChange } from "./trial.ts";
 import { installAdjustableClock, setClockOffset } from "./wall-clock.ts";
 
-/** A node that falls silent at the start is fenced before the end. */
+/** Long enough that a node that fell silent at the start would be fenced. */
 const DURATION_MS = TOLERANCE_MS + 5_000;
 const HOUR_S = 3_600;
 
 describe.runIf(HAS_MACHINES)("load and clock", { timeout: LIMIT_MS }, () => {
   const shared = shareCluster({ prepare: installAdjustableClock });
 
-  /** The cluster has to keep working, too. */
+  /** Keeps changing the CIB, to check that the cluster still works. */
   const keepChanging = async (node: string): Promise<void> => {
     const endMs = performance.now() + DURATION_MS;
     while (performance.now() < endMs) {

@@ -16,7 +16,7 @@ const STALLED_DISK = /node\d: the data disk has not completed a write for \d+ s/
  * policy-engine would reach its limit of 20,000 waiting inputs in 100 s instead of 17 minutes.
  */
 const FAST_TICKS = "policyEngine: { tickMs: 5, electionTicks: 200, heartbeatTicks: 20 }";
-/** Long enough for that, and within the 120 s that a daemon may wait for its disk. */
+/** Long enough to fill that queue, but within the 120 s that a daemon may wait for its disk. */
 const QUEUE_FILLED_MS = 112_000;
 
 describe.runIf(HAS_MACHINES)("long outages", { timeout: LIMIT_MS }, () => {
@@ -27,7 +27,7 @@ describe.runIf(HAS_MACHINES)("long outages", { timeout: LIMIT_MS }, () => {
     const { dc, active, spare } = await separateRoles(cluster);
     const trial = await beginTrial(cluster);
     const beganMs = Date.now();
-    // The last port follows the quorum by more than the tolerance
+    // The last port returns more than the tolerance after quorum is restored
     await blockPortsFor({
       [dc]: OUTAGE_MS,
       [spare]: OUTAGE_MS + 2_000,

@@ -1,10 +1,10 @@
 /**
- * Memory pressure on one machine whose programs are on a slow disk. Machines keep their disks in
- * tmpfs, from which nothing is evicted, so Quorate is moved to a block device first. Needs the
- * memory and blkio controllers of cgroup v1.
+ * Applies memory pressure to one machine whose executables are on a slow disk. Machines keep their
+ * disks in tmpfs, from which nothing is evicted, so Quorate is moved to a block device first. Needs
+ * the memory and blkio controllers of cgroup v1.
  *
- * A memory limit alone evicts running code only when the machine is close to running out of memory.
- * So the limit leaves a margin, and the kernel is told to reclaim all it can at intervals.
+ * A memory limit alone evicts running code only when the machine is almost out of memory. So the
+ * limit leaves a margin, and the test forces the kernel to reclaim memory at intervals.
  */
 import { execFile, execFileSync } from "node:child_process";
 import { accessSync, constants, mkdirSync, readFileSync, readlinkSync } from "node:fs";
@@ -106,7 +106,7 @@ export async function makeSmallMachine(
   };
 }
 
-/** Evicts the group's file pages, except locked ones. The write lasts while it finds more pages. */
+/** Evicts the group's unlocked file pages. The write blocks while the kernel finds more pages. */
 async function reclaim(group: string): Promise<void> {
   const args = ["-c", 'echo 0 > "$0"', join(group, "memory.force_empty")];
   try {

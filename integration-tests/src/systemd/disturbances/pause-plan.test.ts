@@ -4,7 +4,7 @@ import { planInterruptions } from "./pause-plan.ts";
 const plan = (seed: number, count: number): ReturnType<typeof planInterruptions> =>
   planInterruptions({ seed, count, nodeCount: 3 });
 
-test("a seed always gives the same plan, and a longer one begins like a shorter one", () => {
+test("the plan depends only on the seed, and a shorter plan is a prefix of a longer one", () => {
   expect(plan(7, 50).slice(0, 10)).toEqual(plan(7, 10));
   expect(plan(8, 10)).not.toEqual(plan(7, 10));
 });

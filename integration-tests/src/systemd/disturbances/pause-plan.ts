@@ -1,4 +1,4 @@
-/** Draws short pauses and network outages from a seed. Pure. */
+/** Generates short pauses and network outages from a seed. Pure. */
 import { Prng } from "@quorate/core";
 
 const KINDS = ["pause", "pause", "node outage", "switch outage"] as const;
@@ -11,15 +11,18 @@ const GAP_MS_MAX = 2_000;
 
 export interface Interruption {
   readonly kind: (typeof KINDS)[number];
-  /** The node with that role when the interruption begins; `any`: the node `anyIndex`. */
+  /** The node with that role when the interruption begins. `any` selects the node `anyIndex`. */
   readonly target: (typeof TARGETS)[number];
   readonly anyIndex: number;
   readonly durationMs: number;
-  /** The next interruption follows after this time; null: after the cluster has recovered. */
+  /** The time until the next interruption. Null means waiting until the cluster has recovered. */
   readonly gapMs: number | null;
 }
 
-/** About one in three is followed closely by the next. A longer plan begins like a shorter one. */
+/**
+ * About one in three interruptions is followed closely by the next. A shorter plan is a prefix of a
+ * longer one with the same seed.
+ */
 export function planInterruptions(options: {
   readonly seed: number;
   readonly count: number;

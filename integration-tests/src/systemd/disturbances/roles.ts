@@ -6,7 +6,7 @@ const MOVE_MS = 2 * 60_000;
 
 export interface Roles {
   readonly dc: string;
-  /** Runs the group, and is not the DC. */
+  /** The node that runs the group. It is not the DC. */
   readonly active: string;
   /** The third node. */
   readonly spare: string;
@@ -22,7 +22,7 @@ export async function separateRoles(cluster: ObservedCluster): Promise<Roles> {
   return { dc, active, spare: others.find((name) => name !== active)! };
 }
 
-/** Leaves no constraint behind: a stickiness keeps the group on the node. */
+/** Moves the group and clears the constraint. Stickiness keeps the group on the node. */
 export async function moveGroup(cluster: ObservedCluster, node: string): Promise<void> {
   if ((await activeNode(cluster)) === node) return;
   await cluster.machine(node).must(`quorate resource move web ${node}`);

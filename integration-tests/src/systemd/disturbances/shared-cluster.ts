@@ -4,7 +4,7 @@ import { saveLogs } from "../machines/logs.ts";
 import type { ObservedCluster } from "../machines/observe.ts";
 import { type DefaultClusterOptions, startDefaultCluster } from "./default-cluster.ts";
 
-/** Limit for one test, and for building the cluster, on a busy machine. */
+/** The timeout for one test, and for building the cluster, on a busy machine. */
 export const LIMIT_MS = 10 * 60_000;
 /** The `pause-tolerance` that `quorate init` chooses in a container. */
 export const TOLERANCE_MS = 10_000;

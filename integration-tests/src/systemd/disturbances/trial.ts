@@ -5,9 +5,9 @@ import { expect } from "vitest";
 import type { EventFilter } from "../../testbed/event-log.ts";
 import type { ObservedCluster } from "../machines/observe.ts";
 
-/** For `expect.poll`: only a cluster that never gets there should fail. */
+/** Options for `expect.poll`, generous enough that only a stuck cluster fails. */
 export const EVENTUALLY = { timeout: 90_000, interval: 100 } as const;
-/** Time for a late overreaction to show, after the disturbance has ended. */
+/** How long to wait after a disturbance for a delayed overreaction. */
 const AFTERMATH_MS = 3_000;
 const SETTLE_MS = 2 * 60_000;
 const UNITS = [
@@ -22,7 +22,7 @@ const LIST_PROCESSES = `for unit in ${UNITS.join(" ")}; do
   echo "$unit $(systemctl show --value --property MainPID quorate-$unit)"
 done
 echo "nginx $(pgrep --oldest --exact nginx)"`;
-/** None of these may follow from a disturbance that the cluster is meant to ride out. */
+/** Events that must not result from a disturbance that the cluster is meant to ride out. */
 const HARM =
   /^(node\.lost|fencing\.(started|succeeded|failed)|resource\.(started|stopped|failed)|group\.)/;
 
@@ -31,7 +31,7 @@ export interface Trial {
   events(filter?: EventFilter): readonly ClusterEvent[];
   /** Resolves with the first such event. */
   waitFor(filter: EventFilter): Promise<ClusterEvent>;
-  /** The nodes that the power switch was told to switch off, in order. */
+  /** The nodes for which the power switch received an `off` command, in order. */
   switchedOff(): readonly string[];
   /** Waits until the cluster is healthy, accepts a change, and has delivered all its events. */
   recover(): Promise<void>;
@@ -87,7 +87,9 @@ export function harmlessChange(): string {
   return `quorate resource set-meta server description change-${Date.now()}`;
 }
 
-/** Events arrive in order: once that of a new change is here, so are all earlier ones. */
+/**
+ * Waits for the event of a new change. Events arrive in order, so this flushes all earlier ones.
+ */
 async function flushEvents(cluster: ObservedCluster): Promise<void> {
   const filter = { type: "cib.changed", after: cluster.events.mark() };
   await cluster.machine("node1").must(harmlessChange());

@@ -1,6 +1,6 @@
 /**
  * Makes the wall clock of one machine jump. All machines share the kernel's clock, so Quorate's
- * services get theirs from libfaketime. Monotonic clocks stay as they are, as when NTP steps the
+ * services get their time from libfaketime. Monotonic clocks are unaffected, as when NTP steps the
  * time. nats-server is written in Go and keeps the real time.
  */
 import { copyFileSync } from "node:fs";
@@ -11,7 +11,7 @@ import { LAYER } from "../machines/overlay.ts";
 import type { SystemdMachine } from "../machines/machine.ts";
 
 const OFFSET_FILE = "/etc/faketimerc";
-/** All units of Quorate read it. */
+/** The environment file of all Quorate units. */
 const ENVIRONMENT_FILE = "/etc/quorate/environment";
 const ENVIRONMENT = `LD_PRELOAD=${FAKETIME_LIBRARY}
 FAKETIME_TIMESTAMP_FILE=${OFFSET_FILE}
@@ -20,7 +20,7 @@ FAKETIME_DONT_FAKE_MONOTONIC=1
 FAKETIME_FORCE_MONOTONIC_FIX=0
 NO_FAKE_STAT=1`;
 
-/** Applies to the services that start from now on. */
+/** Installs libfaketime for the services that start from now on. */
 export async function installAdjustableClock(machine: SystemdMachine): Promise<void> {
   const layer = images()?.faketime;
   if (layer === undefined) throw new Error("the images of the machines have not been made");

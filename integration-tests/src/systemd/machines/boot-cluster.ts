@@ -1,4 +1,4 @@
-/** The steps that every cluster on systemd machines goes through, however it is configured. */
+/** The startup steps that all clusters on systemd machines share. */
 import { type ObservedCluster, observe } from "./observe.ts";
 import { type SystemdMachinesOptions, makeSystemdMachines } from "./systemd-machines.ts";
 

@@ -11,11 +11,11 @@ const SERVICES = ["membership", "policy-engine", "executor", "fencing-gateway", 
 const BUS = ["nats-server", "leave"];
 
 export interface SystemdClusterOptions extends SystemdMachinesOptions {
-  /** `node`: all services in one process. Default: the five. */
+  /** `node` runs all services in one process. Default: five separate services. */
   readonly programs?: "services" | "node";
   /** Resources and properties in crmsh's syntax, instead of SITE. */
   readonly site?: string;
-  /** With `secure: true`. Default: false. */
+  /** If true, the cluster has `secure: true`. Default: false. */
   readonly secure?: boolean;
 }
 
