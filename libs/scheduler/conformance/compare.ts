@@ -1,4 +1,4 @@
-/** The equality relation of the kit, level by level (see its README). */
+/** Compares two decisions level by level, as the README of the conformance kit defines equality. */
 import type { KitDecision, KitStatus } from "./kit-format.ts";
 
 export const LEVELS = ["before", "fencing", "plan", "after", "acts", "order"] as const;
@@ -22,7 +22,7 @@ export function compareCase(expected: KitDecision, actual: KitDecision): Record<
   return same;
 }
 
-/** The lines in which they differ: `-` only the first has it, `+` only the second. */
+/** Returns a diff of two decisions: `-` marks lines only in `expected`, `+` only in `actual`. */
 export function differences(expected: KitDecision, actual: KitDecision): string[] {
   const want = viewsOf(expected),
     have = viewsOf(actual);
@@ -41,13 +41,13 @@ export function differences(expected: KitDecision, actual: KitDecision): string[
   });
 }
 
-/** Everything that is compared, for people to read. */
+/** Renders every compared part of the decision as readable lines. */
 export function linesOf(decision: KitDecision): string[] {
   const views = viewsOf(decision);
   return LEVELS.flatMap((level) => (views[level] ?? []).map((line) => `${level} ${line}`));
 }
 
-/** What each level looks at, as sorted lines. */
+/** Returns the data that each level compares, as sorted lines. */
 function viewsOf(decision: KitDecision): Record<Level, readonly string[] | null> {
   const actions = decision.graph.actions;
   const names = actions.map((action) =>

@@ -1,4 +1,4 @@
-/** One case of the kit: its CIB at its time, decided and carried out. */
+/** Runs one conformance case: schedules the CIB at the case's time and simulates the result. */
 import type { XmlElement } from "@quorate/cib";
 import { child, children, descendants, isTrue, makeCib, parseXml, upgradeCib } from "@quorate/cib";
 import { readState, schedule, simulateGraph } from "@quorate/scheduler";
@@ -30,9 +30,9 @@ const CANNOT_BE_NUMBERED: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Members of groups in clones that ask for globally-unique but do not get it, because another
- * member's agent cannot tell instances apart: the reference prints the last instance of these with
- * its number.
+ * Returns the ids of cloned group members that Pacemaker prints with an instance number for the
+ * last instance only. This happens if the clone asks for globally-unique, but another member's
+ * agent class does not support unique instances.
  */
 function halfNumbered(root: XmlElement): ReadonlySet<string> {
   const found = new Set<string>();
@@ -55,10 +55,10 @@ function halfNumbered(root: XmlElement): ReadonlySet<string> {
   return found;
 }
 
-/** `@seconds`, or a date as rules write them (1-state A11). */
+/** Parses `@seconds`, or a date in rule syntax, into epoch milliseconds (1-state A11). */
 function caseTime(now: string): number {
   if (now.startsWith("@")) return Number(now.slice(1)) * 1000;
   const time = parseDate(now, 0);
-  if (time === null) throw new Error(`${now} is no date`);
+  if (time === null) throw new Error(`${now} is not a valid date`);
   return time;
 }

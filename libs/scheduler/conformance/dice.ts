@@ -1,4 +1,4 @@
-/** Chance of the generator of CIBs: everything follows from one seed. */
+/** Seeded random choices for the CIB generator. */
 import { Prng } from "@quorate/core";
 
 export class Dice {
@@ -12,7 +12,7 @@ export class Dice {
     return this.#prng.below(1000) < percent * 10;
   }
 
-  /** Both ends included. */
+  /** Returns a random integer from `low` to `high`, inclusive. */
   between(low: number, high: number): number {
     return low + this.#prng.below(high - low + 1);
   }
@@ -31,7 +31,7 @@ export class Dice {
     return this.pick(items)[0];
   }
 
-  /** `count` different items, in chance order. */
+  /** Returns up to `count` distinct items in random order. */
   sample<T>(items: readonly T[], count: number): T[] {
     const rest = [...items],
       taken: T[] = [];

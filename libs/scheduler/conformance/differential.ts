@@ -1,12 +1,17 @@
 /**
- * Compares the scheduler with the reference on random CIBs.
- *   npm run differential -- [--seeds N] [--start S] [--features all|a,b,c] [--rounds R] [--out DIR] [--shrink]
- *   npm run differential -- --cibs DIR          the same on a folder of CIBs that carry their time
- * Counts what agrees, by level; lists the seeds that differ, and writes their CIBs to `--out`.
- * `--shrink` shows each with what does not matter left out. What differs while the reference's
- * graph goes round in a circle is listed apart: its answer may be arbitrary there. Exit code 0 when
- * something was compared and nothing else differs. `--rounds`: how often a case goes on from what
- * the reference made of it, with a new trouble each time: histories that are its own.
+ * Compares the scheduler with Pacemaker's crm_simulate on random CIBs.
+ *
+ * - npm run differential -- [--seeds N] [--start S] [--features all|a,b,c] [--rounds R] [--out DIR]
+ *   [--shrink]
+ * - npm run differential -- --cibs DIR (uses the CIBs in DIR; each must have an execution-date)
+ *
+ * Prints the number of matches per level and the seeds that differ, and writes their CIBs to
+ * `--out`. `--shrink` prints a minimal CIB for each difference. Cases in which Pacemaker's graph
+ * has a cycle are listed separately, because its answer may be arbitrary. Exits with 0 if at least
+ * one case was compared and no other case differs.
+ *
+ * `--rounds` is the number of rounds per seed. Each further round injects new faults into the CIB
+ * that Pacemaker produced, so histories written by Pacemaker itself are tested too.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -18,7 +23,7 @@ import { judge } from "./judge.ts";
 import type { Verdict } from "./judge.ts";
 import { shrink } from "./shrink.ts";
 
-/** Questions to the reference at a time. */
+/** Number of crm_simulate processes that run concurrently. */
 const PARALLEL = 2;
 const STEPS = ["L0", "L1", "L2", "L3"] as const;
 const STEP_LEVELS: Readonly<Record<(typeof STEPS)[number], readonly Level[]>> = {
@@ -45,7 +50,7 @@ const features = orUsage(() => parseFeatures(values.features));
 interface Case {
   readonly name: string;
   readonly xml: string;
-  /** Rounds still to come after this one. */
+  /** Number of rounds that remain after this one. */
   readonly left: number;
   readonly seed: number;
 }
@@ -85,7 +90,7 @@ async function work(open: Generator<Case>): Promise<void> {
   }
 }
 
-/** The case that goes on from this one, or null. */
+/** Compares one case. Returns the case for the next round, or null if there is none. */
 async function compare({ name, xml, left, seed }: Case): Promise<Case | null> {
   let verdict: Verdict | null;
   try {
@@ -129,7 +134,7 @@ function report(list: string[], { name, xml }: Pick<Case, "name" | "xml">, what:
     writeFileSync(join(values.out, `${name.replaceAll(" ", "-")}.xml`), xml);
 }
 
-/** What is left of the CIB when the difference is all that matters, and the difference. */
+/** Shrinks the CIB to a minimal one that still differs, and prints it with the diff. */
 async function showSmallest(name: string, xml: string, verdict: Verdict): Promise<void> {
   const lines = new Set(verdict.lines);
   const small = await shrink(xml, async (smaller) => {
@@ -161,7 +166,9 @@ await Promise.all(Array.from({ length: PARALLEL }, () => work(open)));
 const percent = (count: number): string =>
   tally.compared === 0 ? "-" : `${((100 * count) / tally.compared).toFixed(2)} %`;
 console.log(
-  `compared ${tally.compared} (${tally.troubled} without an end in the reference's graph); refused by it ${tally.refused}; differing in a circle ${apart.length}; crashes ${tally.crashed}`,
+  `compared ${tally.compared} (Pacemaker's graph cannot complete in ${tally.troubled}); ` +
+    `rejected by Pacemaker ${tally.refused}; differing with a cyclic graph ${apart.length}; ` +
+    `crashes ${tally.crashed}`,
 );
 console.log("level   equal            through this level");
 for (const step of STEPS)
@@ -170,11 +177,12 @@ for (const step of STEPS)
   );
 for (const [title, list] of [
   ["differing", differing],
-  ["differing in a circle", apart],
+  ["differing with a cyclic graph", apart],
 ] as const) {
   if (list.length > 0) console.log(`${title}:\n  ${list.toSorted(byNumber).join("\n  ")}`);
 }
-process.exitCode = tally.compared === 0 || differing.length > 0 ? 1 : 0; // a crash is among what differs
+// `differing` includes crashes
+process.exitCode = tally.compared === 0 || differing.length > 0 ? 1 : 0;
 
 function byNumber(a: string, b: string): number {
   return (

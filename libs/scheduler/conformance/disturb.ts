@@ -1,6 +1,6 @@
 /**
- * A new trouble for a cluster that has come to rest: a node that is lost, goes or comes, a failure,
- * a changed wish.
+ * Injects random changes into the CIB of a settled cluster: node loss, standby or return, a failed
+ * operation, or a changed location score or target-role.
  */
 import type { XmlElement } from "@quorate/cib";
 import { children, makeElement, parseXml, serializeXml, withAttributes } from "@quorate/cib";
@@ -9,7 +9,7 @@ import { NOW } from "./draft.ts";
 
 type Change = (root: XmlElement, dice: Dice) => XmlElement;
 
-/** The CIB with one to three changes; its time is the same as before. */
+/** Returns the CIB with one to three random changes. Its execution-date stays the same. */
 export function disturb(xml: string, seed: number): string {
   const parsed = parseXml(xml);
   if (!parsed.ok) return xml;
@@ -29,7 +29,7 @@ const CHANGES: readonly (readonly [Change, number])[] = [
   [changeTarget, 2],
 ];
 
-/** Replaces the elements that `match` accepts, one of them chosen by chance. */
+/** Applies `change` to one randomly chosen element that satisfies `match`. */
 function changeOne(
   root: XmlElement,
   dice: Dice,

@@ -1,6 +1,4 @@
-/**
- * A CIB while it is being generated: what the parts of the generator have to know of each other.
- */
+/** State shared by the parts of the CIB generator while a CIB is being built. */
 import type { XmlElement } from "@quorate/cib";
 import { makeElement } from "@quorate/cib";
 import type { Dice } from "./dice.ts";
@@ -26,7 +24,7 @@ export const FEATURES = [
 ] as const;
 export type Feature = (typeof FEATURES)[number];
 
-/** The time of every generated CIB, in seconds. */
+/** The execution-date of every generated CIB, in seconds since the epoch. */
 export const NOW = 1_750_000_000;
 
 export type NodeCondition =
@@ -60,13 +58,15 @@ export interface OperationDraft {
 
 export interface PrimitiveDraft {
   readonly id: string;
-  /** Class, provider and type; of a guest's connection its container too, as the history has it. */
+  /**
+   * Class, provider and type. For a guest connection it also has `container`, as in the history.
+   */
   readonly agent: Readonly<Record<string, string>>;
   readonly parameters: Readonly<Record<string, string>>;
   readonly operations: readonly OperationDraft[];
   readonly device: boolean;
   readonly migratable: boolean;
-  /** Node that it is the connection of, or that runs in it. */
+  /** The remote or guest node that this resource connects to or hosts. */
   readonly connects: string | null;
 }
 
@@ -75,7 +75,7 @@ export interface TopDraft {
   readonly id: string;
   readonly primitives: readonly string[];
   readonly unique: boolean;
-  /** Instances; 1 outside clones. */
+  /** Number of instances; 1 if the resource is not cloned. */
   readonly max: number;
   readonly promotable: boolean;
 }
@@ -98,7 +98,7 @@ export function uniqueId(draft: Draft, prefix: string): string {
   return `${prefix}-${draft.nextId++}`;
 }
 
-/** Attributes whose value is undefined are left out. */
+/** Creates an element, omitting undefined attributes and null children. */
 export function xml(
   name: string,
   attributes: Readonly<Record<string, string | undefined>>,
@@ -114,7 +114,7 @@ export function xml(
   );
 }
 
-/** A set of name and value pairs; null when there are none. */
+/** Creates an attribute set of nvpairs. Returns null if `values` is empty. */
 export function pairs(
   draft: Draft,
   name: string,

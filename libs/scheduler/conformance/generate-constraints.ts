@@ -1,6 +1,6 @@
 /**
- * Constraints of a generated CIB. Order and colocation follow one rank of resources, so that they
- * close no circle.
+ * Generates the constraints of a random CIB. Order and colocation constraints follow one random
+ * ranking of the resources, so they never form a cycle.
  */
 import type { XmlElement } from "@quorate/cib";
 import type { Draft } from "./draft.ts";
@@ -8,7 +8,7 @@ import { NOW, uniqueId, xml } from "./draft.ts";
 import { addTag } from "./generate-rare.ts";
 
 interface Field {
-  /** Ids of top-level resources but fence devices; all when there is nothing else. */
+  /** Ids of the top-level resources. Fence devices are included only if there are no others. */
   readonly tops: readonly string[];
   readonly members: readonly string[];
   readonly rank: ReadonlyMap<string, number>;
@@ -26,7 +26,7 @@ export function generateConstraints(draft: Draft): XmlElement {
     for (const member of top.primitives) if (!rank.has(member)) rank.set(member, rank.size);
   }
   const field: Field = { tops: ids, members, rank };
-  // With many mandatory constraints one thing that cannot run takes nearly all others down
+  // Often limit the count: with many mandatory constraints, one stopped resource stops nearly all.
   const several = dice.chance(50) ? 1 : Math.max(1, Math.floor((ids.length * 2) / 3));
   const elements: (XmlElement | null)[] = [];
   for (let n = dice.between(0, ids.length + 1); n > 0; n--) elements.push(location(draft, field));
@@ -61,7 +61,7 @@ function isPromotable(draft: Draft, id: string): boolean {
   return draft.tops.some((top) => top.id === id && top.promotable);
 }
 
-/** Lower rank first; null when chance finds no two that fit. */
+/** Picks two unrelated resources, lower rank first. Returns null if 20 attempts find none. */
 function pair(draft: Draft, field: Field): readonly [string, string] | null {
   for (let attempt = 0; attempt < 20; attempt++) {
     const a = pick(draft, field),
@@ -117,7 +117,7 @@ function location(draft: Draft, field: Field): XmlElement {
   ]);
 }
 
-/** For several resources at once: by a tag, or by what their ids look like. */
+/** Generates a location constraint for several resources, selected by tag or by id pattern. */
 function wideLocation(draft: Draft, field: Field, id: string): XmlElement {
   const { dice } = draft;
   const which = dice.chance(50)
@@ -131,7 +131,7 @@ function wideLocation(draft: Draft, field: Field, id: string): XmlElement {
   });
 }
 
-/** An expression about nodes, as it stands in rules. */
+/** Generates a rule expression that tests a node attribute. */
 function nodeExpression(draft: Draft): XmlElement {
   const { dice } = draft;
   const operation = dice.pick(["eq", "ne", "defined", "not_defined", "lt", "gte"]);
@@ -221,7 +221,7 @@ function order(draft: Draft, field: Field): XmlElement | null {
   return xml("rsc_order", attributes);
 }
 
-/** Without a score a colocation says nothing. */
+/** Colocation scores to pick from. A colocation without a score has no effect. */
 const SCORES = [
   "INFINITY",
   "INFINITY",
@@ -254,7 +254,7 @@ function colocation(draft: Draft, field: Field): XmlElement | null {
   });
 }
 
-/** Several top-level resources by rank; empty when there are too few. */
+/** Picks several top-level resources, sorted by rank. Returns [] if there are too few. */
 function ranked(draft: Draft, field: Field): string[] {
   const chosen = draft.dice.sample(
     field.tops,
@@ -265,7 +265,7 @@ function ranked(draft: Draft, field: Field): string[] {
     : chosen.toSorted((a, b) => (field.rank.get(a) ?? 0) - (field.rank.get(b) ?? 0));
 }
 
-/** One to three sets out of the list, in order. */
+/** Splits the list at a random position into one or two sets, keeping the order. */
 function split<T>(draft: Draft, list: readonly T[]): T[][] {
   const cut = draft.dice.between(1, list.length);
   return [list.slice(0, cut), list.slice(cut)].filter((part) => part.length > 0);
@@ -320,7 +320,7 @@ function colocationSets(draft: Draft, field: Field): XmlElement | null {
   const { dice } = draft;
   const list = ranked(draft, field);
   if (list.length === 0) return null;
-  // Within a set each goes with the one before it, but a set goes with the set after it
+  // Reverse the sets: a member is colocated with the previous member, but a set with the next set.
   const sets = split(draft, list)
     .toReversed()
     .map((ids) =>

@@ -1,7 +1,4 @@
-/**
- * The history of one resource on one node of a generated CIB: what was done there, and what came of
- * it.
- */
+/** Generates the operation history of one resource on one node of a random CIB. */
 import type { XmlElement } from "@quorate/cib";
 import { operationDigest } from "@quorate/ocf";
 import type { Draft, PrimitiveDraft } from "./draft.ts";
@@ -21,7 +18,7 @@ interface Result {
   readonly task: string;
   readonly intervalMs?: number;
   readonly rc: number;
-  /** 0 done, 4 error, 2 timed out, -1 pending. */
+  /** The op-status: 0 done, 4 error, 2 timed out, -1 pending. */
   readonly status?: number;
   readonly expected?: number;
   readonly at: number;
@@ -29,7 +26,7 @@ interface Result {
   readonly migration?: Readonly<Record<string, string>>;
 }
 
-/** An `lrm_resource`; fail counts go into `attributes`. */
+/** Generates an `lrm_resource` element, and adds its fail counts to `attributes`. */
 export function history(
   draft: Draft,
   subject: Subject,
@@ -43,7 +40,7 @@ export function history(
     ? active(draft, subject, at, attributes)
     : inactive(draft, subject, at, attributes);
   const agent = primitive?.agent ?? { class: "ocf", provider: "pacemaker", type: "Dummy" };
-  // A failure stands twice, under the same number: as the last operation and as the last failure
+  // A failure is recorded twice with the same call id: as last operation and as last failure.
   let call = draft.nextId;
   const entries = results.flatMap((result) => {
     if (result.status !== -1) call++;
@@ -169,7 +166,7 @@ function active(
   return [{ task: kind, rc, status, at: failedAt, failure: true }];
 }
 
-/** It came from another node, or is on its way to one. */
+/** Generates a migrate_to or migrate_from result that succeeded, failed or is pending. */
 function migration(draft: Draft, at: number): Result {
   const { dice } = draft;
   const [source, target] = dice.sample(
@@ -212,9 +209,9 @@ function inactive(
 
 interface Place {
   readonly call: number;
-  /** The parameters were others then. */
+  /** True if the operation ran with parameters that differ from the configured ones. */
   readonly changed: boolean;
-  /** The entry that keeps the last failure. */
+  /** True if this is the `_last_failure_0` entry. */
   readonly kept: boolean;
 }
 
@@ -231,7 +228,7 @@ function entry(
     (one) => one.name === task && one.intervalMs === intervalMs,
   );
   const timeoutMs = operation?.timeoutMs ?? draft.defaultTimeoutMs;
-  // What is in flight comes from the newest transition
+  // Pending operations belong to the newest transition.
   const transition = status === -1 ? call + 1000 : call;
   const key = `${draft.dice.between(1, 50)}:${transition}:${expected}:11111111-2222-3333-4444-555555555555`;
   const id = kept

@@ -1,13 +1,13 @@
 /**
- * What most clusters do without: templates, tags, seldom options, unfencing, locks of resources
- * that wait for their node, fencing topology.
+ * Generates rarely used features: templates, tags, uncommon options, unfencing, shutdown locks and
+ * fencing topology.
  */
 import type { XmlElement } from "@quorate/cib";
 import { withChildren } from "@quorate/cib";
 import type { Draft } from "./draft.ts";
 import { NOW, pairs, uniqueId, xml } from "./draft.ts";
 
-/** Options that only their features bring. */
+/** Returns random cluster options for the `locks` and `options` features. */
 export function rareOptions({ dice, features }: Draft): Record<string, string> {
   const options: Record<string, string> = {};
   const maybe = (name: string, percent: number, values: readonly string[]): void => {
@@ -30,7 +30,10 @@ export function rareOptions({ dice, features }: Draft): Record<string, string> {
   return options;
 }
 
-/** The primitive as a reference to a template that says all the rest, or the element as it is. */
+/**
+ * Sometimes moves the primitive's definition into a template and returns a primitive that refers to
+ * it. Otherwise returns the primitive unchanged.
+ */
 export function viaTemplate(draft: Draft, primitive: XmlElement): XmlElement {
   if (!draft.features.has("templates") || !draft.dice.chance(15)) return primitive;
   const { id = "", ...agent } = primitive.attributes;
@@ -48,7 +51,7 @@ export function viaTemplate(draft: Draft, primitive: XmlElement): XmlElement {
   return withChildren(xml("primitive", { id, template }), own);
 }
 
-/** A tag for one to three resources; constraints take it for them. */
+/** Adds a tag for the given resources and returns its id, for use in constraints. */
 export function addTag(draft: Draft, members: readonly string[]): string {
   const id = uniqueId(draft, "tag");
   draft.tags.push(
@@ -61,7 +64,7 @@ export function addTag(draft: Draft, members: readonly string[]): string {
   return id;
 }
 
-/** Which devices fence a node, level by level: it must not matter to any decision. */
+/** Sometimes generates a fencing topology. It must not affect any scheduler decision. */
 export function fencingTopology(draft: Draft): XmlElement | null {
   const { dice, nodes, tops } = draft;
   const device = tops.find((top) => top.id.startsWith("fence"));
@@ -82,7 +85,7 @@ export function fencingTopology(draft: Draft): XmlElement | null {
   );
 }
 
-/** What a node says of itself beside fail counts and promotion scores. */
+/** Generates transient node attributes other than fail counts and promotion scores. */
 export function rareAttributes({ dice, features }: Draft): Record<string, string> {
   const attributes: Record<string, string> = {};
   if (features.has("unfencing") && dice.chance(60))
@@ -93,7 +96,10 @@ export function rareAttributes({ dice, features }: Draft): Record<string, string
   return attributes;
 }
 
-/** Defaults that only some resources or operations get. */
+/**
+ * Generates rsc_defaults and op_defaults with rules, which apply to only some resources or
+ * operations.
+ */
 export function ruledDefaults(draft: Draft): XmlElement[] {
   const { dice, features } = draft;
   if (!features.has("rules")) return [];

@@ -1,6 +1,6 @@
 /**
- * Resources of a generated CIB: fence devices, primitives, groups, clones, promotable clones,
- * remote and guest nodes, bundles.
+ * Generates the resources of a random CIB: fence devices, primitives, groups, clones, promotable
+ * clones, remote and guest nodes, and bundles.
  */
 import type { XmlElement } from "@quorate/cib";
 import type { Draft, OperationDraft, TopDraft } from "./draft.ts";
@@ -43,7 +43,7 @@ function addTop(
   draft.tops.push({ unique: false, max: 1, promotable: false, ...top });
 }
 
-/** A remote node has a connection resource; a guest node lives in a resource. */
+/** Generates a remote node with its connection resource, a guest node with its VM, or both. */
 function remoteNodes(draft: Draft): XmlElement[] {
   const { dice } = draft;
   const elements: XmlElement[] = [];
@@ -167,7 +167,7 @@ function bundle(draft: Draft, number: number): XmlElement {
     "replicas-per-host": dice.chance(20) ? "2" : undefined,
     "promoted-max": promotable ? "1" : undefined,
   });
-  // Without addresses connections go to the host of the container, wherever that is
+  // Without an IP range, each connection goes to the node that hosts the container.
   const network = dice.chance(40)
     ? xml("network", { "control-port": String(3121 + number) })
     : xml("network", {
@@ -202,7 +202,7 @@ interface PrimitiveOptions {
   readonly device?: boolean;
   readonly member?: boolean;
   readonly promotable?: boolean;
-  /** Name of the node it is a connection of, or hosts. */
+  /** Name of the remote or guest node that this resource connects to or hosts. */
   readonly connects?: string;
   readonly remote?: boolean;
 }
@@ -301,7 +301,7 @@ function resourceMeta(draft: Draft, percent: number): Record<string, string> {
   return meta;
 }
 
-/** Each with its element. */
+/** Generates the operations of a primitive, each paired with its `<op>` element. */
 function operationsOf(
   draft: Draft,
   promotable: boolean,

@@ -1,6 +1,6 @@
 /**
- * Status of a generated CIB: node states, and histories that tell what runs where and what failed.
- * Bundles start afresh.
+ * Generates the status section of a random CIB: node states and operation histories. Bundles get no
+ * history.
  */
 import type { XmlElement } from "@quorate/cib";
 import type { Draft, NodeDraft, PrimitiveDraft, TopDraft } from "./draft.ts";
@@ -9,7 +9,7 @@ import { history } from "./generate-history.ts";
 import type { Activity } from "./generate-history.ts";
 import { rareAttributes } from "./generate-rare.ts";
 
-/** Conditions in which a node may (still) run something. */
+/** Node conditions in which resources may be active on the node. */
 const MAY_RUN: ReadonlySet<string> = new Set([
   "online",
   "standby",
@@ -23,7 +23,7 @@ const MAY_RUN: ReadonlySet<string> = new Set([
 interface Placement extends Activity {
   readonly node: NodeDraft;
   readonly primitive: PrimitiveDraft | null;
-  /** Name in the history. */
+  /** The resource id used in the operation history. */
   readonly name: string;
 }
 
@@ -61,7 +61,7 @@ export function generateStatus(draft: Draft): XmlElement {
   ]);
 }
 
-/** What runs where. A remote or guest node runs something only when its connection does. */
+/** Chooses where each resource runs. A remote or guest node is used only if its connection runs. */
 function placeAll(draft: Draft): Placement[] {
   const { dice, nodes, tops } = draft;
   const members = nodes.filter((node) => node.kind === "member" && MAY_RUN.has(node.condition));
@@ -98,7 +98,7 @@ function isConnection(draft: Draft, top: TopDraft): boolean {
   return draft.primitives.get(top.id)?.connects != null;
 }
 
-/** The connection of a guest node runs beside its container. */
+/** Places the connection of a guest node on the node that runs its container. */
 function guestConnection(draft: Draft, host: Placement, guest: NodeDraft): Placement[] {
   const operations = [
     { name: "monitor", intervalMs: 30_000, timeoutMs: 30_000, role: null, enabled: true },
@@ -213,7 +213,7 @@ function historyOf(
   return elsewhere ? null : history(draft, placement, attributes);
 }
 
-/** What the agents of promotable clones say of themselves. */
+/** Adds the promotion score attributes that agents of promotable clones would set. */
 function promotionScores(
   draft: Draft,
   placements: readonly Placement[],

@@ -1,7 +1,6 @@
 /**
- * Random CIBs for comparing the scheduler with the reference: same seed and features, same
- * document. `generateCib(seed, features)` gives XML text that carries its own time
- * (`execution-date`).
+ * Generates random CIBs for comparing the scheduler with Pacemaker. The same seed and features
+ * always give the same XML text, which includes its own time (`execution-date`).
  */
 import type { XmlElement } from "@quorate/cib";
 import { serializeXml } from "@quorate/cib";
@@ -16,14 +15,14 @@ import { generateStatus } from "./generate-status.ts";
 export { FEATURES } from "./draft.ts";
 export type { Feature } from "./draft.ts";
 
-/** `all`, or names separated by commas. Throws with the names that are known. */
+/** Parses `all` or a comma-separated list of features. Throws if a name is unknown. */
 export function parseFeatures(text: string): ReadonlySet<Feature> {
   if (text === "all") return new Set(FEATURES);
   return new Set(
     text.split(",").map((name) => {
       const known = FEATURES.find((feature) => feature === name.trim());
       if (known === undefined)
-        throw new Error(`There is no feature ${name}; features are: all, ${FEATURES.join(", ")}`);
+        throw new Error(`Unknown feature ${name}. Valid features: all, ${FEATURES.join(", ")}`);
       return known;
     }),
   );
@@ -32,8 +31,8 @@ export function parseFeatures(text: string): ReadonlySet<Feature> {
 const PLAIN: ReadonlySet<Feature> = new Set(["primitives", "groups", "clones"]);
 
 /**
- * Of all features each CIB has some beside the plain ones: where everything comes together hardly
- * anything can run.
+ * Generates a CIB. If all features are wanted, it uses the basic features plus a random subset of
+ * the others, because hardly any resource can run when all are combined.
  */
 export function generateCib(seed: number, wanted: ReadonlySet<Feature>): string {
   const dice = new Dice(seed);
@@ -96,7 +95,7 @@ export function generateCib(seed: number, wanted: ReadonlySet<Feature>): string 
   return serializeXml(root);
 }
 
-/** Options that are not given keep their default. */
+/** Picks random cluster options. The others keep their defaults. */
 function clusterOptions(draft: Draft): Record<string, string> {
   const { dice, features, fencing } = draft;
   const options: Record<string, string> = {

@@ -1,4 +1,4 @@
-/** What the scheduler and the reference make of one CIB, side by side. */
+/** Runs the scheduler and Pacemaker on one CIB and compares their decisions. */
 import { compareCase, differences, LEVELS } from "./compare.ts";
 import type { Level } from "./compare.ts";
 import { decideCase } from "./decide-case.ts";
@@ -8,16 +8,16 @@ import type { OracleAnswer } from "./oracle.ts";
 
 export interface Verdict {
   readonly same: Readonly<Record<Level, boolean>>;
-  /** Levels that differ; empty when the two agree. */
+  /** The levels that differ; empty if the decisions match. */
   readonly wrong: readonly Level[];
   readonly trouble: OracleAnswer["trouble"];
-  /** The lines in which they differ: `-` only the reference has it, `+` only the scheduler. */
+  /** The diff: `-` marks lines only in Pacemaker's decision, `+` only in the scheduler's. */
   readonly lines: readonly string[];
-  /** The cluster as the reference leaves it. */
+  /** The CIB after Pacemaker has simulated its transition. */
   readonly cibAfter: string;
 }
 
-/** Null when the reference refuses the CIB. Throws when the scheduler does. */
+/** Returns null if Pacemaker rejects the CIB. Throws if the scheduler rejects it. */
 export async function judge(xml: string): Promise<Verdict | null> {
   const answer = await askOracle(xml);
   if (answer === null) return null;

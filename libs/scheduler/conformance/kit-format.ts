@@ -1,6 +1,4 @@
-/**
- * A decision in the format of the conformance kit, so that it can be compared with the reference's.
- */
+/** Converts a decision to the format of the conformance kit, for comparison with Pacemaker's. */
 import type { ClusterState, Decision } from "@quorate/scheduler";
 import type { Action } from "@quorate/transition";
 
@@ -29,7 +27,7 @@ export interface KitDecision {
   };
 }
 
-/** What the reference shows beside the state. */
+/** Details that Pacemaker's status output shows but `ClusterState` does not contain. */
 export interface KitView {
   /** The node that the CIB names as DC. */
   readonly dc: string | null;
@@ -61,9 +59,9 @@ export function toKitDecision(decision: Decision, after: ClusterState, view: Kit
       reason,
     })),
     before: toKitStatus(decision.state, { ...view, showPending: true }),
-    // The reference shows operations in flight only before
+    // Pacemaker shows pending operations only in the state before the transition.
     after: toKitStatus(after, { ...view, showPending: false }),
-    // The reference's graph has them, waiting for ever
+    // Pacemaker keeps stuck actions in its graph, so include them here too.
     graph: {
       actions: [...actions, ...(decision.stuck ?? [])].map(toKitAction),
       edges,
@@ -105,7 +103,10 @@ function toKitStatus(
   return { nodes, resources };
 }
 
-/** Also of surplus instances, which are shown only here. */
+/**
+ * Returns the id of the last instance of each resource in `numbered`. Surplus instances count too,
+ * although they are not shown anywhere else.
+ */
 function lastInstances(state: ClusterState, numbered: ReadonlySet<string>): ReadonlySet<string> {
   const configId = (id: string): string => id.replace(/:\d+$/, "");
   return new Set(
@@ -119,8 +120,8 @@ function lastInstances(state: ClusterState, numbered: ReadonlySet<string>): Read
 }
 
 /**
- * The reference does not show a group or clone that is active only in members that nobody manages,
- * on nodes that are gone.
+ * Returns the resources that Pacemaker's status omits: the members of a group or clone whose only
+ * active members are unmanaged and on offline nodes.
  */
 function hiddenMembers(state: ClusterState): ReadonlySet<string> {
   const online = new Set(state.nodes.filter((node) => node.online).map((node) => node.name));
@@ -129,7 +130,7 @@ function hiddenMembers(state: ClusterState): ReadonlySet<string> {
   for (const { id, runningOn, managed, blocked } of state.resources) {
     if (runningOn.length === 0) continue;
     active.add(id);
-    // What is blocked for being active twice was still managed when it was found the first time
+    // A resource blocked by multiple-active was still managed when it was found on the first node.
     if (managed || (blocked && runningOn.length > 1) || runningOn.some((node) => online.has(node)))
       seen.add(id);
   }
@@ -186,8 +187,8 @@ function comparePairs(a: readonly [number, number], b: readonly [number, number]
 }
 
 /**
- * Transitive reduction of the order of the actions that are not pseudo; what is in a circle or
- * waits for one has no place in it.
+ * Returns the transitive reduction of the order among non-pseudo actions. Actions that are in a
+ * cycle, or wait for one, are omitted.
  */
 export function reduceOrder(
   actions: readonly Pick<Action, "id" | "kind" | "after">[],
@@ -214,10 +215,7 @@ export function reduceOrder(
   return order.toSorted(comparePairs);
 }
 
-/**
- * Each after all that it waits for; without those that wait for each other, and whoever waits for
- * them.
- */
+/** Sorts the actions topologically. Actions that are in a cycle, or wait for one, are omitted. */
 export function sortActions(actions: readonly Pick<Action, "id" | "after">[]): {
   readonly sorted: readonly number[];
   readonly successors: readonly (readonly number[])[];

@@ -1,6 +1,6 @@
 /**
- * Cases of the conformance kit in which this engine does not yet decide as the reference does, with
- * the cause in a word (docs/conformance.md has them at length). A ratchet: a case that is not here
- * must pass, and one that passes must not be here. Only the runner reads this, never the engine.
+ * Conformance cases in which the scheduler still differs from Pacemaker, each with a short cause
+ * (docs/conformance.md has the details). The list works as a ratchet: an unlisted case must pass,
+ * and a case that passes must be removed. The scheduler itself never reads it.
  */
 export const KNOWN_DIFFERENCES: ReadonlyMap<string, string> = new Map();

@@ -1,7 +1,7 @@
 /**
- * Asks the reference (`crm_simulate` of pacemaker-cli-utils) what it decides about a CIB, in the
- * format of the conformance kit. Throws a plain sentence when the program is missing; a CIB that it
- * refuses gives null.
+ * Runs Pacemaker's `crm_simulate` (package pacemaker-cli-utils) on a CIB and converts its decision
+ * to the format of the conformance kit. Throws if crm_simulate is not installed, and returns null
+ * if it rejects the CIB.
  */
 // oxlint-disable-next-line no-restricted-imports -- a tool of the tests, no part of the library: the reference is another program
 import { execFile, execFileSync } from "node:child_process";
@@ -15,17 +15,17 @@ import { reduceOrder, sortActions } from "./kit-format.ts";
 
 export interface OracleAnswer {
   readonly decision: KitDecision;
-  /** What the cluster is afterwards, as a CIB; "" when it was not asked for. */
+  /** The CIB after the simulated transition; "" if crm_simulate did not write one. */
   readonly cibAfter: string;
-  /** Why the graph cannot be carried out to its end; null when it can. */
-  readonly trouble: "circle" | "waits in vain" | "failed" | null;
+  /** The reason why the graph cannot complete, or null if it can. */
+  readonly trouble: "circle" | "stuck" | "failed" | null;
 }
 
 const TIMEOUT_MS = 60_000;
 const ERRORS = /<errors>.*?<\/errors>/s;
 const OUTPUT_MAX = 64 * 1024 * 1024;
 
-/** Whether the reference can be asked here. */
+/** True if crm_simulate is installed. */
 export function oracleIsInstalled(): boolean {
   try {
     execFileSync("crm_simulate", ["--version"], { stdio: "ignore" });
@@ -35,7 +35,7 @@ export function oracleIsInstalled(): boolean {
   }
 }
 
-/** The CIB must carry its time (`execution-date`). */
+/** Runs crm_simulate on the CIB, which must have an `execution-date`. */
 export async function askOracle(cibXml: string): Promise<OracleAnswer | null> {
   const folder = mkdtempSync(join(tmpdir(), "quorate-oracle-"));
   try {
@@ -49,7 +49,7 @@ export async function askOracle(cibXml: string): Promise<OracleAnswer | null> {
       ["-x", input, "-S", "--output-as=xml", "-G", graph, "-O", after],
       folder,
     );
-    // Its errors are text between elements, which no CIB has
+    // Strip the errors: they contain text nodes, which the CIB parser does not accept.
     const output = parse(text.replace(ERRORS, "")),
       graphRoot = parse(readOr(graph));
     return output === null || graphRoot === null
@@ -71,10 +71,10 @@ function runSimulate(args: readonly string[], folder: string): Promise<string> {
         if (error !== null && "code" in error && error.code === "ENOENT")
           reject(
             new Error(
-              "crm_simulate is not installed: it is in Debian's package pacemaker-cli-utils",
+              "crm_simulate is not installed. Install the Debian package pacemaker-cli-utils.",
             ),
           );
-        // A graph that cannot be carried out gives an error code and an answer
+        // Ignore the exit code: it is non-zero for an incomplete graph, but the output is valid.
         else resolve(stdout);
       },
     );
@@ -104,7 +104,7 @@ function readAnswer(
     actions = child(output, "actions");
   if (before === null || after === null || actions === null) return null;
   const { actions: graphActions, edges, stuck } = readGraph(graphRoot);
-  // What waits in vain is never done, and so has no place in the order
+  // Stuck actions never run, so leave them out of the order.
   const links = graphActions.map((action, id) => ({
     id,
     kind: stuck.has(id) ? ("pseudo" as const) : (action["kind"] as "rsc"),
@@ -120,7 +120,7 @@ function readAnswer(
     sortActions(links).sorted.length < links.length
       ? "circle"
       : stuck.size > 0
-        ? "waits in vain"
+        ? "stuck"
         : failed
           ? "failed"
           : null;
@@ -214,7 +214,7 @@ function readGraph(root: XmlElement): {
   synapses.forEach(({ triggers }, index) => {
     if (triggers.some((id) => !ids.has(id))) stuck.add(index);
   });
-  // A set is walked to its end, also to what is added on the way
+  // Iterating over a Set also visits items added during the loop, so this is transitive.
   for (const first of stuck)
     for (const [before, next] of edges) if (before === first) stuck.add(next);
   return { actions, edges: edges.toSorted((a, b) => a[0] - b[0] || a[1] - b[1]), stuck };

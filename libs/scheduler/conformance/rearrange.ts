@@ -1,9 +1,10 @@
 /**
- * The same cluster told in other words: another order of what has no order, another way to write
- * the text. No decision may change. Held against the reference, whose answers do not change either.
- * What has a meaning keeps its order: resources and their members, constraints, sets of one name,
- * resources of a set, entries of a history, and states of nodes, in whose order instances are
- * numbered.
+ * Rewrites a CIB without changing its meaning: shuffles elements whose order is irrelevant, and
+ * varies the XML syntax. The decision must stay the same, as Pacemaker's does.
+ *
+ * Order is significant, and therefore kept, for resources and their members, constraints, attribute
+ * sets of the same name, members of a resource set, history entries, and node states (clone
+ * instances are numbered in that order).
  */
 import type { XmlElement } from "@quorate/cib";
 import { parseIntervalMs } from "@quorate/cib";
@@ -11,8 +12,8 @@ import type { Prng } from "@quorate/core";
 import { groupedBy } from "../src/model/grouped.ts";
 
 /**
- * `kinds`: elements of different names below one parent, such as the operations and the parameters
- * of a resource.
+ * The parts of a CIB whose order is irrelevant. `kinds` means sibling elements with different
+ * names, such as the operations and the parameters of a resource.
  */
 export const ORDERLESS = [
   "attributes",
@@ -24,7 +25,7 @@ export const ORDERLESS = [
 ] as const;
 export type Orderless = (typeof ORDERLESS)[number];
 
-/** Items may stand in any order when all of them differ in `key`. */
+/** Lists that may be shuffled, provided that all their items have different keys. */
 const LISTS: Readonly<
   Partial<
     Record<
@@ -42,7 +43,7 @@ const LISTS: Readonly<
   nodes: { list: /^nodes$/, item: "node", key: ["id"] },
 };
 
-/** Below these stands one list, whatever its elements are called. */
+/** Elements whose children form one ordered list, whatever the children's names are. */
 const ORDERED = /^(?:cib|resources|constraints|status|lrm_resource|rule)$/;
 
 export function rearrange(
@@ -70,7 +71,7 @@ export function rearrange(
   return { ...element, attributes, children };
 }
 
-/** Null when another element may mean the same. */
+/** Returns the element's key, or null for an id-ref, which may duplicate another element. */
 function keyOf({ attributes }: XmlElement, names: readonly string[]): string | null {
   if (attributes["id-ref"] !== undefined) return null;
   return JSON.stringify(
@@ -82,7 +83,7 @@ function keyOf({ attributes }: XmlElement, names: readonly string[]): string | n
   );
 }
 
-/** Elements of different kinds change places, those of one kind stay in their order. */
+/** Shuffles elements of different kinds, keeping the order within each kind. */
 function interleave(elements: readonly XmlElement[], prng: Prng): XmlElement[] {
   const kindOf = ({ name }: XmlElement): string =>
     /^(?:primitive|group|clone|master|bundle|template)$/.test(name) ? "resource" : name;
@@ -103,8 +104,8 @@ const SPACES = [" ", "\n", "\t ", "\r\n", "  "];
 const BETWEEN = ["", "", "\n", " <!-- a remark with <tags> & signs -->", "<?tool said='so'?>"];
 
 /**
- * A text that reads back to the same tree: with other quotes, white space, remarks, references, and
- * no short form of empty elements.
+ * Serializes the tree with random quotes, white space, comments and character references, and
+ * without self-closing tags. The text parses back to the same tree.
  */
 export function writeLoosely(element: XmlElement, prng: Prng): string {
   const any = (items: readonly string[]): string => items[prng.below(items.length)]!;

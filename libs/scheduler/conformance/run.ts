@@ -1,9 +1,11 @@
 /**
- * Runs the scheduler over the conformance kit and counts what agrees with the reference.
- *   npm run --silent conformance -- --xml DIR --expected DIR [--out DIR] [--tier N] [--case ID] [--verbose]
- * `--out` gets one JSON per case in the kit's format, for its own compare.py. Exit code 0 when
- * every case passes that is expected to (all but those of known-differences.ts), and none of those
- * does: then it is time to strike it out there.
+ * Runs the scheduler on the conformance kit and counts the cases that match Pacemaker.
+ *
+ * npm run --silent conformance -- --xml DIR --expected DIR [--out DIR] [--tier N] [--case ID]
+ * [--verbose]
+ *
+ * `--out` receives one JSON file per case, for the kit's own compare.py. Exits with 0 if exactly
+ * the cases in known-differences.ts fail. A listed case that passes must be removed from that file.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -22,15 +24,15 @@ const values = readToolOptions({
   verbose: { type: "boolean", default: false },
 });
 if (values.xml === undefined || values.expected === undefined)
-  usage("--xml DIR and --expected DIR are needed: the cases, and what the reference decided");
+  usage("--xml DIR (the test cases) and --expected DIR (Pacemaker's decisions) are required");
 const xmlDir = values.xml,
   expectedDir = values.expected;
 const onlyTier = values.tier === undefined ? null : whole("--tier", values.tier, 1);
 if (values.out !== undefined) mkdirSync(values.out, { recursive: true });
 
 /**
- * The kit's levels: L0 the state before, L1 what is decided, L2 the actions of the graph, L3 their
- * order.
+ * The kit's comparison levels: L0 is the initial state, L1 the decision, L2 the actions of the
+ * graph, and L3 their order.
  */
 const KIT_LEVELS = {
   L0: ["before"],
@@ -96,7 +98,7 @@ function runCase(expected: ExpectedCase, tier: number, file: string): void {
   else score.failed.push(`${expected.id}: ${failure}`);
 }
 
-if (scores.size === 0) usage(`there is no such case in ${expectedDir}`);
+if (scores.size === 0) usage(`no matching case in ${expectedDir}`);
 let unexpected = 0;
 console.log("tier  cases  pass   L0   L1   L2   L3");
 for (const [tier, score] of [...scores].toSorted(([a], [b]) => a - b)) {
@@ -122,7 +124,7 @@ const overcome = [...KNOWN_DIFFERENCES.keys()].filter(
 );
 if (overcome.length > 0)
   console.log(
-    `No longer different, to be struck out of known-differences.ts: ${overcome.join(", ")}`,
+    `These cases now pass; remove them from known-differences.ts: ${overcome.join(", ")}`,
   );
-if (unexpected > 0) console.log(`${unexpected} cases differ that should not`);
+if (unexpected > 0) console.log(`${unexpected} cases differ unexpectedly`);
 process.exit(unexpected > 0 || overcome.length > 0 ? 1 : 0);

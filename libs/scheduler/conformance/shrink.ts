@@ -1,13 +1,12 @@
 /**
- * Makes a CIB in which the scheduler differs from the reference as small as it gets: elements
- * and attributes are left out as long as the difference stays, so that what is left shows the rule.
+ * Minimizes a CIB on which the scheduler differs from Pacemaker. Elements and attributes are
+ * removed as long as the difference remains, so the result shows which rule is involved.
  */
 import type { XmlElement } from "@quorate/cib";
 import { parseXml, serializeXml, withAttribute, withChildren } from "@quorate/cib";
 
 /**
- * Elements whose attributes belong together: with some of them the reference would read something
- * else.
+ * Elements that keep all attributes, because removing one would change their meaning for Pacemaker.
  */
 const WHOLE: ReadonlySet<string> = new Set([
   "cib",
@@ -19,7 +18,7 @@ const WHOLE: ReadonlySet<string> = new Set([
   "lrm_rsc_op",
 ]);
 
-/** `differs` is asked about every smaller CIB. Null when `xml` is none. */
+/** Shrinks `xml`, calling `differs` on each candidate. Returns null if `xml` cannot be parsed. */
 export async function shrink(
   xml: string,
   differs: (xml: string) => Promise<boolean>,
@@ -41,7 +40,7 @@ export async function shrink(
 
 type Path = readonly number[];
 
-/** Large parts first; what has to stay is looked into. */
+/** Tries to remove children, largest chunks first, then attributes, then recurses into the rest. */
 async function shrinkBelow(
   path: Path,
   accept: (root: XmlElement) => Promise<boolean>,

@@ -1,10 +1,10 @@
-/** What comes of a spoilt CIB: a decision, an error in words, or (a defect) something thrown. */
+/** Schedules a mutated CIB. The result is a decision, an error message, or an exception (a bug). */
 import { parseCib } from "@quorate/cib";
 import { schedule } from "../src/index.ts";
 
 export type FuzzAnswer =
   | { readonly kind: "decided" }
-  /** `said`: the first error with its place; "" would be a defect. */
+  /** `message` is the first error with its position. An empty message indicates a bug. */
   | { readonly kind: "refused"; readonly said: string }
   | { readonly kind: "thrown"; readonly stack: string };
 

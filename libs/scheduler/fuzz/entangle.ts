@@ -1,12 +1,12 @@
 /**
- * Spoils what elements say about each other, and how many there are: references in circles, wrong
- * parents, extreme settings, masses.
+ * Structural CIB mutations for the fuzzer: circular references, wrong parents, extreme settings and
+ * huge numbers of elements.
  */
 import type { XmlElement } from "@quorate/cib";
 import { descendants } from "@quorate/cib";
 import type { Prng } from "@quorate/core";
 
-/** Settings that multiply, bound or delay something. */
+/** Settings that control counts, limits or delays. */
 const SETTINGS = [
   "clone-max",
   "clone-node-max",
@@ -63,9 +63,9 @@ const EXTREMES = [
   "utilization",
 ];
 
-/** Elements that one mutation may add. */
+/** Maximum number of elements that one mutation may add. */
 const ADDED_MAX = 8_000;
-/** Beyond what the parser takes. */
+/** Maximum nesting depth to generate; deliberately more than the parser accepts. */
 const NESTING_MAX = 400;
 
 export function entangle(root: XmlElement, prng: Prng): XmlElement {
@@ -95,7 +95,7 @@ export function entangle(root: XmlElement, prng: Prng): XmlElement {
   }
 }
 
-/** The tree with one element, found by identity, replaced wherever it stands. */
+/** Returns the tree with every occurrence of `old` (compared by identity) replaced. */
 function replace(tree: XmlElement, old: XmlElement, replacement: XmlElement): XmlElement {
   if (tree === old) return replacement;
   const children = tree.children.map((child) => replace(child, old, replacement));
@@ -107,8 +107,8 @@ function withValue(element: XmlElement, name: string, value: string): XmlElement
 }
 
 /**
- * A reference, an existing one if there is one, names something else of the document, or the
- * element itself.
+ * Points a reference attribute at `other` or at the element itself. Prefers a reference attribute
+ * that the element already has.
  */
 function pointAt(element: XmlElement, other: XmlElement, prng: Prng): XmlElement {
   const kinds = [
@@ -136,7 +136,7 @@ function nested(element: XmlElement, depth: number): XmlElement {
   return result;
 }
 
-/** Constraints between resources drawn by chance, enough of them to close circles. */
+/** Adds constraints between random resources, usually enough to form cycles. */
 function connect(root: XmlElement, all: readonly XmlElement[], prng: Prng): XmlElement {
   const constraints = all.find(({ name }) => name === "constraints");
   const ids = all
@@ -164,7 +164,7 @@ function connect(root: XmlElement, all: readonly XmlElement[], prng: Prng): XmlE
   });
 }
 
-/** Thousands of the same; half of the time each has an id of its own. */
+/** Adds up to 5,000 copies of `target`. In half of the cases each copy gets a unique id. */
 function multiply(root: XmlElement, target: XmlElement, prng: Prng): XmlElement {
   const size = [...descendants(target)].length,
     own = prng.below(2) === 0;

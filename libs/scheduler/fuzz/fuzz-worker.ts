@@ -1,9 +1,11 @@
-/** Decides one spoilt CIB after another; the main thread watches the clock. */
+/**
+ * Worker thread of the fuzzer: schedules mutated CIBs while the main thread enforces the timeout.
+ */
 import { parentPort } from "node:worker_threads";
 import type { FuzzAnswer } from "./decide-spoilt.ts";
 import { decideSpoilt } from "./decide-spoilt.ts";
 
-/** Beside the text: the wall time to decide at. */
+/** A CIB text and the wall-clock time at which to schedule it. */
 export interface FuzzJob {
   readonly text: string;
   readonly nowMs: number;
@@ -11,7 +13,7 @@ export interface FuzzJob {
 
 export interface FuzzReply {
   readonly answer: FuzzAnswer;
-  /** Processor time, which does not grow when the machine has other work. */
+  /** CPU time used. Unlike wall-clock time, it does not grow on a busy machine. */
   readonly cpuMs: number;
 }
 

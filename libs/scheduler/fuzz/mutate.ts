@@ -1,13 +1,13 @@
 /**
- * Spoils CIBs: bytes or characters of the text, or elements and attributes of the tree. One seed,
- * one way to spoil.
+ * CIB mutations for the fuzzer, at the level of bytes, characters, elements or attributes. The same
+ * seed always gives the same mutation.
  */
 import type { XmlElement } from "@quorate/cib";
 import { parseXml, serializeXml } from "@quorate/cib";
 import type { Prng } from "@quorate/core";
 import { entangle } from "./entangle.ts";
 
-/** Values that programs stumble over, put where any value may stand. */
+/** Edge-case values that replace random attribute values. */
 const VALUES = [
   "",
   " ",
@@ -112,7 +112,7 @@ const BYTE_MARKS = [
 ];
 const ENCODINGS = ["UTF-16", "ISO-8859-1", "UTF-7", "EBCDIC-CP-US", "utf-8", "x"];
 
-/** Every way there is, from a text that may be broken already. */
+/** Applies a random kind of mutation. The input need not be valid XML. */
 export function spoil(text: string, prng: Prng): string {
   const way = prng.below(8);
   if (way === 0) return spoilBytes(text, prng);
@@ -120,9 +120,7 @@ export function spoil(text: string, prng: Prng): string {
   return parsed?.ok === true ? spoilTree(parsed.value, prng) : spoilText(text, prng);
 }
 
-/**
- * As a file that is cut off, holds what is no character, or is in another encoding than it says.
- */
+/** Simulates a file that is truncated, contains invalid bytes, or declares the wrong encoding. */
 function spoilBytes(text: string, prng: Prng): string {
   const bytes = Buffer.from(
     prng.below(3) === 0
@@ -146,7 +144,7 @@ function spoilBytes(text: string, prng: Prng): string {
   }
 }
 
-/** `text` with a few characters added, removed, repeated or replaced. */
+/** Inserts, deletes, repeats or replaces a few characters. */
 function spoilText(text: string, prng: Prng): string {
   let spoilt = text;
   for (let times = 1 + prng.below(4); times > 0; times--) {
@@ -163,13 +161,12 @@ function spoilText(text: string, prng: Prng): string {
   return spoilt;
 }
 
-/** What grows beyond this many elements is not taken. */
+/** A mutation is discarded if the document would exceed this number of elements. */
 const SIZE_MAX = 30_000;
 
 /**
- * The document with a few elements or attributes lost, doubled, moved, renamed or given strange
- * values. Half of them say that they want no schema, so that what the schema would refuse comes
- * before the scheduler.
+ * Deletes, duplicates, moves or renames a few elements or attributes, or gives them odd values.
+ * Half of the results have validate-with="none", so that schema violations reach the scheduler.
  */
 export function spoilTree(root: XmlElement, prng: Prng): string {
   let spoilt =
@@ -184,7 +181,7 @@ export function spoilTree(root: XmlElement, prng: Prng): string {
   return serializeXml(spoilt);
 }
 
-/** Goes down to an element drawn evenly from all of them, and spoils that. */
+/** Mutates one element, chosen uniformly from the tree. */
 function spoilOne(element: XmlElement, prng: Prng, size: number): XmlElement {
   let left = prng.below(size);
   if (left === 0) return spoilElement(element, prng);

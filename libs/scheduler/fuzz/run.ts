@@ -1,8 +1,9 @@
 /**
- * `npm run fuzz -- --dir FOLDER [--count N] [--start SEED] [--keep FOLDER]`: spoils the CIBs of a
- * folder, one seed after the other, and asks for a decision about each. Good is a decision, or an
- * error that says something. Bad is anything thrown, more than 5 s of processor time, or a heap of
- * more than 500 MB.
+ * Scheduler fuzzer: `npm run fuzz -- --dir FOLDER [--count N] [--start SEED] [--keep FOLDER]`.
+ *
+ * For each seed it mutates a CIB from the directory and schedules it. A case passes if it gives a
+ * decision or an error message. It fails on an exception, more than 5 s of CPU time, or more than
+ * 500 MB of heap.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -19,7 +20,7 @@ type Judged =
   | { readonly kind: "died"; readonly message: string };
 
 const LIMIT_MS = 5_000;
-/** Of wall time, which says little on a busy machine: then it is not waited for any longer. */
+/** Wall-clock timeout for one case. It is generous because the machine may be busy. */
 const PATIENCE_MS = 120_000;
 const MEMORY_MB = 500;
 const NOW_MS = 1_700_000_000_000;
@@ -32,13 +33,13 @@ const values = readToolOptions({
   keep: { type: "string" },
 });
 if (values.dir === undefined)
-  usage("--dir FOLDER is needed: CIBs to spoil, for example those of the conformance kit");
+  usage("--dir FOLDER is required: a directory of CIBs to mutate, such as the conformance kit");
 const { dir, keep } = values;
 const documents = filesIn("--dir", dir, ".xml", ".cib");
 const texts = new Map<string, string>();
 const tally = { decided: 0, refused: 0, bad: 0 };
 const slowest = { seed: 0, cpuMs: 0 };
-/** Whom the worker's next answer is for. */
+/** Callback that receives the worker's next result. */
 let answered: (judged: Judged, cpuMs: number) => void = () => {};
 let worker = startWorker();
 const start = whole("--start", values.start, 0);
@@ -51,14 +52,16 @@ for (let seed = start; seed < end; seed++) {
   else report(seed, { name, text }, answer);
   if ((seed - start + 1) % NEWS_EVERY === 0)
     process.stdout.write(
-      `${seed - start + 1}: ${tally.decided} decided, ${tally.refused} refused in words, ${tally.bad} bad\n`,
+      `${seed - start + 1}: ${tally.decided} decided, ${tally.refused} rejected, ${tally.bad} failed\n`,
     );
 }
 process.stdout.write(
-  `${values.count} spoilt CIBs: ${tally.decided} decided, ${tally.refused} refused in words, ${tally.bad} bad\n`,
+  `${values.count} mutated CIBs: ${tally.decided} decided, ${tally.refused} rejected, ` +
+    `${tally.bad} failed\n`,
 );
 process.stdout.write(
-  `the slowest (seed ${slowest.seed}) took ${(slowest.cpuMs / 1000).toFixed(1)} s; the process had at most ${Math.round(process.resourceUsage().maxRSS / 1024)} MB\n`,
+  `slowest case: seed ${slowest.seed}, ${(slowest.cpuMs / 1000).toFixed(1)} s; ` +
+    `peak memory: ${Math.round(process.resourceUsage().maxRSS / 1024)} MB\n`,
 );
 await worker.terminate();
 process.exit(tally.bad === 0 ? 0 : 1);
@@ -82,7 +85,7 @@ function startWorker(): Worker {
   return made;
 }
 
-/** A worker that hangs or dies is replaced. */
+/** Runs one case in the worker thread, and replaces the worker if it hangs or dies. */
 async function ask(seed: number, text: string): Promise<Judged> {
   const limit = setTimeout(() => answered({ kind: "slow" }, PATIENCE_MS), PATIENCE_MS);
   const judged = await new Promise<Judged>((resolve) => {

@@ -49,7 +49,7 @@ interface BundleSketch {
   readonly settings?: string;
 }
 
-/** Two replicas without addresses of their own, with `p` inside, unless told otherwise. */
+/** Builds a bundle. By default it has two replicas without IP addresses and runs `p` inside. */
 function bundle(
   id: string,
   {
@@ -62,7 +62,7 @@ function bundle(
   return `<bundle id="${id}">${meta(id, settings)}<docker image="i" ${container}/>${network}${inside}</bundle>`;
 }
 
-/** A cluster that has just come up; nothing runs, no fencing unless `options` say so. */
+/** Builds a newly started cluster with no active resources. Fencing is disabled by default. */
 function fresh({
   resources,
   constraints = "",
@@ -76,7 +76,7 @@ function fresh({
     <status>${numbers.map((id) => `<node_state id="${id}" uname="n${id}" in_ccm="true" crmd="online" join="member" expected="member"><lrm id="${id}"><lrm_resources/></lrm></node_state>`).join("")}</status></cib>`);
 }
 
-/** The same when everything has been done that was to do. */
+/** Builds the cluster and simulates transitions until no actions remain. */
 function settled(sketch: Sketch): Cib {
   let cib = fresh(sketch);
   for (let round = 0; round < 4; round++) cib = simulateGraph(cib, schedule(cib, NOW_MS)).after;
@@ -106,7 +106,7 @@ const lose = (node: number): readonly [RegExp, string] => [
   `$1in_ccm="false" crmd="offline" join="down"`,
 ];
 
-/** `task resource from -> to`, `!` where it cannot be done. */
+/** Formats each action as `task resource from -> to`, with `!` if it is blocked. */
 function summary(decision: Decision): string[] {
   return decision.actions.map(
     ({ task, resource, from, to, blocked }) =>
@@ -114,7 +114,7 @@ function summary(decision: Decision): string[] {
   );
 }
 
-/** Whether `first` is done before `next` is begun, whatever stands between. Both as `key@node`. */
+/** True if `next` waits for `first`, directly or indirectly. Both are given as `key@node`. */
 function comesBefore(decision: Decision, first: string, next: string): boolean {
   const { actions } = decision.graph;
   const named = (name: string): number =>
@@ -134,9 +134,9 @@ function comesBefore(decision: Decision, first: string, next: string): boolean {
   return seen.has(start);
 }
 
-// Answers of crm_simulate 2.1.5 for the same CIBs
-describe("a bundle starts", () => {
-  test("one replica on a node: container, connection, what runs inside", () => {
+// The expected results come from crm_simulate 2.1.5 on the same CIBs.
+describe("starting a bundle", () => {
+  test("starts one replica per node, in the order container, connection, inner resource", () => {
     const decision = schedule(fresh({ resources: bundle("b") }), NOW_MS);
     expect(summary(decision)).toEqual([
       "Start b-docker-0 n1",
@@ -152,18 +152,18 @@ describe("a bundle starts", () => {
     expect(comesBefore(decision, "b-docker-0_start_0@n1", "b-docker-1_start_0@n2")).toBe(false);
   });
 
-  test("a connection is looked for only when its container has started", () => {
+  test("probes a connection only after its container has started", () => {
     const decision = schedule(fresh({ resources: bundle("b", { container: "" }) }), NOW_MS);
     expect(comesBefore(decision, "b-docker-0_start_0@n1", "b-0_monitor_0@n3")).toBe(true);
   });
 
-  test("containers that exclude each other wait for each other's probes on their node", () => {
+  test("containers that cannot share a node wait for each other's probes on that node", () => {
     const decision = schedule(fresh({ resources: bundle("b") }), NOW_MS);
     expect(comesBefore(decision, "b-docker-1_monitor_0@n1", "b-docker-0_start_0@n1")).toBe(true);
     expect(comesBefore(decision, "b-docker-1_monitor_0@n3", "b-docker-0_start_0@n1")).toBe(false);
   });
 
-  test("addresses come first, and stand where the container is", () => {
+  test("starts the IP address before the container, on the same node", () => {
     const decision = schedule(
       fresh({
         resources: bundle("b", { container: "", network: `<network ip-range-start="10.0.0.1"/>` }),
@@ -223,7 +223,7 @@ describe("a bundle starts", () => {
     ).toBe(want);
   });
 
-  test("in an opt-in cluster connections may go anywhere, containers may not", () => {
+  test("in an opt-in cluster, containers need a location constraint but connections do not", () => {
     const sketch = {
       resources: bundle("b", { container: "" }),
       options: "stonith-enabled=false symmetric-cluster=false",
@@ -240,7 +240,7 @@ describe("a bundle starts", () => {
     ]);
   });
 
-  test("what comes with a bundle goes to its containers, in its order", () => {
+  test("a resource colocated with and ordered after a bundle starts after it, on a container's node", () => {
     const constraints = `<rsc_order id="o" first="b" then="q"/><rsc_colocation id="c" rsc="q" with-rsc="b" score="INFINITY"/><rsc_location id="l" rsc="b" node="n2" score="5"/>`;
     const decision = schedule(
       fresh({ resources: `${bundle("b", { container: "" })}${primitive("q")}`, constraints }),
@@ -251,13 +251,13 @@ describe("a bundle starts", () => {
   });
 });
 
-describe("a bundle that runs", () => {
+describe("a running bundle", () => {
   const monitor = `<op id="p-monitor" name="monitor" interval="10s"/>`;
   const one: Sketch = {
     resources: bundle("b", { container: "", inside: primitive("p", "", monitor) }),
   };
 
-  test("a failed container is started again with all that is in it", () => {
+  test("restarts a failed container together with its connection and inner resource", () => {
     const decision = schedule(failed(settled(one), "b-docker-0", "n1", 60_000), NOW_MS);
     expect(summary(decision)).toEqual([
       "Recover b-docker-0 n1 -> n1",
@@ -266,7 +266,7 @@ describe("a bundle that runs", () => {
     ]);
   });
 
-  test("a failed connection is mended by restarting the container", () => {
+  test("recovers a failed connection by restarting the container", () => {
     const decision = schedule(failed(settled(one), "b-0", "n1", 30_000), NOW_MS);
     expect(summary(decision)).toEqual([
       "Recover b-docker-0 n1 -> n1",
@@ -275,13 +275,13 @@ describe("a bundle that runs", () => {
     ]);
   });
 
-  test("what fails inside is started again inside", () => {
+  test("recovers a failed inner resource without restarting the container", () => {
     expect(summary(schedule(failed(settled(one), "p", "b-0", 10_000), NOW_MS))).toEqual([
       "Recover p:0 b-0 -> b-0",
     ]);
   });
 
-  test("a new image means a new container", () => {
+  test("restarts the container if the image changes", () => {
     const decision = schedule(changed(settled(one), [/image="i"/, `image="j"`]), NOW_MS);
     expect(summary(decision)).toEqual([
       "Restart b-docker-0 n1 -> n1",
@@ -290,7 +290,7 @@ describe("a bundle that runs", () => {
     ]);
   });
 
-  test("its connection follows a container that moves", () => {
+  test("moves the connection together with its container", () => {
     const decision = schedule(
       changed(settled(one), [
         /<constraints(\/>|><\/constraints>)/,
@@ -305,7 +305,7 @@ describe("a bundle that runs", () => {
     ]);
   });
 
-  test("what is ordered after a bundle starts again when a replica is added", () => {
+  test("restarts a resource ordered after the bundle when a replica is added", () => {
     const cib = settled({
       resources: `${bundle("b", { container: "", inside: "", network: "" })}${primitive("q")}`,
       constraints: `<rsc_order id="o" first="b" then="q"/><rsc_location id="l" rsc="q" node="n2" score="5"/>`,
@@ -316,7 +316,7 @@ describe("a bundle that runs", () => {
     ]);
   });
 
-  test("a lost node takes its guest with it, and both are told as fenced", () => {
+  test("reports both a lost node and its guest as fenced", () => {
     const device = `<primitive id="F" class="stonith" type="fence_x"/>`;
     const cib = settled({
       resources: `${device}${bundle("b", { container: "" })}`,
@@ -336,7 +336,7 @@ describe("a bundle that runs", () => {
     expect(comesBefore(decision, "stonith-n2-reboot@n2", "b-docker-0_start_0@n3")).toBe(true);
   });
 
-  test("promoted where the host says so, when the host is to be asked", () => {
+  test("uses the host's promotion score with container-attribute-target=host", () => {
     const promotable: Sketch = {
       resources: bundle("b", {
         container: `replicas="2" promoted-max="1"`,

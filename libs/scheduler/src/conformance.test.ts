@@ -24,7 +24,7 @@ describe.runIf(existsSync(join(KIT, "xml.tar.xz")))("conformance kit", () => {
   afterAll(() => rmSync(work, { recursive: true, force: true }));
 
   test.each([1, 2, 3, 4, 5, 6, 7])(
-    "tier %i: every case decides as the reference does, but for the known differences",
+    "tier %i: every case matches Pacemaker, except for the known differences",
     (tier) => {
       const cases = readdirSync(join(work, "expected")).map(
         (file) => JSON.parse(readFileSync(join(work, "expected", file), "utf8")) as ExpectedCase,
@@ -48,7 +48,7 @@ describe.runIf(existsSync(join(KIT, "xml.tar.xz")))("conformance kit", () => {
     },
   );
 
-  test("another order of what has no order, and another way to write it, change no decision", () => {
+  test("shuffling unordered elements and varying the XML syntax changes no decision", () => {
     const decide = (text: string): string => {
       const loaded = parseCib(text);
       return loaded.ok ? JSON.stringify(schedule(loaded.value.cib, 1_700_000_000_000)) : "refused";

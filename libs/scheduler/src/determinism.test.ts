@@ -1,6 +1,6 @@
 /**
- * The same input gives the same decision, byte for byte: however the CIB is written, whatever was
- * decided before, wherever it runs.
+ * The same input must give a byte-identical decision, regardless of XML formatting, earlier calls,
+ * time zone and locale.
  */
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
@@ -25,13 +25,13 @@ import { schedule } from "./schedule.ts";
 import { simulateGraph } from "./simulate.ts";
 
 const NOW_MS = NOW * 1000;
-/** These tests are all work and no waiting: on a busy machine they take their time. */
+/** These tests are CPU-bound, so they need a long timeout on a busy machine. */
 const PATIENCE_MS = 60_000;
 const SEEDS = Array.from({ length: 12 }, (_, seed) => seed + 1);
 
 /**
- * Nodes that are let in one after the other, operations that begin at the same time, a rule about
- * the hour: what the random ones lack.
+ * A CIB with features that the random CIBs lack: unfencing of several nodes, monitors that start at
+ * the same time, and a time-of-day rule.
  */
 const LET_IN = `<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1"><configuration><crm_config/>
   <nodes>${["n1", "n2", "n3", "n4"].map((node) => `<node id="${node}" uname="${node}"/>`).join("")}</nodes>
@@ -55,14 +55,14 @@ function read(text: string): Cib {
   return loaded.value.cib;
 }
 
-/** The whole decision; of a text that is refused, nothing. */
+/** Returns the whole decision as JSON, or "refused" if the CIB is rejected. */
 function decide(text: string): string {
   const loaded = parseCib(text);
   return loaded.ok ? JSON.stringify(schedule(loaded.value.cib, NOW_MS)) : "refused";
 }
 
 test.each(ORDERLESS)(
-  "%s: their order has no meaning",
+  "the order of %s does not affect the decision",
   (what) => {
     const moved = texts.filter((text, seed) => {
       const other = serializeXml(rearrange(treeOf(text), new Prng(seed), [what]));
@@ -78,7 +78,7 @@ test.each(ORDERLESS)(
 );
 
 test(
-  "a CIB with strange values and elements in strange places: the order has no meaning either",
+  "order does not affect the decision for mutated CIBs either",
   () => {
     let decided = 0;
     for (let seed = 0; seed < 60; seed++) {
@@ -98,7 +98,7 @@ test(
 );
 
 test(
-  "white space, remarks, quotes and references have no meaning",
+  "white space, comments, quotes and character references do not affect the decision",
   () => {
     for (const [seed, text] of texts.entries()) {
       const other = writeLoosely(treeOf(text), new Prng(seed));
@@ -110,13 +110,12 @@ test(
 );
 
 test(
-  "what was decided before has no say: cold, after other clusters, after nearly the same one",
+  "earlier calls, for other clusters or a similar one, do not affect the decision",
   async () => {
     const before = texts.map(decide);
     for (const [at, text] of texts.entries()) {
       const cib = read(text);
-      // Shares most of its elements with the other, as one state of a running cluster does with the
-      // next
+      // `next` shares most elements with `cib`, like consecutive states of a running cluster.
       const next = updateStatus(cib, (status) => withChildren(status, status.children.slice(1)));
       schedule(next, NOW_MS);
       schedule(cib, NOW_MS + 3_600_000);
@@ -136,7 +135,7 @@ test(
 );
 
 test(
-  "a document that was changed in memory decides as its text does",
+  "a CIB modified in memory gives the same decision as its serialized text",
   () => {
     for (const [at, text] of texts.entries()) {
       let cib = read(text);
@@ -153,8 +152,7 @@ test(
 );
 
 /**
- * By a patch, as administrators do; and a node is in another state, as the cluster itself writes
- * it.
+ * Patches a cluster option, as an administrator would, and marks one node as lost in the status.
  */
 function changeOption(cib: Cib, round: number): Cib {
   const xml = `<cluster_property_set id="patched"><nvpair id="patched-${round}" name="${["symmetric-cluster", "stop-all-resources"][round]}" value="${round === 0}"/></cluster_property_set>`;
@@ -185,7 +183,7 @@ const PROGRAM = `
 `;
 
 test(
-  "neither the time zone nor the language of the machine has a say",
+  "the time zone and locale do not affect the decision",
   () => {
     const some = texts.slice(-6);
     const [hour, locale, ...decisions] = JSON.parse(
@@ -201,7 +199,7 @@ test(
         },
       ),
     ) as [number, string, ...string[]];
-    // The process really lives there
+    // Verify that the child process really used that time zone and locale.
     expect([hour, locale]).toEqual([new Date(NOW_MS + 5.5 * 3_600_000).getUTCHours(), "tr-TR"]);
     expect(decisions.map((decision, at) => decision === decide(some[at]!))).toEqual(
       some.map(() => true),

@@ -11,7 +11,7 @@ import { shrink } from "../conformance/shrink.ts";
 const SEEDS = Array.from({ length: 25 }, (_, seed) => seed + 1);
 const all = parseFeatures("all");
 
-/** What stands in a CIB only by that feature. */
+/** For each feature, a pattern that appears in a CIB only if the feature is enabled. */
 const TRACES: Readonly<Partial<Record<Feature, RegExp>>> = {
   groups: /<group /,
   clones: /<clone /,
@@ -32,12 +32,12 @@ const TRACES: Readonly<Partial<Record<Feature, RegExp>>> = {
 };
 
 describe("random CIBs", () => {
-  test("same seed and features, same document; another seed, another one", () => {
+  test("the same seed and features give the same CIB; different seeds give different CIBs", () => {
     for (const seed of SEEDS) expect(generateCib(seed, all)).toBe(generateCib(seed, all));
     expect(new Set(SEEDS.map((seed) => generateCib(seed, all))).size).toBe(SEEDS.length);
   });
 
-  test.each(Object.entries(TRACES))("%s: there when asked for, and only then", (feature, trace) => {
+  test.each(Object.entries(TRACES))("generates %s only if requested", (feature, trace) => {
     const others = new Set(
       FEATURES.filter((one) => one !== feature && !(feature === "clones" && one === "promotable")),
     );
@@ -45,13 +45,13 @@ describe("random CIBs", () => {
     expect(SEEDS.filter((seed) => trace.test(generateCib(seed, others)))).toEqual([]);
   });
 
-  test("a feature that is not known is named with those that are", () => {
+  test("rejects an unknown feature and lists the valid ones", () => {
     expect(() => parseFeatures("groups,clowns")).toThrow(
       "There is no feature clowns; features are: all, primitives, groups",
     );
   });
 
-  test("every one is decided about, and again after a disturbance", () => {
+  test("every CIB can be scheduled, also after fault injection", () => {
     for (const seed of SEEDS.slice(0, 6)) {
       const xml = generateCib(seed, all);
       expect(() => decideCase(xml, { now: `@${NOW}` })).not.toThrow();
@@ -61,7 +61,7 @@ describe("random CIBs", () => {
   });
 });
 
-test("what does not matter to a difference is left out, attributes too", async () => {
+test("shrinking removes elements and attributes that do not affect the difference", async () => {
   const small = await shrink(
     '<cib><nodes id="n"/><resources><group id="g"><primitive id="a"/><primitive id="b"/></group><clone id="c" score="1"><group id="d"/></clone></resources></cib>',
     async (xml) => xml.includes('id="b"') && xml.includes("<clone "),
@@ -71,9 +71,9 @@ test("what does not matter to a difference is left out, attributes too", async (
   );
 });
 
-describe.runIf(oracleIsInstalled())("against the reference", () => {
-  // Of seed 6 it says nothing: it ends with a failed assertion of its own
-  test.each(SEEDS.slice(6, 14))("seed %i, and what becomes of it", async (seed) => {
+describe.runIf(oracleIsInstalled())("comparison with Pacemaker", () => {
+  // Skip seed 6: crm_simulate aborts on it with a failed assertion.
+  test.each(SEEDS.slice(6, 14))("seed %i matches, also after fault injection", async (seed) => {
     let xml = generateCib(seed, all);
     for (let round = 0; round < 2; round++) {
       const verdict = await judge(xml);
@@ -83,7 +83,7 @@ describe.runIf(oracleIsInstalled())("against the reference", () => {
     }
   });
 
-  test("without the program it is said what to install", async () => {
+  test("names the package to install if crm_simulate is missing", async () => {
     const path = process.env["PATH"];
     process.env["PATH"] = "/nonexistent";
     try {

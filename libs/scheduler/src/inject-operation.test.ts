@@ -1,6 +1,4 @@
-/**
- * What a pretended failure leads to has to be what the failure would lead to in a running cluster.
- */
+/** An injected failure must have the same effect as a real failure in a running cluster. */
 import { type Cib, parseCib } from "@quorate/cib";
 import { describe, expect, test } from "vitest";
 import { injectOperation, schedule, simulateGraph } from "./index.ts";
@@ -9,11 +7,11 @@ const NOW_MS = Date.UTC(2026, 0, 1);
 
 interface Site {
   readonly fatal?: string;
-  /** Of the document; documents by hand mostly have none. */
+  /** The crm_feature_set attribute of the CIB. Hand-written CIBs usually have none. */
   readonly featureSet?: string;
 }
 
-/** Two nodes; `db` has just been started on n1. */
+/** Builds a CIB with two nodes, in which `db` has just been started on n1. */
 function site({ fatal, featureSet = `crm_feature_set="3.16.1"` }: Site): Cib {
   const option =
     fatal === undefined ? "" : `<nvpair id="o-s" name="start-failure-is-fatal" value="${fatal}"/>`;
@@ -52,9 +50,9 @@ function pretend(
   };
 }
 
-describe("a start that fails", () => {
+describe("a failed start", () => {
   test.each([undefined, "true", "yes", "no idea"])(
-    "is fatal there (start-failure-is-fatal=%s)",
+    "is fatal on that node with start-failure-is-fatal=%s",
     (fatal) => {
       expect(pretend(site(fatal === undefined ? {} : { fatal }), "start", "n1")).toEqual({
         plan: ["Recover n1 n2"],
@@ -64,7 +62,7 @@ describe("a start that fails", () => {
   );
 
   test.each(["false", "off", "No", "0"])(
-    "is tried again there with start-failure-is-fatal=%s",
+    "is retried on the same node with start-failure-is-fatal=%s",
     (fatal) => {
       expect(pretend(site({ fatal }), "start", "n1")).toEqual({
         plan: ["Recover n1 n1"],
@@ -73,14 +71,14 @@ describe("a start that fails", () => {
     },
   );
 
-  test("counts in a document without feature set, where counts have the old names, too", () => {
+  test("uses the legacy fail count name in a CIB without a feature set", () => {
     expect(pretend(site({ featureSet: "" }), "start", "n1")).toEqual({
       plan: ["Recover n1 n2"],
       counts: ["fail-count-db=INFINITY"],
     });
   });
 
-  test("counts on a node where it was never started", () => {
+  test("is counted on a node where the resource never ran", () => {
     const { counts, plan } = pretend(site({}), "start", "n2");
     expect(counts).toEqual(["fail-count-db#start_0=INFINITY"]);
     expect(plan.join()).not.toContain("-> n2");

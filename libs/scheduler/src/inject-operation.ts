@@ -1,6 +1,6 @@
 /**
- * Pretended results of operations: written into the status section as an executor and the DC would
- * write them, with the fail count of a failure. For `quorate simulate`. Pure.
+ * Injects a simulated operation result into the status section, as an executor and the DC would
+ * write it, including the fail count of a failure. Used by `quorate simulate`. Pure.
  */
 import {
   type Cib,
@@ -24,7 +24,7 @@ import { readCluster } from "./read/history/state.ts";
 import { didYouMean } from "./why/near-names.ts";
 
 export interface PretendedResult {
-  /** Id of the resource; instances of anonymous clones go by any number, or by none. */
+  /** The resource id. For an anonymous clone, the instance number is optional and may be any. */
   readonly resource: string;
   readonly task: string;
   readonly intervalMs: number;
@@ -35,7 +35,7 @@ export interface PretendedResult {
 
 export interface Injected {
   readonly cib: Cib;
-  /** Node attributes that were changed along with it. */
+  /** The node attributes that the injection changed. */
   readonly attributes: readonly {
     readonly node: string;
     readonly name: string;
@@ -45,7 +45,7 @@ export interface Injected {
 
 const NOBODY = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
 
-/** What a probe may find without anything being wrong: it runs, it does not, it runs promoted. */
+/** Probe exit codes that are not failures: running, not running, and running promoted. */
 const PROBE_FINDINGS: ReadonlySet<number> = new Set([0, 7, 8]);
 
 function namesIn({ root }: Cib, section: "nodes" | "resources"): string[] {
@@ -58,8 +58,7 @@ function namesIn({ root }: Cib, section: "nodes" | "resources"): string[] {
 }
 
 /**
- * `nowMs`: wall time of the result. The error names the node or the resource that the CIB does not
- * have.
+ * Injects `result` at wall-clock time `nowMs`. Returns an error if the node or resource is unknown.
  */
 export function injectOperation(
   cib: Cib,
@@ -94,7 +93,10 @@ export function injectOperation(
   });
 }
 
-/** The entry of the last failure beside that of the last operation, which may succeed later. */
+/**
+ * Returns the ids of the history entries to write. A failure gets a separate last-failure entry,
+ * because a later success overwrites the last-operation entry.
+ */
 function entryIds(
   history: XmlElement,
   { task, intervalMs }: PretendedResult,
@@ -146,10 +148,7 @@ function operationEntry(
   });
 }
 
-/**
- * That of the parameters that are configured now: with them it would be done. Null for what is not
- * known, as an orphan.
- */
+/** Returns the digest of the currently configured parameters, or null for an unknown resource. */
 function digestOf(
   cib: Cib,
   { resource, task, intervalMs, node }: PretendedResult,
@@ -165,7 +164,7 @@ function digestOf(
     : presentDigest(cluster, found, { task, intervalMs, node: findNode(cluster, node) });
 }
 
-/** The state of a configured node, empty when it was never seen. */
+/** Returns the node's `node_state`: an empty one if it was never seen, or null if it is unknown. */
 function findNodeState(root: XmlElement, name: string): XmlElement | null {
   const status = child(root, "status");
   const known = status?.children.find(
@@ -180,7 +179,10 @@ function findNodeState(root: XmlElement, name: string): XmlElement | null {
   return id === null ? null : makeElement("node_state", { id, uname: name });
 }
 
-/** The history of the resource there, empty when it was never looked at. */
+/**
+ * Returns the resource's history on the node: an empty one if it was never probed there, or null if
+ * the resource is unknown.
+ */
 function findHistory(root: XmlElement, state: XmlElement, resource: string): XmlElement | null {
   const plain = resource.replace(/:\d+$/, "");
   const list = child(child(state, "lrm") ?? state, "lrm_resources");
@@ -203,7 +205,7 @@ function findHistory(root: XmlElement, state: XmlElement, resource: string): Xml
 }
 
 interface Failure {
-  /** As the history of the node names it. */
+  /** The resource id as it appears in the node's history. */
   readonly resource: string;
   readonly result: PretendedResult;
   readonly nowMs: number;

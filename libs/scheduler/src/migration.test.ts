@@ -7,7 +7,7 @@ import { readState, schedule, simulateGraph } from "./index.ts";
 const NOW_MS = Date.UTC(2026, 0, 1, 0, 1);
 
 /**
- * One operation of a history: `start`, `stop!1` (failed with rc 1), `migrate_to>n2`,
+ * Builds one history entry from `start`, `stop!1` (failed with rc 1), `migrate_to>n2` or
  * `migrate_from<n1?` (pending).
  */
 function operation(text: string, id: string, node: string, call: number): string {
@@ -25,24 +25,21 @@ function operation(text: string, id: string, node: string, call: number): string
 }
 
 interface Sketch {
-  /** `n1 n2~`: `~` is in standby, `!` lost. */
+  /** Node names, such as `n1 n2~`. The suffix `~` means standby, and `!` means lost. */
   readonly nodes: string;
   /**
-   * `vm=n1: start 1, n2: monitor 2`: a resource and its history; `*` before the name: live
-   * migration is allowed.
+   * Resources with their histories, such as `vm=n1: start 1, n2: monitor 2`. The prefix `*` allows
+   * live migration.
    */
   readonly resources: readonly string[];
   readonly constraints?: string;
   readonly meta?: string;
   readonly options?: string;
-  /** Each node has room for one resource. */
+  /** If true, each node has capacity for only one resource. */
   readonly full?: boolean;
 }
 
-/**
- * Numbers order events of all nodes; each resource stands alone, `g(a,b)` groups what is listed
- * before.
- */
+/** Builds a CIB. The numbers in the histories give the order of operations across all nodes. */
 function sketch({
   nodes,
   resources,
@@ -131,7 +128,7 @@ function order(first: string, then: string, more = ""): string {
 
 const STARTED = "n1: start 1, n2: monitor 2";
 
-describe("a move becomes a live migration, or does not (3-actions V1, V5, V6)", () => {
+describe("when a move becomes a live migration (3-actions V1, V5, V6)", () => {
   test.each<{ readonly name: string; readonly given: Sketch; readonly want: string }>([
     {
       name: "what allows it migrates",
@@ -201,7 +198,7 @@ describe("a move becomes a live migration, or does not (3-actions V1, V5, V6)", 
   ])("$name", ({ given, want }) => expect(plan(sketch(given))).toBe(want));
 });
 
-describe("what two histories tell of a migration (1-state F6)", () => {
+describe("migration state derived from the source and target histories (1-state F6)", () => {
   test.each<{
     readonly name: string;
     readonly history: string;
@@ -298,7 +295,7 @@ describe("the graph of a migration", () => {
   const cib = sketch({ nodes: "n1~ n2", resources: [`*vm=${STARTED}`] });
   const decision = schedule(cib, NOW_MS);
 
-  test("arrival after departure, and the source is stopped last; the start is done by nobody", () => {
+  test("runs migrate_to, migrate_from, then the stop on the source; the start is a pseudo action", () => {
     const action = (task: string): Graph["actions"][number] | undefined =>
       decision.graph.actions.find((one) => one.task === task);
     expect(
@@ -320,7 +317,7 @@ describe("the graph of a migration", () => {
     ]).toEqual([[], [action("migrate_to")?.id], [action("migrate_from")?.id]]);
   });
 
-  test("both agents are told where from and where to", () => {
+  test("passes the source and target to both migration actions", () => {
     for (const task of ["migrate_to", "migrate_from"]) {
       const action = decision.graph.actions.find((one) => one.task === task);
       expect([action?.meta["migrate_source"], action?.meta["migrate_target"]], task).toEqual([
@@ -330,13 +327,13 @@ describe("the graph of a migration", () => {
     }
   });
 
-  test("once it is done there is nothing left to do", () => {
+  test("leaves nothing to do after it completes", () => {
     const { after } = simulateGraph(cib, decision, NOW_MS);
     expect([places(after), plan(after)]).toEqual(["vm Started n2", ""]);
   });
 });
 
-test("of two that change places one does not wait for the other's room (3-actions U22)", () => {
+test("when two resources swap nodes, one does not wait for the other's capacity (3-actions U22)", () => {
   const swap = ["a", "b"]
     .map(
       (id, index) =>
@@ -358,7 +355,7 @@ test("of two that change places one does not wait for the other's room (3-action
   expect(places(simulateGraph(cib, { graph }, NOW_MS).after)).toBe("a Started n2; b Started n1");
 });
 
-test("remove-after-stop forgets the history of what stops, and what is left of a migration makes it restart", () => {
+test("remove-after-stop deletes the history after a stop, and a dangling migration causes a restart", () => {
   const cib = sketch({
     nodes: "n1 n2",
     resources: [

@@ -1,6 +1,6 @@
 /**
- * Whether a move has arrived, is on its way, or leads nowhere: what the scheduler makes of the CIB.
- * Pure.
+ * Determines from the scheduler's decision whether a resource move is complete, in progress or
+ * impossible. Pure.
  */
 import type { Cib, MoveWish } from "@quorate/cib";
 import { readState, schedule } from "./schedule.ts";
@@ -10,13 +10,15 @@ export type MoveGoal = Omit<MoveWish, "endMs">;
 
 export interface MoveOutlook {
   /**
-   * `there`: it runs where it was sent, and nothing more is to be done with it. `coming`: the
-   * cluster brings it there. `refused`: it does not. `disabled`: it runs nowhere, and is not to.
+   * - `there`: the resource runs where requested and has no actions left.
+   * - `coming`: the cluster is moving it there.
+   * - `refused`: the cluster will not move it there.
+   * - `disabled`: it is stopped and disabled.
    */
   readonly kind: "coming" | "disabled" | "refused" | "there";
-  /** Where it is to run; empty: nowhere. */
+  /** The nodes that the resource is assigned to; empty if it will not run. */
   readonly places: readonly string[];
-  /** Of what is coming: how far it is. */
+  /** A progress message if `kind` is `coming`; otherwise "". */
   readonly progress: string;
 }
 
@@ -43,8 +45,8 @@ export function moveOutlook(cib: Cib, nowMs: number, goal: MoveGoal): MoveOutloo
 }
 
 /**
- * What a move of the resource moves: of a promotable clone the promoted instance; and where that is
- * now.
+ * Returns the role that a move applies to (Promoted for a promotable clone), and the nodes where
+ * the resource now has that role.
  */
 export function moveSubject(
   cib: Cib,
@@ -63,7 +65,7 @@ export function moveSubject(
   return { role: isPromotable ? "Promoted" : "Started", nodes };
 }
 
-/** The places of that role alone. */
+/** Restricts the `from` and `to` nodes of the assignments to the Promoted role. */
 function promotedOf(all: readonly Assignment[], { resources }: ClusterState): Assignment[] {
   const promoted = new Set(resources.flatMap(({ id, role }) => (role === "Promoted" ? [id] : [])));
   return all.map((one) => ({
@@ -73,7 +75,7 @@ function promotedOf(all: readonly Assignment[], { resources }: ClusterState): As
   }));
 }
 
-/** Of a clone it is enough that one instance is there. */
+/** True if the assigned nodes satisfy the goal. For a clone, one instance on the node is enough. */
 function isReached(
   { kind, node }: MoveGoal,
   own: readonly Assignment[],
@@ -93,7 +95,7 @@ function progressOf(own: readonly Assignment[]): string {
   return `${leaving.length > 0 ? "stopping" : "starting"} on ${nodes.join(", ")}${count}`;
 }
 
-/** Ids of the primitives and instances at or below a resource. */
+/** Returns the ids of all primitives and instances in a resource. */
 function partsOf(trees: readonly ResourceTree[], resource: string): ReadonlySet<string> {
   const isMeant = ({ id }: ResourceTree): boolean =>
     id === resource || id.replace(/:\d+$/, "") === resource;

@@ -1,6 +1,6 @@
 /**
- * A stop whose agent could not be run: neither is its node fenced for it, nor does the resource
- * start elsewhere.
+ * If the agent for a stop could not be executed, the node must not be fenced and the resource must
+ * not start elsewhere.
  */
 import { parseCib } from "@quorate/cib";
 import { expect, test } from "vitest";

@@ -8,14 +8,14 @@ import { schedule } from "./index.ts";
 const NOW_MS = Date.UTC(2026, 0, 1, 0, 1);
 
 interface Sketch {
-  /** `n1 n2~ n3!`: `~` is in standby, `!` is lost. */
+  /** Node names, such as `n1 n2~ n3!`. The suffix `~` means standby, and `!` means lost. */
   readonly nodes: string;
   /** Nodes on which an instance of clone `c` runs. */
   readonly running: string;
   readonly meta?: string;
 }
 
-/** Clone `c` of primitive `p` with a monitor every 10 s; primitive `q` starts after it. */
+/** Builds a CIB with clone `c` of `p` (monitored every 10 s), and `q`, which starts after `c`. */
 function sketch({ nodes, running, meta = "notify=true" }: Sketch): Cib {
   const pairs = (text: string, prefix: string): string =>
     text
@@ -70,7 +70,8 @@ function sketch({ nodes, running, meta = "notify=true" }: Sketch): Cib {
 }
 
 /**
- * What the actions of `p` and `q` wait for at last: `start p n3 < pre-start p n1, pre-start p n2`.
+ * Lists each action of `p` and `q` with its direct predecessors, such as `start p n3 < pre-start p
+ * n1, pre-start p n2`.
  */
 function order(given: Sketch): string[] {
   const { actions } = schedule(sketch(given), NOW_MS).graph;
@@ -100,8 +101,8 @@ function order(given: Sketch): string[] {
     .toSorted();
 }
 
-describe("clone notifications (answers of crm_simulate 2.1.5 for the same CIBs)", () => {
-  test("a start is told before to those that run, afterwards to all; whoever waits for the clone waits for that", () => {
+describe("clone notifications (expected results from crm_simulate 2.1.5)", () => {
+  test("notifies running instances before a start and all instances after it; dependents wait for that", () => {
     expect(order({ nodes: "n1 n2 n3", running: "n1 n2" })).toEqual([
       "monitor p n3 < post-start p n1, post-start p n2, post-start p n3",
       "post-start p n1 < start p n3",
@@ -114,7 +115,7 @@ describe("clone notifications (answers of crm_simulate 2.1.5 for the same CIBs)"
     ]);
   });
 
-  test("a stop is told before to all that run, afterwards to those that stay", () => {
+  test("notifies all running instances before a stop, and the remaining ones after it", () => {
     expect(order({ nodes: "n1 n2 n3~", running: "n1 n2 n3" })).toEqual([
       "post-stop p n1 < stop p n3",
       "post-stop p n2 < stop p n3",
@@ -126,7 +127,7 @@ describe("clone notifications (answers of crm_simulate 2.1.5 for the same CIBs)"
     ]);
   });
 
-  test("what fencing has stopped is told to those that live, and nobody asks the lost node", () => {
+  test("notifies surviving instances of a stop by fencing, but not the lost node", () => {
     expect(order({ nodes: "n1 n2 n3!", running: "n1 n2 n3" })).toEqual([
       "post-stop p n1 < pre-stop p n1, pre-stop p n2, reboot n3",
       "post-stop p n2 < pre-stop p n1, pre-stop p n2, reboot n3",
@@ -137,7 +138,7 @@ describe("clone notifications (answers of crm_simulate 2.1.5 for the same CIBs)"
     ]);
   });
 
-  test("nobody is told who did not ask for it", () => {
+  test("sends no notifications with notify=false", () => {
     expect(order({ nodes: "n1 n2 n3", running: "n1 n2", meta: "notify=false" })).toEqual([
       "monitor p n3 < start p n3",
       "start p n3",
@@ -146,7 +147,7 @@ describe("clone notifications (answers of crm_simulate 2.1.5 for the same CIBs)"
   });
 });
 
-describe("what agents read", () => {
+describe("notification variables for agents", () => {
   const { actions } = schedule(sketch({ nodes: "n1 n2~ n3", running: "n1 n2" }), NOW_MS).graph;
   const told = (task: string, node: string): Record<string, string> => {
     const action = actions.find(
@@ -161,7 +162,7 @@ describe("what agents read", () => {
     );
   };
 
-  test("a notification says who does what, and who is what now", () => {
+  test("a notification lists the planned actions and the current role of each instance", () => {
     expect(told("pre_notify_stop", "n1")).toEqual({
       notify_type: "pre",
       notify_operation: "stop",
@@ -191,7 +192,7 @@ describe("what agents read", () => {
     });
   });
 
-  test("the action itself knows the others too, but is no notification", () => {
+  test("the start action gets the instance lists too, but no notify_type", () => {
     const {
       notify_start_uname: starts,
       notify_active_uname: active,
@@ -200,7 +201,7 @@ describe("what agents read", () => {
     expect({ starts, active, type }).toEqual({ starts: "n3", active: "n1 n2", type: undefined });
   });
 
-  test("a notification has the time-out of the notify operation, and its failure stops nothing", () => {
+  test("a notification uses the timeout of the notify operation, and is allowed to fail", () => {
     const notifications = actions.filter(
       (action) => action.task === "notify" && action.kind === "rsc",
     );
@@ -210,7 +211,7 @@ describe("what agents read", () => {
     expect(notifications).not.toEqual([]);
   });
 
-  test("the reason names what is told", () => {
+  test("the reason of a notification names the announced action", () => {
     expect(actions.find((action) => action.key === "p_pre_notify_stop_0")?.reason).toBe(
       "instances of c are told before the stop of p on n2",
     );

@@ -8,8 +8,8 @@ import { judge } from "../conformance/judge.ts";
 import { oracleIsInstalled } from "../conformance/oracle.ts";
 
 /**
- * Random clusters that were once decided otherwise than by the reference, each cut down to what the
- * difference was about.
+ * Regression cases: random CIBs on which the scheduler once differed from Pacemaker, each reduced
+ * to a minimal example.
  */
 const FOLDER = join(import.meta.dirname, "../testdata/once-different");
 const NAMES = readdirSync(FOLDER)
@@ -23,6 +23,6 @@ test.each(NAMES)("%s", async (name) => {
   ).toMatchFileSnapshot(join(FOLDER, `${name}.lines`));
 });
 
-describe.runIf(oracleIsInstalled())("the reference says the same", () => {
+describe.runIf(oracleIsInstalled())("Pacemaker gives the same result", () => {
   test.each(NAMES)("%s", async (name) => expect((await judge(read(name)))?.lines).toEqual([]));
 });

@@ -1,17 +1,16 @@
 /**
- * A decision in lines that can be kept and compared: what is fenced, done, put where, and in which
- * order. Pure.
+ * Summarizes a decision as text lines that can be stored and compared: fencing, actions,
+ * assignments and order. Pure.
  */
 import type { Decision } from "./types.ts";
 
 export interface DecisionOutline {
   readonly fencing: readonly string[];
-  /** What people see of it. */
+  /** The summary of resource actions, as shown to users. */
   readonly actions: readonly string[];
   readonly places: readonly string[];
   /**
-   * One line per action of the graph, with what it waits for; without parameters, which may be
-   * secret.
+   * One line per graph action, with its predecessors. Parameters are omitted: they may be secret.
    */
   readonly graph: readonly string[];
   readonly warnings: readonly string[];
@@ -54,13 +53,13 @@ export function outlineOf({
 
 export interface OutlineDifference {
   readonly part: keyof DecisionOutline;
-  /** In the first only. */
+  /** Lines that only the first outline has. */
   readonly gone: readonly string[];
-  /** In the second only. */
+  /** Lines that only the second outline has. */
   readonly come: readonly string[];
 }
 
-/** Parts that differ; empty when both say the same. The order of lines means nothing. */
+/** Returns the parts that differ, ignoring the order of lines. Empty if the outlines are equal. */
 export function compareOutlines(
   first: DecisionOutline,
   second: DecisionOutline,
@@ -72,7 +71,7 @@ export function compareOutlines(
   });
 }
 
-/** As often as it stands more often here than there. */
+/** Returns the multiset difference of `lines` and `others`. */
 function without(lines: readonly string[], others: readonly string[]): string[] {
   const left = new Map<string, number>();
   for (const line of others) left.set(line, (left.get(line) ?? 0) + 1);

@@ -6,8 +6,9 @@ import type { Decision } from "./index.ts";
 const NOW_MS = Date.UTC(2026, 0, 1);
 
 /**
- * `n1(cpu=4) n2(cpu=8,mem=2)`: nodes with capacity; resources alike, with `@n1` where they run;
- * `g[a(cpu=1) b]` is a group, `c*[a(cpu=1)]` a clone.
+ * A test cluster. `n1(cpu=4) n2(cpu=8,mem=2)` lists nodes with their capacity. Resources use the
+ * same syntax, plus `@n1` for the current node, `g[a(cpu=1) b]` for a group and `c*[a(cpu=1)]` for
+ * a clone.
  */
 interface Sketch {
   readonly nodes: string;
@@ -79,7 +80,7 @@ function decide({ nodes, resources: list, strategy, constraints = "" }: Sketch):
   return schedule(result.value.cib, NOW_MS);
 }
 
-/** `a:n1 b:-`, instances by their number. */
+/** Formats the assignments as `a:n1 b:-`. Clone instances include their number. */
 function places(sketch: Sketch): string {
   return decide(sketch)
     .assignments.map(({ resource, to }) => `${resource}:${to ?? "-"}`)
@@ -175,7 +176,7 @@ describe("placement strategies", () => {
 });
 
 describe("reasons", () => {
-  test("a full node is named with what is needed and what is left", () => {
+  test("reports the needed and remaining capacity of a full node", () => {
     const [, b] = decide({
       nodes: "n1(cpu=4)",
       resources: "a(cpu=3) b(cpu=2)",
@@ -190,7 +191,7 @@ describe("reasons", () => {
     });
   });
 
-  test("what has to go along is named", () => {
+  test("names the colocated resources that also need capacity", () => {
     const [a] = decide({
       nodes: "n1(cpu=4) n2(cpu=6)",
       resources: "a(cpu=3) b(cpu=3)",
@@ -202,7 +203,7 @@ describe("reasons", () => {
     );
   });
 
-  test("balanced: the room that is left decides", () => {
+  test("balanced: reports that free capacity decided", () => {
     const [a] = decide({
       nodes: "n1(cpu=4) n2(cpu=6)",
       resources: "a(cpu=3)",
@@ -214,7 +215,7 @@ describe("reasons", () => {
   });
 });
 
-describe("the order of leaving and coming", () => {
+describe("order of stops and starts", () => {
   const sketch = {
     nodes: "n1(cpu=1) n2(cpu=1)",
     resources: "a(cpu=1)@n1 b(cpu=1)@n2",
@@ -237,14 +238,14 @@ describe("the order of leaving and coming", () => {
       );
   };
 
-  test("with capacity, nothing starts on a node before what leaves it has stopped", () => {
+  test("with utilization, a start waits for the stops on its node", () => {
     expect(order("utilization")).toEqual([
       "a_start_0 after a_monitor_0 a_stop_0 b_stop_0",
       "b_start_0 after a_stop_0 b_monitor_0 b_stop_0",
     ]);
   });
 
-  test("without, each only waits for its own stop", () => {
+  test("with the default strategy, a start waits only for the resource's own stop", () => {
     expect(order("default")).toEqual([
       "a_start_0 after a_monitor_0 a_stop_0",
       "b_start_0 after b_monitor_0 b_stop_0",
@@ -252,13 +253,13 @@ describe("the order of leaving and coming", () => {
   });
 });
 
-describe("which node comes first", () => {
-  test("minimal: the first by name, even where a resource is elsewhere already", () => {
+describe("tie-breaking between nodes", () => {
+  test("minimal: picks the first node by name, even if the resource runs elsewhere", () => {
     expect(places({ nodes: "n1 n2", resources: "a@n2", strategy: "minimal" })).toBe("a:n1");
     expect(places({ nodes: "n1 n2", resources: "a@n2", strategy: "utilization" })).toBe("a:n2");
   });
 
-  test("balanced: more of one thing and less of another is no more", () => {
+  test("balanced: more of one attribute and less of another is a tie", () => {
     expect(
       places({
         nodes: "n1(cpu=4,memory=1) n2(cpu=3,memory=2)",

@@ -6,13 +6,16 @@ import type { Decision } from "./index.ts";
 const NOW_MS = Date.UTC(2026, 0, 1, 0, 1);
 
 /**
- * A promotable clone `c` of `p`, or of a group of `p` and `r`; and a plain resource `q`, which runs
- * nowhere.
+ * A test cluster with a promotable clone `c` of `p` (or of a group of `p` and `r`), and a stopped
+ * primitive `q`.
  */
 interface Sketch {
-  /** `n1+10 n2!`: nodes with their promotion score; `!` is lost, `~` in standby. */
+  /** Nodes with promotion scores, such as `n1+10 n2!`. `!` means lost, and `~` means standby. */
   readonly nodes: string;
-  /** `n1 n2*`: where the clone runs; `*` promoted, `x` promoted with a failed monitor. */
+  /**
+   * The nodes that run the clone, such as `n1 n2*`. `*` means promoted, and `x` means promoted with
+   * a failed monitor.
+   */
   readonly running?: string;
   /** Meta attributes of the clone. */
   readonly meta?: string;
@@ -136,7 +139,7 @@ function decide(given: Sketch): Decision {
   return schedule(parsed.value.cib, NOW_MS);
 }
 
-/** What happens to the clone and where `q` goes: `Promote p:0 n1; q n1`. */
+/** Summarizes the clone's actions and the node of `q`, such as `Promote p:0 n1; q n1`. */
 function plan(given: Sketch): string {
   const { actions, assignments } = decide(given);
   const lines = actions
@@ -158,7 +161,7 @@ const colocation = (rsc: string, withRsc: string, score: string): string =>
 const pin = (node: string): string =>
   `<rsc_location id="pin" rsc="q" node="${node}" score="INFINITY"/>`;
 
-describe("who is promoted (answers of crm_simulate 2.1.5 for the same CIBs)", () => {
+describe("choice of the promoted instance (expected results from crm_simulate 2.1.5)", () => {
   test.each<{ readonly name: string; readonly given: Sketch; readonly want: string }>([
     {
       name: "without promotion scores nobody is",
@@ -341,7 +344,7 @@ describe("reasons", () => {
     constraints: location("6", "n1"),
   });
 
-  test("the arithmetic of a promotion is told with its sources", () => {
+  test("reports the terms of a promotion score with their sources", () => {
     expect(
       assignments
         .filter(({ promotion }) => promotion !== undefined)
@@ -356,7 +359,7 @@ describe("reasons", () => {
     ]);
   });
 
-  test("promotions and demotions say why", () => {
+  test("promotions and demotions have a reason", () => {
     expect(
       actions
         .filter(({ resource }) => resource.startsWith("p:"))
@@ -371,7 +374,7 @@ describe("reasons", () => {
   });
 });
 
-test("first those demoted, then those that stop, last those promoted", () => {
+test("demotes first, then stops, then promotes", () => {
   const { actions } = decide({ nodes: "n1+10 n2 n3~", running: "n1 n2 n3*" }).graph;
   const before = (id: number): string[] =>
     (actions[id]?.after ?? []).flatMap((first) => [
@@ -386,7 +389,7 @@ test("first those demoted, then those that stop, last those promoted", () => {
   ).toEqual(["demote n3", "stop n3"]);
 });
 
-test("no quorum and no-quorum-policy=demote: what has to move is not promoted again on the way", () => {
+test("no-quorum-policy=demote: an instance that moves without quorum is not promoted again", () => {
   const { actions } = decide({
     nodes: "n1~+10 n2+5",
     running: "n1*",

@@ -8,20 +8,24 @@ import { readState, schedule } from "./index.ts";
 const NOW_MS = Date.UTC(2026, 0, 1, 0, 1);
 
 interface Sketch {
-  /** `n1 n2!`: cluster nodes; `!` is lost. */
+  /** Cluster nodes, such as `n1 n2!`. The suffix `!` means lost. */
   readonly nodes: string;
   /**
-   * `r:remote@n1`: the connection to remote node r, on n1. `vm>g@n1`: container vm with guest node
-   * g, both on n1. `a@g`: plain resource on node g; `a`: it runs nowhere and is known everywhere.
-   * `a<vm`: it stands in container vm. A `!` behind the place: the monitor has failed there.
+   * Resources, in this syntax:
+   * - `r:remote@n1`: the connection to remote node r, running on n1.
+   * - `vm>g@n1`: container vm with guest node g, both on n1.
+   * - `a@g`: a primitive that runs on node g.
+   * - `a`: a stopped primitive that was probed on all nodes.
+   * - `a<vm`: a primitive with container=vm.
+   * - `!` after the node: the monitor has failed there.
    */
   readonly resources: string;
   readonly options?: string;
   /**
-   * `r.target-role=Stopped a.requires=nothing`: meta attributes; parameters with a `$` for the dot.
+   * Meta attributes, such as `r.target-role=Stopped`. Use `$` instead of the dot for a parameter.
    */
   readonly meta?: string;
-  /** `g.shutdown=1`: transient attributes of nodes. */
+  /** Transient node attributes, such as `g.shutdown=1`. */
   readonly attributes?: string;
   readonly constraints?: string;
   readonly noQuorum?: boolean;
@@ -81,7 +85,7 @@ function primitive({ id, guest, container, remote }: Item, meta: string): string
     <operations><op id="${id}-monitor" name="monitor" interval="10s"/></operations></primitive>`;
 }
 
-/** Operations of one resource on one node, as far as they are known. */
+/** Builds the history of one resource on one node. */
 function history(
   id: string,
   agent: string,
@@ -187,7 +191,7 @@ function load(given: Sketch): Cib {
   return parsed.value.cib;
 }
 
-/** `fence r; Recover r n1 n1; ...` */
+/** Summarizes the decision, such as `fence r; Recover r n1 n1`. */
 function plan(given: Sketch): string {
   const { fencing, actions } = schedule(load(given), NOW_MS);
   return [
@@ -202,7 +206,7 @@ function plan(given: Sketch): string {
   ].join("; ");
 }
 
-/** `g: online; r: unclean` */
+/** Summarizes the remote and guest nodes, such as `guest g: online; remote r: unclean`. */
 function nodes(given: Sketch): string {
   return readState(load(given), NOW_MS)
     .nodes.filter((node) => node.kind !== "member")
@@ -218,7 +222,7 @@ function nodes(given: Sketch): string {
     .join("; ");
 }
 
-describe("which remote and guest nodes are there", () => {
+describe("state of remote and guest nodes", () => {
   test.each<{ readonly name: string; readonly given: Sketch; readonly want: string }>([
     {
       name: "a running connection brings its node",
@@ -277,7 +281,7 @@ describe("which remote and guest nodes are there", () => {
   ])("$name", ({ given, want }) => expect(nodes(given)).toBe(want));
 });
 
-describe("what is planned", () => {
+describe("planned actions", () => {
   test.each<{ readonly name: string; readonly given: Sketch; readonly want: string }>([
     {
       name: "what runs on a remote node stays there",
@@ -469,7 +473,7 @@ function follows(graph: Graph, first: string, next: string): boolean {
   return false;
 }
 
-test("actions on remote nodes name who does them, and what they take down", () => {
+test("actions name their router node and the nodes that they take down", () => {
   const told = (given: Sketch): string[] =>
     schedule(load(given), NOW_MS)
       .graph.actions.filter((action) => action.router !== undefined || action.downed !== undefined)

@@ -6,14 +6,16 @@ import { readState, schedule, simulateGraph } from "./index.ts";
 
 const NOW_MS = Date.UTC(2026, 0, 1, 0, 1);
 
-/** Promotion scores of `p` and `q` per node; `q` does not run on n3 yet, everything else runs. */
+/** Each node with the promotion scores of `p` and `q`. Both run everywhere, except `q` on n3. */
 const NODES = [
   ["n1", 10, 5],
   ["n2", 5, 10],
   ["n3", 7, 7],
 ] as const;
 
-/** Promotable clones `c` of `p` and `d` of `q`, and constraints. */
+/**
+ * Builds a CIB with the promotable clones `c` (of `p`) and `d` (of `q`) and the given constraints.
+ */
 function clones(constraints: string): Cib {
   const clone = (id: string, primitive: string): string =>
     `<clone id="${id}"><meta_attributes id="${id}-meta"><nvpair id="${id}-promotable" name="promotable" value="true"/></meta_attributes><primitive id="${primitive}" class="ocf" provider="test" type="Dummy"/></clone>`;
@@ -36,7 +38,9 @@ function clones(constraints: string): Cib {
   return parsed.value.cib;
 }
 
-/** Nodes of `p` in the end: `n1* n3` is promoted on n1 and runs on n3. */
+/**
+ * Returns the nodes of `p` after the transition. `n1* n3` means promoted on n1 and running on n3.
+ */
 function placesOfP(constraints: string): string {
   const cib = clones(constraints);
   const { after } = simulateGraph(cib, schedule(cib, NOW_MS), NOW_MS);
@@ -49,8 +53,8 @@ function placesOfP(constraints: string): string {
     .join(" ");
 }
 
-// d is promoted on n2 whatever c does. Answers of crm_simulate 2.1.5 for the same CIBs
-describe("c in a role, with d in a role", () => {
+// d is always promoted on n2. The expected results come from crm_simulate 2.1.5 on the same CIBs.
+describe("colocation of a role of c with a role of d", () => {
   test.each<{
     readonly score: string;
     readonly role: string;

@@ -17,7 +17,7 @@ function load(xml: string): Cib {
   return result.value.cib;
 }
 
-/** Everything a reviewer of a change wants to see, one fact per line. */
+/** Renders a decision for its golden file, one fact per line. */
 function render(decision: Decision): string {
   const line = (action: Decision["actions"][number]): string[] => [
     `${action.task} ${action.resource} ${action.from ?? "-"} -> ${action.to ?? "-"}${action.blocked ? " (blocked)" : ""}`,
@@ -53,7 +53,7 @@ describe("golden decisions", () => {
     await expect(render(decision)).toMatchFileSnapshot(join(TESTDATA, `${name}.decision`));
   });
 
-  test.each(names)("%s: same input, same output, byte for byte", (name) => {
+  test.each(names)("%s: the same input gives byte-identical output", (name) => {
     const xml = readFileSync(join(TESTDATA, `${name}.cib`), "utf8");
     expect(JSON.stringify(schedule(load(xml), NOW_MS))).toBe(
       JSON.stringify(schedule(load(xml), NOW_MS)),
@@ -61,7 +61,7 @@ describe("golden decisions", () => {
   });
 
   test.each(names)(
-    "%s: asked for the candidates of what is acted on, it says nothing else than before, and less of the rest",
+    '%s: "acted" gives the same decision, but omits the candidates of resources without actions',
     (name) => {
       const cib = load(readFileSync(join(TESTDATA, `${name}.cib`), "utf8"));
       const whole = schedule(cib, NOW_MS),
@@ -76,10 +76,14 @@ describe("golden decisions", () => {
   );
 });
 
-/** `n1 n2! n3~`: nodes; `!` is lost, `~` in standby, `?` joining. */
+/**
+ * A test cluster. In `nodes`, such as `n1 n2! n3~`, `!` means lost, `~` standby, and `?` joining.
+ */
 interface Sketch {
   readonly nodes: string;
-  /** `a b@n1`: primitives, with where they run; `g(a b@n1)` is a group. Order matters. */
+  /**
+   * Primitives with their current nodes, such as `a b@n1`. `g(a b@n1)` is a group. Order matters.
+   */
   readonly resources: string;
   readonly options?: string;
   readonly constraints?: string;
@@ -161,7 +165,7 @@ function sketch({
     <status>${states}</status></cib>`);
 }
 
-/** `fence n2; Move a n1 n2; ...` */
+/** Summarizes the decision, such as `fence n2; Move a n1 n2`. */
 function plan(cib: Cib): string {
   const decision = schedule(cib, NOW_MS);
   const fencing = decision.fencing.map(({ node }) => `fence ${node}`);
@@ -176,13 +180,13 @@ function plan(cib: Cib): string {
 test.each([
   { options: "node-action-limit=3", want: 3 },
   { options: "node-action-limit=0", want: undefined },
-])("the graph bears how much a node may do at once: $options", ({ options, want }) => {
+])("the graph carries the per-node action limit: $options", ({ options, want }) => {
   expect(
     schedule(sketch({ nodes: "n1", resources: "a", options }), NOW_MS).graph.nodeActionLimit,
   ).toBe(want);
 });
 
-describe("what is planned", () => {
+describe("planned actions", () => {
   test.each<{ readonly name: string; readonly given: Sketch; readonly want: string }>([
     {
       name: "a resource without a place starts",
@@ -304,7 +308,7 @@ const BALANCED: Sketch = {
 };
 
 describe("reasons", () => {
-  test("the chain goes down to the fact that started it", () => {
+  test("the chain of causes leads back to the root cause", () => {
     const move = schedule(sketch(BALANCED), NOW_MS).actions.find(
       (action) => action.resource === "b2",
     );
@@ -317,7 +321,7 @@ describe("reasons", () => {
     ]);
   });
 
-  test("the arithmetic of a score is told with its sources", () => {
+  test("reports the terms of a score with their sources", () => {
     const { assignments } = schedule(
       sketch({
         nodes: "n1 n2",
@@ -339,7 +343,7 @@ describe("reasons", () => {
     ]);
   });
 
-  test("every action of a graph says why", () => {
+  test("every graph action has a reason", () => {
     for (const action of schedule(sketch(BALANCED), NOW_MS).graph.actions)
       expect(action.reason, action.key).not.toBe("");
   });
@@ -369,14 +373,14 @@ describe("order in the graph", () => {
     expect([mustFollow(graph, first, next), mustFollow(graph, next, first)]).toEqual([true, false]),
   );
 
-  test("stops that fencing implies are done by nobody", () => {
+  test("stops implied by fencing are pseudo actions", () => {
     expect(
       graph.actions.filter((action) => action.task === "stop" && action.kind !== "pseudo"),
     ).toEqual([]);
   });
 });
 
-// Safety on random clusters: whatever the state, these hold for every decision.
+// These safety properties must hold for every decision, whatever the cluster state.
 describe("random clusters", () => {
   test.each(Array.from({ length: 150 }, (_, seed) => seed))(
     "seed %i: safe, acyclic, and settled after one transition",
@@ -414,10 +418,7 @@ function randomCluster(random: Prng): Cib {
   });
 }
 
-/**
- * Nothing starts on a node that cannot hold it, and whatever leaves a lost node waits for its
- * fencing.
- */
+/** Asserts that resources start only on usable nodes, and only after every fencing. */
 function expectSafe(decision: Decision): void {
   const usable = new Set(
     decision.state.nodes

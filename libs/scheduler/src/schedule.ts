@@ -1,8 +1,9 @@
 /**
- * The scheduler: CIB and time in; graph, assignments and reasons out. Pure; same input, same
- * output, byte for byte. The phases stand here in their order; each works on one `Cluster` that
- * lives only as long as the call. Rules: Pacemaker's scheduler, of which this is a reimplementation
- * from described behaviour.
+ * The scheduler takes a CIB and a time, and returns a transition graph, assignments and reasons. It
+ * is pure: the same input gives byte-identical output.
+ *
+ * `schedule` runs the phases in order, on one `Cluster` object that exists only for that call. The
+ * rules reimplement Pacemaker's scheduler from descriptions of its behaviour.
  */
 import type { Cib } from "@quorate/cib";
 import { child } from "@quorate/cib";
@@ -32,15 +33,17 @@ import { watchUtilization } from "./report/utilization.ts";
 import { collectWarnings } from "./report/warnings.ts";
 import type { ClusterState, Decision } from "./types.ts";
 
-/** The known state, before anything is decided. */
+/** Returns the current cluster state without making a decision. */
 export function readState(cib: Cib, nowMs: number): ClusterState {
   return reportState(readCluster(cib, nowMs).cluster);
 }
 
 /**
- * `nowMs`: wall time, against which dates, timeouts of failures and rules are held. `ranked`: whose
- * candidates are told; `acted`: only of those that something is done with, for in a large cluster
- * nearly everything stays where it is.
+ * Computes a decision.
+ *
+ * @param nowMs Wall-clock time, used for date rules and failure timeouts.
+ * @param ranked Which resources get a list of candidate nodes. `acted` limits it to resources that
+ *   have actions, which in a large cluster are very few.
  */
 export function schedule(cib: Cib, nowMs: number, ranked: "all" | "acted" = "all"): Decision {
   const { cluster, histories } = readCluster(cib, nowMs);
@@ -67,7 +70,7 @@ export function schedule(cib: Cib, nowMs: number, ranked: "all" | "acted" = "all
   recordLocks(cluster);
   recordDevices(cluster);
   planNotifications(cluster);
-  // Placement may have sorted them; what is told goes in the order of the CIB
+  // Assignment may have sorted the resources. Restore the CIB order for the report.
   cluster.resources.splice(0, cluster.resources.length, ...configured);
 
   const { graph, stuck } = buildGraph(cluster);
@@ -88,7 +91,7 @@ export function schedule(cib: Cib, nowMs: number, ranked: "all" | "acted" = "all
   };
 }
 
-/** Orderings take effect once all actions exist. */
+/** Applies the orderings. All actions must exist by now. */
 function order(cluster: Cluster): void {
   applyStoredOrderings(cluster);
   blockFromStart(cluster);

@@ -1,7 +1,6 @@
 /**
- * What the cluster would look like after a decision, if every action succeeded: for `quorate
- * simulate` and the conformance tests. Pure. Results are written into the status section as an
- * executor would write them.
+ * Simulates a decision, assuming that every action succeeds, and writes the results to the status
+ * section as an executor would. Used by `quorate simulate` and the conformance tests. Pure.
  */
 import type { Cib, XmlElement } from "@quorate/cib";
 import { child, makeCib } from "@quorate/cib";
@@ -11,12 +10,12 @@ import { type Injected, type PretendedResult, injectOperation } from "./inject-o
 import type { Decision } from "./types.ts";
 
 export interface Simulation {
-  /** One line per action, in the order in which they were done: `rsc start node`. */
+  /** One line per action in execution order, such as `db start n1`. */
   readonly executed: readonly string[];
   readonly after: Cib;
   /**
-   * The action that was pretended to fail, with what that changed; null when none was. Nothing was
-   * done after it.
+   * The action that was made to fail, and the attributes that changed; null if none failed. No
+   * action ran after it.
    */
   readonly failure: {
     readonly action: Action;
@@ -25,17 +24,17 @@ export interface Simulation {
   } | null;
 }
 
-/** While it is being filled. */
+/** A mutable XML element, used while the results are written. */
 interface Draft {
   readonly name: string;
   readonly attributes: Record<string, string>;
   children: Draft[];
 }
 
-/** In place of the id of a DC: no DC has done this. */
+/** Placeholder for the DC's id in simulated transition keys. */
 const SIMULATED = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
 
-/** Actions without a result in the history. */
+/** Tasks whose results are not recorded in the history. */
 const WITHOUT_HISTORY: ReadonlySet<string> = new Set([
   "delete",
   "notify",
@@ -45,8 +44,11 @@ const WITHOUT_HISTORY: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * `nowMs`: wall time of the results; without it they bear none, and nothing can be told to be
- * older. `failures`: the first of these that is due fails, and the simulation ends there.
+ * Simulates the execution of a graph.
+ *
+ * @param nowMs Wall-clock time of the results. If null, they have no timestamp and cannot be
+ *   ordered by time.
+ * @param failures The first action that matches one of these fails, which ends the simulation.
  */
 export function simulateGraph(
   cib: Cib,
@@ -105,8 +107,8 @@ function failAt(
 }
 
 /**
- * An action after all it waits for; resources in their order, and of one resource first what was
- * planned last. A cycle is never carried out.
+ * Returns the actions in execution order: each after its predecessors, otherwise by resource, with
+ * a resource's newest action first. Actions in a cycle are omitted.
  */
 function inOrder(cib: Cib, graph: Graph): Action[] {
   const actions = wholesFirst(cib, newestFirst(graph.actions));
@@ -125,8 +127,7 @@ function inOrder(cib: Cib, graph: Graph): Action[] {
 }
 
 /**
- * In a graph the actions of one resource stand together, the oldest first. Monitors that are to end
- * do so before anything else.
+ * Reverses each resource's actions, which the graph lists together, oldest first. Cancels go first.
  */
 function newestFirst(actions: readonly Action[]): readonly Action[] {
   const ends = (action: Action): number => Number(action.task === "cancel");
@@ -136,8 +137,8 @@ function newestFirst(actions: readonly Action[]): readonly Action[] {
 }
 
 /**
- * In a graph members stand before their group, and that before its clone; here it is the other way
- * round.
+ * Moves the actions of clones and groups before those of their members. The graph lists members
+ * first.
  */
 function wholesFirst(cib: Cib, actions: readonly Action[]): readonly Action[] {
   const places = new Map<string, { readonly top: string; readonly depth: number }>();
@@ -158,7 +159,7 @@ function wholesFirst(cib: Cib, actions: readonly Action[]): readonly Action[] {
   );
 }
 
-/** Neighbours of which the same is true. */
+/** Splits the items into runs of consecutive items with the same key. */
 function runsOf<T>(items: readonly T[], keyOf: (item: T) => unknown): T[][] {
   const runs: T[][] = [];
   let last: unknown;
@@ -210,7 +211,7 @@ function carryOut(root: Draft, action: Action, nowMs: number | null): void {
   }
 }
 
-/** A node that was let in by its fence devices says so, and with which parameters of theirs. */
+/** Records in the node's attributes that it was unfenced, and the device digests used. */
 function recordUnfencing(state: Draft, action: Action): void {
   const id = `${state.attributes["id"] ?? ""}-unfenced`;
   const set = childOf(
@@ -234,11 +235,11 @@ function recordUnfencing(state: Draft, action: Action): void {
   }
 }
 
-/** The entry of a node; made when it has none. */
+/** Returns the node's `node_state` entry, creating it if needed. */
 function nodeState(root: Draft, name: string): Draft | undefined {
   const status = childOf(root, "status");
   const nodes = childOf(childOf(root, "configuration"), "nodes").children;
-  // Remote and guest nodes need not be configured: their name is their id
+  // Remote and guest nodes need no `<node>` element; their name is their id.
   const id =
     nodes.find((node) => (node.attributes["uname"] ?? node.attributes["id"]) === name)?.attributes[
       "id"
@@ -255,14 +256,14 @@ function nodeState(root: Draft, name: string): Draft | undefined {
 }
 
 /**
- * A result replaces the entry of the same id, as the executor keeps one for the last operation and
- * one per recurring one.
+ * Records a result, replacing the entry with the same id. Like the executor, this keeps one entry
+ * for the last operation and one per recurring operation.
  */
 function recordResult(state: Draft, action: Action, resource: string, nowMs: number | null): void {
   const lrm = childOf(state, "lrm", { id: state.attributes["id"] ?? "" });
   const list = childOf(lrm, "lrm_resources");
-  // What is cancelled is in the key; the cancel itself counts as a result like any other, as the
-  // reference has it
+  // A cancel's key names the cancelled operation. As in Pacemaker, it is recorded like any other
+  // result.
   const cancelled = action.task === "cancel" ? action.meta["operation"] : undefined;
   const intervalMs =
     cancelled === undefined ? action.intervalMs : Number(action.meta["interval"] ?? 0);
@@ -309,8 +310,8 @@ function recordResult(state: Draft, action: Action, resource: string, nowMs: num
 }
 
 /**
- * Of two entries for one resource neither is taken, as where ids are looked up: the result gets an
- * entry of its own.
+ * Returns the entry with this id, or undefined if there are none or several. As with other id
+ * lookups, duplicates are ignored, so the result then gets a new entry.
  */
 function onlyOne(list: Draft, id: string): Draft | undefined {
   const found = list.children.filter((one) => one.attributes["id"] === id);

@@ -1,6 +1,4 @@
-/**
- * What the import of Heartbeat 2 documents promises: a lost node's resources go to the idle spare.
- */
+/** Tests a guarantee of the Heartbeat 2 import: a lost node's resources move to the idle spare. */
 import { child, makeCib, makeElement, parseCib, withSection } from "@quorate/cib";
 import type { Cib } from "@quorate/cib";
 import { describe, expect, test } from "vitest";
@@ -17,7 +15,7 @@ interface Site {
 const device = (id: string): string =>
   `<primitive id="${id}" class="stonith" type="external/ipmi"/>`;
 
-/** In the grammar of Heartbeat 2, without nodes: they joined by themselves then. */
+/** Builds a CIB in Heartbeat 2 syntax. It lists no nodes, because they joined automatically. */
 function heartbeatSite({ groups, fencing }: Site): Cib {
   const members = (group: number, count: number): string =>
     Array.from(
@@ -43,7 +41,7 @@ function heartbeatSite({ groups, fencing }: Site): Cib {
   return loaded.value.cib;
 }
 
-/** The same with `count` nodes, of which `lost` is gone. What ran stays in the status. */
+/** Adds `count` nodes to the CIB and marks `lost` as lost. Existing histories are kept. */
 function withNodes(cib: Cib, count: number, lost: string | null): Cib {
   const names = Array.from({ length: count }, (_, at) => `n${at + 1}`);
   const known = child(cib.root, "status")?.children ?? [];
@@ -71,7 +69,7 @@ function withNodes(cib: Cib, count: number, lost: string | null): Cib {
   return makeCib({ ...root, attributes: { ...root.attributes, "have-quorum": "1" } });
 }
 
-/** Where each group runs in the end. */
+/** Returns the node that each group runs on. */
 function placesOf(cib: Cib): Record<string, string> {
   const running = readState(cib, NOW_MS).resources.filter(
     ({ parent }) => parent?.startsWith("g") === true,
@@ -98,12 +96,12 @@ describe.each<{ readonly what: string; readonly site: Site }>([
   const running = carryOut(withNodes(heartbeatSite(site), count, null));
   const home = Object.fromEntries(site.groups.map((_, at) => [`g${at + 1}`, `n${at + 1}`]));
 
-  test("each group runs where it should, and one node is a spare", () => {
+  test("each group runs on its preferred node, and one node is a spare", () => {
     expect(placesOf(running)).toEqual(home);
   });
 
   test.each(Object.entries(home))(
-    "%s goes from %s to the spare, and nothing else moves",
+    "%s moves from %s to the spare, and nothing else moves",
     (group, lost) => {
       const after = carryOut(withNodes(running, count, lost));
       expect(placesOf(after)).toEqual({ ...home, [group]: `n${count}` });
@@ -111,7 +109,7 @@ describe.each<{ readonly what: string; readonly site: Site }>([
   );
 });
 
-test("fence devices get their place after everything else, also after what has a low priority", () => {
+test("fence devices are assigned last, even after low-priority resources", () => {
   const cib = withNodes(heartbeatSite({ groups: [1], fencing: device("f1") + low }), 2, null);
   const assigned = schedule(cib, NOW_MS).assignments.map(({ resource }) => resource);
   expect(assigned).toEqual(["g1_0", "low", "f1"]);

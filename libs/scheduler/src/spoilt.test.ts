@@ -14,7 +14,7 @@ const documents = readdirSync(DIR)
   .map((name) => readFileSync(join(DIR, name), "utf8"));
 
 test.each(Array.from({ length: 20 }, (_, part) => part))(
-  "spoilt CIBs end in a decision or in an error that says something, part %i",
+  "mutated CIBs give a decision or an error message, part %i",
   (part) => {
     for (let seed = part * 15; seed < (part + 1) * 15; seed++) {
       const prng = new Prng(seed);
@@ -28,7 +28,7 @@ test.each(Array.from({ length: 20 }, (_, part) => part))(
   },
 );
 
-test("a seed spoils in one way, and the documents are not spared", () => {
+test("the same seed gives the same mutation, and different seeds give different ones", () => {
   const [text = ""] = documents;
   const parsed = parseXml(text);
   if (!parsed.ok) throw new Error("the document is good");
@@ -38,7 +38,7 @@ test("a seed spoils in one way, and the documents are not spared", () => {
   ).toBeGreaterThan(45);
 });
 
-/** A clone (or bundle) of two on two nodes, and what its settings make of it. */
+/** Schedules a clone or bundle on two nodes, and returns its instance count and the warnings. */
 function masses(resource: string): { readonly made: number; readonly warnings: readonly string[] } {
   const states = ["n1", "n2"].map(
     (node) =>
@@ -90,9 +90,9 @@ test.each([
     resource: '<bundle id="b"><docker image="i" replicas="99999999"/></bundle>',
     want: { made: 100, warnings: [] },
   },
-])("masses: $name", ({ resource, want }) => expect(masses(resource)).toEqual(want));
+])("instance limits: $name", ({ resource, want }) => expect(masses(resource)).toEqual(want));
 
-test("resources of which each must be apart from all others are apart, without every way between them being followed", () => {
+test("separates 26 mutually anti-colocated resources without following every colocation path", () => {
   const all = Array.from({ length: 26 }, (_, at) => at);
   const apart = all.flatMap((one) =>
     all

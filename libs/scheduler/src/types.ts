@@ -1,6 +1,6 @@
 /**
- * What the scheduler answers. `schedule(cib, nowMs)` is pure: same input, same output, byte for
- * byte (decision D7).
+ * The scheduler's result types. `schedule(cib, nowMs)` is pure: the same input gives byte-identical
+ * output (decision D7).
  */
 import type { Finding, NodeName, ResourceId } from "@quorate/core";
 import type { Action, Graph } from "@quorate/transition";
@@ -12,7 +12,7 @@ export interface NodeState {
   readonly name: NodeName;
   readonly kind: "member" | "remote" | "guest";
   readonly online: boolean;
-  /** Must be fenced before anything of it may run elsewhere. */
+  /** True if the node must be fenced before its resources may run elsewhere. */
   readonly unclean: boolean;
   readonly pending: boolean;
   readonly standby: boolean;
@@ -24,12 +24,12 @@ export interface NodeState {
   readonly attributes: Readonly<Record<string, string>>;
 }
 
-/** A primitive or an instance of a clone, as it is before anything is decided. */
+/** The state of a primitive or clone instance before the decision. */
 export interface ResourceState {
   readonly id: ResourceId;
   /** Configured id: without the `:n` of a clone instance. */
   readonly configId: ResourceId;
-  /** Group, clone or bundle it stands in directly; null at top level. */
+  /** The enclosing group, clone or bundle; null for a top-level resource. */
   readonly parent: ResourceId | null;
   readonly agent: {
     readonly class: string;
@@ -38,31 +38,28 @@ export interface ResourceState {
   };
   readonly role: Role;
   readonly runningOn: readonly NodeName[];
-  /**
-   * An instance of a clone whose instances cannot be told apart: people see `configId`, and so does
-   * the history of a node.
-   */
+  /** True for an instance of an anonymous clone. Users and the history see only its `configId`. */
   readonly anonymous: boolean;
   readonly orphan: boolean;
   readonly managed: boolean;
   readonly blocked: boolean;
   readonly failed: boolean;
   readonly disabled: boolean;
-  /** An operation is in flight: its name, for example `Starting`; else null. */
+  /** The pending operation, such as `Starting`; null if there is none. */
   readonly pendingTask: string | null;
 }
 
-/** Everything that holds resources, for status displays: top-level order is CIB order. */
+/** The resource hierarchy, for status displays. Top-level resources are in CIB order. */
 export interface ResourceTree {
   readonly id: ResourceId;
   readonly kind: "primitive" | "group" | "clone" | "bundle";
   readonly promotable: boolean;
-  /** By its own options; its members may have others. */
+  /** This resource's own setting. Its members may differ. */
   readonly managed: boolean;
   readonly children: readonly ResourceTree[];
 }
 
-/** An operation in the history that failed, or a fail count that stands. */
+/** A failed operation in the history. */
 export interface FailedOperation {
   readonly node: NodeName;
   readonly resource: ResourceId;
@@ -82,11 +79,11 @@ export interface FailCount {
   readonly count: number;
   readonly migrationThreshold: number;
   readonly lastFailureMs: number | null;
-  /** When its failure-timeout is over; null: it stays until it is cleaned up. */
+  /** When failure-timeout clears the count; null if it remains until a cleanup. */
   readonly expiresAtMs: number | null;
 }
 
-/** The known state of the cluster: input of every decision, and what `quorate status` shows. */
+/** The current cluster state. It is the input of every decision, and `quorate status` shows it. */
 export interface ClusterState {
   readonly haveQuorum: boolean;
   readonly options: Readonly<Record<string, string>>;
@@ -104,14 +101,14 @@ export interface ScoreTerm {
    * `tie-break`, ...
    */
   readonly source: string;
-  /** Constraint id, attribute or setting that gives it; "" when there is none. */
+  /** The constraint id, attribute or setting that caused the term; "" if there is none. */
   readonly id: string;
   readonly score: number;
-  /** In words an administrator knows. */
+  /** A description for administrators. */
   readonly text: string;
 }
 
-/** A node considered for one resource. Candidates stand best first. */
+/** A node that was considered for a resource. Candidates are listed best first. */
 export interface Candidate {
   readonly node: NodeName;
   readonly score: number;
@@ -120,33 +117,33 @@ export interface Candidate {
   readonly excluded: string | null;
 }
 
-/** How an instance of a promotable clone stands in the choice of who is promoted. */
+/** The promotion ranking of one instance of a promotable clone. */
 export interface Promotion {
-  /** Instances are promoted from the highest score on; below zero never. */
+  /** Instances with higher scores are promoted first. A negative score prevents promotion. */
   readonly score: number;
   readonly terms: readonly ScoreTerm[];
-  /** One sentence: why it is promoted, or why not. */
+  /** One sentence that explains why the instance is or is not promoted. */
   readonly reason: string;
 }
 
-/** Where one primitive (or instance) is put, and why. */
+/** The node that a primitive or clone instance is assigned to, and the reason. */
 export interface Assignment {
   readonly resource: ResourceId;
   readonly from: readonly NodeName[];
-  /** Null: it is not to run. */
+  /** The assigned node, or null if the resource will not run. */
   readonly to: NodeName | null;
   readonly role: Role;
-  /** Empty also where they were not asked for. */
+  /** Empty if candidates were not requested for this resource. */
   readonly candidates: readonly Candidate[];
-  /** One sentence: why this node, or why none. */
+  /** One sentence that explains why this node, or no node, was chosen. */
   readonly reason: string;
-  /** Only in promotable clones; members of a group share that of the group. */
+  /** Set only in promotable clones. The members of a cloned group share the group's value. */
   readonly promotion?: Promotion;
 }
 
 /**
- * What happens to a resource, as `crm_simulate` words it: Start Stop Move Restart Recover Reload
- * Promote Demote Migrate Leave ...
+ * A planned change to a resource, named as in `crm_simulate`: Start, Stop, Move, Restart, Recover,
+ * Reload, Promote, Demote, Migrate, and so on.
  */
 export interface SummaryAction {
   readonly task: string;
@@ -156,7 +153,7 @@ export interface SummaryAction {
   readonly role: Role | null;
   readonly nextRole: Role | null;
   readonly blocked: boolean;
-  /** Cause chain down to the fact that started it, nearest cause first. */
+  /** The chain of causes, from the immediate cause to the root cause. */
   readonly causes: readonly string[];
 }
 
@@ -165,24 +162,29 @@ export interface FencingDecision {
   /** A guest node is fenced by restarting this resource; null for other nodes. */
   readonly container: ResourceId | null;
   readonly op: "off" | "reboot" | "on";
-  /** Why the node must be fenced, in words. */
+  /** Why the node must be fenced, in Pacemaker's wording. */
   readonly reason: string;
-  /** The cause behind it: who was silent, what failed, who asked; else the reason. */
+  /**
+   * The underlying cause, such as a lost heartbeat, a failure or a request. Defaults to `reason`.
+   */
   readonly cause: string;
 }
 
 /** Amounts by name (cpu, memory ...), sorted by name. */
 export type Amounts = Readonly<Record<string, number>>;
 
-/** What nodes offer and what is put on them; empty lists when nothing of it is configured. */
+/** Node capacity and resource utilization. Both lists are empty if no utilization is configured. */
 export interface UtilizationReport {
-  /** In name order. `left`: what the decision leaves free; negative when a node is overfull. */
+  /**
+   * Sorted by name. `left` is the capacity that remains after the decision; negative if
+   * overcommitted.
+   */
   readonly nodes: readonly {
     readonly node: NodeName;
     readonly offers: Amounts;
     readonly left: Amounts;
   }[];
-  /** What each primitive takes of the node it is put on, in CIB order. */
+  /** The capacity that each primitive uses on its assigned node, in CIB order. */
   readonly resources: readonly {
     readonly resource: ResourceId;
     readonly node: NodeName;
@@ -194,18 +196,16 @@ export interface Decision {
   readonly state: ClusterState;
   readonly graph: Graph;
   /**
-   * Required, but each waits for something that will never be done: left out of the graph, which
-   * could not end otherwise.
+   * Required actions that wait for an action that will never run. They are omitted from the graph,
+   * which otherwise could not complete.
    */
   readonly stuck?: readonly Action[];
   readonly assignments: readonly Assignment[];
   readonly utilization?: UtilizationReport;
   readonly fencing: readonly FencingDecision[];
   readonly actions: readonly SummaryAction[];
-  /**
-   * Things an administrator should know: ignored values, cycles broken, nothing can be fenced ...
-   */
+  /** Warnings for administrators, such as ignored constraints or nodes that cannot be fenced. */
   readonly warnings: readonly string[];
-  /** What is still wrong when all of it is done. */
+  /** The problems that remain after the decision is carried out. */
   readonly findings?: readonly Finding[];
 }

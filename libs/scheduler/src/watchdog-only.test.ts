@@ -1,4 +1,4 @@
-/** A cluster whose only way to fence is the watchdog of its nodes. */
+/** Tests a cluster whose only fencing method is the watchdog of its nodes. */
 import { parseCib } from "@quorate/cib";
 import { expect, test } from "vitest";
 import { schedule } from "./schedule.ts";

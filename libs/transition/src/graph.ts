@@ -1,15 +1,15 @@
 /**
- * The transition graph: what the scheduler asks for and the DC walks through. Shape after
- * Pacemaker's graph (Pacemaker Administration, "How transitions work"), without its XML.
+ * The transition graph, which the scheduler produces and the DC executes. It is modelled on
+ * Pacemaker's graph (Pacemaker Administration, "How transitions work"), but does not use XML.
  */
 import type { NodeName, ResourceId } from "@quorate/core";
 
-/** Number of an action inside one graph, from 0; also its place in `Graph.actions`. */
+/** The zero-based index of an action in `Graph.actions`. */
 export type ActionId = number;
 
 /**
- * `rsc`: an executor does it. `fence`: a fence device does it. `cluster`: the DC does it. `pseudo`:
- * a point in the order only.
+ * Who performs the action: an executor (`rsc`), a fence device (`fence`) or the DC (`cluster`). A
+ * `pseudo` action is only an ordering point.
  */
 export type ActionKind = "rsc" | "fence" | "cluster" | "pseudo";
 
@@ -17,25 +17,25 @@ export interface Action {
   readonly id: ActionId;
   readonly kind: ActionKind;
   /**
-   * start stop monitor promote demote notify migrate_to migrate_from delete cancel clear_failcount
-   * ..., or off reboot on for `fence`.
+   * The operation, such as start, stop, monitor, promote, migrate_to, cancel or clear_failcount.
+   * For `fence` it is off, reboot or on.
    */
   readonly task: string;
   /**
-   * `<resource>_<task>_<interval ms>`, for example `server1_fs_monitor_2000`; for `fence`
+   * `<resource>_<task>_<interval ms>`, such as `server1_fs_monitor_2000`. For `fence` it is
    * `stonith-<node>-<op>`.
    */
   readonly key: string;
-  /** Where it is done; for `fence` the target; null for pseudo actions without a place. */
+  /** The node where the action runs, or the target of a `fence`. Null for most pseudo actions. */
   readonly node: NodeName | null;
   /**
-   * On a remote or guest node: the cluster node whose executor does it over its connection. Absent
-   * when `node` has an executor itself.
+   * For an action on a remote or guest node, the cluster node that executes it over the connection.
+   * Absent if `node` has its own executor.
    */
   readonly router?: NodeName;
   /**
-   * Nodes that are down once it has succeeded, in name order: a fenced or leaving node, its guests,
-   * a disconnected remote. If absent, none.
+   * The nodes that are down after the action succeeds, sorted by name: a fenced or leaving node,
+   * its guests, or a disconnected remote node. Absent if there are none.
    */
   readonly downed?: readonly NodeName[];
   readonly resource: ResourceId | null;
@@ -44,15 +44,14 @@ export interface Action {
   readonly timeoutMs: number;
   /** OCF exit code that counts as success: 0, 7 or 8. */
   readonly targetRc: number;
-  /** Whether the graph goes on when this action fails (`can_fail`). */
+  /** If true, the transition continues when this action fails (`can_fail`). */
   readonly canFail: boolean;
   readonly priority: number;
   /** Instance parameters for the agent, without the `OCF_RESKEY_` prefix. Sorted by name. */
   readonly parameters: Readonly<Record<string, string>>;
   /**
-   * `CRM_meta_*` values without prefix: name, timeout, interval, on_node, clone, notify variables
-   * ... Sorted by name. `start_delay`: how long to wait before the operation is done, in whole
-   * milliseconds.
+   * The `CRM_meta_*` values without the prefix, sorted by name, such as timeout, on_node and the
+   * notify variables. `start_delay` is the delay before the operation, in whole milliseconds.
    */
   readonly meta: Readonly<Record<string, string>>;
   /** Agent of a `rsc` action. */
@@ -63,22 +62,22 @@ export interface Action {
   } | null;
   /** Actions that must have succeeded before this one may start, ascending. */
   readonly after: readonly ActionId[];
-  /** Why it is done, in words an administrator knows; never empty for `rsc` and `fence`. */
+  /** Why the action is needed, worded for administrators. Never empty for `rsc` and `fence`. */
   readonly reason: string;
 }
 
 export interface Graph {
   readonly actions: readonly Action[];
-  /**
-   * Most actions in flight at once; 0 means no limit of the configuration's (the walk uses its own
-   * default).
-   */
+  /** Maximum number of actions in flight. If 0, the walk uses its own default. */
   readonly batchLimit: number;
   /**
-   * Most operations in flight at once on one node (`node-action-limit`). If absent, what the DC
-   * thinks right.
+   * Maximum number of operations in flight per node (`node-action-limit`). If absent, the DC
+   * chooses.
    */
   readonly nodeActionLimit?: number;
-  /** Wall time at which rules next change the result; null when they do not. */
+  /**
+   * The wall-clock time at which the decision may next change, or null if it does not depend on
+   * time.
+   */
   readonly recheckAtMs: number | null;
 }

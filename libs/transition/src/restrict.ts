@@ -1,10 +1,10 @@
-/** Parts of a graph: what may be done of it now. */
+/** Functions that reduce a transition graph to the actions that may run now. */
 import type { NodeName } from "@quorate/core";
 import type { Action, ActionId, Graph } from "./graph.ts";
 
 const ALONE = new Set(["stop", "demote", "cancel"]);
 
-/** Leaves out these actions and everything that would come after them. */
+/** Removes the given actions and all actions that depend on them. */
 export function withoutActions(graph: Graph, left: ReadonlySet<ActionId>): Graph {
   if (left.size === 0) return graph;
   const out = new Set(left);
@@ -23,10 +23,9 @@ export function withoutActions(graph: Graph, left: ReadonlySet<ActionId>): Graph
 }
 
 /**
- * What one node may do of a graph when it acts alone, without quorum (decision D6). Keeps this
- * node's own stop, demote and cancel actions and the order among them (taken through what is left
- * out). Everything else of the graph is dropped: other nodes cannot be commanded, and nothing
- * starts without quorum.
+ * Returns the part of a graph that a node may execute without quorum (decision D6): its own stop,
+ * demote and cancel actions. Their order is kept, including order through removed actions. Without
+ * quorum, a node must not start resources or command other nodes.
  */
 export function restrictToNode(graph: Graph, node: NodeName): Graph {
   const kept = graph.actions.filter(
@@ -38,8 +37,7 @@ export function restrictToNode(graph: Graph, node: NodeName): Graph {
     collectKeptBefore(graph, action, { newId, after, seen: new Set() });
     return { ...action, id: index, after: [...after].sort((a, b) => a - b) };
   });
-  // Who has lost quorum stops in a hurry: others count on it, and node-action-limit is for work
-  // that can wait
+  // Drop node-action-limit: the other nodes rely on a node without quorum stopping quickly.
   return { actions, batchLimit: graph.batchLimit, recheckAtMs: graph.recheckAtMs };
 }
 

@@ -4,8 +4,8 @@ import type { Action, Graph } from "./graph.ts";
 import { restrictToNode, withoutActions } from "./restrict.ts";
 import { Walk, type WalkEffect } from "./walk.ts";
 
-// "b<a" reads "b after a"; a name that begins with "_" is a pseudo action, one with "?" may fail,
-// "b@n2<a" runs on n2.
+// Graph syntax: "b<a" means b runs after a. The prefix "_" marks a pseudo action, and the suffix
+// "?" an action that may fail.
 test.each([
   {
     name: "a chain runs one by one",
@@ -70,7 +70,7 @@ test.each([
   },
 ])("$name", ({ graph, replay, want }) => expect(trace(graph, replay)).toBe(want));
 
-// Goal: every acyclic graph completes, and never out of order, whatever order results arrive in.
+// Every acyclic graph must complete in a valid order, whatever order the results arrive in.
 test.each(Array.from({ length: 200 }, (_, seed) => seed))(
   "random graph, random order, seed %i",
   (seed) => {
@@ -100,41 +100,38 @@ test.each(Array.from({ length: 200 }, (_, seed) => seed))(
 test.each([
   { name: "by the graph", graph: { nodeActionLimit: 2 }, limit: 9 },
   { name: "where the graph says nothing", graph: {}, limit: 2 },
-])(
-  "on one node no more is done at once than is allowed $name; the others go on",
-  ({ graph, limit }) => {
-    const at = (id: number, node: string): Action => ({
-      ...makeAction({ id, name: `r${id}`, after: [] }),
-      node,
-    });
-    const walk = new Walk(
-      {
-        actions: [
-          at(0, "n1"),
-          at(1, "n1"),
-          at(2, "n1"),
-          at(3, "n2"),
-          { ...at(4, "remote"), router: "n1" },
-          at(5, "n2"),
-        ],
-        batchLimit: 0,
-        recheckAtMs: null,
-        ...graph,
-      },
-      limit,
-    );
-    const started = (effects: readonly WalkEffect[]): string =>
-      effects.flatMap((effect) => (effect.kind === "start" ? [effect.action.key] : [])).join(" ");
-    expect([
-      started(walk.begin()),
-      started(walk.succeeded(3)),
-      started(walk.succeeded(1)),
-      started(walk.failed(0, "rc=1")),
-    ]).toEqual(["r0_start_0 r1_start_0 r3_start_0 r5_start_0", "", "r2_start_0", ""]);
-  },
-);
+])("applies the per-node limit $name, without delaying other nodes", ({ graph, limit }) => {
+  const at = (id: number, node: string): Action => ({
+    ...makeAction({ id, name: `r${id}`, after: [] }),
+    node,
+  });
+  const walk = new Walk(
+    {
+      actions: [
+        at(0, "n1"),
+        at(1, "n1"),
+        at(2, "n1"),
+        at(3, "n2"),
+        { ...at(4, "remote"), router: "n1" },
+        at(5, "n2"),
+      ],
+      batchLimit: 0,
+      recheckAtMs: null,
+      ...graph,
+    },
+    limit,
+  );
+  const started = (effects: readonly WalkEffect[]): string =>
+    effects.flatMap((effect) => (effect.kind === "start" ? [effect.action.key] : [])).join(" ");
+  expect([
+    started(walk.begin()),
+    started(walk.succeeded(3)),
+    started(walk.succeeded(1)),
+    started(walk.failed(0, "rc=1")),
+  ]).toEqual(["r0_start_0 r1_start_0 r3_start_0 r5_start_0", "", "r2_start_0", ""]);
+});
 
-test("a cycle ends the walk as failed and says so, after everything else was done", () => {
+test("reports a cycle as a failure after all other actions are done", () => {
   const actions = [
     makeAction({ id: 0, name: "a", after: [1] }),
     makeAction({ id: 1, name: "b", after: [0] }),
@@ -147,7 +144,7 @@ test("a cycle ends the walk as failed and says so, after everything else was don
   );
 });
 
-test("alone, a node keeps its own stops in order, through what it leaves out", () => {
+test("without quorum, a node keeps its own stops, ordered through the removed actions", () => {
   const stop = (id: number, node: string, after: number[]): Action => ({
     ...makeAction({ id, name: `r${id}`, after }),
     task: "stop",
@@ -173,7 +170,7 @@ test("alone, a node keeps its own stops in order, through what it leaves out", (
   ]);
 });
 
-/** Predecessors that are not pseudo, taken through pseudo ones. */
+/** Returns the nearest non-pseudo predecessors, looking through pseudo actions. */
 function realBefore(actions: readonly Action[], action: Action): number[] {
   return action.after.flatMap((id) =>
     actions[id]!.kind === "pseudo" ? realBefore(actions, actions[id]!) : [id],
@@ -214,7 +211,7 @@ function walkOf(graph: string): Walk {
   return new Walk({ actions, batchLimit: 2, recheckAtMs: null });
 }
 
-/** `a+` succeeded, `a-` failed, `a~` waits for its time, `a^` which has come. */
+/** Applies one replay token: `a+` succeeds, `a-` fails, `a~` is postponed, and `a^` is resumed. */
 function stepOf(walk: Walk, token: string, id: number): readonly WalkEffect[] {
   if (token.endsWith("~")) return walk.postpone(id);
   if (token.endsWith("^")) return walk.resume(id);
@@ -262,12 +259,12 @@ function makeAction({
   };
 }
 
-test("what is under way before the walk takes a place, and what comes after it waits", () => {
+test("an adopted action counts towards the batch limit, and its successors wait for it", () => {
   const walk = walkOf("a b<a c<b d e");
   walk.adopt([1]);
-  expect(render(walk.begin())).toBe("a"); // b is the second of two in flight
+  expect(render(walk.begin())).toBe("a"); // a and b fill the batch limit of 2
   expect(render(walk.succeeded(1))).toBe("c");
-  expect(render(walk.succeeded(0))).toBe("d"); // b is not begun again
+  expect(render(walk.succeeded(0))).toBe("d"); // b is not started again
 });
 
 test.each([
@@ -275,7 +272,7 @@ test.each([
   { out: [1], want: "a d" },
   { out: [4], want: "a b<0 _p<1 c<2" },
   { out: [0], want: "d" },
-])("without $out the graph keeps what does not come after it: $want", ({ out, want }) => {
+])("removing $out keeps the actions that do not depend on it: $want", ({ out, want }) => {
   const { actions } = withoutActions(walkOf("a b<a _p<b c<_p d").graph, new Set(out));
   const shown = actions.map(({ resource, after }) =>
     after.length === 0 ? resource : `${resource}<${after.join()}`,

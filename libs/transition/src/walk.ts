@@ -1,10 +1,15 @@
 /**
- * Walks one transition graph: given what has finished, says what may start. Pure. The DC reports
- * each result and performs the returned effects in order; pseudo actions are passed through here.
- * Invariants: no action starts before everything in its `after` succeeded; at most `batchLimit` are
- * in flight, and `nodeLimit` on one node; after the first failure of an action that may not fail
- * nothing starts any more; `ended` comes exactly once, when nothing is in flight. Source: Pacemaker
- * Administration, "How transitions work".
+ * Executes one transition graph: given the finished actions, it returns those that may start. Pure.
+ * The DC reports each result and performs the returned effects in order. Pseudo actions complete
+ * immediately.
+ *
+ * Invariants:
+ * - An action starts only after all actions in its `after` have succeeded.
+ * - At most `batchLimit` actions are in flight, and at most `nodeLimit` per node.
+ * - No action starts after a failure, unless the failed action has `canFail`.
+ * - `ended` is emitted exactly once, when no action is in flight.
+ *
+ * Source: Pacemaker Administration, "How transitions work".
  */
 import type { NodeName } from "@quorate/core";
 import type { Action, ActionId, Graph } from "./graph.ts";
@@ -15,7 +20,7 @@ export type WalkEffect =
   | { readonly kind: "start"; readonly action: Action }
   | { readonly kind: "ended"; readonly outcome: WalkOutcome; readonly detail: string };
 
-/** Actions in flight when the graph names no limit of its own. */
+/** Maximum number of actions in flight if the graph sets no limit. */
 const BATCH_LIMIT_DEFAULT = 32;
 
 type State = "waiting" | "inFlight" | "postponed" | "succeeded" | "failed";
@@ -24,13 +29,13 @@ export class Walk {
   readonly graph: Graph;
   readonly #batchLimit: number;
   readonly #nodeLimit: number;
-  /** Operations in flight, by the node whose executor does them. */
+  /** Number of operations in flight on each node's executor. */
   readonly #busy = new Map<NodeName, number>();
   readonly #state: State[];
-  /** Per action: how many of its `after` have not succeeded yet. */
+  /** For each action, the number of predecessors that have not succeeded yet. */
   readonly #missing: number[];
   readonly #followers: ActionId[][];
-  /** Actions whose predecessors all succeeded, not started; kept in id order. */
+  /** Unstarted actions whose predecessors have all succeeded, in id order. */
   #ready: ActionId[] = [];
   #inFlight = 0;
   #postponed = 0;
@@ -38,7 +43,7 @@ export class Walk {
   #stopped: { readonly outcome: "failed"; readonly detail: string } | null = null;
   #ended = false;
 
-  /** `nodeLimit`: when the graph names none. */
+  /** `nodeLimit` is the per-node action limit to use if the graph sets none. */
   constructor(graph: Graph, nodeLimit: number = Number.POSITIVE_INFINITY) {
     this.graph = graph;
     this.#nodeLimit = graph.nodeActionLimit ?? nodeLimit;
@@ -52,8 +57,8 @@ export class Walk {
   }
 
   /**
-   * Before `begin`: these are being done already, whatever should have come before them. They count
-   * as started, and end like all others.
+   * Marks actions that are already running as in flight, regardless of their predecessors. Call it
+   * before `begin`. Their results are reported like any others.
    */
   adopt(ids: readonly ActionId[]): void {
     for (const id of ids) {
@@ -69,8 +74,8 @@ export class Walk {
   }
 
   /**
-   * Results may arrive twice or late (at-least-once bus): one for an action not in flight changes
-   * nothing.
+   * Reports a success. The bus may deliver results twice or late, so a result for an action that is
+   * not in flight is ignored.
    */
   succeeded(id: ActionId): readonly WalkEffect[] {
     if (this.#state[id] !== "inFlight") return [];
@@ -96,8 +101,8 @@ export class Walk {
   }
 
   /**
-   * An action that was to start waits for its time. It takes no place of others meanwhile and keeps
-   * only what comes after it; a failure does not wait for it.
+   * Defers an action that was just started, until `resume`. Meanwhile it does not count towards the
+   * limits and blocks only its successors. A failed walk ends without waiting for it.
    */
   postpone(id: ActionId): readonly WalkEffect[] {
     if (this.#state[id] !== "inFlight") return [];
@@ -107,7 +112,7 @@ export class Walk {
     return this.#advance();
   }
 
-  /** Its time has come: it starts as soon as there is a place. */
+  /** Makes a postponed action ready again. It starts as soon as the limits allow. */
   resume(id: ActionId): readonly WalkEffect[] {
     if (this.#state[id] !== "postponed") return [];
     this.#state[id] = "waiting";
@@ -121,7 +126,7 @@ export class Walk {
     return this.#ended;
   }
 
-  /** Whether it is in flight, or has succeeded. */
+  /** True if the action is in flight or has succeeded. */
   hasBegun(id: ActionId): boolean {
     return this.#state[id] === "inFlight" || this.#state[id] === "succeeded";
   }
@@ -146,7 +151,7 @@ export class Walk {
     if (executor !== null) this.#busy.set(executor, (this.#busy.get(executor) ?? 0) + change);
   }
 
-  /** The next that may start: the first in id order whose node has room. */
+  /** Removes and returns the first ready action, in id order, that the limits allow to start. */
   #takeReady(): Action | null {
     if (this.#stopped !== null || this.#inFlight >= this.#batchLimit) return null;
     const at = this.#ready.findIndex((id) => {
@@ -188,7 +193,7 @@ export class Walk {
   }
 }
 
-/** Null for what no executor does. */
+/** Returns the node whose executor runs the action, or null if it is not a resource action. */
 function executorOf({ kind, router, node }: Action): NodeName | null {
   return kind === "rsc" ? (router ?? node) : null;
 }

@@ -1,6 +1,6 @@
 /**
- * Pseudo actions of groups and clones: points in the order that stand for all members (3-actions
- * I25, I26).
+ * Plans the pseudo actions of groups, clones and bundles. They are ordering points that represent
+ * all members (3-actions I25, I26).
  */
 import { ORDER } from "../model/action.ts";
 import { partsOf } from "../model/bundle.ts";
@@ -60,8 +60,8 @@ function planClone(cluster: Cluster, clone: Resource): void {
 }
 
 /**
- * Its containers count; what runs inside has its clone, whose turn comes after that of the
- * containers.
+ * Plans the actions of a bundle. Its start and stop depend on its containers. The inner clone is
+ * planned after the containers.
  */
 function planBundle(cluster: Cluster, bundle: Resource, { inner, replicas }: BundleSettings): void {
   for (const { address, container, connection } of replicas) {
@@ -90,7 +90,10 @@ function anyRequired(clone: Resource, task: "promote" | "demote"): boolean {
   );
 }
 
-/** `comesToEnd`: whether there will be an end of it that others can wait for. */
+/**
+ * Plans a pair of pseudo actions, such as start and running. If `comesToEnd` is false, the second
+ * is unrunnable, which blocks the actions that wait for it.
+ */
 function planPair(
   cluster: Cluster,
   clone: Resource,
@@ -130,7 +133,7 @@ function activityOf(instance: Resource): Activity {
   };
 }
 
-/** An ordered clone starts one instance after the other, and stops them the other way round. */
+/** Orders the instances of an ordered clone: they start one by one and stop in reverse order. */
 function orderInstances(clone: Resource): void {
   let previousStart: PlannedAction | null = null,
     previousStop: PlannedAction | null = null;

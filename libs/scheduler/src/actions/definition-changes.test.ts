@@ -3,19 +3,20 @@ import { expect, test } from "vitest";
 import { schedule } from "../schedule.ts";
 import type { Decision } from "../types.ts";
 
-/** Of no parameters at all. */
+/** The digest of an empty parameter set. */
 const DIGEST = "f2317cad3d54cec5d7d7aa7d0bf35cf8";
 
 interface Past {
   readonly rc: number;
   readonly digest: string | null;
   readonly failCount?: string;
-  /** More attributes of the entry. */
+  /** Extra XML attributes for the history entry. */
   readonly more?: string;
 }
 
 /**
- * `db` was started on n1, with this result; there is one node, or a second one without a history.
+ * Schedules a CIB in which the start of `db` on n1 had the given result. Other nodes have no
+ * history.
  */
 function decide({ rc, digest, failCount, more = "" }: Past, nodes: readonly string[]): Decision {
   const count =
@@ -45,7 +46,7 @@ function decide({ rc, digest, failCount, more = "" }: Past, nodes: readonly stri
 const clears = ({ graph }: Decision): boolean =>
   graph.actions.some(({ task }) => task === "clear_failcount");
 
-// Decisions are those of crm_simulate 2.1.5
+// The expected decisions come from crm_simulate 2.1.5.
 test.each([
   { what: "whose parameters are not known", digest: null, want: { clears: true, task: "Stop" } },
   {
@@ -57,7 +58,7 @@ test.each([
 ])("a failed start $what: $want", ({ digest, want }) => {
   const decision = decide({ rc: 1, digest, failCount: "INFINITY" }, ["n1"]);
   expect({ clears: clears(decision), task: decision.actions[0]?.task }).toEqual(want);
-  // It stops for good because it failed, whatever its parameters were
+  // The reported cause of the stop is the failure, not the parameters.
   if (want.task === "Stop")
     expect(decision.actions[0]?.causes[0]).toBe("start of db failed on n1 (rc=1, error)");
 });
@@ -68,14 +69,14 @@ test.each([
     want: "it is not known with which parameters db was started (its history has no op-digest)",
   },
   { digest: "0123456789abcdef0123456789abcdef", want: "the parameters of db were changed" },
-])("a restart tells the true reason: $want", ({ digest, want }) => {
+])("reports the actual reason for a restart: $want", ({ digest, want }) => {
   const decision = decide({ rc: 0, digest }, ["n1"]);
   expect(decision.actions.map(({ task, causes }) => [task, causes[0]])).toEqual([
     ["Restart", want],
   ]);
 });
 
-test("without other digests that of the parameters that are not secret will do", () => {
+test("accepts a matching op-secure-digest if there is no other digest", () => {
   const more = `op-secure-params="passwd" op-secure-digest="${DIGEST}"`;
   expect(decide({ rc: 0, digest: null, more }, ["n1"]).actions).toEqual([]);
 });

@@ -1,4 +1,7 @@
-/** History against configuration: what is gone, changed or no longer wanted (3-actions C). */
+/**
+ * Compares the operation history with the configuration, and plans actions for resources and
+ * operations that were removed or changed (3-actions C).
+ */
 import { ORDER, tell } from "../model/action.ts";
 import { isAddressedByHost } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -16,7 +19,7 @@ import type { RecordedHistory } from "../read/history/recorded-history.ts";
 import { requestAction } from "./request-action.ts";
 import { noteDeviceChange } from "./unfencing.ts";
 
-/** The history does not tell with which parameters an operation was done. */
+/** Action reason used if the history does not record the parameters of an operation. */
 export const UNKNOWN_PARAMETERS = "resource definition unknown";
 
 export function planDefinitionChanges(cluster: Cluster, histories: readonly NodeHistory[]): void {
@@ -39,7 +42,7 @@ export function planDefinitionChanges(cluster: Cluster, histories: readonly Node
   }
 }
 
-/** Numbers of the resources that run on each node. */
+/** Returns the indexes of the resources that run on each node. */
 function runningByNode(cluster: Cluster): ReadonlyMap<Node, ReadonlySet<number>> {
   const running = new Map<Node, Set<number>>(cluster.nodes.map((node) => [node, new Set()]));
   for (const { index, runningOn } of cluster.allResources)
@@ -48,8 +51,8 @@ function runningByNode(cluster: Cluster): ReadonlyMap<Node, ReadonlySet<number>>
 }
 
 /**
- * Where instances are alike an entry of the history stands for every one that goes by its name: the
- * own one, the one in the history, or the configured one (1-state G1).
+ * Indexes anonymous clone instances by their id, history name and configured id. A history entry
+ * applies to every instance that has its name (1-state G1).
  */
 function instancesByName(cluster: Cluster): ReadonlyMap<string, readonly Resource[]> {
   const named = new Map<string, Resource[]>();
@@ -94,8 +97,8 @@ function compareHistory(
 }
 
 /**
- * Forgets the history of a resource on a node: between its stop and its next start; `optional`:
- * only if it is stopped (3-actions C7).
+ * Plans the deletion of a resource's history on a node, between its stop and its next start. If
+ * `optional` is true, the deletion happens only if the resource is stopped (3-actions C7).
  */
 export function planCleanup(
   cluster: Cluster,
@@ -130,7 +133,7 @@ function compareOperations(
 
 interface Compared {
   readonly entry: HistoryEntry;
-  /** An entry of the same key was compared already. */
+  /** True if an entry with the same key was already compared. */
   readonly again: boolean;
 }
 
@@ -165,7 +168,7 @@ function compareParameters(
   node: Node,
   { entry, again }: Compared,
 ): void {
-  // An expired failure of a monitor that has no other entry: it is set up again
+  // Re-create a monitor whose only history entry is an expired failure.
   const expired =
     !again &&
     cluster.expiredMonitors.has(entry.element) &&
@@ -205,7 +208,10 @@ function planRestart(cluster: Cluster, resource: Resource, reason: string): void
   start.reason = reason;
 }
 
-/** New parameters without a restart; given up when a stop or demote turns out necessary. */
+/**
+ * Plans a reload, which applies new parameters without a restart. The reload is cancelled if a stop
+ * or demote turns out to be required.
+ */
 function planReload(cluster: Cluster, resource: Resource, node: Node): void {
   if (!resource.managed || resource.failed) return;
   if (resource.startPending) {
@@ -221,7 +227,7 @@ function planReload(cluster: Cluster, resource: Resource, node: Node): void {
   }
 }
 
-/** Ends a recurring operation; what is on the way out with the resource's stop needs no cancel. */
+/** Plans the cancellation of a recurring operation, ordered after the resource's stop, if any. */
 function planCancel(
   cluster: Cluster,
   resource: Resource,
@@ -246,7 +252,7 @@ export function turnIntoCancel(action: PlannedAction, callId: number | null): vo
   if (callId !== null) tell(action, "call_id", String(callId));
 }
 
-/** Orphans start afresh when they come back. */
+/** Clears the fail counts of orphans, so that they start from zero if they are configured again. */
 export function clearOrphanFailCounts(cluster: Cluster): void {
   if (!cluster.options.stopOrphanResources) return;
   for (const resource of cluster.resources) {

@@ -1,6 +1,6 @@
 /**
- * The fencing of one node as an action: made when something first refers to it, required only once
- * it is decided (3-actions N3).
+ * The action that fences one node. It is created as optional when first referenced, and becomes
+ * required once the scheduler decides to fence the node (3-actions N3).
  */
 import { tell } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -29,7 +29,7 @@ export function fenceAction(
   return fence;
 }
 
-/** Undefined when nothing has referred to it. */
+/** Returns the fence action, or undefined if it has not been created. */
 export function findFence(
   cluster: Cluster,
   node: Node,

@@ -1,4 +1,7 @@
-/** Fencing and shutdown of nodes, and what they mean for the resources there (3-actions N, S). */
+/**
+ * Plans the fencing and shutdown of nodes, and orders resource actions around them (3-actions N,
+ * S).
+ */
 import { ORDER, tell } from "../model/action.ts";
 import { runsInBundle } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -40,7 +43,7 @@ export function planFencingAndShutdown(cluster: Cluster): void {
   if (dcDown !== null) orderDcLast(cluster, dcDown, { fences, shutdowns });
 }
 
-/** The DC's own end comes after everything it has to see done. */
+/** Orders the DC's own fencing or shutdown last, because the DC must complete the other ones. */
 function orderDcLast(
   cluster: Cluster,
   dcDown: PlannedAction,
@@ -66,8 +69,8 @@ function planFence(cluster: Cluster, node: Node): PlannedAction {
 }
 
 /**
- * A guest is fenced with its container, so nobody has to do it: a point in the order only
- * (3-actions N16).
+ * Plans the fencing of a guest node. Stopping its container fences it, so this is only a pseudo
+ * action (3-actions N16).
  */
 function planGuestFence(cluster: Cluster, node: Node): void {
   const container = node.connection?.container ?? null;
@@ -107,7 +110,10 @@ function orderAroundFencing(
   implyDemotes(resource, fence, node);
 }
 
-/** Nothing that needs fencing starts anywhere before every fencing is confirmed. */
+/**
+ * Orders starts after the fencing: a resource that requires fencing must not start on any node
+ * until every fencing is confirmed.
+ */
 function orderStarts(cluster: Cluster, resource: Resource, fence: PlannedAction, node: Node): void {
   const { requires } = resource;
   for (const action of resource.actions) {
@@ -128,12 +134,12 @@ function orderStarts(cluster: Cluster, resource: Resource, fence: PlannedAction,
 
 function isKnown(cluster: Cluster, resource: Resource, node: Node): boolean {
   if (cluster.known.has(resource, node)) return true;
-  // Only a plain clone: a group in a clone may be known in part
+  // Check only a direct clone parent: a cloned group may be only partly probed.
   const { parent } = resource;
   return parent?.kind === "clone" && !parent.unique && cluster.known.has(parent, node);
 }
 
-/** A fenced node has stopped everything: its stops are points in the order only. */
+/** Turns the resource's stops on a fenced node into pseudo actions, since fencing implies them. */
 function implyStops(cluster: Cluster, resource: Resource, fence: PlannedAction, node: Node): void {
   const topStop = findAction(topOf(resource), "stop", null);
   for (const stop of resource.actions) {
@@ -164,8 +170,8 @@ function implyDemotes(resource: Resource, fence: PlannedAction, node: Node): voi
 }
 
 /**
- * A leave: what runs there stops first. What is merely unmanaged does not hold it up; what is
- * blocked does.
+ * Plans a node's shutdown after the stops of its resources. A blocked resource prevents the
+ * shutdown; a resource that is only unmanaged does not.
  */
 function planShutdown(cluster: Cluster, node: Node): PlannedAction {
   const shutdown = cluster.actions.add(

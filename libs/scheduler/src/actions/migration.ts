@@ -7,7 +7,8 @@ import { planCleanup } from "./definition-changes.ts";
 import { requestAction } from "./request-action.ts";
 
 /**
- * Whether a move from `current` may be a live one; orderings can still turn it into stop and start.
+ * True if a move from `current` may be a live migration. Orderings can still force a stop and
+ * start.
  */
 export function mayMigrate(resource: Resource, current: Node | null): boolean {
   if (!resource.mayMigrate || !resource.managed || resource.failed || resource.startPending)
@@ -18,8 +19,8 @@ export function mayMigrate(resource: Resource, current: Node | null): boolean {
 }
 
 /**
- * A migration found half done goes on only if nothing has changed since; otherwise it is forgotten
- * (3-actions R4).
+ * True if a partial migration can continue, which requires that nothing has changed since it began.
+ * Otherwise discards the partial migration (3-actions R4).
  */
 export function continuePartialMigration(resource: Resource, current: Node | null): boolean {
   const partial = resource.partialMigration;
@@ -33,7 +34,7 @@ export function continuePartialMigration(resource: Resource, current: Node | nul
   return goesOn;
 }
 
-/** Where a migration left it behind it has to be stopped (3-actions R2). */
+/** Plans a stop on each node that the resource migrated away from without a stop (3-actions R2). */
 export function planDanglingStops(cluster: Cluster, resource: Resource): void {
   for (const node of resource.danglingSources) {
     const stop = requestAction(cluster, { resource, task: "stop", node, optional: false });
@@ -42,10 +43,7 @@ export function planDanglingStops(cluster: Cluster, resource: Resource): void {
   }
 }
 
-/**
- * Stop and start exist already; the migration puts itself between them, and the start becomes a
- * point in the order.
- */
+/** Adds the migration actions to the existing stop and start. The start becomes a pseudo action. */
 export function planMigration(
   cluster: Cluster,
   resource: Resource,

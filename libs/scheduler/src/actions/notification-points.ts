@@ -1,6 +1,5 @@
 /**
- * Clones whose instances are told of what the others do: the points in the order around each task
- * (3-actions T1 to T3).
+ * Clone notifications: the pseudo actions before and after each clone task (3-actions T1 to T3).
  */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -9,7 +8,7 @@ import { INFINITY } from "../model/score.ts";
 import { attach } from "../order/attach.ts";
 import { actionKey, blankAction } from "./request-action.ts";
 
-/** One round of notifications is over before the next begins. */
+/** Pairs of tasks: the notifications for `first` complete before those for `next` begin. */
 const ROUNDS: readonly (readonly [first: string, next: string])[] = [
   ["stop", "start"],
   ["stop", "promote"],
@@ -19,7 +18,7 @@ const ROUNDS: readonly (readonly [first: string, next: string])[] = [
   ["demote", "stop"],
 ];
 
-/** Around one task of a clone, from its begin to its end. */
+/** Plans the notification pseudo actions around one clone task, if the clone has notify=true. */
 export function planNotificationPoints(
   cluster: Cluster,
   clone: Resource,
@@ -30,7 +29,9 @@ export function planNotificationPoints(
     clone.notifiedTasks.push(planPoints(cluster, clone, begin, end));
 }
 
-/** Once all tasks of the clone are there. */
+/**
+ * Orders the notifications of different tasks. Call it after all tasks of the clone are planned.
+ */
 export function orderNotificationRounds({ notifiedTasks }: Resource): void {
   for (const [firstTask, nextTask] of ROUNDS) {
     const first = notifiedTasks.find(({ task }) => task === firstTask),
@@ -70,7 +71,10 @@ function planPoints(
   return { task, pre, preConfirmed, post, postConfirmed };
 }
 
-/** As required and as runnable as what it stands beside. */
+/**
+ * Adds a notification pseudo action that is optional if `like` is. A post-notification also copies
+ * `runnable` from `like`.
+ */
 function addPoint(
   cluster: Cluster,
   resource: Resource,

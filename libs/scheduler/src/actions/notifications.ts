@@ -1,4 +1,6 @@
-/** Which instances of a clone are told what the others do, and when (3-actions T4 to T9). */
+/**
+ * Plans the notify actions of clone instances: which are notified, and when (3-actions T4 to T9).
+ */
 import { readMeta } from "@quorate/cib";
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -16,8 +18,8 @@ import { addNotificationPseudo } from "./notification-points.ts";
 import { actionKey, findAction, requestAction } from "./request-action.ts";
 
 /**
- * Once it is known what is done: nobody is told of what does not happen, and telling changes
- * nothing of the plan.
+ * Call this after all other planning. Only actions that will run are announced, and notifications
+ * do not change the rest of the plan.
  */
 export function planNotifications(cluster: Cluster): void {
   for (const clone of cluster.allResources) {
@@ -42,12 +44,16 @@ function planNotificationsOf(cluster: Cluster, clone: Resource, told: NotifiedTa
   }
 }
 
-/** A stop on a lost node counts: its fencing does it. */
+/**
+ * True if the action will be executed. A stop on an unclean node counts, since fencing implies it.
+ */
 export function isDone({ task, node, optional, runnable }: PlannedAction): boolean {
   return !optional && node !== null && (runnable || (task === "stop" && node.unclean));
 }
 
-/** Whoever is active hears of stops and demotions; afterwards those that stay. */
+/**
+ * Notifies an active instance before a stop or demote, and afterwards too unless it is stopping.
+ */
 function tellOfEnd(cluster: Cluster, instance: Resource, told: NotifiedTask): void {
   if (instance.role === "Stopped" || instance.role === "Unknown") return;
   for (const node of instance.runningOn) {
@@ -59,8 +65,8 @@ function tellOfEnd(cluster: Cluster, instance: Resource, told: NotifiedTask): vo
 }
 
 /**
- * Whoever will be active hears of starts and promotions; one that is starting itself only
- * afterwards.
+ * Notifies an instance that will be active before and after a start or promote. An instance that is
+ * itself starting gets only the post-start notification.
  */
 function tellOfBeginning(cluster: Cluster, instance: Resource, told: NotifiedTask): void {
   const node = instance.assigned;
@@ -72,12 +78,12 @@ function tellOfBeginning(cluster: Cluster, instance: Resource, told: NotifiedTas
   tellAfterwards(cluster, instance, node, { point: told.post, confirmed: told.postConfirmed });
 }
 
-/** The connection to a remote or guest node does not come back. */
+/** True if the node is a remote or guest node whose connection cannot be started. */
 function isOutOfReach({ connection }: Node): boolean {
   return connection !== null && findAction(connection, "start", null)?.runnable === false;
 }
 
-/** Its node is fenced: nobody there can be told. */
+/** True if the instance's node is being fenced, so the instance cannot be notified. */
 function isLost(instance: Resource, node: Node): boolean {
   return (
     (node.unclean || node.requiresReset) && findAction(instance, "stop", node)?.pseudo === true
@@ -89,7 +95,7 @@ function isStopping(instance: Resource): boolean {
   return stop !== null && !stop.optional;
 }
 
-/** Between which points an instance is told. */
+/** The two pseudo actions between which the notify actions run. */
 interface Round {
   readonly point: PlannedAction;
   readonly confirmed: PlannedAction;
@@ -113,7 +119,7 @@ function tell(cluster: Cluster, instance: Resource, node: Node, { point, confirm
   attach(action, confirmed, ORDER.optional);
 }
 
-/** Its monitors begin when all have been told. */
+/** Plans a post-notification. The instance's monitors start after all instances were notified. */
 function tellAfterwards(cluster: Cluster, instance: Resource, node: Node, round: Round): void {
   tell(cluster, instance, node, round);
   for (const monitor of instance.actions) {
@@ -123,8 +129,8 @@ function tellAfterwards(cluster: Cluster, instance: Resource, node: Node, round:
 }
 
 /**
- * Fencing has stopped an instance: those that live on elsewhere are told, as they are of any other
- * stop (3-actions T9).
+ * Notifies the surviving instances that fencing has stopped `instance`, as for any other stop
+ * (3-actions T9).
  */
 export function planFencingNotification(
   cluster: Cluster,
@@ -132,7 +138,7 @@ export function planFencingNotification(
   fence: PlannedAction,
 ): void {
   const clone = cloneOf(instance);
-  // Its own setting counts, which need not be that of the clone
+  // The instance's own notify setting applies; it may differ from the clone's.
   if (clone === null || !readMeta("notify", instance.meta.get("notify"))) return;
   const about: Pick<Notification, "task" | "operation"> = { task: "stop", operation: "stonith" };
   const point = addNotificationPseudo(cluster, instance, { type: "post", ...about }, false);

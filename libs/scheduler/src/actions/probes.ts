@@ -1,7 +1,4 @@
-/**
- * Probes: what is not known of a resource on a node is asked before anything is started (3-actions
- * B).
- */
+/** Plans probes: a resource's state on a node must be known before it is started (3-actions B). */
 import { isTrue } from "@quorate/cib";
 import { wholePlace } from "../assign/colocation-scores.ts";
 import { ORDER, tell } from "../model/action.ts";
@@ -30,7 +27,10 @@ export function planProbes(cluster: Cluster): void {
   }
 }
 
-/** A remote node that will not be reached again tells nothing: it has to be fenced. */
+/**
+ * True if the node can be probed. Also marks a remote node for fencing if its connection is
+ * unrecoverable, because its state can never be probed.
+ */
 function isProbed(node: Node): boolean {
   if (
     !node.online &&
@@ -43,7 +43,7 @@ function isProbed(node: Node): boolean {
   return node.online && !node.unclean && node.kind !== "ping" && node.probesAllowed;
 }
 
-/** Old CIBs ask for everything at once. */
+/** Plans a reprobe of the whole node, which old CIBs request with probe_complete=false. */
 function planReprobe(cluster: Cluster, node: Node): void {
   const action = cluster.actions.add(
     blankAction(cluster, {
@@ -69,7 +69,7 @@ function planProbesOf(cluster: Cluster, resource: Resource, node: Node): void {
   } else if (resource.kind === "group") {
     for (const child of resource.children) planProbesOf(cluster, child, node);
   } else {
-    // They stay so: what comes later meets them by number
+    // Sort in place: later phases also expect the instances in numerical order.
     resource.children.sort((a, b) => (a.instance ?? 0) - (b.instance ?? 0));
     const probed =
       resource.clone?.unique === true
@@ -79,7 +79,7 @@ function planProbesOf(cluster: Cluster, resource: Resource, node: Node): void {
   }
 }
 
-/** Instances that are alike need one probe per node. */
+/** Chooses the instance to probe. An anonymous clone needs only one probe per node. */
 function probedInstance(
   cluster: Cluster,
   instances: readonly Resource[],
@@ -94,7 +94,7 @@ function probedInstance(
   return probed === undefined ? [] : [probed];
 }
 
-/** Null when there is nothing to ask. */
+/** Plans and returns the probe of a primitive on a node, or returns null if none is needed. */
 function probePrimitive(cluster: Cluster, resource: Resource, node: Node): PlannedAction | null {
   if (isRemote(node) && isKeptOffRemotes(resource, node)) return null;
   if (
@@ -120,15 +120,15 @@ function probePrimitive(cluster: Cluster, resource: Resource, node: Node): Plann
   const starter = top.kind === "clone" && !alone ? top : resource;
   const blocks = !action.runnable && resource.runningOn.length === 0 ? ORDER.runnableLeft : 0;
   storeOrdering(cluster, action, [starter, "start"], ORDER.optional | blocks);
-  // The reload of an instance in a clone does not wait, as in the reference
+  // As in Pacemaker, the reload of a clone instance does not wait for the probe.
   if (starter === resource)
     storeOrdering(cluster, action, [resource, "reload-agent"], ORDER.optional);
   return action;
 }
 
 /**
- * Containers that cannot share a node wait for each other's probes: one may run where another is to
- * start (3-actions B8).
+ * Plans the probes of one bundle replica. Containers that cannot share a node wait for each other's
+ * probes, because one may already run where another is to start (3-actions B8).
  */
 function probeReplica(
   cluster: Cluster,
@@ -152,7 +152,10 @@ function probeReplica(
   if (connected !== null) storeOrdering(cluster, [container, "start"], connected, ORDER.probe);
 }
 
-/** What never runs on remote nodes, and inside of guests nothing that holds guests. */
+/**
+ * True if the resource can never run on this remote or guest node: it is a fence device or a
+ * connection, or it hosts a guest and the node is itself a guest.
+ */
 function isKeptOffRemotes(resource: Resource, node: Node): boolean {
   return (
     isFenceDevice(resource) ||
@@ -162,8 +165,8 @@ function isKeptOffRemotes(resource: Resource, node: Node): boolean {
 }
 
 /**
- * False when the guest is not there now, or goes away: then its end comes before the start, in
- * place of the probe (3-actions B3).
+ * True if the guest node can be probed. If it is down or going down, returns false and orders the
+ * container's probe or stop before the resource's start instead (3-actions B3).
  */
 function guestCanBeAsked(cluster: Cluster, starter: Resource, node: Node): boolean {
   const container = node.connection?.container ?? null;

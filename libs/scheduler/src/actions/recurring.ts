@@ -1,4 +1,4 @@
-/** Recurring monitors: which are to run, which end (3-actions M). */
+/** Plans the start and cancellation of recurring monitors (3-actions M). */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
 import type { OperationConfig } from "../model/definition.ts";
@@ -36,7 +36,9 @@ export function planRecurring(cluster: Cluster, resource: Resource): void {
       planWhileStopped(cluster, resource, operation);
 }
 
-/** Two operations of one name and interval cancel each other out. */
+/**
+ * True for a valid recurring operation. If two have the same name and interval, both are ignored.
+ */
 function isRecurring(resource: Resource, operation: OperationConfig): boolean {
   if (operation.intervalMs === 0 || !operation.enabled || NOT_RECURRING.has(operation.name))
     return false;
@@ -113,7 +115,7 @@ function requestCancel(
   return cancel;
 }
 
-/** It ends before the resource leaves the role that it has now. */
+/** Cancels a monitor before the resource leaves its current role. */
 function endMonitor(
   cluster: Cluster,
   resource: Resource,
@@ -134,7 +136,7 @@ function endMonitor(
   if (next !== null) storeOrdering(cluster, cancel, [resource, next], ORDER.runnableLeft);
 }
 
-/** Checks on every other node that the resource is not there. */
+/** Plans a role=Stopped monitor on every node except the one the resource is assigned to. */
 function planWhileStopped(cluster: Cluster, resource: Resource, operation: OperationConfig): void {
   const own = resource.assigned;
   if (own !== null && exists(resource, operation, own) !== null) {

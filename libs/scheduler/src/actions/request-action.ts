@@ -1,4 +1,6 @@
-/** Actions are made on request, one per key and node (3-actions F1 to F6). */
+/**
+ * Creates and looks up planned actions. There is one action per key and node (3-actions F1 to F6).
+ */
 import type { Cluster } from "../model/cluster.ts";
 import { canFence, markForFencing } from "../model/cluster.ts";
 import type { OperationOptions } from "../model/definition.ts";
@@ -13,7 +15,7 @@ export interface ActionRequest {
   readonly intervalMs?: number;
   readonly node: Node | null;
   readonly optional: boolean;
-  /** Only of notifications, whose keys name what is told. */
+  /** Set only for notifications, whose keys include the notification type and task. */
   readonly key?: string;
   readonly notification?: Notification | null;
 }
@@ -21,8 +23,8 @@ export interface ActionRequest {
 const NONE: readonly PlannedAction[] = [];
 
 /**
- * What a resource was planned to do, oldest first, also when it became the end of that;
- * notifications are not found.
+ * Returns the resource's non-recurring actions for a task, oldest first. Includes actions that were
+ * turned into a cancel; excludes notifications.
  */
 export function actionsOf(resource: Resource, task: string): readonly PlannedAction[] {
   let found: PlannedAction[] | null = null;
@@ -42,7 +44,7 @@ export function isPlannedAs(action: PlannedAction, task: string, intervalMs: num
   );
 }
 
-/** Names of operations compare without case. */
+/** Compares operation names case-insensitively. */
 function sameWord(a: string, b: string): boolean {
   return a === b || (a.length === b.length && a.toLowerCase() === b.toLowerCase());
 }
@@ -52,8 +54,8 @@ export function actionKey(resource: Resource, task: string, intervalMs: number):
 }
 
 /**
- * Asks for an action of a resource: reuses one of the same kind on that node, or without a node
- * yet.
+ * Returns the requested action. Reuses a matching action that is on that node or has no node yet,
+ * and creates one otherwise.
  */
 export function requestAction(
   cluster: Cluster,
@@ -97,7 +99,7 @@ export interface BlankAction {
   readonly notification?: Notification | null;
 }
 
-/** A new action, runnable, not yet in the table. */
+/** Creates a runnable action. The caller must add it to the action table. */
 export function blankAction(
   cluster: Cluster,
   { resource, node, task, key, intervalMs = 0, optional, notification = null }: BlankAction,
@@ -136,7 +138,7 @@ export function blankAction(
   };
 }
 
-/** A pseudo action: a point in the order, done nowhere. */
+/** Returns the requested pseudo action, which is only an ordering point and runs on no node. */
 export function requestPseudo(
   cluster: Cluster,
   request: { readonly resource: Resource; readonly task: string; readonly optional: boolean },
@@ -158,7 +160,8 @@ export function requestPseudo(
 }
 
 /**
- * Only starts and promotions need something; the first rule that applies decides (3-actions F5).
+ * Sets `action.runnable`; the first matching rule wins. Only starts and promotions need quorum
+ * (3-actions F5).
  */
 function judgeRunnable(cluster: Cluster, action: PlannedAction, resource: Resource): void {
   const { node } = action;
@@ -220,7 +223,8 @@ function judgeByQuorum(cluster: Cluster, action: PlannedAction, resource: Resour
 }
 
 /**
- * The newest action of a task, on a node or anywhere; actions without a node never match a node.
+ * Returns the newest action for a task on `node`, or on any node if `node` is null. An action
+ * without a node never matches a specific node.
  */
 export function findAction(
   resource: Resource,

@@ -1,5 +1,6 @@
 /**
- * Actions of a primitive: from where and what it is to where and what it is to be (3-actions R).
+ * Plans the actions that take a primitive from its current node and role to its assigned node and
+ * next role (3-actions R).
  */
 import type { Cluster } from "../model/cluster.ts";
 import type { Node, Resource } from "../model/objects.ts";
@@ -92,7 +93,10 @@ function neededSteps(
   return { stop: false, promote: false };
 }
 
-/** An active resource always has a stop and a start: orderings decide whether they are needed. */
+/**
+ * Plans a stop and start for an active resource. They are usually optional; orderings may make them
+ * required later.
+ */
 function bringDownAndUp(cluster: Cluster, resource: Resource, need: Need): void {
   let role = resource.role;
   while (rank(role) > rank("Stopped")) {
@@ -100,7 +104,7 @@ function bringDownAndUp(cluster: Cluster, resource: Resource, need: Need): void 
     step(cluster, resource, { from: role, to: next, optional: !need.stop });
     role = next;
   }
-  // A start without quorum may lower the next role on the way (no-quorum-policy=demote)
+  // Check nextRole on each pass: planning a start can lower it (no-quorum-policy=demote).
   while (
     role !== resource.role &&
     rank(resource.role) <= rank(resource.nextRole) &&
@@ -127,7 +131,10 @@ function changeRole(cluster: Cluster, resource: Resource): void {
   }
 }
 
-/** One step towards a role. A plain resource that is to be unpromoted just starts. */
+/**
+ * Returns the next role on the way from `from` to `to`. For a non-promotable resource, reaching
+ * Unpromoted only takes a start.
+ */
 function nextStep(from: Role, to: Role): Role {
   if (from === to) return to;
   if (from === "Stopped" || from === "Unknown") return to === "Promoted" ? "Unpromoted" : to;
@@ -184,7 +191,7 @@ function planStart(cluster: Cluster, resource: Resource, optional: boolean): voi
   if (resource.stopUnexpected && resource.restarting) start.pseudo = true;
 }
 
-/** Nothing is promoted where it cannot be started. */
+/** Plans a promotion, unless the resource's start on that node is unrunnable. */
 function planPromote(cluster: Cluster, resource: Resource, optional: boolean): void {
   const node = resource.assigned;
   const starts = resource.actions.filter(

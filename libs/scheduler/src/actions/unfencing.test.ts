@@ -4,15 +4,15 @@ import { describe, expect, test } from "vitest";
 import { schedule, simulateGraph } from "../index.ts";
 import type { Decision } from "../index.ts";
 
-/** Digest of no parameters at all, and one of others. */
+/** SAME is the digest of an empty parameter set; OTHER is a different digest. */
 const SAME = "f2317cad3d54cec5d7d7aa7d0bf35cf8",
   OTHER = "0".repeat(32);
 const ONCE = { "#node-unfenced": "1700000000" };
 
 interface Storage {
-  /** Transient attributes of n1; n2 was let in long ago. */
+  /** Transient attributes of n1. Node n2 is always unfenced already. */
   readonly n1?: Readonly<Record<string, string>>;
-  /** Digest and agent with which the device was started on n1; null: it does not run. */
+  /** The digest and agent with which the device was started on n1; null if it is not running. */
   readonly device?: { readonly digest: string; readonly type?: string } | null;
   /** Whether `p` runs on n1. */
   readonly runs?: boolean;
@@ -21,7 +21,7 @@ interface Storage {
   readonly needs?: string;
 }
 
-/** Two nodes, a fence device that provides unfencing, and `p`. */
+/** Builds a CIB with two nodes, a fence device that provides unfencing, and resource `p`. */
 function cluster({
   n1 = {},
   device = { digest: SAME },
@@ -61,7 +61,10 @@ function cluster({
   return cib.value.cib;
 }
 
-/** `let n1 in; Restart p`; in brackets when nothing announces it. */
+/**
+ * Summarizes a decision, such as `on n1; Restart p`. A fence action that is missing from
+ * `decision.fencing` is shown in parentheses.
+ */
 function plan(decision: Decision): string {
   const announced = new Set(decision.fencing.map(({ node }) => node));
   const fences = decision.graph.actions
@@ -72,8 +75,8 @@ function plan(decision: Decision): string {
   );
 }
 
-// Answers are those of the reference
-describe("when a node is let in", () => {
+// The expected results come from Pacemaker.
+describe("unfencing", () => {
   test.each<{ readonly name: string; readonly given: Storage; readonly want: string }>([
     {
       name: "what runs on a node never let in restarts behind it",
@@ -131,19 +134,19 @@ describe("when a node is let in", () => {
   ])("$name", ({ given, want }) => expect(plan(schedule(cluster(given), 0))).toBe(want));
 });
 
-test("what requires it stops before and starts after", () => {
+test("a resource that requires unfencing stops before it and starts after it", () => {
   const { actions } = schedule(cluster({}), 0).graph;
   const id = (key: string): number => actions.findIndex((action) => action.key === key);
   expect(actions[id("stonith-n1-on")]?.after).toContain(id("p_stop_0"));
   expect(actions[id("p_start_0")]?.after).toContain(id("stonith-n1-on"));
 });
 
-test("a node that was let in needs it no more", () => {
+test("a node is not unfenced again after a successful unfencing", () => {
   const cib = cluster({ n1: { ...ONCE, "#digests-all": `device:fence_scsi:${OTHER},` } });
   expect(plan(schedule(simulateGraph(cib, schedule(cib, 0)).after, 0))).toBe("");
 });
 
-test("the restart names what it waits for", () => {
+test("the cause of the restart names the unfencing", () => {
   expect(
     schedule(cluster({}), 0).actions.find((action) => action.resource === "p")?.causes[0],
   ).toContain("n1 is to be let in by its fence devices");

@@ -1,7 +1,7 @@
 /**
- * Unfencing: fence devices that cut a node off, instead of its power, have to let it back in (`on`)
- * before anything that requires it starts there (1-state C3, G7, 3-actions N18 to N20, I23, R10,
- * B10).
+ * Plans unfencing. A fence device that cuts off a node's access instead of its power must restore
+ * that access (`on`) before a resource that requires unfencing starts on the node (1-state C3, G7,
+ * 3-actions N18 to N20, I23, R10, B10).
  */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -13,16 +13,16 @@ import { storeOrdering } from "../order/stored-orderings.ts";
 import { devicesDiffer } from "../read/history/device-digests.ts";
 import { fenceAction, findFence } from "./fence-action.ts";
 
-/** The `on` of a node: one action, not required until something asks for it. */
+/** Returns the node's single unfencing (`on`) action, which is optional until it is needed. */
 function unfencingOf(cluster: Cluster, node: Node): PlannedAction {
   const isNew = findFence(cluster, node, "on") === undefined;
   const unfence = fenceAction(cluster, node, "on");
-  // Without a reason of its own: no fencing is announced for it
+  // No reason is set here, so this unfencing is not listed in the fencing summary.
   if (isNew && canFence(cluster, node) && devicesDiffer(cluster, node)) unfence.optional = false;
   return unfence;
 }
 
-/** Only a node that is there and stays can be let in. */
+/** Makes the node's unfencing required, provided that the node is online and not shutting down. */
 function require(cluster: Cluster, node: Node, reason: string): void {
   if (!node.online || node.unclean || node.shutdown || !canFence(cluster, node)) return;
   const unfence = unfencingOf(cluster, node);
@@ -39,7 +39,9 @@ function concerns(cluster: Cluster, resource: Resource): boolean {
   return cluster.unfencing && (isFenceDevice(resource) || resource.requires === "unfencing");
 }
 
-/** A start or probe comes after the node was let in; a start again when that is done again. */
+/**
+ * Orders a start or probe after the node's unfencing. Unfencing the node again forces a restart.
+ */
 export function orderAfterUnfencing(cluster: Cluster, action: PlannedAction): void {
   const { resource, node } = action;
   if (resource === null || node === null || !concerns(cluster, resource)) return;
@@ -51,13 +53,13 @@ export function orderAfterUnfencing(cluster: Cluster, action: PlannedAction): vo
   if (!isUnfenced(node)) require(cluster, node, `required by ${resource.id} ${action.task}`);
 }
 
-/** What needs the node let in is stopped before that is done again. */
+/** Orders the stop of a resource that requires unfencing before its node is unfenced again. */
 export function orderBeforeUnfencing(cluster: Cluster, stop: PlannedAction): void {
   if (stop.node === null || stop.resource?.requires !== "unfencing") return;
   attach(stop, unfencingOf(cluster, stop.node), ORDER.impliesFirst);
 }
 
-/** The same for every node it may be on, whatever comes of it. */
+/** Orders stop, unfencing and start on every node where the resource is allowed to run. */
 export function orderAroundUnfencing(cluster: Cluster, resource: Resource): void {
   if (resource.requires !== "unfencing") return;
   for (const index of resource.scores.listed()) {
@@ -69,7 +71,7 @@ export function orderAroundUnfencing(cluster: Cluster, resource: Resource): void
   }
 }
 
-/** A device that changed lets its nodes in again. */
+/** Requires the node to be unfenced again if `resource` is a fence device that has changed. */
 export function noteDeviceChange(
   cluster: Cluster,
   resource: Resource,

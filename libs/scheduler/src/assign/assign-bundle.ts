@@ -1,4 +1,4 @@
-/** The replicas of a bundle over the nodes, and what runs inside them (2-assignment H5). */
+/** Assigns the replicas of a bundle, and the resources inside them, to nodes (2-assignment H5). */
 import { addThisWith, addWithThis } from "../constraints/colocation.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { isRemote } from "../model/node.ts";
@@ -10,8 +10,8 @@ import { thresholdReached } from "./criteria.ts";
 import { sortInstances } from "./instance-order.ts";
 
 /**
- * Containers like instances of a clone; next, replica by replica, what belongs to each; at last the
- * clone of what runs inside.
+ * Assigns the containers like clone instances, then the other parts of each replica, and finally
+ * the inner clone.
  */
 export function assignBundle(cluster: Cluster, bundle: Resource, assign: Assign): null {
   const settings = bundle.bundle;
@@ -51,13 +51,16 @@ function assignReplica(
     if (index !== node.index) inside.scores.set(index, -INFINITY);
     else if (thresholdReached(cluster, inside, node) === null) inside.scores.set(index, INFINITY);
   }
-  // Not by way of the clone: that comes when all are placed
+  // Keep assign() from recursing into the clone, which is assigned after all replicas.
   inside.parent.assigning = true;
   assign(cluster, inside, node);
   inside.parent.assigning = false;
 }
 
-/** The container is on a remote node: whoever speaks to that node can speak to what is inside. */
+/**
+ * For a container on a remote node, colocates its connection with that node's connection. The
+ * cluster node that reaches the remote node can also reach the container.
+ */
 function goWithHost(connection: Resource, host: Node): void {
   if (host.connection === null) return;
   const colocation: Colocation = {

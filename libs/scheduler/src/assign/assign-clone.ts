@@ -1,4 +1,4 @@
-/** Instances of a clone over the nodes (2-assignment E3 to E9). */
+/** Assigns the instances of a clone to nodes (2-assignment E3 to E9). */
 import { addThisWith, addWithThis } from "../constraints/colocation.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { isAvailable } from "../model/node.ts";
@@ -12,7 +12,9 @@ import { addPromotionScores } from "./promotion-scores.ts";
 import { chooseRoles } from "./promotion.ts";
 import { unsettle } from "./settle.ts";
 
-/** Assigns one resource; given by the caller, since assignment goes through clones and back. */
+/**
+ * Assigns one resource. Passed as a callback because resource and clone assignment call each other.
+ */
 export type Assign = (cluster: Cluster, resource: Resource, preferred: Node | null) => Node | null;
 
 interface Distribution {
@@ -20,9 +22,12 @@ interface Distribution {
   readonly clone: Resource;
   readonly max: number;
   readonly perNode: number;
-  /** Every usable node gets an instance; then finite colocations cannot matter. */
+  /**
+   * True if there are fewer instances than usable nodes. Otherwise every node gets an instance, and
+   * finite positive colocations cannot matter.
+   */
   readonly selective: boolean;
-  /** Instances on a node so far, by `Node.index`. */
+  /** Number of instances assigned to each node so far, by `Node.index`. */
   readonly counters: Map<number, number>;
   assigned: number;
 }
@@ -53,7 +58,9 @@ export function assignClone(cluster: Cluster, clone: Resource, assign: Assign): 
   return null;
 }
 
-/** `clone`: the clone, or the bundle that the containers belong to. */
+/**
+ * Distributes instances over the nodes. `clone` is their clone or, for containers, their bundle.
+ */
 export function distribute(
   cluster: Cluster,
   clone: Resource,
@@ -100,7 +107,7 @@ function usable(cluster: Cluster, index: number): boolean {
   return node !== undefined && isAvailable(node);
 }
 
-/** First pass: what runs stays where it is, as long as its node has not its share already. */
+/** First pass: keeps a running instance on its node, unless the node already has its share. */
 function keepInPlace(
   cluster: Cluster,
   plan: Distribution,
@@ -115,8 +122,8 @@ function keepInPlace(
 }
 
 /**
- * True when it got a node that counts. What fails on another node than the preferred one is taken
- * back.
+ * Tries to assign an instance and returns true on success. If it ends up on a node other than
+ * `preferred`, returns false and, for a primitive, undoes the assignment.
  */
 function tryInstance(
   cluster: Cluster,
@@ -145,7 +152,10 @@ function tryInstance(
   return true;
 }
 
-/** Finite wishes of the clone act on instances only when not every node gets one. */
+/**
+ * Copies the clone's colocations to an instance. Finite positive colocations are copied only if
+ * some nodes get no instance.
+ */
 function addCloneColocations(plan: Distribution, instance: Resource): void {
   for (const colocation of plan.clone.thisWith) {
     if (plan.selective || colocation.score < 0 || colocation.score >= INFINITY)
@@ -157,7 +167,10 @@ function addCloneColocations(plan: Distribution, instance: Resource): void {
   }
 }
 
-/** A second try adds them a second time, as in the reference: copies, so that they count twice. */
+/**
+ * Adds a copy of the colocation. As in Pacemaker, a second attempt adds it again, so it counts
+ * twice.
+ */
 function append(instance: Resource, colocation: Colocation, list: "thisWith" | "withThis"): void {
   if (list === "thisWith") addThisWith(instance, { ...colocation });
   else addWithThis(instance, { ...colocation });
@@ -182,12 +195,12 @@ function limitReason(
   if (clone.scores.get(index) < 0)
     return `${clone.id} must not run there${whyAgainst(clone, index)}`;
   if ((counters.get(index) ?? 0) < perNode) return null;
-  // Instances that cannot be told apart never share a node
+  // Anonymous instances never share a node.
   if (!instance.unique) return "an instance is there already";
   return `${perNode === 1 ? "an instance is" : `${perNode} instances are`} there already (clone-node-max is ${perNode})`;
 }
 
-/** What speaks most against a node for the clone as a whole. */
+/** Returns ": " and the text of the clone's most negative score term on a node, or "" if none. */
 function whyAgainst(clone: Resource, index: number): string {
   const against = clone.terms.flatMap(({ node, term }) =>
     node === index && term.score < 0 ? [term] : [],

@@ -1,7 +1,6 @@
 /**
- * Assignment: every resource gets a node or none, one after the other; what it is colocated with
- * comes first (2-assignment B). The order of work is the order of the reference, because later
- * choices see earlier ones.
+ * Assigns each resource to a node (or to none), one at a time, colocation primaries first
+ * (2-assignment B). The order matches Pacemaker's, because later choices depend on earlier ones.
  */
 import { addThisWith, addWithThis } from "../constraints/colocation.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -37,7 +36,9 @@ export function assignAll(cluster: Cluster): void {
   }
 }
 
-/** The node chosen, or null; a resource that is assigned already keeps its node. */
+/**
+ * Assigns a resource and returns its node, or null. An already assigned resource keeps its node.
+ */
 export function assign(cluster: Cluster, resource: Resource, preferred: Node | null): Node | null {
   switch (resource.kind) {
     case "primitive":
@@ -77,14 +78,16 @@ function assignPrimitive(
     resource.nextRole = resource.role;
   }
   if (cluster.options.fencingEnabled && !cluster.haveFenceDevice) resource.managed = false;
-  // What nobody manages stays where it is, even without the instance that it should be with
+  // An unmanaged resource stays on its node, even if a colocation has just left it without one.
   if (resource.provisional || !resource.managed) choose(cluster, resource, preferred);
   settleRemoteNode(resource);
   resource.assigning = false;
   return resource.assigned;
 }
 
-/** What it is to be with gets its place first, and pulls. */
+/**
+ * Assigns the resource's colocation primaries first, then applies their locations to its scores.
+ */
 function followPrimaries(cluster: Cluster, resource: Resource): void {
   for (const colocation of resource.thisWith.slice()) {
     const revocable =
@@ -102,7 +105,7 @@ function followPrimaries(cluster: Cluster, resource: Resource): void {
   }
 }
 
-/** What is to be with it says where it would like that to be. */
+/** Adds the node preferences of the resource's colocation dependents to its scores. */
 function considerDependents(cluster: Cluster, resource: Resource): void {
   for (const colocation of resource.withThis) {
     if (!hasInfluence(colocation, resource)) continue;
@@ -149,8 +152,8 @@ function choose(cluster: Cluster, resource: Resource, preferred: Node | null): v
 }
 
 /**
- * The preferred node when it is as good as the best; else the best, or where it is when that is
- * equally good.
+ * Returns the preferred node if it scores as high as the best. Otherwise returns the current node
+ * if it ties with the best, and else the best node.
  */
 function pick(resource: Resource, sorted: readonly Node[], preferred: Node | null): Node | null {
   const best = sorted[0] ?? null;
@@ -177,7 +180,7 @@ function pick(resource: Resource, sorted: readonly Node[], preferred: Node | nul
   return sorted.find((node) => node === current && score(node) === score(best)) ?? best;
 }
 
-/** Members in order; colocations of the group become those of its first and last member. */
+/** Assigns the members in order. The group's colocations are moved to its first and last member. */
 function assignGroup(cluster: Cluster, group: Resource, preferred: Node | null): Node | null {
   if (!group.provisional) return group.assigned;
   if (group.assigning) return null;
@@ -203,7 +206,7 @@ function assignGroup(cluster: Cluster, group: Resource, preferred: Node | null):
   return group.assigned;
 }
 
-/** An unmanaged member passes nothing on, so the later ones get the colocation themselves. */
+/** Adds the colocation to all members after an unmanaged one, which would not pass it on. */
 function addBehindUnmanaged(group: Resource, colocation: Resource["thisWith"][number]): void {
   const unmanaged = group.children.findIndex((member) => !member.managed);
   if (unmanaged === -1) return;

@@ -1,6 +1,6 @@
 /**
- * How colocations act on score tables: wishes of dependents, and the pull of a primary that has its
- * place (2-assignment D4 to D10).
+ * Applies colocations to score tables: dependents' preferences affect the primary, and an assigned
+ * primary's node affects its dependents (2-assignment D4 to D10).
  */
 import { isInterleaved, partsOf, perNodeMax } from "../model/bundle.ts";
 import { compareCapacity } from "../model/capacity.ts";
@@ -17,20 +17,20 @@ import { drawToRole } from "./promoted-place.ts";
 import { settle } from "./settle.ts";
 
 export interface MergeFlags {
-  /** Give up when no usable node is left. */
+  /** Discard the merge if it leaves no usable node. */
   readonly active: boolean;
-  /** Never make a good node bad. */
+  /** Never turn a non-negative score into a negative one. */
   readonly nonnegative: boolean;
-  /** Follow what the resource is with, instead of what is with it. */
+  /** Follow the resource's primaries instead of its dependents. */
   readonly thisWith: boolean;
 }
 
-/** Mark of a node that a dependent's wish has made unusable. */
+/** Marker score for a node that a dependent's preference has made unusable. */
 const UNUSABLE = -100 * INFINITY;
 
 /**
- * The value by which nodes are compared; the node itself by default. Text compares without case,
- * absent equals absent.
+ * Returns the node's value of the colocation attribute, in lower case. The default attribute
+ * identifies the node itself. Nodes that lack the attribute (undefined) count as equal.
  */
 export function colocationValue(node: Node, attribute: string): string | undefined {
   if (attribute !== "#uname" && attribute !== "#id")
@@ -38,7 +38,10 @@ export function colocationValue(node: Node, attribute: string): string | undefin
   return hasName(node) ? node.id.toLowerCase() : undefined;
 }
 
-/** Remote nodes that only a resource stands for have no name yet, and so are all alike. */
+/**
+ * False for a remote node without #uname, which it gets from its status entry. Such nodes all
+ * compare as equal.
+ */
 function hasName(node: Node): boolean {
   return !isRemote(node) || node.attributes.has("#uname");
 }
@@ -52,8 +55,8 @@ export function hasUsableNode(cluster: Cluster, table: ScoreTable): boolean {
 }
 
 /**
- * Adds to `table` what `resource`, and all that goes along with it, would like. Returns a new
- * table.
+ * Returns `table` plus the node preferences of `resource` and, transitively, of the resources
+ * colocated with it. Does not modify `table`.
  */
 export function mergeWishes(
   cluster: Cluster,
@@ -89,7 +92,10 @@ interface Wish {
   readonly flags: MergeFlags;
 }
 
-/** Factors do not multiply along a chain, and roles do not matter. */
+/**
+ * Merges the preferences of the next resources in a colocation chain. Factors are not multiplied
+ * along the chain, and roles are ignored.
+ */
 export function mergeFurther(
   cluster: Cluster,
   resource: Resource,
@@ -132,8 +138,8 @@ function addWishes(
 }
 
 /**
- * What the resource would give for a node: its best score among the usable ones that are alike,
- * which is mostly that node alone.
+ * Returns a function that gives the resource's preference for a node: its best score among the
+ * usable nodes with the same attribute value. Usually that is just the node itself.
  */
 function wishes(cluster: Cluster, resource: Resource, attribute: string): (node: Node) => number {
   const { scores } = resource;
@@ -144,7 +150,7 @@ function wishes(cluster: Cluster, resource: Resource, attribute: string): (node:
   return (node) => bestOf.get(colocationValue(node, attribute)) ?? -INFINITY;
 }
 
-/** Best score among usable nodes, by the value in which they are alike. */
+/** Returns the resource's best score on usable nodes, for each value of the attribute. */
 function bestScores(
   cluster: Cluster,
   resource: Resource,
@@ -160,7 +166,9 @@ function bestScores(
   return best;
 }
 
-/** Rounded away from zero at the half; what is not zero never becomes zero. */
+/**
+ * Multiplies a score by a factor, rounding half away from zero. A non-zero score never becomes 0.
+ */
 function weigh(wish: number, factor: number): number {
   const exact = Math.fround(factor * wish);
   const rounded = exact < 0 ? Math.trunc(exact - 0.5) : Math.trunc(exact + 0.5);
@@ -169,8 +177,8 @@ function weigh(wish: number, factor: number): number {
 }
 
 /**
- * A dependent counts for its primary unless it is told not to; then only while the primary is not
- * active.
+ * True if the dependent's preferences affect the primary. With influence=false they do so only
+ * while the primary is inactive.
  */
 export function hasInfluence(colocation: Colocation, primary: Resource): boolean {
   if (
@@ -185,12 +193,15 @@ export function hasInfluence(colocation: Colocation, primary: Resource): boolean
   );
 }
 
-/** A container that runs well does not move to where its connection is. */
+/**
+ * True if `dependent` is the bundle connection of `container`. A healthy container must not move to
+ * follow its connection.
+ */
 function isConnectionOf(dependent: Resource, container: Resource): boolean {
   return dependent.remoteNode?.inBundle === true && dependent.container === container;
 }
 
-/** The place of an assigned primary in the table of its dependent. */
+/** Applies the location of an assigned primary to the scores of its dependent. */
 export function applyPrimary(
   cluster: Cluster,
   dependent: Resource,
@@ -268,7 +279,10 @@ function placeText(primary: Resource, score: number): string {
   return score < 0 ? `must not be where ${id} is: ${place}` : `goes with ${id}: ${place}`;
 }
 
-/** The negative case reads the other way round, as in the reference (2-assignment D6). */
+/**
+ * True if the colocation's role filters match. As in Pacemaker, the test is inverted for negative
+ * scores (2-assignment D6).
+ */
 export function roleApplies(
   dependent: Resource,
   primary: Resource,
@@ -312,7 +326,10 @@ function applyClonePrimary(
     for (const instance of clone.children) applyPrimary(cluster, dependent, instance, colocation);
 }
 
-/** Clones and bundles are paired with it, whatever they say of interleaving. */
+/**
+ * Applies a colocation with a bundle. Dependent clones and bundles are always paired with its
+ * replicas, regardless of their interleave setting.
+ */
 function applyBundlePrimary(
   cluster: Cluster,
   dependent: Resource,
@@ -329,12 +346,14 @@ function applyBundlePrimary(
       applyPrimary(cluster, dependent, container, colocation);
 }
 
-/** Whether each instance of the dependent clone or bundle goes with one instance of this clone. */
+/**
+ * True if each instance of the dependent clone or bundle is paired with one instance of `clone`.
+ */
 export function isPairedWith(clone: Resource, { dependent }: Colocation): boolean {
   return isInterleaved(dependent) && perNodeMax(dependent) === perNodeMax(clone);
 }
 
-/** An interleaved clone's instance goes with the one instance that is on its node. */
+/** Colocates an instance of an interleaved clone with the primary clone's instance on its node. */
 function applyInterleaved(
   cluster: Cluster,
   dependent: Resource,
@@ -370,7 +389,7 @@ function isBlocked(resource: Resource): boolean {
   return resource.blocked || resource.children.some(isBlocked);
 }
 
-/** Where an instance was put; a group's is where its first placed member is. */
+/** Returns the distinct nodes that the resource's primitives are assigned to, in member order. */
 export function assignedPlaces(resource: Resource): readonly Node[] {
   if (resource.kind === "primitive") return resource.assigned === null ? [] : [resource.assigned];
   const places: Node[] = [];
@@ -379,14 +398,16 @@ export function assignedPlaces(resource: Resource): readonly Node[] {
   return places;
 }
 
-/** Where all of an instance was put; a group that does not stay together is nowhere as a whole. */
+/**
+ * Returns the single node that the resource is assigned to, or null if there are none or several.
+ */
 export function wholePlace(resource: Resource): Node | null {
   if (resource.kind === "primitive") return resource.assigned;
   if (resource.kind !== "group") {
     const [place, other] = assignedPlaces(resource);
     return place === undefined || other !== undefined ? null : place;
   }
-  // Asked for at every ordering of a group: without a list
+  // Avoid allocating a list: this runs for every ordering that involves a group.
   let place: Node | null = null;
   for (const { assigned } of resource.children) {
     if (assigned === null || assigned === place) continue;
@@ -412,14 +433,17 @@ export function restrictToInstances(
   noteDifference(dependent, before, { id: colocation.id, text: `${clone.id} does not run there` });
 }
 
-/** Containers; only those in which the resource is to be promoted when that is asked for. */
+/**
+ * Returns the bundle's containers. If the colocation asks for the Promoted role, returns only those
+ * whose inner resource will be promoted.
+ */
 function partsInRole({ replicas }: BundleSettings, { primaryRole }: Colocation): Resource[] {
   return replicas
     .filter(({ inside }) => primaryRole !== "Promoted" || inside?.nextRole === "Promoted")
     .map(({ container }) => container);
 }
 
-/** Notes what a colocation did to a table, so that the score can be explained. */
+/** Records how a colocation changed the scores, so that they can be explained later. */
 export function noteDifference(
   resource: Resource,
   before: ScoreTable,
@@ -431,13 +455,16 @@ export function noteDifference(
       is = resource.scores.get(node);
     if (was === is) continue;
     const score = Math.abs(is) >= INFINITY ? is : is - was;
-    // Mostly the same for all nodes
+    // Reuse the term object: the difference is usually the same for all nodes.
     if (term.score !== score) term = { ...term, score };
     resource.terms.push({ node, term });
   }
 }
 
-/** Best first (2-assignment B3): score, free capacity, number of resources, where it is, name. */
+/**
+ * Sorts nodes best first: by score, free capacity, resource count, current node, then name
+ * (2-assignment B3).
+ */
 export function sortNodes(cluster: Cluster, table: ScoreTable, current: Node | null): Node[] {
   const { placement } = cluster.options;
   const nodes = cluster.nodes.filter((node) => table.has(node.index)),
@@ -448,14 +475,14 @@ export function sortNodes(cluster: Cluster, table: ScoreTable, current: Node | n
     if (scores[a.index] !== scores[b.index]) return scores[b.index]! - scores[a.index]!;
     const room = placement === "balanced" ? compareCapacity(a.free, b.free) : 0;
     if (room !== 0) return room;
-    // `minimal` fills node after node, whatever is where
+    // The `minimal` strategy fills one node after another, ignoring load and current location.
     if (placement !== "minimal") {
       if (a.assignedCount !== b.assignedCount) return a.assignedCount - b.assignedCount;
       if (a === current || b === current) return a === b ? 0 : a === current ? -1 : 1;
     }
     return compareBytes(a.name, b.name);
   };
-  // Room is not transitive: there it matters where the sorting starts
+  // The capacity comparison is not transitive, so for `balanced` the initial order matters.
   return placement === "balanced"
     ? mergeSort(inHashOrder(nodes).toReversed(), compare)
     : nodes.sort(compare);

@@ -1,7 +1,4 @@
-/**
- * What the nodes are worth to each resource before anything is assigned (2-assignment C3 to C13,
- * D7).
- */
+/** Computes each resource's node scores before assignment begins (2-assignment C3 to C13, D7). */
 import { findAction } from "../actions/request-action.ts";
 import { addColocation } from "../constraints/colocation.ts";
 import { applyLocations } from "../constraints/location.ts";
@@ -31,7 +28,7 @@ export function applyCriteria(cluster: Cluster): void {
   }
 }
 
-/** Where it runs alone it would rather stay. */
+/** Adds stickiness to the current node's score, if the resource runs on exactly one node. */
 function addStickiness(cluster: Cluster, leaf: Resource): void {
   const { stickiness } = leaf.settings;
   const [node, other] = leaf.runningOn;
@@ -45,7 +42,10 @@ function addStickiness(cluster: Cluster, leaf: Resource): void {
   });
 }
 
-/** Too many failures: the leaf is banned, or the whole clone when its instances are alike. */
+/**
+ * Bans a primitive from a node where it reached migration-threshold. For an anonymous clone, bans
+ * the whole clone.
+ */
 function banByThreshold(cluster: Cluster, leaf: Resource, node: Node): void {
   if (findClear(leaf, node)) return;
   const text = thresholdReached(cluster, leaf, node);
@@ -58,7 +58,9 @@ function banByThreshold(cluster: Cluster, leaf: Resource, node: Node): void {
     );
 }
 
-/** Null while it has not failed there too often; else in words. */
+/**
+ * Returns an explanation if the resource has reached migration-threshold on the node, else null.
+ */
 export function thresholdReached(cluster: Cluster, leaf: Resource, node: Node): string | null {
   const { migrationThreshold } = leaf.settings;
   if (migrationThreshold === 0 || leaf.failureIgnored) return null;
@@ -70,7 +72,10 @@ export function thresholdReached(cluster: Cluster, leaf: Resource, node: Node): 
   return failure === undefined ? text : `${text} (${failure})`;
 }
 
-/** Fail counts are those of all instances that are alike; the failure stands with one of them. */
+/**
+ * Returns the description of the failure on a node. Anonymous instances share a fail count, but
+ * only one of them records the failure, so all are searched.
+ */
 function failureOn(leaf: Resource, node: Node): string | undefined {
   const clone = leaf.unique ? null : cloneOf(leaf);
   const alike =
@@ -80,7 +85,10 @@ function failureOn(leaf: Resource, node: Node): string | undefined {
     .find((text) => text !== undefined && text !== "");
 }
 
-/** What fails inside of a container is mended by restarting that, so it counts there. */
+/**
+ * Returns the fail count including that of resources inside this container, because their failures
+ * are recovered by restarting the container.
+ */
 function countWithFillers(cluster: Cluster, leaf: Resource, node: Node): number {
   if (guestOf(leaf)?.inBundle === true) return effectiveFailCount(cluster, leaf, node).count;
   return leaf.fillers.reduce(
@@ -108,7 +116,7 @@ function restrictDiscovery(resource: Resource, node: Node): void {
     restrictDiscovery(child, node);
 }
 
-/** Colocations and bans that groups, bundles, containers and connections bring with them. */
+/** Adds the implicit colocations and bans of groups, bundles, containers and connections. */
 export function addInternalColocations(cluster: Cluster, resource: Resource): void {
   if (resource.kind === "bundle") colocateReplicas(cluster, resource);
   if (resource.kind === "group" && resource.group?.colocated === true) {
@@ -132,8 +140,8 @@ export function addInternalColocations(cluster: Cluster, resource: Resource): vo
 }
 
 /**
- * A connection would like to be where its container is, but can speak to it from elsewhere; an
- * address cannot be elsewhere.
+ * Colocation score of a bundle connection with its container. It is finite because the connection
+ * also works from another node, unlike the IP address.
  */
 const CONNECTION_SCORE = 10_000;
 

@@ -1,6 +1,6 @@
 /**
- * Why a node was chosen, in words. What is named as the cause is what decided, not just something
- * that speaks for the node.
+ * Explains why a node was chosen. The text names the deciding factor, not just any factor in favor
+ * of the node.
  */
 import { readMeta } from "@quorate/cib";
 import { compareCapacity } from "../model/capacity.ts";
@@ -12,11 +12,12 @@ import type { ScoreTerm } from "../types.ts";
 import { exclusionText, groupedReasons } from "./reason-text.ts";
 
 interface Choice {
-  /** The nodes of its table, best first, before the choice is counted. */
+  /** The nodes in the resource's score table, best first, as ranked before this assignment. */
   readonly sorted: readonly Node[];
   readonly chosen: Node | null;
   /**
-   * It was preferred for its free capacity, as no node has room for all that has to be together.
+   * True if the node was chosen for its free capacity because no node can hold all the colocated
+   * resources.
    */
   readonly roomiest: boolean;
 }
@@ -54,7 +55,7 @@ export function explainChoice(
   return `${chosen.name} comes first among equal nodes; ${tied}`;
 }
 
-/** What is free on each node, in all that counts. */
+/** Formats the free capacity of each node. */
 function roomText(nodes: readonly Node[]): string {
   return nodes
     .map(
@@ -73,8 +74,8 @@ function names(nodes: readonly Node[]): string {
 }
 
 /**
- * What makes most of the difference to the next best node: something for this one, or something
- * against that one.
+ * Names the score term that contributes most to the lead over the runner-up. It may favor the
+ * chosen node or count against the runner-up.
  */
 function whyHigher(resource: Resource, chosen: Node, usable: readonly Node[]): string {
   const next = usable.find((node) => node !== chosen);
@@ -97,7 +98,7 @@ function whyHigher(resource: Resource, chosen: Node, usable: readonly Node[]): s
   return speaksFor ? `: ${strongest.text}` : `; ${next.name} has less: ${strongest.text}`;
 }
 
-/** What rules out the other nodes. */
+/** Explains why the other nodes are excluded. */
 function whyNotElsewhere(cluster: Cluster, resource: Resource, chosen: Node): string {
   const others = cluster.nodes.filter((node) => node !== chosen && resource.scores.has(node.index));
   if (others.length === 0)
@@ -114,8 +115,8 @@ function whyNotElsewhere(cluster: Cluster, resource: Resource, chosen: Node): st
 }
 
 /**
- * The colocation that alone rules out all nodes that could be used, in words; null when it is not
- * as simple as that.
+ * Returns the text of the colocation that excludes all other available nodes, or null if no single
+ * colocation does.
  */
 function commonLeader(resource: Resource, others: readonly Node[]): string | null {
   const terms: (ScoreTerm | undefined)[] = [];
@@ -147,7 +148,7 @@ function explainNone(resource: Resource, sorted: readonly Node[]): string {
     : `no node is left: ${[...new Set(reasons)].join("; ")}`;
 }
 
-/** Null when the node could be used. */
+/** Returns the reason why the resource cannot run on the node, or null if it can. */
 export function excludedBecause(resource: Resource, node: Node): string | null {
   const unfit = unfitBecause(node);
   if (unfit !== null) return `${node.name} ${unfit}`;

@@ -1,15 +1,15 @@
 /**
- * The order in which the reference meets the nodes of a score table when nothing else tells them
- * apart: that of its hash table, which depends on the ids alone (2-assignment A9).
+ * Reproduces the iteration order of Pacemaker's node hash table, which breaks ties between
+ * otherwise equal nodes. The order depends only on the node ids (2-assignment A9).
  */
 import type { Node } from "../model/objects.ts";
 
 const SIZE_MIN = 8;
 
-/** Largest prime below each size, by its power of two: sizes 8, 16, 32 ... */
+/** The largest prime below each table size (8, 16, 32, ...). */
 const PRIMES: readonly number[] = [7, 13, 31, 61, 127, 251, 509, 1021, 2039, 4093, 8191, 16381];
 
-/** `nodes` in the order in which they were put into the table. */
+/** Returns the nodes in hash table order. `nodes` must be in insertion order. */
 export function inHashOrder(nodes: readonly Node[]): Node[] {
   let size = SIZE_MIN;
   let slots: (Node | undefined)[] = Array.from({ length: size }, () => undefined);

@@ -1,4 +1,4 @@
-/** In which order instances of a clone choose (2-assignment E4, E5). */
+/** The order in which clone instances are assigned (2-assignment E4, E5). */
 import type { Cluster } from "../model/cluster.ts";
 import { mergeSort } from "../model/merge-sort.ts";
 import { isAvailable } from "../model/node.ts";
@@ -8,14 +8,14 @@ import { ScoreTable } from "../model/score-table.ts";
 import { INFINITY, scoreFactor } from "../model/score.ts";
 import { hasInfluence, mergeWishes } from "./colocation-scores.ts";
 
-/** Where an instance is now; a group's is where the group was found first. */
+/** Returns the instance's current node. For a group, this is the first node it was found on. */
 export function instancePlace(instance: Resource): Node | null {
   return instance.kind === "primitive" ? currentNode(instance) : (instance.runningOn[0] ?? null);
 }
 
 /**
- * A stable merge sort: the comparison is not transitive in rare cases, and the outcome must be the
- * same always.
+ * Sorts instances for assignment. Uses our own merge sort, because the comparison is not always
+ * transitive and the result must be deterministic.
  */
 export function sortInstances(
   cluster: Cluster,
@@ -63,14 +63,14 @@ function priorityOf(instance: Resource): number {
   return instance.promotion?.priority ?? instance.settings.priority;
 }
 
-/** Containers of a bundle bear their number at the end of their ids. */
+/** Returns the instance number. For a bundle container it is the suffix of the id. */
 function numberOf(instance: Resource): number {
   return (
     instance.instance ?? Number.parseInt(instance.id.slice(instance.id.lastIndexOf("-") + 1), 10)
   );
 }
 
-/** Null when it is not active, or on a node it may not be on. */
+/** Returns the instance's current node, or null if it is inactive or not allowed on that node. */
 function allowedPlace(instance: Resource): Node | null {
   const place = instancePlace(instance);
   return place !== null && instance.scores.has(place.index) && instance.scores.get(place.index) >= 0
@@ -82,7 +82,7 @@ function anyFailed(resource: Resource): boolean {
   return resource.failed || resource.children.some(anyFailed);
 }
 
-/** What the clone's colocations say about the place of one instance. */
+/** Returns the score that the clone's colocations give to the instance's node. */
 function colocationScore(
   cluster: Cluster,
   clone: Resource,

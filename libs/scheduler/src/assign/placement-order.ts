@@ -1,4 +1,4 @@
-/** In which order top-level resources are assigned (2-assignment B9). */
+/** The order in which top-level resources are assigned (2-assignment B9). */
 import { compareCapacity } from "../model/capacity.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { mergeSort } from "../model/merge-sort.ts";
@@ -10,9 +10,11 @@ import { INFINITY } from "../model/score.ts";
 import { hasUsableNode, mergeFurther } from "./colocation-scores.ts";
 
 /**
- * As configured by default; else priority, then who gains most on its own node, then who gains most
- * on the best nodes. Sorts the cluster's own list, as later phases have to go by it too: which of
- * several actions is newer decides for instance which loop is broken (3-actions U22).
+ * Sorts the resources for assignment. The default strategy keeps the configured order. The others
+ * sort by priority, then by score on the current node, then by scores on the best nodes.
+ *
+ * Sorts `cluster.resources` in place because later phases need the same order. For example, the
+ * creation order of actions decides where a cycle is broken (3-actions U22).
  */
 export function sortByPlacement(cluster: Cluster): readonly Resource[] {
   if (cluster.options.placement === "default") return cluster.resources;
@@ -58,7 +60,10 @@ function compareByWishes(a: Resource, b: Resource, { wishes, nodes }: Ranking): 
   return 0;
 }
 
-/** Its own table, with what it is colocated with. A group starts at its last member. */
+/**
+ * Returns the resource's scores merged with those of its colocation primaries. A group starts from
+ * its last member.
+ */
 function totalWishes(cluster: Cluster, resource: Resource): ScoreTable {
   const last = resource.kind === "group" ? resource.children.at(-1) : undefined;
   resource.merging = true;

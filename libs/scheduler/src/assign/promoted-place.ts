@@ -1,18 +1,18 @@
-/** Where instances in a role draw what is to be with them (2-assignment E15). */
+/** Applies a colocation with a clone's role to the dependent's node scores (2-assignment E15). */
 import type { Cluster } from "../model/cluster.ts";
 import type { Colocation, Node, Resource } from "../model/objects.ts";
 import { leavesOf } from "../model/resource.ts";
 import { INFINITY, addScores } from "../model/score.ts";
 
 export interface RolePull {
-  /** The value by which nodes are compared. */
+  /** Returns the node's value of the colocation attribute. */
   readonly valueOf: (node: Node) => string | undefined;
   readonly placeOf: (instance: Resource) => Node | undefined;
 }
 
 /**
- * Changes the table of `dependent`, which has no node yet. Two clones that are promoted together
- * only agree on roles, later.
+ * Updates the scores of `dependent`, which is not assigned yet. A mandatory Promoted-with-Promoted
+ * colocation is skipped here; it affects only the later choice of roles.
  */
 export function drawToRole(
   cluster: Cluster,
@@ -29,7 +29,7 @@ export function drawToRole(
     const place = placeOf(instance);
     if (place === undefined || instance.nextRole !== primaryRole) continue;
     if (mandatory) {
-      // Only the node itself: an attribute in which others equal it does not count here
+      // Only this node qualifies; other nodes with the same attribute value do not.
       if (dependent.scores.has(place.index))
         reached.set(
           place.index,
@@ -51,8 +51,8 @@ export function drawToRole(
 }
 
 /**
- * What the node was worth to the member that came there first; one that nobody manages did not
- * choose it.
+ * Returns the node's score for the first member assigned to it, or the node's base score if that
+ * member is unmanaged.
  */
 function scoreOfPlace(instance: Resource, place: Node): number {
   const leaf = leavesOf(instance).find((one) => one.assigned === place) ?? instance;

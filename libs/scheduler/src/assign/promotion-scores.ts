@@ -1,7 +1,4 @@
-/**
- * What the promotion attributes of the nodes are worth to an instance of a promotable clone
- * (2-assignment E11, E16).
- */
+/** Reads the promotion scores of clone instances from node attributes (2-assignment E11, E16). */
 import { attributesFor } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { isAvailable } from "../model/node.ts";
@@ -10,8 +7,8 @@ import { leavesOf } from "../model/resource.ts";
 import { parseScore } from "@quorate/cib";
 
 /**
- * Before the instances get their nodes: what would be promoted there is drawn there, and chooses
- * first.
+ * Adds positive promotion scores to each instance's node scores and priority. Runs before
+ * assignment, so that instances prefer nodes where they can be promoted and are assigned first.
  */
 export function addPromotionScores(cluster: Cluster, clone: Resource): void {
   for (const instance of clone.children) {
@@ -38,8 +35,8 @@ export function addPromotionScores(cluster: Cluster, clone: Resource): void {
 }
 
 /**
- * Null when no attribute says anything, or what it says is not about this instance. A group's is
- * the sum of its members', in which no infinity beats the rest.
+ * Returns the instance's promotion score on a node, or null if no attribute applies to it. A
+ * group's score is the plain sum of its members' scores, with no special handling of INFINITY.
  */
 export function promotionScore(
   cluster: Cluster,
@@ -69,7 +66,7 @@ function leafScore(cluster: Cluster, clone: Resource, leaf: Resource, node: Node
   return value === undefined ? null : parseScore(value);
 }
 
-/** Name of the attribute, for people. */
+/** Returns the name of the promotion attribute, for display. */
 export function attributeName(instance: Resource): string {
   return leavesOf(instance)
     .map((leaf) => `master-${leaf.unique ? leaf.id : leaf.configId}`)
@@ -77,7 +74,8 @@ export function attributeName(instance: Resource): string {
 }
 
 /**
- * Instances that are alike share the attributes of a node: they belong to the one that is there.
+ * True if the node's promotion attribute applies to this instance. Anonymous instances share the
+ * attribute, and it applies to the instance that is active on the node.
  */
 function concerns(cluster: Cluster, clone: Resource, leaf: Resource, node: Node): boolean {
   if (!leaf.unique) {

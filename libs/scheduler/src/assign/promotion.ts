@@ -1,6 +1,6 @@
 /**
- * Which instances of a promotable clone are promoted, once they have their nodes (2-assignment E12,
- * E13, E17, E18).
+ * Chooses which instances of a promotable clone to promote, after they have been assigned to nodes
+ * (2-assignment E12, E13, E17, E18).
  */
 import type { Cluster, LocationConstraint } from "../model/cluster.ts";
 import type { CloneSettings } from "../model/definition.ts";
@@ -17,11 +17,11 @@ import { compareInstances } from "./instance-order.ts";
 import { attributeName, promotionScore } from "./promotion-scores.ts";
 import { applyRoleColocation } from "./role-colocation.ts";
 
-/** One instance that has a say: a group's role is that of its members. */
+/** A clone instance that is a candidate for promotion. A group takes the role of its members. */
 interface Contender {
   readonly instance: Resource;
   readonly promotion: PromotionState;
-  /** Null: it is nowhere, or its members are not together. */
+  /** The assigned node; null if there is none or the group's members are on different nodes. */
   readonly node: Node | null;
 }
 
@@ -31,8 +31,7 @@ export function chooseRoles(cluster: Cluster, clone: Resource): void {
   const contenders = clone.children.map((instance) =>
     rateInstance(cluster, clone, instance, locations),
   );
-  // From here on, unlike while instances get their nodes, the clone's own wishes do not come back
-  // to it
+  // Stop colocation chains from looping back into this clone. (They may during node assignment.)
   clone.merging = true;
   addCloneWishes(cluster, clone, contenders);
   const sorted = mergeSort(
@@ -66,8 +65,8 @@ function highest(roles: readonly Role[]): Role {
 }
 
 /**
- * What the node, the constraints with a role and those it is colocated with say about promoting it
- * where it is put.
+ * Computes the instance's promotion priority on its assigned node, from the node attribute,
+ * Promoted-role location constraints and colocations.
  */
 function rateInstance(
   cluster: Cluster,
@@ -75,7 +74,7 @@ function rateInstance(
   instance: Resource,
   locations: readonly LocationConstraint[],
 ): Contender {
-  // A group that is in part known as unpromoted keeps what its members are
+  // Leave the members' roles unchanged if part of the group is already known to be unpromoted.
   if (roleOf(instance) === "Started")
     for (const leaf of leavesOf(instance)) if (leaf.role === "Started") leaf.role = "Unpromoted";
   const promotion = instance.promotion ?? {
@@ -138,8 +137,8 @@ function setStart({ instance, promotion }: Contender, nextRole: Role, score: num
 }
 
 /**
- * The clone's own table takes part: plain locations, and what is to be with promoted instances or
- * they with it.
+ * Adds the clone's own node scores to the promotion ranking. They include plain location
+ * constraints and colocations that involve the Promoted role.
  */
 function addCloneWishes(cluster: Cluster, clone: Resource, contenders: readonly Contender[]): void {
   for (const { promotion, node } of contenders) {
@@ -182,7 +181,7 @@ function addCloneWishes(cluster: Cluster, clone: Resource, contenders: readonly 
   }
 }
 
-/** The clone's score there; what it consists of beside the instance's own priority is noted. */
+/** Returns the clone's score on the node, and records its terms in `promotion` for explanation. */
 function indexOnNode(clone: Resource, node: Node, promotion: PromotionState): number {
   const index = clone.scores.get(node.index);
   let known = promotion.index;
@@ -202,7 +201,7 @@ function indexOnNode(clone: Resource, node: Node, promotion: PromotionState): nu
   return index;
 }
 
-/** Best first, until there are enough. Who is not chosen runs unpromoted. */
+/** Promotes instances, best first, up to promoted-max. The others run unpromoted. */
 function promoteBest(
   cluster: Cluster,
   clone: Resource,
@@ -242,7 +241,9 @@ function lowest({ index, terms }: PromotionState): string {
   return `its promotion score is ${scoreText(index)}${worst === undefined ? "" : `: ${worst.text}`}`;
 }
 
-/** Null when it can be promoted, and with it all members of a group. */
+/**
+ * Returns the reason why the instance, or one of its members, cannot be promoted; null if it can.
+ */
 function obstacleTo(
   cluster: Cluster,
   clone: Resource,
@@ -263,7 +264,7 @@ function obstacleTo(
 interface Candidacy {
   readonly node: Node | null;
   readonly priority: number;
-  /** Instances promoted on that node already. */
+  /** Number of instances already chosen for promotion on that node. */
   readonly there: number;
 }
 

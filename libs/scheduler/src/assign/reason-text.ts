@@ -1,16 +1,16 @@
-/** Reasons against nodes, as text: the same reason is told once for all nodes that it holds for. */
+/** Formats the reasons why nodes are excluded. Nodes with the same reason are listed together. */
 
-/** More different reasons, or nodes with the same, are not told. */
+/** Maximum number of distinct reasons shown, and of nodes shown per reason. */
 const REASONS_MAX = 4;
 const NODES_MAX = 8;
 
 export interface NodeReason {
   readonly node: string;
-  /** Reads on after the name of the node and a colon. */
+  /** The text that follows "NODE: " in the output. */
   readonly reason: string;
 }
 
-/** `n1, n2: it is offline; n3: it is in standby`. */
+/** Returns text such as `n1, n2: it is offline; n3: it is in standby`. */
 export function groupedReasons(reasons: readonly NodeReason[]): string {
   const nodesOf = new Map<string, string[]>();
   for (const { node, reason } of reasons)
@@ -26,7 +26,10 @@ function someOf(nodes: readonly string[]): string {
   return more <= 0 ? nodes.join(", ") : `${nodes.slice(0, NODES_MAX).join(", ")} and ${more} more`;
 }
 
-/** What `excludedBecause` says, without the name of the node: `it is offline`. */
+/**
+ * Removes the node name from a result of `excludedBecause`: `n1 is offline` becomes `it is
+ * offline`.
+ */
 export function exclusionText(node: string, excluded: string): string {
   if (excluded.startsWith(`${node}: `)) return excluded.slice(node.length + 2);
   return excluded.startsWith(`${node} `) ? `it ${excluded.slice(node.length + 1)}` : excluded;

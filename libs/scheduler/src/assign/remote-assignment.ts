@@ -1,6 +1,6 @@
 /**
- * What remote and guest nodes mean for assignment: who may not be there, what goes with its
- * container, and when a node comes up.
+ * Assignment rules for remote and guest nodes: which resources are banned from them, which follow a
+ * container, and when such a node counts as online.
  */
 import { addColocation } from "../constraints/colocation.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -11,7 +11,7 @@ import { INFINITY } from "../model/score.ts";
 import { ban } from "../read/resources.ts";
 
 /**
- * Bans and colocations that connections and containers bring with them; managed primitives only
+ * Adds the implicit bans and colocations of connections and containers, for managed primitives only
  * (2-assignment C13, D12).
  */
 export function addContainerCriteria(cluster: Cluster, resource: Resource): void {
@@ -22,7 +22,7 @@ export function addContainerCriteria(cluster: Cluster, resource: Resource): void
     banFrom(cluster, resource, isRemote, "a connection is never put on a remote node");
   else if (isFenceDevice(resource))
     banFrom(cluster, resource, isRemote, "fence devices are never put on remote nodes");
-  // The connection sees to it, also when nobody manages the container
+  // The connection applies this ban, so it holds even if the container is unmanaged.
   if (resource.remoteNode?.inBundle === false && resource.container !== null)
     banFrom(
       cluster,
@@ -33,8 +33,8 @@ export function addContainerCriteria(cluster: Cluster, resource: Resource): void
 }
 
 /**
- * A container that is, or holds, a remote node is where the resource runs; any other only goes
- * along with it.
+ * Ties a resource to its container. If the container provides a remote or guest node, the resource
+ * must run on that node. Otherwise it is colocated with the container.
  */
 function stayWithContainer(cluster: Cluster, resource: Resource, container: Resource): void {
   const inside = container.remoteNode ?? guestOf(container);
@@ -68,8 +68,8 @@ function banFrom(
 }
 
 /**
- * Connections come before all others: what follows has to know which nodes will be there
- * (2-assignment B9).
+ * Moves connections to the front, because assigning the other resources requires knowing which
+ * remote nodes will be online (2-assignment B9).
  */
 export function connectionsFirst(
   cluster: Cluster,
@@ -83,7 +83,7 @@ export function connectionsFirst(
 }
 
 /**
- * A connection has its place, so its node will be there; or it has none, and the node leaves
+ * Marks a remote node as online if its connection was assigned, and as shutting down otherwise
  * (2-assignment H3).
  */
 export function settleRemoteNode(connection: Resource): void {
@@ -97,7 +97,7 @@ export function settleRemoteNode(connection: Resource): void {
   }
 }
 
-/** Offline guests may be chosen: they come up with their container. */
+/** True if the node may be chosen. An offline guest may, because it starts with its container. */
 export function mayBeChosen(resource: Resource, node: Node, available: boolean): boolean {
   return resource.scores.get(node.index) >= 0 && (available || node.kind === "guest");
 }

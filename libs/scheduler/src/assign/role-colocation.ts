@@ -1,6 +1,5 @@
 /**
- * What colocation constraints with roles say about promoting an instance that has its node
- * (2-assignment E14).
+ * Applies role colocations to the promotion priority of an assigned instance (2-assignment E14).
  */
 import { partsOf } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -17,8 +16,8 @@ import {
 import { loseNode } from "./settle.ts";
 
 /**
- * `dependent`: an instance of a promotable clone; `primary` is what it is colocated with, or a part
- * of that.
+ * Applies one colocation. `dependent` is an instance of a promotable clone, and `primary` is the
+ * colocation's primary or one of its members.
  */
 export function applyRoleColocation(
   cluster: Cluster,
@@ -81,7 +80,10 @@ function compareWithGroup(
   }
 }
 
-/** Promoted together: the other clone has to have an instance of that role there. */
+/**
+ * Handles colocation with a role of another clone, which needs an instance in that role on the same
+ * node.
+ */
 function compareWithRole(dependent: Resource, clone: Resource, colocation: Colocation): void {
   const { score, primaryRole } = colocation;
   const [place] = assignedPlaces(dependent);
@@ -100,7 +102,10 @@ function compareWithRole(dependent: Resource, clone: Resource, colocation: Coloc
     );
 }
 
-/** Instances of another clone in any role. One that has no partner any more loses its node. */
+/**
+ * Handles colocation with another clone in any role. If the colocation is mandatory, an instance
+ * without a partner instance loses its node.
+ */
 function compareWithClone(
   cluster: Cluster,
   dependent: Resource,

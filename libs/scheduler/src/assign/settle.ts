@@ -1,9 +1,9 @@
-/** The end of an assignment, and its taking back (2-assignment B7, B8). */
+/** Finalizes or undoes the assignment of a resource (2-assignment B7, B8). */
 import { giveCapacityBack, takeCapacity } from "../model/capacity.ts";
 import type { Node, Resource } from "../model/objects.ts";
 import { leavesOf } from "../model/resource.ts";
 
-/** Makes the choice final. Without a node its stop becomes necessary and its start impossible. */
+/** Finalizes the assignment. If `node` is null, stops become required and starts unrunnable. */
 export function settle(resource: Resource, node: Node | null, choice: string): void {
   resource.provisional = false;
   place(resource, node);
@@ -26,7 +26,7 @@ function place(resource: Resource, node: Node | null): void {
   for (let above = resource.parent; above !== null; above = above.parent) above.partOn = null;
 }
 
-/** What has a node, itself or below it, is left without one after all. True when something had. */
+/** Reassigns the resource's assigned primitives to no node. Returns true if any had a node. */
 export function loseNode(resource: Resource, choice: string): boolean {
   const placed = leavesOf(resource).filter((leaf) => leaf.assigned !== null);
   for (const leaf of placed) {
@@ -36,7 +36,7 @@ export function loseNode(resource: Resource, choice: string): boolean {
   return placed.length > 0;
 }
 
-/** Takes an assignment back. */
+/** Undoes an assignment and releases the node's capacity. */
 export function unsettle(resource: Resource): void {
   for (const leaf of leavesOf(resource)) {
     if (leaf.assigned !== null) {

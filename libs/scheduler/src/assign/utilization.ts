@@ -1,6 +1,6 @@
 /**
- * Capacity in the choice of a node: nodes without room for a resource, or for all that has to be
- * with it, are ruled out (2-assignment F4, F5).
+ * Utilization-based placement: bans nodes that lack the capacity for a resource, or for the
+ * resources that must be colocated with it (2-assignment F4, F5).
  */
 import type { Capacity, Shortage } from "../model/capacity.ts";
 import { addNeeds, compareCapacity, shortageOf } from "../model/capacity.ts";
@@ -13,9 +13,9 @@ import { roleApplies } from "./colocation-scores.ts";
 import { inHashOrder } from "./hash-order.ts";
 
 /**
- * Rules out what has no room for the resource together with what must be on its node; when no node
- * has room for all of that, what has no room for it alone. Then the node with most room is
- * returned: it is preferred among the best.
+ * Bans the nodes that cannot hold the resource plus its mandatory colocations, and returns null. If
+ * no node can hold them all, bans only the nodes that cannot hold the resource itself, and returns
+ * the node with the most free capacity, to be preferred in a tie.
  */
 export function banFullNodes(cluster: Cluster, resource: Resource): Node | null {
   const usable = inHashOrder(
@@ -70,10 +70,7 @@ function shortageText(
   return `not enough ${name}: ${subject} ${needs}, ${node.name} has ${has} left`;
 }
 
-/**
- * What must be on the same node and has no place yet, in the order found; never the resource
- * itself.
- */
+/** Returns the other unassigned resources that must run on the same node, in discovery order. */
 function companionsOf(resource: Resource): Resource[] {
   const found = new Set<Resource>([resource]);
   collect(resource, resource, found);
@@ -81,7 +78,7 @@ function companionsOf(resource: Resource): Resource[] {
   return [...found].filter((one) => one.provisional);
 }
 
-/** Follows mandatory colocations both ways, depth first. */
+/** Follows mandatory colocations in both directions, depth first. */
 function collect(resource: Resource, origin: Resource, found: Set<Resource>): void {
   for (const colocation of resource.thisWith) {
     if (colocation.primary !== origin && binds(colocation))
@@ -113,8 +110,9 @@ function include(resource: Resource, origin: Resource, found: Set<Resource>): vo
 }
 
 /**
- * Every leaf once; a bundle adds its first container, counted or not; a clone counts as one
- * instance, unless instances are among the rest.
+ * Sums the utilization of the resource and its companions, counting each primitive once. A bundle
+ * always adds its first container. A clone counts as one instance, unless one of its instances is
+ * already counted.
  */
 function totalNeeds(resource: Resource, companions: readonly Resource[]): Capacity {
   const sum: Capacity = new Map(resource.utilization);

@@ -1,4 +1,7 @@
-/** Colocation constraints, and the lists in which assignment finds them (2-assignment D1 to D3). */
+/**
+ * Reads colocation constraints into the `thisWith` and `withThis` lists of each resource
+ * (2-assignment D1 to D3).
+ */
 import type { XmlElement } from "@quorate/cib";
 import { parseBoolean, parseScore } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
@@ -18,7 +21,7 @@ const KIND_RANK: Readonly<Record<Resource["kind"], number>> = {
   primitive: 0,
 };
 
-/** Negative: `a` stands before `b` in lists of colocations. */
+/** Sort order of colocation lists. Negative if `a` comes before `b`. */
 function compareImportance(a: Resource, b: Resource): number {
   return (
     b.settings.priority - a.settings.priority ||
@@ -28,7 +31,7 @@ function compareImportance(a: Resource, b: Resource): number {
   );
 }
 
-/** Among equals the newer one stands first. */
+/** Inserts a colocation in sorted order, before any entries that compare as equal. */
 function insertSorted(
   list: Colocation[],
   colocation: Colocation,
@@ -54,10 +57,10 @@ export function addColocation(cluster: Cluster, colocation: Colocation): void {
   orderAntiColocated(cluster, colocation);
 }
 
-/** One `rsc_colocation` of the constraints section. */
+/** Reads one `rsc_colocation` element. */
 export function readColocation(cluster: Cluster, element: XmlElement): void {
   if (!lifetimePasses(cluster, element)) return;
-  // Without a score it says nothing
+  // A missing score counts as 0, so the constraint has no effect.
   const score = parseScore(element.attributes["score"] ?? "0");
   const sets = readSetsOf(cluster, element);
   if (sets.length > 0) {
@@ -73,7 +76,7 @@ export function readColocation(cluster: Cluster, element: XmlElement): void {
     );
     return;
   }
-  // A tag or template makes it a constraint of sets, and those go by the node alone
+  // A tag or template turns this into a set constraint, and sets ignore node-attribute.
   const attribute =
     dependents.several || primaries.several
       ? "#uname"

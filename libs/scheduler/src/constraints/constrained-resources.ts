@@ -1,6 +1,6 @@
 /**
- * Which resources a constraint speaks of: an id, a tag, a template or a resource set (2-assignment
- * C7, D3).
+ * Resolves the resources that a constraint refers to by id, tag, template or resource set
+ * (2-assignment C7, D3).
  */
 import type { XmlElement } from "@quorate/cib";
 import { child, descendants, findTag } from "@quorate/cib";
@@ -10,7 +10,7 @@ import { topOf } from "../model/resource.ts";
 import { parseRole } from "../model/role.ts";
 import type { Role } from "../types.ts";
 
-/** By id; an id that only the history of a clone's instance knows means the clone. */
+/** Finds a resource by id. The history name of a clone instance resolves to its clone. */
 export function findConstrained(cluster: Cluster, id: string): Resource | null {
   const exact = cluster.byId.get(id);
   if (exact !== undefined) return exact;
@@ -19,8 +19,8 @@ export function findConstrained(cluster: Cluster, id: string): Resource | null {
 }
 
 /**
- * Several resources when the id names a tag or a template; then `several` is true, even for a list
- * of one.
+ * Expands an id to resource ids. `several` is true if the id names a tag or a template, even one
+ * with a single resource.
  */
 export function expandReference(
   cluster: Cluster,
@@ -50,7 +50,7 @@ export interface ResourceSet {
   readonly element: XmlElement;
   readonly role: Role | null;
   readonly action: string | null;
-  /** Null when not written. */
+  /** The `sequential` attribute, or null if it is absent. */
   readonly sequential: string | null;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Location constraints, node health as one, and how they enter the score tables (2-assignment C3 to
- * C8, G4).
+ * Reads location constraints and node health, and applies them to the score tables (2-assignment C3
+ * to C8, G4).
  */
 import { type XmlElement, compilePattern, parseScore, parseWord, readMeta } from "@quorate/cib";
 import { attributesFor, placedParts } from "../model/bundle.ts";
@@ -20,7 +20,10 @@ import type { RuleContext } from "../read/rules.ts";
 import type { Role } from "../types.ts";
 import { expandReference, findConstrained, readSetsOf } from "./constrained-resources.ts";
 
-/** Health of the nodes as scores of every top-level resource; made first, so applied last. */
+/**
+ * Adds node health as a location constraint for every top-level resource. These constraints are
+ * created first, so they are applied last.
+ */
 export function addHealthLocations(cluster: Cluster): void {
   const { strategy, ...health } = cluster.options.health;
   if (strategy === "none") return;
@@ -44,7 +47,7 @@ export function addHealthLocations(cluster: Cluster): void {
   }
 }
 
-/** One `rsc_location` of the constraints section. */
+/** Reads one `rsc_location` element. */
 export function readLocation(cluster: Cluster, element: XmlElement): void {
   if (!lifetimePasses(cluster, element)) return;
   const { rsc, "rsc-pattern": pattern } = element.attributes;
@@ -147,7 +150,10 @@ function addLocation(
   }
 }
 
-/** Only Promoted and Stopped limit a constraint. */
+/**
+ * Parses a constraint's role. Only Promoted and Stopped restrict it; Unknown means any role.
+ * Returns null for an invalid role.
+ */
 function readRoleFilter(text: string | undefined): Role | null {
   if (text === undefined) return "Unknown";
   const role = parseRole(text);
@@ -159,8 +165,8 @@ function readDiscovery(text: string | undefined): Discovery {
 }
 
 /**
- * Holds even where the constraint itself does nothing, for its role or because no node fits: then
- * every node is ruled out.
+ * Records resource-discovery=exclusive. It applies even if the constraint has no effect because of
+ * its role or rule, and then the resource is banned from every node.
  */
 function noteExclusive(resource: Resource, discovery: Discovery): void {
   if (discovery === DISCOVERY.exclusive) resource.exclusiveDiscovery = true;
@@ -229,7 +235,7 @@ function locationContext(
   };
 }
 
-/** Last in the document first. */
+/** Applies the location constraints in reverse document order. */
 export function applyLocations(cluster: Cluster): void {
   for (const constraint of cluster.locations.toReversed())
     applyLocation(constraint, constraint.resource);
@@ -253,7 +259,10 @@ function applyLocation(constraint: LocationConstraint, resource: Resource): void
   }
 }
 
-/** Later members of a colocated group only learn that the node is allowed. */
+/**
+ * Adds the constraint's scores. Factor 0, used for later members of a colocated group, only marks
+ * the nodes as allowed.
+ */
 function addScoresOf(constraint: LocationConstraint, resource: Resource, factor: 0 | 1): void {
   for (const { node, score } of constraint.scores) {
     resource.scores.add(node.index, score * factor, 0);

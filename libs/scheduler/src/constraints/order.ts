@@ -1,4 +1,7 @@
-/** Order constraints and sets of them, as orderings between actions (3-actions O2 to O10). */
+/**
+ * Converts order constraints, including resource sets, to orderings between actions (3-actions O2
+ * to O10).
+ */
 import type { XmlElement } from "@quorate/cib";
 import { parseBoolean, parseScore, parseWord } from "@quorate/cib";
 import { blankAction } from "../actions/request-action.ts";
@@ -20,7 +23,7 @@ const INVERSE: Readonly<Record<string, string>> = {
   demote: "promote",
 };
 
-/** One `rsc_order` of the constraints section. */
+/** Reads one `rsc_order` element. */
 export function readOrder(cluster: Cluster, element: XmlElement): void {
   if (!lifetimePasses(cluster, element)) return;
   const kind = readKind(element);
@@ -59,7 +62,9 @@ interface Pair {
   readonly nextResource: Resource;
   readonly kind: Kind;
   readonly symmetrical: boolean;
-  /** One side names a tag: then all instances of a clone are waited for, as between sets. */
+  /**
+   * True if either side is a tag or template. As with sets, all clone instances are then awaited.
+   */
   readonly tagged: boolean;
 }
 
@@ -109,7 +114,7 @@ function inverseFlags(kind: Kind): number {
   return kind === "Optional" ? ORDER.optional : ORDER.optional | ORDER.impliesFirst;
 }
 
-/** How many instances of the first clone suffice; 0: no such rule. */
+/** Returns how many instances of clone `first` satisfy the ordering, or 0 if no minimum applies. */
 function minimumInstances(element: XmlElement, first: Resource): number {
   if (first.clone === null) return 0;
   if (first.clone.min > 0) return first.clone.min;
@@ -135,7 +140,7 @@ function orderEnough(
   storeOrdering(cluster, gate, next, flags | ORDER.runnableLeft);
 }
 
-/** A pseudo action that can run when enough of what is before it can. */
+/** Adds a pseudo action that is runnable if at least `minimum` of its predecessors are. */
 function addGate(cluster: Cluster, key: string, minimum: number): PlannedAction {
   const existing = cluster.actions.ofCluster(key);
   if (existing !== undefined) return existing;
@@ -196,7 +201,9 @@ function orderWithin(cluster: Cluster, set: ResourceSet, { kind, symmetrical }: 
   }
 }
 
-/** Between two sets; `inverted` for the way down, where `first` is the later set. */
+/**
+ * Orders two sets. `inverted` is true for the stop direction, in which `first` is the later set.
+ */
 function orderSets(
   cluster: Cluster,
   first: ResourceSet,
@@ -234,7 +241,7 @@ function taskOf(set: ResourceSet, inverted: boolean): string | undefined {
   return inverted ? INVERSE[task] : task;
 }
 
-/** Between sets one counts as sequential only when it says so. */
+/** True if the set has an explicit sequential=true. Ordering between sets ignores the default. */
 function written(set: ResourceSet): boolean {
   return parseBoolean(set.sequential) === true;
 }

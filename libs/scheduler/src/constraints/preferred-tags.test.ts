@@ -1,4 +1,6 @@
-/** `quorate-prefer-tag`: n2 and n3 have the tag ssd; without a preference n1 comes first. */
+/**
+ * Tests `quorate-prefer-tag`. Nodes n2 and n3 have the tag ssd; without a preference, n1 is chosen.
+ */
 import { parseCib } from "@quorate/cib";
 import { expect, test } from "vitest";
 import { schedule } from "../schedule.ts";
@@ -76,7 +78,7 @@ test.each([
   expect(decide(resources, others)[0]?.to).toBe(want);
 });
 
-test("the preference counts once for a group, and is told as the reason", () => {
+test("counts the preference once per group, and reports it as the reason", () => {
   const members = primitive("a") + primitive("b");
   const [first] = decide(`<group id="g">${meta("g", "ssd")}${members}</group>`, {
     constraints: `<rsc_location id="l" rsc="g" node="n3" score="1"/>`,

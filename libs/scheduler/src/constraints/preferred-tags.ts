@@ -1,6 +1,6 @@
 /**
- * `quorate-prefer-tag` as location constraints: one score for each node that has the tag. Pacemaker
- * has nothing like it.
+ * Converts the `quorate-prefer-tag` meta attribute to location constraints for the tagged nodes.
+ * Pacemaker has no equivalent.
  */
 import { PREFER_TAG, findTag, parsePreferredTag } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
@@ -12,7 +12,7 @@ export function addTagPreferences(cluster: Cluster): void {
   for (const resource of cluster.resources) addPreference(cluster, resource, undefined);
 }
 
-/** What is inside of a resource inherits its value, and has a preference only by its own. */
+/** Adds the preference of a resource. A member that only inherits its parent's value adds none. */
 function addPreference(cluster: Cluster, resource: Resource, inherited: string | undefined): void {
   const value = resource.meta.get(PREFER_TAG);
   const preferred =
@@ -30,7 +30,7 @@ function addPreference(cluster: Cluster, resource: Resource, inherited: string |
       text: `${resource.configId} ${verb} nodes with tag ${tag} (${PREFER_TAG})`,
     });
   }
-  // What is inside of a bundle runs on nodes of the bundle's own
+  // Skip a bundle's children: its inner resource runs on the bundle's own guest nodes.
   if (resource.kind === "bundle") return;
   for (const inner of resource.children) addPreference(cluster, inner, value);
 }

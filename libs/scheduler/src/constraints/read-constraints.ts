@@ -1,4 +1,4 @@
-/** The constraints section, in document order, behind what options say about places. */
+/** Reads the constraints in document order, after the implicit ones for node health and tags. */
 import type { XmlElement } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
 import { readColocation } from "./colocation.ts";

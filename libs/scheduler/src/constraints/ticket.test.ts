@@ -4,15 +4,15 @@ import { schedule } from "../index.ts";
 import type { Decision } from "../index.ts";
 
 interface Site {
-  /** Whether `p` runs on n1; else nowhere. */
+  /** True if `p` runs on n1; otherwise it is stopped. */
   readonly active: boolean;
-  /** Attributes of the ticket in the status section; null: it is not there at all. */
+  /** XML attributes of the ticket's status entry, or null if it has no entry. */
   readonly ticket: string | null;
   /** Attributes of the constraint. */
   readonly constraint?: string;
 }
 
-/** Two nodes, a fence device that runs on n2, and `p`, which needs ticket T. */
+/** Schedules a cluster with two nodes, a fence device on n2, and `p`, which needs ticket T. */
 function decide({ active, ticket, constraint = "" }: Site): Decision {
   const entry = (
     id: string,
@@ -44,8 +44,8 @@ function plan(decision: Decision): string {
   ].join("; ");
 }
 
-// Answers are those of the reference
-describe("a ticket that is not there", () => {
+// The expected results come from Pacemaker.
+describe("a ticket that is not granted", () => {
   test.each<readonly [constraint: string, running: string, stopped: string]>([
     ["", "Stop p", ""],
     ['loss-policy="stop"', "Stop p", ""],
@@ -55,7 +55,7 @@ describe("a ticket that is not there", () => {
     ['rsc-role="Promoted"', "", "Start p"],
     ['rsc-role="Promoted" loss-policy="stop"', "Stop p", ""],
     ['rsc-role="Promoted" loss-policy="fence"', "", "Start p"],
-  ])("[%s] what runs: %s; what does not: %s", (constraint, running, stopped) => {
+  ])("[%s] plan if running: %s; if stopped: %s", (constraint, running, stopped) => {
     for (const ticket of [null, 'granted="false"']) {
       expect(plan(decide({ active: true, ticket, constraint }))).toBe(running);
       expect(plan(decide({ active: false, ticket, constraint }))).toBe(stopped);
@@ -63,12 +63,12 @@ describe("a ticket that is not there", () => {
   });
 });
 
-test("with the ticket it runs", () => {
+test("runs the resource if the ticket is granted", () => {
   expect(plan(decide({ active: true, ticket: 'granted="true"' }))).toBe("");
   expect(plan(decide({ active: false, ticket: 'granted="true"' }))).toBe("Start p");
 });
 
-test("a ticket in standby is given up in order: what needs it stops, nothing is fenced or frozen", () => {
+test("a ticket in standby stops its resources, without fencing or freezing", () => {
   for (const policy of ["stop", "fence", "freeze"]) {
     expect(
       plan(
@@ -82,7 +82,7 @@ test("a ticket in standby is given up in order: what needs it stops, nothing is 
   }
 });
 
-test("the candidates name the ticket", () => {
+test("each candidate node names the ticket as the reason", () => {
   const p = decide({ active: false, ticket: null }).assignments.find(
     (assignment) => assignment.resource === "p",
   );

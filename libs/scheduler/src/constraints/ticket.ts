@@ -1,6 +1,6 @@
 /**
- * Tickets: what a cluster may only run while its site holds a ticket (1-state D12, 2-assignment G3,
- * 3-actions O17).
+ * Ticket constraints: resources that may run only while this site holds a ticket (1-state D12,
+ * 2-assignment G3, 3-actions O17).
  */
 import type { XmlElement } from "@quorate/cib";
 import { child, isTrue, parseWord } from "@quorate/cib";
@@ -13,11 +13,11 @@ import { ban, banEverywhere } from "../read/resources.ts";
 import type { Role } from "../types.ts";
 import { expandReference, findConstrained, readSetsOf } from "./constrained-resources.ts";
 
-/** One ticket of the status section; one that only a constraint names is not granted. */
+/** A ticket's state. A ticket that has no entry in the status section is not granted. */
 interface Ticket {
   readonly id: string;
   readonly granted: boolean;
-  /** Granted, but about to be given away: nothing new is started with it. */
+  /** True if the ticket is about to be released, so its resources must not start. */
   readonly standby: boolean;
 }
 
@@ -25,12 +25,12 @@ type LossPolicy = "stop" | "demote" | "fence" | "freeze";
 
 interface Dependency {
   readonly ticket: Ticket;
-  /** `Unknown`: whatever the role. */
+  /** The role that needs the ticket; `Unknown` means any role. */
   readonly role: Role;
   readonly policy: LossPolicy;
 }
 
-/** One `rsc_ticket` of the constraints section. */
+/** Reads one `rsc_ticket` element. */
 export function readTicket(cluster: Cluster, element: XmlElement): void {
   const { id = "", ticket: name, rsc, "rsc-role": constraintRole } = element.attributes;
   if (name === undefined) return;
@@ -73,7 +73,7 @@ function readRole(text: string | undefined): Role | null {
   return role === "Started" ? "Unknown" : role;
 }
 
-/** Without fencing nothing can be fenced: it stops then. */
+/** Returns the loss policy. `fence` falls back to `stop` if fencing is disabled. */
 function lossPolicy(cluster: Cluster, element: XmlElement, role: Role): LossPolicy {
   const given = parseWord(element.attributes["loss-policy"], ["stop", "demote", "fence", "freeze"]);
   if (given === "fence") return cluster.options.fencingEnabled ? "fence" : "stop";
@@ -91,7 +91,10 @@ function depend(cluster: Cluster, resource: Resource, dependency: Dependency): v
   }
 }
 
-/** What is to be promoted only may run unpromoted without its ticket, unless it is to stop. */
+/**
+ * Bans the resource from all nodes. If only its Promoted role needs the ticket, it may still run
+ * unpromoted, unless loss-policy is stop.
+ */
 function denyStart(cluster: Cluster, leaf: Resource, { ticket, role, policy }: Dependency): void {
   if (role !== "Promoted" || policy === "stop")
     banEverywhere(cluster, leaf, ban("ticket", absence(ticket), ticket.id));

@@ -2,12 +2,12 @@ import type { PlannedAction } from "./objects.ts";
 
 /** All actions of one decision. */
 export class ActionTable {
-  /** Oldest first; the place is `PlannedAction.index`. */
+  /** Oldest first, indexed by `PlannedAction.index`. */
   readonly all: PlannedAction[] = [];
-  /** Those that belong to no resource, by key without case. */
+  /** Actions that belong to no resource, by lower-case key. */
   readonly #ofCluster = new Map<string, PlannedAction>();
 
-  /** The action of that key that belongs to no resource. */
+  /** Looks up an action that belongs to no resource, such as a fencing. */
   ofCluster(key: string): PlannedAction | undefined {
     return this.#ofCluster.get(key.toLowerCase());
   }

@@ -1,14 +1,14 @@
-/** What is planned beside the actions themselves: orderings and their effects (3-actions F, U). */
+/** Orderings between planned actions, and the flags that define their effects (3-actions F, U). */
 import type { PlannedAction, Resource } from "./objects.ts";
 
-/** Gives an action something more to tell whoever performs it. */
+/** Sets an extra meta attribute, which is passed to the component that executes the action. */
 export function tell(action: PlannedAction, name: string, value: string): void {
   (action.extraMeta ??= new Map()).set(name, value);
 }
 
 /**
- * An ordering kept until all actions exist; applied then to those that are planned as the task.
- * Tasks are never recurring.
+ * An ordering that is stored until all actions exist. A side given as resource and task then
+ * applies to all matching non-recurring actions.
  */
 export interface StoredOrdering {
   readonly firstResource: Resource | null;
@@ -20,20 +20,20 @@ export interface StoredOrdering {
   readonly flags: number;
 }
 
-/** What an ordering does beside ordering. Names follow 3-actions U8. */
+/** Flags for the effects of an ordering. The names follow 3-actions U8. */
 export const ORDER = {
-  /** Order only, when both are done. */
+  /** Only orders the two actions, if both run. */
   optional: 0x1,
-  /** First required: next required. */
+  /** If `first` is required, `next` is required too. */
   impliesThen: 0x2,
-  /** Written the other way round; keeps a live migration from happening. */
+  /** Marks the inverse (stop) direction of an ordering. It can prevent a live migration. */
   impliesFirst: 0x4,
-  /** First cannot run: next cannot. */
+  /** If `first` is unrunnable, `next` is unrunnable too. */
   runnableLeft: 0x8,
-  /** Stop and start of one resource, and stops inside a group. */
+  /** Links the stop and start of one resource, or the stops within a group. */
   restart: 0x10,
   promotedImpliesFirst: 0x20,
-  /** First is shown when next is required, and the reverse. */
+  /** Include `first` in the graph if `next` is required. `printThen` is the reverse. */
   printFirst: 0x40,
   printThen: 0x80,
   oneOrMore: 0x100,
@@ -48,6 +48,6 @@ export const ORDER = {
   pseudoLeft: 0x20000,
   notMigrating: 0x40000,
   impliesThenOnNode: 0x80000,
-  /** A probe that has to wait for what it looks into; not when that runs already. */
+  /** `next` is a probe that waits for its container to start, unless the container already runs. */
   probe: 0x100000,
 } as const;

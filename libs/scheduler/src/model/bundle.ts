@@ -1,6 +1,6 @@
 /**
- * A bundle: containers that are alike, each with its address, its connection and what runs inside
- * (1-state J).
+ * Helpers for bundles. A bundle is a set of identical containers, each with an optional IP address,
+ * connection and inner resource (1-state J).
  */
 import type { Node, Replica, Resource } from "./objects.ts";
 
@@ -10,7 +10,7 @@ export function bundleOf(resource: Resource): Resource | null {
   return null;
 }
 
-/** Inside of a container, not beside it. */
+/** True for a bundle's inner resource; false for its containers, addresses and connections. */
 export function runsInBundle(resource: Resource): boolean {
   return (
     resource.parent !== null && resource.parent.kind !== "bundle" && bundleOf(resource) !== null
@@ -21,7 +21,9 @@ export function replicaOn(bundle: Resource, node: Node): Replica | null {
   return bundle.bundle?.replicas.find((replica) => replica.node === node) ?? null;
 }
 
-/** Containers and addresses: what finds its place among the nodes of the cluster. */
+/**
+ * Returns the bundle's containers and IP addresses, the parts that location constraints apply to.
+ */
 export function placedParts(bundle: Resource): Resource[] {
   return (
     bundle.bundle?.replicas.flatMap(({ container, address }) =>
@@ -31,8 +33,8 @@ export function placedParts(bundle: Resource): Resource[] {
 }
 
 /**
- * What does a task of a clone or bundle: roles are a matter of what runs inside, everything else of
- * the containers.
+ * Returns the members of a clone or bundle that perform a task. In a bundle, the inner instances
+ * promote, demote and notify, and the containers do everything else.
  */
 export function instancesFor(whole: Resource, task: string): readonly Resource[] {
   if (whole.bundle === null) return whole.children;
@@ -42,29 +44,29 @@ export function instancesFor(whole: Resource, task: string): readonly Resource[]
     : replicas.map(({ container }) => container);
 }
 
-/** What is alike in a clone or bundle: instances, or containers. */
+/** Returns the instances of a clone, or the containers of a bundle. */
 export function partsOf(whole: Resource): readonly Resource[] {
   return instancesFor(whole, "start");
 }
 
-/** Whether its parts are paired with those of other clones and bundles. */
+/** True if the clone or bundle has interleave=true. */
 export function isInterleaved(whole: Resource): boolean {
   return whole.clone?.interleave ?? whole.bundle?.interleave ?? false;
 }
 
-/** How many of its parts may be on one node, as it is written. */
+/** Returns the configured maximum number of instances or replicas per node. */
 export function perNodeMax(whole: Resource): number {
   return whole.clone?.nodeMaxWritten ?? whole.bundle?.perHost ?? 1;
 }
 
-/** Clones and bundles: what they hold is alike. */
+/** True for clones and bundles. */
 export function hasParts(resource: Resource): boolean {
   return resource.kind === "clone" || resource.kind === "bundle";
 }
 
 /**
- * Inside a replica is what is promoted and demoted there; a stop of the container is over when it
- * has stopped.
+ * Returns the resource that performs `task` for `part`. For a bundle container and a task in
+ * `tasks`, this is the replica's inner resource. Otherwise it is `part` itself.
  */
 export function actorOf(
   whole: Resource,
@@ -77,8 +79,8 @@ export function actorOf(
 }
 
 /**
- * The connection of a replica without an address: what it connects to is known once the container
- * has its place.
+ * True for the connection of a replica without an IP address. It connects to the container's host,
+ * which is known only after the container is assigned.
  */
 export function isAddressedByHost(resource: Resource): boolean {
   if (resource.remoteNode?.inBundle !== true) return false;
@@ -92,8 +94,8 @@ export function isAddressedByHost(resource: Resource): boolean {
 const NO_ATTRIBUTES: ReadonlyMap<string, string> = new Map();
 
 /**
- * What a node says about a resource: inside a container that can be what its host says (1-state
- * D4).
+ * Returns the node attributes that apply to a resource. On a guest node with
+ * container-attribute-target=host, these are the host's attributes (1-state D4).
  */
 export function attributesFor(resource: Resource, node: Node): ReadonlyMap<string, string> {
   if (

@@ -1,16 +1,16 @@
 /**
- * Capacity: what nodes offer and resources need, by name (cpu, memory ...). Amounts are 32-bit
- * integers (2-assignment F1 to F3). A name that a node does not have counts as 0.
+ * Utilization arithmetic: named amounts (cpu, memory, ...) that nodes provide and resources need.
+ * Amounts are 32-bit integers (2-assignment F1 to F3). A missing amount counts as 0.
  */
 export type Capacity = Map<string, number>;
 
-/** The leading integer; anything else is 0. */
+/** Parses the leading integer, clamped to 32 bits. Returns 0 if there is none. */
 export function parseAmount(text: string): number {
   const amount = Number(/^\s*([+-]?\d+)/.exec(text)?.[1] ?? 0);
   return Math.max(-0x8000_0000, Math.min(0x7fff_ffff, amount));
 }
 
-/** Negative when `a` has more of more things. Not a sum, and not transitive. */
+/** Negative if `a` is larger in more attributes than `b` is. This comparison is not transitive. */
 export function compareCapacity(a: Capacity, b: Capacity): number {
   let difference = 0;
   for (const [name, amount] of a) difference -= Math.sign(amount - (b.get(name) ?? 0));
@@ -24,7 +24,7 @@ export interface Shortage {
   readonly has: number;
 }
 
-/** The first thing of which there is not enough; null when there is room. */
+/** Returns the first attribute for which `free` is insufficient, or null if everything fits. */
 export function shortageOf(free: Capacity, needed: ReadonlyMap<string, number>): Shortage | null {
   for (const [name, needs] of needed) {
     const has = free.get(name) ?? 0;
@@ -33,7 +33,7 @@ export function shortageOf(free: Capacity, needed: ReadonlyMap<string, number>):
   return null;
 }
 
-/** Takes what is needed. Something that the node does not offer at all stays at 0. */
+/** Subtracts `needed` from `free`. An attribute that the node does not provide stays at 0. */
 export function takeCapacity(free: Capacity, needed: ReadonlyMap<string, number>): void {
   for (const [name, amount] of needed)
     free.set(name, free.has(name) ? ((free.get(name) ?? 0) - amount) | 0 : 0);

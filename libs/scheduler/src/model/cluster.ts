@@ -1,4 +1,4 @@
-/** Everything one decision works on. Made again for every call; nothing of it outlives the call. */
+/** The scheduler's working state. It is built for each call and discarded afterwards. */
 import type { XmlElement } from "@quorate/cib";
 import type { IdIndex } from "../read/attribute-sets.ts";
 import type { HistoryIndex } from "../read/history/history-index.ts";
@@ -18,7 +18,7 @@ export interface LocationConstraint {
   readonly id: string;
   readonly resource: Resource;
   readonly scores: readonly { readonly node: Node; readonly score: number }[];
-  /** `Unknown`: whatever the role. */
+  /** The role that the constraint applies to; `Unknown` means any role. */
   readonly role: Role;
   readonly discovery: Discovery;
   readonly text: string;
@@ -26,7 +26,7 @@ export interface LocationConstraint {
 
 export interface ShutdownLock {
   readonly node: Node;
-  /** Seconds since the epoch: when the node was asked to leave. */
+  /** When the node's shutdown was requested, in seconds since the epoch. */
   readonly since: number;
 }
 
@@ -34,47 +34,49 @@ export interface Cluster {
   readonly root: XmlElement;
   readonly nowMs: number;
   readonly ids: IdIndex;
-  /** Of resources, by their elements in the configuration. */
+  /** Cache of parsed resource definitions, keyed by configuration element. */
   readonly definitions: Definitions;
   readonly optionValues: ReadonlyMap<string, string>;
   readonly options: Options;
   readonly haveQuorum: boolean;
-  /** History written by a feature set before 3.0.13 names fail counts without operation. */
+  /** True if fail count names omit the operation, as they do before feature set 3.0.13. */
   readonly plainFailCounts: boolean;
   /** In name order. */
   readonly nodes: Node[];
   /** By `Node.index`. */
   readonly nodeByIndex: Node[];
-  /** Top level: priority order, then document order, orphans last. */
+  /** Top-level resources, sorted by priority, then document order, with orphans last. */
   readonly resources: Resource[];
-  /** By `Resource.index`: everything. */
+  /** All resources, including members and instances, by `Resource.index`. */
   readonly allResources: Resource[];
   readonly byId: Map<string, Resource>;
   readonly known: KnownPlaces;
   readonly actions: ActionTable;
   readonly stored: StoredOrdering[];
   readonly locations: LocationConstraint[];
-  /** Clones of which nothing may be promoted for want of a ticket (2-assignment E17). */
+  /** Clones that must not be promoted because a ticket is missing (2-assignment E17). */
   readonly promotionTickets: Map<Resource, ScoreTerm>;
   readonly locks: Map<Resource, ShutdownLock>;
-  /** Sum of the priorities of what is active on a node; kept only for `priority-fencing-delay`. */
+  /**
+   * Sum of the priorities of each node's active resources. Used only for `priority-fencing-delay`.
+   */
   readonly nodePriorities: Map<Node, number>;
-  /** Entries of all nodes, for what only two of them together tell. */
+  /** History entries of all nodes. Migrations need the entries of both source and target. */
   readonly history: HistoryIndex;
   readonly failedOperations: FailedOperation[];
-  /** Failed monitors that expired: they are set up again as if their parameters had changed. */
+  /** Monitors whose failure has expired. They are re-created as if their parameters had changed. */
   readonly expiredMonitors: Set<XmlElement>;
-  /** Comparisons that need to know where containers are put: made when everything has its place. */
+  /** Parameter comparisons that depend on container placement, and so run after assignment. */
   readonly deferred: (() => void)[];
   readonly wishes: WishBudget;
   haveFenceDevice: boolean;
-  /** Fencing is enabled, and some resource provides or requires unfencing (1-state C3). */
+  /** True if fencing is enabled and a resource provides or requires unfencing (1-state C3). */
   readonly unfencing: boolean;
   readonly warnings: string[];
   recheckAtMs: number | null;
 }
 
-/** Behind those of the same name or a smaller one. Most come in this order already. */
+/** Inserts a node in name order. Searches from the end, since most nodes arrive sorted. */
 export function addNode(
   { nodes, nodeByIndex }: Pick<Cluster, "nodes" | "nodeByIndex">,
   node: Node,
@@ -89,7 +91,7 @@ export function noteRecheck(cluster: Cluster, atMs: number): void {
     cluster.recheckAtMs = atMs;
 }
 
-/** A context in which nothing but the date is known. */
+/** Returns a rule context that provides only the current time. */
 export function plainContext(
   cluster: { readonly nowMs: number },
   recheckAt: (atMs: number) => void,
@@ -106,13 +108,13 @@ export function plainContext(
   };
 }
 
-/** Rules about the attributes of one node. */
+/** Returns a rule context that provides the current time and the node's attributes. */
 export function nodeContext(cluster: Cluster, node: Node | null): RuleContext {
   const context = plainContext(cluster, (atMs) => noteRecheck(cluster, atMs));
   return node === null ? context : { ...context, attribute: (name) => node.attributes.get(name) };
 }
 
-/** Whether a lost node can be fenced at all; a guest by restarting its container (1-state D7). */
+/** True if the node can be fenced. A guest is fenced by restarting its container (1-state D7). */
 export function canFence(cluster: Cluster, node: Node, inside: readonly Node[] = []): boolean {
   if (node.kind === "guest") {
     const hosts = node.connection?.container?.runningOn ?? [];
@@ -126,8 +128,8 @@ export function canFence(cluster: Cluster, node: Node, inside: readonly Node[] =
 }
 
 /**
- * Marks a node for fencing; the first reason given stays. For a guest that means to restart its
- * container (1-state D7).
+ * Marks a node for fencing, keeping the first reason given. For a guest node, this marks its
+ * container for a restart (1-state D7).
  */
 export function markForFencing(node: Node, reason: string, cause: string | null = null): void {
   const { connection } = node;
@@ -145,7 +147,7 @@ export function markForFencing(node: Node, reason: string, cause: string | null 
   if (node.kind === "remote" && connection?.managed === true) node.requiresReset = true;
 }
 
-/** A group or clone counts by itself, also where nobody manages what stands in it. */
+/** True if any resource is managed. A managed group or clone counts even if its members are not. */
 export function anyManaged(resources: readonly Resource[]): boolean {
   return resources.some((resource) => resource.managed || anyManaged(resource.children));
 }

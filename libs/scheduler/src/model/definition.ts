@@ -1,4 +1,4 @@
-/** What the configuration says of resources, whatever the state of the cluster is. */
+/** Types for the parsed configuration of resources, which is independent of cluster state. */
 import type { XmlElement } from "@quorate/cib";
 import type { Role } from "../types.ts";
 import type { Capacity } from "./capacity.ts";
@@ -18,11 +18,11 @@ export interface CloneSettings {
   readonly max: number;
   readonly nodeMax: number;
   /**
-   * The same as it is written, also where instances cannot be told apart: clones that agree in it
-   * are paired.
+   * clone-node-max as configured, even for anonymous clones. Only clones with equal values are
+   * interleaved.
    */
   readonly nodeMaxWritten: number;
-  /** Instances that must be able to run before dependents may; 0: no such rule. */
+  /** Number of instances that must be runnable before dependents may start; 0 means no minimum. */
   readonly min: number;
   readonly unique: boolean;
   readonly ordered: boolean;
@@ -42,7 +42,7 @@ export interface OperationConfig {
   readonly element: XmlElement;
 }
 
-/** What applies to one action of a resource. */
+/** The effective options of one action of a resource. */
 export interface OperationOptions {
   readonly meta: ReadonlyMap<string, string>;
   readonly timeoutMs: number;
@@ -58,44 +58,46 @@ export interface Settings {
   readonly priority: number;
   readonly critical: boolean;
   readonly stickiness: number;
-  /** 0: never; INFINITY by default. */
+  /** 0 disables the threshold. The default is INFINITY. */
   readonly migrationThreshold: number;
   readonly failureTimeoutMs: number;
   readonly multipleActive: MultipleActive;
   readonly allowMigrate: boolean;
-  /** Name of the resource that holds this one; `Resource.container` is what it leads to. */
+  /** Id of the resource that contains this one. `Resource.container` is the resolved reference. */
   readonly container: string | null;
 }
 
 export interface Definition {
-  /** With its template, when it names one. */
+  /** The resource's XML element, with its template expanded. */
   readonly element: XmlElement;
   readonly agent: Agent;
   readonly meta: ReadonlyMap<string, string>;
   readonly settings: Settings;
   readonly operations: readonly OperationConfig[];
-  /** What it takes of the capacity of its node. */
+  /** The node capacity that the resource uses. */
   readonly utilization: Capacity;
-  /** By task and interval, as they are asked for. */
+  /** Cache of operation options, by task and interval. */
   readonly options: Map<string, OperationOptions>;
   /**
-   * Instance parameters where no rule makes them differ from node to node; null as long as nobody
-   * asked.
+   * Cached instance parameters; null until first read, or if rules make them depend on the node.
    */
   parameters: ReadonlyMap<string, string> | null;
-  /** Digests of these, by task and interval. */
+  /** Cached digests of `parameters`, by task and interval. */
   readonly digests: Map<string, string>;
 }
 
 export interface Definitions {
   readonly ofElement: WeakMap<XmlElement, Definition | null>;
-  /** The resources of the last decision. */
+  /** The resource list of the previous decision. */
   roster: Roster | null;
-  /** Null: not read yet. */
+  /** Null until first read. */
   outline: ConfigurationOutline | null;
 }
 
-/** One object as long as the configured resources stay the same, in the same order. */
+/**
+ * The resources of a decision. The same object is reused as long as they and their order are
+ * unchanged.
+ */
 export interface Roster {
   readonly members: readonly {
     readonly definition: Definition;
@@ -105,12 +107,13 @@ export interface Roster {
 
 export interface ConfigurationOutline {
   readonly hasFenceDevice: boolean;
-  /** Written as such: rules and references are not looked at. */
-  readonly usesUnfencing: boolean;
-  /** Names of the remote and guest nodes that resources stand for, in document order. */
-  readonly remoteNodes: readonly string[];
   /**
-   * The connections that guests need, in document order: nobody has configured them (1-state D2).
+   * True if a meta attribute literally requires or provides unfencing. Rules and id-refs are
+   * ignored.
    */
+  readonly usesUnfencing: boolean;
+  /** Names of the remote and guest nodes that resources define, in document order. */
+  readonly remoteNodes: readonly string[];
+  /** The implicit connection resources of guest nodes, in document order (1-state D2). */
   readonly connections: readonly XmlElement[];
 }

@@ -1,4 +1,4 @@
-/** Nodes by the names that others give them. */
+/** Looks up nodes by name or id. */
 import type { XmlElement } from "@quorate/cib";
 import type { Node } from "./objects.ts";
 
@@ -15,7 +15,7 @@ export function findNode({ nodes }: WithNodes, name: string): Node | null {
   );
 }
 
-/** Of a `node_state`. */
+/** Returns the node that a `node_state` element describes, or null if it is unknown. */
 export function nodeOfEntry(cluster: WithNodes, entry: XmlElement): Node | null {
   const { id, uname } = entry.attributes;
   if (id === undefined) return null;

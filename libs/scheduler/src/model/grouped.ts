@@ -1,4 +1,4 @@
-/** Items by their key, in their order. */
+/** Groups items by key, keeping their order. */
 export function groupedBy<K, T>(
   items: readonly T[],
   keyOf: (item: T) => K,

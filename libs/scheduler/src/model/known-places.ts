@@ -1,11 +1,11 @@
 /**
- * On which nodes the state of each resource is known: no probe there. Kept by node, for a node
- * tells of thousands of resources at once.
+ * Tracks the nodes on which each resource's state is known, so that no probe is needed. Stored per
+ * node, because one node's history covers thousands of resources.
  */
 import type { Node, Resource } from "./objects.ts";
 
 export class KnownPlaces {
-  /** By `Node.index`, then by `Resource.index`; what lies beyond the end is not known. */
+  /** Indexed by `Node.index`, then `Resource.index`. A missing entry means unknown. */
   readonly #ofNode: Uint8Array[] = [];
 
   has(resource: Resource, node: Node): boolean {
@@ -16,7 +16,7 @@ export class KnownPlaces {
     return this.#ofNode.some((known) => known[resource.index] === 1);
   }
 
-  /** `resource`: its number. */
+  /** Marks the state as known. `resource` is a `Resource.index`. */
   add(resource: number, node: Node): void {
     while (this.#ofNode.length <= node.index) this.#ofNode.push(new Uint8Array(0));
     let known = this.#ofNode[node.index]!;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { compareNodeNames } from "./node.ts";
 
-test("nodes are listed as people count", () => {
+test("sorts node names in natural order", () => {
   const names = ["node10", "Node2", "node1", "a", "node", "node07", "node7"];
   expect(names.toSorted(compareNodeNames)).toEqual([
     "a",

@@ -1,17 +1,20 @@
-/** What nodes can be used for, and in which order they stand. */
+/** Node availability and sort order. */
 import type { Node } from "./objects.ts";
 
-/** Remote and guest nodes: they run no cluster services, a member speaks for them. */
+/** True for remote and guest nodes. They run no cluster services; a cluster node controls them. */
 export function isRemote(node: Node): boolean {
   return node.kind === "remote" || node.kind === "guest";
 }
 
-/** Whether resources may be put there (2-assignment A4). */
+/** True if resources may be assigned to the node (2-assignment A4). */
 export function isAvailable(node: Node): boolean {
   return node.online && !node.shutdown && !node.unclean && !node.standby && !node.maintenance;
 }
 
-/** Case-insensitive, runs of digits as numbers: the order of every list of nodes (1-state A7). */
+/**
+ * Natural sort order, used for every node list: case-insensitive, with digits compared as numbers
+ * (1-state A7).
+ */
 export function compareNodeNames(a: string, b: string): number {
   const left = a.toLowerCase().match(/\d+|\D/g) ?? [];
   const right = b.toLowerCase().match(/\d+|\D/g) ?? [];
@@ -26,7 +29,9 @@ export function compareNodeNames(a: string, b: string): number {
   return left.length - right.length;
 }
 
-/** Byte order of the names: the last tie-break when a node is chosen (2-assignment B3). */
+/**
+ * Compares names in byte order. This is the last tie-break when choosing a node (2-assignment B3).
+ */
 export function compareBytes(a: string, b: string): number {
   return a < b ? -1 : Number(a > b);
 }

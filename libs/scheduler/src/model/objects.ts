@@ -1,6 +1,6 @@
 /**
- * Nodes, resources and actions while a decision is being made. Each refers to the others, so their
- * types stand together; node.ts, resource.ts, bundle.ts and action.ts answer questions about them.
+ * The scheduler's working types for nodes, resources and actions. They share a file because they
+ * refer to each other. Their helper functions are in node.ts, resource.ts, bundle.ts and action.ts.
  */
 import type { XmlElement } from "@quorate/cib";
 import type { Role, ScoreTerm } from "../types.ts";
@@ -17,16 +17,14 @@ import type {
 } from "./definition.ts";
 import type { ScoreTable } from "./score-table.ts";
 
-/** A node while a decision is being made. Only the phase named beside a field writes it. */
+/** A node during scheduling. If a field's comment names a phase, only that phase writes it. */
 export interface Node {
-  /** Dense number, place in every score table. */
+  /** Dense index of the node, used in every score table. */
   readonly index: number;
   /** `id` attribute of the `<node>` element. */
   readonly id: string;
   readonly name: string;
-  /**
-   * A remote node has a connection resource; a guest is one whose connection stands in a container.
-   */
+  /** A remote node has a connection resource. A guest is a remote node that runs in a container. */
   kind: "member" | "remote" | "guest" | "ping";
   readonly isDc: boolean;
   readonly attributes: Map<string, string>;
@@ -38,59 +36,50 @@ export interface Node {
   standbyOnFail: boolean;
   maintenance: boolean;
   shutdown: boolean;
-  /** No `node_state` entry: never heard of. */
+  /** True if the node has no `node_state` entry, so the cluster has never seen it. */
   unseen: boolean;
-  /**
-   * Remote and guest nodes: the resource that is the connection to it; null when the configuration
-   * has none.
-   */
+  /** The connection resource of a remote or guest node; null if none is configured. */
   connection: Resource | null;
-  /** Remote and guest nodes: lost in a way that only a reset mends. */
+  /** True if a remote or guest node has failed and can only be recovered by a reset. */
   requiresReset: boolean;
-  /** Remote nodes: fenced since its connection was lost (`node_fenced`). */
+  /** True if a remote node has been fenced since its connection was lost (`node_fenced`). */
   fenced: boolean;
-  /** Inside a container of a bundle: only the one instance made for it may run there. */
+  /** True for a bundle's guest node. Only its own inner instance may run on it. */
   inBundle: boolean;
-  /** False: nothing is probed there (`resource-discovery-enabled`). */
+  /** If false, no resource is probed on this node (`resource-discovery-enabled`). */
   probesAllowed: boolean;
-  /** Score every table starts with; -INFINITY when offline or shutting down. */
+  /** The node's initial score in every score table; -INFINITY if offline or shutting down. */
   baseScore: number;
   health: "green" | "yellow" | "red";
-  /** Why it must be fenced: the first reason given, which is the one shown. */
+  /** Why the node must be fenced. Only the first reason is kept and shown. */
   fenceReason: string | null;
-  /** What is known of the cause behind that, for people; null: nothing. */
+  /** A more detailed cause of the fencing, for display; null if none is known. */
   fenceCause: string | null;
-  /** Primitives assigned to it so far (assignment). */
+  /** Number of primitives assigned to the node so far (assignment). */
   assignedCount: number;
-  /** Capacity that is not taken yet (assignment); all of it before. */
+  /** Remaining capacity (assignment). Initially the node's full capacity. */
   readonly free: Capacity;
 }
 
-/** One addition to the score of a node (`Node.index`). */
+/** One contribution to a resource's score on a node. `node` is a `Node.index`. */
 export interface NodeTerm {
   readonly node: number;
   readonly term: ScoreTerm;
 }
 
-/**
- * How an instance of a promotable clone stands among the others when roles are given (2-assignment
- * E11 to E18).
- */
+/** The ranking of a promotable clone instance when roles are chosen (2-assignment E11 to E18). */
 export interface PromotionState {
-  /** What speaks for promoting it where it is; negative: not at all. */
+  /** The instance's promotion priority on its node. If negative, it is never promoted. */
   priority: number;
-  /**
-   * The priority with what the clone as a whole is drawn to: instances are promoted in descending
-   * order.
-   */
+  /** `priority` plus the clone's own score on the node. The highest value is promoted first. */
   index: number;
-  /** Where the two come from, in the order in which they were added. */
+  /** The terms that make up `priority` and `index`, in the order they were added. */
   readonly terms: ScoreTerm[];
-  /** Why it gets its role, in words; null before. */
+  /** Explanation of the chosen role; null until roles are chosen. */
   choice: string | null;
 }
 
-/** `rsc` is the dependent, `withRsc` the primary. */
+/** A colocation constraint. In the XML, `rsc` is the dependent and `with-rsc` the primary. */
 export interface Colocation {
   readonly id: string;
   readonly score: number;
@@ -102,7 +91,7 @@ export interface Colocation {
   readonly influence: boolean;
 }
 
-/** A primitive, or a group, clone or bundle that holds others. */
+/** A primitive, group, clone or bundle during scheduling. */
 export interface Resource {
   readonly index: number;
   /** Internal id; unique even for instances of anonymous clones (`p:0`). */
@@ -119,28 +108,30 @@ export interface Resource {
   readonly settings: Settings;
   readonly requires: Requires;
   readonly operations: readonly OperationConfig[];
-  /** By task and interval, as they are asked for. */
+  /** Cache of operation options, by task and interval. */
   readonly options: Map<string, OperationOptions>;
-  /** What it takes of the capacity of its node. */
+  /** The node capacity that the resource uses. */
   readonly utilization: Capacity;
   readonly group: GroupSettings | null;
   readonly clone: CloneSettings | null;
-  /** Set once its parts are made. */
+  /** Set for a bundle, after its replicas are created. */
   bundle: BundleSettings | null;
-  /** Inside a bundle: the address by which others reach it. */
+  /** For a bundle's inner resource, the IP address of its replica. */
   externalAddress: string | null;
-  /** Number inside the clone, also of group instances; null outside clones. */
+  /** The clone instance number, also set for cloned groups and their members; otherwise null. */
   readonly instance: number | null;
-  /** Stands in no clone, or in a globally unique one. */
+  /** False for an anonymous clone and the resources in it. */
   readonly unique: boolean;
   orphan: boolean;
-  /** The node that it is the connection to. */
+  /** For a connection resource, the remote or guest node that it connects to. */
   remoteNode: Node | null;
-  /** What it runs inside of; failures in it are mended by restarting that. */
+  /**
+   * The container that this resource runs in. A failure is recovered by restarting the container.
+   */
   container: Resource | null;
-  /** What runs inside of it. */
+  /** The resources that run inside this container. */
   readonly fillers: Resource[];
-  /** Connections: how long to wait with the next try after a failure; 0: not set. */
+  /** For a connection resource, the delay before reconnecting after a failure; 0 if not set. */
   reconnectMs: number;
 
   // Known state (status readers)
@@ -149,78 +140,78 @@ export interface Resource {
   blocked: boolean;
   failed: boolean;
   failureIgnored: boolean;
-  /** A failure asks for a stop before anything else. */
+  /** True if recovery from a failure must begin with a stop. */
   mustStop: boolean;
   startPending: boolean;
-  /** Live migration is allowed; a migration that failed withdraws it. */
+  /** True if live migration is allowed. A failed migration clears it. */
   mayMigrate: boolean;
-  /** A migration found half done: the agent has left `source`, `target` has not taken over. */
+  /**
+   * A half-completed migration: migrate_to succeeded on `source`, but `target` has not taken over.
+   */
   partialMigration: { readonly source: Node; readonly target: Node } | null;
-  /** Nodes that a migration has left, where it must still be stopped. */
+  /** Source nodes of a migration on which the resource must still be stopped. */
   readonly danglingSources: Node[];
   role: Role;
   /**
-   * As configured: Stopped, Unpromoted, or Unknown for all that asks for no less than it can have
-   * (1-state E3).
+   * The configured target-role: Stopped, Unpromoted, or Unknown if it imposes no limit (1-state
+   * E3).
    */
   readonly targetRole: Role;
   nextRole: Role;
-  /** In order of discovery. */
+  /** The nodes where the resource is active, in order of discovery. */
   runningOn: Node[];
-  /** Id under which the history knows an instance of an anonymous clone. */
+  /** The id of an anonymous clone instance in the operation history. */
   historyName: string | null;
   pending: { readonly task: string; readonly node: Node } | null;
-  /** The value in force; `failureTimeoutMs` can be withdrawn by a blocked failure. */
+  /** The effective failure-timeout. A failure with on-fail=block resets it to 0. */
   failureTimeoutMs: number;
-  /** In words: the failure that started it all, per node number. */
+  /** Description of the resource's failure on each node, by `Node.index`. */
   readonly failures: string[];
 
   // Constraints and assignment
   scores: ScoreTable;
-  /** Where the scores come from, in the order in which they were added. */
+  /** The terms that make up `scores`, in the order they were added. */
   terms: NodeTerm[];
   exclusiveDiscovery: boolean;
   readonly thisWith: Colocation[];
   readonly withThis: Colocation[];
   assigned: Node | null;
   /**
-   * Of a clone or bundle: the part that is put on each node. Made when it is asked for; null again
-   * when a part gets or loses its node.
+   * For a clone or bundle, a cache of the instance assigned to each node. Reset to null whenever an
+   * instance's assignment changes.
    */
   partOn: ReadonlyMap<Node, Resource> | null;
-  /** The same for where they run. */
+  /** For a clone or bundle, a cache of the instance that currently runs on each node. */
   partRunningOn: ReadonlyMap<Node, Resource> | null;
   provisional: boolean;
   assigning: boolean;
   merging: boolean;
-  /**
-   * The nodes it could be put on, best first, when one was chosen; null when there was no choice.
-   */
+  /** The candidate nodes at the time of assignment, best first; null if nodes were not ranked. */
   ranking: readonly Node[] | null;
-  /** Why it is put where it is, in words; null before. */
+  /** Explanation of the assignment; null until the resource is assigned. */
   choice: string | null;
-  /** Null but for instances of promotable clones. */
+  /** Set only for instances of promotable clones. */
   promotion: PromotionState | null;
 
   // Actions
   readonly actions: PlannedAction[];
-  /** Of a clone with notify=true: what its instances are told of. */
+  /** For a clone with notify=true, the tasks that its instances are notified of. */
   readonly notifiedTasks: NotifiedTask[];
   reload: boolean;
   stopUnexpected: boolean;
   restarting: boolean;
 }
 
-/** One container and what belongs to it. */
+/** One replica of a bundle: a container and its associated resources. */
 export interface Replica {
-  /** From 0. */
+  /** Zero-based replica number. */
   readonly number: number;
   readonly container: Resource;
   readonly address: Resource | null;
-  /** The connection to the node inside; only where something runs inside. */
+  /** The connection to the container's guest node; null if the bundle has no inner resource. */
   readonly connection: Resource | null;
   readonly node: Node | null;
-  /** The instance of the inner clone that belongs there. */
+  /** The instance of the inner clone that runs in this container. */
   readonly inside: Resource | null;
 }
 
@@ -230,21 +221,21 @@ export interface BundleSettings {
   readonly max: number;
   readonly perHost: number;
   readonly interleave: boolean;
-  /** The clone of what runs inside. */
+  /** The implicit clone of the bundle's inner resource. */
   readonly inner: Resource | null;
-  /** By number. */
+  /** Indexed by replica number. */
   readonly replicas: readonly Replica[];
 }
 
-/** Marks a notification, or a point in the order between notifications (3-actions T). */
+/** Identifies a notify action, or a pseudo action that orders notifications (3-actions T). */
 export interface Notification {
-  /** Before or after what is told; confirmed once everybody was told. */
+  /** `pre` is before the task and `post` after it. `confirmed-*` follows all notify actions. */
   readonly type: "pre" | "confirmed-pre" | "post" | "confirmed-post";
-  /** What instances do: start, stop, promote or demote. */
+  /** The task being announced: start, stop, promote or demote. */
   readonly task: string;
   /**
-   * As agents read it: the same before; running, stopped, promoted or demoted after; stonith when
-   * fencing did it.
+   * The name that agents see. Before the task it equals `task`. Afterwards it is running, stopped,
+   * promoted or demoted, or stonith if fencing stopped the instance.
    */
   readonly operation: string;
 }
@@ -252,9 +243,11 @@ export interface Notification {
 export interface PlannedAction {
   readonly index: number;
   readonly resource: Resource | null;
-  /** May be filled later by a request for the same key on a node. */
+  /** If null, a later request for the same key on a specific node may set it. */
   node: Node | null;
-  /** Becomes `cancel` when a recurring operation is to end; `cancels` then says which. */
+  /**
+   * Changed to `cancel` to cancel a recurring operation; `cancels` then holds the original task.
+   */
   task: string;
   cancels: string | null;
   readonly key: string;
@@ -263,36 +256,36 @@ export interface PlannedAction {
   optional: boolean;
   runnable: boolean;
   pseudo: boolean;
-  /** In the graph even when optional. */
+  /** If true, the action is included in the graph even if it is optional. */
   printed: boolean;
-  /** Part of a live migration. */
+  /** True if the action is part of a live migration. */
   migratable: boolean;
   dangling: boolean;
-  /** Runs when enough of what is before it can run; `minimum` says how many. */
+  /** If above 0, the action is runnable only if at least this many of its predecessors are. */
   minimum: number;
   ready: number;
   reschedule: boolean;
-  /** May run although the node is offline: the DC does it. */
+  /** True if the DC performs the action, so that it can run while the node is offline. */
   onDc: boolean;
   targetRc: number | null;
   readonly timeoutMs: number;
   readonly meta: ReadonlyMap<string, string>;
   /** Parameters of the `<op>` itself. */
   readonly parameters: ReadonlyMap<string, string>;
-  /** Beside what the operation is configured with; null: nothing. See `tell`. */
+  /** Meta attributes in addition to the configured ones, or null. See `setExtraMeta`. */
   extraMeta: Map<string, string> | null;
   priority: number;
-  /** First non-empty reason, in Pacemaker's wording of summaries. */
+  /** The first reason recorded for the action, worded as in Pacemaker's transition summary. */
   reason: string | null;
-  /** The action it follows from. */
+  /** The action that made this one required or unrunnable. */
   cause: PlannedAction | null;
-  /** Orderings in which it is `next`, oldest first. */
+  /** The orderings in which this action is `next`, oldest first. */
   readonly inputs: Ordering[];
-  /** Orderings in which it is `first`, oldest first. */
+  /** The orderings in which this action is `first`, oldest first. */
   readonly outputs: Ordering[];
 }
 
-/** The points in the order around one task of a clone whose instances are told of it. */
+/** The notification pseudo actions around one task of a clone with notify=true. */
 export interface NotifiedTask {
   readonly task: string;
   readonly pre: PlannedAction;
@@ -301,12 +294,12 @@ export interface NotifiedTask {
   readonly postConfirmed: PlannedAction;
 }
 
-/** `first` before `next`, with the effects named by `flags`. */
+/** Orders `first` before `next`, with the effects given by `flags`. */
 export interface Ordering {
   readonly first: PlannedAction;
   readonly next: PlannedAction;
-  /** 0 once it is void. */
+  /** A combination of `ORDER` flags; 0 once the ordering is disabled. */
   flags: number;
-  /** As it was made: what follows from `first` is told by this, also when it is void. */
+  /** The original flags, which are kept even after the ordering is disabled. */
   readonly made: number;
 }

@@ -1,17 +1,20 @@
-/** What a resource stands in, what stands in it, and where it runs. */
+/** Helpers that query a resource's parents, members and current node. */
 import type { Role } from "../types.ts";
 import type { Agent } from "./definition.ts";
 import type { Node, PromotionState, Resource } from "./objects.ts";
 import { rank } from "./role.ts";
 
-/** The outermost group or clone it stands in; in a bundle every part is by itself. */
+/**
+ * Returns the outermost group or clone around the resource, or the resource itself. Stops below a
+ * bundle.
+ */
 export function topOf(resource: Resource): Resource {
   let top = resource;
   while (top.parent !== null && top.parent.kind !== "bundle") top = top.parent;
   return top;
 }
 
-/** The same, where a bundle counts as a whole. */
+/** Like `topOf`, but returns the bundle for a resource that is part of one. */
 export function wholeOf(resource: Resource): Resource {
   const top = topOf(resource);
   return top.parent ?? top;
@@ -22,7 +25,10 @@ export function isAncestor(ancestor: Resource, resource: Resource): boolean {
   return false;
 }
 
-/** The primitives below, in order; a primitive is its own leaf. A bundle goes by replica. */
+/**
+ * Returns all primitives in the resource, in order; a primitive returns itself. A bundle is listed
+ * replica by replica.
+ */
 export function leavesOf(resource: Resource): Resource[] {
   if (resource.kind === "primitive") return [resource];
   const leaves: Resource[] = [];
@@ -43,7 +49,7 @@ function collectLeaves(resource: Resource, leaves: Resource[]): void {
   }
 }
 
-/** Of a group, clone or bundle: the role of what is furthest in it. */
+/** Returns the highest current role among the resource's primitives. */
 export function highestRole(resource: Resource): Role {
   return leavesOf(resource).reduce<Role>(
     (highest, leaf) => (rank(leaf.role) > rank(highest) ? leaf.role : highest),
@@ -51,14 +57,14 @@ export function highestRole(resource: Resource): Role {
   );
 }
 
-/** Innermost clone a resource stands in, or is. */
+/** Returns the resource if it is a clone, else its innermost enclosing clone, or null. */
 export function cloneOf(resource: Resource): Resource | null {
   for (let at: Resource | null = resource; at !== null; at = at.parent)
     if (at.clone !== null) return at;
   return null;
 }
 
-/** Members of a group in a promotable clone share the group's. */
+/** Returns the promotion state. Members of a cloned group share the group's state. */
 export function promotionOf(resource: Resource): PromotionState | null {
   return (
     resource.promotion ?? (resource.parent?.kind === "group" ? resource.parent.promotion : null)
@@ -69,22 +75,22 @@ export function isFenceDevice(resource: Resource): boolean {
   return resource.agent.class === "stonith";
 }
 
-/** Whether the agent is the one that connects remote and guest nodes. */
+/** True for ocf:pacemaker:remote, the agent that connects to remote and guest nodes. */
 export function isConnectionAgent(agent: Agent): boolean {
   return agent.class === "ocf" && agent.provider === "pacemaker" && agent.type === "remote";
 }
 
-/** The guest node that a container holds. */
+/** Returns the guest node that runs in a container, or null. */
 export function guestOf(container: Resource): Node | null {
   return container.fillers.find((filler) => filler.remoteNode !== null)?.remoteNode ?? null;
 }
 
-/** What must be safe before a start: confirmed fencing, or only quorum. */
+/** True if the resource may start only after lost nodes are fenced, so quorum is not enough. */
 export function requiresFencing(resource: Resource): boolean {
   return resource.requires === "fencing" || resource.requires === "unfencing";
 }
 
-/** The node it counts as running on when there are several (1-state F12). */
+/** Returns the resource's current node. If it is active on several, picks one (1-state F12). */
 export function currentNode(resource: Resource): Node | null {
   const first = resource.runningOn[0] ?? null;
   const source = resource.partialMigration?.source;
@@ -93,12 +99,12 @@ export function currentNode(resource: Resource): Node | null {
   return resource.runningOn.find((node) => node.online && !node.unclean) ?? first;
 }
 
-/** Id as people see it: instances of anonymous clones have no number. */
+/** Returns the id shown to users. Anonymous clone instances are shown without their number. */
 export function displayId(resource: Resource): string {
   return !resource.unique ? resource.configId : resource.id;
 }
 
-/** Active as far as anybody can tell: on an unclean node it may well be. */
+/** True if the resource may be active. A resource on an unclean node counts as active. */
 export function isActive(resource: Resource): boolean {
   return resource.runningOn.some((node) => node.unclean || node.online || !resource.managed);
 }

@@ -1,4 +1,4 @@
-/** Roles in their order (1-state A10). Legacy names are read, never written. */
+/** Resource roles and their ranking (1-state A10). Legacy names are accepted but never written. */
 import type { Role } from "../types.ts";
 
 const RANK: Readonly<Record<Role, number>> = {
@@ -23,7 +23,7 @@ export function rank(role: Role): number {
   return RANK[role];
 }
 
-/** Null when the text names no role. */
+/** Parses a role name case-insensitively. Returns null if it is not a role. */
 export function parseRole(text: string): Role | null {
   return NAMES[text.toLowerCase()] ?? null;
 }

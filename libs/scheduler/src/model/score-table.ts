@@ -1,26 +1,27 @@
 /**
- * The nodes a resource is allowed on, with their scores. Nodes are dense integers (`Node.index`),
- * so a table is a plain array of numbers; a node that is not listed cannot be used unless something
- * adds it.
+ * The nodes that a resource is allowed on, with their scores. A table is a plain array indexed by
+ * `Node.index`. A node that is not listed cannot be used until it is added.
  */
 import { addScores } from "./score.ts";
 
-/** How a resource is looked for on a node it is not known on; a higher value wins. */
+/**
+ * The resource-discovery modes, which control probing on a node. A higher value takes precedence.
+ */
 export const DISCOVERY = { always: 0, never: 1, exclusive: 2 } as const;
 export type Discovery = (typeof DISCOVERY)[keyof typeof DISCOVERY];
 
-/** Stands for a node that is not listed; no score is as low. */
+/** Marks a node that is not listed. It is lower than any real score. */
 const ABSENT = -0x4000_0000;
 
 export class ScoreTable {
-  /** By `Node.index`; what lies beyond the end is not listed. */
+  /** Indexed by `Node.index`. Nodes beyond the end of the array are not listed. */
   #scores: number[];
   /**
-   * Made when it is asked for; copies share it, since mostly the scores change and not who is
-   * listed.
+   * Cache for `listed()`. Copies share it, since the set of nodes changes less often than the
+   * scores.
    */
   #listed: readonly number[] | null = null;
-  /** Null while all of it is `always`. */
+  /** The discovery mode per node; null while all are `always`. */
   #discovery: Discovery[] | null = null;
 
   constructor(scores: number[] = []) {
@@ -31,7 +32,7 @@ export class ScoreTable {
     return (this.#scores[node] ?? ABSENT) !== ABSENT;
   }
 
-  /** 0 for a node that is not listed: ask `has` first where it matters. */
+  /** Returns the node's score, or 0 if it is not listed. Use `has` to distinguish the two. */
   get(node: number): number {
     const score = this.#scores[node] ?? ABSENT;
     return score === ABSENT ? 0 : score;
@@ -43,7 +44,7 @@ export class ScoreTable {
     this.#scores[node] = score | 0;
   }
 
-  /** Adds to the node's score; one that is not listed starts from `base`. */
+  /** Adds to the node's score. An unlisted node starts from `base`. */
   add(node: number, score: number, base: number): void {
     this.set(node, addScores(this.has(node) ? this.get(node) : base, score));
   }
@@ -59,7 +60,7 @@ export class ScoreTable {
     this.#discovery[node] = mode;
   }
 
-  /** Numbers of the listed nodes, ascending. */
+  /** Returns the indexes of the listed nodes in ascending order. */
   listed(): readonly number[] {
     if (this.#listed !== null) return this.#listed;
     const nodes: number[] = [];

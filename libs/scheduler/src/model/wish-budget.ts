@@ -1,19 +1,22 @@
 /**
- * Bounds how far wishes for nodes are followed along colocations. Every way through them counts,
- * and where each of thirty resources is tied to all others there are more ways than anybody can
- * wait for; a chain of thousands would exhaust the stack. Only wishes are left out then: what must,
- * or must not, be together is seen to when each gets its node.
+ * Limits how far node preferences are propagated along colocation chains. Every path counts, so
+ * thirty mutually colocated resources would take practically forever, and a chain of thousands
+ * would overflow the stack. Reaching the limit drops only preferences: mandatory colocations and
+ * anti-colocations are still enforced when each resource is assigned.
  */
 const STEPS_MAX = 10_000;
 const DEPTH_MAX = 500;
 
 export class WishBudget {
-  /** Whether some wish was left out. */
+  /** True if a limit was reached and some preferences were ignored. */
   exceeded = false;
   #depth = 0;
   #steps = 0;
 
-  /** False: this far and no further. Each question that begins again has the whole budget. */
+  /**
+   * Enters one recursion level, or returns false at the limit. Each top-level call resets the step
+   * count.
+   */
   enter(): boolean {
     if (this.#depth === 0) this.#steps = 0;
     if (this.#depth >= DEPTH_MAX || this.#steps >= STEPS_MAX) {

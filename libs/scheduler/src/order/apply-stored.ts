@@ -1,4 +1,4 @@
-/** Stored orderings become connections between the actions that exist (3-actions O1, B12). */
+/** Converts stored orderings into edges between the planned actions (3-actions O1, B12). */
 import { actionsOf, requestAction } from "../actions/request-action.ts";
 import type { StoredOrdering } from "../model/action.ts";
 import { ORDER } from "../model/action.ts";
@@ -23,8 +23,8 @@ function applyStored(cluster: Cluster, ordering: StoredOrdering): void {
 }
 
 /**
- * An action that nobody plans still blocks what waits for it: it is made, cannot run, and is not
- * required.
+ * Returns the actions on the `first` side. If none is planned, creates an optional, unrunnable one,
+ * so that it still blocks the actions that depend on it.
  */
 function firstActions(
   cluster: Cluster,
@@ -48,7 +48,7 @@ function nextActions({
   return nextResource === null || nextTask === null ? [] : actionsOf(nextResource, nextTask);
 }
 
-/** Probes come before what could disturb what they look at. */
+/** Orders probes before the actions that could change the state being probed. */
 export function orderProbes(cluster: Cluster): void {
   for (const probe of cluster.actions.all) {
     if (isProbe(probe)) orderBeforeRestarts(cluster, probe);
@@ -62,7 +62,9 @@ function isProbe(action: PlannedAction): boolean {
   );
 }
 
-/** A resource that a start of another makes restart waits with its stop for the probe. */
+/**
+ * If the start after this probe would restart other resources, orders their stops after the probe.
+ */
 function orderBeforeRestarts(cluster: Cluster, probe: PlannedAction): void {
   const seen = new Set<PlannedAction>();
   const visit = (action: PlannedAction): void => {
@@ -105,8 +107,8 @@ function continues(
 }
 
 /**
- * What waits for a stop waits for the probes of the same resource too: it may turn out to run
- * elsewhere.
+ * Makes actions that wait for a resource's stop also wait for its probes, because a probe may find
+ * it running on another node.
  */
 function orderBeforeFollowers(ordering: StoredOrdering): void {
   const resource = ordering.firstResource;
@@ -121,12 +123,12 @@ function orderBeforeFollowers(ordering: StoredOrdering): void {
     ? ordering.flags
     : ORDER.optional | (ordering.flags & (ORDER.sameNode | ORDER.notMigrating));
   for (const next of nextActions(ordering)) {
-    // The stop of its container comes after its own stop anyway
+    // The container's stop is already ordered after this resource's stop.
     if (next.task === "stop" && next.resource !== null && next.resource === resource.container)
       continue;
     for (const probe of probes) {
       if (next.task === "do_shutdown" && next.node !== probe.node) continue;
-      // The probe waits for the unfencing of its node
+      // Avoid a cycle: the probe itself waits for the unfencing of its node.
       if (next.task === "stonith" && next.node === probe.node) continue;
       attach(probe, next, flags);
     }

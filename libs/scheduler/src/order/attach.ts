@@ -1,12 +1,13 @@
-/** Connects two actions (3-actions U1 to U3). */
+/** Adds an ordering edge between two actions (3-actions U1 to U3). */
 import type { PlannedAction } from "../model/objects.ts";
 
 /**
- * False when nothing was done: no effect named, or one of the same kind between the two already.
+ * Returns false and does nothing if `flags` is 0, both actions are the same, or they already have
+ * an ordering with one of these flags.
  */
 export function attach(first: PlannedAction, next: PlannedAction, flags: number): boolean {
   if (flags === 0 || first === next) return false;
-  // It stands in both lists: a fencing may be before thousands, each of which waits for a few
+  // Search the shorter list: a fencing may precede thousands of actions that each have few inputs.
   const known = first.outputs.length < next.inputs.length ? first.outputs : next.inputs;
   if (
     known.some(

@@ -1,6 +1,6 @@
 /**
- * Orderings that a bundle brings with it: around its containers, and with the clone of what runs
- * inside (3-actions I19 to I22).
+ * The implicit orderings of a bundle with its containers and its inner clone (3-actions I19 to
+ * I22).
  */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -9,7 +9,7 @@ import { storeOrdering } from "./stored-orderings.ts";
 
 const { optional, impliesFirst, runnableLeft, printFirst, printThen, keep } = ORDER;
 
-/** `orderParts`: for what stands in it, which has orderings of its own. */
+/** Adds the bundle's orderings, and calls `orderParts` to add those of each resource in it. */
 export function orderBundle(
   cluster: Cluster,
   bundle: Resource,

@@ -1,6 +1,6 @@
 /**
- * How an action looks from outside: a group's or clone's is the sum of its members' (3-actions U5,
- * U15, U16).
+ * Computes whether an action is optional and runnable as seen by other actions. For a group or
+ * clone, this is derived from its members' actions (3-actions U5, U15, U16).
  */
 import { findAction } from "../actions/request-action.ts";
 import { instancesFor } from "../model/bundle.ts";
@@ -11,7 +11,7 @@ export interface View {
   readonly runnable: boolean;
 }
 
-/** The four there are: one is asked for at every ordering. */
+/** All four possible views, preallocated because every ordering needs one. */
 const VIEWS: readonly View[] = [
   { optional: false, runnable: false },
   { optional: true, runnable: false },
@@ -23,7 +23,7 @@ function asView(optional: boolean, runnable: boolean): View {
   return VIEWS[(optional ? 1 : 0) + (runnable ? 2 : 0)]!;
 }
 
-/** What members do when the whole is done. */
+/** Maps the completion pseudo action of a group or clone to the task of its members. */
 const MEMBER_TASK: Readonly<Record<string, string>> = {
   running: "start",
   stopped: "stop",
@@ -32,7 +32,7 @@ const MEMBER_TASK: Readonly<Record<string, string>> = {
   notified: "notify",
 };
 
-/** A notification counts as what it tells of. */
+/** Returns the members' task for an action. For a notification, this is the announced task. */
 export function memberTask({
   task,
   notification,
@@ -41,8 +41,8 @@ export function memberTask({
 }
 
 /**
- * As seen by an action on `node`: a clone is required there or not, but runnable when it is
- * anywhere. A bundle looks the same from everywhere.
+ * Returns the view of `action` from an action on `node`. A clone's action is optional per node, but
+ * runnable if it is runnable on any node. A bundle's view does not depend on the node.
  */
 export function viewFrom(action: PlannedAction, node: Node | null): View {
   if (action.resource === null) return action;
@@ -52,7 +52,10 @@ export function viewFrom(action: PlannedAction, node: Node | null): View {
   return asView(there.optional, anywhere.runnable);
 }
 
-/** Also stores what the members' state means for the whole. */
+/**
+ * Computes the view of an action. For a group, clone or bundle it also updates the action's
+ * `optional` and `runnable` flags from its members.
+ */
 export function viewOf(resource: Resource, action: PlannedAction, node: Node | null): View {
   switch (resource.kind) {
     case "primitive":
@@ -92,7 +95,7 @@ function viewOfInstances(whole: Resource, action: PlannedAction, node: Node | nu
   let optional = true,
     runnable = false;
   for (const instance of instancesFor(whole, memberTask(action))) {
-    // A group has completions of its own
+    // A cloned group has its own completion actions, such as `running`.
     const task =
       instance.kind === "primitive"
         ? memberTask(action)

@@ -1,6 +1,6 @@
 /**
- * What one ordering does to its two actions (3-actions U8 to U18). Flags mostly fall, so that
- * propagation ends.
+ * The effects of one ordering on its two actions (3-actions U8 to U18). Effects almost always clear
+ * flags rather than set them, so propagation terminates.
  */
 import { findAction } from "../actions/request-action.ts";
 import { loseNode } from "../assign/settle.ts";
@@ -15,12 +15,12 @@ import type { View } from "./collective-view.ts";
 import { memberTask, viewOf } from "./collective-view.ts";
 import { findPair, interleaves } from "./pairing.ts";
 
-/** Looks again at what comes before an action. */
+/** Re-evaluates the orderings that lead to an action. */
 type Visit = (cluster: Cluster, action: PlannedAction) => void;
 
 /**
- * What changed. What happens to members is followed up at once, in the midst of the effect, by
- * `visit`.
+ * Records which of the two actions changed. Changes to members are propagated immediately through
+ * `visit`, while the effect is still being applied.
  */
 export interface Change {
   readonly cluster: Cluster;
@@ -29,7 +29,7 @@ export interface Change {
   readonly visit: Visit;
 }
 
-/** One effect: the flag that causes it, on one primitive or pseudo action. */
+/** One `ORDER` flag to apply, with the ordering's first action and its view. */
 export interface Effect {
   readonly flag: number;
   readonly first: PlannedAction;
@@ -50,7 +50,7 @@ export function clearRunnable(action: PlannedAction, cause: PlannedAction): bool
   return true;
 }
 
-/** The reason why it does not migrate is worth more than that it moves. */
+/** Prevents a live migration. The cause of that replaces any earlier reason for the move. */
 function clearMigratable(action: PlannedAction, cause: PlannedAction): boolean {
   if (!action.migratable) return false;
   action.migratable = false;
@@ -62,7 +62,7 @@ function clearMigratable(action: PlannedAction, cause: PlannedAction): boolean {
   return true;
 }
 
-/** The first reason stays; only causes in other resources are worth telling. */
+/** Records the first cause of a change. Sets a reason only if the cause is in another resource. */
 function note(action: PlannedAction, cause: PlannedAction, how: "required" | "unrunnable"): void {
   action.cause ??= cause;
   if (action.reason !== null || cause.resource === action.resource) return;
@@ -91,7 +91,7 @@ interface Sight {
   readonly visit: Visit;
 }
 
-/** All effects of one ordering, in their order. The views are those before the first effect. */
+/** Applies all effects of one ordering in a fixed order. The views are computed beforehand. */
 export function applyOrdering(
   ordering: Ordering,
   { cluster, firstView, nextView, visit }: Sight,
@@ -106,7 +106,7 @@ export function applyOrdering(
   }
   for (const flag of DISTRIBUTED) {
     if ((flags & flag) === 0) continue;
-    // Only between instances that are paired there is something to be done for it
+    // `optional` has an effect only between interleaved instances.
     if (flag === ORDER.optional && !interleaves(first, next)) continue;
     if (
       flag === ORDER.probe &&
@@ -139,8 +139,8 @@ export function applyOrdering(
 const NOTHING = { first: false, next: false };
 
 /**
- * Most visits find nothing to pass on. With clones and bundles it is not that simple: pairing has
- * effects of its own.
+ * Fast path: true if the flag cannot change anything, which is the usual case. Always false for
+ * clones and bundles, because interleaving has its own effects.
  */
 function isIdle(flag: number, first: PlannedAction, view: View, next: PlannedAction): boolean {
   if (next.resource !== null && hasParts(next.resource)) return false;
@@ -161,7 +161,10 @@ function isIdle(flag: number, first: PlannedAction, view: View, next: PlannedAct
   }
 }
 
-/** A failed stop of a blocked resource holds up what follows; a plain unmanaged one does not. */
+/**
+ * True for the unrunnable stop of a blocked resource, which blocks the actions after it. The stop
+ * of a resource that is only unmanaged does not.
+ */
 function isStuckStop(action: PlannedAction): boolean {
   return (
     action.task === "stop" &&
@@ -186,8 +189,8 @@ function countReady(next: PlannedAction): void {
 }
 
 /**
- * A move that takes something else down, wherever, is no live one (3-actions V6): for the resource
- * of `first`, and its members.
+ * Prevents the live migration of `first` and its members if `next` is required and is not itself
+ * part of a migration, on any node (3-actions V6).
  */
 function loseMigration(first: PlannedAction, next: PlannedAction, change: Change): void {
   if (!next.optional && !next.migratable && clearMigratable(first, next)) change.first = true;
@@ -197,7 +200,7 @@ function loseMigration(first: PlannedAction, next: PlannedAction, change: Change
   }
 }
 
-/** To the resource's own action, next to the members that have it (3-actions O13). */
+/** Applies an effect to the resource's own action, then to its members' actions (3-actions O13). */
 export function distribute(
   resource: Resource,
   next: PlannedAction,
@@ -215,10 +218,10 @@ export function distribute(
   applyToPrimitive(next, effect);
   if (stateOf(next) !== nextBefore) {
     change.next = true;
-    // A stop of a member may bring back its start before the whole is looked at again
+    // Visit now: a member's stop may make its start required before the parent is revisited.
     if (resource.parent !== null) change.visit(change.cluster, next);
   }
-  // Also by what that visit has led to
+  // This includes changes made by that visit.
   if (stateOf(effect.first) !== firstBefore) change.first = true;
   for (const member of many ? partsOf(resource) : resource.children) {
     const action = findAction(member, next.task, node);
@@ -232,7 +235,7 @@ export function distribute(
   }
 }
 
-/** Each instance waits only for the one it is paired with. */
+/** Applies an effect between interleaved clones, where each instance waits only for its partner. */
 function applyInterleaved(
   next: PlannedAction,
   node: Node | null,
@@ -277,7 +280,7 @@ function applyInterleaved(
   }
 }
 
-/** Everything that propagation changes, as one number. */
+/** Packs the flags that propagation can change into one number, to detect changes. */
 function stateOf({ optional, runnable, pseudo, printed, migratable }: PlannedAction): number {
   return (
     Number(optional) |
@@ -313,7 +316,7 @@ function applyToPrimitive(next: PlannedAction, effect: Effect): void {
       if (!next.optional) clearOptional(first, next);
       return;
     case ORDER.pseudoLeft:
-      // As it is by now: the effect before this one may have changed it
+      // Read the current flag, not the view: the previous effect may have changed it.
       if (first.runnable) return;
       clearMigratable(next, first);
       next.pseudo = false;
@@ -334,7 +337,10 @@ function applyPromotedFirst(next: PlannedAction, first: PlannedAction): void {
   if (first.migratable && !next.migratable) clearMigratable(first, next);
 }
 
-/** Only for what is going to change: what runs already is left alone. */
+/**
+ * Blocks `next` if `first` is unrunnable, unless the resource is already in the state that `next`
+ * would produce.
+ */
 function applyAsymmetrical(next: PlannedAction, { first, view }: Effect): void {
   const resource = next.resource;
   if (resource === null || view.runnable) return;
@@ -354,8 +360,8 @@ function applyAsymmetrical(next: PlannedAction, { first, view }: Effect): void {
 }
 
 /**
- * Stop and start of one resource, or stops along a group: what has to be done again pulls the
- * other.
+ * Applies a restart ordering (a resource's stop and start, or stops within a group). If `next` is
+ * required, `first` becomes required too.
  */
 function applyRestart(next: PlannedAction, first: PlannedAction): void {
   if (first.resource?.kind !== "primitive" || next.resource?.kind !== "primitive") return;

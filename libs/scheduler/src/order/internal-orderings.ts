@@ -1,4 +1,4 @@
-/** Orderings that resources bring with them (3-actions I1 to I18). */
+/** The implicit orderings of primitives, groups and clones (3-actions I1 to I18). */
 import { orderAroundUnfencing } from "../actions/unfencing.ts";
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -62,8 +62,8 @@ function orderPrimitive(cluster: Cluster, resource: Resource): void {
 }
 
 /**
- * It starts inside of its container, and stops before that. What is put on a guest node is ordered
- * by the connection.
+ * Orders a resource to start after its container and to stop before it. Resources on a guest node
+ * are ordered through the connection instead.
  */
 function orderWithContainer(cluster: Cluster, resource: Resource): void {
   const { container, remoteNode } = resource;
@@ -104,8 +104,8 @@ function orderGroup(cluster: Cluster, group: Resource): void {
       [group, "running"],
       runnableLeft | impliesThen | printThen,
     );
-    // Comes too late for members whose start is there already, as in the reference: those start by
-    // themselves
+    // As in Pacemaker, this has no effect on members whose start is already ordered; they start
+    // independently.
     if (!ordered)
       storeOrdering(
         cluster,

@@ -1,14 +1,14 @@
 /**
- * Guests that change places would wait for each other for ever: each for the capacity that another
- * has to free (3-actions U22). Of every such circle one migration does not wait; for that while its
- * target holds more than it should.
+ * Breaks capacity deadlocks between live migrations. Resources that swap nodes would each wait
+ * forever for the other to free capacity (3-actions U22). In each cycle one migration proceeds
+ * without waiting, so its target is briefly over capacity.
  */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
 import type { Ordering, PlannedAction } from "../model/objects.ts";
 import { isKept, merged } from "../report/graph.ts";
 
-/** Newest first, as the reference does: that decides which one goes ahead. */
+/** Visits the newest migration first, as Pacemaker does. That decides which one proceeds. */
 export function breakLoadLoops(cluster: Cluster): void {
   const before = new Map<PlannedAction, readonly PlannedAction[]>();
   for (const action of cluster.actions.all.toReversed()) {

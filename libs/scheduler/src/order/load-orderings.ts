@@ -1,5 +1,6 @@
 /**
- * Where capacity counts, what leaves a node leaves before anything new comes (3-actions I4, U22).
+ * With utilization-based placement, resources leave a node before others start on it (3-actions I4,
+ * U22).
  */
 import { blankAction } from "../actions/request-action.ts";
 import { ORDER } from "../model/action.ts";
@@ -7,7 +8,7 @@ import type { Cluster } from "../model/cluster.ts";
 import type { Node, PlannedAction, Resource } from "../model/objects.ts";
 import { storeOrdering } from "./stored-orderings.ts";
 
-/** Through one point per node, at which all that was to leave has left. */
+/** Orders stops before, and starts after, each node's `load_stopped` pseudo action. */
 export function orderByLoad(cluster: Cluster, resource: Resource): void {
   if (cluster.options.placement === "default" || resource.utilization.size === 0) return;
   for (const node of resource.runningOn) {

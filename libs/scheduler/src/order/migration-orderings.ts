@@ -1,11 +1,11 @@
-/** What an ordering between two resources means for their live migrations (3-actions V5). */
+/** Extends orderings between two resources to their live migration actions (3-actions V5). */
 import type { StoredOrdering } from "../model/action.ts";
 import { ORDER } from "../model/action.ts";
 import { isAncestor } from "../model/resource.ts";
 
 const NONE: readonly StoredOrdering[] = [];
 
-/** Further orderings to be stored with one that says: `first` before `next`. */
+/** Returns the additional migration orderings that `ordering` implies. */
 export function migrationOrderings(ordering: StoredOrdering): readonly StoredOrdering[] {
   const first = ordering.firstResource,
     next = ordering.nextResource;
@@ -49,7 +49,7 @@ export function migrationOrderings(ordering: StoredOrdering): readonly StoredOrd
   }
 }
 
-/** Empty for a recurring action. */
+/** Returns the task of one side of an ordering, or "" for a recurring action. */
 function taskOf(task: string | null, action: StoredOrdering["firstAction"]): string {
   return task ?? (action?.intervalMs === 0 ? action.task : "");
 }

@@ -1,4 +1,4 @@
-/** Interleaved clones: which instance goes with which (3-actions O14, O15). */
+/** Pairs the instances of interleaved clones (3-actions O14, O15). */
 import { assignedPlaces, sortNodes } from "../assign/colocation-scores.ts";
 import { hasParts, isInterleaved, partsOf } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -19,8 +19,8 @@ export function interleaves(first: PlannedAction, next: PlannedAction): boolean 
 }
 
 /**
- * The instance of the other clone on the same node; one that is nowhere yet is paired where it may
- * go.
+ * Returns the instance of `clone` on the same node as `instance`. If `instance` has no single node,
+ * tries its allowed nodes, best first.
  */
 export function findPair(
   cluster: Cluster,
@@ -46,8 +46,8 @@ function matching(clone: Resource, node: Node, current: boolean): Resource | nul
 }
 
 /**
- * Of several on one node the first; what is blocked, or not on one node as a whole, is nobody's
- * partner.
+ * Maps each node to the first instance on it. Skips instances that are blocked or span several
+ * nodes.
  */
 function partsByNode(clone: Resource, current: boolean): ReadonlyMap<Node, Resource> {
   const parts = new Map<Node, Resource>();

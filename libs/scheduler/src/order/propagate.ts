@@ -1,7 +1,6 @@
 /**
- * Propagation: what is required or cannot run spreads along the orderings until nothing changes
- * (3-actions U4 to U7, U20). Every visit only takes flags away, so it ends; the order of visits is
- * that of the reference.
+ * Propagates "required" and "unrunnable" along the orderings until nothing changes (3-actions U4 to
+ * U7, U20). A visit only clears flags, so this terminates. The visiting order matches Pacemaker's.
  */
 import { readMeta } from "@quorate/cib";
 import { findAction } from "../actions/request-action.ts";
@@ -24,7 +23,9 @@ const COMPLETION: Readonly<Record<string, string>> = {
 };
 const COMPLETED: ReadonlySet<string> = new Set(Object.values(COMPLETION));
 
-/** Starts that cannot be take down what must be with them, before anything else is looked at. */
+/**
+ * Blocks the mandatory colocation dependents of every unrunnable start. Runs before `propagate`.
+ */
 export function blockFromStart(cluster: Cluster): void {
   for (const action of cluster.actions.all.toReversed()) blockColocated(cluster, action);
 }
@@ -53,7 +54,7 @@ function visit(cluster: Cluster, next: PlannedAction): void {
   for (const output of next.outputs.toReversed()) visit(cluster, output.next);
 }
 
-/** True when `next` changed. */
+/** Applies one ordering. Returns true if its `next` action changed. */
 function applyInput(cluster: Cluster, ordering: Ordering): boolean {
   const { first, next } = ordering;
   const firstNode = placeOf(first),
@@ -90,15 +91,15 @@ function applyInput(cluster: Cluster, ordering: Ordering): boolean {
   return change.next;
 }
 
-/** A group starts on the one node it is put on. */
+/** Returns the action's node. For a group's start, this is the node the group is assigned to. */
 function placeOf(action: PlannedAction): Node | null {
   if (action.resource?.kind !== "group" || action.task !== "start") return action.node;
   return wholePlace(action.resource);
 }
 
 /**
- * Whoever waits for a group or clone from outside waits for its completion. Null when nothing is to
- * be replaced.
+ * Returns the completion action (such as `running`) that replaces `first` when an outside action
+ * waits for a group or clone. Returns null if no replacement is needed.
  */
 function completionOf(first: PlannedAction, next: PlannedAction): PlannedAction | null {
   const resource = first.resource;
@@ -106,8 +107,8 @@ function completionOf(first: PlannedAction, next: PlannedAction): PlannedAction 
   if (resource === next.resource || isAncestor(resource, next.resource)) return null;
   const task = COMPLETED.has(first.task) ? first.task : COMPLETION[first.task];
   if (task === undefined || first.notification !== null) return null;
-  // Instances that are told of it have to be told before anybody else goes on; what says so without
-  // telling anybody is never over, as in the reference
+  // With notify=true, completion includes the post-notifications. As in Pacemaker, a resource that
+  // sets notify but has no notifications gets no completion action.
   const tells =
     topOf(resource) === resource &&
     (resource.clone?.notify ?? readMeta("notify", resource.meta.get("notify")));
@@ -117,7 +118,10 @@ function completionOf(first: PlannedAction, next: PlannedAction): PlannedAction 
   return completion === first ? null : completion;
 }
 
-/** What must be with a resource that cannot start cannot start either (3-actions U20). */
+/**
+ * If a resource cannot start, blocks the start of its mandatory colocation dependents (3-actions
+ * U20).
+ */
 function blockColocated(cluster: Cluster, action: PlannedAction): void {
   if (
     action.runnable ||

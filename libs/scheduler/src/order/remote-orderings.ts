@@ -1,6 +1,6 @@
 /**
- * Actions on remote and guest nodes go through the connection: what of it has to be done before,
- * what after (3-actions Q).
+ * Orders actions on remote and guest nodes relative to the start and stop of the node's connection
+ * (3-actions Q).
  */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -12,7 +12,10 @@ import { storeOrdering } from "./stored-orderings.ts";
 
 const { keep, impliesThen, impliesFirst, runnableLeft, optional } = ORDER;
 
-/** What becomes of a connection, as far as what is still to be done over it is concerned. */
+/**
+ * The expected state of a connection, for ordering the actions that use it. `resting` means that it
+ * is unavailable now but will be recovered.
+ */
 export type ConnectionFate = "unknown" | "alive" | "resting" | "failed" | "stopped";
 
 export function connectionFate(connection: Resource): ConnectionFate {
@@ -72,17 +75,19 @@ interface Path {
   readonly node: Node;
 }
 
-/** After the connection came up. */
+/** Orders the action after the connection's start. */
 function up({ cluster, action, connection }: Path, flags = 0): void {
   storeOrdering(cluster, [connection, "start"], action, keep | runnableLeft | flags);
 }
 
-/** Before the connection ends. */
+/** Orders the action before the connection's stop. */
 function down({ cluster, action, connection }: Path, flags = 0): void {
   storeOrdering(cluster, action, [connection, "stop"], keep | flags);
 }
 
-/** What moves to a remote node leaves its old place only when the new one can be reached. */
+/**
+ * When a resource moves to a remote node, delays its stop until that node's connection has started.
+ */
 function stopElsewhereAfter(
   cluster: Cluster,
   resource: Resource,
@@ -130,7 +135,7 @@ function orderOther(path: Path, fate: ConnectionFate): void {
     up(path, impliesThen);
   } else if (isProbe(action) && fate === "failed") {
     markForFencing(node, "resources are in unknown state and connection is unrecoverable");
-    // Fencing answers the question; nothing waits for the probe
+    // Fencing makes the state known, so no action needs to wait for the probe.
     action.runnable = false;
   } else if (connection.runningOn.length > 0 && fate === "stopped") {
     down(path, runnableLeft);
@@ -139,7 +144,7 @@ function orderOther(path: Path, fate: ConnectionFate): void {
   }
 }
 
-/** A guest comes up and goes down with its container. */
+/** Orders an action on a guest node, which starts and stops with its container. */
 function orderOnGuest(path: Path): void {
   const { cluster, action, connection, node } = path;
   const { container } = connection;
@@ -166,8 +171,8 @@ function orderOnGuest(path: Path): void {
 }
 
 /**
- * What is done on a guest cannot wait for, nor hold up, the container that holds it, unless fencing
- * says so (3-actions U22).
+ * Disables orderings from an action on a guest to the guest's own container, unless they have the
+ * `keep` flag, as those for fencing do (3-actions U22).
  */
 export function voidOrderingsOfHeld(cluster: Cluster): void {
   for (const action of cluster.actions.all) {

@@ -1,6 +1,6 @@
 /**
- * Orderings of promotion and demotion that promotable clones and the groups in them bring with them
- * (3-actions I12, I16 to I18).
+ * The implicit promote and demote orderings of promotable clones and their groups (3-actions I12,
+ * I16 to I18).
  */
 import { readMeta } from "@quorate/cib";
 import { ORDER } from "../model/action.ts";
@@ -10,7 +10,7 @@ import { storeOrdering } from "./stored-orderings.ts";
 
 const { optional, impliesThen, runnableLeft, printFirst, printThen } = ORDER;
 
-/** A group has promotions of its own when its meta attributes say that it can be promoted. */
+/** True if the group's meta attributes make it promotable, so it has promote and demote actions. */
 export function isPromotableGroup(group: Resource): boolean {
   return readMeta("promotable", group.meta.get("promotable"));
 }
@@ -28,8 +28,8 @@ export function orderMemberRoles(
     first ? printFirst | optional : printFirst,
   );
   storeOrdering(cluster, [member, "demote"], [group, "demoted"], first ? impliesThen : printThen);
-  // This one first: it makes the promotion of a member that has none, which then blocks what
-  // follows
+  // Store this ordering first. It creates an unrunnable promote for a member that has none, which
+  // then blocks the later actions.
   storeOrdering(
     cluster,
     [member, "promote"],

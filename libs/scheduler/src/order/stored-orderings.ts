@@ -1,5 +1,5 @@
 /**
- * Orderings are noted while actions are still being made, and applied afterwards (3-actions P7,
+ * Stores orderings while actions are still being planned. They are applied later (3-actions P7,
  * O1).
  */
 import type { StoredOrdering } from "../model/action.ts";
@@ -8,8 +8,8 @@ import type { PlannedAction, Resource } from "../model/objects.ts";
 import { migrationOrderings } from "./migration-orderings.ts";
 
 /**
- * One side: an action that exists, or a task of a resource that may match several when the time
- * comes.
+ * One side of an ordering: an existing action, or a resource and task, which may match several
+ * actions when the ordering is applied.
  */
 export type Side = PlannedAction | readonly [resource: Resource, task: string];
 

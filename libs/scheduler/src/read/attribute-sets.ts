@@ -1,16 +1,16 @@
 /**
- * Sets of name and value pairs: which sets count, in which order, and which value wins (1-state B1
- * to B4).
+ * Evaluates sets of nvpairs: which sets apply, in which order, and which value wins (1-state B1 to
+ * B4).
  */
 import type { XmlElement } from "@quorate/cib";
 import { anyRulePasses } from "./rules.ts";
 import type { RuleContext } from "./rules.ts";
 import { descendants, parseScore } from "@quorate/cib";
 
-/** Elements of the whole document by id; an id that stands twice names nothing (1-state A8). */
+/** Index of the document's elements by id. A duplicate id resolves to nothing (1-state A8). */
 export class IdIndex {
   readonly #root: XmlElement;
-  /** Made when the first reference is met: most documents have none. */
+  /** Built on first use, because most documents have no id-ref. */
   #elements: Map<string, XmlElement | null> | null = null;
 
   constructor(root: XmlElement) {
@@ -18,7 +18,8 @@ export class IdIndex {
   }
 
   /**
-   * The element that `id-ref` names, or the element itself; null when the reference leads nowhere.
+   * Returns the target of the element's `id-ref`, or the element itself if it has none. Returns
+   * null for a dangling reference.
    */
   resolve(element: XmlElement): XmlElement | null {
     const reference = element.attributes["id-ref"];
@@ -38,9 +39,9 @@ function indexById(root: XmlElement): Map<string, XmlElement | null> {
 }
 
 export interface SetOptions {
-  /** Every value replaces what is there, so that the last one wins. */
+  /** If true, the last value for a name wins instead of the first. */
   readonly overwrite?: boolean;
-  /** Id of the set that comes first whatever its score. */
+  /** Id of a set that is evaluated first, regardless of its score. */
   readonly first?: string;
 }
 
@@ -64,7 +65,7 @@ export function readSets(
   }
   if (sets.length > 1) {
     const isFirst = (set: XmlElement): number => Number(set.attributes["id"] === options.first);
-    // Equal scores: the later in the document first
+    // Among sets with equal scores, the one later in the document comes first.
     sets.reverse();
     sets.sort((a, b) => isFirst(b.element) - isFirst(a.element) || b.score - a.score);
   }

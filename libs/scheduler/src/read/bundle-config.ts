@@ -1,4 +1,4 @@
-/** What a `<bundle>` element asks for: containers, addresses, ports and mounts (1-state J1, J3). */
+/** Parses a `<bundle>` element: containers, addresses, ports and mounts (1-state J1, J3). */
 import type { XmlElement } from "@quorate/cib";
 import { child, children, parseBoolean } from "@quorate/cib";
 import { expandTemplate } from "./templates.ts";
@@ -6,7 +6,10 @@ import { expandTemplate } from "./templates.ts";
 const LAUNCHERS = ["docker", "rkt", "podman"] as const;
 export type Launcher = (typeof LAUNCHERS)[number];
 
-/** One `<storage-mapping>`. `perReplica`: the source is the root of one folder for each replica. */
+/**
+ * One `<storage-mapping>`. If `perReplica` is true, each replica mounts its own subdirectory of
+ * `source`.
+ */
 export interface Mount {
   readonly source: string;
   readonly target: string;
@@ -14,7 +17,7 @@ export interface Mount {
   readonly perReplica: boolean;
 }
 
-/** One `<port-mapping>`: outside, inside. */
+/** One `<port-mapping>`: `port` is on the host and `internal` in the container. */
 export interface PortMapping {
   readonly port: string;
   readonly internal: string;
@@ -26,30 +29,28 @@ export interface BundleConfig {
   readonly image: string;
   readonly replicas: number;
   readonly perHost: number;
-  /** 0: what runs in it has no roles. */
+  /** 0 if the inner resource is not promotable. */
   readonly promotedMax: number;
   readonly network: string | null;
-  /** More options for the launcher, as they are. */
+  /** Extra command-line options for the container runtime, passed verbatim. */
   readonly options: string | null;
-  /** What the container runs instead of what the image says. */
+  /** Overrides the image's default command. */
   readonly command: string | null;
   readonly firstAddress: string | null;
   readonly hostInterface: string | null;
   readonly hostNetmask: string;
   readonly controlPort: string | null;
-  /** Names of the replicas by `--add-host`, else by `--hosts-entry`. */
+  /** True to pass the replicas' host names with `--add-host`, false for `--hosts-entry`. */
   readonly addHost: boolean;
   readonly ports: readonly PortMapping[];
   readonly mounts: readonly Mount[];
-  /**
-   * What runs inside, once in each container; null: only the containers themselves are looked
-   * after.
-   */
+  /** The resource that runs in each container; null if only the containers are managed. */
   readonly primitive: XmlElement | null;
 }
 
 /**
- * Null when nothing can be made of it: no container, or a resource inside that nobody could reach.
+ * Returns null for an unusable bundle: it has no container, or its inner resource has an unknown
+ * template or neither an IP range nor a control port.
  */
 export function readBundleConfig(root: XmlElement, bundle: XmlElement): BundleConfig | null {
   const launcher = LAUNCHERS.find((name) => child(bundle, name) !== null);
@@ -73,8 +74,7 @@ export function readBundleConfig(root: XmlElement, bundle: XmlElement): BundleCo
     container.attributes["promoted-max"] ?? container.attributes["masters"],
     0,
   );
-  // Without addresses of their own the connections to two replicas on one host would fight for the
-  // port
+  // Without their own IP addresses, two replicas on one host would conflict on the control port.
   const shareable = given === null || firstAddress !== null || controlPort === null;
   return {
     id: bundle.attributes["id"] ?? "",
@@ -121,13 +121,13 @@ function readMount({ attributes }: XmlElement): Mount {
   };
 }
 
-/** Where the cluster's own part of a container listens. */
+/** The default port of the remote daemon inside a container. */
 export const CONTROL_PORT = "3121";
 
-/** Stands for the node that the container is on, where a replica has no address of its own. */
+/** Placeholder for the container's host node, used if a replica has no IP address. */
 export const HOST_ADDRESS = "#uname";
 
-/** Address of each replica; null when there is no range, or it is at its end. */
+/** Returns each replica's IP address; null if there is no range or the range is exhausted. */
 export function replicaAddresses({ firstAddress, replicas }: BundleConfig): (string | null)[] {
   const addresses: (string | null)[] = [];
   let address = firstAddress;
@@ -138,7 +138,9 @@ export function replicaAddresses({ firstAddress, replicas }: BundleConfig): (str
   return addresses;
 }
 
-/** Counts in the last byte, and at its end in the one before; only IPv4. */
+/**
+ * Returns the next IPv4 address, carrying from the last byte into the third. Null if there is none.
+ */
 function addressAfter(address: string): string | null {
   const bytes = address.split(".").map(Number);
   const [a, b, c = 0, d = 0] = bytes;

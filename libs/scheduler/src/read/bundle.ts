@@ -1,6 +1,6 @@
 /**
- * A bundle becomes resources: containers, addresses, connections, and a clone of what runs inside
- * (1-state J2, J3, J5, J6).
+ * Expands a bundle into resources: containers, IP addresses, connections, and a clone of the inner
+ * resource (1-state J2, J3, J5, J6).
  */
 import { type XmlElement, readMeta } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
@@ -16,10 +16,10 @@ import { ensureRemoteNode } from "./remote-nodes.ts";
 import { baseTable, createResource, fullTable, readResource } from "./resources.ts";
 import { isTrue } from "./rules.ts";
 
-/** Score of an instance on the one node it may be on. */
+/** The score of an inner instance on its own guest node, the only node it may run on. */
 const INSIDE_SCORE = 500;
 
-/** Null when the element makes no bundle. */
+/** Returns the bundle resource, or null if the element is not a usable bundle. */
 export function readBundle(cluster: Cluster, element: XmlElement): Resource | null {
   const given = readBundleConfig(cluster.root, element),
     definition = define(cluster, element, null);
@@ -44,7 +44,7 @@ export function readBundle(cluster: Cluster, element: XmlElement): Resource | nu
     config.primitive === null
       ? null
       : readResource(cluster, innerClone(config, config.primitive), bundle, null);
-  // An agent that cannot tell instances apart gets no more of them than there are nodes
+  // The inner clone may have fewer instances: agents without instance support get one per node.
   const addresses = replicaAddresses(config).slice(0, inner?.children.length);
   const replicas = addresses.map((address, number) =>
     readReplica(cluster, { bundle, config, inner, addresses, address, number }),
@@ -69,8 +69,8 @@ export function readBundle(cluster: Cluster, element: XmlElement): Resource | nu
 }
 
 /**
- * Ordered, one instance for each replica. What the resource inside says of notifications counts for
- * the clone.
+ * Builds the inner clone: ordered, with one instance per replica and the primitive's notify
+ * setting.
  */
 function innerClone(config: BundleConfig, primitive: XmlElement): XmlElement {
   const { id, promotedMax, replicas, perHost } = config;
@@ -111,7 +111,7 @@ function readReplica(
 ): Replica {
   const make = (made: XmlElement): Resource => createPart(cluster, bundle, made);
   const containerId = `${config.id}-${config.launcher}-${number}`;
-  // What runs inside needs its room where the container is
+  // The inner resource's utilization is charged to the node that runs the container.
   const utilization = config.primitive?.children.filter((one) => one.name === "utilization") ?? [];
   const container = make(
     part(containerId, "heartbeat", config.launcher, [
@@ -154,7 +154,7 @@ function readReplica(
   return { number, container, address: ip, connection, node, inside };
 }
 
-/** A resource before the bundle may have taken the name. */
+/** Returns the id of a replica's connection, with a fallback if an earlier resource has that id. */
 function connectionId(cluster: Cluster, { id, primitive }: BundleConfig, number: number): string {
   const name = sanitized(`${id}-${number}`);
   return cluster.byId.has(name)
@@ -172,8 +172,8 @@ function createPart(cluster: Cluster, bundle: Resource, made: XmlElement): Resou
 }
 
 /**
- * The node inside: nothing but the one instance is for it, neither what was there before nor what
- * comes after (2-assignment H4).
+ * Creates the container's guest node and reserves it for the inner instance. No other resource may
+ * run on it, whether defined before or after the bundle (2-assignment H4).
  */
 function claimNode(cluster: Cluster, name: string): Node {
   const node = ensureRemoteNode(cluster, name);
@@ -219,7 +219,7 @@ function part(
   return element("primitive", { id: sanitized(id), class: "ocf", provider, type }, children);
 }
 
-/** Ids with colons or hashes would be taken for instances. */
+/** Replaces colons and hashes, which would make the id look like a clone instance. */
 function sanitized(id: string): string {
   return id.replaceAll(/[:#]/g, ".");
 }

@@ -1,5 +1,6 @@
 /**
- * What a glance at all resources of the configuration tells: read once for each, like definitions.
+ * A summary of the configured resources (fence devices, unfencing, remote nodes). Like the
+ * definitions, it is cached per configuration.
  */
 import type { XmlElement } from "@quorate/cib";
 import { child } from "@quorate/cib";
@@ -82,8 +83,8 @@ function isRemotePrimitive({ name, attributes }: XmlElement): boolean {
 }
 
 /**
- * The connection to the guest that a primitive holds; null when it holds none. Only what is
- * literally in its own sets counts.
+ * Returns the implicit connection resource for a primitive's guest node, or null if it has no
+ * guest. Only literal values in the primitive's own meta attributes count.
  */
 function guestConnection(primitive: XmlElement, taken: ReadonlySet<string>): XmlElement | null {
   if (primitive.name !== "primitive") return null;

@@ -1,12 +1,12 @@
-/** The resources section: everything that stands at top level (1-state E1). */
+/** Reads the top-level resources of the configuration (1-state E1). */
 import type { XmlElement } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
 import { readBundle } from "./bundle.ts";
 import { readResource } from "./resources.ts";
 
 /**
- * Fills `cluster.resources`: document order, next the connections to guests that nobody has
- * configured; then priority.
+ * Fills `cluster.resources` in document order, followed by the implicit guest connections, and then
+ * sorts it by priority.
  */
 export function readResources(
   cluster: Cluster,

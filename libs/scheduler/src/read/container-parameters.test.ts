@@ -19,7 +19,7 @@ function configOf(children: string): NonNullable<ReturnType<typeof readBundleCon
   return config;
 }
 
-/** Parameters of the container of the first replica. */
+/** Returns the container parameters of the first replica. */
 function parametersOf(children: string): Record<string, string> {
   const config = configOf(children);
   const addresses = replicaAddresses(config);
@@ -29,7 +29,7 @@ function parametersOf(children: string): Record<string, string> {
 const MAPPED = `<network ip-range-start="10.0.0.1" control-port="99"><port-mapping id="m" port="80" internal-port="8080"/><port-mapping id="r" range="1-5"/></network>
   <storage><storage-mapping id="s" source-dir="/a" target-dir="/b" options="ro"/><storage-mapping id="l" source-dir-root="/c" target-dir="/var/log"/></storage>${PRIMITIVE}`;
 
-// Answers of crm_simulate 2.1.5 for the same bundles
+// The expected results come from crm_simulate 2.1.5 on the same bundles.
 test.each([
   {
     name: "docker, with addresses, ports and mounts",
@@ -89,7 +89,7 @@ test.each([
   expect(parameters["run_cmd"]).toBe(command);
 });
 
-describe("what a bundle asks for", () => {
+describe("bundle configuration", () => {
   test.each([
     {
       name: "addresses go on in the next network",

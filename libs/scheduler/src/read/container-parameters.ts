@@ -1,6 +1,6 @@
 /**
- * Parameters of the container resources of a bundle: they decide about restarts, so they are spelt
- * as the reference spells them (1-state J4).
+ * Builds the parameters of a bundle's container resources. They must match Pacemaker's exactly,
+ * because a changed digest restarts the container (1-state J4).
  */
 import { CONTROL_PORT } from "./bundle-config.ts";
 import type { BundleConfig, Launcher, Mount } from "./bundle-config.ts";
@@ -8,18 +8,18 @@ import type { BundleConfig, Launcher, Mount } from "./bundle-config.ts";
 const REMOTE_DAEMON = "/usr/sbin/pacemaker-remoted";
 const LOG_DIRECTORY = "/var/log";
 
-/** How a launcher spells what a container is given. */
+/** The command-line syntax of a container runtime. */
 interface Spelling {
   readonly always: string;
   readonly hostname: (name: string) => string;
   readonly environment: (name: string, value: string) => string;
-  /** `number`: of the mount, from 0. */
+  /** Formats a mount option. `number` is the zero-based index of the mount. */
   readonly mount: (
     mount: { readonly source: string; readonly target: string; readonly options: string | null },
     number: number,
   ) => string;
   readonly port: (port: string, internal: string, address: string | null) => string;
-  /** Ports of a network that is the host's need no mapping. */
+  /** True if ports are mapped even when the container uses the host's network. */
   readonly hostPorts: boolean;
   readonly hostsEntry: (name: string, address: string, addHost: boolean) => string;
 }
@@ -56,7 +56,7 @@ const SPELLINGS: Readonly<Record<Launcher, Spelling>> = {
 };
 
 export interface Replica {
-  /** From 0. */
+  /** Zero-based replica number. */
   readonly number: number;
   readonly address: string | null;
   /** Addresses of all replicas, by number. */
@@ -85,7 +85,7 @@ export function containerParameters(
   };
 }
 
-/** With what the cluster itself needs inside, to speak to what runs there. */
+/** Returns the configured mounts, plus the authkey and log mounts that the remote daemon needs. */
 function mountsOf({ id, mounts, primitive }: BundleConfig, number: number): Mount[] {
   const needed: Mount[] = [];
   if (primitive !== null) {

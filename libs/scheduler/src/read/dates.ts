@@ -1,6 +1,6 @@
 /**
- * Date tests of rules (1-state B14, B15, A11). Everything is UTC; times are milliseconds since the
- * epoch.
+ * Evaluates the date expressions of rules (1-state B14, B15, A11). All times are UTC, in
+ * milliseconds since the epoch.
  */
 import type { XmlElement } from "@quorate/cib";
 
@@ -56,7 +56,10 @@ function inRange({ start, end, now }: Bounds, recheckAt: (atMs: number) => void)
   return true;
 }
 
-/** Years keep the day of the year, months clip the day of the month. */
+/**
+ * Adds a duration. Adding years keeps the day of the year; adding months clamps the day of the
+ * month.
+ */
 function addDuration(startMs: number, duration: XmlElement): number {
   const amount = (name: string): number =>
     Number.parseInt(duration.attributes[name] ?? "0", 10) || 0;
@@ -85,8 +88,9 @@ function addDuration(startMs: number, duration: XmlElement): number {
 }
 
 /**
- * Null when absent or not a date. The time stands after the first `T` or blank, the zone after the
- * next blank; what follows is passed over. `nowMs` gives the day of a text that is only a time.
+ * Parses a date; returns null if it is absent or invalid. The time follows the first `T` or space,
+ * and the zone follows the next space. Trailing text is ignored. A time without a date is on the
+ * day of `nowMs`.
  */
 export function parseDate(text: string | undefined, nowMs: number): number | null {
   if (text === undefined || text === "") return null;
@@ -107,7 +111,9 @@ function parseTime(dayMs: number, text: string): number | null {
   return offset === null ? null : dayMs + clock - (sign === "-" ? -offset : offset);
 }
 
-/** `h:m`, `h:m:s`, `hh`, `hhmm` or `hhmmss` as milliseconds; 24:00 is the end of the day. */
+/**
+ * Parses `h:m`, `h:m:s`, `hh`, `hhmm` or `hhmmss` into milliseconds. 24:00 is the end of the day.
+ */
 function parseClock(text: string): number | null {
   const [, hours, minutes = "0", seconds = "0"] =
     /^(\d+):(\d+)(?::(\d+))?/.exec(text) ?? /^(\d{1,2})(\d{2})?(\d{2})?/.exec(text) ?? [];
@@ -118,7 +124,7 @@ function parseClock(text: string): number | null {
     : milliseconds;
 }
 
-/** Calendar, ordinal and week dates; two numbers are a year and its day. */
+/** Parses a calendar, ordinal or week date. Two numbers are read as year and day of the year. */
 function parseDay(text: string): number | null {
   const [, year, month, day] =
     /^([-+]?\d+)-(\d+)-(\d+)/.exec(text) ?? /^(\d{4})(\d{2})(\d{2})/.exec(text) ?? [];
@@ -149,13 +155,15 @@ function calendarDay(year: number, month: number, day: number): number | null {
   return within(first.getTime(), day, next.getTime());
 }
 
-/** The day of that number from 1, if it comes before `end`. */
+/**
+ * Returns the time of the 1-based `day` counted from `start`, or null if it is not before `end`.
+ */
 function within(start: number, day: number, end: number): number | null {
   const at = start + (day - 1) * DAY_MS;
   return day >= 1 && at < end ? at : null;
 }
 
-/** Also of years before 100, which `Date.UTC` takes for others. */
+/** Returns the start of a year. Avoids `Date.UTC`, which maps years 0 to 99 to the 1900s. */
 function yearStart(year: number): number {
   const date = new Date(0);
   return date.setUTCFullYear(year, 0, 1);
@@ -188,7 +196,9 @@ function dateSpecPasses(spec: XmlElement, nowMs: number): boolean {
   return Object.entries(fields).every(([name, value]) => contains(spec.attributes[name], value));
 }
 
-/** `n`, `a-b`, `a-` or `-b`; a text that cannot be read does not restrict. */
+/**
+ * True if `value` is in the range `n`, `a-b`, `a-` or `-b`. An invalid range matches everything.
+ */
 function contains(text: string | undefined, value: number): boolean {
   const [, low, dash, high] = /^(\s*\+?\d+|)(-?)((?:\s*[-+]?\d+)?)$/.exec(text ?? "") ?? [];
   if (low === undefined || (low === "" && high === "")) return true;

@@ -1,7 +1,6 @@
 /**
- * What the configuration says of a resource by itself: the state of the cluster takes no part in
- * it. It stands as long as the configuration does, so that a decision after a mere change of the
- * status does not read it again.
+ * Parses resource definitions, which are independent of cluster state. They are cached per
+ * configuration, so a change of the status alone does not parse them again.
  */
 import {
   type MetaName,
@@ -23,12 +22,12 @@ import { expandTemplate } from "./templates.ts";
 import { readUtilization } from "./utilization.ts";
 
 /**
- * By `configuration` element; null when what it says depends on the date or on other parts of the
- * document.
+ * Cache keyed by the `configuration` element. Null marks a configuration that cannot be cached
+ * because it uses date expressions or id-refs.
  */
 const STANDING = new WeakMap<XmlElement, Definitions | null>();
 
-/** What was read before, when the configuration is the same. */
+/** Returns the cached definitions for this configuration, or a new empty cache. */
 export function definitionsOf(configuration: XmlElement): Definitions {
   let known = STANDING.get(configuration);
   if (known === undefined)
@@ -46,7 +45,7 @@ function standsAlone(configuration: XmlElement): boolean {
   return true;
 }
 
-/** Null when its template does not exist. */
+/** Returns the definition of a resource element, or null if its template does not exist. */
 export function define(
   cluster: Cluster,
   given: XmlElement,
@@ -60,7 +59,9 @@ export function define(
   return definition;
 }
 
-/** Of an element that stands for itself, and need not be in the document. */
+/**
+ * Parses a definition without caching or template expansion. The element need not be in the CIB.
+ */
 export function readDefinition(
   cluster: Cluster,
   element: XmlElement,
@@ -83,8 +84,8 @@ export function readDefinition(
 }
 
 /**
- * What wins: the element's own XML attributes, its sets, its parents' sets, `rsc_defaults`, the
- * parent's table (1-state B5).
+ * Reads meta attributes. In order of precedence: the element's XML attributes, its own sets, its
+ * ancestors' sets, `rsc_defaults`, and the parent's effective values (1-state B5).
  */
 function readMetaSets(
   cluster: Cluster,
@@ -129,7 +130,7 @@ function agentOf(element: XmlElement): Agent {
   return { class: agentClass, provider: provider ?? null, type };
 }
 
-/** Whether an entry of the history is of another agent than the one that is configured now. */
+/** True if the history was recorded for a different agent than the configured one. */
 export function agentChanged({ attributes }: XmlElement, agent: Agent): boolean {
   return (
     (attributes["class"] ?? "") !== agent.class ||

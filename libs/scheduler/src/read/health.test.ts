@@ -2,7 +2,7 @@ import { parseCib } from "@quorate/cib";
 import { expect, test } from "vitest";
 import { readState } from "../index.ts";
 
-/** Health of n1 with one `#health-disk` attribute. */
+/** Returns the health of n1 for the given value of its `#health-disk` attribute. */
 function health(options: Readonly<Record<string, string>>, value: string): string {
   const pairs = Object.entries(options)
     .map(([name, text]) => `<nvpair id="o-${name}" name="${name}" value="${text}"/>`)
@@ -16,7 +16,7 @@ function health(options: Readonly<Record<string, string>>, value: string): strin
   return readState(cib.value.cib, 0).nodes[0]?.health ?? "";
 }
 
-// Answers are those of the reference
+// The expected results come from Pacemaker.
 test.each<readonly [options: Readonly<Record<string, string>>, value: string, want: string]>([
   [{}, "red", "green"],
   [{ "node-health-strategy": "migrate-on-red" }, "red", "red"],

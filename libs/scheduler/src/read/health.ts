@@ -1,11 +1,12 @@
 /**
- * Health of nodes as people see it; what it is worth to resources is a location constraint (1-state
- * D9).
+ * Computes node health for display. Its effect on placement is a location constraint (1-state D9).
  */
 import { parseScore } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
 
-/** The worst of what a node's `#health` attributes say. Without a strategy nobody looks. */
+/**
+ * Sets each node's health to its worst `#health` attribute, unless node-health-strategy is none.
+ */
 export function readHealth(cluster: Cluster): void {
   const { strategy, red, yellow, green } = cluster.options.health;
   if (strategy === "none") return;

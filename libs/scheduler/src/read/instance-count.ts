@@ -1,23 +1,26 @@
 /**
- * How many instances of a clone or a bundle are made. Those for which there is no room would only
- * cost time: a typing mistake (clone-max=99999999) must not keep the cluster from deciding.
+ * Limits the number of clone instances or bundle replicas that are created. Instances that fit on
+ * no node only cost time, and a typo (clone-max=99999999) must not stall the scheduler.
  */
 import type { Cluster } from "../model/cluster.ts";
 
-/** So many are made in any case: people see them as stopped. */
+/** Up to this many instances are created even if they cannot run. They are shown as stopped. */
 export const SPARE = 100;
-/** More than that are never made, unless the cluster has more nodes. */
+/** The maximum number of instances, unless the cluster has more nodes than this. */
 const INSTANCES_MAX = 500;
 
 export interface InstanceWish {
   readonly id: string;
-  /** Option that says how many there are. */
+  /** Name of the option that sets the count, for the warning. */
   readonly option: string;
   readonly wanted: number;
   readonly perNode: number;
 }
 
-/** `wanted`, or what all nodes have room for; a warning tells when even that is too much. */
+/**
+ * Returns `wanted`, limited to the number that fits on the nodes. Warns if that exceeds the
+ * maximum.
+ */
 export function instanceCount(
   cluster: Cluster,
   { id, option, wanted, perNode }: InstanceWish,

@@ -3,14 +3,14 @@ import { expect, test } from "vitest";
 import { schedule } from "../index.ts";
 
 interface Split {
-  /** What runs where and how much it matters: `a@n1=5 b@n2`; `a@n1=5!` failed there. */
+  /** Resources as `id@node=priority`, such as `a@n1=5 b@n2`. The suffix `!` marks a failure. */
   readonly resources: string;
-  /** Members; `n1!` is lost, `n1?` is there but its cluster process is not. */
+  /** Node names. `n1!` is lost; `n1?` is reachable, but its cluster process is down. */
   readonly nodes: string;
   readonly delay?: string;
 }
 
-/** The delay of each fencing in seconds: `n1 30`. */
+/** Returns the delay of each fencing in seconds, such as `n1 30`. */
 function delays({ resources, nodes, delay = "30s" }: Split): string {
   const items = resources
     .split(" ")
@@ -59,7 +59,7 @@ function delays({ resources, nodes, delay = "30s" }: Split): string {
     .join(", ");
 }
 
-// Answers are those of the reference
+// The expected results come from Pacemaker.
 test.each<{ readonly name: string; readonly given: Split; readonly want: string }>([
   {
     name: "what matters most is on the lost node",

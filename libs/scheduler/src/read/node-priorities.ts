@@ -1,7 +1,6 @@
 /**
- * Which side should survive when a cluster splits (option `priority-fencing-delay`): the fencing of
- * the node that runs what matters most is delayed, so that it may fence the others first (1-state
- * D8, 3-actions N17).
+ * Implements `priority-fencing-delay`. In a split, fencing of the node with the highest total
+ * resource priority is delayed, so that it can fence the others first (1-state D8, 3-actions N17).
  */
 import { tell } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -10,8 +9,8 @@ import { addScores } from "../model/score.ts";
 import type { Role } from "../types.ts";
 
 /**
- * Something is found active on a node without a failure; what is promoted counts a little more.
- * What a guest runs counts for its hosts too.
+ * Adds a healthy, active resource's priority to its node, plus 1 if it is promoted. A resource on a
+ * guest node also counts for the guest's hosts.
  */
 export function addNodePriority(
   cluster: Cluster,
@@ -31,8 +30,8 @@ export function addNodePriority(
 }
 
 /**
- * Only a member that was lost can be on the other side of a split; every other fencing is done at
- * once.
+ * Sets the fencing delay. It applies only to a lost cluster member, which may be on the other side
+ * of a split. All other fencing is immediate.
  */
 export function delayByPriority(cluster: Cluster, fence: PlannedAction, node: Node): void {
   const { priorityFencingDelayMs: delayMs } = cluster.options;

@@ -1,5 +1,6 @@
 /**
- * Nodes: which exist, their attributes, and what the status section says about each (1-state D).
+ * Reads the configured nodes, their attributes, and their state from the status section (1-state
+ * D).
  */
 import type { XmlElement } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
@@ -24,7 +25,7 @@ export interface NodeSource {
   readonly options: Options;
 }
 
-/** Nodes of the configuration, offline until the status says otherwise. */
+/** Reads the configured nodes. They count as offline until the status section is read. */
 export function readNodes({
   section,
   dcId,
@@ -56,7 +57,7 @@ export function readNodes({
   return list;
 }
 
-/** Nodes get their numbers in the order of their names: that in the CIB has no meaning. */
+/** Sorts nodes by name, so that their indexes do not depend on the order in the CIB. */
 function compareNodeElements(a: XmlElement, b: XmlElement): number {
   const nameOf = ({ attributes: { id = "", uname = id } }: XmlElement): string => uname;
   return (
@@ -125,7 +126,10 @@ function addSiteName(node: Node, options: Options): void {
   if (site !== null && !node.attributes.has("#site-name")) node.attributes.set("#site-name", site);
 }
 
-/** First pass over `node_state`: who is there. Entries of unknown nodes are passed over. */
+/**
+ * First pass over the `node_state` entries: determines which nodes are online. Ignores unknown
+ * nodes.
+ */
 export function readNodeStates(cluster: Cluster, status: XmlElement): void {
   for (const entry of status.children) {
     if (entry.name !== "node_state") continue;
@@ -148,12 +152,12 @@ export function readNodeStates(cluster: Cluster, status: XmlElement): void {
   }
 }
 
-/** A flag, or the time at which it was set. */
+/** True if the value is a true boolean or a non-zero timestamp. */
 function isSetTime(value: string | undefined): boolean {
   return isTrue(value) || (Number.parseInt(value ?? "", 10) || 0) !== 0;
 }
 
-/** They win over the permanent ones. */
+/** Reads a node's transient attributes, which override its permanent ones. */
 export function readTransientAttributes(cluster: Cluster, node: Node, entry: XmlElement): void {
   const context = plainContext(cluster, (atMs) => noteRecheck(cluster, atMs));
   for (const transient of entry.children) {
@@ -167,7 +171,7 @@ export function readTransientAttributes(cluster: Cluster, node: Node, entry: Xml
   addSiteName(node, cluster.options);
 }
 
-/** An empty value counts as set. */
+/** True if the `shutdown` attribute has any value other than "0", even an empty one. */
 export function askedToLeave(node: Node): boolean {
   const shutdown = node.attributes.get("shutdown");
   return shutdown !== undefined && shutdown !== "0";
@@ -209,7 +213,10 @@ function judgeWithoutFencing(node: Node, entry: XmlElement): void {
   else if (expectedUp) node.unclean = true;
 }
 
-/** The table of 1-state D6: the first line that applies decides. */
+/**
+ * Determines a node's state when fencing is enabled. The first matching row of table 1-state D6
+ * wins.
+ */
 function judgeWithFencing(node: Node, entry: XmlElement): void {
   const seen = sighting(entry);
   const attribute = node.attributes.get("terminate");

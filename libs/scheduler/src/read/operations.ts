@@ -1,5 +1,5 @@
 /**
- * Operations of a resource: which are configured, and what applies to one action (1-state E8, E9,
+ * Reads a resource's configured operations, and the effective options of an action (1-state E8, E9,
  * F5).
  */
 import { type XmlElement, child, readOperationOption } from "@quorate/cib";
@@ -17,8 +17,8 @@ import type { RuleContext } from "./rules.ts";
 import { settleStartDelay } from "./start-delay.ts";
 
 /**
- * By interval and name, for their order in the CIB has no meaning; of two that are alike the first
- * in the CIB stands first.
+ * Returns the operations sorted by interval and name, so that their order in the CIB matters only
+ * for duplicates.
  */
 export function readOperations(cluster: Cluster, primitive: XmlElement): OperationConfig[] {
   const operations: OperationConfig[] = [];
@@ -42,7 +42,9 @@ export function readOperations(cluster: Cluster, primitive: XmlElement): Operati
   );
 }
 
-/** The first `<op>` of that name and interval; a disabled one still gives options. */
+/**
+ * Returns the first `<op>` with this name and interval. A disabled `<op>` still provides options.
+ */
 function findOperation(
   resource: Resource,
   task: string,
@@ -61,8 +63,8 @@ function findOperation(
 }
 
 /**
- * Meta options of one action. Later beats earlier: op_defaults, the probe's monitor timeout, the
- * op's own.
+ * Returns the options of an action. In increasing precedence: op_defaults, the monitor's timeout
+ * (for a probe), and the `<op>` itself.
  */
 export function operationOptions(
   cluster: Cluster,
@@ -78,7 +80,7 @@ export function operationOptions(
   return options;
 }
 
-/** Most are asked for what does not recur: no new text for that. */
+/** Returns the cache key. Avoids building a string for non-recurring tasks, the common case. */
 export function optionsKey(task: string, intervalMs: number): string {
   return intervalMs === 0 ? task : `${task} ${intervalMs}`;
 }
@@ -148,8 +150,8 @@ function shortestMonitor(resource: Resource): OperationConfig | null {
 }
 
 /**
- * Instance parameters, evaluated for a node or for none: own sets, the parents', then
- * `rsc_defaults`.
+ * Returns the instance parameters, with rules evaluated in `context`. In order of precedence: the
+ * resource's own sets, its ancestors' sets, and `rsc_defaults`.
  */
 export function resourceParameters(
   cluster: Cluster,
@@ -174,7 +176,7 @@ export function resourceParameters(
   return parameters;
 }
 
-/** Whether its instance parameters may depend on the node or the date. */
+/** True if the element's instance parameters may depend on the node or the date. */
 function haveRules(element: XmlElement): boolean {
   return element.children.some(
     (set) =>
@@ -190,8 +192,8 @@ function haveRulesAbove(resource: Resource): boolean {
 }
 
 /**
- * Rules of parameters are asked once without a node, if only to learn when they next change
- * (1-state B5, B16).
+ * Evaluates parameter rules once without a node, to record when their result next changes (1-state
+ * B5, B16).
  */
 export function askParameterRules(cluster: Cluster, resource: Resource): void {
   if (
@@ -201,7 +203,7 @@ export function askParameterRules(cluster: Cluster, resource: Resource): void {
     resourceParameters(cluster, resource, null);
 }
 
-/** Where the container will be; as long as nobody knows, where it is. */
+/** Returns the container's assigned node, or its current node if it is not assigned yet. */
 function hostOf({ container }: Resource): Node | null {
   return container?.assigned ?? container?.runningOn[0] ?? null;
 }
@@ -218,7 +220,7 @@ export type OnFail =
   | "standby"
   | "fence";
 
-/** What a failure of an operation leads to, from its configuration or by default. */
+/** Returns the on-fail action of an operation, as configured or by default. */
 export function onFailOf(
   cluster: Cluster,
   resource: Resource,
@@ -270,7 +272,7 @@ export function onFailOf(
   return "restart";
 }
 
-/** A demote without a value takes that of the promoted role's monitor. */
+/** Returns the default on-fail for demote, which is inherited from the Promoted role's monitor. */
 function demoteOnFail(cluster: Cluster, resource: Resource): OnFail {
   for (const operation of resource.operations) {
     if (

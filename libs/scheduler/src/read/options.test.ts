@@ -24,7 +24,7 @@ function read(options: Readonly<Record<string, string>>): Options {
   return typedOptions(readOptionValues(config, new IdIndex(config), context), true);
 }
 
-// As crm_simulate 2.1.5 has it for the health scores; the others are Pacemaker's defaults
+// The health scores come from crm_simulate 2.1.5. The other values are Pacemaker's defaults.
 test.each([
   { value: "abc", want: -1_000_000 },
   { value: "red", want: -1_000_000 },
@@ -53,7 +53,7 @@ test.each([
   { options: { "stonith-timeout": " 10 s" }, want: { fencingTimeoutMs: 10_000 } },
 ])("$options: $want", ({ options, want }) => expect(read(options)).toMatchObject(want));
 
-test("the names of Pacemaker 3 count, and beat the older ones", () => {
+test("accepts Pacemaker 3 option names, which override the older names", () => {
   const options = read({
     "stop-removed-resources": "no",
     "stop-orphan-resources": "yes",

@@ -1,5 +1,6 @@
 /**
- * Cluster options: typed, with defaults; a value that is not valid counts as not given (1-state C).
+ * Parses cluster options into typed values. An absent or invalid value gets the default (1-state
+ * C).
  */
 import {
   type ClusterOptionName,
@@ -29,14 +30,14 @@ export interface Options {
   readonly stopOrphanResources: boolean;
   readonly stopOrphanActions: boolean;
   readonly removeAfterStop: boolean;
-  /** 0: none. */
+  /** 0 means no delay. */
   readonly priorityFencingDelayMs: number;
   readonly shutdownLock: boolean;
-  /** 0: for as long as the node is away. */
+  /** 0 means that the lock lasts until the node returns. */
   readonly shutdownLockLimitMs: number;
   readonly placement: ClusterValue<"placement-strategy">;
   readonly batchLimit: number;
-  /** 0: not set. */
+  /** 0 if not set. */
   readonly nodeActionLimit: number;
   readonly clusterName: string | null;
   readonly health: {
@@ -48,7 +49,10 @@ export interface Options {
   };
 }
 
-/** As written, defaults not filled in; what has a newer name stands under the older one, too. */
+/**
+ * Returns the raw option values, without defaults. A value set under an option's newer name is also
+ * stored under its older name.
+ */
 export function readOptionValues(
   crmConfig: XmlElement,
   ids: IdIndex,
@@ -67,7 +71,10 @@ export function readOptionValues(
   return values;
 }
 
-/** `panicAllowed`: whether `suicide` may act; else it is `stop` (1-state C2). */
+/**
+ * Parses the options. Unless `panicAllowed` is true, no-quorum-policy=suicide becomes `stop`
+ * (1-state C2).
+ */
 export function typedOptions(values: ReadonlyMap<string, string>, panicAllowed: boolean): Options {
   const read = <N extends ClusterOptionName>(name: N): ClusterValue<N> =>
     readClusterOption(name, values.get(name));
@@ -100,7 +107,7 @@ export function typedOptions(values: ReadonlyMap<string, string>, panicAllowed: 
   };
 }
 
-/** As Pacemaker keeps some times. */
+/** Rounds milliseconds down to whole seconds, as Pacemaker does for some durations. */
 export function wholeSeconds(ms: number): number {
   return Math.floor(ms / 1000) * 1000;
 }

@@ -1,6 +1,6 @@
 /**
- * Remote and guest nodes: which the configuration brings with it, and what connects and holds them
- * (1-state D1, D2, D5, I6).
+ * Creates the remote and guest nodes that resources define, and links them to their connections and
+ * containers (1-state D1, D2, D5, I6).
  */
 import type { XmlElement } from "@quorate/cib";
 import { parseIntervalMs } from "@quorate/cib";
@@ -13,8 +13,8 @@ import { createNode } from "./nodes.ts";
 import { resourceParameters } from "./operations.ts";
 
 /**
- * The node of that name; made when nothing has named it before. It has no attributes, not even its
- * name, before the status tells of it.
+ * Returns the named node, creating it if needed. A new node has no attributes, not even #uname,
+ * until its status entry is read.
  */
 export function ensureRemoteNode(cluster: Cluster, name: string): Node {
   const known = cluster.nodes.find((node) => node.name === name);
@@ -31,7 +31,7 @@ export function ensureRemoteNode(cluster: Cluster, name: string): Node {
 }
 
 export interface ConnectionOptions {
-  /** Id of the resource that holds the guest. */
+  /** Id of the resource that hosts the guest node. */
   readonly container: string;
   readonly allowMigrate: string | undefined;
   readonly managed: string | undefined;
@@ -40,7 +40,7 @@ export interface ConnectionOptions {
   readonly startTimeout: string;
 }
 
-/** A connection resource as an administrator would have had to write it. */
+/** Builds the XML element of a guest node's implicit connection resource. */
 export function connectionElement(
   id: string,
   { container, allowMigrate, managed, addr, port, startTimeout }: ConnectionOptions,
@@ -78,7 +78,10 @@ function element(
   return { name, attributes, children, place: null };
 }
 
-/** Once all resources are known: who connects to which node, and what runs inside of what. */
+/**
+ * Links connections to their nodes, and resources to their containers. Call it after all resources
+ * are read.
+ */
 export function linkRemoteNodes(cluster: Cluster): void {
   for (const resource of cluster.allResources) linkContainer(cluster, resource);
   for (const resource of cluster.allResources) linkConnection(cluster, resource);
@@ -97,7 +100,7 @@ function linkContainer(cluster: Cluster, resource: Resource): void {
   container.fillers.push(resource);
 }
 
-/** A node whose connection stands in a container is a guest. */
+/** Links a connection to its node. If the connection has a container, the node is a guest. */
 function linkConnection(cluster: Cluster, resource: Resource): void {
   if (resource.kind !== "primitive" || !isConnectionAgent(resource.agent)) return;
   const node = cluster.nodes.find((one) => isRemote(one) && one.name === resource.id);
@@ -108,7 +111,7 @@ function linkConnection(cluster: Cluster, resource: Resource): void {
   if (resource.container !== null) makeGuest(node);
 }
 
-/** Failures of a connection are over when its next try is due (1-state E7). */
+/** Reads reconnect_interval, which also serves as the connection's failure-timeout (1-state E7). */
 function readReconnectInterval(cluster: Cluster, connection: Resource): void {
   connection.reconnectMs = parseIntervalMs(
     resourceParameters(cluster, connection, null).get("reconnect_interval") ?? "0",
@@ -118,12 +121,12 @@ function readReconnectInterval(cluster: Cluster, connection: Resource): void {
 }
 
 /**
- * Nodes that only the history knows: one in order has hardly any, one that repeats itself would
- * cost the memory.
+ * Maximum number of nodes created for orphaned connections. A valid history has very few; the limit
+ * bounds memory use for a corrupt one.
  */
 const LEFT_OVER_MAX = 100;
 
-/** A connection that only the history knows still has its node, which is to leave (1-state F3). */
+/** Creates the node of an orphaned connection and marks it as shutting down (1-state F3). */
 export function linkOrphan(cluster: Cluster, resource: Resource): void {
   if (!isConnectionAgent(resource.agent)) return;
   if (
@@ -136,7 +139,7 @@ export function linkOrphan(cluster: Cluster, resource: Resource): void {
   linkConnection(cluster, resource);
 }
 
-/** What has lost its configuration still runs inside of the container that its history names. */
+/** Links an orphan to the container that its history names. */
 export function linkOrphanToContainer(
   cluster: Cluster,
   resource: Resource,

@@ -1,6 +1,6 @@
 /**
- * Whether a remote or guest node is there: that follows from its connection and its container
- * (1-state I1 to I3).
+ * Derives the state of remote and guest nodes from their connection and container (1-state I1 to
+ * I3).
  */
 import type { XmlElement } from "@quorate/cib";
 import { parseBoolean } from "@quorate/cib";
@@ -10,7 +10,7 @@ import type { Node } from "../model/objects.ts";
 import { addAutomaticAttributes, askedToLeave, readTransientAttributes } from "./nodes.ts";
 import { isTrue } from "./rules.ts";
 
-/** As far as the histories that were read so far tell. */
+/** Updates the node's state from the histories that have been read so far. */
 export function judgeRemote(node: Node): void {
   const { connection } = node;
   if (connection === null) {
@@ -37,7 +37,9 @@ export function judgeRemote(node: Node): void {
   }
 }
 
-/** What the entry itself says, beside the histories in it. */
+/**
+ * Reads the attributes in a remote node's `node_state` entry. Its histories are read separately.
+ */
 export function readRemoteEntry(cluster: Cluster, node: Node, entry: XmlElement): void {
   if (!node.requiresReset) {
     node.unclean = false;
@@ -50,12 +52,16 @@ export function readRemoteEntry(cluster: Cluster, node: Node, entry: XmlElement)
   if (isTrue(node.attributes.get("maintenance")) || node.connection?.managed === false)
     node.maintenance = true;
   const discovery = parseBoolean(node.attributes.get("resource-discovery-enabled") ?? "");
-  // Without fencing a remote node that was lost can only be made out by probes
+  // Without fencing, probes are the only way to learn the state of a lost remote node, so keep
+  // them.
   if (discovery === false && (node.kind === "guest" || cluster.options.fencingEnabled))
     node.probesAllowed = false;
 }
 
-/** After all histories: nodes without an entry, and those that are to leave. */
+/**
+ * Runs after all histories are read. Sets the state of remote nodes without a status entry, and
+ * stops the connections of nodes that are shutting down.
+ */
 export function concludeRemotes(cluster: Cluster, read: ReadonlySet<Node>): void {
   for (const node of cluster.nodes) {
     if (!isRemote(node) || node.connection === null) continue;

@@ -1,4 +1,4 @@
-/** The known state as others see it: plain values, in a fixed order. */
+/** Converts the working state to the public `ClusterState`: plain values in a fixed order. */
 import { readMeta } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
 import { inNameOrder } from "../model/name-order.ts";
@@ -49,7 +49,8 @@ function distinct<T extends object>(items: readonly T[]): T[] {
 }
 
 /**
- * Of what is not wanted any more only what still runs; but a clone of none shows that it is there.
+ * False for inactive orphans. A clone with clone-max=0 still shows one instance, so that it is
+ * visible.
  */
 function isShown(leaf: Resource): boolean {
   return (
@@ -104,7 +105,7 @@ function reportResource(resource: Resource): ResourceState {
   };
 }
 
-/** What can be promoted and is only started is shown as unpromoted. */
+/** Returns the role to display. A Started instance of a promotable clone is shown as Unpromoted. */
 function shownRole(resource: Resource): Role {
   return resource.role === "Started" && cloneOf(resource)?.clone?.promotable === true
     ? "Unpromoted"

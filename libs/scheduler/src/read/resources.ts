@@ -1,5 +1,5 @@
 /**
- * Resources of the configuration: templates, meta attributes, settings and clone instances (1-state
+ * Creates resources from the configuration, including their settings and clone instances (1-state
  * E).
  */
 import {
@@ -33,7 +33,7 @@ const KINDS: Readonly<Record<string, Exclude<Resource["kind"], "bundle">>> = {
   master: "clone",
 };
 
-/** Classes whose agents cannot tell instances apart. */
+/** Agent classes that do not support globally unique clone instances. */
 const WITHOUT_INSTANCES: ReadonlySet<string> = new Set([
   "lsb",
   "systemd",
@@ -43,8 +43,8 @@ const WITHOUT_INSTANCES: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Null when there is nothing to make of it: an unknown template, a clone of nothing. `instance`
- * numbers a clone's child.
+ * Creates a resource and its members. `instance` is the clone instance number. Returns null for an
+ * unusable element, such as an empty clone or a primitive with an unknown template.
  */
 export function readResource(
   cluster: Cluster,
@@ -87,7 +87,7 @@ function addInstances(cluster: Cluster, clone: Resource): boolean {
   return true;
 }
 
-/** The element that a clone multiplies. */
+/** Returns the group or primitive element inside a clone. */
 export function cloneTemplate(clone: Resource): XmlElement | null {
   return (
     clone.element.children.find(
@@ -108,7 +108,7 @@ export interface ResourceOptions {
   readonly instance: number | null;
 }
 
-/** Interns the resource: gives it a number and makes it findable by id. */
+/** Creates a resource, gives it an index, and registers it by id. */
 export function createResource(
   cluster: Cluster,
   { definition, kind, parent, instance }: ResourceOptions,
@@ -191,16 +191,17 @@ export function createResource(
   return resource;
 }
 
-/** Empty in an asymmetric cluster, but for connections to guests that nobody has configured. */
+/**
+ * Returns the initial score table. In an opt-in cluster it is empty, except for implicit guest
+ * connections.
+ */
 export function baseTable(cluster: Cluster, meta: ReadonlyMap<string, string>): ScoreTable {
   return cluster.options.symmetricCluster || meta.has("internal_rsc")
     ? fullTable(cluster)
     : new ScoreTable();
 }
 
-/**
- * Every node with its base score. What comes after a bundle does not know the nodes of that at all.
- */
+/** Returns a table with the base score of every node, except ping nodes and bundle guest nodes. */
 export function fullTable(cluster: Cluster): ScoreTable {
   const table = new ScoreTable();
   for (const node of cluster.nodeByIndex)
@@ -208,7 +209,9 @@ export function fullTable(cluster: Cluster): ScoreTable {
   return table;
 }
 
-/** Only what says Stopped counts here, and Unpromoted for what can be promoted (1-state E3). */
+/**
+ * Reads target-role. Only Stopped has an effect, and Unpromoted in a promotable clone (1-state E3).
+ */
 function readTargetRole(
   meta: ReadonlyMap<string, string>,
   clone: CloneSettings | null,
@@ -242,7 +245,10 @@ function readGroupSettings(meta: ReadonlyMap<string, string>): GroupSettings {
   };
 }
 
-/** An anonymous clone has one instance on a node, whatever clone-node-max says. */
+/**
+ * Reads a clone's settings. An anonymous clone has one instance per node, regardless of
+ * clone-node-max.
+ */
 function readCloneSettings(
   cluster: Cluster,
   element: XmlElement,
@@ -275,8 +281,7 @@ function readCloneSettings(
 }
 
 /**
- * Adds a score to a resource and all below it; a node not listed starts from the cluster node's own
- * base.
+ * Adds a score term to a resource and all its members. An unlisted node starts from its base score.
  */
 export function addNodeScore(
   cluster: Cluster,
@@ -289,12 +294,12 @@ export function addNodeScore(
   for (const one of resource.children) addNodeScore(cluster, one, node, term);
 }
 
-/** A term that rules a node out. */
+/** Creates a score term of -INFINITY. */
 export function ban(source: string, text: string, id = ""): ScoreTerm {
   return { source, id, score: -INFINITY, text };
 }
 
-/** Bans it from every node of the cluster. */
+/** Bans the resource from every node. */
 export function banEverywhere(cluster: Cluster, resource: Resource, term: ScoreTerm): void {
   for (const node of cluster.nodeByIndex) addNodeScore(cluster, resource, node.index, term);
 }

@@ -7,8 +7,8 @@ const NOW_MS = 1_700_003_600_000;
 const NODES = ["n1", "n2"];
 
 /**
- * `p` runs on n1. n2 recorded that it did not find it there, with this agent; `elsewhere`: and what
- * more.
+ * Builds a CIB in which `p` runs on n1, and a probe with `agent` found it stopped on n2.
+ * `elsewhere` adds more history to n2.
  */
 function clusterWith({
   elsewhere = "",
@@ -49,7 +49,7 @@ test.each([
     },
     want: ["p_start_0 n1", "p_stop_0 n1", "p_stop_0 n2"],
   },
-])("a node that recorded $what is understood alike in every decision", ({ given, want }) => {
+])("repeated decisions are identical if a node recorded $what", ({ given, want }) => {
   const loaded = parseCib(clusterWith(given));
   if (!loaded.ok) throw new Error(loaded.error.issues[0]?.message);
   const [first, ...later] = [1, 2, 3].map(() => schedule(loaded.value.cib, NOW_MS));

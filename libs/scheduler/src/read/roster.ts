@@ -1,7 +1,7 @@
 /**
- * Which resources there are, from one decision to the next. A large cluster records that each
- * resource is not on each node: thousands of entries that mean the same every time. As long as the
- * resources are the same, their numbers are too, and these entries need not be looked up.
+ * Fast path for "not running" probe results. A large cluster records one for almost every resource
+ * on every node, and these thousands of entries rarely change. While the resource list stays the
+ * same, so do the resource indexes, and the entries need not be looked up again.
  */
 import type { Cluster } from "../model/cluster.ts";
 import type { Roster } from "../model/definition.ts";
@@ -9,7 +9,7 @@ import type { Resource } from "../model/objects.ts";
 import { agentChanged } from "./definition.ts";
 import type { NodeRecord, RecordedHistory } from "./history/recorded-history.ts";
 
-/** That of the last decision when they are the same. */
+/** Returns the current resource list. Reuses the previous decision's object if nothing changed. */
 export function rosterOf({ definitions, allResources }: Cluster): Roster {
   const last = definitions.roster;
   if (last !== null && isRosterOf(last, allResources)) return last;
@@ -29,8 +29,8 @@ function isRosterOf({ members }: Roster, resources: readonly Resource[]): boolea
 }
 
 /**
- * For each history of a node the number of its resource, if all that it says is that the resource
- * is not there, and it is defined as it was; else -1.
+ * Returns one value per history of a node: the resource's index if the history is only a "not
+ * running" probe with an unchanged agent, and -1 otherwise.
  */
 export function absencesIn(cluster: Cluster, record: NodeRecord, roster: Roster): Int32Array {
   if (record.absences?.roster !== roster) {
@@ -62,9 +62,9 @@ function absentIn(
 }
 
 /**
- * Resources for which it means nothing more that they are not on one node more, beside that this is
- * known. Found by number, because to ask thousands of objects takes longer than all else that is to
- * be done.
+ * Tracks the resources for which another "not running" probe has no effect except to mark their
+ * state as known. It uses an array of flags, because inspecting thousands of resource objects would
+ * dominate the run time.
  */
 export class Settled {
   readonly #cluster: Cluster;
@@ -85,13 +85,17 @@ export class Settled {
     return this.#flags[resource] === 1;
   }
 
-  /** To be told after each history that may have changed the resource. */
+  /**
+   * Recomputes the resource's flag. Call it after each history that may have changed the resource.
+   */
   judge(resource: Resource): void {
     this.#followActions();
     this.#flags[resource.index] = Number(isSettled(resource));
   }
 
-  /** A history may have actions of other resources planned. */
+  /**
+   * Clears the flag of every resource with a new action. One history can plan actions for others.
+   */
   #followActions(): void {
     const { all } = this.#cluster.actions;
     for (; this.#actionsSeen < all.length; this.#actionsSeen++) {
@@ -102,8 +106,8 @@ export class Settled {
 }
 
 /**
- * Such an entry withdraws the stop on its node, ends a migration, and gives back the role that is
- * asked for: see `concludeAbsence`.
+ * True if `concludeAbsence` would change nothing else: there is no stop to make optional, no
+ * partial migration, and no next role to reset.
  */
 function isSettled(resource: Resource): boolean {
   return (
@@ -115,7 +119,7 @@ function isSettled(resource: Resource): boolean {
   );
 }
 
-/** Nothing of it expires, and it is no connection. */
+/** True if the resource has no failure-timeout and is not a connection. */
 export function isPlain(resource: Resource): boolean {
   return resource.failureTimeoutMs === 0 && resource.remoteNode === null;
 }

@@ -129,7 +129,7 @@ test.each([
   ],
 ] as const)("%s", (_, rule, want) => expect(rulePasses(xml(rule), context({}))).toBe(want));
 
-// Monday 2026-01-05, 09:30 UTC
+// The current time is Monday 2026-01-05, 09:30 UTC.
 test.each([
   [
     "in range, both ends included",
@@ -184,7 +184,7 @@ test.each([
   expect(rulePasses(xml(`<rule id="r">${expression}</rule>`), context({}))).toBe(want),
 );
 
-// What the reference makes of each text, as it told by the time of its next look
+// The expected values are Pacemaker's, derived from the recheck time that it reported.
 test.each([
   ["2026-01-05", "2026-01-05T00:00:00Z"],
   ["20260105", "2026-01-05T00:00:00Z"],
@@ -219,7 +219,7 @@ test.each([
   expect(parseDate(text, Date.UTC(2026, 1, 3, 4, 5))).toBe(want === null ? null : Date.parse(want));
 });
 
-test("the next time at which a date test changes is told", () => {
+test("reports the next time at which a date expression changes its result", () => {
   const times: number[] = [];
   const told = { ...context({}), recheckAt: (atMs: number) => times.push(atMs) };
   rulePasses(

@@ -1,12 +1,12 @@
-/** Rules: conditions on nodes, dates, resources and operations (1-state B6 to B15). */
+/** Evaluates rules: conditions on nodes, dates, resources and operations (1-state B6 to B15). */
 import type { XmlElement } from "@quorate/cib";
 import { dateExpressionPasses } from "./dates.ts";
 import { parseBoolean, parseIntervalMs } from "@quorate/cib";
 
-/** What a rule may ask about; what is null is not known here, and a test of it fails. */
+/** The data that a rule can test. An expression about a null field evaluates to false. */
 export interface RuleContext {
   readonly nowMs: number;
-  /** Told every time at which an evaluated date test changes its result. */
+  /** Called with each future time at which an evaluated date expression changes its result. */
   readonly recheckAt: (atMs: number) => void;
   readonly attribute: ((name: string) => string | undefined) | null;
   readonly resource: {
@@ -25,7 +25,7 @@ export interface RuleContext {
   readonly submatches: readonly string[];
 }
 
-/** No rule at all passes; of several one has to. */
+/** True if `parent` has no rules, or at least one of its rules passes. */
 export function anyRulePasses(parent: XmlElement, context: RuleContext): boolean {
   let rules = 0;
   for (const element of parent.children) {
@@ -114,7 +114,7 @@ function attributeExpressionPasses(element: XmlElement, context: RuleContext): b
   }
 }
 
-/** An empty value counts as none (1-state B11). */
+/** Returns the value to compare with. An empty value counts as absent (1-state B11). */
 function wantedValue(element: XmlElement, context: RuleContext): string | undefined {
   const value = element.attributes["value"] || undefined;
   const source = element.attributes["value-source"]?.toLowerCase();
@@ -126,8 +126,8 @@ function wantedValue(element: XmlElement, context: RuleContext): string | undefi
 const TYPES: ReadonlySet<string> = new Set(["string", "integer", "number", "version"]);
 
 /**
- * Numbers that cannot be read are compared as text; of a type that does not exist all values are
- * equal.
+ * Compares two values by type. Invalid numbers are compared as text. With an unknown type, all
+ * values are equal.
  */
 function compareTyped(a: string, b: string, given: string): number {
   const type = given.toLowerCase();
@@ -152,8 +152,8 @@ function leadingNumber(text: string, type: "integer" | "number"): bigint | numbe
 }
 
 /**
- * As the reference reads it: decimal or hexadecimal, `inf`, and `nan`, which is neither less nor
- * more than any other; but no negative zero.
+ * Parses a number as Pacemaker does: decimal, hexadecimal, `inf`, or `nan` (which compares equal to
+ * everything). Negative zero is rejected.
  */
 function leadingFloat(text: string): number | null {
   const [, sign, hex, special] = /^\s*([-+]?)(?:0x([\da-f]+)|(inf|nan))/i.exec(text) ?? [];
@@ -176,14 +176,14 @@ function compareVersions(a: string, b: string): number {
   return 0;
 }
 
-/** `%0` to `%9` stand for submatches of the resource pattern. */
+/** Replaces `%0` to `%9` with the submatches of `rsc-pattern`. */
 export function expand(text: string, submatches: readonly string[]): string {
   return submatches.length === 0
     ? text
     : text.replace(/%(\d)/g, (_, digit: string) => submatches[Number(digit)] ?? "");
 }
 
-/** A plain truth test: text that is no boolean is false. */
+/** Parses a boolean. Absent or invalid text is false. */
 export function isTrue(text: string | undefined): boolean {
   return text !== undefined && parseBoolean(text) === true;
 }

@@ -6,17 +6,16 @@ import type { Decision } from "../index.ts";
 const NOW_S = 1_767_225_600;
 
 interface Leave {
-  /** State of n1; n2 is always there. */
+  /** The state of n1. Node n2 is always online. */
   readonly n1: "leaving" | "away" | "back";
   /**
-   * What the history of n1 knows of `p`: it runs, or a clean stop with a lock of that age in
-   * seconds.
+   * The history of `p` on n1: "runs", or the age in seconds of a shutdown lock after a clean stop.
    */
   readonly history: "runs" | number;
   readonly options?: string;
-  /** `p` runs on n2. */
+  /** True if `p` runs on n2. */
   readonly elsewhere?: boolean;
-  /** What `p` is. */
+  /** The XML definition of `p`. */
   readonly resource?: string;
 }
 
@@ -66,7 +65,7 @@ function plan(decision: Decision): string {
   ].join("; ");
 }
 
-// Answers are those of the reference
+// The expected results come from Pacemaker.
 test.each<{ readonly name: string; readonly given: Leave; readonly want: string }>([
   {
     name: "what runs on a leaving node stops and stays with it",
@@ -105,7 +104,7 @@ test.each<{ readonly name: string; readonly given: Leave; readonly want: string 
   },
 ])("$name", ({ given, want }) => expect(plan(decide(given))).toBe(want));
 
-test("the stop carries the time of the lock, and the lock's end is the time to look again", () => {
+test("the stop carries the lock time, and a recheck is scheduled for the lock's expiry", () => {
   const { graph } = decide({ n1: "leaving", history: "runs", options: LIMIT });
   expect(graph.actions.find((action) => action.task === "stop")?.meta["shutdown_lock"]).toBe(
     String(NOW_S - 5),

@@ -1,6 +1,6 @@
 /**
- * Shutdown locks (option `shutdown-lock`): what ran on a node that was shut down cleanly stays
- * there, stopped, until the node is back or the lock expires (1-state H, 2-assignment G2).
+ * Implements `shutdown-lock`: the resources of a cleanly shut down node stay stopped until the node
+ * returns or the lock expires (1-state H, 2-assignment G2).
  */
 import type { XmlElement } from "@quorate/cib";
 import { requestAction } from "../actions/request-action.ts";
@@ -11,7 +11,7 @@ import type { Node, Resource } from "../model/objects.ts";
 import { isConnectionAgent, isFenceDevice, leavesOf } from "../model/resource.ts";
 import { addNodeScore, ban } from "./resources.ts";
 
-/** The lock that the history of a node has kept; one that is too old is deleted instead. */
+/** Reads a shutdown lock from a node's history. If it has expired, plans its deletion instead. */
 export function readShutdownLock(
   cluster: Cluster,
   element: XmlElement,
@@ -30,7 +30,10 @@ function seconds(text: string | undefined): number {
   return Number.parseInt(text ?? "", 10) || 0;
 }
 
-/** The DC takes the entry out of the status section, also for a node that is away. */
+/**
+ * Plans the deletion of the history entry with the lock. The DC does this, even if the node is
+ * offline.
+ */
 function forgetLock(cluster: Cluster, resource: Resource, node: Node, reason: string): void {
   const action = requestAction(cluster, { resource, task: "lrm_delete", node, optional: false });
   action.onDc = true;
@@ -39,7 +42,7 @@ function forgetLock(cluster: Cluster, resource: Resource, node: Node, reason: st
   action.reason = reason;
 }
 
-/** What is locked may run on no other node. Before location constraints are applied. */
+/** Bans each locked resource from all other nodes. Runs before location constraints are applied. */
 export function applyShutdownLocks(cluster: Cluster): void {
   if (!cluster.options.shutdownLock) return;
   for (const resource of cluster.resources)
@@ -74,14 +77,14 @@ function applyLock(cluster: Cluster, leaf: Resource): void {
   if (limitMs > 0) noteRecheck(cluster, lock.since * 1000 + limitMs + 1000);
 }
 
-/**
- * Connections to remote nodes go where they are needed; those to guests are as bound as the guest.
- */
+/** False for fence devices and remote node connections. Guest connections can be locked. */
 function canBeLocked(leaf: Resource): boolean {
   return !isFenceDevice(leaf) && !(isConnectionAgent(leaf.agent) && leaf.container === null);
 }
 
-/** Made when the only node it runs on is leaving. */
+/**
+ * Creates a lock if the resource runs on exactly one node and that node is shutting down cleanly.
+ */
 function newLock(cluster: Cluster, leaf: Resource): ShutdownLock | null {
   const [node, other] = leaf.runningOn;
   if (node === undefined || other !== undefined || !node.shutdown || node.unclean) return null;
@@ -92,8 +95,8 @@ function newLock(cluster: Cluster, leaf: Resource): ShutdownLock | null {
 }
 
 /**
- * Tells whoever carries out an action on the lock's node since when the resource is locked, so that
- * the history keeps it (3-actions G9).
+ * Adds the lock time to actions on the locked node, so that it is recorded in the history
+ * (3-actions G9).
  */
 export function recordLocks(cluster: Cluster): void {
   for (const [resource, { node, since }] of cluster.locks) {

@@ -4,7 +4,7 @@ import { schedule } from "../schedule.ts";
 
 const NOW_MS = Date.UTC(2026, 5, 1, 12, 0, 20, 700);
 
-/** What the graph says about the delay of each action, for a resource `a` with these operations. */
+/** Returns the start_delay of each graph action, for a resource `a` with the given operations. */
 function delays(operations: string, defaults = ""): Record<string, string | undefined> {
   const loaded =
     parseCib(`<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0"
@@ -24,7 +24,7 @@ function delays(operations: string, defaults = ""): Record<string, string | unde
 
 const none = { a_monitor_0: undefined, a_start_0: undefined };
 
-// Answers are those of crm_simulate 2.1.5 (CRM_meta_start_delay)
+// The expected values come from crm_simulate 2.1.5 (CRM_meta_start_delay).
 test.each([
   { given: `start-delay="1min"`, want: "60000" },
   { given: `start-delay="250ms"`, want: "250" },
@@ -38,14 +38,14 @@ test.each([
   expect(delays(operations)).toEqual({ ...none, a_monitor_10000: want });
 });
 
-test("a delay may stand in the meta attributes of the operation, and a start may have one", () => {
+test("reads start-delay from an operation's meta attributes, and allows it on a start", () => {
   const operations = `<op id="s" name="start" interval="0" start-delay="2s"/>
     <op id="m" name="monitor" interval="10s"><meta_attributes id="mm">
       <nvpair id="mm-d" name="start-delay" value="3s"/></meta_attributes></op>`;
   expect(delays(operations)).toEqual({ ...none, a_start_0: "2000", a_monitor_10000: "3000" });
 });
 
-test("turns shorter than a second are not counted from an origin", () => {
+test("ignores interval-origin for intervals shorter than a second", () => {
   const operations = `<op id="m" name="monitor" interval="500ms" interval-origin="2026-06-01"/>`;
   expect(delays(operations)).toEqual({ ...none, a_monitor_500: undefined });
 });

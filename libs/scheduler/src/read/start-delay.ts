@@ -1,17 +1,16 @@
-/** How long an operation waits before it is done, as whoever does it reads it (1-state E9). */
+/** Computes the start-delay of an operation for the executor (1-state E9). */
 import { readOperationOption } from "@quorate/cib";
 import { parseDate } from "./dates.ts";
 
 export interface Recurrence {
-  /** 0: it does not recur. */
+  /** 0 for a non-recurring operation. */
   readonly intervalMs: number;
   readonly nowMs: number;
 }
 
 /**
- * Writes `start-delay` in whole milliseconds into the meta options of an operation; one that cannot
- * be read is 0. Without it, `interval-origin` of a recurring operation gives the time until its
- * next turn.
+ * Normalizes `start-delay` in `meta` to whole milliseconds; an invalid value becomes 0. If it is
+ * absent, derives it from the `interval-origin` of a recurring operation.
  */
 export function settleStartDelay(meta: Map<string, string>, recurrence: Recurrence): void {
   const given = meta.get("start-delay");
@@ -25,8 +24,8 @@ export function settleStartDelay(meta: Map<string, string>, recurrence: Recurren
 }
 
 /**
- * Turns are counted in whole seconds from the origin, which may lie in the future. Null when there
- * are none.
+ * Returns the time until the next run, counted in whole seconds from `origin`, which may be in the
+ * future. Returns null if `origin` is invalid or the interval is under a second.
  */
 function untilNextTurn(origin: string, { intervalMs, nowMs }: Recurrence): number | null {
   const originMs = parseDate(origin, nowMs);

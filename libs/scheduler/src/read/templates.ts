@@ -1,10 +1,10 @@
 /**
- * Templates: a primitive that names one is the template with its own children behind the template's
- * (1-state E2).
+ * Expands resource templates. The primitive's own children follow those of its template (1-state
+ * E2).
  */
 import type { XmlElement } from "@quorate/cib";
 
-/** Null when the template does not exist. */
+/** Returns the primitive with its template expanded, or null if the template does not exist. */
 export function expandTemplate(root: XmlElement, primitive: XmlElement): XmlElement | null {
   const name = primitive.attributes["template"];
   if (name === undefined) return primitive;
@@ -44,7 +44,10 @@ function missingOperations(own: XmlElement, inherited: XmlElement): XmlElement[]
   return inherited.children.filter((operation) => !keys.has(operationKey(operation)));
 }
 
-/** The interval does not count, and roles that plain resources run in are the same. */
+/**
+ * Returns the key by which an `<op>` overrides the template's. The interval is ignored, and
+ * Unpromoted counts as Started.
+ */
 function operationKey(operation: XmlElement): string {
   const role = (operation.attributes["role"] ?? "started").toLowerCase();
   return `${operation.attributes["name"] ?? ""} ${role === "unpromoted" || role === "slave" ? "started" : role}`;

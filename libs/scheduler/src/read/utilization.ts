@@ -1,5 +1,5 @@
 /**
- * Utilization attributes of nodes and resources; their rules may look at the date only (1-state B8,
+ * Reads the utilization of a node or resource. Its rules can test only the date (1-state B8,
  * 2-assignment F1).
  */
 import type { XmlElement } from "@quorate/cib";

@@ -1,4 +1,4 @@
-/** Where everything is put, and the arithmetic behind it. */
+/** Reports each resource's assigned node and the scores behind the choice. */
 import { sortNodes } from "../assign/colocation-scores.ts";
 import { excludedBecause } from "../assign/explain-choice.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -6,7 +6,10 @@ import type { Resource } from "../model/objects.ts";
 import { leavesOf, promotionOf } from "../model/resource.ts";
 import type { Assignment, Candidate, ScoreTerm } from "../types.ts";
 
-/** `ranked`: ids of the resources whose candidates are told; null: all. */
+/**
+ * Reports the assignments. Candidates are listed only for the ids in `ranked`, or for all if it is
+ * null.
+ */
 export function reportAssignments(
   cluster: Cluster,
   ranked: ReadonlySet<string> | null,
@@ -46,7 +49,7 @@ function reportPromotion(resource: Resource): Pick<Assignment, "promotion"> {
   };
 }
 
-/** The chosen node first, then as the scores rank them. */
+/** Returns the candidate nodes: the chosen node first, then the others in ranking order. */
 function candidatesOf(cluster: Cluster, resource: Resource): Candidate[] {
   const ranking = resource.ranking ?? sortNodes(cluster, resource.scores, resource.assigned);
   const chosen = resource.assigned === null ? -1 : ranking.indexOf(resource.assigned);
@@ -60,7 +63,7 @@ function candidatesOf(cluster: Cluster, resource: Resource): Candidate[] {
   }));
 }
 
-/** By `Node.index`; what adds nothing is left out. */
+/** Groups the resource's non-zero score terms by `Node.index`. */
 function termsByNode(resource: Resource): readonly ScoreTerm[][] {
   const terms: ScoreTerm[][] = [];
   for (const { node, term } of resource.terms) {

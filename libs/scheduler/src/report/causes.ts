@@ -1,4 +1,4 @@
-/** Why an action is done: the chain of causes down to the fact that started it, in words. */
+/** Explains why an action is planned, as a chain of causes that leads back to the root cause. */
 import { UNKNOWN_PARAMETERS } from "../actions/definition-changes.ts";
 import { findFence } from "../actions/fence-action.ts";
 import { isDone } from "../actions/notifications.ts";
@@ -8,10 +8,10 @@ import type { Node, PlannedAction, Resource } from "../model/objects.ts";
 import { cloneOf, currentNode, displayId, leavesOf, promotionOf } from "../model/resource.ts";
 import { INFINITY } from "../model/score.ts";
 
-/** Longest chain that is told; a longer one helps nobody. */
+/** Maximum length of a reported chain of causes. */
 const CHAIN_MAX = 12;
 
-/** Nearest cause first: what happens to the resource, what forced it, and the facts behind that. */
+/** Returns the causes of a resource's actions, from the immediate cause to the root cause. */
 export function causesOf(
   cluster: Cluster,
   resource: Resource,
@@ -36,7 +36,7 @@ export function causesOf(
   return [...causes];
 }
 
-/** The action and what it follows from. */
+/** Returns the action followed by its chain of causes. */
 function chainOf(action: PlannedAction): PlannedAction[] {
   const chain: PlannedAction[] = [];
   for (
@@ -48,7 +48,10 @@ function chainOf(action: PlannedAction): PlannedAction[] {
   return chain;
 }
 
-/** Null for a step of the resource itself: its own stop and start follow from each other. */
+/**
+ * Describes one step of a chain. Returns null for the resource's own actions, whose stop and start
+ * only imply each other.
+ */
 function stepText(step: PlannedAction, resource: Resource): string | null {
   if (step.task === "stonith")
     return isUnfencing(step) ? unfencingText(step) : `${step.node?.name ?? ""} is to be fenced`;
@@ -60,7 +63,7 @@ function stepText(step: PlannedAction, resource: Resource): string | null {
   return `${name} ${step.runnable ? "must" : "cannot"} ${VERBS[step.task] ?? step.task}${place}`;
 }
 
-/** Of actions that are named by what is reached, or by half of the work. */
+/** Verbs for tasks whose names do not fit into "X must ...". */
 const VERBS: Readonly<Record<string, string>> = {
   running: "start",
   stopped: "stop",
@@ -73,8 +76,8 @@ const VERBS: Readonly<Record<string, string>> = {
 };
 
 /**
- * A gate opens when enough of what stands before it has started: one of a set, or so many instances
- * of a clone.
+ * Describes a one-or-more pseudo action, which waits for one member of a set or for a minimum
+ * number of clone instances.
  */
 function gateText({ key, runnable }: PlannedAction): string {
   const id = key.slice(key.indexOf(":") + 1);
@@ -87,7 +90,7 @@ function gateText({ key, runnable }: PlannedAction): string {
     : `no resource of set ${id} can start`;
 }
 
-/** Reasons that are facts by themselves. */
+/** Describes the action's own reason if that is a root cause. Otherwise returns null. */
 function ownFact(action: PlannedAction): string | null {
   const name = action.resource === null ? action.key : displayId(action.resource);
   switch (action.reason) {
@@ -95,7 +98,7 @@ function ownFact(action: PlannedAction): string | null {
       return "the cluster has no quorum";
     case "quorum freeze":
       return "the cluster has no quorum and no-quorum-policy is freeze";
-    // Changed parameters are a reason to start it again, not to stop it for good
+    // A parameter change explains a restart, but not a permanent stop.
     case "resource definition change":
       return hasPlace(action) ? `the parameters of ${name} were changed` : null;
     case UNKNOWN_PARAMETERS:
@@ -115,7 +118,7 @@ function hasPlace({ resource }: PlannedAction): boolean {
   return resource !== null && resource.assigned !== null;
 }
 
-/** What is wrong where it runs. */
+/** Describes the problems of the resource on its current node. */
 function departureFacts(cluster: Cluster, resource: Resource): string[] {
   const current = currentNode(resource);
   if (current === null) return [];
@@ -130,7 +133,7 @@ function departureFacts(cluster: Cluster, resource: Resource): string[] {
   return [...facts, ...nodeFacts(cluster, current), ...(leaves ? banFacts(resource, current) : [])];
 }
 
-/** What rules its node out: for it, or for one that has to be with it. */
+/** Describes the ban that excludes the node for this resource, or for one that must run with it. */
 function banFacts(resource: Resource, node: Node): string[] {
   const open = [resource],
     seen = new Set<Resource>();
@@ -165,7 +168,7 @@ function nodeFacts(cluster: Cluster, node: Node): string[] {
   return node.online ? [] : [`${node.name} is offline`];
 }
 
-/** Why a node has to be fenced. */
+/** Describes why a node must be fenced. */
 function lossText(node: Node): string {
   const reason = node.fenceReason ?? "node is unclean";
   const cause = node.fenceCause ?? reason;
@@ -178,15 +181,12 @@ function isUnfencing(action: PlannedAction): boolean {
   return action.extraMeta?.get("stonith_action") === "on";
 }
 
-/**
- * Fence devices that cut a node off have to let it in before anything that requires it starts
- * there.
- */
+/** Describes an unfencing, which must precede the start of resources that require it. */
 function unfencingText({ node, reason }: PlannedAction): string {
   return `${node?.name ?? ""} is to be let in by its fence devices (unfencing): ${reason ?? "the parameters of a fence device were changed"}`;
 }
 
-/** Why it goes where it goes. What follows another is told by the reason of the one it follows. */
+/** Explains the choice of node. For a colocated resource, gives the reason of its primary. */
 function placeFacts(resource: Resource): string[] {
   const facts: string[] = [];
   let at = resource;
@@ -203,7 +203,7 @@ function placeFacts(resource: Resource): string[] {
   return facts;
 }
 
-/** What it must be with, when that is on the same node. */
+/** Returns the resource's mandatory colocation primary, if both are assigned to the same node. */
 function leaderOf(resource: Resource): Resource | null {
   if (resource.assigned === null) return null;
   const colocation = resource.thisWith.find(
@@ -215,7 +215,7 @@ function leaderOf(resource: Resource): Resource | null {
   return colocation?.primary ?? null;
 }
 
-/** One sentence for an action of the graph; never empty. */
+/** Returns a one-sentence reason for a graph action. It is never empty. */
 export function explainAction(cluster: Cluster, action: PlannedAction): string {
   if (action.task === "stonith") {
     if (isUnfencing(action)) return unfencingText(action);
@@ -245,7 +245,7 @@ export function explainAction(cluster: Cluster, action: PlannedAction): string {
   return causes[0] ?? action.reason ?? `${name} is to ${action.task}`;
 }
 
-/** What the others are about to do, or have done. */
+/** Describes a notification by the actions that it announces. */
 function notificationText({ resource, notification }: PlannedAction): string {
   const clone = resource === null ? null : cloneOf(resource);
   if (resource === null || notification === null || clone === null) return "notification";

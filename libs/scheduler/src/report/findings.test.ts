@@ -1,4 +1,6 @@
-/** What is told as wrong, and what an administrator wanted and is therefore not. */
+/**
+ * Tests which conditions are reported as findings. States that an administrator requested are not.
+ */
 import { parseCib } from "@quorate/cib";
 import { expect, test } from "vitest";
 import { schedule } from "../schedule.ts";
@@ -6,12 +8,12 @@ import { schedule } from "../schedule.ts";
 const NOW_MS = Date.UTC(2026, 0, 1);
 
 interface Sketch {
-  /** `n1 n2- n3! n4~`: `-` is off, `!` in standby, `~` joining. */
+  /** Node names, such as `n1 n2- n3! n4~`. `-` means offline, `!` standby, and `~` joining. */
   readonly nodes?: string;
   readonly resources: string;
   readonly constraints?: string;
   readonly options?: string;
-  /** Entries of the history: `start web n1 rc`. */
+  /** History entries, each in the form `task resource node rc`. */
   readonly history?: readonly string[];
   /** Transient attributes of n1. */
   readonly attributes?: Readonly<Record<string, string>>;

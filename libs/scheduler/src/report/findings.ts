@@ -1,7 +1,7 @@
 /**
- * What the decision leaves to be wrong: once everything is done that it asks for, something still
- * does not run though it should, or may not run where it could. What an administrator wanted is not
- * wrong: target-role, location constraints, tickets, standby, maintenance.
+ * Reports the problems that remain after the decision is carried out, such as a resource that
+ * should run but cannot, or is banned from a node after failures. States that an administrator
+ * requested (target-role, location constraints, tickets, standby, maintenance) are not problems.
  */
 import { readMeta } from "@quorate/cib";
 import type { Finding } from "@quorate/core";
@@ -14,7 +14,7 @@ import { INFINITY } from "../model/score.ts";
 import { countsFailures } from "../read/history/fail-counts.ts";
 import { blockedText } from "../why/obstacles.ts";
 
-/** A resource that is down for one reason has one finding. */
+/** Returns all findings. A top-level resource that is down gets a single finding. */
 export function reportFindings(cluster: Cluster): readonly Finding[] {
   return [
     ...cluster.resources.flatMap((top) => findingsOf(cluster, top)),
@@ -61,7 +61,10 @@ function multipleActiveFindings(top: Resource): readonly Finding[] {
   return [about(top, "resource-multiple-active", text)];
 }
 
-/** A failure or a migration under way leaves it open where the resource is. */
+/**
+ * True if the resource is active on several nodes, and neither a failure nor a migration explains
+ * it.
+ */
 function isActiveOnSeveral(leaf: Resource): boolean {
   const isMigrating = leaf.partialMigration !== null || leaf.danglingSources.length > 0;
   return !leaf.failed && !isMigrating && activeNodes(leaf).length > 1;
@@ -79,7 +82,10 @@ function about({ id }: Resource, kind: string, text: string): Finding {
   return { kind, severity: "critical", node: null, resource: id, text };
 }
 
-/** Of a clone it is enough that one instance runs: instances may be missing where a node is. */
+/**
+ * Returns the first primitive that should run but has no node. One running instance is enough for a
+ * clone, because instances are expected to be missing when nodes are down.
+ */
 function strandedOf(cluster: Cluster, top: Resource, leaves: readonly Resource[]): Resource | null {
   if (top.kind === "clone" && leaves.some(({ assigned }) => assigned !== null)) return null;
   return leaves.find((leaf) => isStranded(cluster, leaf)) ?? null;
@@ -87,11 +93,11 @@ function strandedOf(cluster: Cluster, top: Resource, leaves: readonly Resource[]
 
 function isStranded(cluster: Cluster, leaf: Resource): boolean {
   if (leaf.assigned !== null || !leaf.managed || isToBeStopped(leaf)) return false;
-  // What it has to be with does not run either: that is told, or wanted
+  // If its colocation primary is stopped too, that is either reported separately or intended.
   const isFollower = leaf.thisWith.some(
     ({ score, primary }) => score >= INFINITY && leavesOf(primary).every(isNowhere),
   );
-  // A node that is joining may take it in a moment
+  // A joining node may be able to run the resource shortly.
   if (isFollower || cluster.nodes.some(({ pending }) => pending)) return false;
   return cluster.nodes.some((node) => node.kind !== "ping" && mayRun(leaf, node));
 }
@@ -104,10 +110,10 @@ function isToBeStopped({ targetRole, meta }: Resource): boolean {
   return targetRole === "Stopped" || readMeta("target-role", meta.get("target-role")) === "Stopped";
 }
 
-/** An administrator's word, or what follows from it. */
+/** Sources of score terms that reflect an administrator's choice. */
 const WANTED: ReadonlySet<string> = new Set(["location", "ticket", "target-role", "orphan"]);
 
-/** Nobody has said that it is not to run there. */
+/** True if no administrator setting excludes the node for this resource. */
 function mayRun(leaf: Resource, node: Node): boolean {
   if ((node.standby && !node.standbyOnFail) || node.maintenance) return false;
   if (!leaf.scores.has(node.index)) return false;
@@ -115,7 +121,7 @@ function mayRun(leaf: Resource, node: Node): boolean {
   return !against.some(({ term }) => term.score <= -INFINITY && WANTED.has(term.source));
 }
 
-/** Null: one is promoted, or none is to be. */
+/** Returns the reason why no instance is promoted, or null if one is or none should be. */
 function whyUnpromoted({ clone, managed, children, targetRole }: Resource): string | null {
   if (clone?.promotable !== true || !managed || clone.promotedMax === 0) return null;
   if (targetRole === "Unpromoted" || targetRole === "Stopped") return null;
@@ -131,7 +137,7 @@ function isPromoted(instance: Resource): boolean {
   return leavesOf(instance).some(({ nextRole }) => nextRole === "Promoted");
 }
 
-/** Places that are lost after failures, until somebody cleans up. */
+/** Reports the nodes that resources are banned from after failures, until a cleanup. */
 function bannedPlaces(cluster: Cluster, leaves: readonly Resource[]): readonly Finding[] {
   const found = new Map<string, Finding>();
   const nodes = cluster.nodes.filter((node) => isAvailable(node) && countsFailures(node));

@@ -1,4 +1,7 @@
-/** The transition graph: what is required and can be done, and in which order (3-actions G). */
+/**
+ * Builds the transition graph from the required, runnable actions and their orderings (3-actions
+ * G).
+ */
 import type { Action, ActionKind, Graph } from "@quorate/transition";
 import { actionKey } from "../actions/request-action.ts";
 import { ORDER } from "../model/action.ts";
@@ -16,8 +19,8 @@ import { downedBy, routerOf } from "./routing.ts";
 const DC_TASKS: ReadonlySet<string> = new Set(["do_shutdown", "clear_failcount", "lrm_delete"]);
 
 /**
- * `stuck`: what waits for something that will never be done; numbered after the graph, and no part
- * of it.
+ * Builds the graph. `stuck` lists the actions that wait for an action that will never run. They are
+ * not in the graph, and their ids follow the graph's ids.
  */
 export function buildGraph(cluster: Cluster): {
   readonly graph: Graph;
@@ -53,8 +56,8 @@ export function buildGraph(cluster: Cluster): {
 }
 
 /**
- * What waits for something that will not be done can never be done, nor what waits for that. It is
- * left out, with a warning.
+ * Separates the actions that wait, directly or indirectly, for an action that will never run. Adds
+ * a warning for each one that is not a pseudo action.
  */
 function withoutStuck(
   cluster: Cluster,
@@ -87,7 +90,10 @@ function withoutStuck(
   };
 }
 
-/** Resources in their order, members before the whole; next what belongs to nodes. */
+/**
+ * Returns all actions in graph order: by resource, with members before their parent, then node
+ * actions.
+ */
 function emissionOrder(cluster: Cluster): PlannedAction[] {
   const ofResource = (resource: Resource): PlannedAction[] => [
     ...resource.children.flatMap(ofResource),
@@ -117,7 +123,7 @@ function isEmitted(action: PlannedAction): boolean {
   );
 }
 
-/** Several orderings between the same two count as one with all their flags. */
+/** Merges orderings between the same two actions into one with the combined flags. */
 export function merged(inputs: readonly Ordering[]): Ordering[] {
   const byFirst = new Map<PlannedAction, Ordering>();
   for (const { first, next, flags } of inputs) {
@@ -129,7 +135,7 @@ export function merged(inputs: readonly Ordering[]): Ordering[] {
   return [...byFirst.values()];
 }
 
-/** Whether an ordering matters in the graph (3-actions G4). */
+/** True if the ordering becomes an edge in the graph (3-actions G4). */
 export function isKept({ first, next, flags }: Ordering): boolean {
   const weak = ORDER.optional | ORDER.printFirst | ORDER.printThen;
   if (!first.runnable && (flags & ~weak) === 0) return false;
@@ -176,7 +182,7 @@ function describe(
     intervalMs: action.cancels === null ? action.intervalMs : 0,
     timeoutMs: kind === "fence" ? cluster.options.fencingTimeoutMs : action.timeoutMs,
     targetRc: action.targetRc ?? 0,
-    // Nobody waits for what an agent makes of the news
+    // A failed notification does not stop the transition.
     canFail: action.task === "notify",
     priority: Math.max(resource?.settings.priority ?? 0, action.priority, 0),
     parameters: real ? parametersOf(cluster, action, resource) : {},
@@ -193,7 +199,7 @@ function kindOf(action: PlannedAction): ActionKind {
   return DC_TASKS.has(action.task) ? "cluster" : "rsc";
 }
 
-/** Instances of anonymous clones go by the name that their history has. */
+/** Returns the action's key in the graph. Anonymous clone instances use their history name. */
 function graphKey(action: PlannedAction): string {
   const { resource } = action;
   if (resource === null || resource.historyName === null || resource.unique) return action.key;
@@ -224,7 +230,7 @@ function metaOf(action: PlannedAction, notifyMeta: NotifyMeta): Record<string, s
   const meta = new Map<string, string>();
   for (const [name, value] of action.meta) {
     const written = name.replaceAll("-", "_");
-    // Given in both ways, the one that needs no change counts, wherever it stands
+    // If a name is set with both dashes and underscores, the underscore form wins.
     if (!/[#:]/.test(name) && (written === name || !action.meta.has(written)))
       meta.set(written, value);
   }
@@ -243,7 +249,7 @@ function metaOf(action: PlannedAction, notifyMeta: NotifyMeta): Record<string, s
     meta
       .set("globally_unique", String(clone.clone.unique))
       .set("notify", String(clone.clone.notify));
-    // Agents of databases refuse to run without them; before Pacemaker 2.1 they had other names
+    // Database agents refuse to run without these. The master_* names predate Pacemaker 2.1.
     for (const word of clone.clone.promotable ? ["promoted", "master"] : []) {
       meta.set(`${word}_max`, String(clone.clone.promotedMax));
       meta.set(`${word}_node_max`, String(clone.clone.promotedNodeMax));

@@ -1,7 +1,4 @@
-/**
- * What the agents of a clone's instances are told: `notify_*` values of its actions, by the names
- * that agents read (3-actions T10).
- */
+/** Computes the `notify_*` meta attributes that are passed to a clone's agents (3-actions T10). */
 import { isDone } from "../actions/notifications.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { compareBytes, compareNodeNames } from "../model/node.ts";
@@ -11,7 +8,7 @@ import { DISCOVERY } from "../model/score-table.ts";
 
 const TOLD_TASKS: ReadonlySet<string> = new Set(["start", "stop", "promote", "demote"]);
 
-/** Agents tell "nobody" from "not set" by this. */
+/** An empty list is a single space, so that agents can distinguish it from an unset variable. */
 const NOBODY = " ";
 
 interface Entry {
@@ -19,7 +16,7 @@ interface Entry {
   readonly node: Node | null;
 }
 
-/** Per clone, made when its first action needs it. */
+/** Computes the values once per clone, on first use. */
 export class NotifyMeta {
   readonly #cluster: Cluster;
   readonly #values = new Map<Resource, ReadonlyMap<string, string>>();
@@ -28,7 +25,10 @@ export class NotifyMeta {
     this.#cluster = cluster;
   }
 
-  /** Names without `CRM_meta_`; empty for what has no part in it. */
+  /**
+   * Returns the action's notification variables without the `CRM_meta_` prefix; empty if it has
+   * none.
+   */
   of(action: PlannedAction): ReadonlyMap<string, string> {
     const { resource, notification } = action;
     const clone = resource === null ? null : cloneOf(resource);
@@ -80,7 +80,7 @@ function collect(cluster: Cluster, clone: Resource): Map<string, string> {
       .filter(({ role }) => roles.includes(role))
       .map((instance) => ({ instance, node: currentNode(instance) }));
   put(values, "active", inRole(["Started", "Unpromoted", "Promoted"]));
-  // Both vocabularies: older agents know the older one only
+  // Set both the new and the legacy role names; older agents know only the legacy ones.
   for (const name of ["unpromoted", "slave"]) put(values, name, inRole(["Unpromoted"]));
   for (const name of ["promoted", "master"]) put(values, name, inRole(["Promoted"]));
   values.set(
@@ -102,14 +102,14 @@ function collect(cluster: Cluster, clone: Resource): Map<string, string> {
 }
 
 /**
- * Instances in containers that look at the attributes of their hosts know the hosts too: one per
- * node, as often as it hosts any.
+ * True if the instance uses its host's attributes. Such instances also get `notify_all_hosts`,
+ * which lists the host of every node.
  */
 function speaksOfHosts(instance: Resource): boolean {
   return instance.meta.get("container-attribute-target")?.toLowerCase() === "host";
 }
 
-/** A guest whose container runs nowhere stands for itself. */
+/** Returns the host of a guest node, or the node itself if it has no running container. */
 function hostOf(node: Node): Node {
   return node.connection?.container?.runningOn[0] ?? node;
 }

@@ -1,6 +1,6 @@
 /**
- * Who does what is done on a remote or guest node, and which nodes an action takes down (3-actions
- * Q6, G10).
+ * Determines which cluster node executes an action for a remote or guest node, and which nodes an
+ * action takes down (3-actions Q6, G10).
  */
 import type { NodeName } from "@quorate/core";
 import type { Cluster } from "../model/cluster.ts";
@@ -8,7 +8,7 @@ import { compareNodeNames, isRemote } from "../model/node.ts";
 import type { PlannedAction } from "../model/objects.ts";
 import { currentNode } from "../model/resource.ts";
 
-/** Done while the connection is still where it was. */
+/** Tasks that run before a moving connection leaves its old node. */
 const BEFORE_THE_MOVE: ReadonlySet<string> = new Set([
   "cancel",
   "stop",
@@ -18,8 +18,8 @@ const BEFORE_THE_MOVE: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * The cluster node that holds the connection when the action is due; null when the node is no
- * remote one.
+ * Returns the cluster node that will run the connection when the action executes, or null if the
+ * action is not on a remote or guest node.
  */
 export function routerOf(action: PlannedAction): NodeName | null {
   const connection = action.node !== null && isRemote(action.node) ? action.node.connection : null;
@@ -27,7 +27,7 @@ export function routerOf(action: PlannedAction): NodeName | null {
   const from = currentNode(connection),
     to = connection.assigned;
   if (from === null || to === null || from === to) return (from ?? to)?.name ?? null;
-  // The old place may be lost; then the connection is established again first, whatever is done
+  // If the old node is lost, every action waits for the connection to start on the new node.
   if (!from.online || from.unclean) return to.name;
   const task = action.notification?.task ?? action.task;
   const stays = BEFORE_THE_MOVE.has(task) && connection.partialMigration === null;
@@ -35,8 +35,8 @@ export function routerOf(action: PlannedAction): NodeName | null {
 }
 
 /**
- * A fenced node takes its guests along; a connection that ends takes its node, unless it goes on
- * elsewhere.
+ * Returns the nodes that an action takes down: a fenced node and its guests, a node that shuts
+ * down, or a remote node whose connection stops without migrating.
  */
 export function downedBy(cluster: Cluster, action: PlannedAction): readonly NodeName[] {
   const { node, resource } = action;

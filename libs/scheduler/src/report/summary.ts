@@ -1,4 +1,6 @@
-/** What happens to each resource, worded as `crm_simulate` words it (3-actions Z). */
+/**
+ * Summarizes the actions for each resource, in the terms that `crm_simulate` uses (3-actions Z).
+ */
 import { isMoving } from "../actions/role-changes.ts";
 import type { Cluster } from "../model/cluster.ts";
 import type { Node, PlannedAction, Resource } from "../model/objects.ts";
@@ -7,7 +9,7 @@ import { rank } from "../model/role.ts";
 import type { FencingDecision, Role, SummaryAction } from "../types.ts";
 import { causesOf } from "./causes.ts";
 
-/** What was decided last comes first, as in the reference. */
+/** Lists the fence actions, newest first, as Pacemaker does. */
 export function summarizeFencing(cluster: Cluster): FencingDecision[] {
   return cluster.actions.all.toReversed().flatMap((action): FencingDecision[] => {
     const operation = action.extraMeta?.get("stonith_action");
@@ -111,7 +113,7 @@ function summarizeNewRole(cluster: Cluster, situation: Situation): SummaryAction
     : [];
 }
 
-/** `action`: what the line is about; `other`: what more it depends on. */
+/** Builds one summary line for `action`. The causes of `other` are included too. */
 function line(
   cluster: Cluster,
   situation: Situation,

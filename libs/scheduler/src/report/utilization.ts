@@ -1,11 +1,11 @@
-/** What nodes offer, what is put on them, and what is left. */
+/** Reports each node's total and remaining capacity, and the utilization of each resource. */
 import type { Capacity } from "../model/capacity.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { inNameOrder } from "../model/name-order.ts";
 import { leavesOf } from "../model/resource.ts";
 import type { Amounts, UtilizationReport } from "../types.ts";
 
-/** To be called before anything is assigned; what it returns, after. */
+/** Call this before assignment. Call the returned function after assignment to get the report. */
 export function watchUtilization(cluster: Cluster): () => UtilizationReport {
   const offers = cluster.nodes.map((node) => ({ node, amounts: amountsOf(node.free) }));
   return () => {

@@ -1,8 +1,8 @@
-/** Things an administrator should know about a decision. */
+/** Collects the warnings about a decision that an administrator should see. */
 import type { Cluster } from "../model/cluster.ts";
 import { canFence } from "../model/cluster.ts";
 
-/** Said of every decision, though it is the administrator's own choice. */
+/** Added to every decision while fencing is disabled, even though that is a deliberate setting. */
 export const FENCING_DISABLED_WARNING: string =
   "Fencing is disabled (stonith-enabled=false): " +
   "resources of a lost node are started elsewhere without proof that it is down";

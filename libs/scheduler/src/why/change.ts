@@ -1,29 +1,31 @@
-/** A single change of a CIB that an administrator could make, and what it is to achieve. Pure. */
+/**
+ * Types for a single change that an administrator could make to the CIB, and for its goal. Pure.
+ */
 import type { Cib } from "@quorate/cib";
 import type { Decision } from "../types.ts";
 import type { Edit } from "./edits.ts";
 import type { Relations } from "./relations.ts";
 
 export interface Change {
-  /** What to do, in words. */
+  /** An instruction for the administrator. */
   readonly text: string;
-  /** The command that does it; null when no command does. */
+  /** The command that makes the change, or null if there is none. */
   readonly command: string | null;
   readonly edit: Edit;
 }
 
 export interface ChangeContext {
   readonly cib: Cib;
-  /** What is decided without any change. */
+  /** The decision for the unchanged CIB. */
   readonly decision: Decision;
   readonly relations: Relations;
-  /** Null: any node will do. */
+  /** The node that the resource should run on; null means any node. */
   readonly node: string | null;
-  /** It runs, and is to be promoted. */
+  /** True if the resource already runs and the goal is to promote it. */
   readonly promoted: boolean;
 }
 
-/** Constraints of crm_resource and of `quorate resource move`. */
+/** Matches the ids of constraints created by crm_resource and `quorate resource move`. */
 export const MOVE_IDS: RegExp = /^cli-(?:ban|prefer|standby)-/;
 
 export function modifyCommand(section: string, xml: string): string {

@@ -1,7 +1,6 @@
 /**
- * Single changes that could make a resource run on a node: what an administrator could do, smallest
- * first. Pure. Whether one helps is for what-if.ts to find out; here only those are made that have
- * something to do with the resource or the node.
+ * Lists single changes that might make a resource run on a node, smallest first. Only changes
+ * related to the resource or the node are listed; what-if.ts tests whether they help. Pure.
  */
 import {
   type Cib,
@@ -45,9 +44,9 @@ import { shortagesOn } from "./shortages.ts";
 const INFINITY = 1_000_000;
 
 /**
- * Smallest first: forgetting what is over, taking back what was meant to be temporary, one setting
- * of this resource, one constraint, settings of the whole cluster, then what needs hands (capacity,
- * nodes), and last a new preference, which only hides the cause.
+ * Returns the candidate changes, smallest first: cleanups, leftover move constraints and other
+ * repairs, then resource settings and constraints, then manual work (capacity, nodes). A new
+ * location preference comes last, because it only hides the cause.
  */
 export function possibleChanges(context: ChangeContext): Change[] {
   return [
@@ -65,7 +64,7 @@ export function possibleChanges(context: ChangeContext): Change[] {
   ];
 }
 
-/** Those that only take away what is in the way: several of them can be made together. */
+/** Returns the changes that only remove an obstacle. Several of them can be combined. */
 export function repairs(context: ChangeContext): Change[] {
   return [
     ...cleanups(context),
@@ -79,7 +78,7 @@ export function repairs(context: ChangeContext): Change[] {
   ];
 }
 
-/** The resource itself first, then what is tied to it. */
+/** Returns the resource's own primitives, followed by those of related resources. */
 function primitivesOf({ relations }: ChangeContext): string[] {
   return [
     ...new Set([
@@ -127,7 +126,10 @@ function leftByMoves({ relations }: ChangeContext): Change[] {
     });
 }
 
-/** Of the node asked about, and of that on which it runs: it may not leave it. */
+/**
+ * Suggests changes to the requested node, and to the current node, which may keep the resource from
+ * leaving.
+ */
 function nodeSettings({ decision: { state }, relations, node }: ChangeContext): Change[] {
   const left = state.resources.flatMap(({ id, runningOn }) =>
     isPartOf(relations, id) ? runningOn : [],
@@ -221,7 +223,7 @@ function resourceSettings({ cib, decision: { state }, relations }: ChangeContext
     );
 }
 
-/** What rsc_defaults, a template or a rule say is overruled where the resource stands. */
+/** Suggests overriding, on the resource itself, a value from rsc_defaults, a template or a rule. */
 function defaultSettings(
   cib: Cib,
   { relations, disabled }: { readonly relations: Relations; readonly disabled: boolean },
@@ -283,7 +285,7 @@ function clusterSettings({ cib, decision: { state, warnings } }: ChangeContext):
   ];
 }
 
-/** An option that is on, and is to be off. */
+/** Returns a change that sets a boolean cluster option to false. */
 function option(cib: Cib, name: string, text: string): Change {
   const config = child(child(cib.root, "configuration") ?? cib.root, "crm_config");
   const pairs = (config?.children ?? []).flatMap((set) =>
@@ -360,7 +362,7 @@ function preferredTags({ cib, relations: { chain } }: ChangeContext): Change[] {
   });
 }
 
-/** A clone of which every instance has a better place needs one more. */
+/** Suggests raising clone-max if all existing instances are assigned to other nodes. */
 function instanceCounts({ cib, decision, relations, node }: ChangeContext): Change[] {
   const clone = relations.chain.find((id) => writtenMeta(cib, id, "clone-max") !== null);
   const own = decision.assignments.filter(({ resource }) => isPartOf(relations, resource));
@@ -456,8 +458,8 @@ export function absences({ decision: { state }, node }: ChangeContext): Change[]
 }
 
 /**
- * The value that a resource sets itself. Sets with rules are left out: what holds only now and then
- * is no setting to change.
+ * Returns a meta attribute set on the resource itself. Sets with rules are ignored, because a
+ * conditional value is not a simple setting to change.
  */
 export function writtenMeta({ root }: Cib, resource: string, name: string): string | null {
   const resources = child(child(root, "configuration") ?? root, "resources");

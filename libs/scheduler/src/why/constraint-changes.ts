@@ -1,4 +1,4 @@
-/** Changes of scores and constraints that could make a resource run on a node. Pure. */
+/** Lists changes to scores and constraints that might make a resource run on a node. Pure. */
 import { attribute, makeElement, parseScore, serializeXml } from "@quorate/cib";
 import { scoreText } from "../model/score.ts";
 import type { NodeState } from "../types.ts";
@@ -10,7 +10,7 @@ import { type ConstraintLink, isPartOf } from "./relations.ts";
 
 const INFINITY = 1_000_000;
 
-/** A preference that is there, made just strong enough. */
+/** Suggests raising an existing location score just enough for the node to win. */
 export function scores(context: ChangeContext): Change[] {
   const { relations, node } = context;
   const lack = scoreLack(context);
@@ -37,8 +37,8 @@ export function scores(context: ChangeContext): Change[] {
 }
 
 /**
- * The score that a location constraint gives to one node; null when it is none of this node, or
- * cannot be raised.
+ * Returns the score that a location constraint gives to `node`. Returns null if the constraint is
+ * not specific to that node or its score is infinite.
  */
 function finiteScoreFor({ element }: ConstraintLink, node: string): number | null {
   if (element.name !== "rsc_location") return null;
@@ -60,7 +60,7 @@ function finiteScoreFor({ element }: ConstraintLink, node: string): number | nul
 }
 
 /**
- * How much more the node would need to be the best one; null when it is ruled out, or already the
+ * Returns the extra score that the node needs to win, or null if it is excluded or already the
  * best.
  */
 function scoreLack({ decision, relations, node }: ChangeContext): number | null {
@@ -93,7 +93,7 @@ export function droppedConstraints({ relations }: ChangeContext): Change[] {
   const all = relations.constraints.filter(
     ({ id, element }) => !MOVE_IDS.test(id) && !keepsDataWhole(element),
   );
-  // What keeps one resource away from a node is less than what ties two together
+  // List location constraints first: they affect one resource, while the others link several.
   const sorted = [
     ...all.filter(({ element }) => element.name === "rsc_location"),
     ...all.filter(({ element }) => element.name !== "rsc_location"),
@@ -105,7 +105,7 @@ export function droppedConstraints({ relations }: ChangeContext): Change[] {
   }));
 }
 
-/** Removed by hand, an old state of the data would be promoted. */
+/** Suggests a DRBD resync. Removing DRBD's fencing constraint by hand would promote stale data. */
 export function staleReplicas({ relations }: ChangeContext): Change[] {
   return relations.constraints
     .filter(({ element }) => isOfDrbd(element))
@@ -125,7 +125,7 @@ function tieText(attributes: Readonly<Record<string, string>>): string {
   return rsc !== undefined && ticket !== undefined ? ` (${rsc} needs ticket ${ticket})` : "";
 }
 
-/** Where it runs it can be held; from elsewhere it can be let go. */
+/** Suggests more stickiness to keep the resource on the node, or none to let it move there. */
 export function stickiness(context: ChangeContext): Change[] {
   const { decision, relations, node } = context;
   const { id } = relations;
@@ -159,7 +159,7 @@ export function preferences({
   return places.map(({ name }): Change => ({
     text: `Prefer ${name} for ${top} above all (a location constraint of score INFINITY, until it is cleared)`,
     command: `quorate resource move ${top} ${name} --keep`,
-    // A second move takes the place of the first
+    // Uses the same id as `quorate resource move`, so it replaces an earlier move.
     edit: withConstraint(
       makeElement("rsc_location", {
         id: `cli-prefer-${top}`,
@@ -171,7 +171,7 @@ export function preferences({
   }));
 }
 
-/** What goes with a promoted instance needs one. */
+/** Suggests a promotion if the resource depends on a promoted instance that does not exist. */
 export function neededPromotions({
   cib,
   decision: { state, assignments },
@@ -192,7 +192,10 @@ export function neededPromotions({
     );
 }
 
-/** Under the id of a move, so that `quorate resource clear` takes it back. */
+/**
+ * Suggests a Promoted-role location constraint. It uses a move's id, so that `quorate resource
+ * clear` removes it.
+ */
 function promotions(
   nodes: readonly NodeState[],
   { top, node }: { readonly top: string; readonly node: string | null },

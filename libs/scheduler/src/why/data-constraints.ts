@@ -1,14 +1,16 @@
 /**
- * Constraints that keep data whole: without one, a file system would be mounted where its disk is
- * not, a database would start without its file system, or a stale replica would be promoted. No
- * advice may take them away. Pure.
+ * Identifies constraints that protect data, which `quorate why` must never suggest removing.
+ * Without them a file system could be mounted without its disk, a database could start without its
+ * file system, or a stale replica could be promoted. Pure.
  */
 import { type XmlElement, attribute, parseScore } from "@quorate/cib";
 import { isMandatory } from "./needs.ts";
 
 const INFINITY = 1_000_000;
 
-/** DRBD writes them when a replica is out of date, and removes them when it is not any more. */
+/**
+ * DRBD adds these constraints while a replica is out of date, and removes them after the resync.
+ */
 const OF_DRBD = /^drbd-fence-by-handler-/;
 
 export function isOfDrbd({ name, attributes }: XmlElement): boolean {

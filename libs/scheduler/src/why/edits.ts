@@ -1,6 +1,6 @@
 /**
- * Small changes of a CIB, to see what would follow from them. Pure; what is changed need not be
- * pretty, only right.
+ * Small CIB edits for what-if trials. The results are never stored, so they only need to be
+ * correct, not tidy. Pure.
  */
 import {
   type Cib,
@@ -19,12 +19,12 @@ import {
 
 export type Edit = (cib: Cib) => Cib;
 
-/** Ids of sets that an edit makes; no administrator would name one so. */
+/** Id prefix for the elements that an edit creates. An administrator is unlikely to use it. */
 const MADE = "what-if";
 
 /**
- * Every element below (and the root) as `change` makes it; null removes it. Shares what stays the
- * same.
+ * Applies `change` to every element, bottom-up; null removes the element. Unchanged subtrees are
+ * shared.
  */
 function mapTree(
   element: XmlElement,
@@ -80,8 +80,8 @@ export function withOption(name: string, value: string): Edit {
 }
 
 /**
- * Sets a meta attribute of one resource above all that sets it there, or with null removes it
- * there.
+ * Sets a meta attribute on a resource with the highest precedence, or removes it if `value` is
+ * null.
  */
 export function withMeta(resource: string, name: string, value: string | null): Edit {
   const change = (element: XmlElement): XmlElement => {
@@ -126,7 +126,7 @@ export function withoutConstraint(id: string): Edit {
     );
 }
 
-/** In place of one with the same id. */
+/** Adds a constraint, replacing any constraint with the same id. */
 export function withConstraint(constraint: XmlElement): Edit {
   const isOther = (one: XmlElement): boolean =>
     attribute(one, "id") !== attribute(constraint, "id");
@@ -136,7 +136,7 @@ export function withConstraint(constraint: XmlElement): Edit {
     );
 }
 
-/** The score of a constraint, or of the one rule that gives it. */
+/** Sets the score of a constraint, or of its rule if the constraint itself has none. */
 export function withScore(id: string, score: number): Edit {
   return (cib) =>
     editSection(cib, ["configuration", "constraints"], (all) =>
@@ -167,7 +167,7 @@ export function withFenceDevice(cib: Cib): Cib {
   );
 }
 
-/** The `id` of a node; its name when the configuration does not have it. */
+/** Returns the node's id, or its name if it is not configured. */
 function nodeIdOf(cib: Cib, name: string): string {
   return attribute(findNode(cib, name) ?? makeElement("node"), "id") ?? name;
 }
@@ -180,7 +180,10 @@ function findNode(cib: Cib, name: string): XmlElement | null {
   );
 }
 
-/** As the DC writes it when the node is a member; with `fresh` it has run nothing yet. */
+/**
+ * Marks the node as an online member, as the DC would. `fresh` also clears its history and
+ * transient attributes.
+ */
 export function withNodeUp(node: string, fresh: boolean): Edit {
   return withNodeState(
     node,
@@ -189,7 +192,7 @@ export function withNodeUp(node: string, fresh: boolean): Edit {
   );
 }
 
-/** Off, and known to be off: what ran there runs no more. */
+/** Marks the node as confirmed down, with no resources running on it. */
 export function withNodeDown(node: string): Edit {
   return withNodeState(
     node,
@@ -224,7 +227,7 @@ function withNodeState(
     });
 }
 
-/** Neither permanently nor for now. */
+/** Removes both the permanent and the transient value of a node attribute. */
 export function withoutNodeAttribute(node: string, name: string): Edit {
   const remove = (element: XmlElement): XmlElement =>
     mapTree(element, (one) =>
@@ -244,7 +247,7 @@ export function withoutNodeAttribute(node: string, name: string): Edit {
   };
 }
 
-/** As an agent reports it, until the node restarts. */
+/** Sets a transient promotion score, as an agent would. */
 export function withPromotionScore(resource: string, node: string): Edit {
   const name = `master-${resource}`;
   const id = `${MADE}-${node}-${name}`;
@@ -307,8 +310,8 @@ export function withTicket(ticket: string): Edit {
 }
 
 /**
- * Fail counts and failed operations of a resource are forgotten; what else its history says stays.
- * `node` null: everywhere.
+ * Removes a resource's fail counts and failed operations, and keeps the rest of its history. A null
+ * `node` means all nodes.
  */
 export function withoutFailures(resource: string, node: string | null): Edit {
   return (cib) => {
@@ -348,7 +351,7 @@ function forgetFailures(state: XmlElement, resource: string): XmlElement {
   );
 }
 
-/** An entry whose result was not the expected one. */
+/** True if the history entry's result differs from the expected result. */
 function isFailed(entry: XmlElement): boolean {
   const { "rc-code": rc, "op-status": status = "0", "transition-key": key = "" } = entry.attributes;
   const expected = /^\d+:-?\d+:(\d+):/.exec(key)?.[1];

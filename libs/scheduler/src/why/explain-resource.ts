@@ -1,7 +1,7 @@
 /**
- * Why a resource is where it is, or is not where it was expected: its state, what is decided about
- * it and the arithmetic behind it, what is in the way, and the smallest single change that would
- * make it run on a named node. Pure: everything comes from the CIB and the time.
+ * Implements `quorate why`: explains why a resource runs where it does, or not where expected. The
+ * answer has its state, the decision with its scores, the obstacles, and the smallest single change
+ * that would make it run on a given node. Pure: it uses only the CIB and the time.
  */
 import type { Cib } from "@quorate/cib";
 import { type Result, err, ok } from "@quorate/core";
@@ -24,11 +24,11 @@ import { ruleTeller, tellRules } from "./rule-text.ts";
 import { type WhatIf, comesToRun, findChanges, runs } from "./what-if.ts";
 
 export interface WhyQuestion {
-  /** A group or clone stands for all it holds. */
+  /** The resource id. A group or clone includes all its members. */
   readonly resource: string;
-  /** Null: wherever it is. */
+  /** The node to ask about; null means any node. */
   readonly node: string | null;
-  /** Bound of the search for a change; 0: do not search. */
+  /** Maximum number of changes to try; 0 disables the search. */
   readonly trialsMax?: number;
 }
 
@@ -36,7 +36,7 @@ export interface ResourceExplanation {
   readonly resource: string;
   readonly kind: string;
   readonly node: string | null;
-  /** Primitives and instances that it holds, with where they run now. */
+  /** The resource's primitives and instances, with their current nodes. */
   readonly now: readonly {
     readonly resource: string;
     readonly role: string;
@@ -46,24 +46,30 @@ export interface ResourceExplanation {
   }[];
   /** Nodes that are lost and not known to be off. */
   readonly lost: readonly string[];
-  /** `there`: it runs as asked. `coming`: the decision brings it there. `no`: neither. */
+  /**
+   * - `there`: the resource already runs as requested.
+   * - `coming`: it will do so once the decision is carried out.
+   * - `no`: it will not.
+   */
   readonly answer: "there" | "coming" | "no";
-  /** It runs and can be promoted: the answer is about that. */
+  /** True if the answer is about promotion, because the resource is promotable and already runs. */
   readonly promoted: boolean;
   readonly plan: readonly SummaryAction[];
   readonly fencing: readonly FencingDecision[];
-  /** Where each is put, with the candidates best first and the terms of their scores. */
+  /** The assignment of each primitive, with its candidate nodes (best first) and score terms. */
   readonly assignments: readonly Assignment[];
-  /** The root cause first. Of what is where it is to be: what is worth knowing. */
+  /** The obstacles, root cause first. If `answer` is `there`, these are informational notes. */
   readonly obstacles: readonly string[];
   readonly failures: readonly FailedOperation[];
   readonly failCounts: readonly FailCount[];
-  /** Null: nothing needs to be changed, or no search was asked for. */
+  /** The suggested changes; null if none is needed or the search is disabled. */
   readonly change: WhatIf | null;
   readonly warnings: readonly string[];
 }
 
-/** The error names the resource or node that does not exist, and what may have been meant. */
+/**
+ * Explains a resource. Returns an error with similar names if the resource or node does not exist.
+ */
 export function explainResource(
   cib: Cib,
   nowMs: number,
@@ -110,7 +116,10 @@ export function explainResource(
   });
 }
 
-/** What runs where it should and could be promoted is asked about for that. */
+/**
+ * Computes the answer. If a promotable resource already runs as requested, answers for its
+ * promotion.
+ */
 function answerOf(
   asked: Omit<ChangeContext, "promoted">,
   nowMs: number,
@@ -155,7 +164,10 @@ function nowOf(state: ClusterState, relations: Relations): ResourceExplanation["
 
 const LEAVING: ReadonlySet<string> = new Set(["Stop", "Move", "Migrate", "Recover"]);
 
-/** What is to leave is not there for long. Of a clone it is enough that one instance stays. */
+/**
+ * True unless the decision stops or moves the resource. For a clone, one remaining instance is
+ * enough.
+ */
 function staysThere(
   { actions, assignments }: Decision,
   { relations, node }: ChangeContext,
@@ -178,7 +190,7 @@ function staysThere(
   return relations.kind === "clone" && stays.length > 0;
 }
 
-/** Not configured any more, but it may still run. */
+/** Explains a resource that is no longer configured but may still be running. */
 function explainOrphan(
   { state, actions, fencing, warnings, assignments }: Decision,
   resource: string,

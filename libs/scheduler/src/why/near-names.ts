@@ -1,9 +1,12 @@
-/** Names that somebody may have meant who wrote one that does not exist. Pure. */
+/** Suggests similar names for a mistyped name. Pure. */
 import { editDistance } from "@quorate/core";
 
 const SHOWN_MAX = 3;
 
-/** `; did you mean web_ip or web_fs?`, nearest first; "" when nothing is near. */
+/**
+ * Returns a suffix such as `; did you mean web_ip or web_fs?`, closest first, or "" if no name is
+ * close.
+ */
 export function didYouMean(wanted: string, names: Iterable<string>): string {
   const near = [...new Set(names)]
     .map((name) => ({ name, distance: distanceOf(wanted.toLowerCase(), name.toLowerCase()) }))
@@ -15,7 +18,7 @@ export function didYouMean(wanted: string, names: Iterable<string>): string {
   return shown.length === 0 ? "" : `; did you mean ${shown.join(" or ")}?`;
 }
 
-/** The beginning or the end of a name (`web` of `web_ip`) is as near as one wrong letter. */
+/** Returns the edit distance. A prefix or suffix of the name (`web` for `web_ip`) counts as 1. */
 function distanceOf(wanted: string, name: string): number {
   return wanted.length > 1 && (name.startsWith(wanted) || name.endsWith(wanted))
     ? 1

@@ -1,13 +1,13 @@
 /**
- * What has to run before or beside a resource so that it can: earlier members of its group, and
- * what mandatory constraints name. Pure.
+ * Finds a resource's dependencies: earlier members of its group, and resources that mandatory
+ * constraints require to run before or with it. Pure.
  */
 import { type Cib, type XmlElement, attribute, child, parseScore, parseWord } from "@quorate/cib";
 import { type Relations, relationsOf } from "./relations.ts";
 
 export interface Need {
   readonly relations: Relations;
-  /** It is not enough that it runs: an instance has to be promoted. */
+  /** True if the dependency must have a promoted instance, not just be running. */
   readonly promoted: boolean;
 }
 
@@ -16,11 +16,11 @@ interface Named {
   readonly promoted: boolean;
 }
 
-/** Longer chains tell nothing new, and each link is looked up in the whole document. */
+/** Maximum number of dependencies. More add little, and each lookup scans the whole document. */
 const NEEDS_MAX = 20;
 const INFINITY = 1_000_000;
 
-/** Nearest first; with what those need in turn. */
+/** Returns the direct and indirect dependencies of a resource, nearest first. */
 export function needsOf(cib: Cib, relations: Relations): Need[] {
   const found = new Map<string, Need>();
   const own = new Set([relations.id, ...relations.primitives]);
@@ -81,8 +81,8 @@ function namedByPair(element: XmlElement, own: ReadonlySet<string>): Named[] {
 }
 
 /**
- * Members of an order wait for all that stand before them; those of a colocation are together with
- * all others.
+ * Returns the dependencies from resource sets: all earlier members of an order constraint, or all
+ * other members of a colocation.
  */
 function namedBySets(element: XmlElement, own: ReadonlySet<string>): Named[] {
   const named = element.children.flatMap((set) =>

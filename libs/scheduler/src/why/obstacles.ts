@@ -1,6 +1,6 @@
 /**
- * What is in the way of a resource, in words an administrator knows, the root cause first: facts of
- * the cluster, of the resource, of what it depends on, and of the nodes. Pure.
+ * Describes the obstacles that keep a resource from running, root cause first. They come from the
+ * cluster, the resource, its dependencies and the nodes. Pure.
  */
 import { type Cib, readClusterOption, readMeta } from "@quorate/cib";
 import { OCF_EXIT, ocfExitName } from "@quorate/ocf";
@@ -16,15 +16,15 @@ export interface ObstacleContext {
   readonly cib: Cib;
   readonly decision: Decision;
   readonly relations: Relations;
-  /** Null: no node was asked about. */
+  /** The node that was asked about, or null. */
   readonly node: string | null;
-  /** It runs, and the question is why it is not promoted. */
+  /** True if the resource runs and the question is why it is not promoted. */
   readonly promoted: boolean;
 }
 
 /**
- * Most general first, then the root cause before what follows from it. Empty when nothing is in the
- * way.
+ * Returns the obstacles, most general first and causes before their effects. Empty if there are
+ * none.
  */
 export function obstaclesOf(context: ObstacleContext): string[] {
   const own = resourceObstacles(context);
@@ -48,8 +48,8 @@ export function obstaclesOf(context: ObstacleContext): string[] {
 }
 
 /**
- * What is worth knowing of a resource that is where it is to be: it is left alone, or an instance
- * is missing somewhere.
+ * Returns notes about a resource that runs as requested, such as being unmanaged or missing an
+ * instance.
  */
 export function notesOf(context: ObstacleContext): string[] {
   const {
@@ -137,7 +137,7 @@ function resourceObstacles({
   return lines;
 }
 
-/** Nothing about the whole cluster tells why a resource is not managed. */
+/** True if no cluster-wide or node-wide setting explains why a resource is unmanaged. */
 function isFreeToRun({ options, nodes, resources }: Decision["state"]): boolean {
   const maintained = nodes.some(({ maintenance }) => maintenance);
   return (
@@ -163,7 +163,7 @@ function blockingRule({ task, rc }: FailedOperation): string {
   return `it may still be active there, and its node ${fence}, so nothing is started anywhere`;
 }
 
-/** `start of db on n1 failed: disk full (rc=1, error)`. */
+/** Describes a failed operation, such as `start of db on n1 failed: disk full (rc=1, error)`. */
 export function failureText({
   task,
   resource,
@@ -178,10 +178,7 @@ export function failureText({
   return `${what} of ${plainId(resource)} on ${node} ${late ? "timed out" : "failed"}${exitReason === "" ? "" : `: ${exitReason}`}${late ? "" : ` (rc=${rc}, ${ocfExitName(rc)})`}`;
 }
 
-/**
- * Something of it has no place (on the node that was asked about), or may not start or is stuck
- * there.
- */
+/** True if part of the resource is not assigned (to the requested node, if any), or is blocked. */
 function isHeldUp({
   decision: { assignments, actions, state },
   relations,
@@ -202,7 +199,7 @@ function isHeldUp({
   );
 }
 
-/** What it depends on and is held up for a reason of its own: that is the root. */
+/** Describes dependencies that have obstacles of their own, which are then the root cause. */
 function neededObstacles(context: ObstacleContext): string[] {
   const { id } = context.relations;
   return needsOf(context.cib, context.relations).flatMap(({ relations, promoted }) => {
@@ -230,12 +227,12 @@ function neededObstacles(context: ObstacleContext): string[] {
   });
 }
 
-/** A sentence that goes on after others. */
+/** Lower-cases the first word of a sentence, so that it can follow other text. */
 export function asClause(sentence: string): string {
   return sentence.replace(/^(?:The|All|Fencing|Its) /, (word) => word.toLowerCase());
 }
 
-/** Of what runs where it was asked about, or of all instances: why none is promoted. */
+/** Explains why no instance is promoted, on the requested node or on any node. */
 function promotionObstacles({
   decision: { assignments },
   relations,
@@ -255,8 +252,8 @@ function promotionObstacles({
 }
 
 /**
- * Nodes to be fenced first: where it may still run, and any other as long as the decision waits for
- * it.
+ * Describes unclean nodes that must be fenced first: nodes where the resource may still run, and
+ * any other node that the decision waits for.
  */
 function fencingObstacles({ decision, relations }: ObstacleContext): string[] {
   const { state, fencing, warnings } = decision;
@@ -281,8 +278,8 @@ function fencingObstacles({ decision, relations }: ObstacleContext): string[] {
 }
 
 /**
- * Why the node that was asked about is out of the question, or not the best; without one, why every
- * node is.
+ * Explains why the requested node is excluded or outscored. Without a requested node, explains why
+ * all nodes are excluded.
  */
 function placeObstacles(context: ObstacleContext, tiesAreTold: boolean): string[] {
   const {
@@ -304,7 +301,7 @@ function placeObstacles(context: ObstacleContext, tiesAreTold: boolean): string[
   if (own.some(({ to }) => to === node) && relations.kind !== "group") return [];
   const places = homeless.length > 0 ? [] : placedElsewhere(context, own);
   if (places.length > 0) return places;
-  // Of a single instance it is the cause that another is there already
+  // For a question about one instance, another instance on the node is a valid cause.
   const isCause =
     relations.instance === "" ? isTold : (one: Candidate): boolean => one.excluded !== null;
   const lines = (
@@ -312,7 +309,7 @@ function placeObstacles(context: ObstacleContext, tiesAreTold: boolean): string[
       ? homeless
       : own.filter(({ to }) => to !== node)
   ).flatMap((one) => nodeText(one, node, isCause));
-  // What keeps one member of a group away mostly keeps all away
+  // Group members usually share an obstacle, so report it only once.
   const withoutId = (line: string): string => line.slice(line.indexOf(" "));
   return [
     ...onlyInstance(context, own),
@@ -326,7 +323,7 @@ function isHomeless({ to, reason }: Assignment): boolean {
   return to === null && !reason.includes("target-role");
 }
 
-/** A clone is to have more instances than the nodes may run. */
+/** Reports that a clone has more instances than its nodes can run. */
 function surplusInstances(
   state: Decision["state"],
   { id, instance, primitives }: Relations,
@@ -351,7 +348,7 @@ function surplusInstances(
   ];
 }
 
-/** A clone has one instance, which is somewhere else. */
+/** Reports that a clone's only instance is assigned to another node. */
 function onlyInstance(
   { decision: { state }, relations, node }: ObstacleContext,
   own: readonly Assignment[],
@@ -369,7 +366,9 @@ function onlyInstance(
   return fits ? [`The only instance has its place on ${first.to} (clone-max is 1)`] : [];
 }
 
-/** There is no instance left for the node, or it is no node on which this could run. */
+/**
+ * Reports that all instances are assigned to other nodes, or that the resource runs in a bundle.
+ */
 function placedElsewhere(
   { decision: { state }, relations, node }: ObstacleContext,
   own: readonly Assignment[],
@@ -388,7 +387,7 @@ function placedElsewhere(
     : [];
 }
 
-/** Why one resource is not put on this node. */
+/** Explains why a resource is not assigned to this node. */
 function nodeText(
   { resource, to, candidates }: Assignment,
   node: string,
@@ -412,7 +411,7 @@ function nodeText(
   ];
 }
 
-/** Members of a group share it: the first without a place holds up the others. */
+/** Returns the instance suffix, such as ":1". The members of a group share it. */
 function instanceOf({ resource }: Assignment): string {
   return resource.slice(plainId(resource).length);
 }
@@ -447,7 +446,7 @@ function noNodeText(
   ];
 }
 
-/** The reason alone when it is the same for all. */
+/** Formats the reasons. If all nodes have the same reason, omits the node names. */
 function reasonText(reasons: readonly NodeReason[]): string {
   const [first] = reasons;
   return first !== undefined && reasons.every(({ reason }) => reason === first.reason)
@@ -456,8 +455,8 @@ function reasonText(reasons: readonly NodeReason[]): string {
 }
 
 /**
- * It follows another, of which the reason is told and says more; or an instance of the same clone
- * is there.
+ * True if the exclusion need not be reported: another instance of the clone is on the node, or the
+ * resource follows a primary whose own reason is reported.
  */
 function isTie(
   candidate: Candidate,
@@ -473,15 +472,12 @@ function isTie(
   );
 }
 
-/** The part of the score that rules a node out. */
+/** Returns the score term that excludes the node. */
 function rulingTerm({ excluded, node, terms }: Candidate): ScoreTerm | undefined {
   return terms.find(({ text }) => excluded === `${node}: ${text}`);
 }
 
-/**
- * A resource that moves although nothing is wrong surprises: what holds others where they are is
- * missing.
- */
+/** Points out missing stickiness if a healthy resource moves, which often surprises users. */
 function looseness({ decision: { actions, assignments }, relations }: ObstacleContext): string[] {
   return actions
     .filter(({ task, resource }) => task === "Move" && isPartOf(relations, resource))
@@ -502,8 +498,8 @@ function looseness({ decision: { actions, assignments }, relations }: ObstacleCo
 }
 
 /**
- * It has its place, and what is to come before it is missing. What has been said better is not said
- * again.
+ * Reports actions that are blocked by an unrunnable predecessor. If another obstacle was already
+ * found, reports only the actions omitted from the graph.
  */
 function waitObstacles({ decision, relations }: ObstacleContext, isTold: boolean): string[] {
   const waiting = isTold

@@ -1,4 +1,6 @@
-/** A resource waits for a promotion, and the clone that it means lacks `promotable=true`. Pure. */
+/**
+ * Detects a resource that depends on the promotion of a clone that lacks `promotable=true`. Pure.
+ */
 import type { Cib } from "@quorate/cib";
 import type { Decision } from "../types.ts";
 import type { Change, ChangeContext } from "./change.ts";
@@ -6,7 +8,7 @@ import { type Edit, withMeta, withPromotionScore } from "./edits.ts";
 import { needsOf } from "./needs.ts";
 import type { Relations } from "./relations.ts";
 
-/** Null: it is promotable, or no clone. */
+/** Returns the id of the enclosing clone if it is not promotable; otherwise null. */
 export function plainClone({ state }: Decision, { chain }: Relations): string | null {
   const tree = state.tree.find(({ id }) => chain.includes(id));
   return tree?.kind === "clone" && !tree.promotable ? tree.id : null;
@@ -26,7 +28,7 @@ export function promotables({ cib, decision, relations }: ChangeContext): Change
   }));
 }
 
-/** Agents report promotion scores when they run. */
+/** Makes the clone promotable and adds the promotion scores that its agents would set. */
 function withPromotion(
   clone: string,
   {

@@ -1,6 +1,6 @@
 /**
- * Which resources and constraints have to do with one resource: what it is part of, what it holds,
- * and what it is tied to. Pure.
+ * Finds the resources and constraints related to one resource: its parents, its members, and the
+ * resources that constraints link to it. Pure.
  */
 import { type Cib, type XmlElement, attribute, child, descendants, readTags } from "@quorate/cib";
 import { RESOURCES } from "./edits.ts";
@@ -8,11 +8,10 @@ import { RESOURCES } from "./edits.ts";
 export interface ConstraintLink {
   readonly element: XmlElement;
   readonly id: string;
-  /** Ids of the resources that it names, also by a tag or a template. */
+  /** Ids of the resources that the constraint refers to, directly or through a tag or template. */
   readonly resources: readonly string[];
   /**
-   * Steps from the resource asked about: 0 when the constraint names it, or what it is part of or
-   * holds.
+   * Number of links from the queried resource; 0 if the constraint names it, a parent or a member.
    */
   readonly distance: number;
 }
@@ -20,34 +19,32 @@ export interface ConstraintLink {
 export interface Relations {
   /** Configured id: without instance number. */
   readonly id: string;
-  /** `:1` when one instance of a clone was asked about; else "". */
+  /** The instance suffix, such as `:1`, if one clone instance was queried; otherwise "". */
   readonly instance: string;
   readonly kind: string;
-  /** The resource itself first, then what it stands in, inside out. */
+  /** The resource's id, followed by its ancestors from innermost to outermost. */
   readonly chain: readonly string[];
-  /** Primitives in it, in document order. */
+  /** The resource's primitives, in document order. */
   readonly primitives: readonly string[];
-  /** Everything in the same top-level resource, that one included. */
+  /** Ids of the top-level resource and all resources in it. */
   readonly family: ReadonlySet<string>;
-  /**
-   * What is tied to it by constraints or stands before it in its group, nearest first, with all
-   * their primitives.
-   */
+  /** Resources linked by constraints, and earlier members of the group, nearest first. */
   readonly tied: readonly {
     readonly id: string;
     readonly primitives: readonly string[];
     readonly distance: number;
   }[];
-  /** Nearest first, then in document order. */
+  /** The related constraints, nearest first, then in document order. */
   readonly constraints: readonly ConstraintLink[];
 }
 
-/** Beyond this nothing is a short story any more. */
+/** Maximum number of constraint links to follow. Longer chains do not help an explanation. */
 const DISTANCE_MAX = 3;
 const TIED_MAX = 40;
 
 /**
- * Null when the configuration has no such resource. Instances of clones go by the configured id.
+ * Returns the relations, or null if the resource is not configured. A clone instance is looked up
+ * by its configured id.
  */
 export function relationsOf(cib: Cib, resource: string): Relations | null {
   const configuration = child(cib.root, "configuration") ?? cib.root;
@@ -99,12 +96,12 @@ export function relationsOf(cib: Cib, resource: string): Relations | null {
   };
 }
 
-/** Without the number of an instance. */
+/** Removes the instance number from a resource id. */
 export function plainId(resource: string): string {
   return resource.replace(/:\d+$/, "");
 }
 
-/** Whether this primitive, or instance of one, is (part of) what was asked about. */
+/** True if this primitive or instance is, or belongs to, the queried resource. */
 export function isPartOf({ primitives, instance }: Relations, resource: string): boolean {
   return (
     primitives.includes(plainId(resource)) &&
@@ -112,7 +109,7 @@ export function isPartOf({ primitives, instance }: Relations, resource: string):
   );
 }
 
-/** Members of a group wait for those before them. */
+/** Returns the members that precede `own` in its group, which it depends on. */
 function membersBefore(parent: XmlElement | undefined, own: XmlElement): string[] {
   if (parent?.name !== "group") return [];
   return parent.children
@@ -120,7 +117,10 @@ function membersBefore(parent: XmlElement | undefined, own: XmlElement): string[
     .flatMap((one) => (one.name === "primitive" ? (attribute(one, "id") ?? []) : []));
 }
 
-/** From the top-level element down to the one with this id. */
+/**
+ * Returns the elements from `element` down to the resource with this id, or null if it is not
+ * found.
+ */
 function pathTo(element: XmlElement, id: string): XmlElement[] | null {
   if (!RESOURCES.has(element.name)) return null;
   if (attribute(element, "id") === id) return [element];
@@ -137,7 +137,7 @@ function primitivesIn(element: XmlElement): string[] {
   );
 }
 
-/** What stands in the same top-level resource. */
+/** Returns the ids of all resources in the same top-level resource. */
 function familyOf(trees: readonly XmlElement[], id: string): string[] {
   const tree = trees.find((one) => pathTo(one, id) !== null);
   return tree === undefined

@@ -1,6 +1,6 @@
 /**
- * Location constraints with a rule are told with what the rule asks for: their id alone says
- * little. Pure.
+ * Adds a readable form of the rule to mentions of rule-based location constraints, because the id
+ * alone says little. Pure.
  */
 import { type XmlElement, attribute } from "@quorate/cib";
 import type { Assignment } from "../types.ts";
@@ -17,7 +17,7 @@ const OPERATORS: Readonly<Record<string, string>> = {
   not_defined: "is not defined",
 };
 
-/** Adds the rule to each `location constraint ID` that has one. */
+/** Returns a function that appends the rule to each `location constraint ID` in a text. */
 export function ruleTeller(constraints: readonly ConstraintLink[]): (text: string) => string {
   const rules = new Map(
     constraints.flatMap(({ id, element }) => {
@@ -36,7 +36,7 @@ export function ruleTeller(constraints: readonly ConstraintLink[]): (text: strin
     );
 }
 
-/** The same in every reason and term of an assignment. */
+/** Applies `annotate` to every reason and score term of an assignment. */
 export function tellRules(assignment: Assignment, tell: (text: string) => string): Assignment {
   return {
     ...assignment,
@@ -49,7 +49,7 @@ export function tellRules(assignment: Assignment, tell: (text: string) => string
   };
 }
 
-/** `pingd < 1 and before 2026-01-01`; "" for a rule that only refers to another. */
+/** Formats a rule, such as `pingd < 1 and date before 2026-01-01`. Returns "" for an id-ref. */
 function ruleText(rule: XmlElement): string {
   const parts = rule.children.flatMap((expression) => {
     if (expression.name === "rule") return [`(${ruleText(expression)})`];

@@ -1,15 +1,17 @@
-/** Scores as lines for people: every candidate with the sum behind its score. Pure. */
+/**
+ * Formats score tables for `quorate why`: each candidate node with the terms of its score. Pure.
+ */
 import { exclusionText } from "../assign/reason-text.ts";
 import { INFINITY, scoreText } from "../model/score.ts";
 import type { Assignment, Candidate, ScoreTerm } from "../types.ts";
 import { plainId } from "./relations.ts";
 
-/** More candidates, or instances, than this tell nothing new. */
+/** Maximum number of candidates or instances to print. */
 export const CANDIDATES_MAX = 16;
 
 /**
- * The nodes for the one that decides for all: the first that is not to run, or that is not where it
- * was asked about.
+ * Formats the candidates of one representative assignment: the first without a node, else the one
+ * on the requested node, else the first.
  */
 export function candidateLines(assignments: readonly Assignment[], node: string | null): string[] {
   const asked = node === null ? undefined : assignments.find(({ to }) => to === node);
@@ -25,7 +27,9 @@ export function candidateLines(assignments: readonly Assignment[], node: string 
   );
 }
 
-/** When the same rules out every node, it has been said. */
+/**
+ * True if one reason excludes every node. That reason is already printed, so no table is needed.
+ */
 function isOneReason({ to, candidates, reason }: Assignment): boolean {
   if (reason.includes("(target-role)")) return true;
   const reasons = new Set(
@@ -36,7 +40,7 @@ function isOneReason({ to, candidates, reason }: Assignment): boolean {
   return to === null && reasons.size === 1 && !reasons.has(null);
 }
 
-/** Where an instance could be promoted. */
+/** Formats the promotion scores of the assigned instances. */
 export function promotionLines(assignments: readonly Assignment[]): string[] {
   const rated = assignments.flatMap(({ to, promotion, role }) =>
     to === null || promotion === undefined
@@ -93,7 +97,10 @@ function termText({ source, id, score, text }: ScoreTerm, first: boolean): strin
   return `${sign}${scoreText(Math.abs(score))} (${named === "" ? text : `${named}: ${text}`})`;
 }
 
-/** What the terms do not tell, so that the sum is right. INFINITY swallows everything. */
+/**
+ * Formats the part of the score that the terms do not explain, so that the sum adds up. Returns ""
+ * if any value is infinite.
+ */
 function restText(score: number, terms: readonly ScoreTerm[]): string {
   if (Math.abs(score) >= INFINITY || terms.some((term) => Math.abs(term.score) >= INFINITY))
     return "";

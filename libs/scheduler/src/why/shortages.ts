@@ -1,4 +1,6 @@
-/** Of what a node has not enough left for some primitives. Pure. */
+/**
+ * Finds the utilization attributes for which a node lacks capacity to run given primitives. Pure.
+ */
 import {
   type Cib,
   attribute,
@@ -10,14 +12,17 @@ import {
 import type { Decision } from "../types.ts";
 
 export interface Shortage {
-  /** cpu, memory ... */
+  /** The name of the utilization attribute, such as cpu or memory. */
   readonly amount: string;
   readonly needs: number;
   readonly left: number;
   readonly offers: number;
 }
 
-/** Sorted by name. What they take there already is not taken twice. */
+/**
+ * Returns the shortages, sorted by name. Capacity that the primitives already use there counts as
+ * free.
+ */
 export function shortagesOn(
   cib: Cib,
   { utilization, state }: Decision,

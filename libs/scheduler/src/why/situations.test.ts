@@ -1,6 +1,6 @@
 /**
- * Questions that administrators ask, and what they are told: testdata/why/<name>.txt. Each answer
- * has to name the cause in words that they know; those words stand here beside the situation.
+ * Typical `quorate why` questions. The full answers are in testdata/why/<name>.txt. Each situation
+ * also lists the phrases that its answer must contain to name the cause.
  */
 import { join } from "node:path";
 import { type Cib, parseCib } from "@quorate/cib";
@@ -17,21 +17,21 @@ interface Situation {
   readonly resource: string;
   readonly node?: string;
   readonly cib: Cib;
-  /** Words of the answer that name the cause, and the change that helps. */
+  /** Phrases that the answer must contain. `change` is the expected first suggestion. */
   readonly cause: readonly string[];
   readonly change: string | null;
 }
 
 interface Sketch {
-  /** `n1 n2! n3-`: `!` is lost, `-` is off. */
+  /** Node names, such as `n1 n2! n3-`. The suffix `!` means lost, and `-` means offline. */
   readonly nodes: string;
   readonly resources: string;
-  /** `db@n1`: what runs where. */
+  /** The running resources, such as `db@n1`. */
   readonly running: string;
   readonly options?: string;
   readonly constraints?: string;
   readonly defaults?: string;
-  /** More entries of a history: node, resource, entry. */
+  /** Extra history entries. */
   readonly entries?: readonly (readonly [node: string, resource: string, entry: string])[];
   /** Transient attributes, by node. */
   readonly attributes?: Readonly<Record<string, string>>;
@@ -60,7 +60,7 @@ function nvpairs(text: string, prefix: string): string {
     .join("");
 }
 
-/** An entry of the last operation, or with `failed` of the last failure. */
+/** Builds a last-operation history entry, or a last-failure entry if `failed` is true. */
 function entry(
   id: string,
   task: string,
@@ -650,7 +650,7 @@ describe.each(Object.entries(SITUATIONS))(
     if (!explained.ok) throw new Error(explained.error);
     const lines = explanationLines(explained.value);
 
-    test("the whole answer", async () => {
+    test("matches the golden answer", async () => {
       const asked = `${question}\n$ quorate why ${resource}${node === null ? "" : ` --node ${node}`}\n`;
       await expect(`${asked}\n${lines.join("\n")}\n`).toMatchFileSnapshot(
         join(TESTDATA, `${name}.txt`),
@@ -659,7 +659,7 @@ describe.each(Object.entries(SITUATIONS))(
 
     test.each(cause)("names the cause: %s", (words) => expect(lines.join("\n")).toContain(words));
 
-    test("the first change is the one that helps", () =>
+    test("suggests the expected change first", () =>
       expect(explained.value.change?.found[0]?.text ?? null).toBe(change));
   },
 );

@@ -1,4 +1,4 @@
-/** Which single change is named for which obstacle; and that edits do what their names say. */
+/** Tests which change is suggested for each obstacle, and the CIB edits behind the suggestions. */
 import { type Cib, parseCib, serializeCib } from "@quorate/cib";
 import { expect, test } from "vitest";
 import { withoutFailures } from "./edits.ts";
@@ -22,7 +22,7 @@ const pair = (prefix: string, text: string): string =>
 const UP = 'in_ccm="true" crmd="online" join="member" expected="member"';
 const DOWN = 'in_ccm="false" crmd="offline" join="down" expected="down"';
 
-/** A node on which the resource was started. */
+/** Builds the state of a node on which the resource was started. */
 function running(node: string, resource: string): string {
   const entry = `<lrm_rsc_op id="${resource}_last_0" operation="start" operation_key="${resource}_start_0" interval="0" call-id="2" rc-code="0" op-status="0" transition-key="1:1:0:x"/>`;
   return `<node_state id="${node}" uname="${node}" ${UP}><lrm id="${node}"><lrm_resources><lrm_resource id="${resource}" class="ocf" provider="test" type="Dummy">${entry}</lrm_resource></lrm_resources></lrm></node_state>`;
@@ -39,7 +39,9 @@ interface Parts {
   readonly tags?: string;
 }
 
-/** Two nodes, n1 and n2; `states` in place of both being members that know that nothing runs. */
+/**
+ * Builds a CIB with nodes n1 and n2. By default both are online and idle; `states` overrides that.
+ */
 function document({
   resources,
   options = "stonith-enabled=false",
@@ -271,7 +273,7 @@ test.each<{
 const promotion =
   '<rsc_colocation id="c" rsc="a" with-rsc="k" with-rsc-role="Promoted" score="INFINITY"/><rsc_order id="o" first="k" first-action="promote" then="a" then-action="start"/>';
 
-test("a clone that is to be promoted lacks promotable: that is named, and no constraint is taken away", () => {
+test("reports a clone that lacks promotable=true, and does not suggest removing a constraint", () => {
   const { obstacles, change } = ask(
     {
       resources: `<clone id="k">${primitive("data")}</clone>${primitive("a")}`,
@@ -289,7 +291,7 @@ test("a clone that is to be promoted lacks promotable: that is named, and no con
   ]);
 });
 
-test("what binds a resource to its data is never offered to be removed", () => {
+test("never suggests removing a constraint that ties a resource to its data", () => {
   const constraints =
     '<rsc_colocation id="c" rsc="a" with-rsc="b" score="INFINITY"/><rsc_order id="o" first="b" then="a"/><rsc_location id="l" rsc="b" node="n1" score="-INFINITY"/>';
   const { change } = ask({ resources: primitive("a") + primitive("b"), constraints }, "a", "n1");
@@ -298,7 +300,7 @@ test("what binds a resource to its data is never offered to be removed", () => {
   ]);
 });
 
-test("a replica that DRBD has called out of date is not promoted by advice", () => {
+test("never suggests promoting a replica that DRBD has marked as out of date", () => {
   const fence =
     '<rsc_location id="drbd-fence-by-handler-r0-k" rsc="k"><rule id="r" role="Promoted" score="-INFINITY"><expression id="e" attribute="#uname" operation="ne" value="n2"/></rule></rsc_location>';
   const scored = `<node_state id="n1" uname="n1" ${UP}><transient_attributes id="n1">${attributes("t", "master-data=10000")}</transient_attributes></node_state><node_state id="n2" uname="n2" ${DOWN}/>`;
@@ -317,7 +319,7 @@ test("a replica that DRBD has called out of date is not promoted by advice", () 
   ]);
 });
 
-test("a CIB without nodes says that, and not that the cluster is opt-in", () => {
+test("reports a CIB without nodes as such, not as an opt-in cluster", () => {
   const cib = parseCib(
     '<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/><resources><primitive id="a" class="ocf" provider="test" type="Dummy"/></resources><constraints/></configuration><status/></cib>',
   );
@@ -327,7 +329,7 @@ test("a CIB without nodes says that, and not that the cluster is opt-in", () => 
   );
 });
 
-test("a change that moves others says so", () => {
+test("lists the other resources that a change would move", () => {
   const { change } = ask(
     {
       resources: primitive("a") + primitive("b"),
@@ -343,7 +345,7 @@ test("a change that moves others says so", () => {
   });
 });
 
-test("two obstacles: no single change, but both together, and nothing more", () => {
+test("suggests a minimal combination of changes if no single change helps", () => {
   const { change } = ask(
     { resources: primitive("a", "target-role=Stopped is-managed=false") },
     "a",
@@ -356,7 +358,7 @@ test("two obstacles: no single change, but both together, and nothing more", () 
   ]);
 });
 
-test("it sticks for ever, and nothing speaks for the other node", () => {
+test("suggests removing infinite stickiness together with a move", () => {
   const { change } = ask(
     {
       resources: primitive("a", "resource-stickiness=INFINITY"),
@@ -371,7 +373,7 @@ test("it sticks for ever, and nothing speaks for the other node", () => {
   ]);
 });
 
-test("a score below zero rules a node out, and says by what", () => {
+test("names the term that excludes a node with a negative score", () => {
   const { obstacles } = ask(
     {
       resources: primitive("b") + primitive("a"),
@@ -386,7 +388,7 @@ test("a score below zero rules a node out, and says by what", () => {
   ]);
 });
 
-test("the search is bounded, and can be left out", () => {
+test("the search is bounded and can be disabled", () => {
   const given = document({
     resources: primitive("a"),
     constraints: Array.from(
@@ -402,7 +404,7 @@ test("the search is bounded, and can be left out", () => {
   expect(tried(0)).toBeNull();
 });
 
-test("the same question has the same answer, byte for byte", () => {
+test("the same question gives a byte-identical answer", () => {
   const given: Parts = {
     resources: primitive("a") + primitive("b"),
     constraints: '<rsc_colocation id="c" rsc="a" with-rsc="b" score="-INFINITY"/>',
@@ -419,7 +421,7 @@ test.each([
   ).toStrictEqual({ ok: false, error: want }),
 );
 
-test("relations: family, ties by tags, distance", () => {
+test("finds a resource's parents, linked resources and their distances", () => {
   const cib = document({
     resources: `<group id="g">${primitive("a")}${primitive("b")}</group>${primitive("c")}${primitive("d")}${primitive("e")}`,
     constraints:
@@ -442,7 +444,7 @@ test("relations: family, ties by tags, distance", () => {
   ]);
 });
 
-test("cleaning up forgets failures and keeps what else is known", () => {
+test("a cleanup removes failures and keeps the rest of the history", () => {
   const history = (id: string): string =>
     `<lrm_resource id="${id}" class="ocf" provider="test" type="Dummy"><lrm_rsc_op id="${id}_last_0" operation="start" operation_key="${id}_start_0" interval="0" call-id="1" rc-code="0" op-status="0" transition-key="1:1:0:x"/><lrm_rsc_op id="${id}_last_failure_0" operation="monitor" operation_key="${id}_monitor_9" interval="9" call-id="2" rc-code="7" op-status="0" transition-key="1:1:0:x"/></lrm_resource>`;
   const cib = document({

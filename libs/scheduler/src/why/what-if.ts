@@ -1,7 +1,7 @@
 /**
- * Finds the smallest single change that would make a resource run, on a named node or anywhere:
- * possible changes are tried one after the other, each by deciding again and simulating the
- * decision. Pure, bounded, and always in the same order.
+ * Finds the smallest single change that would make a resource run, on a given node or on any node.
+ * Each candidate change is tested by scheduling and simulating the edited CIB. The search is pure,
+ * bounded and deterministic.
  */
 import type { Cib } from "@quorate/cib";
 import { readState, schedule } from "../schedule.ts";
@@ -14,14 +14,11 @@ import { isPartOf, plainId } from "./relations.ts";
 import { utcText } from "./time-text.ts";
 
 export interface FoundChange {
-  /** What to do, in words. */
+  /** An instruction for the administrator. */
   readonly text: string;
-  /** The command that does it; null when no command does. */
+  /** The command that makes the change, or null if there is none. */
   readonly command: string | null;
-  /**
-   * Resources of other groups and clones that would then be put elsewhere than they will be without
-   * the change.
-   */
+  /** Resources outside this group or clone whose assignment the change would also affect. */
   readonly alsoMoves: readonly {
     readonly resource: string;
     readonly from: string | null;
@@ -32,26 +29,25 @@ export interface FoundChange {
 export interface WhatIf {
   /** Smallest first; empty when no single change was found. */
   readonly found: readonly FoundChange[];
-  /**
-   * When no single change helps: changes that do together, none of which can be left out. Empty
-   * when none were found.
-   */
+  /** A minimal combination of changes, if no single change helps. Empty if none was found. */
   readonly together: readonly FoundChange[];
   readonly tried: number;
-  /** There were more to try than the bound lets. */
+  /** True if the search reached its limit without a result, and untried changes remain. */
   readonly more: boolean;
 }
 
-/** Trials: each is a decision, which takes a quarter of a second in the largest clusters. */
+/**
+ * Maximum number of trials. Each runs the scheduler, which takes 0.25 s in the largest clusters.
+ */
 const TRIALS_MAX = 60;
-/** One answer and two more to choose from. */
+/** Maximum number of suggestions: the best one and two alternatives. */
 const FOUND_MAX = 3;
-/** More repairs than this are no advice any more. */
+/** Maximum number of changes to try in combination. */
 const TOGETHER_MAX = 20;
-/** Transitions that may pass until it runs. */
+/** Maximum number of transitions to simulate until the resource runs. */
 const TRANSITIONS_MAX = 3;
 
-/** Dates that are looked at: of rules, and of failures that are forgotten. */
+/** Maximum number of future recheck times (rule changes and failure expiries) to try. */
 const DATES_MAX = 5;
 
 export function findChanges(
@@ -72,7 +68,7 @@ export function findChanges(
   return { found, together, tried, more: tried < changes.length && found.length === 0 };
 }
 
-/** What is decided with these changes; null when it does not come to run then. */
+/** Returns the decision for the edited CIB, or null if the resource would still not run. */
 function decideWith(
   edits: readonly Change["edit"][],
   { context, nowMs }: { readonly context: ChangeContext; readonly nowMs: number },
@@ -84,7 +80,7 @@ function decideWith(
     : null;
 }
 
-/** Nothing has to be changed when a rule or a failure that expires will do it. */
+/** Suggests waiting if a date rule or an expiring failure will let the resource run. */
 function findDate(context: ChangeContext): FoundChange[] {
   let atMs = context.decision.graph.recheckAtMs;
   for (let date = 0; date < DATES_MAX && atMs !== null; date += 1) {
@@ -103,8 +99,8 @@ function findDate(context: ChangeContext): FoundChange[] {
 }
 
 /**
- * All repairs at once, then with a preference too, then with what is asked for only at last; and
- * what is not needed is taken out again.
+ * Finds a combination of changes. Tries all repairs, then adds a location preference, then the more
+ * intrusive changes. Unnecessary changes are removed from the first combination that works.
  */
 function findTogether(context: ChangeContext, nowMs: number): FoundChange[] {
   const all = [...repairs(context), ...absences(context)];
@@ -138,7 +134,9 @@ function findTogether(context: ChangeContext, nowMs: number): FoundChange[] {
   return [];
 }
 
-/** Whether the decision wants it there; cheap, and enough to rule most changes out. */
+/**
+ * True if the decision assigns the resource as requested. This cheap check rules out most changes.
+ */
 function isPlaced(
   { assignments }: Decision,
   { relations, node, promoted }: ChangeContext,
@@ -153,8 +151,8 @@ function isPlaced(
 }
 
 /**
- * What is wanted may still wait for something that will never happen: only when it runs at the end
- * it counts.
+ * True if the resource runs after the transitions are simulated. An assignment alone is not enough,
+ * because the start may be blocked.
  */
 export function comesToRun(
   cib: Cib,
@@ -172,8 +170,8 @@ export function comesToRun(
 }
 
 /**
- * All of a group on the node, or one instance of a clone. What is active in two places, or on a
- * lost node, does not run as it should.
+ * True if the resource runs as requested: all members of a group, or one instance of a clone. A
+ * primitive that has failed, is active on several nodes, or is on a lost node does not count.
  */
 export function runs(
   state: ClusterState,
@@ -204,10 +202,7 @@ export function runs(
   return treesOf(state.tree, relations.id).some(runsWhole);
 }
 
-/**
- * The parts of the tree that the configured id stands for: one, or all instances of a member of a
- * clone.
- */
+/** Returns the subtrees with this configured id: one resource, or all its instances in a clone. */
 function treesOf(trees: readonly ResourceTree[], id: string): ResourceTree[] {
   return trees.flatMap((tree) => (plainId(tree.id) === id ? [tree] : treesOf(tree.children, id)));
 }

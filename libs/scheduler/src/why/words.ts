@@ -1,4 +1,4 @@
-/** An explanation as lines for people, most important first. Pure. */
+/** Formats the output of `quorate why`, most important information first. Pure. */
 import { INFINITY, scoreText } from "../model/score.ts";
 import type { ResourceExplanation } from "./explain-resource.ts";
 import { asClause, failureText } from "./obstacles.ts";
@@ -7,7 +7,7 @@ import { CANDIDATES_MAX, candidateLines, promotionLines } from "./score-lines.ts
 import { utcText } from "./time-text.ts";
 import type { FoundChange } from "./what-if.ts";
 
-/** The first line says how it stands, and the cause when that is not as it should be. */
+/** Formats an explanation. The first line gives the state and, if there is a problem, its cause. */
 export function explanationLines(explanation: ResourceExplanation): string[] {
   const { resource, answer, obstacles, assignments, node, promoted } = explanation;
   const [cause, ...others] = answer === "no" ? obstacles : ["", ...obstacles];
@@ -29,7 +29,7 @@ function section(title: string, lines: readonly string[]): string[] {
   return lines.length === 0 ? [] : [`  ${title}`, ...lines];
 }
 
-/** Joined to what it explains. */
+/** Formats the cause as a continuation of the first line. */
 function causeText(
   { now, node, promoted, plan, kind, lost }: ResourceExplanation,
   cause: string,
@@ -120,7 +120,7 @@ function planLines({
   ];
 }
 
-/** Of a large clone the first instances tell what there is to tell. */
+/** Truncates the list. For a large clone, the first instances are representative. */
 function shortened(lines: readonly string[]): readonly string[] {
   return lines.length <= CANDIDATES_MAX
     ? lines

@@ -1,4 +1,4 @@
-/** A resource found active on a node (1-state F11). */
+/** Records that a resource is active on a node (1-state F11). */
 import type { Cluster } from "../../model/cluster.ts";
 import type { Node, Resource } from "../../model/objects.ts";
 import { requiresFencing } from "../../model/resource.ts";
@@ -16,7 +16,7 @@ export function addActive(cluster: Cluster, resource: Resource, node: Node): voi
       score: INFINITY,
       text: "it runs there and is not managed",
     });
-    // Once for each of its members: an instance that is on more nodes by that count chooses later
+    // The node is added once per member. An instance with a longer list is assigned later.
     for (let at = resource.parent; at !== null && node.online; at = at.parent)
       at.runningOn.push(node);
     return;
@@ -26,7 +26,10 @@ export function addActive(cluster: Cluster, resource: Resource, node: Node): voi
   if (resource.parent !== null) addActive(cluster, resource.parent, node);
 }
 
-/** Counting only clean nodes that are there, unless fencing has to make sure. */
+/**
+ * True if the resource is active on several nodes. Unless it requires fencing, only clean online
+ * nodes count.
+ */
 export function isMultiplyActive(resource: Resource): boolean {
   const counted = requiresFencing(resource)
     ? resource.runningOn

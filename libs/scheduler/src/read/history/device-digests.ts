@@ -1,6 +1,6 @@
 /**
- * With which parameters of its fence devices a node was let in, against those that are configured
- * now (1-state G7, 3-actions N20).
+ * Compares the fence device parameters with which a node was unfenced to the configured ones
+ * (1-state G7, 3-actions N20).
  */
 import { operationDigest } from "@quorate/ocf";
 import { tell } from "../../model/action.ts";
@@ -10,16 +10,19 @@ import type { Node, Resource } from "../../model/objects.ts";
 import { isFenceDevice } from "../../model/resource.ts";
 import { resourceParameters } from "../operations.ts";
 
-/** Parameters that tools which show CIBs without secrets leave out. */
+/** Parameters that are removed from sanitized CIBs. */
 const SECRET: ReadonlySet<string> = new Set(["passwd", "password", "user"]);
 
 interface DeviceDigest {
-  /** `id:agent:digest`, as node attributes list them. */
+  /** `id:agent:digest`, the format used in the node attributes. */
   readonly all: string;
   readonly secure: string;
 }
 
-/** One device that has changed is enough. A node of which nothing was recorded is not judged. */
+/**
+ * True if any unfencing device changed since the node was unfenced. False if no digests are
+ * recorded.
+ */
 export function devicesDiffer(cluster: Cluster, node: Node): boolean {
   const all = node.attributes.get("#digests-all"),
     secure = node.attributes.get("#digests-secure") ?? "";
@@ -55,7 +58,7 @@ function letsIn(resource: Resource): boolean {
   );
 }
 
-/** A fencing carries what is to be recorded of the devices once it is done. */
+/** Attaches the device digests to each fence action, to be recorded when it completes. */
 export function recordDevices(cluster: Cluster): void {
   if (!cluster.unfencing) return;
   for (const action of cluster.actions.all) {

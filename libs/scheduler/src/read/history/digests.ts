@@ -1,5 +1,5 @@
 /**
- * Whether an operation of the history ran with the parameters that are configured now (1-state G4,
+ * Checks whether a recorded operation ran with the currently configured parameters (1-state G4,
  * G5).
  */
 import { operationDigest } from "@quorate/ocf";
@@ -15,9 +15,9 @@ import { operationOptions, optionsKey, resourceParameters } from "../operations.
 export type DigestVerdict = "same" | "changed" | "restart" | "unknown";
 
 /**
- * Tools that show CIBs without secrets drop the parameters named in `op-secure-params`; then that
- * digest has to do. Not so, as in the reference, when it is asked whether a failure is still about
- * the present parameters (`withSecrets`).
+ * Compares a history entry's digests with the current parameters. A sanitized CIB lacks the
+ * parameters in `op-secure-params`, so a matching secure digest is accepted too. As in Pacemaker,
+ * `withSecrets` disables that fallback when checking whether a failure is still relevant.
  */
 export function compareDigests(
   cluster: Cluster,
@@ -47,7 +47,7 @@ export function compareDigests(
   return matchesSecurely(resource, entry, present) ? "same" : verdict;
 }
 
-/** What an operation would be done with now. */
+/** The parameters and options that the operation would run with now. */
 interface Present {
   readonly parameters: Readonly<Record<string, string>>;
   readonly options: OperationOptions;
@@ -75,7 +75,7 @@ function compareRecorded(
   return entry.intervalMs === 0 && options.parameters.size > 0 ? "restart" : "changed";
 }
 
-/** The digest of an operation that is done with the parameters of now. */
+/** Returns the digest of an operation with the currently configured parameters. */
 export function presentDigest(
   cluster: Cluster,
   resource: Resource,
@@ -96,8 +96,8 @@ export function presentDigest(
 }
 
 /**
- * The digest where no rule makes the parameters differ from node to node; null when nobody has
- * asked for them yet, or one does.
+ * Returns the cached digest. Returns null if the parameters have not been read yet or depend on the
+ * node.
  */
 function standingDigest(cluster: Cluster, resource: Resource, entry: HistoryEntry): string | null {
   const { parameters, digests } = resource.definition;
@@ -116,7 +116,7 @@ function standingDigest(cluster: Cluster, resource: Resource, entry: HistoryEntr
   return digest;
 }
 
-/** Those of the resource, and what only the `<op>` sets. */
+/** Merges the parameters of the resource and the `<op>`. The resource's values take precedence. */
 function operationParameters(
   own: ReadonlyMap<string, string>,
   { parameters }: OperationOptions,
@@ -124,7 +124,7 @@ function operationParameters(
   return Object.fromEntries([...parameters, ...own]);
 }
 
-/** The time-out is part of the digest of what recurs. */
+/** Returns the timeout of a recurring operation, which is part of its digest; otherwise null. */
 function recurringTimeout(
   { intervalMs }: HistoryEntry,
   { timeoutMs }: OperationOptions,
@@ -165,7 +165,7 @@ export function featureSetBefore(text: string, version: readonly number[]): bool
   return false;
 }
 
-/** Operations whose parameters decide about a restart. */
+/** True for operations whose recorded parameters are compared with the configuration. */
 export function isCompared(entry: HistoryEntry): boolean {
   return (
     entry.intervalMs > 0 ||

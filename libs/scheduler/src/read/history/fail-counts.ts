@@ -1,4 +1,4 @@
-/** Fail counts from node attributes, and when they expire (1-state F8). */
+/** Reads fail counts from node attributes and applies failure-timeout (1-state F8). */
 import type { Cluster } from "../../model/cluster.ts";
 import type { Node, Resource } from "../../model/objects.ts";
 import { cloneOf } from "../../model/resource.ts";
@@ -8,27 +8,24 @@ import { featureSetBefore } from "./digests.ts";
 
 export interface Failures {
   readonly count: number;
-  /** Seconds since the epoch; 0 when unknown. */
+  /** Time of the last failure in seconds since the epoch; 0 if unknown. */
   readonly last: number;
 }
 
-/**
- * Before feature set 3.0.13, and where none is given, the name of a fail count does not tell the
- * operation.
- */
+/** True if fail count names omit the operation: the feature set is absent or older than 3.0.13. */
 export function hasPlainFailCounts(root: XmlElement): boolean {
   return featureSetBefore(root.attributes["crm_feature_set"] ?? "", [3, 0, 13]);
 }
 
 const NONE: Failures = { count: 0, last: 0 };
 
-/** Whether anything at all is counted there. */
+/** True if the node has any fail count attribute. */
 export function countsFailures(node: Node): boolean {
   for (const name of node.attributes.keys()) if (name.startsWith("fail-count-")) return true;
   return false;
 }
 
-/** What stands in the attributes of the node, expired or not. */
+/** Returns the fail count stored in the node's attributes, ignoring failure-timeout. */
 export function rawFailCount(cluster: Cluster, resource: Resource, node: Node): Failures {
   let pattern: RegExp | null = null;
   let count = 0,
@@ -44,7 +41,10 @@ export function rawFailCount(cluster: Cluster, resource: Resource, node: Node): 
   return count === 0 && last === 0 ? NONE : { count, last };
 }
 
-/** The count in force: 0 once it expired, which is strictly after last failure plus timeout. */
+/**
+ * Returns the fail count, or 0 if it has expired (strictly after last failure plus
+ * failure-timeout).
+ */
 export function effectiveFailCount(cluster: Cluster, resource: Resource, node: Node): Failures {
   const failures = rawFailCount(cluster, resource, node);
   const timeout = resource.failureTimeoutMs / 1000;

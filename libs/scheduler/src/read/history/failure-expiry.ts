@@ -1,4 +1,4 @@
-/** Failures that expire, and fail counts that are to be cleared (1-state F7). */
+/** Expires old failures and plans the clearing of their fail counts (1-state F7). */
 import { fenceAction } from "../../actions/fence-action.ts";
 import { requestAction } from "../../actions/request-action.ts";
 import { ORDER, tell } from "../../model/action.ts";
@@ -13,13 +13,10 @@ import { isProbe } from "./history-entry.ts";
 import type { HistoryEntry } from "./history-entry.ts";
 import type { Replay } from "./replay.ts";
 
-/** Exit codes of a probe that say something about the present, however old. */
+/** Probe exit codes that describe the resource's state, and therefore never expire. */
 const LASTING: ReadonlySet<number> = new Set([0, 7, 8, 190, 191]);
 
-/**
- * True when the entry is a failure too old to count. Plans the clearing of fail counts that are
- * over.
- */
+/** True if the entry is an expired failure. Also plans the clearing of obsolete fail counts. */
 export function checkExpiry(replay: Replay, entry: HistoryEntry): boolean {
   const { cluster, resource, node } = replay;
   const isLastFailure = entry.id.endsWith("_last_failure_0");
@@ -65,8 +62,8 @@ function clearIfChanged(replay: Replay, entry: HistoryEntry): void {
 }
 
 /**
- * A lost connection with a reconnect interval: its monitor stays failed until the remote node was
- * fenced.
+ * True for the monitor of a connection with a reconnect interval whose remote node is not fenced
+ * yet. Its failure must not expire until then.
  */
 function awaitsFencing({ cluster, resource }: Replay, entry: HistoryEntry): boolean {
   return (
@@ -80,8 +77,8 @@ function awaitsFencing({ cluster, resource }: Replay, entry: HistoryEntry): bool
 }
 
 /**
- * A failure that blocks does not go away by itself; that of a numbered instance does, as in the
- * reference, which looks for its operations under that name.
+ * Disables failure-timeout after a failure with on-fail=block. Numbered instances are exempt, as in
+ * Pacemaker, which looks up their operations under the numbered name and finds none.
  */
 function withdrawTimeoutIfBlocked({ resource, node, cluster }: Replay, entry: HistoryEntry): void {
   if (
@@ -114,7 +111,7 @@ export function clearFailCount(
   });
   tell(action, "op_no_wait", "true");
   action.reason ??= reason;
-  // A lost connection is tried again only after the remote node was fenced
+  // Reconnect only after the remote node has been fenced.
   if (resource.reconnectMs > 0 && resource.remoteNode !== null && cluster.options.fencingEnabled) {
     attach(
       fenceAction(cluster, resource.remoteNode, cluster.options.fencingAction),

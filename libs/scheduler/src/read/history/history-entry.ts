@@ -1,6 +1,4 @@
-/**
- * Entries of the operation history (`lrm_rsc_op`): their fields and their order (1-state F4, F5).
- */
+/** Parses and sorts the entries of the operation history (`lrm_rsc_op`) (1-state F4, F5). */
 import type { XmlElement } from "@quorate/cib";
 import { children } from "@quorate/cib";
 
@@ -82,7 +80,7 @@ export function isProbe(entry: Pick<HistoryEntry, "task" | "intervalMs">): boole
   return entry.task === "monitor" && entry.intervalMs === 0;
 }
 
-/** Null for what is passed over: no operation, or a status that does not exist. */
+/** Parses an entry. Returns null if it has no operation or an invalid status. */
 export function readHistoryEntry(element: XmlElement): HistoryEntry | null {
   const { id = "", operation, interval = "0" } = element.attributes;
   const status = integer(element.attributes["op-status"]);
@@ -107,7 +105,7 @@ export function readHistoryEntry(element: XmlElement): HistoryEntry | null {
   };
 }
 
-/** The third of four parts. */
+/** Returns the expected exit code, the third field of a transition key, or -1 if it is invalid. */
 export function targetRcOf(key: string): number {
   const from = key.indexOf(":", key.indexOf(":") + 1) + 1,
     to = key.indexOf(":", from);
@@ -133,10 +131,7 @@ function integer(text: string | undefined): number | null {
   return Number.isNaN(value) ? null : value;
 }
 
-/**
- * The entries of an `lrm_resource`, oldest first; what cannot be told apart stands in reverse
- * document order.
- */
+/** Returns the entries of an `lrm_resource`, oldest first. Ties are in reverse document order. */
 export function historyEntries(history: XmlElement): readonly HistoryEntry[] {
   const entries: HistoryEntry[] = [];
   for (let at = history.children.length - 1; at >= 0; at--) {
@@ -147,10 +142,7 @@ export function historyEntries(history: XmlElement): readonly HistoryEntry[] {
   return entries.length < 2 ? entries : entries.sort((a, b) => compareEntries(a, b));
 }
 
-/**
- * Negative when `a` happened before `b`. `sameNode` is for entries that do not tell where they are
- * of.
- */
+/** Negative if `a` happened before `b`. `sameNodeAssumed` is used if an entry has no `on_node`. */
 export function compareEntries(a: HistoryEntry, b: HistoryEntry, sameNodeAssumed = true): number {
   const nodes = [a.element.attributes["on_node"], b.element.attributes["on_node"]];
   const sameNode = nodes.includes(undefined) ? sameNodeAssumed : nodes[0] === nodes[1];
@@ -166,7 +158,10 @@ function compareTimes(a: number | null, b: number | null): number {
   return a === null || b === null ? 0 : a - b;
 }
 
-/** One of them is pending: a pending one of the same transition, or of another DC, is later. */
+/**
+ * Compares two entries of which one is pending. The pending entry is later if it is from the same
+ * transition or from another DC.
+ */
 function comparePending(a: HistoryEntry, b: HistoryEntry): number {
   const own = transitionOf(a),
     other = transitionOf(b);

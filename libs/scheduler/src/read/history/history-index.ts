@@ -4,12 +4,12 @@ import type { Node } from "../../model/objects.ts";
 import { type HistoryEntry, historyElements, readHistoryEntry } from "./history-entry.ts";
 
 /**
- * Entries of the whole status section by node and `lrm_resource` id, also of nodes whose history is
- * not (or not yet) read.
+ * Index of all history entries by node and `lrm_resource` id. It includes nodes whose history has
+ * not been processed.
  */
 export class HistoryIndex {
   readonly #status: XmlElement | null;
-  /** Made when it is first asked for: without migrations nobody does. */
+  /** Built on first use, because only migrations need it. */
   #entries: Map<string, HistoryEntry[]> | null = null;
 
   constructor(status: XmlElement | null) {

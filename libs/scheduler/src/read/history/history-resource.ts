@@ -1,4 +1,4 @@
-/** Which resource an entry of the history is about (1-state F2, F3). */
+/** Maps an `lrm_resource` element to its resource, creating orphans as needed (1-state F2, F3). */
 import type { XmlElement } from "@quorate/cib";
 import { bundleOf, replicaOn } from "../../model/bundle.ts";
 import type { Cluster } from "../../model/cluster.ts";
@@ -34,7 +34,7 @@ export function resourceOfHistory(
   return instance;
 }
 
-/** The configured resource, or any instance of it when instances cannot be told apart. */
+/** Returns the configured primitive. For an anonymous clone, returns any of its instances. */
 function findByHistoryId(cluster: Cluster, id: string): Resource | null {
   const exact = cluster.byId.get(id);
   if (exact !== undefined) return exact.kind === "primitive" ? exact : null;
@@ -42,15 +42,15 @@ function findByHistoryId(cluster: Cluster, id: string): Resource | null {
   return first !== undefined && first.kind === "primitive" && !first.unique ? first : null;
 }
 
-/** In a bundle the node tells which instance it is. */
+/** Returns the bundle's inner instance for this guest node, or null. */
 function insideOf(sample: Resource, node: Node): Resource | null {
   const bundle = bundleOf(sample);
   return bundle === null ? null : (replicaOn(bundle, node)?.inside ?? null);
 }
 
 /**
- * For an anonymous clone: the instance already there, else one that is nowhere, else a new surplus
- * one.
+ * Chooses the anonymous clone instance for a node's history: the instance already on that node,
+ * else an inactive one, else a new orphan instance.
  */
 function chooseInstance(cluster: Cluster, sample: Resource, node: Node): Resource {
   const clone = cloneOf(sample);
@@ -88,8 +88,8 @@ function chooseInstance(cluster: Cluster, sample: Resource, node: Node): Resourc
 }
 
 /**
- * A group's members may be where the group itself does not count as active: not managed, on a node
- * that is gone.
+ * Returns the nodes where an instance is active or pending. Members are checked too: an unmanaged
+ * member on an offline node does not make its group active.
  */
 function placesOf(instance: Resource): readonly Node[] {
   const active = leavesOf(instance).flatMap((leaf) => leaf.runningOn);
@@ -100,8 +100,8 @@ function placesOf(instance: Resource): readonly Node[] {
 }
 
 /**
- * One for each node is all that a history in order can ask for. Of one that repeats itself
- * thousands of times the last instance stands for the rest.
+ * Creates an orphan instance. A valid history needs at most one per node. Beyond a limit the last
+ * instance is reused, so that a history with thousands of duplicates stays cheap.
  */
 function createSurplusInstance(cluster: Cluster, clone: Resource): Resource {
   const last = clone.children.at(-1);
@@ -116,7 +116,7 @@ function createSurplusInstance(cluster: Cluster, clone: Resource): Resource {
   return made;
 }
 
-/** A resource that only the history knows. */
+/** Creates an orphan: a resource that is in the history but not in the configuration. */
 function createOrphan(cluster: Cluster, element: XmlElement, id: string): Resource {
   const { class: agentClass = "", type = "", provider } = element.attributes;
   const attributes: Record<string, string> = { id, class: agentClass, type };
@@ -133,7 +133,7 @@ function createOrphan(cluster: Cluster, element: XmlElement, id: string): Resour
     instance: null,
   });
   resource.orphan = true;
-  // One that is not configured any more counts as long as its history stands
+  // An orphaned fence device still counts as long as its history exists.
   if (isFenceDevice(resource)) cluster.haveFenceDevice = true;
   linkOrphan(cluster, resource);
   if (cluster.options.stopOrphanResources)
@@ -144,8 +144,7 @@ function createOrphan(cluster: Cluster, element: XmlElement, id: string): Resour
 }
 
 /**
- * Bans from one node what failed there in a way that a retry cannot mend: the whole clone when
- * instances are alike.
+ * Bans a resource from a node after a hard failure. For an anonymous clone, bans the whole clone.
  */
 export function banFrom(cluster: Cluster, resource: Resource, node: Node, text: string): void {
   addNodeScore(cluster, bannedWhole(resource), node.index, ban("failcount", text));

@@ -1,4 +1,7 @@
-/** Operation histories of the status section: from entries to roles (1-state F1 to F5, F10). */
+/**
+ * Replays the operation histories of the status section to determine each resource's role (1-state
+ * F1 to F5, F10).
+ */
 import type { XmlElement } from "@quorate/cib";
 import { requestAction } from "../../actions/request-action.ts";
 import type { Cluster } from "../../model/cluster.ts";
@@ -22,24 +25,24 @@ import { addNodeScore, ban } from "../resources.ts";
 import { Settled, absencesIn, isPlain, rosterOf } from "../roster.ts";
 import { readShutdownLock } from "../shutdown-locks.ts";
 
-/** What one node recorded, with the resources that it was found to be about. */
+/** One node's recorded histories, with the resources that they belong to. */
 export interface NodeHistory {
   readonly node: Node;
   readonly recorded: readonly RecordedHistory[];
-  /** One for each; null for what tells nothing. */
+  /** The resource for each item of `recorded`; null if the history is ignored. */
   readonly resources: readonly (Resource | null)[];
-  /** See `absencesIn`; null: each is to be looked at. */
+  /** The result of `absencesIn`; null if that shortcut is disabled. */
   readonly absences: Int32Array | null;
 }
 
 /**
- * In passes, because remote and guest nodes become known through the histories of other nodes
- * (1-state F1). What no pass could read is read at the end when fencing is enabled, for what may be
- * active there; else not at all.
+ * Reads the histories in several passes, because the state of remote and guest nodes comes from
+ * other nodes' histories (1-state F1). Nodes that no pass could read are read last if fencing is
+ * enabled, because resources may be active on them. Otherwise they are skipped.
  */
 export function readHistories(cluster: Cluster, status: XmlElement): NodeHistory[] {
   const histories: NodeHistory[] = [];
-  // A lock is in the history of what is not there, too
+  // The shortcut for inactive resources would miss their shutdown locks.
   const roster = cluster.options.shutdownLock ? null : rosterOf(cluster);
   const settled = new Settled(cluster);
   const read = new Set<Node>();
@@ -47,8 +50,7 @@ export function readHistories(cluster: Cluster, status: XmlElement): NodeHistory
   const pass = (isDue: (node: Node) => boolean): boolean => {
     const before = open.length;
     open = open.filter((entry) => {
-      // The node of a connection that is not configured any more comes with the history of that
-      // connection
+      // The node of an orphaned connection exists only after that connection's history was read.
       const node = nodeOfEntry(cluster, entry);
       if (node === null || node.kind === "ping" || !isDue(node)) return true;
       read.add(node);
@@ -72,7 +74,7 @@ function isReadable(cluster: Cluster, node: Node): boolean {
 }
 
 interface Before {
-  /** Null: each history is to be looked at. */
+  /** Null if the shortcut for inactive resources is disabled. */
   readonly roster: Roster | null;
   readonly settled: Settled;
 }
@@ -111,7 +113,10 @@ function readNodeHistory(
   return { node, recorded, resources, absences };
 }
 
-/** The resource that it is about; null when it tells nothing. */
+/**
+ * Replays one resource's history on a node. Returns the resource, or null if the history is
+ * ignored.
+ */
 function readResourceHistory(
   cluster: Cluster,
   node: Node,
@@ -143,7 +148,10 @@ function readResourceHistory(
   return resource;
 }
 
-/** The source of a migration has stopped it already, but the target has it. */
+/**
+ * Restores the Started role if the source of a partial migration has stopped the resource, but it
+ * is active on the target.
+ */
 function restoreSource(resource: Resource, node: Node): void {
   if (
     resource.role === "Stopped" &&
@@ -153,7 +161,7 @@ function restoreSource(resource: Resource, node: Node): void {
     resource.role = "Started";
 }
 
-/** What `conclude` comes to after a probe that found nothing. */
+/** Fast equivalent of `conclude` for a history that is a single "not running" probe. */
 function concludeAbsence(cluster: Cluster, resource: Resource, node: Node): Resource {
   resource.nextRole = "Unknown";
   markKnown(cluster, resource, node);
@@ -164,7 +172,7 @@ function concludeAbsence(cluster: Cluster, resource: Resource, node: Node): Reso
   return resource;
 }
 
-/** Recurring operations that run there are known as optional actions. */
+/** Records the recurring operations that already run on the node as optional actions. */
 function rememberMonitors(
   cluster: Cluster,
   resource: Resource,
@@ -184,7 +192,7 @@ function rememberMonitors(
   });
 }
 
-/** What the whole entry means for the resource (1-state F10). */
+/** Applies the final state of the replayed history to the resource (1-state F10). */
 function conclude(replay: Replay): void {
   const { cluster, resource, node } = replay;
   if (replay.role !== "Unknown") markKnown(cluster, resource, node);
@@ -193,7 +201,7 @@ function conclude(replay: Replay): void {
     loseActive(cluster, resource, node);
   const onFail = node.unclean ? "ignore" : replay.onFail;
   react(replay, onFail, active);
-  // What its connection has lost does not come back by itself
+  // An unclean remote node whose connection failed will not return, so it is not merely unseen.
   if (resource.failed && resource.remoteNode?.unclean === true) resource.remoteNode.unseen = false;
   if (active) {
     addActive(cluster, resource, node);
@@ -221,8 +229,8 @@ function applyTargetRole(resource: Resource): void {
 }
 
 /**
- * It runs on a node that is not there. A remote node may come back with its connection: until then
- * it counts as not seen.
+ * Handles a resource that is active on an offline node. A remote node may return with its
+ * connection, so it is marked as unseen until then.
  */
 function loseActive(cluster: Cluster, resource: Resource, node: Node): void {
   if (node.kind === "guest") fail(resource);
@@ -281,10 +289,10 @@ function react(replay: Replay, onFail: Replay["onFail"], active: boolean): void 
   }
 }
 
-/** What holds it is restarted; without that, it itself. */
+/** Plans a restart of the resource's container, or of the resource itself if it has none. */
 function restartContainer({ cluster, resource, node }: Replay, active: boolean): void {
   fail(resource);
-  // In a bundle the connection need not be where the container is
+  // A bundle's connection may run on a different node than its container.
   const place = resource.remoteNode?.inBundle === true ? null : node;
   if (resource.container !== null)
     requestAction(cluster, {
@@ -296,7 +304,7 @@ function restartContainer({ cluster, resource, node }: Replay, active: boolean):
   else if (active) requestAction(cluster, { resource, task: "stop", node, optional: false });
 }
 
-/** The connection is lost: only a reset tells what the remote node does. */
+/** Handles a lost connection. The remote node's state is unknown, so it must be fenced. */
 function resetRemote({ cluster, resource, node }: Replay, active: boolean): void {
   fail(resource);
   if (
@@ -311,8 +319,8 @@ function resetRemote({ cluster, resource, node }: Replay, active: boolean): void
 }
 
 /**
- * Known there, so that no probe is needed; for members of a group in a clone the instance is
- * enough.
+ * Marks the resource's state on the node as known, so that it is not probed. In an anonymous clone,
+ * also marks its ancestors.
  */
 function markKnown(cluster: Cluster, resource: Resource, node: Node): void {
   for (let at: Resource | null = resource; at !== null; at = at.parent) {

@@ -1,7 +1,7 @@
 /**
- * What the histories of two nodes together say about a live migration (1-state F6). One of them
- * alone does not tell: the source has left, or not; the target has taken over, failed, or knows
- * nothing yet; and either may have moved on since.
+ * Determines the state of a live migration from the histories of both source and target (1-state
+ * F6). Neither is enough alone: migrate_to may or may not have completed, migrate_from may have
+ * succeeded, failed or not begun, and either node may have newer operations.
  */
 import { findNode } from "../../model/find-node.ts";
 import type { Node, Resource } from "../../model/objects.ts";
@@ -11,8 +11,8 @@ import type { HistoryEntry } from "./history-entry.ts";
 import type { Replay } from "./replay.ts";
 
 /**
- * Source and target as the entry names them, with what each knows of the very instance: a history
- * of anonymous clones, which bears no number, is not found, as in the reference.
+ * The source and target of a migration, with their history entries for this exact instance. As in
+ * Pacemaker, the unnumbered history of an anonymous clone is not found.
  */
 interface Migration {
   readonly source: Node;
@@ -20,8 +20,8 @@ interface Migration {
   readonly onSource: readonly HistoryEntry[];
   readonly onTarget: readonly HistoryEntry[];
   /**
-   * `migrate_to` on the source, `migrate_from` on the target; null when there is none, or more than
-   * one.
+   * The `migrate_to` entry on the source (`arrival`: the `migrate_from` entry on the target). Null
+   * unless there is exactly one.
    */
   readonly departure: HistoryEntry | null;
   readonly arrival: HistoryEntry | null;
@@ -69,7 +69,10 @@ function migrationOf({ cluster, resource, node }: Replay, entry: HistoryEntry): 
 
 const DECISIVE: ReadonlySet<string> = new Set(["start", "stop", "migrate_to", "migrate_from"]);
 
-/** `sameNode`: the event is one of the entries' node. */
+/**
+ * True if `entries` has a start, stop or migration after `event`. `sameNode` says whether `event`
+ * is from the same node as `entries`.
+ */
 function actedSince(
   entries: readonly HistoryEntry[],
   event: HistoryEntry,
@@ -80,7 +83,7 @@ function actedSince(
   );
 }
 
-/** The state there is known from something newer than the migration. */
+/** True if an entry newer than `event` determines the resource's state on that node. */
 function knownSince(
   entries: readonly HistoryEntry[],
   event: HistoryEntry,
@@ -98,12 +101,12 @@ function knownSince(
   );
 }
 
-/** Nothing but operations in flight is known of it there: what it is a probe will tell. */
+/** True if there are no entries or only pending ones, so a probe must determine the state. */
 function isUnknown(entries: readonly HistoryEntry[]): boolean {
   return entries.every((entry) => entry.rc === RC.unknown);
 }
 
-/** The agent left the source. False when later events make that irrelevant. */
+/** Applies a successful migrate_to, unless later operations have made it irrelevant. */
 export function applyDeparture(replay: Replay, entry: HistoryEntry): void {
   const migration = migrationOf(replay, entry);
   if (migration === null) return;
@@ -134,14 +137,14 @@ export function applyDeparture(replay: Replay, entry: HistoryEntry): void {
   }
 }
 
-/** Nobody knows where it is: it has to be stopped and started. */
+/** Marks the resource as failed because its location is unknown, which forces a stop and start. */
 function giveUpMigration(resource: Resource): void {
   resource.failed = true;
   resource.mustStop = true;
   resource.mayMigrate = false;
 }
 
-/** It may have reached the target all the same. */
+/** Applies a failed migrate_to. The resource may have reached the target anyway. */
 export function applyFailedDeparture(replay: Replay, entry: HistoryEntry): void {
   replay.role = "Started";
   const migration = migrationOf(replay, entry);
@@ -154,7 +157,7 @@ export function applyFailedDeparture(replay: Replay, entry: HistoryEntry): void 
   }
 }
 
-/** It may still be on the source. */
+/** Applies a failed migrate_from. The resource may still be active on the source. */
 export function applyFailedArrival(replay: Replay, entry: HistoryEntry): void {
   replay.role = "Started";
   const migration = migrationOf(replay, entry);

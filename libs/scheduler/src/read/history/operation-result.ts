@@ -1,5 +1,5 @@
 /**
- * What one entry of the history means (1-state F5): remapping of exit codes, success and failure.
+ * Interprets one history entry: remaps its exit code, then applies success or failure (1-state F5).
  */
 import { ocfExitName } from "@quorate/ocf";
 import { requestAction } from "../../actions/request-action.ts";
@@ -77,7 +77,7 @@ export function applyOperation(replay: Replay, entry: HistoryEntry): void {
   byStatus(replay, entry, outcome);
 }
 
-/** Exit codes mean different things in different operations. */
+/** Normalizes the exit code and status, whose meaning depends on the operation. */
 function remap(replay: Replay, entry: HistoryEntry, maskable: boolean): Outcome {
   const outcome: Outcome = { rc: entry.rc, status: entry.status, targetRc: entry.targetRc };
   if (entry.task === "monitor" && outcome.rc === RC.degraded) outcome.rc = RC.ok;
@@ -134,7 +134,7 @@ function byExitCode(replay: Replay, entry: HistoryEntry, outcome: Outcome): void
   }
 }
 
-/** A stop that can never work, on a node that cannot be fenced: nothing more may be done. */
+/** Marks a hard error. If it is a stop and the node cannot be fenced, blocks the resource. */
 function hardError(replay: Replay, entry: HistoryEntry, outcome: Outcome): void {
   outcome.status = STATUS.errorHard;
   if (entry.task === "stop" && !canFence(replay.cluster, replay.node)) {
@@ -173,7 +173,7 @@ function byStatus(replay: Replay, entry: HistoryEntry, outcome: Outcome): void {
   }
 }
 
-/** A member could not reach the remote or guest node. */
+/** Marks the connection as failed because the remote or guest node was unreachable. */
 function failConnection({ connection }: Node): void {
   if (connection?.managed !== true) return;
   connection.failed = true;
@@ -198,8 +198,8 @@ function applyPending(replay: Replay, entry: HistoryEntry): void {
 }
 
 /**
- * An agent that was never run has not failed to stop its resource: that may still run, but its node
- * is sound. It is fenced for it only where on-fail says so.
+ * Returns the on-fail action. If the agent for a stop could not be executed, the resource may still
+ * run but its node is healthy. The resource is then blocked, unless on-fail=fence is explicit.
  */
 function reactionTo({ cluster, resource }: Replay, { task, intervalMs, rc }: HistoryEntry): OnFail {
   const onFail = onFailOf(cluster, resource, task, intervalMs);
@@ -272,7 +272,9 @@ function applySuccess(replay: Replay, entry: HistoryEntry, rc: number): void {
   if (clears) clearFailures(replay);
 }
 
-/** Failures that need more than a success to be forgotten stay. */
+/**
+ * Resets the pending recovery after a success, except for on-fail actions that outlast a success.
+ */
 function clearFailures(replay: Replay): void {
   switch (replay.onFail) {
     case "stop":

@@ -1,7 +1,7 @@
 /**
- * Histories as a node recorded them, before it is asked which resource they are about. Elements
- * never change, so what was read from one stays true: from one decision to the next most nodes have
- * the same `lrm` element, and nearly all resources the same history.
+ * Parses and caches each node's recorded histories, before they are mapped to resources. XML
+ * elements are immutable, so the cache stays valid. Between two decisions, most nodes keep the same
+ * `lrm` element and nearly all resources keep the same history.
  */
 import type { XmlElement } from "@quorate/cib";
 import { child, children } from "@quorate/cib";
@@ -14,30 +14,30 @@ export interface RecordedHistory {
   readonly element: XmlElement;
   /** Oldest first. */
   readonly entries: readonly HistoryEntry[];
-  /** No operation at all, not even one that cannot be read. */
+  /** True if the element has no operations, not even invalid ones. */
   readonly empty: boolean;
   /**
-   * A probe found nothing where nothing was expected, and that is all: by far the most histories of
-   * a large cluster.
+   * True if the only entry is a probe with the expected result "not running". Most histories in a
+   * large cluster are like this.
    */
   readonly plainAbsence: boolean;
-  /** Index of the entry with which the present life of the resource starts; -1: none. */
+  /** Index of the entry that most recently started the resource, or -1. */
   readonly startIndex: number;
-  /** Index of the entry with which its last life ended; -1: none. */
+  /** Index of the last completed stop, or -1. */
   readonly stopIndex: number;
 }
 
-/** All that one node recorded, in document order. */
+/** All histories of one node, in document order. */
 export interface NodeRecord {
   readonly histories: readonly RecordedHistory[];
-  /** See roster.ts; null: not asked for yet. */
+  /** Cache for `absencesIn` (absence-cache.ts); null until first used. */
   absences: { readonly roster: Roster; readonly resources: Int32Array } | null;
 }
 
 const OF_NODES = new WeakMap<XmlElement, NodeRecord>();
 const OF_RESOURCES = new WeakMap<XmlElement, RecordedHistory>();
 
-/** Of a `node_state`. */
+/** Returns the parsed histories of a `node_state` element. */
 export function recordOf(state: XmlElement): NodeRecord {
   const records = children(state, "lrm").map((element) => remember(OF_NODES, element, readRecord));
   return records.length === 1
@@ -67,8 +67,8 @@ function readRecord(lrm: XmlElement): NodeRecord {
 }
 
 /**
- * A plain absence as executors write it, told from its text: thousands of these are looked through,
- * and to read and remember each would take longer than all else that is done with them.
+ * Recognizes the usual form of a "not running" probe from its raw attributes. There are thousands
+ * of these, and parsing and caching each one would dominate the time spent on them.
  */
 function isUsualAbsence({ children: operations }: XmlElement): boolean {
   if (operations.length !== 1 || operations[0]!.name !== "lrm_rsc_op") return false;
@@ -90,7 +90,7 @@ class UsualAbsence implements RecordedHistory {
     this.element = element;
   }
 
-  /** Hardly ever asked for. */
+  /** Parsed on demand, because the entries are rarely needed. */
   get entries(): readonly HistoryEntry[] {
     return historyEntries(this.element);
   }
@@ -128,7 +128,7 @@ function readHistory(element: XmlElement): RecordedHistory {
 
 const NEVER_ACTIVE = { startIndex: -1, stopIndex: -1 };
 
-/** Nothing of such a history can fail or expire. */
+/** True for a single probe with the expected result "not running". It cannot fail or expire. */
 function isPlainAbsence(entries: readonly HistoryEntry[]): boolean {
   const [only] = entries;
   if (only === undefined || entries.length > 1) return false;

@@ -4,7 +4,7 @@ import type { Role } from "../../types.ts";
 import type { HistoryEntry } from "./history-entry.ts";
 import type { OnFail } from "../operations.ts";
 
-/** The state of reading one `lrm_resource`. */
+/** The working state while one `lrm_resource` history is replayed. */
 export interface Replay {
   readonly cluster: Cluster;
   readonly resource: Resource;
@@ -13,6 +13,6 @@ export interface Replay {
   role: Role;
   onFail: OnFail;
   lastFailure: HistoryEntry | null;
-  /** In words. */
+  /** Description of the latest failure on this node, or null. */
   failedHere: string | null;
 }

@@ -1,4 +1,4 @@
-/** From the CIB to the known state of the cluster: the first phase of every decision. */
+/** Reads the CIB into the current cluster state. This is the first phase of every decision. */
 import type { Cib, XmlElement } from "@quorate/cib";
 import { fenceAction } from "../../actions/fence-action.ts";
 import { ActionTable } from "../../model/action-table.ts";
@@ -29,7 +29,7 @@ export interface KnownState {
 
 const EMPTY: XmlElement = { name: "", attributes: {}, children: [], place: null };
 
-/** `nowMs` is wall time. Sections that are missing count as empty. */
+/** Reads the cluster state at wall-clock time `nowMs`. Missing sections count as empty. */
 export function readCluster(cib: Cib, nowMs: number): KnownState {
   const cluster = emptyCluster(cib.root, nowMs);
   const configuration = child(cib.root, "configuration") ?? EMPTY;
@@ -41,7 +41,8 @@ export function readCluster(cib: Cib, nowMs: number): KnownState {
   for (const resource of cluster.allResources) askParameterRules(cluster, resource);
   const status = child(cib.root, "status") ?? EMPTY;
   readNodeStates(cluster, status);
-  // Noted here already, and required once it is decided: what is noted later is looked at earlier
+  // Create the fence actions now, as optional: later phases visit actions in reverse creation
+  // order.
   for (const node of cluster.nodes)
     if (node.fenceReason !== null) fenceAction(cluster, node, cluster.options.fencingAction);
   const histories = readHistories(cluster, status);
