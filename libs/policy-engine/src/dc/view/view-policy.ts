@@ -5,12 +5,19 @@
  */
 import { DOCUMENTS_LEVEL, type MonotonicMs, type NodeName } from "@quorate/core";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
-import { type LostNode, type Replica, type ViewMember, isSentenced } from "@quorate/replica";
+import {
+  type LostNode,
+  type NodeRecord,
+  type Replica,
+  type ViewMember,
+  isSentenced,
+} from "@quorate/replica";
 import type { Allowances } from "../../liveness/pause-allowances.ts";
 import { isAskedToLeave } from "../../state-queries/leave-request.ts";
 import { mayBeAnother } from "../../consensus/recovered-state.ts";
 import { mayStillRun } from "../../consensus/peer-stores.ts";
 import type { ViewRules } from "../../io/engine-config.ts";
+import { type NodeFacts, ruleFor } from "./view-table.ts";
 
 export interface ViewInput {
   readonly replica: Replica;
@@ -98,49 +105,89 @@ export function viewDiffers(proposal: ViewProposal, replica: Replica, dc: NodeNa
   );
 }
 
+/** One node as the rules see it. */
+interface Subject {
+  readonly node: NodeName;
+  readonly record: NodeRecord;
+  readonly peer: PeerReport | undefined;
+  readonly inView: ViewMember | undefined;
+}
+
+/** Looks the node up in view-table.ts, and carries out the rule. */
 function judge(input: ViewInput, node: NodeName, peer: PeerReport | undefined): Verdict {
-  const { replica, uncommandable, rules } = input;
-  const { condition, bootId, isCutOff } = replica.nodes.get(node)!;
-  // Only what never was a member runs nothing for sure, whatever the configuration of this DC calls
-  // it
-  if (bootId === null && isCutOff !== true && rules.witnesses?.includes(node) === true) {
-    return condition === "left"
-      ? { kind: "out" }
-      : { kind: "gone", gone: { node, reason: "it is a witness, and runs nothing", how: "left" } };
+  const record = input.replica.nodes.get(node)!;
+  const inView = input.replica.view.members.find((member) => member.node === node);
+  const subject = { node, record, peer, inView };
+  const rule = ruleFor({
+    role: roleOf(input, subject),
+    boot: bootOf(input, subject),
+    view: viewEntryOf(subject),
+    health: healthOf(input, subject),
+  });
+  const unchanged: Verdict =
+    inView === undefined ? { kind: "awaited" } : { kind: "member", member: inView };
+  switch (rule) {
+    case "keep":
+      return unchanged;
+    case "ignore":
+      return { kind: "out" };
+    case "admitIfReady":
+      return judgeCandidate(input, peer!);
+    case "awaitStart":
+      return judgeUnseen(input, node, peer);
+    case "awaitPause":
+      return judgeSilent(input, peer!, unchanged);
+    case "leftAsWitness":
+      if (record.condition === "left") return { kind: "out" };
+      return left(node, "it is a witness, and runs nothing");
+    case "leftOnRequest":
+      return left(node, "it was stopped");
+    case "lostBeingFenced":
+      return lost(node, "it is being fenced");
+    case "lostStillRunning":
+      return lost(node, "it is still heard although it was confirmed to be off");
+    case "lostNoAnswer":
+      return lost(node, input.uncommandable.get(node)!);
+    case "lostHung":
+      return lost(node, `its executor shows no progress for ${peer?.progress?.executorAgeMs} ms`);
   }
-  const inView = replica.view.members.find((member) => member.node === node);
-  if (inView !== undefined && input.closed?.has(node) === true)
-    return { kind: "gone", gone: { node, reason: "it was stopped", how: "left" } };
+}
+
+/** A node that has ever been a member may run resources, even if it is now listed as a witness. */
+function roleOf(input: ViewInput, { node, record, inView }: Subject): NodeFacts["role"] {
+  const wasNeverMember = record.bootId === null && record.isCutOff !== true;
+  if (wasNeverMember && input.rules.witnesses?.includes(node) === true) return "witness";
+  return inView !== undefined && input.closed?.has(node) === true ? "stopped" : "ordinary";
+}
+
+function bootOf(input: ViewInput, { node, record, peer, inView }: Subject): NodeFacts["boot"] {
+  const { replica, ownView, contradicted } = input;
   if (peer === undefined || peer.state === "pending" || peer.bootId === null) {
-    const isKnown =
-      inView !== undefined && (input.ownView || isVouchedFor(input, peer) || isNew(input, node));
-    return isKnown ? judgeUnheardMember(input, inView, peer) : judgeUnseen(input, node, peer);
+    if (inView === undefined) return "none";
+    return ownView || isVouchedFor(input, peer) || isNew(input, node) ? "vouched" : "none";
   }
-  if (mayBeAnother(replica.nodes.get(node)!, peer.bootId)) return { kind: "out" };
-  if (isSentenced(replica, { node, bootId: peer.bootId })) {
-    if (inView?.bootId === peer.bootId) return lost(node, "it is being fenced");
-    // The last DC took it in again since, and this one has not heard that life yet
-    if (inView !== undefined) return judgeUnheardMember(input, inView, peer);
-    return condition === "fenced" && (input.contradicted?.has(node) ?? false)
-      ? lost(node, "it is still heard although it was confirmed to be off")
-      : { kind: "out" };
+  const { bootId } = peer;
+  if (mayBeAnother(record, bootId)) return "unverified";
+  if (isSentenced(replica, { node, bootId })) {
+    const isContradicted = record.condition === "fenced" && contradicted?.has(node) === true;
+    return isContradicted ? "contradicted" : "fenceIntent";
   }
-  if (condition === "left" && peer.bootId === bootId && isAskedToLeave(replica.cib, node))
-    return { kind: "out" };
-  if (inView === undefined)
-    return condition === "member" && peer.majoritySuspects
-      ? judgeSilent(input, peer, { kind: "awaited" })
-      : judgeCandidate(input, peer);
-  if (peer.majoritySuspects) return judgeSilent(input, peer, { kind: "member", member: inView });
-  const unanswered = uncommandable.get(node);
-  if (unanswered !== undefined) return lost(node, unanswered);
-  if (peer.state === "leaving") return { kind: "member", member: inView };
-  if (peer.bootId !== inView.bootId) return judgeCandidate(input, peer);
-  const age = peer.progress?.executorAgeMs ?? null;
-  const isHung = peer.state === "alive" && age !== null && age > rules.commandDeadTimeMs;
-  if (isHung && input.allowances?.toleratesExecutor(node, age) !== true)
-    return lost(node, `its executor shows no progress for ${age} ms`);
-  return { kind: "member", member: inView };
+  const hasLeft = record.condition === "left" && record.bootId === bootId;
+  return hasLeft && isAskedToLeave(replica.cib, node) ? "left" : "live";
+}
+
+function viewEntryOf({ record, peer, inView }: Subject): NodeFacts["view"] {
+  if (inView === undefined) return record.condition === "member" ? "expected" : "absent";
+  return inView.bootId === peer?.bootId ? "sameBoot" : "otherBoot";
+}
+
+function healthOf(input: ViewInput, { node, peer }: Subject): NodeFacts["health"] {
+  if (peer?.majoritySuspects === true) return "suspected";
+  if (input.uncommandable.has(node)) return "noAnswer";
+  if (peer?.state === "leaving") return "leaving";
+  const ageMs = peer?.state === "alive" ? (peer.progress?.executorAgeMs ?? 0) : 0;
+  const isOverdue = ageMs > input.rules.commandDeadTimeMs;
+  return isOverdue && input.allowances?.toleratesExecutor(node, ageMs) !== true ? "hung" : "ok";
 }
 
 /**
@@ -210,23 +257,6 @@ function isNew({ addedAtMs, nowMs, startedAtMs, rules }: ViewInput, node: NodeNa
 }
 
 /**
- * This node's membership process restarted: that it has not heard a member yet says nothing; only a
- * majority can.
- */
-function judgeUnheardMember(
-  input: ViewInput,
-  inView: ViewMember,
-  peer: PeerReport | undefined,
-): Verdict {
-  if (peer !== undefined && peer.majoritySuspects)
-    return judgeSilent(input, peer, { kind: "member", member: inView });
-  const unanswered = input.uncommandable.get(inView.node);
-  return unanswered === undefined
-    ? { kind: "member", member: inView }
-    : lost(inView.node, unanswered);
-}
-
-/**
  * Not heard since this process started: awaited at a cold start, lost when the time for that is
  * over. For a node that another one hears, that time starts with this leadership: the election may
  * have been quicker than the node's first heartbeat on a link that has just come back.
@@ -243,6 +273,10 @@ function judgeUnseen(input: ViewInput, node: NodeName, peer: PeerReport | undefi
     node,
     `not seen within ${rules.initialDeadTimeMs} ms of the start (initial-dead-time)`,
   );
+}
+
+function left(node: NodeName, reason: string): Verdict {
+  return { kind: "gone", gone: { node, reason, how: "left" } };
 }
 
 function lost(node: NodeName, reason: string): Verdict {

@@ -1,0 +1,109 @@
+/**
+ * The decision table for one node's place in the view, and so for who gets fenced. Exactly one row
+ * matches any combination of facts, so the order of the rows does not matter. A row ignores the
+ * facts that it omits. view-policy.ts collects the facts and carries out the rule.
+ */
+
+export const FACTS = {
+  /** `witness`: only votes, and was never a member. `stopped`: has completed a planned leave. */
+  role: ["ordinary", "witness", "stopped"],
+  /**
+   * The boot from which this node has received heartbeats.
+   * - `none`: no heartbeat yet, and nothing else shows that the node is up.
+   * - `vouched`: no heartbeat yet, but the node is in the view and others have seen it.
+   * - `unverified`: after `quorate recover`, it may be another machine with the same name.
+   * - `fenceIntent`: the log holds a fence intent for this boot.
+   * - `contradicted`: the same, and it still sends heartbeats after a successful fencing.
+   * - `left`: it has left the cluster on request.
+   * - `live`: any other boot.
+   */
+  boot: ["none", "vouched", "unverified", "fenceIntent", "contradicted", "left", "live"],
+  /**
+   * The node's entry in the committed view. `expected`: it has none, but its record still says
+   * that it is a member.
+   */
+  view: ["sameBoot", "otherBoot", "expected", "absent"],
+  /**
+   * The first that applies: a majority suspects it, its executor did not answer the DC, its
+   * membership service is shutting down, its executor reports no progress.
+   */
+  health: ["suspected", "noAnswer", "leaving", "hung", "ok"],
+} as const;
+
+export type NodeFacts = { readonly [Fact in keyof typeof FACTS]: (typeof FACTS)[Fact][number] };
+
+/**
+ * - `keep`, `ignore`: the node stays in the view, or outside it.
+ * - `admitIfReady`: it joins when it can be commanded.
+ * - `awaitStart`: it is lost if it is not seen within the initial dead time.
+ * - `awaitPause`: it is lost after the pause tolerance, or when its fence device reports "off".
+ * - `left…`: it leaves the view without fencing.
+ * - `lost…`: it leaves the view at once, and the scheduler then plans its fencing.
+ */
+export type ViewRule =
+  | "keep"
+  | "ignore"
+  | "admitIfReady"
+  | "awaitStart"
+  | "awaitPause"
+  | "leftAsWitness"
+  | "leftOnRequest"
+  | "lostBeingFenced"
+  | "lostStillRunning"
+  | "lostNoAnswer"
+  | "lostHung";
+
+type Row = { readonly [Fact in keyof NodeFacts]?: readonly NodeFacts[Fact][] } & {
+  readonly rule: ViewRule;
+};
+
+const IN_VIEW = ["sameBoot", "otherBoot"] as const;
+const OUTSIDE = ["expected", "absent"] as const;
+const INTENT = ["fenceIntent", "contradicted"] as const;
+const RESPONDS = ["leaving", "hung", "ok"] as const;
+
+// prettier-ignore
+const ORDINARY_NODES: readonly Row[] = [
+  { boot: ["none"],                                                    rule: "awaitStart" },
+  { boot: ["vouched"],                          health: ["suspected"], rule: "awaitPause" },
+  { boot: ["vouched"],                          health: ["noAnswer"],  rule: "lostNoAnswer" },
+  { boot: ["vouched"],                          health: RESPONDS,      rule: "keep" },
+  { boot: ["unverified", "left"],                                      rule: "ignore" },
+
+  { boot: INTENT,           view: ["sameBoot"],                        rule: "lostBeingFenced" },
+  { boot: ["contradicted"], view: OUTSIDE,                             rule: "lostStillRunning" },
+  { boot: ["fenceIntent"],  view: OUTSIDE,                             rule: "ignore" },
+  // The previous DC admitted a later boot, which this node has not heard yet
+  { boot: INTENT,           view: ["otherBoot"], health: ["suspected"], rule: "awaitPause" },
+  { boot: INTENT,           view: ["otherBoot"], health: ["noAnswer"],  rule: "lostNoAnswer" },
+  { boot: INTENT,           view: ["otherBoot"], health: RESPONDS,      rule: "keep" },
+
+  { boot: ["live"], view: IN_VIEW,       health: ["suspected"],             rule: "awaitPause" },
+  { boot: ["live"], view: IN_VIEW,       health: ["noAnswer"],              rule: "lostNoAnswer" },
+  { boot: ["live"], view: IN_VIEW,       health: ["leaving"],               rule: "keep" },
+  { boot: ["live"], view: ["sameBoot"],  health: ["hung"],                  rule: "lostHung" },
+  { boot: ["live"], view: ["sameBoot"],  health: ["ok"],                    rule: "keep" },
+  { boot: ["live"], view: ["otherBoot"], health: ["hung", "ok"],            rule: "admitIfReady" },
+  { boot: ["live"], view: ["expected"],  health: ["suspected"],             rule: "awaitPause" },
+  { boot: ["live"], view: ["expected"],  health: ["noAnswer", ...RESPONDS], rule: "admitIfReady" },
+  { boot: ["live"], view: ["absent"],                                       rule: "admitIfReady" },
+];
+
+export const VIEW_TABLE: readonly Row[] = [
+  { role: ["witness"], rule: "leftAsWitness" },
+  { role: ["stopped"], rule: "leftOnRequest" },
+  ...ORDINARY_NODES.map((row): Row => ({ role: ["ordinary"], ...row })),
+];
+
+export function matches({ role, boot, view, health }: Row, facts: NodeFacts): boolean {
+  return (
+    (role?.includes(facts.role) ?? true) &&
+    (boot?.includes(facts.boot) ?? true) &&
+    (view?.includes(facts.view) ?? true) &&
+    (health?.includes(facts.health) ?? true)
+  );
+}
+
+export function ruleFor(facts: NodeFacts): ViewRule {
+  return VIEW_TABLE.find((row) => matches(row, facts))!.rule;
+}
