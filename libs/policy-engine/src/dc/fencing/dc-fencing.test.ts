@@ -2,7 +2,8 @@ import { parseCib } from "@quorate/cib";
 import type { FenceReply } from "@quorate/fencing-gateway";
 import { describe, expect, test } from "vitest";
 import type { DcEffect } from "../../io/effects.ts";
-import { DcFencing, type DcFencingContext, type FenceNews } from "./dc-fencing.ts";
+import { DcFencing, type FenceNews } from "./dc-fencing.ts";
+import type { DcFencingContext } from "./fence-operation.ts";
 import { type Replica, createReplica } from "@quorate/replica";
 
 const NODES = ["a", "b", "c", "d"];

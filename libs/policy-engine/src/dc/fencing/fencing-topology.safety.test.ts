@@ -13,7 +13,8 @@ import {
   nodeState,
 } from "@quorate/replica";
 import type { DcEffect } from "../../io/effects.ts";
-import { DcFencing, type DcFencingContext } from "./dc-fencing.ts";
+import { DcFencing } from "./dc-fencing.ts";
+import type { DcFencingContext } from "./fence-operation.ts";
 
 const BOTH = `<fencing-level id="f1" target="d" index="1" devices="left,right"/>`;
 const THEN_IPMI = `${BOTH}<fencing-level id="f2" target="d" index="2" devices="ipmi"/>`;

@@ -1,7 +1,8 @@
 import { parseCib } from "@quorate/cib";
 import type { MembershipReport } from "@quorate/membership";
 import { describe, expect, test } from "vitest";
-import { DcFencing, type DcFencingContext } from "./dc-fencing.ts";
+import { DcFencing } from "./dc-fencing.ts";
+import type { DcFencingContext } from "./fence-operation.ts";
 import type { DcEffect } from "../../io/effects.ts";
 import { type Replica, createReplica } from "@quorate/replica";
 import { LastHeard } from "./watchdog-countdown.ts";

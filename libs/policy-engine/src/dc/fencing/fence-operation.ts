@@ -1,0 +1,276 @@
+/**
+ * One fencing of one node, as a state machine:
+ *
+ *     committingIntent -> awaitingGateway -> awaitingWatchdog -> committingResult
+ *                          (once for each     (only if it is
+ *                           request)           the plan's last level)
+ *
+ * No device is touched before the intent is committed. Only `committingResult` carries an outcome,
+ * and a timeout makes it `unknown`, never `succeeded`.
+ */
+import type { Authority, BootId, MonotonicMs, NodeName, Time } from "@quorate/core";
+import {
+  type FenceAction,
+  type FenceDevice,
+  type FenceLevel,
+  type FenceReply,
+  type FenceRequest,
+  readActionOptions,
+  requestTimes,
+} from "@quorate/fencing-gateway";
+import type { Replica } from "@quorate/replica";
+import type { DcEffect } from "../../io/effects.ts";
+import { type PlanPosition, nextInLevel, startOfLevel } from "./fence-request-sequence.ts";
+import type { Gateways } from "./gateway-selection.ts";
+import { LastHeard, WatchdogCount, isWatchdog } from "./watchdog-countdown.ts";
+
+/** A gateway gets this much more than its own timeout before the outcome counts as unknown. */
+const REPLY_SLACK_MS = 2_000;
+
+export interface DcFencingContext {
+  readonly replica: Replica;
+  readonly authority: Authority;
+  readonly node: NodeName;
+  /** The nodes of the view. Each can act as a gateway. */
+  readonly members: readonly NodeName[];
+  /** When each node's last heartbeat arrived. Default: none did. */
+  readonly heard?: LastHeard;
+}
+
+/** Fixed when the intent is proposed. */
+export interface FenceIntent {
+  readonly fenceId: string;
+  readonly target: NodeName;
+  /** The boot of the target that must end. */
+  readonly bootId: BootId | null;
+  readonly action: FenceAction;
+  readonly plan: readonly FenceLevel[];
+  /** `stonith-timeout`. */
+  readonly deviceTimeoutMs: number;
+}
+
+/** Exists from the moment the intent is committed. */
+interface Committed {
+  readonly targetBootId: BootId | null;
+  /** Counts from the commit, even while devices are tried. */
+  readonly watchdog: WatchdogCount;
+  /** The DC's latest authority. Gateways refuse an older one. */
+  authority: Authority;
+}
+
+type State =
+  | { readonly kind: "committingIntent" }
+  | {
+      readonly kind: "awaitingGateway";
+      readonly committed: Committed;
+      readonly deadlineMs: MonotonicMs;
+    }
+  | { readonly kind: "awaitingWatchdog"; readonly committed: Committed }
+  | { readonly kind: "committingResult" };
+
+type Outcome = "succeeded" | "failed" | "unknown";
+
+interface StepResult {
+  readonly outcome: Outcome;
+  readonly device: string | null;
+  readonly detail: string;
+}
+
+/** `rebooted`: the target has a new boot. `superseded`: another fencing waits for that boot. */
+export type TargetStatus = "sameBoot" | "rebooted" | "superseded";
+
+export class FenceOperation {
+  readonly intent: FenceIntent;
+  readonly #selection: Gateways;
+  /** The gateway for each part of each level. */
+  readonly #gateways: readonly NodeName[][];
+  #state: State = { kind: "committingIntent" };
+  #position: PlanPosition = startOfLevel(0);
+  #requestCount = 0;
+  /** The devices that have succeeded in the current level. */
+  #devices: string[] = [];
+  readonly #details: string[] = [];
+  /** The outcome if no level succeeds. */
+  #failure: Exclude<Outcome, "succeeded"> = "failed";
+
+  constructor(intent: FenceIntent, gateways: readonly NodeName[][], selection: Gateways) {
+    this.intent = intent;
+    this.#gateways = gateways;
+    this.#selection = selection;
+  }
+
+  get level(): FenceLevel {
+    return this.intent.plan[this.#position.level]!;
+  }
+
+  get gateway(): NodeName {
+    return this.#gateways[this.#position.level]![this.#position.part]!;
+  }
+
+  awaits(requestId: string): boolean {
+    return "committed" in this.#state && this.#requestId === requestId;
+  }
+
+  onIntentCommitted({ replica, authority }: DcFencingContext, time: Time): readonly DcEffect[] {
+    if (this.#state.kind !== "committingIntent") return [];
+    const targetBootId = replica.nodes.get(this.intent.target)?.bootId ?? null;
+    const watchdog = new WatchdogCount(replica, this.intent);
+    return this.#send({ authority, targetBootId, watchdog }, time);
+  }
+
+  onReply(
+    reply: FenceReply,
+    { authority, target }: { readonly authority: Authority; readonly target: TargetStatus },
+    time: Time,
+  ): readonly DcEffect[] {
+    if (!("committed" in this.#state)) return [];
+    const { committed } = this.#state;
+    committed.authority = authority;
+    return this.#onResult(committed, this.#resultOf(reply), target, time);
+  }
+
+  /** Handles timeouts, a lost gateway and the end of the watchdog's countdown. */
+  tick(context: DcFencingContext, target: TargetStatus, time: Time): readonly DcEffect[] {
+    const state = this.#state;
+    if (!("committed" in state)) return [];
+    const { committed } = state;
+    committed.authority = context.authority;
+    committed.watchdog.tick(time.nowMs);
+    if (state.kind === "awaitingWatchdog") {
+      const result = committed.watchdog.outcome(time.nowMs, context.heard ?? new LastHeard());
+      return result === null ? [] : this.#onResult(committed, result, target, time);
+    }
+    if (time.nowMs > state.deadlineMs) {
+      const detail = `no answer from the fencing-gateway on ${this.gateway}`;
+      return this.#onResult(committed, { outcome: "unknown", device: null, detail }, target, time);
+    }
+    if (context.members.includes(this.gateway)) return [];
+    return this.#changeGateway(committed, context, time);
+  }
+
+  /** Ends without an answer, because a later boot of the target must be fenced now. */
+  supersede(time: Time): readonly DcEffect[] {
+    if (!("committed" in this.#state)) return [];
+    // The gateway is still busy with this request
+    this.#selection.failed(this.intent.target, this.#part, this.gateway);
+    return [this.#endAfterReboot(time)];
+  }
+
+  get #part(): readonly FenceDevice[] {
+    return this.level[this.#position.part]!;
+  }
+
+  get #requestId(): string {
+    const { fenceId } = this.intent;
+    return this.#requestCount === 0 ? fenceId : `${fenceId}/${this.#requestCount}`;
+  }
+
+  #resultOf({ outcome, powered, device, detail }: FenceReply): StepResult {
+    if (this.#position.step === "verify" && outcome === "succeeded" && powered !== false)
+      return { outcome: "failed", device, detail: `${device ?? "a device"} has power again` };
+    return { outcome: outcome === "refused" ? "failed" : outcome, device, detail };
+  }
+
+  /** If no other gateway is left, the request runs into its timeout. */
+  #changeGateway(committed: Committed, context: DcFencingContext, time: Time): readonly DcEffect[] {
+    const { target } = this.intent;
+    const gateway = this.#selection.choose({ ...context, target, devices: this.#part, busy: [] });
+    if (gateway === null) return [];
+    this.#details.push(`${this.gateway}, which was asked, is lost`);
+    this.#gateways[this.#position.level]![this.#position.part] = gateway;
+    return this.#sendNext(committed, this.#position, time);
+  }
+
+  #onResult(
+    committed: Committed,
+    { outcome, device, detail }: StepResult,
+    target: TargetStatus,
+    time: Time,
+  ): readonly DcEffect[] {
+    const { plan, action } = this.intent;
+    this.#details.push(detail);
+    if (outcome === "unknown") this.#failure = "unknown";
+    let next: PlanPosition | null;
+    if (outcome === "succeeded") {
+      if (device !== null && this.#position.step === "switch") this.#devices.push(device);
+      next = nextInLevel(this.#position, this.level, action);
+      const devices = this.#devices.length === 0 ? null : this.#devices.join(",");
+      if (next === null) return [...this.#powerOn(committed), this.#end(outcome, devices, time)];
+    } else {
+      this.#selection.failed(this.intent.target, this.#part, this.gateway);
+      this.#devices = [];
+      const level = this.#position.level + 1;
+      next = level < plan.length ? startOfLevel(level) : null;
+    }
+    // The new boot keeps running, and must not be left with one of its power supplies off
+    const restored = target === "rebooted" ? this.#powerOn(committed) : [];
+    if (next === null) return [...restored, this.#end(this.#failure, device, time)];
+    if (target !== "sameBoot") return [...restored, this.#endAfterReboot(time)];
+    return this.#sendNext(committed, next, time);
+  }
+
+  #sendNext(committed: Committed, position: PlanPosition, time: Time): readonly DcEffect[] {
+    this.#position = position;
+    this.#requestCount += 1;
+    return this.#send(committed, time);
+  }
+
+  /** A reboot through several devices is sent as "off" to each, so that all are off together. */
+  #send(committed: Committed, { nowMs }: Time): readonly DcEffect[] {
+    const { level, intent } = this;
+    if (isWatchdog(level)) {
+      this.#state = { kind: "awaitingWatchdog", committed };
+      return [];
+    }
+    const switchAction = level.length > 1 && intent.action === "reboot" ? "off" : intent.action;
+    const action = this.#position.step === "verify" ? "status" : switchAction;
+    const order = { action, fenceId: this.#requestId, devices: this.#part } as const;
+    const effect = this.#request(committed, this.gateway, order);
+    const deadlineMs = nowMs + effect.request.timeoutMs + REPLY_SLACK_MS;
+    this.#state = { kind: "awaitingGateway", committed, deadlineMs };
+    return [effect];
+  }
+
+  /** The second half of a reboot through several devices. Nothing waits for the answers. */
+  #powerOn(committed: Committed): readonly DcEffect[] {
+    const { level, intent } = this;
+    if (intent.action !== "reboot" || level.length === 1) return [];
+    // A device whose reboot action is "off" stays off until the node is unfenced
+    const powersOn = (device: FenceDevice): boolean =>
+      readActionOptions(device, "reboot").name !== "off";
+    const gateways = this.#gateways[this.#position.level]!;
+    return level
+      .map((devices, part) => ({ devices, gateway: gateways[part]! }))
+      .filter(({ devices }) => devices.every(powersOn))
+      .map(({ devices, gateway }, part) => {
+        const fenceId = `${intent.fenceId}/on/${part}`;
+        return this.#request(committed, gateway, { action: "on", fenceId, devices });
+      });
+  }
+
+  #request(
+    { authority, targetBootId }: Committed,
+    gateway: NodeName,
+    order: Pick<FenceRequest, "action" | "fenceId" | "devices">,
+  ): Extract<DcEffect, { kind: "fenceRequest" }> {
+    const { target, deviceTimeoutMs } = this.intent;
+    const times = requestTimes(order.devices, { action: order.action, target, deviceTimeoutMs });
+    const request: FenceRequest = { authority, target, targetBootId, ...order, ...times };
+    return { kind: "fenceRequest", gateway, request };
+  }
+
+  #endAfterReboot(time: Time): DcEffect {
+    this.#details.push(`${this.intent.target} has restarted meanwhile`);
+    return this.#end(this.#failure, null, time);
+  }
+
+  #end(outcome: Outcome, device: string | null, { wallMs: atMs }: Time): DcEffect {
+    this.#state = { kind: "committingResult" };
+    const { fenceId } = this.intent;
+    const detail = this.#details.join(" + ");
+    return {
+      kind: "propose",
+      command: { kind: "fenceEnded", atMs, fenceId, outcome, device, detail },
+    };
+  }
+}
