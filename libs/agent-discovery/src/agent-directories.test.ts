@@ -6,7 +6,7 @@ import { processEnvironment } from "@quorate/cli";
 import type { AgentPlaces } from "@quorate/machine/agents";
 import { agentPlaces } from "./agent-directories.ts";
 
-test("a file without paths means what the configuration has by default", async () => {
+test("uses the default directories if the configuration has no paths", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-places-"));
   const file = join(folder, "quorate.yaml");
   const read = (more: string, env = {}): Promise<AgentPlaces> => {

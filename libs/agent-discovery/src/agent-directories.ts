@@ -1,6 +1,5 @@
 /**
- * Where the agents of this machine are, and what they are run with, as its node's configuration
- * says.
+ * Reads the agent directories and agent environment of this machine from the node's configuration.
  */
 import { readFile } from "node:fs/promises";
 import { hostname } from "node:os";
@@ -17,7 +16,7 @@ const USUAL: AgentPlaces = {
   environmentFile: "/etc/default/quorate",
 };
 
-/** Read once in each call of the command. */
+/** Cache, so that the configuration is read once per command. */
 const read = new WeakMap<CliEnvironment, Promise<AgentPlaces>>();
 
 export function agentPlaces(environment: CliEnvironment): Promise<AgentPlaces> {
@@ -28,17 +27,23 @@ export function agentPlaces(environment: CliEnvironment): Promise<AgentPlaces> {
 
 const CONFIG_FILE = "/etc/quorate/quorate.yaml";
 
-/** Of the file that QUORATE_CONFIG names, else of the usual one, where there is one. */
+/**
+ * Reads the file named by QUORATE_CONFIG, or else the default file. Uses defaults if the file is
+ * missing.
+ */
 async function readPlaces({ env, agentDirectories }: CliEnvironment): Promise<AgentPlaces> {
   const { QUORATE_CONFIG: named = "" } = env;
   const file = named === "" ? CONFIG_FILE : named;
   const text = await readFile(file, "utf8").catch(() => "");
-  const isPlain = !text.includes("paths") && !text.includes("\0"); // not in UTF-16
+  const isPlain = !text.includes("paths") && !text.includes("\0"); // a NUL byte suggests UTF-16
   const places = isPlain ? usualPlaces(text) : await configuredPlaces(file, env);
   return agentDirectories === undefined ? places : { ...places, resourceAgents: agentDirectories };
 }
 
-/** What reads the whole file takes longer to load than a shell's completion may last. */
+/**
+ * Returns the defaults with the node name from `text`. Avoids the full configuration parser, which
+ * loads too slowly for shell completion.
+ */
 function usualPlaces(text: string): AgentPlaces {
   const [, node] = /^node: *["']?([\w.-]+)["']? *$/m.exec(text) ?? [];
   return node === undefined ? USUAL : { ...USUAL, host: { ...USUAL.host, node } };
@@ -46,7 +51,8 @@ function usualPlaces(text: string): AgentPlaces {
 
 async function configuredPlaces(file: string, env: CliEnvironment["env"]): Promise<AgentPlaces> {
   const { loadConfig } = await import("@quorate/runtime");
-  // Nodes that share a file have their names and folders there. Others may be for this command
+  // Nodes that share a configuration file set their name and paths in these variables. Other
+  // QUORATE_ variables may be meant for the CLI, so they are dropped.
   const own = Object.entries(env).filter(([name]) => /^QUORATE_(NODE$|PATHS_)/.test(name));
   try {
     const { node, paths } = loadConfig({ file, env: Object.fromEntries(own) });
@@ -57,6 +63,6 @@ async function configuredPlaces(file: string, env: CliEnvironment["env"]): Promi
       environmentFile: paths.agentEnvironment,
     };
   } catch {
-    return USUAL; // who needs the file says what is wrong with it
+    return USUAL; // commands that need the file report the error
   }
 }

@@ -1,6 +1,4 @@
-/**
- * What is known here of the agents of resources: which time-outs they advise, and their parameters.
- */
+/** Queries the local agents of resources for their recommended timeouts and their parameters. */
 import {
   type Advice,
   type AdvisedOperation,
@@ -17,7 +15,7 @@ import { askFenceAgents, similarFenceAgent } from "./fence-agents.ts";
 import { similarService } from "./init-scripts.ts";
 import { type OcfAnswer, askOcfAgents } from "./ocf-agents.ts";
 
-/** What Pacemaker says for units of systemd, which have no meta-data. */
+/** Pacemaker's recommended operations for systemd units, which have no metadata. */
 const SYSTEMD: readonly AdvisedOperation[] = ["start", "stop", "monitor"].map((name) => ({
   name,
   timeoutMs: 100_000,
@@ -30,12 +28,13 @@ export interface AskedAgents {
   readonly advice: Advice;
   readonly factsOf: FactsOf;
   /**
-   * Agents that cannot be asked here, and for which nothing else was meant: `ocf:heartbeat:nginx`.
+   * OCF agents, such as `ocf:heartbeat:nginx`, that returned no metadata here and are not a likely
+   * typo.
    */
   readonly silent: readonly string[];
 }
 
-/** `resources`: primitives and templates; those that name no agent are passed over. */
+/** Queries the agents of the given primitives and templates. Skips elements that name no agent. */
 export async function askAgents(
   environment: CliEnvironment,
   resources: readonly XmlElement[],
@@ -87,7 +86,7 @@ async function factsAbout(
     case "lsb":
     case "service": {
       const similar = isAsking ? await similarService(standard, type) : null;
-      // They are given no parameters
+      // System services take no parameters.
       return similar === null
         ? { kind: "known", parameters: [] }
         : absent(`${standard}:${similar}`);
@@ -103,13 +102,19 @@ function absent(similar: string): AgentFacts {
 
 type Known = Extract<AgentFacts, { readonly kind: "known" }>;
 
-/** A small script may list none of those that it takes. */
+/**
+ * Returns null if the agent lists no parameters, since simple scripts often accept some without
+ * declaring them.
+ */
 function parametersOf(metaData: AgentMetaData | null): Known | null {
   if (metaData === null || metaData.parameters.length === 0) return null;
   return { kind: "known", parameters: metaData.parameters };
 }
 
-/** What the manager tells the agent itself, such as the plug of a node, is not required. */
+/**
+ * Merges a fence agent's parameters with those that Quorate handles. Parameters that Quorate
+ * supplies itself, such as a node's plug, become optional.
+ */
 function ofDevice({ parameters }: Known): Known {
   const ofManager = managerParameters();
   const names = new Set(ofManager.map(({ name }) => name));

@@ -1,10 +1,12 @@
-/** Agents of the section `alerts`: whichever node has the DC runs them, so each needs them. */
+/**
+ * Checks the agents in the CIB's `alerts` section. They run on the DC, so every node needs them.
+ */
 import { existsSync } from "node:fs";
 import { type XmlElement, attribute, child, children } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
 import { isExecutable } from "@quorate/machine/agents";
 
-/** What is wrong with them on this machine. `root`: of a CIB. */
+/** Returns a warning for each alert agent in the CIB `root` that cannot run on this machine. */
 export async function alertAgentWarnings(root: XmlElement): Promise<readonly Issue[]> {
   const configuration = child(root, "configuration");
   const section = configuration === null ? null : child(configuration, "alerts");
@@ -22,7 +24,7 @@ export async function alertAgentWarnings(root: XmlElement): Promise<readonly Iss
 }
 
 async function flawOf(path: string): Promise<string | null> {
-  if (!path.startsWith("/")) return `${path} is no absolute path, so the agent is never run`;
+  if (!path.startsWith("/")) return `${path} is not an absolute path, so the agent is never run`;
   if (await isExecutable(path)) return null;
   if (!existsSync(path)) return `there is no ${path} on this machine; each node needs it`;
   return `${path} is not executable on this machine: chmod +x ${path}`;

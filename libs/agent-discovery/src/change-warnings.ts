@@ -1,6 +1,6 @@
 /**
- * A change of the CIB in XML, held against the agents of the resources that it adds or changes.
- * Only warnings come of it: scripts send such changes too.
+ * Checks an XML change to the CIB against the agents of the resources that it adds or modifies.
+ * Produces only warnings, because scripts also send such changes.
  */
 import {
   type Cib,
@@ -18,10 +18,13 @@ import { askAgents } from "./agent-metadata.ts";
 
 const WITH_RESOURCES: ReadonlySet<CibSection> = new Set(["all", "configuration", "resources"]);
 
-/** What the change brings with it, not what was wrong before. Places are those in its own text. */
+/**
+ * Returns only the warnings that the change introduces. Positions refer to the XML text of the
+ * change.
+ */
 export async function changeWarnings(cli: Cli, operation: CibOperation): Promise<readonly Issue[]> {
   const { agentDirectories, env } = cli.environment;
-  // An agent that changes the CIB is under way, and must not wait for others
+  // Skip the check if the caller is itself an agent: its operation must not wait for other agents.
   const isByAgent = env["OCF_RESOURCE_INSTANCE"] !== undefined;
   const isAsking = agentDirectories?.length !== 0 && !isByAgent;
   if (!isAsking || operation.kind === "delete" || !WITH_RESOURCES.has(operation.section)) return [];
@@ -29,7 +32,7 @@ export async function changeWarnings(cli: Cli, operation: CibOperation): Promise
   if (present === null) return [];
   const forced = operation.kind === "replace" ? { ...operation, force: true } : operation;
   const changed = applyOperation(present, forced);
-  if (!changed.ok) return []; // it will be refused, and the reason told
+  if (!changed.ok) return []; // the cluster will reject it and say why
   const [before, after] = [present.root, changed.value.root];
   const resources = changedResources(before, after);
   const { factsOf } = await askAgents(cli.environment, definitionsOf(after, resources));
@@ -39,7 +42,10 @@ export async function changeWarnings(cli: Cli, operation: CibOperation): Promise
   return agentWarnings(after, resources, factsOf).filter(({ message }) => !known.has(message));
 }
 
-/** Null: it cannot be had. Whoever sends the change is told why. */
+/**
+ * Returns the live CIB, or null if it is unavailable. Sending the change will then report the
+ * error.
+ */
 async function presentCib(cli: Cli): Promise<Cib | null> {
   const client = await cli.client();
   const answer = await client.cibQuery("all").catch(() => null);

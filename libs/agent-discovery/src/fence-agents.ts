@@ -1,6 +1,6 @@
 /**
- * What the fence agents that are installed here say of themselves (`metadata`): they answer from
- * what they are, and reach no device. Source: ClusterLabs FenceAgentAPI.
+ * Queries the locally installed fence agents with the `metadata` action, which contacts no device.
+ * Source: ClusterLabs FenceAgentAPI.
  */
 import { readdir } from "node:fs/promises";
 import { similarName } from "@quorate/cib";
@@ -13,13 +13,16 @@ import { agentPlaces } from "./agent-directories.ts";
 const PREFIX = "fence_";
 export const FENCE_AGENT_NAME: RegExp = /^fence_[A-Za-z0-9_-]{1,64}$/;
 const TIMEOUT_MS = 10_000;
-/** A configuration with more kinds of agents is no ordinary one. */
+/** The maximum number of distinct agents to query. Normal configurations use far fewer. */
 const AGENTS_MAX = 16;
 
-/** What was told in this call of the command, by agent. */
+/** Metadata cache for the current command, keyed by agent name. */
 const told = new WeakMap<CliEnvironment, Map<string, Promise<AgentMetaData | null>>>();
 
-/** By name. Those that are not here, or do not answer as they should, are left out. */
+/**
+ * Returns metadata by agent name, omitting agents that are not installed or return invalid
+ * metadata.
+ */
 export async function askFenceAgents(
   environment: CliEnvironment,
   names: readonly string[],
@@ -55,7 +58,10 @@ async function ask(agent: string, places: AgentPlaces): Promise<AgentMetaData | 
   return read?.ok === true ? read.value : null;
 }
 
-/** Null: it is here, or nothing like it is. */
+/**
+ * Suggests an installed fence agent with a similar name. Returns null if `agent` is installed or
+ * nothing is similar.
+ */
 export async function similarFenceAgent(
   environment: CliEnvironment,
   agent: string,

@@ -25,11 +25,11 @@ test.each([
   ["systemd", "oven@2", null],
   ["systemd", "bread.mount", null],
   ["systemd", "backery", "bakery"],
-  ["systemd", "mill", null], // of another machine, perhaps
+  ["systemd", "mill", null], // may exist on another machine
   ["lsb", "mil", "mill"],
   ["service", "mill", null],
   ["service", "bakry", "bakery"],
-])("%s:%s may mean %s", async (standard, type, similar) => {
+])("for %s:%s suggests %s", async (standard, type, similar) => {
   const places = { units: [join(folder, "units"), "/nowhere"], scripts: join(folder, "init") };
   expect(await similarService(standard, type, places)).toBe(similar);
 });

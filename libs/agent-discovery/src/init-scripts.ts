@@ -1,4 +1,6 @@
-/** Units of systemd and init scripts of this machine, by their files: nothing is run. */
+/**
+ * Finds this machine's systemd units and init scripts by listing files, without running anything.
+ */
 import { readdir } from "node:fs/promises";
 import { similarName } from "@quorate/cib";
 
@@ -25,11 +27,11 @@ const UNIT = /^(.+)\.(?:service|socket|mount|automount|swap|target|timer|path|sl
 
 export interface FoundService {
   readonly isHere: boolean;
-  /** What may have been meant, where it is not here. */
+  /** A similar installed name to suggest if the service is not installed. */
   readonly similar: string | null;
 }
 
-/** `standard`: the class of the agent, `systemd`, `lsb` or `service`. */
+/** Looks up a service. `standard` is the agent class: `systemd`, `lsb` or `service`. */
 export async function findService(
   standard: string,
   type: string,
@@ -39,13 +41,16 @@ export async function findService(
     ...(standard === "lsb" ? [] : await unitNames(units)),
     ...(standard === "systemd" ? [] : await filesIn(scripts)),
   ];
-  // `getty@tty1` is made of `getty@`
+  // `getty@tty1` is an instance of the template `getty@`.
   const own = type.replace(/\.service$/, "").replace(/@.+$/, "@");
   const isHere = found.includes(own);
   return { isHere, similar: isHere ? null : similarName(own, found) };
 }
 
-/** What may have been meant; null: it is here, or nothing like it is. */
+/**
+ * Suggests an installed service with a similar name. Returns null if the service is installed or
+ * nothing is similar.
+ */
 export async function similarService(
   standard: string,
   type: string,
@@ -54,12 +59,12 @@ export async function similarService(
   return (await findService(standard, type, places)).similar;
 }
 
-/** Those of services alone. */
+/** Lists only service units, without the `.service` suffix. */
 export async function serviceNames(directories: readonly string[]): Promise<readonly string[]> {
   return (await unitNames(directories)).filter((name) => !UNIT.test(name));
 }
 
-/** Those of services without their ending, as people write them. */
+/** Lists all units, dropping the `.service` suffix as users usually do. */
 async function unitNames(directories: readonly string[]): Promise<readonly string[]> {
   const files = (await Promise.all(directories.map(filesIn))).flat();
   const names = files.filter((name) => UNIT.test(name));

@@ -1,5 +1,5 @@
 /**
- * The agents of this machine, by the names that a configuration has for them:
+ * Lists and finds the agents installed on this machine, by full name such as
  * `ocf:heartbeat:IPaddr2`.
  */
 import { access, constants, stat } from "node:fs/promises";
@@ -17,16 +17,16 @@ import { agentPlaces } from "./agent-directories.ts";
 export const AGENT_CLASSES = ["ocf", "stonith", "systemd", "lsb"] as const;
 export type AgentClass = (typeof AGENT_CLASSES)[number];
 
-/** Where cluster-glue installs `external/ipmi` and its like. */
+/** The directory in which cluster-glue installs plugins such as `external/ipmi`. */
 const PLUGINS = "/usr/lib/stonith/plugins/external";
-/** What a short name is looked for in, one after the other. */
+/** The classes searched, in order, for an agent name without a class. */
 const SHORT_CLASSES: readonly AgentClass[] = ["ocf", "stonith"];
-/** What the system itself starts: these take no parameters. */
+/** Classes managed by the init system. Their agents take no parameters. */
 const OF_SYSTEM: readonly string[] = ["systemd", "lsb", "service"];
-/** Of several that have the type: those that Pacemaker takes too. */
+/** The providers preferred, as in Pacemaker, if several offer the same agent type. */
 const USUAL_PROVIDERS: readonly string[] = ["heartbeat", "pacemaker"];
 
-/** In the order of their names. */
+/** Returns the full names of the installed agents of one class. */
 export async function installedAgents(
   environment: CliEnvironment,
   standard: AgentClass,
@@ -61,7 +61,7 @@ async function ocfAgents(directories: readonly string[]): Promise<readonly strin
   return agents.flat();
 }
 
-/** Files that can be run; there are folders and libraries beside agents. */
+/** Lists executable files only, skipping the directories and libraries next to the agents. */
 async function programsIn(directories: readonly string[]): Promise<readonly string[]> {
   const names = await namesIn(directories);
   const are = await Promise.all(
@@ -85,12 +85,12 @@ async function isProgram(path: string): Promise<boolean> {
 export type FoundAgent =
   | { readonly kind: "found"; readonly name: string }
   | { readonly kind: "several"; readonly names: readonly string[] }
-  /** `similar`: what may have been meant. */
+  /** `similar` is an installed agent to suggest instead. */
   | { readonly kind: "absent"; readonly similar: string | null };
 
 /**
- * `given`: a whole name, or a short one such as `nginx`, `ocf:nginx` and `fence_ipmilan`.
- * `classes`: where a name without a class is looked for.
+ * Resolves `given`, a full agent name or a short one such as `nginx`, `ocf:nginx` or
+ * `fence_ipmilan`. A name without a class is searched for in `classes`.
  */
 export async function findAgent(
   environment: CliEnvironment,
@@ -125,7 +125,7 @@ async function foundService(standard: string, type: string): Promise<FoundAgent>
   return { kind: "absent", similar: similar === null ? null : `${standard}:${similar}` };
 }
 
-/** `parts`: `[PROVIDER, ]TYPE`. */
+/** Returns the names that end in `parts`, which is `[type]` or `[provider, type]`. */
 function fitting(
   names: readonly string[],
   parts: readonly string[],
@@ -135,7 +135,10 @@ function fitting(
   return parts.length === 0 ? [] : names.filter((name) => plain(name).endsWith(end));
 }
 
-/** Null: it has none, as with units of systemd, or does not answer. `name`: a whole one. */
+/**
+ * Returns the metadata of the agent with the full name `name`, or null if it has none (such as a
+ * systemd unit) or does not respond.
+ */
 export async function metaDataOf(
   environment: CliEnvironment,
   name: string,
@@ -146,7 +149,7 @@ export async function metaDataOf(
   return (await askOcfAgents(environment, [definition])).get(name)?.metaData ?? null;
 }
 
-/** A primitive without an id that has this agent. */
+/** Builds a `primitive` element without an id for the named agent. */
 export function definitionOf(name: string): XmlElement {
   const [standard = "", second = "", third] = name.split(":");
   if (third === undefined) return makeElement("primitive", { class: standard, type: second });

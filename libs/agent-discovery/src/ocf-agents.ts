@@ -1,6 +1,6 @@
 /**
- * What the OCF agents that are installed here say of themselves: they are asked for their
- * meta-data, and for nothing else. Source: OCF Resource Agent API 1.1.
+ * Runs read-only actions (`meta-data`, `validate-all`) of the locally installed OCF agents. Source:
+ * OCF Resource Agent API 1.1.
  */
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
@@ -16,22 +16,25 @@ import { type RunResult, runProcess } from "@quorate/runtime/agents";
 import type { CliEnvironment } from "@quorate/cli";
 import { agentPlaces } from "./agent-directories.ts";
 
-/** An agent says what it is in some milliseconds, and on a busy machine in seconds. */
+/**
+ * Timeout for `meta-data`, which normally takes milliseconds but can take seconds on a busy
+ * machine.
+ */
 const TIMEOUT_MS = 10_000;
-/** A configuration with more kinds of agents is no ordinary one. */
+/** The maximum number of distinct agents to query. Normal configurations use far fewer. */
 const AGENTS_MAX = 32;
 
 export interface OcfAnswer {
-  /** Null: the agent is not here, or does not say. */
+  /** Null if the agent is not installed or returns no valid metadata. */
   readonly metaData: AgentMetaData | null;
-  /** Of an agent that is not here: the one that may have been meant. */
+  /** A similar installed agent to suggest if this agent is not installed. */
   readonly similar: string | null;
 }
 
-/** What was told in this call of the command, by agent. */
+/** Metadata cache for the current command, keyed by agent name. */
 const told = new WeakMap<CliEnvironment, Map<string, Promise<OcfAnswer>>>();
 
-/** By the names of the agents; `definitions` name theirs. */
+/** Queries the OCF agents used by `definitions`. Returns the answers by agent name. */
 export async function askOcfAgents(
   environment: CliEnvironment,
   definitions: readonly XmlElement[],
@@ -69,13 +72,16 @@ async function ask(definition: XmlElement, places: AgentPlaces): Promise<OcfAnsw
 }
 
 interface AgentTask {
-  /** One that changes nothing. */
+  /** Only read-only actions are allowed. */
   readonly task: "meta-data" | "validate-all";
   readonly timeoutMs: number;
   readonly parameters: Readonly<Record<string, string>>;
 }
 
-/** As the executor would run it. Null: it is not here. */
+/**
+ * Runs the agent with the environment that the executor would use. Returns null if it is not
+ * installed.
+ */
 export async function runOcfAgent(
   environment: CliEnvironment,
   definition: XmlElement,
@@ -106,8 +112,8 @@ function nameOf(definition: XmlElement): CandidateName {
 }
 
 /**
- * Null also where the provider is not here: its agents may be on the nodes, as with a CIB that is
- * written on another machine.
+ * Suggests a similar installed agent. Returns null if no similar provider is installed, because the
+ * CIB may be meant for other machines that have it.
  */
 async function similarAgent(
   { provider, type }: CandidateName,
@@ -125,7 +131,7 @@ async function similarAgent(
   return similar === null ? null : `ocf:${near}:${similar}`;
 }
 
-/** Of files and folders. */
+/** Lists the files and subdirectories with valid agent names, sorted and without duplicates. */
 export async function namesIn(directories: readonly string[]): Promise<readonly string[]> {
   const names = await Promise.all(directories.map((one) => readdir(one).catch(() => [])));
   return [...new Set(names.flat())].filter((name) => AGENT_FILE.test(name)).toSorted();

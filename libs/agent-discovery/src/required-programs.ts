@@ -1,7 +1,6 @@
 /**
- * Programs that the agents of a running cluster need and its nodes lack. On this machine the agents
- * say it themselves, by `validate-all`, which changes nothing; of the others the history tells what
- * was found there.
+ * Finds programs that agents need but nodes lack. On this machine it runs the read-only
+ * `validate-all` action; for other nodes it reads the operation history.
  */
 import {
   type XmlElement,
@@ -19,10 +18,13 @@ import type { CliEnvironment } from "@quorate/cli";
 import { agentPlaces } from "./agent-directories.ts";
 import { validate } from "./validate-parameters.ts";
 
-/** A configuration with more kinds of agents is no ordinary one. */
+/** The maximum number of distinct agents to query. Normal configurations use far fewer. */
 const AGENTS_MAX = 32;
 
-/** `resources`: primitives and templates of the document `root`. */
+/**
+ * Returns warnings about missing programs for `resources`, the primitives and templates of the CIB
+ * `root`.
+ */
 export async function programWarnings(
   environment: CliEnvironment,
   root: XmlElement,
@@ -37,7 +39,7 @@ export async function programWarnings(
   );
   return [
     ...here.map(({ resource, agent, program }) => {
-      const where = "is not on this machine, the only one that was asked";
+      const where = "is not on this machine (other nodes were not checked)";
       return warning(
         resource,
         `${agent} needs the program ${program.name}, which ${where}`,
@@ -53,7 +55,9 @@ export async function programWarnings(
   ];
 }
 
-/** For a node's own check: what the agents of this CIB lack on this machine. */
+/**
+ * Lists the programs that the CIB's agents need and this machine lacks, for the node's self-check.
+ */
 export async function programsMissingHere(
   environment: CliEnvironment,
   root: XmlElement,
@@ -84,7 +88,7 @@ interface Missing {
   readonly program: MissingProgram;
 }
 
-/** Each agent is asked for the first of its resources. */
+/** Validates each agent once, with the first resource that uses it. */
 async function missingHere(
   environment: CliEnvironment,
   root: XmlElement,
@@ -113,7 +117,10 @@ interface Found {
   readonly node: string;
 }
 
-/** Each node looked for the resource when it was configured, and keeps what the agent said. */
+/**
+ * Finds missing programs in the operation history. Every node probes a new resource and records the
+ * agent's exit reason.
+ */
 function foundByCluster(root: XmlElement, primitives: readonly XmlElement[]): readonly Found[] {
   const byId = new Map(primitives.map((one) => [attribute(one, "id") ?? "", one]));
   const status = child(root, "status");
@@ -122,7 +129,7 @@ function foundByCluster(root: XmlElement, primitives: readonly XmlElement[]): re
     const node = attribute(state, "uname") ?? "";
     const histories = [...descendants(state)].filter(({ name }) => name === "lrm_resource");
     for (const history of histories) {
-      // `web:0` is an instance of a clone
+      // Strip the instance suffix of a clone, as in `web:0`.
       const resource = byId.get((attribute(history, "id") ?? "").replace(/:\d+$/, ""));
       const reasons = children(history, "lrm_rsc_op")
         .filter((entry) => attribute(entry, "rc-code") === String(OCF_EXIT.notInstalled))

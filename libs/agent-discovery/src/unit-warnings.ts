@@ -1,10 +1,10 @@
-/** Warns of resources whose daemon systemd also starts at boot on this machine. */
+/** Warns about resources whose daemon systemd also starts at boot on this machine. */
 import { type XmlElement, attribute, definitionsOf } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
 import { enabledUnits } from "@quorate/machine/agents";
 import type { CliEnvironment } from "@quorate/cli";
 
-/** `resources`: primitives and templates of the document `root`. */
+/** Checks `resources`, the primitives and templates of the CIB `root`. */
 export async function enabledUnitWarnings(
   { agentDirectories, etcDirectory }: CliEnvironment,
   root: XmlElement,

@@ -1,7 +1,4 @@
-/**
- * What agents of this machine say about the parameters of a resource: `validate-all` changes
- * nothing.
- */
+/** Validates resource parameters with the local agent's read-only `validate-all` action. */
 import {
   type XmlElement,
   agentName,
@@ -17,21 +14,23 @@ import type { CliEnvironment } from "@quorate/cli";
 import { askOcfAgents, runOcfAgent } from "./ocf-agents.ts";
 
 const TIMEOUT_MS = 5_000;
-/** Nobody types more at once. */
+/** The maximum number of resources to validate. An interactive change rarely has more. */
 const RESOURCES_MAX = 8;
 
 export interface Validation {
   readonly agent: string;
   readonly run: RunResult;
-  /** Without the secrets, which are told to no agent that is only asked. */
+  /** The parameters passed to the agent. Secrets are never passed for validation. */
   readonly parameters: Readonly<Record<string, string>>;
   readonly hasSecrets: boolean;
 }
 
-/** What was told in this call of the command, by agent and parameters. */
+/** Result cache for the current command, keyed by agent and parameters. */
 const told = new WeakMap<CliEnvironment, Map<string, Promise<RunResult | null>>>();
 
-/** Null: the agent is not here, or cannot be asked. */
+/**
+ * Runs `validate-all`. Returns null if the agent is not installed or does not support that action.
+ */
 export async function validate(
   environment: CliEnvironment,
   root: XmlElement,
@@ -40,7 +39,7 @@ export async function validate(
   const [definition = resource] = definitionsOf(root, [resource]);
   const agent = agentName(definition);
   const { metaData = null } = (await askOcfAgents(environment, [definition])).get(agent) ?? {};
-  // A script that does not know the action could do anything
+  // Require the agent to declare the action: a script could do anything on an unknown action.
   if (metaData?.actions.some(({ name }) => name === "validate-all") !== true) return null;
   const owners = definition === resource ? [resource] : [definition, resource];
   const all = Object.entries(plainParameters(root, owners));
@@ -62,13 +61,19 @@ export async function validate(
 }
 
 export interface Refusals {
-  /** The agent would refuse them on every node. */
+  /** Errors for which the agent would reject the parameters on every node. */
   readonly wrong: readonly Issue[];
-  /** Elsewhere, or later, they may do: a disk that is not mounted here has the file. */
+  /**
+   * Errors that may be specific to this machine or moment, such as a file on a disk that is not
+   * mounted here.
+   */
   readonly doubtful: readonly Issue[];
 }
 
-/** `resources`: of the document `root`. Missing programs are not told of. */
+/**
+ * Returns the agents' validation errors for `resources` of the CIB `root`. Missing programs are not
+ * reported here.
+ */
 export async function refusals(
   environment: CliEnvironment,
   root: XmlElement,
@@ -104,7 +109,10 @@ const COMPLAINTS: ReadonlySet<number | null> = new Set([
   OCF_EXIT.notConfigured,
 ]);
 
-/** "": there is none. The log often says more than the reason that the agent gives. */
+/**
+ * Returns the agent's error message, or "" if there is none. Prefers the last logged ERROR line,
+ * which is often more detailed than the exit reason.
+ */
 function complaint({ run }: Validation): string {
   if (!COMPLAINTS.has(run.code)) return "";
   const lines = run.stderr.split("\n").map((line) => lastWords(line));

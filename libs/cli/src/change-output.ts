@@ -1,4 +1,4 @@
-/** `--output-as` of commands that change something: what was done, for people or for programs. */
+/** Implements `--output-as text|json` for commands that change the cluster. */
 import { formatVersion } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
 import { type Command, Option } from "commander";
@@ -8,11 +8,12 @@ import { type ToldFailure, failureOf } from "./failure/failure-json.ts";
 
 type Change<Args extends readonly unknown[]> = (cli: Cli, ...args: Args) => Promise<number>;
 
-/** A program answers no questions. */
+/** Environment overrides for JSON output: the caller is a script, so never prompt. */
 const UNATTENDED = { isTerminal: false, isTyped: false, askLine: async () => null } as const;
 
 /**
- * Makes `change` the action of the command. It must use the `cli` that it is given, and no other.
+ * Sets `change` as the command's action. `change` must use only the `cli` passed to it, so that its
+ * output can be captured.
  */
 export function addToldChange<Args extends readonly unknown[]>(
   cli: Cli,
@@ -27,9 +28,9 @@ export function addToldChange<Args extends readonly unknown[]>(
   );
 }
 
-/** Adds `--output-as`. With it a wrong use of the command is told as JSON too. */
+/** Adds `--output-as`. With `--output-as json`, usage errors are printed as JSON too. */
 export function withChangeFormat(cli: Cli, command: Command): Command {
-  const format = new Option("--output-as <format>", "form of the output").choices(["text", "json"]);
+  const format = new Option("--output-as <format>", "output format").choices(["text", "json"]);
   return command.addOption(format).exitOverride((error) => {
     const { outputAs } = command.opts<{ readonly outputAs?: OutputAs }>();
     if (error.exitCode !== 0 && outputAs === "json") cli.printJson({ error: failureOf(error) });
@@ -38,9 +39,10 @@ export function withChangeFormat(cli: Cli, command: Command): Command {
 }
 
 /**
- * As JSON: `{ "cib": "0.13.0", "said": ["web now prefers node2"] }`, and the facts that the change
- * notes. `cib`: version of the CIB that the change made, null when it changed no configuration. A
- * failure adds `error`, and is told on standard error as always.
+ * Runs `change` and prints its result as text or JSON.
+ * JSON example: `{ "cib": "0.13.0", "said": ["web now prefers node2"] }`, plus any fields passed to
+ * `cli.note`. `cib` is the new CIB version, or null if the configuration did not change. `said`
+ * holds the text output. A failure adds `error` and is still printed to standard error.
  */
 export async function tellChange(
   cli: Cli,
@@ -78,7 +80,10 @@ export async function tellChange(
   return exit;
 }
 
-/** For work that prints its own JSON when it succeeds. */
+/**
+ * Runs `work` and, in JSON mode, prints a thrown error as JSON. On success `work` prints its own
+ * JSON.
+ */
 export async function tellFailure<T>(
   cli: Cli,
   outputAs: OutputAs,

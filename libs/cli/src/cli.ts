@@ -1,4 +1,4 @@
-/** What commands share: the connection, the output, the exit code. */
+/** The context shared by all commands: connection, output and exit code. */
 import { type Command, Option } from "commander";
 import type { QuorateClient } from "@quorate/client";
 import { chooseAddress } from "./connection/address.ts";
@@ -10,20 +10,23 @@ export type Facts = Readonly<Record<string, unknown>>;
 
 export interface Cli {
   readonly environment: CliEnvironment;
-  /** Where `client` connects to. */
+  /** The address that `client` connects to. */
   address(): Promise<string>;
-  /** The connection; opened by the first call, closed when the command has ended. */
+  /** Returns the connection. It is opened on first use and closed when the command finishes. */
   client(): Promise<QuorateClient>;
-  /** A line of output. */
+  /** Prints one line as is. */
   print(line: string): void;
-  /** Text for people, folded where it is for a terminal. Only its line breaks are obeyed. */
+  /**
+   * Prints human-readable text, wrapped on a terminal. Control characters other than newlines are
+   * escaped.
+   */
   printText(text: string): void;
-  /** The same of one line, whatever it holds. */
+  /** Like `printText`, but escapes newlines too. */
   printLine(line: string): void;
   printJson(value: unknown): void;
-  /** What programs should not have to read out of the text: for the JSON of a change. */
+  /** Adds fields to the JSON output of a change, so that scripts need not parse the text. */
   note(facts: Facts): void;
-  /** Makes a commander action of a function that returns the exit code. */
+  /** Wraps a function that returns an exit code as a commander action. */
   action<Args extends readonly unknown[]>(
     work: (...args: Args) => Promise<number>,
   ): (...args: Args) => Promise<void>;
@@ -54,7 +57,7 @@ export function createCli(
     printText,
     printLine: (line) => printText(visibleLine(line)),
     printJson: (value) => print(JSON.stringify(value, null, 2)),
-    note: () => {}, // the text has them
+    note: () => {}, // only used for JSON output
     action:
       (work) =>
       async (...args) => {
@@ -62,16 +65,15 @@ export function createCli(
       },
     exitCode: () => exit,
     async close() {
-      if (client !== null) (await client.catch(() => null))?.close(); // a connection that was never made has been reported
+      // a failure to connect was already reported
+      if (client !== null) (await client.catch(() => null))?.close();
     },
   };
 }
 
-/** `--output-as text|json`, with the names that Pacemaker's tools use. */
+/** Adds `--output-as text|json`, named after the option of Pacemaker's tools. */
 export function withOutputAs(command: Command): Command {
   return command.addOption(
-    new Option("--output-as <format>", "form of the output")
-      .choices(["text", "json"])
-      .default("text"),
+    new Option("--output-as <format>", "output format").choices(["text", "json"]).default("text"),
   );
 }

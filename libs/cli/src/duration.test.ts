@@ -22,9 +22,9 @@ test.each([
   { text: "-3min", want: null },
   { text: "3", want: null },
   { text: "", want: null },
-])("duration '$text'", ({ text, want }) => expect(parseDuration(text)).toBe(want));
+])("parses the duration '$text'", ({ text, want }) => expect(parseDuration(text)).toBe(want));
 
-test("a bare number has the unit that the option defines", () => {
+test("reads a bare number in the option's default unit", () => {
   expect(parseDuration("0.5", { bareUnitMs: 1_000 })).toBe(500);
   expect(parseDuration("", { bareUnitMs: 1_000 })).toBeNull();
 });

@@ -1,4 +1,4 @@
-/** The parser of all durations on the command line. Times in the CIB have their own syntax. Pure. */
+/** Parses durations on the command line. Times in the CIB use a different syntax. Pure. */
 
 const UNITS: readonly (readonly [names: string, ms: number])[] = [
   ["ms msec msecs millisecond milliseconds", 1],
@@ -19,8 +19,8 @@ const PART = new RegExp(`(${NUMBER}) *([a-z]+) *`, "gy");
 const ISO = /^p((?:\d+w)?(?:\d+d)?)(?:t(?=\d)((?:\d+h)?(?:\d+m)?(?:\d+s)?))?$/;
 
 /**
- * Milliseconds of `90s`, `3min`, `1.5 hours`, `1h30min` or `PT8H`; null if the text is no duration.
- * A number without a unit is accepted only if `bareUnitMs` says what it counts.
+ * Parses `90s`, `3min`, `1.5 hours`, `1h30min` or `PT8H` into milliseconds. Returns null if `text`
+ * is not a duration. A number without a unit is accepted only if `bareUnitMs` is given.
  */
 export function parseDuration(
   text: string,

@@ -1,4 +1,7 @@
-/** Values of options that several commands have. Each throws commander's InvalidArgumentError. */
+/**
+ * Parsers for option values shared by several commands. Each throws commander's
+ * InvalidArgumentError.
+ */
 import { InvalidArgumentError } from "commander";
 import { parseDuration } from "./duration.ts";
 
@@ -10,5 +13,5 @@ export function parseNumber(text: string): number {
 export function parseSeconds(text: string): number {
   const ms = parseDuration(text, { bareUnitMs: 1_000 });
   if (ms !== null && ms <= 86_400_000) return ms / 1_000;
-  throw new InvalidArgumentError("Seconds between 0 and 86400 are expected, or a duration: 5min.");
+  throw new InvalidArgumentError("Give 0 to 86400 seconds, or a duration such as 5min.");
 }

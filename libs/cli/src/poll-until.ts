@@ -1,4 +1,4 @@
-/** Waits for something that the cluster does by itself. */
+/** Polls the cluster until a condition holds. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { isQuorateError } from "@quorate/core";
 
@@ -6,13 +6,13 @@ const PAUSE_MS = 300;
 
 export interface Patience {
   readonly seconds: number;
-  /** Ends the waiting early. */
+  /** Aborts the wait. */
   readonly signal?: AbortSignal;
 }
 
 /**
- * What `look` gives as soon as that is not null; null when the time is over or the wait was ended.
- * A node that does not answer for a moment may be electing a DC, and is asked again.
+ * Polls until the callback returns a non-null value, and returns that value. Returns null on
+ * timeout or abort. Service errors are retried, because the cluster may be electing a DC.
  */
 export async function lookUntil<T>(
   look: () => Promise<T | null>,

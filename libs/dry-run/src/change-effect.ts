@@ -1,4 +1,6 @@
-/** What the cluster would do because of a change, beside what it does anyhow. Pure. */
+/**
+ * Computes the actions that a change would cause, excluding actions that are already planned. Pure.
+ */
 import { type Cib, movesInForce } from "@quorate/cib";
 import { type Decision, schedule } from "@quorate/scheduler";
 import { placeOfMove } from "@quorate/status-view";
@@ -15,24 +17,30 @@ import {
 export interface Effect {
   readonly fencing: readonly FencingStep[];
   readonly actions: readonly Step[];
-  /** What the cluster is about to do now, and would not do any more. */
+  /** Currently planned actions that the change would cancel. */
   readonly dropped: readonly Step[];
 }
 
 export interface ToldEffect {
   readonly effect: Effect;
-  /** Empty: all stays where it is. */
+  /** The effect as text. Empty if no resource would be affected. */
   readonly lines: readonly string[];
 }
 
-/** `tried`: a pretended cluster that began with `before`, and took the change. */
+/**
+ * Describes the effect of a change. `tried` is an in-memory cluster that started from `before` and
+ * applied the change.
+ */
 export function tellEffect(before: Cib, tried: PretendedCluster, nowMs: number): ToldEffect {
   const { decisions, cib } = tried.finish();
   const effect = effectOf(schedule(before, nowMs, "acted"), decisions);
   return { effect, lines: [...linesOf(effect), ...keptLines(before, cib, nowMs)] };
 }
 
-/** Without what the cluster does anyhow. */
+/**
+ * Compares the decisions made after the change with the decision that the cluster would make
+ * without it.
+ */
 function effectOf(anyhow: Decision, decisions: readonly Decision[]): Effect {
   const keyOf = ({ cause: _cause, ...step }: Step): string => JSON.stringify(step);
   const planned = stepsOf(anyhow);
@@ -58,7 +66,7 @@ function linesOf({ fencing, actions, dropped }: Effect): readonly string[] {
   ];
 }
 
-/** Constraints that a move would leave. */
+/** Describes the move constraints that the change would add. */
 function keptLines(before: Cib, after: Cib, nowMs: number): readonly string[] {
   const known = new Set(movesInForce(before.root).map((move) => JSON.stringify(move)));
   return movesInForce(after.root)

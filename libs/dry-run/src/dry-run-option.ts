@@ -1,6 +1,4 @@
-/**
- * `--dry-run` of every command that changes the cluster: the same command, on a cluster in memory.
- */
+/** Implements `--dry-run` by running the same command against an in-memory copy of the cluster. */
 import type { Command } from "commander";
 import {
   type Cli,
@@ -20,7 +18,8 @@ interface DryRunOptions {
 }
 
 /**
- * Makes `change` the action of the command. It must use the `cli` that it is given, and no other.
+ * Sets `change` as the command's action and adds `--dry-run`. `change` must use only the `cli`
+ * passed to it, or a dry run would change the real cluster.
  */
 export function addChange<Args extends readonly unknown[]>(
   cli: Cli,
@@ -28,7 +27,7 @@ export function addChange<Args extends readonly unknown[]>(
   change: (cli: Cli, ...args: Args) => Promise<number>,
 ): void {
   withChangeFormat(cli, command)
-    .option("--dry-run", "only say what the cluster would do, and change nothing")
+    .option("--dry-run", "show what the cluster would do, without changing anything")
     .action(
       cli.action((...args: Args) => {
         const { dryRun = false, outputAs = "text" } = command.opts<DryRunOptions>();
@@ -54,7 +53,8 @@ async function tryChange(
   if (exit !== EXIT.ok) return exit;
   const { effect, lines: changes } = tellEffect(before, tried, nowMs);
   if (outputAs === "json") cli.printJson({ changes, ...effect });
-  else if (changes.length === 0) cli.printText("nothing would change: all stays where it is");
+  else if (changes.length === 0)
+    cli.printText("nothing would change: all resources stay where they are");
   else for (const line of changes) cli.printLine(line);
   return EXIT.ok;
 }

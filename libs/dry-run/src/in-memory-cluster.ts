@@ -1,7 +1,6 @@
 /**
- * A cluster in memory that takes changes by the rules of the real one and carries out what follows
- * from them, so that a command can be tried as it is. It reads from the real one, and changes
- * nothing there.
+ * An in-memory cluster for dry runs. It applies changes with the real state machine and simulates
+ * the resulting transitions. Read calls go to the real cluster, which is never modified.
  */
 import {
   type Cib,
@@ -29,11 +28,15 @@ import { CommandFailure, EXIT } from "@quorate/cli";
 
 export interface PretendedCluster {
   readonly client: QuorateClient;
-  /** What was decided after each change, once the last one is carried out. */
+  /**
+   * Simulates the last pending transition, then returns all scheduler decisions and the final CIB.
+   */
   finish(this: void): { readonly decisions: readonly Decision[]; readonly cib: Cib };
 }
 
-/** Requests have ids so that none is applied twice. */
+/**
+ * The fields common to all commands. The request id prevents a command from being applied twice.
+ */
 interface About {
   readonly atMs: number;
   readonly requestId: string;
@@ -49,7 +52,10 @@ export function pretendedCluster(real: QuorateClient, start: Cib, nowMs: number)
     const { error } = applyCommand(replica, index, command);
     if (error !== null) throw new QuorateError(error.code as QuorateErrorCode, error.message);
   };
-  /** A cluster decides about what it has by then: changes in a row make one transition. */
+  /**
+   * Runs the scheduler and simulates its transition. As in a real cluster, consecutive changes
+   * share one transition.
+   */
   const settle = (): void => {
     if (index === 0) return;
     const decision = schedule(replica.cib, nowMs, "acted");
@@ -82,7 +88,7 @@ export function pretendedCluster(real: QuorateClient, start: Cib, nowMs: number)
     },
     async fenceNode({ node, action, by }) {
       if (action !== "off" && action !== "reboot") {
-        throw new QuorateError("QUORATE_UNSAFE", "only off and reboot can be asked for");
+        throw new QuorateError("QUORATE_UNSAFE", "the fencing action must be off or reboot");
       }
       if (!replica.nodes.has(node)) throw new QuorateError("QUORATE_NOT_FOUND", `no node ${node}`);
       const why = whyNotFenced(replica, node);
@@ -101,8 +107,8 @@ export function pretendedCluster(real: QuorateClient, start: Cib, nowMs: number)
 }
 
 /**
- * As the nodes of the CIB are now. Its status changes all the time: a document read before counts
- * as new.
+ * Builds a replica with the node states in `cib`. Resets `num_updates`, so that status updates
+ * since the user read the CIB do not make their copy stale.
  */
 function replicaOf(cib: Cib, nowMs: number): Replica {
   const { nodes } = readState(cib, nowMs);
@@ -112,12 +118,12 @@ function replicaOf(cib: Cib, nowMs: number): Replica {
     const condition = unclean ? "lost" : online || pending ? "member" : "left";
     replica.nodes.set(name, { ...replica.nodes.get(name)!, condition });
   }
-  // Without a first change it would still wait for its initial CIB
+  // Without a `lastChange`, the replica would still be waiting for its initial CIB.
   replica.lastChange = { atMs: Math.max(1, nowMs), by: "" };
   return replica;
 }
 
-/** What a running cluster cannot do is refused, unless it stands in the CIB already. */
+/** Rejects features that a live cluster does not support, unless the CIB already contained them. */
 function refuseUnsupported(cib: Cib, operation: Parameters<typeof applyOperation>[1]): void {
   const changed = applyOperation(cib, operation);
   if (!changed.ok || compareVersions(changed.value.version, cib.version) === 0) return;
@@ -130,7 +136,7 @@ function refuseUnsupported(cib: Cib, operation: Parameters<typeof applyOperation
   if (problems.length > 0) throw new QuorateError("QUORATE_CIB_INVALID", problems.join("\n"));
 }
 
-/** After a cleanup the nodes are asked what runs there: they find what ran before. */
+/** Simulates the probes that follow a cleanup: each node finds the resources that it ran before. */
 function lookedAtAnew(cib: Cib, known: readonly ResourceState[], nowMs: number): Cib {
   const now = new Map(readState(cib, nowMs).resources.map((one) => [one.id, one.runningOn]));
   const forgotten = known.flatMap(({ id, role, runningOn }) =>
@@ -146,10 +152,13 @@ function lookedAtAnew(cib: Cib, known: readonly ResourceState[], nowMs: number):
 
 type Changing = "cibApply" | "cibQuery" | "cleanup" | "fenceNode" | "setAttribute";
 
-/** Each call is named, so that a new one that changes something is never passed on unseen. */
+/**
+ * Forwards read calls to the real client and rejects the rest. Every method is listed explicitly,
+ * so that a new mutating method cannot be forwarded by accident.
+ */
 function readingCalls(real: QuorateClient): Omit<QuorateClient, Changing> {
   const refuse = (): Promise<never> =>
-    Promise.reject(new CommandFailure(EXIT.usage, "there is no dry run of this"));
+    Promise.reject(new CommandFailure(EXIT.usage, "this command does not support --dry-run"));
   return {
     status: () => real.status(),
     why: (request) => real.why(request),

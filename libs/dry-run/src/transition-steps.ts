@@ -1,27 +1,28 @@
 /**
- * What a decision does, short enough for people: groups that move as a whole are one step. Pure.
+ * Summarises a scheduler decision as readable steps. A group that moves as a whole is one step.
+ * Pure.
  */
 import type { Decision, FencingDecision, ResourceTree, SummaryAction } from "@quorate/scheduler";
 
 export interface Step {
   /**
-   * As `crm_simulate` words it: Start, Stop, Move, Migrate, Restart, Recover, Reload, Promote,
-   * Demote.
+   * The action as `crm_simulate` names it: Start, Stop, Move, Migrate, Restart, Recover, Reload,
+   * Promote or Demote.
    */
   readonly task: string;
   /** A primitive, an instance of a clone, or a group. */
   readonly resource: string;
   readonly from: string | null;
   readonly to: string | null;
-  /** It would have to be done, and cannot. */
+  /** True if the action is needed but cannot run. */
   readonly blocked: boolean;
-  /** The nearest cause; null: it is what was asked for. */
+  /** The immediate cause of the action, or null if the user requested it. */
   readonly cause: string | null;
 }
 
 export type FencingStep = Pick<FencingDecision, "node" | "op" | "reason">;
 
-/** In CIB order; what is not configured any more comes last. */
+/** Returns the steps in CIB order, with orphaned resources last. */
 export function stepsOf({ actions, state }: Pick<Decision, "actions" | "state">): readonly Step[] {
   const active = new Set(
     state.resources.flatMap(({ id, runningOn }) => (runningOn.length > 0 ? [id] : [])),
@@ -62,7 +63,10 @@ function isSame(a: Step, b: Step): boolean {
   return a.task === b.task && a.from === b.from && a.to === b.to && a.blocked === b.blocked;
 }
 
-/** `stop server0 on node1, start it on node5`. `fenced`: nodes that are switched off first. */
+/**
+ * Formats steps as text, such as `stop server0 on node1, start it on node5`. `fenced` holds the
+ * nodes that are fenced first.
+ */
 export function stepTexts(steps: readonly Step[], fenced: ReadonlySet<string>): readonly string[] {
   const rows: { readonly step: Step; readonly places: string[] }[] = [];
   for (const step of steps) {
@@ -79,7 +83,7 @@ export function stepTexts(steps: readonly Step[], fenced: ReadonlySet<string>): 
   });
 }
 
-/** The same on another node, as with instances of a clone. */
+/** True if both steps are the same action on different nodes, as with clone instances. */
 function isRepeated(a: Step, b: Step): boolean {
   const isSameThing = a.task === b.task && a.resource === b.resource && a.blocked === b.blocked;
   return isSameThing && !hasTwoPlaces(a) && !hasTwoPlaces(b);

@@ -10,7 +10,7 @@ const least = {
   space: { path: "/data", freeBytes: null },
 };
 
-test("keys of a newer version are passed over, and those that an older one lacks are empty", () => {
+test("ignores unknown keys and treats missing lists as empty", () => {
   const facts = readFacts(JSON.stringify({ ...least, weather: "fine" }));
   expect(facts).toMatchObject({ ...least, devices: [], peers: null, problems: [] });
   expect(facts).not.toHaveProperty("weather");
@@ -23,6 +23,6 @@ test.each([
   JSON.stringify({ ...least, upMs: "long" }),
   JSON.stringify({ ...least, devices: [{ name: 7 }] }),
   JSON.stringify({ ...least, hostname: "x".repeat(100_000) }),
-])("what is no answer of a node is none: %.40s", (text) => {
+])("rejects a malformed reply: %.40s", (text) => {
   expect(readFacts(text)).toBeNull();
 });

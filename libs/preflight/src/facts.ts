@@ -1,24 +1,24 @@
 /**
- * What a machine finds when it looks at itself, as data and without an opinion. It travels as JSON
- * between nodes, and a newcomer may have another version: `readFacts` takes nothing on trust.
- * Null stands for what could not be found out; why stands in `problems`.
+ * The raw data that a node collects about its own machine for the preflight checks. It is sent
+ * between nodes as JSON, possibly by another version, so `readFacts` validates every field. A null
+ * value could not be determined; `problems` gives the reason.
  */
 import { PLATFORM_KINDS, type Platform } from "./platform.ts";
 
 export interface NodeFacts {
   readonly node: string;
-  /** Of Quorate; "" when it is not known. */
+  /** The Quorate version, or "" if unknown. */
   readonly version: string;
   readonly featureLevel: number;
   readonly hostname: string;
-  /** Since the machine was started. */
+  /** The machine's uptime. */
   readonly upMs: number;
   /** Absent or null if the node's version does not report it. */
   readonly platform?: Platform | null;
   readonly space: SpaceFacts;
   readonly interfaces: readonly InterfaceFacts[];
   readonly names: readonly NameFacts[];
-  /** Null: membership does not run here, as on a machine that is not a member yet. */
+  /** Null if the membership service is not running, as on a machine that has not joined yet. */
   readonly peers: readonly PeerFacts[] | null;
   readonly devices: readonly DeviceFacts[];
   readonly volumeGroups: readonly DefinitionFacts[];
@@ -29,17 +29,17 @@ export interface NodeFacts {
   readonly enabledUnits?: readonly EnabledUnitFacts[];
   readonly fenceAgents: readonly FenceAgentFacts[];
   readonly alertAgents: readonly AlertAgentFacts[];
-  /** What could not be looked at, and why. */
+  /** The checks whose data could not be collected, with the reasons. */
   readonly problems: readonly ProblemFacts[];
 }
 
-/** `check`: one of `PREFLIGHT_CHECKS`. */
+/** An error while collecting data. `check` is one of `PREFLIGHT_CHECKS`. */
 export interface ProblemFacts {
   readonly check: string;
   readonly text: string;
 }
 
-/** Of the directory with the cluster's data. */
+/** Free space in the cluster's data directory. */
 export interface SpaceFacts {
   readonly path: string;
   readonly freeBytes: number | null;
@@ -47,58 +47,67 @@ export interface SpaceFacts {
 
 export interface InterfaceFacts {
   readonly name: string;
-  /** Hardware address; "" where it is not known. */
+  /** The MAC address, or "" if unknown. */
   readonly mac: string;
   readonly addresses: readonly { readonly address: string; readonly prefix: number }[];
 }
 
-/** Where the name of a node leads to here. Empty: nowhere. */
+/**
+ * The addresses that a node name resolves to on this machine: empty if there are none, null if the
+ * lookup timed out.
+ */
 export interface NameFacts {
   readonly name: string;
   readonly addresses: readonly string[] | null;
 }
 
-/** Whether another node is heard, by link. */
+/** Whether heartbeats from another node arrive, per link. */
 export interface PeerFacts {
   readonly node: string;
   readonly links: readonly { readonly link: string; readonly isHeard: boolean }[];
 }
 
-/** A device by the name that the CIB has for it. */
+/** A block device, identified by the name that the CIB uses for it. */
 export interface DeviceFacts {
   readonly name: string;
-  /** What the name leads to, for example /dev/sdb1; null: there is no such device. */
+  /** The resolved path, such as /dev/sdb1, or null if the device does not exist. */
   readonly path: string | null;
   readonly bytes: number | null;
-  /** Worldwide name or serial number of the disk, with the number of the partition. */
+  /** The disk's WWN or serial number, plus the partition number. */
   readonly disk: string | null;
   readonly content: ContentFacts | null;
 }
 
-/** Read from the device itself. All empty: it holds nothing that is known. */
+/**
+ * The signature found on the device, such as a file system's. All fields are empty if none was
+ * recognised.
+ */
 export interface ContentFacts {
   readonly type: string;
   readonly id: string;
   readonly label: string;
 }
 
-/** A volume group or a DRBD resource: `id` is the same on all nodes. Null: it is not there. */
+/**
+ * A volume group or DRBD resource. `id` should match on all nodes, and is null if it is not defined
+ * on this node.
+ */
 export interface DefinitionFacts {
   readonly name: string;
   readonly id: string | null;
 }
 
-/** Who answers for an address in the network of this node. */
+/** The result of probing an IP address on this node's network. */
 export interface AddressFacts {
   readonly address: string;
-  /** Hardware address; null: nobody. */
+  /** The MAC address that replied, or null if there was no reply. */
   readonly answeredBy: string | null;
-  /** That machine is the router, which may answer for every address. */
+  /** True if the reply came from the router, which may answer for any address (proxy ARP). */
   readonly isRouter: boolean;
 }
 
 export interface AgentFacts {
-  /** `ocf:heartbeat:Filesystem`. */
+  /** The full agent name, such as `ocf:heartbeat:Filesystem`. */
   readonly agent: string;
   readonly isThere: boolean;
   readonly missing: readonly ProgramFacts[];
@@ -112,17 +121,18 @@ export interface EnabledUnitFacts {
 
 export interface ProgramFacts {
   readonly name: string;
-  /** Debian's package. */
+  /** The Debian package that provides the program, if known. */
   readonly package: string | null;
 }
 
 export interface FenceAgentFacts {
   readonly agent: string;
   readonly isThere: boolean;
-  /** Null: it runs. Else what it says instead of its meta-data. */
+  /** The agent's error output if it failed to print its metadata, or null if it works. */
   readonly failure: string | null;
   /**
-   * Programs that it calls, by the parameter that could name another one, such as `ipmitool_path`.
+   * Missing programs that the agent calls, each with the parameter that overrides its path, such as
+   * `ipmitool_path`.
    */
   readonly missing: readonly { readonly parameter: string; readonly path: string }[];
 }
@@ -133,7 +143,9 @@ export interface AlertAgentFacts {
   readonly isExecutable: boolean;
 }
 
-/** Null: this is no such text. Keys that are not known are passed over. */
+/**
+ * Parses and validates a node's facts, ignoring unknown keys. Returns null if the JSON is invalid.
+ */
 export function readFacts(text: string): NodeFacts | null {
   try {
     return nodeFacts(JSON.parse(text));
@@ -144,16 +156,16 @@ export function readFacts(text: string): NodeFacts | null {
 
 type Read<T> = (value: unknown) => T;
 
-/** Longer lists are not those of a machine. */
+/** Sanity limits on the size of lists and strings. */
 const LIST_MAX = 4_096;
 const TEXT_MAX = 65_536;
 
 const string: Read<string> = (value) => {
-  if (typeof value !== "string" || value.length > TEXT_MAX) throw new TypeError("no text");
+  if (typeof value !== "string" || value.length > TEXT_MAX) throw new TypeError("not a string");
   return value;
 };
 const number: Read<number> = (value) => {
-  if (typeof value !== "number" || !Number.isFinite(value)) throw new TypeError("no number");
+  if (typeof value !== "number" || !Number.isFinite(value)) throw new TypeError("not a number");
   return value;
 };
 const flag: Read<boolean> = (value) => value === true;
@@ -162,18 +174,18 @@ function orNull<T>(read: Read<T>): Read<T | null> {
   return (value) => (value === null || value === undefined ? null : read(value));
 }
 
-/** What an older version does not tell is an empty list. */
+/** Reads a list. A missing list, as from an older version, is treated as empty. */
 function list<T>(read: Read<T>): Read<readonly T[]> {
   return (value) => {
     if (value === undefined) return [];
-    if (!Array.isArray(value) || value.length > LIST_MAX) throw new TypeError("no list");
+    if (!Array.isArray(value) || value.length > LIST_MAX) throw new TypeError("not a list");
     return value.map(read);
   };
 }
 
 function object<T extends object>(fields: { readonly [K in keyof T]: Read<T[K]> }): Read<T> {
   return (value) => {
-    if (typeof value !== "object" || value === null) throw new TypeError("no object");
+    if (typeof value !== "object" || value === null) throw new TypeError("not an object");
     const given = new Map(Object.entries(value));
     const read = Object.entries<Read<unknown>>(fields).map(([name, one]) => [
       name,
@@ -185,7 +197,7 @@ function object<T extends object>(fields: { readonly [K in keyof T]: Read<T[K]> 
 
 const definition = object<DefinitionFacts>({ name: string, id: orNull(string) });
 
-/** A kind that only a newer version knows is read as no answer. */
+/** Reads an unknown platform kind, as from a newer version, as null. */
 const platform: Read<Platform | null> = (value) => {
   const read = orNull(object({ kind: string, name: string }))(value);
   const kind = PLATFORM_KINDS.find((known) => known === read?.kind);

@@ -1,4 +1,7 @@
-/** Whether clustered addresses are free, and have a network on each node that may get them. */
+/**
+ * Checks that each clustered IP address is unused, and that every eligible node has an interface
+ * for it.
+ */
 import type { InterfaceFacts } from "./facts.ts";
 import type { AddressNeed } from "./needs.ts";
 import { isInNetwork, isSameAddress } from "./network.ts";
@@ -18,7 +21,8 @@ function networkRows(input: PreflightInput, need: AddressNeed): readonly Preflig
   return workers(input)
     .filter(({ node, facts }) => mayRunOn(need, node) && !hasPlaceFor(facts.interfaces, need))
     .map(({ node }) => {
-      const why = nic === null ? `no interface is in the network of ${name}` : `there is no ${nic}`;
+      const why =
+        nic === null ? `no interface is in the network of ${name}` : `there is no interface ${nic}`;
       const remedy =
         nic === null
           ? "give an interface an address in that network, or keep the resource off that node"
@@ -31,7 +35,7 @@ function hasPlaceFor(interfaces: readonly InterfaceFacts[], { name, nic }: Addre
   if (nic !== null) return interfaces.some((one) => one.name === nic);
   return interfaces.some(({ addresses }) =>
     addresses.some((one) => {
-      // What the cluster itself has put there says nothing of the network
+      // Ignore /32 and /128 addresses: the cluster may have added them, and they define no network.
       const isWhole = one.prefix >= (one.address.includes(":") ? 128 : 32);
       return !isWhole && isInNetwork(name, one);
     }),
@@ -44,7 +48,7 @@ function takenRows(
 ): readonly PreflightRow[] {
   const told = toldFacts(input);
   const holders = told.filter(({ facts }) =>
-    // On `lo` it is for packets that a load balancer passes on
+    // Ignore `lo`, where the address only receives packets forwarded by a load balancer.
     facts.interfaces.some(({ name: nic, addresses }) => {
       return nic !== "lo" && addresses.some(({ address }) => isSameAddress(address, name));
     }),
@@ -53,13 +57,20 @@ function takenRows(
     const nodes = holders.map(({ node }) => node);
     const text = `${name} (${resource}) is on ${listed(nodes)} at the same time`;
     return [
-      row(null, "error", text, "see quorate status; remove it where the cluster does not run it"),
+      row(
+        null,
+        "error",
+        text,
+        "check `quorate status`, then remove the address from the other nodes",
+      ),
     ];
   }
   const early = holders.find(({ node }) => node === input.newcomer);
   if (early !== undefined) {
-    const text = `it has ${name} already, which the cluster gives to the node of ${resource}`;
-    return [row(early.node, "error", text, "take the address out of its network configuration")];
+    const text = `already has ${name}, which the cluster assigns to the node that runs ${resource}`;
+    return [
+      row(early.node, "error", text, "remove the address from this node's network configuration"),
+    ];
   }
   const own = new Set(told.flatMap(({ facts }) => facts.interfaces.map(({ mac }) => mac)));
   const answers = told.flatMap(({ facts }) =>
@@ -68,15 +79,17 @@ function takenRows(
   const foreign = answers.find(({ answeredBy }) => answeredBy !== null && !own.has(answeredBy));
   if (foreign === undefined) return [];
   if (foreign.isRouter) {
-    const text = `the router answers for ${name} (${resource}): it has that address, or hides who has it`;
-    return [row(null, "warning", text, "switch off proxy ARP there, or choose another address")];
+    const text = `the router answers for ${name} (${resource}): it has that address or uses proxy ARP`;
+    return [
+      row(null, "warning", text, "disable proxy ARP on the router, or choose another address"),
+    ];
   }
   const machine = foreign.answeredBy;
-  // It may be one of those that did not tell what they have
+  // The MAC address could belong to a node that did not report its interfaces.
   const isCertain = told.length === input.nodes.length;
-  const who = isCertain ? "another machine, which is no node," : "a machine that is not known here";
+  const who = isCertain ? "a machine outside the cluster" : "an unidentified machine";
   const text = `${name} (${resource}) is used by ${who} with the hardware address ${machine}`;
-  const remedy = "take the address from that machine, or give the resource another one";
+  const remedy = "remove the address from that machine, or give the resource another address";
   return [row(null, isCertain ? "error" : "warning", text, remedy)];
 }
 

@@ -1,23 +1,24 @@
 /**
- * How far the clocks are apart. The cluster itself does not depend on them; people, rules with
- * dates and credentials do. Half the way of question and answer is left out of what is told.
+ * Checks clock skew between nodes. The cluster's safety does not depend on synchronised clocks, but
+ * logs, date rules and credentials do. The reported skew excludes the measurement error of half a
+ * round trip.
  */
 import type { PreflightInput } from "./report.ts";
 import type { PreflightRow } from "./row.ts";
 
-/** From here on nobody can tell from the logs of two nodes what came first. */
+/** Above this skew, the order of events in the logs of two nodes is ambiguous. */
 const LOGS_MS = 1_000;
-/** Tokens are short-lived, and some are refused from here on. */
+/** Above this skew, short-lived tokens may be rejected. */
 const TOKENS_MS = 60_000;
-/** Certificates begin a day before they are made. */
+/** Above this skew, certificates may be rejected: they are backdated by one day. */
 const CERTIFICATES_MS = 86_400_000;
 
-const REMEDY = "let all nodes keep the time: apt install chrony, then chronyc makestep";
+const REMEDY = "synchronise the clocks on all nodes: apt install chrony, then chronyc makestep";
 
 export function judgeClocks({ nodes, newcomer }: PreflightInput): readonly PreflightRow[] {
   const known = nodes.flatMap(({ node, clock }) => (clock === null ? [] : [{ node, ...clock }]));
   const members = known.filter(({ node }) => node !== newcomer);
-  // The one in the middle: a single clock that is wrong does not make the others so
+  // Compare with the median clock, so that one wrong clock does not implicate the others.
   const sorted = members.toSorted((a, b) => a.aheadMs - b.aheadMs);
   const middle = sorted[Math.floor((sorted.length - 1) / 2)];
   if (middle === undefined) return [];
@@ -32,7 +33,7 @@ export function judgeClocks({ nodes, newcomer }: PreflightInput): readonly Prefl
   });
 }
 
-/** Null: only one clock was read. */
+/** Summarises the overall skew. Returns null if fewer than two clocks were read. */
 export function clocksText({ nodes }: PreflightInput): string | null {
   const clocks = nodes.flatMap(({ clock }) => clock ?? []);
   if (clocks.length < 2) return null;
@@ -44,12 +45,13 @@ export function clocksText({ nodes }: PreflightInput): string | null {
 }
 
 function effect(ms: number): string {
-  if (ms >= CERTIFICATES_MS) return "certificates and tokens of the others may be refused";
-  if (ms >= TOKENS_MS) return "tokens of the others may be refused, and logs do not fit together";
-  return "logs and events do not fit together";
+  if (ms >= CERTIFICATES_MS) return "certificates and tokens from other nodes may be rejected";
+  if (ms >= TOKENS_MS)
+    return "tokens from other nodes may be rejected, and log timestamps will not line up";
+  return "log and event timestamps will not line up";
 }
 
-/** What is certain is told, rounded down. */
+/** Formats a duration, rounding down so that the skew is never overstated. */
 export function spanText(ms: number): string {
   const seconds = ms / 1_000;
   if (seconds < 10) return `${Math.floor(seconds * 10) / 10} s`;

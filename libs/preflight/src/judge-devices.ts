@@ -1,5 +1,6 @@
 /**
- * Whether a device of the CIB is there on each node that may need it, and is the same everywhere.
+ * Checks that each device in the CIB exists, and is the same device, on every node that may need
+ * it.
  */
 import type { DefinitionFacts, DeviceFacts, NodeFacts } from "./facts.ts";
 import type { DeviceNeed, ResourceNeed } from "./needs.ts";
@@ -15,7 +16,7 @@ export function judgeDevices(input: PreflightInput): readonly PreflightRow[] {
       definitionRows(input, need, {
         what: "the volume group",
         of: (facts) => facts.volumeGroups,
-        remedy: "attach its disks to that node, or name another volume group: see vgs",
+        remedy: "attach its disks to that node, or use another volume group: see vgs",
       }),
     ),
     ...drbd.flatMap((need) =>
@@ -45,7 +46,7 @@ function deviceRows(input: PreflightInput, need: DeviceNeed): readonly Preflight
   const reference = referenceOf(there, input.newcomer);
   const better = stableName(reference?.device ?? null);
   const missing = absent.map(({ node }) => {
-    const text = `${resource} needs ${name}, which is not there`;
+    const text = `${resource} needs ${name}, which does not exist`;
     return row(node, "error", text, attachText(better, name));
   });
   const different = there.flatMap(({ node, device }) => {
@@ -54,19 +55,19 @@ function deviceRows(input: PreflightInput, need: DeviceNeed): readonly Preflight
     const text = `${name} (${resource}) is not the same as on ${reference.node}: ${difference}`;
     const remedy =
       better === null
-        ? "name the device as in /dev/disk/by-id, where that is the same on all nodes"
-        : `let the resource use ${better}, and attach that disk to the node`;
+        ? "use a name from /dev/disk/by-id that is the same on all nodes"
+        : `configure the resource with ${better}, and attach that disk to the node`;
     return [row(node, "error", text, remedy)];
   });
   const doubts: PreflightRow[] = [];
   const isClear = different.length > 0 || there.every(({ device }) => isKnown(device));
   if (there.length > 1 && !isMade && !isClear) {
-    const text = `nobody can tell whether ${name} (${resource}) is the same disk on all nodes`;
-    doubts.push(row(null, "warning", text, "make its file system, then look again"));
+    const text = `cannot verify that ${name} (${resource}) is the same disk on all nodes`;
+    doubts.push(row(null, "warning", text, "create its file system, then check again"));
   }
   if (there.length > 0 && KERNEL_NAME.test(name)) {
-    const text = `${resource} uses ${name}, which may be another disk after the next boot`;
-    const remedy = `let the resource use ${better ?? "a name in /dev/disk/by-id"}`;
+    const text = `${resource} uses ${name}, which may refer to a different disk after a reboot`;
+    const remedy = `configure the resource with ${better ?? "a name from /dev/disk/by-id"}`;
     doubts.push(row(null, "warning", text, remedy));
   }
   return [...missing, ...different, ...doubts];
@@ -76,10 +77,10 @@ function isKnown({ disk, content }: DeviceFacts): boolean {
   return disk !== null || (content !== null && content.id !== "");
 }
 
-/** Given in the order in which the kernel finds disks. */
+/** Matches kernel device names, which depend on detection order and can change on reboot. */
 const KERNEL_NAME = /^\/dev\/(?:(?:sd|vd|xvd|hd)[a-z]+\d*|nvme\d+n\d+(?:p\d+)?)$/;
 
-/** What most nodes have; of as many, the first. */
+/** Picks the device that most members agree on. On a tie, the first node wins. */
 function referenceOf(found: readonly Found[], newcomer: string | undefined): Found | null {
   const members = found.filter(({ node }) => node !== newcomer);
   const equals = ({ device }: Found): number =>
@@ -88,30 +89,33 @@ function referenceOf(found: readonly Found[], newcomer: string | undefined): Fou
   return members.find((one) => equals(one) === most) ?? null;
 }
 
-/** Null: nothing speaks against it. */
+/**
+ * Describes how `device` differs from `reference`, or returns null if no difference is detectable.
+ */
 function differenceOf(device: DeviceFacts, reference: DeviceFacts): string | null {
   const [own, other] = [device.content, reference.content];
   if (own !== null && other !== null && own.id !== other.id) {
-    return `it holds ${contentText(own)}, there ${contentText(other)}`;
+    return `it holds ${contentText(own)} instead of ${contentText(other)}`;
   }
   if (isOtherDisk(device.disk, reference.disk)) {
     const copied = own !== null && own.id !== "" ? " with a copy of the same data" : "";
-    return `it is another disk${copied} (${device.disk}, there ${reference.disk})`;
+    return `it is a different disk${copied} (${device.disk} instead of ${reference.disk})`;
   }
   if (device.bytes !== null && reference.bytes !== null && device.bytes !== reference.bytes) {
-    return `it has ${device.bytes} bytes, there ${reference.bytes}`;
+    return `it has ${device.bytes} bytes instead of ${reference.bytes}`;
   }
   return null;
 }
 
 function contentText({ type, id, label }: NonNullable<DeviceFacts["content"]>): string {
-  if (type === "" && id === "") return "nothing that is known";
+  if (type === "" && id === "") return "no recognised data";
   const named = label === "" ? "" : ` "${label}"`;
   return `${type || "data"}${named} ${id}`.trimEnd();
 }
 
 /**
- * Only names of the same kind can be compared: a path of multipath and the disk itself have one.
+ * True if the ids denote different disks. Only ids of the same kind are comparable; multipath names
+ * are converted to WWNs first.
  */
 function isOtherDisk(one: string | null, other: string | null): boolean {
   if (one === null || other === null) return false;
@@ -132,7 +136,9 @@ function stableName(device: DeviceFacts | null): string | null {
 
 function attachText(better: string | null, name: string): string {
   const attach = "attach the disk to that node, or keep the resource off it";
-  return better === null || better === name ? attach : `${attach}; its lasting name is ${better}`;
+  return better === null || better === name
+    ? attach
+    : `${attach}; its persistent name is ${better}`;
 }
 
 interface Definition {
@@ -155,9 +161,9 @@ function definitionRows(
   const [reference = null] = members;
   return found.flatMap(({ node, id }) => {
     const subject = `${what} ${need.name} (${need.resource})`;
-    if (id === null) return [row(node, "error", `${subject} is not there`, remedy)];
+    if (id === null) return [row(node, "error", `${subject} does not exist`, remedy)];
     if (reference === null || id === reference.id) return [];
-    return [row(node, "error", `${subject} is another one than on ${reference.node}`, remedy)];
+    return [row(node, "error", `${subject} is not the same as on ${reference.node}`, remedy)];
   });
 }
 

@@ -1,4 +1,4 @@
-/** Which node does not hear which other one, on each link that both have. */
+/** Checks that each node receives heartbeats from every other node on each link that they share. */
 import type { NodeFacts } from "./facts.ts";
 import { type LinkNeed, type PreflightInput, listed, toldFacts } from "./report.ts";
 import type { PreflightRow } from "./row.ts";
@@ -29,10 +29,10 @@ export function judgeLinks(input: PreflightInput): readonly PreflightRow[] {
   });
 }
 
-/** Null: nobody beats. */
+/** Returns the summary for healthy links, or null if no node reports any link. */
 export function linksText(input: PreflightInput): string | null {
   const names = [...new Set(toldFacts(input).flatMap(({ facts }) => linksOf(facts)))].toSorted();
-  return names.length === 0 ? null : `every node hears every other one on ${listed(names)}`;
+  return names.length === 0 ? null : `all nodes exchange heartbeats on ${listed(names)}`;
 }
 
 function linksOf({ peers }: NodeFacts): readonly string[] {
@@ -44,7 +44,10 @@ function hears({ peers }: NodeFacts, speaker: string, name: string): boolean {
   return links.some(({ link, isHeard }) => link === name && isHeard);
 }
 
-/** A node that nobody hears is reported once, and not by each other node. */
+/**
+ * Builds the findings for one link. A node that no peer receives is reported once, instead of once
+ * per peer.
+ */
 function rowsOf(
   link: string,
   gaps: readonly Gap[],
@@ -54,30 +57,31 @@ function rowsOf(
     nodes.length > 2 && gaps.filter(({ speaker }) => speaker === node).length === nodes.length - 1;
   const mute = nodes.filter(isMute);
   if (mute.length === nodes.length && nodes.length > 0) {
-    return nodes.map((node) => ({ node, text: `hears no other node on the link ${link}` }));
+    return nodes.map((node) => ({ node, text: `receives no heartbeats on link ${link}` }));
   }
   const rest = gaps.filter(
     ({ speaker, listener }) => !mute.includes(speaker) && !mute.includes(listener),
   );
   return nodes.flatMap((node) => {
-    if (mute.includes(node)) return [{ node, text: `no other node hears it on the link ${link}` }];
+    if (mute.includes(node))
+      return [{ node, text: `its heartbeats reach no other node on link ${link}` }];
     const silent = rest.filter(({ listener }) => listener === node).map(({ speaker }) => speaker);
     return silent.length === 0
       ? []
-      : [{ node, text: `does not hear ${listed(silent)} on the link ${link}` }];
+      : [{ node, text: `receives no heartbeats from ${listed(silent)} on link ${link}` }];
   });
 }
 
 function remedyFor(name: string, links: readonly LinkNeed[]): string {
   const link = links.find((one) => one.name === name);
   if (link === undefined || link.port === null) {
-    return "see that nats-server runs on both, and that the port of its routes (6222) is open";
+    return "check that nats-server runs on both nodes and that its route port (6222) is open";
   }
   if (link.multicast === null) {
     return `check cable, switch and firewall: UDP port ${link.port} must be open both ways`;
   }
   return (
-    `let the switch pass the multicast group ${link.multicast} (IGMP snooping needs a querier), ` +
-    `and open UDP port ${link.port}; or leave out "multicast" of this link`
+    `allow multicast group ${link.multicast} on the switch (IGMP snooping needs a querier) ` +
+    `and open UDP port ${link.port}, or remove "multicast" from this link`
   );
 }

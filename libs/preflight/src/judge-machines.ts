@@ -1,24 +1,25 @@
-/** Whether the nodes answer, what they run, and whether their disks have room. */
+/** Checks that nodes respond, can be fenced, run the same version and have enough disk space. */
 import { type PreflightInput, listed, toldFacts } from "./report.ts";
 import { PREFLIGHT_CHECKS, type PreflightRow } from "./row.ts";
 
 const GIB = 1_073_741_824;
-/** Log, history and a new version take some hundred MiB. */
+/** Warning threshold. The log, the history and an upgrade need a few hundred MiB. */
 const LOW_BYTES = GIB / 2;
-/** From here on services write to what they have set aside. */
+/** Error threshold. Below it, services start using their reserved space. */
 const FULL_BYTES = GIB / 8;
 
 export function judgeAnswers(input: PreflightInput): readonly PreflightRow[] {
   const silent = input.nodes.flatMap(({ node, facts, silence }): readonly PreflightRow[] => {
     if (facts !== null) return [];
-    const text = `it could not be looked at: ${silence}`;
-    const remedy = "once it runs and has the version of the others: quorate preflight";
+    const text = `could not be checked: ${silence}`;
+    const remedy =
+      "start the node with the same version as the others, then run: quorate preflight";
     return [{ check: "answers", node, level: "error", text, remedy }];
   });
   const unclear = toldFacts(input).flatMap(({ node, facts }) =>
     facts.problems.map(({ check: name, text }): PreflightRow => {
       const check = PREFLIGHT_CHECKS.find((one) => one === name) ?? "answers";
-      return { check, node, level: "warning", text, remedy: "mend it, and look again" };
+      return { check, node, level: "warning", text, remedy: "fix this, then check again" };
     }),
   );
   return [...silent, ...unclear];
@@ -32,7 +33,7 @@ export function judgeFencing({ fencing = [] }: PreflightInput): readonly Preflig
         device === null ? detail : `${device} cannot be relied on to fence it: ${detail}`;
       const remedy =
         device === null
-          ? "configure a fence device for it: class stonith, pcmk_host_list"
+          ? "configure a fence device (class stonith) with this node in pcmk_host_list"
           : `see docs/fence-devices.md, then: quorate fence rehearse --device ${device}`;
       return { check: "fencing", node, level: "error", text, remedy };
     });
@@ -48,13 +49,16 @@ export function judgeVersions(input: PreflightInput): readonly PreflightRow[] {
   return told
     .filter(({ facts }) => versionText(facts) !== wanted)
     .map(({ node, facts }) => {
-      const text = `it runs Quorate ${versionText(facts)}, and ${newest.node} ${wanted}`;
+      const text = `runs Quorate ${versionText(facts)}, but ${newest.node} runs ${wanted}`;
       const remedy = "install the same version on all nodes: quorate install";
       return { check: "versions", node, level: "warning", text, remedy };
     });
 }
 
-/** Versions between two releases differ by what they have in common with others. */
+/**
+ * Includes the feature level, because builds between two releases can differ in it while sharing a
+ * version number.
+ */
 function versionText(facts: { readonly version: string; readonly featureLevel: number }): string {
   return `${facts.version || "of unknown version"} (feature level ${facts.featureLevel})`;
 }
@@ -65,7 +69,7 @@ export function judgeSpace(input: PreflightInput): readonly PreflightRow[] {
     if (freeBytes === null || freeBytes >= LOW_BYTES) return [];
     const level = freeBytes < FULL_BYTES ? "error" : "warning";
     const text = `the disk with ${path} has only ${sizeText(freeBytes)} left`;
-    return [{ check: "space", node, level, text, remedy: "free some space there" }];
+    return [{ check: "space", node, level, text, remedy: "free up disk space" }];
   });
 }
 
@@ -73,7 +77,7 @@ export function spaceText(input: PreflightInput): string {
   const told = toldFacts(input);
   const free = told.flatMap(({ facts }) => facts.space.freeBytes ?? []);
   const [youngest] = told.toSorted((a, b) => a.facts.upMs - b.facts.upMs);
-  if (free.length === 0 || youngest === undefined) return "not known";
+  if (free.length === 0 || youngest === undefined) return "unknown";
   const least = `${sizeText(Math.min(...free))} free or more`;
   return `${least}; last boot: ${youngest.node}, ${ageText(youngest.facts.upMs)} ago`;
 }
@@ -82,7 +86,7 @@ export function versionsText(input: PreflightInput): string {
   const told = toldFacts(input);
   const [first] = told;
   return first === undefined
-    ? "not known"
+    ? "unknown"
     : `Quorate ${versionText(first.facts)} on ${listed(told.map(({ node }) => node))}`;
 }
 

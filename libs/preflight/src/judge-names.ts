@@ -1,4 +1,4 @@
-/** Host names, and where the names of the nodes lead to. */
+/** Checks host names and the resolution of node names. */
 import { isSameNode } from "@quorate/core";
 import type { NameFacts } from "./facts.ts";
 import { isSameAddress } from "./network.ts";
@@ -16,7 +16,7 @@ export function judgeNames(input: PreflightInput): readonly PreflightRow[] {
 function hostNameRows({ node, facts: { hostname } }: ToldFacts): readonly PreflightRow[] {
   const isOwn = [hostname, hostname.replace(/\..*$/, "")].some((name) => isSameNode(name, node));
   if (isOwn) return [];
-  const text = `its host name is ${hostname}: logs and some agents call it so`;
+  const text = `its host name is ${hostname}, which logs and some agents use instead of the node name`;
   return [row(node, "warning", text, `hostnamectl set-hostname ${node}`)];
 }
 
@@ -26,8 +26,8 @@ function nameRows(
   { name, addresses }: NameFacts,
 ): readonly PreflightRow[] {
   if (addresses === null) {
-    const text = `whoever looks up ${name} there waits for seconds: the name server does not answer`;
-    return [row(node, "warning", text, "mend /etc/resolv.conf, or put the nodes into /etc/hosts")];
+    const text = `looking up ${name} takes seconds: the name server does not answer`;
+    return [row(node, "warning", text, "fix /etc/resolv.conf, or add the nodes to /etc/hosts")];
   }
   const { own, isUsed } = addressesOf(input, name);
   const isRight = addresses.some((address) => {
@@ -37,20 +37,20 @@ function nameRows(
   const isUnknown = addresses.length === 0 || own.length === 0;
   if (isRight || (isUnknown && !isUsed)) return [];
   const [address] = own;
-  const mend = address === undefined ? "" : `put "${address} ${name}" into /etc/hosts, or `;
+  const mend = address === undefined ? "" : `add "${address} ${name}" to /etc/hosts, or `;
   const text =
     addresses.length === 0
-      ? `the name ${name} leads nowhere there`
-      : `the name ${name} leads to ${listed(addresses)} there, which ${name} does not have`;
-  return [row(node, isUsed ? "error" : "warning", text, `${mend}mend the DNS`)];
+      ? `the name ${name} does not resolve`
+      : `the name ${name} resolves to ${listed(addresses)}, which ${name} does not have`;
+  return [row(node, isUsed ? "error" : "warning", text, `${mend}fix the DNS`)];
 }
 
 const LOOPBACK = /^(?:127\.|::1$)/;
 
 interface Addresses {
-  /** The configured one first. */
+  /** The node's own addresses, starting with the configured address. */
   readonly own: readonly string[];
-  /** The cluster itself finds the node by its name. */
+  /** True if the cluster reaches the node by host name, so the name must resolve. */
   readonly isUsed: boolean;
 }
 

@@ -5,7 +5,7 @@ import { judgePreflight } from "./judge.ts";
 const EMPTY = { agents: [], fenceAgents: [], devices: [], volumeGroups: [], drbd: [] };
 const NEEDS = { ...EMPTY, nodes: [], addresses: [] };
 
-/** The rows of the check `pauses` for nodes n0, n1, ... on these platforms. */
+/** Returns the `pauses` findings for nodes n0, n1, ... on the given platforms. */
 function rows(kinds: readonly (string | null)[], hasPauseTolerance = false): readonly string[] {
   const nodes = kinds.map((kind, index) => {
     const node = `n${index}`;
@@ -19,13 +19,13 @@ function rows(kinds: readonly (string | null)[], hasPauseTolerance = false): rea
     .map(({ level, text, remedy }) => `${level}: ${text} -> ${remedy}`);
 }
 
-test("the node that needs the longest tolerance decides, and the row is not a problem", () => {
+test("recommends the longest tolerance that any node needs, at level ok", () => {
   expect(rows(["hardware", "vm", "cloud"])).toEqual([
     expect.stringMatching(/^ok: .*n2 runs in a public cloud.*property set pause-tolerance=30s/),
   ]);
 });
 
-test("nothing is recommended on hardware, for unknown platforms, or with the property", () => {
+test("recommends nothing on hardware, on unknown platforms, or if the property is set", () => {
   expect(rows(["hardware", null, "future-kind"])).toEqual([]);
   expect(rows(["vm"], true)).toEqual([]);
 });

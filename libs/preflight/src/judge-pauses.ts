@@ -1,4 +1,6 @@
-/** Recommends a `pause-tolerance` for a platform. A recommendation is never a problem. */
+/**
+ * Recommends a `pause-tolerance` for a platform. The recommendation does not count as a warning.
+ */
 import { PLATFORM_KINDS, type Platform, type PlatformKind, platformText } from "./platform.ts";
 import { type PreflightInput, toldFacts } from "./report.ts";
 import type { PreflightRow } from "./row.ts";
@@ -10,7 +12,7 @@ const TOLERANCES: Readonly<Record<PlatformKind, string>> = {
   cloud: "30s",
 };
 
-/** The value of the property, such as `10s`. */
+/** Returns the recommended property value, such as `10s`. */
 export function recommendedPauseTolerance({ kind }: Platform): string {
   return TOLERANCES[kind];
 }
@@ -20,7 +22,9 @@ export interface PauseAdvice {
   readonly remedy: string;
 }
 
-/** Advice for a cluster without the property; null on physical hardware. */
+/**
+ * Returns advice for a cluster that has not set `pause-tolerance`, or null on physical hardware.
+ */
 export function pauseAdvice(node: string, platform: Platform): PauseAdvice | null {
   if (platform.kind === "hardware") return null;
   const command = `quorate property set pause-tolerance=${recommendedPauseTolerance(platform)}`;
@@ -32,7 +36,10 @@ export function pauseAdvice(node: string, platform: Platform): PauseAdvice | nul
   };
 }
 
-/** One row, for the node that needs the longest tolerance. Its level keeps the exit code at 0. */
+/**
+ * Returns one finding, for the node that needs the longest tolerance. Its level is `ok`, so the
+ * exit code stays 0.
+ */
 export function judgePauses(input: PreflightInput): readonly PreflightRow[] {
   if (input.hasPauseTolerance !== false) return [];
   const rank = ({ kind }: Platform): number => PLATFORM_KINDS.indexOf(kind);

@@ -1,4 +1,6 @@
-/** Agents, and the programs that they call, on each node that may run them. */
+/**
+ * Checks that agents, and the programs they call, are installed on every node that may run them.
+ */
 import type { FenceAgentFacts } from "./facts.ts";
 import { mayRunOn } from "./places.ts";
 import { type PreflightInput, toldFacts, workers } from "./report.ts";
@@ -20,18 +22,23 @@ function agentRows(input: PreflightInput): readonly PreflightRow[] {
       const user = users.find((one) => mayRunOn(one, node));
       if (user === undefined) return [];
       if (!isThere) {
-        const text = `${agent} is not installed, which ${user.resource} needs`;
+        const text = `${user.resource} needs ${agent}, which is not installed`;
         return [row(node, "error", text, packageOf(user.standard, user.provider, user.type))];
       }
       return missing.map(({ name, package: debian }) => {
         const remedy = debian === null ? `install ${name}` : `apt install ${debian}`;
-        return row(node, "error", `${agent} needs the program ${name}, which is not there`, remedy);
+        return row(
+          node,
+          "error",
+          `${agent} needs the program ${name}, which is not installed`,
+          remedy,
+        );
       });
     }),
   );
 }
 
-/** Resources are probed even on nodes where they may not run, so every worker counts. */
+/** Checks every node except witnesses, because resources are probed even where they may not run. */
 function enabledUnitRows(input: PreflightInput): readonly PreflightRow[] {
   return workers(input).flatMap(({ node, facts }) =>
     (facts.enabledUnits ?? []).flatMap(({ agent, unit }) => {
@@ -49,7 +56,7 @@ function packageOf(standard: string, provider: string | null, type: string): str
   return `copy the agent from a node that has it`;
 }
 
-/** Any node may have to fence another one, witnesses too. */
+/** Checks all nodes, because any node, even a witness, may have to fence another. */
 function fenceAgentRows(input: PreflightInput): readonly PreflightRow[] {
   return toldFacts(input).flatMap(({ node, facts }) =>
     facts.fenceAgents.flatMap((one) => fenceAgentRow(node, one)),
@@ -67,15 +74,17 @@ function fenceAgentRow(
     return [row(node, "error", text, install)];
   }
   if (failure !== null) {
-    return [row(node, "error", `${agent} does not run: ${failure}`, `${install}, or mend it`)];
+    return [
+      row(node, "error", `${agent} does not run: ${failure}`, `${install}, or repair the agent`),
+    ];
   }
   return missing.map(({ parameter, path }) => {
-    const text = `${agent} needs ${path}, which is not there`;
+    const text = `${agent} needs ${path}, which is not installed`;
     return row(node, "error", text, `install it, or set ${parameter} of the fence device`);
   });
 }
 
-/** Whichever node has the DC runs them. */
+/** Checks all nodes, because alert agents run on whichever node is the DC. */
 function alertAgentRows(input: PreflightInput): readonly PreflightRow[] {
   return toldFacts(input).flatMap(({ node, facts }) =>
     facts.alertAgents

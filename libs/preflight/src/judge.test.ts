@@ -83,7 +83,10 @@ function factsOf(node: string): NodeFacts {
 
 type Change = Partial<NodeFacts> | null;
 
-/** Three healthy nodes, but for what is changed; null: the node does not answer. */
+/**
+ * Evaluates three healthy nodes with `changes` applied. A null change means that the node does not
+ * respond.
+ */
 function judged(
   changes: Readonly<Record<string, Change>>,
   more: Partial<PreflightInput> = {},
@@ -92,7 +95,7 @@ function judged(
     const change = changes[node] ?? {};
     const facts = changes[node] === null ? null : { ...factsOf(node), ...change };
     const clock = facts === null ? null : { aheadMs: 0, uncertaintyMs: 2 };
-    return { node, facts, silence: facts === null ? "it is not heard" : "", clock };
+    return { node, facts, silence: facts === null ? "it is unreachable" : "", clock };
   });
   const links = [
     { name: "lan", port: 7694, multicast: null },
@@ -103,20 +106,20 @@ function judged(
     .map(({ level, check, node, text }) => `${level} ${check} ${node ?? "-"}: ${text}`);
 }
 
-test("a healthy cluster has a row for each check, and no other", () => {
+test("reports one ok row per check for a healthy cluster", () => {
   const nodes = ["a", "b", "c"].map((node) => {
     return { node, facts: factsOf(node), silence: "", clock: { aheadMs: 3, uncertaintyMs: 2 } };
   });
   const rows = judgePreflight({ needs: needsOf(), nodes, fencing: [] });
   expect(rows.map(({ check, level, text }) => `${level} ${check}: ${text}`)).toEqual([
     "ok answers: a, b and c",
-    "ok names: host names fit the cluster, and lead to the right machines",
+    "ok names: host names match the node names and resolve correctly",
     "ok clocks: less than 4 ms apart",
-    "ok links: every node hears every other one on lan and nats",
+    "ok links: all nodes exchange heartbeats on lan and nats",
     "ok devices: 1 device, the same on each node that may need it",
     "ok addresses: 1 address, which no other machine uses",
     "ok programs: 2 agents are installed, with the programs that they call",
-    "ok fencing: the power of each node was read by its devices",
+    "ok fencing: the fence devices reported the power status of every node",
     "ok versions: Quorate 1.2.0 (feature level 3) on a, b and c",
     "ok space: 8.3 GiB free or more; last boot: a, 24 h ago",
   ]);
@@ -136,17 +139,17 @@ const peersWithout = (node: string, silent: readonly string[], link: string): Ch
 
 test.each<{ name: string; changes: Readonly<Record<string, Change>>; want: readonly string[] }>([
   {
-    name: "a node that does not answer is not well",
+    name: "reports a node that does not respond",
     changes: { b: null },
-    want: ["error answers b: it could not be looked at: it is not heard"],
+    want: ["error answers b: could not be checked: it is unreachable"],
   },
   {
-    name: "another host name; one with a domain is the same",
+    name: "reports a different host name, ignoring case and domain",
     changes: { a: { hostname: "A.example.com" }, b: { hostname: "localhost" } },
-    want: ["warning names b: its host name is localhost: logs and some agents call it so"],
+    want: ["warning names b: its host name is localhost, which logs and some agents use instead of the node name"],
   },
   {
-    name: "a name leads elsewhere; Debian's 127.0.1.1 for a machine itself does not",
+    name: "reports a name that resolves wrongly, but accepts Debian's 127.0.1.1",
     changes: {
       a: { names: [{ name: "a", addresses: ["127.0.1.1"] }] },
       b: { names: [{ name: "a", addresses: ["127.0.0.1"] }] },
@@ -158,38 +161,38 @@ test.each<{ name: string; changes: Readonly<Record<string, Change>>; want: reado
       },
     },
     want: [
-      "warning names b: the name a leads to 127.0.0.1 there, which a does not have",
-      "warning names c: whoever looks up a there waits for seconds: the name server does not answer",
+      "warning names b: the name a resolves to 127.0.0.1, which a does not have",
+      "warning names c: looking up a takes seconds: the name server does not answer",
     ],
   },
   {
-    name: "one node is not heard by another; a node that nobody hears is reported once",
+    name: "reports missing heartbeats, and a node that reaches no peer only once",
     changes: {
       a: peersWithout("a", ["c"], "nats"),
       b: peersWithout("b", ["c"], "nats"),
       c: peersWithout("c", ["a"], "lan"),
     },
     want: [
-      "error links c: does not hear a on the link lan",
-      "error links c: no other node hears it on the link nats",
+      "error links c: receives no heartbeats from a on link lan",
+      "error links c: its heartbeats reach no other node on link nats",
     ],
   },
   {
-    name: "one name, two disks: the odd one is reported",
+    name: "reports the node whose disk differs from the majority",
     changes: { a: { devices: [other] } },
     want: [
-      `error devices a: ${DISK} (web_fs) is not the same as on b: it holds ext4 "data" 99, there ext4 "data" 7f3a`,
+      `error devices a: ${DISK} (web_fs) is not the same as on b: it holds ext4 "data" 99 instead of ext4 "data" 7f3a`,
     ],
   },
   {
-    name: "a copy of the data on a disk of its own",
+    name: "reports a separate disk with a copy of the data",
     changes: { c: { devices: [{ ...data, disk: "naa.601, partition 1" }] } },
     want: [
-      `error devices c: ${DISK} (web_fs) is not the same as on a: it is another disk with a copy of the same data (naa.601, partition 1, there naa.600, partition 1)`,
+      `error devices c: ${DISK} (web_fs) is not the same as on a: it is a different disk with a copy of the same data (naa.601, partition 1 instead of naa.600, partition 1)`,
     ],
   },
   {
-    name: "multipath's name for the same disk, and a serial number, are no difference",
+    name: "accepts a multipath name or a serial number for the same disk",
     changes: {
       a: { devices: [{ ...data, disk: "mpath-3600, partition 1" }] },
       b: { devices: [{ ...data, disk: "QM00001" }] },
@@ -198,47 +201,47 @@ test.each<{ name: string; changes: Readonly<Record<string, Change>>; want: reado
     want: [],
   },
   {
-    name: "a disk with nothing on it, where the others have data",
+    name: "reports a blank disk if the other nodes see data",
     changes: { b: { devices: [blank] } },
     want: [
-      `error devices b: ${DISK} (web_fs) is not the same as on a: it holds nothing that is known, there ext4 "data" 7f3a`,
+      `error devices b: ${DISK} (web_fs) is not the same as on a: it holds no recognised data instead of ext4 "data" 7f3a`,
     ],
   },
   {
-    name: "disks by which nobody can tell that they are one",
+    name: "warns about disks that cannot be identified",
     changes: { a: { devices: [blank] }, b: { devices: [blank] }, c: { devices: [blank] } },
     want: [
-      `warning devices -: nobody can tell whether ${DISK} (web_fs) is the same disk on all nodes`,
+      `warning devices -: cannot verify that ${DISK} (web_fs) is the same disk on all nodes`,
     ],
   },
   {
-    name: "a disk that is not there",
+    name: "reports a missing disk",
     changes: { b: { devices: [{ ...data, path: null, content: null, disk: null, bytes: null }] } },
-    want: [`error devices b: web_fs needs ${DISK}, which is not there`],
+    want: [`error devices b: web_fs needs ${DISK}, which does not exist`],
   },
   {
-    name: "an address that a strange machine answers for",
+    name: "reports an address used by a machine outside the cluster",
     changes: {
       b: { addresses: [{ address: "10.0.0.50", answeredBy: "52:54:00", isRouter: false }] },
     },
     want: [
-      "error addresses -: 10.0.0.50 (web_ip) is used by another machine, which is no node, with the hardware address 52:54:00",
+      "error addresses -: 10.0.0.50 (web_ip) is used by a machine outside the cluster with the hardware address 52:54:00",
     ],
   },
   {
-    name: "an address that the router answers for, as for all others",
+    name: "warns if the router answers for the address",
     changes: { c: { addresses: [{ address: "10.0.0.50", answeredBy: "52:54", isRouter: true }] } },
     want: [
-      "warning addresses -: the router answers for 10.0.0.50 (web_ip): it has that address, or hides who has it",
+      "warning addresses -: the router answers for 10.0.0.50 (web_ip): it has that address or uses proxy ARP",
     ],
   },
   {
-    name: "an address that a node answers for, as it runs there",
+    name: "accepts an address that is active on a cluster node",
     changes: { b: { addresses: [{ address: "10.0.0.50", answeredBy: "02:01", isRouter: false }] } },
     want: [],
   },
   {
-    name: "no network for the address; the address itself is none",
+    name: "reports a missing network, ignoring the address's own /32",
     changes: {
       b: {
         interfaces: [
@@ -253,7 +256,7 @@ test.each<{ name: string; changes: Readonly<Record<string, Change>>; want: reado
     want: ["error addresses b: no interface is in the network of 10.0.0.50, which web_ip needs"],
   },
   {
-    name: "a missing program, and a missing agent",
+    name: "reports a missing program and a missing agent",
     changes: {
       a: {
         agents: [
@@ -267,12 +270,12 @@ test.each<{ name: string; changes: Readonly<Record<string, Change>>; want: reado
       c: { agents: [{ agent: "ocf:heartbeat:IPaddr2", isThere: false, missing: [] }] },
     },
     want: [
-      "error programs a: ocf:heartbeat:Filesystem needs the program fuser, which is not there",
-      "error programs c: ocf:heartbeat:IPaddr2 is not installed, which web_ip needs",
+      "error programs a: ocf:heartbeat:Filesystem needs the program fuser, which is not installed",
+      "error programs c: web_ip needs ocf:heartbeat:IPaddr2, which is not installed",
     ],
   },
   {
-    name: "a fence agent that lacks its tool, and one that does not run",
+    name: "reports a fence agent that lacks a program or does not run",
     changes: {
       a: {
         fenceAgents: [
@@ -288,11 +291,11 @@ test.each<{ name: string; changes: Readonly<Record<string, Change>>; want: reado
     },
     want: [
       "error programs a: fence_apc does not run: No module named pexpect",
-      "error programs a: fence_ipmilan needs /usr/bin/ipmitool, which is not there",
+      "error programs a: fence_ipmilan needs /usr/bin/ipmitool, which is not installed",
     ],
   },
   {
-    name: "versions and space",
+    name: "reports different versions and low disk space",
     changes: {
       a: { version: "1.1.0", featureLevel: 2 },
       b: { space: { path: "/data", freeBytes: 2 ** 28 } },
@@ -300,7 +303,7 @@ test.each<{ name: string; changes: Readonly<Record<string, Change>>; want: reado
     },
     want: [
       "error space c: the disk with /data has only 1 MiB left",
-      "warning versions a: it runs Quorate 1.1.0 (feature level 2), and b 1.2.0 (feature level 3)",
+      "warning versions a: runs Quorate 1.1.0 (feature level 2), but b runs 1.2.0 (feature level 3)",
       "warning space b: the disk with /data has only 256 MiB left",
     ],
   },
@@ -310,20 +313,20 @@ test.each<{ name: string; changes: Readonly<Record<string, Change>>; want: reado
 
 test.each([
   { aheadMs: 900, want: [] },
-  { aheadMs: 1_090, want: [] }, // each answer took 100 ms
+  { aheadMs: 1_090, want: [] }, // within the 100 ms measurement error
   {
     aheadMs: -4_300,
     want: [
-      "warning clocks c: its clock is 4.2 s behind that of a: logs and events do not fit together",
+      "warning clocks c: its clock is 4.2 s behind that of a: log and event timestamps will not line up",
     ],
   },
   {
     aheadMs: 300_100,
     want: [
-      "error clocks c: its clock is 5 minutes ahead of that of b: tokens of the others may be refused, and logs do not fit together",
+      "error clocks c: its clock is 5 minutes ahead of that of b: tokens from other nodes may be rejected, and log timestamps will not line up",
     ],
   },
-])("a clock that is $aheadMs ms ahead", ({ aheadMs, want }) => {
+])("evaluates a clock that is $aheadMs ms ahead", ({ aheadMs, want }) => {
   const nodes = ["a", "b", "c"].map((node) => {
     const clock = { aheadMs: node === "c" ? aheadMs : 0, uncertaintyMs: 50 };
     return { node, facts: factsOf(node), silence: "", clock };
@@ -331,7 +334,7 @@ test.each([
   expect(judged({}, { nodes })).toEqual(want);
 });
 
-test("a node that the cluster finds by its name must be found everywhere", () => {
+test("requires a node's name to resolve everywhere if the cluster reaches it by name", () => {
   const { nodes, ...needs } = needsOf();
   const byName = nodes.map((one) => (one.name === "a" ? { ...one, address: "a.lan" } : one));
   const changes = {
@@ -339,12 +342,12 @@ test("a node that the cluster finds by its name must be found everywhere", () =>
     c: { names: [{ name: "a", addresses: ["10.9.9.9"] }] },
   };
   expect(judged(changes, { needs: { ...needs, nodes: byName } })).toEqual([
-    "error names b: the name a leads nowhere there",
-    "error names c: the name a leads to 10.9.9.9 there, which a does not have",
+    "error names b: the name a does not resolve",
+    "error names c: the name a resolves to 10.9.9.9, which a does not have",
   ]);
 });
 
-test("only nodes that may run a resource need what it uses", () => {
+test("checks a resource's requirements only on nodes that may run it", () => {
   const away = { path: null, bytes: null, disk: null, content: null };
   const agents = [{ agent: "ocf:heartbeat:Filesystem", isThere: false, missing: [] }];
   const changes = { c: { devices: [{ ...data, ...away }], agents } };
@@ -356,8 +359,8 @@ test("only nodes that may run a resource need what it uses", () => {
   const byTime = `<rsc_location id="l" rsc="web"><rule id="r" score="-INFINITY">
     <date_expression id="e" operation="gt" start="2001-01-01"/></rule></rsc_location>`;
   const missing = [
-    `error devices c: web_fs needs ${DISK}, which is not there`,
-    "error programs c: ocf:heartbeat:Filesystem is not installed, which web_fs needs",
+    `error devices c: web_fs needs ${DISK}, which does not exist`,
+    "error programs c: web_fs needs ocf:heartbeat:Filesystem, which is not installed",
   ];
   expect(judged(changes)).toEqual(missing);
   expect(judged(changes, { needs: needsOf(GROUP, never) })).toEqual([]);
@@ -366,7 +369,7 @@ test("only nodes that may run a resource need what it uses", () => {
   expect(judged(changes, { needs: needsOf(GROUP, byTime) })).toEqual(missing);
 });
 
-test("one address on two nodes at once is wrong, unless it is a clone", () => {
+test("reports an address that is active on two nodes, unless it is cloned", () => {
   const ip = primitive("ip", "ocf:heartbeat:IPaddr2", { ip: "10.0.0.50" });
   const { interfaces } = factsOf("a");
   const held = { name: "eth0", mac: "02", addresses: [{ address: "10.0.0.50", prefix: 24 }] };
@@ -381,7 +384,7 @@ test("one address on two nodes at once is wrong, unless it is a clone", () => {
   expect(judged(changes, { needs: needsOf(`<clone id="all">${ip}</clone>`) })).toEqual([]);
 });
 
-test("a volume may be away where another resource makes it; its group must be the same", () => {
+test("allows a missing volume that another resource activates, but compares its volume group", () => {
   const resources =
     primitive("vg", "ocf:heartbeat:LVM-activate", { vgname: "shared" }) +
     primitive("fs", "ocf:heartbeat:Filesystem", { device: "/dev/shared/data" });
@@ -391,12 +394,12 @@ test("a volume may be away where another resource makes it; its group must be th
     return { devices: [volume], volumeGroups: [{ name: "shared", id }] };
   };
   expect(judged({ a: groupOf("1"), b: groupOf("2"), c: groupOf(null) }, { needs })).toEqual([
-    "error devices b: the volume group shared (vg) is another one than on a",
-    "error devices c: the volume group shared (vg) is not there",
+    "error devices b: the volume group shared (vg) is not the same as on a",
+    "error devices c: the volume group shared (vg) does not exist",
   ]);
 });
 
-test("a name that the kernel gives by chance is warned of, with a lasting one", () => {
+test("warns about a kernel device name and suggests a persistent name", () => {
   const device = "/dev/sdb1";
   const needs = needsOf(primitive("fs", "ocf:heartbeat:Filesystem", { device }));
   const nodes = ["a", "b"].map((node) => {
@@ -406,12 +409,12 @@ test("a name that the kernel gives by chance is warned of, with a lasting one", 
   const [row] = judgePreflight({ needs, nodes });
   expect(row).toMatchObject({
     level: "warning",
-    text: "fs uses /dev/sdb1, which may be another disk after the next boot",
-    remedy: "let the resource use /dev/disk/by-uuid/7f3a",
+    text: "fs uses /dev/sdb1, which may refer to a different disk after a reboot",
+    remedy: "configure the resource with /dev/disk/by-uuid/7f3a",
   });
 });
 
-test("of a newcomer only its own problems are told, against what the members have", () => {
+test("reports only the problems of a joining node, compared with the members", () => {
   const clock = { aheadMs: 0, uncertaintyMs: 1 };
   const report = (node: string, change: Partial<NodeFacts> = {}): PreflightInput["nodes"][0] => {
     return { node, facts: { ...factsOf(node), ...change }, silence: "", clock };
@@ -419,15 +422,15 @@ test("of a newcomer only its own problems are told, against what the members hav
   const newcomer = { devices: [other], peers: null, agents: [] };
   const nodes = [report("a", { hostname: "x" }), report("d", newcomer)];
   expect(judged({}, { nodes, newcomer: "d" })).toEqual([
-    `error devices d: ${DISK} (web_fs) is not the same as on a: it holds ext4 "data" 99, there ext4 "data" 7f3a`,
+    `error devices d: ${DISK} (web_fs) is not the same as on a: it holds ext4 "data" 99 instead of ext4 "data" 7f3a`,
   ]);
 });
 
-test("what the resources need holds no secrets", () => {
+test("omits secrets from the resource requirements", () => {
   expect(JSON.stringify(needsOf())).not.toContain("hidden");
 });
 
-test("each node needs the alert agents", () => {
+test("requires the alert agents on every node", () => {
   const path = "/usr/local/bin/alert.sh";
   const missing = { path, isThere: false, isExecutable: false };
   const changes = {
@@ -442,7 +445,7 @@ test("each node needs the alert agents", () => {
   ]);
 });
 
-test("an enabled unit of a managed daemon is named, also where the resource may not run", () => {
+test("reports an enabled unit of a managed daemon, even where the resource may not run", () => {
   const never = `<rsc_location id="l" rsc="proxy" node="b" score="-INFINITY"/>`;
   const needs = needsOf(GROUP + primitive("proxy", "ocf:heartbeat:nginx", {}), never);
   const enabledUnits = [{ agent: "ocf:heartbeat:nginx", unit: "nginx.service" }];

@@ -1,6 +1,6 @@
 /**
- * Judges what machines found when they looked at themselves: what is wrong, worst first, then what
- * is well, a row for each check. Pure; the facts come from `gatherFacts` of @quorate/machine.
+ * Evaluates the facts that the nodes collected. Returns the problems, worst first, then one row for
+ * each passed check. Pure; the facts come from `gatherFacts` in @quorate/machine.
  */
 import { judgeAddresses } from "./judge-addresses.ts";
 import { clocksText, judgeClocks } from "./judge-clocks.ts";
@@ -46,13 +46,13 @@ export function judgePreflight(input: PreflightInput): readonly PreflightRow[] {
   return [...distinct(told), ...well].toSorted(compareRows);
 }
 
-/** Two resources with one device have its problem once. */
+/** Removes duplicate findings, so that each problem is reported once. */
 function distinct(rows: readonly PreflightRow[]): readonly PreflightRow[] {
   const byText = new Map(rows.map((row) => [[row.check, row.node, row.text].join("\n"), row]));
   return [...byText.values()];
 }
 
-/** Null: it was not looked at. */
+/** Returns the summary of a passed check, or null if the check did not apply. */
 function goodText(check: PreflightCheck, input: PreflightInput): string | null {
   const told = toldFacts(input);
   if (told.length === 0) return null;
@@ -61,7 +61,7 @@ function goodText(check: PreflightCheck, input: PreflightInput): string | null {
     case "answers":
       return listed(told.map(({ node }) => node));
     case "names":
-      return "host names fit the cluster, and lead to the right machines";
+      return "host names match the node names and resolve correctly";
     case "clocks":
       return clocksText(input);
     case "links":
@@ -82,7 +82,9 @@ function goodText(check: PreflightCheck, input: PreflightInput): string | null {
         many: "agents are installed, with the programs that they call",
       });
     case "fencing":
-      return input.fencing === undefined ? null : "the power of each node was read by its devices";
+      return input.fencing === undefined
+        ? null
+        : "the fence devices reported the power status of every node";
     case "versions":
       return versionsText(input);
     case "space":

@@ -1,4 +1,7 @@
-/** What the resources of a CIB need of the machines that may run them. Holds no secrets. */
+/**
+ * The requirements that a CIB's resources place on the machines that may run them. Contains no
+ * secrets.
+ */
 import {
   type Cib,
   type XmlElement,
@@ -16,9 +19,9 @@ import { type Places, placesOf } from "./places.ts";
 export interface PreflightNeeds {
   readonly nodes: readonly NodeNeed[];
   readonly agents: readonly AgentNeed[];
-  /** Names of those that are not built in, such as `fence_ipmilan`. */
+  /** The fence agents that are not built in, such as `fence_ipmilan`. */
   readonly fenceAgents: readonly string[];
-  /** Paths of alert agents. If absent, an older version does not ask. */
+  /** Paths of alert agents. Absent in requests from older versions. */
   readonly alertAgents?: readonly string[];
   readonly devices: readonly DeviceNeed[];
   readonly volumeGroups: readonly ResourceNeed[];
@@ -29,13 +32,16 @@ export interface PreflightNeeds {
 /** A member of the cluster. */
 export interface NodeNeed {
   readonly name: string;
-  /** An address or a name; null: nobody has configured one. */
+  /** The configured IP address or host name, or null if there is none. */
   readonly address: string | null;
-  /** It votes, and runs nothing. */
+  /** True for a node that votes but runs no resources. */
   readonly isWitness: boolean;
 }
 
-/** `name`: what the resource needs, as the CIB has it. */
+/**
+ * One requirement of a resource. `name` is the required agent, device or address, as written in the
+ * CIB.
+ */
 export interface ResourceNeed extends Places {
   readonly resource: string;
   readonly name: string;
@@ -46,21 +52,21 @@ export interface AgentNeed extends ResourceNeed {
   readonly provider: string | null;
   readonly type: string;
   readonly parameters: Readonly<Record<string, string>>;
-  /** It may run on several nodes at once. */
+  /** True if the resource may run on several nodes at once. */
   readonly isCloned: boolean;
 }
 
 export interface DeviceNeed extends ResourceNeed {
-  /** Another resource makes the device where it runs: it need not be there now. */
+  /** True if another resource creates the device when it starts, so it need not exist yet. */
   readonly isMade: boolean;
 }
 
 export interface AddressNeed extends ResourceNeed {
-  /** The interface that is to have it; null: the one with its network. */
+  /** The configured interface, or null to use the interface in the address's network. */
   readonly nic: string | null;
 }
 
-/** Each list is in CIB order, and names everything once for each resource. */
+/** Extracts the requirements from a CIB. Each list is in CIB order, with one entry per resource. */
 export function preflightNeeds(cib: Cib, nodes: readonly NodeNeed[]): PreflightNeeds {
   const agents = agentsOf(cib);
   const volumeGroups = named(agents, /^LVM(?:-activate)?$/, ["vgname", "volgrpname"]);
@@ -77,7 +83,7 @@ export function preflightNeeds(cib: Cib, nodes: readonly NodeNeed[]): PreflightN
       .map((need) => ({ ...need, isMade: isMade(need.name, volumeGroups, makers) })),
     volumeGroups,
     drbd,
-    // A cloned address is on all nodes at once, as it should be
+    // Skip cloned addresses, which are meant to be on all nodes at once.
     addresses: named(
       agents.filter(({ isCloned }) => !isCloned),
       /^IPaddr2?$/,
@@ -89,9 +95,9 @@ export function preflightNeeds(cib: Cib, nodes: readonly NodeNeed[]): PreflightN
   };
 }
 
-/** Not the directories of bind mounts, and no server's exports. */
+/** Matches block devices, but not bind-mount directories or network exports. */
 const DEVICE = /^(?:\/dev\/|(?:UUID|LABEL|PARTUUID|PARTLABEL)=)/;
-/** Agents whose devices appear when they start. */
+/** Agents that create block devices when they start. */
 const MAKERS = /^(?:drbd|iscsi|mdraid|Raid1|ZFS|zfs|crypt|AoEtarget|rbd|nvmet.*)$/;
 
 function isMade(
@@ -122,7 +128,7 @@ function agentsOf(cib: Cib): readonly AgentNeed[] {
 
 interface Primitive {
   readonly element: XmlElement;
-  /** Its own, and those of the groups and clones around it. */
+  /** The ids of the primitive and of its enclosing groups and clones. */
   readonly ids: readonly string[];
   readonly isCloned: boolean;
 }
@@ -158,7 +164,10 @@ function agentOf(cib: Cib, { element, ids, isCloned }: Primitive): readonly Agen
   ];
 }
 
-/** Resources of these agents, by the first of the parameters that they have. */
+/**
+ * Returns a requirement for each OCF resource whose type matches `types`. Its name is the value of
+ * the first parameter in `names` that is set.
+ */
 function named(
   agents: readonly AgentNeed[],
   types: RegExp,

@@ -1,11 +1,11 @@
-/** Addresses as numbers: which network one belongs to. Source: RFC 4291, "Text Representation". */
+/** Parses and compares IPv4 and IPv6 addresses. Source: RFC 4291, "Text Representation". */
 
 interface Address {
   readonly bits: 32 | 128;
   readonly value: bigint;
 }
 
-/** Null: this is no numeric address. A zone such as `%eth0` does not count. */
+/** Returns null if `text` is not an IP address. Ignores a zone such as `%eth0`. */
 function parseAddress(text: string): Address | null {
   const plain = text.replace(/%.*$/, "");
   return plain.includes(":") ? parseLong(plain) : parseShort(plain);
@@ -22,7 +22,7 @@ function parseShort(text: string): Address | null {
 const GROUPS = 8;
 
 function parseLong(text: string): Address | null {
-  // ::ffff:10.0.0.1
+  // An embedded IPv4 address, as in ::ffff:10.0.0.1
   const mapped = /^(.*:)(\d+\.\d+\.\d+\.\d+)$/.exec(text);
   const tail = mapped === null ? null : parseShort(mapped[2]!);
   if (mapped !== null && tail === null) return null;

@@ -1,7 +1,7 @@
 /**
- * Where a resource may run, as far as its location constraints name nodes. What depends on anything
- * else, such as the time or an attribute, counts as allowed: better a question too many.
- * Source: Pacemaker Explained, "Deciding Which Nodes a Resource Can Run On".
+ * Determines the nodes on which a resource may run, from location constraints that name nodes.
+ * Rules on anything else, such as time or attributes, are assumed to allow the node, since an extra
+ * check is harmless. Source: Pacemaker Explained, "Deciding Which Nodes a Resource Can Run On".
  */
 import {
   type Cib,
@@ -15,7 +15,7 @@ import {
 } from "@quorate/cib";
 
 export interface Places {
-  /** Null: everywhere but on those in `notOn`. */
+  /** The allowed nodes, or null for all nodes except those in `notOn`. */
   readonly onlyOn: readonly string[] | null;
   readonly notOn: readonly string[];
 }
@@ -24,7 +24,10 @@ export function mayRunOn({ onlyOn, notOn }: Places, node: string): boolean {
   return (onlyOn === null || onlyOn.includes(node)) && !notOn.includes(node);
 }
 
-/** `ids`: of the resource, and of the groups and clones around it. */
+/**
+ * Returns the allowed nodes for a resource. `ids` holds its id and the ids of its enclosing groups
+ * and clones.
+ */
 export function placesOf(cib: Cib, ids: readonly string[]): Places {
   const configuration = child(cib.root, "configuration");
   const constraints = configuration === null ? null : child(configuration, "constraints");
@@ -56,7 +59,7 @@ function isAbout(constraint: XmlElement, ids: readonly string[]): boolean {
 
 interface Word {
   readonly node: string;
-  /** The score is for all nodes but this one. */
+  /** True if the score applies to every node except `node`. */
   readonly isOther: boolean;
   readonly score: number;
 }

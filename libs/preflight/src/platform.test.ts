@@ -40,9 +40,9 @@ test.each([
   expect(classify({ virtualization, dmi })).toBe(want);
 });
 
-test("marker files and the CPU flag count only without an answer from systemd", () => {
+test("uses marker files and the CPU flag only if systemd gives no answer", () => {
   expect(classify({ containerMarker: "docker", dmi: QEMU })).toBe("container/docker/10s");
   expect(classify({ hasHypervisorFlag: true })).toBe("vm//10s");
-  // The control domain of Xen has the flag.
+  // Xen's control domain (dom0) has the hypervisor flag too.
   expect(classify({ hasHypervisorFlag: true, virtualization: "none" })).toBe("hardware//3s");
 });

@@ -1,24 +1,24 @@
-/** What is known of the machines when they are judged. */
+/** The input to the preflight checks: the facts and clock reading of each node. */
 import type { NodeFacts } from "./facts.ts";
 import type { PreflightNeeds } from "./needs.ts";
 
 export interface NodeReport {
   readonly node: string;
-  /** Null: the node did not tell any. */
+  /** Null if the node did not report. */
   readonly facts: NodeFacts | null;
-  /** Why there are no facts; "" when there are. */
+  /** The reason why `facts` is null, or "" otherwise. */
   readonly silence: string;
   readonly clock: ClockReading | null;
 }
 
-/** A node's clock against that of the node that asks. */
+/** A node's clock offset relative to the querying node. */
 export interface ClockReading {
   readonly aheadMs: number;
-  /** Half of the time that question and answer took. */
+  /** Half of the round-trip time of the query. */
   readonly uncertaintyMs: number;
 }
 
-/** What a fence device said about the power of a node. */
+/** The result of querying a fence device for a node's power status. */
 export interface FencingWord {
   readonly node: string;
   readonly device: string | null;
@@ -26,10 +26,10 @@ export interface FencingWord {
   readonly detail: string;
 }
 
-/** A way of the beats. */
+/** A configured heartbeat link. */
 export interface LinkNeed {
   readonly name: string;
-  /** Null: it goes over the bus. */
+  /** The UDP port, or null for the NATS link. */
   readonly port: number | null;
   readonly multicast: string | null;
 }
@@ -38,10 +38,10 @@ export interface PreflightInput {
   readonly needs: PreflightNeeds;
   /** Sorted by name. */
   readonly nodes: readonly NodeReport[];
-  /** A machine that is no member yet: only what is about it is told. */
+  /** The name of a joining node. If set, only that node's problems are reported. */
   readonly newcomer?: string;
   readonly links?: readonly LinkNeed[];
-  /** If absent, the fence devices were not asked. */
+  /** Absent if the fence devices were not queried. */
   readonly fencing?: readonly FencingWord[];
   /** Whether the CIB sets `pause-tolerance`, even to 0. If absent, none is recommended. */
   readonly hasPauseTolerance?: boolean;
@@ -56,13 +56,13 @@ export function toldFacts({ nodes }: PreflightInput): readonly ToldFacts[] {
   return nodes.flatMap(({ node, facts }) => (facts === null ? [] : [{ node, facts }]));
 }
 
-/** Those that run resources. */
+/** Returns the facts of the nodes that run resources, which excludes witnesses. */
 export function workers(input: PreflightInput): readonly ToldFacts[] {
   const witnesses = input.needs.nodes.filter(({ isWitness }) => isWitness).map(({ name }) => name);
   return toldFacts(input).filter(({ node }) => !witnesses.includes(node));
 }
 
-/** `node1`, `node1 and node2`, `node1, node2 and node3`. */
+/** Joins names as in `node1, node2 and node3`. */
 export function listed(names: readonly string[]): string {
   const last = names.at(-1) ?? "";
   return names.length < 2 ? last : `${names.slice(0, -1).join(", ")} and ${last}`;

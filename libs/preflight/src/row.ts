@@ -1,6 +1,6 @@
-/** One finding, good or bad. */
+/** One row of the preflight report: a problem or a passed check. */
 
-/** In the order in which they are told. */
+/** All checks, in report order. */
 export const PREFLIGHT_CHECKS = [
   "answers",
   "names",
@@ -16,23 +16,26 @@ export const PREFLIGHT_CHECKS = [
 ] as const;
 export type PreflightCheck = (typeof PREFLIGHT_CHECKS)[number];
 
-/** `error`: something will fail, or data are in danger. `warning`: it may, or is not known. */
+/**
+ * `error` means that something will fail or data is at risk. `warning` means that it might, or
+ * could not be checked.
+ */
 export type PreflightLevel = "ok" | "warning" | "error";
 
 export interface PreflightRow {
   readonly check: PreflightCheck;
-  /** Null: it is about no single node. */
+  /** Null if the finding is not about a single node. */
   readonly node: string | null;
   readonly level: PreflightLevel;
-  /** For people, without the node's name at its beginning. */
+  /** The human-readable finding. The node name is printed separately, before it. */
   readonly text: string;
-  /** What to do; null when all is well. At level `ok` it is a recommendation. */
+  /** The suggested fix, or null if none is needed. At level `ok` it is only a recommendation. */
   readonly remedy: string | null;
 }
 
 const LEVELS: readonly PreflightLevel[] = ["error", "warning", "ok"];
 
-/** Worst first, then in the order of the checks and by node. */
+/** Orders rows by severity (worst first), then by check, then by node. */
 export function compareRows(a: PreflightRow, b: PreflightRow): number {
   return (
     LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level) ||

@@ -1,4 +1,6 @@
-/** What `quorate status` tells: the status, and what moves have left in the CIB. */
+/**
+ * Fetches the data for `quorate status`: the cluster status and the move constraints in the CIB.
+ */
 import { type MoveInForce, movesInForce, parseXml } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
 import type { ClusterStatus } from "@quorate/wire";

@@ -1,20 +1,24 @@
-/** What moves have left in the CIB, for people who have forgotten it. Pure. */
+/**
+ * Describes a constraint left by `quorate resource move` or `ban`, as a reminder to clear it. Pure.
+ */
 import type { MoveInForce } from "@quorate/cib";
 import type { MomentText } from "@quorate/terminal";
 
 type MovePlace = Pick<MoveInForce, "isPromotedOnly" | "kind" | "node">;
 
-/** `server0 is kept on node5 until 14:05: quorate resource clear server0`. */
+/**
+ * Returns a line such as `server0 is kept on node5 until 14:05: quorate resource clear server0`.
+ */
 export function moveLine(move: MoveInForce, nowMs: number, moment: MomentText): string {
   const { resource, endMs } = move;
   const isOver = endMs !== null && endMs <= nowMs;
   const place = placeOfMove(move);
   const end = endMs === null ? "until this is cleared" : `until ${moment(endMs, nowMs)}`;
-  const what = isOver ? `was kept ${place} ${end}, which is over` : `is kept ${place} ${end}`;
+  const what = isOver ? `was kept ${place} ${end} (expired)` : `is kept ${place} ${end}`;
   return `${resource} ${what}: quorate resource clear ${resource}`;
 }
 
-/** `on node5`, `away from node5`. */
+/** Returns a phrase such as `on node5` or `away from node5`. */
 export function placeOfMove({ kind, node, isPromotedOnly }: MovePlace): string {
   const place = kind === "ban" ? `away from ${node}` : `on ${node}`;
   if (!isPromotedOnly) return place;

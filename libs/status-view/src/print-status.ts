@@ -1,4 +1,4 @@
-/** The status, printed once: what `quorate status -1` does, in whichever process. */
+/** Prints the status once. Implements `quorate status -1`, both in the CLI and in the executor. */
 import { type Cli, type OutputAs, columnsOf } from "@quorate/cli";
 import { LOCAL_TIMES, foldText } from "@quorate/terminal";
 import { hasColours, paintStatus } from "./status-colours.ts";
@@ -7,7 +7,7 @@ import { renderStatus } from "./render-status.ts";
 import { fetchView } from "./fetch-status.ts";
 
 export interface StatusOptions {
-  /** With resources that run nowhere. */
+  /** Include inactive resources. */
   readonly inactive: boolean;
   readonly outputAs: OutputAs;
 }

@@ -21,15 +21,15 @@ const status = {
   ],
 } as Partial<ClusterStatus> as ClusterStatus;
 
-test("each node that is there, with the age of its proof", () => {
+test("lists each online node with the age of its last device check", () => {
   expect(renderProofs(status)).toEqual([
-    "  * Fencing proven: [ n1 (12m ago) n3 (3h ago) ]",
-    "  * Fencing not proven: [ n2 (FAILS) ]",
+    "  * Fence check passed: [ n1 (12m ago) n3 (3h ago) ]",
+    "  * Fence check failed: [ n2 (FAILS) ]",
   ]);
   expect(renderProofs({ ...status, nodes: [node("n4", null)] })).toEqual([]);
 });
 
-test("programs get it as data", () => {
+test("adds the device checks to the JSON status", () => {
   const proofs = withProofs(status).nodes.map(({ fencingProof }) => fencingProof);
   expect(proofs.slice(1, 4)).toEqual([
     {
@@ -42,7 +42,7 @@ test("programs get it as data", () => {
   ]);
 });
 
-test("old proofs are not shown while fencing is disabled", () => {
+test("hides device checks while fencing is disabled", () => {
   const options = { ...status.options, stonithEnabled: false };
   expect(renderProofs({ ...status, options })).toEqual([]);
 });

@@ -1,20 +1,23 @@
-/** When the way to fence each node was last proven. Pure. */
+/** Shows when each node's fence devices last passed a device check. Pure. */
 import { type FenceProof, PROOF_ATTRIBUTE, readProof } from "@quorate/fencing-gateway";
 import type { ClusterStatus, NodeStatus } from "@quorate/wire";
 import { bulletList } from "@quorate/terminal";
 
 export type StatusWithProofs = Omit<ClusterStatus, "nodes"> & {
-  /** `fencingProof` null: nothing is known. */
+  /** `fencingProof` is the node's device check result, or null if there is none. */
   readonly nodes: readonly (NodeStatus & { readonly fencingProof: FenceProof | null })[];
 };
 
-/** The status with what stands in an attribute of each node as data. */
+/** Adds each node's device check result, parsed from its node attribute, to the status. */
 export function withProofs(status: ClusterStatus): StatusWithProofs {
   const nodes = status.nodes.map((node) => ({ ...node, fencingProof: proofOf(node) }));
   return { ...status, nodes };
 }
 
-/** `Fencing proven: [ node1 (12m ago) ]` and `Fencing not proven: [ node2 (FAILS) ]`. */
+/**
+ * Returns the lines `Fence check passed: [ node1 (12m ago) ]` and `Fence check failed: [ node2
+ * (FAILS) ]`.
+ */
 export function renderProofs({ nodes, atMs, options }: ClusterStatus): string[] {
   if (!options.stonithEnabled) return [];
   const [proven, failed]: [string[], string[]] = [[], []];
@@ -27,7 +30,7 @@ export function renderProofs({ nodes, atMs, options }: ClusterStatus): string[] 
   }
   const line = (title: string, names: readonly string[]): string[] =>
     names.length === 0 ? [] : bulletList(1, title, names);
-  return [...line("Fencing proven", proven), ...line("Fencing not proven", failed)];
+  return [...line("Fence check passed", proven), ...line("Fence check failed", failed)];
 }
 
 function proofOf({ attributes }: NodeStatus): FenceProof | null {

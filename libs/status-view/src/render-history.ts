@@ -1,10 +1,13 @@
-/** What went wrong: failed operations, fencing, fail counts. */
+/** Renders failed operations, fencing history and fail counts. */
 import { scoreText } from "@quorate/cib";
 import { ocfExitName } from "@quorate/ocf";
 import type { FailCountStatus, FailedOperationStatus, FenceRecord } from "@quorate/wire";
 import { type TimeText, bullet, spanText } from "@quorate/terminal";
 
-/** `rsc 10s-interval monitor on node2 returned 'not running' at ... after 12ms`. */
+/**
+ * Returns lines such as `rsc 10s-interval monitor on node2 returned 'not running' at ... after
+ * 12ms`.
+ */
 export function renderFailedOperations(
   failed: readonly FailedOperationStatus[],
   time: TimeText,
@@ -32,12 +35,12 @@ export function renderFailedOperations(
 }
 
 /**
- * Records in the order given; `reason` says why the node was to be fenced, `detail` what the
- * devices answered.
+ * Renders the records in the given order, each with the reason for the fencing and, unless it
+ * succeeded, the devices' responses.
  */
 export function renderFenceRecords(records: readonly FenceRecord[], time: TimeText): string[] {
   return records.flatMap((record) => {
-    const by = record.outcome === "confirmed" ? ["vouched for by an administrator"] : [];
+    const by = record.outcome === "confirmed" ? ["confirmed by an administrator"] : [];
     const facts = [
       ...by,
       ...(record.device === null ? [] : [`device=${record.device}`]),
@@ -70,7 +73,7 @@ function outcomeWord({ outcome }: FenceRecord): string {
   }
 }
 
-/** Fail counts by node, in the order of the nodes. */
+/** Renders fail counts grouped by node, sorted by node name. */
 export function renderFailCounts(
   counts: readonly FailCountStatus[],
   time: TimeText,

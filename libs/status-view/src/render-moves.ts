@@ -1,4 +1,4 @@
-/** What moves have left in the CIB, with how to end it. Pure. */
+/** Renders the move constraints in the CIB, each with the command that clears it. Pure. */
 import type { MoveInForce } from "@quorate/cib";
 import { moveLine } from "./move-line.ts";
 import { type MomentText, bullet, section } from "@quorate/terminal";

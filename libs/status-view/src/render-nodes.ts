@@ -1,11 +1,11 @@
 /**
- * Node List: what crm_mon shows of nodes. Those in a state worth a line come first, then lists of
- * the others.
+ * Renders crm_mon's Node List. Nodes in a special state get a line each; online and offline nodes
+ * follow as lists.
  */
 import type { NodeStatus, PendingNode } from "@quorate/wire";
 import { bullet, bulletList } from "@quorate/terminal";
 
-/** As much of a node as is shown. `kind`: full nodes are members. */
+/** The node fields that are displayed. `kind` is "member" for a full cluster node. */
 export type NodeView = Pick<NodeStatus, "name" | "state" | "resourceCount" | "reason"> & {
   readonly kind?: "member" | "remote" | "guest";
 };

@@ -1,12 +1,13 @@
 /**
- * Resources as crm_mon shows them: primitives, groups, clones folded into lists of nodes, and what
- * is wrong with each.
+ * Renders resources in the style of crm_mon: primitives, groups, and clones collapsed into node
+ * lists.
  */
 import type { ResourceStatus } from "@quorate/wire";
 import { bullet, bulletList } from "@quorate/terminal";
 
 /**
- * `unique`: the instances of this clone can be told apart, so each gets a line; null: not known.
+ * A resource to display. `unique` is true for a globally unique clone, whose instances each get a
+ * line.
  */
 export interface ResourceView extends ResourceStatus {
   readonly unique?: boolean;
@@ -15,11 +16,11 @@ export interface ResourceView extends ResourceStatus {
 
 export interface ResourceOptions {
   readonly depth: number;
-  /** Show what runs nowhere too. */
+  /** Include inactive resources. */
   readonly inactive: boolean;
-  /** All nodes: where an instance could run. */
+  /** All cluster nodes, used to list the nodes on which a clone is stopped. */
   readonly nodes: readonly { readonly name: string; readonly unclean: boolean }[];
-  /** A line for each instance of a clone. */
+  /** Print one line per clone instance. */
   readonly detail?: boolean;
 }
 
@@ -33,7 +34,7 @@ export function renderResources(
 }
 
 export interface ResourceCounts {
-  /** Instances of primitives that are configured. */
+  /** The number of configured primitive instances. */
   readonly instances: number;
   readonly disabled: number;
   readonly blocked: number;
@@ -52,7 +53,7 @@ function leavesOf(resource: ResourceStatus): ResourceStatus[] {
   return resource.kind === "primitive" ? [resource] : resource.children.flatMap(leavesOf);
 }
 
-/** What failed or is in doubt is always shown. */
+/** Resources that are active, failed, blocked or have a pending task are always shown. */
 function isShown(resource: ResourceView, { inactive }: ResourceOptions): boolean {
   return (
     inactive ||
@@ -87,7 +88,7 @@ function deeper(options: ResourceOptions): ResourceOptions {
   return { ...options, depth: options.depth + 1 };
 }
 
-/** Name, agent and state stand in tab columns. */
+/** Renders name, agent and state as tab-separated columns. */
 function primitiveLines(resource: ResourceView, name: string, options: ResourceOptions): string[] {
   const { class: standard = "", provider = null, type = "" } = resource.agent ?? {};
   const names = [standard, provider, type].filter((part) => part !== null && part !== "");
@@ -95,7 +96,7 @@ function primitiveLines(resource: ResourceView, name: string, options: ResourceO
   return bullet(options.depth, `${name}${agent}\t ${stateText(resource, options)}`);
 }
 
-/** The one task in flight that changes nothing: the role stays true meanwhile. */
+/** The only pending task that does not change the role, so the role is still shown. */
 const MONITORING = "Monitoring";
 
 function stateText(resource: ResourceView, options: ResourceOptions): string {
@@ -127,7 +128,10 @@ function onUnclean(resource: ResourceView, { nodes }: ResourceOptions): boolean 
   return resource.nodes.some((name) => nodes.some((node) => node.name === name && node.unclean));
 }
 
-/** A whole that is not managed because a member is blocked says so at the member. */
+/**
+ * Returns the flags of a group, clone or bundle. Omits "unmanaged" if a member is blocked, since
+ * that member's line says so.
+ */
 function wholeFlags(resource: ResourceView): string[] {
   const unmanaged = resource.unmanaged && leavesOf(resource).every(({ blocked }) => !blocked);
   return [...(resource.disabled ? ["disabled"] : []), ...(unmanaged ? ["unmanaged"] : [])];
@@ -148,7 +152,7 @@ function groupLines(resource: ResourceView, name: string, options: ResourceOptio
   return [...bullet(options.depth, `Resource Group: ${name}${flags(notes)}:`), ...members];
 }
 
-/** Members of one instance of an anonymous clone are known by their configured names. */
+/** Renders a member under its configured id, without the instance suffix of an anonymous clone. */
 function renderMember(member: ResourceView, options: ResourceOptions): string[] {
   return member.kind === "primitive"
     ? primitiveLines(member, memberName(member), options)
@@ -161,7 +165,8 @@ function memberName(resource: ResourceStatus): string {
 }
 
 /**
- * Instances that run as they should are folded into one list per role; the others have a line each.
+ * Collapses healthy clone instances into one node list per role. Every other instance gets its own
+ * line.
  */
 function cloneLines(clone: ResourceView, options: ResourceOptions): string[] {
   const unique = clone.unique ?? false;
@@ -196,7 +201,7 @@ function isActiveOrWrong(instance: ResourceView, options: ResourceOptions): bool
   return isShown(instance, { ...options, inactive: false });
 }
 
-/** Runs on one node, in one role, with nothing to tell about it. */
+/** True if the instance runs on one node in one role and has no flags to show. */
 function isFoldable(
   instance: ResourceView,
   clone: ResourceView,

@@ -1,6 +1,6 @@
 /**
- * What people see, case by case: testdata/status-*.txt. A changed file is a changed display, to be
- * reviewed as such.
+ * Golden-file tests against testdata/status-*.txt. Review any change to those files as a change to
+ * the user interface.
  */
 import type {
   ClusterStatus,
@@ -93,7 +93,9 @@ function whole(
   };
 }
 
-/** A PVFS2 server as the 2007 document has it: address, file system, daemon. */
+/**
+ * A PVFS2 server group as in the 2007 document (see the glossary): address, file system and daemon.
+ */
 function server(
   number: number,
   at: string | null,
@@ -352,43 +354,40 @@ const CASES: Readonly<Record<string, ClusterStatus>> = {
 };
 
 describe.each(Object.entries(CASES))("%s", (name, given) => {
-  test("the whole list is as reviewed", async () => {
+  test("matches the golden file", async () => {
     await expect(renderStatus(given, { inactive: true, time: utc })).toMatchFileSnapshot(
       `../testdata/status-${name}.txt`,
     );
   });
 
-  test.each([40, 80, 200])(
-    "on a terminal of %i columns no line is wider, and no word is lost",
-    (columns) => {
-      const text = renderStatus(given, { inactive: true, time: utc });
-      const folded = foldText(text, columns);
-      for (const line of folded.split("\n"))
-        expect(displayWidth(line), line).toBeLessThanOrEqual(columns);
-      expect(folded.replaceAll(/\s/g, "")).toBe(text.replaceAll(/\s/g, ""));
-    },
-  );
+  test.each([40, 80, 200])("wraps to %i columns without losing text", (columns) => {
+    const text = renderStatus(given, { inactive: true, time: utc });
+    const folded = foldText(text, columns);
+    for (const line of folded.split("\n"))
+      expect(displayWidth(line), line).toBeLessThanOrEqual(columns);
+    expect(folded.replaceAll(/\s/g, "")).toBe(text.replaceAll(/\s/g, ""));
+  });
 });
 
 describe("without -r", () => {
   const brief = (given: ClusterStatus): string =>
     renderStatus(given, { inactive: false, time: utc });
 
-  test("what runs nowhere is left out, and a group says how many members are", () => {
+  test("omits inactive resources and counts a group's inactive members", () => {
     const text = brief(CASES["failed-operations"] as ClusterStatus);
     expect(text).toContain("Active Resources:");
     expect(text).toContain("Resource Group: server1 (1 member inactive):");
     expect(text).not.toMatch(/server1_daemon\t|server2/);
   });
 
-  test("what failed or is blocked is shown wherever it is", () => {
+  test("shows failed and blocked resources even if inactive", () => {
     const blocked = primitive("lost", "ocf:heartbeat:Dummy", [], { failed: true, blocked: true });
     expect(brief(status({ resources: [blocked] }))).toContain(
       "* lost\t(ocf:heartbeat:Dummy):\t FAILED (blocked)\n",
     );
   });
 
-  test("nothing at all", () =>
+  test("says so if there are no active resources", () =>
     expect(brief(status({ resources: [] }))).toContain("  * No active resources\n"));
 });
 
@@ -399,7 +398,7 @@ test.each([
     want: "  * Versions: unknown on node0; 1.2.0 on node1, node2\n",
   },
   { versions: [null, null, null], want: null },
-])("versions $versions", ({ versions, want }) => {
+])("summarises the versions $versions", ({ versions, want }) => {
   const nodes = versions.map((version, at) =>
     node(`node${at}`, "online", version === null ? {} : { version }),
   );
@@ -408,13 +407,13 @@ test.each([
   expect(text).not.toContain("Upgrade:");
 });
 
-test("what could be better stands at the end", () => {
+test("prints notes last", () => {
   const given = status({ warnings: ["Look here"], notes: ["The bus is open"] });
   const text = renderStatus(given, { inactive: false, time: utc });
   expect(text).toMatch(/Look here[^]*\nNotes:\n  \* The bus is open\n$/);
 });
 
-test("a monitor in flight leaves the role; any other task stands in its place", () => {
+test("shows the role during a pending monitor, and any other pending task in place of the role", () => {
   const shown = (pendingTask: string): string =>
     renderStatus(status({ resources: [primitive("a", "lsb:x", ["node1"], { pendingTask })] }), {
       inactive: true,
@@ -424,7 +423,7 @@ test("a monitor in flight leaves the role; any other task stands in its place", 
   expect(shown("Migrating")).toContain("* a\t(lsb:x):\t Migrating node1\n");
 });
 
-test("a list that is wrapped keeps its bracket with a name", () => {
+test("never wraps the closing bracket of a list onto its own line", () => {
   for (let length = 60; length < 80; length += 1) {
     const nodes = [node("n".repeat(length - 30)), node("m".repeat(20)), node("o")];
     const text = foldText(renderStatus(status({ nodes }), { inactive: true, time: utc }), 80);
@@ -432,7 +431,7 @@ test("a list that is wrapped keeps its bracket with a name", () => {
   }
 });
 
-test("a resource on an unclean node says so, because it may still run there", () => {
+test("marks a resource on an unclean node, where it may still be running", () => {
   const text = renderStatus(CASES["node2-unclean"] as ClusterStatus, {
     inactive: false,
     time: utc,
@@ -441,7 +440,7 @@ test("a resource on an unclean node says so, because it may still run there", ()
   expect(text).toContain("* Started: [ node1 node3 node4 node5 ]");
 });
 
-test("why a node is not known or lost stands below it", () => {
+test("shows the reason for a node's state below the node", () => {
   const lost = { reason: "not heard for 12 s" };
   const text = renderStatus(status({ nodes: nodesWith("node2", "UNCLEAN (offline)", lost) }), {
     inactive: false,
@@ -450,7 +449,7 @@ test("why a node is not known or lost stands below it", () => {
   expect(text).toContain("  * Node node2: UNCLEAN (offline)\n    * reason: not heard for 12 s\n");
 });
 
-test("what an agent or a node says forges no line and gives the terminal no orders", () => {
+test("escapes newlines and terminal codes in text from agents and nodes", () => {
   const reason = "no lock\n  * Online: [ node9 ]\u001B[2J\u202E";
   const given = status({ warnings: [reason], nodes: [node("node1\n  * node8: online")] });
   const text = renderStatus(given, { inactive: true, time: utc });

@@ -1,7 +1,4 @@
-/**
- * The whole status as text, in the order and words that users of crm_mon know. Pure: the same
- * status gives the same text.
- */
+/** Renders the full status as text, with the section order and wording of crm_mon. Pure. */
 import type { MoveInForce } from "@quorate/cib";
 import { WATCHDOG_ATTRIBUTE, parseNotice } from "@quorate/cib";
 import type { ClusterStatus } from "@quorate/wire";
@@ -21,16 +18,16 @@ import { renderMoves } from "./render-moves.ts";
 import { renderVersions } from "./render-versions.ts";
 
 export interface StatusOptions {
-  /** Show resources that run nowhere too. */
+  /** Include inactive resources. */
   readonly inactive: boolean;
   readonly time: TimeText;
-  /** Without them none are told. */
+  /** Move constraints to list. Default: none. */
   readonly moves?: readonly MoveInForce[];
-  /** Default: as `time` has it. */
+  /** Formatter for the expiry time of a move. Default: `time`. */
   readonly moment?: MomentText;
 }
 
-/** Ends with a line feed. */
+/** Returns the status text, ending with a newline. */
 export function renderStatus(
   status: ClusterStatus,
   { inactive, time, moves = [], moment = time }: StatusOptions,
@@ -111,7 +108,7 @@ function summaryLines(status: ClusterStatus, time: TimeText): string[] {
   ];
 }
 
-/** Nodes that reset themselves; nothing where none does. */
+/** Lists the nodes that have a watchdog. Returns no line if there are none. */
 function watchdogLine({ nodes }: ClusterStatus): string[] {
   const watched = nodes.filter(({ attributes, bootId }) => {
     const notice = parseNotice(attributes[WATCHDOG_ATTRIBUTE] ?? null);
@@ -125,7 +122,7 @@ function plural(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
 
-/** What the server says the operator must know, and maintenance, loudly. */
+/** Renders the server's warnings and the maintenance-mode notice as `***` lines. */
 function warningLines({ warnings, options }: ClusterStatus): string[] {
   const maintenance =
     "Resource management is DISABLED (maintenance-mode): nothing is started, stopped or recovered";

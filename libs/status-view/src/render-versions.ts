@@ -1,12 +1,13 @@
-/**
- * Which versions run in the cluster: one line, or what an administrator needs during an upgrade.
- */
+/** Renders the software versions in the cluster and the progress of a rolling upgrade. */
 import type { ClusterStatus } from "@quorate/wire";
 import { bullet } from "@quorate/terminal";
 
 type Versions = Pick<ClusterStatus, "nodes" | "featureLevel" | "featureLevelKnown">;
 
-/** Nothing where no node tells its version. */
+/**
+ * Returns the version line, if any node reports a version, and the upgrade line, if an upgrade is
+ * unfinished.
+ */
 export function renderVersions(status: Versions): string[] {
   return [...versionLine(status), ...upgradeLine(status)];
 }

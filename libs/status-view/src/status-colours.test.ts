@@ -20,7 +20,7 @@ Node List:
   * Node node4: standby
   * Online: [ node1 FAILED ]
   * OFFLINE: [ node3 ]
-  * Fencing proven: [ node1 (12m ago) node3 (FAILS) ]
+  * Fence check passed: [ node1 (12m ago) node3 (FAILS) ]
 
 Full List of Resources:
   * Resource Group: site:
@@ -37,7 +37,7 @@ Full List of Resources:
 Failed Resource Actions:
   * web_monitor_10000 on node1 'not running' (7)`;
 
-test("each state has its colour, by what it is and not by names", () => {
+test("colours states, but not names that look like states", () => {
   expect(readable(paintStatus(STATUS, 200))).toMatchInlineSnapshot(`
     "Cluster Summary:
       * Cluster: web
@@ -52,7 +52,7 @@ test("each state has its colour, by what it is and not by names", () => {
       * Node node4: <yellow>standby</>
       * <green>Online</>: [ node1 FAILED ]
       * <red>OFFLINE</>: [ node3 ]
-      * Fencing proven: [ node1 (12m ago) node3 <red>(FAILS)</> ]
+      * Fence check passed: [ node1 (12m ago) node3 <red>(FAILS)</> ]
 
     Full List of Resources:
       * Resource Group: site:
@@ -71,7 +71,7 @@ test("each state has its colour, by what it is and not by names", () => {
   `);
 });
 
-test("a terminal that is narrow gets the same words, and the colour of the whole line", () => {
+test("keeps the text and its colour when a line wraps", () => {
   const text = paintStatus(STATUS, 50);
   expect(text.replaceAll(escapes, "")).toBe(foldText(STATUS, 50));
   const lines = readable(text).split("\n");

@@ -1,6 +1,6 @@
 /**
- * Colours on the status: green is well, yellow is on its way or was asked for, red needs somebody.
- * They only repeat what the words say. Pure.
+ * Colours the status: green for healthy, yellow for transitional or requested states, red for
+ * problems. Colour never carries information that the text lacks. Pure.
  */
 import { foldText } from "@quorate/terminal";
 
@@ -21,7 +21,8 @@ export function hasColours(
 }
 
 /**
- * The text of `renderStatus`, folded as by `foldText`. A line that goes on below keeps its colour.
+ * Colours the output of `renderStatus` and wraps it like `foldText`. Continuation lines keep their
+ * colour.
  */
 export function paintStatus(text: string, columns: number): string {
   return text
@@ -31,7 +32,7 @@ export function paintStatus(text: string, columns: number): string {
 }
 
 interface Rule {
-  /** The second group gets the colour. */
+  /** The second capture group is coloured. */
   readonly pattern: RegExp;
   readonly colour: Colour | ((text: string) => Colour);
 }
@@ -53,7 +54,9 @@ const RULES: readonly Rule[] = [
   { pattern: /^( *\* \S+\s+\([^\s()]+\):\s+)(.+)$/, colour: stateColour },
 ];
 
-/** The whole line decides; `parts` are what a terminal has room for. */
+/**
+ * Colours `parts`, the wrapped pieces of `line`. The rule is chosen by matching the unwrapped line.
+ */
 function paintLine(line: string, parts: readonly string[]): string {
   for (const { pattern, colour } of RULES) {
     const [whole, , text = ""] = pattern.exec(line) ?? [];

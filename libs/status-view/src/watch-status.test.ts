@@ -1,7 +1,4 @@
-/**
- * The screen that stays: when it is drawn, what it says without a connection, and what it leaves
- * behind.
- */
+/** Tests the live status screen: redraws, lost connections and terminal cleanup. */
 import type { EventStream, FollowOptions, QuorateClient } from "@quorate/client";
 import { QuorateError } from "@quorate/core";
 import type { ClusterStatus } from "@quorate/wire";
@@ -31,7 +28,7 @@ function status(epoch: number): ClusterStatus {
   });
 }
 
-/** As much of a client as watching asks for; anything else would be an error of its own. */
+/** A fake client with only the methods that `watchStatus` should call. */
 const client = {
   async status() {
     reads += 1;
@@ -82,7 +79,7 @@ function watch(
 
 const after = (ms: number): Promise<unknown> => vi.advanceTimersByTimeAsync(ms);
 
-test("drawn at once, at each interval, and soon after an event", async () => {
+test("draws immediately, at each interval, and shortly after an event", async () => {
   const done = watch(false);
   await after(0);
   expect(drawn).toHaveLength(1);
@@ -103,7 +100,7 @@ test("drawn at once, at each interval, and soon after an event", async () => {
   ]);
 });
 
-test("a burst of events is one drawing", async () => {
+test("redraws once for a burst of events", async () => {
   const done = watch(false);
   await after(0);
   for (let event = 0; event < 50; event += 1) poke();
@@ -114,7 +111,7 @@ test("a burst of events is one drawing", async () => {
 });
 
 describe("a lost connection", () => {
-  test("is told over the old status, tried every second, and forgotten when it is back", async () => {
+  test("is reported above the stale status, retried every second, and cleared on reconnect", async () => {
     const done = watch(true);
     await after(0);
     broken = true;
@@ -129,7 +126,7 @@ describe("a lost connection", () => {
       /^\*\*\* No answer from unix:\/x \(QUORATE_DISCONNECTED\); trying again\..*OLD/s,
     );
     expect(screen()).toContain("CIB version: 0.1.0");
-    poke(); // a late event does not make it try faster
+    poke(); // a late event must not speed up the retry
     await after(999);
     expect(reads).toBe(2);
     broken = false;
@@ -140,7 +137,7 @@ describe("a lost connection", () => {
     await done;
   });
 
-  test("is told once where there is no terminal", async () => {
+  test("is reported only once if the output is not a terminal", async () => {
     const done = watch(false);
     await after(0);
     broken = true;
@@ -170,7 +167,7 @@ test.each([
 });
 
 describe("Ctrl-C", () => {
-  test("ends at once, and a terminal gets its former content back", async () => {
+  test("exits immediately and restores the terminal's previous content", async () => {
     const done = watch(true);
     await after(0);
     interrupt();
@@ -181,7 +178,7 @@ describe("Ctrl-C", () => {
     expect(vi.getTimerCount()).toBe(0);
   });
 
-  test("ends at once also while an answer is awaited", async () => {
+  test("exits immediately while a request is pending", async () => {
     silent = true;
     const done = watch(true);
     await after(0);
@@ -190,7 +187,7 @@ describe("Ctrl-C", () => {
     expect(drawn).toStrictEqual(["\u001B[?1049h\u001B[?25l", "\u001B[?25h\u001B[?1049l"]);
   });
 
-  test("what is no terminal gets no control characters", async () => {
+  test("writes no control characters if the output is not a terminal", async () => {
     const done = watch(false);
     await after(0);
     interrupt();
@@ -206,6 +203,6 @@ test.each([
     text: "a\nb\nc\nd\ne\n",
     want: "a\nb\n... 3 more lines: enlarge the terminal, or use quorate status -1\n",
   },
-])("a screen of $rows rows shows the beginning", ({ rows, text, want }) =>
+])("fits the text to a screen of $rows rows", ({ rows, text, want }) =>
   expect(fitRows(text, rows)).toBe(want),
 );

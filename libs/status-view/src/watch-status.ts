@@ -1,7 +1,7 @@
 /**
- * The status as a screen that stays: drawn at every event and at every interval, also through lost
- * connections, until Ctrl-C. A terminal gets its former content back afterwards; anything else gets
- * one status after the other.
+ * The live status screen. Redraws after events and at a fixed interval until Ctrl-C, and survives
+ * lost connections. A terminal's previous content is restored on exit; a pipe or file gets one
+ * status after another.
  */
 import type { QuorateClient } from "@quorate/client";
 import { type QuorateError, isQuorateError } from "@quorate/core";
@@ -14,7 +14,7 @@ import { renderStatus } from "./render-status.ts";
 interface WatchPlace {
   readonly client: QuorateClient;
   readonly environment: CliEnvironment;
-  /** For the text about a lost connection. */
+  /** Shown in the message about a lost connection. */
   readonly address: string;
   readonly intervalMs: number;
 }
@@ -23,7 +23,7 @@ export interface WatchOptions extends WatchPlace {
   readonly inactive: boolean;
 }
 
-/** What one look at the cluster gave. */
+/** The result of one poll: the rendered text and its timestamp. */
 export interface Seen {
   readonly text: string;
   readonly atMs: number;
@@ -31,18 +31,18 @@ export interface Seen {
 
 export interface ScreenOptions extends WatchPlace {
   readonly look: () => Promise<Seen>;
-  /** The command that prints all of it once. */
+  /** The command that prints the full text once, suggested when the screen is too small. */
   readonly printer: string;
-  /** Folds the text for so many columns. Default: without colours. */
+  /** Wraps the text to the given width. Default: `foldText`, without colours. */
   readonly fold?: (text: string, columns: number) => string;
 }
 
-/** Events come in bursts; one status after the burst says as much as one after each. */
+/** Delay between an event and the redraw, so that a burst of events causes one redraw. */
 const SETTLE_MS = 100;
-/** While there is no connection it is tried this often, or at the interval if that is shorter. */
+/** Retry interval while disconnected. The refresh interval is used instead if it is shorter. */
 const RETRY_MS = 1_000;
 
-/** Resolves after an interrupt, with the terminal as it was. */
+/** Shows the live status. Resolves after an interrupt, once the terminal is restored. */
 export async function watchStatus({ inactive, ...place }: WatchOptions): Promise<void> {
   const look = async (): Promise<Seen> => {
     const { status, moves } = await fetchView(place.client);
@@ -54,7 +54,7 @@ export async function watchStatus({ inactive, ...place }: WatchOptions): Promise
   await watchScreen({ ...place, ...colours, look, printer: "quorate status -1" });
 }
 
-/** The same for any text about the cluster. */
+/** Like `watchStatus`, but for any text derived from the cluster. */
 export async function watchScreen(options: ScreenOptions): Promise<void> {
   const screen = openScreen(options);
   try {
@@ -94,8 +94,8 @@ async function drawAgain(
       (await isFinal(read.error, { isNew: !wasLost, address, environment }))
     )
       throw read.error;
-    // A terminal shows the old status under the notice; in a file it would only stand there again
-    // and again.
+    // While disconnected, a terminal shows the stale status below the notice. A pipe or file gets
+    // the notice only once.
     if (environment.isTerminal || !isLost || !wasLost)
       screen.draw(
         screenText({
@@ -111,15 +111,15 @@ async function drawAgain(
   }
 }
 
-/** Waits that an event may end early and an interrupt always does. */
+/** A timer that an event can optionally cut short, and that an interrupt always ends. */
 interface Bell {
   ring(this: void): void;
   stop(this: void): void;
   reset(): void;
   isStopped(): boolean;
-  /** Resolves with null at the interrupt. */
+  /** Resolves with null on interrupt. */
   readonly stopped: Promise<null>;
-  /** True when an event rang since `reset`. */
+  /** Waits up to `ms`. Returns true if an event arrived since `reset`. */
   wait(ms: number, options: { readonly wakes: boolean }): Promise<boolean>;
 }
 
@@ -162,7 +162,10 @@ function createBell(): Bell {
   };
 }
 
-/** Who has lost his rights, or knows only the old keys of the cluster, waits in vain. */
+/**
+ * True if retrying is pointless, because access was denied or the cluster's keys changed since the
+ * login.
+ */
 async function isFinal(
   { code }: QuorateError,
   {
@@ -179,7 +182,9 @@ async function isFinal(
   );
 }
 
-/** An error of the connection is shown, not thrown: the cluster may come back. */
+/**
+ * Polls once. Returns service errors instead of throwing them, because the cluster may come back.
+ */
 async function tryToLook(
   look: ScreenOptions["look"],
 ): Promise<{ seen: Seen | null; error: QuorateError | null }> {
@@ -197,11 +202,12 @@ interface ScreenContent {
   readonly address: string;
 }
 
-/** What is old says so. */
+/** Returns the screen's text. After an error, prepends a notice that the status is stale. */
 function screenText({ last, error, address }: ScreenContent): string {
   const status = last === null ? "" : last.text;
   if (error === null) return status;
-  const age = last === null ? "" : ` What follows is OLD: it is from ${localTimeText(last.atMs)}.`;
+  const age =
+    last === null ? "" : ` The status below is OLD: it is from ${localTimeText(last.atMs)}.`;
   const notice = alarmLine(0, `No answer from ${address} (${error.code}); trying again.${age}`);
   return [notice, "", status].join("\n");
 }
@@ -217,7 +223,9 @@ const HOME = "\u001B[H";
 const CLEAR_LINE = "\u001B[K";
 const CLEAR_BELOW = "\u001B[J";
 
-/** Draws over the old text line by line, so that nothing flickers. */
+/**
+ * Opens the output. On a terminal, each draw overwrites the old text line by line to avoid flicker.
+ */
 function openScreen({
   environment,
   printer,
@@ -237,8 +245,8 @@ function openScreen({
 }
 
 /**
- * A text that is longer than the terminal would scroll its beginning, with the warnings, out of
- * sight.
+ * Truncates the text to the terminal height, so that the warnings at the top do not scroll out of
+ * view.
  */
 export function fitRows(text: string, rows: number, printer = "quorate status -1"): string {
   const lines = text.trimEnd().split("\n");

@@ -1,23 +1,24 @@
 /**
- * What a cluster says for people may hold what anybody wrote: agents, scripts, nodes. Nothing of it
- * may give orders to the terminal, end a line to begin one of its own, or turn letters around.
+ * Escapes control characters in output. Cluster messages can contain untrusted text from agents,
+ * scripts and nodes, which must not be able to send terminal commands, forge lines or reverse the
+ * text direction.
  */
 
-/** Control characters but for the tab, separators of lines, and marks that change the direction. */
+/** Matches control characters (except tab), Unicode line separators and bidirectional marks. */
 const INVISIBLE = /(?!\t)[\p{Cc}\u2028\u2029\u061C\u200E\u200F\u202A-\u202E\u2066-\u2069]/gu;
 const NAMED: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r" };
 
-/** One line, with `\\n` or `\\u001b` where such a character stood. */
+/** Replaces unsafe characters, including newlines, with visible escapes such as `\u001b`. */
 export function visibleLine(line: string): string {
   return line.replaceAll(INVISIBLE, escaped);
 }
 
-/** A text of several lines: they stay lines. */
+/** Like `visibleLine`, but keeps newlines. */
 export function visibleText(text: string): string {
   return text.split("\n").map(visibleLine).join("\n");
 }
 
-/** Lines as a text. What ends a line within one of them ends none here. */
+/** Joins lines with newlines, escaping any newline inside a line. */
 export function textOfLines(lines: readonly string[]): string {
   return lines.map(visibleLine).join("\n");
 }

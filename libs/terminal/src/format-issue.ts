@@ -1,8 +1,8 @@
-/** Issues of a document, one line each, in the form that editors and CI logs can jump to. */
+/** Formats validation issues one per line, in the format that editors and CI logs link to. */
 import type { Issue } from "@quorate/core";
 import { visibleLine } from "./control-characters.ts";
 
-/** `FILE:LINE:COLUMN: error: path: message`; what is not known is left out. */
+/** Returns `FILE:LINE:COLUMN: error: path: message`, omitting any unknown part. */
 export function issueLine(file: string, { severity, path, place, message }: Issue): string {
   const where = place === null ? file : `${file}:${place.line}:${place.column}`;
   return visibleLine(`${where}: ${severity}: ${path === "" ? "" : `${path}: `}${message}`);

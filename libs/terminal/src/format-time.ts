@@ -1,11 +1,11 @@
-/** Times as crm_mon writes them. */
+/** Formats times in the style of crm_mon. */
 
 const DAYS = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"];
 const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
 /**
- * Milliseconds since the Unix epoch to text. The zone belongs to the machine, so renderers are
- * given the function.
+ * Formats milliseconds since the Unix epoch. Renderers take this as an argument so that they do not
+ * depend on the local time zone.
  */
 export type TimeText = (atMs: number) => string;
 
@@ -17,7 +17,7 @@ export function localTimeText(atMs: number): string {
   return `${DAYS[at.getDay()]} ${MONTHS[at.getMonth()]} ${String(at.getDate()).padStart(2)} ${clock} ${at.getFullYear()}`;
 }
 
-/** A span for people: `332ms`, `12s`, `2m59s`. */
+/** Formats a duration, such as `332ms`, `12s` or `2m59s`. */
 export function spanText(spanMs: number): string {
   if (spanMs < 1000) return `${spanMs}ms`;
   const seconds = spanMs / 1000;
@@ -25,10 +25,13 @@ export function spanText(spanMs: number): string {
   return `${Math.floor(seconds / 60)}m${Math.floor(seconds % 60)}s`;
 }
 
-/** A moment for people who know the present one. */
+/** Formats a time briefly, omitting the parts that it shares with `nowMs`. */
 export type MomentText = (atMs: number, nowMs: number) => string;
 
-/** `14:05` in the local zone, on another day `Mon Dec 21 14:05`, in another year with that. */
+/**
+ * Returns local time as `14:05` for today and `Mon Dec 21 14:05` for other days, adding the year if
+ * it differs.
+ */
 export function localMomentText(atMs: number, nowMs: number): string {
   const [day, month, date, clock = "", year] = localTimeText(atMs).split(/ +/);
   const today = localTimeText(nowMs).split(/ +/);
@@ -38,7 +41,7 @@ export function localMomentText(atMs: number, nowMs: number): string {
   return `${day} ${month} ${date}${isThisYear ? "" : ` ${year}`} ${time}`;
 }
 
-/** Both, for renderers. */
+/** The time formatters that renderers need. */
 export interface Times {
   readonly time: TimeText;
   readonly moment: MomentText;

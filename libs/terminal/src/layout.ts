@@ -1,36 +1,35 @@
 /**
- * Lines of text output: nested bullets, lists of names in brackets; folded for a terminal at the
- * end. Two blanks per level.
+ * Text layout: nested bullets (two spaces per level), bracketed name lists, and wrapping for
+ * terminals.
  */
 
 const TAB = 8;
 
-/** Columns that a line takes, tabs counted as a terminal draws them. */
+/** Returns the width of a line in columns, with tabs expanded. */
 export function displayWidth(line: string): number {
   let width = 0;
   for (const char of line) width = char === "\t" ? (Math.floor(width / TAB) + 1) * TAB : width + 1;
   return width;
 }
 
-/** `  * text`. */
+/** Returns a bullet line such as `  * text`. */
 export function bullet(depth: number, text: string): string[] {
   return [`${"  ".repeat(depth)}* ${text}`];
 }
 
-/** `  * Online: [ node1 node2 ]`. */
+/** Returns a list line such as `  * Online: [ node1 node2 ]`. */
 export function bulletList(depth: number, label: string, names: readonly string[]): string[] {
   return bullet(depth, `${label}: [ ${names.join(" ")} ]`);
 }
 
-/** A warning that must not be overlooked. */
+/** Returns a prominent warning line, prefixed with `***`. */
 export function alarmLine(depth: number, text: string): string {
   return `${"  ".repeat(depth)}*** ${text}`;
 }
 
 /**
- * The text for a terminal of this width: lines that are too long go on below their beginning. Only
- * for a terminal: what reads a pipe or a file looks for whole lines. `hang`: how much deeper they
- * go on.
+ * Wraps long lines at `columns`, indenting continuation lines by `hang` more spaces. Use only for
+ * terminals: scripts that read a pipe or file expect whole lines.
  */
 export function foldText(text: string, columns: number, hang = 4): string {
   return text
@@ -39,7 +38,7 @@ export function foldText(text: string, columns: number, hang = 4): string {
     .join("\n");
 }
 
-/** What stands before the text of a line: blanks, a bullet or stars, and the label of a list. */
+/** Matches the prefix of a line: indentation, a bullet or stars, and a list label. */
 const LEAD = /^ *(?:\*{1,3} )?(?:[^[\]]{1,60}: \[ )?/;
 const LIST_END = / (?=[\])]$)/;
 
@@ -50,13 +49,12 @@ function foldLine(line: string, columns: number, hang: number): string[] {
   const isList = first.endsWith("[ ");
   const indent = isList ? first.length : /^ */.exec(plain)![0].length + hang;
   const rest = " ".repeat(Math.min(indent, Math.floor(columns / 2)));
-  // The bracket stays with the last name: a line of its own would look like the end of something
-  // else
+  // Keep the closing bracket with the last name, so that it never wraps onto a line of its own.
   const text = plain.slice(first.length).replace(LIST_END, "\u00A0");
   return wrap(text, { first, rest, columns }).map((part) => part.replace(/\u00A0(?=.$)/, " "));
 }
 
-/** A command is there to be copied: it stays on its line. */
+/** True for a `quorate` command line. These are never wrapped, so that users can copy them. */
 function isCommand(line: string): boolean {
   return line.trimStart().startsWith("quorate ");
 }
@@ -67,10 +65,7 @@ export interface Wrapping {
   readonly columns: number;
 }
 
-/**
- * Breaks at blanks; a word that is wider than a line is cut. Blanks inside the text are kept where
- * it is not broken.
- */
+/** Wraps at spaces and splits words longer than a line. Other spacing is preserved. */
 export function wrap(text: string, { first, rest, columns }: Wrapping): string[] {
   const lines: string[] = [];
   let lead = first;
@@ -86,7 +81,7 @@ export function wrap(text: string, { first, rest, columns }: Wrapping): string[]
   }
 }
 
-/** A heading with what stands below it, or nothing when nothing does. */
+/** Returns a heading followed by `lines`, or nothing if `lines` is empty. */
 export function section(depth: number, title: string, lines: readonly string[]): string[] {
   if (lines.length === 0) return [];
   return ["", `${"  ".repeat(depth)}${depth === 0 ? "" : "* "}${title}:`, ...lines];

@@ -1,4 +1,4 @@
-/** deploy/crm-tools/install.sh, on folders of its own. */
+/** Tests deploy/crm-tools/install.sh in temporary directories. */
 import { execFile, execFileSync } from "node:child_process";
 import {
   existsSync,
@@ -33,7 +33,7 @@ interface Run {
   readonly errors: string;
 }
 
-/** The folder is in the path, behind that of an installed Pacemaker. */
+/** Runs the script. In PATH, the link directory follows that of a fake Pacemaker installation. */
 function install(...args: string[]): Promise<Run> {
   const PATH = `${peers}:${links}:${process.env["PATH"]}`;
   return new Promise((resolve) => {
@@ -46,7 +46,7 @@ function install(...args: string[]): Promise<Run> {
 const ofAgents = ["attrd_updater", "crm_master"];
 const names = ["crm", ...TOOLS.map(({ name }) => name), ...ofAgents].sort();
 
-test("every tool gets a link, which can be made again and removed", async () => {
+test("links every tool, is idempotent, and removes the links with --remove", async () => {
   expect(await install(links)).toStrictEqual({ code: 0, errors: "" });
   expect(readdirSync(links).sort()).toStrictEqual(names);
   expect(readlinkSync(join(links, "cibadmin"))).toBe(join(PROJECT, "bin/quorate"));
@@ -73,7 +73,7 @@ test("tools of an installed Pacemaker are neither overwritten nor hidden", async
   expect(readdirSync(links)).toStrictEqual(["crm_mon"]);
 });
 
-test("a folder that is not there is named", async () => {
+test("reports a missing directory", async () => {
   const { code, errors } = await install(join(folder, "none"));
   expect(code).toBe(66);
   expect(errors).toContain("there is no such directory");

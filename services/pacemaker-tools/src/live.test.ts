@@ -1,6 +1,6 @@
 /**
- * Whole command lines against a cluster that holds a real CIB: what is asked of it, and what comes
- * out.
+ * Runs full command lines against a fake cluster with a real CIB, and checks the requests and the
+ * output.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -36,7 +36,10 @@ let out: string;
 let errors: string;
 let broken: QuorateError | null;
 let answer: string | null;
-/** What the cluster does in place of what is asked for: such a fencing was under way already. */
+/**
+ * The action that the fake cluster reports instead of the requested one, as if that fencing were
+ * already in progress.
+ */
 let done: "reboot" | null;
 
 function status(): ClusterStatus {
@@ -69,7 +72,7 @@ function status(): ClusterStatus {
       node("n2", true),
       node("n3", false),
       node("n4", false),
-      // It died a moment ago, and is no lost member yet
+      // n5 has just died and is not yet declared lost.
       { ...node("n5", true), links: [{ name: "nats", up: false, silentMs: 400 }] },
     ],
     failCounts: [
@@ -86,7 +89,7 @@ function said<T>(call: string, value: T): T {
   return value;
 }
 
-/** As much of a client as the tools ask for. */
+/** A fake client with only the methods that the tools call. */
 const client = {
   status: async () => said("status", status()),
   cibQuery: async () =>
@@ -151,7 +154,7 @@ function run(args: readonly string[], more: Partial<CliEnvironment> = {}): Promi
 const changes = (): string[] =>
   calls.filter((call) => !["status", "query", "history"].includes(call));
 
-describe("each goes the way that quorate has for it", () => {
+describe("each tool sends the same request as the equivalent quorate command", () => {
   test.each([
     { line: "crm_standby -v on", want: ["modify nodes by root@n1"] },
     { line: "crm_standby -N n2 -v off -l reboot", want: ["attribute n2 standby=off"] },
@@ -200,11 +203,11 @@ describe("each goes the way that quorate has for it", () => {
   });
 });
 
-describe("what is dangerous is not done by mistake", () => {
+describe("dangerous commands are guarded", () => {
   test.each([
     { line: "cibadmin -E", exit: 107, said: "removes the whole configuration" },
     { line: "cibadmin -d -A //nvpair", exit: 107, said: "removes everything that matches" },
-    { line: "crm_node -R n3", exit: 107, said: "takes n3 out of the cluster for good" },
+    { line: "crm_node -R n3", exit: 107, said: "permanently removes n3 from the cluster" },
     { line: "stonith_admin -C n4", exit: 107, said: "nothing was confirmed" },
     { line: "crm_resource -D -r bmc -t primitive", exit: 78, said: "share-with-web" },
     { line: "crm_resource -r files -p target-role -v Stoped", exit: 64, said: "no role Stoped" },
@@ -219,7 +222,7 @@ describe("what is dangerous is not done by mistake", () => {
     expect(changes()).toStrictEqual([]);
   });
 
-  test("an administrator vouches for a node by typing its name", async () => {
+  test("confirming a fencing requires typing the node's name", async () => {
     answer = "n3";
     expect(await run(["stonith_admin", "-C", "n4"])).toBe(107);
     answer = "n4";
@@ -228,16 +231,16 @@ describe("what is dangerous is not done by mistake", () => {
   });
 
   test.each(["CIB_server", "CIB_port"])(
-    "%s means another CIB than that of this cluster",
+    "rejects %s, which refers to another cluster's CIB",
     async (name) => {
       expect(await run(["crm_standby", "-v", "on"], { env: { [name]: "test" } })).toBe(64);
-      expect(errors).toContain(`${name} is set, and not supported`);
+      expect(errors).toContain(`${name} is set, but not supported`);
       expect(calls).toStrictEqual([]);
     },
   );
 });
 
-test("crm_verify alone checks the running cluster's CIB, as in 2007", async () => {
+test("crm_verify without arguments checks the live CIB, as in Heartbeat 2", async () => {
   const exit = await run(["crm_verify", "-L"]);
   const checked = errors;
   errors = "";
@@ -247,7 +250,7 @@ test("crm_verify alone checks the running cluster's CIB, as in 2007", async () =
   expect(calls).toStrictEqual(["query", "query"]);
 });
 
-describe("what comes out", () => {
+describe("output", () => {
   test.each([
     { line: "crm_node -n", want: "n1\n" },
     { line: "crm_node -i", want: "1\n" },
@@ -275,14 +278,14 @@ describe("what comes out", () => {
     expect(out).toBe(want);
   });
 
-  test("a fencing that was under way is enough for who names a tolerance", async () => {
+  test("--tolerance accepts a fencing that was already in progress", async () => {
     done = "reboot";
     expect(await run(["stonith_admin", "--fence", "n4"])).toBe(1);
     expect(await run(["stonith_admin", "--fence", "n4", "--tolerance", "5s"])).toBe(0);
     expect(await run(["stonith_admin", "--fence", "n4", "--tolerance", "soon"])).toBe(64);
   });
 
-  test("crm_mon tells what only a running cluster knows", async () => {
+  test("crm_mon shows live-only details such as warnings and fencing history", async () => {
     expect(await run(["crm_mon", "-1"])).toBe(0);
     expect(out).toMatch(
       /Stack: NATS\n.*Current DC: n1 \(version feature-level-2\) - partition with quorum/,
@@ -294,13 +297,13 @@ describe("what comes out", () => {
     expect(out).toContain("Fencing History:\n  * reboot of n4 successful");
   });
 
-  test("crm_mon as JSON is what quorate status has", async () => {
+  test("crm_mon --output-as=json prints the data of quorate status", async () => {
     await run(["crm_mon", "--output-as=json"]);
     expect(JSON.parse(out)).toMatchObject({ cluster: "storage", dc: "n1", votes: { needed: 3 } });
   });
 });
 
-test("crm_mon stays on a terminal until Ctrl-C, and leaves it as it was", async () => {
+test("crm_mon runs on a terminal until Ctrl-C, then restores the screen", async () => {
   let interrupt = (): void => {};
   const onInterrupt = (handler: () => void) => {
     interrupt = handler;
@@ -316,8 +319,8 @@ test("crm_mon stays on a terminal until Ctrl-C, and leaves it as it was", async 
   expect(out.endsWith("\u001B[?1049l")).toBe(true);
 });
 
-describe("without an answer", () => {
-  test("the error is that of quorate, and Nagios gets a line", async () => {
+describe("when the cluster does not respond", () => {
+  test("prints quorate's error, or a CRIT line for Nagios", async () => {
     broken = new QuorateError("QUORATE_DISCONNECTED", "no connection");
     expect(await run(["crm_mon", "-1"])).toBe(102);
     expect(errors).toMatch(/^crm_mon: no connection\nIs quorate-policy-engine running/);
@@ -325,21 +328,21 @@ describe("without an answer", () => {
     expect(out).toBe("CLUSTER CRIT: Connection to cluster failed: no connection\n");
   });
 
-  test("a time limit of cibadmin holds", async () => {
+  test("cibadmin honours its timeout", async () => {
     const silent = { ...client, cibQuery: () => new Promise<never>(() => {}) };
     const connect = async (): Promise<QuorateClient> => silent;
     expect(await run(["cibadmin", "-Q", "-t", "0.01"], { connect })).toBe(124);
   });
 });
 
-test("what one node of several tells of a resource is left to the cluster", async () => {
+test("refuses to delete a resource's history on a single node and suggests --refresh", async () => {
   const path = "//node_state[@uname='n1']//lrm_resource[@id='ping']";
   expect(await run(["cibadmin", "-D", "--xpath", path])).toBe(64);
   expect(errors).toContain("crm_resource --refresh");
   expect(calls).toEqual(["query"]);
 });
 
-test("a member of a group that has its own role follows the group", async () => {
+test("setting a group's target-role overrides a member's own target-role", async () => {
   await run(["crm_resource", "-r", "disk", "-m", "-p", "target-role", "-v", "Started"]);
   out = "";
   await run(["crm_resource", "-r", "files", "-m", "-p", "target-role", "-v", "Stopped"]);
@@ -348,7 +351,7 @@ test("a member of a group that has its own role follows the group", async () => 
   expect(await run(["crm_resource", "-r", "files", "-m", "-d", "target-role"])).toBe(0);
 });
 
-test("a patch does not undo what somebody else changed in the same moment", async () => {
+test("a patch does not overwrite a concurrent change", async () => {
   const patch =
     '<diff format="2"><change operation="delete" path="/cib/configuration/constraints"/></diff>';
   const connect = async (): Promise<QuorateClient> => ({

@@ -1,12 +1,15 @@
-/** Tools of Pacemaker and Heartbeat that Quorate does not have, and what to do instead. */
+/**
+ * Pacemaker and Heartbeat 2 tools that the `quorate` command does not provide, each with an
+ * alternative.
+ */
 export const MISSING_TOOLS: Readonly<Record<string, string>> = {
-  attrd_updater: "it is a program of its own: deploy/ocf/tools/attrd_updater",
-  cibsecret: "there are no secrets of the CIB: write the value into it with crm_resource -p",
+  attrd_updater: "it is a separate program: deploy/ocf/tools/attrd_updater",
+  cibsecret: "CIB secrets are not supported: store the value in the CIB with crm_resource -p",
   crm_error: "docs/errors.md explains the exit codes",
-  crm_master: "it is a program of its own: deploy/ocf/tools/crm_master",
+  crm_master: "it is a separate program: deploy/ocf/tools/crm_master",
   crm_report: "quorate report writes one archive of the log, the events and the configuration",
-  crm_rule: "crm_simulate -t DATETIME shows what the cluster would do then",
-  crm_uuid: "crm_node -i tells the id of this node",
-  iso8601: "date -d reads such dates",
-  ptest: "it is crm_simulate today",
+  crm_rule: "crm_simulate -t DATETIME shows what the cluster would do at that time",
+  crm_uuid: "crm_node -i prints the id of this node",
+  iso8601: "date -d parses ISO 8601 dates",
+  ptest: "use its successor, crm_simulate",
 };

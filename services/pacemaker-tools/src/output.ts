@@ -1,8 +1,8 @@
-/** Where a tool writes, and in which form: `--output-as` and `--output-to`. */
+/** Implements `--output-as` and `--output-to` for the tools. */
 import { CommandFailure, EXIT, replaceOutputFile } from "@quorate/cli";
 import type { FlagValues, ToolContext } from "./tool.ts";
 
-/** Of tools that have OUTPUT_FLAGS. */
+/** The parsed values of OUTPUT_FLAGS. */
 export type OutputGiven = FlagValues<"outputAs" | "outputTo">;
 
 export function wantsXml(given: OutputGiven): boolean {
@@ -11,7 +11,7 @@ export function wantsXml(given: OutputGiven): boolean {
   throw new CommandFailure(EXIT.usage, `--output-as=${form}: expected text or xml`);
 }
 
-/** Text is folded for a terminal, XML stays as it is. */
+/** Writes a tool's output. Text is wrapped on a terminal; XML is written unchanged. */
 export async function writeResult(
   given: OutputGiven,
   { cli }: ToolContext,

@@ -1,10 +1,10 @@
 /**
- * The XML that programs read from Pacemaker's tools: `<pacemaker-result>` with a status at its end.
- * Pure.
+ * Builds the `<pacemaker-result>` XML document of Pacemaker's tools, which ends with a status
+ * element. Pure.
  */
 import { type XmlElement, makeElement, serializeXml } from "@quorate/cib";
 
-/** The version of Pacemaker's output that this follows: that of 2.1.5. */
+/** The Pacemaker API version that this output follows, as used by Pacemaker 2.1.5. */
 export const API_VERSION = "2.25";
 
 const MESSAGES: Readonly<Record<number, string>> = {
@@ -31,7 +31,8 @@ export interface TextElement {
 }
 
 /**
- * A result whose elements hold text: `<list name="..."><item name="resource">web</item></list>`.
+ * Builds a result whose items contain text, such as `<list name="..."><item
+ * name="resource">web</item></list>`.
  */
 export function pacemakerTexts(
   request: string,

@@ -1,16 +1,16 @@
 /**
- * Reads command lines as getopt_long and GLib do: `-1r`, `-rID`, `-r ID`, `--resource=ID`. Pure.
+ * Parses command lines like getopt_long and GLib: `-1r`, `-rID`, `-r ID`, `--resource=ID`. Pure.
  */
 import type { FlagTable, GivenFlag, GivenFlags } from "./tool.ts";
 
-/** A command line that cannot be read. The message names the flag. */
+/** An invalid command line. The message names the offending flag. */
 export class FlagError extends Error {
   override readonly name = "FlagError";
 }
 
 export interface ParsedLine {
   readonly given: GivenFlags;
-  /** Words that belong to no flag. */
+  /** The positional arguments. */
   readonly words: readonly string[];
 }
 
@@ -49,7 +49,10 @@ function givenFlags(all: readonly GivenFlag[]): GivenFlags {
   };
 }
 
-/** `-r` and `--resource` of `-r, --resource=ID`, old spellings too. */
+/**
+ * Indexes the flags by every spelling, including deprecated ones. For example, `-r, --resource=ID`
+ * yields `-r` and `--resource`.
+ */
 export function spellingsOf(table: FlagTable): ReadonlyMap<string, Spelled> {
   const spellings = new Map<string, Spelled>();
   for (const [name, { spelling, old }] of Object.entries(table)) {
@@ -79,7 +82,7 @@ function readLong(arg: string, left: string[], spellings: Spellings): GivenFlag 
   return { name, value: arg.slice(at + 1) };
 }
 
-/** The beginning of a long flag is enough where only one begins like that. */
+/** Looks up a long flag by its full name or an unambiguous prefix. */
 function longFlag(word: string, spellings: Spellings): Spelled {
   const exact = spellings.get(word);
   if (exact !== undefined) return exact;
@@ -88,7 +91,7 @@ function longFlag(word: string, spellings: Spellings): Spelled {
   if (found === undefined || word.length < 4) throw new FlagError(`Unknown option ${word}`);
   if (new Set(longer.map(([, { name }]) => name)).size === 1) return found[1];
   const choice = longer.map(([known]) => known).join(", ");
-  throw new FlagError(`${word} may be any of ${choice}`);
+  throw new FlagError(`${word} is ambiguous: it matches ${choice}`);
 }
 
 function readShort(arg: string, left: string[], spellings: Spellings): GivenFlag[] {
@@ -109,7 +112,10 @@ function readShort(arg: string, left: string[], spellings: Spellings): GivenFlag
   return found;
 }
 
-/** The next word. A value that may be left out does not begin with a dash. */
+/**
+ * Consumes the next argument as the flag's value. An optional value is consumed only if it does not
+ * start with a dash.
+ */
 function valueFrom(word: string, takes: Taking, left: string[]): string | null {
   if (takes === "nothing") return null;
   const [next] = left;

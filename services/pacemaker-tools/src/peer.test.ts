@@ -1,6 +1,6 @@
 /**
- * Beside Pacemaker's own tools, where Debian's package can be had: both work on the same CIB files,
- * and no cluster is there for either.
+ * Compares our tools with Pacemaker's on the same CIB files, without a cluster. Runs only if
+ * Debian's package is available.
  */
 import { type SpawnSyncReturns, spawnSync } from "node:child_process";
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -15,7 +15,10 @@ import { runCrm } from "./run-crm.ts";
 import { TOOLS } from "./tools.ts";
 
 const TROUBLE = join(import.meta.dirname, "../testdata/trouble.xml");
-/** Both start a process or read the scheduler's rules; a machine may be busy. */
+/**
+ * A generous timeout, since each call starts a process or runs the scheduler and the machine may be
+ * busy.
+ */
 const PEER_MS = 60_000;
 
 const crmMon = await findDebianProgram({ package: "pacemaker-cli-utils", name: "crm_mon" }, []);
@@ -42,7 +45,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 interface Outcome {
   readonly exit: number | null;
   readonly out: string;
-  /** The file as it is afterwards, without its versions. */
+  /** The CIB file after the call, without its version attributes. */
   readonly cib: string;
 }
 
@@ -78,7 +81,7 @@ async function ours(args: readonly string[]): Promise<Outcome> {
   return { exit, out: comparable(out), cib: content() };
 }
 
-/** Without the time of the call and the way in which it was called. */
+/** Normalises output by removing timestamps, the request attribute and trailing spaces. */
 function comparable(out: string): string {
   return out
     .replace(/Last updated: .*/, "Last updated:")
@@ -95,7 +98,7 @@ function content(): string {
   return serializeXml(withAttributes(parsed.value, versions), { indent: true });
 }
 
-/** `'...'` holds words together. */
+/** Splits a command line into words, honouring single quotes. */
 function wordsOf(line: string): string[] {
   return [...line.matchAll(/'([^']*)'|\S+/g)].map(([word, quoted]) => quoted ?? word);
 }
@@ -191,7 +194,7 @@ crm_diff -u -o old.xml -n new.xml
   .split("\n")
   .filter((line) => !line.includes("nothing-valid"));
 
-describe.runIf(crmMon !== null)("output, exit code and file are those of Pacemaker's tool", () => {
+describe.runIf(crmMon !== null)("output, exit code and resulting file match Pacemaker's", () => {
   test.each(SAME)("%s", { timeout: 3 * PEER_MS }, async (line) => {
     const args = wordsOf(line);
     copyFileSync(TROUBLE, file);
@@ -200,16 +203,20 @@ describe.runIf(crmMon !== null)("output, exit code and file are those of Pacemak
     expect(await ours(args)).toStrictEqual(want);
   });
 
-  test("a patch of ours is applied by theirs", { timeout: 3 * PEER_MS }, async () => {
-    copyFileSync(TROUBLE, file);
-    const { out } = await ours(["crm_diff", "-o", "old.xml", "-n", "new.xml"]);
-    writeFileSync(join(folder, "patch.xml"), out);
-    expect(theirs(["cibadmin", "-P", "-x", "patch.xml"]).exit).toBe(0);
-    expect(content()).toContain('<rsc_location id="web-avoids-n2" rsc="disk"');
-  });
+  test(
+    "Pacemaker's cibadmin applies a patch from our crm_diff",
+    { timeout: 3 * PEER_MS },
+    async () => {
+      copyFileSync(TROUBLE, file);
+      const { out } = await ours(["crm_diff", "-o", "old.xml", "-n", "new.xml"]);
+      writeFileSync(join(folder, "patch.xml"), out);
+      expect(theirs(["cibadmin", "-P", "-x", "patch.xml"]).exit).toBe(0);
+      expect(content()).toContain('<rsc_location id="web-avoids-n2" rsc="disk"');
+    },
+  );
 });
 
-/** Flags that begin a line of the help. */
+/** Extracts the flags that start a line of help text. */
 function flagsIn(help: string): string[] {
   return help.split("\n").flatMap((line) => {
     const start = /^\s+(-[^-\s])?(?:, )?(--[a-z][a-z0-9_-]*)?/.exec(line);
@@ -217,7 +224,7 @@ function flagsIn(help: string): string[] {
   });
 }
 
-describe.runIf(crmMon !== null)("every flag that Pacemaker's help names is known", () => {
+describe.runIf(crmMon !== null)("every flag in Pacemaker's help is recognised", () => {
   test.each(TOOLS.map((tool) => ({ name: tool.name, tool })))("$name", ({ name, tool }) => {
     copyFileSync(TROUBLE, file);
     const all = theirs([name, "--help-all"]);

@@ -1,6 +1,6 @@
 /**
- * The names of Pacemaker's tools as one program: `cibadmin -Q`, as a link to this program or as
- * `quorate crm cibadmin -Q`. Each tool turns its flags into what the commands of `quorate` do.
+ * Entry point of the Pacemaker-compatible tools, called through a symlink (`cibadmin -Q`) or as
+ * `quorate crm cibadmin -Q`. Each tool maps its flags to the requests that `quorate` commands use.
  */
 import { basename } from "node:path";
 import {
@@ -22,15 +22,16 @@ import type { CrmTool, GivenFlags, ToolContext } from "./tool.ts";
 import { helpText } from "./tool-help.ts";
 import { TOOLS, toolNamed } from "./tools.ts";
 
-/**
- * The tool that a program is called as, by its path; null: it is called `quorate`, or otherwise.
- */
+/** Returns the tool name if the program was invoked under one, otherwise null. */
 export function crmToolOf(program: string): string | null {
   const name = basename(program).replace(/\.cgi$/, "");
   return toolNamed(name) === null ? null : basename(program);
 }
 
-/** `args` behind `quorate crm`. Never throws. */
+/**
+ * Runs a tool and returns its exit code. `args` are the arguments after `quorate crm`. Never
+ * throws.
+ */
 export async function runCrm(
   args: readonly string[],
   environment: CliEnvironment,
@@ -49,9 +50,9 @@ export async function runCrm(
   }
   if (tool === null) {
     const known = TOOLS.map((one) => one.name).join(", ");
-    const words = "the words of crmsh: status, configure, resource, node";
+    const words = "the crmsh commands status, configure, resource and node";
     environment.writeError(
-      visibleText(`quorate crm: no tool ${name}. There are ${known}, and ${words}\n`),
+      visibleText(`quorate crm: no tool ${name}. Available: ${known}, and ${words}\n`),
     );
     return EXIT.usage;
   }
@@ -61,7 +62,7 @@ export async function runCrm(
 
 export interface RunOptions {
   readonly version: string;
-  /** Of `quorate --connect`. */
+  /** The value of `quorate --connect`. */
   readonly connect?: string;
 }
 
@@ -112,7 +113,7 @@ async function runTool(
   }
 }
 
-/** A wrong name is told where an error can be. */
+/** Like `cibFileOf`, but never throws. `refuseSources` reports an invalid shadow name later. */
 function fileOf({ env }: CliEnvironment): string | null {
   try {
     return cibFileOf(env);
@@ -121,17 +122,23 @@ function fileOf({ env }: CliEnvironment): string | null {
   }
 }
 
-/** Whoever set these means another CIB than that of this cluster, and must not change this one. */
+/**
+ * Rejects CIB_server, CIB_port and an invalid CIB_shadow. They refer to another CIB, so ignoring
+ * them would modify the wrong one.
+ */
 export function refuseSources(env: CliEnvironment["env"]): void {
   cibFileOf(env);
   for (const name of ["CIB_server", "CIB_port"]) {
     if ((env[name] ?? "") === "") continue;
     const instead = "Name the node with QUORATE_SOCKET=HOST:PORT instead";
-    throw new CommandFailure(EXIT.usage, `${name} is set, and not supported. ${instead}`);
+    throw new CommandFailure(EXIT.usage, `${name} is set, but not supported. ${instead}`);
   }
 }
 
-/** What is not supported is named, each flag of it; nothing is ignored. */
+/**
+ * Rejects unsupported flags, listing all of them, and positional arguments. Nothing is silently
+ * ignored.
+ */
 function refuseFlags(tool: CrmTool, given: GivenFlags, words: readonly string[]): void {
   const refusals = new Set(
     given.all.flatMap(({ name }) => {
@@ -142,7 +149,7 @@ function refuseFlags(tool: CrmTool, given: GivenFlags, words: readonly string[])
   );
   if (refusals.size > 0) throw new CommandFailure(EXIT.usage, [...refusals].join("\n"));
   if (words.length > 0) {
-    throw new CommandFailure(EXIT.usage, `what is ${words.join(" ")}? No flag takes it`);
+    throw new CommandFailure(EXIT.usage, `unexpected argument: ${words.join(" ")}`);
   }
 }
 
@@ -158,7 +165,10 @@ function parse(tool: CrmTool, args: readonly string[]): ReturnType<typeof parseF
   }
 }
 
-/** Where Pacemaker's tools have another code for it than the commands of `quorate`. */
+/**
+ * Prints the error and returns its exit code, using Pacemaker's code where it differs from
+ * `quorate`'s.
+ */
 async function explained(error: unknown, failed: Failed): Promise<number> {
   const exit = await explainError(error, failed);
   if (!isQuorateError(error)) return exit;
@@ -173,13 +183,13 @@ function listText(): string {
     "Usage: quorate crm TOOL [FLAG...]",
     "       quorate crm status|configure|resource|node [WORD...]",
     "",
-    "Pacemaker's tools, for hands and scripts that know them:",
+    "Pacemaker-compatible tools:",
     "",
     ...lines,
     "",
-    "The other form has the words of crmsh: quorate crm resource stop web.",
+    "The second form takes crmsh commands: quorate crm resource stop web.",
     "",
-    "deploy/crm-tools/install.sh makes them commands of their own.",
+    "deploy/crm-tools/install.sh installs the tools as standalone commands.",
     "",
   ].join("\n");
 }

@@ -1,4 +1,4 @@
-/** The help of a tool, from the table of its flags. Pure. */
+/** Generates a tool's help text from its flag table. Pure. */
 import type { CrmTool, ToolFlag } from "./tool.ts";
 
 const LEFT = 34;
@@ -14,11 +14,11 @@ export function helpText(tool: CrmTool): string {
     ...fold(tool.about, 0),
     "",
     ...there.flatMap((flag) => flagLines(flag, flag.about)),
-    ...(missing.length === 0 ? [] : ["", "Flags of Pacemaker's that are refused here:"]),
+    ...(missing.length === 0 ? [] : ["", "Pacemaker flags that are not supported:"]),
     ...missing.flatMap((flag) => flagLines(flag, insteadOf(flag))),
     "",
     ...fold(
-      "With CIB_file=FILE in the environment it works on that CIB and needs no cluster. " +
+      "Set CIB_file=FILE in the environment to work on a CIB file without a cluster. " +
         "docs/crm-tools.md compares every flag with Pacemaker's.",
       0,
     ),

@@ -1,4 +1,4 @@
-/** The thread in which the executor answers calls of Pacemaker's tools: see calls/tool-calls.ts. */
+/** The executor's worker thread that serves Pacemaker tool calls. See calls/tool-calls.ts. */
 import { parentPort } from "node:worker_threads";
 import { type QuorateClient, connectClient } from "@quorate/client";
 import { processEnvironment } from "@quorate/cli";
@@ -11,7 +11,9 @@ export interface ToolRequest {
   readonly line: string;
 }
 
-/** `answer` null: the call could not be answered, and why. */
+/**
+ * The reply to a tool call. If the call threw, `answer` is null and `why` holds the error message.
+ */
 export interface ToolReply {
   readonly id: number;
   readonly answer: string | null;
@@ -20,7 +22,7 @@ export interface ToolReply {
 
 const version = programVersion();
 const own = processEnvironment();
-/** To connect again costs more than most answers. */
+/** Connections by address. They are reused because connecting costs more than most calls. */
 const clients = new Map<string, QuorateClient>();
 
 async function connect(address: string): Promise<QuorateClient> {
@@ -30,7 +32,10 @@ async function connect(address: string): Promise<QuorateClient> {
   return { ...known, close: () => {} };
 }
 
-/** Whoever does not answer may be another one soon, at the same address. */
+/**
+ * Closes all connections after a disconnect, since a new policy-engine process may take over the
+ * address.
+ */
 function forgetClients(): void {
   for (const client of clients.values()) client.close();
   clients.clear();

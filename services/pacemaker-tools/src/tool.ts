@@ -1,20 +1,22 @@
-/** What a tool of Pacemaker's is here: a table of its flags, and what it does with them. */
+/** Types that define a Pacemaker-compatible tool: its flag table and its `run` function. */
 import type { CliRun } from "@quorate/cli";
 
 export interface ToolFlag {
-  /** As the help shows it: `-r, --resource=ID`; `[=ID]` where the value may be left out. */
+  /**
+   * The flag as shown in the help, such as `-r, --resource=ID`. `[=ID]` marks an optional value.
+   */
   readonly spelling: string;
   readonly about: string;
-  /** Older spellings, in the same form. The help does not list them. */
+  /** Deprecated spellings in the same format. They are accepted but not listed in the help. */
   readonly old: string;
   readonly support: Support;
 }
 
-/** Compared with the flag of Pacemaker 2.1. */
+/** How a flag compares with the same flag in Pacemaker 2.1. */
 export type Support =
   | { readonly kind: "works" }
   | { readonly kind: "differs"; readonly how: string }
-  /** `instead`: what to do, as a sentence. */
+  /** `instead` tells the user what to do instead. */
   | { readonly kind: "refused"; readonly instead: string };
 
 export type FlagTable<Name extends string = string> = Readonly<Record<Name, ToolFlag>>;
@@ -31,14 +33,14 @@ export function refused(spelling: string, about: string, instead: string): ToolF
   return { spelling, about, old: "", support: { kind: "refused", instead } };
 }
 
-/** What was said with some of the flags. */
+/** Access to the parsed values of a set of flags. */
 export interface FlagValues<Name extends string = string> {
   has(name: Name): boolean;
-  /** The last value; null: not given, or given without one. */
+  /** Returns the flag's last value, or null if it is absent or has no value. */
   value(name: Name): string | null;
 }
 
-/** The flags of one command line, in their order. */
+/** The flags of one command line, in the order given. */
 export interface GivenFlags<Name extends string = string> extends FlagValues<Name> {
   readonly all: readonly GivenFlag<Name>[];
 }
@@ -52,13 +54,16 @@ export interface ToolContext {
   readonly cli: CliRun;
   /** The command line, for XML output. */
   readonly request: string;
-  /** Of Quorate. */
+  /** The Quorate version. */
   readonly version: string;
-  /** The file that stands in for the cluster; null: the cluster itself is asked. */
+  /** The CIB file to work on, or null for the live cluster. */
   readonly cibFile: string | null;
   /** The node on which the tool runs. */
   localNode(): Promise<string>;
-  /** Says which command of `quorate` this is, for advice about errors; first it is `status`. */
+  /**
+   * Sets the equivalent `quorate` command, which selects the advice printed after an error.
+   * Default: `status`.
+   */
   actsAs(command: string): void;
 }
 
@@ -66,7 +71,7 @@ export interface CrmTool<Name extends string = string> {
   readonly name: string;
   readonly about: string;
   readonly flags: FlagTable<Name>;
-  /** It asks the cluster, also where a shadow CIB is in use. */
+  /** If true, the tool connects to the live cluster even when `CIB_shadow` is set. */
   readonly meansCluster?: true;
   /** Returns the exit code. */
   run(given: GivenFlags<Name>, context: ToolContext): Promise<number>;

@@ -1,4 +1,4 @@
-/** The tools, in the order in which the manual has them. */
+/** All tools, in the order of docs/crm-tools.md. */
 import { CIBADMIN } from "./tools/cibadmin.ts";
 import { CRM_ATTRIBUTE } from "./tools/crm-attribute.ts";
 import { CRM_DIFF } from "./tools/crm-diff.ts";

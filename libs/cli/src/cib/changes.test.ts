@@ -9,7 +9,7 @@ function after(root = emptyCib().root, text = ""): typeof root {
   return changed.value;
 }
 
-test("what goes into a clone is not called removed", () => {
+test("reports a primitive moved into a clone as moved, not removed", () => {
   const before = after(undefined, "primitive web apache");
   expect(changesBetween(before, after(before, "clone c web"))).toEqual([
     "clone c: added",
@@ -17,7 +17,7 @@ test("what goes into a clone is not called removed", () => {
   ]);
 });
 
-test("an option that a rule sets is another one than that of all days", () => {
+test("treats an option set by a rule as distinct from the unconditional option", () => {
   const before = after(undefined, "property stonith-enabled=true");
   const text = "property rule date spec years=2014 stonith-enabled=false";
   expect(changesBetween(before, after(before, text))).toEqual([
@@ -25,7 +25,7 @@ test("an option that a rule sets is another one than that of all days", () => {
   ]);
 });
 
-test("a new member of a group is named, and not what is in it", () => {
+test("lists a new group member by id, without its contents", () => {
   const before = after(undefined, "primitive web apache\ngroup site web");
   const text = "primitive vip IPaddr2 op start timeout=20s\ngroup site web vip";
   expect(changesBetween(before, after(before, text))).toEqual(["group site: vip"]);

@@ -1,18 +1,15 @@
 /**
- * What another configuration changes, in words. Values are told of cluster options only: parameters
- * may be secret. Pure.
+ * Describes the differences between two configurations in words. Values are shown only for cluster
+ * options, because resource parameters may be secret. Pure.
  */
 import { type XmlElement, attribute, child, descendants, equalElements } from "@quorate/cib";
 import { SECRET_MASK, maskValue } from "@quorate/core";
 
-/** Sections whose content is options: name and value. */
+/** Configuration sections that hold name/value options. */
 const OPTIONS: ReadonlySet<string> = new Set(["crm_config", "rsc_defaults", "op_defaults"]);
 const DETAILS_MAX = 8;
 
-/**
- * One line each, in the order of the document; none when nothing changes. `before`, `after`: whole
- * documents.
- */
+/** Returns one line per change, in document order. `before` and `after` are whole CIB documents. */
 export function changesBetween(before: XmlElement, after: XmlElement): readonly string[] {
   const [old, next] = [before, after].map((root) => child(root, "configuration")?.children ?? []);
   const names = new Set([...(next ?? []), ...(old ?? [])].map(({ name }) => name));
@@ -47,7 +44,7 @@ function optionChanges(before: Elements, after: Elements): string[] {
   return changed.length > 0 || isSame ? changed : ["options: their sets or rules change"];
 }
 
-/** What holds by a rule only is another thing than what always holds. */
+/** Maps option names to values. An option that depends on a rule gets a separate key. */
 function valuesOf(sets: Elements): ReadonlyMap<string, string> {
   return new Map(
     sets.flatMap((set) => {
@@ -88,19 +85,19 @@ function entryChanges(before: Elements, after: Elements): string[] {
   return [`${after[0]?.name ?? "entries"} and others: their order changes`];
 }
 
-/** `group server1`. */
+/** Returns the element's type and id, such as `group server1`. */
 function titleOf(entry: XmlElement): string {
   const id = attribute(entry, "uname") ?? attribute(entry, "id");
   return id === null ? entry.name : `${entry.name} ${id}`;
 }
 
-/** Names of what differs inside, without the values. */
+/** Lists the names of the attributes, parameters and children that differ, without their values. */
 function detailsOf(before: XmlElement, after: XmlElement): string {
   const [old, next] = [factsOf(before), factsOf(after)];
   const differing = [...new Set([...old.keys(), ...next.keys()])].filter(
     (name) => old.get(name) !== next.get(name),
   );
-  // Of what comes or goes as a whole, its name is enough
+  // If a child is added or removed as a whole, list only its id and not its contents.
   const inside = new Set(
     [...descendants(before), ...descendants(after)]
       .filter((one) => OWNERS.has(one.name) && differing.includes(attribute(one, "id") ?? ""))
@@ -110,13 +107,13 @@ function detailsOf(before: XmlElement, after: XmlElement): string {
   const names = differing.filter(
     (name) => !inside.has(name) && !differing.some((one) => name.startsWith(`${one} `)),
   );
-  if (names.length === 0) return "what is in it changes";
+  if (names.length === 0) return "its contents change";
   const more = names.length - DETAILS_MAX;
   const shown = names.slice(0, DETAILS_MAX).join(", ");
   return `${shown}${more > 0 ? ` and ${more} more` : ""}`;
 }
 
-/** Elements that people know by their ids. */
+/** Element types that users refer to by id. */
 const OWNERS: ReadonlySet<string> = new Set([
   "primitive",
   "group",
@@ -127,8 +124,8 @@ const OWNERS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * `server1_address ip` and its value: parameters and attributes, each after the element that it
- * belongs to.
+ * Maps each parameter and attribute to its value. Keys are prefixed with the id of the owning
+ * element, as in `server1_address ip`.
  */
 function factsOf(entry: XmlElement): ReadonlyMap<string, string> {
   const facts = new Map<string, string>();

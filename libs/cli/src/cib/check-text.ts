@@ -1,4 +1,4 @@
-/** Everything that is wrong with a CIB, at once. */
+/** Validates a CIB and collects all errors and warnings in one pass. */
 import {
   type Cib,
   type XmlElement,
@@ -14,14 +14,15 @@ import { type AgentActions, fencingWarnings } from "@quorate/fencing-gateway";
 import { watchdogErrors } from "@quorate/watchdog";
 
 export interface Checked {
-  /** Null when it is not valid. */
+  /** Null if the CIB is invalid. */
   readonly cib: Cib | null;
   readonly issues: readonly Issue[];
 }
 
 /**
- * `source`: its text, or a tree that was made of it. `live`: also what a running cluster refuses or
- * does not do. `told`: what fence agents say that they can do.
+ * Validates a CIB given as text or as a parsed tree. If `live` is set, also reports features that a
+ * running cluster rejects or ignores. The last argument lists the actions that each fence agent
+ * supports.
  */
 export function checkText(
   source: string | XmlElement,

@@ -1,4 +1,4 @@
-/** A CIB from a file, upgraded when it is old. */
+/** Reads a CIB from a file, upgrading an old schema if needed. */
 import { type Cib, attribute, parseCib } from "@quorate/cib";
 import { QuorateError } from "@quorate/core";
 import type { Cli } from "../cli.ts";
@@ -9,15 +9,16 @@ import { countText, issueLine } from "@quorate/terminal";
 export interface CibFile {
   readonly cib: Cib;
   /**
-   * The time that the document bears, as those do that Pacemaker's scheduler keeps (pe-input-*);
-   * null: none.
+   * The document's `execution-date`, as found in Pacemaker's pe-input-* files, or null if it has
+   * none.
    */
   readonly atMs: number | null;
 }
 
 /**
- * Notes of an upgrade go to standard error, so that they do not mix with the result. @throws
- * QuorateError QUORATE_CIB_INVALID
+ * Reads and validates a CIB file. Upgrade notes go to standard error so that they do not mix with
+ * the command's output.
+ * @throws QuorateError QUORATE_CIB_INVALID
  */
 export async function readCibFile(cli: Cli, file: string): Promise<CibFile> {
   const text = await readInputFile(file, cli.environment);
@@ -39,15 +40,18 @@ export async function readCibFile(cli: Cli, file: string): Promise<CibFile> {
   return { cib, atMs: documentTimeMs(cib) };
 }
 
-/** The time that the document bears; null: none. */
+/** Returns the document's `execution-date` in milliseconds, or null if it has none. */
 export function documentTimeMs({ root }: Cib): number | null {
   const seconds = Number(attribute(root, "execution-date") ?? Number.NaN);
   return Number.isFinite(seconds) && seconds > 0 ? seconds * 1000 : null;
 }
 
-/** Rules and failures are held against this time: who reads the answer has to know. */
+/**
+ * Prints the time at which rules and failure timeouts are evaluated, since the result depends on
+ * it.
+ */
 export function tellTime(cli: Cli, atMs: number): void {
   cli.environment.writeError(
-    `quorate: decided as of ${new Date(atMs).toISOString().slice(0, 19).replace("T", " ")} UTC, the time that the file bears\n`,
+    `quorate: evaluated as of ${new Date(atMs).toISOString().slice(0, 19).replace("T", " ")} UTC, the time recorded in the file\n`,
   );
 }

@@ -1,15 +1,15 @@
-/** How long the constraint of a move lasts: ISO 8601 durations, and short forms of them. Pure. */
+/** Parses the lifetime of a move constraint: an ISO 8601 duration or a short form. Pure. */
 import { parseDuration } from "../duration.ts";
 
 const MINUTE_MS = 60_000;
 
 /**
- * When it is over, for `PT8H` as for `8h`: at the full minute after that, so that a clock without
- * seconds tells it. Null: it is no duration.
+ * Returns the end time of a duration such as `PT8H` or `8h`, or null if `text` is invalid. Rounds
+ * up to a full minute, because the time is displayed without seconds.
  */
 export function endOfSpan(text: string, nowMs: number): number | null {
   const spanMs = parseDuration(text);
-  // Months and years depend on the calendar
+  // Months and years have no fixed length, so they need calendar arithmetic.
   const endMs = spanMs === null ? endOfLifetime(text.trim().toUpperCase(), nowMs) : nowMs + spanMs;
   if (endMs === null || endMs <= nowMs || endMs >= END_MAX) return null;
   return Math.ceil(endMs / MINUTE_MS) * MINUTE_MS;
@@ -18,7 +18,10 @@ export function endOfSpan(text: string, nowMs: number): number | null {
 const DURATION =
   /^P(?:(\d+)Y)?(?:(\d+)M)?(?:(\d+)W)?(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)S)?)?$/;
 
-/** When it is over, as `crm_resource --lifetime` has it; null: it is no duration. */
+/**
+ * Returns the end time of an ISO 8601 duration, as `crm_resource --lifetime` takes it, or null if
+ * `text` is invalid.
+ */
 export function endOfLifetime(text: string, nowMs: number): number | null {
   const parts = DURATION.exec(text);
   if (parts === null || !/\d[YMWDHS]$/.test(text)) return null;
@@ -32,5 +35,5 @@ export function endOfLifetime(text: string, nowMs: number): number | null {
   return Number.isFinite(endMs) && endMs > nowMs && endMs < END_MAX ? endMs : null;
 }
 
-/** Later years have five digits, which no date in a CIB has. */
+/** Upper limit for end times: dates in a CIB have four-digit years. */
 const END_MAX = Date.UTC(9999, 0);

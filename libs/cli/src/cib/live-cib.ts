@@ -1,16 +1,20 @@
-/** The running CIB as a tree, for commands that must look before they change. */
+/** Fetches and parses the live CIB, for commands that read it before they change it. */
 import { type Cib, parseCib } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
 import { QuorateError } from "@quorate/core";
 import { issueLine } from "@quorate/terminal";
 
-/** Where one program answers many calls, most find the same. */
+/**
+ * Cache of the last parsed CIB. A process that serves many tool calls usually fetches the same XML
+ * again.
+ */
 let last: { readonly xml: string; readonly cib: Cib } | null = null;
 
 /**
- * `latest`: with every change that any node has acknowledged.
- * @throws QuorateError of the connection; QUORATE_CIB_INVALID when this program knows less than the
- *  server.
+ * Fetches the live CIB. With `latest`, the result includes every change that any node has
+ * acknowledged.
+ * @throws QuorateError on a connection error, or QUORATE_CIB_INVALID if the server's CIB is too new
+ *   for this version to parse.
  */
 export async function fetchCib(
   client: QuorateClient,

@@ -1,10 +1,13 @@
-/** Attributes of nodes, as `quorate node standby` and `crm_standby` set them. */
+/** Sets node attributes for `quorate node standby` and `crm_standby`. */
 import { hasTransientAttribute, nodeOperation } from "@quorate/cib";
 import type { Cli } from "../cli.ts";
 import { CommandFailure, EXIT } from "../failure/exit-code.ts";
 import { fetchCib } from "./live-cib.ts";
 
-/** A permanent attribute. A transient one of the same name would win over it, so that one goes. */
+/**
+ * Sets a permanent node attribute. Deletes any transient attribute of the same name, which would
+ * override it.
+ */
 export async function setNodeAttribute(
   cli: Cli,
   setting: { readonly node: string; readonly name: string; readonly value: string },

@@ -1,4 +1,4 @@
-/** Decisions that the cluster has kept: one by its number or by its transition, with its input. */
+/** Fetches a stored scheduler decision and its input CIB, by decision id or transition number. */
 import { promisify } from "node:util";
 import { inflate } from "node:zlib";
 import { type Cib, parseCib } from "@quorate/cib";
@@ -11,33 +11,36 @@ import { CommandFailure, EXIT } from "../failure/exit-code.ts";
 export interface FetchedDecision {
   readonly decision: KeptDecision;
   readonly cib: Cib;
-  /** What was decided then. */
+  /** Summary of the decision as it was originally made. */
   readonly outline: DecisionOutline;
 }
 
 const expand = promisify<Uint8Array, { maxOutputLength: number }, Buffer>(inflate);
 
-/** A document that grows beyond this is none of ours. */
+/** Limit on the decompressed size. Quorate never stores a larger decision document. */
 const DOCUMENT_BYTES_MAX = 512 * 1_048_576;
 const PARTS = ["fencing", "actions", "places", "graph", "warnings"] as const;
 
 /**
- * @throws CommandFailure when there is none; QuorateError QUORATE_STORE_CORRUPT when what was kept
- * cannot be read
+ * @throws CommandFailure if the decision does not exist
+ * @throws QuorateError QUORATE_STORE_CORRUPT if the stored document cannot be read
  */
 export async function fetchDecision(client: QuorateClient, id: number): Promise<FetchedDecision> {
   const { decision, document } = await client.getDecision(id).catch((error: unknown) => {
     if (isQuorateError(error) && error.code === "QUORATE_NOT_FOUND")
       throw new CommandFailure(
         EXIT.notFound,
-        `${error.message}. \`quorate history list\` shows those that are.`,
+        `${error.message}. \`quorate history list\` shows the stored decisions.`,
       );
     throw error;
   });
   return { decision, ...(await openDocument(document, id)) };
 }
 
-/** The last decision that began this transition. @throws QuorateError as fetchDecision */
+/**
+ * Fetches the latest decision that started the given transition.
+ * @throws the same errors as `fetchDecision`
+ */
 export async function fetchTransition(
   client: QuorateClient,
   transition: number,
@@ -46,10 +49,11 @@ export async function fetchTransition(
   const found = decisions.find((one) => one.transition === transition);
   if (found !== undefined) return fetchDecision(client, found.id);
   const elsewhere =
-    dc === null || dc === node ? "" : `; the DC is ${dc} now, ask there with --connect`;
+    dc === null || dc === node ? "" : `; the DC is now ${dc}, query it with --connect`;
   throw new CommandFailure(
     EXIT.notFound,
-    `${node} has kept no decision of transition ${transition}${elsewhere}. \`quorate history list\` shows which it has.`,
+    `${node} has no stored decision for transition ${transition}${elsewhere}. ` +
+      "`quorate history list` shows the stored decisions.",
   );
 }
 
@@ -67,9 +71,9 @@ async function openDocument(
   } catch (error) {
     throw damaged("it is damaged", error);
   }
-  if (!isDocument(document)) throw damaged("it has another form than this command knows");
+  if (!isDocument(document)) throw damaged("this version of quorate does not support its format");
   const loaded = parseCib(document.cib);
-  if (!loaded.ok) throw damaged("its CIB is not valid for this command");
+  if (!loaded.ok) throw damaged("its CIB is not valid in this version of quorate");
   return { cib: loaded.value.cib, outline: document.outline };
 }
 

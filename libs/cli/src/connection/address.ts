@@ -1,6 +1,6 @@
 /**
- * Which policy-engine is asked: the option, else the environment, else the cluster that the user
- * has chosen, else this node's own socket.
+ * Chooses the policy-engine to connect to. In order of precedence: `--connect`, environment
+ * variables, the user's current context, the local socket.
  */
 import { readContexts } from "./context-file.ts";
 import type { EnvironmentVariables } from "../environment/variables.ts";
@@ -8,10 +8,11 @@ import type { EnvironmentVariables } from "../environment/variables.ts";
 const DEFAULT_ADDRESS = "unix:/run/quorate/policy-engine.sock";
 
 /**
- * QUORATE_SOCKET is an address, or the path of a socket. QUORATE_CONFIG names the node's
- * configuration, whose `paths.run` holds the socket. What else is wrong with that file does not
- * matter here: the services may go on without it, and a node must be able to leave.
- * @throws QuorateError QUORATE_CONFIG_INVALID when `paths.run` cannot be read from it.
+ * Returns the policy-engine address. QUORATE_SOCKET holds an address or a socket path.
+ * QUORATE_CONFIG names the node's configuration file, whose `paths.run` directory contains the
+ * socket. Other errors in that file are ignored: the services may still be running, and the node
+ * must be able to leave the cluster.
+ * @throws QuorateError QUORATE_CONFIG_INVALID if `paths.run` cannot be read from the file.
  */
 export async function chooseAddress(
   option: string | undefined,
@@ -24,7 +25,7 @@ export async function chooseAddress(
   if (file === undefined || file === "")
     return (await readContexts(env)).present ?? DEFAULT_ADDRESS;
   const { DEFAULT_CONFIG_FILE, loadConfig, serviceAddress, verifyConfig } =
-    await import("@quorate/runtime"); // half a second that most calls need not wait
+    await import("@quorate/runtime"); // imported lazily: takes 0.5 s to load
   const { reading } = verifyConfig({ file, env, service: "node" });
   const written = reading?.holds(["paths", "run"]) === true ? reading.config?.paths.run : undefined;
   const address =
@@ -33,7 +34,7 @@ export async function chooseAddress(
   return serviceAddress(loadConfig({ file, env }).paths.run, "policy-engine");
 }
 
-/** A path alone means a unix socket. */
+/** Treats a bare path as a unix socket address. */
 function addressOf(text: string): string {
   return text.startsWith("/") || text.startsWith("./") ? `unix:${text}` : text;
 }

@@ -1,6 +1,6 @@
 /**
- * The connection that an address means: to this machine, or to a cluster that the user has logged
- * in to.
+ * Opens a client connection, either to the local node or to a cluster that the user has logged in
+ * to.
  */
 import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
@@ -17,7 +17,7 @@ export async function connectTo(
   address: string,
   env: EnvironmentVariables,
 ): Promise<QuorateClient> {
-  const { connectAsOwnUser, connectClient } = await import("@quorate/client"); // loaded when it is needed
+  const { connectAsOwnUser, connectClient } = await import("@quorate/client"); // imported lazily
   if (address.startsWith("unix:")) return connectAsOwnUser(address);
   const known = await readContexts(env);
   const context = findContext(known, address);
@@ -30,7 +30,7 @@ export async function connectTo(
       connectClient({ address: target ?? (await targetOf(present, "")), tls: tlsOf(present) });
     return connect(await addressOfNode(address, { context: present, connect }));
   }
-  const advice = `\`quorate user add NAME --role ROLE\` on a node of its cluster prints the command for that`;
+  const advice = `Run \`quorate user add NAME --role ROLE\` on a cluster node to get a login command`;
   throw new CommandFailure(EXIT.usage, `you have not logged in to ${address}. ${advice}`);
 }
 
@@ -44,12 +44,12 @@ function tlsOf({ ca, certificate, key }: Pick<ClusterContext, "ca" | "certificat
   return { ca: authority!, certificate: own!, key: secret!, isAnyName: true };
 }
 
-/** Who has no name server need not wait for it. */
+/** DNS lookup timeout, so that an unreachable name server does not block the command. */
 const LOOKUP_MS = 2_000;
 
 /**
- * A cluster by its name is reached through whichever node answers; a host that was named is that
- * host.
+ * Returns the gRPC target. A specific host is used as is; a cluster name expands to all of the
+ * cluster's addresses, so that any reachable node can answer.
  */
 async function targetOf({ addresses }: ClusterContext, address: string): Promise<string> {
   const named = withPort(address).toLowerCase();
@@ -57,18 +57,20 @@ async function targetOf({ addresses }: ClusterContext, address: string): Promise
   const numbers = (await Promise.all(addresses.map(numberOf))).filter((one) => one !== null);
   const [first] = numbers;
   if (first === undefined) return addresses[0] ?? "";
-  // gRPC takes a list of one family only
+  // A gRPC address list must use a single address family.
   const alike = numbers.filter(({ family }) => family === first.family).map(({ text }) => text);
   return `ipv${first.family}:${[...new Set(alike)].join(",")}`;
 }
 
 interface NumberedAddress {
   readonly family: number;
-  /** With its port. */
+  /** The IP address and port. */
   readonly text: string;
 }
 
-/** Null: the name of the host does not resolve. */
+/**
+ * Resolves `host:port` to an IP address. Returns null if the host name does not resolve in time.
+ */
 async function numberOf(address: string): Promise<NumberedAddress | null> {
   const { host, port } = hostAndPort(address);
   const found =

@@ -1,6 +1,6 @@
 /**
- * Clusters that a user controls from elsewhere: how to reach them, and what proves who he is. One
- * file in his home, which nobody else can read.
+ * Stores the addresses and credentials of the remote clusters that the user has logged in to, in a
+ * file that only the user can read.
  */
 import { dirname, isAbsolute, join } from "node:path";
 import { CommandFailure, EXIT } from "../failure/exit-code.ts";
@@ -9,23 +9,23 @@ import type { EnvironmentVariables } from "../environment/variables.ts";
 export interface ClusterContext {
   readonly cluster: string;
   readonly user: string;
-  /** Control ports, as `host:port`; the one that was logged in to first. */
+  /** Control port addresses as `host:port`. The address used for the login comes first. */
   readonly addresses: readonly string[];
-  /** PEM: the authority of the cluster, and the certificate and key of the user. */
+  /** The cluster's CA certificate. Like the user's `certificate` and `key`, it is in PEM format. */
   readonly ca: string;
   readonly certificate: string;
   readonly key: string;
 }
 
 export interface ContextList {
-  /** Used when no address is named; null: this machine. */
+  /** The current context, used when no address is given. Null means the local node. */
   readonly present: string | null;
   readonly contexts: Readonly<Record<string, ClusterContext>>;
 }
 
 const NONE: ContextList = { present: null, contexts: {} };
 
-/** Null: this user has no home, so nothing can be kept. */
+/** Returns the path of contexts.json, or null if the user has no home directory. */
 export function contextFile(env: EnvironmentVariables): string | null {
   const { XDG_CONFIG_HOME: config, HOME: home } = env;
   if (config && isAbsolute(config)) return join(config, "quorate", "contexts.json");
@@ -53,14 +53,14 @@ export async function readContexts(env: EnvironmentVariables): Promise<ContextLi
 export async function writeContexts(env: EnvironmentVariables, list: ContextList): Promise<void> {
   const file = contextFile(env);
   if (file === null)
-    throw new CommandFailure(EXIT.cannotCreate, "HOME is not set: there is no place for it");
+    throw new CommandFailure(EXIT.cannotCreate, "cannot save the login: HOME is not set");
   const { mkdir } = await import("node:fs/promises");
   const { writeDurable } = await import("@quorate/runtime");
   try {
     await mkdir(dirname(file), { recursive: true, mode: 0o700 });
     await writeDurable(file, `${JSON.stringify(list, null, 2)}\n`, 0o600);
   } catch (error) {
-    const { code = "it failed" } = error as NodeJS.ErrnoException;
+    const { code = "unknown error" } = error as NodeJS.ErrnoException;
     throw new CommandFailure(EXIT.cannotCreate, `${file} cannot be written (${code})`);
   }
 }

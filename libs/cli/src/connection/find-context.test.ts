@@ -25,11 +25,11 @@ test.each([
   { place: "ipv4:10.0.0.2:1,10.0.0.3:1", found: false, alone: false },
   { place: "dns:///node2:7421", found: false, alone: false },
   { place: "toString", found: false, alone: true },
-])("$place: found $found, a host alone $alone", ({ place, found, alone }) => {
+])("$place: found $found, bare host $alone", ({ place, found, alone }) => {
   expect([findContext(list, place) !== null, isHostAlone(place)]).toEqual([found, alone]);
 });
 
-test("the port of the control port is added where there is none", () => {
+test("adds the default control port to an address without a port", () => {
   expect(["a", "a:1", "::1", "[::1]", "[::1]:2"].map(withPort)).toEqual([
     "a:7421",
     "a:1",

@@ -1,6 +1,6 @@
 /**
- * Whether a cluster that the user has logged in to has other keys by now, which no second try helps
- * against.
+ * Detects that a cluster's keys changed after the user logged in, in which case retrying cannot
+ * help.
  */
 import { connect } from "node:tls";
 import { type ClusterContext, readContexts } from "./context-file.ts";
@@ -8,10 +8,13 @@ import type { EnvironmentVariables } from "../environment/variables.ts";
 import { findContext, hostAndPort } from "./find-context.ts";
 
 const ANSWER_MS = 3_000;
-/** A clock that is wrong, here or there, is another matter. */
+/** TLS errors that suggest a wrong clock on either side rather than new keys. */
 const OF_TIME: ReadonlySet<string> = new Set(["CERT_HAS_EXPIRED", "CERT_NOT_YET_VALID"]);
 
-/** What to tell the user; null: nothing of that kind is known. `address`: as for `connectTo`. */
+/**
+ * Returns an error message if the cluster at `address` no longer matches the saved CA, otherwise
+ * null. `address` is the same as for `connectTo`.
+ */
 export async function newKeysText(
   address: string,
   env: EnvironmentVariables,
@@ -26,11 +29,12 @@ export async function newKeysText(
   const { cluster, user } = context;
   return (
     `the cluster ${cluster} has new keys since you logged in, or something else answers at ${at}. ` +
-    `Nothing was sent there.\nTo log in again, run \`quorate user add ${user}\` on a node, and here what it prints.`
+    "Nothing was sent there.\n" +
+    `To log in again, run \`quorate user add ${user}\` on a node, then run the command it prints here.`
   );
 }
 
-/** Somebody answers there by TLS, and does not belong to the cluster that was logged in to. */
+/** True if a TLS server answers at `address` with a certificate that the saved CA did not sign. */
 function isForeign(address: string, { ca }: Pick<ClusterContext, "ca">): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({
@@ -38,7 +42,7 @@ function isForeign(address: string, { ca }: Pick<ClusterContext, "ca">): Promise
       ca,
       ALPNProtocols: ["h2"],
       checkServerIdentity: () => undefined,
-      rejectUnauthorized: false, // nothing is sent
+      rejectUnauthorized: false, // safe: no data is sent
       timeout: ANSWER_MS,
     });
     const end = (answer: boolean): void => {
@@ -46,7 +50,7 @@ function isForeign(address: string, { ca }: Pick<ClusterContext, "ca">): Promise
       socket.destroy();
     };
     socket.on("secureConnect", () => {
-      // Declared as an Error, and really its code
+      // `authorizationError` is typed as an Error but holds the error code at run time.
       const why = String(socket.authorizationError);
       end(!socket.authorized && !OF_TIME.has(why));
     });

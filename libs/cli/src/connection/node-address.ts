@@ -1,4 +1,4 @@
-/** `--connect NODE`: the control port of a node, by the name that its cluster has for it. */
+/** Resolves `--connect NODE` to the address of that node's control port. */
 import type { QuorateClient } from "@quorate/client";
 import { isSameNode, parseNetwork } from "@quorate/core";
 import { CommandFailure, EXIT } from "../failure/exit-code.ts";
@@ -7,7 +7,7 @@ import { withPort } from "./find-context.ts";
 
 export interface NodeSearch {
   readonly context: Pick<ClusterContext, "cluster" | "addresses">;
-  /** Connects with the user's certificate. Null: to any node that answers. */
+  /** Connects with the user's certificate. A null address means any reachable node. */
   readonly connect: (address: string | null) => Promise<QuorateClient>;
 }
 
@@ -25,7 +25,7 @@ export async function addressOfNode(
   try {
     return await findAddress(name, { context, connect: tracked });
   } finally {
-    // Calls to nodes that are down would keep the command waiting
+    // Close all clients, or pending calls to unreachable nodes would keep the process alive.
     for (const client of await Promise.allSettled(clients)) {
       if (client.status === "fulfilled") client.value.close();
     }
@@ -41,7 +41,8 @@ async function findAddress(name: string, { context, connect }: NodeSearch): Prom
     const known = `the cluster ${cluster} has no node of that name (it has ${nodes.join(", ")})`;
     throw new CommandFailure(EXIT.usage, `you have not logged in to ${name}, and ${known}`);
   }
-  // The network also has nodes that joined or moved after the login; a user behind NAT has others
+  // Try both lists. The network document includes nodes that joined or moved after the login, but a
+  // user behind NAT needs the saved addresses.
   const candidates = new Set([...listedAddresses(name, network?.text ?? null), ...addresses]);
   const answers = [...candidates].map(async (address) => {
     const { node } = await (await connect(address)).status();

@@ -1,7 +1,7 @@
-/** One question to whoever sits at the terminal. */
+/** Prompts the user for one line of input on the terminal. */
 import { createInterface } from "node:readline/promises";
 
-/** Null: standard input is no terminal, or was ended without an answer. */
+/** Returns the answer, or null if standard input is not a terminal or is closed first. */
 export async function askLine(question: string): Promise<string | null> {
   if (process.stdin.isTTY !== true) return null;
   const terminal = createInterface({ input: process.stdin, output: process.stderr });

@@ -1,6 +1,6 @@
 /**
- * Everything outside that a command touches: files, streams, the clock, signals, the connection.
- * Tests give their own.
+ * The I/O that a command uses: files, streams, clock, signals and the connection. Tests inject a
+ * fake.
  */
 import { createReadStream, statSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
@@ -19,59 +19,61 @@ export interface CliEnvironment {
   readonly env: EnvironmentVariables;
   readonly cwd: string;
   /**
-   * Where resource agents are, in place of what the node's configuration says; empty: none is
-   * asked.
+   * Overrides the resource agent directories of the node's configuration. An empty list disables
+   * agent queries.
    */
   readonly agentDirectories?: readonly string[];
   /** Where enabled systemd units are looked up. Default: /etc. */
   readonly etcDirectory?: string;
-  /** Who asks, for the log and the events: `root@node1`. */
+  /** The caller's identity for logs and events, such as `root@node1`. */
   readonly user: string;
-  /** Standard output is a terminal. */
+  /** True if standard output is a terminal. */
   readonly isTerminal: boolean;
-  /** Standard input is a terminal: somebody has to type. */
+  /** True if standard input is a terminal. */
   readonly isTyped?: boolean;
-  /** Lines that the terminal shows; asked again each time, for it can be resized. */
+  /** Returns the current terminal height, which changes when the window is resized. */
   terminalRows(): number;
-  /** Columns of the terminal; asked again each time, as the rows. Without it: 80. */
+  /** Returns the current terminal width. If this method is absent, 80 is assumed. */
   terminalColumns?(): number;
   write(text: string): void;
   writeError(text: string): void;
   /**
-   * An absolute path. Rejects with the error of the system, or with a CommandFailure when it holds
-   * no text.
+   * Reads the file at an absolute path. Rejects with the system error, or with a CommandFailure if
+   * the file is not text.
    */
   readFile(path: string): Promise<string>;
   /**
-   * An absolute path; a new file can be read by its owner only. Rejects with the error of the
-   * system.
+   * Writes the file at an absolute path. A new file gets mode 0600. Rejects with the system error.
    */
   writeFile(path: string, content: string): Promise<void>;
-  /**
-   * An absolute path. The file has all of it or what it had before. Rejects with the error of the
-   * system.
-   */
+  /** Atomically replaces the file at an absolute path. Rejects with the system error. */
   replaceFile(path: string, content: string, options?: ReplaceOptions): Promise<void>;
   readInput(): Promise<string>;
-  /** Asks whoever sits at the terminal; null when nobody does, or gives no answer. */
+  /** Prompts on the terminal. Returns null if there is no terminal or no answer. */
   askLine?(question: string): Promise<string | null>;
-  /** What is typed at the terminal, line by line; close it to read otherwise again. */
+  /**
+   * Opens a line reader on the terminal. Close it before reading standard input in any other way.
+   */
   openTypedLines?(): TypedLines;
-  /** Stores the details of a defect of this program; returns where, or null when it cannot. */
+  /**
+   * Saves the details of an internal error to a file. Returns the path, or null if saving failed.
+   */
   keepDetails?(details: string): string | null;
   connect(address: string): Promise<QuorateClient>;
   /** Milliseconds since the Unix epoch. */
   wallMs(): number;
   /**
-   * Calls once on Ctrl-C, SIGTERM, or when nobody reads the output any more; returns how to stop
-   * waiting.
+   * Calls `handler` once on Ctrl-C, SIGTERM, SIGHUP or a closed output pipe. Returns a function
+   * that unregisters it.
    */
   onInterrupt(handler: () => void): () => void;
 }
 
 const COLUMNS_DEFAULT = 80;
 
-/** Where lines are folded: at the width of a terminal, and nowhere in a pipe or a file. */
+/**
+ * Returns the width at which to wrap output: the terminal width, or infinity for a pipe or file.
+ */
 export function columnsOf(environment: CliEnvironment): number {
   if (!environment.isTerminal) return Number.POSITIVE_INFINITY;
   return Math.max(20, environment.terminalColumns?.() ?? COLUMNS_DEFAULT);
@@ -85,7 +87,7 @@ export function processEnvironment(): CliEnvironment {
     isTerminal: process.stdout.isTTY === true,
     isTyped: process.stdin.isTTY === true,
     terminalRows: () => process.stdout.rows ?? Number.POSITIVE_INFINITY,
-    terminalColumns: () => process.stdout.columns || COLUMNS_DEFAULT, // 0: its size was never set
+    terminalColumns: () => process.stdout.columns || COLUMNS_DEFAULT, // 0 if the size was never set
     write: (chunk) => void process.stdout.write(chunk),
     writeError: (chunk) => void process.stderr.write(chunk),
     readFile: async (path) => {
@@ -119,7 +121,7 @@ export function processEnvironment(): CliEnvironment {
   };
 }
 
-/** A container may run us under a number that has no name. */
+/** Returns the user name, or the uid if it has no passwd entry, as is common in containers. */
 function userName(): string {
   try {
     return userInfo().username;

@@ -1,9 +1,15 @@
-/** FILE arguments: relative to where the user stands, and `-` for standard input. */
+/**
+ * Reads FILE arguments. Paths are relative to the user's working directory; `-` means standard
+ * input.
+ */
 import { resolve } from "node:path";
 import type { CliEnvironment } from "./environment.ts";
 import { CommandFailure, EXIT } from "../failure/exit-code.ts";
 
-/** Under `npm run` the working directory is the package's; INIT_CWD is where the user called it. */
+/**
+ * Resolves `file` against INIT_CWD if set, because `npm run` changes the working directory to the
+ * package's.
+ */
 export async function readInputFile(file: string, environment: CliEnvironment): Promise<string> {
   const path = resolve(environment.env["INIT_CWD"] ?? environment.cwd, file);
   try {

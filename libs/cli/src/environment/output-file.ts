@@ -1,9 +1,15 @@
-/** FILE arguments that are written: relative to where the user stands, `-` for standard output. */
+/**
+ * Writes FILE arguments. Paths are relative to the user's working directory; `-` means standard
+ * output.
+ */
 import { resolve } from "node:path";
 import type { CliEnvironment } from "./environment.ts";
 import { CommandFailure, EXIT } from "../failure/exit-code.ts";
 
-/** What is written may hold passwords of fence devices: the file is for its owner only. */
+/**
+ * Writes a file that only its owner can read, because the content may include fence device
+ * passwords.
+ */
 export async function writeOutputFile(
   file: string,
   content: string,
@@ -12,7 +18,7 @@ export async function writeOutputFile(
   await write(file, content, { environment, how: "writeFile" });
 }
 
-/** The same for a file that somebody will rely on: a write that fails leaves what was there. */
+/** Like `writeOutputFile`, but atomic: a failed write leaves the previous content intact. */
 export async function replaceOutputFile(
   file: string,
   content: string,
@@ -22,8 +28,8 @@ export async function replaceOutputFile(
 }
 
 /**
- * The same for what holds no secret, and others are to read: a web server. Who may read an old file
- * still may.
+ * Atomically writes a file without secrets that others, such as a web server, need to read. An
+ * existing file keeps its owner and mode.
  */
 export async function replacePublicFile(
   file: string,

@@ -12,17 +12,17 @@ const LONG = `<cib>${"<a/>\n".repeat(300_000)}</cib>`;
 test.each([
   { name: "a long document", bytes: Buffer.from(LONG), want: LONG },
   { name: "an empty file", bytes: Buffer.alloc(0), want: "" },
-  { name: "a letter beyond ASCII far behind", bytes: Buffer.from(`${LONG}é`), want: null },
+  { name: "a non-ASCII character at the end", bytes: Buffer.from(`${LONG}é`), want: null },
   { name: "a NUL", bytes: Buffer.from("<cib>\0</cib>"), want: null },
-  { name: "something packed", bytes: Buffer.from("BZh91AY"), want: null },
-  { name: "more than is accepted", bytes: Buffer.from(`<${" ".repeat(2_000_000)}`), want: null },
+  { name: "a compressed file", bytes: Buffer.from("BZh91AY"), want: null },
+  { name: "a file above the size limit", bytes: Buffer.from(`<${" ".repeat(2_000_000)}`), want: null },
 ])("$name", ({ bytes, want }) => {
   const file = join(folder, "file");
   writeFileSync(file, bytes);
   expect(readAsciiFile(file, 2_000_000) === want).toBe(true);
 });
 
-test("what is no regular file is left to others", () => {
+test("returns null for a directory or a missing file", () => {
   expect([readAsciiFile(folder, 99), readAsciiFile(join(folder, "none"), 99)]).toEqual([
     null,
     null,

@@ -1,21 +1,23 @@
 /**
- * The quick way to read a large document: most are plain ASCII, which needs no decoding, and whose
- * bytes need not all be in memory beside the text.
+ * Fast path for reading a large XML file. Most are plain ASCII, which needs no decoding and can be
+ * read in chunks without buffering all bytes.
  */
 import { isAscii } from "node:buffer";
 import { closeSync, openSync, readSync, statSync } from "node:fs";
 
-/** Texts of this length still lie in the JavaScript heap, where they are read fastest. */
+/**
+ * Chunk size. Strings of this length are still allocated on the JavaScript heap, where access is
+ * fastest.
+ */
 const PIECE = 2 ** 19;
 const LESS = 0x3c;
 
 /**
- * Null when the file is no regular one, is longer than `bytesMax`, or holds anything but an XML
- * document in ASCII: read-text.ts then reads it, and says what is wrong with it. Throws the error
- * of the system.
+ * Returns the file's text, or null if it is not a regular file, exceeds `bytesMax` or is not ASCII
+ * XML. The caller then falls back to read-text.ts, which reports any problem. Throws system errors.
  */
 export function readAsciiFile(path: string, bytesMax: number): string | null {
-  // A pipe must be opened once only
+  // Check the type before opening, because a pipe can be read only once.
   const stat = statSync(path, { throwIfNoEntry: false });
   if (stat?.isFile() !== true || stat.size > bytesMax) return null;
   const file = openSync(path, "r");
@@ -26,7 +28,7 @@ export function readAsciiFile(path: string, bytesMax: number): string | null {
       const piece = bytes.subarray(0, size);
       if (!isAscii(piece) || piece.includes(0) || (text === "" && piece[0] !== LESS)) return null;
       text += piece.toString("latin1");
-      if (text.length > bytesMax) return null; // it has grown meanwhile
+      if (text.length > bytesMax) return null; // the file grew while being read
     }
     return text;
   } finally {

@@ -14,43 +14,43 @@ async function refusal(work: () => Promise<string> | string): Promise<string> {
 test.each([
   { name: "gzip", bytes: [0x1f, 0x8b, 8, 0], want: "65 it is compressed; unpack it with gunzip" },
   {
-    name: "what Pacemaker keeps its decisions in",
+    name: "bzip2, as used for pe-input files",
     bytes: [...Buffer.from("BZh91AY")],
     want: "65 it is compressed; unpack it with bunzip2",
   },
-  { name: "UTF-16 of Windows", bytes: [0xff, 0xfe, 0x3c, 0, 0xf6, 0], want: "accepted: <ö" },
+  { name: "UTF-16LE", bytes: [0xff, 0xfe, 0x3c, 0, 0xf6, 0], want: "accepted: <ö" },
   {
-    name: "UTF-16, the other way round",
+    name: "UTF-16BE",
     bytes: [0xfe, 0xff, 0, 0x3c, 0, 0xf6],
     want: "accepted: <ö",
   },
   {
-    name: "UTF-16 that is cut off",
+    name: "truncated UTF-16",
     bytes: [0xff, 0xfe, 0x3c],
     want: "65 it begins as UTF-16LE text, and is damaged or cut off",
   },
   {
     name: "NUL",
     bytes: [...Buffer.from("<cib>\n <a"), 0],
-    want: "65 the byte 0x00 at line 2, column 4 is no UTF-8 text",
+    want: "65 the byte 0x00 at line 2, column 4 is not valid UTF-8 text",
   },
   {
-    name: "Latin-1, behind a character that is good",
+    name: "a Latin-1 byte after a valid character",
     bytes: [...Buffer.from("<é \u{FFFD}\n<K"), 0xf6, 0x6e],
-    want: "65 the byte 0xf6 at line 2, column 3 is no UTF-8 text",
+    want: "65 the byte 0xf6 at line 2, column 3 is not valid UTF-8 text",
   },
   {
-    name: "cut off within a character",
+    name: "a truncated character",
     bytes: [...Buffer.from("<é").subarray(0, 2)],
-    want: "65 the byte 0xc3 at line 1, column 2 is no UTF-8 text",
+    want: "65 the byte 0xc3 at line 1, column 2 is not valid UTF-8 text",
   },
   {
     name: "an invalid byte before a NUL",
     bytes: [0x61, 0xff, 0],
-    want: "65 the byte 0xff at line 1, column 2 is no UTF-8 text",
+    want: "65 the byte 0xff at line 1, column 2 is not valid UTF-8 text",
   },
   {
-    name: "good text",
+    name: "valid text",
     bytes: [...Buffer.from("é\u{FFFD}\u{1f600}")],
     want: "accepted: é\u{FFFD}\u{1f600}",
   },
@@ -61,18 +61,18 @@ test.each([
 const declaring = (encoding: string): Buffer =>
   Buffer.from(`<?xml version="1.0" encoding="${encoding}"?><cib é="">`, "latin1");
 
-test.each(["ISO-8859-1", "windows-1252"])("a declared encoding is obeyed: %s", async (encoding) => {
+test.each(["ISO-8859-1", "windows-1252"])("honours the declared encoding %s", async (encoding) => {
   expect(await refusal(() => decodeText(declaring(encoding)))).toMatch(/^accepted: .*<cib é="">$/);
 });
 
-test("one that is not known here tells how to mend it", async () => {
+test("suggests iconv for an unsupported declared encoding", async () => {
   const refused = await refusal(() => decodeText(declaring("IBM1047")));
   expect(refused).toMatch(
-    /^65 the byte 0xe9 at line 1, column 46 .* make it UTF-8 with iconv -f IBM1047 -t UTF-8, and say so in its first line$/,
+    /^65 the byte 0xe9 at line 1, column 46 .* convert it with iconv -f IBM1047 -t UTF-8, and update the declaration$/,
   );
 });
 
-test("an endless input is left at 64 MiB", async () => {
+test("stops reading an endless input at 64 MiB", async () => {
   let read = 0;
   async function* endless(): AsyncGenerator<Uint8Array> {
     for (;;) {
@@ -81,12 +81,12 @@ test("an endless input is left at 64 MiB", async () => {
     }
   }
   expect(await refusal(() => readText(endless()))).toBe(
-    "65 it has more than 64 MiB, which no CIB has",
+    "65 it exceeds the CIB size limit of 64 MiB",
   );
   expect(read).toBe(65 * 2 ** 20);
 });
 
-test("a large text is whole, wherever its characters stand", () => {
-  const text = 'é\u{1f600}€<a b="1"/>'.repeat(60_000); // characters of one to four bytes, over the borders of what is read at a time
+test("decodes multi-byte characters that span chunk boundaries", () => {
+  const text = 'é\u{1f600}€<a b="1"/>'.repeat(60_000); // characters of 1 to 4 bytes
   expect(decodeText(Buffer.from(text)) === text).toBe(true);
 });

@@ -1,14 +1,11 @@
-/**
- * Bytes from outside to text. What is none is refused at once, and told what it is; nothing is read
- * that would fill the memory.
- */
+/** Decodes input bytes as text. Rejects binary or oversized input with a message that says why. */
 import { isUtf8 } from "node:buffer";
 import { XML_LIMITS } from "@quorate/cib";
 import { CommandFailure, EXIT } from "../failure/exit-code.ts";
 
 export const BYTES_MAX: number = XML_LIMITS.lengthMax;
 
-/** Files that administrators take for a CIB, by how they begin. */
+/** Magic numbers of compressed files that users may pass as a CIB by mistake. */
 const KINDS: readonly { readonly start: readonly number[]; readonly what: string }[] = [
   { start: [0x1f, 0x8b], what: "it is compressed; unpack it with gunzip" },
   { start: [0x42, 0x5a, 0x68], what: "it is compressed; unpack it with bunzip2" },
@@ -17,8 +14,8 @@ const KINDS: readonly { readonly start: readonly number[]; readonly what: string
 ];
 
 /**
- * The whole of it. @throws CommandFailure with the reason only; whoever knows the name of the file
- * puts it before that.
+ * Reads the whole stream as text.
+ * @throws CommandFailure with only the reason; the caller prepends the file name.
  */
 export async function readText(stream: AsyncIterable<Uint8Array>): Promise<string> {
   const chunks: Uint8Array[] = [];
@@ -29,7 +26,7 @@ export async function readText(stream: AsyncIterable<Uint8Array>): Promise<strin
     if (size > BYTES_MAX)
       throw new CommandFailure(
         EXIT.badData,
-        `it has more than ${BYTES_MAX / 2 ** 20} MiB, which no CIB has`,
+        `it exceeds the CIB size limit of ${BYTES_MAX / 2 ** 20} MiB`,
       );
   }
   const [first] = chunks;
@@ -42,7 +39,7 @@ export async function readText(stream: AsyncIterable<Uint8Array>): Promise<strin
 
 const [CHUNK_MIN, CHUNK_MAX] = [2 ** 16, 2 ** 24];
 
-/** So that a file of that size comes in one chunk, and need not be put together. */
+/** Returns a read size that fits the file in one chunk if possible, to avoid concatenation. */
 export function chunkLength(fileSize: number): number {
   return Math.min(Math.max(fileSize, CHUNK_MIN), CHUNK_MAX);
 }
@@ -73,28 +70,28 @@ export function decodeText(bytes: Buffer): string {
   const byte = `0x${(bytes[at] ?? 0).toString(16).padStart(2, "0")}`;
   throw new CommandFailure(
     EXIT.badData,
-    `the byte ${byte} at ${place} is no UTF-8 text${encodingHint(text)}`,
+    `the byte ${byte} at ${place} is not valid UTF-8 text${encodingHint(text)}`,
   );
 }
 
-/** What Windows writes when it is asked for "Unicode". */
+/** Detects a UTF-16 byte order mark, which Windows writes when saving as "Unicode". */
 function markedEncoding(bytes: Buffer): "UTF-16LE" | "UTF-16BE" | null {
   if (bytes[0] === 0xff && bytes[1] === 0xfe) return "UTF-16LE";
   return bytes[0] === 0xfe && bytes[1] === 0xff ? "UTF-16BE" : null;
 }
 
-/** Null when the encoding is not known here, or the bytes are none of it. */
+/** Returns null if the encoding is unsupported or the bytes are invalid in it. */
 function decodeAs(bytes: Buffer, encoding: string): string | null {
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch {
-    return null; // whoever calls says what is wrong with the bytes
+    return null; // the caller reports the error
   }
 }
 
 const DECLARATION_MAX = 200;
 
-/** What the first line of an XML document says, when it is not UTF-8. */
+/** Returns the encoding named in the XML declaration, or null if it is absent or UTF-8. */
 function declaredEncoding(text: string): string | null {
   const declared = /^<\?xml[^>]{0,100}\sencoding\s*=\s*["']([\w.-]{1,40})["']/.exec(text)?.[1];
   return declared === undefined || /^utf-?8$/i.test(declared) ? null : declared;
@@ -103,20 +100,23 @@ function declaredEncoding(text: string): string | null {
 const PIECE = 2 ** 19;
 
 /**
- * A large text that is made at one go lies outside of the JavaScript heap, and takes twice as long
- * to parse. `bytes` are valid UTF-8.
+ * Decodes valid UTF-8 in chunks. A large string decoded in one call is allocated outside the
+ * JavaScript heap and takes twice as long to parse.
  */
 function inPieces(bytes: Buffer): string {
   let text = "";
   for (let from = 0, to = 0; from < bytes.length; from = to) {
     to = Math.min(from + PIECE, bytes.length);
-    while (((bytes[to] ?? 0) & 0xc0) === 0x80) to -= 1; // not within a character
+    while (((bytes[to] ?? 0) & 0xc0) === 0x80) to -= 1; // do not split a character
     text += bytes.toString("utf8", from, to);
   }
   return text;
 }
 
-/** Where the replacement of what cannot be read differs from what is there. */
+/**
+ * Returns the offset of the first invalid byte: the first U+FFFD in `text` that is not literally in
+ * `bytes`.
+ */
 function firstInvalid(bytes: Buffer, text: string): number {
   const replacement = Buffer.from("\u{FFFD}");
   let at = 0;
@@ -137,5 +137,6 @@ function encodingHint(text: string): string {
   const declared = declaredEncoding(text);
   return declared === null
     ? ""
-    : `; it says that it is in ${declared}: make it UTF-8 with iconv -f ${declared} -t UTF-8, and say so in its first line`;
+    : `; the file declares ${declared}: convert it with iconv -f ${declared} -t UTF-8, ` +
+        "and update the declaration";
 }

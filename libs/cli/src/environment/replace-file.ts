@@ -1,19 +1,19 @@
-/** Files that somebody will rely on later: whole, or as they were. */
+/** Atomic file replacement: the file has either the new content or the old. */
 import { chmod, chown, realpath, stat, writeFile } from "node:fs/promises";
 
 const MODE = 0o600;
 const PERMISSIONS = 0o7777;
 
 export interface ReplaceOptions {
-  /** Whoever could read and write it can go on doing so. Without it only its owner can read it. */
+  /** Keep the owner and mode of an existing file. Otherwise the file gets `mode`. */
   readonly keepsOwner?: boolean;
-  /** Of a new file; without it only its owner can read it. */
+  /** Mode of a new file. Default: 0600. */
   readonly mode?: number;
 }
 
 /**
- * A link stays one. What is no file, such as a pipe, is written to. Rejects with the error of the
- * system.
+ * Replaces the file, following symlinks. Special files such as pipes are written in place. Rejects
+ * with the system error.
  */
 export async function replaceFile(
   path: string,
@@ -23,10 +23,11 @@ export async function replaceFile(
   const target = await realpath(path).catch(() => path);
   const known = await stat(target).catch(() => null);
   if (known !== null && !known.isFile()) return writeFile(target, content);
-  const { writeDurable } = await import("@quorate/runtime"); // half a second that other commands need not wait
+  const { writeDurable } = await import("@quorate/runtime"); // imported lazily: takes 0.5 s to load
   if (!keepsOwner || known === null) return writeDurable(target, content, mode);
   await writeDurable(target, content, known.mode & PERMISSIONS);
-  // Root works on files of others, and the mask of the process takes rights away
+  // Restore owner and mode: root may be replacing another user's file, and the umask may have
+  // cleared permission bits.
   if (process.getuid?.() === 0) await chown(target, known.uid, known.gid);
   await chmod(target, known.mode & PERMISSIONS);
 }

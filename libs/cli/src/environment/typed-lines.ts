@@ -1,13 +1,13 @@
-/** Lines that somebody types one after the other, or pastes all at once. */
+/** Reads lines from the terminal, whether typed one by one or pasted together. */
 import { createInterface } from "node:readline";
 
 export interface TypedLines {
-  /** `end`: Ctrl-D. `interrupt`: Ctrl-C. */
+  /** Returns the next line, "end" on Ctrl-D, or "interrupt" on Ctrl-C. */
   ask(prompt: string): Promise<{ readonly line: string } | "end" | "interrupt">;
   close(): void;
 }
 
-/** Of the terminal at standard input. */
+/** Opens a line reader on standard input. */
 export function openTypedLines(): TypedLines {
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
   const waiting: string[] = [];

@@ -1,2 +1,2 @@
-/** The variables of a process, such as `process.env`. */
+/** Environment variables, in the shape of `process.env`. */
 export type EnvironmentVariables = Readonly<Record<string, string | undefined>>;

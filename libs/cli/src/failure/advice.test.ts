@@ -27,11 +27,11 @@ const COMMANDS = [
 ];
 
 function canFailWith(command: string, code: QuorateErrorCode): boolean {
-  if (code === "QUORATE_NOT_FOUND") return !command.endsWith(" list"); // these are given no name
+  if (code === "QUORATE_NOT_FOUND") return !command.endsWith(" list"); // list commands take no name
   return code !== "QUORATE_CIB_STALE" || command === "cib replace";
 }
 
-test.each(COMMANDS)("%s: no advice is to run what has just failed", (command) => {
+test.each(COMMANDS)("%s: the advice never suggests the command that just failed", (command) => {
   for (const code of CODES) {
     if (!canFailWith(command, code)) continue;
     expect(adviceFor(code, { command, address: "unix:/x" }), code).not.toMatch(
@@ -41,15 +41,15 @@ test.each(COMMANDS)("%s: no advice is to run what has just failed", (command) =>
 });
 
 test.each([
-  { command: "status", want: /Try again, or ask another node/ },
-  { command: "cib replace", want: /not known: look at `quorate cib query`/ },
-  { command: "fence", want: /not known: look at `quorate fence history`/ },
-  { command: "node standby", want: /not known: look at `quorate status`/ },
-])("no answer to $command", ({ command, want }) => {
+  { command: "status", want: /Try again, or query another node/ },
+  { command: "cib replace", want: /unknown: check `quorate cib query`/ },
+  { command: "fence", want: /unknown: check `quorate fence history`/ },
+  { command: "node standby", want: /unknown: check `quorate status`/ },
+])("gives specific advice when $command times out", ({ command, want }) => {
   expect(adviceFor("QUORATE_TIMEOUT", { command, address: "unix:/x" })).toMatch(want);
 });
 
-test("a broken connection is a doubt only for what changes something", () => {
+test("warns of an unknown outcome after a disconnect only for commands that make changes", () => {
   const adviceOn = (command: string): string =>
     adviceFor("QUORATE_DISCONNECTED", { command, address: "unix:/x" });
   expect(adviceOn("node list")).not.toContain("broke");

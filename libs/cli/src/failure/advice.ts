@@ -1,14 +1,14 @@
-/** What to do about an error, in a sentence or two. docs/errors.md has the long form. Pure. */
+/** Short advice to print after each error code. docs/errors.md has the details. Pure. */
 import type { QuorateErrorCode } from "@quorate/core";
 
 export interface Attempt {
   /** The command that failed, without its arguments: `cib query`. */
   readonly command: string;
-  /** The policy-engine that was asked. */
+  /** The address of the policy-engine that the command used. */
   readonly address: string;
 }
 
-/** These change nothing, so after a lost answer there is nothing to look up. */
+/** Read-only commands. If their reply is lost, there is no outcome for the user to check. */
 const READING: ReadonlySet<string> = new Set([
   "status",
   "backup",
@@ -33,7 +33,7 @@ const READING: ReadonlySet<string> = new Set([
   "wait resource",
 ]);
 
-/** One line. It never tells to run the very command that failed. */
+/** Returns one line of advice. It never suggests the command that just failed. */
 export function adviceFor(code: QuorateErrorCode, attempt: Attempt): string {
   switch (code) {
     case "QUORATE_CONFIG_INVALID":
@@ -42,48 +42,48 @@ export function adviceFor(code: QuorateErrorCode, attempt: Attempt): string {
       return "See the command's --help.";
     case "QUORATE_CIB_INVALID":
       return READING.has(attempt.command)
-        ? "Correct what is named above, then try again."
-        : "Nothing was changed. Correct what is named above, then try again.";
+        ? "Correct the errors above, then try again."
+        : "Nothing was changed. Correct the errors above, then try again.";
     case "QUORATE_CIB_STALE":
       if (attempt.command === "restore")
         return "Nothing was changed: somebody else changed the configuration just now. Try again.";
-      return "Nothing was changed. Fetch the present CIB (`quorate cib query`), make the change there and try again, or use --force.";
+      return "Nothing was changed. Fetch the current CIB (`quorate cib query`), reapply your change and try again, or use --force.";
     case "QUORATE_NOT_FOUND":
       return notFoundAdvice(attempt.command);
     case "QUORATE_EXISTS":
       return attempt.command === "cib create"
-        ? "Nothing was changed. Use `quorate cib modify` to change what exists."
-        : "Nothing was changed. Choose another id, or change what has it.";
+        ? "Nothing was changed. Use `quorate cib modify` to change an existing element."
+        : "Nothing was changed. Choose another id, or modify the existing object.";
     case "QUORATE_NO_QUORUM":
-      return `This part of the cluster may change nothing. Ask a node in the majority (--connect), or bring lost nodes back${lookup(attempt, "; `quorate status` shows who is missing")}.`;
+      return `A partition without quorum cannot make changes. Connect to a node in the majority (--connect), or bring lost nodes back${lookup(attempt, "; `quorate status` shows which are missing")}.`;
     case "QUORATE_NOT_DC":
       return "There is no DC at the moment or it is changing. Try again in a few seconds.";
     case "QUORATE_UNSAFE":
       return "Nothing was done, because it could damage data. Read the reason above and remove its cause first.";
     case "QUORATE_FORBIDDEN":
-      return "Nothing was done. An administrator can change that: `quorate user add NAME --role ROLE` gives a role, and prints the command to log in with.";
+      return "Nothing was done. Ask an administrator to run `quorate user add NAME --role ROLE`, which grants a role and prints the login command.";
     case "QUORATE_OVERLOADED":
-      return "The service has too much to do. Try again in a few seconds.";
+      return "The service is overloaded. Try again in a few seconds.";
     case "QUORATE_FENCING_FAILED":
-      return "Nothing of that node is started elsewhere. Check the fence device, or switch the node off by hand and use `quorate fence confirm NODE`.";
+      return "That node's resources cannot start elsewhere until it is fenced. Check the fence device, or power the node off by hand and run `quorate fence confirm NODE`.";
     case "QUORATE_TIMEOUT":
       return READING.has(attempt.command)
-        ? `The policy-engine at ${attempt.address} is there, but too slow or stuck. Try again, or ask another node with --connect ADDRESS; the log of that node's policy-engine says what it does.`
-        : `Whether it was done is not known: look at ${proofOf(attempt.command)} before you try again.`;
+        ? `The policy-engine at ${attempt.address} is reachable, but slow or stuck. Try again, or query another node with --connect ADDRESS. Check that policy-engine's log for the cause.`
+        : `The outcome is unknown: check ${proofOf(attempt.command)} before you try again.`;
     case "QUORATE_DISCONNECTED":
       return `Is quorate-policy-engine running and reachable at ${attempt.address}? Name another one with --connect ADDRESS or QUORATE_SOCKET.${brokenAdvice(attempt.command)}`;
     case "QUORATE_STORE_CORRUPT":
       return 'The store of that node is damaged. Keep its data directory, and read "A store is lost" in docs/errors.md before you start anything without it.';
     case "QUORATE_STORE_FAILED":
-      return "That node cannot use its data directory. Remove the cause named above and leave the directory as it is: nothing that was confirmed is lost.";
+      return "That node cannot use its data directory. Fix the cause above and leave the directory as it is: no acknowledged change is lost.";
     case "QUORATE_WIRE_INVALID":
-      return "The command and the service do not understand each other: compare `quorate --version` with what the node runs.";
+      return "The command and the service may be incompatible: compare `quorate --version` with the version on the node.";
     case "QUORATE_SPAWN_FAILED":
       return "A program could not be started on that node: check that it is installed and may be executed.";
   }
 }
 
-/** A hint at `quorate status`, for those who are not looking at it already. */
+/** Returns `hint`, which suggests `quorate status`, unless that is the command that failed. */
 function lookup({ command }: Attempt, hint: string): string {
   return command === "status" ? "" : hint;
 }
@@ -91,9 +91,9 @@ function lookup({ command }: Attempt, hint: string): string {
 function notFoundAdvice(command: string): string {
   switch (command) {
     case "cib query":
-      return "A section is there once something was put into it. Without --section the whole CIB is printed.";
+      return "A section exists only after something was added to it. Omit --section to print the whole CIB.";
     case "cib modify":
-      return "Nothing was changed. `quorate cib query` shows what exists; --allow-create adds what does not.";
+      return "Nothing was changed. `quorate cib query` shows what exists; --allow-create adds missing elements.";
     case "configure":
       return "Nothing was changed. `quorate configure show` shows what exists.";
     case "cib create":
@@ -109,7 +109,7 @@ function notFoundAdvice(command: string): string {
   }
 }
 
-/** Where it can be seen whether a change was made. */
+/** Returns the command that shows whether the given command took effect. */
 function proofOf(command: string): string {
   if (command.startsWith("cib ") || command === "restore") return "`quorate cib query`";
   if (command === "configure") return "`quorate configure show`";
@@ -122,5 +122,5 @@ function proofOf(command: string): string {
 function brokenAdvice(command: string): string {
   return READING.has(command)
     ? ""
-    : ` If the connection broke during the change, look at ${proofOf(command)} before you try again.`;
+    : ` If the connection broke during the change, check ${proofOf(command)} before you try again.`;
 }

@@ -1,7 +1,4 @@
-/**
- * What is left of a defect of this program: one line for the administrator, and the details in a
- * file for who mends it.
- */
+/** Reports an internal error: one line for the user, and a file with details for the developers. */
 import { closeSync, constants, fstatSync, ftruncateSync, openSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -11,7 +8,8 @@ import { reasonOf } from "@quorate/core";
 const SUMMARY_MAX = 200;
 
 /**
- * The line that is printed. `keep` stores the details and says where, or null when it could not.
+ * Returns the line to print. `keep` saves the details and returns the file path, or null on
+ * failure.
  */
 export function defectLine(error: unknown, keep: (details: string) => string | null): string {
   const message = reasonOf(error);
@@ -19,13 +17,13 @@ export function defectLine(error: unknown, keep: (details: string) => string | n
   const file = keep(inspect(error));
   const where =
     file === null ? "The details could not be written to a file" : `The details are in ${file}`;
-  const blame = "This is a defect of quorate, not of your input";
+  const blame = "This is a bug in quorate, not an error in your input";
   return `quorate: internal error: ${summary}. ${blame}. ${where} (QUORATE_DEFECT)`;
 }
 
 /**
- * One file per user, replaced by the next defect, so that a failing cron job fills no disk. Only
- * its owner can read it, and what somebody else has put in its place is not written to.
+ * Writes the details to a per-user file with mode 0600. Each error overwrites the previous one, so
+ * a failing cron job cannot fill the disk. Refuses to write to a symlink or to another user's file.
  */
 export function keepDetails(details: string): string | null {
   const user = process.getuid?.() ?? 0;
@@ -46,6 +44,6 @@ export function keepDetails(details: string): string | null {
       closeSync(descriptor);
     }
   } catch {
-    return null; // a full or read-only disk: the line says so
+    return null; // e.g. a full or read-only disk; the caller reports it
   }
 }

@@ -1,4 +1,4 @@
-/** Every failure of the command ends with a code that docs/errors.md explains. */
+/** Checks that docs/errors.md documents the exit codes of the CLI. */
 import { readFileSync } from "node:fs";
 import { isQuorateError } from "@quorate/core";
 import { expect, test } from "vitest";
@@ -6,7 +6,7 @@ import { COMMAND_CODES, CommandFailure, EXIT } from "./exit-code.ts";
 
 const PAGE = readFileSync(new URL("../../../../docs/errors.md", import.meta.url), "utf8");
 
-test("the page has the codes of the command alone, with their exit codes", () => {
+test("docs/errors.md lists the CLI-only error codes with their exit codes", () => {
   const rows = [...PAGE.matchAll(/^\| (\d+) \| `(QUORATE_\w+)` \|/gm)];
   const listed = Object.fromEntries(rows.map(([, exit, code]) => [code, Number(exit)]));
   expect(listed).toStrictEqual(COMMAND_CODES);
@@ -20,11 +20,11 @@ test.each([
   expect(new CommandFailure(exit, "no").errorCode).toBe(code);
 });
 
-test("a failure may have a closer code than its exit code", () => {
+test("a failure can carry a more specific error code than its exit code implies", () => {
   const failure = new CommandFailure(EXIT.error, "no", "QUORATE_FENCING_FAILED");
   expect([failure.exit, failure.errorCode]).toStrictEqual([1, "QUORATE_FENCING_FAILED"]);
 });
 
-test("a failure on this side does not pass for an error of a service, which may be tried again", () => {
+test("a client-side failure is not mistaken for a retryable service error", () => {
   expect(isQuorateError(new CommandFailure(EXIT.timeout, "no"))).toBe(false);
 });

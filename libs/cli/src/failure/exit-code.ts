@@ -1,4 +1,7 @@
-/** Exit codes of every command: Pacemaker's where it has one (its manual, "Exit codes"). */
+/**
+ * Exit codes of all commands. They match Pacemaker's where it defines one (its manual, "Exit
+ * codes").
+ */
 import { QUORATE_ERRORS, type QuorateErrorCode } from "@quorate/core";
 
 export const EXIT = {
@@ -19,7 +22,7 @@ export const EXIT = {
   multiple: 109,
   indeterminate: 112,
   timeout: 124,
-  /** As a shell tells of a program that Ctrl-C has ended. */
+  /** The shell convention for a process terminated by Ctrl-C (128 + SIGINT). */
   interrupted: 130,
 } as const;
 
@@ -28,7 +31,8 @@ export function exitOfCode(code: QuorateErrorCode): number {
 }
 
 /**
- * Of failures that no service reports; docs/errors.md explains them. Their meaning never changes.
+ * Error codes that only the CLI produces, with their exit codes. They are stable and documented in
+ * docs/errors.md.
  */
 export const COMMAND_CODES = {
   QUORATE_FAILED: 1,
@@ -60,13 +64,13 @@ export function codeOfExit(exit: number): CommandErrorCode {
 }
 
 /**
- * A command that cannot do what was asked, for a reason on this side of the connection. The message
- * says what to do. `errorCode`: where the exit code tells too little.
+ * A client-side failure of a command. The message should say what to do. Pass `errorCode` if the
+ * exit code is not specific enough.
  */
 export class CommandFailure extends Error {
   override readonly name = "CommandFailure";
   readonly exit: number;
-  /** Not `code`: that is how errors of services are told. */
+  /** Not named `code`, because that property identifies a service error (`isQuorateError`). */
   readonly errorCode: CommandErrorCode;
 
   constructor(exit: number, message: string, errorCode?: CommandErrorCode) {

@@ -1,4 +1,4 @@
-/** The end of a command that failed: what happened, what to do, and the exit code. */
+/** Prints the error and advice for a failed command, and returns its exit code. */
 import { isQuorateError } from "@quorate/core";
 import { CommanderError } from "commander";
 import { adviceFor } from "./advice.ts";
@@ -8,9 +8,9 @@ import { defectLine } from "./defect-report.ts";
 import { CommandFailure, EXIT, exitOfCode } from "./exit-code.ts";
 
 export interface Failed {
-  /** Its name stands before the message. */
+  /** Program name, used as the prefix of the message. */
   readonly program: string;
-  /** The command of `quorate` that it was, without its arguments: `cib query`. */
+  /** The `quorate` subcommand without its arguments, such as `cib query`. */
   readonly command: string;
   readonly cli: Cli;
 }
@@ -20,11 +20,11 @@ export async function explainError(
   { program, command, cli }: Failed,
 ): Promise<number> {
   const { environment } = cli;
-  // Who calls a tool of Pacemaker expects the words of that tool alone
+  // Omit the error code for Pacemaker-compatible tools, whose callers expect Pacemaker's output.
   const codeLine = (code: string): string => (program.startsWith("quorate") ? `(${code})\n` : "");
   if (error instanceof CommanderError) {
     if (error.exitCode === 0) return EXIT.ok;
-    environment.writeError(codeLine("QUORATE_USAGE")); // commander has written the text
+    environment.writeError(codeLine("QUORATE_USAGE")); // commander already printed the message
     return EXIT.usage;
   }
   if (error instanceof CommandFailure) {

@@ -1,6 +1,4 @@
-/**
- * A failure of a command as programs read it: the code that docs/errors.md explains, and the text.
- */
+/** The JSON form of a failure: an error code from docs/errors.md and a message. */
 import { isQuorateError, reasonOf } from "@quorate/core";
 import { CommanderError } from "commander";
 import { CommandFailure } from "./exit-code.ts";

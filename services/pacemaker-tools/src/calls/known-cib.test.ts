@@ -19,12 +19,12 @@ beforeEach(() => {
 
 const read = async (): Promise<string> => (await client.cibQuery()).xml;
 
-test("the whole is read once while nothing changes", async () => {
+test("fetches the full CIB only once while it is unchanged", async () => {
   expect([await read(), await read(), await read()]).toEqual(["all 1 n1", "all 1 n1", "all 1 n1"]);
   expect(asked).toEqual(["all", "crm_config", "crm_config"]);
 });
 
-test("a change is seen at once, also that of the DC, which the CIB names", async () => {
+test("refetches immediately after a new version or a new DC", async () => {
   await read();
   numUpdates = 2;
   expect(await read()).toBe("all 2 n1");
@@ -32,14 +32,14 @@ test("a change is seen at once, also that of the DC, which the CIB names", async
   expect(await read()).toBe("all 2 n2");
 });
 
-test("after a minute the whole is read anyway", async () => {
+test("refetches the full CIB after a minute", async () => {
   await read();
   nowMs = 60_001;
   await read();
   expect(asked).toEqual(["all", "all"]);
 });
 
-test("whoever wants a section, or the latest, asks for it", async () => {
+test("bypasses the cache for a section or a `latest` query", async () => {
   await read();
   await client.cibQuery("status");
   await client.cibQuery("all", { latest: true });

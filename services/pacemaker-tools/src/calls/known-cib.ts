@@ -1,7 +1,7 @@
 /**
- * The CIB as it was last read, for agents that ask for it again and again: while its version stays
- * the same, a small section is all that is read. A store that was recovered may come to an old
- * version again, so nothing is known for long.
+ * Caches the full CIB for agents that query it repeatedly. Each query fetches only a small section
+ * to compare versions. Entries expire after a minute, because a recovered store can reuse old
+ * version numbers.
  */
 import type { QuorateClient } from "@quorate/client";
 

@@ -1,6 +1,7 @@
 /**
- * `quorate status -1` for bin/quorate, as the tools of tool-calls.ts. Only what succeeds is told
- * here: after anything else the command starts a process of its own, which has the words for it.
+ * Serves `quorate status -1` for bin/quorate from the executor, like the tools in tool-calls.ts.
+ * Only successful output is returned. After a failure the caller runs the full CLI, which prints
+ * the proper error.
  */
 import { parseArgs } from "node:util";
 import { type CliEnvironment, EXIT, createCli } from "@quorate/cli";
@@ -14,7 +15,7 @@ const FLAGS = {
   "output-as": { type: "string" },
 } as const;
 
-/** `args` behind `quorate`. Null: the call needs a process of its own. */
+/** Parses the arguments after `quorate`. Returns null if the call needs a separate process. */
 export function statusCall(
   [command, ...args]: readonly string[],
   { isTerminal }: Pick<CliEnvironment, "isTerminal">,
@@ -23,7 +24,7 @@ export function statusCall(
   if (given === null) return null;
   const { "output-as": outputAs = "text", "one-shot": isOnce = false, inactive = false } = given;
   if (outputAs === "json") return { inactive, outputAs };
-  // On a terminal it would stay, and follow the cluster
+  // On a terminal, `status` without -1 keeps running, so it needs a separate process.
   return outputAs === "text" && (isOnce || !isTerminal) ? { inactive, outputAs } : null;
 }
 
@@ -44,7 +45,7 @@ export async function runStatusCall(
     await printStatus(cli, options);
     return EXIT.ok;
   } catch {
-    return EXIT.disconnected; // a new connection may do better, whatever it was
+    return EXIT.disconnected; // whatever the error, the caller retries with a new connection
   } finally {
     await cli.close();
   }

@@ -1,4 +1,4 @@
-/** Calls as the executor hands them on: see deploy/ocf/tools/quorate-tool. */
+/** Tests tool calls in the form that the executor forwards. See deploy/ocf/tools/quorate-tool. */
 import { join } from "node:path";
 import { processEnvironment } from "@quorate/cli";
 import type { NodeStatus } from "@quorate/wire";
@@ -39,7 +39,7 @@ function call(line: string): Promise<string> {
   return answerToolCall(words.join(" "), { environment, version: "1.2.3" });
 }
 
-test("the answer has the exit code, the output and what went to standard error", async () => {
+test("replies with the exit code, standard output and standard error", async () => {
   expect(await call("crm_resource QUORATE_SOCKET=/a/b=c -- -r web -g state")).toBe(
     "0 15\n/run/web.state\n",
   );
@@ -67,11 +67,11 @@ test.each([
   "quorate -- cib query",
   "nosuch --",
   "crm_mon",
-])("%s needs a process of its own", async (line) => {
+])("%s needs a separate process", async (line) => {
   expect(await call(line)).toBe("none");
 });
 
-test("the status is that of the command, for a terminal in colours and as wide", async () => {
+test("serves the status, coloured and wrapped for a terminal", async () => {
   const plain = await call("quorate -- status");
   expect(plain).toMatch(/^0 \d+\nCluster Summary:\n/);
   expect(await call("quorate COLUMNS=500 NO_COLOR=1 -- status -1")).toBe(plain);
@@ -87,7 +87,7 @@ test("the status is that of the command, for a terminal in colours and as wide",
 test.each([
   { node: "node1", want: "0.4.0" },
   { node: "node2", want: null },
-])("the JSON status has the version of $node, which answers", async ({ node, want }) => {
+])("the JSON status has the version of the responding node, $node", async ({ node, want }) => {
   const nodes = [
     { name: "node0", version: "9.9.9" },
     { name: "node1", version: "0.4.0" },
@@ -103,13 +103,13 @@ test.each([
   expect(JSON.parse(answer.slice(answer.indexOf("\n")))).toMatchObject({ version: want });
 });
 
-test("a status that cannot be had is left to a process, which has the words", async () => {
+test("returns exit code 102 and no output if the status is unavailable", async () => {
   const connect = (): Promise<never> => Promise.reject(new Error("nobody answers"));
   const parts = { environment: { ...environment, connect }, version: "1.2.3" };
   expect(await answerToolCall("quorate -- status", parts)).toBe("102 0\n");
 });
 
-test("a word that is not UTF-8 needs a process of its own", async () => {
+test("an argument that is not UTF-8 needs a separate process", async () => {
   const line = "crm_resource -- -r caf%E9 -W";
   expect(await answerToolCall(line, { environment, version: "1.2.3" })).toBe("none");
 });

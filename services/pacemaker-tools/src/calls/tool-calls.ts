@@ -1,11 +1,10 @@
 /**
- * Pacemaker's tools for programs that call them again and again, such as agents: without a Node.js
- * of their own, which takes half a second. A call is one line of words, each percent-encoded:
- *
- *     TOOL NAME=VALUE... -- FLAG...        environment, and flags
- *
- * The answer is a line `EXIT BYTES`, so many bytes of output, and what goes to standard error. Or
- * it is `none`: the call needs a process of its own, because it reads or writes files, or may take
+ * Runs Pacemaker-compatible tools inside a long-lived process, which saves frequent callers such as
+ * agents the 0.5 s start of Node.js.
+ * A request is one line of percent-encoded words: `TOOL NAME=VALUE... -- FLAG...` (environment,
+ * then flags).
+ * The reply is a line `EXIT BYTES`, then BYTES bytes of standard output, then standard error. The
+ * reply `none` means that the call needs a separate process, because it accesses files or may take
  * long.
  */
 import type { CliEnvironment } from "@quorate/cli";
@@ -22,7 +21,7 @@ export interface ToolCallParts {
 }
 
 const NONE = "none";
-/** Those of which no flag but these reads or writes a file, or waits. */
+/** Tools that neither access files nor block, except with the flags matched below. */
 const TOOLS: ReadonlySet<string> = new Set([
   "cibadmin",
   "crm_attribute",
@@ -34,7 +33,7 @@ const TOOLS: ReadonlySet<string> = new Set([
   "crmadmin",
   "pacemakerd",
 ]);
-/** How flags are spelled that read or write a file, or take long. */
+/** Matches the spelling of flags that access a file or take long. */
 const OWN_PROCESS = /=(?:FILE|DEST)$|--xml-pipe|--interval=TIMESPEC|--wait/;
 
 export async function answerToolCall(line: string, parts: ToolCallParts): Promise<string> {
@@ -60,7 +59,7 @@ export async function answerToolCall(line: string, parts: ToolCallParts): Promis
   return `${exit} ${Buffer.byteLength(output)}\n${output}${errors}`;
 }
 
-/** Null: this is for a process of its own. */
+/** Returns a function that runs the call, or null if it needs a separate process. */
 function runnerOf(
   name: string,
   args: readonly string[],
@@ -82,7 +81,10 @@ function terminalOf(
   return { isTerminal: columns !== undefined, terminalColumns: () => Number(columns) };
 }
 
-/** None where a word is not UTF-8: a process of its own gets it as it is. */
+/**
+ * Decodes a request. Returns no words if any is invalid UTF-8, so that a separate process gets the
+ * raw bytes.
+ */
 function wordsOf(line: string): readonly string[] {
   try {
     return line.split(" ").map(decodeURIComponent);
@@ -91,7 +93,10 @@ function wordsOf(line: string): readonly string[] {
   }
 }
 
-/** What cannot be read is told by the tool itself, at once. */
+/**
+ * True if the call can run in this process. That includes invalid command lines, which the tool
+ * rejects immediately.
+ */
 function fitsHere(
   called: string,
   args: readonly string[],
@@ -115,10 +120,12 @@ function flagsOf(read: () => GivenFlags): GivenFlags | null {
 }
 
 async function refuse(): Promise<never> {
-  throw new QuorateError("QUORATE_UNSAFE", "this needs a process of its own");
+  throw new QuorateError("QUORATE_UNSAFE", "this call needs a separate process");
 }
 
-/** Nobody sits here, and the files are not those of the caller. */
+/**
+ * Disables file and terminal access: this process does not share the caller's files or terminal.
+ */
 const CLOSED = {
   cwd: "/",
   terminalRows: () => Number.POSITIVE_INFINITY,

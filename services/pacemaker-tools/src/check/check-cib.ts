@@ -1,5 +1,6 @@
 /**
- * What `quorate cib verify` finds: in the document, with the agents, and what the scheduler says.
+ * Implements `quorate cib verify`: validates the document, checks it against the agents, and
+ * collects scheduler warnings.
  */
 import {
   type XmlElement,
@@ -20,7 +21,8 @@ import { allFenceDevices } from "@quorate/fencing-gateway";
 import { schedulerWarnings } from "./scheduler-warnings.ts";
 
 /**
- * Also which programs its nodes lack. A document that is not running yet may be written elsewhere.
+ * Like `checkCib`, but also reports missing programs. That check suits only the live CIB, since a
+ * file may be meant for other machines.
  */
 export async function checkRunningCib(cli: Cli, text: string): Promise<Checked> {
   const { cib, issues } = await checkCib(cli, text, true);
@@ -30,8 +32,8 @@ export async function checkRunningCib(cli: Cli, text: string): Promise<Checked> 
 }
 
 /**
- * `source`: the text of a CIB, or a tree that was made of it. `live`: for a running cluster. `ids`:
- * resources and templates that are held against their agents; default: all.
+ * Checks a CIB given as text or as a parsed tree. `live` adds the checks for a running cluster.
+ * `ids` limits which resources and templates are checked against their agents (default: all).
  */
 export async function checkCib(
   cli: Cli,
@@ -53,7 +55,7 @@ export async function checkCib(
   return { cib, issues: found };
 }
 
-/** The fence agents that are installed here are asked what they can do. */
+/** Validates the CIB against the actions that the locally installed fence agents support. */
 async function checkWithAgents(
   cli: Cli,
   source: string | XmlElement,

@@ -1,4 +1,4 @@
-/** A configuration as if all its nodes were there and nothing had run yet. Pure. */
+/** Gives a CIB the status of a new cluster: all nodes online and no resources started. Pure. */
 import {
   type Cib,
   attribute,
@@ -27,7 +27,7 @@ export function asFreshCluster(
   return injected.ok ? injected.value.cib : fresh;
 }
 
-/** Nodes that resources can run on by themselves. */
+/** Returns the names of the full cluster nodes, excluding remote and ping nodes. */
 export function fullNodes({ root }: Cib): readonly string[] {
   const nodes = child(child(root, "configuration") ?? root, "nodes");
   return (nodes === null ? [] : children(nodes, "node"))

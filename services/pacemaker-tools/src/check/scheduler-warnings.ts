@@ -1,21 +1,21 @@
-/** What the scheduler finds wrong with a valid CIB: what cannot start, what is ignored. Pure. */
+/**
+ * Collects the scheduler's warnings about a valid CIB, such as resources that cannot start or
+ * ignored settings. Pure.
+ */
 import { type Cib, child, children } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
 import { FENCING_DISABLED_WARNING, schedule } from "@quorate/scheduler";
 import { asFreshCluster } from "./fresh-cluster.ts";
 
-/** `nowMs`: the time against which rules are held. The warnings have no place in the document. */
+/** Runs the scheduler with rules evaluated at `nowMs`. The warnings carry no document position. */
 export function schedulerWarnings(cib: Cib, nowMs: number): Issue[] {
   const { warnings } = schedule(withSomeState(cib, nowMs), nowMs, "acted");
   return warnings
-    .filter((message) => message !== FENCING_DISABLED_WARNING) // a choice, not a mistake
+    .filter((message) => message !== FENCING_DISABLED_WARNING) // disabling fencing is deliberate
     .map((message) => ({ severity: "warning", path: "", place: null, message }));
 }
 
-/**
- * A document that no cluster has run yet is judged as if all its nodes were there, not as if all
- * were lost.
- */
+/** If the CIB has no node status, assumes that all nodes are online rather than lost. */
 function withSomeState(cib: Cib, nowMs: number): Cib {
   const status = child(cib.root, "status");
   const isRun = status !== null && children(status, "node_state").length > 0;

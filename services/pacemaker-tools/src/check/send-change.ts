@@ -1,6 +1,6 @@
 /**
- * A change of the CIB that an administrator wrote: checked here, with the lines of the user's own
- * text, then sent.
+ * Validates a user's CIB change locally, so that errors cite the user's line numbers, then sends
+ * it.
  */
 import {
   type CibVersion,
@@ -16,13 +16,16 @@ import { type Issue, QuorateError } from "@quorate/core";
 import type { CibOperation } from "@quorate/wire";
 
 export interface ChangeSource {
-  /** The file, or what else the user gave. */
+  /** The file name or other label of the input, for error messages. */
   readonly name: string;
-  /** A running cluster gets it, which cannot do everything that a CIB may ask for. */
+  /** True if the target is a running cluster, which does not support every CIB feature. */
   readonly isLive: boolean;
 }
 
-/** What can be seen to be wrong here is not sent. @throws QuorateError */
+/**
+ * Sends the change unless local validation finds an error.
+ * @throws QuorateError
+ */
 export async function sendChange(
   cli: Cli,
   operation: CibOperation,
@@ -47,7 +50,9 @@ export async function sendChange(
   return version;
 }
 
-/** The text itself where nothing is to be changed: it may have comments. */
+/**
+ * Normalises letter case. Returns the original text if nothing changes, to preserve its comments.
+ */
 function inUsualCase(text: string): string {
   const parsed = parseXml(text);
   if (!parsed.ok) return text;
@@ -55,7 +60,7 @@ function inUsualCase(text: string): string {
   return usual === parsed.value ? text : serializeXml(usual);
 }
 
-/** The text to be sent: as it was given, or upgraded when it is in the grammar of Heartbeat 2.0. */
+/** Returns the XML to send, upgraded if it uses the Heartbeat 2.0 grammar. */
 function upgradedFragment(operation: CibOperation): {
   readonly xml: string;
   readonly issues: readonly Issue[];

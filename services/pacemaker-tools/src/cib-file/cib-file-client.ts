@@ -1,6 +1,6 @@
 /**
- * A CIB file in place of a cluster (`CIB_file`): what reads the CIB reads the file, and a change is
- * made by the same rules as in a cluster. Whatever needs running nodes says so.
+ * A client backed by a CIB file (`CIB_file`) instead of a cluster. Changes follow the same rules as
+ * in a cluster. Calls that need running nodes fail with an explanation.
  */
 import { resolve } from "node:path";
 import {
@@ -94,7 +94,7 @@ export function cibFileClient(file: string, environment: CliEnvironment): Quorat
   return client;
 }
 
-/** The file in the newest schema, whatever it was written for. What the upgrade changed is told. */
+/** Upgrades the file to the newest schema and prints the changes made. */
 export async function upgradeCibFile(file: string, environment: CliEnvironment): Promise<void> {
   const text = await readCib(file, environment);
   const loaded = parseCib(text);
@@ -109,7 +109,8 @@ function needsCluster(): Promise<never> {
 }
 
 function clusterNeeded(): CommandFailure {
-  const message = "this needs a running cluster, and CIB_file names a file. Unset CIB_file first";
+  const message =
+    "this command needs a running cluster, but CIB_file names a file. Unset CIB_file first";
   return new CommandFailure(EXIT.unavailable, message);
 }
 
@@ -146,8 +147,8 @@ function sectionOf(root: XmlElement, section: CibSection): XmlElement | null {
 }
 
 /**
- * Documents of pacemaker-3.x differ only in the name of the schema: an older Pacemaker still takes
- * it.
+ * Serialises the CIB. Keeps an existing pacemaker-3.x schema name, since those schemas differ only
+ * in name and an older Pacemaker can then still read the file.
  */
 function contentOf({ root }: Cib, before: string): string {
   const parsed = parseXml(before);

@@ -1,5 +1,6 @@
 /**
- * `epoch="epoch++"` and `value="value+=5"` in a change become numbers, from what the CIB has. Pure.
+ * Evaluates increments such as `epoch="epoch++"` and `value="value+=5"` against the current CIB.
+ * Pure.
  */
 import { type XmlElement, attribute, descendants, sameIdentity, withAttribute } from "@quorate/cib";
 

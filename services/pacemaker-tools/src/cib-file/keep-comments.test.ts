@@ -13,7 +13,7 @@ const before = `<?xml version="1.0"?>
 
 test.each([
   {
-    name: "each stands before what it stood before",
+    name: "keeps each comment before the same element",
     after: `<cib>\n  <a id="1">\n    <x/>\n  </a>\n  <b>\n    <c id="2"/>\n  </b>\n</cib>\n`,
     want: `<!-- of 2007 -->
 <cib>
@@ -32,7 +32,7 @@ test.each([
 `,
   },
   {
-    name: "where that is gone, at the end of what is left around it",
+    name: "moves a removed element's comment to the end of the surviving ancestor",
     after: `<cib>\n  <b/>\n</cib>\n`,
     want: `<!-- of 2007 -->
 <cib>
@@ -47,6 +47,6 @@ test.each([
   },
 ])("$name", ({ after, want }) => expect(keepComments(before, after)).toBe(want));
 
-test("a document without comments stays as it is", () => {
+test("leaves a document without comments unchanged", () => {
   expect(keepComments("<cib/>", "<cib>\n</cib>\n")).toBe("<cib>\n</cib>\n");
 });

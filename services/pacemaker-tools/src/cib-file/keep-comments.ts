@@ -1,11 +1,11 @@
 /**
- * The comments of a document, put into its changed form: each before the element that it stood
- * before, or, where that is gone, at the end of what was around it. Pure.
+ * Carries XML comments over to the modified document. Each comment stays before the element that
+ * followed it or, if that was removed, moves to the end of the nearest surviving ancestor. Pure.
  */
 
 interface Comment {
   readonly text: string;
-  /** The element behind it, with those around it from the outside. */
+  /** The path, from the root, of the element that follows the comment. */
   readonly before: readonly string[] | null;
   readonly inside: readonly string[];
 }
@@ -13,7 +13,10 @@ interface Comment {
 const TOKEN =
   /<!--[\s\S]*?-->|<!\[CDATA\[[\s\S]*?\]\]>|<\?[\s\S]*?\?>|<![^>]*>|<\/[^>]+>|<(?:"[^"]*"|'[^']*'|[^>"'])*>/g;
 
-/** `after`: as serializeXml indents it, one tag on a line. */
+/**
+ * Copies the comments of `before` into `after`, which must have one tag per line, as serializeXml
+ * indents it.
+ */
 export function keepComments(before: string, after: string): string {
   if (!before.includes("<!--")) return after;
   const waiting = commentsOf(before);
@@ -43,7 +46,10 @@ export function keepComments(before: string, after: string): string {
   return `${[...result, ...waiting.map(({ text }) => text)].join("\n")}\n`;
 }
 
-/** The innermost element that is left of those around the comment, if its own place is gone. */
+/**
+ * Returns the comment's innermost surviving ancestor, or null if the element that follows the
+ * comment still exists.
+ */
 function homeOf({ before, inside }: Comment, places: ReadonlySet<string>): string | null {
   if (before !== null && places.has(before.join("/"))) return null;
   for (let depth = inside.length; depth > 0; depth -= 1) {
@@ -53,7 +59,9 @@ function homeOf({ before, inside }: Comment, places: ReadonlySet<string>): strin
   return null;
 }
 
-/** Each element by its path; one that has others in it also with a slash behind it. */
+/**
+ * Lists the path of each element. An element with children is listed again with a trailing slash.
+ */
 function placesOf(lines: readonly string[]): string[] {
   const around: string[] = [];
   return lines.flatMap((line) => {
@@ -92,7 +100,7 @@ function commentsOf(text: string): Comment[] {
   return found;
 }
 
-/** `nvpair#id`, or the name alone. */
+/** Returns a tag's path segment: `nvpair#id`, or only the name if it has no id. */
 function nameOf(tag: string): string {
   const name = /<([^\s/>]+)/.exec(tag)?.[1] ?? "";
   const id = /\sid\s*=\s*(?:"([^"]*)"|'([^']*)')/.exec(tag);

@@ -9,7 +9,7 @@ test.each([
   { id: "0", want: "935853755618645598" },
 ])("the number of $id is $want", ({ id, want }) => expect(nodeNumber(id)).toBe(want));
 
-test("nodes have numbers of their own, which a shell can make a key of", () => {
+test("node numbers are distinct and fit a signed 64-bit shell integer", () => {
   const numbers = Array.from({ length: 1_000 }, (_, at) => BigInt(nodeNumber(`node${at}`)));
   expect(new Set(numbers).size).toBe(numbers.length);
   expect(numbers.every((number) => number > 0n && number < 2n ** 63n)).toBe(true);

@@ -1,7 +1,7 @@
-/** Where Pacemaker's programs name a node by its number, ours has a name. Pure. */
+/** Translates Pacemaker's numeric node ids to Quorate's, which are names. Pure. */
 import { nodeNumber } from "@quorate/ocf";
 
-/** A path in which the number of a node stands for its id, as `drbd-attr` asks for its state. */
+/** Replaces node numbers in an XPath with node ids. `drbd-attr` queries node state by number. */
 export function withNodeIds(path: string, ids: Iterable<string>): string {
   let named = path;
   for (const id of ids) {

@@ -1,6 +1,6 @@
 /**
- * Shadow CIBs: copies of the cluster's configuration to try changes on, by name. `CIB_shadow=NAME`
- * makes all commands work on the copy. As with Pacemaker, each user has his own.
+ * Locates shadow CIBs: named copies of the configuration for trying out changes. `CIB_shadow=NAME`
+ * makes all commands use the copy. As in Pacemaker, shadow CIBs are per user.
  */
 import { join } from "node:path";
 import { type CliEnvironment, CommandFailure, EXIT } from "@quorate/cli";
@@ -9,7 +9,10 @@ const NAME = /^[A-Za-z0-9][\w.-]{0,63}$/;
 
 type Variables = CliEnvironment["env"];
 
-/** Of the user, or `CIB_shadow_dir`. @throws CommandFailure when the name could be a path */
+/**
+ * Returns the file path, in `CIB_shadow_dir` or else ~/.cib.
+ * @throws CommandFailure if the name is invalid, for example a path
+ */
 export function shadowFile(name: string, env: Variables): string {
   if (!NAME.test(name)) {
     const message = `${name} cannot be the name of a shadow CIB: expected letters, digits, . - _`;
@@ -19,7 +22,7 @@ export function shadowFile(name: string, env: Variables): string {
   return join(folder, `shadow.${name}`);
 }
 
-/** The file that stands in for the cluster; null: none does. */
+/** Returns the CIB file selected by `CIB_shadow` or `CIB_file`, or null to use the live cluster. */
 export function cibFileOf(env: Variables): string | null {
   const shadow = env["CIB_shadow"] ?? "";
   return shadow === "" ? env["CIB_file"] || null : shadowFile(shadow, env);

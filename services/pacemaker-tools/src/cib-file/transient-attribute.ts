@@ -1,5 +1,6 @@
 /**
- * The status section of a CIB file with a node attribute that lasts until the node restarts. Pure.
+ * Sets a transient node attribute (cleared when the node restarts) in the status section of a CIB
+ * file. Pure.
  */
 import {
   type XmlElement,
@@ -17,11 +18,11 @@ import {
 export interface TransientSetting {
   readonly node: string;
   readonly name: string;
-  /** Null removes it. */
+  /** Null deletes the attribute. */
   readonly value: string | null;
 }
 
-/** Null when the CIB has no such node. */
+/** Returns the updated status section, or null if the CIB has no such node. */
 export function transientAttributeXml(
   root: XmlElement,
   { node, name, value }: TransientSetting,
@@ -51,7 +52,7 @@ interface Pair {
   readonly value: string | null;
 }
 
-/** What is there stays in its place, with its id. */
+/** Sets or deletes the nvpair. An existing nvpair keeps its position and id. */
 function changed(pairs: readonly XmlElement[], { id, name, value }: Pair): readonly XmlElement[] {
   const isMeant = (pair: XmlElement): boolean => attribute(pair, "name") === name;
   if (value === null) return pairs.filter((pair) => !isMeant(pair));

@@ -1,4 +1,4 @@
-/** Applies a patch of crm_diff (format 2) to a document: all of it, or nothing. Pure. */
+/** Applies a crm_diff patch (format 2) to a document atomically. Pure. */
 import {
   type XmlElement,
   attribute,
@@ -12,14 +12,14 @@ import { type Result, err, ok } from "@quorate/core";
 import { stepOf } from "./make-patch.ts";
 
 export interface PatchError {
-  /** The patch is for another version of the document. */
+  /** True if the patch was made for a different version of the document. */
   readonly isOld: boolean;
   readonly message: string;
 }
 
 export function applyPatch(root: XmlElement, patch: XmlElement): Result<XmlElement, PatchError> {
   if (patch.name !== "diff" || attribute(patch, "format") !== "2") {
-    return failed("it is no patch of crm_diff (format 2)");
+    return failed("it is not a crm_diff patch (format 2)");
   }
   const wrongVersion = otherVersion(root, patch);
   if (wrongVersion !== null) return err({ isOld: true, message: wrongVersion });
@@ -46,7 +46,10 @@ function positionOf(change: XmlElement): number {
   return Number(attribute(change, "position")) || 0;
 }
 
-/** Updates of the status are counted too, and say nothing about the configuration. */
+/**
+ * Returns an error message if the patch's source version differs. Ignores `num_updates`, which only
+ * counts status changes.
+ */
 function otherVersion(root: XmlElement, patch: XmlElement): string | null {
   const version = child(patch, "version");
   const source = version === null ? null : child(version, "source");
@@ -57,7 +60,7 @@ function otherVersion(root: XmlElement, patch: XmlElement): string | null {
   return isSame ? null : `it is for version ${text(wanted)}, and the CIB has ${text(present)}`;
 }
 
-/** A text says what is wrong. */
+/** Returns the modified tree, or an error message. */
 function applyChange(root: XmlElement, change: XmlElement): XmlElement | string {
   const operation = attribute(change, "operation") ?? "";
   const path = attribute(change, "path") ?? "";
@@ -117,7 +120,7 @@ function locate(root: XmlElement, path: string): XmlElement | null {
   return null;
 }
 
-/** The tree with one of its elements replaced, or without it. */
+/** Returns the tree with `old` replaced by `next`, or removed if `next` is null. */
 function replaced(tree: XmlElement, old: XmlElement, next: XmlElement | null): XmlElement {
   if (tree === old) return next ?? tree;
   for (const [at, inner] of tree.children.entries()) {

@@ -1,4 +1,4 @@
-/** The difference of two documents as a patch, in the format 2 of Pacemaker's crm_diff. Pure. */
+/** Computes the difference between two documents as a crm_diff patch (format 2). Pure. */
 import {
   type XmlElement,
   attribute,
@@ -8,7 +8,10 @@ import {
   withChildren,
 } from "@quorate/cib";
 
-/** Null: there is none. `versions`: tell from which version to which it leads. */
+/**
+ * Returns the patch, or null if the documents are equal. With `versions`, the patch records the
+ * source and target versions.
+ */
 export function makePatch(
   before: XmlElement,
   after: XmlElement,
@@ -35,13 +38,16 @@ function versionOf(name: string, root: XmlElement): XmlElement {
 const sourceOf = (root: XmlElement): XmlElement => versionOf("source", root);
 const targetOf = (root: XmlElement): XmlElement => versionOf("target", root);
 
-/** `/node[@id='1']`. */
+/** Returns the element's XPath step, such as `/node[@id='1']`. */
 export function stepOf(element: XmlElement): string {
   const id = attribute(element, "id");
   return id === null ? `/${element.name}` : `/${element.name}[@id='${id}']`;
 }
 
-/** What has a counterpart goes by name and id; of several without id, the first by the first. */
+/**
+ * Finds the child of `among` that corresponds to `inner`. Matches by name and id, and by position
+ * among elements without an id.
+ */
 export function counterpart(
   inner: XmlElement,
   parent: XmlElement,
@@ -79,7 +85,7 @@ function changesOf(
   ];
 }
 
-/** Elements that stay, but in another order. */
+/** Returns move operations if the surviving children changed order. */
 function moves(kept: readonly XmlElement[], after: XmlElement, path: string): XmlElement[] {
   const order = kept.map((one) => `${one.name} ${attribute(one, "id") ?? ""}`);
   const wanted = after.children

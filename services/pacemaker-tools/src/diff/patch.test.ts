@@ -21,20 +21,20 @@ test.each([
     after:
       '<cib epoch="1"><a id="1" x="1" y="2"/><d id="9"><e/></d><a id="2"><b/><b/></a><c/></cib>',
   },
-  { name: "one that went", after: '<cib epoch="1"><a id="2"><b/><b/></a><c/></cib>' },
+  { name: "a removed element", after: '<cib epoch="1"><a id="2"><b/><b/></a><c/></cib>' },
   {
-    name: "one of two without id",
+    name: "removing one of two elements without an id",
     after: '<cib epoch="1"><a id="1" x="1" y="2"/><a id="2"><b/></a><c/></cib>',
   },
   {
-    name: "another order",
+    name: "reordered elements",
     after: '<cib epoch="1"><c/><a id="2"><b/><b/></a><a id="1" x="1" y="2"/></cib>',
   },
   {
-    name: "all of it at once",
+    name: "all kinds of change together",
     after: '<cib epoch="2"><f/><a id="2" n="1"><b q="1"/></a><a id="1"/><g id="7"/></cib>',
   },
-])("a patch makes the second document of the first: $name", ({ after }) => {
+])("applying the patch turns the first document into the second: $name", ({ after }) => {
   const [first, second] = [parse(BEFORE), parse(after)];
   const patch = makePatch(first, second, { versions: true });
   const patched = applyPatch(first, parse(serializeXml(patch!)));
@@ -54,18 +54,18 @@ test.each([
     message: "it is for version 0.7, and the CIB has 0.1",
   },
   {
-    name: "for what is not there",
+    name: "for a missing element",
     patch: '<diff format="2"><change operation="delete" path="/cib/z"/></diff>',
     isOld: false,
     message: "delete /cib/z: there is no such element",
   },
   {
-    name: "of an unknown kind",
+    name: "in an unknown format",
     patch: "<diff/>",
     isOld: false,
-    message: "it is no patch of crm_diff (format 2)",
+    message: "it is not a crm_diff patch (format 2)",
   },
-])("a patch $name is refused", ({ patch, isOld, message }) => {
+])("rejects a patch $name", ({ patch, isOld, message }) => {
   expect(applyPatch(parse(BEFORE), parse(patch))).toStrictEqual({
     ok: false,
     error: { isOld, message },

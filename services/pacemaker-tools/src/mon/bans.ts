@@ -1,4 +1,4 @@
-/** Constraints that keep a resource away from a node. Pure. */
+/** Lists bans: location constraints with a negative score. Pure. */
 import { type Cib, type XmlElement, attribute, child, children, parseScore } from "@quorate/cib";
 
 export interface Ban {
@@ -9,7 +9,7 @@ export interface Ban {
   readonly isPromotedOnly: boolean;
 }
 
-/** The last of the document first, as crm_mon has them. */
+/** Returns the bans whose id starts with `prefix`, in reverse document order like crm_mon. */
 export function bansOf({ root }: Cib, prefix: string): readonly Ban[] {
   const constraints = child(child(root, "configuration") ?? root, "constraints");
   return (constraints === null ? [] : children(constraints, "rsc_location"))

@@ -1,8 +1,11 @@
-/** `crm_mon --brief`: how many primitives of each agent run, and where. Pure. */
+/** Renders `crm_mon --brief`: the number of active primitives per agent and node. Pure. */
 import { type ResourceOptions, type ResourceView, renderResources } from "@quorate/status-view";
 import { bullet } from "@quorate/terminal";
 
-/** Primitives are counted, groups keep their title, and clones are short already. */
+/**
+ * Counts primitives by agent, and group members under their group's title. Clones are rendered as
+ * usual.
+ */
 export function briefLines(resources: readonly ResourceView[], options: ResourceOptions): string[] {
   const alone = resources.filter(({ kind }) => kind === "primitive");
   return [
@@ -10,7 +13,7 @@ export function briefLines(resources: readonly ResourceView[], options: Resource
     ...resources.flatMap((one) => {
       if (one.kind === "primitive") return [];
       if (one.kind !== "group") return renderResources([one], options);
-      // The title as it is elsewhere, without the lines of the members
+      // Reuse the normal group title, without the member lines.
       const [title] = renderResources([one], options);
       const inner = { ...options, depth: options.depth + 1 };
       return title === undefined

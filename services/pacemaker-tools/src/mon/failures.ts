@@ -1,4 +1,4 @@
-/** Failed operations with all that the history has of them. Pure. */
+/** Joins failed operations with their details from the operation history. Pure. */
 import { type TimeText, bullet } from "@quorate/terminal";
 import { ocfExitName } from "@quorate/ocf";
 import type { FailedOperation } from "@quorate/scheduler";

@@ -1,4 +1,4 @@
-/** The operations of each node, or only its fail counts. Pure. */
+/** Renders each node's operation history, or only its fail counts. Pure. */
 import { effectiveMeta, readMeta } from "@quorate/cib";
 import { type TimeText, bullet } from "@quorate/terminal";
 import { ocfExitName } from "@quorate/ocf";
@@ -14,7 +14,10 @@ export interface ResourceRecord extends ResourceHistory {
   readonly orphan: boolean;
 }
 
-/** What is known of the resources of a node, in the order of its history. */
+/**
+ * Returns the history, fail count and migration threshold of each resource on a node, in history
+ * order.
+ */
 export function recordsOf(view: MonView, node: string): readonly ResourceRecord[] {
   const { cib, state } = view;
   return historyOf(cib, node).map((history) => {
@@ -68,7 +71,7 @@ function summary(record: ResourceRecord, time: TimeText): string {
   return `${resource}: migration-threshold=${threshold}${count}${last}`;
 }
 
-/** `time` null: without the times. */
+/** Formats one operation. If `time` is null, omits the timing details. */
 function operationText(one: HistoryOperation, time: TimeText | null): string {
   const every = one.intervalMs > 0 ? [`interval="${one.intervalMs}ms"`] : [];
   const when = time === null || one.atMs === null ? [] : [`last-rc-change="${time(one.atMs)}"`];

@@ -1,4 +1,4 @@
-/** The operation history of the nodes, as crm_mon and crm_resource list it. Pure. */
+/** Reads the nodes' operation history for crm_mon and crm_resource. Pure. */
 import { type Cib, type XmlElement, attribute, child, children } from "@quorate/cib";
 
 export interface HistoryOperation {
@@ -10,7 +10,7 @@ export interface HistoryOperation {
   readonly intervalMs: number;
   readonly call: number;
   readonly rc: number;
-  /** As the history has it: 0 is complete. */
+  /** The raw `op-status` value; 0 means complete. */
   readonly status: number;
   readonly atMs: number | null;
   readonly execMs: string;
@@ -19,11 +19,13 @@ export interface HistoryOperation {
 
 export interface ResourceHistory {
   readonly resource: string;
-  /** By the number of the call. */
+  /** Sorted by call id. */
   readonly operations: readonly HistoryOperation[];
 }
 
-/** In the order of the document; without operations that tell nothing. */
+/**
+ * Returns a node's history in document order, omitting notifications and probes that found nothing.
+ */
 export function historyOf({ root }: Cib, node: string): readonly ResourceHistory[] {
   const status = child(root, "status") ?? root;
   const entry = children(status, "node_state").find((one) => attribute(one, "uname") === node);
@@ -39,7 +41,7 @@ export function historyOf({ root }: Cib, node: string): readonly ResourceHistory
   });
 }
 
-/** A look that found nothing, and notifications. */
+/** True for a notification, or for a probe that found the resource stopped. */
 function isSilent({ task, intervalMs, rc }: HistoryOperation): boolean {
   return task === "notify" || (task === "monitor" && intervalMs === 0 && rc === 7);
 }

@@ -1,9 +1,9 @@
-/** The text of crm_mon as a page: the same sections and lines. Pure. */
+/** Converts crm_mon's text output to an HTML page with the same sections and lines. Pure. */
 
 export interface PageOptions {
   readonly title: string;
   readonly stylesheet: string | null;
-  /** Seconds after which a browser asks again; null: never. */
+  /** The browser's refresh interval in seconds, or null for no refresh. */
   readonly reload: number | null;
 }
 
@@ -26,7 +26,7 @@ export function htmlPage(text: string, { title, stylesheet, reload }: PageOption
   ].join("\n");
 }
 
-/** A title begins a section, and each star stands as deep as it is indented. */
+/** Converts titles to headings, and bullets to lists nested by indentation. */
 function bodyLines(lines: readonly string[]): string[] {
   const result: string[] = [];
   let depth = 0;

@@ -1,17 +1,17 @@
-/** Nodes one by one: with their ids, or with what runs on each. Pure. */
+/** Renders one entry per node, with its id or its active resources. Pure. */
 import type { ResourceView } from "@quorate/status-view";
 import { bullet } from "@quorate/terminal";
 import { agentOf } from "./brief.ts";
 import { historyOf } from "./history.ts";
 import type { MonNode, MonView } from "./view.ts";
 
-/** `Node n1 (1): online, feature set 3.16.1`. */
+/** Returns a line such as `Node n1 (1): online, feature set 3.16.1`. */
 export function nodeDetail(node: MonNode): string {
   const set = node.featureSet === null ? "" : `, feature set ${node.featureSet}`;
   return `Node ${node.name} (${node.id}): ${wordsOf(node)}${set}`;
 }
 
-/** Above what is told of a node: `Node: n1:`, or `Node: n1 (1):`. */
+/** Returns the heading of a node's entry: `Node: n1:` or, with `detail`, `Node: n1 (1):`. */
 export function nodeTitle({ name, id }: MonNode, detail: boolean): string {
   return detail ? `Node: ${name} (${id}):` : `Node: ${name}:`;
 }
@@ -39,7 +39,7 @@ export function byNodeLines(view: MonView, { inactive, brief, detail }: ByNodeOp
   });
 }
 
-/** In the order of the node's history. */
+/** Returns the primitives that are active on a node, in the order of its history. */
 export function runningOn(view: MonView, node: string): readonly ResourceView[] {
   const order = historyOf(view.cib, node).map(({ resource }) => resource);
   const place = (one: ResourceView): number => {
@@ -52,7 +52,10 @@ export function runningOn(view: MonView, node: string): readonly ResourceView[] 
     .toSorted((a, b) => place(a) - place(b));
 }
 
-/** Instances of a clone that cannot be told apart go by the configured name. */
+/**
+ * Flattens a resource into primitives. Instances of an anonymous clone use the configured id,
+ * without a suffix.
+ */
 function primitivesOf(resource: ResourceView, isUnique: boolean): ResourceView[] {
   const unique = isUnique || resource.unique === true;
   if (resource.kind !== "primitive") {
@@ -73,7 +76,7 @@ function agentCounts(running: readonly ResourceView[]): string[] {
   });
 }
 
-/** `web (ocf:pacemaker:Dummy): Started (unmanaged)`, without the node. */
+/** Returns a line without the node, such as `web (ocf:pacemaker:Dummy): Started (unmanaged)`. */
 export function runningText(resource: ResourceView): string {
   const { id, failed, orphan, role, blocked, unmanaged, pendingTask } = resource;
   const isRole = !failed || role === "Promoted" || role === "Unpromoted";
@@ -90,7 +93,7 @@ export function runningText(resource: ResourceView): string {
   return `${id}\t(${agentOf(resource)}):\t ${words.join(" ")}${hold}`;
 }
 
-/** The resource, if something of it runs nowhere. */
+/** Returns the resource if any of its primitives is inactive, otherwise null. */
 export function inactiveOf(resource: ResourceView): ResourceView | null {
   const isIdle = (one: ResourceView): boolean =>
     one.kind === "primitive" ? one.nodes.length === 0 : one.children.some(isIdle);

@@ -1,4 +1,4 @@
-/** Asks the cluster, or the file that stands in for it. */
+/** Reads crm_mon's data from the live cluster or from a CIB file. */
 import { fetchCib } from "@quorate/cli";
 import type { ToolContext } from "../tool.ts";
 import { type MonView, monView } from "./view.ts";

@@ -1,6 +1,6 @@
 /**
- * Which sections crm_mon shows: its defaults, then what flags add and take away, from left to
- * right. Pure.
+ * Selects crm_mon's sections: starts with the defaults and applies the include and exclude flags
+ * from left to right. Pure.
  */
 
 export type Section =
@@ -67,19 +67,19 @@ export const SECTION_NAMES: readonly string[] = [
 
 export interface Shown {
   readonly sections: ReadonlySet<Section>;
-  /** Of the constraints that are listed; "": all. */
+  /** Only bans whose id starts with this prefix are listed. */
   readonly banPrefix: string;
 }
 
 export interface SectionChange {
   readonly adds: boolean;
-  /** As the user wrote them: `nodes,bans:cli-`. */
+  /** The comma-separated flag value, such as `nodes,bans:cli-`. */
   readonly names: string;
 }
 
 /**
- * `full`: the output is for programs, which get everything. An error is the name that does not
- * exist.
+ * Applies `changes` to the default sections. `full` is for machine-readable output, which defaults
+ * to all sections. Returns `{ unknown }` for an invalid section name.
  */
 export function chooseSections(
   changes: readonly SectionChange[],

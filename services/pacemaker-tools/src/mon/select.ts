@@ -1,13 +1,13 @@
-/** `--node` and `--resource`: only what belongs to one node, or to one resource. Pure. */
+/** Filters the view to one node or resource, for `--node` and `--resource`. Pure. */
 import { type Cib, findTag } from "@quorate/cib";
 import type { ResourceView } from "@quorate/status-view";
 import type { MonView } from "./view.ts";
 
 export interface Selection {
-  /** A name, or a tag of several. */
+  /** A node name, or a tag that refers to several nodes. */
   readonly node: string | null;
   readonly resource: string | null;
-  /** Clones that run on other nodes only are told as what does not run here. */
+  /** Keep clones that run only on other nodes, and show them as inactive. */
   readonly keepsIdle: boolean;
 }
 
@@ -16,7 +16,7 @@ export function selected(view: MonView, { node, resource, keepsIdle }: Selection
   return node === null ? ofResource : onlyNodes(ofResource, namesOf(view.cib, node), keepsIdle);
 }
 
-/** The name itself and what is tagged with it. */
+/** Returns `name` and, if it is a tag, the ids that it refers to. */
 function namesOf({ root }: Cib, name: string): ReadonlySet<string> {
   return new Set([name, ...(findTag(root, name) ?? [])]);
 }
@@ -64,7 +64,7 @@ function runsElsewhere(view: MonView, { id }: ResourceView): boolean {
   return view.resources.some((one) => one.id === id && one.nodes.length > 0);
 }
 
-/** What runs elsewhere goes; what runs nowhere stays. */
+/** Drops primitives that run only on other nodes, but keeps inactive primitives. */
 function onNodes(resource: ResourceView, names: ReadonlySet<string>): ResourceView | null {
   const nodes = resource.nodes.filter((name) => names.has(name));
   if (resource.kind === "primitive") {

@@ -1,11 +1,11 @@
-/** `crm_mon -s`: one line, and the exit code that Nagios expects. Pure. */
+/** Implements `crm_mon -s`: a one-line status with a Nagios exit code. Pure. */
 import { visibleLine } from "@quorate/terminal";
 import type { Problem } from "@quorate/core";
 import { type NodeStatus, isParticipating } from "@quorate/wire";
 import { plural } from "./text.ts";
 import type { MonNode, MonView } from "./view.ts";
 
-/** Exit codes of a plug-in of Nagios. */
+/** Nagios plugin exit codes. */
 export const NAGIOS = { ok: 0, warning: 1, critical: 2, unknown: 3 } as const;
 
 export interface SimpleStatus {
@@ -13,13 +13,13 @@ export interface SimpleStatus {
   readonly exitCode: (typeof NAGIOS)[keyof typeof NAGIOS];
 }
 
-/** What the verdict depends on. */
+/** The parts of the cluster state that determine the one-line status. */
 export interface SimpleSource {
   readonly nodes: readonly Pick<MonNode, "name" | "online" | "standby" | "maintenance">[];
-  /** Null: there is none. */
+  /** Null if there is no DC. */
   readonly dc: unknown;
   readonly counts: Pick<MonView["counts"], "instances">;
-  /** Null: the CIB is from a file. */
+  /** Null if the CIB was read from a file. */
   readonly live: {
     readonly problems?: readonly Problem[];
     readonly nodes?: readonly NodeStatus[];
@@ -67,7 +67,10 @@ function shortText({ text }: Problem): string {
   return nagiosText(text);
 }
 
-/** On one line, and without the bar behind which Nagios looks for measured values. */
+/**
+ * Collapses text to one line and replaces `|`, which Nagios treats as the start of performance
+ * data.
+ */
 export function nagiosText(text: string): string {
   return visibleLine(text.replaceAll(/\s+/g, " ")).replaceAll("|", "/").trim();
 }

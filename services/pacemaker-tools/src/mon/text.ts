@@ -1,4 +1,6 @@
-/** The text of crm_mon, in its order and words, with what the cluster warns of. Pure. */
+/**
+ * Renders crm_mon's text output with Pacemaker's order and wording, plus Quorate's warnings. Pure.
+ */
 import {
   type ClusterOptionName,
   type ClusterValue,
@@ -35,13 +37,13 @@ export interface MonOptions extends Shown {
   readonly inactive: boolean;
   readonly detail: boolean;
   readonly brief: boolean;
-  /** Times of operations too. */
+  /** Include operation timings. */
   readonly timing: boolean;
   readonly time: TimeText;
   readonly moment: MomentText;
 }
 
-/** Ends with a line feed; empty when nothing is to be shown. */
+/** Returns the text with a trailing newline, or "" if there is nothing to show. */
 export function monText(view: MonView, options: MonOptions): string {
   const { sections, time } = options;
   const history = historyLines(view, options);
@@ -106,7 +108,7 @@ export interface LastChange {
   readonly origin: string;
 }
 
-/** Of the configuration; empty where nobody knows. */
+/** Describes the last configuration change. Unknown fields are empty. */
 export function lastChange({ live, cib }: MonView, time: TimeText): LastChange {
   const change = live?.lastChange ?? null;
   if (change !== null) {
@@ -153,7 +155,10 @@ function optionLines({ state }: MonView): string[] {
   ];
 }
 
-/** Maintenance in the words that scripts look for, then what the cluster itself warns of. */
+/**
+ * Renders the maintenance notice in Pacemaker's wording, which scripts match, followed by Quorate's
+ * warnings.
+ */
 function warningLines({ state, live }: MonView): string[] {
   const isOn = (name: "maintenance-mode" | "stop-all-resources"): boolean =>
     readClusterOption(name, state.options[name]);
@@ -192,12 +197,15 @@ function resourceLines(view: MonView, options: MonOptions): string[] {
   return section(0, title, lines.length > 0 ? lines : bullet(1, none));
 }
 
-/** Of a file crm_mon tells what Pacemaker's does: -L has them. */
+/**
+ * Lists moves for a live cluster only. For a file the output matches Pacemaker's, where -L lists
+ * the bans.
+ */
 function moveLines({ cib, live, atMs }: MonView, { moment }: MonOptions): string[] {
   return live === null ? [] : renderMoves(movesInForce(cib.root), atMs, moment);
 }
 
-/** What the cluster itself keeps there is told in other places. */
+/** Matches internal node attributes, which are omitted from the Node Attributes section. */
 const INTERNAL = /^(?:#|fail-count-|last-failure-|(?:standby|terminate|shutdown|probe_complete)$)/;
 
 export function shownAttributes({ attributes }: MonNode): readonly (readonly [string, string])[] {

@@ -1,4 +1,4 @@
-/** Tickets, as the status section has them. Pure. */
+/** Reads the tickets from the status section. Pure. */
 import { type Cib, attribute, child, children, isTrue } from "@quorate/cib";
 
 export interface Ticket {

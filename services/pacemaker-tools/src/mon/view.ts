@@ -1,6 +1,6 @@
 /**
- * What crm_mon tells: the CIB as the scheduler reads it, and what only a running cluster knows.
- * Pure.
+ * Builds crm_mon's data model from the scheduler's view of the CIB and, if available, the live
+ * status. Pure.
  */
 import { type Cib, type XmlElement, attribute, child, children, descendants } from "@quorate/cib";
 import { type ResourceCounts, type ResourceView, countResources } from "@quorate/status-view";
@@ -11,11 +11,11 @@ import { nodeViews, resourceViews } from "../simulate/state-view.ts";
 export interface MonNode extends Omit<NodeState, "kind"> {
   readonly kind: NodeState["kind"];
   readonly id: string;
-  /** "online", "UNCLEAN (offline)" ... */
+  /** The displayed state, such as "online" or "UNCLEAN (offline)". */
   readonly words: string;
-  /** Whether it was a member when it was last heard of. */
+  /** True if the node's expected state in the CIB is "member". */
   readonly expectedUp: boolean;
-  /** Conventions that it follows; null: it is not there. */
+  /** The node's CRM feature set, or null if the node is offline. */
   readonly featureSet: string | null;
   readonly resourceCount: number;
   readonly reason: string | null;
@@ -24,7 +24,7 @@ export interface MonNode extends Omit<NodeState, "kind"> {
 export interface MonView {
   readonly cib: Cib;
   readonly atMs: number;
-  /** Null: the CIB is from a file. */
+  /** Null if the CIB was read from a file. */
   readonly live: ClusterStatus | null;
   readonly state: ClusterState;
   /** Sorted by name. */
@@ -33,7 +33,7 @@ export interface MonView {
   readonly dc: { readonly name: string; readonly id: string; readonly version: string } | null;
   readonly haveQuorum: boolean;
   readonly stack: string;
-  /** Of the whole cluster, whatever is selected. */
+  /** Counts for the whole cluster, regardless of `--node` and `--resource`. */
   readonly counts: ResourceCounts & { readonly nodes: number };
 }
 
@@ -44,7 +44,8 @@ export function monView(cib: Cib, live: ClusterStatus | null, atMs: number): Mon
   const dcId = attribute(cib.root, "dc-uuid");
   const ofFile = [...ids].find(([, id]) => id === dcId)?.[0] ?? null;
   const dc = live === null ? ofFile : live.dc;
-  // An option that came with a CIB of Pacemaker's tells nothing about this cluster
+  // Ignore `dc-version` on a live cluster, where it can only be left over from an imported
+  // Pacemaker CIB.
   const version =
     live === null
       ? (optionOf(cib, "dc-version") ?? "unknown")
@@ -65,7 +66,10 @@ export function monView(cib: Cib, live: ClusterStatus | null, atMs: number): Mon
   };
 }
 
-/** A failure stands in the history twice: as the last operation, and as the last failure. */
+/**
+ * Removes duplicates. The history records each failure twice, as the last operation and as the last
+ * failure.
+ */
 function withoutRepeats(
   failed: ClusterState["failedOperations"],
 ): ClusterState["failedOperations"] {
@@ -76,7 +80,7 @@ function withoutRepeats(
   );
 }
 
-/** crm_mon counts what runs without being configured, too. */
+/** Counts resources including orphans, as crm_mon does. */
 function withOrphans(resources: readonly ResourceView[]): ResourceCounts {
   const counts = countResources(resources);
   const orphans = resources.flatMap(leavesOf).filter(({ orphan }) => orphan).length;
@@ -87,7 +91,7 @@ function leavesOf(resource: ResourceView): readonly ResourceView[] {
   return resource.kind === "primitive" ? [resource] : resource.children.flatMap(leavesOf);
 }
 
-/** Ids by name, as the configuration has them. */
+/** Maps node names to their ids in the configuration. */
 export function nodeIds({ root }: Pick<Cib, "root">): ReadonlyMap<string, string> {
   const nodes = child(child(root, "configuration") ?? root, "nodes");
   return new Map(
@@ -98,7 +102,7 @@ export function nodeIds({ root }: Pick<Cib, "root">): ReadonlyMap<string, string
   );
 }
 
-/** What the cluster notes among its options and the scheduler has no use for. */
+/** Reads an informational cluster option, such as `dc-version`, that the scheduler ignores. */
 function optionOf({ root }: Cib, name: string): string | null {
   const config = child(child(root, "configuration") ?? root, "crm_config");
   const pairs = config === null ? [] : [...descendants(config)];
@@ -139,13 +143,16 @@ function wasMember(entry: XmlElement | undefined): boolean {
   return entry !== undefined && attribute(entry, "expected") === "member";
 }
 
-/** Before 3.15.1 nodes did not say it. */
+/** Returns the node's feature set. Pacemaker nodes did not report it before 3.15.1. */
 function featureSetOf({ root }: Cib, node: NodeState, live: ClusterStatus | null): string {
   const ofCluster = live === null ? null : attribute(root, "crm_feature_set");
   return node.attributes["#feature-set"] ?? ofCluster ?? "<3.15.1";
 }
 
-/** The nodes know more of their resources than the CIB has; it knows which clones are unique. */
+/**
+ * Returns the live resource status, which is more detailed than the CIB's, with each clone's
+ * `unique` flag added from the CIB.
+ */
 function liveResources(live: ClusterStatus, state: ClusterState): readonly ResourceView[] {
   const byId = new Map(resourceViews(state).map((view) => [view.id, view]));
   return live.resources.map((resource) => {

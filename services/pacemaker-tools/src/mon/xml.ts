@@ -1,4 +1,4 @@
-/** crm_mon as XML, by Pacemaker's schema of `pacemaker-result`. Pure. */
+/** Renders crm_mon's XML output according to Pacemaker's `pacemaker-result` schema. Pure. */
 import {
   type ClusterOptionName,
   type XmlElement,
@@ -16,7 +16,7 @@ import { type MonOptions, lastChange, shownAttributes } from "./text.ts";
 import { ticketsOf } from "./tickets.ts";
 import { type MonNode, type MonView, nodeIds } from "./view.ts";
 
-/** The elements of the result, in the order of the schema. */
+/** Returns the result's child elements in schema order. */
 export function monElements(view: MonView, options: MonOptions): readonly XmlElement[] {
   const { sections } = options;
   const ids = nodeIds(view.cib);

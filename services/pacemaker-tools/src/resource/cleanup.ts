@@ -1,12 +1,12 @@
 /**
- * `crm_resource --cleanup`, `--refresh`: the cluster forgets what it knows of a resource, and looks
- * anew.
+ * Implements `crm_resource --cleanup` and `--refresh`, which clear a resource's history and probe
+ * it again.
  */
 import { EXIT } from "@quorate/cli";
 import type { ResourceGiven } from "./given-flags.ts";
 import type { ToolContext } from "../tool.ts";
 
-/** Without a resource: all that failed. */
+/** Cleans up the given resource or, by default, all failed resources. */
 export async function cleanUp(given: ResourceGiven, context: ToolContext): Promise<number> {
   const id = given.value("resource");
   if (id !== null) return forget([id], given, context);
@@ -19,7 +19,7 @@ export async function cleanUp(given: ResourceGiven, context: ToolContext): Promi
   return forget([...new Set(failed)], given, context);
 }
 
-/** Without a resource: all of them. */
+/** Refreshes the given resource or, by default, all resources. */
 export async function refresh(given: ResourceGiven, context: ToolContext): Promise<number> {
   const id = given.value("resource");
   if (id !== null) return forget([id], given, context);

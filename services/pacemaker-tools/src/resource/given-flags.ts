@@ -1,4 +1,4 @@
-/** Those flags of `crm_resource` that its commands look at. */
+/** The `crm_resource` flags that its subcommands read. */
 import type { FlagValues } from "../tool.ts";
 
 export type ResourceGiven = FlagValues<

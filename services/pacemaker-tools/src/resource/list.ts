@@ -1,4 +1,7 @@
-/** `crm_resource -L`, `-l`, `-W`, `-O`: which resources there are, and where. */
+/**
+ * Implements `crm_resource -L`, `-l`, `-W` and `-O`, which list resources, their nodes and their
+ * operations.
+ */
 import { makeElement } from "@quorate/cib";
 import { EXIT } from "@quorate/cli";
 import { type ResourceView, renderResources } from "@quorate/status-view";
@@ -74,7 +77,7 @@ export async function locate(given: ResourceGiven, context: ToolContext): Promis
   return EXIT.ok;
 }
 
-/** All instances of a primitive that stands in a clone. */
+/** Finds the resources with the given id. For a cloned primitive, returns all instances. */
 function meantBy(resource: ResourceView, id: string): readonly ResourceView[] {
   if (resource.id === id || resource.id.replace(/:\d+$/, "") === id) return [resource];
   return resource.children.flatMap((one) => meantBy(one, id));
@@ -111,7 +114,9 @@ export async function listOperations(
   return EXIT.ok;
 }
 
-/** The last failure is kept beside the operation itself. */
+/**
+ * Detects duplicates. The history records a failure both as an operation and as the last failure.
+ */
 function isSame(one: HistoryOperation, other: HistoryOperation): boolean {
   const isOperation = one.key === other.key && one.call === other.call && one.rc === other.rc;
   return isOperation && one.node === other.node && one.atMs === other.atMs;
@@ -122,7 +127,7 @@ function stateOf(view: MonView, { node, resource, agent }: HistoryOperation): st
   return found === undefined ? `${resource}\t(${agent}):\t Stopped` : runningText(found);
 }
 
-/** As the history numbers them. */
+/** Operation status names, indexed by `op-status`. */
 const STATES: readonly string[] = [
   "complete",
   "Cancelled",

@@ -1,5 +1,6 @@
 /**
- * `crm_resource --move`, `--ban`, `--clear`: constraints that an administrator sets for a while.
+ * Implements `crm_resource --move`, `--ban` and `--clear`, which manage temporary location
+ * constraints.
  */
 import {
   type XmlElement,
@@ -26,7 +27,7 @@ import { knownNode, resourceId, resourcePath } from "./target.ts";
 interface Subject {
   readonly root: XmlElement;
   readonly id: string;
-  /** Where it runs; of a promotable clone: where it is promoted. */
+  /** The nodes on which the resource runs or, for a promotable clone, is promoted. */
   readonly nodes: readonly string[];
 }
 
@@ -35,7 +36,7 @@ async function subjectOf(given: ResourceGiven, context: ToolContext): Promise<Su
   context.actsAs("resource move");
   const { cib, resources } = await readMonView(context);
   const path = resourcePath(cib.root, asked);
-  // Instances go with their clone
+  // A constraint on a clone instance applies to the whole clone.
   const [outer] = path;
   const owner =
     outer !== undefined && ["clone", "master"].includes(outer.name) ? outer : path.at(-1)!;
@@ -63,7 +64,7 @@ export async function move(given: ResourceGiven, context: ToolContext): Promise<
   if (nodes.includes(node) && !given.has("force")) {
     throw new CommandFailure(
       EXIT.exists,
-      `${id} is already on ${node}. --force makes it stay there`,
+      `${id} is already on ${node}. Use --force to keep it there`,
     );
   }
   const constraint = locationOf(given, context, { id, node, kind: "prefer" });

@@ -1,4 +1,7 @@
-/** `crm_resource -g`, `-p`, `-d`: parameters, meta attributes and utilization of a resource. */
+/**
+ * Implements `crm_resource -g`, `-p` and `-d` for a resource's parameters, meta attributes and
+ * utilization.
+ */
 import {
   type PairSetting,
   type XmlElement,
@@ -26,7 +29,10 @@ interface Named {
   readonly name: string;
 }
 
-/** No agent has parameters of these names: who leaves out --meta means the meta attribute. */
+/**
+ * These names are treated as meta attributes even without --meta, since no agent has such
+ * parameters.
+ */
 const META_NAMES: ReadonlySet<string> = new Set(["target-role", "is-managed"]);
 
 function namedBy(given: ResourceGiven, name: string): Named {
@@ -110,7 +116,10 @@ export async function setParameter(given: ResourceGiven, context: ToolContext): 
   return EXIT.ok;
 }
 
-/** Meta attributes of what is cloned belong to the clone, unless the primitive has its own. */
+/**
+ * Returns the element to modify. A meta attribute of a cloned primitive goes on the clone, unless
+ * the primitive already sets it or `force` is given.
+ */
 function ownerOf(path: readonly XmlElement[], { kind, name }: Named, force: boolean): XmlElement {
   const own = path.at(-1)!;
   const [outer] = path;
@@ -130,15 +139,15 @@ const ROLES: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Roles in the spelling of today, whatever their letters. A role that does not exist would do
- * nothing.
+ * Normalises a target-role to its current spelling, ignoring case. Rejects unknown roles, which
+ * would have no effect.
  */
 function roleOf({ kind, name }: Named, value: string): string {
   if (kind !== "meta_attributes" || name !== "target-role") return value;
   const role = ROLES.get(value.toLowerCase());
   if (role !== undefined) return role;
   const known = [...new Set(ROLES.values())].join(", ");
-  throw new CommandFailure(EXIT.usage, `no role ${value}. There are ${known}`);
+  throw new CommandFailure(EXIT.usage, `no role ${value}. Valid roles: ${known}`);
 }
 
 interface Setting extends Named {
@@ -146,8 +155,8 @@ interface Setting extends Named {
 }
 
 /**
- * The resource with the pair. A member that has its own value would not follow the group or clone
- * around it, so that one is changed too.
+ * Builds the XML that sets the attribute, and the lines to print. Also updates members that set the
+ * same meta attribute, which would otherwise override their group or clone.
  */
 function changedOwner(
   root: XmlElement,

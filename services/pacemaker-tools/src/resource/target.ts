@@ -1,4 +1,4 @@
-/** The resource and the node that a command of crm_resource is about. */
+/** Resolves the resource and node arguments of crm_resource. */
 import { type XmlElement, child, pathTo } from "@quorate/cib";
 import { CommandFailure, EXIT } from "@quorate/cli";
 import { nodePlace } from "../tools/attribute-store.ts";
@@ -10,7 +10,10 @@ export function resourceId(given: ResourceGiven): string {
   return id;
 }
 
-/** From the outermost resource down to the one that is meant; `db:1` is the primitive db. */
+/**
+ * Returns the elements from the outermost resource down to `id`. An instance such as `db:1`
+ * resolves to the primitive `db`.
+ */
 export function resourcePath(root: XmlElement, id: string): readonly XmlElement[] {
   const resources = child(child(root, "configuration") ?? root, "resources");
   const path =

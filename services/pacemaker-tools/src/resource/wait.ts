@@ -1,4 +1,4 @@
-/** `crm_resource --wait`: until the scheduler finds nothing left to do. */
+/** Implements `crm_resource --wait`, which waits until no actions are pending or planned. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseTimeMs } from "@quorate/cib";
 import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
@@ -24,7 +24,7 @@ export async function waitUntilSettled(
     if (left.length === 0) return EXIT.ok;
     const restMs = endMs - performance.now();
     if (context.cibFile !== null || restMs <= 0) {
-      const message = `the cluster has still to do: ${left.slice(0, TOLD_MAX).join(", ")}`;
+      const message = `actions are still pending: ${left.slice(0, TOLD_MAX).join(", ")}`;
       throw new CommandFailure(EXIT.timeout, message);
     }
     await sleep(Math.min(PAUSE_MS, restMs));
@@ -33,7 +33,7 @@ export async function waitUntilSettled(
 
 const TOLD_MAX = 5;
 
-/** What is under way, and what would be done next. */
+/** Lists the actions that are in progress or that the scheduler would run next. */
 async function tasksLeft({ cli, cibFile }: ToolContext): Promise<string[]> {
   const client = await cli.client();
   const { graph } = schedule(await fetchCib(client), cli.environment.wallMs(), "acted");

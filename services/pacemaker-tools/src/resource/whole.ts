@@ -1,4 +1,7 @@
-/** `crm_resource -q`, `-D`, `-Y`: the XML of a resource, its end, and why it is where it is. */
+/**
+ * Implements `crm_resource -q` (print a resource's XML), `-D` (delete it) and `-Y` (explain its
+ * placement).
+ */
 import {
   type XmlElement,
   attribute,
@@ -19,14 +22,17 @@ export async function printXml(given: ResourceGiven, context: ToolContext): Prom
   const id = resourceId(given);
   if (wantsXml(given)) {
     const instead = `cibadmin -Q -A "//*[@id='${id}']"`;
-    throw new CommandFailure(EXIT.usage, `there is no such output of --query-xml. Use ${instead}`);
+    throw new CommandFailure(
+      EXIT.usage,
+      `--query-xml does not support --output-as=xml. Use ${instead}`,
+    );
   }
   const { cib, resources, nodes } = await readMonView(context);
   const owner = resourcePath(cib.root, id).at(-1)!;
   const own = resources.filter((one) => one.id === attribute(owner, "id"));
   const lines = renderResources(own, { depth: 0, inactive: true, nodes });
   const state = lines.map((line) => `${line.replace(/^\* /, "")}\n`).join("");
-  // Not folded: programs read it
+  // Do not wrap the output, because scripts parse it.
   context.cli.environment.write(`${state}Resource XML:\n${serializeXml(owner, { indent: true })}`);
   return EXIT.ok;
 }

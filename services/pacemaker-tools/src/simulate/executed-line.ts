@@ -1,4 +1,4 @@
-/** Reads the lines in which `simulateGraph` tells what was done. Pure. */
+/** Parses the lines in which `simulateGraph` reports the executed actions. Pure. */
 
 export type ExecutedAction =
   | { readonly kind: "fence"; readonly task: string; readonly node: string }

@@ -1,11 +1,14 @@
 /**
- * A transition graph as DOT text, for graphviz. Pseudo actions are orange, as users of crm_simulate
- * know them. Pure.
+ * Renders a transition graph as DOT for Graphviz. Pseudo actions are orange, as in crm_simulate.
+ * Pure.
  */
 import type { Graph } from "@quorate/transition";
 import { actionName } from "./graph-names.ts";
 
-/** Ends with a line feed. Two actions of one name (they are rare) keep apart by their number. */
+/**
+ * Returns the DOT text with a trailing newline. Duplicate action names, which are rare, get the
+ * action id as a suffix.
+ */
 export function graphDot(graph: Graph): string {
   const names = uniqueNames(graph);
   const nodes = graph.actions.map(

@@ -1,7 +1,4 @@
-/**
- * How pictures of a graph name its actions and colour them; the words are those of crm_simulate's
- * DOT files. Pure.
- */
+/** Names actions in graph drawings as crm_simulate's DOT files do. Pure. */
 import type { Action } from "@quorate/transition";
 
 export function actionName(action: Action): string {

@@ -1,13 +1,13 @@
 /**
- * A transition graph as a picture: self-contained SVG, no fonts or scripts from outside, readable
- * in print. Pure.
+ * Renders a transition graph as a self-contained, printable SVG without external fonts or scripts.
+ * Pure.
  */
 import { spanText } from "@quorate/terminal";
 import type { Action, Graph } from "@quorate/transition";
 import { type Layout, type Place, layoutGraph } from "./graph-layout.ts";
 
 const LINE_HEIGHT = 15;
-/** Of a character of the monospaced font below; boxes are made wide enough for any. */
+/** Upper bound on the character width of the monospace fonts below, in pixels. */
 const CHARACTER_WIDTH = 7.4;
 const PADDING = 10;
 const BOX_HEIGHT = 2 * LINE_HEIGHT + 12;
@@ -34,7 +34,7 @@ const LEGEND: readonly [Look, string][] = [
   ["pseudo", "point in the order"],
 ];
 
-/** `title` stands above the picture. Ends with a line feed. */
+/** Returns the SVG with a trailing newline. `title` is drawn above the graph. */
 export function graphSvg(graph: Graph, title: string): string {
   const layout = layoutGraph(graph, {
     width: (id) => boxWidth(graph.actions[id]),
@@ -74,7 +74,7 @@ function look({ kind, task }: Action): Look {
   return task === "monitor" ? "monitor" : "other";
 }
 
-/** What is done, and where. */
+/** Returns the two text lines of an action's box: the action and its node. */
 function labels(action: Action): readonly [string, string] {
   const { kind, task, resource, node, intervalMs } = action;
   if (kind === "pseudo") return [action.key.replace(/_0$/, ""), ""];
@@ -110,7 +110,7 @@ function box(action: Action, layout: Layout): string {
   ].join("");
 }
 
-/** Curves that leave a box downwards and enter the next from above. */
+/** Draws each edge as a curve from the bottom of one box to the top of the next. */
 function arrows({ arrows: all }: Layout): string[] {
   return all.map(({ points }) => {
     const ends = points.map((point, at): Place => {

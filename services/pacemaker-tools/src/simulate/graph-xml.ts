@@ -1,6 +1,6 @@
 /**
- * A transition graph in Pacemaker's XML form: one `synapse` per action, with the actions it waits
- * for. Pure.
+ * Renders a transition graph in Pacemaker's XML format: one `synapse` per action, listing its
+ * prerequisites. Pure.
  */
 import {
   FEATURE_SET,
@@ -12,7 +12,7 @@ import {
 import type { Action, Graph } from "@quorate/transition";
 
 export interface GraphXmlOptions {
-  /** Cluster options as the CIB has them. */
+  /** The cluster options from the CIB. */
   readonly options: Readonly<Record<string, string>>;
   readonly featureSet: string | null;
 }
@@ -25,8 +25,8 @@ const TAGS = {
 } as const;
 
 /**
- * Numbers of actions and synapses are those of the graph, counted from 1 and 0. Ends with a line
- * feed.
+ * Returns the XML with a trailing newline. A synapse's id is the graph's action id; the XML action
+ * id is that plus 1.
  */
 export function graphXml(graph: Graph, { options, featureSet }: GraphXmlOptions): string {
   const feature = featureSet ?? FEATURE_SET;
@@ -75,7 +75,7 @@ function identity(action: Action): Record<string, string> {
   };
 }
 
-/** What is done by nobody is done nowhere. */
+/** Meta attributes omitted from pseudo actions, which run on no node. */
 const OF_A_PLACE: ReadonlySet<string> = new Set(["on_node", "on_node_uuid", "name"]);
 
 function contents(action: Action, featureSet: string): XmlElement[] {
@@ -95,7 +95,10 @@ function contents(action: Action, featureSet: string): XmlElement[] {
   ];
 }
 
-/** An instance of an anonymous clone goes by the configured id; `long-id` tells which one. */
+/**
+ * Builds the `primitive` element. An anonymous clone instance uses the configured id, with the
+ * instance name in `long-id`.
+ */
 function primitive(
   { resource, key, task, intervalMs }: Action,
   agent: NonNullable<Action["agent"]>,
@@ -113,7 +116,7 @@ function primitive(
   });
 }
 
-/** The nodes that are down after it. */
+/** Builds the `downed` element, which names the node that a fencing action takes down. */
 function downed(action: Action): XmlElement {
   return makeElement("downed", {}, [
     makeElement("node", { id: action.meta["on_node_uuid"] ?? action.node ?? "" }),

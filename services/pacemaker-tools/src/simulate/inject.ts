@@ -1,7 +1,6 @@
 /**
- * "What if": a CIB with other node states, tickets, options and results of operations. Pure. Node
- * states are written into the status section as the DC would write them when the nodes were lost,
- * left or came.
+ * Injects hypothetical node states, tickets, options and operation results into a CIB. Node states
+ * are written to the status section as the DC would write them. Pure.
  */
 import {
   type Cib,
@@ -23,18 +22,18 @@ import { didYouMean, injectOperation } from "@quorate/scheduler";
 import type { OperationSpec } from "./op-spec.ts";
 
 export interface Injection {
-  /** Null: as the CIB has it. */
+  /** Null keeps the CIB's value. */
   readonly quorum: boolean | null;
-  /** Lost without warning. */
+  /** Nodes that fail unexpectedly. */
   readonly nodeFail: readonly string[];
-  /** Left in an orderly way: what ran there was stopped before. */
+  /** Nodes that left cleanly, after stopping their resources. */
   readonly nodeDown: readonly string[];
   readonly nodeUp: readonly string[];
   readonly ticketGrant: readonly string[];
   readonly ticketRevoke: readonly string[];
   readonly ticketStandby: readonly string[];
   readonly ticketActivate: readonly string[];
-  /** Results that operations are pretended to have had. */
+  /** Operation results to add to the history. */
   readonly opInject: readonly OperationSpec[];
   /** Cluster options. */
   readonly setOption: readonly { readonly name: string; readonly value: string }[];
@@ -53,7 +52,7 @@ export const NO_INJECTION: Injection = {
   setOption: [],
 };
 
-/** One thing that was done, in the words of crm_simulate where it has the same. */
+/** One applied modification, named as in crm_simulate where it has an equivalent. */
 export type Modification =
   | { readonly kind: "option"; readonly name: string; readonly value: string }
   | { readonly kind: "quorum"; readonly value: boolean }
@@ -77,9 +76,9 @@ export type Modification =
 
 export interface Injected {
   readonly cib: Cib;
-  /** In the order in which it was done. */
+  /** In the order applied. */
   readonly modifications: readonly Modification[];
-  /** Nodes that the CIB did not have and has now. */
+  /** Nodes that were missing from the CIB and were added. */
   readonly added: readonly string[];
 }
 
@@ -111,10 +110,10 @@ const DOWN = { in_ccm: "false", crmd: "offline", join: "down", expected: "down" 
 const FAILED = { ...UP, in_ccm: "false" };
 
 /**
- * The error names a node or a resource that the CIB does not have. With a node that comes up, all
- * nodes that are named are added where they are missing, as crm_simulate does; without one, nothing
- * could run on them, and the name is more likely a slip. `nowMs`: wall time of what is pretended to
- * have happened.
+ * Applies the injection, timestamped `nowMs`. Returns an error if it names an unknown node or
+ * resource.
+ * If any node is brought up, all missing nodes are added, as crm_simulate does. Otherwise nothing
+ * could run on them, so an unknown name is probably a typo.
  */
 export function inject(cib: Cib, injection: Injection, nowMs: number): Result<Injected, string> {
   const modifications: Modification[] = [];
@@ -147,7 +146,9 @@ export function inject(cib: Cib, injection: Injection, nowMs: number): Result<In
   return operated.ok ? ok({ ...operated.value, added }) : operated;
 }
 
-/** In the order in which they are named, each once. */
+/**
+ * Returns the nodes that the injection names and the CIB lacks, in order and without duplicates.
+ */
 function missingNodes(
   root: XmlElement,
   { nodeUp, nodeDown, nodeFail, opInject }: Injection,
@@ -158,8 +159,7 @@ function missingNodes(
 }
 
 /**
- * Remote and guest nodes come with their resources; as full nodes they would answer another
- * question.
+ * Lists the remote and guest nodes. Resources define them, so they must not be added as full nodes.
  */
 function remoteNodes(root: XmlElement): string[] {
   const resources = child(child(root, "configuration") ?? root, "resources");
@@ -218,7 +218,7 @@ interface TicketChange {
   readonly action: "Granting" | "Revoking" | "Standby" | "Activating";
 }
 
-/** Like crm_simulate: what is granted is granted before what is revoked, and so on. */
+/** Orders ticket changes as crm_simulate does: grant, revoke, standby, activate. */
 function ticketChanges(
   { ticketGrant, ticketRevoke, ticketStandby, ticketActivate }: Injection,
   nowMs: number,
@@ -248,7 +248,7 @@ function ticketChanges(
   ];
 }
 
-/** Null when the configuration has no such node. */
+/** Sets a node's state in the status section. Returns null if the node is not configured. */
 function withNodeState(
   root: XmlElement,
   name: string,
@@ -310,7 +310,7 @@ function withOperations(
 
 const BOOTSTRAP = "cib-bootstrap-options";
 
-/** Written into the set that wins over all others. */
+/** Sets a cluster option in cib-bootstrap-options, which takes precedence over all other sets. */
 function withOption(root: XmlElement, name: string, value: string): XmlElement {
   const configuration = child(root, "configuration") ?? makeElement("configuration");
   const config = child(configuration, "crm_config") ?? makeElement("crm_config");

@@ -1,12 +1,9 @@
-/**
- * Operations as crm_simulate writes them on its command line: `RESOURCE_TASK_INTERVAL@NODE=RC`.
- * Pure.
- */
+/** Parses crm_simulate's operation syntax, `RESOURCE_TASK_INTERVAL@NODE=RC`. Pure. */
 
 export interface OperationSpec {
-  /** As it was written. */
+  /** The original text. */
   readonly text: string;
-  /** Id of the resource; instances of clones may have their number. */
+  /** The resource id, optionally with a clone instance number. */
   readonly resource: string;
   readonly task: string;
   readonly intervalMs: number;
@@ -16,10 +13,13 @@ export interface OperationSpec {
 }
 
 const FORM = /^(.+)_([a-z][a-z-]*)_(\d+)@([^=]+)=(\d+)$/;
-/** Tasks with an underscore: what stands before it belongs to the task, not to the resource. */
+/**
+ * `migrate_to` and `migrate_from` contain an underscore, so "migrate" must be split off the
+ * resource id.
+ */
 const TWO_WORDS = /^(.+)_(migrate)$/;
 
-/** Null when it has another form. */
+/** Returns null if `text` does not match the syntax. */
 export function parseOperationSpec(text: string): OperationSpec | null {
   const [, left, word, interval, node, rc] = FORM.exec(text) ?? [];
   if (left === undefined || word === undefined || node === undefined) return null;

@@ -1,4 +1,4 @@
-/** A simulation as text, in the sections and words that users of crm_simulate know. Pure. */
+/** Renders a simulation as text, with the sections and wording of crm_simulate. Pure. */
 import { scoreText } from "@quorate/cib";
 import { alarmLine, bullet, section, textOfLines } from "@quorate/terminal";
 import type {
@@ -14,20 +14,20 @@ import { type Modification, modificationText } from "./inject.ts";
 import { type StateOptions, stateLines } from "./state-lines.ts";
 
 export interface SimulationReport {
-  /** As the CIB has it. */
+  /** The cluster state before any modification. */
   readonly before: ClusterState;
-  /** What was changed for the question. */
+  /** The hypothetical changes that were injected. */
   readonly modifications: readonly Modification[];
-  /** What the scheduler says to that. */
+  /** The scheduler's decision for the modified CIB. */
   readonly decision: Decision;
-  /** What became of it; null when it was only decided. */
+  /** The result of simulating the transition, or null with `--run`. */
   readonly execution: Execution | null;
 }
 
 export interface Execution {
-  /** As `simulateGraph` tells it: `rsc start node`. */
+  /** The executed actions as `simulateGraph` reports them, such as `rsc start node`. */
   readonly executed: readonly string[];
-  /** The operation that was to fail, and did. */
+  /** The `--op-fail` operation that was triggered, if any. */
   readonly failure: {
     readonly operation: string;
     readonly rc: number;
@@ -37,17 +37,17 @@ export interface Execution {
 }
 
 export interface SimulationOptions extends StateOptions {
-  /** Tell every score and its terms. */
+  /** Show every score and its components. */
   readonly scores: boolean;
-  /** Tell what nodes offer and resources take. */
+  /** Show node capacity and resource utilization. */
   readonly utilization: boolean;
-  /** Tell the whole chain of causes below each action. */
+  /** Show the full chain of causes below each action. */
   readonly reasons: boolean;
-  /** Only what is decided and done, not the states before and after. */
+  /** Omit the cluster state before and after the transition. */
   readonly quiet: boolean;
 }
 
-/** Ends with a line feed. */
+/** Returns the text with a trailing newline. */
 export function renderSimulation(report: SimulationReport, options: SimulationOptions): string {
   const { before, modifications, decision, execution } = report;
   const lines = [
@@ -138,9 +138,8 @@ function fencingLine({ node, op, reason, container }: FencingDecision): string {
 }
 
 /**
- * Tasks, resources and places stand in columns; places are flush right, so that where things go
- * stands below each other. What surprises (a stop, a blocked action) has its nearest cause also
- * without `reasons`.
+ * Renders the actions in aligned columns, with nodes right-aligned so that destinations line up.
+ * Stops and blocked actions show their immediate cause even without `reasons`.
  */
 export function actionLines(actions: readonly SummaryAction[], reasons: boolean): string[] {
   const rows = actions.map((action) => ({ action, place: placeText(action) }));

@@ -1,7 +1,4 @@
-/**
- * A simulation as XML, in the form of `crm_simulate --output-as=xml`, for programs that read that.
- * Pure.
- */
+/** Renders a simulation in the format of `crm_simulate --output-as=xml`. Pure. */
 import { type XmlElement, makeElement, scoreText, serializeXml } from "@quorate/cib";
 import type { ResourceView } from "@quorate/status-view";
 import type { Amounts, ClusterState, Decision, NodeState, SummaryAction } from "@quorate/scheduler";
@@ -13,18 +10,18 @@ import type { SimulationOptions, SimulationReport } from "./render-simulation.ts
 import { shownAttributes } from "./state-lines.ts";
 import { resourceViews } from "./state-view.ts";
 
-/** Ids of nodes by name, as the CIB has them. */
+/** Maps node names to their CIB ids. */
 export type NodeIds = ReadonlyMap<string, string>;
 
 export interface XmlOptions extends SimulationOptions {
-  /** The command line, as it was given. */
+  /** The original command line. */
   readonly request: string;
   readonly nodeIds: NodeIds;
-  /** Id of the node that is the DC; null when the CIB does not say it. */
+  /** The DC's node id, or null if the CIB names no DC. */
   readonly dc: string | null;
 }
 
-/** Ends with a line feed. */
+/** Returns the XML with a trailing newline. */
 export function simulationXml(report: SimulationReport, options: XmlOptions): string {
   const { before, modifications, decision, execution } = report;
   const result = makeElement(
@@ -164,9 +161,9 @@ function nodeElement(
 }
 
 interface ElementOptions {
-  /** Nodes of which only the past is known. */
+  /** The names of the offline nodes. */
   readonly offline?: ReadonlySet<string>;
-  /** It stands in a clone whose instances can be told apart. */
+  /** True if the resource is inside a globally unique clone. */
   readonly unique?: boolean;
 }
 
@@ -325,10 +322,7 @@ function amountElements(amounts: Amounts): XmlElement[] {
   );
 }
 
-/**
- * A resource that goes from one node to another has `source` and `dest`; what happens on one node
- * has `node`.
- */
+/** Builds an `rsc_action` element: with `source` and `dest` for a move, otherwise with `node`. */
 function actionElement({
   task,
   resource,

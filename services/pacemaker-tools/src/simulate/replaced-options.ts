@@ -1,6 +1,6 @@
 /**
- * Options of crm_simulate that are done in another way here. Who types them is told how, instead of
- * that they are unknown.
+ * crm_simulate options that `quorate simulate` lacks. Using one prints the alternative instead of
+ * "unknown option".
  */
 import { CommandFailure, EXIT } from "@quorate/cli";
 import { type Command, Option } from "commander";
@@ -8,23 +8,23 @@ import { type Command, Option } from "commander";
 const REPLACED: readonly (readonly [flags: string, instead: string])[] = [
   [
     "-a, --all-actions",
-    "the graph has only what is to be done; --reasons says why, and `quorate why RESOURCE` why something is not done",
+    "the graph contains only required actions; --reasons explains them, and `quorate why RESOURCE` explains a missing action",
   ],
   [
     "-P, --profile <dir>",
-    "time one file after the other: for f in DIR/*.xml; do time quorate simulate -R -Q -x $f; done",
+    "time each file in a loop: for f in DIR/*.xml; do time quorate simulate -R -Q -x $f; done",
   ],
   [
     "-N, --repeat <count>",
-    "time one file after the other: for f in DIR/*.xml; do time quorate simulate -R -Q -x $f; done",
+    "time each file in a loop: for f in DIR/*.xml; do time quorate simulate -R -Q -x $f; done",
   ],
   ["-w, --watchdog <device>", "use --set-option have-watchdog=true"],
   ["-V, --verbose", "use --reasons and --show-scores"],
   ["--output-to <file>", "redirect the output: quorate simulate ... > FILE"],
-  ["--text-fancy", "the text has this form always"],
+  ["--text-fancy", "there is only one text format"],
 ];
 
-/** Not in the help: nobody needs to know them who did not before. */
+/** Registers the options as hidden, since only former crm_simulate users will type them. */
 export function addReplacedOptions(command: Command): void {
   for (const [flags, instead] of REPLACED) {
     command.addOption(new Option(flags).hideHelp());

@@ -1,5 +1,5 @@
 /**
- * `quorate simulate`: what the cluster would do, without doing it. The scheduler runs in this
+ * Implements `quorate simulate`, which shows what the cluster would do. The scheduler runs in this
  * process.
  */
 import {
@@ -74,79 +74,76 @@ export function addSimulateCommand(program: Command, cli: Cli): void {
   const command = program.command("simulate");
   addReplacedOptions(command);
   command
-    .description("what the cluster would do now, or if something happened; nothing is changed")
+    .description("show what the cluster would do now or after a hypothetical event")
     .option(
       "-x, --xml-file <file>",
-      "start from this CIB (- for standard input; any age is upgraded) instead of the running one",
+      "use this CIB file instead of the live CIB (- for standard input; old schemas are upgraded)",
     )
-    .option("-p, --xml-pipe", "start from the CIB on standard input")
-    .option("-L, --live-check", "start from the running CIB (default without -x and -p)")
+    .option("-p, --xml-pipe", "read the CIB from standard input")
+    .option("-L, --live-check", "use the live CIB (default without -x and -p)")
     .addOption(
       new Option(
         "--transition <number>",
-        "start from what the decision that began this transition was made from, at its time",
+        "use the input CIB and time of this stored transition",
       ).argParser(parseNumber),
     )
-    .option("-S, --simulate", "decide, simulate it and show the state after it (default)")
-    .option("-R, --run", "only decide")
-    .option(
-      "-X, --in-place",
-      "as --simulate, and save the CIB as it is afterwards in the file it came from",
-    )
-    .addOption(
-      list(
-        "-u, --node-up",
-        "as if this node were there; it is added when the CIB does not have it",
-      ),
-    )
-    .addOption(list("-d, --node-down", "as if this node had left"))
-    .addOption(list("-f, --node-fail", "as if this node were lost"))
+    .option("-S, --simulate", "simulate the transition and show the resulting state (default)")
+    .option("-R, --run", "only compute the transition")
+    .option("-X, --in-place", "like --simulate, and write the resulting CIB back to the input file")
+    .addOption(list("-u, --node-up", "simulate this node coming online (added if not in the CIB)"))
+    .addOption(list("-d, --node-down", "simulate this node leaving cleanly"))
+    .addOption(list("-f, --node-fail", "simulate this node failing"))
     .addOption(
       operations(
         "-i, --op-inject",
-        "as if this operation had had this result: RESOURCE_TASK_INTERVAL@NODE=RC, interval in ms",
+        "inject an operation result: RESOURCE_TASK_INTERVAL@NODE=RC, interval in ms",
       ),
     )
     .addOption(
-      operations(
-        "-F, --op-fail",
-        "let this operation fail when it is carried out; nothing is done after it",
-      ),
+      operations("-F, --op-fail", "fail this operation when it runs, which ends the simulation"),
     )
-    .addOption(list("-g, --ticket-grant", "as if this ticket were granted"))
-    .addOption(list("-r, --ticket-revoke", "as if this ticket were revoked"))
-    .addOption(list("-b, --ticket-standby", "as if this ticket were in standby"))
-    .addOption(list("-e, --ticket-activate", "as if this ticket were active"))
+    .addOption(list("-g, --ticket-grant", "simulate granting this ticket"))
+    .addOption(list("-r, --ticket-revoke", "simulate revoking this ticket"))
+    .addOption(list("-b, --ticket-standby", "simulate putting this ticket in standby"))
+    .addOption(list("-e, --ticket-activate", "simulate activating this ticket"))
     .addOption(
-      new Option("-q, --quorum <yes|no>", "as if the cluster had quorum, or had it not").argParser(
+      new Option("-q, --quorum <yes|no>", "simulate having or lacking quorum").argParser(
         parseYesNo,
       ),
     )
     .addOption(
-      new Option("-t, --set-datetime <date>", "as if it were then (ISO 8601)").argParser(parseDate),
+      new Option("-t, --set-datetime <date>", "simulate at this time (ISO 8601)").argParser(
+        parseDate,
+      ),
     )
     .addOption(
-      new Option("--set-option <name=value>", "as if this cluster option were set; may be repeated")
+      new Option(
+        "--set-option <name=value>",
+        "simulate setting this cluster option; may be repeated",
+      )
         .default([], "none")
         .argParser(parseSetting),
     )
     .option(
       "-s, --show-scores",
-      "show the score of every resource on every node, with what it is made of",
+      "show the score of every resource on every node, with its components",
     )
-    .addOption(new Option("--scores").hideHelp()) // as it was called first
-    .option("-U, --show-utilization", "show what nodes offer, what resources take and what is left")
+    .addOption(new Option("--scores").hideHelp()) // the option's original name
+    .option(
+      "-U, --show-utilization",
+      "show node capacity, resource utilization and remaining capacity",
+    )
     .option("-A, --show-attrs", "show the attributes of the nodes")
     .option("-c, --show-failcounts", "show the fail counts")
-    .option("--reasons", "show why, below each action, down to the fact that started it")
+    .option("--reasons", "show the chain of causes below each action")
     .option("-Q, --quiet", "do not show the states before and after")
-    .option("-I, --save-input <file>", "save the CIB as it is decided about")
-    .option("-O, --save-output <file>", "save the CIB as it is afterwards")
+    .option("-I, --save-input <file>", "save the scheduler's input CIB")
+    .option("-O, --save-output <file>", "save the resulting CIB")
     .option("-G, --save-graph <file>", "save the transition graph in Pacemaker's XML form")
     .option("-D, --save-dotfile <file>", "save the transition graph for graphviz")
-    .option("--save-svg <file>", "save the transition graph as a picture")
+    .option("--save-svg <file>", "save the transition graph as an SVG image")
     .addOption(
-      new Option("--output-as <format>", "form of the output")
+      new Option("--output-as <format>", "output format")
         .choices(["text", "json", "xml"])
         .default("text"),
     )
@@ -169,7 +166,7 @@ async function simulate(cli: Cli, given: Options): Promise<number> {
       `quorate: the CIB has no node ${injected.value.added.join(", ")}: added for this simulation\n`,
     );
   if (options.setOption.length > 0) tellIssues(cli, cib, injected.value.cib);
-  // Else a simulation promises what a running cluster will not do
+  // Warn about features that a live cluster ignores, or the simulation would be misleading.
   for (const { message } of runtimeWarnings(injected.value.cib.root))
     cli.environment.writeError(`quorate: ${message}\n`);
   const ranked =
@@ -189,11 +186,14 @@ async function simulate(cli: Cli, given: Options): Promise<number> {
       ? []
       : options.opFail.filter(({ text }) => report.execution?.failure?.operation !== text);
   for (const { text } of missed)
-    cli.environment.writeError(`quorate: ${text} was not to be done, so it did not fail\n`);
+    cli.environment.writeError(`quorate: --op-fail had no effect: ${text} was not executed\n`);
   return EXIT.ok;
 }
 
-/** An option with a wrong name or value does nothing: who made a slip would believe the answer. */
+/**
+ * Reports invalid `--set-option` names and values. They have no effect, so a typo would otherwise
+ * give a misleading result.
+ */
 function tellIssues(cli: Cli, before: Cib, after: Cib): void {
   const known = new Set(checkCib(before.root, { status: false }).map(({ message }) => message));
   for (const { message } of checkCib(after.root, { status: false }))
@@ -217,31 +217,27 @@ function refuseContradictions({
   if (sources > 1)
     throw new CommandFailure(
       EXIT.usage,
-      "which CIB? Give one of --xml-file, --xml-pipe, --transition and --live-check",
+      "give only one of --xml-file, --xml-pipe, --transition and --live-check",
     );
   if (inPlace && (xmlFile === undefined || xmlFile === "-"))
     throw new CommandFailure(
       EXIT.usage,
-      "--in-place changes the file that it read: give one with --xml-file. The running CIB is never changed by a simulation",
+      "--in-place needs a file to write to: give one with --xml-file. A simulation never changes the live CIB",
     );
   if (inPlace && (run || saveOutput !== undefined))
     throw new CommandFailure(
       EXIT.usage,
-      "--in-place carries it out and saves the result: leave out --run and --save-output",
+      "--in-place cannot be combined with --run or --save-output",
     );
-  if (run && whole)
-    throw new CommandFailure(
-      EXIT.usage,
-      "--run only decides, --simulate also carries it out: give one of them",
-    );
+  if (run && whole) throw new CommandFailure(EXIT.usage, "--run and --simulate cannot be combined");
   if (run && (opFail.length > 0 || saveOutput !== undefined))
     throw new CommandFailure(
       EXIT.usage,
-      "--run carries nothing out, so --op-fail and --save-output mean nothing with it",
+      "--run executes nothing, so it cannot be combined with --op-fail or --save-output",
     );
 }
 
-/** `atMs`: the time that belongs to it; null: now. */
+/** Returns the input CIB and its recorded time, which is null if the current time applies. */
 async function readInput(
   cli: Cli,
   { xmlFile, xmlPipe = false, transition, setDatetime }: Options,
@@ -260,15 +256,15 @@ async function readInput(
 interface SimulateCibOptions {
   readonly nowMs: number;
   readonly failures?: readonly OperationSpec[];
-  /** Only decide. */
+  /** Compute the transition without simulating it. */
   readonly run?: boolean;
-  /** Whose candidates are shown. */
+  /** Whether to rank candidate nodes for all resources, or only for resources with actions. */
   readonly ranked?: "all" | "acted";
 }
 
 /**
- * Pure: everything that is shown, from the document and the time. `after` is the document as
- * decided about when nothing is carried out.
+ * Runs the scheduler and simulates the transition. With `run`, `after` is the unchanged scheduler
+ * input. Pure.
  */
 export function simulateCib(
   cib: Cib,
@@ -297,7 +293,7 @@ export function simulateCib(
   };
 }
 
-/** The words in which the user named the action that failed. */
+/** Returns the user's `--op-fail` argument that matches the failed action. */
 function specOf(
   failures: readonly OperationSpec[],
   action: {
@@ -323,8 +319,7 @@ interface Outcome {
 }
 
 /**
- * What is asked for is written before anything is shown, so that a file that cannot be written is
- * the only thing said.
+ * Writes the requested files. Runs before any output, so that a write error is the only message.
  */
 async function saveFiles(
   cli: Cli,
@@ -399,7 +394,7 @@ function show(
   }
 }
 
-/** Passwords of fence devices are parameters of their actions: they are not for the screen. */
+/** Masks secret action parameters, such as fence device passwords. */
 function withoutSecrets(graph: Graph): Graph {
   const masked = (parameters: Readonly<Record<string, string>>): Record<string, string> =>
     Object.fromEntries(
@@ -434,7 +429,7 @@ function parseYesNo(text: string): boolean {
   const word = text.toLowerCase();
   if (["yes", "true", "on", "y", "1"].includes(word)) return true;
   if (["no", "false", "off", "n", "0"].includes(word)) return false;
-  throw new InvalidArgumentError("Say yes or no.");
+  throw new InvalidArgumentError("Give yes or no.");
 }
 
 function parseDate(text: string): number {

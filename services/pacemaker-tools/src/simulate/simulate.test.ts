@@ -1,5 +1,5 @@
 /**
- * Simulations of the 2007 document's cluster against what it promises, and the text against
+ * Simulates the cluster of the 2007 document (see the glossary), and compares text output with
  * testdata/simulate-*.txt.
  */
 import { existsSync, readFileSync } from "node:fs";
@@ -29,8 +29,8 @@ function load(text: string): Cib {
 }
 
 /**
- * Two servers on three nodes, as they run: the scheduler's own work, carried out until it wants
- * nothing more.
+ * Returns a settled cluster with two server groups on three nodes, built by simulating its initial
+ * transitions.
  */
 function running(): Cib {
   const group = (id: string): string =>
@@ -65,8 +65,8 @@ function places({ execution }: SimulationReport): Record<string, string> {
   );
 }
 
-describe("the text", () => {
-  test("of a lost node", async () => {
+describe("text output", () => {
+  test("matches the golden file for a lost node", async () => {
     const report = simulate(running(), { nodeFail: ["node2"] });
     expect(places(report)).toStrictEqual({ server0: "node1", server1: "node3" });
     await expect(renderSimulation(report, PLAIN)).toMatchFileSnapshot(
@@ -74,7 +74,7 @@ describe("the text", () => {
     );
   });
 
-  test("with reasons and scores", () => {
+  test("includes reasons and scores on request", () => {
     const report = simulate(running(), {
       nodeFail: ["node2"],
       setOption: [{ name: "stonith-action", value: "off" }],
@@ -88,7 +88,7 @@ describe("the text", () => {
     expect(text).toContain("  * server0_ip on node1: 100 (location l0 100)\n");
   });
 
-  test("actions stand in columns; what is blocked or stopped says why", () => {
+  test("aligns actions in columns and shows the cause of a stop", () => {
     const action = (more: Partial<SummaryAction>): SummaryAction => ({
       task: "Start",
       resource: "a",
@@ -126,7 +126,7 @@ describe("injection", () => {
       (entry) => attribute(entry, "id") === id,
     )?.attributes;
 
-  test("down is an orderly leave: nothing is fenced, and what ran there starts elsewhere", () => {
+  test("--node-down recovers the node's resources elsewhere without fencing", () => {
     const report = simulate(running(), { nodeDown: ["node2"] });
     expect(report.decision.fencing).toStrictEqual([]);
     expect(report.modifications).toStrictEqual([
@@ -136,7 +136,7 @@ describe("injection", () => {
     expect(report.decision.actions.map(({ task }) => task)).toStrictEqual(["Start", "Start"]);
   });
 
-  test("up makes a node that was never seen a member", () => {
+  test("--node-up makes a node without status a member", () => {
     const injected = inject(
       load(
         `<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="0" num_updates="0"><configuration><crm_config/><nodes><node id="7" uname="n"/></nodes><resources/><constraints/></configuration><status/></cib>`,
@@ -154,7 +154,7 @@ describe("injection", () => {
     });
   });
 
-  test("an option takes the place of the one that is there", () => {
+  test("--set-option replaces an existing option", () => {
     const injected = inject(
       running(),
       { ...NO_INJECTION, setOption: [{ name: "placement-strategy", value: "default" }] },
@@ -176,7 +176,7 @@ describe("injection", () => {
       <resources><primitive id="web" class="ocf" provider="x" type="Y"/>${resources}</resources>
       <constraints/></configuration><status/></cib>`);
 
-  test("a node that comes up is added, and those that are named with it", () => {
+  test("--node-up adds all missing nodes that the injection names", () => {
     const injection = { ...NO_INJECTION, nodeUp: ["a", "a"], nodeDown: ["b"], nodeFail: ["c"] };
     const injected = inject(fresh(""), injection, NOW_MS);
     if (!injected.ok) throw new Error(injected.error);
@@ -191,7 +191,7 @@ describe("injection", () => {
     expect(checkCib(injected.value.cib.root)).toStrictEqual([]);
   });
 
-  test("what is there already is not added, and a guest node is no full node", () => {
+  test("--node-up adds neither an existing node nor a guest node", () => {
     const guest = `<primitive id="vm" class="ocf" provider="x" type="Y"><meta_attributes id="m">
       <nvpair id="m1" name="remote-node" value="guest"/></meta_attributes></primitive>`;
     const cib = fresh(`<node id="1" uname="full"/>`, guest);
@@ -219,7 +219,7 @@ describe.runIf(existsSync(REFERENCE))("the cluster of the 2007 document", () => 
     });
   });
 
-  test("with node2 lost, balanced placement takes server1 to the spare node5, the default to node3", () => {
+  test("when node2 is lost, server1 moves to the spare node5 with balanced placement and to node3 by default", () => {
     const balanced = simulate(file("sim-running.xml"), {
       nodeFail: ["node2"],
       setOption: [{ name: "placement-strategy", value: "balanced" }],

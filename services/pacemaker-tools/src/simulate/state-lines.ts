@@ -1,4 +1,4 @@
-/** The state of a simulated cluster as text, in the sections that crm_simulate has. Pure. */
+/** Renders the state of a simulated cluster, with the sections of crm_simulate. Pure. */
 import { type TimeText, bullet, section } from "@quorate/terminal";
 import {
   countResources,
@@ -11,14 +11,17 @@ import type { ClusterState, NodeState } from "@quorate/scheduler";
 import { nodeViews, resourceViews } from "./state-view.ts";
 
 export interface StateOptions {
-  /** Tell the attributes of the nodes. */
+  /** Show node attributes. */
   readonly attributes: boolean;
-  /** Tell the fail counts. */
+  /** Show fail counts. */
   readonly failCounts: boolean;
   readonly time: TimeText;
 }
 
-/** What is disabled or blocked is counted above, and what failed is always told. */
+/**
+ * Renders the state, starting with the number of disabled and blocked resources. Failed actions are
+ * always shown.
+ */
 export function stateLines(
   title: string,
   state: ClusterState,
@@ -67,7 +70,7 @@ function attributeLines(node: NodeState): string[] {
       ];
 }
 
-/** What the cluster itself keeps there is told in other places. */
+/** Matches internal node attributes, which are omitted from the Node Attributes section. */
 const INTERNAL =
   /^(?:#|fail-count-|last-failure-|(?:standby|maintenance|terminate|shutdown|probe_complete)$)/;
 

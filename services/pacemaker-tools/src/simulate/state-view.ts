@@ -1,8 +1,8 @@
-/** The scheduler's view of a cluster in the form that the status renderers take. */
+/** Converts the scheduler's cluster state to the input of the status renderers. */
 import type { NodeView, ResourceView } from "@quorate/status-view";
 import type { ClusterState, NodeState, ResourceState, ResourceTree } from "@quorate/scheduler";
 
-/** Sorted by name. */
+/** Returns the nodes sorted by name. */
 export function nodeViews(state: ClusterState): (NodeView & { readonly unclean: boolean })[] {
   return state.nodes
     .map((node) => ({
@@ -31,7 +31,7 @@ function stateWords(node: NodeState): string {
   return node.health === "green" ? "online" : `online (health is ${node.health.toUpperCase()})`;
 }
 
-/** In CIB order. */
+/** Returns the resources in CIB order. */
 export function resourceViews(state: ClusterState): ResourceView[] {
   const byId = new Map(state.resources.map((resource) => [resource.id, resource]));
   return state.tree.map((tree) => resourceView(tree, byId));
@@ -40,8 +40,7 @@ export function resourceViews(state: ClusterState): ResourceView[] {
 function resourceView(tree: ResourceTree, byId: ReadonlyMap<string, ResourceState>): ResourceView {
   const own = byId.get(tree.id);
   if (tree.kind === "primitive" && own !== undefined) return primitiveView(own);
-  // A member that is not wanted any more and runs nowhere has no state: there is nothing to show of
-  // it
+  // Skip members without a state: they are inactive and no longer wanted.
   const inner = tree.children
     .filter((one) => one.kind !== "primitive" || byId.has(one.id))
     .map((one) => resourceView(one, byId));

@@ -1,4 +1,7 @@
-/** Name-value pairs that the tools read and change: of nodes, of the cluster, of defaults. Pure. */
+/**
+ * Reads and changes the CIB's name/value pairs: node attributes, cluster options and defaults.
+ * Pure.
+ */
 import {
   type PairSetting,
   type XmlElement,
@@ -19,17 +22,18 @@ export interface StoredPair {
   readonly value: string;
 }
 
-/** Where the pairs stand: the element around their sets, and the kind of the sets. */
+/** The location of attribute sets: their parent element and their element type. */
 export interface PairPlace {
   readonly section: CibSection;
   readonly owner: XmlElement;
   readonly kind: PairSetting["kind"];
-  /** When there is no set yet. */
+  /** The id to use if a new set must be created. */
   readonly newSetId: string;
 }
 
 /**
- * The same with one set alone, which need not be there yet. Null: the id is that of something else.
+ * Restricts `place` to the set `setId`, which need not exist yet. Returns null if another element
+ * has that id or the set has a rule.
  */
 export function inSet(root: XmlElement, place: PairPlace, setId: string): PairPlace | null {
   const { owner, kind } = place;
@@ -40,7 +44,7 @@ export function inSet(root: XmlElement, place: PairPlace, setId: string): PairPl
   return { ...place, owner: withChildren(owner, sets), newSetId: setId };
 }
 
-/** Sets with rules hold at times only, and are left alone. */
+/** Returns the pairs of all unconditional sets. Sets with a rule are skipped. */
 export function pairsIn({ owner, kind }: PairPlace): readonly StoredPair[] {
   return children(owner, kind)
     .filter((set) => child(set, "rule") === null)
@@ -56,7 +60,7 @@ export interface PairChange {
   readonly operation: CibOperation;
   readonly id: string;
   readonly setId: string;
-  /** It was there, and has another value now. */
+  /** True if the pair already existed. */
   readonly wasThere: boolean;
 }
 
@@ -83,7 +87,7 @@ export function removalOf(section: CibSection, ids: readonly string[]): CibOpera
   return { kind: "delete", section, xml: serializeXml(makeElement(section, {}, pairs)) };
 }
 
-/** Null: the CIB has no such node. */
+/** Returns the location of a node's attributes, or null if the CIB has no such node. */
 export function nodePlace(
   root: XmlElement,
   node: string,
@@ -99,7 +103,10 @@ export function nodePlace(
   return { section: "nodes", owner, kind, newSetId };
 }
 
-/** The set that wins over all others, if it is there. */
+/**
+ * Returns the location of the cluster options, with cib-bootstrap-options first because it takes
+ * precedence.
+ */
 export function optionPlace(root: XmlElement): PairPlace {
   const config = child(child(root, "configuration") ?? root, "crm_config");
   const owner = config ?? makeElement("crm_config");
@@ -126,7 +133,7 @@ export function defaultsPlace(
   return { section, owner, kind: "meta_attributes", newSetId: `${section}-meta_attributes` };
 }
 
-/** What lasts until the node restarts, from its state. */
+/** Returns a node's transient attributes, which last until the node restarts. */
 export function transientPairs(root: XmlElement, node: string): readonly StoredPair[] {
   const states = children(child(root, "status") ?? root, "node_state");
   const state = states.find((one) => attribute(one, "uname") === node);

@@ -42,7 +42,7 @@ import { featureText } from "./pacemakerd.ts";
 import { nodeIds } from "../mon/view.ts";
 import { withNodeIds } from "../cib-file/node-number.ts";
 
-const OWN_RIGHTS = "the rights are those of the user who calls: docs/access.md";
+const OWN_RIGHTS = "commands run with the caller's permissions; see docs/access.md";
 
 const FLAGS = {
   query: works("-Q, --query", "print the CIB, or a part of it"),
@@ -52,61 +52,73 @@ const FLAGS = {
   delete: differs(
     "-D, --delete",
     "remove the first element that has these attributes",
-    "what several nodes have in their state is refused in a running cluster: see crm_resource --refresh",
+    "a live cluster refuses to delete status entries that several nodes share: see crm_resource --refresh",
   ),
   deleteAll: works("-d, --delete-all", "with --xpath: remove all that match (needs --force)"),
   patch: differs(
     "-P, --patch",
     "apply a patch of crm_diff",
-    "the number of updates in the patch does not count: every monitor changes it",
+    "the patch's `num_updates` is ignored, because every monitor changes it",
   ),
   erase: works("-E, --erase", "remove the whole configuration (needs --force)"),
   upgrade: differs(
     "-u, --upgrade",
     "upgrade the configuration to the newest schema (needs --force)",
-    "a running cluster always has the newest one",
+    "a live cluster always uses the newest schema",
   ),
-  empty: works("-a, --empty[=SCHEMA]", "print a CIB without content"),
-  md5: works("-5, --md5-sum", "digest of the given XML"),
+  empty: works("-a, --empty[=SCHEMA]", "print an empty CIB"),
+  md5: works("-5, --md5-sum", "print the digest of the given XML"),
   section: differs(
     "-o, --scope=SECTION",
-    "part of the CIB",
+    "limit the command to this section of the CIB",
     "a section that does not exist is refused; Pacemaker prints everything",
     "--obj_type=SECTION",
   ),
   xpath: differs(
     "-A, --xpath=PATH",
-    "elements instead of a section",
-    "paths with conditions on attributes, `and`, `or`, `not`, `contains`, `starts-with`; the rest of XPath is refused",
+    "select elements by XPath instead of a section",
+    "only paths with attribute conditions, `and`, `or`, `not`, `contains` and `starts-with` are supported",
   ),
-  nodePath: works("-e, --node-path", "with --xpath: print where they stand", "--get-node-path"),
-  noChildren: works("-n, --no-children", "print an element without what is in it"),
-  file: works("-x, --xml-file=FILE", "the XML (- for standard input)"),
-  text: works("-X, --xml-text=XML", "the XML itself"),
-  pipe: works("-p, --xml-pipe", "the XML on standard input"),
-  allowCreate: works("-c, --allow-create", "with --modify: add what does not exist"),
-  force: works("-f, --force", "do it although it is dangerous, or the document is old"),
-  local: works("-l, --local", "what this node has; a query always is"),
-  sync: works("-s, --sync-call", "wait until it is done; changes always do"),
+  nodePath: works(
+    "-e, --node-path",
+    "with --xpath: print the paths of the matches",
+    "--get-node-path",
+  ),
+  noChildren: works("-n, --no-children", "print an element without its children"),
+  file: works("-x, --xml-file=FILE", "read the XML from this file (- for standard input)"),
+  text: works("-X, --xml-text=XML", "use this XML text"),
+  pipe: works("-p, --xml-pipe", "read the XML from standard input"),
+  allowCreate: works("-c, --allow-create", "with --modify: create missing elements"),
+  force: works("-f, --force", "allow a dangerous command or an outdated document"),
+  local: works("-l, --local", "query this node's copy (always the case)"),
+  sync: works("-s, --sync-call", "wait until the change is applied (always the case)"),
   timeout: differs(
     "-t, --timeout=SECONDS",
-    "wait so long for an answer",
-    "5 s for reading and 15 s for a change are the limit anyway",
+    "wait at most this long for a reply",
+    "the maximum is 5 s for a query and 15 s for a change",
   ),
-  bump: refused("-B, --bump", "raise the epoch", "every change of the configuration raises it"),
+  bump: refused(
+    "-B, --bump",
+    "increment the epoch",
+    "every configuration change increments the epoch",
+  ),
   md5Versioned: refused(
     "-6, --md5-sum-versioned",
-    "digest as Pacemaker's nodes exchange it",
+    "print the versioned digest used between Pacemaker nodes",
     "compare documents with crm_diff, or with -5",
   ),
   access: refused("-S, --show-access[=FORM]", "mark what a user may do", OWN_RIGHTS),
-  user: refused("-U, --user=USER", "as this user", OWN_RIGHTS),
+  user: refused("-U, --user=USER", "run as this user", OWN_RIGHTS),
   features: differs(
     "-!",
-    "version and features",
-    "of the features only those that scripts ask for",
+    "show the version and features",
+    "only the features that scripts check are listed",
   ),
-  node: refused("-N, --node=NODE", "ask this node", "name it with QUORATE_SOCKET=HOST:PORT"),
+  node: refused(
+    "-N, --node=NODE",
+    "send the command to this node",
+    "select the node with QUORATE_SOCKET=HOST:PORT",
+  ),
   ...generalFlags("-?, --help"),
 } as const;
 
@@ -243,14 +255,17 @@ async function query(given: Given, { cli }: ToolContext): Promise<number> {
   return EXIT.ok;
 }
 
-/** Null: none was named. */
+/** Returns the section given with --scope, or null if there is none. */
 function sectionOf(given: Given): CibSection | null {
   const name = given.value("section");
   if (name === null) return null;
   if (name === "cib" || name === "all") return "all";
   const found = SECTIONS.find((section) => section === name);
   if (found !== undefined) return found;
-  throw new CommandFailure(EXIT.usage, `no section ${name}. There are ${SECTIONS.join(", ")}`);
+  throw new CommandFailure(
+    EXIT.usage,
+    `no section ${name}. Valid sections: ${SECTIONS.join(", ")}`,
+  );
 }
 
 function matches(root: XmlElement, path: string): readonly XpathMatch[] {
@@ -280,7 +295,7 @@ async function printEmpty(schema: string | null, { cli }: ToolContext): Promise<
   return EXIT.ok;
 }
 
-/** The digest that Pacemaker has on its disk. */
+/** Prints the digest that Pacemaker computes for a CIB on disk. */
 async function printDigest(given: Given, context: ToolContext): Promise<number> {
   const { text, name } = await inputOf(given, context);
   context.cli.print(md5Hex(` ${serializeXml(parseText(text, name))}\n`));
@@ -297,7 +312,7 @@ async function inputOf(given: Given, { cli }: ToolContext): Promise<Input> {
   if (text !== null) return { text, name: "--xml-text" };
   const file = given.has("pipe") ? "-" : given.value("file");
   if (file === null) {
-    throw new CommandFailure(EXIT.usage, "which XML? Give it with -x FILE, -X XML or -p");
+    throw new CommandFailure(EXIT.usage, "no XML given. Use -x FILE, -X XML or -p");
   }
   const name = file === "-" ? "standard input" : file;
   return { text: await readInputFile(file, cli.environment), name };
@@ -305,7 +320,7 @@ async function inputOf(given: Given, { cli }: ToolContext): Promise<Input> {
 
 function refuseUnforced(given: Given, danger: string): void {
   if (given.has("force")) return;
-  const message = `${danger}. Nothing was changed; with --force it is done`;
+  const message = `${danger}. Nothing was changed; add --force to proceed`;
   throw new CommandFailure(EXIT.unsafe, message);
 }
 
@@ -317,7 +332,7 @@ async function erase(given: Given, context: ToolContext): Promise<number> {
 }
 
 async function upgrade(given: Given, { cli, cibFile }: ToolContext): Promise<number> {
-  refuseUnforced(given, "an older Pacemaker may not take the upgraded configuration any more");
+  refuseUnforced(given, "an older Pacemaker may not accept the upgraded configuration");
   if (cibFile !== null) await upgradeCibFile(cibFile, cli.environment);
   return EXIT.ok;
 }
@@ -335,7 +350,8 @@ async function patch(given: Given, context: ToolContext): Promise<number> {
 }
 
 /**
- * With the version that was read: refused when somebody else has changed the configuration since.
+ * Builds a full replace that carries the version read earlier, so that it is rejected after a
+ * concurrent configuration change.
  */
 function wholeOperation(
   root: XmlElement,
@@ -359,7 +375,10 @@ async function send(
   return EXIT.ok;
 }
 
-/** What is not there needs no removing. Each attribute that is given must be the same. */
+/**
+ * Deletes the elements that match the XPath or all given attributes. It is not an error if nothing
+ * matches.
+ */
 async function remove(given: Given, context: ToolContext, isAll: boolean): Promise<number> {
   const { cli } = context;
   const path = given.value("xpath");
@@ -377,12 +396,12 @@ async function remove(given: Given, context: ToolContext, isAll: boolean): Promi
       : [...descendants(scope ?? root)].filter((element) => isLike(element, pattern))
   ).slice(0, isAll ? undefined : 1);
   if (found.length === 0) {
-    cli.environment.writeError("cibadmin: nothing like that is there: nothing was removed\n");
+    cli.environment.writeError("cibadmin: no matching element: nothing was removed\n");
     return EXIT.ok;
   }
   const unnamed = found.find((element) => attribute(element, "id") === null);
   if (unnamed !== undefined) {
-    const message = `<${unnamed.name}> has no id, and cannot be removed by itself. Replace what is around it`;
+    const message = `<${unnamed.name}> has no id, and cannot be removed by itself. Replace its parent element`;
     throw new CommandFailure(EXIT.usage, message);
   }
   const names = found.map(({ name, attributes }) =>
@@ -400,7 +419,8 @@ async function remove(given: Given, context: ToolContext, isAll: boolean): Promi
 }
 
 /**
- * A delete goes by name and id, and would take others too: the history of a resource on each node.
+ * True if a delete by name and id would also hit other elements, such as a resource's history on
+ * other nodes.
  */
 function isShared(home: XmlElement, found: readonly XmlElement[]): boolean {
   const all = new Set(descendants(home));
@@ -416,19 +436,19 @@ interface Removal {
 }
 
 /**
- * What is around them is replaced by the same without them: the innermost element that one id is
- * enough for.
+ * Deletes only the matched elements, by replacing their innermost uniquely identified ancestor with
+ * a copy that lacks them.
  */
 async function removeHere(
   context: ToolContext,
   { section, home, found }: Removal,
 ): Promise<number> {
   if (section === "status" && context.cibFile === null) {
-    // What a node reports in the same moment would be lost
-    const instead = "crm_resource --refresh -r RESOURCE -N NODE forgets it on one";
+    // Replacing the live status would lose results that nodes report concurrently.
+    const instead = "crm_resource --refresh -r RESOURCE -N NODE clears the history on one node";
     throw new CommandFailure(
       EXIT.usage,
-      `nothing was removed: other nodes have it too. ${instead}`,
+      `nothing was removed: other nodes have the same entry. ${instead}`,
     );
   }
   const all = [...descendants(home)];
@@ -497,7 +517,7 @@ async function change(
   return send(operation, context, input.name);
 }
 
-/** With --scope, a whole document stands for that section of it. */
+/** If --scope is given and the input is a whole CIB, extracts that section. */
 function partOf(input: Input, section: CibSection | null): Input {
   const root = parseInput(input);
   if (root.name !== "cib" || section === null || section === "all") return input;
@@ -509,10 +529,10 @@ function partOf(input: Input, section: CibSection | null): Input {
 interface Change {
   readonly given: Given;
   readonly root: XmlElement;
-  /** What --xpath found. */
+  /** The element matched by --xpath, if any. */
   readonly target: XmlElement | null;
   readonly xml: XmlElement;
-  /** The same as the user wrote it. */
+  /** `xml` as text, in the user's own formatting where possible. */
   readonly text: string;
 }
 
@@ -526,7 +546,7 @@ function operationOf(kind: "create" | "modify" | "replace", change: Change): Cib
     const isNamed = xml.name === target.name && attribute(xml, "id") === null && id !== null;
     if (!isNamed) {
       const what = `<${target.name}${id === null ? "" : ` id="${id}"`}>`;
-      const message = `--xpath found ${what}, and the XML is another element: give it the same name and id`;
+      const message = `--xpath found ${what}, but the XML is a different element: give it the same name and id`;
       throw new CommandFailure(EXIT.usage, message);
     }
     const named = serializeXml(withAttribute(xml, "id", id));
@@ -554,7 +574,7 @@ function creation(section: CibSection | null, { root, target, text }: Change): C
     }
     return { kind: "create", section: home, xml: text, parentId };
   }
-  if (section === null) throw nothing("where? Name the section with -o, such as -o resources");
+  if (section === null) throw nothing("no section given. Name it with -o, such as -o resources");
   return { kind: "create", section, xml: text, parentId: null };
 }
 

@@ -27,19 +27,26 @@ import {
   works,
 } from "../tool.ts";
 
-const ADVANCED = "ids are chosen by themselves; cibadmin changes any element by its id";
+const ADVANCED = "ids are generated automatically; use cibadmin to change an element by id";
 
 const FLAGS = {
-  query: works("-G, --query", "print it (default)", "--get-value"),
-  update: works("-v, --update=VALUE", "give it this value", "--attr-value=VALUE"),
-  delete: works("-D, --delete", "remove it", "--delete-attr"),
+  query: works("-G, --query", "print the attribute (default)", "--get-value"),
+  update: works("-v, --update=VALUE", "set the attribute to this value", "--attr-value=VALUE"),
+  delete: works("-D, --delete", "delete the attribute", "--delete-attr"),
   name: works(
     "-n, --name=NAME",
     "the attribute or option; without it -G prints all",
     "--attr-name=NAME",
   ),
-  pattern: works("-P, --pattern=PATTERN", "all whose names match this regular expression"),
-  node: works("-N, --node=NODE", "of this node, instead of the cluster", "-U, --uname=NODE"),
+  pattern: works(
+    "-P, --pattern=PATTERN",
+    "select attributes whose names match this regular expression",
+  ),
+  node: works(
+    "-N, --node=NODE",
+    "use this node's attributes instead of cluster options",
+    "-U, --uname=NODE",
+  ),
   lifetime: works(
     "-l, --lifetime=LIFETIME",
     "forever (default), or reboot: until the node restarts",
@@ -47,20 +54,20 @@ const FLAGS = {
   type: differs(
     "-t, --type=SECTION",
     "crm_config (default), nodes, status, rsc_defaults or op_defaults",
-    "tickets are refused: there are none at run time",
+    "tickets are refused, because a live cluster has none",
   ),
-  utilization: works("-z, --utilization", "a capacity of the node"),
-  fallback: works("-d, --default=VALUE", "with -G: print this when it is not set"),
-  quiet: works("-q, --quiet", "print the value alone", "-Q"),
+  utilization: works("-z, --utilization", "use the node's utilization attributes"),
+  fallback: works("-d, --default=VALUE", "with -G: print this value if the attribute is not set"),
+  quiet: works("-q, --quiet", "print only the value", "-Q"),
   setName: differs(
     "-s, --set-name=ID",
-    "in the set with this id",
-    "attributes that last until the node restarts have one set each",
+    "use the attribute set with this id",
+    "transient attributes always use a single set per node",
   ),
-  id: refused("-i, --id=ID", "id of the pair", ADVANCED),
+  id: refused("-i, --id=ID", "id of the nvpair", ADVANCED),
   promotion: works(
     "-p, --promotion[=RESOURCE]",
-    "the promotion score of this resource, until the node restarts; its agent need not name it",
+    "use this resource's transient promotion score; its own agent may omit the name",
   ),
   ...OUTPUT_FLAGS,
   ...generalFlags("-h, --help"),
@@ -92,11 +99,14 @@ export const CRM_ATTRIBUTE: CrmTool = {
   },
 };
 
-/** Of --pattern, which stands for the name. None is no error, as with Pacemaker. */
+/**
+ * Returns the attribute names that match --pattern. As in Pacemaker, it is not an error if none
+ * match.
+ */
 function matchingNames(given: Given, looked: Looked): readonly string[] {
   const pattern = given.value("pattern");
   if (pattern === null) {
-    throw new CommandFailure(EXIT.usage, "which attribute? Name it with -n");
+    throw new CommandFailure(EXIT.usage, "no attribute given. Name it with -n");
   }
   const isMeant = matcherOf(pattern);
   const names = pairsOf(given, looked).map(({ name }) => name);
@@ -105,7 +115,7 @@ function matchingNames(given: Given, looked: Looked): readonly string[] {
 
 interface Change extends Looked {
   readonly name: string;
-  /** Null removes it. */
+  /** Null deletes the attribute. */
   readonly value: string | null;
 }
 
@@ -121,12 +131,12 @@ async function change(
     : update(context, { root, place, name, value });
 }
 
-/** Of a promotion score: that of the resource. */
+/** Returns the attribute name. With --promotion, it is the resource's promotion score attribute. */
 function nameOf(given: Given, { cli }: ToolContext): string | null {
   if (!given.has("promotion")) return given.value("name");
   const resource = given.value("promotion") ?? cli.environment.env["OCF_RESOURCE_INSTANCE"] ?? "";
   if (resource !== "") return `master-${resource}`;
-  throw new CommandFailure(EXIT.usage, "which resource? Name it: --promotion=RESOURCE");
+  throw new CommandFailure(EXIT.usage, "no resource given. Use --promotion=RESOURCE");
 }
 
 interface Wanted {
@@ -138,7 +148,8 @@ interface Wanted {
 function ofToday({ cli }: ToolContext, { name, ...wanted }: Wanted): Wanted {
   if (name === null) return { ...wanted, name };
   const today = optionOfToday({ ...wanted, name });
-  if (today.name !== name) cli.environment.writeError(`${name} is ${today.name} today\n`);
+  if (today.name !== name)
+    cli.environment.writeError(`${name} has been renamed to ${today.name}\n`);
   return today;
 }
 
@@ -173,7 +184,7 @@ function scopeOf(given: Given): Scope {
 interface Looked {
   readonly root: XmlElement;
   readonly scope: Scope;
-  /** "" where none is meant. */
+  /** The node name, or "" for a cluster-wide scope. */
   readonly node: string;
 }
 
@@ -186,7 +197,7 @@ function placeOf(
   if (setId === "") return place;
   const set = inSet(root, place, setId);
   if (set !== null) return set;
-  const what = `the CIB has ${setId}, and it is no set of ${scope} that always holds`;
+  const what = `${setId} exists in the CIB, but is not an unconditional set of ${scope}`;
   throw new CommandFailure(EXIT.usage, `--set-name=${setId}: ${what}`);
 }
 
@@ -227,7 +238,7 @@ async function query(
   if (shown.length === 0) {
     throw new CommandFailure(
       EXIT.notFound,
-      `${name ?? "nothing like that"} is not set in ${scope}`,
+      `${name ?? "the requested attribute"} is not set in ${scope}`,
     );
   }
   await writeResult(given, context, resultText(given, context, { shown, scope }));
@@ -248,7 +259,7 @@ function matcherOf(pattern: string): RegExp {
   try {
     return new RegExp(pattern);
   } catch {
-    throw new CommandFailure(EXIT.usage, `--pattern=${pattern} is no regular expression`);
+    throw new CommandFailure(EXIT.usage, `--pattern=${pattern} is not a valid regular expression`);
   }
 }
 
@@ -307,7 +318,7 @@ export async function remove(
 interface Transient {
   readonly node: string;
   readonly name: string;
-  /** Null removes it. */
+  /** Null deletes the attribute. */
   readonly value: string | null;
 }
 

@@ -1,4 +1,4 @@
-/** `crm_diff`: what differs between two CIBs, as a patch; or one of them with a patch applied. */
+/** `crm_diff`: prints the difference between two CIBs as a patch, or applies a patch. */
 import { type XmlElement, parseXml, serializeXml } from "@quorate/cib";
 import { CommandFailure, EXIT, readInputFile } from "@quorate/cli";
 import { issueLine } from "@quorate/terminal";
@@ -9,23 +9,23 @@ import { type CrmTool, type GivenFlags, type ToolContext, differs, works } from 
 
 const FLAGS = {
   original: works("-o, --original=FILE", "the first document"),
-  originalText: works("-O, --original-string=XML", "the first document itself"),
+  originalText: works("-O, --original-string=XML", "the first document, as XML text"),
   new: works("-n, --new=FILE", "the second document"),
-  newText: works("-N, --new-string=XML", "the second document itself"),
+  newText: works("-N, --new-string=XML", "the second document, as XML text"),
   patch: works("-p, --patch=FILE", "apply this patch to the first document, and print it"),
   cib: differs(
     "-c, --cib",
-    "tell the versions of the documents",
+    "include the versions of the documents",
     "the patch has no digest; Pacemaker applies it without one too",
   ),
-  stdin: works("-s, --stdin", "the first document is on standard input"),
-  noVersion: works("-u, --no-version", "do not tell the versions"),
+  stdin: works("-s, --stdin", "read the first document from standard input"),
+  noVersion: works("-u, --no-version", "omit the versions"),
   ...generalFlags("-h, --help"),
 } as const;
 
 type Given = GivenFlags<keyof typeof FLAGS>;
 
-/** As with `diff`: they differ. */
+/** The exit code if the documents differ, as with `diff`. */
 const DIFFERENT = 1;
 
 export const CRM_DIFF: CrmTool = {

@@ -1,4 +1,4 @@
-/** `crm_failcount`: how often a resource failed on a node. */
+/** `crm_failcount`: shows or clears a resource's fail count on a node. */
 import { INFINITY_SCORE, parseIntervalMs, parseScore, scoreText } from "@quorate/cib";
 import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import { nodePlace, transientPairs } from "./attribute-store.ts";
@@ -8,16 +8,16 @@ import { type CrmTool, type GivenFlags, type ToolContext, differs, works } from 
 
 const FLAGS = {
   query: works("-G, --query", "print the fail count", "--get-value"),
-  delete: works("-D, --delete", "forget the failures", "--delete-attr"),
+  delete: works("-D, --delete", "clear the failures", "--delete-attr"),
   resource: works("-r, --resource=ID", "the resource"),
   operation: differs(
     "-n, --operation=NAME",
     "with -G: failures of this operation only",
-    "-D forgets all failures of the resource: leave it out there",
+    "not allowed with -D, which clears all failures of the resource",
   ),
-  interval: works("-I, --interval=TIME", "of the operation with this interval"),
-  node: works("-N, --node=NODE", "on this node instead of the own one", "-U, --uname=NODE"),
-  quiet: works("-q, --quiet", "print the number alone", "-Q"),
+  interval: works("-I, --interval=TIME", "with -n: the interval of the operation"),
+  node: works("-N, --node=NODE", "the node (default: the local node)", "-U, --uname=NODE"),
+  quiet: works("-q, --quiet", "print only the number", "-Q"),
   ...generalFlags("-?, --help"),
 } as const;
 
@@ -25,18 +25,19 @@ type Given = GivenFlags<keyof typeof FLAGS>;
 
 export const CRM_FAILCOUNT: CrmTool = {
   name: "crm_failcount",
-  about: "Tells how often a resource failed on a node, or forgets it.",
+  about: "Shows or clears the fail count of a resource on a node.",
   flags: FLAGS,
   async run(given: Given, context) {
     const resource = given.value("resource");
-    if (resource === null) throw new CommandFailure(EXIT.usage, "which resource? Name it with -r");
+    if (resource === null)
+      throw new CommandFailure(EXIT.usage, "no resource given. Name it with -r");
     const command = given.all.findLast(({ name }) => name === "query" || name === "delete")?.name;
     if (command === undefined) throw new CommandFailure(EXIT.usage, "give -G or -D");
     const node = given.value("node") ?? (await context.localNode());
     if (command === "query") return query(given, context, { resource, node });
     if (given.has("operation") || given.has("interval")) {
       const message =
-        "-D forgets all failures of the resource: leave out --operation and --interval";
+        "-D clears all failures of the resource: leave out --operation and --interval";
       throw new CommandFailure(EXIT.usage, message);
     }
     const { cli } = context;

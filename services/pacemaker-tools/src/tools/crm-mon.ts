@@ -1,4 +1,4 @@
-/** `crm_mon`: the state of the cluster. */
+/** `crm_mon`: shows the cluster status. */
 import { movesInForce, parseTimeMs } from "@quorate/cib";
 import { CommandFailure, EXIT, replacePublicFile } from "@quorate/cli";
 import { LOCAL_TIMES } from "@quorate/terminal";
@@ -23,53 +23,53 @@ import {
   works,
 } from "../tool.ts";
 
-const ALERTS = "give quorate.yaml a webhook or mail address for events (`notifier`)";
+const ALERTS = "configure a webhook or mail address under `notifier` in quorate.yaml";
 
 const FLAGS = {
   oneShot: differs(
     "-1, --one-shot",
-    "print it once and end",
-    "that is the default too where the output is no terminal",
+    "print the status once and exit",
+    "this is also the default if the output is not a terminal",
   ),
-  inactive: works("-r, --inactive", "show resources that run nowhere too"),
-  byNode: works("-n, --group-by-node", "show what runs on each node"),
+  inactive: works("-r, --inactive", "show inactive resources too"),
+  byNode: works("-n, --group-by-node", "group resources by node"),
   failCounts: works("-f, --failcounts", "show the fail counts"),
   operations: works("-o, --operations", "show the operation history"),
-  timing: works("-t, --timing-details", "show it with times"),
+  timing: works("-t, --timing-details", "show the operation history with timings"),
   attributes: works("-A, --show-node-attributes", "show the attributes of the nodes"),
   tickets: works("-c, --tickets", "show tickets"),
-  bans: works("-L, --neg-locations[=PREFIX]", "show what keeps resources away from nodes"),
+  bans: works("-L, --neg-locations[=PREFIX]", "show constraints that ban resources from nodes"),
   fencing: works(
     "-m, --fence-history[=LEVEL]",
-    "fencing of the past: 0 nothing, 1 what failed or is pending, 2 or 3 all of it",
+    "fencing history: 0 none, 1 failed and pending, 2 or 3 all",
   ),
   brief: works("-b, --brief", "count resources by agent"),
   detail: works("-R, --show-detail", "show ids of nodes, and each instance of a clone"),
   hideHeaders: works("-D, --hide-headers", "leave out the summary"),
-  node: works("--node=NODE", "only what is on this node, or on nodes with this tag"),
-  resource: works("--resource=RSC", "only this resource, or resources with this tag"),
+  node: works("--node=NODE", "show only this node, or nodes with this tag"),
+  resource: works("--resource=RSC", "show only this resource, or resources with this tag"),
   include: works("-I, --include=SECTIONS", "show these sections too; `list` names them"),
   exclude: works("-U, --exclude=SECTIONS", "leave these sections out"),
   simple: differs(
     "-s, --simple-status",
-    "one line for Nagios",
+    "print a one-line status for Nagios",
     "problems of resources and nodes count too; exit code 0 OK, 1 WARN, 2 CRIT or no answer",
   ),
   interval: differs(
     "-i, --interval=TIMESPEC",
     "redraw at this interval (5s), and at every event",
-    "without a terminal it is what makes it stay",
+    "without a terminal, this flag keeps crm_mon running",
   ),
   outputAs: differs(
     "--output-as=FORMAT",
     "console (default), text, xml, html or json",
-    "json is new, and has what `quorate status` has",
+    "json is an addition, with the data of `quorate status`",
   ),
-  outputTo: works("--output-to=DEST", "write it into this file (- for standard output)"),
-  cgi: works("--html-cgi", "with HTTP headers, for a web server"),
+  outputTo: works("--output-to=DEST", "write the output to this file (- for standard output)"),
+  cgi: works("--html-cgi", "add HTTP headers, for a web server"),
   stylesheet: works("--html-stylesheet=URI", "link a style sheet"),
   title: works("--html-title=TITLE", "title of the page"),
-  fancy: differs("--text-fancy", "more highly formatted text", "the text is the same"),
+  fancy: differs("--text-fancy", "more highly formatted text", "it has no effect"),
   asXml: differs(
     "-X, --as-xml",
     "the same as --output-as=xml",
@@ -82,12 +82,12 @@ const FLAGS = {
   daemonize: refused(
     "-d, --daemonize",
     "run in the background",
-    "let a systemd timer run it with --output-to",
+    "run it from a systemd timer with --output-to",
   ),
-  pidFile: refused("-p, --pid-file=FILE", "pid of the daemon", "there is no daemon to find"),
-  agent: refused("-E, --external-agent=FILE", "program to run at events", ALERTS),
-  recipient: refused("-e, --external-recipient=RCPT", "for that program", ALERTS),
-  watchFencing: refused("-W, --watch-fencing", "fencing events for that program", ALERTS),
+  pidFile: refused("-p, --pid-file=FILE", "PID file of the daemon", "crm_mon has no daemon mode"),
+  agent: refused("-E, --external-agent=FILE", "program to run on events", ALERTS),
+  recipient: refused("-e, --external-recipient=RCPT", "recipient for the external agent", ALERTS),
+  watchFencing: refused("-W, --watch-fencing", "pass fencing events to the external agent", ALERTS),
   ...generalFlags("-?, --help"),
 } as const;
 
@@ -99,7 +99,7 @@ const INTERVAL_MS_MIN = 200;
 
 export const CRM_MON: CrmTool = {
   name: "crm_mon",
-  about: "The state of the cluster. On a terminal it stays and follows it until Ctrl-C.",
+  about: "Shows the cluster status. On a terminal it keeps updating until Ctrl-C.",
   flags: FLAGS,
   async run(given: Given, context) {
     if (isList(given)) {
@@ -173,7 +173,7 @@ function optionsOf(given: Given, format: Format): MonOptions {
   const shown = chooseSections(changesOf(given), { full: format === "xml" });
   if ("unknown" in shown) {
     const known = SECTION_NAMES.join(", ");
-    throw new CommandFailure(EXIT.usage, `no section ${shown.unknown}. There are ${known}`);
+    throw new CommandFailure(EXIT.usage, `no section ${shown.unknown}. Valid sections: ${known}`);
   }
   return {
     ...shown,
@@ -198,7 +198,7 @@ const DROPPED: Readonly<Partial<Record<string, string>>> = {
   quiet: "times",
 };
 
-/** What each flag adds and takes away, in the order of the command line. */
+/** Returns the sections that each flag adds or removes, in command-line order. */
 function changesOf(given: Given): SectionChange[] {
   return given.all.flatMap(({ name, value }): SectionChange[] => {
     if (name === "fencing") return fencingChange(value ?? "2");
@@ -269,7 +269,7 @@ type FileStatus = Pick<
   "atMs" | "dc" | "haveQuorum" | "cibVersion" | "failedOperations" | "failCounts" | "resources"
 > & { readonly nodes: readonly Record<string, unknown>[] };
 
-/** Of a file: what `quorate status --output-as json` has and a CIB knows. */
+/** Returns the subset of `quorate status --output-as json` that can be derived from a CIB file. */
 function dataOf(view: MonView): FileStatus {
   const { failedOperations, failCounts } = view.state;
   return {
@@ -284,7 +284,9 @@ function dataOf(view: MonView): FileStatus {
   };
 }
 
-/** Nagios reads the first line of standard output, whatever happens. */
+/**
+ * Prints the one-line status. Errors also go to standard output, because Nagios reads only that.
+ */
 async function printSimple(given: Given, context: ToolContext): Promise<number> {
   const { cli } = context;
   try {

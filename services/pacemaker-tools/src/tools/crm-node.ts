@@ -1,4 +1,4 @@
-/** `crm_node`: which nodes there are, and whether they have quorum. */
+/** `crm_node`: shows cluster membership and quorum, and removes nodes. */
 import { CommandFailure, EXIT } from "@quorate/cli";
 import { nodeNumber } from "@quorate/ocf";
 import { generalFlags } from "../common-flags.ts";
@@ -8,18 +8,18 @@ import { type CrmTool, type GivenFlags, type ToolContext, differs, works } from 
 
 const FLAGS = {
   list: works("-l, --list", "id, name and state of every node"),
-  partition: works("-p, --partition", "the nodes that this one is together with"),
+  partition: works("-p, --partition", "the nodes in this node's partition"),
   quorum: works("-q, --quorum", "1 with quorum, 0 without"),
   name: works("-n, --name", "the name of this node"),
   id: works("-i, --cluster-id", "the id of this node"),
   nameForId: works("-N, --name-for-id=ID", "the name of the node with this id"),
   remove: differs(
     "-R, --remove=NODE",
-    "take a node out of the cluster for good (needs --force); it must be off",
-    "its vote goes too: take it out of quorate.yaml afterwards",
+    "permanently remove a node (needs --force); it must be off",
+    "its vote is removed too; delete the node from quorate.yaml afterwards",
   ),
   force: works("-f, --force", "for --remove"),
-  quiet: differs("-Q, --quiet", "say less", "there is nothing to leave out"),
+  quiet: differs("-Q, --quiet", "print less", "it has no effect"),
   ...generalFlags("-h, --help"),
 } as const;
 
@@ -27,7 +27,7 @@ type Given = GivenFlags<keyof typeof FLAGS>;
 
 export const CRM_NODE: CrmTool = {
   name: "crm_node",
-  about: "Tells the nodes of the cluster. With CIB_file too, from the states in that file.",
+  about: "Shows the nodes of the cluster, or of the CIB in CIB_file.",
   flags: FLAGS,
   async run(given: Given, context) {
     const command = given.all.findLast(({ name }) => !["force", "quiet", "verbose"].includes(name));
@@ -42,7 +42,7 @@ export const CRM_NODE: CrmTool = {
 
 async function removeNode(node: string, given: Given, context: ToolContext): Promise<number> {
   if (!given.has("force")) {
-    const message = `this takes ${node} out of the cluster for good. Nothing was changed; with --force it is done`;
+    const message = `this permanently removes ${node} from the cluster. Nothing was changed; add --force to proceed`;
     throw new CommandFailure(EXIT.unsafe, message);
   }
   const { cli } = context;

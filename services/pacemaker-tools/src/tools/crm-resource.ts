@@ -1,7 +1,4 @@
-/**
- * `crm_resource`: where resources run, their settings, and moving them. The commands are in
- * resource/.
- */
+/** `crm_resource`: locates, configures and moves resources. The subcommands are in resource/. */
 import { CommandFailure, EXIT } from "@quorate/cli";
 import { OUTPUT_FLAGS, generalFlags } from "../common-flags.ts";
 import { cleanUp, refresh } from "../resource/cleanup.ts";
@@ -20,81 +17,96 @@ import {
   works,
 } from "../tool.ts";
 
-const AGENTS = "look below /usr/lib/ocf/resource.d, and call the agent with `meta-data`";
-const ADVANCED = "ids are chosen by themselves; cibadmin changes any element by its id";
+const AGENTS = "look in /usr/lib/ocf/resource.d, and call the agent with `meta-data`";
+const ADVANCED = "ids are generated automatically; use cibadmin to change an element by id";
 const BYPASS = "set is-managed=false with -p and -m, and call the agent yourself";
 const COLOCATED =
-  "cibadmin -Q -o constraints has them, and `quorate why RESOURCE` says what they do";
+  "cibadmin -Q -o constraints lists constraints, and `quorate why RESOURCE` explains their effect";
 
 const RESOURCE_FLAGS = {
   list: differs(
     "-L, --list",
-    "all resources with their states (default)",
-    "it tells the nodes too",
+    "list all resources with their states (default)",
+    "it shows the nodes too",
   ),
-  listRaw: works("-l, --list-raw", "the ids of all instances of primitives"),
-  operations: works("-O, --list-operations", "operations on nodes that are there"),
-  allOperations: works("-o, --list-all-operations", "operations on all nodes"),
+  listRaw: works("-l, --list-raw", "list the ids of all primitive instances"),
+  operations: works("-O, --list-operations", "list operations on online nodes"),
+  allOperations: works("-o, --list-all-operations", "list operations on all nodes"),
   queryXml: differs(
     "-q, --query-xml",
-    "the XML of a resource",
-    "text only; templates are not filled in",
+    "print the XML of a resource",
+    "text only; templates are not expanded",
   ),
-  queryXmlRaw: differs("-w, --query-xml-raw", "the same", "text only"),
-  get: works("-g, --get-parameter=NAME", "print a parameter, with -m a meta attribute"),
-  locate: works("-W, --locate", "the nodes on which a resource runs"),
-  why: differs("-Y, --why", "why a resource runs there, or does not", "as `quorate why`; needs -r"),
-  cleanup: works("-C, --cleanup", "forget failures, of one resource or of all that failed"),
+  queryXmlRaw: differs("-w, --query-xml-raw", "the same as --query-xml", "text only"),
+  get: works("-g, --get-parameter=NAME", "print a parameter, or with -m a meta attribute"),
+  locate: works("-W, --locate", "list the nodes on which a resource runs"),
+  why: differs(
+    "-Y, --why",
+    "explain a resource's placement",
+    "it prints the output of `quorate why`, and needs -r",
+  ),
+  cleanup: works("-C, --cleanup", "clear the failures of one resource, or of all"),
   refresh: works(
     "-R, --refresh",
-    "forget the history, and check the resource again",
+    "clear the history and probe the resource again",
     "-P, --reprobe",
   ),
   set: differs(
     "-p, --set-parameter=NAME",
-    "set a parameter, with -m a meta attribute",
+    "set a parameter, or with -m a meta attribute",
     "target-role, is-managed and old spellings such as target_role are meta attributes without -m too",
   ),
   deleteParameter: works(
     "-d, --delete-parameter=NAME",
-    "remove a parameter, with -m a meta attribute",
+    "delete a parameter, or with -m a meta attribute",
   ),
-  move: works("-M, --move", "move a resource to --node, or away from where it runs", "--migrate"),
-  ban: works("-B, --ban", "keep a resource away from --node, or from where it runs"),
-  clear: works("-U, --clear", "remove what --move and --ban left", "--un-migrate, --un-move"),
-  expired: works("-e, --expired", "with --clear: only what has expired"),
-  lifetime: works("-u, --lifetime=DURATION", "with -M and -B: for so long, such as PT1H or P2D"),
+  move: works("-M, --move", "move a resource to --node, or off its current node", "--migrate"),
+  ban: works("-B, --ban", "ban a resource from --node, or from its current node"),
+  clear: works(
+    "-U, --clear",
+    "remove the constraints of --move and --ban",
+    "--un-migrate, --un-move",
+  ),
+  expired: works("-e, --expired", "with --clear: only expired constraints"),
+  lifetime: works(
+    "-u, --lifetime=DURATION",
+    "with -M and -B: expire after this time, such as PT1H or P2D",
+  ),
   promoted: works("--promoted", "with -M, -B and -U: only for the promoted role", "--master"),
   delete: works("-D, --delete", "remove a resource from the CIB; needs -t"),
   wait: works("--wait", "wait until the cluster has nothing left to do"),
   resource: works("-r, --resource=ID", "the resource"),
   node: works("-N, --node=NODE", "the node", "-H, --host-uname=NODE"),
   value: works("-v, --parameter-value=VALUE", "the value for -p", "--property-value=VALUE"),
-  meta: works("-m, --meta", "a meta attribute"),
-  utilization: works("-z, --utilization", "a utilization attribute"),
+  meta: works("-m, --meta", "use a meta attribute"),
+  utilization: works("-z, --utilization", "use a utilization attribute"),
   type: works("-t, --resource-type=ELEMENT", "with -D: primitive, group, clone ..."),
-  timeout: works("-T, --timeout=TIME", "with --wait: no longer than that"),
-  force: works("-f, --force", "do it although it seems wrong"),
-  quiet: works("-Q, --quiet", "print names alone"),
+  timeout: works("-T, --timeout=TIME", "with --wait: give up after this time"),
+  force: works("-f, --force", "override safety checks"),
+  quiet: works("-Q, --quiet", "print only names"),
   constraints: refused("-a, --constraints", "constraints of a resource", COLOCATED),
-  stack: refused("-A, --stack", "constraints of it and of what is tied to it", COLOCATED),
+  stack: refused(
+    "-A, --stack",
+    "constraints of a resource and of those colocated with it",
+    COLOCATED,
+  ),
   recursive: refused("--recursive", "follow colocations", COLOCATED),
   fail: refused(
     "-F, --fail",
-    "pretend a failure",
-    "the next monitor finds what has failed; quorate simulate --op-inject shows what would happen",
+    "simulate a failure",
+    "monitors detect real failures; quorate simulate --op-inject shows what would happen",
   ),
   restart: refused(
     "--restart",
     "stop and start a resource",
     "-p target-role -m -v Stopped, then --wait, then -v Started",
   ),
-  digests: refused("--digests", "digests of parameters", "they are the cluster's own"),
-  forceDemote: refused("--force-demote", "demote it here, past the cluster", BYPASS),
-  forceStop: refused("--force-stop", "stop it here, past the cluster", BYPASS),
-  forceStart: refused("--force-start", "start it here, past the cluster", BYPASS),
-  forcePromote: refused("--force-promote", "promote it here, past the cluster", BYPASS),
-  forceCheck: refused("--force-check[=LEVEL]", "check it here, past the cluster", BYPASS),
+  digests: refused("--digests", "digests of parameters", "digests are internal to the cluster"),
+  forceDemote: refused("--force-demote", "demote locally, bypassing the cluster", BYPASS),
+  forceStop: refused("--force-stop", "stop locally, bypassing the cluster", BYPASS),
+  forceStart: refused("--force-start", "start locally, bypassing the cluster", BYPASS),
+  forcePromote: refused("--force-promote", "promote locally, bypassing the cluster", BYPASS),
+  forceCheck: refused("--force-check[=LEVEL]", "check locally, bypassing the cluster", BYPASS),
   standards: refused("--list-standards", "kinds of agents", AGENTS),
   providers: refused("--list-ocf-providers", "providers of agents", AGENTS),
   agents: refused("--list-agents=STD:PROV", "agents", AGENTS),
@@ -112,15 +124,15 @@ const RESOURCE_FLAGS = {
   operation: refused(
     "-n, --operation=OPERATION",
     "with -C: one operation only",
-    "-C forgets all failures of the resource: leave it out",
+    "-C always clears all failures of the resource; omit this flag",
   ),
   interval: refused(
     "-I, --interval=N",
-    "with -C: of that operation",
-    "leave it out, as --operation",
+    "with -C: the interval of the operation",
+    "-C always clears all failures of the resource; omit this flag",
   ),
   setName: refused("-s, --set-name=ID", "id of the set", ADVANCED),
-  pairId: refused("-i, --nvpair=ID", "id of the pair", ADVANCED),
+  pairId: refused("-i, --nvpair=ID", "id of the nvpair", ADVANCED),
   ...OUTPUT_FLAGS,
   ...generalFlags("-h, --help"),
 } as const;
@@ -150,7 +162,7 @@ const COMMANDS: Readonly<Record<string, Work>> = {
 
 export const CRM_RESOURCE: CrmTool = {
   name: "crm_resource",
-  about: "Tells where resources run, changes their settings, and moves them.",
+  about: "Shows where resources run, changes their settings, and moves them.",
   flags: RESOURCE_FLAGS,
   run(given: GivenFlags, context) {
     const commands = given.all.filter(({ name }) => Object.hasOwn(COMMANDS, name));
@@ -163,7 +175,7 @@ export const CRM_RESOURCE: CrmTool = {
     }
     const [name = "list"] = names;
     if (name !== "set" && given.has("value")) {
-      throw new CommandFailure(EXIT.usage, "-v gives a value: say of what with -p NAME");
+      throw new CommandFailure(EXIT.usage, "-v needs -p NAME to name the parameter");
     }
     return COMMANDS[name]!(given, context);
   },

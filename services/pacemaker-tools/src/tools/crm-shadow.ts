@@ -1,6 +1,4 @@
-/**
- * `crm_shadow`: changes are made on a copy of the configuration, and reach the cluster all at once.
- */
+/** `crm_shadow`: stages changes in a copy of the configuration and commits them together. */
 import { mkdir, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import {
@@ -28,28 +26,32 @@ import {
   works,
 } from "../tool.ts";
 
-const NO_SHELL = "no shell is started: it says what to type";
+const NO_SHELL = "no shell is started; it prints the command to run";
 
 const FLAGS = {
-  which: works("-w, --which", "the name of the copy that is in use"),
-  display: works("-p, --display", "print it"),
-  diff: works("-d, --diff", "what it would change in the cluster"),
-  file: works("-F, --file", "where it is"),
+  which: works("-w, --which", "print the name of the active shadow CIB"),
+  display: works("-p, --display", "print the active shadow CIB"),
+  diff: works("-d, --diff", "show its differences from the live CIB"),
+  file: works("-F, --file", "print its file path"),
   edit: refused("-E, --edit", "open it in an editor", 'type: $EDITOR "$(crm_shadow --file)"'),
-  create: differs("-c, --create=NAME", "copy the configuration of the cluster", NO_SHELL),
-  createEmpty: differs("-e, --create-empty=NAME", "begin with an empty one", NO_SHELL),
-  reset: differs("-r, --reset=NAME", "copy the configuration again", NO_SHELL),
-  switch: differs("-s, --switch=NAME", "use this copy", NO_SHELL),
+  create: differs("-c, --create=NAME", "create a shadow CIB from the live CIB", NO_SHELL),
+  createEmpty: differs("-e, --create-empty=NAME", "create an empty shadow CIB", NO_SHELL),
+  reset: differs("-r, --reset=NAME", "reset a shadow CIB to the live CIB", NO_SHELL),
+  switch: differs("-s, --switch=NAME", "switch to this shadow CIB", NO_SHELL),
   commit: differs(
     "-C, --commit=NAME",
-    "give the cluster the configuration of the copy (needs --force)",
-    "refused when others have changed the cluster since",
+    "apply a shadow CIB to the cluster (needs --force)",
+    "refused if the live configuration changed in the meantime",
   ),
-  delete: works("-D, --delete=NAME", "remove the copy (needs --force)"),
-  force: works("-f, --force", "do it although it is dangerous, or the name is taken"),
-  batch: works("-b, --batch", "start no shell, which is so anyway"),
+  delete: works("-D, --delete=NAME", "delete a shadow CIB (needs --force)"),
+  force: works("-f, --force", "allow a dangerous command, or overwrite a shadow CIB"),
+  batch: works("-b, --batch", "do not start a shell (always the case)"),
   all: refused("-a, --all", "with --commit: the status too", "the cluster keeps its own status"),
-  validate: refused("-v, --validate-with=SCHEMA", "of an empty one", "it has the newest one"),
+  validate: refused(
+    "-v, --validate-with=SCHEMA",
+    "schema of an empty shadow CIB",
+    "the newest schema is always used",
+  ),
   ...generalFlags("-?, --help"),
 } as const;
 
@@ -59,7 +61,7 @@ const OF_NAMED = ["create", "createEmpty", "reset", "switch", "commit", "delete"
 
 export const CRM_SHADOW: CrmTool = {
   name: "crm_shadow",
-  about: "Makes a copy of the configuration to try changes on, and gives it to the cluster.",
+  about: "Stages changes in a copy of the configuration, and commits them to the cluster.",
   flags: FLAGS,
   meansCluster: true,
   async run(given: Given, context) {
@@ -105,7 +107,7 @@ async function showActive(given: Given, context: ToolContext): Promise<number> {
     const patch = makePatch(root, await readShadow(context, shadow), { versions: true });
     if (patch === null) return EXIT.ok;
     cli.environment.write(serializeXml(patch, { indent: true }));
-    return EXIT.error; // as with `diff`: they differ
+    return EXIT.error; // exit code 1, as with `diff`
   } else cli.print(name);
   return EXIT.ok;
 }
@@ -140,11 +142,11 @@ async function commit(context: ToolContext, shadow: Shadow): Promise<number> {
   const isNew = configurationOf(base).children.every(({ children }) => children.length === 0);
   if (!isNew && !equalElements(configurationOf(root), configurationOf(base))) {
     const message =
-      `the cluster was changed since ${shadow.name} was made. crm_shadow --diff shows how they differ; ` +
-      `cibadmin --replace -o configuration -x ${shadow.file} takes the copy in spite of it`;
+      `the cluster was changed since ${shadow.name} was created. crm_shadow --diff shows how they differ; ` +
+      `cibadmin --replace -o configuration -x ${shadow.file} applies the copy anyway`;
     throw new CommandFailure(EXIT.old, message);
   }
-  // With the version that was looked at, so that nobody's change in the meantime is lost
+  // Send the version just read, so that a concurrent change is not overwritten.
   const document = withSection(withSection(root, configurationOf(wanted)), makeElement("status"));
   const xml = serializeXml(document);
   const operation = { kind: "replace", section: "all", xml, force: false } as const;
@@ -154,7 +156,9 @@ async function commit(context: ToolContext, shadow: Shadow): Promise<number> {
   return EXIT.ok;
 }
 
-/** The copy, and beside it what it began with. */
+/**
+ * Writes the shadow CIB and a `.base` copy, which `commit` uses to detect changes in the cluster.
+ */
 async function write({ cli }: ToolContext, shadow: Shadow, root: XmlElement): Promise<void> {
   const text = serializeXml(withAttribute(root, "dc-uuid", null), { indent: true });
   await mkdir(dirname(shadow.file), { recursive: true, mode: 0o700 });
@@ -175,7 +179,7 @@ function baseOf({ file }: Shadow): string {
 async function readShadow({ cli }: ToolContext, { name, file }: Shadow): Promise<XmlElement> {
   const text = await cli.environment.readFile(file).catch(() => null);
   if (text === null) {
-    const message = `there is no shadow CIB ${name}. Make it: crm_shadow --create=${name}`;
+    const message = `there is no shadow CIB ${name}. Create it: crm_shadow --create=${name}`;
     throw new CommandFailure(EXIT.notFound, message);
   }
   const parsed = parseXml(text);

@@ -1,6 +1,4 @@
-/**
- * `crm_simulate`: what the cluster would do. `quorate simulate` has the same flags, and does it.
- */
+/** `crm_simulate`: forwards its flags to `quorate simulate`. */
 import { EXIT, fetchCib, readCibFile } from "@quorate/cli";
 import { localTimeText } from "@quorate/terminal";
 import { Command } from "commander";
@@ -18,63 +16,67 @@ import {
 } from "../tool.ts";
 
 const PROFILE =
-  "time one file after the other: for f in DIR/*.xml; do time crm_simulate -R -Q -x $f; done";
+  "time each file in a loop: for f in DIR/*.xml; do time crm_simulate -R -Q -x $f; done";
 
 const FLAGS = {
   run: works("-R, --run", "show what the cluster would do"),
-  simulate: works("-S, --simulate", "simulate it too, and show the state after it"),
-  inPlace: works("-X, --in-place", "the same, and save the state in the file it came from"),
+  simulate: works("-S, --simulate", "simulate the transition and show the resulting state"),
+  inPlace: works("-X, --in-place", "like -S, and write the result back to the input file"),
   attributes: works("-A, --show-attrs", "show the attributes of the nodes"),
   failCounts: works("-c, --show-failcounts", "show the fail counts"),
-  scores: differs("-s, --show-scores", "show the scores", "with what each is made of"),
-  utilization: works("-U, --show-utilization", "show what nodes offer and resources take"),
-  nodeUp: works("-u, --node-up=NODE", "as if this node were there"),
-  nodeDown: works("-d, --node-down=NODE", "as if this node had left"),
-  nodeFail: works("-f, --node-fail=NODE", "as if this node were lost"),
-  inject: works("-i, --op-inject=OPSPEC", "as if this operation had had this result"),
-  fail: works("-F, --op-fail=OPSPEC", "let this operation fail when it is carried out"),
-  date: works("-t, --set-datetime=DATETIME", "as if it were then"),
-  quorum: works("-q, --quorum=QUORUM", "as if the cluster had quorum, or had it not"),
-  grant: works("-g, --ticket-grant=TICKET", "as if this ticket were granted"),
-  revoke: works("-r, --ticket-revoke=TICKET", "as if this ticket were revoked"),
-  standby: works("-b, --ticket-standby=TICKET", "as if this ticket were in standby"),
-  activate: works("-e, --ticket-activate=TICKET", "as if this ticket were active"),
-  saveInput: works("-I, --save-input=FILE", "save the CIB as it is decided about"),
-  saveOutput: works("-O, --save-output=FILE", "save the CIB as it is afterwards"),
+  scores: differs(
+    "-s, --show-scores",
+    "show the scores",
+    "each score is shown with its components",
+  ),
+  utilization: works("-U, --show-utilization", "show node capacity and resource utilization"),
+  nodeUp: works("-u, --node-up=NODE", "simulate this node coming online"),
+  nodeDown: works("-d, --node-down=NODE", "simulate this node leaving cleanly"),
+  nodeFail: works("-f, --node-fail=NODE", "simulate this node failing"),
+  inject: works("-i, --op-inject=OPSPEC", "inject this operation result"),
+  fail: works("-F, --op-fail=OPSPEC", "fail this operation when it runs"),
+  date: works("-t, --set-datetime=DATETIME", "simulate at this time"),
+  quorum: works("-q, --quorum=QUORUM", "simulate having or lacking quorum"),
+  grant: works("-g, --ticket-grant=TICKET", "simulate granting this ticket"),
+  revoke: works("-r, --ticket-revoke=TICKET", "simulate revoking this ticket"),
+  standby: works("-b, --ticket-standby=TICKET", "simulate putting this ticket in standby"),
+  activate: works("-e, --ticket-activate=TICKET", "simulate activating this ticket"),
+  saveInput: works("-I, --save-input=FILE", "save the scheduler's input CIB"),
+  saveOutput: works("-O, --save-output=FILE", "save the resulting CIB"),
   saveGraph: works("-G, --save-graph=FILE", "save the transition graph as XML"),
   saveDot: works("-D, --save-dotfile=FILE", "save the transition graph for graphviz"),
-  live: works("-L, --live-check", "start from the CIB of the running cluster"),
-  file: works("-x, --xml-file=FILE", "start from this file"),
-  pipe: works("-p, --xml-pipe", "start from the CIB on standard input"),
-  quiet: works("-Q, --quiet", "leave out the states"),
+  live: works("-L, --live-check", "use the live CIB"),
+  file: works("-x, --xml-file=FILE", "read the CIB from this file"),
+  pipe: works("-p, --xml-pipe", "read the CIB from standard input"),
+  quiet: works("-Q, --quiet", "omit the cluster state before and after"),
   pending: differs("-j, --pending", "show pending operations", "they are always shown"),
   outputAs: differs(
     "--output-as=FORMAT",
-    "form of the output: text, xml or json",
-    "in XML, failed operations have no number of the call",
+    "output format: text, xml or json",
+    "in XML, failed operations have no call id",
   ),
   allActions: refused(
     "-a, --all-actions",
-    "actions that are not to be done, too",
-    "`quorate why RESOURCE` says why something is not done",
+    "include actions that are not required",
+    "`quorate why RESOURCE` explains a missing action",
   ),
   profile: refused("-P, --profile=DIR", "time all files of a directory", PROFILE),
   repeat: refused("-N, --repeat=N", "for --profile", PROFILE),
   watchdog: refused(
     "-w, --watchdog=DEVICE",
-    "as if there were a watchdog",
+    "simulate having a watchdog",
     "quorate simulate --set-option have-watchdog=true",
   ),
-  outputTo: refused("--output-to=FILE", "write it into this file", "redirect the output"),
-  textFancy: differs("--text-fancy", "more highly formatted text", "the text is the same"),
+  outputTo: refused("--output-to=FILE", "write the output to this file", "redirect the output"),
+  textFancy: differs("--text-fancy", "more highly formatted text", "it has no effect"),
   ...generalFlags("-h, --help"),
 } as const;
 
 type Given = GivenFlags<keyof typeof FLAGS>;
 
-/** Flags that mean nothing to `quorate simulate`. */
+/** Flags that are not forwarded to `quorate simulate`. */
 const OWN: ReadonlySet<string> = new Set(["verbose", "textFancy"]);
-/** Without one of these it only shows the state. */
+/** Flags that trigger a simulation. Without any of them, the tool only shows the current state. */
 const WORK: readonly (keyof typeof FLAGS)[] = [
   "run",
   "simulate",

@@ -1,4 +1,4 @@
-/** `crm_standby`: whether a node may run resources. */
+/** `crm_standby`: shows or changes whether a node is in standby. */
 import { isTrue, parseBoolean } from "@quorate/cib";
 import { CommandFailure, EXIT, fetchCib, setNodeAttribute } from "@quorate/cli";
 import { nodePlace, pairsIn, removalOf, transientPairs } from "./attribute-store.ts";
@@ -14,18 +14,18 @@ import {
 } from "../tool.ts";
 
 const FLAGS = {
-  query: works("-G, --query", "print it (default)", "--get-value"),
+  query: works("-G, --query", "print the standby state (default)", "--get-value"),
   update: differs(
     "-v, --update=VALUE",
-    "on: the node runs nothing; off: it may again",
-    "other values than on, off, true, false and the like are refused",
+    "on: the node runs no resources; off: it may run them",
+    "values other than booleans (on, off, true, false, ...) are refused",
     "--attr-value=VALUE",
   ),
-  delete: works("-D, --delete", "back to the default, which is off", "--delete-attr"),
-  node: works("-N, --node=NODE", "this node instead of the own one", "-U, --uname=NODE"),
+  delete: works("-D, --delete", "reset to the default, which is off", "--delete-attr"),
+  node: works("-N, --node=NODE", "the node (default: the local node)", "-U, --uname=NODE"),
   lifetime: works("-l, --lifetime=LIFETIME", "forever (default), or reboot: until it restarts"),
-  quiet: works("-q, --quiet", "print on or off alone", "-Q"),
-  id: refused("-i, --id=ID", "id of the pair", "it is chosen by itself"),
+  quiet: works("-q, --quiet", "print only on or off", "-Q"),
+  id: refused("-i, --id=ID", "id of the nvpair", "the id is generated automatically"),
   ...generalFlags("-?, --help"),
 } as const;
 
@@ -35,7 +35,7 @@ const NAME = "standby";
 
 export const CRM_STANDBY: CrmTool = {
   name: "crm_standby",
-  about: "Takes a node out of service, and back: in standby it runs no resources.",
+  about: "Puts a node in standby, where it runs no resources, or brings it back.",
   flags: FLAGS,
   async run(given: Given, context) {
     const lifetime = given.value("lifetime");
@@ -53,7 +53,7 @@ export const CRM_STANDBY: CrmTool = {
 
 interface Target {
   readonly node: string;
-  /** Null: whichever is set. */
+  /** "forever", "reboot", or null for either. */
   readonly lifetime: string | null;
 }
 

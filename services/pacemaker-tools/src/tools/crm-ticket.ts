@@ -1,4 +1,7 @@
-/** `crm_ticket`: the tickets of a CIB. A running cluster has none: see docs/limits.md. */
+/**
+ * `crm_ticket`: lists the tickets of a CIB. A live cluster does not support tickets; see
+ * docs/limits.md.
+ */
 import { type Cib, attribute, child, children, makeElement, serializeXml } from "@quorate/cib";
 import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import { localTimeText } from "@quorate/terminal";
@@ -12,26 +15,34 @@ const NOT_GRANTED =
 const change = (spelling: string, about: string): ToolFlag => refused(spelling, about, NOT_GRANTED);
 
 const FLAGS = {
-  info: works("-l, --info", "each ticket, and whether it is granted (default)"),
-  details: differs("-L, --details", "the same with the time", "attributes of its own are left out"),
-  raw: works("-w, --raw", "the names alone"),
-  xml: works("-q, --query-xml", "the XML of their states"),
-  constraints: works("-c, --constraints", "the constraints that depend on them"),
-  ticket: works("-t, --ticket=ID", "of this ticket"),
-  quiet: differs("-Q, --quiet", "print less", "there is nothing to leave out"),
-  force: works("-f, --force", "for commands that are dangerous: there is none"),
-  grant: change("-g, --grant", "grant it to this cluster"),
-  revoke: change("-r, --revoke", "take it from this cluster"),
-  standby: change("-s, --standby", "let go of what depends on it"),
-  activate: change("-a, --activate", "end that"),
-  get: refused("-G, --get-attr=NAME", "print an attribute of it", "--query-xml prints all"),
-  set: change("-S, --set-attr=NAME", "set an attribute of it"),
-  delete: change("-D, --delete-attr=NAME", "delete an attribute of it"),
-  cleanup: change("-C, --cleanup", "forget its state"),
+  info: works("-l, --info", "list tickets and whether they are granted (default)"),
+  details: differs(
+    "-L, --details",
+    "like --info, with the time of the last grant",
+    "custom attributes are omitted",
+  ),
+  raw: works("-w, --raw", "list only the names"),
+  xml: works("-q, --query-xml", "print the ticket states as XML"),
+  constraints: works("-c, --constraints", "print the constraints that depend on the tickets"),
+  ticket: works("-t, --ticket=ID", "select this ticket"),
+  quiet: differs("-Q, --quiet", "print less", "it has no effect"),
+  force: works("-f, --force", "allow dangerous commands (none are supported)"),
+  grant: change("-g, --grant", "grant the ticket to this cluster"),
+  revoke: change("-r, --revoke", "revoke the ticket from this cluster"),
+  standby: change("-s, --standby", "put the ticket in standby"),
+  activate: change("-a, --activate", "take the ticket out of standby"),
+  get: refused(
+    "-G, --get-attr=NAME",
+    "print a ticket attribute",
+    "--query-xml prints all attributes",
+  ),
+  set: change("-S, --set-attr=NAME", "set a ticket attribute"),
+  delete: change("-D, --delete-attr=NAME", "delete a ticket attribute"),
+  cleanup: change("-C, --cleanup", "clear the ticket's state"),
   value: change("-v, --attr-value=VALUE", "for --set-attr"),
   fallback: change("-d, --default=VALUE", "for --get-attr"),
   setName: change("-n, --set-name=ID", "id of the set of attributes"),
-  pairId: change("-i, --nvpair=ID", "id of the pair"),
+  pairId: change("-i, --nvpair=ID", "id of the nvpair"),
   ...generalFlags("-h, --help"),
 } as const;
 
@@ -39,7 +50,7 @@ type Given = GivenFlags<keyof typeof FLAGS>;
 
 export const CRM_TICKET: CrmTool = {
   name: "crm_ticket",
-  about: "Tells the tickets of a CIB.",
+  about: "Lists the tickets of a CIB.",
   flags: FLAGS,
   async run(given: Given, { cli }) {
     const cib = await fetchCib(await cli.client());
@@ -76,7 +87,7 @@ function statesOf({ root }: Cib): readonly ReturnType<typeof makeElement>[] {
   return tickets === null ? [] : children(tickets, "ticket_state");
 }
 
-/** One that only a constraint names was never granted. */
+/** Lists all tickets. A ticket that appears only in a constraint counts as never granted. */
 function knownTickets(cib: Cib): readonly Ticket[] {
   const granted = ticketsOf(cib);
   const names = new Set(constraintsOf(cib).flatMap((one) => attribute(one, "ticket") ?? []));

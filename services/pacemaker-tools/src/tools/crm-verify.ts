@@ -1,4 +1,4 @@
-/** `crm_verify`: whether a CIB is valid, and what the cluster would find wrong with it. */
+/** `crm_verify`: validates a CIB and reports the warnings that the cluster would raise. */
 import { EXIT, readInputFile, replaceOutputFile } from "@quorate/cli";
 import { issueLine } from "@quorate/terminal";
 import type { Issue } from "@quorate/core";
@@ -9,21 +9,21 @@ import { pacemakerResult } from "../pacemaker-result.ts";
 import { type CrmTool, type GivenFlags, type ToolContext, differs, works } from "../tool.ts";
 
 const FLAGS = {
-  live: differs("-L, --live-check", "the CIB of the running cluster", "that is the default too"),
+  live: differs("-L, --live-check", "check the live CIB", "this is also the default"),
   file: differs(
     "-x, --xml-file=FILE",
-    "this file (- for standard input)",
-    "a CIB of any age is taken",
+    "check this file (- for standard input)",
+    "old schemas are accepted too",
   ),
-  pipe: works("-p, --xml-pipe", "the CIB on standard input"),
-  text: works("-X, --xml-text=XML", "the CIB itself"),
-  save: works("-S, --save-xml=FILE", "save what was checked in this file"),
+  pipe: works("-p, --xml-pipe", "read the CIB from standard input"),
+  text: works("-X, --xml-text=XML", "check this XML text"),
+  save: works("-S, --save-xml=FILE", "save the checked CIB to this file"),
   ...OUTPUT_FLAGS,
   ...generalFlags("-h, --help"),
   verbose: differs(
     "-V, --verbose",
-    "tell warnings too",
-    "warnings alone do not make the exit code 78",
+    "show warnings too",
+    "warnings alone do not cause exit code 78",
   ),
 } as const;
 
@@ -55,9 +55,9 @@ function summaryOf(
   issues: readonly Issue[],
   { errors, told }: { readonly errors: readonly Issue[]; readonly told: readonly Issue[] },
 ): string {
-  const more = told.length < issues.length ? " -V tells them all." : "";
+  const more = told.length < issues.length ? " Use -V to show all issues." : "";
   if (errors.length > 0) return `crm_verify: Errors found during check: config not valid.${more}\n`;
-  const text = "Warnings found during check: the config is valid, and may not do what is meant";
+  const text = "Warnings found during check: the config is valid, but may not work as intended";
   return issues.length === 0 ? "" : `crm_verify: ${text}.${more}\n`;
 }
 

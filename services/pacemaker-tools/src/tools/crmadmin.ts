@@ -1,7 +1,4 @@
-/**
- * `crmadmin`: whether the controllers of the nodes answer, which of them is the DC, and which nodes
- * there are.
- */
+/** `crmadmin`: shows the state of a node's controller, the DC, or the list of nodes. */
 import { type XmlElement, makeElement } from "@quorate/cib";
 import { CommandFailure, EXIT } from "@quorate/cli";
 import type { ClusterStatus, NodeStatus, ResourceStatus } from "@quorate/wire";
@@ -18,23 +15,24 @@ import {
   works,
 } from "../tool.ts";
 
-const SERVICES = "`quorate status` tells what is wrong, `systemctl status 'quorate-*'` which run";
+const SERVICES =
+  "`quorate status` shows problems, and `systemctl status 'quorate-*'` shows the services";
 
 const FLAGS = {
   status: differs(
     "-S, --status=NODE",
-    "whether the controller of a node answers",
-    "a node that is not heard is told at once, and not after the time-out",
+    "show the state of a node's controller",
+    "an unreachable node is reported immediately, not after the timeout",
   ),
-  dc: works("-D, --dc_lookup", "the node that is the DC"),
+  dc: works("-D, --dc_lookup", "show which node is the DC"),
   nodes: works("-N, --nodes[=TYPE]", "names and ids of the nodes: all, cluster, guest or remote"),
-  bash: works("-B, --bash-export", "with -N: as lines that a shell can read"),
+  bash: works("-B, --bash-export", "with -N: print shell export statements"),
   timeout: differs(
     "-t, --timeout=TIMESPEC",
-    "wait so long for an answer",
-    "this node answers at once, or there is none within 5 s",
+    "wait at most this long for a reply",
+    "the local node replies immediately, and the timeout is always 5 s",
   ),
-  quiet: works("-q, --quiet", "print the names or the state alone"),
+  quiet: works("-q, --quiet", "print only the names or the state"),
   launcher: refused("-P, --pacemakerd", "whether the daemons run", SERVICES),
   ipcName: refused("-i, --ipc-name=NAME", "for --pacemakerd", SERVICES),
   ...OUTPUT_FLAGS,
@@ -47,7 +45,7 @@ const COMMANDS: ReadonlySet<string> = new Set(["status", "dc", "nodes"]);
 
 export const CRMADMIN: CrmTool = {
   name: "crmadmin",
-  about: "Tells whether the controller of a node answers, and which node is the DC.",
+  about: "Shows the state of a node's controller, and which node is the DC.",
   flags: FLAGS,
   async run(given: Given, context) {
     const command = given.all.findLast(({ name }) => COMMANDS.has(name));
@@ -66,7 +64,7 @@ export const CRMADMIN: CrmTool = {
 
 interface Said {
   readonly text: string;
-  /** For --quiet. */
+  /** The output for --quiet. */
   readonly short: string;
   readonly element: XmlElement | null;
 }
@@ -77,7 +75,9 @@ function dcOf({ dc }: ClusterStatus): Said {
   return { text: `Designated Controller is: ${dc}`, short: dc, element };
 }
 
-/** In Pacemaker's words: scripts look for "S_IDLE", and for "ok" at the end. */
+/**
+ * Returns the controller's state in Pacemaker's wording: scripts match "S_IDLE" and the final "ok".
+ */
 function stateOf(name: string, status: ClusterStatus): Said {
   const node = status.nodes.find((one) => one.name === name);
   if (node === undefined)
@@ -89,12 +89,15 @@ function stateOf(name: string, status: ClusterStatus): Said {
   return { text: `Controller on ${name} in state ${state}: ok`, short: state, element };
 }
 
-/** A node that has died a moment ago is a member still: it counts whether it is heard now. */
+/**
+ * Returns why a node is unreachable, or null if it is reachable. Checks the links too, because a
+ * node that just died is still a member.
+ */
 function whyUnheard(node: NodeStatus, status: ClusterStatus): string | null {
   if (node.name === status.node) return null;
   if (!node.online) return `it is ${node.state}`;
   const isHeard = node.links.length === 0 || node.links.some(({ up }) => up);
-  return isHeard ? null : "it is not heard on any link";
+  return isHeard ? null : "it is unreachable on all links";
 }
 
 function isBusy({ pendingFencing, resources }: ClusterStatus): boolean {

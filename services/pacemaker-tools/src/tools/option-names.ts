@@ -1,15 +1,15 @@
-/** Options by the names that Heartbeat 2 and Pacemaker 1 gave them. Pure. */
+/** Translates option names from Heartbeat 2 and Pacemaker 1 to their current names. Pure. */
 import { CLUSTER_OPTION_CHANGES, HEARTBEAT_META_NAMES } from "@quorate/cib";
 import { CommandFailure, EXIT } from "@quorate/cli";
 
 export interface NamedOption {
   readonly scope: string;
   readonly name: string;
-  /** Null: there is none in this command. */
+  /** Null if the command sets no value. */
   readonly value: string | null;
 }
 
-/** @throws CommandFailure when the option has no counterpart today */
+/** @throws CommandFailure if the option has no current equivalent */
 export function optionOfToday<Option extends NamedOption>(
   option: Option,
 ): Omit<Option, "scope"> & { readonly scope: Option["scope"] | "op_defaults" | "rsc_defaults" } {
@@ -20,7 +20,7 @@ export function optionOfToday<Option extends NamedOption>(
   const isLost = change.onlyValue !== undefined && value !== null && value !== change.onlyValue;
   if (change.name === null || isLost) {
     const why = change.why === undefined ? "" : `: ${change.why}`;
-    throw new CommandFailure(EXIT.usage, `${name} is of the past and has no effect${why}`);
+    throw new CommandFailure(EXIT.usage, `${name} is obsolete and has no effect${why}`);
   }
   const isMoved = change.to !== "crm_config";
   return {

@@ -1,20 +1,20 @@
 /**
- * `pacemakerd`: its version alone. Debian's agents ask `crm_node` for the name of the node only
- * where they find a pacemakerd of version 1.1.8 or later, and take the name of the host otherwise.
+ * `pacemakerd`: only reports a version. Debian's agents get the node name from `crm_node` only if
+ * they find pacemakerd 1.1.8 or later; otherwise they use the host name.
  */
 import { FEATURE_SET } from "@quorate/cib";
 import { CommandFailure, EXIT } from "@quorate/cli";
 import { PACEMAKER_VERSION } from "@quorate/ocf";
 import { type CrmTool, type GivenFlags, differs, refused, works } from "../tool.ts";
 
-/** Of Pacemaker's features those that scripts ask for. */
+/** The Pacemaker feature names that scripts check for. */
 const FEATURES = "monotonic ncurses systemd";
 
 function buildText(version: string): string {
   return `Pacemaker ${PACEMAKER_VERSION} (Build: quorate-${version})`;
 }
 
-/** As `cibadmin -!` has it. */
+/** Returns the version and feature line that `cibadmin -!` prints. */
 export function featureText(version: string): string {
   return `${buildText(version)}: ${FEATURES}`;
 }
@@ -25,30 +25,30 @@ const STANDBY = "quorate node standby NODE";
 const FLAGS = {
   release: differs(
     "-$, --version",
-    "the version of Pacemaker that these tools follow",
-    "the second line has that of Quorate",
+    "show the Pacemaker version that these tools follow",
+    "the second line shows Quorate's version",
   ),
   features: differs(
     "-F, --features",
-    "the same with what it can do",
-    "of its features only those that scripts ask for",
+    "show the version and features",
+    "only the features that scripts check are listed",
   ),
   foreground: refused("-f, --foreground", "start the cluster", UNITS),
-  pidFile: refused("-p, --pid-file=FILE", "for the daemon", UNITS),
+  pidFile: refused("-p, --pid-file=FILE", "PID file of the daemon", UNITS),
   shutdown: refused("-S, --shutdown", "stop the cluster on this machine", UNITS),
   standby: refused("-s, --standby", "start in standby", STANDBY),
-  outputAs: refused("--output-as=FORMAT", "form of the output", "it is text"),
-  outputTo: refused("--output-to=FILE", "write it into this file", "redirect the output"),
+  outputAs: refused("--output-as=FORMAT", "output format", "the output is always text"),
+  outputTo: refused("--output-to=FILE", "write the output to this file", "redirect the output"),
   textFancy: refused("--text-fancy", "more highly formatted text", "there is nothing to format"),
-  help: works("-h, --help", "this text; `--help-all` and its like print the same"),
-  verbose: differs("-V, --verbose", "say more", "there is nothing more to say"),
+  help: works("-h, --help", "show this help; `--help-all` and similar flags do the same"),
+  verbose: differs("-V, --verbose", "increase verbosity", "it has no effect"),
 } as const;
 
 type Given = GivenFlags<keyof typeof FLAGS>;
 
 export const PACEMAKERD: CrmTool = {
   name: "pacemakerd",
-  about: "Tells which version of Pacemaker these tools follow. It starts nothing.",
+  about: "Shows which version of Pacemaker these tools follow. It starts no daemons.",
   flags: FLAGS,
   async run(given: Given, { cli, version }) {
     if (given.has("features")) {
@@ -56,7 +56,8 @@ export const PACEMAKERD: CrmTool = {
       cli.print(` Supporting v${FEATURE_SET}: ${FEATURES}`);
       return EXIT.ok;
     }
-    if (!given.has("release")) throw new CommandFailure(EXIT.usage, `it starts nothing: ${UNITS}`);
+    if (!given.has("release"))
+      throw new CommandFailure(EXIT.usage, `this command only reports a version; ${UNITS}`);
     cli.print(`Pacemaker ${PACEMAKER_VERSION}`);
     cli.print(`Quorate ${version}, whose tools work as those of that version`);
     return EXIT.ok;

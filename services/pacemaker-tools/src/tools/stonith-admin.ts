@@ -1,4 +1,4 @@
-/** `stonith_admin`: fences nodes, and tells of fence devices and past fencing. */
+/** `stonith_admin`: fences nodes, and shows fence devices and the fencing history. */
 import { makeElement, parseTimeMs } from "@quorate/cib";
 import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import { localTimeText } from "@quorate/terminal";
@@ -20,7 +20,7 @@ import {
 } from "../tool.ts";
 
 const IN_CIB = "fence devices are resources of class stonith: cibadmin -C -o resources";
-const TOPOLOGY = "levels stand in the CIB: cibadmin -M -c -o fencing-topology";
+const TOPOLOGY = "fencing levels are configured in the CIB: cibadmin -M -c -o fencing-topology";
 const AGENT = "call the agent itself: AGENT -o metadata, or with its parameters -o monitor";
 
 const FLAGS = {
@@ -28,42 +28,42 @@ const FLAGS = {
   fence: works("-F, --fence=HOST", "switch a node off"),
   confirm: differs(
     "-C, --confirm=HOST",
-    "vouch that a node is off",
-    "it asks for the name of the node; a script says --yes-i-have-checked-that-it-is-off",
+    "confirm manually that a node is off",
+    "it prompts for the node's name; scripts pass --yes-i-have-checked-that-it-is-off",
   ),
   checked: differs(
     "--yes-i-have-checked-that-it-is-off",
-    "you have seen with your own eyes that the node has no power",
-    "there is no such flag",
+    "with --confirm: you have verified that the node has no power",
+    "Pacemaker has no such flag",
   ),
-  registered: works("-L, --list-registered", "the fence devices"),
-  list: works("-l, --list=HOST", "the fence devices that can switch a node"),
+  registered: works("-L, --list-registered", "list the fence devices"),
+  list: works("-l, --list=HOST", "list the devices that can fence a node"),
   targets: differs(
     "-s, --list-targets=DEVICE",
-    "the nodes that a device can switch",
-    "a device that must be asked for them is named, not asked",
+    "list the nodes that a device can fence",
+    "a device with a dynamic host list is not queried; use --query",
   ),
   query: differs(
     "-Q, --query=DEVICE",
-    "ask a device for the power of its nodes",
-    "it says what it found; nothing is switched",
+    "query a device for the power status of its nodes",
+    "it prints the result for each node; nothing is switched",
   ),
   history: differs(
     "-H, --history=NODE",
-    "fencing of the past (* for all nodes)",
-    "all that is remembered",
+    "show the fencing history (* for all nodes)",
+    "it shows all stored records",
   ),
-  last: works("-h, --last=NODE", "when a node was last fenced"),
+  last: works("-h, --last=NODE", "show when a node was last fenced"),
   quiet: works("-q, --quiet", "print less"),
   timeout: differs(
     "-t, --timeout=SECONDS",
-    "wait so long",
-    "it is refused: time-outs stand with the devices in the CIB",
+    "wait at most this long",
+    "it is refused; configure timeouts on the devices in the CIB",
   ),
   unfence: refused(
     "-U, --unfence=HOST",
-    "let a node in again",
-    "a node that joins is let in by itself",
+    "unfence a node",
+    "a node is unfenced automatically when it joins",
   ),
   installed: refused(
     "-I, --list-installed",
@@ -83,25 +83,29 @@ const FLAGS = {
   envOption: refused("-e, --env-option=PARAM", "parameter of a device", IN_CIB),
   cleanup: refused(
     "-c, --cleanup",
-    "with --history: forget it",
-    "the history is kept; old entries go by themselves",
+    "with --history: clear the history",
+    "old history entries are removed automatically",
   ),
   broadcast: differs(
     "-b, --broadcast",
-    "with --history: of all nodes",
+    "with --history: collect it from all nodes",
     "all nodes have the same history anyway",
   ),
-  tag: works("-T, --tag=TAG", "who asks, for the log and the history"),
-  delay: refused("-y, --delay=SECONDS", "wait before it", "set pcmk_delay_base of the device"),
-  nodeId: refused("-n, --as-node-id", "with --last: the node by its id", "name it: crm_node -N ID"),
+  tag: works("-T, --tag=TAG", "identify the caller in the log and the history"),
+  delay: refused("-y, --delay=SECONDS", "delay the fencing", "set pcmk_delay_base of the device"),
+  nodeId: refused(
+    "-n, --as-node-id",
+    "with --last: the node by its id",
+    "use the node name, which crm_node -N ID prints",
+  ),
   tolerance: differs(
     "--tolerance=SECONDS",
     "do nothing if the node was fenced just now",
-    "nothing is done as long as it has not joined again, and a reboot counts for --fence too",
+    "a fenced node is skipped until it rejoins, and a reboot also satisfies --fence",
   ),
   cgi: refused(
     "--html-cgi",
-    "with HTTP headers",
+    "add HTTP headers",
     "crm_mon --output-as=html --html-cgi -m has the history",
   ),
   stylesheet: refused("--html-stylesheet=URI", "style sheet", "see --html-cgi"),
@@ -127,7 +131,7 @@ const COMMANDS: Readonly<Record<string, Work>> = {
 
 export const STONITH_ADMIN: CrmTool = {
   name: "stonith_admin",
-  about: "Fences nodes, and tells of fence devices and of fencing in the past.",
+  about: "Fences nodes, and shows fence devices and the fencing history.",
   flags: FLAGS,
   run(given: Given, context) {
     if (given.has("timeout")) {
@@ -138,7 +142,7 @@ export const STONITH_ADMIN: CrmTool = {
     const commands = given.all.filter(({ name }) => Object.hasOwn(COMMANDS, name));
     const [command] = commands;
     if (command === undefined || commands.length > 1) {
-      const what = command === undefined ? "no command given." : "only one thing at a time.";
+      const what = command === undefined ? "no command given." : "only one command at a time.";
       throw new CommandFailure(EXIT.usage, `${what} See stonith_admin --help`);
     }
     return COMMANDS[command.name]!(command.value ?? "", given, context);
@@ -164,8 +168,8 @@ async function fence(
   switch (outcome) {
     case "succeeded":
       if (action === "off" && done !== "off" && !isTolerant) {
-        const why = "a fencing that was under way already was carried out";
-        throw fail(EXIT.error, `${node} was fenced, but perhaps switched on again: ${why}`);
+        const why = "a fencing that was already in progress was used instead";
+        throw fail(EXIT.error, `${node} was fenced, but may have been switched on again: ${why}`);
       }
       return EXIT.ok;
     case "refused":
@@ -173,7 +177,7 @@ async function fence(
     case "failed":
       throw fail(
         EXIT.error,
-        `fencing of ${node} FAILED${addition}. Nothing of it is started elsewhere`,
+        `fencing of ${node} FAILED${addition}. Its resources cannot start elsewhere`,
       );
     case "unknown":
       throw fail(
@@ -183,7 +187,7 @@ async function fence(
   }
 }
 
-/** In milliseconds. */
+/** Returns the --tolerance value in milliseconds, or 0 if it is absent. */
 function toleranceOf(given: Given): number {
   const text = given.value("tolerance");
   if (text === null) return 0;
@@ -192,27 +196,30 @@ function toleranceOf(given: Given): number {
   throw new CommandFailure(EXIT.usage, `--tolerance=${text}: expected a time such as 5s`);
 }
 
-/** It takes the place of the proof that the node is off: nobody may do it by mistake. */
+/**
+ * Confirms manually that a node is off. This replaces verification by a fence device, so it needs
+ * an explicit acknowledgement.
+ */
 async function confirm(node: string, given: Given, context: ToolContext): Promise<number> {
   const { cli, cibFile } = context;
   context.actsAs("fence confirm");
   const question =
-    `If ${node} still runs, its resources then run twice and DATA WILL BE DESTROYED.\n` +
-    `Type the name of the node if you have seen that it has no power: `;
+    `If ${node} is still running, its resources will run twice and DATA WILL BE DESTROYED.\n` +
+    `Type the node's name if you have verified that it has no power: `;
   const isAsked = !given.has("checked") && cibFile === null;
   const answer = isAsked ? ((await cli.environment.askLine?.(question)) ?? null) : node;
   if (answer?.trim() !== node) {
     const message =
-      `nothing was confirmed. Look whether ${node} really has no power, ` +
+      `nothing was confirmed. Check that ${node} really has no power, ` +
       `then add --yes-i-have-checked-that-it-is-off`;
     throw new CommandFailure(EXIT.unsafe, message);
   }
   await (await cli.client()).confirmFence({ node, by: cli.environment.user });
-  cli.printLine(`Confirmed on your word: ${node} counts as off`);
+  cli.printLine(`Confirmed manually: ${node} counts as off`);
   return EXIT.ok;
 }
 
-/** `node` null: all devices. */
+/** Lists the devices that can fence `node`, or all devices if `node` is null. */
 async function listDevices(
   node: string | null,
   given: Given,
@@ -244,7 +251,7 @@ async function listTargets(id: string, _: Given, { cli }: ToolContext): Promise<
   if (isAsked(device)) {
     throw new CommandFailure(
       EXIT.indeterminate,
-      `${id} itself knows its nodes. Ask it with --query=${id}`,
+      `${id} has a dynamic host list. Query it with --query=${id}`,
     );
   }
   for (const node of nodeIds(cib).keys()) if (plugFor(node, device) !== null) cli.printLine(node);
