@@ -34,7 +34,7 @@ test("preflight reports the broken link once for all nodes", async () => {
   expect(code, stdout).toBe(1);
   const [, , head, text] = stdout.split("\n");
   expect(`${head}${text}`).toMatch(
-    /^ERROR +links +node1, node2, node3 +hears no other node on the link nats$/,
+    /^ERROR +links +node1, node2, node3 +receives no heartbeats on link nats$/,
   );
 });
 

@@ -84,7 +84,7 @@ test.runIf(KIND === "namespaces")("reports each problem with a remedy", async ()
   ]);
   const said = found.map(({ text }) => text).join("\n");
   expect(said).toContain(`${disk} (server0_fs) is not the same as on node1: it holds ext4`);
-  expect(said).toContain(`${taken} (strange) is used by another machine`);
+  expect(said).toContain(`${taken} (strange) is used by a machine outside the cluster`);
   expect(said).toContain("ocf:test:Needy needs the program fuser");
   expect(found.every(({ remedy }) => remedy !== null)).toBe(true);
   const { stdout } = await cluster.cli("node3", "preflight");
@@ -103,7 +103,7 @@ test("reports a node that is off, and still checks the others", async () => {
     check: "answers",
     node: "node3",
     level: "error",
-    text: "it could not be looked at: it is not heard",
-    remedy: "once it runs and has the version of the others: quorate preflight",
+    text: "could not be checked: it is not heard",
+    remedy: "start the node with the same version as the others, then run: quorate preflight",
   });
 });

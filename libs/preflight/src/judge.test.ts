@@ -146,7 +146,9 @@ test.each<{ name: string; changes: Readonly<Record<string, Change>>; want: reado
   {
     name: "reports a different host name, ignoring case and domain",
     changes: { a: { hostname: "A.example.com" }, b: { hostname: "localhost" } },
-    want: ["warning names b: its host name is localhost, which logs and some agents use instead of the node name"],
+    want: [
+      "warning names b: its host name is localhost, which logs and some agents use instead of the node name",
+    ],
   },
   {
     name: "reports a name that resolves wrongly, but accepts Debian's 127.0.1.1",
@@ -173,8 +175,8 @@ test.each<{ name: string; changes: Readonly<Record<string, Change>>; want: reado
       c: peersWithout("c", ["a"], "lan"),
     },
     want: [
-      "error links c: receives no heartbeats from a on link lan",
       "error links c: its heartbeats reach no other node on link nats",
+      "error links c: receives no heartbeats from a on link lan",
     ],
   },
   {
@@ -210,9 +212,7 @@ test.each<{ name: string; changes: Readonly<Record<string, Change>>; want: reado
   {
     name: "warns about disks that cannot be identified",
     changes: { a: { devices: [blank] }, b: { devices: [blank] }, c: { devices: [blank] } },
-    want: [
-      `warning devices -: cannot verify that ${DISK} (web_fs) is the same disk on all nodes`,
-    ],
+    want: [`warning devices -: cannot verify that ${DISK} (web_fs) is the same disk on all nodes`],
   },
   {
     name: "reports a missing disk",

@@ -150,7 +150,7 @@ test("a defect of the command is told in one line, and its details are in a file
   ]);
   const file = join(folder, `quorate-error-${process.getuid?.()}.txt`);
   const line =
-    "quorate: internal error: no such thing. This is a defect of quorate, not of your input. " +
+    "quorate: internal error: no such thing. This is a bug in quorate, not an error in your input. " +
     `The details are in ${file} (QUORATE_DEFECT)\n`;
   expect(ended).toStrictEqual({ exit: 1, out: "", errors: line });
   expect(readFileSync(file, "utf8")).toMatch(/TypeError: no such thing\n +at /);

@@ -1030,11 +1030,11 @@ describe("history", () => {
 
   test("what is not there: 105; what is no number: 64", async () => {
     expect(await run(["history", "show", "8"])).toBe(105);
-    expect(errors).toContain("`quorate history list` shows those that are");
+    expect(errors).toContain("`quorate history list` shows the stored decisions");
     expect(await run(["history", "show", "last"])).toBe(64);
     expect(await run(["why", "web", "--transition", "99"])).toBe(105);
     expect(errors).toContain(
-      "node1 has kept no decision of transition 99; the DC is node2 now, ask there with --connect",
+      "node1 has no stored decision for transition 99; the DC is now node2, query it with --connect",
     );
   });
 

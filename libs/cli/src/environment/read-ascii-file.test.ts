@@ -15,7 +15,11 @@ test.each([
   { name: "a non-ASCII character at the end", bytes: Buffer.from(`${LONG}é`), want: null },
   { name: "a NUL", bytes: Buffer.from("<cib>\0</cib>"), want: null },
   { name: "a compressed file", bytes: Buffer.from("BZh91AY"), want: null },
-  { name: "a file above the size limit", bytes: Buffer.from(`<${" ".repeat(2_000_000)}`), want: null },
+  {
+    name: "a file above the size limit",
+    bytes: Buffer.from(`<${" ".repeat(2_000_000)}`),
+    want: null,
+  },
 ])("$name", ({ bytes, want }) => {
   const file = join(folder, "file");
   writeFileSync(file, bytes);

@@ -104,7 +104,7 @@ const WORK: readonly (keyof typeof FLAGS)[] = [
 
 export const CRM_SIMULATE: CrmTool = {
   name: "crm_simulate",
-  about: "Shows what the cluster would do now, or if something happened. Nothing is changed.",
+  about: "Shows what the cluster would do now or after a hypothetical event. Nothing is changed.",
   flags: FLAGS,
   async run(given: Given, context) {
     const { cli } = context;

@@ -56,7 +56,7 @@ async function quorate(args: readonly string[], running = ""): Promise<string> {
   return errors;
 }
 
-const ONLY = "is not on this machine, the only one that was asked";
+const ONLY = "is not on this machine (other nodes were not checked)";
 
 test("cib verify --live asks each agent once, without secrets", async () => {
   writeAgent("Shelf", { program: "no-such-ping" });

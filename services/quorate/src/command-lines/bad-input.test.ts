@@ -68,12 +68,12 @@ test.each([
   {
     file: "binary.xml",
     exit: 65,
-    says: /binary\.xml cannot be read: the byte 0x00 at line 1, column 5 is no UTF-8 text/,
+    says: /binary\.xml cannot be read: the byte 0x00 at line 1, column 5 is not valid UTF-8 text/,
   },
   {
     file: "latin.xml",
     exit: 65,
-    says: /latin\.xml cannot be read: the byte 0xf6 at line 1, column 13\d is no UTF-8 text/,
+    says: /latin\.xml cannot be read: the byte 0xf6 at line 1, column 13\d is not valid UTF-8 text/,
   },
   { file: "folder", exit: 66, says: /folder cannot be read: it is a directory/ },
   { file: "missing.xml", exit: 66, says: /missing\.xml cannot be read: there is no such file/ },

@@ -465,7 +465,7 @@ interface Tried {
   readonly want: string;
 }
 
-const NOTHING = "nothing would change: all stays where it is\n";
+const NOTHING = "nothing would change: all resources stay where they are\n";
 const MOVES = "would stop server0 on node1, start it on node3\n";
 
 test("--output-as json tells a program what was done", async () => {

@@ -101,7 +101,7 @@ test.each([
 test("options by their names of 2007 go where they are today", async () => {
   expect(await run(["crm_attribute", "-n", "stonith_enabled", "-v", "false"])).toBe(0);
   expect(await run(["crm_attribute", "-n", "default_resource_stickiness", "-v", "5"])).toBe(0);
-  expect(errors).toContain("stonith_enabled is stonith-enabled today");
+  expect(errors).toContain("stonith_enabled has been renamed to stonith-enabled");
   const text = readFileSync(file, "utf8");
   expect(text).toMatch(
     /<crm_config>\s*<cluster_property_set[^]*name="stonith-enabled" value="false"/,

@@ -137,7 +137,7 @@ describe("what happened", () => {
 
   test("one that is not due is told", async () => {
     expect(await run("-x", "cib.xml", "-F", "web_start_0@n2=1")).toBe(0);
-    expect(errors).toContain("web_start_0@n2=1 was not to be done");
+    expect(errors).toContain("web_start_0@n2=1 was not executed");
   });
 });
 
@@ -260,9 +260,11 @@ describe("the time that a file bears", () => {
 
   test("counts, and is told; --set-datetime wins", async () => {
     expect(await plan()).toStrictEqual(["Move web n1 n2"]);
-    expect(errors).toContain("decided as of 2027-06-01 00:00:00 UTC, the time that the file bears");
+    expect(errors).toContain(
+      "evaluated as of 2027-06-01 00:00:00 UTC, the time recorded in the file",
+    );
     expect(await plan("-t", "2026-06-01 12:00:00Z")).toStrictEqual([]);
-    expect(errors).not.toContain("decided as of");
+    expect(errors).not.toContain("evaluated as of");
   });
 });
 
@@ -335,12 +337,12 @@ test.each<[readonly string[], number, string]>([
   [["-x", "cib.xml", "-i", "nope_start_0@n1=1"], 105, "no resource nope"],
   [["-x", "cib.xml", "-i", "web_start_0@n9=1"], 105, "no node n9"],
   [["-x", "cib.xml", "-R", "-F", "web_start_0@n1=1"], 64, "--op-fail"],
-  [["-X"], 64, "The running CIB is never changed"],
-  [["-x", "cib.xml", "-X", "-R"], 64, "leave out --run"],
+  [["-X"], 64, "A simulation never changes the live CIB"],
+  [["-x", "cib.xml", "-X", "-R"], 64, "cannot be combined with --run"],
   [
     ["-x", "cib.xml", "-a"],
     64,
-    "--all-actions of crm_simulate does not exist here: the graph has only what is to be done",
+    "--all-actions of crm_simulate does not exist here: the graph contains only required actions",
   ],
   [["-x", "cib.xml", "-w", "true"], 64, "use --set-option have-watchdog=true"],
   [["-x", "pe-input-1.bz2"], 65, "bzcat FILE"],

@@ -134,7 +134,7 @@ test("--live says when an alert agent cannot be run here", async () => {
     [
       `alert a0: ${agent} is not executable on this machine: chmod +x ${agent}`,
       `alert a1: there is no ${folder}/none.sh on this machine; each node needs it`,
-      "alert a2: mail.sh is no absolute path, so the agent is never run",
+      "alert a2: mail.sh is not an absolute path, so the agent is never run",
     ],
   ]);
 });
