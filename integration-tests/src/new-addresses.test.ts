@@ -75,9 +75,11 @@ test.skipIf(KIND !== "namespaces")(
     for (const node of nodes()) await onMachine(node, keep);
     const refused = await cluster.cli("node1", "network", "set", "node3", "10.77.0.53");
     expect(refused.code).toBe(107);
-    expect(refused.stderr).toContain("node3 is heard on no other link");
+    expect(refused.stderr).toContain("node3 has no other working link");
     await onMachine("node3", "ip addr add 10.77.0.53/24 dev eth0");
-    expect(await network("set", "node3", "10.77.0.53")).toContain("node3 answers at 10.77.0.53");
+    expect(await network("set", "node3", "10.77.0.53")).toContain(
+      "node3 is reachable at 10.77.0.53",
+    );
     await onMachine("node3", "ip addr del 10.77.0.3/24 dev eth0");
     await allHeardOn("udp:lan", "nats");
     await cluster.settled();

@@ -35,7 +35,7 @@ test.runIf(KIND === "namespaces")("a healthy cluster passes all checks", async (
   expect(code, stdout + stderr).toBe(0);
   process.stdout.write(stdout);
   const [title, , ...rows] = stdout.trimEnd().split("\n");
-  expect(title).toBe("Cluster test, 3 nodes: all is well");
+  expect(title).toBe("Cluster test, 3 nodes: no problems");
   expect(rows.map((row) => row.split(/\s+/, 2).join(" "))).toEqual([
     "ok answers",
     "ok names",

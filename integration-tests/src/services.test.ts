@@ -320,7 +320,7 @@ test("changing the cluster key on one node is harmless, and `keys rotate` distri
   const rotated = await cluster.cli("node1", "keys", "rotate");
   expect(rotated, rotated.stderr).toMatchObject({
     code: 0,
-    stdout: expect.stringContaining("the former key is not valid any more"),
+    stdout: expect.stringContaining("the previous key is no longer valid"),
   });
   const nodes = [...cluster.machines.keys()];
   expect(nodes.map((node) => readFileSync(keyFileOf(node), "utf8").trim())).toEqual(

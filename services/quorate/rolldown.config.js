@@ -1,4 +1,7 @@
-/** The command as one file: its two hundred modules take longer to load than most of what it does. What talks to the cluster is loaded when it is needed. */
+/**
+ * Bundles the CLI into one file, because loading its 200 modules takes longer than most commands
+ * run. The packages that connect to the cluster stay external and are loaded on demand.
+ */
 import { defineConfig } from "rolldown";
 
 export default defineConfig({

@@ -94,7 +94,7 @@ describe.runIf(HAS_MACHINES)("access control", { timeout: 20 * MINUTES }, () => 
 
   test("after a key rotation, the error explains how to log in again", async () => {
     const rotated = await type("node2", "quorate keys rotate");
-    expect(rotated).toMatch(/users have to log in again: alice, carol\./);
+    expect(rotated).toMatch(/users must log in again: alice, carol\./);
     const { code, stderr } = await as("alice", "quorate status");
     expect(code).toBe(DISCONNECTED);
     expect(stderr).toMatch(

@@ -57,7 +57,7 @@ describe.runIf(HAS_MACHINES)("a cluster configured in files", { timeout: LIMIT_M
     expect(early.stderr).toContain("run `quorate init --adopt` on node2, node3 first");
     await type("node2", "sed -i 's/port: 7694/port: 7695/' /etc/quorate/quorate.yaml");
     const other = await cluster.machine("node2").run("quorate init --adopt");
-    expect(other.stderr).toMatch(/says something else.*7695/s);
+    expect(other.stderr).toMatch(/differs from that of the first adopted node.*7695/s);
     await type("node2", "sed -i 's/port: 7695/port: 7694/' /etc/quorate/quorate.yaml");
     await adopt("node2");
     expect(await adopt("node3")).toMatch(/quorate join 10\.77\.0\.\d+:7421 --token \S+/);

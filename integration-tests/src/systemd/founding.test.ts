@@ -87,13 +87,13 @@ describe.runIf(HAS_MACHINES)("a cluster created with commands", { timeout: 20 * 
       { command: join.replace(host, "10.77.0.1:7422"), want: /nothing listens there/ },
       {
         command: join.replace(host, "10.77.0.1:6222"),
-        want: /10\.77\.0\.1:6222 is not the control port of a node/,
+        want: /10\.77\.0\.1:6222 is not a node's control port/,
       },
       { command: `${join} --node node1`, want: /a node node1 already.*name of its own.*--node/s },
-      { command: `${join} --node "a b"`, want: /"a b" cannot be the name of a node/ },
+      { command: `${join} --node "a b"`, want: /"a b" is not a valid node name/ },
       {
         command: `${join} --address 10.77.0.99`,
-        want: /10\.77\.0\.99 is no address of this machine/,
+        want: /10\.77\.0\.99 is not a local address/,
       },
       {
         command: `${listener} sleep 1; ${join}; c=$?; kill %1; exit $c`,

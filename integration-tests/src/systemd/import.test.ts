@@ -111,7 +111,7 @@ describe.runIf(HAS_MACHINES)("importing a Heartbeat 2 cluster", { timeout: 15 * 
   test("a second import does not restore the previous key", async () => {
     const said = await cluster.machine("node1").run(command("quorate import --ha-cf"));
     expect(`${said.code} ${said.stderr}`).toMatch(
-      /^73 .*cluster\.key exists and has another content/,
+      /^73 .*cluster\.key exists with different content/,
     );
   });
 });
@@ -129,7 +129,9 @@ describe.runIf(HAS_MACHINES)("nodes that version 0.2.0 imported", { timeout: 15 
     await cluster.machine("node2").must(GREETING); // pretend that node2 was imported by 0.2.0
     for (const name of FIRST) {
       const said = await cluster.machine(name).must(command("quorate import --ha-cf"));
-      expect(said).toContain("NOT ENCRYPTED: this node got what an earlier version gave");
+      expect(said).toContain(
+        "NOT ENCRYPTED: these files match the setup that an earlier version wrote on",
+      );
       await cluster.machine(name).must(command("systemctl enable"));
     }
     await cluster.settled(3 * MINUTES, FIRST);

@@ -27,10 +27,10 @@ const ADDRESSES = [
   "10.0.0.1:4222",
 ];
 
-test.each(ADDRESSES)('"%s" is taken for an address when Node.js does so', (text) =>
+test.each(ADDRESSES)('agrees with Node.js on whether "%s" is an IP address', (text) =>
   expect(isNumericAddress(text)).toBe(isIP(text) !== 0),
 );
 
-test("a port follows an IPv6 address in brackets", () => {
+test("puts an IPv6 address in brackets before the port", () => {
   expect([withPort("10.0.0.1", 1), withPort("::1", 1)]).toEqual(["10.0.0.1:1", "[::1]:1"]);
 });

@@ -1,9 +1,9 @@
-/** Addresses as configurations write them. */
+/** Checks and formats IP addresses for configuration files. */
 
 export const IPV4_GROUP: RegExp = /^(?:22[4-9]|23\d)(?:\.(?:25[0-5]|2[0-4]\d|1?\d?\d)){3}$/;
 const IPV4 = /^(?:(?:25[0-5]|2[0-4]\d|1?\d?\d)(?:\.|$)){4}$/;
 
-/** Not a host name. */
+/** True for an IPv4 or IPv6 address, false for a host name. */
 export function isNumericAddress(text: string): boolean {
   return isIpv4(text) || isIpv6(text);
 }
@@ -12,7 +12,7 @@ export function isIpv4(text: string): boolean {
   return IPV4.test(text) && !text.endsWith(".");
 }
 
-/** A link-local one may name its interface after a %. */
+/** Also accepts a zone after `%`, as in `fe80::1%eth0`. */
 function isIpv6(text: string): boolean {
   const [address = "", zone = "none", ...more] = text.split("%");
   const halves = address.split("::");
@@ -25,12 +25,11 @@ function isIpv6(text: string): boolean {
   return halves.length === 2 ? count < 8 : count === 8;
 }
 
-/** Nobody else reaches it. */
 export function isLoopbackAddress(text: string): boolean {
   return text.startsWith("127.") || text === "::1";
 }
 
-/** `host:port`, where an IPv6 address stands in brackets. */
+/** Returns `address:port`, with an IPv6 address in brackets. */
 export function withPort(address: string, port: number): string {
   return address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
 }

@@ -4,7 +4,7 @@ import { readAuthkeys } from "./authkeys.ts";
 const KEY = "dcdebc13c41977eac8cca0023266a8b16d234262";
 
 test.each([
-  { name: "the file of 2007", text: `auth 1\n1 sha1 ${KEY}\n`, want: `sha1 ${KEY}` },
+  { name: "the file from the 2007 document", text: `auth 1\n1 sha1 ${KEY}\n`, want: `sha1 ${KEY}` },
   {
     name: "one of several keys",
     text: `# new since March\nauth 3\n#1 crc\n2 md5 Hello!\n3 sha1 ${KEY}`,
@@ -18,8 +18,8 @@ test.each([
   },
   { name: "a # within the key", text: "auth 1\n1 md5 a#b", want: "md5 a#b" },
   { name: "crc has no key", text: "auth 1\n1 crc\n", want: "crc " },
-  { name: "no auth line", text: `1 sha1 ${KEY}`, want: "1 : has no line `auth NUMBER`" },
-  { name: "an empty file", text: "", want: "1 : has no line `auth NUMBER`" },
+  { name: "no auth line", text: `1 sha1 ${KEY}`, want: "1 : the `auth NUMBER` line is missing" },
+  { name: "an empty file", text: "", want: "1 : the `auth NUMBER` line is missing" },
   {
     name: "auth names no key",
     text: `auth 2\n1 sha1 ${KEY}`,
@@ -36,7 +36,7 @@ test.each([
     want: "2 key 1: expected one of the methods crc, md5, sha1 after the number",
   },
   {
-    name: "a key alone",
+    name: "a key without number and method",
     text: `auth 1\n${KEY}`,
     want: "2 : expected `auth NUMBER` or `NUMBER METHOD KEY`, for example: 1 sha1 KEY",
   },

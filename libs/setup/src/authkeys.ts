@@ -1,22 +1,22 @@
-/** Heartbeat's authkeys: `auth NUMBER` chooses one of the lines `NUMBER METHOD KEY`. */
+/** Parses Heartbeat 2's authkeys file, where `auth NUMBER` selects a `NUMBER METHOD KEY` line. */
 import { type Issue, type Result, err, ok } from "@quorate/core";
 import { configLines } from "./config-lines.ts";
 import { lineIssue } from "./old-cluster.ts";
 
 export interface AuthKey {
   readonly method: string;
-  /** "" for `crc`, which has none. */
+  /** Empty for the `crc` method, which has no key. */
   readonly key: string;
 }
 
 const METHODS = ["crc", "md5", "sha1"];
 
-/** No issue shows a key. */
+/** Returns the selected key. Error messages never include a key. */
 export function readAuthkeys(text: string): Result<AuthKey, readonly Issue[]> {
   const issues: Issue[] = [];
   const keys = new Map<number, AuthKey>();
   let chosen: { readonly number: number; readonly line: number } | null = null;
-  // A key may have a # in it
+  // Strip only whole-line comments, because a key may contain #
   for (const { line, text: entry } of configLines(text, /^\s*#.*/)) {
     const report = (path: string, message: string): void =>
       void issues.push(lineIssue(line, path, message));
@@ -36,7 +36,7 @@ export function readAuthkeys(text: string): Result<AuthKey, readonly Issue[]> {
     }
   }
   if (issues.length > 0) return err(issues);
-  if (chosen === null) return err([lineIssue(1, "", "has no line `auth NUMBER`")]);
+  if (chosen === null) return err([lineIssue(1, "", "the `auth NUMBER` line is missing")]);
   const { number, line } = chosen;
   const key = keys.get(number);
   if (key !== undefined) return ok(key);

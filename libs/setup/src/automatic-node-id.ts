@@ -1,12 +1,12 @@
 /**
- * The number that Corosync gives to a node without `nodeid`: its first IPv4 address. Release 1 on
- * x86 has the bytes in the other order, and `clear_node_high_bit` takes the highest bit away.
+ * Computes the id that Corosync gives a node without `nodeid`: its first IPv4 address as a number.
+ * Corosync 1 on x86 reverses the bytes, and `clear_node_high_bit` clears the top bit.
  */
 import { isIpv4 } from "./address-text.ts";
 
 const WITHOUT_HIGH_BIT = 0x7fff_ffff;
 
-/** As the CIB writes them; none for another kind of address. */
+/** Returns the possible ids in decimal, as in the CIB. Empty unless the address is IPv4. */
 export function automaticNodeIds(address: string): readonly string[] {
   if (!isIpv4(address)) return [];
   const bytes = address.split(".").map(Number);

@@ -1,10 +1,14 @@
 /**
- * quorate.yaml of a node whose addresses and keys belong to the cluster: `quorate init` and `join`.
+ * Generates the quorate.yaml that `quorate init` and `join` write. It lists no addresses or keys,
+ * because the cluster manages them.
  */
 import type { NodeName } from "@quorate/core";
 import { yamlScalar } from "./yaml-scalar.ts";
 
-/** Settings of this node only, if it has any, go below. */
+/**
+ * Returns the start of quorate.yaml. Callers may append node-specific settings.
+ * A repeated `quorate import` compares this text byte for byte, so do not reword it.
+ */
 export function clusterYaml({
   cluster,
   node,

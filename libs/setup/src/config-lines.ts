@@ -1,13 +1,13 @@
-/** Lines of a configuration file, whatever editor saved it. */
+/** Splits a configuration file into lines. Accepts a BOM and any line ending. */
 
 export interface ConfigLine {
-  /** From 1. */
+  /** 1-based line number. */
   readonly line: number;
-  /** Without blanks around it. */
+  /** The line without its comment and surrounding whitespace. */
   readonly text: string;
 }
 
-/** All lines that say something. `comment` finds the part of a line that does not count. */
+/** Returns the non-empty lines, after removing the text that matches `comment`. */
 export function configLines(text: string, comment: RegExp): ConfigLine[] {
   return text
     .replace(/^\uFEFF/, "")

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { type CorosyncCluster, readCorosyncConf } from "./corosync-conf.ts";
 
-/** As `pcs cluster setup` writes it. */
+/** A corosync.conf as written by `pcs cluster setup`. */
 const OF_PCS = `totem {
     version: 2
     cluster_name: hacluster
@@ -39,7 +39,7 @@ logging {
 }
 `;
 
-/** Corosync 1, without a list of nodes. */
+/** A Corosync 1 configuration, which has no node list. */
 const OLD = `# Please read the corosync.conf.5 manual page
 compatibility: whitetank
 
@@ -68,7 +68,7 @@ function accepted(text: string): CorosyncCluster {
   return read.value;
 }
 
-test("a configuration of pcs: names, addresses by ring, and a key", () => {
+test("reads names, ring addresses and the need for a key from a pcs configuration", () => {
   const { cluster, nodes, networks, needsKey, notes } = accepted(OF_PCS);
   expect([cluster, needsKey]).toStrictEqual(["hacluster", true]);
   expect(nodes.map(({ name, hosts }) => [name, ...hosts].join(" "))).toEqual([
@@ -79,7 +79,7 @@ test("a configuration of pcs: names, addresses by ring, and a key", () => {
   expect(notes.find(({ subject }) => subject === "quorum.two_node")?.kind).toBe("changed");
 });
 
-test("one of Corosync 1: the group is kept, the nodes are to be found elsewhere", () => {
+test("reads the multicast group, and no nodes, from a Corosync 1 configuration", () => {
   const { cluster, nodes, networks, needsKey } = accepted(OLD);
   expect([cluster, nodes, needsKey]).toStrictEqual([null, [], false]);
   const groups = [{ address: "226.94.1.1", port: 5_405 }];
@@ -94,15 +94,20 @@ test("CRLF, a BOM and other indentation make no difference", () => {
 test.each([
   { name: "two nodes", nodes: 2, token: "token: 1000", ms: 1_000 },
   { name: "five nodes wait longer", nodes: 5, token: "token: 1000", ms: 2_950 },
-  { name: "as long as is said", nodes: 3, token: "token: 1000\ntoken_coefficient: 0", ms: 1_000 },
+  {
+    name: "an explicit token_coefficient",
+    nodes: 3,
+    token: "token: 1000\ntoken_coefficient: 0",
+    ms: 1_000,
+  },
   { name: "no token", nodes: 3, token: "", ms: null },
-])("silence until a node is lost: $name", ({ nodes, token, ms }) => {
+])("computes the dead time: $name", ({ nodes, token, ms }) => {
   const list = Array.from({ length: nodes }, (_, at) => `node {\nring0_addr: n${at}\n}`);
   const text = `totem {\n${token}\n}\nnodelist {\n${list.join("\n")}\n}`;
   expect(accepted(text).times.deadTimeMs).toBe(ms);
 });
 
-test("a host name names its node, as in Pacemaker; an address does not", () => {
+test("uses a host name in ring0_addr as the node name, but not an IP address", () => {
   const node = (address: string, id: number): string =>
     `node {\nring0_addr: ${address}\nnodeid: ${id}\n}`;
   const text = `totem {\n}\nnodelist {\n${node("db1", 7)}\n${node("10.0.0.2", 8)}\n}`;
@@ -112,7 +117,7 @@ test("a host name names its node, as in Pacemaker; an address does not", () => {
   ]);
 });
 
-test("Corosync 3 takes nodes that have only a second link", () => {
+test("accepts nodes that have only ring1_addr, as Corosync 3 does", () => {
   const node = (at: number): string =>
     `node {\nname: N_${at}\nnodeid: ${at}\nring1_addr: 10.9.0.${at}\n}`;
   const text = `totem {\ninterface {\nlinknumber: 1\n}\n}\nnodelist {\n${node(1)}\n${node(2)}\n}`;
@@ -125,15 +130,15 @@ test("Corosync 3 takes nodes that have only a second link", () => {
 });
 
 test.each([
-  { text: "totem {\nversion: 2", want: "1 totem: its } is missing" },
-  { text: "totem {\n}\n}", want: "3 : this } closes nothing" },
-  { text: "totem { version: 2 }", want: "1 totem: nothing may follow { in its line" },
+  { text: "totem {\nversion: 2", want: "1 totem: missing closing }" },
+  { text: "totem {\n}\n}", want: "3 : unmatched }" },
+  { text: "totem { version: 2 }", want: "1 totem: unexpected text after {" },
   { text: "totem {\nversion 2\n}", want: "2 totem: expected `SECTION {`, `KEY: VALUE` or `}`" },
   {
     text: "totem {\ntoken: 3s\n}",
     want: '2 totem.token: expected a number up to 3600000, got "3s"',
   },
-  { text: "nodelist {\n}", want: "1 : has no section totem: is it corosync.conf?" },
+  { text: "nodelist {\n}", want: "1 : the totem section is missing: is this a corosync.conf?" },
   {
     text: "totem {\n}\nnodelist {\nnode {\nname: a\n}\n}",
     want: "4 nodelist.node: has no ring0_addr",
@@ -144,11 +149,11 @@ test.each([
   },
   {
     text: "totem {\n}\nnodelist {\nnode {\nring0_addr: a\nnodeid: 7\n}\nnode {\nring0_addr: b\nnodeid: 7\n}\n}",
-    want: "8 nodelist.node: nodeid 7 is there twice, first in line 4",
+    want: "8 nodelist.node: duplicate nodeid 7 (first in line 4)",
   },
   {
     text: "totem {\n}\nnodelist {\nnode {\nring0_addr: db\n}\nnode {\nring0_addr: DB\n}\n}",
-    want: '7 nodelist.node: "DB" is there twice, first in line 4',
+    want: '7 nodelist.node: duplicate "DB" (first in line 4)',
   },
 ])("$want", ({ text, want }) => {
   const read = readCorosyncConf(text);

@@ -1,4 +1,4 @@
-/** Corosync's corosync.conf, of releases 1 to 3. Source: corosync.conf(5). */
+/** Parses corosync.conf of Corosync 1 to 3. Source: corosync.conf(5). */
 import { type Issue, type Result, err, ok } from "@quorate/core";
 import { IPV4_GROUP, isNumericAddress } from "./address-text.ts";
 import { type Section, type SectionItem, readSections } from "./corosync-sections.ts";
@@ -13,13 +13,13 @@ import {
 } from "./old-cluster.ts";
 
 export interface CorosyncCluster extends OldCluster {
-  /** Packets are signed with the key of another file. */
+  /** True if Corosync signs or encrypts packets, so the import also needs its authkey file. */
   readonly needsKey: boolean;
 }
 
-/** Those of Corosync 3, which are longer than those before. */
+/** The default token timeout of Corosync 3. Earlier releases had a shorter default. */
 const TOKEN_MS = 3_000;
-/** Added for each node above two. */
+/** Added to the token timeout for each node beyond the second. */
 const TOKEN_COEFFICIENT_MS = 650;
 /** The default of `consensus`, relative to the token timeout. */
 const CONSENSUS_FACTOR = 1.2;
@@ -55,7 +55,7 @@ export function readCorosyncConf(text: string): Result<CorosyncCluster, readonly
     needsKey: isSigned(totem),
   };
   if (totem.length === 0)
-    issues.push(lineIssue(1, "", "has no section totem: is it corosync.conf?"));
+    issues.push(lineIssue(1, "", "the totem section is missing: is this a corosync.conf?"));
   return issues.length > 0 ? err(issues) : ok(cluster);
 }
 
@@ -88,7 +88,7 @@ function numberIn(
   return null;
 }
 
-/** Those in which a node has an address. Corosync 3 needs no ring 0. */
+/** Returns the ring numbers on which any node has an address. Corosync 3 does not need ring 0. */
 function ringsOf(root: Section): readonly number[] {
   const nodes = sectionsAt(root, "nodelist.node");
   const all = Array.from({ length: NETWORKS_MAX }, (_, ring) => ring);
@@ -102,13 +102,13 @@ function readNodes(root: Section, rings: readonly number[], issues: Issue[]): re
     const once = (what: string, key: string): void => {
       const known = lines.get(key);
       if (known === undefined) lines.set(key, line);
-      else issues.push(lineIssue(line, path, `${what} is there twice, first in line ${known}`));
+      else issues.push(lineIssue(line, path, `duplicate ${what} (first in line ${known})`));
     };
     const hosts = rings.map((ring) => valueIn([section], `ring${ring}_addr`));
     const [first = null] = hosts;
     if (first === null) issues.push(lineIssue(line, path, `has no ring${rings[0] ?? 0}_addr`));
     const isNamed = first !== null && !isNumericAddress(first);
-    const name = valueIn([section], "name") ?? (isNamed ? first : null); // as Pacemaker has it
+    const name = valueIn([section], "name") ?? (isNamed ? first : null); // same rule as Pacemaker
     const id = valueIn([section], "nodeid");
     if (name !== null) once(`"${name}"`, `name ${name.toLowerCase()}`);
     if (id !== null) once(`nodeid ${id}`, `nodeid ${id}`);
@@ -117,7 +117,9 @@ function readNodes(root: Section, rings: readonly number[], issues: Issue[]): re
   });
 }
 
-/** A ring or link each, with the group that it had: those of the nodes first. */
+/**
+ * Returns one network per ring or link, with its multicast group. Rings used by nodes come first.
+ */
 function readNetworks(
   totem: readonly Section[],
   ofNodes: readonly number[],

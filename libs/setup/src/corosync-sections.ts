@@ -1,10 +1,12 @@
-/** The grammar of corosync.conf: sections in braces, with `key: value` lines in them. */
+/**
+ * Parses the syntax of corosync.conf: nested sections in braces that contain `key: value` lines.
+ */
 import { type Issue, type Result, err, ok } from "@quorate/core";
 import { configLines } from "./config-lines.ts";
 import { lineIssue } from "./old-cluster.ts";
 
 export interface Section {
-  /** `totem.interface`; "" for the whole file. */
+  /** Dotted section path, such as `totem.interface`. Empty for the top level. */
   readonly path: string;
   readonly line: number;
   readonly items: readonly SectionItem[];
@@ -23,14 +25,14 @@ interface OpenSection extends Section {
 }
 
 const ISSUES_MAX = 20;
-/** Corosync has three. */
+/** Maximum section nesting. Real files use three levels. */
 const DEPTH_MAX = 8;
 
 export function readSections(text: string): Result<Section, readonly Issue[]> {
   const root: OpenSection = { path: "", line: 1, items: [], sections: [] };
   const open: OpenSection[] = [root];
   const issues: Issue[] = [];
-  // Only whole lines are comments
+  // Corosync allows only whole-line comments
   for (const { line, text: entry } of configLines(text, /^\s*#.*/)) {
     if (issues.length >= ISSUES_MAX) break;
     const inner = open.at(-1) ?? root;
@@ -39,9 +41,9 @@ export function readSections(text: string): Result<Section, readonly Issue[]> {
     if (name !== null) {
       const path = inner.path === "" ? name : `${inner.path}.${name}`;
       if (!entry.endsWith("{")) {
-        issues.push(lineIssue(line, path, "nothing may follow { in its line"));
+        issues.push(lineIssue(line, path, "unexpected text after {"));
       }
-      if (open.length > DEPTH_MAX) return err([lineIssue(line, path, "is too deep in others")]);
+      if (open.length > DEPTH_MAX) return err([lineIssue(line, path, "is nested too deeply")]);
       const section: OpenSection = { path, line, items: [], sections: [] };
       inner.sections.push(section);
       open.push(section);
@@ -50,17 +52,17 @@ export function readSections(text: string): Result<Section, readonly Issue[]> {
       inner.items.push({ key, value: entry.slice(colon + 1).trimStart(), line });
     } else if (entry !== "}") {
       issues.push(lineIssue(line, inner.path, "expected `SECTION {`, `KEY: VALUE` or `}`"));
-    } else if (open.length === 1) issues.push(lineIssue(line, "", "this } closes nothing"));
+    } else if (open.length === 1) issues.push(lineIssue(line, "", "unmatched }"));
     else open.pop();
   }
   const unclosed = open.at(-1);
   if (issues.length === 0 && unclosed !== undefined && unclosed !== root) {
-    issues.push(lineIssue(unclosed.line, unclosed.path, "its } is missing"));
+    issues.push(lineIssue(unclosed.line, unclosed.path, "missing closing }"));
   }
   return issues.length > 0 ? err(issues) : ok(root);
 }
 
-/** `totem {`, and as some write it, `totem: {`. Null: the line opens no section. */
+/** Returns the section name in `totem {` or `totem: {`, or null if the line opens no section. */
 function openedSection(entry: string): string | null {
   const brace = entry.indexOf("{");
   if (brace < 0) return null;

@@ -1,36 +1,38 @@
-/** What becomes of settings of corosync.conf whose values are not taken over. */
+/** Import notes for the corosync.conf settings that Quorate does not carry over. */
 import type { ImportNote } from "./old-cluster.ts";
 
 export interface SettingFate extends Pick<ImportNote, "kind" | "text"> {
   readonly of: RegExp;
-  /** With this value nothing is to be said. */
+  /** Skip this rule if the setting has this value. */
   readonly unless?: string;
 }
 
-/** The first that fits. What none fits is taken over elsewhere. */
+/**
+ * The first matching rule applies. Settings that match no rule are imported by corosync-conf.ts.
+ */
 export const SETTING_FATES: readonly SettingFate[] = [
   {
     of: /^quorum\.device\.(?:net\.)?host$/,
     kind: "missing",
-    text: "a witness votes instead of the qnetd: --witness NAME=ADDRESS, it may be that machine",
+    text: "use a witness instead of qnetd (the same machine will do): --witness NAME=ADDRESS",
   },
   {
     of: /^quorum\.two_node$/,
     unless: "0",
     kind: "changed",
-    text: "of two nodes alone neither goes on when it loses the other",
+    text: "without a witness, a two-node cluster loses quorum when either node fails",
   },
   {
     of: /^quorum\.wait_for_all$/,
     unless: "0",
     kind: "changed",
-    text: "at a cold start the majority waits for the others, for policyEngine.initialDeadTimeMs",
+    text: "on a cold start, the majority waits up to policyEngine.initialDeadTimeMs for the other nodes",
   },
   {
     of: /^quorum\.(?:auto_tie_breaker|last_man_standing|allow_downscale)$/,
     unless: "0",
     kind: "missing",
-    text: "over half of all voters must be connected, always",
+    text: "quorum always requires more than half of all voters",
   },
   {
     of: /^nodelist\.node\.quorum_votes$/,
@@ -41,7 +43,7 @@ export const SETTING_FATES: readonly SettingFate[] = [
   {
     of: /^totem\.transport$/,
     kind: "changed",
-    text: "beats go over UDP on each network, and over NATS",
+    text: "heartbeats are sent over UDP on each network, and over NATS",
   },
   {
     of: /^logging\.(?:to_logfile|to_syslog|to_file|logfile|syslog_facility)$/,
@@ -51,7 +53,7 @@ export const SETTING_FATES: readonly SettingFate[] = [
   {
     of: /^(?:resources|nozzle)\./,
     kind: "missing",
-    text: "there is nothing like it",
+    text: "Quorate has no equivalent",
   },
   {
     of: /^(?!totem\.(?:cluster_name|token|token_coefficient|consensus|interface\.mcast\w+)$|nodelist\.)/,

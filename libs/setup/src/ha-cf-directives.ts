@@ -1,6 +1,6 @@
 /**
- * What becomes of the directives of ha.cf that need no reading of their values. Source: the
- * directives that Heartbeat 1.0 to 3.0.6 take.
+ * Import notes for the ha.cf directives whose values are not parsed. Source: the directives that
+ * Heartbeat 1.0 to 3.0.6 accept.
  */
 import type { ImportNote } from "./old-cluster.ts";
 
@@ -13,19 +13,19 @@ const log: DirectiveFate = {
 };
 const ping: DirectiveFate = {
   kind: "missing",
-  text: "a resource ocf:pacemaker:ping in the CIB watches the network, with a location rule",
+  text: "to monitor connectivity, add an ocf:pacemaker:ping resource and a location rule",
 };
 const serial: DirectiveFate = {
   kind: "missing",
-  text: "beats travel by networks only; a second network does what a serial line did",
+  text: "serial links are not supported; use a second network instead",
 };
 const fencing: DirectiveFate = {
   kind: "missing",
-  text: "NOBODY IS FENCED by this: the CIB needs a resource of class stonith for the device",
+  text: "this device WILL NOT FENCE anything until you add a stonith resource for it",
 };
 const failback: DirectiveFate = {
   kind: "changed",
-  text: "resource-stickiness in the CIB decides: 0 moves resources back, INFINITY leaves them",
+  text: "set resource-stickiness in the CIB instead: 0 fails back, INFINITY does not",
 };
 
 export const DIRECTIVE_FATES: Readonly<Record<string, DirectiveFate>> = {
@@ -33,7 +33,7 @@ export const DIRECTIVE_FATES: Readonly<Record<string, DirectiveFate>> = {
   auto_failback: failback,
   autojoin: {
     kind: "changed",
-    text: "a new node joins by `quorate join`, with a token from `quorate token`",
+    text: "new nodes join with `quorate join`, using a token from `quorate token`",
   },
   baud: serial,
   compression: unneeded,
@@ -45,7 +45,10 @@ export const DIRECTIVE_FATES: Readonly<Record<string, DirectiveFate>> = {
   debug: log,
   debugfile: log,
   enable_config_writes: unneeded,
-  env: { kind: "missing", text: "variables for all services stand in /etc/quorate/environment" },
+  env: {
+    kind: "missing",
+    text: "set environment variables for all services in /etc/quorate/environment",
+  },
   hbaping: ping,
   hbgenmethod: unneeded,
   hopfudge: unneeded,
@@ -53,7 +56,10 @@ export const DIRECTIVE_FATES: Readonly<Record<string, DirectiveFate>> = {
   logfacility: log,
   logfile: log,
   max_rexmit_delay: unneeded,
-  mcast6: { kind: "missing", text: "groups are IPv4 only; beats go to each node by itself" },
+  mcast6: {
+    kind: "missing",
+    text: "IPv6 multicast is not supported; heartbeats are sent by unicast",
+  },
   memreserve: unneeded,
   msgfmt: unneeded,
   nice_failback: failback,
@@ -64,14 +70,14 @@ export const DIRECTIVE_FATES: Readonly<Record<string, DirectiveFate>> = {
   ping_group: ping,
   quorum_server: {
     kind: "missing",
-    text: "a witness votes instead, a small third machine: --witness NAME=ADDRESS",
+    text: "use a small third machine as a witness instead: --witness NAME=ADDRESS",
   },
   realtime: unneeded,
   record_config_changes: unneeded,
   record_pengine_inputs: unneeded,
   respawn: {
     kind: "missing",
-    text: "ipfail and mgmtd are not needed any more; a systemd unit starts another program again and again",
+    text: "ipfail and mgmtd are no longer needed; use a systemd unit to keep other programs running",
   },
   rtprio: unneeded,
   serial,

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { readHaCf } from "./ha-cf.ts";
 import type { OldCluster } from "./old-cluster.ts";
 
-/** The sample of Heartbeat, as administrators changed it. */
+/** Heartbeat 2's sample ha.cf, with typical edits. */
 const SAMPLE = `
 #	There are lots of options in this file.
 debugfile /var/log/ha-debug
@@ -38,7 +38,7 @@ function accepted(text: string): OldCluster {
 
 const namesOf = ({ nodes }: OldCluster): string => nodes.map(({ name }) => name).join(" ");
 
-test("the sample of Heartbeat: nodes, networks, times, and what becomes of the rest", () => {
+test("reads nodes, networks and timers from the sample ha.cf, and classifies the rest", () => {
   const cluster = accepted(SAMPLE);
   expect(namesOf(cluster)).toBe("ken3 kathy");
   expect(cluster.networks).toStrictEqual([
@@ -56,10 +56,13 @@ test("the sample of Heartbeat: nodes, networks, times, and what becomes of the r
   expect(JSON.stringify(cluster.notes)).not.toContain("mysecretpassword");
 });
 
-test.each(["respawn", "on", "yes"])("pacemaker %s is Heartbeat 3's crm %s", (value) => {
-  const read = readHaCf(`bcast eth0\nnode a b\npacemaker ${value}\n`);
-  expect(read).toMatchObject({ ok: true, value: { notes: [{ subject: "bcast" }] } });
-});
+test.each(["respawn", "on", "yes"])(
+  'treats Heartbeat 3\'s "pacemaker %s" like the crm directive',
+  (value) => {
+    const read = readHaCf(`bcast eth0\nnode a b\npacemaker ${value}\n`);
+    expect(read).toMatchObject({ ok: true, value: { notes: [{ subject: "bcast" }] } });
+  },
+);
 
 test.each([
   { name: "CRLF", text: MINIMAL.replaceAll("\n", "\r\n") },
@@ -67,9 +70,9 @@ test.each([
   { name: "tabs and blanks", text: "  bcast\t eth0 \ncrm\ton\n\tnode  a\t\tb  " },
   { name: "commas between values", text: "bcast eth0\ncrm on\nnode a, b" },
   { name: "capitals", text: "BCAST eth0\nCRM On\nNode A B" },
-  { name: "udp, as bcast was called at first", text: "udp eth0\ncrm on\nnode a b" },
-  { name: "no line end at the end", text: MINIMAL.trimEnd() },
-  { name: "line ends of old Macs", text: MINIMAL.replaceAll("\n", "\r") },
+  { name: "udp, the old name of bcast", text: "udp eth0\ncrm on\nnode a b" },
+  { name: "a missing final newline", text: MINIMAL.trimEnd() },
+  { name: "CR line endings", text: MINIMAL.replaceAll("\n", "\r") },
 ])("$name makes no difference", ({ text }) => {
   const cluster = accepted(text);
   expect(namesOf(cluster)).toBe("a b");
@@ -77,16 +80,16 @@ test.each([
   expect(cluster.notes.map(({ subject }) => subject.replace("udp", "bcast"))).toEqual(["bcast"]);
 });
 
-test("without crm the resources are in haresources, and that is said", () => {
+test("warns that haresources is not read when crm is off", () => {
   const { notes } = accepted("bcast eth0\nnode a b");
   expect(notes.map(({ subject }) => subject)).toEqual(["bcast", "crm is off"]);
 });
 
 test.each([
-  { text: "nodes a b", want: "1 nodes: Heartbeat has no such directive" },
-  { text: "\nconstructor x", want: "2 constructor: Heartbeat has no such directive" },
-  { text: "node", want: "1 node: needs a value after it" },
-  { text: "node a\nnode b A", want: '2 node: "a" is there twice, the first time in line 1' },
+  { text: "nodes a b", want: "1 nodes: unknown directive" },
+  { text: "\nconstructor x", want: "2 constructor: unknown directive" },
+  { text: "node", want: "1 node: needs a value" },
+  { text: "node a\nnode b A", want: '2 node: duplicate "a" (first in line 1)' },
   {
     text: "deadtime soon",
     want: '1 deadtime: expected a time such as 10, 1.5 or 200ms, got "soon"',
@@ -106,7 +109,7 @@ test.each([
     text: "watchdog softdog",
     want: '1 watchdog: expected a device such as /dev/watchdog, got "softdog"',
   },
-])("$text is refused with its line and field", ({ text, want }) => {
+])("rejects $text, reporting the line and directive", ({ text, want }) => {
   const read = readHaCf(text);
   const issues = read.ok ? [] : read.error;
   expect(issues.map(({ place, path, message }) => `${place?.line} ${path}: ${message}`)).toEqual([
@@ -114,7 +117,7 @@ test.each([
   ]);
 });
 
-test("all problems are told at once, but not thousands", () => {
+test("reports several errors at once, up to 20", () => {
   const read = readHaCf("rubbish\n".repeat(5_000));
   expect(read.ok ? 0 : read.error.length).toBe(20);
 });

@@ -1,4 +1,6 @@
-/** Heartbeat's ha.cf. A directive and its values stand in a line, with blanks or commas between. */
+/**
+ * Parses Heartbeat 2's ha.cf: one directive per line, with values separated by spaces or commas.
+ */
 import { type Issue, type Result, err, ok } from "@quorate/core";
 import { configLines } from "./config-lines.ts";
 import { DIRECTIVE_FATES } from "./ha-cf-directives.ts";
@@ -12,12 +14,12 @@ import {
   lineIssue,
 } from "./old-cluster.ts";
 
-/** Heartbeat's own. */
+/** The default `deadtime` of Heartbeat 2. */
 const DEAD_TIME_MS = 30_000;
 const PORT = 694;
 const TRUE = ["on", "yes", "true", "1", "y", "respawn", "manual"];
 const FALSE = ["off", "no", "false", "0", "n"];
-/** A file with more of them is no ha.cf. */
+/** Stop after this many errors: the file is probably not an ha.cf. */
 const ISSUES_MAX = 20;
 
 interface Draft {
@@ -30,7 +32,7 @@ interface Draft {
   readonly notes: ImportNote[];
 }
 
-/** One directive that is being read. */
+/** The directive being parsed, and the parser state. */
 interface Reading {
   readonly draft: Draft;
   readonly line: number;
@@ -68,15 +70,15 @@ function readDirective(reading: Reading): void {
     return;
   }
   const reader = Object.hasOwn(READERS, name) ? READERS[name] : undefined;
-  if (reader === undefined) refuse("Heartbeat has no such directive");
-  else if (values.length === 0) refuse("needs a value after it");
+  if (reader === undefined) refuse("unknown directive");
+  else if (values.length === 0) refuse("needs a value");
   else reader(reading);
 }
 
 const READERS: Readonly<Record<string, (reading: Reading) => void>> = {
   node: readNodes,
   bcast: readBroadcast,
-  udp: readBroadcast, // the name of bcast in the first releases
+  udp: readBroadcast, // the name of bcast in early releases
   mcast: readMulticast,
   ucast: readUnicast,
   udpport: readPort,
@@ -84,7 +86,7 @@ const READERS: Readonly<Record<string, (reading: Reading) => void>> = {
   deadtime: readTime,
   initdead: readTime,
   crm: readCrm,
-  pacemaker: readCrm, // its name in Heartbeat 3
+  pacemaker: readCrm, // the name of crm in Heartbeat 3
   cluster({ draft, values }) {
     draft.cluster = values[0] ?? null;
   },
@@ -95,19 +97,18 @@ const READERS: Readonly<Record<string, (reading: Reading) => void>> = {
   },
 };
 
-/** Heartbeat knows its nodes in small letters, whatever the file has. */
+/** Heartbeat 2 lowercases node names, so the import does too. */
 function readNodes({ draft, line, values, refuse }: Reading): void {
   for (const name of values.map((value) => value.toLowerCase())) {
     const known = draft.nodes.get(name);
-    if (known !== undefined)
-      refuse(`"${name}" is there twice, the first time in line ${known.line}`);
+    if (known !== undefined) refuse(`duplicate "${name}" (first in line ${known.line})`);
     else draft.nodes.set(name, { name, id: null, hosts: [name], line });
   }
 }
 
 function readBroadcast({ draft, line, name, values }: Reading): void {
   for (const device of values) networkOf(draft, device);
-  const text = `${values.join(", ")}: beats go to each node by itself, not to all by broadcast`;
+  const text = `${values.join(", ")}: heartbeats are sent by unicast instead of broadcast`;
   draft.notes.push({ kind: "changed", subject: name, line, text });
 }
 
@@ -118,7 +119,7 @@ function readMulticast({ draft, line, values, refuse }: Reading): void {
   } else if (!isPort(port)) refuse(`expected a port of 1 to 65535 after the group, got "${port}"`);
   else networkOf(draft, device).groups.push({ address, port: Number(port) });
   if (Number(ttl) <= 1) return;
-  const text = "packets to the group do not pass routers (TTL 1)";
+  const text = "multicast packets are sent with TTL 1 and do not cross routers";
   draft.notes.push({ kind: "changed", subject: "mcast", line, text });
 }
 
@@ -132,7 +133,7 @@ function readUnicast({ draft, values, refuse }: Reading): void {
 function readPort({ draft, line, values, refuse }: Reading): void {
   const [port = ""] = values;
   if (!isPort(port)) return refuse(`expected a port of 1 to 65535, got "${port}"`);
-  const text = "beats from node to node have UDP port 7694";
+  const text = "unicast heartbeats use UDP port 7694";
   draft.notes.push({ kind: "changed", subject: "udpport", line, text });
 }
 
@@ -162,7 +163,7 @@ function isPort(text: string): boolean {
 
 function clusterOf(draft: Draft): OldCluster {
   const { cluster, nodes, networks, timesMs, watchdog, hasCrm, notes } = draft;
-  const text = "haresources is not read: write what it has as a CIB";
+  const text = "haresources is not imported: define its resources in the CIB";
   const ofResources: ImportNote = { kind: "missing", subject: "crm is off", line: null, text };
   return {
     cluster,

@@ -19,6 +19,6 @@ test.each([
   { text: "1 constructor", ms: null },
 ])("$text is $ms ms", ({ text, ms }) => expect(parseHeartbeatTime(text)).toBe(ms));
 
-test("times are written as people say them", () => {
+test("formats a duration in seconds or milliseconds", () => {
   expect([600, 10_000, 1_500, 1_234].map(timeText)).toEqual(["600 ms", "10 s", "1.5 s", "1234 ms"]);
 });

@@ -10,7 +10,7 @@ test.each([
   },
   { name: "none", key: "", weak: true },
   { name: "a password", key: "password", weak: true },
-  { name: "one letter again and again", key: "a".repeat(40), weak: true },
+  { name: "one repeated letter", key: "a".repeat(40), weak: true },
   { name: "zeros", key: new Uint8Array(128), weak: true },
 ])("$name: weak is $weak", ({ key, weak }) => {
   const weakness = weaknessOfKey(key);

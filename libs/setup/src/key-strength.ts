@@ -1,15 +1,18 @@
-/** Whether the key of an old cluster is good enough for a new one, whose secrets rest on it. */
+/** Checks that an imported cluster's key is strong enough to derive the new secrets from. */
 
 const LENGTH_MIN = 20;
-/** A line of one letter is no key. */
+/** Minimum number of distinct characters or bytes in a key. */
 const DIFFERENT_MIN = 8;
 
-/** What is wrong with it, as in "the key ..."; null: nothing. Never shows the key. */
+/**
+ * Returns a phrase that completes "the key ...", or null if the key is strong. The phrase never
+ * includes the key.
+ */
 export function weaknessOfKey(key: string | Uint8Array): string | null {
-  if (key.length === 0) return "is missing: everybody can work out the new secrets";
+  if (key.length === 0) return "is missing, so anyone can derive the new secrets";
   if (key.length < LENGTH_MIN) {
-    return `has only ${key.length} characters: whoever guesses it has the new secrets too`;
+    return `has only ${key.length} characters, so the secrets derived from it can be guessed`;
   }
   if (new Set<string | number>(key).size >= DIFFERENT_MIN) return null;
-  return "repeats a few characters: whoever guesses it has the new secrets too";
+  return "has too few distinct characters, so the secrets derived from it can be guessed";
 }

@@ -1,4 +1,4 @@
-/** The nodes of the old cluster by name: its configuration does not always say them all. */
+/** Determines the old cluster's node names, which its configuration file may not list. */
 import {
   type Issue,
   NODE_NAME,
@@ -12,7 +12,7 @@ import {
 import { automaticNodeIds } from "./automatic-node-id.ts";
 import { type OldNode, lineIssue } from "./old-cluster.ts";
 
-/** One of the CIB: Corosync's number of a node is its `id` there. */
+/** A node listed in the CIB. Its `id` is the Corosync node id. */
 export interface CibNode {
   readonly id: string;
   readonly name: string;
@@ -20,20 +20,23 @@ export interface CibNode {
 
 export interface KnownNode {
   readonly name: NodeName;
-  /** As in `OldNode`. */
+  /** The node's address or host name on each network, or null where unknown. */
   readonly hosts: readonly (string | null)[];
 }
 
 export interface NodeSources {
   readonly listed: readonly OldNode[];
   readonly cib: readonly CibNode[];
-  /** Whom the user gave an address. */
+  /** The nodes named with `--address`. */
   readonly given: readonly NodeName[];
 }
 
 const NODES_MAX = 64;
 
-/** In the order of the first source that has any. */
+/**
+ * Returns the nodes in the configuration file or, if it has none, in the CIB, or else the nodes
+ * named with `--address`.
+ */
 export function knownNodes(sources: NodeSources): Result<readonly KnownNode[], readonly Issue[]> {
   const { listed, cib, given } = sources;
   const issues: Issue[] = [];
@@ -42,12 +45,13 @@ export function knownNodes(sources: NodeSources): Result<readonly KnownNode[], r
     const { hosts, line } = node;
     const known = nameOf(node, cib);
     if (known === null) {
-      const advice = "has no name: add `name: NAME`, as `crm_node -n` says it on that node";
+      const advice =
+        "has no name: add `name: NAME`, using the output of `crm_node -n` on that node";
       issues.push(lineIssue(line, "nodelist.node", advice));
     } else if (!NODE_NAME.test(known)) issues.push(badName(line, known));
     const before = lines.get(known ?? "");
     if (before !== undefined) {
-      const message = `is ${known} by the CIB, as is the node in line ${before}`;
+      const message = `maps to the CIB node ${known}, but so does the node in line ${before}`;
       issues.push(lineIssue(line, "nodelist.node", message));
     }
     if (known !== null) lines.set(known, line);
@@ -62,11 +66,11 @@ export function knownNodes(sources: NodeSources): Result<readonly KnownNode[], r
   const bad = named.find((name) => !NODE_NAME.test(name));
   if (bad !== undefined) return err([badName(1, bad)]);
   if (named.length > 0) return ok(named.map((name) => ({ name, hosts: [name] })));
-  const advice = "names no node: name each of them with --address NAME=ADDRESS";
+  const advice = "lists no nodes: give each one with --address NAME=ADDRESS";
   return err([lineIssue(1, "", advice)]);
 }
 
-/** As the CIB spells it, since its constraints do so too. */
+/** Returns the node's name, preferring the CIB's spelling because constraints use it. */
 function nameOf({ name, id, hosts }: OldNode, cib: readonly CibNode[]): NodeName | null {
   if (name !== null) return cib.find((node) => isSameNode(node.name, name))?.name ?? name;
   const ids = id === null ? automaticNodeIds(hosts[0] ?? "") : [id];
@@ -76,5 +80,5 @@ function nameOf({ name, id, hosts }: OldNode, cib: readonly CibNode[]): NodeName
 
 function badName(line: number, name: string): Issue {
   const expected = `expected ${NODE_NAME_TEXT}`;
-  return lineIssue(line, "node", `"${name}" cannot be the name of a node: ${expected}`);
+  return lineIssue(line, "node", `"${name}" is not a valid node name: ${expected}`);
 }

@@ -1,10 +1,10 @@
 /**
- * Configuration text of a nats-server: one per node, routes in a full mesh, JetStream on, one user
- * per service (decision D2).
+ * Generates nats-server.conf: one server per node, routes in a full mesh, JetStream on, and one
+ * user per service (decision D2).
  */
 import { ANY_NAME, SUBJECT_WILDCARD, busSubjects, eventStreamName } from "@quorate/core";
 
-/** PEM files: authority, certificate and its key. */
+/** Paths of the PEM files for the CA, the certificate and its private key. */
 export interface NatsTls {
   readonly caFile: string;
   readonly certFile: string;
@@ -25,15 +25,15 @@ export interface NatsUser {
   readonly name: string;
   readonly password: string;
   /**
-   * "node" may do what all services together may; "observer" is for outsiders, who read events;
-   * "jetstream" tells JetStream which servers are gone for good, and exists with `observersApart`
-   * only.
+   * "node" has the permissions of all services combined. "observer" is for external clients that
+   * read events. "jetstream" removes departed servers from JetStream, and exists only with
+   * `observersApart`.
    */
   readonly role: NatsRole;
   /**
-   * Answers arrive below `_INBOX.<inbox>`. With it a service may always answer the policy-engines;
-   * by default it may answer whoever asked, which a server forgets when it reads its configuration
-   * again.
+   * The user receives replies under `_INBOX.<inbox>`. If set, a service gets a permanent permission
+   * to reply to the policy-engines. Otherwise it gets a temporary permission for each request,
+   * which the server drops when it reloads its configuration.
    */
   readonly inbox?: string;
 }
@@ -41,61 +41,66 @@ export interface NatsUser {
 export interface NatsServerOptions {
   /** Unique name of this server. */
   readonly name: string;
-  /** The Quorate cluster; it names the NATS cluster and the subjects. */
+  /** The Quorate cluster's name, also used for the NATS cluster and in subjects. */
   readonly cluster: string;
   /** "host:port" for clients. */
   readonly listen: string;
   /** "host:port" for routes; null runs a single server. */
   readonly clusterListen: string | null;
-  /** "host:port" that others are told, where `clusterListen` is no address of this node's own. */
+  /**
+   * The "host:port" advertised to other servers, needed if `clusterListen` is a wildcard address.
+   */
   readonly clusterAdvertise?: string;
-  /** "host:port" of every server's clusterListen; our own may be among them. */
+  /** The `clusterListen` address of every server. May include this server's. */
   readonly routes: readonly string[];
   readonly storeDir: string;
-  /** Without users everybody may do everything (loopback only). */
+  /** If omitted, clients are not authenticated. That is only safe on loopback. */
   readonly users?: readonly NatsUser[];
   /**
-   * Observers get an account of their own. Else whoever may ask JetStream anything can have the
-   * answer sent to any subject: NATS checks no permission for that. All servers of a mesh must
-   * agree.
+   * Puts observers in a separate NATS account. Otherwise an observer could have JetStream send a
+   * reply to any subject, because NATS does not check permissions on reply subjects. Must be the
+   * same on all servers of a mesh.
    */
   readonly observersApart?: boolean;
-  /** Shared by the servers of the mesh. */
+  /** Credentials for routes, shared by all servers of the mesh. */
   readonly routeUser?: { readonly user: string; readonly password: string };
   readonly tls?: NatsTls;
-  /** With `tls`: clients need a certificate too, as other servers always do. Default true. */
+  /**
+   * With `tls`, whether clients must present a certificate (other servers always must). Defaults to
+   * true.
+   */
   readonly clientCertificates?: boolean;
-  /** Default true. */
+  /** Whether to enable JetStream. Defaults to true. */
   readonly jetStream?: boolean;
 }
 
 interface Permissions {
   readonly publish: readonly string[];
   readonly subscribe: readonly string[];
-  /** May answer requests. */
+  /** True if the role may reply to requests. */
   readonly answers: boolean;
 }
 
 /** The only service that sends requests to others. */
 const ASKING: NatsRole = "policy-engine";
-/** What the notifier asks of JetStream. */
+/** The JetStream stream operations that the notifier uses. */
 const KEEPING = ["INFO", "CREATE", "UPDATE", "DELETE", "MSG.GET"];
-/** Reads events that are past, one by one. */
+/** The JetStream stream operations that observers use to fetch past events one by one. */
 const READING = ["INFO", "MSG.GET"];
-/** Which servers JetStream counts for its majority, and that one of them is gone for good. */
+/** Subjects for listing JetStream's servers and for removing a server permanently. */
 const SERVERS_API = ["$SYS.REQ.SERVER.PING.JSZ", "$JS.API.SERVER.REMOVE"];
 /**
- * As clients give it to JetStream's own libraries. $JS.API would also be that of the observers'
- * account.
+ * The JetStream API prefix that observers pass to their client library. `$JS.API` would address the
+ * observers' own account.
  */
 const OBSERVERS_API = "EVENTS.API";
 
-/** Calls of JetStream for the stream of this cluster's events. */
+/** Returns the JetStream API subjects for the given operations on the cluster's event stream. */
 function streamApi(cluster: string, calls: readonly string[], prefix = "$JS.API"): string[] {
   return calls.map((call) => `${prefix}.STREAM.${call}.${eventStreamName(cluster)}`);
 }
 
-/** For a handshake, which a busy machine may take seconds for. */
+/** TLS handshake timeout. A handshake can take seconds on a busy machine. */
 const TLS_SECONDS = 5;
 
 type OneRole = Exclude<NatsRole, "node">;
@@ -122,13 +127,13 @@ function permissions(cluster: string): Readonly<Record<OneRole, Permissions>> {
   };
 }
 
-/** The text of the file. Holds passwords: write it with mode 0600. */
+/** Returns the text of nats-server.conf. It contains passwords, so write it with mode 0600. */
 export function natsServerConfig(options: NatsServerOptions): string {
   const lines = [
     `server_name: ${quote(options.name)}`,
     `listen: ${quote(options.listen)}`,
-    // Notices a dead route in seconds when it is idle. Servers before 2.9.16 hold the ping off
-    // while they send on the route.
+    // Detects a dead idle route within seconds. Servers before 2.9.16 delay the ping while they are
+    // sending on the route.
     `ping_interval: "1s"`,
     `ping_max: 2`,
     `write_deadline: "2s"`,
@@ -240,7 +245,7 @@ function accountsBlock({ cluster, users = [] }: NatsServerOptions): string[] {
   ];
 }
 
-/** `calls`: the only subjects on which an observer may publish. */
+/** Formats one user's entry. `calls` lists the only subjects that an observer may publish to. */
 function userEntry(cluster: string, user: NatsUser, calls: readonly string[] = []): string {
   const { publish, subscribe, answers } = permissionsOf(user.role, cluster);
   const inbox = `_INBOX.${user.inbox ?? user.name}.>`;

@@ -11,7 +11,7 @@ test.each([
     found: ["accounts", "listen"],
   },
   { text: 'authorization {\n  token: "}"\n}\ntls{}', found: ["authorization", "tls"] },
-])("settings that are Quorate's own are found at the top only: $text", ({ text, found }) => {
+])("finds Quorate-managed settings only at the top level: $text", ({ text, found }) => {
   expect(ownNatsSettings(text)).toEqual(found);
 });
 

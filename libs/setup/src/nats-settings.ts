@@ -1,7 +1,8 @@
-/** Settings that administrators add to a nats-server.conf that Quorate writes. */
+/** Checks the custom settings that administrators add to the generated nats-server.conf. */
 
 /**
- * They decide who is let in, and whom the server finds. A second one replaces the first as a whole.
+ * Settings that Quorate manages, because they control authentication and routing. A second
+ * definition would replace Quorate's entirely.
  */
 const OWN: ReadonlySet<string> = new Set([
   "accounts",
@@ -19,8 +20,8 @@ const OWN: ReadonlySet<string> = new Set([
   "tls",
 ]);
 /**
- * Settings that every supported nats-server can change on a reload. A change of most others, such
- * as `http`, makes it reject that reload and every later one.
+ * Settings that every supported nats-server can change on a reload. Changing most others, such as
+ * `http`, makes it reject that reload and every later one.
  */
 const RELOADABLE: ReadonlySet<string> = new Set([
   "debug",
@@ -40,7 +41,7 @@ const STRING = /"(?:\\.|[^"\\])*"|'[^']*'/g;
 const COMMENT = /(?:#|\/\/).*/g;
 const INNERMOST = /\{[^{}]*\}|\[[^[\]]*\]/g;
 
-/** Those at the top of the text that are Quorate's to set, in the order of the text. */
+/** Returns the top-level settings in `text` that Quorate manages, in order of appearance. */
 export function ownNatsSettings(text: string): readonly string[] {
   let top = text.replaceAll(STRING, "x").replaceAll(COMMENT, "");
   for (let before = ""; before !== top;) {
@@ -51,7 +52,7 @@ export function ownNatsSettings(text: string): readonly string[] {
   return [...new Set(keys)].filter((key) => OWN.has(key));
 }
 
-/** The lines whose change needs a restart of nats-server. In doubt a line is among them. */
+/** Returns the lines whose change needs a nats-server restart. Unrecognized lines are included. */
 export function restartOnlySettings(text: string): readonly string[] {
   const found: string[] = [];
   let depth = 0;

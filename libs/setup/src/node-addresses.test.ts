@@ -9,81 +9,81 @@ interface Case {
   readonly given?: Readonly<Record<string, readonly string[]>>;
   readonly resolved?: Readonly<Record<string, readonly string[]>>;
   readonly here?: string | null;
-  /** This machine's own addresses; a network ends at the last dot. */
+  /** This machine's addresses. The test treats every network as a /24. */
   readonly own?: readonly string[];
   readonly want: string;
 }
 
 const cases: readonly Case[] = [
   {
-    name: "the resolver knows all",
+    name: "uses resolved addresses",
     resolved: { a: ["10.0.0.1"], b: ["10.0.0.2"] },
     want: "a 10.0.0.1, b 10.0.0.2",
   },
   {
-    name: "what the user says comes first",
+    name: "prefers addresses given by the user",
     resolved: { a: ["10.0.0.1"], b: ["10.0.0.2"] },
     given: { b: ["10.9.0.2"] },
     want: "a 10.0.0.1, b 10.9.0.2",
   },
   {
-    name: "a second address makes a second network",
+    name: "treats a second address as a second network",
     given: { a: ["10.0.0.1", "10.1.0.1"], b: ["10.0.0.2", "10.1.0.2"] },
     want: "a 10.0.0.1 10.1.0.1, b 10.0.0.2 10.1.0.2",
   },
   {
-    name: "Debian's hosts file has the own name at 127.0.1.1: the address near the others is taken",
+    name: "uses the peers' subnet if the local name resolves to 127.0.1.1",
     resolved: { a: ["127.0.1.1"], b: ["10.0.0.2"] },
     own: ["192.168.7.1", "10.0.0.1"],
     want: "a 10.0.0.1, b 10.0.0.2",
   },
   {
-    name: "a name that stands for all addresses of the machine is no better",
+    name: "uses the peers' subnet if the local name resolves to several addresses",
     resolved: { a: ["10.0.0.1", "10.5.0.1"], b: ["10.5.0.2"] },
     own: ["10.0.0.1", "10.5.0.1"],
     want: "a 10.5.0.1, b 10.5.0.2",
   },
   {
-    name: "two nodes with ucast: what is not ours is the other one's",
+    name: "assigns a non-local ucast address to the other of two nodes",
     peers: [["10.0.0.2"], ["10.1.0.2"]],
     own: ["10.0.0.1", "10.1.0.1"],
     want: "a 10.0.0.1 10.1.0.1, b 10.0.0.2 10.1.0.2",
   },
   {
-    name: "the same on the other node, whose file names the first",
+    name: "gets the same result on the other node",
     peers: [["10.0.0.1"], ["10.1.0.1"]],
     here: "b",
     own: ["10.0.0.2", "10.1.0.2"],
     want: "a 10.0.0.1 10.1.0.1, b 10.0.0.2 10.1.0.2",
   },
   {
-    name: "one file for both nodes, with both addresses",
+    name: "handles one file with both nodes' ucast addresses",
     peers: [["10.0.0.1", "10.0.0.2"]],
     here: "b",
     own: ["10.0.0.2"],
     want: "a 10.0.0.1, b 10.0.0.2",
   },
   {
-    name: "of three nodes ucast says only which of a node's addresses is meant",
+    name: "with three nodes, uses ucast only to choose among resolved addresses",
     nodes: ["a", "b", "c"],
     peers: [["10.1.0.2", "10.1.0.3"]],
     resolved: { a: ["10.1.0.1"], b: ["10.0.0.2", "10.1.0.2"], c: ["10.1.0.3"] },
     want: "a 10.1.0.1, b 10.1.0.2, c 10.1.0.3",
   },
   {
-    name: "on a machine that is none of them nothing is guessed",
+    name: "does not guess on a machine that is not a node",
     peers: [["10.0.0.1", "10.0.0.2"]],
     here: null,
     own: ["10.0.0.9"],
     want: "a ?, b ?",
   },
   {
-    name: "another node at a loopback address is not known",
+    name: "ignores a loopback address for another node",
     resolved: { a: ["10.0.0.1"], b: ["127.0.1.1"] },
     want: "a 10.0.0.1, b ?",
   },
   {
-    name: "the order of a resolver's answer does not matter",
+    name: "ignores the order of resolved addresses",
     resolved: { a: ["fd00::1", "10.0.0.1"], b: ["fd00::2", "10.0.0.3", "10.0.0.2"] },
     want: "a 10.0.0.1, b 10.0.0.2",
   },
@@ -113,7 +113,7 @@ test.each(cases)(
   },
 );
 
-test("only names are looked up for which nobody gave an address", () => {
+test("resolves only the host names that have no explicit address", () => {
   const given: AddressSources["given"] = new Map([["a", ["10.0.0.1"]]]);
   const nodes = [
     { name: "a", hosts: ["a", "a-san"] },

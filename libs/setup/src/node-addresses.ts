@@ -1,6 +1,6 @@
 /**
- * Where the nodes are. Old configurations seldom say it, and each node must come to the same
- * result: so what only this machine can tell is used for its own node alone.
+ * Determines each node's IP addresses, which old configurations often omit. Every node must reach
+ * the same result, so local interface addresses are not used to guess those of other nodes.
  */
 import type { NodeName } from "@quorate/core";
 import { isIpv4, isLoopbackAddress, isNumericAddress } from "./address-text.ts";
@@ -8,17 +8,17 @@ import type { KnownNode } from "./known-nodes.ts";
 import type { OldNetwork } from "./old-cluster.ts";
 
 export interface AddressSources {
-  /** By the user, in the order of the networks. */
+  /** Addresses given with `--address`, in network order. */
   readonly given: ReadonlyMap<NodeName, readonly string[]>;
-  /** What host names stand for. */
+  /** The resolved addresses of each host name. */
   readonly resolved: ReadonlyMap<string, readonly string[]>;
-  /** The node whose machine this is; null: it is none of them. */
+  /** This machine's node name, or null if it is not a cluster node. */
   readonly here: NodeName | null;
-  /** This machine's own address in the network in which that address is; null: it is in none. */
+  /** Returns this machine's address in the same subnet as `address`, or null if it has none. */
   readonly ownAddressNear: (address: string) => string | null;
 }
 
-/** By node, then by network; null: not known. */
+/** Each node's address on each network, or null where unknown. */
 export type NodeAddresses = ReadonlyMap<NodeName, readonly (string | null)[]>;
 
 export function nodeAddresses(
@@ -51,7 +51,7 @@ export function unresolvedHosts(
 
 interface Network {
   readonly index: number;
-  /** Addresses there of which is not said whose they are. */
+  /** Addresses on this network that the configuration does not attribute to a node. */
   readonly peers: readonly string[];
 }
 
@@ -78,13 +78,13 @@ function addressesIn(
   const own = nodes.find(({ name }) => name === here);
   const other = [...found].find(([name]) => name !== here)?.[1];
   if (own === undefined || other === undefined) return found;
-  // Its own name often stands for a loopback address, or for all that it has
+  // The local host name often resolves to loopback, or to all of the machine's addresses
   const isSure = given.get(own.name)?.[index] !== undefined || candidates(own).length === 1;
   if (!isSure) put(own.name, ownAddressNear(other));
   return found;
 }
 
-/** Of two nodes, an address that is not ours is the other one's. */
+/** In a two-node cluster, a peer address that is not local must belong to the other node. */
 function pairOf(
   nodes: readonly KnownNode[],
   peers: readonly string[],
@@ -102,7 +102,7 @@ function pairOf(
   ];
 }
 
-/** A resolver gives them in any order. */
+/** Sorts addresses, IPv4 first, because resolvers return them in any order. */
 function sorted(addresses: readonly string[]): readonly string[] {
   const isLater = (address: string): number => (isIpv4(address) ? 0 : 1);
   return addresses.toSorted((a, b) => isLater(a) - isLater(b) || (a < b ? -1 : 1));

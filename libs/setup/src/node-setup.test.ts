@@ -15,16 +15,16 @@ function plan(text: string, choices: Partial<SetupChoices> = {}): PlannedSetup {
 }
 
 test.each([
-  { name: "as they are", text: "keepalive 1\ndeadtime 10", beat: 1_000, dead: 10_000 },
-  { name: "Heartbeat's own where the file has none", text: "", beat: 100, dead: 30_000 },
+  { name: "unchanged", text: "keepalive 1\ndeadtime 10", beat: 1_000, dead: 10_000 },
+  { name: "the old default if the file sets none", text: "", beat: 100, dead: 30_000 },
   {
-    name: "three beats fit into the silence",
+    name: "at least three heartbeats per dead time",
     text: "keepalive 2\ndeadtime 5",
     beat: 1_666,
     dead: 5_000,
   },
-  { name: "not below what is allowed", text: "keepalive 5ms\ndeadtime 20ms", beat: 20, dead: 300 },
-])("kept times: $name", ({ text, beat, dead }) => {
+  { name: "raised to the minimum", text: "keepalive 5ms\ndeadtime 20ms", beat: 20, dead: 300 },
+])("keeps the old timers with --keep-times: $name", ({ text, beat, dead }) => {
   expect(plan(text, { keepTimes: true }).setup.times).toStrictEqual({
     beatIntervalMs: beat,
     deadTimeMs: dead,
@@ -32,13 +32,13 @@ test.each([
   });
 });
 
-test("without a wish for them the old times are told, and not taken", () => {
+test("reports the old timers but does not keep them by default", () => {
   const { setup, notes } = plan("keepalive 1\ndeadtime 10");
   expect(setup.times).toBeNull();
   expect(notes.find(({ subject }) => subject === "deadtime")?.text).toContain("not 10 s");
 });
 
-test("each group gets a port of its own, also beside that of the other beats", () => {
+test("gives each multicast group its own port, distinct from the unicast port", () => {
   const lines = ["225.0.0.1 694", "225.0.0.2 694", "225.0.0.3 7694"];
   const { setup } = plan(lines.map((group) => `mcast eth0 ${group} 1 0`).join("\n"));
   expect(setup.links.map(({ multicast, port }) => [multicast, port])).toStrictEqual([
@@ -49,7 +49,7 @@ test("each group gets a port of its own, also beside that of the other beats", (
   ]);
 });
 
-test("a cluster without a network of its own beats on that of the nodes' addresses", () => {
+test("sends heartbeats to the nodes' main addresses if no network is configured", () => {
   const { setup } = plan("serial /dev/ttyS0");
   expect(setup.links.map(({ name }) => name)).toEqual(["udp:net0"]);
 });
@@ -58,6 +58,6 @@ test.each([
   { before: "web_1", want: "web-1" },
   { before: "_", want: "linux-ha" },
   { before: "x".repeat(50), want: "x".repeat(32) },
-])("a cluster called $before is $want here", ({ before, want }) => {
+])("converts the cluster name $before to $want", ({ before, want }) => {
   expect(plan(`cluster ${before}`).setup.cluster).toBe(want);
 });

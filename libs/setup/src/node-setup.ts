@@ -1,4 +1,4 @@
-/** What a node of the new cluster is told, and what is said to the administrator about it. */
+/** Plans an imported node's configuration, and collects the import notes for the administrator. */
 import { type NetworkTimes, type NodeName, TIME_RANGES } from "@quorate/core";
 import { isIpv4 } from "./address-text.ts";
 import { timeText } from "./heartbeat-time.ts";
@@ -8,14 +8,14 @@ import type { ImportNote, OldCluster, OldTimes } from "./old-cluster.ts";
 export interface SetupNode {
   readonly name: NodeName;
   readonly address: string;
-  /** Votes, and runs nothing. */
+  /** True if the node votes but runs no resources. */
   readonly witness: boolean;
 }
 
 export interface SetupLink {
   readonly name: string;
   readonly port: number;
-  /** Null: beats go to each node by itself. */
+  /** The multicast group, or null for unicast. */
   readonly multicast: string | null;
   readonly addresses: ReadonlyMap<NodeName, string>;
 }
@@ -25,7 +25,7 @@ export interface NodeSetup {
   readonly node: NodeName;
   readonly nodes: readonly SetupNode[];
   readonly links: readonly SetupLink[];
-  /** Null: the defaults. */
+  /** The heartbeat timers, or null for the defaults. */
   readonly times: NetworkTimes | null;
   readonly initialDeadTimeMs: number | null;
   readonly watchdog: string | null;
@@ -33,11 +33,11 @@ export interface NodeSetup {
 }
 
 export interface SetupChoices {
-  /** Null: as the old cluster. */
+  /** The new cluster's name, or null to keep the old name. */
   readonly cluster: string | null;
   readonly node: NodeName;
   readonly witnesses: readonly Omit<SetupNode, "witness">[];
-  /** The old cluster's time until a node is lost, instead of the default. */
+  /** True to keep the old cluster's dead time instead of using the default. */
   readonly keepTimes: boolean;
   readonly hasCib: boolean;
 }
@@ -47,7 +47,7 @@ export interface PlannedSetup {
   readonly notes: readonly ImportNote[];
 }
 
-/** Defaults and ranges of quorate.yaml. */
+/** Defaults and limits, copied from the quorate.yaml schema. */
 const BEAT_PORT = 7_694;
 const BEAT_MS = 100;
 const DEAD_MS = 600;
@@ -56,7 +56,7 @@ const INITIAL_DEAD_MS_MAX = 3_600_000;
 const CLUSTER_LENGTH_MAX = 32;
 const NETWORK_LENGTH_MAX = 40;
 
-/** Each node has an address in the first network. */
+/** Requires every node to have an address on the first network. */
 export function planNode(
   old: OldCluster,
   addresses: NodeAddresses,
@@ -81,7 +81,7 @@ export function planNode(
   };
   if (old.watchdog !== null) {
     const text =
-      "resets this node only with quorate-watchdog.service and stonith-watchdog-timeout in the CIB";
+      "takes effect only if quorate-watchdog.service runs and stonith-watchdog-timeout is set";
     notes.push({ kind: "changed", subject: "watchdog", line: null, text });
   }
   return { setup, notes };
@@ -96,8 +96,8 @@ function clusterName(old: OldCluster, chosen: string | null, notes: ImportNote[]
     .slice(0, CLUSTER_LENGTH_MAX);
   const cluster = name === "" ? old.clusterDefault : name;
   if (cluster !== before) {
-    const text = `"${cluster}": it has only letters, digits and '-'; --cluster gives another one`;
-    notes.push({ kind: "changed", subject: "name of the cluster", line: null, text });
+    const text = `now "${cluster}" (at most 32 letters, digits and '-'); choose another with --cluster`;
+    notes.push({ kind: "changed", subject: "cluster name", line: null, text });
   }
   return cluster;
 }
@@ -120,21 +120,23 @@ function linksOf(
       }),
     );
     if (members.size < Math.min(2, addresses.size)) {
-      const order = index === 1 ? "a second time" : `as the address number ${index + 1}`;
-      const text = `left out, as the nodes' addresses there are not known: give --address NODE=ADDRESS ${order} for each node`;
+      const order = index === 1 ? "a second time" : `for network number ${index + 1}`;
+      const text =
+        `skipped, because the nodes' addresses on it are unknown. ` +
+        `Give --address NODE=ADDRESS ${order} for each node`;
       notes.push({ kind: "missing", subject: `network ${name}`, line: null, text });
       return [];
     }
     const absent = [...addresses.keys()].filter((node) => !members.has(node));
     if (absent.length > 0) {
-      const text = `without ${absent.join(", ")}, whose address there is not known`;
+      const text = `excludes ${absent.join(", ")} (no known address on this network)`;
       notes.push({ kind: "changed", subject: `network ${name}`, line: null, text });
     }
     if (index === 0) for (const node of witnesses) members.set(node.name, node.address);
     const link = { name: `udp:${name}`, port: BEAT_PORT, multicast: null, addresses: members };
     const ofGroups = groups.map((group) => {
       const port = freePort(group.port, ports);
-      const text = `${group.address} port ${port}, beside beats from node to node`;
+      const text = `${group.address} port ${port}, in addition to unicast heartbeats`;
       const kind = port === group.port ? "taken" : "changed";
       notes.push({ kind, subject: `multicast on ${name}`, line: null, text });
       return { name: `udp:${name}-group-${port}`, port, multicast: group.address };
@@ -144,7 +146,7 @@ function linksOf(
   });
 }
 
-/** A group needs a port of its own. */
+/** Reserves the first free port from `wanted` upwards. Each multicast group needs its own port. */
 function freePort(wanted: number, taken: Set<number>): number {
   let port = wanted;
   while (taken.has(port)) port = (port % 65_535) + 1;
@@ -163,7 +165,9 @@ function timesOf(old: OldTimes, keep: boolean, notes: ImportNote[]): NetworkTime
   const deadTimeMs = within(before, TIME_RANGES.deadTimeMs);
   const beat = within(old.beatIntervalMs ?? BEAT_MS, TIME_RANGES.beatIntervalMs);
   const beatIntervalMs = Math.min(beat, Math.floor(deadTimeMs / 3));
-  const text = `a node is suspected after ${timeText(deadTimeMs)} of silence, with a beat every ${timeText(beatIntervalMs)}`;
+  const text =
+    `a node is suspected after ${timeText(deadTimeMs)} of silence, ` +
+    `with a heartbeat every ${timeText(beatIntervalMs)}`;
   const kind = deadTimeMs === before && beatIntervalMs === beat ? "taken" : "changed";
   notes.push({ kind, subject, line: null, text });
   return {
@@ -176,7 +180,7 @@ function timesOf(old: OldTimes, keep: boolean, notes: ImportNote[]): NetworkTime
 function initialDeadTime({ initialDeadTimeMs: ms }: OldTimes, notes: ImportNote[]): number | null {
   if (ms === null) return null;
   const kept = within(ms, [0, INITIAL_DEAD_MS_MAX]);
-  const text = `a cold start waits ${timeText(kept)} for nodes that are not seen`;
+  const text = `a cold start waits ${timeText(kept)} for missing nodes`;
   notes.push({ kind: kept === ms ? "taken" : "changed", subject: "initdead", line: null, text });
   return kept;
 }

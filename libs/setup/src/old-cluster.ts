@@ -1,35 +1,38 @@
-/** What the configuration of another cluster manager says, in terms that hold for all of them. */
+/** A common model of the Heartbeat 2 and Corosync configurations that can be imported. */
 import type { Issue } from "@quorate/core";
 
 export interface OldCluster {
-  /** Null: the file names none. */
+  /** The cluster name, or null if the file has none. */
   readonly cluster: string | null;
-  /** What such a cluster is called when nobody gave it a name. */
+  /** The old cluster manager's default cluster name. */
   readonly clusterDefault: string;
   readonly nodes: readonly OldNode[];
-  /** In the order of the file. The first one has the nodes' own addresses. */
+  /** In file order. The first network carries the nodes' main addresses. */
   readonly networks: readonly OldNetwork[];
   readonly times: OldTimes;
-  /** Device of a watchdog. */
+  /** The watchdog device path, if any. */
   readonly watchdog: string | null;
   readonly notes: readonly ImportNote[];
 }
 
 export interface OldNode {
-  /** Null: the file has only its number. */
+  /** Null if the file gives the node no name. */
   readonly name: string | null;
   readonly id: string | null;
-  /** By network: the node's address there, or a host name for it; null: the file does not say. */
+  /** The node's address or host name on each network, or null where the file has none. */
   readonly hosts: readonly (string | null)[];
-  /** Of the file, from 1. */
+  /** 1-based number of the line that defines the node. */
   readonly line: number;
 }
 
 export interface OldNetwork {
-  /** `eth0`, `ring1`. */
+  /** For example `eth0` or `ring1`. */
   readonly name: string;
   readonly groups: readonly MulticastGroup[];
-  /** Addresses of nodes there; the file does not say whose. */
+  /**
+   * Node addresses on this network (from `ucast` lines). The file does not say which node has
+   * which.
+   */
   readonly peers: readonly string[];
 }
 
@@ -38,13 +41,13 @@ export interface MulticastGroup {
   readonly port: number;
 }
 
-/** Null: the file does not say. */
+/** The old cluster's timers. A field is null if the file does not set it. */
 export interface OldTimes {
   readonly beatIntervalMs: number | null;
   readonly deadTimeMs: number | null;
-  /** What holds where the file does not say. */
+  /** The dead time that applies if the file sets none. */
   readonly deadTimeDefaultMs: number;
-  /** How the file calls it. */
+  /** The name of the dead time setting in the file: `deadtime` or `token`. */
   readonly deadTimeName: string;
   /** The silence after which the old cluster declared a node lost, and the settings behind it. */
   readonly effectiveDeadTime: { readonly ms: number; readonly origin: string };
@@ -52,16 +55,19 @@ export interface OldTimes {
 }
 
 /**
- * What became of a setting. `taken`: it holds as before; `changed`: it holds in another way;
- * `missing`: there is nothing like it here; `unneeded`: nobody will miss it.
+ * Describes how a setting was imported:
+ * - `taken`: it works as before
+ * - `changed`: it works differently
+ * - `missing`: Quorate has no equivalent
+ * - `unneeded`: it can be dropped safely
  */
 export interface ImportNote {
   readonly kind: "taken" | "changed" | "missing" | "unneeded";
-  /** The setting as the file calls it. Never its value, which may be a secret. */
+  /** The setting's name in the file. Never its value, which may be a secret. */
   readonly subject: string;
-  /** Null: of the whole file. */
+  /** The line number, or null if the note is not about one line. */
   readonly line: number | null;
-  /** A sentence without its full stop; "" for what is unneeded. */
+  /** The explanation, without a final period. Empty for `unneeded` notes. */
   readonly text: string;
 }
 

@@ -1,4 +1,6 @@
-/** Where the units expect the files of a node, and what both its configurations must agree on. */
+/**
+ * The configuration directory, and the NATS values that quorate.yaml and nats-server.conf share.
+ */
 
 export const CONFIG_FOLDER = "/etc/quorate";
 export const NATS_PORT = 4_222;

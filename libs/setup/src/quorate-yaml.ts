@@ -1,5 +1,6 @@
 /**
- * The text of quorate.yaml for a new cluster with several nodes. What has its default is left out.
+ * Generates quorate.yaml for `quorate import`, omitting default values. A repeated import compares
+ * the text byte for byte, so do not reword the generated comments.
  */
 import { withPort } from "./address-text.ts";
 import { clusterYaml } from "./cluster-yaml.ts";
@@ -7,9 +8,9 @@ import type { NodeSetup, SetupLink, SetupNode } from "./node-setup.ts";
 import { CONFIG_FOLDER, NATS_PORT, NATS_USER } from "./places.ts";
 import { yamlScalar } from "./yaml-scalar.ts";
 
-/** As `quorate init` writes it, with the addresses that the nodes begin with. */
+/** Returns the same file as `quorate init` writes, plus the nodes' initial addresses. */
 export function secureYaml(setup: NodeSetup): string {
-  // In the order in which the cluster will keep them: then nothing has changed when it does
+  // Sort as the cluster does, so that storing the network does not look like a change
   const nodes = setup.nodes.toSorted((a, b) => (a.name < b.name ? -1 : 1));
   const links = setup.links
     .toSorted((a, b) => (a.name < b.name ? -1 : 1))
@@ -33,7 +34,7 @@ export function secureYaml(setup: NodeSetup): string {
   return `${clusterYaml(setup)}${lines.join("\n")}\n`;
 }
 
-/** With all addresses in the files of each node. */
+/** Returns the format for an unencrypted cluster, where each node's file lists all addresses. */
 export function plainYaml(setup: NodeSetup): string {
   const { cluster, node, nodes, links } = setup;
   const own = nodes.filter(({ name }) => name === node);
@@ -70,7 +71,7 @@ function timeLines({ times }: NodeSetup): readonly string[] {
   return times === null ? [] : Object.entries(times).map(([key, ms]) => `  ${key}: ${ms}`);
 }
 
-/** Sections that have no addresses. */
+/** Returns the node-specific `policyEngine` and `watchdog` sections. */
 function ownLines({ initialDeadTimeMs, watchdog, hasCib }: NodeSetup): readonly string[] {
   const policyEngine = [
     ...(initialDeadTimeMs === null ? [] : [`  initialDeadTimeMs: ${initialDeadTimeMs}`]),

@@ -1,6 +1,7 @@
 /**
- * The nats-server of a node in a cluster with `secure: true`. TLS everywhere: other servers show
- * the certificate of a node, so no user can open a route; clients log in with a password.
+ * Configures nats-server for a cluster with `secure: true`. All connections use TLS. Clients log in
+ * with a password, but other servers must present a node certificate, so a client cannot open a
+ * route.
  */
 import { type ClusterNetwork, QuorateError } from "@quorate/core";
 import { isLoopbackAddress, withPort } from "./address-text.ts";
@@ -12,7 +13,7 @@ import {
 } from "./nats-server-config.ts";
 
 export interface NatsLogin {
-  /** The role is the name of the service, "observer" or "jetstream". */
+  /** A service name, "observer" or "jetstream". */
   readonly role: Exclude<NatsRole, "node">;
   readonly user: string;
   readonly password: string;
@@ -22,13 +23,13 @@ export interface SecureNatsServer {
   readonly cluster: string;
   readonly node: string;
   readonly network: Pick<ClusterNetwork, "nodes" | "ports">;
-  /** Of all cluster keys that count. */
+  /** The logins derived from every currently valid cluster key. */
   readonly logins: readonly NatsLogin[];
   readonly tls: NatsTls;
   readonly storeDir: string;
 }
 
-/** Who logs in. */
+/** The roles that get a NATS login. */
 export const NATS_ROLES: readonly NatsLogin["role"][] = [
   "membership",
   "policy-engine",
@@ -39,7 +40,7 @@ export const NATS_ROLES: readonly NatsLogin["role"][] = [
   "jetstream",
 ];
 
-/** @throws QuorateError QUORATE_CONFIG_INVALID when the network does not have the node. */
+/** @throws QuorateError QUORATE_CONFIG_INVALID if the node is not in the network. */
 function secureNatsServer(server: SecureNatsServer): NatsServerOptions {
   const { cluster, node, network, logins } = server;
   const { nodes, ports } = network;
@@ -49,7 +50,7 @@ function secureNatsServer(server: SecureNatsServer): NatsServerOptions {
   }
   const others = nodes.filter((one) => one !== own);
   const host = listenHost(own.address);
-  const isAlone = others.length === 0; // JetStream would wait for another server
+  const isAlone = others.length === 0; // in cluster mode, JetStream would wait for a second server
   return {
     name: node,
     cluster,
@@ -65,14 +66,14 @@ function secureNatsServer(server: SecureNatsServer): NatsServerOptions {
   };
 }
 
-/** The text of nats-server.conf. Holds passwords: write it with mode 0600. */
+/** Returns the text of nats-server.conf. It contains passwords, so write it with mode 0600. */
 export function secureNatsConfig(server: SecureNatsServer): string {
   return natsServerConfig(secureNatsServer(server));
 }
 
 /**
- * All interfaces, so that a new address needs no restart. Nodes that share one machine have a
- * loopback address each.
+ * Listens on all interfaces, so that an address change needs no restart. Nodes that share a machine
+ * each listen on their own loopback address.
  */
 function listenHost(address: string): string {
   if (isLoopbackAddress(address)) return address;

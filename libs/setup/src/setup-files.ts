@@ -1,11 +1,14 @@
-/** The files of a node, but for its CIB. The same setup and secrets make the same files. */
+/**
+ * Generates an imported node's files, except the CIB. The output must stay byte-identical for the
+ * same setup and secrets, because a repeated import compares it with the existing files.
+ */
 import { withPort } from "./address-text.ts";
 import { natsServerConfig } from "./nats-server-config.ts";
 import type { NodeSetup } from "./node-setup.ts";
 import { NATS_PORT, NATS_ROUTE_PORT, NATS_USER } from "./places.ts";
 import { plainYaml, secureYaml } from "./quorate-yaml.ts";
 
-/** What all nodes must share, and nobody else may know. */
+/** The secrets that all nodes share. These strings are inputs to the key derivation. */
 const SECRET_PURPOSES = [
   "cluster key",
   "nats password",
@@ -16,14 +19,14 @@ const SECRET_PURPOSES = [
 export type SecretPurpose = (typeof SECRET_PURPOSES)[number];
 
 export interface SetupFile {
-  /** Below the folder of the configuration. */
+  /** Relative to the configuration directory. */
   readonly path: string;
   readonly text: string;
-  /** Only its owner may read it. */
+  /** True if the file must be readable only by its owner. */
   readonly secret: boolean;
 }
 
-/** Of a cluster with `secure: true`: all else that its nodes share follows from the cluster key. */
+/** Returns the files for `secure: true`, where all other secrets derive from the cluster key. */
 export function secureFiles(
   setup: NodeSetup,
   secret: (purpose: SecretPurpose) => string,
@@ -37,8 +40,8 @@ export function secureFiles(
 }
 
 /**
- * Scripts written for version 0.2.0 copy these two by their names, and add to the first one. The
- * path is that of the unit.
+ * Placeholders for nats-server.conf and nats.password. Scripts written for 0.2.0 copy both files by
+ * name and append to the first. The include path must match the systemd unit.
  */
 const NATS_OF_QUORATE = `# Quorate writes the configuration of this node's nats-server itself. Settings of your own belong in
 # nats-server-more.conf, beside this file.
@@ -46,7 +49,7 @@ include ../../quorate-bus/nats-server.conf
 `;
 const NO_PASSWORD = "not used: all passwords on the bus follow from cluster.key\n";
 
-/** Of a cluster that has its addresses and the configuration of the bus in files, without TLS. */
+/** Returns the files for a cluster without TLS, whose addresses and NATS settings are in files. */
 export function plainFiles(
   setup: NodeSetup,
   secret: (purpose: SecretPurpose) => string,

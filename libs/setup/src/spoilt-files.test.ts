@@ -1,4 +1,4 @@
-/** Goal: whatever a file holds, there is an answer with a place or a result, and soon. */
+/** For any input, the parsers must quickly return a result or an error with a line number. */
 import { Prng } from "@quorate/core";
 import { expect, test } from "vitest";
 import { readAuthkeys } from "./authkeys.ts";
@@ -14,7 +14,7 @@ const PIECES = [
 ].flat();
 
 test.each(Array.from({ length: 300 }, (_, seed) => seed))(
-  "pieces of files at random, seed %i",
+  "survives random file fragments, seed %i",
   (seed) => {
     const random = new Prng(seed);
     const text = Array.from({ length: 40 }, () => PIECES[random.below(PIECES.length)]).join("");
@@ -31,7 +31,7 @@ test.each([
   { name: "sections within sections", text: `a {\n${"b {\n".repeat(25_000)}` },
   { name: "one long word", text: "1".repeat(120_000) },
   { name: "colons", text: ":".repeat(120_000) },
-])("$name: refused at once", ({ text }) => {
+])("rejects $name quickly", ({ text }) => {
   const before = process.cpuUsage(); // CPU time does not grow with the load of the machine
   for (const read of Object.values(READERS)) expect(read(text).ok).toBe(false);
   expect(process.cpuUsage(before).user / 1_000).toBeLessThan(5_000);

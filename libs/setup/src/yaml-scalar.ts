@@ -1,9 +1,9 @@
-/** A text as YAML takes it for one. */
+/** Formats a string as a YAML scalar. */
 
-/** Words that YAML, of whatever version, does not take for a text. */
+/** Words that some YAML version parses as a boolean, null or number. */
 const RESERVED = /^(?:true|false|null|yes|no|on|off|y|n|nan|inf)$/i;
 
-/** A text that looks like one stands as it is; any other in quotes, as a node may be called 10. */
+/** Quotes the text unless YAML is sure to parse it as a string. A node may be named `10`. */
 export function yamlScalar(text: string): string {
   const isPlain = /^[A-Za-z/][\w./-]*(?::[\w.-]+)*$/.test(text) && !RESERVED.test(text);
   return isPlain || /^\d+(?:\.\d+){3}$/.test(text) ? text : JSON.stringify(text);

@@ -1,7 +1,6 @@
 /**
- * The command as it is built and installed, as a process, against a real gRPC server. Its bundle
- * and the packages that it loads have a copy of every shared class each, which no test of the
- * sources can see.
+ * Runs the bundled CLI as a process against a real gRPC server. The bundle and the packages it
+ * loads each have their own copy of every shared class, which source-level tests cannot cover.
  */
 import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
@@ -61,7 +60,7 @@ function quorate(args: readonly string[]): Promise<Ended> {
   return shell(`"${process.execPath}" "${PROGRAM}" "$@"`, args);
 }
 
-/** `args` are "$@" of the script. */
+/** Runs a shell script with `args` as its "$@". */
 function shell(script: string, args: readonly string[]): Promise<Ended> {
   const env = { PATH: process.env["PATH"], TMPDIR: folder, QUORATE_SOCKET: join(folder, "s") };
   return new Promise((resolve) => {
@@ -102,17 +101,17 @@ test.each([
     code: "QUORATE_DISCONNECTED",
     says: "status: no connection: connect ENOENT /nowhere/s",
   },
-])("$args: $code, in words", async ({ args, exit, code, says }) => {
+])("$args fails with $code and an explanation", async ({ args, exit, code, says }) => {
   const ended = await quorate(args);
   expect(ended.errors).toMatch(/^quorate: .+\n.{20,}\n\(QUORATE_[A-Z_]+\)\n$/);
-  // It says how long it waited, which a busy machine makes longer
+  // The message includes the elapsed time, which is longer on a busy machine
   const errors = ended.errors.replace(/within \d+\.\d s\n/, "within 5 s\n");
   expect(errors).toContain(`quorate: ${says}\n`);
   expect(ended.errors).toContain(`(${code})\n`);
   expect([ended.exit, ended.out]).toStrictEqual([exit, ""]);
 });
 
-test("a link by the name of one of Pacemaker's tools is that tool", async () => {
+test("acts as a Pacemaker tool when invoked through a symlink of that name", async () => {
   const link = join(folder, "cibadmin");
   symlinkSync(PROGRAM, link);
   const cibadmin = (...args: string[]): Promise<Ended> =>
@@ -127,19 +126,19 @@ test("a link by the name of one of Pacemaker's tools is that tool", async () => 
   expect(stale.exit).toBe(103);
 });
 
-test("what the server does not know is handled, not reported: a resource that is in no decision yet", async () => {
+test("why exits with 105 for a resource that neither the CIB nor the history has", async () => {
   const errors = expect.stringMatching(/^quorate: .*nosuch.*\n\(QUORATE_NOT_FOUND\)\n$/);
   expect(await quorate(["why", "nosuch"])).toMatchObject({ exit: 105, errors });
 });
 
-test("a full disk behind the output is told in one line", async () => {
+test("reports a full disk on standard output in one line", async () => {
   const ended = await shell(`"${process.execPath}" "${PROGRAM}" "$@" >/dev/full`, ["cib", "query"]);
   const why = "ENOSPC: no space left on device, write";
   const errors = `quorate: the output cannot be written: ${why}\n(QUORATE_CANNOT_WRITE)\n`;
   expect(ended).toStrictEqual({ exit: 73, out: "", errors });
 });
 
-test("a defect of the command is told in one line, and its details are in a file for its owner", async () => {
+test("reports an internal error in one line and saves the details to a private file", async () => {
   const sabotage = `data:text/javascript,JSON.stringify=()=>{throw new TypeError("no such thing")}`;
   const ended = await shell(`"${process.execPath}" --import '${sabotage}' "${PROGRAM}" "$@"`, [
     "simulate",

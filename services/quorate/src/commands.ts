@@ -1,4 +1,6 @@
-/** All commands of `quorate`. Those that scripts call often stand in load-commands.ts too. */
+/**
+ * Registers all `quorate` commands. Frequently scripted ones are also listed in load-commands.ts.
+ */
 import type { Cli } from "@quorate/cli";
 import { addSimulateCommand } from "@quorate/service-pacemaker-tools";
 import type { Command } from "commander";
@@ -38,8 +40,8 @@ import { addWaitCommands } from "./status/wait.ts";
 import { addWhyCommand } from "./status/why.ts";
 
 /**
- * All commands. Subcommands take over output and error handling of the program, so they are added
- * after those were set.
+ * Call this after configuring the program's output and error handling, because subcommands copy
+ * those settings when they are added.
  */
 export function addCommands(program: Command, cli: Cli): void {
   addStatusCommand(program, cli);

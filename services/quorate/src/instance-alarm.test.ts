@@ -1,4 +1,6 @@
-/** The alarm command of 2007 as scripts call it: the shipped file, this command, and a service. */
+/**
+ * Tests fs-instance-alarm.pl (from the 2007 document) end to end, through the CLI to a gRPC server.
+ */
 import { execFile } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -19,7 +21,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-/** What this installation has as the command `quorate`. */
+/** Installs a shell script as the `quorate` command. */
 function install(script: string): void {
   writeFileSync(join(dir, "bin/quorate"), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
 }
@@ -33,7 +35,7 @@ function alarm(...args: string[]): Promise<{ code: number; stderr: string }> {
   });
 }
 
-test("an alarm becomes an event about the node that is named", { timeout: 60_000 }, async () => {
+test("raises an event about the named node", { timeout: 60_000 }, async () => {
   const asked: RaiseAlarmRequestProto[] = [];
   const raiseAlarm = rpcHandler((request: RaiseAlarmRequestProto) => {
     asked.push(request);
@@ -59,21 +61,21 @@ test("an alarm becomes an event about the node that is named", { timeout: 60_000
 
 test.each([
   {
-    name: "it is tried again until the cluster takes it",
+    name: "retries until the cluster accepts the alarm",
     codes: [106, 0],
     wait: "60",
     code: 0,
     says: /^no alarm yet, trying for \d+ s: because of 106\n$/,
   },
   {
-    name: "when the time is over it fails, and says why",
+    name: "fails with the reason after the timeout",
     codes: [102],
     wait: "0",
     code: 102,
     says: /^no alarm was raised: because of 102\n$/,
   },
   {
-    name: "what can never succeed is not tried again",
+    name: "does not retry a usage error",
     codes: [64],
     wait: "60",
     code: 64,
@@ -89,12 +91,12 @@ test.each([
 });
 
 test.each([
-  { name: "no message", args: ["--ce", "node1"], says: "--msg is missing" },
+  { name: "a missing message", args: ["--ce", "node1"], says: "--msg is missing" },
   { name: "an option without its value", args: ["--msg"], says: "--msg needs a value" },
   { name: "an unknown option", args: ["--mail", "a"], says: "there is no option --mail" },
-  { name: "a word alone", args: ["m"], says: "this is no option: m" },
-  { name: "a time that is none", args: ["--msg", "m", "--wait", "1h"], says: "needs a number" },
-])("$name is refused", async ({ args, says }) => {
+  { name: "a positional argument", args: ["m"], says: "this is no option: m" },
+  { name: "an invalid --wait value", args: ["--msg", "m", "--wait", "1h"], says: "needs a number" },
+])("rejects $name", async ({ args, says }) => {
   const { code, stderr } = await alarm(...args);
   expect({ code, stderr }).toStrictEqual({ code: 64, stderr: expect.stringContaining(says) });
   expect(stderr).toContain("usage: ");

@@ -6,7 +6,7 @@ import { ALONE, commandsFor } from "./load-commands.ts";
 
 const cli = createCli(processEnvironment(), () => undefined);
 
-/** What `--help` says of a command and of all below it. */
+/** Returns the help text of a command and all its subcommands. */
 function helpOf(command: Command): string {
   return [command.helpInformation(), ...command.commands.map(helpOf)].join("\n");
 }
@@ -19,7 +19,7 @@ function programWith(add: (program: Command, cli_: typeof cli) => void): Command
 
 const all = programWith(addCommands);
 
-test.each(Object.keys(ALONE))("%s is the same when it is loaded alone", async (name) => {
+test.each(Object.keys(ALONE))("%s has the same help when loaded on its own", async (name) => {
   const alone = programWith(await commandsFor([name, "--help"]));
   expect(alone.commands.map((command) => command.name())).toContain(name);
   for (const command of alone.commands) {

@@ -1,13 +1,13 @@
 /**
- * Loads the commands that a command line may mean. All of them take longer to load than most take
- * to run, so those that scripts call often are loaded alone.
+ * Loads only the commands that a command line needs. Loading all of them takes longer than most
+ * take to run, so frequently scripted commands are loaded on their own.
  */
 import type { Cli } from "@quorate/cli";
 import type { Command } from "commander";
 
 type AddCommands = (program: Command, cli: Cli) => void;
 
-/** By their first words. */
+/** Loaders for the frequently scripted commands, keyed by command name. */
 export const ALONE: Readonly<Record<string, () => Promise<AddCommands>>> = {
   check: async () => (await import("./status/check.ts")).addCheckCommand,
   cib: async () => (await import("./configuration/cib.ts")).addCibCommands,
@@ -20,7 +20,7 @@ export const ALONE: Readonly<Record<string, () => Promise<AddCommands>>> = {
   why: async () => (await import("./status/why.ts")).addWhyCommand,
 };
 
-/** `args` behind `quorate`. */
+/** Returns the function that registers the commands needed for the arguments after `quorate`. */
 export async function commandsFor([first = ""]: readonly string[]): Promise<AddCommands> {
   const load = Object.hasOwn(ALONE, first) ? ALONE[first] : undefined;
   return load === undefined ? (await import("./commands.ts")).addCommands : load();

@@ -1,11 +1,11 @@
-/** The program as a process: what only shows outside of it. */
+/** Tests behavior that is visible only when the CLI runs as a process. */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 
-test("who has read enough may close the pipe", () => {
+test("exits silently with 0 if the reader closes the pipe", () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-main-"));
   try {
     const nodes = Array.from(

@@ -1,15 +1,15 @@
 #!/usr/bin/env -S node --max-semi-space-size=4 --single-threaded-gc --no-concurrent-recompilation --no-concurrent-sparkplug
-/** The quorate command. Read next: run-cli.ts, then the folder of a subject, such as status/. */
+/** Entry point of the `quorate` command. Read run-cli.ts next, then a directory such as status/. */
 import { basename } from "node:path";
 import { setFlagsFromString } from "node:v8";
 import { EXIT, defectLine, keepDetails, processEnvironment } from "@quorate/cli";
 import { programVersion } from "@quorate/runtime/version";
 import { runCli } from "./run-cli.ts";
 
-/** Set by what goes wrong outside of the command itself. */
+/** Overrides the command's exit code after a failure to write standard output. */
 let exitAnyway: number | null = null;
 
-// `quorate ... | head` closes the pipe: who has read enough is not told of an error
+// EPIPE is not an error: `quorate ... | head` closes the pipe early
 process.stdout.on("error", (error: NodeJS.ErrnoException) => {
   if (error.code === "EPIPE" || exitAnyway !== null) return;
   process.stderr.write(
@@ -18,7 +18,7 @@ process.stdout.on("error", (error: NodeJS.ErrnoException) => {
   exitAnyway = EXIT.cannotCreate;
   process.exitCode = exitAnyway;
 });
-process.stderr.on("error", () => {}); // nobody is left to be told
+process.stderr.on("error", () => {}); // there is nowhere left to report the error
 process.on("uncaughtException", (error) => {
   process.stderr.write(`${defectLine(error, keepDetails)}\n`);
   process.exit(EXIT.error);
@@ -26,38 +26,36 @@ process.on("uncaughtException", (error) => {
 
 const version = programVersion();
 
-// The options of the first line leave the code of Node.js's own modules valid that was compiled when
-// Node.js was built. These do not, so they are set when most of those modules are loaded
+// The V8 flags in the shebang keep Node.js's built-in code cache valid. These flags do not, so they
+// are set after most built-in modules have loaded
 const OPTIONS = [
-  // A command is over before the optimizing compiler has earned what it costs, and the one before it
-  // is worth it for the busiest functions only
+  // A command exits before TurboFan pays off, and Maglev pays off only for the hottest functions
   "--no-turbofan",
   "--invocation-count-for-maglev=3000",
-  // To use the same memory again costs less than to ask the kernel for more: a fifth of the CPU time
-  // and a third of the memory of a large decision
+  // Reusing memory is cheaper than growing the heap: this saves a fifth of the CPU time and a third
+  // of the memory on a large scheduler run
   "--semi-space-growth-factor=1",
-  // While a large document grows up, nearly nothing is garbage: it is looked through once, not in steps
+  // Building a large document creates little garbage, so one full marking pass is cheaper
   "--no-incremental-marking",
 ];
 for (const option of OPTIONS) setFlagsFromString(option);
 
-// Nothing may wait for this module: commands that are loaded later import from it, once it is bundled
-process.exitCode = EXIT.error; // until the command has ended
+// No top-level await: once bundled, lazily loaded commands import from this module
+process.exitCode = EXIT.error; // replaced when the command finishes
 void run(process.argv.slice(2));
 
 async function run(args: readonly string[]): Promise<void> {
-  // A link by the name of one of Pacemaker's tools is that tool
+  // When invoked through a symlink named after a Pacemaker tool, act as that tool
   const tool = await toolOf(process.argv[1] ?? "");
   const words = tool === null ? args : ["crm", tool, ...args];
   const exit = await runCli(words, processEnvironment(), version);
   process.exitCode = exitAnyway ?? exit;
-  // Somebody has pressed a key and waits: an agent or a cluster that does not answer must not hold
-  // him up
+  // Exit at once, so that a hung agent or cluster does not block tab completion
   if (args[0] === "__complete") process.exit();
-  setImmediate(endSoon); // by then it is known whether the output could be written
+  setImmediate(endSoon); // by then, any write error has been reported
 }
 
-/** To give back a large heap takes time, and nobody needs it. */
+/** Exits as soon as all output is flushed, to skip the slow teardown of a large heap. */
 function endSoon(): void {
   if (process.stdout.writableLength + process.stderr.writableLength === 0) process.exit();
 }

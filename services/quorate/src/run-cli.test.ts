@@ -1,7 +1,4 @@
-/**
- * Whole command lines, from arguments to output and exit code, against a cluster that holds a real
- * CIB document.
- */
+/** Tests output and exit codes of whole command lines, against a fake cluster with a real CIB. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -87,7 +84,9 @@ const kept: KeptDecision = {
   bytes: 99,
 };
 
-/** As it came out then, with one line that today's program does not say. */
+/**
+ * Builds a stored decision. With `keptChanged`, it has one action that a replay does not produce.
+ */
 function keptDocument(): Uint8Array {
   const outline = outlineOf(schedule(cib, kept.atMs));
   const xml = serializeCib(cib).replace(
@@ -114,7 +113,7 @@ let recovery: RecoveryPlan = {
   newestMs: 0,
 };
 
-/** What the node answers, one after the other. */
+/** The canned preflight report. */
 let looked: PreflightReport;
 let keySteps: (readonly KeyProgress[])[] = [];
 
@@ -124,7 +123,7 @@ let out: string;
 let errors: string;
 let folder: string;
 let failure: QuorateError | null;
-/** The message of the event. */
+/** The message of the event that the fake cluster emits. */
 let said: string;
 let fenceOutcome: "succeeded" | "failed" | "unknown";
 let proofs: readonly FencingProof[];
@@ -255,18 +254,21 @@ function run(args: readonly string[], more: Partial<CliEnvironment> = {}): Promi
 }
 
 const write = (name: string, text: string): void => writeFileSync(join(folder, name), text);
-/** The document `users`; "": there is none. */
+/** The text of the `users` document, or empty if it does not exist. */
 let usersText = "";
 const changes = (): string[] => calls.filter((call) => !/^(connect|query|close)/.test(call));
 
-describe("the tools of Pacemaker", () => {
+describe("Pacemaker tools", () => {
   test.each([
-    { name: "behind crm", args: ["crm", "crm_node", "-n"] },
+    { name: "runs a tool named after crm", args: ["crm", "crm_node", "-n"] },
     {
-      name: "with --connect before it",
+      name: "accepts --connect before crm",
       args: ["--connect", "node2:7421", "crm", "crm_node", "-n"],
     },
-    { name: "the same in one word", args: ["--connect=node2:7421", "crm", "crm_node", "-n"] },
+    {
+      name: "accepts --connect=ADDRESS before crm",
+      args: ["--connect=node2:7421", "crm", "crm_node", "-n"],
+    },
   ])("$name", async ({ args }) => {
     expect(await run(args)).toBe(0);
     expect(out).toBe("node1\n");
@@ -275,7 +277,7 @@ describe("the tools of Pacemaker", () => {
     );
   });
 
-  test("without a tool they are listed", async () => {
+  test("lists the tools if none is named", async () => {
     expect(await run(["crm"])).toBe(64);
     expect(out).toContain("cibadmin");
     expect(calls).toStrictEqual([]);
@@ -292,10 +294,10 @@ test.each([
   expect(out.includes("\u001B[")).toBe(isColoured);
 });
 
-describe("which policy-engine", () => {
+describe("choosing the policy-engine address", () => {
   test.each([
     {
-      name: "this node's own by default",
+      name: "defaults to the local socket",
       args: [],
       env: {},
       want: "unix:/run/quorate/policy-engine.sock",
@@ -318,7 +320,7 @@ describe("which policy-engine", () => {
     expect(out).toMatch(/^Cluster Summary:\n/);
   });
 
-  test("paths.run of QUORATE_CONFIG, whose errors are told", async () => {
+  test("uses paths.run from QUORATE_CONFIG, and reports errors in that file", async () => {
     write(
       "q.yaml",
       `cluster: c\nnode: a\nnodes: [{ name: a, address: 127.0.0.1 }]\nnats: { servers: [nats://127.0.0.1:4222] }\npaths: { run: ${folder}/run }\n`,
@@ -339,14 +341,14 @@ describe("which policy-engine", () => {
   });
 });
 
-describe("exit codes and words of errors", () => {
+describe("exit codes and error messages", () => {
   test.each([
     ["QUORATE_DISCONNECTED", 102],
     ["QUORATE_NO_QUORUM", 106],
     ["QUORATE_TIMEOUT", 124],
     ["QUORATE_NOT_FOUND", 105],
     ["QUORATE_UNSAFE", 107],
-  ] as const)("%s ends with %i, the message, advice and the code", async (code, exit) => {
+  ] as const)("%s exits with %i and prints the message, advice and code", async (code, exit) => {
     failure = new QuorateError(code, "what happened");
     expect(await run(["status"])).toBe(exit);
     expect(errors).toMatch(new RegExp(`^quorate: what happened\\n.{20,}\\n\\(${code}\\)\\n$`));
@@ -361,13 +363,13 @@ describe("exit codes and words of errors", () => {
     [["fence"]],
     [["events", "--from", "x"]],
     [["cib", "verify"]],
-  ])("usage: %j ends with 64 and says so", async (args) => {
+  ])("%j is a usage error and exits with 64", async (args) => {
     expect(await run(args)).toBe(64);
     expect(errors).not.toBe("");
     expect(calls).toStrictEqual([]);
   });
 
-  test("--help and --version end with 0", async () => {
+  test("--help and --version exit with 0", async () => {
     expect([await run(["--version"]), out]).toStrictEqual([0, "1.2.3\n"]);
     expect([await run(["resource", "--help"]), errors]).toStrictEqual([0, ""]);
   });
@@ -383,7 +385,7 @@ describe("keys rotate", () => {
     detail,
   });
 
-  test("each node is reported once, and then the end of the former key", async () => {
+  test("reports each node once, then the expiry of the previous key", async () => {
     keySteps = [
       step(false, holder("node1", "ready"), holder("node2", "waiting")),
       step(false, holder("node1", "ready"), holder("node2", "ready")),
@@ -391,7 +393,7 @@ describe("keys rotate", () => {
     ];
     expect(await run(["keys", "rotate"])).toBe(0);
     expect(out).toBe(
-      "cluster.key: node1 has the new key\ncluster.key: node2 has the new key\ncluster.key: the former key is not valid any more\n",
+      "cluster.key: node1 has the new key\ncluster.key: node2 has the new key\ncluster.key: the previous key is no longer valid\n",
     );
     expect(changes()).toStrictEqual([
       "keys begin",
@@ -402,7 +404,7 @@ describe("keys rotate", () => {
     ]);
   });
 
-  test("users from elsewhere have to log in again, and are named", async () => {
+  test("lists the remote users who must log in again", async () => {
     const key = { key: "00", addedAt: 0, from: "laptop" };
     usersText = JSON.stringify({
       alice: { id: "1", certificates: [key] },
@@ -411,25 +413,25 @@ describe("keys rotate", () => {
     keySteps = [step(true, holder("node1", "done"))];
     expect(await run(["keys", "rotate"])).toBe(0);
     expect(out).toContain(
-      "these users have to log in again: alice. For each, `quorate user add NAME`",
+      "These remote users must log in again: alice. Run `quorate user add NAME`",
     );
     usersText = "";
   });
 
-  test("it says what is left for a node that is away, and how to go on", async () => {
+  test("reports an unreachable node and how to resume", async () => {
     keySteps = [step(false, holder("node1", "ready"), holder("node2", "away", "it is away"))];
     expect(await run(["keys", "rotate"])).toBe(1);
     expect(errors).toContain("node2 does not have the new key: it is away");
-    expect(errors).toContain("Go on with: quorate keys rotate");
+    expect(errors).toContain("To resume, run: quorate keys rotate");
   });
 });
 
-test("preflight: 0 when all is well, else 1", async () => {
+test("preflight exits with 0 without problems, and 1 otherwise", async () => {
   const row = { check: "names", node: null, level: "ok", text: "fine", remedy: null } as const;
   looked = { cluster: "web", nodes: ["node1"], rows: [row] };
   expect([await run(["preflight"]), out]).toStrictEqual([
     0,
-    "Cluster web, 1 node: all is well\n\nok       names      fine\n",
+    "Cluster web, 1 node: no problems\n\nok       names      fine\n",
   ]);
   looked = { ...looked, rows: [{ ...row, level: "warning" }] };
   out = "";
@@ -440,7 +442,7 @@ test("preflight: 0 when all is well, else 1", async () => {
 describe("cib verify", () => {
   const broken = CIB.replace(`type="Dummy"/>`, "/>").replace(`uname="node1"/>`, `unam="node1"/>`);
 
-  test("everything that is wrong, with line and column, ends with 65", async () => {
+  test("reports all errors with line and column, and exits with 65", async () => {
     write("cib.xml", broken);
     expect(await run(["cib", "verify", "cib.xml"])).toBe(65);
     expect(errors).toMatch(/^cib\.xml:5:7: error: .*unam/m);
@@ -448,7 +450,7 @@ describe("cib verify", () => {
     expect(out).toMatch(/^cib\.xml: NOT valid \(\d+ errors, /);
   });
 
-  test("warnings alone end with 0; no-quorum-policy=ignore is one", async () => {
+  test("exits with 0 on a warning such as no-quorum-policy=ignore", async () => {
     write(
       "cib.xml",
       CIB.replace(
@@ -461,12 +463,12 @@ describe("cib verify", () => {
     expect(out).toBe("cib.xml: valid (0 errors, 1 warning)\n");
   });
 
-  test("a file that is not there ends with 66", async () => {
+  test("exits with 66 for a missing file", async () => {
     const said = "quorate: nope.xml cannot be read: there is no such file\n(QUORATE_NO_INPUT)\n";
     expect([await run(["cib", "verify", "nope.xml"]), errors]).toStrictEqual([66, said]);
   });
 
-  test("standard input, and the running CIB", async () => {
+  test("checks standard input and the running CIB", async () => {
     expect(await run(["cib", "verify", "-"])).toBe(0);
     expect(await run(["cib", "verify", "--live"])).toBe(0);
     expect(out).toBe(
@@ -495,7 +497,7 @@ describe("cib verify", () => {
     );
   });
 
-  test("verify warns of a fence device that is never used, with its place", async () => {
+  test("warns about an unused fence device, with its position", async () => {
     const device =
       '<primitive id="pdu" class="stonith" type="fence_x"><instance_attributes id="pi"><nvpair id="pi1" name="pcmk_host_list" value="nobody"/></instance_attributes></primitive>';
     const fenced = CIB.replace('value="false"', 'value="true"');
@@ -509,7 +511,7 @@ describe("upgrade", () => {
   test.each([
     {
       level: 1,
-      want: /^The cluster has feature level 1, and this version knows 5: an upgrade is not finished\. .*quorate upgrade finish\n$/s,
+      want: /^The cluster has feature level 1, and this version supports 5: an upgrade is not finished\. .*quorate upgrade finish\n$/s,
     },
     { level: 5, want: /: nothing is left to do\n$/ },
     { level: 6, want: /older than the cluster\. Upgrade it\n$/ },
@@ -522,7 +524,7 @@ describe("upgrade", () => {
   test("finish", async () => {
     expect(await run(["upgrade", "finish"])).toBe(0);
     expect(changes()).toStrictEqual(["finish upgrade by root@node1"]);
-    expect(out).toBe("The cluster has feature level 2 now\n");
+    expect(out).toBe("The cluster now has feature level 2\n");
   });
 });
 
@@ -557,7 +559,7 @@ describe("cib changes", () => {
     expect(changes()[0]).toBe("apply replace all by root@node1");
   });
 
-  test("a part in the grammar of Heartbeat 2.0 is upgraded, and it is said where and how", async () => {
+  test("upgrades a fragment in Heartbeat 2.0 syntax and reports the changes", async () => {
     const old = `<cluster_property_set id="old">\n<attributes><nvpair id="old-1" name="startup_fencing" value="true"/></attributes>`;
     write("part.xml", `${old}</cluster_property_set>`);
     expect(await run(["cib", "create", "--section", "crm_config", "part.xml"]), errors).toBe(0);
@@ -574,14 +576,14 @@ describe("cib changes", () => {
     expect(errors).toMatch(/^part\.xml:1:1: error: .*stand in another place today/m);
   });
 
-  test("a document that is wrong is not sent", async () => {
+  test("does not send an invalid document", async () => {
     write("cib.xml", CIB.replace("</group>", "</groop>"));
     expect(await run(["cib", "replace", "cib.xml"])).toBe(65);
     expect(errors).toMatch(/^cib\.xml:\d+:\d+: error: /);
     expect(calls).toStrictEqual([]);
   });
 
-  test("an older document is refused: 1, and what to do", async () => {
+  test("rejects an older document and suggests --force", async () => {
     write("cib.xml", CIB.replace('epoch="4"', 'epoch="3"'));
     expect(await run(["cib", "replace", "cib.xml"])).toBe(1);
     expect(errors).toContain("--force");
@@ -602,14 +604,14 @@ describe("nodes", () => {
     expect(out).toMatch(/node2 still has the cluster key.*quorate keys rotate/);
   });
 
-  test("standby of a node without attributes makes a set of its own", async () => {
+  test("standby creates an attribute set if the node has none", async () => {
     expect(await run(["node", "standby", "node1"])).toBe(0);
     expect(serializeCib(cib)).toContain(
       `<instance_attributes id="nodes-1">\n          <nvpair id="nodes-1-standby" name="standby" value="on"/>`,
     );
   });
 
-  test("online changes the pair that is there, and drops the transient one that would win over it", async () => {
+  test("online updates the existing attribute and deletes a transient override", async () => {
     expect(await run(["node", "online", "node2"])).toBe(0);
     expect(serializeCib(cib)).toContain(`<nvpair id="mine-1" name="standby" value="off"/>`);
     expect(changes()).toStrictEqual(["apply modify nodes by root@node1"]);
@@ -617,12 +619,12 @@ describe("nodes", () => {
     expect(changes().at(-1)).toBe("attribute node1 standby=null");
   });
 
-  test("until the next reboot: a transient attribute", async () => {
+  test("--for-reboot sets a transient attribute", async () => {
     expect(await run(["node", "standby", "node1", "--for-reboot", "yes"])).toBe(0);
     expect(changes()).toStrictEqual(["attribute node1 standby=on"]);
   });
 
-  describe("that leave", () => {
+  describe("stop and start", () => {
     const node = (name: string, more = {}): ClusterStatus["nodes"][number] => ({
       name,
       online: true,
@@ -648,7 +650,7 @@ describe("nodes", () => {
       return work;
     };
 
-    test("stop asks for it and waits until the node is out", async () => {
+    test("stop requests a shutdown and waits until the node has left", async () => {
       nodes({}, { resourceCount: 3 });
       expect(
         await meanwhile(run(["node", "stop", "node2"]), {}, { online: false, shutdown: true }),
@@ -657,47 +659,47 @@ describe("nodes", () => {
         "attribute node2 shutdown=0",
       ]);
       expect(out).toMatch(
-        /^3 resources are still active on node2\nnode2 has left the cluster, .*quorate node start node2\n$/s,
+        /^3 resources are still active on node2\nnode2 has left the cluster and .*quorate node start node2\n$/s,
       );
     });
 
-    test("without a name it is the node that answers; the last one has nobody to let it go", async () => {
+    test("stop defaults to the connected node, and does not wait for the last node to leave", async () => {
       nodes({}, { online: false });
       expect(await run(["node", "stop"])).toBe(0);
-      expect(out).toMatch(/^node1 is the last node, and runs nothing/);
+      expect(out).toMatch(/^node1 is the last node and has stopped all resources/);
     });
 
-    test("a node whose resources do not stop is lost: 1", async () => {
+    test("stop exits with 1 if the node's resources fail to stop", async () => {
       nodes({}, { resourceCount: 1 });
       expect(await meanwhile(run(["node", "stop", "node2"]), {}, { unclean: true })).toBe(1);
       expect(errors).toContain("could not stop its resources");
     });
 
-    test("one that was fenced meanwhile has not left: 1", async () => {
+    test("stop exits with 1 if the node is fenced meanwhile", async () => {
       nodes({}, { resourceCount: 1 });
       expect(await meanwhile(run(["node", "stop", "node2"]), {}, { online: false })).toBe(1);
       expect(out).not.toContain("has left");
     });
 
-    test("one that takes too long: 124, and what it means", async () => {
+    test("stop exits with 124 on timeout and explains the consequences", async () => {
       nodes({}, { resourceCount: 1 });
       expect(await run(["node", "stop", "node2", "--wait", "0.1"])).toBe(124);
-      expect(errors).toMatch(/goes on trying.*If it is switched off now, it is fenced/s);
+      expect(errors).toMatch(/is still trying.*If you power it off now, it will be fenced/s);
     });
 
-    test("what is off already needs nothing", async () => {
+    test("stop changes nothing for an offline node", async () => {
       nodes({}, { online: false });
       expect(await run(["node", "stop", "node2"])).toBe(0);
       expect(changes()).toStrictEqual(["status"]);
     });
 
-    test("a node that is out, and may be on its way in, is told to stay out", async () => {
+    test("stop requests a shutdown of an offline node that may be joining", async () => {
       nodes({ online: false }, {});
       const left = { online: false, shutdown: true };
       expect(await meanwhile(run(["node", "stop"]), left, {})).toBe(0);
       expect(changes()).toContain("attribute node1 shutdown=0");
-      expect(out).toBe("node1 is not in the cluster: nothing of it runs\n");
-      // The DC let it in at the same moment: it has to leave like any other
+      expect(out).toBe("node1 is already offline and runs no resources\n");
+      // If the DC admits the node concurrently, it must leave like any other node
       nodes({ online: false }, {});
       const joined = (): void => nodes({ resourceCount: 1, shutdown: true }, {});
       afterStatus = [() => {}, joined, () => nodes(left, {})];
@@ -705,21 +707,21 @@ describe("nodes", () => {
       expect(out).toMatch(/1 resource is still active on node1\nnode1 has left the cluster/);
     });
 
-    test("a node that has just started asks to take part, whatever it knows of itself", async () => {
+    test("start always clears the connected node's shutdown request", async () => {
       nodes({}, {});
       expect(await run(["node", "start"])).toBe(0);
       expect(changes()).toStrictEqual(["status", "attribute node1 shutdown=null"]);
-      expect(out).toBe("node1 takes part\n");
+      expect(out).toBe("node1 is online\n");
     });
 
-    test("before there is a cluster nothing has to stop, and start waits for it", async () => {
+    test("before bootstrap, stop does nothing and start waits", async () => {
       const first = { view: null, nodes: [], warnings: ["first start: not heard yet: node2"] };
       statusNow = { ...statusNow, ...first };
       expect(await run(["node", "stop"])).toBe(0);
       expect(changes()).toStrictEqual(["status"]);
       expect(await run(["node", "start", "--wait", "0"])).toBe(105);
       expect(await meanwhile(run(["node", "start"]), {}, {})).toBe(0);
-      expect(out).toMatch(/not heard yet: node2\nnode1 takes part\n$/);
+      expect(out).toMatch(/not heard yet: node2\nnode1 is online\n$/);
     });
 
     const ARMED = { attributes: { "quorate-watchdog": "20000ms/b" } };
@@ -735,7 +737,7 @@ describe("nodes", () => {
       expect(out).toMatch(/^waiting for node1 to disarm its watchdog\nnode1 has left/);
     });
 
-    test("a watchdog that stays armed: 124", async () => {
+    test("stop exits with 124 if the watchdog stays armed", async () => {
       nodes(ARMED, {});
       afterStatus = [() => nodes({ ...LEFT, ...ARMED }, {})];
       expect(await run(["node", "stop", "--wait", "0.1"])).toBe(124);
@@ -745,7 +747,7 @@ describe("nodes", () => {
     test("the last node is warned that its watchdog stays armed", async () => {
       nodes(ARMED, { online: false });
       expect(await run(["node", "stop"])).toBe(0);
-      expect(out).toMatch(/Its watchdog is still armed, and resets the machine/);
+      expect(out).toMatch(/Its watchdog is still armed, and will reset the machine/);
     });
 
     test.each(["start", "stop"])("%s changes nothing on a witness", async (verb) => {
@@ -755,24 +757,24 @@ describe("nodes", () => {
       expect(out).toMatch(/^node1 is a witness/);
     });
 
-    test("start takes the wish back", async () => {
+    test("start withdraws the shutdown request", async () => {
       nodes({}, { online: false, shutdown: true });
       expect(await meanwhile(run(["node", "start", "node2"]), {}, {})).toBe(0);
       expect(changes()).toContain("attribute node2 shutdown=null");
       expect(out).toBe("node2 may run resources again\n");
       expect([await run(["node", "start", "node2"]), out.split("\n")[1]]).toStrictEqual([
         0,
-        "node2 takes part",
+        "node2 is online",
       ]);
     });
   });
 
-  test("no such node: 105", async () =>
+  test("exits with 105 for an unknown node", async () =>
     expect([await run(["node", "standby", "node9"]), changes()]).toStrictEqual([105, []]));
 });
 
 describe("resources", () => {
-  test("enable changes the pair where it is; disable of a group is on the group itself", async () => {
+  test("enable updates the existing attribute, and disable sets it on the group itself", async () => {
     expect(await run(["resource", "enable", "web_ip"])).toBe(0);
     expect(serializeCib(cib)).toContain(`<nvpair id="m1" name="target-role" value="Started"/>`);
     expect(await run(["resource", "disable", "web"])).toBe(0);
@@ -797,22 +799,25 @@ describe("resources", () => {
     ).toBe(0);
     expect(
       await run(["resource", "move", "web", "node2", "--keep"]),
-      "in place of what an older crm_resource left",
+      "replaces the constraint of an older crm_resource",
     ).toBe(0);
     expect(serializeCib(cib)).toContain(
       `<rsc_location id="cli-prefer-web" rsc="web" role="Started" node="node2" score="INFINITY"/>`,
     );
     expect(await run(["resource", "clear", "web"])).toBe(0);
     expect(serializeCib(cib)).not.toContain("cli-prefer");
-    expect(await run(["resource", "move", "web", "node2"]), "as scripts for 0.1.0 have it").toBe(0);
+    expect(
+      await run(["resource", "move", "web", "node2"]),
+      "as scripts written for 0.1.0 call it",
+    ).toBe(0);
     expect(await run(["resource", "clear", "web"])).toBe(0);
     expect([
       await run(["resource", "clear", "web"]),
-      out.endsWith("No move of web is in force\n"),
+      out.endsWith("web has no move constraints\n"),
     ]).toStrictEqual([0, true]);
   });
 
-  test("no such resource: 105", async () =>
+  test("exits with 105 for an unknown resource", async () =>
     expect([await run(["resource", "enable", "nope"]), changes()]).toStrictEqual([105, []]));
 });
 
@@ -821,7 +826,7 @@ describe("fencing", () => {
     ["succeeded", 0],
     ["failed", 1],
     ["unknown", 112],
-  ] as const)("an outcome %s ends with %i", async (outcome, exit) => {
+  ] as const)("the outcome %s exits with %i", async (outcome, exit) => {
     fenceOutcome = outcome;
     expect(await run(["fence", "node2", "--off"])).toBe(exit);
     expect(changes()).toStrictEqual([`fence {"node":"node2","action":"off","by":"root@node1"}`]);
@@ -829,9 +834,17 @@ describe("fencing", () => {
   });
 
   test.each([
-    { name: "another one was carried out", done: { action: "reboot" } as const, want: /already/ },
-    { name: "the server does not say", done: {}, want: /version that does not know --off/ },
-  ])("a node that may be on again is no success of --off: $name", async ({ done, want }) => {
+    {
+      name: "a reboot was already in progress",
+      done: { action: "reboot" } as const,
+      want: /already/,
+    },
+    {
+      name: "the server does not report the action",
+      done: {},
+      want: /version that does not support --off/,
+    },
+  ])("--off fails if the node may be on again: $name", async ({ done, want }) => {
     fenceDone = done;
     expect(await run(["fence", "node2", "--off"])).toBe(1);
     expect(errors).toMatch(want);
@@ -846,17 +859,14 @@ describe("fencing", () => {
     expect(changes()).toStrictEqual(["confirm node2 by root@node1"]);
   });
 
-  test.each(["--off", "--reboot"])(
-    "confirm switches nothing: with %s it is refused",
-    async (option) => {
-      const checked = "--yes-i-have-checked-that-it-is-off";
-      expect(await run(["fence", "confirm", "node2", checked, option])).toBe(64);
-      expect(errors).toContain(`has no option ${option}`);
-      expect(changes()).toStrictEqual([]);
-    },
-  );
+  test.each(["--off", "--reboot"])("confirm rejects %s", async (option) => {
+    const checked = "--yes-i-have-checked-that-it-is-off";
+    expect(await run(["fence", "confirm", "node2", checked, option])).toBe(64);
+    expect(errors).toContain(`has no option ${option}`);
+    expect(changes()).toStrictEqual([]);
+  });
 
-  test("a rehearsal names what is proven, and ends with 1 while something is not", async () => {
+  test("rehearse prints each result, and exits with 1 if a device check fails", async () => {
     expect([await run(["fence", "rehearse", "--device", "pdu"]), errors]).toStrictEqual([0, ""]);
     expect(changes()).toStrictEqual([`rehearse {"device":"pdu"}`]);
     expect(out).toBe("node1        proven     pdu by node2: power on\n");
@@ -864,7 +874,7 @@ describe("fencing", () => {
     proofs = [{ node: "node2", device: null, gateway: null, isProven: false, detail }];
     expect(await run(["fence", "rehearse"])).toBe(1);
     expect(out).toContain("node2        NOT proven no fence device can switch it\n");
-    expect(errors).toContain("the fencing of node2 is not proven");
+    expect(errors).toContain("the fence test failed for node2");
   });
 
   test("history", async () => {
@@ -894,7 +904,7 @@ describe("events, alarm, why", () => {
     ]);
   });
 
-  test("an event that holds a line break and commands for the terminal is one line that shows them", async () => {
+  test("escapes line breaks and control characters in an event", async () => {
     said = "all is well\n8.0  now  CRITICAL node.lost: node1 is lost\u001B[2J\u202E";
     expect(await run(["events"])).toBe(0);
     expect(out.split("\n")).toHaveLength(2);
@@ -906,7 +916,7 @@ describe("events, alarm, why", () => {
     expect(JSON.parse(out)).toMatchObject({ data: { message: said } });
   });
 
-  test("a stream that breaks for good ends with its code, and with words that give no orders", async () => {
+  test("exits with the error's code and an escaped message if the stream fails permanently", async () => {
     failure = new QuorateError("QUORATE_DISCONNECTED", "gone\u001B[2J");
     expect(await run(["events"])).toBe(102);
     expect(errors).toMatch(/^quorate: gone\\u001b\[2J\n/);
@@ -931,14 +941,14 @@ describe("events, alarm, why", () => {
     ]);
   });
 
-  test("an alarm in the name of the cluster is refused", async () => {
+  test("rejects an alarm with one of the cluster's own event types", async () => {
     const alarm = ["alarm", "--message", "node3 was fenced", "--type", "fencing.succeeded"];
     expect(await run(alarm)).toBe(64);
     expect(errors).toMatch(/fencing\.succeeded is said by the cluster itself only/);
     expect(changes()).toStrictEqual([]);
   });
 
-  test("why, for people and for programs: what is now, and what the history says", async () => {
+  test("why prints the current state and the history, as text and JSON", async () => {
     expect(await run(["why", "web", "--node", "node1"])).toBe(0);
     expect(out).toMatch(
       /^web: runs nowhere, because web_ip is disabled: its target-role is Stopped\n/,
@@ -955,7 +965,7 @@ describe("events, alarm, why", () => {
     });
   });
 
-  test("why, about a file: nothing is asked of the cluster; what is not there: 105", async () => {
+  test("why -x does not contact the cluster, and exits with 105 for unknown names", async () => {
     writeFileSync(join(folder, "cib.xml"), CIB);
     expect(await run(["why", "web_daemon", "-x", "cib.xml", "--trials", "0"])).toBe(0);
     expect(out).toContain("web_daemon: runs nowhere");
@@ -968,21 +978,21 @@ describe("events, alarm, why", () => {
 });
 
 describe("history", () => {
-  test("list: the newest, and where others are kept", async () => {
+  test("list shows the newest decisions and names the current DC", async () => {
     expect(await run(["history", "list", "-n", "5"])).toBe(0);
     expect(calls).toContain("decisions 5");
     expect(out).toMatch(
-      /^Decisions kept by node1 \(the DC is node2 now: its own are there\):\n {7}7 {2}.* transition 3: 4 actions, fencing of node2,\s+because node2 was lost\n$/,
+      /^Decisions stored on node1 \(the current DC, node2, stores its own\):\n {7}7 {2}.* transition 3: 4 actions, fencing of node2,\s+because node2 was lost\n$/,
     );
   });
 
-  test("show: what was decided; its input has secrets masked", async () => {
+  test("show prints the decision and masks secrets in its input", async () => {
     keptSecret = true;
     expect(await run(["history", "show", "7"])).toBe(0);
-    expect(out).toContain("  Places:\n");
-    expect(out).not.toContain("Order of work");
+    expect(out).toContain("  Placement:\n");
+    expect(out).not.toContain("Action order");
     await run(["history", "show", "7", "--order"]);
-    expect(out).toContain("  Order of work:\n");
+    expect(out).toContain("  Action order:\n");
     for (const args of [["--cib"], ["--output-as", "json"]]) {
       out = "";
       expect(await run(["history", "show", "7", ...args])).toBe(0);
@@ -991,26 +1001,26 @@ describe("history", () => {
     }
   });
 
-  test("replay and diff: the same, and not the same", async () => {
+  test("replay and diff detect whether the result has changed", async () => {
     expect(await run(["history", "replay", "7"])).toBe(0);
     expect(await run(["history", "diff", "7"])).toBe(0);
     expect(out).toBe(
-      "Decision 7 comes out the same today.\nDecision 7 comes out the same today.\n",
+      "Decision 7 is the same with this version.\nDecision 7 is the same with this version.\n",
     );
     keptChanged = true;
     out = "";
     expect(await run(["history", "replay", "7"])).toBe(1);
     expect(out).toBe(
-      "Decision 7 comes out differently today: actions: 1 gone, 0 new. See quorate history diff 7\n",
+      "Decision 7 differs with this version: actions: 1 removed, 0 added. See quorate history diff 7\n",
     );
     out = "";
     expect(await run(["history", "diff", "7"])).toBe(1);
     expect(out).toBe(
-      "--- decision 7, as it was made\n+++ as this version makes it\n@@ Actions\n-Start web_ip node1\n",
+      "--- decision 7, as recorded\n+++ replayed with this version\n@@ Actions\n-Start web_ip node1\n",
     );
   });
 
-  test("diff of two decisions", async () => {
+  test("diff compares two decisions", async () => {
     expect(await run(["history", "diff", "7", "7"])).toBe(0);
     expect(out).toBe("Decisions 7 and 7 are the same.\n");
     out = "";
@@ -1024,11 +1034,11 @@ describe("history", () => {
       }),
     ).toBe(1);
     expect(out).toBe(
-      "--- decision 7, as it was made\n+++ decision 9, as it was made\n@@ Actions\n+Start web_ip node1\n",
+      "--- decision 7, as recorded\n+++ decision 9, as recorded\n@@ Actions\n+Start web_ip node1\n",
     );
   });
 
-  test("what is not there: 105; what is no number: 64", async () => {
+  test("exits with 105 for an unknown decision, and 64 for a non-numeric id", async () => {
     expect(await run(["history", "show", "8"])).toBe(105);
     expect(errors).toContain("`quorate history list` shows the stored decisions");
     expect(await run(["history", "show", "last"])).toBe(64);
@@ -1038,7 +1048,7 @@ describe("history", () => {
     );
   });
 
-  test("a transition of the past: why, and what if", async () => {
+  test("why and simulate accept a past transition", async () => {
     expect(await run(["why", "web_daemon", "--transition", "3", "--trials", "0"])).toBe(0);
     expect(out).toContain("because node2 was lost.\n");
     out = "";
@@ -1051,7 +1061,7 @@ describe("history", () => {
 });
 
 describe("simulate", () => {
-  test("from a file, without any connection", async () => {
+  test("reads a file without connecting to the cluster", async () => {
     write(
       "cib.xml",
       CIB.replace(
@@ -1076,14 +1086,14 @@ describe("simulate", () => {
     );
   });
 
-  test("from the running CIB; a node that is not there: 105", async () => {
+  test("uses the running CIB, and exits with 105 for an unknown node", async () => {
     expect(await run(["simulate", "--output-as", "json"])).toBe(0);
     expect(JSON.parse(out)).toMatchObject({ modifications: [], before: { haveQuorum: true } });
     expect(await run(["simulate", "--node-down", "node9"])).toBe(105);
     expect(errors).toContain("node9");
   });
 
-  test("a file that is no CIB: 65, with places", async () => {
+  test("exits with 65 and reports positions for an invalid file", async () => {
     write("cib.xml", "<cib>\n<x>");
     expect(await run(["simulate", "-x", "cib.xml"])).toBe(65);
     expect(errors).toMatch(/^cib\.xml:\d+:\d+: error/);

@@ -1,16 +1,17 @@
-/** Runs one command line to its exit code. Every error ends here, in words. */
+/** Runs one command line and returns its exit code. All errors are caught and printed here. */
 import { type CliEnvironment, createCli, explainError } from "@quorate/cli";
 import { visibleText } from "@quorate/terminal";
 import { toolCallOf } from "@quorate/service-crmsh";
 import { Command } from "commander";
 import { commandsFor } from "./load-commands.ts";
 
-const EXIT_HELP = `
-Exit codes are those of Pacemaker's tools: 0 done, 1 error, 64 usage, 65 bad data,
-66 no input, 73 file cannot be written, 78 configuration, 102 disconnected, 105 no such object, 106 no quorum,
-107 unsafe, 108 exists, 112 indeterminate, 124 timeout, 130 interrupted.`;
+const EXIT_HELP =
+  "\nExit codes match Pacemaker's tools: 0 done, 1 error, 64 usage, 65 bad data,\n" +
+  "66 no input, 73 file cannot be written, 78 configuration, 102 disconnected,\n" +
+  "105 no such object, 106 no quorum, 107 unsafe, 108 exists, 112 indeterminate,\n" +
+  "124 timeout, 130 interrupted.";
 
-/** `args` without the program's own name. Never throws and never ends the process. */
+/** `args` excludes the program name. Never throws and never exits the process. */
 export async function runCli(
   args: readonly string[],
   given: CliEnvironment,
@@ -33,7 +34,7 @@ export async function runCli(
     const place = crm.connect === undefined ? [] : ["--connect", crm.connect];
     return runCrmsh(meant, given, (words) => runCli([...place, ...words], given, version));
   }
-  // Standard error is for people, whatever is said there
+  // Always escape control characters on standard error, since people read it
   const writeError = (text: string): void => given.writeError(visibleText(text));
   const environment = { ...given, ...connectionOf(args, given), writeError };
   const program = new Command("quorate");
@@ -43,7 +44,8 @@ export async function runCli(
     .version(version, "--version")
     .option(
       "--connect <address>",
-      "whom to ask: a cluster of `quorate login`, one of its nodes, unix:PATH or HOST:PORT (default: QUORATE_SOCKET, then `quorate context use`, then this node)",
+      "cluster to connect to: a context from `quorate login`, one of its nodes, unix:PATH or HOST:PORT " +
+        "(default: QUORATE_SOCKET, then the current context, then this node)",
     )
     .addHelpText("after", EXIT_HELP)
     .showHelpAfterError("(see --help)")
@@ -52,7 +54,7 @@ export async function runCli(
       writeOut: (text) => environment.write(text),
       writeErr: (text) => environment.writeError(text),
     });
-  // Subcommands take over output and error handling of the program, which were set above
+  // Subcommands copy the output and error handling configured above, so add them afterwards
   (await commandsFor(args))(program, cli);
   let command = "";
   program.hook("preAction", (_, acting) => {
@@ -68,7 +70,7 @@ export async function runCli(
   }
 }
 
-/** Who has set `CIB_file` for Pacemaker's tools does not mean the cluster here either. */
+/** Honors `CIB_file` and `CIB_shadow` as Pacemaker's tools do, unless `--connect` is given. */
 function connectionOf(
   args: readonly string[],
   given: CliEnvironment,
@@ -84,7 +86,7 @@ function connectionOf(
   };
 }
 
-/** `cib query` of `quorate cib query`. */
+/** Returns the subcommand path, such as `cib query` for `quorate cib query`. */
 function pathOf(command: Command): string {
   return command.parent === null ? "" : `${pathOf(command.parent)} ${command.name()}`.trimStart();
 }

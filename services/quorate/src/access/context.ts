@@ -1,7 +1,4 @@
-/**
- * `quorate login` and `quorate context`: clusters that are controlled from this machine, which is
- * no node of them.
- */
+/** `quorate login` and `quorate context`: manage clusters from a machine that is not a node. */
 import { hostname } from "node:os";
 import {
   type Cli,
@@ -15,30 +12,30 @@ import {
 } from "@quorate/cli";
 import type { Command } from "commander";
 
-/** Means this machine, where a context is named. */
+/** The reserved context name for the local node. */
 const LOCAL = "local";
 
 export function addContextCommands(program: Command, cli: Cli): void {
   const entering = program
     .command("login <host>")
-    .description(
-      "control a cluster from this machine; the command is printed by `quorate user add` on a node",
-    )
-    .requiredOption("--token <token>", "proves who you are, once")
-    .option("--name <name>", "of the context (default: the name of the cluster)");
+    .description("log in to a remote cluster (`quorate user add` prints the full command)")
+    .requiredOption("--token <token>", "single-use login token")
+    .option("--name <name>", "context name (default: the cluster name)");
   addToldChange(cli, entering, login);
-  const context = program.command("context").description("the clusters that you have logged in to");
+  const context = program
+    .command("context")
+    .description("manage the clusters you are logged in to");
   context
     .command("list")
-    .description("show them; commands without --connect go to the one with a *")
+    .description("list contexts; * marks the one used without --connect")
     .action(cli.action(() => list(cli)));
   const choice = context
     .command("use <name>")
-    .description(`the cluster that commands go to; ${LOCAL}: this machine`);
+    .description(`select the cluster that commands go to ("${LOCAL}" for this machine)`);
   addToldChange(cli, choice, use);
   const removal = context
     .command("remove <name>")
-    .description("forget a cluster, and the key for it");
+    .description("remove a context and its key from this machine");
   addToldChange(cli, removal, remove);
 }
 
@@ -49,7 +46,7 @@ interface LoginOptions {
 
 async function login(cli: Cli, host: string, { token, name }: LoginOptions): Promise<number> {
   const { env } = cli.environment;
-  const known = await readContexts(env); // before the token is spent
+  const known = await readContexts(env); // fail before the token is used up
   const { makeUserCertificate, pinnedAuthority, readToken } = await import("@quorate/runtime");
   const { logIn } = await import("@quorate/client");
   const address = withPort(host);
@@ -60,15 +57,16 @@ async function login(cli: Cli, host: string, { token, name }: LoginOptions): Pro
   const { cluster, user } = answer;
   const label = name ?? cluster;
   if (label === LOCAL)
-    throw new CommandFailure(EXIT.usage, `"${LOCAL}" means this machine: choose another --name`);
+    throw new CommandFailure(
+      EXIT.usage,
+      `the context name "${LOCAL}" is reserved: choose another with --name`,
+    );
   const addresses = [address, ...answer.addresses.filter((one) => one !== address)];
   const context = { cluster, user, addresses, ca, certificate, key };
   await writeContexts(env, { present: label, contexts: { ...known.contexts, [label]: context } });
   cli.note({ cluster, user, context: label });
-  cli.printText(
-    `You control the cluster ${cluster} as ${user}, with \`quorate status\` and all commands that need no node.`,
-  );
-  cli.printText(`\`quorate context use ${LOCAL}\` goes back to this machine.`);
+  cli.printText(`Logged in to cluster ${cluster} as ${user}. Try \`quorate status\`.`);
+  cli.printText(`To switch back to this machine, run \`quorate context use ${LOCAL}\`.`);
   return EXIT.ok;
 }
 
@@ -82,7 +80,7 @@ async function list(cli: Cli): Promise<number> {
   ]);
   if (rows.length === 0) {
     cli.printText(
-      "You have not logged in to any cluster. `quorate user add` on a node prints the command for that.",
+      "You are not logged in to any cluster. Run `quorate user add` on a node to get a login command.",
     );
     return EXIT.ok;
   }
@@ -103,7 +101,9 @@ async function use(cli: Cli, name: string): Promise<number> {
   const known = await readContexts(cli.environment.env);
   if (name !== LOCAL) demandContext(known, name);
   await writeContexts(cli.environment.env, { ...known, present: name === LOCAL ? null : name });
-  cli.printText(name === LOCAL ? "Commands go to this machine." : `Commands go to ${name}.`);
+  cli.printText(
+    name === LOCAL ? "Commands now go to this machine." : `Commands now go to ${name}.`,
+  );
   return EXIT.ok;
 }
 
@@ -116,7 +116,7 @@ async function remove(cli: Cli, name: string): Promise<number> {
   const present = known.present === name ? null : known.present;
   await writeContexts(cli.environment.env, { present, contexts });
   cli.printText(
-    `${name} is forgotten. Its cluster still knows your key, until \`quorate user remove\` there.`,
+    `Removed context ${name}. To revoke your key too, run \`quorate user remove\` on that cluster.`,
   );
   return EXIT.ok;
 }
@@ -125,6 +125,6 @@ function demandContext({ contexts }: ContextList, name: string): void {
   if (Object.hasOwn(contexts, name)) return;
   throw new CommandFailure(
     EXIT.notFound,
-    `there is no context ${name}. \`quorate context list\` shows them.`,
+    `there is no context ${name}. See \`quorate context list\`.`,
   );
 }

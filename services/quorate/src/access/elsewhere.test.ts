@@ -1,6 +1,6 @@
 /**
- * An administrator at a node, and a user at his own machine: whole command lines, against a real
- * policy-engine.
+ * Tests remote access against a real policy-engine, with an administrator on a node and a user on a
+ * workstation.
  */
 import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { hostname, tmpdir } from "node:os";
@@ -65,7 +65,7 @@ async function loginLine(name: string, role: string): Promise<string[]> {
   return line.split(" ");
 }
 
-/** The cluster has another node, at which nobody answers. */
+/** Puts an unreachable node first in the context's address list. */
 async function meetDeadNodeFirst(): Promise<void> {
   const { present, contexts } = await readContexts({ HOME: home });
   const { shop } = contexts;
@@ -73,7 +73,7 @@ async function meetDeadNodeFirst(): Promise<void> {
   await writeContexts({ HOME: home }, { present, contexts: { shop: { ...shop!, addresses } } });
 }
 
-test("a user gets a command, controls the cluster with it, and loses that at once", async () => {
+test("a user logs in, controls the cluster, and loses access as soon as removed", async () => {
   const login = await loginLine("alice", "operator");
   expect(login.slice(0, 3)).toEqual(["login", node.controlPort, "--token"]);
   expect(await atHome(...login)).toMatchObject({ exit: 0, errors: "" });
@@ -104,7 +104,7 @@ test("a user gets a command, controls the cluster with it, and loses that at onc
 
   expect(await atNode("user", "remove", "alice")).toMatchObject({ exit: 0, errors: "" });
   expect(await atHome("status", "-1")).toMatchObject({ exit: 4 });
-  // On a terminal the status would stay, and wait for better times
+  // On a terminal, status normally keeps retrying, but must exit on this error
   expect(await run({ HOME: home }, ["status"], true)).toMatchObject({
     exit: 4,
     errors: expect.stringContaining("this cluster does not know you, or not any more"),
@@ -116,39 +116,43 @@ test("a user gets a command, controls the cluster with it, and loses that at onc
 
 test.each([
   {
-    name: "a role that is not there",
+    name: "an unknown role",
     args: ["user", "add", "bob", "--role", "king"],
     why: "there is no role king",
   },
   {
-    name: "a user who needs no role",
+    name: "the user root",
     args: ["user", "add", "root", "--role", "operator"],
     why: "choose another name",
   },
   {
-    name: "a name that is none",
+    name: "an invalid user name",
     args: ["user", "add", "a b", "--role", "operator"],
     why: "is no name of a user",
   },
   {
     name: "a new user without a role",
     args: ["user", "add", "bob"],
-    why: "add --role, with observer",
+    why: "add --role with one of observer",
   },
-  { name: "nobody to remove", args: ["user", "remove", "nobody"], why: "there is no user nobody" },
-  { name: "a token that is none", args: ["login", "127.0.0.1", "--token", "abc"], why: "mistyped" },
-])("$name is refused, and nothing is changed", async ({ args, why }) => {
+  {
+    name: "the removal of an unknown user",
+    args: ["user", "remove", "nobody"],
+    why: "there is no user nobody",
+  },
+  { name: "a malformed token", args: ["login", "127.0.0.1", "--token", "abc"], why: "mistyped" },
+])("rejects $name and changes nothing", async ({ args, why }) => {
   const { exit, errors } = await atNode(...args);
   expect(errors).toContain(why);
   expect(exit).not.toBe(0);
   expect((await atNode("user", "list")).out).toContain("no users");
 });
 
-test("after new keys of the cluster a user is told how to log in again", async () => {
+test("explains how to log in again after a key rotation", async () => {
   await atHome(...(await loginLine("erin", "observer")));
   const folder = mkdtempSync(join(tmpdir(), "quorate-old-"));
   const paths = { data: folder };
-  const ring = { key: "what was the cluster key when she logged in", former: null };
+  const ring = { key: "the cluster key at the time of the login", former: null };
   await writeTlsFiles({ paths, ring, cluster: "shop", node: "n1", addresses: [], now: new Date() });
   const ca = readFileSync(tlsFilesOf(paths).caFile, "utf8");
   rmSync(folder, { recursive: true });
@@ -163,14 +167,14 @@ test("after new keys of the cluster a user is told how to log in again", async (
     expect([exit, errors.includes("run `quorate user add erin` on a node")]).toEqual([102, true]);
   }
   const { out } = await atNode("user", "add", "erin");
-  expect(out).toContain("erin is observer.");
+  expect(out).toContain("erin has the role observer.");
   const [, line = ""] = /^ {2}quorate (login .*)$/m.exec(out) ?? [];
   expect(await atHome(...line.split(" "))).toMatchObject({ exit: 0, errors: "" });
   expect((await atHome("status")).out).toContain("shop");
   await atNode("user", "remove", "erin");
 });
 
-test("a new role takes the place of the old one, and keys stay", async () => {
+test("a new role replaces the old one and keeps the user's keys", async () => {
   expect(await atHome(...(await loginLine("carol", "observer")))).toMatchObject({ exit: 0 });
   expect((await atHome("resource", "enable", "web")).exit).toBe(4);
   await loginLine("carol", "operator");
@@ -178,7 +182,7 @@ test("a new role takes the place of the old one, and keys stay", async () => {
   expect((await atNode("user", "list")).out).toBe(`carol  operator  from ${hostname()}\n`);
 });
 
-test("an administrator adds and removes users from elsewhere", async () => {
+test("an administrator can add and remove users remotely", async () => {
   await atHome(...(await loginLine("dora", "administrator")));
   const { exit, out } = await atHome("user", "add", "1st-shift@example", "--role", "observer");
   expect([exit, out.includes(`quorate login ${node.controlPort} --token`)]).toEqual([0, true]);
@@ -187,7 +191,7 @@ test("an administrator adds and removes users from elsewhere", async () => {
   const removed = await atHome("user", "remove", "1st-shift@example");
   expect(removed).toMatchObject({
     exit: 0,
-    out: expect.stringContaining("unix groups have rights on the nodes: staff"),
+    out: expect.stringContaining("Unix groups still have access on the nodes: staff"),
   });
-  expect((await atHome("user", "remove", "dora")).errors).toContain("you are dora");
+  expect((await atHome("user", "remove", "dora")).errors).toContain("you are logged in as dora");
 });

@@ -1,6 +1,6 @@
 /**
- * Users try random changes on a real policy-engine, by gRPC and with `cibadmin`. The checks know
- * only docs/access.md, and use nothing of @quorate/access.
+ * Users try random changes on a real policy-engine, over gRPC and with `cibadmin`. The checks are
+ * based only on docs/access.md and use no code from @quorate/access.
  */
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
@@ -31,7 +31,7 @@ beforeAll(async () => {
 }, 120_000);
 afterAll(() => cluster?.stop());
 
-/** Tries one change, and returns a description of it with everything that the user was told. */
+/** Tries one change, and returns its description together with all output the user saw. */
 async function tryChange(prng, user, shown) {
   const edit = randomEdit(prng, shown);
   const way = prng.below(10);
@@ -84,7 +84,10 @@ function isOperators({ name, attributes, children }, owner) {
   return names[resource.name]?.includes(attributes.name) && BOOLEAN.test(attributes.value);
 }
 
-/** What an operator cannot change. A set that holds only the operator's pairs is left out too. */
+/**
+ * Returns the elements that an operator must not change. Sets that contain only operator-writable
+ * pairs are omitted too.
+ */
 function protectedPart(element, above = []) {
   if (isOperators(element, above)) return [];
   const kept = element.children.flatMap((one) => protectedPart(one, [...above, element]));
@@ -96,7 +99,7 @@ function protectedPart(element, above = []) {
 }
 
 test(
-  "an observer never changes the CIB, and an operator only what the manual lists",
+  "an observer never changes the CIB, and an operator makes only documented changes",
   async () => {
     const prng = new Prng(SEED);
     let before = await cluster.cib();

@@ -1,4 +1,4 @@
-/** What each role can and cannot do, on a real policy-engine. */
+/** Tests each role's permissions on a real policy-engine. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { attribute, child, findById, serializeXml } from "@quorate/cib";
@@ -207,7 +207,7 @@ describe("secrets", () => {
     ]);
   });
 
-  test("all parameters are masked while their agent cannot be asked", async () => {
+  test("all parameters are masked if the agent's metadata is unavailable", async () => {
     await change("root", "modify", "resources", '<primitive id="web" type="NotInstalled"/>');
     expect(await valueOf("web-port", "observer")).toBe("********");
   });
@@ -215,7 +215,7 @@ describe("secrets", () => {
   test.each([
     ["modify", (guess) => `<nvpair id="db-pw" value="${guess}"/>`],
     ["delete", (guess) => `<nvpair value="${guess}"/>`],
-  ])("%s does not tell a right guess from a wrong one", async (verb, xmlOf) => {
+  ])("%s does not reveal whether a guessed password is right", async (verb, xmlOf) => {
     const right = await change("observer", verb, "resources", xmlOf(`${PLANTED}-pw`));
     expect(await change("observer", verb, "resources", xmlOf("wrong"))).toEqual(right);
   });
@@ -232,7 +232,9 @@ describe("masked values that are written back", () => {
   test("a backup says that it has no passwords, and restoring it keeps them", async () => {
     const { text } = await cluster.run("observer", "backup", "masked.xml");
     expect(text.replaceAll(/\s+/g, " ")).toContain("without passwords (6 masked values)");
-    expect(readFileSync(join(cluster.folder, "masked.xml"), "utf8")).not.toContain("with its");
+    expect(readFileSync(join(cluster.folder, "masked.xml"), "utf8")).not.toContain(
+      "including passwords",
+    );
     const configuration = async () => serializeXml(child(await cluster.cib(), "configuration"));
     const before = await configuration();
     await change("root", "modify", "resources", '<nvpair id="web-port" value="81"/>');
@@ -247,9 +249,9 @@ describe("masked values that are written back", () => {
     expect(text).toContain("licence contains the mask");
   });
 
-  test("a backup of a part of the CIB says so, and is not restored by accident", async () => {
+  test("a partial backup is marked as such and is not restored without --force", async () => {
     const { text } = await cluster.run("db-team", "backup", "part.xml");
-    expect(text.replaceAll(/\s+/g, " ")).toContain("only the part that the role may read");
+    expect(text.replaceAll(/\s+/g, " ")).toContain("limited to the part that the role may read");
     await expectRefusal(UNSAFE, () => cluster.run("root", "restore", "part.xml"));
   });
 

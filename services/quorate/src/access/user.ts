@@ -1,7 +1,4 @@
-/**
- * `quorate user`: who may control the cluster, from elsewhere and on its machines, and what each
- * may do.
- */
+/** `quorate user`: manages users and their roles, for both remote and local access. */
 import { randomBytes } from "node:crypto";
 import {
   USERS_DOCUMENT,
@@ -41,24 +38,27 @@ const VALID_MINUTES = 60;
 const ID_BYTES = 8;
 
 export function addUserCommands(program: Command, cli: Cli): void {
-  const user = program
-    .command("user")
-    .description("who may control the cluster, and what each may do");
+  const user = program.command("user").description("manage users and their roles");
   const addition = user
     .command("add <name>")
-    .description(
-      "give a user a role, and print the command with which he controls the cluster from his own machine",
-    )
+    .description("give a user a role and print their login command")
     .option(
       "--role <role>",
-      `${READY_ROLES.join(", ")}, or a role that the CIB defines (default: what the user has)`,
+      `${READY_ROLES.join(", ")}, or a role defined in the CIB (default: the current role)`,
     )
-    .option("--valid <minutes>", "how long the command can be used", parseMinutes, VALID_MINUTES);
+    .option(
+      "--valid <minutes>",
+      "how long the login command stays valid",
+      parseMinutes,
+      VALID_MINUTES,
+    );
   addToldChange(cli, addition, add);
-  withOutputAs(user.command("list").description("the users, their roles and their keys")).action(
+  withOutputAs(user.command("list").description("list users with their roles and keys")).action(
     cli.action(({ outputAs }: { outputAs: OutputAs }) => list(cli, outputAs)),
   );
-  const removal = user.command("remove <name>").description("take all rights from a user, at once");
+  const removal = user
+    .command("remove <name>")
+    .description("revoke all of a user's access immediately");
   addToldChange(cli, removal, remove);
 }
 
@@ -82,28 +82,29 @@ async function add(cli: Cli, name: string, { role, valid }: AddOptions): Promise
   );
   if (role !== undefined) await giveRole(cli, client, { name, role });
   const { token, addresses } = await client.invite({ user: name, validSeconds: valid * 60 });
-  cli.printText(`${name} is ${roles.join(", ")}.`);
+  cli.printText(`${name} has the role ${roles.join(", ")}.`);
   cli.note({ user: name, roles });
   const [address] = addresses;
   if (address === undefined) {
     cli.printText(
-      "This cluster has no control port (`secure: true`), so that counts for the unix user of this name on the nodes.",
+      "The role applies only to the Unix user of this name on the nodes. " +
+        "Remote login needs a cluster with `secure: true`.",
     );
     return EXIT.ok;
   }
-  cli.printText(`To control the cluster from another machine, run there within ${valid} minutes:`);
+  cli.printText(`To log in from another machine, run this there within ${valid} minutes:`);
   const command = `quorate login ${address} --token ${token}`;
   cli.print(`\n  ${command}\n`);
   cli.note({ command });
   return EXIT.ok;
 }
 
-/** @throws CommandFailure when there are none: somebody has to say what a new user may do. */
+/** @throws CommandFailure if the user has no role yet, so `--role` is required. */
 function presentRoles(acls: XmlElement, name: string): readonly string[] {
   const target = targetOf(acls, name);
   const roles = target === null ? [] : rolesOf(target);
   if (roles.length > 0) return roles;
-  const message = `${name} has no role yet: add --role, with ${READY_ROLES.join(", ")}`;
+  const message = `${name} has no role yet: add --role with one of ${READY_ROLES.join(", ")}`;
   throw new CommandFailure(EXIT.usage, message);
 }
 
@@ -114,7 +115,8 @@ function demandRole(acls: XmlElement, role: string): void {
   if (!isKnown) {
     throw new CommandFailure(
       EXIT.notFound,
-      `there is no role ${role}: use ${READY_ROLES.join(", ")}, or define it in the section acls of the CIB`,
+      `there is no role ${role}: use ${READY_ROLES.join(", ")}, ` +
+        "or define it in the CIB's acls section",
     );
   }
 }
@@ -140,7 +142,7 @@ async function giveRole(
   );
   if (areListsOn(cib)) return;
   await client.cibApply(enableLists(cib.root), by);
-  cli.printText("The cluster property enable-acl is now true: roles count.");
+  cli.printText("Set the cluster property enable-acl=true, so roles are now enforced.");
 }
 
 function enableLists(root: XmlElement): Parameters<QuorateClient["cibApply"]>[0] {
@@ -177,7 +179,7 @@ async function list(cli: Cli, outputAs: OutputAs): Promise<number> {
   }
   if (rows.length === 0)
     cli.printText(
-      "There are no users but the administrators of the nodes. `quorate user add` adds one.",
+      "There are no users; only node administrators have access. Add one with `quorate user add`.",
     );
   const width = Math.max(0, ...rows.map(({ name }) => name.length));
   for (const { name, roles, keys } of rows) {
@@ -185,15 +187,19 @@ async function list(cli: Cli, outputAs: OutputAs): Promise<number> {
     cli.printLine(`${name.padEnd(width)}  ${roles.join(", ") || "no role"}${from}`);
   }
   if (rows.length > 0 && !areListsOn(cib))
-    cli.printText("The cluster property enable-acl is not true: these roles do not count.");
+    cli.printText(
+      "These roles are not enforced, because the cluster property enable-acl is not true.",
+    );
   return EXIT.ok;
 }
 
 async function remove(cli: Cli, name: string): Promise<number> {
   const own = findContext(await readContexts(cli.environment.env), await cli.address());
   if (own?.user === name) {
-    // The connection ends with the first half of it
-    const message = `you are ${name}: let another administrator do that, or remove yourself on a node`;
+    // Removing the keys would close this connection before the role is removed
+    const message =
+      `you are logged in as ${name} and cannot remove yourself: ` +
+      "run this on a node, or ask another administrator";
     throw new CommandFailure(EXIT.usage, message);
   }
   const client = await cli.client();
@@ -203,12 +209,9 @@ async function remove(cli: Cli, name: string): Promise<number> {
   const acls = aclsOf(root);
   const targets = children(acls, "acl_target").filter((one) => nameOfTarget(one) === name);
   if (targets.length === 0 && !Object.hasOwn(users, name)) {
-    throw new CommandFailure(
-      EXIT.notFound,
-      `there is no user ${name}. \`quorate user list\` shows them.`,
-    );
+    throw new CommandFailure(EXIT.notFound, `there is no user ${name}. See \`quorate user list\`.`);
   }
-  // The keys first: whoever has them is out before anything else is done
+  // Remove the keys first, so that the user is locked out before anything else changes
   await changeUsers(client, by, (present) =>
     Object.hasOwn(present, name)
       ? Object.fromEntries(Object.entries(present).filter(([one]) => one !== name))
@@ -218,15 +221,17 @@ async function remove(cli: Cli, name: string): Promise<number> {
     const xml = serializeXml(makeElement("acl_target", { id: attribute(target, "id") ?? "" }));
     await client.cibApply({ kind: "delete", section: "acls", xml }, by);
   }
-  cli.printText(`${name} has no rights any more, and is disconnected.`);
+  cli.printText(`Removed and disconnected ${name}.`);
   const groups = children(acls, "acl_group").map(nameOfTarget);
   if (groups.length > 0) {
-    cli.printText(`Members of these unix groups have rights on the nodes: ${groups.join(", ")}.`);
+    cli.printText(
+      `Members of these Unix groups still have access on the nodes: ${groups.join(", ")}.`,
+    );
   }
   return EXIT.ok;
 }
 
-/** Who logs in again has another key there. */
+/** Lists each machine once, although every login from it adds a key. */
 function machinesOf(keys: readonly { readonly from: string }[]): string {
   return [...new Set(keys.map(({ from }) => from))].join(", ");
 }
@@ -272,5 +277,5 @@ function changeUsers(
 function parseMinutes(text: string): number {
   const minutes = (parseDuration(text, { bareUnitMs: 60_000 }) ?? 0) / 60_000;
   if (Number.isInteger(minutes) && minutes >= 1 && minutes <= 7 * 1_440) return minutes;
-  throw new InvalidArgumentError("a number of minutes from 1 to 10080 is expected");
+  throw new InvalidArgumentError("Expected 1 to 10080 minutes.");
 }

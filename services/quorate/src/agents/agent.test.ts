@@ -1,4 +1,4 @@
-/** `quorate agent` with agents in a folder, which are asked as those of a machine are. */
+/** Tests `quorate agent` with real agent scripts in a temporary directory. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -53,7 +53,7 @@ async function agent(...args: readonly string[]) {
   return { exit, out, errors };
 }
 
-test("list: each with what it is for, of all or of one provider", async () => {
+test("list prints agents with their descriptions, optionally for one provider", async () => {
   const all = await agent("list");
   expect(all.out.split("\n")).toEqual([
     "ocf:heartbeat:Till",
@@ -70,7 +70,7 @@ test("list: each with what it is for, of all or of one provider", async () => {
   expect(await agent("list", "ocff")).toMatchObject({ exit: 64, out: "" });
 });
 
-test("describe: lines of 80 columns, required parameters first, and how to use it", async () => {
+test("describe wraps at 80 columns, puts required parameters first and gives an example", async () => {
   const { exit, out } = await agent("describe", "ocf:shop:Shelf");
   expect(exit).toBe(0);
   expect(out).toBe(`ocf:shop:Shelf - Holds boards
@@ -90,7 +90,7 @@ Other parameters:
   kind (oak|pine, default: oak, unique)
       What it is made of.
 
-Operations, as the agent advises them:
+Recommended operations:
   start timeout=20s
   monitor interval=10s timeout=20s
 
@@ -103,8 +103,8 @@ test.each([
   ["Shelf", "ocf:shop:Shelf"],
   ["ocf:shelf", "ocf:shop:Shelf"],
   ["shop:Till", "ocf:shop:Till"],
-  ["Till", "ocf:heartbeat:Till"], // as in Pacemaker
-])("describe %s means %s", async (given, name) => {
+  ["Till", "ocf:heartbeat:Till"], // the heartbeat provider is the default, as in Pacemaker
+])("describe resolves %s to %s", async (given, name) => {
   const { out } = await agent("describe", given, "--output-as", "json");
   expect(JSON.parse(out)).toMatchObject({ agent: name });
 });
@@ -113,9 +113,9 @@ test.each([
   ["Shelv", 105, "has no agent Shelv; did you mean ocf:shop:Shelf?"],
   ["../shop/Shelf", 105, "has no agent ../shop/Shelf"],
   ["Stall", 109, "several agents are called Stall: ocf:market:Stall, ocf:shop:Stall"],
-  ["market:Stall", 65, "ocf:market:Stall does not say what it is"],
+  ["market:Stall", 65, "cannot read the metadata of ocf:market:Stall"],
   ["", 105, "has no agent"],
-])("describe %j says why not", async (given, exit, text) => {
+])("describe %j fails with an explanation", async (given, exit, text) => {
   const said = await agent("describe", given);
   expect(said).toMatchObject({ exit, out: "" });
   expect(said.errors).toContain(text);

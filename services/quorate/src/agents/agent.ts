@@ -1,4 +1,4 @@
-/** `quorate agent ...`: which agents this machine has, and what they say of themselves. */
+/** `quorate agent`: lists the agents installed on this machine and shows their metadata. */
 import {
   AGENT_CLASSES,
   type AgentClass,
@@ -20,26 +20,23 @@ import type { AgentMetaData } from "@quorate/ocf";
 import type { Command } from "commander";
 import { isRequired, oneLine, renderAgent } from "./render-agent.ts";
 
-/** Agents that are asked at the same time: most are scripts that keep a processor busy. */
+/** The number of agents queried concurrently. Most are CPU-bound scripts. */
 const ASKED_AT_ONCE = 4;
-/** Prose is read in lines of this length, also in a pager. */
+/** Descriptions wrap at this width, even when piped to a pager. */
 const PROSE_COLUMNS = 80;
 
-const LIST_HELP = `
-Classes: ocf (default), stonith (fence agents), systemd, lsb (init scripts).
-
-  quorate agent list                  all resource agents, with what they are for
-  quorate agent list ocf:heartbeat    those of one provider
-  quorate agent list stonith          fence agents`;
+const LIST_HELP =
+  `\nClasses: ocf (default), stonith (fence agents), systemd, lsb (init scripts).\n\n` +
+  `  quorate agent list                  all resource agents\n` +
+  `  quorate agent list ocf:heartbeat    the agents of one provider\n` +
+  `  quorate agent list stonith          fence agents`;
 
 export function addAgentCommands(program: Command, cli: Cli): void {
-  const agent = program
-    .command("agent")
-    .description("the agents of this machine, and their parameters");
+  const agent = program.command("agent").description("show installed agents and their parameters");
   withOutputAs(
     agent
       .command("list [class]")
-      .description("agents, and what they are for")
+      .description("list agents with a short description")
       .usage("[options] [CLASS[:PROVIDER]]")
       .addHelpText("after", LIST_HELP),
   ).action(
@@ -50,7 +47,7 @@ export function addAgentCommands(program: Command, cli: Cli): void {
   withOutputAs(
     agent
       .command("describe <agent>")
-      .description("parameters and operations of an agent, such as ocf:heartbeat:IPaddr2"),
+      .description("show the parameters and operations of an agent, such as ocf:heartbeat:IPaddr2"),
   ).action(
     cli.action((given: string, { outputAs }: { readonly outputAs: OutputAs }) =>
       describeAgent(cli, given, outputAs),
@@ -63,7 +60,7 @@ async function listAgents(cli: Cli, given: string, outputAs: OutputAs): Promise<
   const standard = AGENT_CLASSES.find((one) => one === first.toLowerCase());
   if (standard === undefined || more.length > 0 || (provider !== "" && standard !== "ocf")) {
     const classes = AGENT_CLASSES.join(", ");
-    const message = `there is no class of agents ${given}: give one of ${classes}, or ocf:PROVIDER`;
+    const message = `unknown agent class ${given}: use one of ${classes}, or ocf:PROVIDER`;
     throw new CommandFailure(EXIT.usage, message);
   }
   const all = await installedAgents(cli.environment, standard);
@@ -92,11 +89,11 @@ function noneText(given: string, standard: AgentClass, all: readonly string[]): 
   const others = standard === "ocf" && all.length > 0 ? `; providers: ${providers}` : "";
   const install = standard === "ocf" ? "resource-agents" : "fence-agents";
   return others === "" && standard !== "systemd" && standard !== "lsb"
-    ? `this machine has no agents of the class ${given}; on Debian: apt install ${install}`
-    : `this machine has no agents ${given}${others}`;
+    ? `no ${given} agents are installed on this machine; on Debian: apt install ${install}`
+    : `no ${given} agents are installed on this machine${others}`;
 }
 
-/** In the order of the names, each as soon as it and those before it are there. */
+/** Fetches the agents' metadata concurrently, and yields the results in the order of `names`. */
 async function* answersOf(
   { environment }: Cli,
   names: readonly string[],
@@ -117,7 +114,7 @@ async function describeAgent(cli: Cli, given: string, outputAs: OutputAs): Promi
   const parameters = standard === "stonith" ? ownDeviceParameters(type) : null;
   const isAsked = standard === "ocf" || standard === "stonith";
   if (isAsked && metaData === null && parameters === null) {
-    const message = `${name} does not say what it is: its meta-data cannot be read`;
+    const message = `cannot read the metadata of ${name}`;
     throw new CommandFailure(EXIT.badData, message);
   }
   if (outputAs === "json") {
@@ -125,7 +122,7 @@ async function describeAgent(cli: Cli, given: string, outputAs: OutputAs): Promi
     return EXIT.ok;
   }
   const own = (parameters ?? []).map((one) => `  ${one.name}${one.required ? " (required)" : ""}`);
-  const parts = own.length === 0 ? ["It takes no parameters."] : ["Parameters:", ...own];
+  const parts = own.length === 0 ? ["This agent has no parameters."] : ["Parameters:", ...own];
   const lines = metaData === null ? [name, "", ...parts] : renderAgent(name, metaData);
   const all = metaData?.parameters ?? parameters ?? [];
   const needed = all.filter((one) => !one.deprecated && isRequired(one));
@@ -135,7 +132,7 @@ async function describeAgent(cli: Cli, given: string, outputAs: OutputAs): Promi
   return EXIT.ok;
 }
 
-/** What every fence device may have. */
+/** Lists the `pcmk_*` parameters that every fence device accepts. */
 function commonLines(standard: string): readonly string[] {
   if (standard !== "stonith") return [];
   const names = managerParameters().flatMap(({ name }) => (name.startsWith("pcmk_") ? [name] : []));
@@ -152,7 +149,10 @@ function exampleLines(
   return ["To use it:", `  quorate ${[command, "ID", agent, ...words].join(" ")}`];
 }
 
-/** The whole name. @throws CommandFailure */
+/**
+ * Resolves a possibly abbreviated agent name to its full name.
+ * @throws CommandFailure if no agent or several agents match.
+ */
 export async function agentNamed(
   { environment }: Cli,
   given: string,
@@ -172,7 +172,7 @@ export async function agentNamed(
       const standard =
         /^(?:systemd|lsb):/.exec(given)?.[0].slice(0, -1) ?? classes?.join(" ") ?? "";
       const command = `quorate agent list ${standard === "ocf" ? "" : standard}`.trimEnd();
-      const list = `\`${command}\` shows those that are here`;
+      const list = `See \`${command}\``;
       const message = `this machine has no agent ${given}${guess === "" ? `. ${list}` : guess}`;
       throw new CommandFailure(EXIT.notFound, message);
     }

@@ -1,4 +1,4 @@
-/** Misspelt agents and parameters are named by every command that takes a configuration. */
+/** Every command that accepts a configuration reports misspelled agents and parameters. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -41,7 +41,7 @@ cat <<'END'\n${META_DATA}\nEND\n`;
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-/** With the file in place of a cluster. */
+/** Runs a command against the CIB file instead of a cluster. */
 async function quorate(
   args: readonly string[],
   env: Readonly<Record<string, string>> = {},
@@ -82,37 +82,37 @@ const CREATE = ["cib", "create", "--section", "resources", "--xml-text"];
 test.each([
   { name: "cib create", args: CREATE },
   { name: "cibadmin --create", args: ["crm", "cibadmin", "-C", "-o", "resources", "-X"] },
-])("$name warns, and is carried out as before", async ({ args }) => {
+])("$name warns but still applies the change", async ({ args }) => {
   expect(await quorate([...args, primitive("Shelf", "baord")])).toBe(0);
   expect(errors).toBe(`--xml-text:2:5: warning: ${BOARD}\n`);
   expect(asked()).toBe("Shelf\n");
   expect(readFileSync(cibFile(), "utf8")).toContain(`id="rack"`);
 });
 
-test("cib replace: what was wrong before is not told again", async () => {
+test("cib replace does not repeat warnings about existing problems", async () => {
   const text = CIB.replace("<resources>", `<resources>${primitive("Shlef", "board")}`);
   writeFileSync(join(folder, "new.xml"), text.replace(`value="1"/>`, `value="2"/>`));
   expect(await quorate(["cib", "replace", "new.xml"])).toBe(0);
   expect(errors).toBe(`new.xml:5:16: warning: ${AGENT}\n`);
 });
 
-test("crm_resource and pcs, which set a parameter of what exists", async () => {
+test("crm_resource and pcs warn when they set an unknown parameter", async () => {
   expect(await quorate([...CREATE, primitive("Shelf", "board")])).toBe(0);
   expect(await quorate("crm crm_resource -r rack -p hieght -v 2".split(" "))).toBe(0);
   const said = "rack: ocf:shop:Shelf has no parameter hieght; did you mean height?";
   expect(errors).toBe(`crm_resource: warning: ${said}\n`);
   expect(await quorate("pcs resource update rack heigt=2".split(" "))).toBe(0);
   expect(errors).toContain("has no parameter heigt; did you mean height?");
-  expect(errors, "what was wrong before").not.toContain("hieght");
+  expect(errors, "existing problems are not repeated").not.toContain("hieght");
 });
 
-test("an agent that changes the CIB does not wait for others", async () => {
+test("skips the check when an agent makes the change", async () => {
   const env = { OCF_RESOURCE_INSTANCE: "old" };
   expect(await quorate([...CREATE, primitive("Shelf", "baord")], env)).toBe(0);
   expect(errors).toBe("");
 });
 
-test("cib verify holds all resources against their agents, and is as content as before", async () => {
+test("cib verify checks all resources against their agents and still exits with 0", async () => {
   expect(await quorate(["cib", "verify", "cib.xml"])).toBe(0);
   expect(errors).toMatch(/^cib\.xml:7:\d+: warning: old: ocf:shop:Till has no parameter drawr\n/);
   expect(errors).toContain("old: ocf:shop:Till needs the parameter board");

@@ -1,4 +1,4 @@
-/** Programs that an agent needs are named before its resource fails for want of them. */
+/** Missing programs that an agent needs are reported before its resource fails. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -14,7 +14,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-/** An agent that needs a program, and writes down how it was called. */
+/** Creates an agent that needs `program` and logs its own invocations. */
 function writeAgent(
   name: string,
   { actions = `<action name="validate-all"/>`, program = "fuser" },
@@ -58,7 +58,7 @@ async function quorate(args: readonly string[], running = ""): Promise<string> {
 
 const ONLY = "is not on this machine (other nodes were not checked)";
 
-test("cib verify --live asks each agent once, without secrets", async () => {
+test("cib verify --live validates each agent once, without passing secrets", async () => {
   writeAgent("Shelf", { program: "no-such-ping" });
   writeAgent("Till", { program: "sh" });
   const text = cib(resource("a", "Shelf") + resource("b", "Shelf") + resource("c", "Till"));
@@ -75,13 +75,13 @@ test("cib verify --live asks each agent once, without secrets", async () => {
   expect(validations.toSorted()).toEqual(["Shelf validate-all oak", "Till validate-all oak"]);
 });
 
-test("an agent that does not know validate-all is not called with it", async () => {
+test("does not call validate-all on an agent that lacks it", async () => {
   writeAgent("Shelf", { actions: `<action name="start"/>`, program: "no-such-program" });
   expect(await quorate(["cib", "verify", "--live"], cib(resource("a", "Shelf")))).toBe("");
   expect(readFileSync(join(folder, "calls"), "utf8")).not.toContain("validate-all");
 });
 
-test("of other nodes the history tells it", async () => {
+test("finds programs missing on other nodes in the operation history", async () => {
   writeAgent("Shelf", { program: "sh" });
   const failed = `<lrm_rsc_op id="a_last_0" operation="monitor" interval="0" call-id="1" rc-code="5" op-status="0"
     transition-key="1:1:7:x" transition-magic="0:5;1:1:7:x" exit-reason="Setup problem: couldn't find command: fuser"/>`;
@@ -93,7 +93,7 @@ test("of other nodes the history tells it", async () => {
   );
 });
 
-test("configure says it of a new resource", async () => {
+test("configure reports a missing program for a new resource", async () => {
   writeAgent("Shelf", { program: "no-such-program" });
   const words = "primitive a ocf:shop:Shelf op monitor interval=9s op start timeout=20s";
   const errors = await quorate(["configure", ...words.split(" ")], cib(""));
@@ -102,7 +102,7 @@ test("configure says it of a new resource", async () => {
   );
 });
 
-test("config verify says it of the CIB that founds the cluster", async () => {
+test("config verify reports a missing program for the initial CIB", async () => {
   writeAgent("Shelf", { program: "no-such-program" });
   writeFileSync(join(folder, "c.xml"), cib(resource("a", "Shelf")));
   writeFileSync(join(folder, "key"), "k".repeat(32), { mode: 0o600 });

@@ -1,7 +1,7 @@
-/** What an agent says of itself, for people. Pure. */
+/** Formats an agent's metadata as text. Pure. */
 import type { AgentAction, AgentMetaData, AgentParameter } from "@quorate/ocf";
 
-/** `name`: as the configuration has it. Lines that are too long are folded afterwards. */
+/** `name` is the agent's full name. The caller wraps long lines. */
 export function renderAgent(
   name: string,
   { shortDescription, longDescription, parameters, actions }: AgentMetaData,
@@ -17,11 +17,11 @@ export function renderAgent(
       required.length === 0 ? "Parameters:" : "Other parameters:",
       others.flatMap(parameterLines),
     ),
-    ...part("Operations, as the agent advises them:", operationLines(actions)),
+    ...part("Recommended operations:", operationLines(actions)),
   ];
 }
 
-/** One without a default that has to be given. */
+/** True if the parameter is required and has no default. */
 export function isRequired({
   required,
   default: usual,
@@ -64,11 +64,14 @@ function operationLines(actions: readonly AgentAction[]): readonly string[] {
     });
 }
 
-/** A paragraph is one line, to be folded. Lists and indented examples keep their lines. */
+/**
+ * Joins each paragraph into one line for rewrapping. Lists and indented examples are kept as is.
+ */
 function paragraphs(text: string): readonly string[] {
   const lines = text.replaceAll("\t", "    ").trimEnd().split("\n");
   const margins = lines.filter((line) => line.trim() !== "").map((line) => line.search(/\S/));
-  const margin = Math.min(...margins.slice(margins.length > 1 ? 1 : 0)); // the first may follow its tag
+  // ignore the first line, which may directly follow the XML tag
+  const margin = Math.min(...margins.slice(margins.length > 1 ? 1 : 0));
   const joined: string[] = [];
   for (const line of lines) {
     const own = line.search(/\S/) < margin ? line.trim() : line.slice(margin).trimEnd();

@@ -1,6 +1,6 @@
 /**
- * The file that `quorate backup` writes: a CIB without its status section, as every command reads
- * one, and above it where it comes from. Pure.
+ * The backup file format: an ordinary CIB with an empty status section, preceded by a header that
+ * records its origin. Pure.
  */
 import {
   type Cib,
@@ -12,26 +12,26 @@ import {
   withSection,
 } from "@quorate/cib";
 
-/** Where a backup comes from. */
+/** The metadata in a backup's header. */
 export interface BackupOrigin {
   readonly cluster: string;
   readonly atMs: number;
   readonly nodes: readonly string[];
   readonly featureLevel: number;
-  /** Version of the program that wrote it. */
+  /** The Quorate version that wrote the backup. */
   readonly program: string;
-  /** True if the role of its author hid some elements of the CIB. */
+  /** True if the author's role could not read the whole CIB. */
   readonly isPartial: boolean;
 }
 
-/** What the cluster says of the moment, and no backup should bring back. */
+/** Runtime attributes of <cib>, which are stripped so that a restore cannot bring them back. */
 const OF_THE_MOMENT = { "have-quorum": null, "dc-uuid": null, "execution-date": null };
 
-/** Says whether the backup has the whole configuration and its secrets. */
+/** Describes whether the backup includes the whole configuration and its secrets. */
 export function contentText(cib: Cib, isPartial: boolean): string {
-  if (isPartial) return "but only the part that the role may read, and without passwords";
+  if (isPartial) return "limited to the part that the role may read, without passwords";
   const count = maskedValueErrors(cib.root).length;
-  if (count === 0) return "with its passwords";
+  if (count === 0) return "including passwords";
   return `without passwords (${count} masked ${count === 1 ? "value" : "values"})`;
 }
 
@@ -50,7 +50,7 @@ export function backupText(cib: Cib, origin: BackupOrigin): string {
   const root = withSection(withAttributes(cib.root, OF_THE_MOMENT), makeElement("status"));
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
-    `<!-- Configuration of a Quorate cluster, ${contentText(cib, isPartial)}. Back with: quorate restore FILE -->`,
+    `<!-- Configuration of a Quorate cluster, ${contentText(cib, isPartial)}. To restore: quorate restore FILE -->`,
     `<?${head}?>`,
     serializeXml(root, { indent: true }),
   ].join("\n");
@@ -58,12 +58,12 @@ export function backupText(cib: Cib, origin: BackupOrigin): string {
 
 export interface ReadOrigin {
   readonly cluster: string;
-  /** As it stands there; "" when it does not. */
+  /** The timestamp as written in the header, or empty if there is none. */
   readonly time: string;
   readonly isPartial: boolean;
 }
 
-/** Null: the text was not written by `quorate backup`, or what stands above the CIB is gone. */
+/** Parses the backup header. Returns null if the text has none. */
 export function originOf(text: string): ReadOrigin | null {
   const [, facts = ""] = /<\?quorate-backup\s([^?]*)\?>/.exec(text) ?? [];
   const valueOf = (name: string): string =>

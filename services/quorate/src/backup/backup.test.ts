@@ -1,6 +1,4 @@
-/**
- * `quorate backup` and `quorate restore` on real files, with a client that changes a real document.
- */
+/** Tests `quorate backup` and `restore` with real files and a fake client that holds a real CIB. */
 import {
   existsSync,
   mkdtempSync,
@@ -99,7 +97,7 @@ async function run(...args: string[]): Promise<number> {
   return runCli(args, environment, "1.2.3");
 }
 
-/** One change by somebody, as XML of a section. */
+/** Simulates a change to one section by another user. */
 async function change(
   section: "resources" | "crm_config" | "constraints" | "status",
   xml: string,
@@ -116,7 +114,7 @@ const valueOf = (id: string): string | null => {
 const statusText = (): string => JSON.stringify(child(cib.root, "status"));
 
 describe("backup", () => {
-  test("writes one file, for its owner only, that every command reads", async () => {
+  test("writes an owner-only file that is a valid CIB", async () => {
     expect(await run("backup", "b.xml")).toBe(0);
     expect(statSync(path("b.xml")).mode & 0o777).toBe(0o600);
     expect(read("b.xml")).toMatch(
@@ -127,7 +125,7 @@ describe("backup", () => {
     expect(await run("cib", "verify", "b.xml")).toBe(0);
   });
 
-  test("replaces an old one whole, with its mode, and leaves a link a link", async () => {
+  test("replaces an existing file, resets its mode and preserves a symlink", async () => {
     writeFileSync(path("old.xml"), "old", { mode: 0o644 });
     symlinkSync("old.xml", path("link.xml"));
     expect(await run("backup", "link.xml")).toBe(0);
@@ -138,14 +136,14 @@ describe("backup", () => {
     expect(readFileSync(path("link.xml"), "utf8")).toBe(read("old.xml"));
   });
 
-  test("to standard output, and to what is no file", async () => {
+  test("writes to standard output or a device", async () => {
     expect(await run("backup", "-")).toBe(0);
     expect(load(out).version).toEqual(cib.version);
     expect(await run("backup", "/dev/null")).toBe(0);
     expect(statSync("/dev/null").isCharacterDevice()).toBe(true);
   });
 
-  test("that cannot be written: 73, and nothing is left there", async () => {
+  test("exits with 73 and leaves nothing if the file cannot be written", async () => {
     expect(await run("backup", "missing/b.xml")).toBe(73);
     expect(errors).toContain("missing/b.xml cannot be written: ENOENT");
     expect(existsSync(path("missing"))).toBe(false);
@@ -157,7 +155,7 @@ describe("restore", () => {
     await run("backup", "b.xml");
   });
 
-  /** Somebody changes much, and regrets it. */
+  /** Makes several changes for the restore to undo. */
   async function spoil(): Promise<void> {
     await change(
       "resources",
@@ -177,7 +175,7 @@ describe("restore", () => {
     );
   }
 
-  test("says in words what changes, without secrets, and leaves the status alone", async () => {
+  test("lists the changes without secrets and keeps the status section", async () => {
     await spoil();
     const [before, status] = [cib.version, statusText()];
     expect(await run("restore", "b.xml")).toBe(0);
@@ -189,44 +187,44 @@ describe("restore", () => {
     expect([valueOf("w1"), valueOf("p2"), valueOf("o1")]).toEqual(["10.0.0.1", "geheim", "true"]);
     expect(statusText()).toBe(status);
     expect(await run("restore", "b.xml")).toBe(0);
-    expect(out).toBe("Nothing is to be changed: the cluster has this configuration\n");
+    expect(out).toBe("No changes: the cluster already has this configuration\n");
   });
 
-  test("--dry-run only says it", async () => {
+  test("--dry-run prints the changes without applying them", async () => {
     await spoil();
     const before = cib;
     expect(await run("restore", "--dry-run", "b.xml")).toBe(0);
     expect([out.includes("group web: web_ip ip"), cib]).toEqual([true, before]);
   });
 
-  test("is refused for another cluster, and for a file that does not say of which it is", async () => {
+  test("rejects another cluster's backup and a file without a header", async () => {
     await spoil();
     cluster = "other";
     const before = cib;
     expect(await run("restore", "b.xml")).toBe(107);
-    expect(errors).toContain("b.xml is a backup of the cluster pvfs. This one is other");
+    expect(errors).toContain("b.xml is a backup of the cluster pvfs. This cluster is other");
     writeFileSync(path("plain.xml"), CIB);
     expect(await run("restore", "plain.xml")).toBe(107);
-    expect(errors).toContain("does not say of which cluster it is");
+    expect(errors).toContain("its cluster is unknown");
     expect(cib).toBe(before);
     expect(await run("restore", "--force", "b.xml")).toBe(0);
     expect(valueOf("w1")).toBe("10.0.0.1");
   });
 
-  test("keeps the nodes that the cluster has, with what the backup says of them", async () => {
+  test("restores settings only for nodes that the cluster has", async () => {
     const other = CIB.replace(
       `<node id="node1" uname="node1"/>`,
       `<node id="x" uname="node1"/><node id="y" uname="node9"/>`,
     ).replace(`value="on"`, `value="off"`);
     writeFileSync(path("other.xml"), other);
     expect(await run("restore", "--force", "other.xml")).toBe(0);
-    expect(out).toContain("Left out: settings of nodes that the cluster does not have (node9)");
+    expect(out).toContain("Skipped the settings of nodes that are not in the cluster: node9");
     expect(out).toContain("  * node node2: standby\n");
     const nodes = child(child(cib.root, "configuration")!, "nodes")!.children;
     expect(nodes.map((node) => attribute(node, "id"))).toEqual(["node1", "node2"]);
   });
 
-  test("what is wrong in the file is told with its line, and nothing is asked of the cluster", async () => {
+  test("reports file errors with line numbers and changes nothing", async () => {
     const before = cib;
     writeFileSync(path("bad.xml"), read("b.xml").replace("<constraints>", "<constraint>"));
     expect(await run("restore", "bad.xml")).toBe(65);
@@ -243,7 +241,7 @@ describe("restore", () => {
       (text) => Buffer.from(`\uFEFF${text.replaceAll("\n", "\r\n")}`, "utf16le"),
     ],
     [
-      "Latin-1 that says so",
+      "declared Latin-1",
       (text) =>
         Buffer.from(
           text.replace("UTF-8", "ISO-8859-1").replace("10.0.0.1", "M\u00fcnchen"),
@@ -259,7 +257,7 @@ describe("restore", () => {
     expect(["10.0.0.1", "M\u00fcnchen"]).toContain(valueOf("w1"));
   });
 
-  /** Somebody does something after the running configuration was read. */
+  /** Runs `work` between the restore's read of the configuration and its write. */
   function meanwhile(work: () => Promise<void>): void {
     const { cibApply } = client;
     client.cibApply = async (operation, by) => {
@@ -269,7 +267,7 @@ describe("restore", () => {
     };
   }
 
-  test("a change that comes between is not overwritten", async () => {
+  test("does not overwrite a concurrent configuration change", async () => {
     await spoil();
     meanwhile(() => change("constraints", `<rsc_location id="here" score="5"/>`));
     expect(await run("restore", "b.xml")).toBe(1);
@@ -277,7 +275,7 @@ describe("restore", () => {
     expect([valueOf("w1"), out]).toEqual(["10.0.0.2", expect.not.stringContaining("Restored")]);
   });
 
-  test("what becomes of resources meanwhile does not hinder it", async () => {
+  test("succeeds despite a concurrent status change", async () => {
     await spoil();
     meanwhile(() => change("status", `<node_state id="node1" crmd="offline"/>`));
     expect(await run("restore", "b.xml"), errors).toBe(0);

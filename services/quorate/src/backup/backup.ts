@@ -1,4 +1,4 @@
-/** `quorate backup` and `quorate restore`: the configuration of a cluster in one file, and back. */
+/** `quorate backup` and `quorate restore`: save the cluster configuration to a file and load it. */
 import {
   type Cib,
   type CibVersion,
@@ -42,19 +42,19 @@ export function addBackupCommands(program: Command, cli: Cli): void {
   const saving = program
     .command("backup <file>")
     .description(
-      "write the configuration of the cluster to a file (- for standard output); only administrators get the passwords",
+      "save the cluster configuration to a file (- for standard output); only administrators get the passwords",
     );
   addToldChange(cli, saving, (on, file: string, { outputAs }: { readonly outputAs?: OutputAs }) => {
     if (file === "-" && outputAs === "json") {
-      const message = "standard output cannot have both the backup and JSON: give a FILE";
+      const message = "cannot write both the backup and JSON to standard output: give a FILE";
       throw new CommandFailure(EXIT.usage, message);
     }
     return backup(on, file, program.version() ?? "");
   });
   withChangeFormat(cli, program.command("restore <file>"))
-    .description("give the cluster the configuration of a backup (- for standard input)")
-    .option("--dry-run", "only say what would change")
-    .option("--force", "even when the backup is partial or of another cluster")
+    .description("restore the cluster configuration from a backup (- for standard input)")
+    .option("--dry-run", "show what would change, but change nothing")
+    .option("--force", "restore even a partial backup, or another cluster's")
     .action(
       cli.action((file: string, options: RestoreOptions) => {
         const { dryRun = false, outputAs = "text" } = options;
@@ -77,10 +77,12 @@ async function backup(cli: Cli, file: string, version: string): Promise<number> 
   const content = `the configuration of ${cluster}, version ${formatVersion(cib.version)}`;
   const has = `${content}, ${contentText(cib, isPartial)}`;
   const isComplete = !isPartial && maskedValueErrors(cib.root).length === 0;
-  const advice = "An administrator can make a complete backup";
+  const advice = "Only an administrator can create a complete backup";
   if (file !== "-")
-    cli.printText(`${file} has ${has}${isComplete ? ": only you can read it" : `. ${advice}`}`);
-  else if (!isComplete) cli.environment.writeError(`The backup has ${has}. ${advice}\n`);
+    cli.printText(
+      `${file} contains ${has}${isComplete ? ". Only you can read it" : `. ${advice}`}`,
+    );
+  else if (!isComplete) cli.environment.writeError(`The backup contains ${has}. ${advice}\n`);
   return EXIT.ok;
 }
 
@@ -108,11 +110,10 @@ async function restore(cli: Cli, file: string, options: RestoreOptions): Promise
   for (const line of changes) cli.printLine(`  * ${line}`);
   if (strangers.length > 0) {
     const nodes = strangers.join(", ");
-    cli.printText(`Left out: settings of nodes that the cluster does not have (${nodes})`);
+    cli.printText(`Skipped the settings of nodes that are not in the cluster: ${nodes}`);
   }
-  if (changes.length === 0)
-    cli.print("Nothing is to be changed: the cluster has this configuration");
-  else if (dryRun) cli.print("Nothing was changed: this is what would be");
+  if (changes.length === 0) cli.print("No changes: the cluster already has this configuration");
+  else if (dryRun) cli.print("Dry run: nothing was changed");
   if (changes.length === 0 || dryRun) return EXIT.ok;
   const version = await configure(cli, client, { running, wanted: configurationOf(root) });
   cli.print(`Restored. CIB version is now ${formatVersion(version)}`);
@@ -120,8 +121,8 @@ async function restore(cli: Cli, file: string, options: RestoreOptions): Promise
 }
 
 /**
- * What is wrong is told with the lines of the user's own file. @throws QuorateError
- * QUORATE_CIB_INVALID
+ * Parses the backup, and prints any problems with their line numbers in the file.
+ * @throws QuorateError QUORATE_CIB_INVALID
  */
 function readBackup(cli: Cli, name: string, text: string): Cib {
   const { cib, issues } = checkText(text, true);
@@ -135,29 +136,29 @@ function refuseOther(name: string, text: string, cluster: string): void {
   if (origin?.cluster === cluster) return;
   const what =
     origin === null
-      ? "does not say of which cluster it is: it was not written by quorate backup"
+      ? "has no `quorate backup` header, so its cluster is unknown"
       : `is a backup of the cluster ${origin.cluster}`;
-  const message = `${name} ${what}. This one is ${cluster}; nothing was changed. If it is meant, use --force`;
+  const message = `${name} ${what}. This cluster is ${cluster}; nothing was changed. Use --force to restore anyway`;
   throw new CommandFailure(EXIT.unsafe, message);
 }
 
 function refusePartial(name: string, text: string): void {
   if (originOf(text)?.isPartial !== true) return;
   const message =
-    `${name} has only the part of the configuration that its author could read, and restoring it ` +
-    "would delete the rest; nothing was changed. If that is meant, use --force";
+    `${name} contains only the part of the configuration that its author could read, and restoring ` +
+    "it would delete the rest; nothing was changed. Use --force to restore anyway";
   throw new CommandFailure(EXIT.unsafe, message);
 }
 
 interface Restoring {
-  /** As it was when the user was told what changes. */
+  /** The CIB from which the printed changes were computed. */
   readonly running: Cib;
   readonly wanted: XmlElement;
 }
 
 /**
- * Resources change their state all the time, which does not count.
- * @throws QuorateError QUORATE_CIB_STALE when somebody changed the configuration in the meantime
+ * Replaces the configuration section. Retries if only the status section changed meanwhile.
+ * @throws QuorateError QUORATE_CIB_STALE if the configuration changed concurrently
  */
 async function configure(
   cli: Cli,
@@ -171,5 +172,5 @@ async function configure(
     ({ root } = await fetchCib(client, { latest: true }));
     if (!equalElements(configurationOf(root), configurationOf(running.root))) break;
   }
-  throw new QuorateError("QUORATE_CIB_STALE", "the CIB is another one than a moment ago");
+  throw new QuorateError("QUORATE_CIB_STALE", "the CIB changed during the restore");
 }

@@ -1,4 +1,4 @@
-/** `quorate recover`, from its arguments to what is asked of the policy-engine. */
+/** Tests which requests `quorate recover` sends to the policy-engine. */
 import type { QuorateClient, RecoveryPlan } from "@quorate/client";
 import type { ClusterStatus } from "@quorate/wire";
 import { beforeEach, expect, test } from "vitest";
@@ -44,10 +44,10 @@ async function run(...args: string[]): Promise<number> {
   return runCli(args, environment, "1.2.3");
 }
 
-test("alone it only says what would become of the data", async () => {
+test("only prints the plan without --force-new-cluster", async () => {
   expect(await run("recover")).toBe(0);
-  expect(out).toContain("Cut off: node1, node2.");
-  expect(out).toMatch(/Known on node3: up to \w+ \w+ {1,2}\d+ [\d:]+ (1970|1969)/);
+  expect(out).toContain("Excluded nodes: node1, node2.");
+  expect(out).toMatch(/Stored on node3: changes up to \w+ \w+ {1,2}\d+ [\d:]+ (1970|1969)/);
   expect(out).toContain("Nothing was changed.");
   expect(out).not.toContain("FENCING IS DISABLED");
   isFencing = false;
@@ -55,7 +55,7 @@ test("alone it only says what would become of the data", async () => {
   expect([out.includes("FENCING IS DISABLED"), asked]).toEqual([true, []]);
 });
 
-test("the name is typed, at the question or as an option, and goes to the node as it is", async () => {
+test("passes the cluster name from the prompt or --cluster to the node", async () => {
   typed = " pvfs ";
   expect(await run("recover", "--force-new-cluster")).toBe(0);
   expect(out).toContain("node3 leads the new cluster pvfs. For each of node1, node2:");
@@ -63,25 +63,25 @@ test("the name is typed, at the question or as an option, and goes to the node a
   expect(asked).toEqual(["pvfs by root@node3", "other by root@node3"]);
 });
 
-test("without an answer nothing is asked of the node", async () => {
+test("does not recover if no cluster name is given", async () => {
   expect(await run("recover", "--force-new-cluster")).toBe(64);
-  expect(errors).toContain("give the name of the cluster with --cluster");
+  expect(errors).toContain("confirm with --cluster NAME");
   expect(asked).toEqual([]);
 });
 
-test("what speaks against it is told after what is known here", async () => {
-  plan = { ...PLAN, refused: "node2 can be heard" };
+test("prints the plan, then the reason why recovery is refused", async () => {
+  plan = { ...PLAN, refused: "node2 is reachable" };
   expect(await run("recover", "--force-new-cluster", "--cluster", "pvfs")).toBe(107);
-  expect([out.includes("Known on node3"), errors.includes("node2 can be heard")]).toEqual([
+  expect([out.includes("Stored on node3"), errors.includes("node2 is reachable")]).toEqual([
     true,
     true,
   ]);
   expect(await run("recover")).toBe(0);
-  expect(out).toContain("It cannot be done now: node2 can be heard");
+  expect(out).toContain("Recovery is not possible now: node2 is reachable");
   expect(asked).toEqual([]);
 });
 
-test("not over the network", async () => {
+test("refuses to run over the network", async () => {
   expect(await run("--connect", "10.0.0.3:4160", "recover", "--force-new-cluster")).toBe(64);
   expect(errors).toContain("run this on the node itself");
 });

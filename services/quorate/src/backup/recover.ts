@@ -1,4 +1,6 @@
-/** `quorate recover`: a new cluster of this node's data, when the majority is lost for good. */
+/**
+ * `quorate recover`: forms a new cluster from this node's data after a permanent loss of quorum.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { QuorateClient, RecoveryPlan } from "@quorate/client";
 import { type Cli, CommandFailure, EXIT, addToldChange } from "@quorate/cli";
@@ -12,7 +14,7 @@ interface Options {
 }
 
 const DOING = "quorate recover --force-new-cluster";
-/** The policy-engine begins again, and elects itself. */
+/** How long to wait for the policy-engine to restart and elect itself. */
 const WAIT_MS = 30_000;
 const LOOK_MS = 250;
 
@@ -20,18 +22,18 @@ export function addRecoverCommand(program: Command, cli: Cli): void {
   const command = program
     .command("recover")
     .description(
-      "say what would become of this node's data if the majority were lost for good; " +
-        "with --force-new-cluster go on with them alone",
+      "show how this node could recover from a permanent loss of quorum; " +
+        "--force-new-cluster performs the recovery",
     )
-    .option("--force-new-cluster", "make a new cluster in which only this node votes")
-    .option("--cluster <name>", "name of the cluster, instead of being asked for it");
+    .option("--force-new-cluster", "form a new cluster in which only this node votes")
+    .option("--cluster <name>", "confirm with the cluster name instead of at a prompt");
   addToldChange(cli, command, recover);
 }
 
 async function recover(cli: Cli, { forceNewCluster = false, cluster }: Options): Promise<number> {
   const address = await cli.address();
   if (!address.startsWith("unix:")) {
-    const message = `run this on the node itself: ${address} is reached over the network`;
+    const message = `run this on the node itself: ${address} is a remote connection`;
     throw new CommandFailure(EXIT.usage, message);
   }
   const client = await cli.client();
@@ -40,7 +42,9 @@ async function recover(cli: Cli, { forceNewCluster = false, cluster }: Options):
   cli.printText(planText(plan, options.stonithEnabled));
   if (!forceNewCluster) {
     const next =
-      plan.refused === null ? `To do it: ${DOING}` : `It cannot be done now: ${plan.refused}`;
+      plan.refused === null
+        ? `To recover, run: ${DOING}`
+        : `Recovery is not possible now: ${plan.refused}`;
     cli.printText(`Nothing was changed. ${next}`);
     return EXIT.ok;
   }
@@ -52,38 +56,37 @@ async function recover(cli: Cli, { forceNewCluster = false, cluster }: Options):
 }
 
 async function askName({ environment }: Cli): Promise<string> {
-  const question = "To go on, type the name of the cluster: ";
+  const question = "To continue, type the cluster name: ";
   const typed = (await environment.askLine?.(question)) ?? null;
   if (typed !== null) return typed.trim();
-  const message =
-    "nothing was changed. Without a terminal give the name of the cluster with --cluster";
+  const message = "nothing was changed. Without a terminal, confirm with --cluster NAME";
   throw new CommandFailure(EXIT.usage, message);
 }
 
 function planText({ cluster, node, cutOff, newestMs }: RecoveryPlan, isFencing: boolean): string {
   const others = cutOff.length === 0 ? "none" : cutOff.join(", ");
-  const known = newestMs === 0 ? "nothing" : `up to ${localTimeText(newestMs)}`;
+  const known = newestMs === 0 ? "nothing" : `changes up to ${localTimeText(newestMs)}`;
   const disabled = [
-    "  * FENCING IS DISABLED: the resources of the others start here at once, off or not",
+    "  * FENCING IS DISABLED: their resources start here at once, even if those nodes still run",
   ];
   return [
-    `A new cluster ${cluster} of the data of ${node}, for a majority that is lost for good:`,
-    `  * Known on ${node}: ${known}. What the others did later is gone`,
-    `  * Cut off: ${others}. Their stores have no part in the new cluster, if they come back`,
-    "  * Nothing that may run there is started before each of them is known to be off",
+    `Recovery forms a new cluster ${cluster} from the data on ${node}, after a permanent loss of quorum:`,
+    `  * Stored on ${node}: ${known}. Later changes on other nodes are lost`,
+    `  * Excluded nodes: ${others}. If they return, the new cluster ignores their data`,
+    "  * Resources that may be running on them start only after those nodes are known to be off",
     ...(isFencing ? [] : disabled),
-    "  * Do this on ONE node only: two that do it are two clusters, and write to the same disks",
+    "  * Run this on ONE node only, or two clusters will write to the same disks",
   ].join("\n");
 }
 
 function doneText({ cluster, node, cutOff }: RecoveryPlan, isThere: boolean): string {
   const state = isThere
     ? `${node} leads the new cluster ${cluster}.`
-    : `The new cluster ${cluster} is stored, and ${node} does not lead it yet: see quorate status.`;
+    : `The new cluster ${cluster} is stored, but ${node} is not its leader yet: see quorate status.`;
   return [
     `${state} For each of ${cutOff.join(", ")}:`,
-    "  * Switch it off, unless a fence device does it, and vouch for it: quorate fence confirm NODE",
-    "  * Then take it in again with an empty store, or for good out: quorate node replace NODE, or remove",
+    "  * Unless a fence device handles it, power it off and run: quorate fence confirm NODE",
+    "  * Then re-add it with an empty store (quorate node replace NODE) or remove it (quorate node remove NODE)",
   ].join("\n");
 }
 
@@ -93,7 +96,7 @@ async function isLeading(client: QuorateClient, node: string): Promise<boolean> 
     try {
       if ((await client.status()).dc === node) return true;
     } catch (error) {
-      if (!isQuorateError(error)) throw error; // it is away for a moment
+      if (!isQuorateError(error)) throw error; // the policy-engine is restarting
     }
     await sleep(LOOK_MS);
   }

@@ -1,4 +1,4 @@
-/** The running document with the configuration of a backup. Pure. */
+/** Builds the CIB to restore: the running CIB with a backup's configuration section. Pure. */
 import {
   type XmlElement,
   attribute,
@@ -11,11 +11,11 @@ import {
 
 export interface Restored {
   readonly root: XmlElement;
-  /** Nodes of the backup that the cluster does not have: their settings are left out. */
+  /** Nodes in the backup that are not in the cluster. Their settings are skipped. */
   readonly strangers: readonly string[];
 }
 
-/** `members`: nodes of the cluster that its CIB may not have yet. */
+/** `members` lists the cluster's nodes, including any that are not in the running CIB yet. */
 export function restored(
   running: XmlElement,
   saved: XmlElement,
@@ -27,7 +27,7 @@ export function restored(
   const known = new Set([...here.map(nameOf), ...members]);
   const kept = here.map((node) => {
     const old = there.find((one) => nameOf(one) === nameOf(node));
-    // Its state goes by the id that it has now
+    // Keep the node's current id, because the status section refers to it
     return old === undefined ? node : withAttributes(old, { id: attribute(node, "id") ?? "" });
   });
   const missing = there.filter(

@@ -1,7 +1,4 @@
-/**
- * Files that are no CIB, read as the command reads them: every command says why, and exits as its
- * help tells.
- */
+/** Commands that read a CIB file must explain invalid input and exit with the documented code. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,6 +1,4 @@
-/**
- * Commands that change a running cluster: moves until they have arrived, and what --dry-run says.
- */
+/** Tests commands that change a running cluster, mainly `resource move` and `--dry-run`. */
 import {
   type Cib,
   applyOperation,
@@ -19,18 +17,18 @@ import { beforeEach, describe, expect, test } from "vitest";
 import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { runCli } from "../run-cli.ts";
 
-/** 14:05 in the zone of the machine. */
+/** 14:05 local time. */
 const NOW = new Date(2026, 5, 1, 14, 5).getTime();
 const HOUR = 3_600_000;
 
 interface Given {
   readonly stickiness?: number;
-  /** Score with which server0 prefers node1. */
+  /** The score of server0's preference for node1. */
   readonly home?: number;
-  /** More constraints. */
+  /** Additional constraints, as XML. */
   readonly constraints?: string;
   readonly options?: string;
-  /** Of the group server0. */
+  /** Meta attributes of the group server0. */
   readonly meta?: string;
   /** Attributes of node3. */
   readonly node3?: string;
@@ -66,23 +64,23 @@ function load({ stickiness = 100, home, constraints = "", options, meta, node3 }
 }
 
 let cib: Cib;
-/** Changes that have reached the cluster. */
+/** The change requests that the fake cluster received. */
 let calls: string[];
 let out: string;
 let errors: string;
-/** A cluster that is busy with something else. */
+/** While true, the fake cluster runs no transitions. */
 let isStuck: boolean;
 let failures: PretendedResult[];
 let interrupt: () => void;
 let onLook: () => void;
 
-/** Carries out one transition. */
+/** Runs one transition. */
 function work(): void {
   if (isStuck) return;
   cib = simulateGraph(cib, schedule(cib, NOW), NOW, failures).after;
 }
 
-/** All runs: server0 where it wants to, or on node1. */
+/** Sets up a cluster with all resources started, and server0 on node1 if it is enabled. */
 function begin(given: Given = {}): void {
   const held = '<rsc_location id="first" rsc="server0" node="node1" score="INFINITY"/>';
   cib = load({ ...given, constraints: `${held}${given.constraints ?? ""}` });
@@ -165,7 +163,7 @@ const placeOf = (id: string): string =>
   schedule(cib, NOW)
     .state.resources.find((one) => one.id === id)
     ?.runningOn.join() ?? "";
-/** Constraints of moves, each with its end. */
+/** Lists the remaining move constraints, each with the hours until it expires. */
 const left = (): readonly string[] =>
   movesInForce(cib.root).map(
     ({ id, endMs }) => `${id} ${endMs === null ? "" : (endMs - NOW) / HOUR}`,
@@ -200,21 +198,21 @@ interface MoveCase {
 describe("resource move", () => {
   test.each<MoveCase>([
     {
-      name: "leaves nothing where stickiness keeps it",
+      name: "removes the constraint if stickiness holds the resource",
       line: "server0 node3",
       at: "node3",
       left: [],
       said: "server0 runs on node3, and stays there",
     },
     {
-      name: "to where it runs leaves nothing",
+      name: "leaves no constraint when moving to the current node",
       line: "server0 node1",
       at: "node1",
       left: [],
       said: "server0 runs on node1, and stays there",
     },
     {
-      name: "away from where it runs leaves nothing either",
+      name: "leaves no constraint when moving off the current node",
       line: "server0",
       given: { constraints: AVOIDS_2 },
       at: "node3",
@@ -222,15 +220,15 @@ describe("resource move", () => {
       said: "server0 runs on node3, and stays there",
     },
     {
-      name: "keeps it there for an hour where it would go back at once",
+      name: "keeps the constraint for an hour if the resource would move back",
       line: "server0 node3",
       given: { home: 500 },
       at: "node3",
       left: ["cli-prefer-server0 1"],
-      said: "would go back to node1 at once.\nIt is kept on node3 until 15:05. To end that sooner:\n  quorate resource clear server0",
+      said: "would move straight back to node1.\nIt is kept on node3 until 15:05. To end that sooner:\n  quorate resource clear server0",
     },
     {
-      name: "keeps it away for as long as is asked for",
+      name: "keeps a ban for the given lifetime",
       line: "server0 --lifetime 8h",
       given: { home: 500, constraints: AVOIDS_2 },
       at: "node3",
@@ -246,15 +244,15 @@ describe("resource move", () => {
       said: "until Tue Jun 2 14:35",
     },
     {
-      name: "sets no end where it would be stopped then",
+      name: "makes the constraint permanent if the resource would stop without it",
       line: "server0 node3",
       given: { options: OPT_IN },
       at: "node3",
       left: ["cli-prefer-server0 "],
-      said: "no node may run it, so that stays",
+      said: "No node may run it without the move constraint, so the constraint is kept",
     },
     {
-      name: "wins over an older ban, which goes",
+      name: "removes an older ban on the target node",
       line: "server0 node3",
       given: { constraints: BAN_3 },
       at: "node3",
@@ -262,7 +260,7 @@ describe("resource move", () => {
       said: "stays there",
     },
     {
-      name: "takes away an older one that is over",
+      name: "removes an expired move constraint",
       line: "server0 node3",
       given: { constraints: serializeXml(moveConstraint({ ...OVER, resource: "server0" })) },
       at: "node3",
@@ -270,24 +268,24 @@ describe("resource move", () => {
       said: "stays there",
     },
     {
-      name: "waits in the CIB for a node that cannot run it yet, and has not succeeded",
+      name: "keeps the constraint but fails if the node cannot run the resource yet",
       line: "server0 node3",
       given: { node3: STANDBY },
       exit: 1,
       at: "node1",
       left: ["cli-prefer-server0 1"],
-      said: "it is in standby. With --no-wait this is no error\n(QUORATE_FAILED)",
+      said: "it is in standby. Use --no-wait to treat this as success\n(QUORATE_FAILED)",
     },
     {
-      name: "--no-wait lets a node that cannot run it yet be",
+      name: "--no-wait succeeds if the node cannot run the resource yet",
       line: "server0 node3 --no-wait",
       given: { node3: STANDBY },
       at: "node1",
       left: ["cli-prefer-server0 1"],
-      said: "it is in standby.\nMore about it: quorate why server0 --node node3\nIt is kept",
+      said: "it is in standby.\nFor details: quorate why server0 --node node3\nIt is kept",
     },
     {
-      name: "changes nothing where no other node is left: it would be stopped",
+      name: "changes nothing if no other node can run the resource",
       line: "server0",
       given: { node3: STANDBY, constraints: AVOIDS_2 },
       exit: 1,
@@ -296,29 +294,29 @@ describe("resource move", () => {
       said: "Nothing was changed",
     },
     {
-      name: "is taken back when the start fails",
+      name: "is undone if the start fails",
       line: "server0 node3",
       given: { home: 50 },
       fails: [failedStart],
       exit: 1,
       at: "node1",
       left: [],
-      said: "Nothing is left of the move",
+      said: "The move constraint was removed",
     },
     {
-      name: "of what is disabled waits for nothing",
+      name: "does not wait for a disabled resource",
       line: "server0 node3",
       given: { meta: pair("m1", "target-role", "Stopped") },
       at: "",
       left: ["cli-prefer-server0 1"],
-      said: "When it is enabled before 15:05, it goes to node3:\n  quorate resource enable server0",
+      said: "If you enable it before 15:05, it will move to node3:\n  quorate resource enable server0",
     },
     {
-      name: "--keep does not wait, and stays",
+      name: "--keep leaves the constraint and does not wait",
       line: "server0 node3 --keep",
       at: "node3",
       left: ["cli-prefer-server0 "],
-      said: "server0 now prefers node3. Let it go where it wants again with: quorate resource clear server0",
+      said: "server0 now prefers node3. To undo: quorate resource clear server0",
     },
     {
       name: "--keep with a lifetime",
@@ -328,14 +326,14 @@ describe("resource move", () => {
       said: "server0 now avoids node1 until 14:35",
     },
     {
-      name: "--wait 0 says what is left",
+      name: "--wait 0 reports the remaining constraint",
       line: "server0 node3 --wait 0",
       at: "node3",
       left: ["cli-prefer-server0 1"],
-      said: "was not waited for: it goes to node3.\nIt is kept on node3 until 15:05",
+      said: "Not waiting for server0: it will move to node3.\nIt is kept on node3 until 15:05",
     },
     {
-      name: "to no node",
+      name: "rejects an unknown node",
       line: "server0 node9",
       exit: 105,
       at: "node1",
@@ -343,7 +341,7 @@ describe("resource move", () => {
       said: "no node node9",
     },
     {
-      name: "of nothing",
+      name: "rejects an unknown resource",
       line: "server9 node3",
       exit: 105,
       at: "node1",
@@ -351,7 +349,7 @@ describe("resource move", () => {
       said: "no resource server9",
     },
     {
-      name: "for no time",
+      name: "rejects an invalid lifetime",
       line: "server0 node3 --lifetime soon",
       exit: 64,
       at: "node1",
@@ -364,13 +362,13 @@ describe("resource move", () => {
     expect(await run(`resource move ${line}`), errors).toBe(exit);
     expect(out + errors).toContain(said);
     expect(left()).toStrictEqual(kept);
-    work(); // the cluster goes on without the command
+    work(); // the cluster keeps working after the command exits
     expect(placeOf("fs0")).toBe(at);
     const clear = await run("resource clear server0");
     expect([clear, left().filter((one) => one.includes("server0"))]).toStrictEqual([0, []]);
   });
 
-  test("of a promotable clone moves the promoted instance", async () => {
+  test("moves the promoted instance of a promotable clone", async () => {
     const meta = `<meta_attributes id="dbs-m">${pair("dbs-p", "promotable", "true")}</meta_attributes>`;
     const home = '<rsc_location id="db-home" rsc="dbs" role="Promoted" node="node1" score="100"/>';
     change({
@@ -383,7 +381,7 @@ describe("resource move", () => {
     for (let round = 0; round < 3; round++) work();
     expect([await run("resource move dbs node3"), errors]).toStrictEqual([0, ""]);
     expect(out).toContain(
-      "dbs is promoted on node3. Its stickiness is too low: it would go back to node1",
+      "dbs is promoted on node3. Its stickiness is too low, so it would move straight back to node1",
     );
     expect(out).toContain("It is kept promoted on node3 until 15:05");
     const promoted = schedule(cib, NOW).state.resources.filter(({ role }) => role === "Promoted");
@@ -391,24 +389,22 @@ describe("resource move", () => {
     expect(await run("resource clear dbs")).toBe(0);
   });
 
-  test("that takes too long goes on, and says why and until when", async () => {
+  test("keeps the constraint after a timeout, and prints the reason and the expiry", async () => {
     isStuck = true;
     expect(await run("resource move server0 node3 --wait 0.1")).toBe(124);
-    expect(errors).toMatch(/not done after 0.1 s.*server0: runs on node1.*until 15:05/s);
+    expect(errors).toMatch(/still in progress after 0.1 s.*server0: runs on node1.*until 15:05/s);
     expect(left()).toStrictEqual(["cli-prefer-server0 1"]);
   });
 
-  test("Ctrl-C removes nothing, and says what is left", async () => {
+  test("keeps the constraint after Ctrl-C, and says so", async () => {
     isStuck = true;
     onLook = () => void (calls.length > 0 && interrupt());
     expect(await run("resource move server0 node3")).toBe(130);
-    expect(errors).toMatch(
-      /may still be on its way to node3.*until 15:05.*resource clear server0/s,
-    );
+    expect(errors).toMatch(/may still be moving to node3.*until 15:05.*resource clear server0/s);
     expect(left()).toStrictEqual(["cli-prefer-server0 1"]);
   });
 
-  test("what somebody else has set meanwhile is left alone", async () => {
+  test("leaves a concurrent move by another user in place", async () => {
     const other =
       '<rsc_location id="cli-prefer-server0" rsc="server0" node="node2" score="INFINITY"/>';
     onLook = () => {
@@ -417,11 +413,13 @@ describe("resource move", () => {
       change({ kind: "replace", section: "constraints", xml: other, force: false });
     };
     expect(await run("resource move server0 node3")).toBe(1);
-    expect(errors).toContain("server0 has its place on node2: somebody else has moved it");
+    expect(errors).toContain(
+      "server0 is assigned to node2: another user changed or cleared the move",
+    );
     expect(left()).toStrictEqual(["cli-prefer-server0 "]);
   });
 
-  test("that was cleared in the same moment has arrived all the same", async () => {
+  test("succeeds if another user clears the constraint concurrently", async () => {
     const cibApply: QuorateClient["cibApply"] = async (operation, by) => {
       if (operation.kind === "delete") throw new QuorateError("QUORATE_NOT_FOUND", "cleared");
       return client.cibApply(operation, by);
@@ -431,7 +429,7 @@ describe("resource move", () => {
     expect([await runCli(args, { ...environment, connect }, "1"), errors]).toStrictEqual([0, ""]);
   });
 
-  test("a terminal is told how far it is", async () => {
+  test("prints progress on a terminal", async () => {
     isStuck = true;
     let looks = 0;
     onLook = () => {
@@ -450,12 +448,14 @@ describe("resource move", () => {
     );
   });
 
-  test("a lost connection says that the constraint may be left", async () => {
+  test("warns that the constraint may remain if the connection is lost", async () => {
     const cibApply = () => Promise.reject(new QuorateError("QUORATE_TIMEOUT", "no answer"));
     const connect = async (): Promise<QuorateClient> => ({ ...client, cibApply });
     const args = "resource move server0 node3".split(" ");
     expect(await runCli(args, { ...environment, connect }, "1")).toBe(124);
-    expect(errors).toContain("may be left, until 15:05: quorate resource clear server0");
+    expect(errors).toContain(
+      "may remain until 15:05. To remove it: quorate resource clear server0",
+    );
   });
 });
 
@@ -468,7 +468,7 @@ interface Tried {
 const NOTHING = "nothing would change: all resources stay where they are\n";
 const MOVES = "would stop server0 on node1, start it on node3\n";
 
-test("--output-as json tells a program what was done", async () => {
+test("--output-as json reports the change as JSON", async () => {
   expect(await run("resource disable mail --output-as json")).toBe(0);
   expect(JSON.parse(out)).toStrictEqual({ cib: "0.3.0", said: ["mail: target-role=Stopped"] });
   out = "";
@@ -477,7 +477,7 @@ test("--output-as json tells a program what was done", async () => {
 });
 
 describe("--dry-run", () => {
-  test("configure says what stops and starts, not only which lines change", async () => {
+  test("configure prints the resulting stops and starts as well as the changed lines", async () => {
     expect(await run("configure --dry-run delete mail")).toBe(0);
     expect(out).toMatch(/^ {2}\* primitive mail: removed$/m);
     expect(out).toMatch(/What the cluster would do:\n {2}\* would stop mail/);
@@ -562,7 +562,7 @@ describe("--dry-run", () => {
     expect([calls, serializeCib(cib)]).toStrictEqual([[], before]);
   });
 
-  test("as JSON", async () => {
+  test("prints the plan as JSON", async () => {
     expect(await run("resource move server0 node3 --dry-run --output-as json")).toBe(0);
     const step = { task: "Move", resource: "server0", from: "node1", to: "node3", blocked: false };
     expect(JSON.parse(out)).toMatchObject({
@@ -573,7 +573,7 @@ describe("--dry-run", () => {
     });
   });
 
-  test("what the cluster does anyhow is no effect of the change; what it would not do any more is", async () => {
+  test("omits actions that were already planned, and lists actions that the change cancels", async () => {
     change({
       kind: "modify",
       section: "nodes",
@@ -595,7 +595,7 @@ describe("--dry-run", () => {
     );
   });
 
-  test("a cleanup finds what runs, and lets what failed go home", async () => {
+  test("predicts that a cleanup moves a failed resource back to its preferred node", async () => {
     begin({ home: 500 });
     const failed = { resource: "fs0", task: "start", intervalMs: 0, node: "node1", rc: 1 };
     const injected = injectOperation(cib, failed, NOW);
@@ -607,7 +607,7 @@ describe("--dry-run", () => {
     expect(out).toBe(`would stop server0 on ${elsewhere}, start it on node1\n`);
   });
 
-  test("instances of a clone share a line", async () => {
+  test("lists the instances of a clone on one line", async () => {
     const xml = `<clone id="pings">${dummy("ping")}</clone>`;
     expect(
       await runCli(
@@ -621,25 +621,25 @@ describe("--dry-run", () => {
 
   test.each([
     {
-      name: "what would be refused is refused",
+      name: "an unknown node",
       line: "fence node9 --dry-run",
       exit: 105,
       said: "no node node9",
     },
     {
-      name: "a resource that is not there",
+      name: "an unknown resource",
       line: "resource disable x --dry-run",
       exit: 105,
       said: "no resource x",
     },
     {
-      name: "a status from outside",
+      name: "a change to the status section",
       line: "cib modify --section status --xml-text <status/> --dry-run",
       exit: 107,
       said: "cluster's own",
     },
     {
-      name: "where there is none",
+      name: "a command without --dry-run",
       line: "fence confirm node1 --dry-run --yes-i-have-checked-that-it-is-off",
       exit: 64,
       said: "`fence confirm` has no option --dry-run",
@@ -651,7 +651,7 @@ describe("--dry-run", () => {
   });
 });
 
-describe("what moves have left is shown until it is cleared", () => {
+describe("remaining move constraints are shown until cleared", () => {
   const LINES = `Moves in Force:
   * server0 is kept on node3 until 15:05: quorate resource clear server0
   * mail was kept away from node1 until 13:05, which is over: quorate resource clear mail
@@ -679,7 +679,7 @@ describe("what moves have left is shown until it is cleared", () => {
     expect(out).not.toContain("Moves in Force");
   });
 
-  test("as data too", async () => {
+  test("in JSON output", async () => {
     await run("resource move server0 node3 --keep");
     out = "";
     await run("status --output-as json");

@@ -1,4 +1,4 @@
-/** `CIB_file`: the tools read and change a file, and ask no cluster. */
+/** With `CIB_file` set, the tools read and change that file without contacting a cluster. */
 import {
   chmodSync,
   mkdtempSync,
@@ -59,7 +59,7 @@ function environmentFor(path: string): CliEnvironment {
   });
 }
 
-test("a change keeps mode, link, comments and schema, and leaves nothing beside the file", async () => {
+test("a change preserves mode, symlink, comments and schema, and leaves no temporary file", async () => {
   chmodSync(file, 0o664);
   const link = join(folder, "link.xml");
   symlinkSync(file, link);
@@ -80,25 +80,25 @@ test.each([
   { line: "crm_resource -r ip -C", exit: 69 },
   { line: "stonith_admin -B n1", exit: 69 },
   { line: "crm_standby -v on -N n9", exit: 105 },
-])("$line fails with $exit, and the file stays as it was", async ({ line, exit }) => {
+])("$line exits with $exit and leaves the file unchanged", async ({ line, exit }) => {
   expect(await run(line.split(" "))).toBe(exit);
   expect(errors).not.toBe("");
   expect(readFileSync(file, "utf8")).toBe(CIB);
 });
 
 test.each([
-  { name: "is not there", content: null, exit: 66, said: "there is no such file" },
-  { name: "is no XML", content: "<cib", exit: 78, said: "cib.xml:1:" },
-  { name: "is another document", content: "<html/>", exit: 78, said: "<html>" },
+  { name: "does not exist", content: null, exit: 66, said: "there is no such file" },
+  { name: "is not XML", content: "<cib", exit: 78, said: "cib.xml:1:" },
+  { name: "is not a CIB", content: "<html/>", exit: 78, said: "<html>" },
   { name: "is compressed", content: "BZh91AY", exit: 65, said: "bunzip2" },
-])("a file that $name is named", async ({ content, exit, said }) => {
+])("reports a file that $name", async ({ content, exit, said }) => {
   if (content === null) rmSync(file);
   else writeFileSync(file, content);
   expect(await run(["cibadmin", "-Q"])).toBe(exit);
   expect(errors).toContain(said);
 });
 
-test("options by their names of 2007 go where they are today", async () => {
+test("translates Heartbeat 2 option names to their current names and sections", async () => {
   expect(await run(["crm_attribute", "-n", "stonith_enabled", "-v", "false"])).toBe(0);
   expect(await run(["crm_attribute", "-n", "default_resource_stickiness", "-v", "5"])).toBe(0);
   expect(errors).toContain("stonith_enabled has been renamed to stonith-enabled");
@@ -110,7 +110,7 @@ test("options by their names of 2007 go where they are today", async () => {
   expect(await run(["crm_attribute", "-n", "expected-quorum-votes", "-v", "2"])).toBe(64);
 });
 
-test("a cluster option goes into the set that is named, as database agents keep their primary", async () => {
+test("stores a cluster option in the named set, as database agents do for their primary", async () => {
   const tool = ["crm_attribute", "-t", "crm_config", "-s", "redis_replication"];
   const primary = ["--name", "redis_REPL_INFO"];
   expect(await run([...tool, ...primary, "-v", "n1", "-q"])).toBe(0);
@@ -125,20 +125,20 @@ test("a cluster option goes into the set that is named, as database agents keep 
   expect(await run([...tool, ...primary, "-G"])).toBe(105);
 });
 
-test("a set that is none of the section is refused", async () => {
+test("rejects a set name that belongs to another section", async () => {
   expect(await run(["crm_attribute", "-s", "ip", "-n", "x", "-v", "1"])).toBe(64);
   expect(errors).toContain("--set-name=ip");
   expect(readFileSync(file, "utf8")).toBe(CIB);
 });
 
-test("a promotion score can be set for a trial", async () => {
+test("sets a promotion score in the file", async () => {
   expect(await run(["crm_attribute", "-N", "n1", "--promotion=ip", "-v", "10"])).toBe(0);
   expect(readFileSync(file, "utf8")).toMatch(
     /<transient_attributes[^]*name="master-ip" value="10"/,
   );
 });
 
-test("tickets are told, and granted by nobody", async () => {
+test("lists tickets but refuses to grant them", async () => {
   const ticket = `<rsc_ticket id="t" rsc="ip" ticket="siteA"/>`;
   expect(await run(["cibadmin", "-C", "-o", "constraints", "-X", ticket])).toBe(0);
   expect(await run(["crm_ticket"])).toBe(0);
@@ -149,18 +149,18 @@ test("tickets are told, and granted by nobody", async () => {
   expect(await run(["crm_ticket", "-g", "-t", "siteA"])).toBe(64);
 });
 
-test("scores come with what is to be done, which azure-events looks for", async () => {
+test("prints the transition summary with the scores, as azure-events expects", async () => {
   expect(await run(["crm_simulate", "-Ls"])).toBe(0);
   expect(out).toContain("\nTransition Summary:\n");
 });
 
-test("a tool that is not there says what to do instead", async () => {
+test("rejects an unsupported tool, and prints the version for cibadmin -!", async () => {
   expect(await run(["crm_uuid", "-r"])).toBe(64);
   expect(await run(["cibadmin", "-!"])).toBe(0);
   expect(out).toMatch(/^Pacemaker 2\.1\.5 \(Build: [^)]+\): \w/);
 });
 
-test("a value without the name of what it is for is refused", async () => {
+test("rejects a value without a parameter name", async () => {
   expect(await run(["crm_resource", "-r", "ip", "-v", "started"])).toBe(64);
   expect(readFileSync(file, "utf8")).toBe(CIB);
 });
@@ -170,12 +170,12 @@ test.each([
   { line: "crm resource stop ip", want: 'name="target-role" value="Stopped"' },
   { line: "crm node standby n1", want: 'name="standby" value="on"' },
   { line: "crm configure clone c ip", want: '<clone id="c">' },
-])("quorate $line means the file too", async ({ line, want }) => {
+])("quorate $line also honors CIB_file", async ({ line, want }) => {
   expect(await runCli(line.split(" "), environmentFor(file), "1")).toBe(0);
   expect(readFileSync(file, "utf8")).toContain(want);
 });
 
-test("an upgrade brings the file to the newest schema when it is asked for", async () => {
+test("cibadmin --upgrade needs --force and upgrades the file to the newest schema", async () => {
   expect(await run(["cibadmin", "--upgrade"])).toBe(107);
   expect(readFileSync(file, "utf8")).toBe(CIB);
   expect(await run(["cibadmin", "--upgrade", "--force"])).toBe(0);
@@ -183,13 +183,13 @@ test("an upgrade brings the file to the newest schema when it is asked for", asy
   expect(readFileSync(file, "utf8")).toContain("<!-- kept by hand -->");
 });
 
-test("an attribute until the restart stands in the status", async () => {
+test("stores and reads an attribute with lifetime reboot", async () => {
   expect(await run(["crm_attribute", "-N", "n1", "-l", "reboot", "-n", "load", "-v", "3"])).toBe(0);
   expect(await run(["crm_attribute", "-N", "n1", "-l", "reboot", "-n", "load", "-q"])).toBe(0);
   expect(out).toBe("3\n");
 });
 
-test("of a whole document, --scope takes its section alone", async () => {
+test("--scope uses only that section of a whole document", async () => {
   const option = '<nvpair id="o1" name="stonith-enabled" value="false"/>';
   const options = `<crm_config><cluster_property_set id="o">${option}</cluster_property_set></crm_config>`;
   const other = CIB.replace("IPaddr2", "IPaddr").replace("<crm_config/>", options);
@@ -206,7 +206,7 @@ test("of a whole document, --scope takes its section alone", async () => {
 test.each([
   { path: "//node_state[@id='2']//lrm_resource[@id='ip']", name: "lrm_resource" },
   { path: "//resource_set[@id='s2']/resource_ref[@id='ip']", name: "resource_ref" },
-])("$path is removed there, and nowhere else", async ({ path, name }) => {
+])("deletes only the element at $path", async ({ path, name }) => {
   const state = (id: number): string =>
     `<node_state id="${id}" uname="n${id}"><lrm id="${id}"><lrm_resources>` +
     `<lrm_resource id="ip" class="ocf" provider="heartbeat" type="IPaddr2"/>` +
@@ -225,7 +225,7 @@ test.each([
   expect(out).toMatch(/id='(?:1|s1)'/);
 });
 
-test("a move that is refused leaves the ban that it would end", async () => {
+test("a rejected move leaves the existing ban in place", async () => {
   expect(await run("crm_resource -r ip --ban -N n1".split(" "))).toBe(0);
   const before = readFileSync(file, "utf8");
   expect(await run("crm_resource -r ip --move -N n1 -u tomorrow".split(" "))).toBe(64);
@@ -241,7 +241,7 @@ test("crm_mon says that a group is not managed, though its members are", async (
   expect(out).toContain("Resource Group: web (unmanaged):");
 });
 
-test("a web server can read the page of crm_mon, and whoever could still can", async () => {
+test("crm_mon creates a world-readable HTML page and preserves an existing page's mode", async () => {
   const mode = (name: string): number => statSync(join(folder, name)).mode & 0o777;
   expect(await run(["crm_mon", "--as-html=page.html"])).toBe(0);
   expect(mode("page.html")).toBe(0o644 & ~process.umask());

@@ -1,4 +1,4 @@
-/** `crm_shadow` and what works on its copies; a file stands in for the cluster. */
+/** Tests `crm_shadow` and commands that work on shadow CIBs. A file replaces the cluster. */
 import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -31,7 +31,7 @@ function run(line: string, env: Readonly<Record<string, string>> = {}): Promise<
 const live = (): string => readFileSync(join(folder, "live.xml"), "utf8");
 const shadow = { CIB_shadow: "try" };
 
-test("changes are made on the copy, and the cluster gets them all at once", async () => {
+test("changes go to the shadow CIB and are committed all at once", async () => {
   expect(await run("crm cib new try")).toBe(0);
   expect(out).toContain("export CIB_shadow=try");
   expect(await run("configure primitive a Dummy op monitor 9s", shadow)).toBe(0);
@@ -47,7 +47,7 @@ test("changes are made on the copy, and the cluster gets them all at once", asyn
   expect(readdirSync(join(folder, "shadows"))).toEqual([]);
 });
 
-test("a change of somebody else in the meantime is not lost", async () => {
+test("refuses to commit over a concurrent change", async () => {
   expect(await run("configure primitive old Dummy op monitor 9s")).toBe(0);
   expect(await run("crm crm_shadow --create=try")).toBe(0);
   expect(await run("configure primitive mine Dummy op monitor 9s", shadow)).toBe(0);
@@ -68,7 +68,7 @@ test.each([
   expect(errors).toContain(says);
 });
 
-test("a name that is taken is not replaced by mistake", async () => {
+test("overwrites an existing shadow CIB only with -f", async () => {
   expect(await run("crm crm_shadow -c try")).toBe(0);
   expect(await run("crm crm_shadow -e try")).toBe(108);
   expect(await run("crm crm_shadow -e try -f")).toBe(0);

@@ -1,4 +1,4 @@
-/** Every command that prints text: whole lines into a pipe, lines of its width on a terminal. */
+/** Text output is wrapped to the terminal's width, and is not wrapped in a pipe. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -38,7 +38,7 @@ async function linesOf(args: readonly string[], terminalColumns: number | null):
 
 const SIMULATE = ["simulate", "-x", "c.xml", "-u", NODE];
 
-test("a line of the state can be found by what it says", async () => {
+test("does not wrap lines in a pipe, so that grep finds them", async () => {
   const wanted = `    * ${RESOURCE}\t(ocf:heartbeat:Filesystem):\t Started ${NODE}`;
   expect(await linesOf(SIMULATE, null)).toContain(wanted);
 });
@@ -49,7 +49,7 @@ test.each([60, 132])("a terminal of %i columns gets lines that fit", async (colu
   expect(lines.join(" ").replaceAll(/\s+/g, " ")).toContain(`Started ${NODE}`);
 });
 
-test("why", async () => {
+test("wraps the output of why on a terminal", async () => {
   const args = ["why", RESOURCE, "-x", "c.xml"];
   const [whole, folded] = [await linesOf(args, null), await linesOf(args, 50)];
   expect(folded.length).toBeGreaterThan(whole.length);

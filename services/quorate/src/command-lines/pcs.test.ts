@@ -1,4 +1,4 @@
-/** Lines as how-tos for Red Hat's systems have them, on a CIB in a file. */
+/** Runs pcs commands from typical Red Hat how-tos against a CIB file. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -15,7 +15,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-/** As a shell splits it, but for quotes. */
+/** Runs a pcs command line, split at spaces (quotes are not supported). */
 function pcs(
   line: string,
   env: Record<string, string> = { CIB_file: join(folder, "cib.xml") },
@@ -37,7 +37,7 @@ async function all(...lines: readonly string[]): Promise<string> {
   return out;
 }
 
-test("a web server with its address, as in the most copied how-to", async () => {
+test("configures the classic web server with a virtual IP address", async () => {
   const configured = await all(
     "property set stonith-enabled=false",
     "resource create ClusterIP IPaddr2 ip=192.0.2.10 cidr_netmask=24 op monitor interval=30s",
@@ -70,7 +70,7 @@ test("a web server with its address, as in the most copied how-to", async () => 
   `);
 });
 
-test("members of a group start together: they come with it in one change", async () => {
+test("creates resources directly in a group", async () => {
   const configured = await all(
     "resource create lvm LVM-activate vgname=vg vg_access_mode=system_id --group nfs",
     "resource create share Filesystem device=/dev/vg/lv directory=/share fstype=xfs --group nfs --before lvm",
@@ -91,7 +91,7 @@ test("members of a group start together: they come with it in one change", async
   `);
 });
 
-test("clones, and what is promoted", async () => {
+test("creates clones and promotable clones", async () => {
   const configured = await all(
     "resource create dlm ocf:pacemaker:controld op monitor interval=30s clone interleave=true ordered=true",
     "resource create drbd ocf:linbit:drbd drbd_resource=r0 op monitor interval=29s role=Master op monitor interval=31s role=Slave promotable promoted-max=1 notify=true",
@@ -128,7 +128,7 @@ test("clones, and what is promoted", async () => {
   `);
 });
 
-test("fence devices, options and nodes", async () => {
+test("creates fence devices and updates resources and properties", async () => {
   const configured = await all(
     "stonith create apc fence_apc_snmp ip=192.0.2.5 pcmk_host_map=n1:1;n2:2 op monitor interval=60s",
     "resource create a Dummy",
@@ -155,7 +155,7 @@ test("fence devices, options and nodes", async () => {
   `);
 });
 
-test("a copy is changed, and pushed", async () => {
+test("edits a copy of the CIB and pushes it", async () => {
   expect(await pcs("cluster cib copy.xml")).toBe(0);
   expect(await pcs("-f copy.xml resource create a Dummy", {})).toBe(0);
   expect(readFileSync(join(folder, "copy.xml"), "utf8")).toContain('id="a"');
@@ -164,7 +164,7 @@ test("a copy is changed, and pushed", async () => {
   expect(readFileSync(join(folder, "cib.xml"), "utf8")).toContain('id="a"');
 });
 
-test("what is there is shown, and removed", async () => {
+test("shows and deletes constraints and resources", async () => {
   await all("resource create a Dummy", "resource create b Dummy", "constraint order a then b");
   expect(await pcs("constraint")).toBe(0);
   expect(out).toBe("order order-a-b-mandatory Mandatory: a b\n");
@@ -192,7 +192,7 @@ test.each([
   expect(errors).toContain(message);
 });
 
-test("alerts", async () => {
+test("creates, updates and removes alerts", async () => {
   const configured = await all(
     "alert create path=/var/lib/pacemaker/alert_smtp.sh id=smtp options email_sender=donotreply@example.com",
     "alert recipient add smtp value=admin@example.com",
@@ -217,7 +217,7 @@ alert alert-1 /y
 });
 
 test.each(["cluster node add n4", "cluster setup c n1 n2", "cluster auth n4"])(
-  "%s is refused with the commands that do it here",
+  "rejects %s and names the equivalent quorate commands",
   async (line) => {
     expect(await pcs(line)).not.toBe(0);
     expect(errors).toContain("`quorate join`");

@@ -1,4 +1,4 @@
-/** Every option of `quorate simulate`, as a command line, and what it changes. */
+/** Tests the effect of every option of `quorate simulate`. */
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -8,7 +8,9 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { runCli } from "../run-cli.ts";
 
-/** Of an agent without parameters; with the standard timeout when it recurs. */
+/**
+ * Operation digests for an agent without parameters. The recurring one uses the default timeout.
+ */
 const DIGESTS = {
   once: "f2317cad3d54cec5d7d7aa7d0bf35cf8",
   recurring: "4811cef7f7f94e3a35a70be7916cb2fd",
@@ -61,8 +63,8 @@ async function run(...args: readonly string[]): Promise<number> {
 }
 
 /**
- * `Move web n1 n2`: the summary as JSON has it; fence actions first. The device is probed and
- * started in every run.
+ * Returns the planned actions, such as `Move web n1 n2`, with fencing first. Omits the fence
+ * device, which is probed and started in every run.
  */
 async function plan(...args: readonly string[]): Promise<string[]> {
   expect(await run("-x", "cib.xml", "-R", "--output-as", "json", ...args), errors).toBe(0);
@@ -80,7 +82,7 @@ async function plan(...args: readonly string[]): Promise<string[]> {
   return [...decision.fencing.map(({ op: how, node }) => `${how} ${node}`), ...actions];
 }
 
-describe("what happened", () => {
+describe("injected events", () => {
   test.each<[readonly string[], readonly string[]]>([
     [[], []],
     [
@@ -120,7 +122,7 @@ describe("what happened", () => {
     expect(await plan("-g", "site")).toStrictEqual([]);
   });
 
-  test("an operation that fails ends the transition and leaves its failure behind", async () => {
+  test("a failed operation ends the transition and is recorded in the output CIB", async () => {
     expect(
       await run("-x", "cib.xml", "-d", "n1", "-F", "web_start_0@n2=1", "-O", "after.xml"),
     ).toBe(0);
@@ -135,26 +137,26 @@ describe("what happened", () => {
     );
   });
 
-  test("one that is not due is told", async () => {
+  test("warns if the operation given to --op-fail is not scheduled", async () => {
     expect(await run("-x", "cib.xml", "-F", "web_start_0@n2=1")).toBe(0);
     expect(errors).toContain("web_start_0@n2=1 was not executed");
   });
 });
 
-describe("where the CIB comes from", () => {
-  test("standard input", async () => {
+describe("CIB source", () => {
+  test("reads standard input", async () => {
     expect(await run("-p", "-R")).toBe(0);
     expect(out).toContain("Started n1");
   });
-  test("one place only", async () => expect(await run("-p", "-x", "cib.xml")).toBe(64));
-  test("the running one, without a file", async () => {
+  test("rejects two sources", async () => expect(await run("-p", "-x", "cib.xml")).toBe(64));
+  test("queries the cluster with -L", async () => {
     expect(await run("-L")).toBe(1);
     expect(errors).toContain("nothing here is asked of a cluster");
   });
 });
 
-describe("what is shown", () => {
-  test("--run only decides; --simulate is the default; both is nothing", async () => {
+describe("output", () => {
+  test("--run only schedules, --simulate is the default, and the two conflict", async () => {
     await run("-x", "cib.xml", "-R", "-f", "n1");
     expect(out).not.toContain("Revised Cluster Status");
     await run("-x", "cib.xml", "-f", "n1");
@@ -170,7 +172,7 @@ describe("what is shown", () => {
     );
     expect(out).not.toContain("Revised");
   });
-  test("--show-utilization: offered, taken, left", async () => {
+  test("--show-utilization prints capacity, usage and remaining capacity", async () => {
     await run("-x", "cib.xml", "-R", "-Q", "-U");
     expect(out).toContain(
       "Utilization Information:\n  * Original: n1 capacity: cpu=8\n  * Original: n2 capacity: cpu=8\n",
@@ -178,18 +180,21 @@ describe("what is shown", () => {
     expect(out).toContain("  * web utilization on n1: cpu=2\n");
     expect(out).toContain("  * Remaining: n2 capacity: cpu=6\n");
   });
-  test.each(["-s", "--show-scores", "--scores"])("%s: the sum and its terms", async (flag) => {
-    await run("-x", "cib.xml", "-R", "-Q", flag);
-    expect(out).toContain("Assignment Scores:\n  * web on n1: 50 (location l 50)\n");
-  });
-  test("--set-datetime: a rule that holds from a day on", async () => {
+  test.each(["-s", "--show-scores", "--scores"])(
+    "%s prints each score and its components",
+    async (flag) => {
+      await run("-x", "cib.xml", "-R", "-Q", flag);
+      expect(out).toContain("Assignment Scores:\n  * web on n1: 50 (location l 50)\n");
+    },
+  );
+  test("--set-datetime affects date rules", async () => {
     const rule =
       '<rsc_location id="l2" rsc="web"><rule id="r" score="-INFINITY" boolean-op="and"><date_expression id="de" operation="gt" start="2027-01-01"/><expression id="e" attribute="#uname" operation="eq" value="n1"/></rule></rsc_location>';
     writeFileSync(join(folder, "cib.xml"), CIB.replace("</constraints>", `${rule}</constraints>`));
     expect(await plan()).toStrictEqual([]);
     expect(await plan("-t", "2027-06-01 12:00:00Z")).toStrictEqual(["Move web n1 n2"]);
   });
-  test("secrets are masked on the screen in every form, and kept in files, which are their owner's", async () => {
+  test("masks secrets on screen in every format, but keeps them in owner-only files", async () => {
     for (const form of ["text", "json", "xml"]) {
       await run("-x", "cib.xml", "--output-as", form, "-s", "--reasons");
       expect(out).not.toContain("geheim");
@@ -198,7 +203,7 @@ describe("what is shown", () => {
     expect(readFileSync(join(folder, "graph.xml"), "utf8")).toContain("geheim");
     expect(statSync(join(folder, "graph.xml")).mode & 0o777).toBe(0o600);
   });
-  test("xml is well-formed and says that it went well", async () => {
+  test("XML output is well-formed and reports success", async () => {
     await run("-x", "cib.xml", "--output-as", "xml", "-f", "n1", "-s", "-U");
     expect(parseXml(out).ok).toBe(true);
     expect(out).toContain('<status code="0" message="OK"/>');
@@ -221,7 +226,7 @@ describe("failures, fail counts and attributes", () => {
     ),
   );
 
-  test("what failed is always told; the rest is asked for", async () => {
+  test("always shows failures, and shows attributes and fail counts on request", async () => {
     await run("-x", "cib.xml", "-R");
     expect(out).toContain(
       "  * Failed Resource Actions:\n    * web 10s-interval monitor on n1 returned 'not running' (no answer)\n",
@@ -233,7 +238,7 @@ describe("failures, fail counts and attributes", () => {
       "  * Migration Summary:\n    * Node: n1:\n      * web: migration-threshold=INFINITY fail-count=2\n",
     );
   });
-  test("the same in XML", async () => {
+  test("includes them in XML output", async () => {
     await run("-x", "cib.xml", "-R", "-A", "-c", "--output-as", "xml");
     expect(out).toContain(
       '<failure op_key="web_monitor_10000" node="n1" exitstatus="not running" exitreason="no answer" exitcode="7"',
@@ -245,7 +250,7 @@ describe("failures, fail counts and attributes", () => {
   });
 });
 
-describe("the time that a file bears", () => {
+describe("the file's execution-date", () => {
   const rule =
     '<rsc_location id="l2" rsc="web"><rule id="r" score="-INFINITY"><date_expression id="de" operation="gt" start="2027-01-01"/><expression id="e" attribute="#uname" operation="eq" value="n1"/></rule></rsc_location>';
   beforeEach(() =>
@@ -258,7 +263,7 @@ describe("the time that a file bears", () => {
     ),
   );
 
-  test("counts, and is told; --set-datetime wins", async () => {
+  test("is used and reported, unless --set-datetime overrides it", async () => {
     expect(await plan()).toStrictEqual(["Move web n1 n2"]);
     expect(errors).toContain(
       "evaluated as of 2027-06-01 00:00:00 UTC, the time recorded in the file",
@@ -271,7 +276,7 @@ describe("the time that a file bears", () => {
 test.each([
   ["no-quorum-polcy=freeze", "no-quorum-polcy"],
   ["maintenance-mode=perhaps", "expected"],
-])("--set-option %s: what has no effect is told", async (setting, words) => {
+])("warns that --set-option %s has no effect", async (setting, words) => {
   expect(await run("-x", "cib.xml", "-R", "--set-option", setting)).toBe(0);
   expect(errors).toMatch(/^quorate: --set-option: .*\n$/);
   expect(errors).toContain(words);
@@ -280,7 +285,7 @@ test.each([
 });
 
 describe("files", () => {
-  test("--in-place goes on from where the last one ended", async () => {
+  test("--in-place lets the next run continue from the result", async () => {
     expect(await run("-x", "cib.xml", "-X", "-f", "n1")).toBe(0);
     expect(out).toContain("  * Move       web ( n1 -> n2 )\n");
     expect(await plan()).toStrictEqual([]);
@@ -298,7 +303,7 @@ describe("files", () => {
     expect(dot).toContain(`"stonith 'reboot' n1" [ style=bold color="green" fontcolor="black"]\n`);
     expect(dot).toContain(`"web_start_0 n2" -> "web_monitor_10000 n2" [ style = bold]\n`);
   });
-  test("--save-svg: every action, no reference to the outside", async () => {
+  test("--save-svg draws every action and has no external references", async () => {
     await run("-x", "cib.xml", "-R", "-f", "n1", "--save-svg", "graph.svg");
     const svg = readFileSync(join(folder, "graph.svg"), "utf8");
     expectBalanced(svg);
@@ -308,14 +313,14 @@ describe("files", () => {
     for (const text of ["fence (reboot)", "start web", "monitor web every 10s", "probe pdu"])
       expect(svg).toContain(`>${text}</text>`);
   });
-  test("one that cannot be written: 73, and nothing is shown", async () => {
+  test("exits with 73 and prints nothing if a file cannot be written", async () => {
     expect(await run("-x", "cib.xml", "-G", "no/such/folder/graph.xml")).toBe(73);
     expect(errors).toContain("no/such/folder/graph.xml cannot be written: ENOENT");
     expect(out).toBe("");
   });
 });
 
-/** Every tag is closed where it should be. */
+/** Asserts that the markup's tags are properly nested and closed. */
 function expectBalanced(markup: string): void {
   const open: string[] = [];
   for (const [, close, name = "", rest = ""] of markup.matchAll(

@@ -1,6 +1,4 @@
-/**
- * Beside Debian's crm_simulate: the same documents and options, and what both say about them.
- */
+/** Compares `quorate simulate` with Debian's crm_simulate on the same documents and options. */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -21,7 +19,7 @@ const WHEN = "2026-01-01 00:00:00Z";
 const primitive = (id: string, more = ""): string =>
   `<primitive id="${id}" class="ocf" provider="pacemaker" type="Dummy">${more}<operations><op id="${id}-monitor" name="monitor" interval="10s"/></operations></primitive>`;
 
-/** Three nodes and a fence device; `states` in place of nodes that were never seen. */
+/** Builds a CIB with three online nodes and a fence device. */
 function document(resources: string, constraints: string): string {
   return `<cib validate-with="pacemaker-3.9" crm_feature_set="3.16.1" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1">
     <configuration><crm_config><cluster_property_set id="cib-bootstrap-options"><nvpair id="o" name="stonith-enabled" value="true"/></cluster_property_set></crm_config>
@@ -71,9 +69,7 @@ function theirs(args: readonly string[]): string {
   });
 }
 
-/**
- * Everything is running; made by the peer itself, so that its own history entries are read here.
- */
+/** Starts all resources with crm_simulate, so that the tests also read its history entries. */
 function settle(name: string, grants: readonly string[]): void {
   for (let step = 0; step < 3; step += 1) {
     theirs(["-x", `${name}.xml`, "-S", "-t", WHEN, ...grants, "-O", `${name}.next.xml`]);
@@ -89,9 +85,7 @@ interface Synapse {
   readonly inputs: readonly string[];
 }
 
-/**
- * By the name of the action: kind, key and node. Numbers differ and mean nothing outside of a file.
- */
+/** Indexes a graph's synapses by action kind, key and node. Action ids differ between the tools. */
 function readGraph(file: string): Map<string, Synapse> {
   const parsed = parseXml(readFileSync(join(folder, file), "utf8"));
   if (!parsed.ok) throw new Error(`${file} is not well-formed`);
@@ -128,8 +122,8 @@ function readGraph(file: string): Map<string, Synapse> {
 }
 
 /**
- * A mark that the peer leaves for its own executor, and a name that it leaves out when the
- * operation is not configured.
+ * Attributes to ignore: a marker for Pacemaker's executor, and a name that crm_simulate omits for
+ * unconfigured operations.
  */
 const UNCOMPARED: ReadonlySet<string> = new Set(["CRM_meta_probe_complete", "CRM_meta_name"]);
 
@@ -141,7 +135,7 @@ function sorted(attributes: Readonly<Record<string, string>>): Record<string, st
   );
 }
 
-/** The lines of a section of the text, without what the two say about the reason. */
+/** Returns the sorted lines of one output section, without the reasons, which differ by tool. */
 function sectionOf(text: string, title: string): string[] {
   const lines = text.split("\n");
   const from = lines.findIndex((line) => line.startsWith(title));
@@ -150,14 +144,14 @@ function sectionOf(text: string, title: string): string[] {
     (from < 0 ? [] : lines.slice(from + 1, to < 0 ? undefined : to))
       .filter((line) => line.startsWith("  * "))
       .map((line) => line.replace(/ {2}(due to|blocked).*$/, "").replaceAll(/ +/g, " "))
-      // The peer's pretended failure has no digest, so it takes the operation for a changed one and
-      // forgets the failure at once
+      // crm_simulate's injected failure has no digest, so it treats the operation as changed and
+      // clears the failure at once
       .filter((line) => !line.includes("clear_failcount"))
       .sort()
   );
 }
 
-describe.runIf(crmSimulate !== null)("as crm_simulate has it", () => {
+describe.runIf(crmSimulate !== null)("matches crm_simulate", () => {
   beforeAll(() => {
     settle("group", []);
     settle("clone", []);
@@ -175,7 +169,7 @@ describe.runIf(crmSimulate !== null)("as crm_simulate has it", () => {
     ["clone", ["-d", "n3", "-u", "n3"]],
     ["ticket", ["-r", "site"]],
     ["ticket", ["-b", "site", "-d", "n1"]],
-    // Nodes that the document does not have
+    // Nodes that are not in the document
     ["group", ["-u", "n9"]],
     ["clone", ["-u", "n8", "-f", "n9"]],
     ["clone", ["-u", "n8", "-d", "n9"]],
@@ -211,7 +205,7 @@ describe.runIf(crmSimulate !== null)("as crm_simulate has it", () => {
     );
   });
 
-  // The peer counts a failed start once, as a cluster does only with this option
+  // crm_simulate counts a failed start as one failure, which a cluster does only with this option
   test("an operation that fails leaves the same state behind", async () => {
     const option =
       '<nvpair id="o-s" name="start-failure-is-fatal" value="false"/></cluster_property_set>';

@@ -1,5 +1,6 @@
 /**
- * What a program gets of each command that changes something: one JSON object, also of a failure.
+ * With `--output-as json`, every command that changes something prints one JSON object, even when
+ * it fails.
  */
 import type { QuorateClient } from "@quorate/client";
 import { type CliEnvironment, createCli } from "@quorate/cli";
@@ -11,8 +12,8 @@ import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-envi
 import { runCli } from "../run-cli.ts";
 
 /**
- * They change nothing in a cluster or on a machine; the demo cleans up, and tools have options of
- * their own.
+ * Commands without `--output-as`: they are read-only, clean up after themselves (demo), or have
+ * their own options (crm, pcs).
  */
 const READING: readonly string[] = [
   "check",
@@ -88,12 +89,12 @@ test.each<Told>([
   {
     line: "upgrade finish",
     exit: 0,
-    want: { cib: null, said: ["The cluster has feature level 4 now"], featureLevel: 4 },
+    want: { cib: null, said: ["The cluster now has feature level 4"], featureLevel: 4 },
   },
   {
     line: "notify silence --all --end",
     exit: 0,
-    want: { cib: null, said: ["All recipients are told of events again."] },
+    want: { cib: null, said: ["Resumed notifications for all recipients."] },
   },
   {
     line: "notify retry 7",

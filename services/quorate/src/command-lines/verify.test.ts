@@ -1,6 +1,5 @@
 /**
- * `quorate cib verify` as a whole: schema, what a running cluster does not do, and what the
- * scheduler finds.
+ * Tests all checks of `quorate cib verify`: schema, unsupported features and scheduler warnings.
  */
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -15,7 +14,7 @@ interface Given {
   readonly constraints?: string;
   readonly more?: string;
   readonly status?: string;
-  /** Shell scripts by the names of fence agents. */
+  /** Shell scripts, keyed by fence agent name. */
   readonly agents?: Readonly<Record<string, string>>;
 }
 
@@ -44,7 +43,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** The configuration of a node that has these fence agents. */
+/** Installs the fence agents and returns the path of a quorate.yaml that uses them. */
 function configWith(agents: Readonly<Record<string, string>>): string {
   for (const [name, script] of Object.entries(agents)) {
     writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`);
@@ -76,7 +75,7 @@ async function verify(
 const NO_DEVICE =
   "c.xml: warning: Fencing is enabled but no fence device is configured: nothing is started or moved\n";
 
-test("fencing is on and there is no device: it is said; the file is valid all the same", async () => {
+test("warns, but accepts the file, if fencing is enabled without a device", async () => {
   expect(await verify({})).toStrictEqual({
     exit: 0,
     out: "c.xml: valid (0 errors, 1 warning)\n",
@@ -84,7 +83,7 @@ test("fencing is on and there is no device: it is said; the file is valid all th
   });
 });
 
-test("--strict: a warning ends with 78, an invalid file with 65, a good one with 0", async () => {
+test("--strict exits with 78 for warnings, 65 for an invalid file and 0 otherwise", async () => {
   expect(await verify({}, "--strict")).toMatchObject({ exit: 78, errors: NO_DEVICE });
   expect(await verify({ resources: "<primitive/>" }, "--strict")).toMatchObject({ exit: 65 });
   expect(await verify({ options: NO_FENCING }, "--strict")).toMatchObject({ exit: 0, errors: "" });
@@ -94,13 +93,13 @@ test("nodes that no cluster has seen yet do not count as lost", async () => {
   expect(await verify({ resources: DUMMY + DEVICE })).toMatchObject({ exit: 0, errors: "" });
 });
 
-test("what the status says is judged, where there is one", async () => {
+test("evaluates the status section if there is one", async () => {
   const status = `<node_state id="1" uname="n1" in_ccm="true" crmd="online" join="member" expected="member"/>`;
   const { errors } = await verify({ options: NO_FENCING, status });
   expect(errors).toBe("c.xml: warning: The cluster has no quorum; no-quorum-policy is stop\n");
 });
 
-test("a constraint that the scheduler ignores", async () => {
+test("warns about a constraint that the scheduler ignores", async () => {
   const constraints = `<rsc_location id="l" rsc-pattern="(" node="n1" score="5"/>`;
   const { exit, errors } = await verify({ options: NO_FENCING, constraints });
   expect([exit, errors]).toStrictEqual([
@@ -109,7 +108,7 @@ test("a constraint that the scheduler ignores", async () => {
   ]);
 });
 
-test("--live names what a running cluster does not do, with line and column", async () => {
+test("--live reports unsupported features with line and column", async () => {
   const resources = `<primitive id="job" class="upstart" type="cron"/>`;
   expect(await verify({ options: NO_FENCING, resources })).toMatchObject({ exit: 0, errors: "" });
   const { exit, errors } = await verify({ options: NO_FENCING, resources }, "--live");
@@ -139,7 +138,7 @@ test("--live says when an alert agent cannot be run here", async () => {
   ]);
 });
 
-test("--live offers the quicker agents, which is no warning", async () => {
+test("--live suggests the faster agents in a hint, not a warning", async () => {
   const agent = (id: string, type: string): string =>
     `<primitive id="${id}" class="ocf" provider="heartbeat" type="${type}"/>`;
   const resources = `${agent("a", "IPaddr2")}${agent("b", "Filesystem")}${agent("c", "apache")}`;
@@ -159,9 +158,9 @@ test("--live offers the quicker agents, which is no warning", async () => {
 const META_DATA = `<resource-agent name="x"><parameters/><actions>
   <action name="off"/><action name="monitor"/></actions></resource-agent>`;
 
-test("a fence agent that is installed says itself whether it can confirm", async () => {
+test("uses an installed fence agent's metadata to check that it can confirm power-off", async () => {
   const resources = DUMMY + DEVICE;
-  // It is asked for its meta-data, and for nothing else
+  // The agent must be called only for its metadata
   const script = `read line; [ "$line" = action=metadata ] && echo '${META_DATA}'`;
   const { exit, errors } = await verify({ resources, agents: { fence_x: script } });
   expect([exit, errors]).toStrictEqual([
@@ -171,5 +170,5 @@ test("a fence agent that is installed says itself whether it can confirm", async
     ),
   ]);
   const broken = await verify({ resources, agents: { fence_x: "exit 1" } });
-  expect(broken, "what it does not say is not held against it").toMatchObject({ errors: "" });
+  expect(broken, "missing metadata causes no warning").toMatchObject({ errors: "" });
 });

@@ -1,7 +1,4 @@
-/**
- * Goal: every command that `why` tells is accepted by this program, word for word, and does what it
- * was told for.
- */
+/** Every command that `why` suggests must be accepted verbatim and have the promised effect. */
 import { type Cib, applyOperation, parseCib, serializeCib } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
 import type { CliEnvironment } from "@quorate/cli";
@@ -19,7 +16,7 @@ interface Given {
   readonly options?: string;
   readonly constraints?: string;
   readonly n1?: string;
-  /** What runs on n2. */
+  /** The id of the resource that runs on n2. */
   readonly running?: string;
   readonly want: string;
 }
@@ -60,7 +57,7 @@ function load({
   return loaded.value.cib;
 }
 
-/** Runs one command line against the document; returns the changed one. */
+/** Runs one command line against the CIB and returns the changed CIB. */
 async function carryOut(command: string, start: Cib): Promise<Cib> {
   let cib = start;
   let errors = "";

@@ -1,6 +1,4 @@
-/**
- * Names that this machine and its cluster know, for the shell's completion: quickly, or not at all.
- */
+/** Fetches completion candidates from this machine and the cluster, with short timeouts. */
 import type { Cli } from "@quorate/cli";
 import { findAgent, installedAgents, metaDataOf } from "@quorate/agent-discovery";
 import { managerParameters, ownDeviceParameters } from "@quorate/fencing-gateway";
@@ -10,10 +8,11 @@ import { oneLine } from "../agents/render-agent.ts";
 import { type Candidate, type Wanted, texts } from "./word-hints.ts";
 
 /**
- * Nobody waits longer for what a key is to add. A cluster that works answers in some milliseconds.
+ * Timeout for cluster queries, since the user is waiting. A healthy cluster answers in
+ * milliseconds.
  */
 const CLUSTER_MS = 800;
-/** A busy machine has to load modules, and to start agents. */
+/** Timeout for loading modules and running agents, which can be slow on a busy machine. */
 const START_MS = 2_000;
 
 export async function candidatesFor(cli: Cli, wanted: Wanted): Promise<readonly Candidate[]> {
@@ -65,7 +64,7 @@ async function parametersOf(
   ];
 }
 
-/** The name alone, and with each value that can be listed. */
+/** Returns `name=`, plus `name=value` for each value that can be enumerated. */
 function pairsOf(parameter: AgentParameter): readonly Candidate[] {
   const { name, type, options, required, shortDescription } = parameter;
   const about = `${required ? "(required) " : ""}${oneLine(shortDescription)}`;
@@ -79,7 +78,7 @@ async function agentOf(cli: Cli, id: string): Promise<string> {
   return [agent.class, agent.provider ?? "", agent.type].filter((part) => part !== "").join(":");
 }
 
-/** As they are configured: instances of a clone have one name. */
+/** Returns the configured resources. All instances of a clone appear under one name. */
 async function resourcesOf(cli: Cli): Promise<readonly ResourceStatus[]> {
   const flat = (one: ResourceStatus): readonly ResourceStatus[] => [
     { ...one, id: one.id.replace(/:\d+$/, "") as ResourceStatus["id"] },
@@ -95,7 +94,7 @@ async function recipientsOf(cli: Cli): Promise<readonly Candidate[]> {
   return all.map(({ name, kind }) => ({ value: name, about: kind }));
 }
 
-/** Asked once in each call of the command. */
+/** Caches the cluster status for one invocation. */
 const asked = new WeakMap<Cli, Promise<ClusterStatus | null>>();
 
 function statusOf(cli: Cli): Promise<ClusterStatus | null> {
@@ -109,7 +108,7 @@ async function askStatus(cli: Cli): Promise<ClusterStatus | null> {
   return client === null ? null : inTime(CLUSTER_MS, client.status(), null);
 }
 
-/** `otherwise` also when it fails: there is no place to say why. */
+/** Returns `otherwise` on a timeout or an error, because completion cannot display errors. */
 async function inTime<Value, Other>(
   limitMs: number,
   work: Promise<Value>,

@@ -1,4 +1,4 @@
-/** What a shell is told, and the script for bash in a real one. */
+/** Tests the completion candidates, and runs the completion script in a real bash. */
 import { execFile } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -99,7 +99,7 @@ test.each([
   expect((await complete(line)).toSorted()).toEqual(expected.toSorted());
 });
 
-test("zsh gets whole words, and what they are", async () => {
+test("zsh gets whole words with descriptions", async () => {
   const asked = { shell: "zsh" } as const;
   expect(await complete("quorate resource create s ocf:shop:Sh", asked)).toEqual([
     "ocf:shop:Shelf",
@@ -110,14 +110,14 @@ test("zsh gets whole words, and what they are", async () => {
   expect(await complete("quorate node standby ", asked)).toContain("node2\tOFFLINE");
 });
 
-test("a cluster that does not answer, or that refuses, gives no names", async () => {
+test("offers no names if the cluster times out or returns an error", async () => {
   const status = (): Promise<never> => new Promise(() => {});
   expect(await complete("quorate node standby ", { status })).toEqual([]);
   const refusing = (): Promise<never> => Promise.reject(new Error("no"));
   expect(await complete("quorate node standby ", { status: refusing })).toEqual([]);
 });
 
-test("bash puts the answers into COMPREPLY, and says nothing when the command fails", async () => {
+test("the bash script fills COMPREPLY and stays silent if the command fails", async () => {
   const program = join(folder, "quorate");
   const run = (answer: string, line: string): Promise<string> => {
     writeFileSync(program, `#!/bin/sh\n${answer}\n`, { mode: 0o755 });

@@ -1,4 +1,4 @@
-/** `quorate completion`: the script that a shell loads; and what that script asks. */
+/** `quorate completion` prints the shell script, which calls the hidden `__complete` command. */
 import { type Cli, EXIT } from "@quorate/cli";
 import { visibleLine } from "@quorate/terminal";
 import { Argument, type Command } from "commander";
@@ -7,15 +7,14 @@ import { SCRIPTS, SHELLS, type Shell } from "./scripts.ts";
 import { readTypedLine } from "./typed-line.ts";
 import { expectedNext } from "./wanted.ts";
 
-const HELP = `
-  source <(quorate completion bash)     for this shell; put it into ~/.bashrc for all
-
-\`quorate install\` has put the scripts where the shells of Debian look for them.`;
+const HELP =
+  `\n  source <(quorate completion bash)    this shell only; or add it to ~/.bashrc\n\n` +
+  `\`quorate install\` installs the scripts system-wide for Debian's shells.`;
 
 export function addCompletionCommands(program: Command, cli: Cli): void {
   program
     .command("completion")
-    .description("print the script that completes commands and names in a shell")
+    .description("print the shell completion script")
     .addArgument(new Argument("<shell>", "bash or zsh").choices(SHELLS))
     .addHelpText("after", HELP)
     .action(
@@ -34,9 +33,9 @@ export function addCompletionCommands(program: Command, cli: Cli): void {
 
 interface Question {
   readonly shell: Shell;
-  /** Up to the cursor. */
+  /** The command line up to the cursor. */
   readonly line: string;
-  /** Where bash begins a new word: it takes what stands behind the last of them only. */
+  /** Bash's COMP_WORDBREAKS. Bash replaces only the text after the last of these characters. */
   readonly breaks: string;
 }
 
@@ -52,7 +51,7 @@ async function answers(
   const found = (await Promise.all(wanted.map((one) => candidatesFor(cli, one)))).flat();
   const current = typed.current.slice(before.length);
   const fit = found.filter(({ value }) => value.startsWith(current) && isNext(value, current));
-  // Of a pair whose name stands there, only values help
+  // Once `name=` is typed, offer only its values
   const added = fit.filter(({ value }) => value !== current || !value.endsWith("="));
   const kept = Math.max(-1, ...breaks.split("").map((mark) => typed.current.lastIndexOf(mark)));
   return added.map(({ value, about }) => {
@@ -62,7 +61,7 @@ async function answers(
   });
 }
 
-/** Values of a pair are offered when its name stands there, and long names when one was begun. */
+/** Offers `name=value` only after `name=` is typed, and `class:type` only after some input. */
 function isNext(value: string, current: string): boolean {
   return current === "" ? !/=.|:/.test(value) : current.includes("=") || !/=./.test(value);
 }

@@ -1,12 +1,12 @@
 /**
- * What the shells load. The command itself answers what may come next, one candidate a line, so the
- * scripts need no change when it learns new words. `:files` stands for names of files.
+ * The bash and zsh completion scripts. They get their candidates from `quorate __complete`, one per
+ * line, so new commands need no script change. The candidate `:files` requests file names.
  */
 
 export const SHELLS = ["bash", "zsh"] as const;
 export type Shell = (typeof SHELLS)[number];
 
-/** By which a script is known to be ours. */
+/** Identifies an installed script as Quorate's. */
 export const SCRIPT_TITLE = "# Completion of quorate";
 
 const BASH = `${SCRIPT_TITLE} for bash: source <(quorate completion bash)

@@ -1,15 +1,13 @@
-/** A command line that is being typed, in words as the shell will split it. Pure. */
+/** Splits a partially typed command line into words, as the shell would. Pure. */
 
 export interface TypedLine {
-  /** Whole words, without the program's own name. */
+  /** The complete words, without the program name. */
   readonly words: readonly string[];
-  /** The one that is being typed; "" behind a blank. */
+  /** The word being typed. Empty after a space. */
   readonly current: string;
 }
 
-/**
- * `line`: up to the cursor, from the program's name on. What is not closed yet ends at the cursor.
- */
+/** `line` runs from the program name to the cursor. An unclosed quote ends at the cursor. */
 export function readTypedLine(line: string): TypedLine {
   const words: string[] = [];
   let word: string | null = null;

@@ -1,17 +1,17 @@
-/** What may stand next on a command line, from the commands as they are defined. */
+/** Derives from the command definitions what may come next on a command line. */
 import type { Argument, Command, Option } from "commander";
 import type { TypedLine } from "./typed-line.ts";
 import { type Wanted, texts, wordsWanted } from "./word-hints.ts";
 
 export interface Expected {
   readonly wanted: readonly Wanted[];
-  /** What stands before the part that is completed: `--section=`. */
+  /** The prefix before the text being completed, such as `--section=`. */
   readonly before: string;
-  /** `--connect` of the line: whom to ask for names. */
+  /** The line's `--connect` value, which selects the cluster to query for names. */
   readonly connect: string | null;
 }
 
-/** By the names that arguments and values of options have in the usage of a command. */
+/** Maps placeholder names in a command's usage, such as `<node>`, to the kind of completion. */
 const BY_NAME: Readonly<Record<string, Wanted>> = {
   resource: { kind: "resources", only: null },
   group: { kind: "resources", only: "group" },
@@ -95,7 +95,7 @@ function childTexts(command: Command): ReturnType<typeof texts> {
     .map((one) => ({ value: one.name(), about: one.description() }));
 }
 
-/** Those of the program count everywhere. */
+/** Returns the command's options, including those inherited from its parents. */
 function optionsOf(command: Command): readonly Option[] {
   return command.parent === null
     ? command.options

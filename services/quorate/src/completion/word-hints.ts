@@ -1,22 +1,22 @@
-/** What the words of pcs may be, one after the other: `resource create ID AGENT ...`. Pure. */
+/** Completes pcs-style argument lists, such as `resource create ID AGENT ...`. Pure. */
 import { CLUSTER_OPTIONS, META_ATTRIBUTES, type OptionTable } from "@quorate/cib";
 import type { AgentClass } from "@quorate/agent-discovery";
 
 export interface Candidate {
   readonly value: string;
-  /** For shells that show it; "": nothing to say. */
+  /** A description for shells that show one. May be empty. */
   readonly about: string;
 }
 
 export type Wanted =
   | { readonly kind: "texts"; readonly texts: readonly Candidate[] }
-  /** `only`: of this kind; null: all. */
+  /** `only` restricts the resource kind; null allows all kinds. */
   | { readonly kind: "resources"; readonly only: "group" | null }
   | { readonly kind: "nodes" }
-  /** Of events. */
+  /** Notification recipients. */
   | { readonly kind: "recipients" }
   | { readonly kind: "agents"; readonly classes: readonly AgentClass[] }
-  /** Of an agent, or of the agent of a resource that exists. */
+  /** The parameters of an agent, or of an existing resource's agent. */
   | { readonly kind: "parameters"; readonly of: "agent" | "resource"; readonly name: string }
   | { readonly kind: "files" };
 
@@ -36,7 +36,7 @@ const ACTIONS = texts(
 );
 const OP_OPTIONS = texts("interval=", "timeout=", "role=", "on-fail=", "start-delay=", "enabled=");
 
-/** `path`: the command. `given`: its arguments so far. */
+/** `path` is the command, and `given` holds its arguments so far. */
 export function wordsWanted(path: readonly string[], given: readonly string[]): readonly Wanted[] {
   const [first, second] = given;
   const last = given.at(-1) ?? "";
@@ -68,7 +68,7 @@ export function wordsWanted(path: readonly string[], given: readonly string[]): 
       return [];
   }
 
-  /** `A then B ...`. */
+  /** Completes the forms `A then B ...` and `A with B ...`. */
   function joined(
     before: string,
     word: string,
@@ -85,7 +85,7 @@ function wordsOf(...values: readonly string[]): Wanted {
   return { kind: "texts", texts: texts(...values) };
 }
 
-/** Behind the agent: its parameters, then parts that each have words of their own. */
+/** Completes the words after the agent: its parameters, then the op, meta and clone clauses. */
 function serviceWords(given: readonly string[], parameters: Wanted): readonly Wanted[] {
   const parts = wordsOf("op", "meta", "clone", "promotable");
   const part = given.findLast((word) => /^(?:op|meta|clone|promotable)$/.test(word));
@@ -95,7 +95,7 @@ function serviceWords(given: readonly string[], parameters: Wanted): readonly Wa
   return [pairsOf(META_ATTRIBUTES), parts];
 }
 
-/** `NAME=`, and behind it the values that it takes. */
+/** Offers `NAME=` for each option, and `NAME=VALUE` for each enumerable value. */
 function pairsOf(table: OptionTable): Wanted {
   const pairs = Object.entries(table).flatMap(([name, { kind }]) => {
     const values = kind === "boolean" ? ["true", "false"] : typeof kind === "string" ? [] : kind;

@@ -1,9 +1,9 @@
-/** Resources whose agent has a quicker counterpart among ours. An offer, no warning. Pure. */
+/** Suggests Quorate's faster replacements for some ocf:heartbeat agents. Pure. */
 import { type Cib, attribute, descendants } from "@quorate/cib";
 
 const QUICKER: ReadonlySet<string> = new Set(["IPaddr2", "Filesystem"]);
 
-/** One line; null when there is nothing to offer. */
+/** Returns a one-line hint, or null if no resource uses such an agent. */
 export function agentHint({ root }: Cib): string | null {
   const types = [...descendants(root)]
     .filter(({ name }) => name === "primitive" || name === "template")
@@ -15,7 +15,7 @@ export function agentHint({ root }: Cib): string | null {
   const resources = types.length === 1 ? "1 resource uses" : `${types.length} resources use`;
   return (
     `${resources} ocf:heartbeat:${names.replace("and ", "and ocf:heartbeat:")}; ` +
-    "the agents of that name in ocf:quorate take the same parameters and are many times " +
-    "quicker in a failover (deploy/ocf/README.md)"
+    "the ocf:quorate agents of the same name take the same parameters and fail over " +
+    "much faster (deploy/ocf/README.md)"
   );
 }

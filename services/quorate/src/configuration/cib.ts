@@ -32,10 +32,7 @@ export function addCibCommands(program: Command, cli: Cli): void {
     .command("query")
     .description("print the running CIB, or one section of it, as XML")
     .addOption(sectionOption().default("all"))
-    .option(
-      "--latest",
-      "wait until this node has every change that any node has acknowledged; fails without a majority",
-    )
+    .option("--latest", "wait until this node has every acknowledged change (needs quorum)")
     .action(
       cli.action(async ({ section, latest = false }: { section: CibSection; latest?: boolean }) => {
         const { xml } = await (await cli.client()).cibQuery(section, { latest });
@@ -46,14 +43,14 @@ export function addCibCommands(program: Command, cli: Cli): void {
   cib
     .command("verify [file]")
     .description(
-      "check a CIB file (- for standard input), or with --live the running CIB, and say what the scheduler finds wrong; exit 65 when it is not valid",
+      "validate a CIB file (- for standard input) or the running CIB, and show scheduler warnings; exit 65 if invalid",
     )
     .option(
       "--live",
-      "also say what a running cluster refuses or does not do in this release; without a file: check the running CIB",
+      "also report features that a running cluster does not support; without a file, check the running CIB",
     )
-    .option("--strict", "exit 78 when there are warnings")
-    .option("-q, --quiet", "no output but problems")
+    .option("--strict", "exit 78 if there are warnings")
+    .option("-q, --quiet", "print only problems")
     .action(
       cli.action((file: string | undefined, options: VerifyOptions) =>
         verifyCib(cli, file, options),
@@ -63,7 +60,7 @@ export function addCibCommands(program: Command, cli: Cli): void {
 }
 
 function sectionOption(): Option {
-  return new Option("--section <section>", "part of the CIB").choices(SECTIONS);
+  return new Option("--section <section>", "CIB section").choices(SECTIONS);
 }
 
 interface VerifyOptions {
@@ -72,7 +69,7 @@ interface VerifyOptions {
   readonly strict?: boolean;
 }
 
-/** Warnings are told, and count as a failure for those who ask for that only. */
+/** Prints errors and warnings. Warnings cause a failure only with `strict`. */
 export async function verifyCib(
   cli: Cli,
   file: string | undefined,
@@ -81,7 +78,7 @@ export async function verifyCib(
   if (file === undefined && !live)
     throw new CommandFailure(
       EXIT.usage,
-      "which CIB? Give a FILE, - for standard input, or --live for the running one",
+      "no CIB given: give a FILE, - for standard input, or --live for the running CIB",
     );
   const text =
     file === undefined
@@ -108,16 +105,13 @@ interface ChangeOptions {
   readonly parent?: string;
 }
 
-/**
- * What is common to the four kinds of change; `section` is required where the whole document makes
- * no sense.
- */
+/** Adds replace, modify, create and delete. All but replace require `--section`. */
 function addChangeCommands(cib: Command, cli: Cli): void {
   const change = (name: string, description: string): Command =>
     cib
       .command(`${name} [file]`)
       .description(description)
-      .option("--xml-text <xml>", "the XML itself, instead of a file");
+      .option("--xml-text <xml>", "use this XML instead of a file");
   const add = (command: Command, operationOf: OperationOf): void =>
     addChange(cli, command, (on, file: string | undefined, options: ChangeOptions) =>
       apply(on, file, options, operationOf),
@@ -125,19 +119,19 @@ function addChangeCommands(cib: Command, cli: Cli): void {
   add(
     change("replace", "replace the CIB, or one section or element of it")
       .addOption(sectionOption().default("all"))
-      .option("--force", "even when the document is older than the running one"),
+      .option("--force", "replace even if the document is older than the running CIB"),
     (xml, section, { force = false }) => ({ kind: "replace", section, xml, force }),
   );
   add(
     change("modify", "merge elements into a section by name and id")
       .addOption(sectionOption().makeOptionMandatory())
-      .option("--allow-create", "add an element that does not exist yet"),
+      .option("--allow-create", "create the element if it does not exist"),
     (xml, section, { allowCreate = false }) => ({ kind: "modify", section, xml, allowCreate }),
   );
   add(
     change("create", "add an element to a section")
       .addOption(sectionOption().makeOptionMandatory())
-      .option("--parent <id>", "add it below the element with this id"),
+      .option("--parent <id>", "id of the parent element"),
     (xml, section, { parent = null }) => ({ kind: "create", section, xml, parentId: parent }),
   );
   add(

@@ -37,7 +37,7 @@ async function prepare(more: object): Promise<string> {
   return out.replaceAll(folder, "DIR");
 }
 
-test("a node of a new cluster gets what its nats-server needs", async () => {
+test("writes the nats-server files for a node of a new cluster", async () => {
   const links = [{ name: "udp:lan", addresses: ADDRESSES }];
   const said = await prepare({ secure: true, initialNetwork: { nodes: NODES, links } });
   expect(said).toBe("nats-server of node2 can start with DIR/data/nats-server.conf\n");
@@ -46,8 +46,10 @@ test("a node of a new cluster gets what its nats-server needs", async () => {
   expect(statSync(join(folder, "data", "tls", "node.pem")).mode & 0o777).toBe(0o600);
 });
 
-test("where nats-server is configured by hand nothing is written", async () => {
+test("writes nothing if nats-server is configured manually", async () => {
   const nats = { servers: ["nats://10.77.0.2:4222"] };
-  expect(await prepare({ nodes: NODES, nats })).toContain("nats-server.conf is yours to write");
+  expect(await prepare({ nodes: NODES, nats })).toContain(
+    "you must write nats-server.conf yourself",
+  );
   expect(() => statSync(join(folder, "data"))).toThrow("ENOENT");
 });

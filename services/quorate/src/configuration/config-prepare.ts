@@ -1,6 +1,6 @@
 /**
- * `quorate config prepare`: what nats-server needs before a node starts for the first time.
- * Afterwards the policy-engine renews it. The unit of nats-server runs this.
+ * `quorate config prepare`: writes the nats-server files before a node's first start. The
+ * nats-server unit runs it. Afterwards the policy-engine keeps the files up to date.
  */
 import { mkdir } from "node:fs/promises";
 import { type Cli, EXIT, addToldChange } from "@quorate/cli";
@@ -11,7 +11,7 @@ import { environmentBeside } from "./environment-file.ts";
 export function addConfigPrepareCommand(config: Command, cli: Cli): void {
   const command = config
     .command("prepare")
-    .description("write the configuration and certificates of nats-server before the first start");
+    .description("write nats-server's configuration and certificates before the first start");
   addToldChange(cli, command, prepare);
 }
 
@@ -22,7 +22,7 @@ async function prepare(cli: Cli): Promise<number> {
   const file = configFileOf(env);
   const config = loadConfig({ file, env: { ...env, ...(await environmentBeside(file)) } });
   if (!config.secure) {
-    cli.printText(`${file} has no secure: true, so nats-server.conf is yours to write`);
+    cli.printText(`${file} does not set secure: true, so you must write nats-server.conf yourself`);
     return EXIT.ok;
   }
   const { paths, cluster, node, initialNetwork } = config;

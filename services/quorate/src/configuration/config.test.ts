@@ -1,4 +1,4 @@
-/** `quorate config verify` on files as administrators leave them, where nothing runs. */
+/** Tests `quorate config verify` on realistic files, with no services running. */
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -48,13 +48,13 @@ async function verify(text: string | null, ...args: readonly string[]): Promise<
   return { exit, out: plain(said.out), errors: errors === "" ? [] : errors.split("\n") };
 }
 
-test("a file that services can use", async () => {
+test("accepts a valid file", async () => {
   const out = "quorate.yaml: valid (0 errors, 0 warnings)";
   expect(await verify(good())).toEqual({ exit: 0, out, errors: [] });
   expect(await verify(good(), "--quiet", "quorate.yaml")).toEqual({ exit: 0, out: "", errors: [] });
 });
 
-test("a bus that others can listen to is noted, and is no problem", async () => {
+test("mentions unencrypted traffic in a note, not a warning", async () => {
   const text = good().replace("nats://127.0.0.1", "nats://10.77.0.1");
   const { exit, out, errors } = await verify(text, "--strict");
   expect([exit, errors]).toEqual([0, []]);
@@ -62,7 +62,7 @@ test("a bus that others can listen to is noted, and is no problem", async () => 
   expect((await verify(text, "--quiet")).out).toBe("");
 });
 
-test("every problem at once: keys, rules, and the files that it names", async () => {
+test("reports all problems at once, including those in referenced files", async () => {
   writeFileSync(join(dir, "key"), "short", { mode: 0o600 });
   writeFileSync(join(dir, "open"), "secret", { mode: 0o644 });
   writeFileSync(join(dir, "cert"), "no certificate");
@@ -98,7 +98,7 @@ notifier:
   expect([exit, out]).toEqual([78, "quorate.yaml: NOT valid (7 errors, 1 warning)"]);
 });
 
-test("what is seldom meant is a warning, and fails only with --strict", async () => {
+test("warns about suspicious settings, and fails on them only with --strict", async () => {
   mkdirSync(join(dir, "data", "policy-engine"), { recursive: true });
   const roster = join(dir, "data", "policy-engine", "roster.json");
   writeFileSync(roster, JSON.stringify({ voters: ["n1", "n2", "n3"] }));
@@ -111,7 +111,7 @@ test("what is seldom meant is a warning, and fails only with --strict", async ()
   expect([exit, (await verify(null, "--strict")).exit]).toEqual([0, 78]);
 });
 
-test("variables of the units override keys, and may be wrong themselves", async () => {
+test("validates overrides from the environment file", async () => {
   const variables = '# site\nQUORATE_LOG_LEVEL="loud"\r\nQUORATE_NODE=n2\nQUORATE_TYPO=1\n';
   writeFileSync(join(dir, "environment"), variables);
   expect((await verify(good())).errors).toEqual([
@@ -120,15 +120,15 @@ test("variables of the units override keys, and may be wrong themselves", async 
   ]);
 });
 
-test("the first CIB is checked until there is a cluster", async () => {
+test("checks the initial CIB before the cluster is bootstrapped", async () => {
   const text = `${good()}policyEngine: { initialCib: ${dir}/cib.xml }\n`;
   writeFileSync(join(dir, "cib.xml"), "<cib/>");
   expect((await verify(text)).errors).toEqual([
-    expect.stringMatching(/^quorate.yaml:13: error: .*initialCib: cib.xml is not a CIB that can/),
+    expect.stringMatching(/^quorate.yaml:13: error: .*initialCib: cib.xml is not a valid CIB/),
   ]);
 });
 
-test("no file, and none that may be read", async () => {
+test("exits with 66 for a missing file, and reports problems as JSON", async () => {
   expect(await verify(null)).toMatchObject({
     exit: 66,
     errors: ["quorate.yaml: error: cannot be read (ENOENT)"],

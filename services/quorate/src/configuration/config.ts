@@ -1,4 +1,4 @@
-/** `quorate config verify`: everything that is wrong with quorate.yaml, also where nothing runs. */
+/** `quorate config verify`: reports every problem in quorate.yaml. Needs no running services. */
 import { resolve } from "node:path";
 import { type Cli, type CliEnvironment, EXIT, type OutputAs, withOutputAs } from "@quorate/cli";
 import { countText, visibleLine } from "@quorate/terminal";
@@ -15,17 +15,17 @@ interface VerifyOptions {
 }
 
 export function addConfigCommands(program: Command, cli: Cli): void {
-  const config = program.command("config").description("check the configuration of a node");
+  const config = program.command("config").description("check or prepare a node's configuration");
   addConfigPrepareCommand(config, cli);
   withOutputAs(
     config
       .command("verify [file]")
       .description(
-        "name every problem of quorate.yaml, and of the files that it names, before a restart or " +
-          "reload; exit 78 when services cannot use it",
+        "check quorate.yaml and the files it refers to before a restart or reload; " +
+          "exit 78 if the services cannot use it",
       )
-      .option("--strict", "exit 78 also when there are only warnings")
-      .option("-q, --quiet", "no output but problems"),
+      .option("--strict", "exit 78 on warnings too")
+      .option("-q, --quiet", "print only problems"),
   ).action(
     cli.action((file: string | undefined, options: VerifyOptions) => verify(cli, file, options)),
   );
@@ -67,7 +67,7 @@ async function verify(
   return isValid && !(strict && problems.length > 0) ? EXIT.ok : EXIT.configuration;
 }
 
-/** Agents are where this file says it. */
+/** Makes agent lookups use the paths in the file being verified. */
 function asNode(environment: CliEnvironment, file: string): CliEnvironment {
   return { ...environment, env: { ...environment.env, QUORATE_CONFIG: file } };
 }
@@ -84,7 +84,7 @@ function tell({ environment }: Cli, problems: readonly ConfigProblem[]): void {
   }
 }
 
-/** As the file is read; what has no line comes last. */
+/** Orders problems by line number, with those that have no line last. */
 function byLine(a: ConfigProblem, b: ConfigProblem): number {
   return (a.line ?? Infinity) - (b.line ?? Infinity) || 0;
 }

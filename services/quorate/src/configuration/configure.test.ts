@@ -1,4 +1,4 @@
-/** `quorate configure` with a client that changes a real document, and on a file. */
+/** Tests `quorate configure` against a fake cluster that holds a real CIB, and against a file. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -36,7 +36,7 @@ const CIB = `<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="4" num_up
 let folder: string;
 let cib: Cib;
 let operations: CibOperation[];
-/** What somebody else does right before the next change arrives. */
+/** A concurrent change to run just before each write arrives. */
 let meanwhile: (() => void) | null;
 let out: string;
 let errors: string;
@@ -101,14 +101,14 @@ const valueOf = (id: string): string | null => {
 const VIP = "primitive vip ocf:heartbeat:IPaddr2 params ip=10.0.0.1 op monitor interval=10s";
 
 describe("a running cluster", () => {
-  test("gets one statement as arguments, scores with a minus too", async () => {
+  test("accepts one statement as arguments, including negative scores", async () => {
     expect(await run(VIP.split(" "))).toBe(0);
     expect(out).toBe("  * primitive vip: added\nCIB version is now 0.5.0\n");
     expect(await run("colocation apart -inf: vip web".split(" "))).toBe(0);
     expect(findById(cib.root, "apart")?.attributes["score"]).toBe("-INFINITY");
   });
 
-  describe("and a real agent, which is asked for its meta-data alone", () => {
+  describe("with a real agent, which is called only for its metadata", () => {
     const given = (): Partial<CliEnvironment> => ({ agentDirectories: [folder] });
     beforeEach(() => {
       mkdirSync(join(folder, "test"));
@@ -119,7 +119,7 @@ describe("a running cluster", () => {
       writeFileSync(join(folder, "test/slow"), text, { mode: 0o755 });
     });
 
-    test("a new resource gets what the agent advises, and keeps what was written", async () => {
+    test("adds the agent's recommended operations and keeps explicit ones", async () => {
       const words = "primitive db ocf:test:slow op stop timeout=90s";
       expect(await run(words.split(" "), given())).toBe(0);
       expect(errors).toBe("");
@@ -132,13 +132,13 @@ describe("a running cluster", () => {
       expect(readFileSync(join(folder, "calls"), "utf8")).toBe("meta-data\n");
     });
 
-    test("a shorter time-out is done, with a warning", async () => {
+    test("accepts a shorter timeout than recommended, with a warning", async () => {
       const words = "primitive db ocf:test:slow op stop timeout=5s";
       expect(await run(words.split(" "), given())).toBe(0);
       expect(errors).toMatch(/ the agent of db advises 60 s for stop, which has 5 s: /);
     });
 
-    test("an agent that is not here is named, and the resource is made", async () => {
+    test("warns about a missing agent but creates the resource", async () => {
       expect(
         await run("primitive db ocf:test:none op monitor interval=9s".split(" "), given()),
       ).toBe(0);
@@ -147,7 +147,7 @@ describe("a running cluster", () => {
     });
   });
 
-  test("gets all lines of standard input as one change", async () => {
+  test("applies all of standard input as one change", async () => {
     const text = `${VIP}\ngroup site vip web\nlocation here site 100: node1\ncommit\n`;
     expect(await run([], typed(text))).toBe(0);
     expect(operations).toHaveLength(1);
@@ -156,7 +156,7 @@ describe("a running cluster", () => {
     expect(out).toBe("group site vip web\n");
   });
 
-  test("or none of them, and the errors say where", async () => {
+  test("applies nothing if a line is invalid, and reports its position", async () => {
     expect(await run([], typed(`${VIP}\ngrop site vip\n`))).toBe(65);
     expect(errors).toContain(`standard input:2:1: error: expected a statement`);
     expect(await run([], typed(`${VIP}\nlocation l vip 1: node1 role=Mster`))).toBe(65);
@@ -164,7 +164,7 @@ describe("a running cluster", () => {
     expect(operations).toHaveLength(1);
   });
 
-  test("what cib verify finds is told with the line of the text, what was there before is not", async () => {
+  test("reports only new warnings, with their line in the input", async () => {
     apply({
       kind: "create",
       section: "constraints",
@@ -179,7 +179,7 @@ describe("a running cluster", () => {
     );
   });
 
-  test("a change of somebody else in the same moment stays", async () => {
+  test("preserves a concurrent change", async () => {
     meanwhile = () => {
       meanwhile = null;
       const xml = `<cluster_property_set id="options"><nvpair id="o2" name="batch-limit" value="7"/></cluster_property_set>`;
@@ -190,7 +190,7 @@ describe("a running cluster", () => {
     expect(operations).toHaveLength(2);
   });
 
-  test("a cluster whose status changes all the time is no obstacle", async () => {
+  test("retries while the status section keeps changing", async () => {
     let count = 0;
     meanwhile = () => {
       if ((count += 1) < 4)
@@ -201,7 +201,7 @@ describe("a running cluster", () => {
     expect(cib.root.children.find(({ name }) => name === "status")?.attributes["n"]).toBe("3");
   });
 
-  test("gives up when others never stop", async () => {
+  test("gives up after repeated conflicts", async () => {
     let count = 0;
     meanwhile = () => {
       const xml = `<cluster_property_set id="options"><nvpair id="o2" name="batch-limit" value="${(count += 1)}"/></cluster_property_set>`;
@@ -212,13 +212,13 @@ describe("a running cluster", () => {
     expect(count).toBe(10);
   });
 
-  test("--dry-run only tells", async () => {
+  test("--dry-run prints the change without applying it", async () => {
     expect(await run(["--dry-run", "delete", "web"])).toBe(0);
     expect(out).toBe("  * primitive web: removed\nNothing was changed: this is what would be\n");
     expect(operations).toEqual([]);
   });
 
-  test("nodes of a how-to are not taken for nodes of the cluster", async () => {
+  test("rejects node statements for nodes that are not in the cluster", async () => {
     expect(await run([], typed("node alice\nnode node3 attributes rack=1"))).toBe(65);
     expect(errors).toContain(
       "standard input:1:6: error: no node is called alice: the cluster has node1, node2, node3",
@@ -227,7 +227,7 @@ describe("a running cluster", () => {
     expect(await run("node node3 attributes rack=1".split(" "))).toBe(0);
   });
 
-  test("options of Pacemaker 1 go where they are today", async () => {
+  test("translates Pacemaker 1 options to their current sections", async () => {
     expect(await run(["property", "default-resource-stickiness=100"])).toBe(0);
     expect(errors).toContain("became resource-stickiness=100 in rsc_defaults");
     expect(await run(["show", "rsc_defaults"])).toBe(0);
@@ -242,7 +242,7 @@ describe("a running cluster", () => {
     ["load update x.crm", 66, "x.crm cannot be read: there is no such file"],
     ["delete web --dryrun", 64, "unknown option --dryrun"],
     ["edit", 64, "configure load push FILE"],
-  ])("%s ends with %i", async (words, exit, message) => {
+  ])("%s exits with %i", async (words, exit, message) => {
     expect(await run(words.split(" "))).toBe(exit);
     expect(errors).toContain(message);
     expect(operations).toEqual([]);
@@ -263,7 +263,7 @@ describe("a file", () => {
     writeFileSync(path("cib.xml"), CIB.replace("<resources>", "<resources><!-- kept -->")),
   );
 
-  test("is changed in its place, and what was printed changes nothing", async () => {
+  test("is edited in place, and reloading the output of show changes nothing", async () => {
     writeFileSync(path("site.crm"), `node alice\n${VIP}\ngroup site vip web\n`);
     expect(await run(["--file", "cib.xml", "load", "update", "site.crm"], noCluster)).toBe(0);
     const text = readFileSync(path("cib.xml"), "utf8");
@@ -278,13 +278,13 @@ describe("a file", () => {
     expect(await run(["--file", "cib.xml", "verify"], noCluster)).toBe(0);
   });
 
-  test("is meant by CIB_file too", async () => {
+  test("can be selected with CIB_file", async () => {
     const environment = { ...noCluster, env: { CIB_file: path("cib.xml") } };
     expect(await run(["delete", "web"], environment)).toBe(0);
     expect(readFileSync(path("cib.xml"), "utf8")).not.toContain("apache");
   });
 
-  test("of XML is no text to load", async () => {
+  test("cannot be loaded as statements if it is XML", async () => {
     expect(await run(["--file", "cib.xml", "load", "replace", "cib.xml"], noCluster)).toBe(65);
     expect(errors).toContain("quorate cib replace cib.xml");
   });

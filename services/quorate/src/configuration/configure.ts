@@ -1,6 +1,4 @@
-/**
- * `quorate configure`: the configuration in the words of crmsh, in which most how-tos are written.
- */
+/** `quorate configure`: shows and changes the configuration in crmsh syntax. */
 import { type XmlElement, serializeXml } from "@quorate/cib";
 import {
   type Cli,
@@ -26,7 +24,7 @@ import { type Target, changeCib, runSession, targetOf } from "@quorate/service-c
 import type { Command } from "commander";
 import { verifyCib } from "./cib.ts";
 
-/** Scripts that were written for crmsh end with them. */
+/** Commands that crmsh scripts end with. They are accepted and do nothing. */
 const SESSION_WORDS = /^(?:commit|up|end|quit|exit|bye)$/;
 
 interface ConfigureOptions {
@@ -35,32 +33,32 @@ interface ConfigureOptions {
   readonly outputAs?: OutputAs;
 }
 
-/** Forms that change nothing anyway. */
+/** The read-only subcommands. */
 const READING: ReadonlySet<string> = new Set(["show", "verify"]);
 
 const FORMS = `
 Forms:
-  show [ID ...]         print all of it, or these parts, passwords included
-  load update FILE      add what FILE defines, and change what exists
-  load replace FILE     have what FILE defines, and nothing else (also: push)
-  STATEMENT             define something new: primitive, group, clone, ms,
+  show [ID ...]         print all or part of the configuration, with passwords
+  load update FILE      add or update the objects that FILE defines
+  load replace FILE     replace the whole configuration with FILE (also: push)
+  STATEMENT             create an object: primitive, group, clone, ms,
                         location, colocation, order, property, node ...
-  delete ID ...         remove them, and the constraints on them
-  verify                check what is configured
-  (nothing)             statements on standard input, or at a prompt
+  delete ID ...         delete objects and their constraints
+  verify                validate the configuration
+  (nothing)             read statements from standard input or a prompt
 
   quorate configure primitive vip IPaddr2 params ip=10.0.0.1 op monitor 10s
 
-All statements of a call are one change. It is checked as by cib verify, and
-done whole or not at all.`;
+All statements of one call are validated as by cib verify, and applied as one
+atomic change.`;
 
 export function addConfigureCommand(program: Command, cli: Cli): void {
   const command = program.command("configure [words...]");
   withChangeFormat(cli, command)
-    .description("print and change the configuration in the words of crmsh, as how-tos have them")
-    .option("--file <cib.xml>", "work on a CIB file, and ask no cluster")
-    .option("--dry-run", "only say what would change")
-    .allowUnknownOption() // scores such as -inf: look like one
+    .description("show and change the configuration in crmsh syntax")
+    .option("--file <cib.xml>", "work on a CIB file instead of the cluster")
+    .option("--dry-run", "show what would change, but change nothing")
+    .allowUnknownOption() // scores such as -inf: look like options
     .addHelpText("after", FORMS)
     .action(
       cli.action((words: readonly string[], options: ConfigureOptions) => {
@@ -94,7 +92,7 @@ async function configure(
         return runSession(cli, typed, {
           show: (ids) => show(cli, target, ids),
           change: (read, how) =>
-            changeCib(cli, target, { read, mode: "create", name: "what was typed", ...how }),
+            changeCib(cli, target, { read, mode: "create", name: "input", ...how }),
         });
       }
       const text = await readInputFile("-", cli.environment);
@@ -111,18 +109,20 @@ async function configure(
         const instead = `quorate cib replace ${from}`;
         throw new CommandFailure(
           EXIT.badData,
-          `${from} is XML, which another command reads: ${instead}`,
+          `${from} is XML, not crmsh syntax. To load it, run: ${instead}`,
         );
       }
       return change(readStatements(text), mode, from === "-" ? "standard input" : from);
     }
     case "edit": {
-      const steps = "configure show > FILE, change FILE, then configure load push FILE";
-      throw new CommandFailure(EXIT.usage, `edit opens no editor here: ${steps}`);
+      const steps = "run configure show > FILE, edit FILE, then run configure load push FILE";
+      throw new CommandFailure(EXIT.usage, `edit is not supported: ${steps}`);
     }
     default:
       if (words.length === 1 && SESSION_WORDS.test(form)) {
-        cli.environment.writeError(`${form}: nothing to do, as every call is one change\n`);
+        cli.environment.writeError(
+          `${form}: nothing to do, because every call is committed immediately\n`,
+        );
         return EXIT.ok;
       }
       return change(readArguments(words), "create", "the statement");
@@ -154,7 +154,7 @@ async function show(cli: Cli, target: Target, ids: readonly string[]): Promise<n
     const missing = unknown.map((id) => describeMissing(root, id)).join("; ");
     throw new CommandFailure(EXIT.notFound, missing);
   }
-  // A terminal would obey what is in the values; a file gets them as they are
+  // Escape control characters on a terminal, but write values unchanged to a file or pipe
   cli.environment.write(cli.environment.isTerminal ? visibleText(text) : text);
   return EXIT.ok;
 }

@@ -1,13 +1,13 @@
-/** The variables that the units give to the services, beside those of whoever types a command. */
+/** Reads the environment file that the systemd units pass to the services. */
 import { readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { type Variables, parseEnvironment } from "@quorate/core";
 
-/** /etc/quorate/environment for /etc/quorate/quorate.yaml. Without the file there are none. */
+/** Reads the file `environment` next to `configFile`. Returns no variables if it is unreadable. */
 export async function environmentBeside(configFile: string): Promise<Variables> {
   try {
     return parseEnvironment(await readFile(join(dirname(configFile), "environment"), "utf8"));
   } catch {
-    return {}; // systemd does without it too
+    return {}; // the file is optional for systemd too
   }
 }

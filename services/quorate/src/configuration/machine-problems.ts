@@ -1,4 +1,4 @@
-/** What is wrong with a configuration on this machine: its addresses, folders, and its cluster. */
+/** Checks a configuration against this machine's addresses, directories, programs and cluster. */
 import { readFile, stat } from "node:fs/promises";
 import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
@@ -26,13 +26,15 @@ export async function machineProblems(
     .map(([note, severity]) => reading.locate(note, severity));
 }
 
-/** Somebody copied the file of another node, and left its name in it. */
+/**
+ * Warns about addresses that this machine lacks, as when a copied file still names another node.
+ */
 function foreignAddresses({ node, nodes, membership }: QuorateConfig): Found[] {
   const own = new Set(Object.values(networkInterfaces()).flatMap((all = []) => all.map(addressOf)));
   const found: Found[] = [];
   const check = (address: string | undefined, path: ConfigPath): void => {
     if (address === undefined || isIP(address) === 0 || isOwn(address, own)) return;
-    const advice = `is "node" right, and is the network up?`;
+    const advice = `is "node" correct, and is the network up?`;
     found.push([{ path, message: `this machine does not have ${address}; ${advice}` }, "warning"]);
   };
   const index = nodes.findIndex(({ name }) => name === node);
@@ -68,7 +70,9 @@ async function missingFolders({ paths }: QuorateConfig): Promise<Found[]> {
   return found;
 }
 
-/** Of the resources of the running cluster, else of the CIB that founds one. */
+/**
+ * Finds missing programs needed by the running cluster's resources, or else by the initial CIB's.
+ */
 async function missingPrograms(
   { paths, policyEngine }: QuorateConfig,
   environment: CliEnvironment,
@@ -80,7 +84,7 @@ async function missingPrograms(
   return messages.map((message) => [{ path: ["paths", "ocfAgents"], message }, "warning"]);
 }
 
-/** Null: this node does not run, or does not answer. */
+/** Returns the running CIB, or null if the local policy-engine is down or does not answer. */
 async function runningCib(run: string, environment: CliEnvironment): Promise<string | null> {
   const { exists, serviceAddress } = await import("@quorate/runtime");
   const address = serviceAddress(run, "policy-engine");
@@ -93,7 +97,7 @@ async function runningCib(run: string, environment: CliEnvironment): Promise<str
       client.close();
     }
   } catch {
-    return null; // the file is checked, not the services
+    return null; // an unreachable service is not a configuration problem
   }
 }
 
@@ -106,7 +110,9 @@ async function textOf(file: string | null): Promise<string | null> {
   );
 }
 
-/** The list in the file founds a cluster, and is only looked at afterwards. */
+/**
+ * Before bootstrap, checks the initial CIB. Afterwards, compares `nodes` with the stored members.
+ */
 async function clusterProblems(config: QuorateConfig): Promise<Found[]> {
   const { readRoster } = await import("@quorate/runtime");
   const roster = await readRoster(config.paths).catch(() => null);
@@ -127,5 +133,5 @@ async function initialCibProblems({ policyEngine }: QuorateConfig): Promise<Foun
   const errors = checkText(text, true).issues.filter(({ severity }) => severity === "error");
   if (errors.length === 0) return [];
   const advice = `see: quorate cib verify --live ${file}`;
-  return [[{ path, message: `${file} is not a CIB that can be run; ${advice}` }, "error"]];
+  return [[{ path, message: `${file} is not a valid CIB for a live cluster; ${advice}` }, "error"]];
 }

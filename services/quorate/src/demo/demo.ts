@@ -1,26 +1,24 @@
-/**
- * `quorate demo`: a cluster of five nodes on this machine loses one. This process becomes the demo.
- */
+/** `quorate demo`: replaces this process with the demo, a failover in a local five-node cluster. */
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
 import type { Command } from "commander";
 
-/** In the npm package the demo is built beside this module; in a checkout it is a script. */
+/** The npm package has the demo next to this module. A checkout has it in scripts/. */
 const PLACES = ["./demo.js", "../../../scripts/demo.mjs", "../../../../scripts/demo.mjs"];
 
 export function addDemoCommand(program: Command, cli: Cli): void {
   program
     .command("demo")
-    .description("show a failover: five nodes on this machine, of which one loses its power")
+    .description("demonstrate a failover: run five nodes on this machine and power one off")
     .option("--keep", "leave the cluster running afterwards, until Ctrl-C")
     .option(
       "--no-root",
-      "as root too, make nodes of processes on 127.0.0.0/8 instead of namespaces",
+      "run the nodes as processes on 127.0.0.0/8 instead of in namespaces, even as root",
     )
     .addHelpText(
       "after",
-      "\nIt takes about half a minute, needs no configuration, and leaves nothing behind.",
+      "\nThe demo takes about 30 seconds, needs no configuration, and cleans up after\nitself.",
     )
     .action(
       cli.action((options: { keep?: boolean; root: boolean }) =>
@@ -36,7 +34,7 @@ function becomeDemo({ keep = false, root }: { keep?: boolean; root: boolean }): 
   if (file === undefined)
     throw new CommandFailure(
       EXIT.noInput,
-      "the demo is not part of this installation; it comes with the npm package and with the sources",
+      "the demo is not installed; it comes with the npm package and the source tree",
     );
   if (process.execve === undefined) throw new CommandFailure(EXIT.error, "the demo needs Linux");
   return process.execve(

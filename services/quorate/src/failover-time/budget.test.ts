@@ -32,7 +32,7 @@ const completed = (elapsedMs: string) =>
     data: { from: "n1", to: "n2", elapsedMs },
   }) as const;
 
-/** Undefined: the node has a version that does not report them. */
+/** Undefined simulates a node whose version does not report its timers. */
 let timers: ClusterStatus["timers"];
 
 /** A cluster that has failed over twice. */
@@ -67,34 +67,34 @@ async function run(
   return { exit: await runCli(["budget", ...args], environment, "1.2.3"), ...said };
 }
 
-test("a file: every step with its time, and what does not fit", async () => {
+test("prints each step's time and any timeout conflicts for a file", async () => {
   const { exit, out, errors } = await run("--file", "-");
   expect([exit, errors]).toStrictEqual([0, ""]);
   expect(out).toMatchInlineSnapshot(`
-    "The longest time that a failover may take, by the configuration
+    "Worst-case failover time with this configuration
 
     Until a node is declared lost  2.7s
     Until it is fenced, if the first attempt succeeds:
       n1                           3m20s by pdu
       n2                           3m20s by pdu
-      n3                           never: no fence device can switch it
+      n3                           never: no fence device covers it
 
-    web                            4m2s in all
+    web                            4m2s in total
       start ip                     20s
       start daemon                 20s
 
-    single                         3m42s in all
+    single                         3m42s in total
       start single                 20s
 
-    Time-outs that do not fit into each other:
+    Conflicting timeouts:
       *** fence device pdu may take 90 s by its own power_timeout, and is ended after 60 s: whether it switched is unknown then. Shorten its own, or set pcmk_reboot_timeout to more than 90 s
     "
   `);
 });
 
-test("the running cluster: the last failover stands beside it; one group alone", async () => {
+test("shows one group with its last measured failover for a running cluster", async () => {
   const { out } = await run("web");
-  expect(out).toMatch(/^ {2}last time: 876ms after n1 was declared lost, /m);
+  expect(out).toMatch(/^ {2}last failover: 876ms after n1 was declared lost, /m);
   expect(out).not.toContain("single");
   const { out: json } = await run("web", "--output-as", "json");
   expect(JSON.parse(json)).toMatchObject({
@@ -105,7 +105,7 @@ test("the running cluster: the last failover stands beside it; one group alone",
   });
 });
 
-test("a CIB that names nodes in its location constraints only, as those of Heartbeat", async () => {
+test("finds node names in location constraints if the CIB lists no nodes", async () => {
   const rule = `<rsc_location id="l" rsc="web"><rule id="r" score="100">
     <expression id="e" attribute="#uname" operation="eq" value="n7"/></rule></rsc_location>`;
   document = CIB.replace(/<nodes>.*<\/nodes>/, "<nodes/>")
@@ -113,23 +113,23 @@ test("a CIB that names nodes in its location constraints only, as those of Heart
     .replace("<constraints/>", `<constraints>${rule}</constraints>`);
   const { out } = await run("--file", "-").finally(() => (document = CIB));
   expect(out).toMatch(/^ {2}n7 +4m0s by pdu$/m);
-  expect(out).toMatch(/^web +4m42s in all$/m);
+  expect(out).toMatch(/^web +4m42s in total$/m);
 });
 
-test("what does not move by itself has no budget", async () => {
+test("rejects a group member, which does not fail over by itself", async () => {
   expect(await run("ip")).toMatchObject({
     exit: 105,
-    errors: expect.stringMatching(/no group or single resource ip: a member of a group moves/),
+    errors: expect.stringMatching(/no group or standalone resource ip: group members fail over/),
   });
 });
 
-test("a machine that is no node uses the timers of the node that it asks", async () => {
+test("uses the timers of the queried node", async () => {
   timers = { deadTimeMs: 5_000, beatIntervalMs: 500, electionMs: 4_000 };
   onTestFinished(() => (timers = undefined));
   const { out, errors } = await run("web", "--output-as", "json");
   expect([JSON.parse(out).noticeMs, errors]).toEqual([9_500, ""]);
 });
 
-test("if that node does not report its timers, the budget says which ones it assumes", async () => {
+test("warns that it assumes defaults if the node reports no timers", async () => {
   expect((await run("web")).errors).toMatch(/does not report its timers.*default/);
 });

@@ -1,6 +1,6 @@
 /**
- * `quorate budget`: how long a failover may take by the configuration, what does not fit into it,
- * and how long the last one took.
+ * `quorate budget`: shows the worst-case failover time, any conflicting timeouts, and the duration
+ * of the last failover.
  */
 import { type Cib, attribute, child, descendants } from "@quorate/cib";
 import {
@@ -30,8 +30,11 @@ export function addBudgetCommand(program: Command, cli: Cli): void {
   withOutputAs(
     program
       .command("budget [group]")
-      .description("how long a failover may take by the configuration, and took the last time")
-      .option("-f, --file <file>", "of this CIB (- for standard input) instead of the running one"),
+      .description("show the worst-case failover time and the last measured one")
+      .option(
+        "-f, --file <file>",
+        "use this CIB (- for standard input) instead of the running one",
+      ),
   ).action(
     cli.action((group: string | undefined, options: Options) => tellBudget(cli, group, options)),
   );
@@ -47,8 +50,8 @@ async function tellBudget(
   const all = budgetOf(cib, settings, cli.environment.wallMs());
   const groups = all.groups.filter(({ id }) => group === undefined || id === group);
   if (group !== undefined && groups.length === 0) {
-    const advice = "a member of a group moves with it, and an instance of a clone does not move";
-    throw new CommandFailure(EXIT.notFound, `no group or single resource ${group}: ${advice}`);
+    const advice = "group members fail over with their group, and clone instances do not fail over";
+    throw new CommandFailure(EXIT.notFound, `no group or standalone resource ${group}: ${advice}`);
   }
   const measured = file === undefined ? await lastFailovers(cli) : new Map();
   const budget = { ...all, groups };
@@ -67,7 +70,9 @@ export function budgetOf(cib: Cib, settings: NoticeSettings, nowMs: number): Fai
   return failoverBudget({ cib, nodes, graph, settings });
 }
 
-/** A document that no cluster has run may leave the nodes out: then others name them. */
+/**
+ * A CIB that was never used may list no nodes. Then use the names in fence devices or constraints.
+ */
 function nodesOf(cib: Cib): readonly string[] {
   const listed = fullNodes(cib);
   if (listed.length > 0) return listed;
@@ -76,7 +81,7 @@ function nodesOf(cib: Cib): readonly string[] {
   return [...new Set(fed.length > 0 ? fed : preferredNodes(cib))];
 }
 
-/** Of location constraints, which is all that a CIB of Heartbeat may have. */
+/** Returns the nodes named in location constraints. A Heartbeat 2 CIB may name them only there. */
 function preferredNodes({ root }: Cib): readonly string[] {
   const constraints = child(child(root, "configuration") ?? root, "constraints");
   return [...descendants(constraints ?? root)].flatMap((element) => {
@@ -94,7 +99,7 @@ const DEFAULT_SETTINGS: NoticeSettings = {
   electionMs: 2_000,
 };
 
-/** Of the node that is asked, which need not be this machine or belong to its cluster. */
+/** Returns the timers of the queried node, which may be remote or in another cluster. */
 export async function runningSettings(cli: Cli): Promise<NoticeSettings> {
   const { timers, node } = await (await cli.client()).status();
   if (timers !== undefined) return timers;
@@ -102,13 +107,13 @@ export async function runningSettings(cli: Cli): Promise<NoticeSettings> {
   const own = isLocal ? await configuredSettings(cli) : null;
   if (own !== null) return own;
   cli.environment.writeError(
-    `warning: ${node} has an older version that does not report its timers, so the default ones ` +
+    `warning: ${node} runs an older version that does not report its timers, so the defaults ` +
       "are assumed. Run this command on a node for exact times\n",
   );
   return DEFAULT_SETTINGS;
 }
 
-/** For a CIB in a file: of this machine's configuration, or the defaults if it is no node. */
+/** Returns the timers to use for a CIB file: this node's, or the defaults if it is not a node. */
 export async function noticeSettings(cli: Cli): Promise<NoticeSettings> {
   return (await configuredSettings(cli)) ?? DEFAULT_SETTINGS;
 }
@@ -122,7 +127,7 @@ async function configuredSettings(cli: Cli): Promise<NoticeSettings | null> {
   return detectionTimers(loadConfig({ file, env: {} }));
 }
 
-/** By group; as far back as the cluster remembers. */
+/** Returns each group's last failover among the events that the cluster still stores. */
 async function lastFailovers(cli: Cli): Promise<ReadonlyMap<string, MeasuredFailover>> {
   const last = new Map<string, MeasuredFailover>();
   let failure: Error | null = null;

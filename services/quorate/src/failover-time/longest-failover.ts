@@ -1,10 +1,10 @@
-/** How long a failover of a PVFS2 server may take by the configuration of its cluster. */
+/** Computes the worst-case failover time of the PVFS2 servers from the cluster configuration. */
 import type { Cib } from "@quorate/cib";
 import type { Cli } from "@quorate/cli";
 import { type FailoverTime, clusterParts } from "@quorate/pvfs2";
 import { budgetOf, noticeSettings } from "./budget.ts";
 
-/** Null: none of them would fail over. */
+/** Returns null if no server can fail over. */
 export async function longestFailover(cli: Cli, cib: Cib): Promise<FailoverTime | null> {
   const servers = new Set(clusterParts(cib).daemons.map(({ top }) => top));
   const { groups } = budgetOf(cib, await noticeSettings(cli), cli.environment.wallMs());

@@ -1,12 +1,12 @@
-/** The time budget of failovers as text. Pure. */
+/** Formats the failover time budget as text. Pure. */
 import { type TimeText, alarmLine, spanText } from "@quorate/terminal";
 import type { FailoverBudget, FenceBudget, GroupBudget } from "@quorate/policy-engine";
 
-/** A failover as the cluster saw it. */
+/** A past failover, as recorded in the cluster's events. */
 export interface MeasuredFailover {
   readonly from: string;
   readonly to: string;
-  /** Since `from` was declared lost. */
+  /** The time from declaring `from` lost until the failover completed. */
   readonly elapsedMs: number;
   readonly atMs: number;
 }
@@ -32,10 +32,10 @@ export function renderBudget(
     ...rows.map(([label, text]) => (text === "" ? label : `${label.padEnd(width)}${text}`)),
   ]);
   return [
-    "The longest time that a failover may take, by the configuration",
+    "Worst-case failover time with this configuration",
     "",
     ...lines,
-    ...(warnings.length === 0 ? [] : ["", "Time-outs that do not fit into each other:"]),
+    ...(warnings.length === 0 ? [] : ["", "Conflicting timeouts:"]),
     ...warnings.map(({ message }) => alarmLine(1, message)),
     "",
   ].join("\n");
@@ -49,16 +49,16 @@ function noticeRows(noticeMs: number, pauseToleranceMs: number): readonly Row[] 
 }
 
 function fencingRows(fencing: FailoverBudget["fencing"]): readonly Row[] {
-  if (fencing === null) return [["Until it is fenced", "not at all: fencing is disabled"]];
+  if (fencing === null) return [["Until it is fenced", "skipped: fencing is disabled"]];
   return [
     ["Until it is fenced, if the first attempt succeeds:", ""],
     ...fencing.map((budget): Row => [`  ${budget.node}`, wayText(budget)]),
   ];
 }
 
-/** `60s by ipmi2, else pdu1 and pdu2`. */
+/** Describes a node's fencing path, for example `60s by ipmi2, else pdu1 and pdu2`. */
 function wayText({ steps, maxMs }: FenceBudget): string {
-  if (steps.length === 0) return "never: no fence device can switch it";
+  if (steps.length === 0) return "never: no fence device covers it";
   const levels = [...new Set(steps.map(({ level }) => level))].map((level) =>
     steps
       .filter((step) => step.level === level)
@@ -73,12 +73,12 @@ function groupRows(
   last: MeasuredFailover | null,
   timeText: TimeText,
 ): readonly Row[] {
-  const before = starts.length === 0 ? "is not started as it is configured" : "never";
+  const before = starts.length === 0 ? "would not start with this configuration" : "never";
   const rows: readonly Row[] = [
-    [id, maxMs === null ? before : `${spanText(maxMs)} in all`],
+    [id, maxMs === null ? before : `${spanText(maxMs)} in total`],
     ...starts.map(({ resource, task, maxMs: ms }): Row => [`  ${task} ${resource}`, spanText(ms)]),
   ];
   if (last === null) return rows;
   const took = `${spanText(last.elapsedMs)} after ${last.from} was declared lost`;
-  return [...rows, [`  last time: ${took}, ${timeText(last.atMs)}`, ""]];
+  return [...rows, [`  last failover: ${took}, ${timeText(last.atMs)}`, ""]];
 }

@@ -1,7 +1,7 @@
 /**
- * `quorate init --adopt`: a cluster whose addresses and passwords stand in files becomes one that
- * has them itself. It is run on one node after the other, and nothing stops: until the last node is
- * ready all use the nats-servers as they were.
+ * `quorate init --adopt`: converts a cluster configured in files into one that manages its own
+ * addresses and keys. It runs on each node in turn without downtime: all nodes keep using the old
+ * NATS configuration until the last node is ready.
  */
 import type { QuorateClient } from "@quorate/client";
 import { type Cli, CommandFailure, EXIT, lookUntil } from "@quorate/cli";
@@ -25,7 +25,7 @@ import { findNode } from "./node-files.ts";
 export interface Adopted {
   readonly cluster: string;
   readonly node: string;
-  /** Nodes on which the command has to run yet. */
+  /** The nodes on which the command still has to run. */
   readonly left: readonly string[];
 }
 
@@ -41,13 +41,14 @@ const BUS_FILE = `${CONFIG_FOLDER}/nats-server.conf`;
 const BUS_UNIT = "quorate-nats-server";
 const READY_SECONDS = 60;
 
-/** May be repeated: it goes on where it was interrupted. */
+/** Safe to repeat: resumes where it was interrupted. */
 export async function adoptCluster(cli: Cli, machine: FoundingMachine): Promise<Adopted> {
   const say = (text: string): void => cli.environment.writeError(`${text} ...\n`);
   const { loadConfig, readFormerBus } = await import("@quorate/runtime");
   const present = await findNode();
   if (present === null) {
-    const message = "this machine is no node yet: `quorate init` makes a cluster, without --adopt";
+    const message =
+      "this machine is not a node yet. To create a cluster, run `quorate init` without --adopt";
     throw new CommandFailure(EXIT.notFound, message);
   }
   const config = loadConfig({ file: CONFIG_FILE, env: {} });
@@ -57,7 +58,7 @@ export async function adoptCluster(cli: Cli, machine: FoundingMachine): Promise<
     const adoption = { client, config, machine };
     await demandReadiness(adoption);
     const network = await commonNetwork(adoption);
-    say(`Giving ${node} the addresses and keys of the cluster ${cluster}`);
+    say(`Writing the addresses and keys of cluster ${cluster} on ${node}`);
     await writeFiles(config, network);
   } else if ((await readFormerBus(paths)) === null) return { cluster, node, left: [] };
   await machine.restartServices(say);
@@ -75,14 +76,15 @@ async function demandReadiness({ client, config, machine }: Adoption): Promise<v
   const refuse = (exit: number, message: string): never => {
     throw new CommandFailure(exit, message);
   };
-  if (!haveQuorum) refuse(EXIT.noQuorum, "this node has no quorum: `quorate status` says why");
+  if (!haveQuorum) refuse(EXIT.noQuorum, "this node has no quorum: see `quorate status`");
   if (featureLevel < DOCUMENTS_LEVEL) {
-    const advice = "when all nodes have this version, run `quorate upgrade finish` first";
-    refuse(EXIT.unavailable, `the cluster still works as an older version: ${advice}`);
+    const advice = "upgrade all nodes, then run `quorate upgrade finish` first";
+    refuse(EXIT.unavailable, `the cluster's feature level is too low: ${advice}`);
   }
   if (!(await machine.isActive(BUS_UNIT))) {
-    const advice = "a nats-server that you run yourself stays yours, with `nats:` in quorate.yaml";
-    refuse(EXIT.unavailable, `${BUS_UNIT}.service does not run here: ${advice}`);
+    const advice =
+      "Quorate cannot adopt a nats-server that you manage. Keep using `nats:` in quorate.yaml";
+    refuse(EXIT.unavailable, `${BUS_UNIT}.service is not running here: ${advice}`);
   }
   const variables = [
     ...(await machine.unitVariables()),
@@ -91,10 +93,10 @@ async function demandReadiness({ client, config, machine }: Adoption): Promise<v
   const login = variables.find((name) => name.startsWith("QUORATE_NATS_"));
   if (login !== undefined) {
     const advice =
-      "put it into `nats` of quorate.yaml instead, restart the services, and try again";
+      "move the setting to `nats` in quorate.yaml, restart the services, and try again";
     refuse(
       EXIT.configuration,
-      `${login} is set for the services, which would not log in to the new bus: ${advice}`,
+      `${login} is set for the services and would break their new NATS login: ${advice}`,
     );
   }
   const weakness = weaknessOfKey((await readKeyRing(config.paths)).key);
@@ -107,7 +109,7 @@ async function demandReadiness({ client, config, machine }: Adoption): Promise<v
   if (obstacles.length > 0) refuse(EXIT.unavailable, obstacles.join("\n"));
 }
 
-/** The first node gives the cluster what its file says; that of the others must say the same. */
+/** The first node stores its file's network in the cluster. Later nodes' files must match it. */
 async function commonNetwork({ client, config }: Adoption): Promise<ClusterNetwork> {
   const { networkOfConfig } = await import("@quorate/runtime");
   const own = networkOfConfig(config, await portsOf(config));
@@ -138,12 +140,12 @@ async function commonNetwork({ client, config }: Adoption): Promise<ClusterNetwo
   ];
   if (differences.length === 0) return kept.network;
   const message =
-    "quorate.yaml of this node says something else than that of the node that was taken over first: " +
+    "this node's quorate.yaml differs from that of the first adopted node: " +
     `${differences.join("; ")}. Correct the file, or use \`quorate network\``;
   throw new CommandFailure(EXIT.configuration, message);
 }
 
-/** Those that are in use stay as they are. */
+/** Keeps the NATS ports that are already in use. */
 async function portsOf({ nats }: QuorateConfig): Promise<ClusterNetwork["ports"]> {
   const { readText } = await import("@quorate/runtime");
   const bus = await readText(BUS_FILE).catch(() => "");
@@ -156,7 +158,7 @@ async function portsOf({ nats }: QuorateConfig): Promise<ClusterNetwork["ports"]
   };
 }
 
-/** quorate.yaml comes last: until then all is as before. */
+/** Writes quorate.yaml last, so that an interruption leaves the old configuration in effect. */
 async function writeFiles(config: QuorateConfig, network: ClusterNetwork): Promise<void> {
   const runtime = await import("@quorate/runtime");
   const { cluster, node, paths, nats } = config;
@@ -176,11 +178,14 @@ async function readNetwork(
   if (kept === null) return null;
   const parsed = parseNetwork(kept.text);
   if (parsed.ok) return { network: parsed.value, version: kept.version };
-  const message = `the network of this cluster cannot be read here: ${parsed.error.join("; ")}`;
+  const message = `cannot parse the cluster's network configuration: ${parsed.error.join("; ")}`;
   throw new CommandFailure(EXIT.badData, message);
 }
 
-/** Returns the nodes that are left. The services have just started, and may look for a leader. */
+/**
+ * Marks this node as adopted and returns the nodes that are not. Retries, because the services have
+ * just restarted and may have no leader yet.
+ */
 async function leaveFormer(client: QuorateClient, node: string): Promise<readonly string[]> {
   const left = await lookUntil(
     () =>
@@ -196,7 +201,7 @@ async function leaveFormer(client: QuorateClient, node: string): Promise<readonl
     { seconds: READY_SECONDS },
   );
   if (left !== null) return left;
-  throw notYet(`${node} does not take part in its cluster`);
+  throw notYet(`${node} has not rejoined its cluster`);
 }
 
 async function waitForBus(client: QuorateClient, { node, paths }: QuorateConfig): Promise<void> {
@@ -210,12 +215,12 @@ async function waitForBus(client: QuorateClient, { node, paths }: QuorateConfig)
     },
     { seconds: READY_SECONDS },
   );
-  if (isReady === null) throw notYet("the nodes do not hear each other as they should");
+  if (isReady === null) throw notYet("the nodes have not reconnected");
 }
 
 function notYet(what: string): CommandFailure {
   const message =
-    `after ${READY_SECONDS} s ${what}: \`quorate status\` and \`journalctl -u quorate-policy-engine\` ` +
-    "say why. Then run this command again";
+    `${what} after ${READY_SECONDS} s. Check \`quorate status\` and ` +
+    "`journalctl -u quorate-policy-engine`, then run this command again";
   return new CommandFailure(EXIT.timeout, message);
 }

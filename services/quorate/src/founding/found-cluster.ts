@@ -1,4 +1,4 @@
-/** `quorate init`: makes a cluster of this machine alone, which others can join. */
+/** `quorate init`: bootstraps a single-node cluster that other machines can join. */
 import { randomBytes } from "node:crypto";
 import type { QuorateClient } from "@quorate/client";
 import { type Cli, CommandFailure, EXIT, lookUntil } from "@quorate/cli";
@@ -33,7 +33,7 @@ export interface Founded {
   readonly network: ClusterNetwork;
 }
 
-/** May be repeated: it goes on where it was interrupted. */
+/** Safe to repeat: resumes where it was interrupted. */
 export async function foundCluster(
   cli: Cli,
   options: InitOptions,
@@ -79,7 +79,7 @@ async function prepare(
   const network = { nodes: [{ name: node, address, witness: false }], links, ports };
   const obstacles = await machine.obstacles({ tcp: Object.values(ports), udp: [BEAT_PORT] });
   if (obstacles.length > 0) throw new CommandFailure(EXIT.unavailable, obstacles.join("\n"));
-  say(`Making the cluster ${cluster} with ${node} (${address})`);
+  say(`Creating the cluster ${cluster} with ${node} (${address})`);
   const clusterKey = randomBytes(KEY_BYTES).toString("hex");
   await writeNodeFiles({ cluster, node, network, clusterKey });
   await markTolerancePending((await pathsOf({ cluster, node })).data, options.pauseTolerance);
@@ -92,9 +92,10 @@ function continued(present: FoundNode, options: InitOptions): Founded {
   const isSame = wanted.cluster === cluster && wanted.node === node;
   if (isSame && secure && network !== null) return { cluster, node, network };
   const advice = isSame
-    ? "the cluster is there, and has its addresses in files: `quorate init --adopt` takes it over"
-    : "to make another cluster of it, remove it there first (quorate node remove), and move /etc/quorate and /var/lib/quorate away";
-  const message = `this machine is ${node} of the cluster ${cluster}; ${advice}`;
+    ? "it is configured in files. To convert it, run `quorate init --adopt`"
+    : "to create a new cluster, first run `quorate node remove` for it in that cluster, " +
+      "and move /etc/quorate and /var/lib/quorate away";
+  const message = `this machine is already ${node} of the cluster ${cluster}; ${advice}`;
   throw new CommandFailure(EXIT.exists, message);
 }
 
@@ -109,8 +110,8 @@ async function isFounded(client: QuorateClient): Promise<void> {
   );
   if (isThere !== null) return;
   const message =
-    `the services run, and the node does not take part after ${START_SECONDS} s: \`quorate status\` ` +
-    "and `journalctl -u quorate-policy-engine` say why. Then run this command again";
+    `the services are running, but the node is not online after ${START_SECONDS} s. Check ` +
+    "`quorate status` and `journalctl -u quorate-policy-engine`, then run this command again";
   throw new CommandFailure(EXIT.timeout, message);
 }
 

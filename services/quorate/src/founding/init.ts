@@ -1,4 +1,4 @@
-/** `quorate init` and `join`: a cluster is made, and grows. */
+/** `quorate init` and `quorate join`: create a cluster and add nodes to it. */
 import type { JoinClient } from "@quorate/client";
 import { type Cli, CommandFailure, EXIT, addToldChange, exitOfCode, lookUntil } from "@quorate/cli";
 import { type QuorateError, isQuorateError } from "@quorate/core";
@@ -11,19 +11,22 @@ import { type FoundingMachine, foundingMachine } from "./machine.ts";
 import { joinCommand } from "./join-command.ts";
 
 const INIT_HELP = `
-Makes a cluster of this machine, with keys and certificates of its own, and prints the command with
-which other machines join. May be repeated: it goes on where it was interrupted.
+Creates a single-node cluster with new keys and certificates, and prints the
+command that other machines run to join. Safe to repeat after an interruption.
 
-The cluster property pause-tolerance says how long a silent node may take to resume before it is
-fenced. Its default depends on this machine: 3s on hardware, 10s on a virtual machine or in a
-container, 30s in a public cloud. The timing of an existing cluster is never changed.
+The cluster property pause-tolerance sets how long a silent node may take to
+resume before it is fenced. Its default depends on this machine: 3s on
+hardware, 10s on a virtual machine or in a container, 30s in a public cloud.
+The timing of an existing cluster is never changed.
 
---adopt makes such a cluster of one whose addresses, keys and nats-servers are configured in files. Run
-it on one node after the other; nothing stops. The files of before stay beside the new ones, as
-*.before-adopt.`;
+--adopt converts a cluster whose addresses, keys and nats-servers are configured
+in files into one that manages them itself. Run it on each node in turn;
+resources keep running. The old files are kept as *.before-adopt.`;
+
 const JOIN_HELP = `
-HOST is any node of the cluster. \`quorate token\`, on a node, prints the whole command. May be
-repeated: it goes on where it was interrupted. The token can also come from standard input (--token -).`;
+HOST is any node of the cluster. Run \`quorate token\` on a node to get the full
+command. Use --token - to read the token from standard input. Safe to repeat
+after an interruption.`;
 
 export function addInitCommands(
   program: Command,
@@ -36,27 +39,27 @@ export function addInitCommands(
   ];
   const making = program
     .command("init")
-    .description("make a cluster of this machine, which others can join")
-    .option("--cluster <name>", "name of the cluster (default: quorate)")
-    .option("--node <name>", "name of this machine in the cluster (default: its host name)")
-    .option("--address <address>", "address under which the others reach it")
-    .option("--link <name=address>", "its address in a further network; may be repeated", collect)
+    .description("create a cluster on this machine for others to join")
+    .option("--cluster <name>", "cluster name (default: quorate)")
+    .option("--node <name>", "node name (default: the host name)")
+    .option("--address <address>", "address at which other nodes reach this one")
+    .option("--link <name=address>", "address on an additional network (repeatable)", collect)
     .option("--pause-tolerance <time>", "how long a node may pause (default: by platform)")
-    .option("--adopt", "take over the cluster of this node, which has its addresses in files")
+    .option("--adopt", "convert this node's cluster, which is configured in files")
     .addHelpText("after", INIT_HELP);
   addToldChange(cli, making, (on, options: GivenInitOptions) =>
     options.adopt === true ? adoption(on, options, machine()) : init(on, options, machine()),
   );
   const joining = program
     .command("join <host[:port]>")
-    .description("make this machine a node of a cluster that runs")
-    .requiredOption("--token <token>", "what `quorate init` or `quorate token` printed")
-    .option("--node <name>", "name of this machine in the cluster (default: its host name)")
-    .option("--address <address>", "address under which the others reach it")
-    .option("--link <name=address>", "its address in a further network; may be repeated", collect)
-    .option("--replace", "this machine takes the place of the one that had its name")
-    .option("--witness", "it votes, and runs nothing")
-    .option("--force", "join although something is wrong with this machine")
+    .description("add this machine to a running cluster")
+    .requiredOption("--token <token>", "join token from `quorate init` or `quorate token`")
+    .option("--node <name>", "node name (default: the host name)")
+    .option("--address <address>", "address at which other nodes reach this one")
+    .option("--link <name=address>", "address on an additional network (repeatable)", collect)
+    .option("--replace", "replace the existing node of the same name")
+    .option("--witness", "join as a witness, which votes but runs no resources")
+    .option("--force", "join even if the preflight checks find errors")
     .addHelpText("after", JOIN_HELP);
   addToldChange(cli, joining, (on, host: string, options: JoinOptions) =>
     join(on, host, { options, machine: machine(), version: program.version() ?? "" }),
@@ -71,9 +74,9 @@ async function init(cli: Cli, options: InitOptions, machine: FoundingMachine): P
   const { cluster, node, tolerance } = await foundCluster(cli, options, machine);
   const { command, until, expiresAt } = await joinCommand(cli);
   cli.note({ cluster, node, command, expiresAt, pauseTolerance: tolerance });
-  cli.print(`The cluster ${cluster} runs on ${node}. On each machine that is to join it, run:`);
+  cli.print(`The cluster ${cluster} is running on ${node}. To add a machine, run this on it:`);
   cli.print(`\n  ${command}\n`);
-  cli.printText(`That counts until ${until}; \`quorate token\` prints a new one.`);
+  cli.printText(`The token is valid until ${until}; \`quorate token\` prints a new one.`);
   cli.printText(`\n${toleranceText(tolerance)}`);
   return EXIT.ok;
 }
@@ -88,7 +91,10 @@ async function adoption(
     throw new CommandFailure(EXIT.usage, `--adopt does not change the cluster's timing: ${advice}`);
   }
   if ([name, own, address, link].some((given) => given !== undefined)) {
-    throw new CommandFailure(EXIT.usage, "--adopt takes all else from the files of the node");
+    throw new CommandFailure(
+      EXIT.usage,
+      "--adopt reads its settings from quorate.yaml: omit --cluster, --node, --address and --link",
+    );
   }
   const { cluster, node, left } = await adoptCluster(cli, machine);
   cli.note({ cluster, node, left });
@@ -96,16 +102,16 @@ async function adoption(
     cli.printText(`${node} is ready. Run the same command on ${left.join(", ")}`);
     return EXIT.ok;
   }
-  cli.printText(`The cluster ${cluster} has its addresses and keys itself, and is encrypted.`);
+  cli.printText(`The cluster ${cluster} now manages its own addresses and keys, and is encrypted.`);
   // The bus has just restarted, so the cluster may still be electing a leader
   const invitation = await lookUntil(() => joinCommand(cli), { seconds: ELECTION_SECONDS });
   if (invitation === null) {
-    cli.printText("`quorate token` prints the command with which another machine joins it.");
+    cli.printText("To add a machine, run `quorate token` for a join command.");
     return EXIT.ok;
   }
   const { command, expiresAt } = invitation;
   cli.note({ command, expiresAt });
-  cli.print(`Another machine joins it with:\n\n  ${command}\n`);
+  cli.print(`To add a machine, run this on it:\n\n  ${command}\n`);
   return EXIT.ok;
 }
 
@@ -127,7 +133,7 @@ async function join(
     const asked = { calls, host: hostOf(address), options: { ...options, token: given } };
     const { cluster, node, online } = await joinCluster(cli, { ...own, ...asked });
     cli.note({ cluster, node, online });
-    cli.printText(`${node} belongs to the cluster ${cluster}. Online: ${online.join(", ")}`);
+    cli.printText(`${node} has joined the cluster ${cluster}. Online: ${online.join(", ")}`);
     return EXIT.ok;
   } catch (error) {
     throw isQuorateError(error) ? refusal(error, address) : error;
@@ -136,14 +142,11 @@ async function join(
   }
 }
 
-/**
- * The message says what to do. What is advised elsewhere is about a cluster that this machine is
- * in.
- */
+/** Drops the error code's standard advice, which assumes that this machine is already a node. */
 function refusal({ code, message }: QuorateError, address: string): CommandFailure {
   const isNoControlPort = code === "QUORATE_DISCONNECTED" && /SSL|TLS/.test(message);
   const text = isNoControlPort
-    ? `${address} is not the control port of a node, which is ${CONTROL_PORT} unless it was changed`
+    ? `${address} is not a node's control port (the default is ${CONTROL_PORT})`
     : message;
   return new CommandFailure(exitOfCode(code), text);
 }
@@ -151,7 +154,7 @@ function refusal({ code, message }: QuorateError, address: string): CommandFailu
 const ELECTION_SECONDS = 30;
 const CONTROL_PORT = 7_421;
 
-/** An IPv6 address may stand without brackets. */
+/** Appends the default port if there is none. Accepts an IPv6 address without brackets. */
 function addressOf(host: string): string {
   if (/^[^:]*:\d+$|^\[.*\]:\d+$/.test(host)) return host;
   const isBare = host.includes(":") && !host.startsWith("[");

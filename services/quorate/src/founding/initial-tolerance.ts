@@ -1,7 +1,7 @@
 /**
  * Sets `pause-tolerance` in the cluster that `quorate init` creates. The command can be repeated,
- * also on a cluster that has run for years, whose timing must not change. So a marker file records
- * that the property is still to be written; it holds the value of `--pause-tolerance`, if any.
+ * even on a long-running cluster whose timing must not change. A marker file therefore records that
+ * the property still has to be written. It holds the value of `--pause-tolerance`, if any.
  */
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -17,7 +17,7 @@ import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import { type Platform, platformText, recommendedPauseTolerance } from "@quorate/preflight";
 
 export interface ToleranceChoice {
-  /** Null: an existing cluster does not have the property. */
+  /** Null if an existing cluster does not set the property. */
   readonly value: string | null;
   readonly source: "platform" | "option" | "existing";
   readonly platform: Platform;
@@ -64,13 +64,13 @@ export async function applyInitialTolerance(
   await rm(marker, { force: true });
   if (given !== undefined && readClusterOption(NAME, given) !== clusterValue(cib, NAME)) {
     const advice = `run \`quorate property set ${NAME}=${given}\``;
-    const message = `the cluster exists already, and init does not change its timing: ${advice}`;
+    const message = `the cluster already exists, and init does not change its timing: ${advice}`;
     throw new CommandFailure(EXIT.exists, message);
   }
   return { value: current, source: "existing", platform };
 }
 
-/** What was chosen, why, and how to change it. */
+/** Explains the chosen value and how to change it. */
 export function toleranceText({ value, source, platform }: ToleranceChoice): string {
   const change = `To change it: quorate property set ${NAME}=TIME`;
   if (source === "existing") return `${NAME} stays ${value ?? "unset"}. ${change}`;

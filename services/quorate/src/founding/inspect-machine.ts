@@ -1,4 +1,4 @@
-/** What `quorate preflight` would say of this machine, before it joins. */
+/** Runs the `quorate preflight` checks on this machine before it joins. */
 import type { ClusterDescription, JoinClient, PreflightFinding } from "@quorate/client";
 import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
 import { isQuorateError } from "@quorate/core";
@@ -7,9 +7,9 @@ import { type Membership, pathsOf } from "./node-files.ts";
 
 export interface Inspection {
   readonly calls: Pick<JoinClient, "inspectMachine">;
-  /** `force`: joins although something is wrong with the machine. */
+  /** With `force`, the machine joins even if a check finds an error. */
   readonly options: { readonly token: string; readonly force?: boolean };
-  /** Of this program. */
+  /** The Quorate version on this machine. */
   readonly version: string;
 }
 
@@ -19,9 +19,9 @@ export interface Newcomer extends Membership {
 }
 
 /**
- * Tells what is wrong. If the machine cannot be looked at, it joins all the same: `quorate
- * preflight` looks again later. @throws CommandFailure when something will fail, or data are in
- * danger
+ * Prints the problems found. If the checks cannot run, the machine joins anyway, since `quorate
+ * preflight` can check it later.
+ * @throws CommandFailure if a check finds an error and `force` is not set
  */
 export async function refuseUnfit(
   cli: Cli,
@@ -31,13 +31,13 @@ export async function refuseUnfit(
   const tell = (text: string): void => cli.environment.writeError(`${text}\n`);
   const rows = await inspect(inspection, newcomer).catch((error: unknown) => {
     if (!isQuorateError(error)) throw error;
-    tell(`WARNING: nobody could look at this machine: ${error.message}`);
+    tell(`WARNING: could not run the preflight checks: ${error.message}`);
     return [];
   });
   const wrong = rows.filter(({ level }) => level !== "ok");
   for (const row of wrong) tell(findingText(row));
   if (inspection.options.force === true || wrong.every(({ level }) => level !== "error")) return;
-  const message = "this machine is not fit for the cluster. With --force it joins all the same";
+  const message = "this machine failed the preflight checks. Fix the errors, or use --force";
   throw new CommandFailure(EXIT.unavailable, message);
 }
 

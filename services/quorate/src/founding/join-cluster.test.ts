@@ -1,7 +1,4 @@
-/**
- * What a machine finds out before it changes anything. The rest: founding.test.ts of the
- * integration tests.
- */
+/** Tests the checks that run before `join` changes anything. System tests cover the rest. */
 import type { Cli } from "@quorate/cli";
 import { DEFAULT_PORTS, networkText } from "@quorate/core";
 import { expect, test } from "vitest";
@@ -23,14 +20,17 @@ function join(wallMs: number, network = NETWORK): Promise<unknown> {
 }
 
 test.each([
-  { ms: 3_600_000, want: /is 3600 s behind that of 10\.0\.0\.1: set the clocks first/ },
-  { ms: -61_000, want: /is 61 s ahead of that of 10\.0\.0\.1/ },
-])("clocks that are apart are set first: $ms", async ({ ms, want }) => {
+  {
+    ms: 3_600_000,
+    want: /is 3600 s behind the clock of 10\.0\.0\.1: synchronize the clocks first/,
+  },
+  { ms: -61_000, want: /is 61 s ahead of the clock of 10\.0\.0\.1/ },
+])("refuses to join with a clock offset of $ms ms", async ({ ms, want }) => {
   await expect(join(NOW_MS + ms)).rejects.toThrow(want);
 });
 
-test("a network from the future is not guessed at", async () => {
+test("rejects a network document with unknown fields", async () => {
   await expect(join(NOW_MS, '{"nodes":[],"rings":[]}')).rejects.toThrow(
-    /does not understand: rings/,
+    /cannot parse the cluster's network configuration: rings/,
   );
 });

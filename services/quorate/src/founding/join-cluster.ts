@@ -1,4 +1,4 @@
-/** `quorate join`: makes this machine a node of a cluster that runs. */
+/** `quorate join`: adds this machine to a running cluster. */
 import type { JoinClient } from "@quorate/client";
 import { type Cli, CommandFailure, EXIT, lookUntil } from "@quorate/cli";
 import { type ClusterNetwork, parseNetwork } from "@quorate/core";
@@ -16,7 +16,7 @@ export interface JoinOptions {
   readonly link?: readonly string[];
   readonly replace?: boolean;
   readonly witness?: boolean;
-  /** Joins although something is wrong with the machine. */
+  /** Join even if the preflight checks find errors. */
   readonly force?: boolean;
 }
 
@@ -28,20 +28,20 @@ export interface Joined {
 }
 
 const JOIN_SECONDS = 180;
-/** Certificates and tokens count by the clock, and logs are compared by it. */
+/** Maximum clock offset. Certificates, tokens and log timestamps all depend on the clock. */
 const CLOCK_MS_MAX = 60_000;
 
 export interface Joining {
   readonly calls: JoinClient;
-  /** Node that is asked. */
+  /** The host of the cluster node being contacted. */
   readonly host: string;
   readonly options: JoinOptions;
   readonly machine: FoundingMachine;
-  /** Of this program. */
+  /** The Quorate version on this machine. */
   readonly version: string;
 }
 
-/** May be repeated: it goes on where it was interrupted. */
+/** Safe to repeat: resumes where it was interrupted. */
 export async function joinCluster(cli: Cli, joining: Joining): Promise<Joined> {
   const { calls, host, options, machine } = joining;
   const { token, witness = false, replace = false } = options;
@@ -59,7 +59,7 @@ export async function joinCluster(cli: Cli, joining: Joining): Promise<Joined> {
   const place = { node, ...(await ownPlace(network, joining, node)) };
   if (present === null) {
     await refuseObstacles(network, machine);
-    say("Looking whether this machine is fit for the cluster");
+    say("Running preflight checks on this machine");
     const own = { cluster, node, description, clock };
     await refuseUnfit(cli, joining, own);
   }
@@ -70,15 +70,15 @@ export async function joinCluster(cli: Cli, joining: Joining): Promise<Joined> {
   await writeNodeFiles({ cluster, node, clusterKey, network: readNetwork(entry.network) });
   say("Starting the services");
   await machine.startUnits({ witness });
-  say("Getting the data of the cluster");
+  say("Fetching the cluster's data");
   const online = await becomeMember(cli, () => calls.admitNode({ token, node }));
   return { cluster, node, online };
 }
 
 function refuseOther({ cluster, node, secure }: FoundNode, wanted: string): void {
   if (cluster === wanted && secure) return;
-  const advice = "move /etc/quorate and /var/lib/quorate away if it is to leave that for good";
-  const message = `this machine is ${node} of the cluster ${cluster}; ${advice}`;
+  const advice = "to leave that cluster permanently, move /etc/quorate and /var/lib/quorate away";
+  const message = `this machine is already ${node} of the cluster ${cluster}; ${advice}`;
   throw new CommandFailure(EXIT.exists, message);
 }
 
@@ -102,13 +102,16 @@ async function ownPlace(
       ? await machine.addressTowards(host)
       : accept(chooseAddress(machine.addresses(), { given, named: [] }));
   if (address === null) {
-    throw new CommandFailure(EXIT.usage, `no way leads to ${host}: give --address`);
+    throw new CommandFailure(
+      EXIT.usage,
+      `no route to ${host}: give this machine's address with --address`,
+    );
   }
   const links = { ...ownLinks(network, node, machine), ...accept(readLinks(options.link ?? [])) };
   return { address, links };
 }
 
-/** Its address in each network of the cluster that it is connected to. */
+/** Returns this machine's address on each cluster link whose subnet it is connected to. */
 function ownLinks(
   { links }: ClusterNetwork,
   node: string,
@@ -141,8 +144,8 @@ async function becomeMember(cli: Cli, admit: () => Promise<void>): Promise<reado
     { seconds: JOIN_SECONDS },
   );
   if (online !== null) return online;
-  const reason = isAdmitted || why === "" ? "`quorate status` says what it waits for" : why;
-  const message = `after ${JOIN_SECONDS} s this machine does not take part: ${reason}. Run the same command again to go on`;
+  const reason = isAdmitted || why === "" ? "see `quorate status`" : why;
+  const message = `this machine is not online after ${JOIN_SECONDS} s: ${reason}. Run the same command again to resume`;
   throw new CommandFailure(EXIT.timeout, message);
 }
 
@@ -150,14 +153,14 @@ function refuseClock(differenceMs: number, host: string): void {
   if (Math.abs(differenceMs) <= CLOCK_MS_MAX) return;
   const seconds = Math.round(Math.abs(differenceMs) / 1_000);
   const side = differenceMs > 0 ? "ahead of" : "behind";
-  const advice = "set the clocks first, for example with chrony";
-  const message = `the clock of this machine is ${seconds} s ${side} that of ${host}: ${advice}`;
+  const advice = "synchronize the clocks first, for example with chrony";
+  const message = `this machine's clock is ${seconds} s ${side} the clock of ${host}: ${advice}`;
   throw new CommandFailure(EXIT.unsafe, message);
 }
 
 function readNetwork(text: string): ClusterNetwork {
   const parsed = parseNetwork(text);
   if (parsed.ok) return parsed.value;
-  const message = `the cluster has a network that this version does not understand: ${parsed.error.join("; ")}`;
+  const message = `this version cannot parse the cluster's network configuration: ${parsed.error.join("; ")}`;
   throw new CommandFailure(EXIT.badData, message);
 }

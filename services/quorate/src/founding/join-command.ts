@@ -1,4 +1,4 @@
-/** The command with which another machine joins the cluster of this node. */
+/** Creates a join token and formats the `quorate join` command for a new machine. */
 import { randomBytes } from "node:crypto";
 import type { QuorateClient } from "@quorate/client";
 import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
@@ -12,17 +12,17 @@ const ID_BYTES = 4;
 export const TOKEN_ID: RegExp = /^[0-9a-f]{8}$/;
 
 export interface JoinCommand {
-  /** Names the token in `quorate token list` and `revoke`. It is no secret. */
+  /** Identifies the token in `quorate token list` and `revoke`. Not a secret. */
   readonly id: string;
   readonly command: string;
-  /** For people. */
+  /** The expiry time, formatted for display. */
   readonly until: string;
-  /** For programs. */
+  /** The expiry time in ISO 8601. */
   readonly expiresAt: string;
 }
 
 /**
- * Creates a token and lists it in the cluster, which needs quorum and the right to read the cluster key.
+ * Creates a token and registers it in the cluster. Needs quorum and read access to the cluster key.
  * @throws CommandFailure, QuorateError
  */
 export async function joinCommand(
@@ -38,13 +38,13 @@ export async function joinCommand(
   const { network } = findNetwork(paths);
   if (!secure || network === null) {
     const message =
-      "this cluster has its addresses in quorate.yaml on each node: run `quorate init --adopt` on all " +
-      "of them first";
+      "join tokens do not work in a cluster configured in files: run `quorate init --adopt` on " +
+      "all nodes first";
     throw new CommandFailure(EXIT.unavailable, message);
   }
   if (network.former !== undefined) {
     const names = network.former.join(", ");
-    const message = `the cluster is being taken over: run \`quorate init --adopt\` on ${names} first`;
+    const message = `the cluster is only partly converted: run \`quorate init --adopt\` on ${names} first`;
     throw new CommandFailure(EXIT.unavailable, message);
   }
   const address = nodes.find(({ name }) => name === node)?.address ?? "";
@@ -52,7 +52,7 @@ export async function joinCommand(
   const expiresAt = new Date(cli.environment.wallMs() + hours * HOUR_MS);
   const id = randomBytes(ID_BYTES).toString("hex");
   const createdBy = cli.environment.user;
-  // The key is this node's, so the token is listed here, whichever cluster the context selects
+  // The token is signed with this node's key, so register it locally, whatever the current context
   const client = await cli.environment.connect(serviceAddress(paths.run, "policy-engine"));
   try {
     await register(cli, client, {

@@ -1,4 +1,4 @@
-/** `quorate keys rotate`: new secrets for all nodes, while everything runs. */
+/** `quorate keys rotate`: replaces the shared secrets on all nodes without downtime. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { USERS_DOCUMENT, parseUsers } from "@quorate/access";
 import type { KeyProgress, QuorateClient } from "@quorate/client";
@@ -7,17 +7,17 @@ import type { Command } from "commander";
 import { clearTokenList } from "./token-document.ts";
 
 const LOOK_MS = 1_000;
-/** The former key is dropped 10 s after the last node has the new one, on a secure bus after 40 s. */
+/** The previous key expires 10 s after the last node has the new one (40 s with `secure: true`). */
 const PATIENCE_MS = 120_000;
 const STALE_TOKENS =
   "Earlier join tokens are invalid now, but still listed. To remove them: quorate token revoke --all";
 
 export function addKeysCommand(program: Command, cli: Cli): void {
-  const keys = program.command("keys").description("the secrets that all nodes share");
+  const keys = program.command("keys").description("manage the secrets that all nodes share");
   const command = keys
     .command("rotate")
     .description(
-      "give all nodes a new cluster key while they run; called again it goes on where it was interrupted",
+      "replace the cluster key without downtime; run it again to resume after an interruption",
     );
   addToldChange(cli, command, rotate);
 }
@@ -25,7 +25,7 @@ export function addKeysCommand(program: Command, cli: Cli): void {
 async function rotate(cli: Cli): Promise<number> {
   const address = await cli.address();
   if (!address.startsWith("unix:")) {
-    const message = `run this on one of the nodes: ${address} is reached over the network`;
+    const message = `run this on one of the nodes: ${address} is a remote connection`;
     throw new CommandFailure(EXIT.usage, message);
   }
   const client = await cli.client();
@@ -48,7 +48,7 @@ async function rotate(cli: Cli): Promise<number> {
   }
 }
 
-/** They trust only the authority that went with the former key. */
+/** Remote users must log in again, because they trust only the CA derived from the previous key. */
 async function tellOfUsers(cli: Cli, client: QuorateClient): Promise<void> {
   const document = await client.getDocument(USERS_DOCUMENT).catch(() => null);
   const parsed = parseUsers(document?.text ?? null);
@@ -58,7 +58,8 @@ async function tellOfUsers(cli: Cli, client: QuorateClient): Promise<void> {
     .map(([name]) => name);
   if (names.length === 0) return;
   cli.printText(
-    `On their own machines these users have to log in again: ${names.join(", ")}. For each, \`quorate user add NAME\` prints the command.`,
+    `These remote users must log in again: ${names.join(", ")}. ` +
+      "Run `quorate user add NAME` to get each login command.",
   );
 }
 
@@ -66,10 +67,10 @@ function progressLines({ name, done, nodes }: KeyProgress): string[] {
   const lines = nodes.flatMap(({ node, standing }) =>
     standing === "ready" || standing === "done" ? [`${name}: ${node} has the new key`] : [],
   );
-  return done ? [...lines, `${name}: the former key is not valid any more`] : lines;
+  return done ? [...lines, `${name}: the previous key is no longer valid`] : lines;
 }
 
-/** Only people, or a node that comes back, can bring it further. */
+/** True if the rotation cannot continue until a node returns or an administrator intervenes. */
 function isHeldUp({ nodes }: KeyProgress): boolean {
   const isLeft = nodes.some(({ standing }) => standing === "away" || standing === "failed");
   return isLeft && nodes.every(({ standing }) => standing !== "waiting");
@@ -84,6 +85,6 @@ function leftText(progress: readonly KeyProgress[]): string {
           `${name}: ${node} does not have the new key: ${detail || "it is busy"}`,
       ),
   );
-  const what = left.length > 0 ? left : ["the former key is still valid on some nodes"];
-  return [...what, "Nothing is lost meanwhile. Go on with: quorate keys rotate"].join("\n");
+  const what = left.length > 0 ? left : ["the previous key is still valid on some nodes"];
+  return [...what, "The cluster keeps working. To resume, run: quorate keys rotate"].join("\n");
 }

@@ -1,4 +1,4 @@
-/** What `quorate init` and `join` ask of the machine, and do to it. */
+/** The host checks and actions that `quorate init` and `join` need. */
 import { createSocket } from "node:dgram";
 import { access } from "node:fs/promises";
 import { createServer, isIPv6 } from "node:net";
@@ -12,16 +12,16 @@ import { isActive, restartServices, run, startUnits, systemctl, unitVariables } 
 export interface FoundingMachine extends Machine {
   addresses(): readonly OwnAddress[];
   platform(): Promise<Platform>;
-  /** Own address from which packets to `address` leave; null: there is no way. */
+  /** Returns the local source address for packets to `address`, or null if there is no route. */
   addressTowards(address: string): Promise<string | null>;
-  /** What speaks against a start here, each with its remedy; none: nothing. */
+  /** Returns the problems that prevent starting the services here, each with its remedy. */
   obstacles(ports: BusPorts): Promise<readonly string[]>;
   /** Enables the units and starts them. */
   startUnits(options: { readonly witness: boolean }): Promise<void>;
-  /** Restarts the services that run, one after the other, each when the one before is ready. */
+  /** Restarts the running services one by one, waiting for each to be ready. */
   restartServices(say: (text: string) => void): Promise<void>;
   isActive(unit: string): Promise<boolean>;
-  /** Names of the QUORATE_* variables that units give to the services. */
+  /** Returns the names of the QUORATE_* variables that the systemd units set. */
   unitVariables(): Promise<readonly string[]>;
 }
 
@@ -31,7 +31,7 @@ export interface BusPorts {
 }
 
 const BUS = "/usr/sbin/nats-server";
-/** Where `quorate install` and the Debian package put them. */
+/** The directories where `quorate install` and the Debian package put the systemd units. */
 const UNIT_FOLDERS = ["/etc/systemd/system", "/usr/lib/systemd/system"];
 const DISTRIBUTION_BUS = "nats-server.service";
 /** A server that was just stopped may keep its port for a moment. */
@@ -57,7 +57,7 @@ function addresses(): readonly OwnAddress[] {
   );
 }
 
-/** Connecting a datagram socket sends nothing: the kernel only looks for the way. */
+/** Connecting a UDP socket sends no packets: the kernel only selects a route. */
 async function addressTowards(address: string): Promise<string | null> {
   const socket = createSocket(isIPv6(address) ? "udp6" : "udp4");
   try {
@@ -71,15 +71,15 @@ async function addressTowards(address: string): Promise<string | null> {
 }
 
 async function obstacles(ports: BusPorts): Promise<readonly string[]> {
-  if (process.getuid?.() !== 0) return ["only root can do this"];
+  if (process.getuid?.() !== 0) return ["this command must be run as root"];
   const found: string[] = [];
   if (!(await isThere("/run/systemd/system"))) {
-    const advice = "write quorate.yaml by hand, after the example that comes with Quorate";
-    found.push(`systemd does not run here, and would start the services: ${advice}`);
+    const advice = "write quorate.yaml by hand, based on the example deploy/quorate.yaml";
+    found.push(`this command needs systemd, which is not running here: ${advice}`);
   }
   const targets = UNIT_FOLDERS.map((folder) => isThere(`${folder}/quorate.target`));
   if (!(await Promise.all(targets)).includes(true)) {
-    found.push("the units are not installed: run `quorate install` of the version that you want");
+    found.push("the systemd units are not installed: run `quorate install` first");
   }
   if (!(await isThere(BUS))) found.push(`${BUS} is missing: apt install nats-server`);
   if (found.length > 0) return found;
@@ -93,9 +93,8 @@ async function obstacles(ports: BusPorts): Promise<readonly string[]> {
 }
 
 /**
- * Debian starts a server of its own when the package is installed, on the ports that the cluster
- * needs. Somebody may have use for it: then it goes on, and the text says so. Null: it does not
- * run.
+ * Stops Debian's default nats-server.service, which occupies the cluster's ports. If the server has
+ * clients, leaves it running and returns an error message. Otherwise returns null.
  */
 async function stopDistributionBus(): Promise<string | null> {
   const { code } = await systemctl("is-enabled", "--quiet", DISTRIBUTION_BUS);
@@ -104,8 +103,8 @@ async function stopDistributionBus(): Promise<string | null> {
   const { stdout } = await run("ss", ["-Hntp", "state", "established"]);
   const clients = stdout.split("\n").filter((line) => line.includes('("nats-server",')).length;
   if (clients > 0) {
-    const advice = "give it other ports and another unit, or stop it";
-    return `${DISTRIBUTION_BUS} has ${clients} connections, and uses the ports of the cluster: ${advice}`;
+    const advice = "move it to other ports and another unit, or stop it";
+    return `${DISTRIBUTION_BUS} uses the cluster's ports and has ${clients} connections: ${advice}`;
   }
   await systemctl("disable", "--now", DISTRIBUTION_BUS);
   return null;
@@ -143,7 +142,7 @@ async function portText(
   const { stdout } = await run("ss", [flag, `sport = :${port}`]);
   const user = /users:\(\("([^"]+)",pid=(\d+)/.exec(stdout);
   const who = user === null ? "" : ` by ${user[1]} (process ${user[2]})`;
-  return `${protocol} port ${port} is in use${who}: stop what uses it`;
+  return `${protocol} port ${port} is in use${who}: stop the process that uses it`;
 }
 
 async function isThere(path: string): Promise<boolean> {

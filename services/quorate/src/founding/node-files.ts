@@ -1,4 +1,4 @@
-/** The files of a node whose cluster has its addresses: written by `quorate init` and `join`. */
+/** Reads and writes the node files that `quorate init` and `join` create. */
 import { mkdir, readdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { CommandFailure, EXIT } from "@quorate/cli";
@@ -17,19 +17,20 @@ export interface NodeFiles extends Membership {
 }
 
 export interface FoundNode extends Membership {
-  /** Its addresses and keys are the cluster's. */
+  /** True if the cluster manages the node's addresses and keys (`secure: true`). */
   readonly secure: boolean;
-  /** Its policy-engine has run here. */
+  /** True if the policy-engine has stored data on this machine. */
   readonly hasStore: boolean;
-  /** Null: it has none. */
+  /** The locally stored network configuration, or null if there is none. */
   readonly network: ClusterNetwork | null;
 }
 
 const CONFIG_FILE = `${CONFIG_FOLDER}/quorate.yaml`;
 
 /**
- * What this machine is already; null: no node. @throws QuorateError when its configuration has
- * errors, CommandFailure when it was a node, and still has the data
+ * Returns this machine's existing node setup, or null if it is not a node.
+ * @throws QuorateError if quorate.yaml is invalid
+ * @throws CommandFailure if node data exists without a quorate.yaml
  */
 export async function findNode(): Promise<FoundNode | null> {
   const { exists, findNetwork, loadConfig } = await import("@quorate/runtime");
@@ -37,8 +38,8 @@ export async function findNode(): Promise<FoundNode | null> {
     const { data } = await pathsOf({ cluster: "none", node: "none" });
     if ((await storeIn(data)).length === 0) return null;
     const advice =
-      "put its quorate.yaml back, or move that folder away if it has left its cluster for good";
-    throw new CommandFailure(EXIT.exists, `${data} has the data of a node: ${advice}`);
+      "restore its quorate.yaml, or move the directory away if the node has left its cluster";
+    throw new CommandFailure(EXIT.exists, `${data} contains data from an earlier node: ${advice}`);
   }
   const { cluster, node, secure, paths } = loadConfig({ file: CONFIG_FILE, env: {} });
   const store = await storeIn(paths.data);
@@ -50,7 +51,7 @@ function storeIn(data: string): Promise<readonly string[]> {
   return readdir(join(data, "policy-engine")).catch(() => []);
 }
 
-/** Where a node that is set up has its things. */
+/** Returns the default paths of a node set up by `init` or `join`. */
 export async function pathsOf(membership: Membership): Promise<QuorateConfig["paths"]> {
   const { parseConfig } = await import("@quorate/runtime");
   const text = clusterYaml(membership) + standIn(membership.node);
@@ -58,8 +59,8 @@ export async function pathsOf(membership: Membership): Promise<QuorateConfig["pa
 }
 
 /**
- * quorate.yaml comes last: with it the machine is a node. One that is there may have settings of
- * its own, and stays.
+ * Writes quorate.yaml last, because its presence marks the machine as a node. An existing
+ * quorate.yaml is kept, since it may have custom settings.
  */
 export async function writeNodeFiles(files: NodeFiles): Promise<void> {
   const { exists, readKeyRing, writeBusFiles, writeDurable, writeNetwork } =
@@ -81,7 +82,7 @@ export async function writeNodeFiles(files: NodeFiles): Promise<void> {
   }
 }
 
-/** What the network says later: until it is written the rest could not be read. */
+/** Placeholder network settings, so that the configuration parses before the network is stored. */
 function standIn(node: string): string {
   const nodes = JSON.stringify([{ name: node, address: "0.0.0.0" }]);
   return `nodes: ${nodes}\nnats: { servers: [ "tls://0.0.0.0:4222" ] }\n`;

@@ -45,7 +45,7 @@ export function revokeAllTokens(client: QuorateClient, by: string): Promise<read
   });
 }
 
-/** After a key rotation: tokens made with the previous key are invalid, and must leave the list. */
+/** Empties the list after a key rotation, which invalidates all existing tokens. */
 export async function clearTokenList(client: QuorateClient, by: string): Promise<void> {
   if ((await client.getDocument(JOIN_TOKENS_DOCUMENT)) === null) return;
   await changeTokens(client, by, (list) => ({ ...list, tokens: [] }));

@@ -1,4 +1,4 @@
-/** `quorate token`: whole command lines, against a real policy-engine. */
+/** Tests `quorate token` command lines against a real policy-engine. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type JoinClient, type QuorateClient, connectToJoin } from "@quorate/client";
@@ -20,7 +20,7 @@ const NETWORK = {
 let node: LoneNode;
 let env: Record<string, string>;
 let calls: JoinClient;
-/** As release 0.3.0 made it: without an id. */
+/** A token without an id, as created by release 0.3.0. */
 let unlisted: string;
 
 beforeAll(async () => {
@@ -79,7 +79,7 @@ async function listed(id: string): Promise<unknown> {
   return JSON.parse(out).find((one: { id: string }) => one.id === id);
 }
 
-/** Asks for the cluster key, as the machine `n<number>` at a loopback address. */
+/** Requests the cluster key as the machine `n<number>`, which has a loopback address. */
 function enter(token: string, number: number): Promise<unknown> {
   const machine = { node: `n${number}`, address: `127.0.0.${number}`, links: {} };
   return calls.enterCluster({
@@ -103,20 +103,23 @@ test("a token admits several machines, and the list names them but not the token
   expect(out + (await node.client.getDocument("join-tokens"))!.text).not.toContain(token);
 });
 
-test.each(["id", "token"] as const)("a token revoked by its %s opens no call", async (name) => {
-  const [revoked, other] = [await create(), await create()];
-  const { token } = revoked;
-  const { exit, out } = await run("token", "revoke", revoked[name]);
-  expect([exit, out.includes(revoked.id), out.includes(token)]).toEqual([0, true, false]);
-  const report = { token, facts: "{}", aheadMs: 0, uncertaintyMs: 0 };
-  await expect(calls.describeCluster({ token })).rejects.toThrow(/was revoked/);
-  await expect(calls.inspectMachine(report)).rejects.toThrow(/was revoked/);
-  await expect(enter(token, 4)).rejects.toThrow(/was revoked/);
-  await expect(calls.admitNode({ token, node: "n2" })).rejects.toThrow(/was revoked/);
-  expect((await node.client.getDocument("network"))!.text).not.toContain("n4");
-  expect(await listed(revoked.id)).toBeUndefined();
-  expect(await calls.describeCluster(other)).toMatchObject({ cluster: "shop" });
-});
+test.each(["id", "token"] as const)(
+  "a token revoked by its %s is rejected by every call",
+  async (name) => {
+    const [revoked, other] = [await create(), await create()];
+    const { token } = revoked;
+    const { exit, out } = await run("token", "revoke", revoked[name]);
+    expect([exit, out.includes(revoked.id), out.includes(token)]).toEqual([0, true, false]);
+    const report = { token, facts: "{}", aheadMs: 0, uncertaintyMs: 0 };
+    await expect(calls.describeCluster({ token })).rejects.toThrow(/was revoked/);
+    await expect(calls.inspectMachine(report)).rejects.toThrow(/was revoked/);
+    await expect(enter(token, 4)).rejects.toThrow(/was revoked/);
+    await expect(calls.admitNode({ token, node: "n2" })).rejects.toThrow(/was revoked/);
+    expect((await node.client.getDocument("network"))!.text).not.toContain("n4");
+    expect(await listed(revoked.id)).toBeUndefined();
+    expect(await calls.describeCluster(other)).toMatchObject({ cluster: "shop" });
+  },
+);
 
 test("revoking a token that was used advises a new cluster key", async () => {
   const { id, token } = await create();
@@ -124,7 +127,7 @@ test("revoking a token that was used advises a new cluster key", async () => {
   expect((await run("token", "revoke", id)).out).toMatch(/n2[^]*quorate keys rotate/);
 });
 
-test("a single-use token yields the key once, also to machines that ask together", async () => {
+test("a single-use token yields the key once, even to concurrent requests", async () => {
   const { id, token } = await create("--once");
   await expect(enter(token, 1), "a refused machine does not use it up").rejects.toThrow(/name/);
   const numbers = [5, 6, 7];
@@ -138,7 +141,7 @@ test("a single-use token yields the key once, also to machines that ask together
   await expect(enter(token, winners[0]!)).rejects.toThrow(used);
   await expect(calls.describeCluster({ token })).rejects.toThrow(used);
   await expect(calls.admitNode({ token, node: "n2" })).rejects.toThrow(used);
-  // Its own admission passes the token check, and fails only because its services do not run
+  // The winner passes the token check, and fails only because its services are not running
   await expect(calls.admitNode({ token, node: winner })).rejects.toMatchObject({
     code: "QUORATE_UNSAFE",
   });

@@ -1,4 +1,4 @@
-/** `quorate token`: creates, lists and revokes the tokens with which machines join. */
+/** `quorate token`: creates, lists and revokes join tokens. */
 import type { QuorateClient } from "@quorate/client";
 import {
   type Cli,
@@ -15,9 +15,9 @@ import { TOKEN_ID, expiryText, joinCommand } from "./join-command.ts";
 import { changeTokens, readTokens, revokeAllTokens } from "./token-document.ts";
 
 const HOURS_MAX = 8_760;
-const HELP = `
-A token yields the cluster key, so treat it like a password. Without a subcommand, \`quorate token
-[--hours N] [--once]\` creates one.`;
+const HELP =
+  "\nA token gives access to the cluster key, so treat it like a password.\n" +
+  "Without a subcommand, `quorate token [--hours N] [--once]` creates one.";
 const SEE_LIST = "`quorate token list` shows the ids";
 
 interface CreateOptions {
@@ -28,21 +28,21 @@ interface CreateOptions {
 export function addTokenCommands(program: Command, cli: Cli): void {
   const token = program
     .command("token")
-    .description("create, list and revoke the tokens with which machines join")
+    .description("create, list and revoke join tokens")
     .addHelpText("after", HELP);
   const creation = token
     .command("create", { isDefault: true })
-    .description("print the command with which another machine joins this cluster")
+    .description("create a token and print the join command for a new machine")
     .option("--hours <number>", "how long the token is valid", "24")
-    .option("--once", "the token admits one machine, once");
+    .option("--once", "make the token single-use");
   addToldChange(cli, creation, create);
-  withOutputAs(token.command("list").description("the join tokens that have not expired")).action(
+  withOutputAs(token.command("list").description("list unexpired join tokens")).action(
     cli.action(({ outputAs }: { outputAs: OutputAs }) => list(cli, outputAs)),
   );
   const revocation = token
     .command("revoke [id-or-token]")
-    .description("make a join token invalid")
-    .option("--all", "all of them, including the unlisted ones made by release 0.3.0");
+    .description("revoke a join token")
+    .option("--all", "revoke all tokens, including unlisted ones from release 0.3.0");
   addToldChange(cli, revocation, revoke);
 }
 
@@ -141,7 +141,7 @@ async function revokeOne(
   throw new CommandFailure(EXIT.notFound, `there is no join token ${id}. ${SEE_LIST}`);
 }
 
-/** No message repeats the argument: it may be a token. */
+/** Error messages must not echo the argument, because it may be a secret token. */
 async function idOf(given: string): Promise<string> {
   if (TOKEN_ID.test(given)) return given;
   const { readToken } = await import("@quorate/runtime");
@@ -152,10 +152,10 @@ async function idOf(given: string): Promise<string> {
     throw new CommandFailure(EXIT.usage, `expected an id or a whole token. ${SEE_LIST}`);
   }
   if (token.purpose !== "join") {
-    const advice = "`quorate user remove NAME` makes it invalid";
+    const advice = "revoke it with `quorate user remove NAME`";
     throw new CommandFailure(EXIT.usage, `this is a login token: ${advice}`);
   }
   if (token.name !== "") return token.name;
-  const message = "this token was made by release 0.3.0 and has no id";
+  const message = "this token was created by release 0.3.0 and has no id";
   throw new CommandFailure(EXIT.usage, `${message}: run \`quorate token revoke --all\``);
 }

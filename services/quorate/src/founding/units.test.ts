@@ -18,7 +18,7 @@ test.each([
     call: { command: "/bin/false", args: [], timeoutMs: 60_000 },
     want: /did not start: systemctl ended with exit code 1/,
   },
-])("a start gives the reason if systemctl prints none: $name", async ({ call, want }) => {
+])("explains a failed start if systemctl prints nothing: $name", async ({ call, want }) => {
   const systemctl = () => runProcess({ ...call, env: {} }).result;
   await expect(startUnits({ witness: false }, systemctl)).rejects.toThrow(want);
 });

@@ -1,4 +1,4 @@
-/** The units of this machine, as systemd runs them. */
+/** Starts, restarts and inspects the node's systemd units. */
 import { CommandFailure, EXIT } from "@quorate/cli";
 import type { RunResult } from "@quorate/runtime";
 
@@ -14,7 +14,7 @@ const WORKERS = [
   "quorate-notifier",
   "quorate-leave",
 ];
-/** Policy-engine first: deploy/README.md has the same order. */
+/** The restart order, as documented in deploy/README.md. */
 const SERVICES = [
   "policy-engine",
   "membership",
@@ -26,7 +26,7 @@ const SERVICES = [
 ];
 const SYSTEMCTL_MS = 90_000;
 
-/** What a node runs. */
+/** Returns the units that a full node or a witness runs. */
 export function unitsOf({ witness }: { readonly witness: boolean }): readonly string[] {
   return witness ? UNITS : [...UNITS, ...WORKERS];
 }
@@ -37,7 +37,7 @@ export async function startUnits(
 ): Promise<void> {
   const ended = await call("enable", "--now", "--quiet", ...unitsOf(node));
   if (ended.code === 0) return;
-  const advice = "`journalctl -u 'quorate-*' -n 50` says more. Then run this command again";
+  const advice = "Check `journalctl -u 'quorate-*' -n 50`, then run this command again";
   throw new CommandFailure(
     EXIT.error,
     `the services did not start: ${startFailure(ended)}\n${advice}`,
@@ -49,9 +49,7 @@ export async function isActive(unit: string): Promise<boolean> {
   return code === 0;
 }
 
-/**
- * Names of the QUORATE_* variables that units give to the services. They go before quorate.yaml.
- */
+/** Returns the names of the QUORATE_* variables that the units set. They override quorate.yaml. */
 export async function unitVariables(): Promise<readonly string[]> {
   const units = SERVICES.map((name) => `quorate-${name}.service`);
   const { stdout } = await systemctl("show", "--property=Environment", ...units);
@@ -65,7 +63,7 @@ export async function restartServices(say: (text: string) => void): Promise<void
     say(`Restarting quorate-${name}`);
     const ended = await systemctl("restart", unit);
     if (ended.code === 0) continue;
-    const advice = `\`journalctl -u ${unit} -n 50\` says more. Then run this command again`;
+    const advice = `Check \`journalctl -u ${unit} -n 50\`, then run this command again`;
     throw new CommandFailure(
       EXIT.error,
       `${unit} did not start: ${startFailure(ended)}\n${advice}`,
@@ -78,7 +76,7 @@ function startFailure({ timedOut, spawnError, stderr, code, signal }: RunResult)
   if (spawnError !== null) return `systemctl cannot be run: ${spawnError}`;
   if (timedOut) {
     const waited = `systemd was still starting them after ${SYSTEMCTL_MS / 1_000} s`;
-    return `${waited}, and continues. \`systemctl list-jobs\` shows what it waits for`;
+    return `${waited}, and keeps trying. See \`systemctl list-jobs\``;
   }
   return stderr.trim() || `systemctl ended with ${signal ?? `exit code ${code}`}`;
 }

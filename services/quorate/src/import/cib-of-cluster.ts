@@ -1,4 +1,4 @@
-/** The CIB of the old cluster, as the first one of the new. */
+/** Converts the old cluster's CIB into the new cluster's initial CIB. */
 import {
   type Cib,
   attribute,
@@ -14,13 +14,16 @@ import { INITIAL_CIB_BYTES_MAX } from "@quorate/policy-engine";
 import { QuorateError } from "@quorate/core";
 import type { CibNode, SetupFile } from "@quorate/setup";
 
-/** What is said about it goes to standard error. @throws QuorateError QUORATE_CIB_INVALID */
+/**
+ * Prints any problems to standard error.
+ * @throws QuorateError QUORATE_CIB_INVALID
+ */
 export async function readOldCib(cli: Cli, file: string): Promise<Cib> {
   const { cib, issues } = checkText(await readInputFile(file, cli.environment), true);
   const name = file === "-" ? "standard input" : file;
   for (const issue of issues) cli.environment.writeError(`${issueLine(name, issue)}\n`);
   if (cib !== null && issues.every(({ severity }) => severity === "warning")) return cib;
-  const message = `${name} is not a CIB that can be run (${countText(issues)})`;
+  const message = `${name} is not a valid CIB for a live cluster (${countText(issues)})`;
   throw new QuorateError("QUORATE_CIB_INVALID", message);
 }
 
@@ -32,12 +35,14 @@ export function cibNodes({ root }: Cib): readonly CibNode[] {
     .filter(({ name }) => name !== "");
 }
 
-/** It may hold passwords of fence devices. The status is the old cluster's own. */
+/**
+ * Drops the old cluster's status. The file is secret because it may hold fence device passwords.
+ */
 export function cibFile({ root }: Cib): SetupFile {
   const text = `${serializeXml(withSection(root, makeElement("status")), { indent: true }).trimEnd()}\n`;
   const bytes = Buffer.byteLength(text);
   if (bytes <= INITIAL_CIB_BYTES_MAX) return { path: "cib.xml", text, secret: true };
-  const advice = "leave --cib out, and load it in parts with `quorate cib create`";
-  const message = `the CIB takes ${bytes} bytes, and a cluster can begin with ${INITIAL_CIB_BYTES_MAX}: ${advice}`;
+  const advice = "omit --cib, and load it in parts with `quorate cib create`";
+  const message = `the CIB has ${bytes} bytes, but an initial CIB is limited to ${INITIAL_CIB_BYTES_MAX}: ${advice}`;
   throw new CommandFailure(EXIT.badData, message);
 }

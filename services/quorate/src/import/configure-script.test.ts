@@ -1,4 +1,4 @@
-/** The script of 2007, in the shells that machines have. */
+/** Runs the replacement for the 2007 document's configure script in several common shells. */
 import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -10,7 +10,7 @@ import { findDebianProgram } from "../../../../integration-tests/peers/debian-pr
 const PROJECT = join(import.meta.dirname, "..", "..", "..", "..");
 const SCRIPT = join(PROJECT, "deploy", "pvfs2", "pvfs2-ha-heartbeat-configure.sh");
 const KEY = "dcdebc13c41977eac8cca0023266a8b16d234262";
-/** `import` asks the other nodes what they run: they must be nobody's. */
+/** `import` connects to the other nodes, so use loopback addresses where nothing listens. */
 const NODES = ["node1=127.77.0.1", "node2=127.77.0.2", "node3=127.77.0.3"];
 const ALONE = "unshare --net";
 
@@ -18,7 +18,7 @@ let folder = "";
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), "quorate-configure-"));
   const main = join(import.meta.dirname, "..", "..", "dist", "quorate.js");
-  // The machine that runs the test is none of the nodes
+  // Pass --node, because the test machine is not one of the nodes
   const text = `#!/bin/sh
 if ${ALONE} true 2>/dev/null; then alone="${ALONE}"; fi
 exec $alone "${process.execPath}" "${main}" "$@" --node node2
@@ -42,43 +42,47 @@ function run(shell: readonly string[], args: readonly string[], input = ""): Pro
       { cwd: folder, env, timeout: 60_000 },
       (error, _, errors) => resolve({ exit: error === null ? 0 : Number(error.code), errors }),
     );
-    child.stdin?.on("error", () => {}); // whoever refuses its arguments does not read
+    // the script does not read its input if it rejects its arguments
+    child.stdin?.on("error", () => {});
     child.stdin?.end(input);
   });
 }
 
-test.each(["sh", "dash", "busybox"])("%s: the files of 2007, and those of a node", async (name) => {
-  const program = name === "sh" ? "sh" : await findDebianProgram({ package: name, name });
-  if (program === null) return; // said on standard error
-  const shell = name === "busybox" ? [program, "sh"] : [program];
-  const ended = await run(shell, [name, "225.0.0.1", "-", ...NODES], `${KEY}\n`);
-  expect(ended).toStrictEqual({ exit: 0, errors: "" });
-  const read = (file: string): string => readFileSync(join(folder, name, file), "utf8");
-  expect(read("authkeys")).toBe(`auth 1\n1 sha1 ${KEY}\n`);
-  expect(statSync(join(folder, name, "authkeys")).mode & 0o777).toBe(0o600);
-  expect(read("ha.cf").trimEnd().split("\n")).toEqual([
-    "logfacility user",
-    "mcast eth0 225.0.0.1 3335 1 0",
-    "auto_failback off",
-    "crm yes",
-    "node node1",
-    "node node2",
-    "node node3",
-  ]);
-  const { cluster, node, membership } = parseConfig({
-    file: "quorate.yaml",
-    text: read("quorate.yaml"),
-    env: { QUORATE_PATHS_DATA: folder },
-  });
-  expect([cluster, node]).toEqual(["pvfs2-ha", "node2"]);
-  expect(membership.links.map(({ multicast }) => multicast)).toEqual([undefined, "225.0.0.1"]);
+test.each(["sh", "dash", "busybox"])(
+  "%s writes the Heartbeat 2 files and the Quorate node files",
+  async (name) => {
+    const program = name === "sh" ? "sh" : await findDebianProgram({ package: name, name });
+    if (program === null) return; // findDebianProgram reports the skip on standard error
+    const shell = name === "busybox" ? [program, "sh"] : [program];
+    const ended = await run(shell, [name, "225.0.0.1", "-", ...NODES], `${KEY}\n`);
+    expect(ended).toStrictEqual({ exit: 0, errors: "" });
+    const read = (file: string): string => readFileSync(join(folder, name, file), "utf8");
+    expect(read("authkeys")).toBe(`auth 1\n1 sha1 ${KEY}\n`);
+    expect(statSync(join(folder, name, "authkeys")).mode & 0o777).toBe(0o600);
+    expect(read("ha.cf").trimEnd().split("\n")).toEqual([
+      "logfacility user",
+      "mcast eth0 225.0.0.1 3335 1 0",
+      "auto_failback off",
+      "crm yes",
+      "node node1",
+      "node node2",
+      "node node3",
+    ]);
+    const { cluster, node, membership } = parseConfig({
+      file: "quorate.yaml",
+      text: read("quorate.yaml"),
+      env: { QUORATE_PATHS_DATA: folder },
+    });
+    expect([cluster, node]).toEqual(["pvfs2-ha", "node2"]);
+    expect(membership.links.map(({ multicast }) => multicast)).toEqual([undefined, "225.0.0.1"]);
 
-  const again = await run(shell, [name, "225.0.0.1", KEY, ...NODES]);
-  expect(again).toStrictEqual({ exit: 0, errors: "" });
-  const other = await run(shell, [name, "225.0.0.9", KEY, ...NODES]);
-  expect(other.exit).toBe(73);
-  expect(other.errors).toContain("ha.cf exists and has another content. Nothing was written");
-});
+    const again = await run(shell, [name, "225.0.0.1", KEY, ...NODES]);
+    expect(again).toStrictEqual({ exit: 0, errors: "" });
+    const other = await run(shell, [name, "225.0.0.9", KEY, ...NODES]);
+    expect(other.exit).toBe(73);
+    expect(other.errors).toContain("ha.cf exists and has another content. Nothing was written");
+  },
+);
 
 test.each([
   { name: "two arguments", args: ["new", "225.0.0.1"], exit: 1, says: /^Usage: .* DIR MCAST / },
@@ -100,7 +104,7 @@ test.each([
     exit: 65,
     says: /^ha\.cf:2:1: error: mcast: expected DEVICE GROUP/,
   },
-])("$name: refused, and nothing is written", async ({ args, exit, says }) => {
+])("rejects $name and writes nothing", async ({ args, exit, says }) => {
   const ended = await run(["sh"], args);
   expect(ended.errors).toMatch(says);
   expect(ended.exit).toBe(exit);
@@ -108,7 +112,7 @@ test.each([
   expect(readdirSync(folder).filter((file) => /^new|^tmp/.test(file))).toEqual([]);
 });
 
-test("what import advises can be typed behind the same arguments", async () => {
+test("accepts the --address options that import suggests", async () => {
   const advised = NODES.flatMap((node) => ["--address", node]);
   const names = ["node1", "node2", "node3"];
   const ended = await run(["sh"], ["advised", "225.0.0.1", KEY, ...names, ...advised]);
@@ -119,7 +123,7 @@ test("what import advises can be typed behind the same arguments", async () => {
 
 test("shellcheck finds nothing", async () => {
   const shellcheck = await findDebianProgram({ package: "shellcheck", name: "shellcheck" });
-  if (shellcheck === null) return; // said on standard error
+  if (shellcheck === null) return; // findDebianProgram reports the skip on standard error
   const found = await new Promise<string>((resolve) => {
     execFile(shellcheck, [SCRIPT], { timeout: 60_000 }, (_, out, errors) => resolve(out + errors));
   });

@@ -1,6 +1,6 @@
 /**
- * Secrets that every node works out for itself: all of them rest on the key that the nodes of the
- * old cluster share. HKDF (RFC 5869) keeps them apart, so that none leads to another.
+ * Derives the new secrets from the old cluster's shared key, so that every node computes the same
+ * values. HKDF (RFC 5869) ensures that no secret reveals another.
  */
 import { hkdfSync } from "node:crypto";
 import type { SecretPurpose } from "@quorate/setup";

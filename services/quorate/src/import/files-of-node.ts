@@ -1,6 +1,6 @@
 /**
- * Which files a node needs. A new cluster is encrypted and keeps its addresses itself. Clusters
- * that version 0.2.0 imported have all that in files: a node that comes back to one must fit it.
+ * Chooses the file format for an imported node. A new cluster is encrypted and manages its own
+ * addresses. A node that rejoins a cluster imported by 0.2.0 needs the older, unencrypted format.
  */
 import { join } from "node:path";
 import { CommandFailure, EXIT } from "@quorate/cli";
@@ -9,13 +9,16 @@ import type { Machine } from "./this-machine.ts";
 
 export interface FilesOfNode {
   readonly files: readonly SetupFile[];
-  /** Who has files of the former kind already, for which this node gets the same; null: nobody. */
+  /**
+   * The node whose unencrypted setup these files match, or null if the files are for a secure
+   * cluster.
+   */
   readonly plainLike: string | null;
 }
 
 interface Sources {
   readonly secret: Parameters<typeof plainFiles>[1];
-  /** Where they are to be written. */
+  /** The output directory. */
   readonly folder: string;
   readonly machine: Pick<Machine, "hasPlainBus" | "dataBeside">;
 }
@@ -23,14 +26,14 @@ interface Sources {
 const CONFIG = "quorate.yaml";
 const BUS = "nats-server.conf";
 
-/** @throws CommandFailure when the node would go on with the data of another cluster */
+/** @throws CommandFailure if the node would start with another cluster's data */
 export async function filesOfNode(setup: NodeSetup, sources: Sources): Promise<FilesOfNode> {
   const { secret, folder, machine } = sources;
   const [secure, plain] = [secureFiles(setup, secret), plainFiles(setup, secret)];
   const config = await textIn(folder, CONFIG);
   if (config === textOf(secure, CONFIG)) return { files: secure, plainLike: null };
   if (config === textOf(plain, CONFIG)) {
-    // Each version wrote another one, and all of them work together
+    // Keep an existing nats-server.conf: versions wrote different ones, but all are compatible
     const bus = (await textIn(folder, BUS)) ?? textOf(plain, BUS);
     const files = plain.map((file) => (file.path === BUS ? { ...file, text: bus } : file));
     return { files, plainLike: setup.node };
@@ -44,13 +47,15 @@ export async function filesOfNode(setup: NodeSetup, sources: Sources): Promise<F
   return { files: plainLike === null ? secure : plain, plainLike };
 }
 
-/** A node that was a cluster by itself still is one, and would start resources that others run. */
+/**
+ * Leftover data would make the node resume its earlier cluster and start resources a second time.
+ */
 async function refuseOldData(folder: string, machine: Sources["machine"]): Promise<void> {
   const data = await machine.dataBeside(folder);
   if (data === null) return;
   const advice =
-    "move that folder away if it has left its cluster for good, or put its quorate.yaml back";
-  const message = `${data} has the data of a node. Nothing was written: ${advice}`;
+    "restore its quorate.yaml, or move the directory away if the node has left its cluster";
+  const message = `${data} contains data from an earlier node, so nothing was written: ${advice}`;
   throw new CommandFailure(EXIT.exists, message);
 }
 
@@ -58,7 +63,7 @@ function textOf(files: readonly SetupFile[], path: string): string {
   return files.find((file) => file.path === path)?.text ?? "";
 }
 
-/** Null: it cannot be read. Who writes there says why. */
+/** Returns null if the file is unreadable. The later write reports the error. */
 async function textIn(folder: string, path: string): Promise<string | null> {
   const { readText } = await import("@quorate/runtime");
   return readText(join(folder, path)).catch(() => null);

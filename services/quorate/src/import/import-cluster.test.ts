@@ -1,4 +1,4 @@
-/** Whole set-ups are taken over, and what comes out is given to those who will read it. */
+/** Imports complete setups, and validates the output with the config parser and nats-server. */
 import { execFileSync } from "node:child_process";
 import {
   chmodSync,
@@ -77,11 +77,11 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Where a node runs that version 0.2.0 has set up. */
+/** The address of a simulated node that was set up by version 0.2.0. */
 let plainAddress = "";
-/** Of a cluster that this machine was in. */
+/** A simulated data directory left over from an earlier cluster. */
 let oldData: string | null = null;
-/** Its name server knows the nodes 1 to 3 of 10.77.0.0. */
+/** A fake machine that resolves node1 to node3 as 10.77.0.1 to 10.77.0.3. */
 const machine = (hostname: string): Machine => ({
   hostname,
   hasPlainBus: async (address) => address === plainAddress,
@@ -122,13 +122,13 @@ async function run(args: readonly string[], hostname = "node1.example.org"): Pro
 }
 
 const read = (...path: readonly string[]): string => readFileSync(join(folder, ...path), "utf8");
-/** As a node reads it that has not begun. */
+/** Parses the generated quorate.yaml as a node would on its first start. */
 const config = (dir: string): QuorateConfig => {
   const env = { QUORATE_PATHS_DATA: join(folder, dir, "data") };
   return parseConfig({ file: "quorate.yaml", text: read(dir, "quorate.yaml"), env });
 };
 
-/** As the services and the nats-server will read them. */
+/** Asserts that the services and nats-server accept the generated files. */
 async function expectUsable(dir: string): Promise<void> {
   const { cluster, node, paths, initialNetwork, secure } = config(dir);
   expect(secure).toBe(true);
@@ -137,7 +137,7 @@ async function expectUsable(dir: string): Promise<void> {
   mkdirSync(paths.data, { recursive: true });
   const ring = { key, former: null };
   await writeBusFiles({ paths, cluster, node, network: initialNetwork!, ring, now: new Date() });
-  // Where the unit has them: bin/quorate-bus-files
+  // Use the same layout as the systemd unit: see bin/quorate-bus-files
   const run = join(folder, dir, "run");
   mkdirSync(join(run, "credentials", "unit"), { recursive: true });
   cpSync(paths.data, join(run, "quorate-bus"), { recursive: true });
@@ -147,7 +147,7 @@ async function expectUsable(dir: string): Promise<void> {
   execFileSync(natsServer, ["-t", "-c", conf], options);
 }
 
-test("Heartbeat: the files are what a node starts with, and a short report says what changed", async () => {
+test("imports Heartbeat 2 files into a usable configuration and reports the changes", async () => {
   const { failure, out, errors } = await run([...HEARTBEAT, "--output-dir", "new"]);
   expect([failure, errors]).toStrictEqual([null, ""]);
   await expectUsable("new");
@@ -166,33 +166,33 @@ test("Heartbeat: the files are what a node starts with, and a short report says 
     [3_335, "225.0.0.1"],
   ]);
   expect(out.replaceAll(folder, "DIR")).toMatchInlineSnapshot(`
-    "node1 of the cluster linux-ha. All nodes: node1 10.77.0.1, node2 10.77.0.2, node3 10.77.0.3
+    "Node node1 of the cluster linux-ha. All nodes: node1 10.77.0.1, node2 10.77.0.2, node3 10.77.0.3
 
-    Taken over:
-      * multicast on eth0: 225.0.0.1 port 3335, beside beats from node to node
-      * initdead: a cold start waits 80 s for nodes that are not seen
+    Imported:
+      * multicast on eth0: 225.0.0.1 port 3335, in addition to unicast heartbeats
+      * initdead: a cold start waits 80 s for missing nodes
 
     Changed:
       * logfacility (line 1): the log goes to the journal: journalctl -u 'quorate-*'
       * deadtime: a node is suspected after 600 ms of silence, not 10 s, and is lost when pause-tolerance has passed or its power is off
       * pause-tolerance: not set yet; the command below sets it to the old cluster's dead time of 10s (deadtime)
 
-    Nothing like it here:
-      * serial (line 6): beats travel by networks only; a second network does what a serial line did
+    Not supported:
+      * serial (line 6): serial links are not supported; use a second network instead
 
     Not needed: compression
 
     Written to DIR/new: quorate.yaml, nats-server.conf, keys/cluster.key, keys/nats.password
 
-    What is left to do:
+    Next steps:
       * Import on every node, with the same files and addresses
-      * A node is fenced when the only network fails. Give each node's address in a second one by another --address NODE=ADDRESS
-      * Copy the files from DIR/new to /etc/quorate, with their folders
+      * With only one network, a network failure gets a node fenced. To add a second network, give --address NODE=ADDRESS twice for each node
+      * Copy the files from DIR/new to /etc/quorate, including subdirectories
       * Let the nodes reach each other on TCP ports 4222, 6222 and 7421, and on UDP 7694, 3335
-      * Load the resources when the cluster runs: quorate cib replace FILE
+      * Once the cluster is running, load the resources: quorate cib replace FILE
       * Once the CIB is loaded: quorate property set pause-tolerance=10s
       * Stop and disable the old cluster on ALL nodes before Quorate starts on any: both would use the same disks
-      * Stop the nats-server that Debian has started, on every node: systemctl disable --now nats-server
+      * Stop Debian's default nats-server on every node: systemctl disable --now nats-server
       * Then start this node: systemctl enable --now quorate.target quorate-nats-server quorate-membership quorate-policy-engine quorate-executor quorate-fencing-gateway quorate-notifier quorate-leave
     "
   `);
@@ -204,13 +204,13 @@ test.each([
     encode: (text: string) => Buffer.from(`\uFEFF${text}`, "utf16le"),
   },
   { name: "Latin-1", encode: (text: string) => Buffer.from(text, "latin1") },
-])("ha.cf in $name", async ({ encode }) => {
+])("reads ha.cf encoded as $name", async ({ encode }) => {
   writeFileSync(join(folder, "ha.cf"), encode(`# Größe\r\n${String(FILES["ha.cf"])}`));
   expect((await run([...HEARTBEAT, "--output-dir", "new"])).failure).toBeNull();
   expect(config("new").nodes.length).toBe(3);
 });
 
-test("the same input makes the same on every node, but for the node's own name", async () => {
+test("generates identical files on every node, except for the node name", async () => {
   for (const node of ["node1", "node2"]) {
     expect((await run([...HEARTBEAT, "--output-dir", node], node)).failure).toBeNull();
   }
@@ -221,7 +221,7 @@ test("the same input makes the same on every node, but for the node's own name",
 });
 
 // Nodes may be set up by different releases
-test("the secrets of a key stay the same in all releases", async () => {
+test("derives the same secrets from a key in all releases", async () => {
   plainAddress = "10.77.0.3";
   await run([...HEARTBEAT, "--output-dir", "new"]);
   expect(read("new", "keys", "cluster.key")).toMatchInlineSnapshot(`
@@ -234,7 +234,7 @@ test("the secrets of a key stay the same in all releases", async () => {
   `);
 });
 
-/** As version 0.2.0 wrote it for node2 of ha.cf above. */
+/** The file that version 0.2.0 wrote for node2 from the ha.cf above. */
 const FORMER = `# Written by \`quorate import\`. Every key and its meaning: deploy/quorate.yaml of Quorate.
 cluster: linux-ha
 node: node2
@@ -277,11 +277,13 @@ policyEngine:
   initialDeadTimeMs: 80000
 `;
 
-test("a node that comes back to a cluster of version 0.2.0 gets files that fit it", async () => {
+test("generates compatible files for a node that rejoins a 0.2.0 cluster", async () => {
   plainAddress = "10.77.0.3";
   const { failure, out } = await run([...HEARTBEAT, "--output-dir", "new"], "node2");
   expect(failure).toBeNull();
-  expect(out).toContain("NOT ENCRYPTED: this node got what an earlier version gave node3");
+  expect(out).toContain(
+    "NOT ENCRYPTED: these files match the setup that an earlier version wrote on node3",
+  );
   expect(read("new", "quorate.yaml")).toBe(FORMER);
   const password = read("new", "keys", "nats.password").trim();
   expect(read("new", "nats-server.conf")).toContain(`user: "quorate", password: "${password}"`);
@@ -291,30 +293,34 @@ test("a node that comes back to a cluster of version 0.2.0 gets files that fit i
   });
 });
 
-test("a script that imports again finds what 0.2.0 has written, and changes nothing", async () => {
+test("leaves the files unchanged when repeating an import made by 0.2.0", async () => {
   mkdirSync(join(folder, "new"));
   writeFileSync(join(folder, "new", "quorate.yaml"), FORMER);
   writeFileSync(join(folder, "new", "nats-server.conf"), "# of that version");
   const { failure, out } = await run([...HEARTBEAT, "--output-dir", "new"], "node2");
   expect(failure).toBeNull();
-  expect(out).toContain("NOT ENCRYPTED: this node got what an earlier version gave node2");
+  expect(out).toContain(
+    "NOT ENCRYPTED: these files match the setup that an earlier version wrote on node2",
+  );
   expect(read("new", "quorate.yaml")).toBe(FORMER);
   expect(read("new", "nats-server.conf")).toBe("# of that version");
 });
 
-test("a machine with the data of another cluster would go on with that: it is refused", async () => {
+test("refuses to import on a machine that has another cluster's data", async () => {
   const args = [...HEARTBEAT, "--output-dir", "new"];
   expect((await run(args)).failure).toBeNull();
   oldData = "/var/lib/quorate";
-  expect((await run(args)).failure).toBeNull(); // it is a node of this cluster
+  expect((await run(args)).failure).toBeNull(); // allowed: the data belongs to this cluster
   rmSync(join(folder, "new"), { recursive: true });
   const { failure } = await run(args);
   expect(failure?.exit).toBe(108);
-  expect(failure?.message).toMatch(/^\/var\/lib\/quorate has the data of a node.*move that folder/);
+  expect(failure?.message).toMatch(
+    /^\/var\/lib\/quorate contains data from an earlier node.*move the directory/,
+  );
   expect(readdirSync(folder)).not.toContain("new");
 });
 
-test("Corosync: rings become links, and the CIB names nodes that have only a number", async () => {
+test("turns Corosync rings into links and takes missing node names from the CIB", async () => {
   const args = [...COROSYNC, "--cib", "old-cib.xml", "--output-dir", "new", "--keep-times"];
   const { failure, out, errors } = await run(args, "web2");
   expect(failure).toBeNull();
@@ -345,7 +351,7 @@ const cibOf = (...nodes: readonly (readonly [id: string, name: string])[]): stri
     <crm_config/><nodes>${all}</nodes><resources/><constraints/></configuration><status/></cib>`;
 };
 
-test("names with capitals and _ stay as they are, and are found in any letter case", async () => {
+test("preserves capitals and underscores in names, and matches them case-insensitively", async () => {
   const nodes = ["ring0_addr: 10.3.0.1\nname: ERP_App1", "ring0_addr: 10.3.0.2\nname: ERP_db2"];
   writeFileSync(join(folder, "names.conf"), listOf(...nodes));
   const args = ["--corosync-conf", "names.conf", "--output-dir", "new"];
@@ -367,7 +373,7 @@ test.each([
   { name: "Corosync 2", ids: ["168624129", "168624130"] },
   { name: "Corosync 2 without the high bit", ids: ["1174405121", "1174405122"], net: "198.0.0" },
   { name: "Corosync 1", ids: ["16780554", "33557770"] },
-])("without nodeid $name makes it of the address: the CIB has the name", async (given) => {
+])("matches CIB nodes by the automatic node ids of $name", async (given) => {
   const { ids, net = "10.13.0" } = given;
   const [one = "", two = ""] = ids;
   writeFileSync(join(folder, "auto.conf"), listOf(`ring0_addr: ${net}.1`, `ring0_addr: ${net}.2`));
@@ -380,18 +386,20 @@ test.each([
   ]);
 });
 
-test("two machines that the CIB would make one node are refused with both lines", async () => {
+test("rejects two nodes that map to the same CIB node, and reports both lines", async () => {
   const nodes = ["ring0_addr: 10.3.0.1\nname: alpha", "ring0_addr: 10.3.0.2\nnodeid: 1"];
   writeFileSync(join(folder, "one.conf"), listOf(...nodes));
   writeFileSync(join(folder, "one.xml"), cibOf(["1", "alpha"]));
   const args = ["--corosync-conf", "one.conf", "--cib", "one.xml", "--output-dir", "new"];
   const { failure, errors } = await run(args, "alpha");
   expect(failure?.exit).toBe(65);
-  expect(errors).toMatch(/^one\.conf:8:1: .*is alpha by the CIB, as is the node in line 4\n$/);
+  expect(errors).toMatch(
+    /^one\.conf:8:1: .*maps to the CIB node alpha, but so does the node in line 4\n$/,
+  );
   expect(readdirSync(folder)).not.toContain("new");
 });
 
-test("files with secrets are for their owner alone, and no secret is printed", async () => {
+test("makes secret files owner-only and prints no secret", async () => {
   const args = [...HEARTBEAT, "--cib", "old-cib.xml", "--output-dir", "new"];
   for (const form of [[], ["--output-as", "json"]]) {
     const { failure, out, errors } = await run([...args, ...form]);
@@ -406,7 +414,7 @@ test("files with secrets are for their owner alone, and no secret is printed", a
   expect(mode("keys")).toBe(0o700);
 });
 
-test("a second time nothing is written, and a secret that others could read is closed", async () => {
+test("a repeated import writes nothing but fixes the mode of a readable secret", async () => {
   await run([...HEARTBEAT, "--output-dir", "new"]);
   chmodSync(join(folder, "new", "keys", "cluster.key"), 0o644);
   const { failure, out } = await run([...HEARTBEAT, "--output-dir", "new"]);
@@ -416,20 +424,20 @@ test("a second time nothing is written, and a secret that others could read is c
 });
 
 test.each(["quorate.yaml", "nats-server.conf", "keys/nats.password"])(
-  "%s with another content stays, and nothing else is written",
+  "writes nothing if %s exists with different content",
   async (path) => {
     mkdirSync(join(folder, "new", "keys"), { recursive: true });
     writeFileSync(join(folder, "new", path), "mine");
     const before = readdirSync(join(folder, "new"), { recursive: true });
     const { failure } = await run([...HEARTBEAT, "--output-dir", "new"]);
     expect(failure?.exit).toBe(73);
-    expect(failure?.message).toContain(`${folder}/new/${path} exists and has another content`);
+    expect(failure?.message).toContain(`${folder}/new/${path} exists with different content`);
     expect(read("new", path)).toBe("mine");
     expect(readdirSync(join(folder, "new"), { recursive: true })).toEqual(before);
   },
 );
 
-test("a witness votes and is reached on the first network", async () => {
+test("adds a witness on the first network only", async () => {
   const args = [...COROSYNC, "--cib", "old-cib.xml", "--witness", "quiet=10.0.0.9"];
   expect((await run([...args, "--output-dir", "new"], "quiet")).failure).toBeNull();
   const { node, nodes, membership } = config("new");
@@ -445,8 +453,8 @@ test("a witness votes and is reached on the first network", async () => {
 
 test.each([
   { file: "weak-authkeys", says: "the old key has only 8 characters" },
-  { file: "crc-authkeys", says: "the old key is missing: everybody can work out the new secrets" },
-])("$file is taken, with a warning that says what to do", async ({ file, says }) => {
+  { file: "crc-authkeys", says: "the old key is missing, so anyone can derive the new secrets" },
+])("accepts $file with a warning that explains the fix", async ({ file, says }) => {
   const args = ["--ha-cf", "ha.cf", "--authkeys", file, "--output-dir", "new"];
   const { failure, out } = await run(args);
   expect(failure).toBeNull();
@@ -456,22 +464,27 @@ test.each([
 });
 
 test.each([
-  { name: "no cluster", args: [], exit: 64, says: /^give either --ha-cf and --authkeys/ },
+  { name: "missing input files", args: [], exit: 64, says: /^give either --ha-cf and --authkeys/ },
   {
-    name: "both clusters",
+    name: "both Heartbeat 2 and Corosync files",
     args: [...HEARTBEAT, ...COROSYNC],
     exit: 64,
     says: /^give either --ha-cf and --authkeys/,
   },
-  { name: "no authkeys", args: ["--ha-cf", "ha.cf"], exit: 64, says: /^--authkeys is missing/ },
   {
-    name: "no key of a Corosync that signs",
-    args: ["--corosync-conf", "corosync.conf"],
+    name: "missing authkeys",
+    args: ["--ha-cf", "ha.cf"],
     exit: 64,
-    says: /^corosync\.conf encrypts or signs: give its key too/,
+    says: /^--authkeys is missing/,
   },
   {
-    name: "a file that is not there",
+    name: "a missing Corosync key when signing is on",
+    args: ["--corosync-conf", "corosync.conf"],
+    exit: 64,
+    says: /^corosync\.conf enables signing or encryption: also give its key/,
+  },
+  {
+    name: "a missing file",
     args: ["--ha-cf", "none", "--authkeys", "authkeys"],
     exit: 66,
     says: /^none cannot be read: there is no such file/,
@@ -480,32 +493,32 @@ test.each([
     name: "a binary file",
     args: ["--ha-cf", "authkey", "--authkeys", "authkeys"],
     exit: 65,
-    says: /^authkey is no text/,
+    says: /^authkey is not a text file/,
   },
   {
     name: "a file that is too large",
     args: ["--ha-cf", "large", "--authkeys", "authkeys"],
     exit: 65,
-    says: /^large has more than 128 KiB/,
+    says: /^large is larger than 128 KiB/,
   },
   {
-    name: "the files exchanged",
+    name: "swapped files",
     args: ["--ha-cf", "authkeys", "--authkeys", "ha.cf"],
     exit: 65,
-    says: /^authkeys cannot be taken over \(2 errors, 0 warnings\)\. Nothing was written/,
+    says: /^authkeys cannot be imported \(2 errors, 0 warnings\)\. Nothing was written/,
   },
   {
-    name: "a machine that is no node",
+    name: "a machine that is not a node",
     hostname: "laptop",
     args: HEARTBEAT,
     exit: 64,
-    says: /^this machine, laptop, is none of the nodes node1, node2, node3: name one with --node/,
+    says: /^this machine, laptop, is not one of the nodes node1, node2, node3: choose one with --node/,
   },
   {
-    name: "an address of nobody",
+    name: "an address for an unknown node",
     args: [...HEARTBEAT, "--address", "node9=10.0.0.9"],
     exit: 64,
-    says: /^--address: node9 is none of the nodes/,
+    says: /^--address: node9 is not one of the nodes/,
   },
   {
     name: "a host name as address",
@@ -514,11 +527,11 @@ test.each([
     says: /^--address expects NAME=ADDRESS with a numeric address, got "node1=server"/,
   },
   {
-    name: "nodes that no name server knows",
+    name: "node names that do not resolve",
     hostname: "web1",
     args: ["--ha-cf", "unknown.cf", "--authkeys", "authkeys"],
     exit: 78,
-    says: /^the address of web1, web2 is not known here\. Give it: --address web1=ADDRESS --address web2=ADDRESS/,
+    says: /^cannot determine the address of web1, web2\. Add: --address web1=ADDRESS --address web2=ADDRESS/,
   },
   {
     name: "two nodes at one address",
@@ -526,7 +539,7 @@ test.each([
     exit: 78,
     says: /^nothing was written.*\n.*quorate\.yaml:\d+: initialNetwork: nodes\[1\]\.address: "10\.77\.0\.2" is there twice/,
   },
-])("refused: $name", async ({ args, exit, says, hostname }) => {
+])("rejects $name", async ({ args, exit, says, hostname }) => {
   writeFileSync(join(folder, "large"), "node a\n".repeat(20_000));
   writeFileSync(join(folder, "unknown.cf"), "bcast eth0\nnode web1 web2\ncrm yes");
   const { failure } = await run([...args, "--output-dir", "new"], hostname);
@@ -535,7 +548,7 @@ test.each([
   expect(readdirSync(folder)).not.toContain("new");
 });
 
-test("nodes that no file names are those with an address; who is not on a network is named", async () => {
+test("takes unlisted nodes from --address, and reports nodes missing from a network", async () => {
   writeFileSync(join(folder, "any.cf"), "autojoin any\nbcast eth0 eth1\ncrm yes");
   const places = ["a=10.0.0.1", "a=10.1.0.1", "b=10.0.0.2", "b=10.1.0.2", "c=10.0.0.3"];
   const args = places.flatMap((place) => ["--address", place]);
@@ -543,14 +556,14 @@ test("nodes that no file names are those with an address; who is not on a networ
   const { failure, out } = await run([...files, ...args], "b");
   expect(failure).toBeNull();
   expect(config("new").nodes.map(({ name }) => name)).toEqual(["a", "b", "c"]);
-  expect(out).toContain("network eth1: without c, whose address there is not known");
+  expect(out).toContain("network eth1: excludes c (no known address on this network)");
   expect(config("new").membership.links.map(({ addresses }) => Object.keys(addresses))).toEqual([
     ["a", "b", "c"],
     ["a", "b"],
   ]);
 });
 
-test("names and numbers that YAML would read as something else stay what they are", async () => {
+test("quotes names that YAML would parse as numbers or booleans", async () => {
   writeFileSync(join(folder, "odd.cf"), "bcast eth0:1\nnode 10 true 1e3 0x1f\ncrm yes\ncluster no");
   const names = ["10", "true", "1e3", "0x1f"];
   const addresses = names.flatMap((name, at) => ["--address", `${name}=fd00::${at + 1}`]);
@@ -578,7 +591,7 @@ test("the effective dead time becomes pause-tolerance", async () => {
   expect((await run(WITH_CIB)).failure).toBeNull();
 });
 
-test("a dead time above the maximum is cut to it", async () => {
+test("caps pause-tolerance at its maximum", async () => {
   const text = String(FILES["corosync.conf"]).replace("token: 5000", "token: 500000");
   writeFileSync(join(folder, "corosync.conf"), text);
   expect((await run(WITH_CIB)).out).toContain("600s, the maximum");
@@ -593,7 +606,7 @@ test("a pause-tolerance in the old CIB is kept", async () => {
   expect(importedTolerance()).toBe("0");
 });
 
-test("an import of a version without pause-tolerance can be repeated", async () => {
+test("can repeat an import made by a version without pause-tolerance", async () => {
   const { cib } = checkText(String(FILES["old-cib.xml"]), true);
   mkdirSync(join(folder, "new"));
   writeFileSync(join(folder, "new", "cib.xml"), cibFile(cib!).text);

@@ -1,4 +1,4 @@
-/** From the files of an old cluster to those of one node here. */
+/** Converts a Heartbeat 2 or Corosync configuration into the files for one Quorate node. */
 import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
 import { countText, issueLine } from "@quorate/terminal";
 import { type Issue, type NodeName, type Result, isSameNode } from "@quorate/core";
@@ -41,7 +41,10 @@ import type { Machine } from "./this-machine.ts";
 
 const NO_FOLDER = "/dev/null";
 
-/** Writes the files. @throws CommandFailure or QuorateError before anything is written */
+/**
+ * Writes the node's files.
+ * @throws CommandFailure or QuorateError, in which case nothing is written
+ */
 export async function importCluster(
   cli: Cli,
   options: ImportOptions,
@@ -50,7 +53,7 @@ export async function importCluster(
   const files = oldFiles(options);
   const name = checkCluster(options.cluster);
   const typed = readAddresses(options.address ?? [], "--address");
-  // Heartbeat knows its nodes in small letters
+  // Heartbeat 2 lowercases node names
   const spell = (one: string): NodeName => (files.kind === "heartbeat" ? one.toLowerCase() : one);
   const witnesses = [...readAddresses(options.witness ?? [], "--witness")].map(
     ([witness, [address = ""]]) => ({ name: spell(witness), address }),
@@ -96,9 +99,9 @@ export async function importCluster(
   };
 }
 
-/** They would count as lost. */
+/** Warns about nodes that are only in the CIB, because the cluster would treat them as lost. */
 function leftOver(cib: readonly CibNode[], names: readonly string[]): readonly ImportNote[] {
-  const text = "stands in the CIB only: take it out there, or the cluster counts it as lost";
+  const text = "appears only in the CIB: remove it there, or the cluster will treat it as lost";
   return cib
     .filter(({ name }) => !names.some((known) => isSameNode(known, name)))
     .map(({ name }) => ({ kind: "missing", subject: `node ${name}`, line: null, text }));
@@ -120,25 +123,29 @@ async function readOld(cli: Cli, files: OldFiles): Promise<Old> {
   if (files.key !== null) return { old, key: await readOldBytes(files.key, cli.environment) };
   if (!old.needsKey) return { old, key: "" };
   throw usage(
-    `${files.config} encrypts or signs: give its key too, for example --authkey /etc/corosync/authkey`,
+    `${files.config} enables signing or encryption: also give its key, ` +
+      "for example --authkey /etc/corosync/authkey",
   );
 }
 
-/** @throws CommandFailure after every problem was told with its line */
+/**
+ * Unwraps a parse result.
+ * @throws CommandFailure after printing every problem with its line number
+ */
 function accept<T>(cli: Cli, file: string, read: Result<T, readonly Issue[]>): T {
   if (read.ok) return read.value;
   for (const issue of read.error) cli.environment.writeError(`${issueLine(file, issue)}\n`);
-  const message = `${file} cannot be taken over (${countText(read.error)}). Nothing was written`;
+  const message = `${file} cannot be imported (${countText(read.error)}). Nothing was written`;
   throw new CommandFailure(EXIT.badData, message);
 }
 
 function refuseStrangers(given: readonly string[], names: readonly string[]): void {
   const stranger = given.find((name) => !names.some((known) => isSameNode(known, name)));
   if (stranger === undefined) return;
-  throw usage(`--address: ${stranger} is none of the nodes ${names.join(", ")}`);
+  throw usage(`--address: ${stranger} is not one of the nodes ${names.join(", ")}`);
 }
 
-/** A machine may call itself by its long name, and the cluster by the short one. */
+/** Finds the local node by `--node`, or else by the full or short host name. */
 function ownName(given: string | undefined, hostname: string, names: readonly string[]): string {
   const node =
     given === undefined
@@ -146,7 +153,7 @@ function ownName(given: string | undefined, hostname: string, names: readonly st
       : (names.find((name) => isSameNode(name, given)) ?? null);
   if (node !== null) return node;
   const what = given ?? `this machine, ${hostname},`;
-  throw usage(`${what} is none of the nodes ${names.join(", ")}: name one with --node`);
+  throw usage(`${what} is not one of the nodes ${names.join(", ")}: choose one with --node`);
 }
 
 function nodeHere(hostname: string, names: readonly string[]): string | null {
@@ -175,20 +182,23 @@ function refuseUnknown(addresses: NodeAddresses): void {
   const unknown = [...addresses].filter(([, [first]]) => first === null).map(([name]) => name);
   if (unknown.length === 0) return;
   const advice = unknown.map((name) => `--address ${name}=ADDRESS`).join(" ");
-  const message = `the address of ${unknown.join(", ")} is not known here. Give it: ${advice}`;
+  const message = `cannot determine the address of ${unknown.join(", ")}. Add: ${advice}`;
   throw new CommandFailure(EXIT.configuration, message);
 }
 
-/** By those who will read it: better here than when the node starts. */
+/**
+ * Validates the generated quorate.yaml with the services' parser, to fail now and not at startup.
+ */
 async function refuseUnusable(files: readonly SetupFile[]): Promise<void> {
   const { parseConfig } = await import("@quorate/runtime");
   const text = files.find(({ path }) => path === "quorate.yaml")?.text ?? "";
-  const env = { QUORATE_PATHS_DATA: NO_FOLDER }; // this machine may have the network of another cluster
+  // ignore any network that another cluster stored on this machine
+  const env = { QUORATE_PATHS_DATA: NO_FOLDER };
   try {
     parseConfig({ file: "quorate.yaml", text, env });
   } catch (error) {
     const reason = (error as Error).message;
-    const message = `nothing was written, as no node would start with it:\n${reason}`;
+    const message = `nothing was written, because the generated configuration is invalid:\n${reason}`;
     throw new CommandFailure(EXIT.configuration, message);
   }
 }

@@ -1,4 +1,4 @@
-/** The options of `quorate import`, checked. */
+/** Validates the options of `quorate import`. */
 import { CommandFailure, EXIT } from "@quorate/cli";
 import { isSameNode } from "@quorate/core";
 import { isNumericAddress } from "@quorate/setup";
@@ -21,22 +21,24 @@ export type OldFiles =
   | { readonly kind: "heartbeat"; readonly config: string; readonly key: string }
   | { readonly kind: "corosync"; readonly config: string; readonly key: string | null };
 
-/** @throws CommandFailure when they do not say which cluster. */
+/** @throws CommandFailure unless the options select exactly one of Heartbeat 2 and Corosync. */
 export function oldFiles({ haCf, authkeys, corosyncConf, authkey }: ImportOptions): OldFiles {
   if ((haCf === undefined) === (corosyncConf === undefined)) {
     throw usage("give either --ha-cf and --authkeys (Heartbeat), or --corosync-conf");
   }
   if (haCf === undefined) {
-    if (authkeys !== undefined) throw usage("--authkeys goes with --ha-cf; Corosync has --authkey");
+    if (authkeys !== undefined)
+      throw usage("--authkeys requires --ha-cf; for Corosync, use --authkey");
     return { kind: "corosync", config: corosyncConf ?? "", key: authkey ?? null };
   }
-  if (authkey !== undefined) throw usage("--authkey goes with --corosync-conf; use --authkeys");
+  if (authkey !== undefined)
+    throw usage("--authkey requires --corosync-conf; for Heartbeat, use --authkeys");
   if (authkeys !== undefined) return { kind: "heartbeat", config: haCf, key: authkeys };
-  throw usage("--authkeys is missing: the file is beside ha.cf, for example /etc/ha.d/authkeys");
+  throw usage("--authkeys is missing: the file is next to ha.cf, for example /etc/ha.d/authkeys");
 }
 
 /**
- * `NAME=ADDRESS` texts, by node as it was first spelt; each in the order in which they were given.
+ * Groups `NAME=ADDRESS` values by node, keeping their order and the first spelling of each name.
  */
 export function readAddresses(
   texts: readonly string[],

@@ -1,20 +1,20 @@
-/** What `quorate import` did and left to do. */
+/** Formats the result of `quorate import` and the remaining manual steps. */
 import { DEFAULT_PORTS } from "@quorate/core";
 import type { ImportNote, NodeSetup } from "@quorate/setup";
 import { unitsOf } from "../founding/units.ts";
 
 export interface ImportReport {
   readonly setup: NodeSetup;
-  /** A node whose bus is not encrypted, which this one must fit; null: the cluster is secure. */
+  /** The node whose unencrypted setup this node had to match, or null if the cluster is secure. */
   readonly plainLike: string | null;
   readonly folder: string;
-  /** The services look there. */
+  /** True if the files were written to /etc/quorate, where the services read them. */
   readonly isInPlace: boolean;
   readonly files: readonly { readonly path: string; readonly isNew: boolean }[];
-  /** `isInCib` false: the property still has to be set. */
+  /** If `isInCib` is false, the administrator still has to set the property. */
   readonly pauseTolerance: { readonly value: string; readonly isInCib: boolean };
   readonly notes: readonly ImportNote[];
-  /** What is wrong with the old key; null: nothing. */
+  /** Why the old key is weak, or null if it is strong. */
   readonly weakKey: string | null;
   readonly keyFile: string | null;
 }
@@ -25,9 +25,9 @@ interface Chapter {
 }
 
 const CHAPTERS: readonly Chapter[] = [
-  { kind: "taken", title: "Taken over" },
+  { kind: "taken", title: "Imported" },
   { kind: "changed", title: "Changed" },
-  { kind: "missing", title: "Nothing like it here" },
+  { kind: "missing", title: "Not supported" },
 ];
 
 export function reportText(report: ImportReport): string {
@@ -38,13 +38,13 @@ export function reportText(report: ImportReport): string {
   const isNew = files.some((file) => file.isNew);
   const paths = files.map(({ path }) => path).join(", ");
   return [
-    `${setup.node} of the cluster ${setup.cluster}. All nodes: ${nodes.join(", ")}`,
+    `Node ${setup.node} of the cluster ${setup.cluster}. All nodes: ${nodes.join(", ")}`,
     ...CHAPTERS.flatMap((chapter) => chapterLines(chapter, notes)),
     ...unneededLines(notes),
     "",
     `${isNew ? "Written to" : "Already in"} ${folder}: ${paths}`,
     "",
-    "What is left to do:",
+    "Next steps:",
     ...remainingSteps(report).map((step) => `  * ${step}`),
   ].join("\n");
 }
@@ -65,10 +65,10 @@ export function reportJson(report: ImportReport): Readonly<Record<string, unknow
   };
 }
 
-/** So many lines are named of a setting. */
+/** The maximum number of line numbers listed per note. */
 const LINES_MAX = 5;
 
-/** Settings of which the same is to be said share a line. */
+/** Settings with the same note text share one line. */
 function chapterLines({ kind, title }: Chapter, notes: readonly ImportNote[]): readonly string[] {
   const own = notes.filter((note) => note.kind === kind);
   if (own.length === 0) return [];
@@ -84,7 +84,7 @@ function chapterLines({ kind, title }: Chapter, notes: readonly ImportNote[]): r
   return ["", `${title}:`, ...lines];
 }
 
-/** Enough to see which kind of settings they are. */
+/** The maximum number of unneeded settings listed by name. */
 const UNNEEDED_MAX = 6;
 
 function unneededLines(notes: readonly ImportNote[]): readonly string[] {
@@ -103,38 +103,40 @@ function remainingSteps(report: ImportReport): readonly string[] {
   if (weakKey !== null) {
     const advice =
       keyFile === null
-        ? "Make one on one node (corosync-keygen), copy it to all, and import with --authkey"
-        : `Put one of openssl rand -hex 32 into ${keyFile} on all nodes, and import again`;
+        ? "Run corosync-keygen on one node, copy the key to all nodes, and import with --authkey"
+        : `Put a key from openssl rand -hex 32 into ${keyFile} on all nodes, and import again`;
     steps.push(`WEAK KEY: the old key ${weakKey}. ${advice}`);
   }
   steps.push("Import on every node, with the same files and addresses");
   if (plainLike !== null) {
-    const text = `this node got what an earlier version gave ${plainLike}`;
-    steps.push(`NOT ENCRYPTED: ${text}. When all nodes run, use quorate init --adopt`);
+    const text = `these files match the setup that an earlier version wrote on ${plainLike}`;
+    steps.push(`NOT ENCRYPTED: ${text}. Once all nodes are running, run quorate init --adopt`);
   }
   if (nodes.length === 2) {
     steps.push(
-      "Of two nodes neither goes on without the other. A third machine helps: --witness NAME=ADDRESS",
+      "A two-node cluster loses quorum when either node fails. Add a witness: --witness NAME=ADDRESS",
     );
   }
   if (new Set(links.map(({ addresses }) => [...addresses.values()].join())).size === 1) {
-    const advice = "Give each node's address in a second one by another --address NODE=ADDRESS";
-    steps.push(`A node is fenced when the only network fails. ${advice}`);
+    const advice = "To add a second network, give --address NODE=ADDRESS twice for each node";
+    steps.push(`With only one network, a network failure gets a node fenced. ${advice}`);
   }
-  if (!isInPlace) steps.push(`Copy the files from ${folder} to /etc/quorate, with their folders`);
+  if (!isInPlace)
+    steps.push(`Copy the files from ${folder} to /etc/quorate, including subdirectories`);
   const udp = [...new Set(links.map(({ port }) => port))].join(", ");
   const { nats, routes, control } = DEFAULT_PORTS;
   const tcp = plainLike === null ? `${nats}, ${routes} and ${control}` : `${nats} and ${routes}`;
   steps.push(`Let the nodes reach each other on TCP ports ${tcp}, and on UDP ${udp}`);
   const witness = nodes.some((one) => one.name === node && one.witness);
-  if (!hasCib) steps.push("Load the resources when the cluster runs: quorate cib replace FILE");
+  if (!hasCib)
+    steps.push("Once the cluster is running, load the resources: quorate cib replace FILE");
   const { value, isInCib } = report.pauseTolerance;
   if (!isInCib) {
     steps.push(`Once the CIB is loaded: quorate property set pause-tolerance=${value}`);
   }
   steps.push(
     "Stop and disable the old cluster on ALL nodes before Quorate starts on any: both would use the same disks",
-    "Stop the nats-server that Debian has started, on every node: systemctl disable --now nats-server",
+    "Stop Debian's default nats-server on every node: systemctl disable --now nats-server",
     `Then start this node: systemctl enable --now ${unitsOf({ witness }).join(" ")}`,
   );
   return steps;

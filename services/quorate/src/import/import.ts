@@ -1,4 +1,4 @@
-/** `quorate import`: what a node needs here, from the files of Heartbeat or Corosync. */
+/** `quorate import`: generates a node's configuration from Heartbeat 2 or Corosync files. */
 import { type Cli, EXIT, type OutputAs, tellFailure, withOutputAs } from "@quorate/cli";
 import type { Command } from "commander";
 import { importCluster } from "./import-cluster.ts";
@@ -8,8 +8,10 @@ import { type Machine, thisMachine } from "./this-machine.ts";
 
 const EXAMPLES = `
 Examples:
-  quorate import --ha-cf /etc/ha.d/ha.cf --authkeys /etc/ha.d/authkeys --cib /var/lib/heartbeat/crm/cib.xml --output-dir /etc/quorate
-  quorate import --corosync-conf /etc/corosync/corosync.conf --authkey /etc/corosync/authkey --cib cib.xml --output-dir /etc/quorate
+  quorate import --ha-cf /etc/ha.d/ha.cf --authkeys /etc/ha.d/authkeys \\
+    --cib /var/lib/heartbeat/crm/cib.xml --output-dir /etc/quorate
+  quorate import --corosync-conf /etc/corosync/corosync.conf \\
+    --authkey /etc/corosync/authkey --cib cib.xml --output-dir /etc/quorate
 
 Run it on every node: the same files give the same keys. No file is overwritten.`;
 
@@ -25,28 +27,32 @@ export function addImportCommand(
   withOutputAs(
     program
       .command("import")
-      .description("write what this node needs, from the files of Heartbeat 2 or Corosync")
+      .description("generate this node's configuration from Heartbeat 2 or Corosync files")
       .option("--ha-cf <file>", "Heartbeat's configuration")
       .option("--authkeys <file>", "Heartbeat's keys")
       .option("--corosync-conf <file>", "Corosync's configuration")
       .option("--authkey <file>", "Corosync's key")
       .option(
         "--cib <file>",
-        "CIB of the old cluster (- for standard input); upgraded when it is old",
+        "the old cluster's CIB (- for standard input); old schemas are upgraded",
       )
-      .option("--node <name>", "node to write for (default: this machine)")
-      .option("--cluster <name>", "name of the cluster (default: the old one)")
+      .option("--node <name>", "node to generate files for (default: this machine)")
+      .option("--cluster <name>", "cluster name (default: the old name)")
       .option(
         "--address <node=address>",
-        "where a node is, if no name server knows; again for its address in a second network",
+        "a node's address, if DNS does not have it; repeat for a second network",
         collect,
       )
-      .option("--witness <name=address>", "a further machine that votes and runs nothing", collect)
+      .option(
+        "--witness <name=address>",
+        "add a witness, which votes but runs no resources",
+        collect,
+      )
       .option(
         "--keep-times",
-        "suspect a node as late as the old cluster did, even after a power loss",
+        "keep the old cluster's dead time, which also delays failover after a power loss",
       )
-      .requiredOption("--output-dir <dir>", "where to write; the services look in /etc/quorate")
+      .requiredOption("--output-dir <dir>", "output directory; the services read /etc/quorate")
       .addHelpText("after", EXAMPLES),
   ).action(
     cli.action(async (options: ImportOptions & { readonly outputAs: OutputAs }) => {

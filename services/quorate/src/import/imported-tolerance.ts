@@ -16,14 +16,14 @@ export interface ImportedTolerance {
   readonly value: string;
   /** False if the administrator still has to set the property. */
   readonly isInCib: boolean;
-  /** The new cluster's first CIB; null without `--cib`. */
+  /** The new cluster's initial CIB, or null without `--cib`. */
   readonly file: SetupFile | null;
   readonly note: ImportNote;
 }
 
 const NAME = "pause-tolerance";
 
-/** `folder`: the output directory, which may hold the result of an earlier import. */
+/** `folder` is the output directory, which may hold the result of an earlier import. */
 export async function importTolerance(
   { times }: OldCluster,
   cib: Cib | null,

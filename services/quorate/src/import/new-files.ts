@@ -1,4 +1,4 @@
-/** Files that must not take the place of others: all of them are written, or none. */
+/** Writes a set of files, all or nothing, without overwriting any existing file. */
 import { chmod, mkdir, open, readFile, rm, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { CommandFailure, EXIT } from "@quorate/cli";
@@ -8,8 +8,8 @@ const PRIVATE = 0o600;
 const OTHERS = 0o077;
 
 /**
- * Returns the paths of those that were not there. @throws CommandFailure that names what is in the
- * way
+ * Returns the paths of the files that were created.
+ * @throws CommandFailure if a file exists with different content or cannot be written
  */
 export async function writeNewFiles(
   folder: string,
@@ -30,7 +30,7 @@ export async function writeNewFiles(
   return written;
 }
 
-/** False: there is no such file. */
+/** True if the file exists with this content, false if it is missing. Throws if it differs. */
 async function hasContent(path: string, { text, secret }: SetupFile): Promise<boolean> {
   let there: string;
   try {
@@ -41,7 +41,7 @@ async function hasContent(path: string, { text, secret }: SetupFile): Promise<bo
   }
   if (there !== text) {
     const advice = "Move it away, or choose another --output-dir";
-    const message = `${path} exists and has another content. Nothing was written. ${advice}`;
+    const message = `${path} exists with different content. Nothing was written. ${advice}`;
     throw new CommandFailure(EXIT.cannotCreate, message);
   }
   if (secret && ((await stat(path)).mode & OTHERS) !== 0) await chmod(path, PRIVATE);

@@ -1,21 +1,21 @@
-/** Files of another cluster manager, as people's editors saved them. */
+/** Reads another cluster manager's configuration files, in any common text encoding. */
 import { open } from "node:fs/promises";
 import { resolve } from "node:path";
 import { type CliEnvironment, CommandFailure, EXIT } from "@quorate/cli";
 
-/** Far more than any of them has. */
+/** Far larger than any real configuration file. */
 const BYTES_MAX = 131_072;
 
 export async function readOldFile(file: string, environment: CliEnvironment): Promise<string> {
   const { decodeText } = await import("@quorate/runtime");
   const bytes = await readOldBytes(file, environment);
   if (bytes.includes(0) && bytes[0] !== 0xff && bytes[0] !== 0xfe) {
-    throw new CommandFailure(EXIT.badData, `${file} is no text`);
+    throw new CommandFailure(EXIT.badData, `${file} is not a text file`);
   }
   return decodeText(bytes).text;
 }
 
-/** A key may be anything. */
+/** Reads raw bytes, because a key file may be binary. */
 export async function readOldBytes(file: string, environment: CliEnvironment): Promise<Buffer> {
   const path = resolve(environment.env["INIT_CWD"] ?? environment.cwd, file);
   const buffer = Buffer.alloc(BYTES_MAX + 1);
@@ -33,7 +33,7 @@ export async function readOldBytes(file: string, environment: CliEnvironment): P
     throw new CommandFailure(EXIT.noInput, `${file} cannot be read: ${reasonOf(error)}`);
   }
   if (length <= BYTES_MAX) return buffer.subarray(0, length);
-  throw new CommandFailure(EXIT.badData, `${file} has more than 128 KiB: it must be another file`);
+  throw new CommandFailure(EXIT.badData, `${file} is larger than 128 KiB: is it the right file?`);
 }
 
 function reasonOf(error: unknown): string {

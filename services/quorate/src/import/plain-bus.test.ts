@@ -16,7 +16,7 @@ afterEach(() => {
   for (const server of servers.splice(0)) server.close();
 });
 
-/** A server that says this to whoever connects. */
+/** Starts a server that sends `text` to every client, and returns its port. */
 async function greet(text: string): Promise<number> {
   const server = createServer((socket) => void socket.on("error", () => {}).end(text));
   servers.push(server);
@@ -26,22 +26,26 @@ async function greet(text: string): Promise<number> {
 
 test.each([
   { name: "of this cluster", text: 'INFO {"cluster":"web","port":4222} \r\nPING\r\n', want: true },
-  { name: "encrypted", text: 'INFO {"cluster":"web","tls_required":true} \r\n', want: false },
+  { name: "with TLS", text: 'INFO {"cluster":"web","tls_required":true} \r\n', want: false },
   { name: "of another cluster", text: 'INFO {"cluster":"other"} \r\n', want: false },
-  { name: "that Debian starts", text: 'INFO {"server_name":"a"} \r\n', want: false },
-  { name: "that is none", text: "INFO {nonsense}\r\n", want: false },
-  { name: "that says nothing", text: "", want: false },
-])("a bus $name: $want", async ({ text, want }) => {
+  {
+    name: "with Debian's default configuration",
+    text: 'INFO {"server_name":"a"} \r\n',
+    want: false,
+  },
+  { name: "with an invalid greeting", text: "INFO {nonsense}\r\n", want: false },
+  { name: "that sends nothing", text: "", want: false },
+])("returns $want for a server $name", async ({ text, want }) => {
   expect(await hasPlainBus("127.0.0.1", "web", await greet(text))).toBe(want);
 });
 
-test("nobody answers", async () => {
+test("returns false if nothing listens", async () => {
   const port = await greet("");
   servers.pop()?.close();
   expect(await hasPlainBus("127.0.0.1", "web", port)).toBe(false);
 });
 
-test("real servers of a cluster, with and without TLS", async () => {
+test("distinguishes real servers with and without TLS", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-plain-"));
   const project = join(import.meta.dirname, "..", "..", "..", "..");
   const binary = await findNatsServer(join(project, ".cache"));

@@ -1,4 +1,4 @@
-/** How the nats-server of another node greets those who connect. */
+/** Detects from its INFO greeting whether another node's nats-server is unencrypted. */
 import { connect } from "node:net";
 
 const PORT = 4_222;
@@ -6,8 +6,8 @@ const ANSWER_MS = 1_000;
 const LENGTH_MAX = 16_384;
 
 /**
- * Whether a node of this cluster runs at the address with a bus that is not encrypted, as earlier
- * versions set it up. False when nobody answers.
+ * True if the address runs an unencrypted nats-server for this cluster, as earlier versions set it
+ * up. False if nothing answers.
  */
 export async function hasPlainBus(
   address: string,
@@ -19,7 +19,7 @@ export async function hasPlainBus(
     const { cluster: name, tls_required: tls = false } = JSON.parse(text) as Greeting;
     return name === cluster && !tls;
   } catch {
-    return false; // it is no nats-server
+    return false; // not a nats-server
   }
 }
 
@@ -28,7 +28,7 @@ interface Greeting {
   readonly tls_required?: boolean;
 }
 
-/** The first line that the server sends by itself; "" for none. */
+/** Returns the first line that the server sends, or an empty string. */
 function greeting(host: string, port: number): Promise<string> {
   return new Promise((resolve) => {
     let text = "";

@@ -2,20 +2,20 @@ import { networkInterfaces } from "node:os";
 import { expect, test } from "vitest";
 import { thisMachine } from "./this-machine.ts";
 
-test("a name of the hosts file is found without a name server", async () => {
+test("resolves a name from the hosts file", async () => {
   const addresses = await thisMachine().lookup("localhost");
   expect(addresses.length).toBeGreaterThan(0);
   expect(addresses.every((address) => /^(?:127\.|::1$)/.test(address))).toBe(true);
 });
 
-test("what is no name is none, and no option of a program either", async () => {
+test("does not pass an option-like name to getent", async () => {
   expect(await thisMachine().lookup("--help")).toEqual([]);
 });
 
 const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
 const own = all.find(({ internal, family }) => !internal && family === "IPv4");
 
-test.skipIf(own === undefined)("its own address is near itself and its neighbours", () => {
+test.skipIf(own === undefined)("finds the local address in the subnet of an address", () => {
   const { address, cidr } = own!;
   expect(thisMachine().ownAddressNear(address)).toBe(address);
   const [, bits = "32"] = cidr?.split("/") ?? [];
@@ -24,6 +24,6 @@ test.skipIf(own === undefined)("its own address is near itself and its neighbour
   if (Number(bits) <= 31) expect(thisMachine().ownAddressNear(neighbour)).not.toBeNull();
 });
 
-test("loopback is no network in which other nodes are", () => {
+test("ignores the loopback network", () => {
   expect(thisMachine().ownAddressNear("127.0.0.1")).toBeNull();
 });

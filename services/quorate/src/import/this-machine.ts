@@ -1,4 +1,6 @@
-/** What only the machine itself can say about the nodes of an old cluster. */
+/**
+ * Local lookups that the import needs: host name, interfaces, name resolution and existing data.
+ */
 import { BlockList, isIPv6 } from "node:net";
 import { hostname, networkInterfaces } from "node:os";
 import { CONFIG_FOLDER, isNumericAddress } from "@quorate/setup";
@@ -6,20 +8,20 @@ import { hasPlainBus } from "./plain-bus.ts";
 
 export interface Machine {
   readonly hostname: string;
-  /** Its own address in the network in which that address is; null: it is in none. */
+  /** Returns this machine's address in the same subnet as `address`, or null if it has none. */
   ownAddressNear(address: string): string | null;
-  /** What a host name stands for; none when nobody knows, or nobody answers in time. */
+  /** Resolves a host name. Returns no addresses if the name is unknown or the lookup times out. */
   lookup(name: string): Promise<readonly string[]>;
-  /** Whether a node of the cluster runs at the address with a bus that is not encrypted. */
+  /** True if the address runs an unencrypted nats-server for this cluster. */
   hasPlainBus(address: string, cluster: string): Promise<boolean>;
   /**
-   * Where the services that are configured in the folder have data of a cluster that keeps its
-   * addresses; null: they have none.
+   * Returns the data directory if `folder` is /etc/quorate and the machine already stores a
+   * cluster's network. Otherwise returns null.
    */
   dataBeside(folder: string): Promise<string | null>;
 }
 
-/** A name server that is away must not keep an administrator waiting. */
+/** Limits the wait for an unreachable name server. */
 const LOOKUP_MS = 5_000;
 
 export function thisMachine(): Machine {
@@ -31,7 +33,7 @@ function ownAddressNear(address: string): string | null {
     .flatMap((addresses) => addresses ?? [])
     .filter(({ internal }) => !internal);
   if (own.some((one) => one.address === address)) return address;
-  const [plain = ""] = address.split("%"); // without its interface
+  const [plain = ""] = address.split("%"); // strip the IPv6 zone
   const near = own.find(({ address: base, cidr, family }) => {
     const network = new BlockList();
     const type = family === "IPv6" ? "ipv6" : "ipv4";
@@ -42,10 +44,11 @@ function ownAddressNear(address: string): string | null {
 }
 
 /**
- * As every program of this machine does it. A process can be ended, a call of the resolver cannot.
+ * Uses the system resolver through getent, because a process can be killed on timeout and a
+ * resolver call cannot.
  */
 async function lookup(name: string): Promise<readonly string[]> {
-  if (name.startsWith("-")) return []; // getent would take it for an option
+  if (name.startsWith("-")) return []; // getent would parse it as an option
   const { runProcess } = await import("@quorate/runtime");
   const { code, stdout } = await runProcess({
     command: "getent",

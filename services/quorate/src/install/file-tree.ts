@@ -1,6 +1,4 @@
-/**
- * A folder with all that is in it: its digest, and a copy that is on the disk before it is used.
- */
+/** Hashes a directory tree, and copies one durably. */
 import { createHash } from "node:crypto";
 import {
   chmodSync,
@@ -20,20 +18,22 @@ import { join } from "node:path";
 
 const READ_BYTES = 1 << 20;
 /**
- * More at once would keep the services of the node from writing for seconds, and it would be taken
- * for lost.
+ * Sync after this many bytes. A larger flush could block the services' writes for seconds and get
+ * the node declared lost.
  */
 const UNWRITTEN_BYTES_MAX = 4 << 20;
 const EXECUTABLE = 0o111;
 
 interface Entry {
-  /** Relative to the folder. */
+  /** Relative to the root of the tree. */
   readonly path: string;
   readonly kind: "folder" | "file" | "link";
   readonly isExecutable: boolean;
 }
 
-/** SHA-256 of names, contents and who may be run; owners and times do not count. */
+/**
+ * Returns the SHA-256 of the names, contents and executable bits. Ignores owners and timestamps.
+ */
 export function digestOf(folder: string): string {
   const hash = createHash("sha256");
   const buffer = Buffer.allocUnsafe(READ_BYTES);
@@ -55,7 +55,7 @@ export function digestOf(folder: string): string {
   return hash.digest("hex");
 }
 
-/** Everybody may read the copy, whatever the mask of the process is. `to` must not exist. */
+/** The copy is world-readable, regardless of the umask. `to` must not exist. */
 export function copyDurably(from: string, to: string): void {
   mkdirSync(to, { recursive: true });
   chmodSync(to, 0o755);
@@ -90,7 +90,7 @@ function copyFile(source: string, copy: string): void {
   }
 }
 
-/** After it, a power cut does not undo what happened to a file, or to the names in a folder. */
+/** Fsyncs a file or directory, so that its changes survive a power loss. */
 export function sync(path: string): void {
   const file = openSync(path, "r");
   try {
@@ -100,7 +100,7 @@ export function sync(path: string): void {
   }
 }
 
-/** A folder comes before what is in it. */
+/** Lists the tree recursively, with each directory before its contents. */
 function entriesOf(folder: string, below = ""): Entry[] {
   return readdirSync(join(folder, below))
     .toSorted()

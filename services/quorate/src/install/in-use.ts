@@ -1,11 +1,11 @@
 /**
- * Which folders the processes of this machine use: their programs, libraries, open files and
+ * Finds the directories that running processes use for executables, libraries, open files or
  * arguments.
  */
 import { readFileSync, readdirSync, readlinkSync } from "node:fs";
 import { join } from "node:path";
 
-/** Of this process and of those that began it nobody needs to know. */
+/** Returns the subset of `folders` that any other process is using. */
 export function foldersInUse(folders: readonly string[], proc = "/proc"): Set<string> {
   const used = new Set<string>();
   const own = String(process.pid);
@@ -17,7 +17,10 @@ export function foldersInUse(folders: readonly string[], proc = "/proc"): Set<st
   return used;
 }
 
-/** Each with a slash at its end, so that the name of a folder is not found in a longer one. */
+/**
+ * Returns the paths that a process refers to. Each gets a trailing slash, so that a directory name
+ * does not match a longer name.
+ */
 function tracesOf(process: string): string {
   const links = ["cwd", "exe", ...listed(join(process, "fd")).map((name) => join("fd", name))];
   const paths = links.map((name) => attempt(() => readlinkSync(join(process, name))));
@@ -31,7 +34,7 @@ function listed(folder: string): string[] {
   try {
     return readdirSync(folder);
   } catch {
-    return []; // it has ended
+    return []; // the process has exited
   }
 }
 
@@ -39,6 +42,6 @@ function attempt(read: () => string): string {
   try {
     return read();
   } catch {
-    return ""; // it has ended, or is a thread of the kernel
+    return ""; // the process has exited, or is a kernel thread
   }
 }

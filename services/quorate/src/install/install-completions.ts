@@ -1,4 +1,4 @@
-/** The scripts by which shells complete the command. */
+/** Installs the shell completion scripts. */
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { writeDurable } from "@quorate/runtime";
@@ -7,7 +7,7 @@ import type { Places } from "./places.ts";
 
 const MODE = 0o644;
 
-/** Returns the files that are not ours, and were left as they are. */
+/** Returns the existing files that Quorate did not write. They are left unchanged. */
 export async function installCompletions({
   completions,
 }: Pick<Places, "completions">): Promise<readonly string[]> {

@@ -1,4 +1,4 @@
-/** The systemd units of a version, as files of the administrator. */
+/** Installs a version's systemd units in /etc/systemd/system. */
 import { existsSync, mkdirSync, readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { writeDurable } from "@quorate/runtime";
@@ -8,13 +8,11 @@ const MODE = 0o644;
 
 export interface InstalledUnits {
   readonly changed: readonly string[];
-  /**
-   * Those that were not as the version before had them: what they were is beside them, as NAME.old.
-   */
+  /** The units that had local edits. Each edited file is saved as NAME.old. */
   readonly edited: readonly string[];
 }
 
-/** `before`: folder of the version that was used until now, to know what was edited since. */
+/** `before` is the previous version's directory, which is used to detect local edits. */
 export async function installUnits(
   version: string,
   { units, before }: { readonly units: string; readonly before: string | null },

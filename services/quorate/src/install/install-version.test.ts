@@ -1,4 +1,4 @@
-/** On the image of a machine, with a package that has the shape of ours and hardly any content. */
+/** Installs a minimal fake package into a temporary root directory. */
 import {
   chmodSync,
   existsSync,
@@ -36,7 +36,7 @@ function write(path: string, text: string, mode = 0o644): void {
 
 const PROGRAMS = ["policy-engine", "membership", "executor", "fencing-gateway", "notifier"];
 
-/** `text` is in one of its files, and in a unit. */
+/** Creates a fake package, with `text` in its files to identify the version. */
 function makePackage(text: string, folder = join(root, "new")): string {
   rmSync(folder, { recursive: true, force: true });
   write(join(folder, "package.json"), `{"version":"1.0.0"}`);
@@ -62,7 +62,7 @@ const versions = (): string[] =>
     (name) => !lstatSync(join(places.versions, name)).isSymbolicLink(),
   );
 
-test("a first version: the links, the units and the command are made", async () => {
+test("the first install creates the links, units and commands", async () => {
   const installed = await install("one");
   expect(installed).toMatchObject({ before: null, removed: [], inTheWay: [] });
   expect(installed.units).toEqual({
@@ -80,7 +80,7 @@ test("a first version: the links, the units and the command are made", async () 
   expect(readFileSync(places.completions.zsh, "utf8")).toMatch(/^#compdef quorate\n/);
 });
 
-test("a completion that somebody else wrote is left alone, and an old one of ours is not", async () => {
+test("replaces an old Quorate completion script but keeps a foreign one", async () => {
   write(places.completions.bash, "complete -W mine quorate\n");
   write(places.completions.zsh, "#compdef quorate\n# Completion of quorate, of a former version\n");
   const { inTheWay } = await install("one");
@@ -89,7 +89,7 @@ test("a completion that somebody else wrote is left alone, and an old one of our
   expect(readFileSync(places.completions.zsh, "utf8")).toContain("_quorate()");
 });
 
-test("the next one replaces it, and the one before is kept; back and forth; older ones go", async () => {
+test("an upgrade keeps the previous version for rollback and removes older ones", async () => {
   await install("one");
   const second = await install("two");
   expect([used(), unit("quorate-a.service"), second.units]).toEqual([
@@ -122,9 +122,9 @@ test("a version that a process uses is kept", async () => {
 });
 
 test.each([
-  { name: "a link to the folder of npm", isLink: true },
-  { name: "a folder of its own", isLink: false },
-])("an installation that is $name is taken over, and can be gone back to", async ({ isLink }) => {
+  { name: "a symlink to npm's directory", isLink: true },
+  { name: "a plain directory", isLink: false },
+])("replaces an installation that is $name, and can roll back to it", async ({ isLink }) => {
   const folder = isLink ? join(root, "usr/local/lib/node_modules/quorate") : places.current;
   makePackage("old", folder);
   if (isLink) {
@@ -152,7 +152,7 @@ test.each([
   expect([used(), unit("quorate-a.service")]).toEqual(["old", "# old\n"]);
 });
 
-test("/usr/lib/quorate is there at every moment", async () => {
+test("/usr/lib/quorate exists at every moment of a switch", async () => {
   makePackage("old", places.current);
   const look = `while :; do [ -e ${places.current}/dist/quorate.js ] || echo gone; done`;
   const looker = spawn("sh", ["-c", look]);
@@ -164,7 +164,7 @@ test("/usr/lib/quorate is there at every moment", async () => {
   expect(said).toBe("");
 });
 
-test("units that somebody edited are saved", async () => {
+test("saves locally edited units", async () => {
   await install("one");
   write(join(places.units, "quorate-a.service"), "# mine\n");
   write(join(places.units, "quorate-b.service"), "# mine too\n");
@@ -176,7 +176,7 @@ test("units that somebody edited are saved", async () => {
   ]);
 });
 
-test("what cannot run, is no package, or was changed since replaces nothing", async () => {
+test("rejects a version that cannot run, is incomplete or was modified", async () => {
   const { version } = await install("one");
   const broken = makePackage("two");
   write(
@@ -190,7 +190,7 @@ test("what cannot run, is no package, or was changed since replaces nothing", as
   rmSync(join(broken, "node_modules"), { recursive: true });
   await expect(installVersion(broken, options())).rejects.toThrow("is not the npm package");
   write(join(places.versions, version, "dist/quorate.js"), "damaged");
-  await expect(install("one")).rejects.toThrow("was changed after it had been installed");
+  await expect(install("one")).rejects.toThrow("was modified after installation");
   await expect(installPrevious(options())).rejects.toThrow("there is no version to go back to");
   expect(readlinkSync(places.current)).toContain(version);
 });

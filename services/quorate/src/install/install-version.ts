@@ -1,7 +1,7 @@
 /**
- * Puts the version that this program belongs to in the place of the one that is used. Each version
- * has a folder of its own, and `/usr/lib/quorate` is a link that is switched in one step. So agents
- * are never missing, and what runs goes on with the files that it was started from.
+ * Installs the version that this command belongs to and makes it current. Each version has its own
+ * directory, and the symlink `/usr/lib/quorate` is switched atomically. So agents are never
+ * missing, and running processes keep the files they started with.
  */
 import {
   existsSync,
@@ -22,32 +22,32 @@ import { removeOldCache, removeOldVersions } from "./old-versions.ts";
 import type { Places } from "./places.ts";
 import { lookAt, replaceFolder, switchLink } from "./switch-link.ts";
 
-/** As the units and the configuration name them, also in the image of another machine. */
+/** The path that the units and the configuration use. It is not prefixed with `--root`. */
 const CURRENT = "/usr/lib/quorate";
 const DIGEST_LENGTH = 8;
-/** Made by npm, or by us. */
+/** Matches the targets of symlinks created by npm or by this command. */
 const OUR_LINK = /(?:^|\/)quorate(?:-versions\/[^/]+)?\/(?:bin|dist\/man)\//;
-/** Pacemaker's tools are links to the command: see deploy/crm-tools/install.sh. */
+/** Matches Pacemaker tool symlinks that point to `quorate`: see deploy/crm-tools/install.sh. */
 const OUR_TOOL = /(?:^|\/)quorate(?:-versions\/[^/]+)?\/bin\/quorate$/;
 
 export interface Installed {
-  /** Name of its folder. */
+  /** The name of the version's directory. */
   readonly version: string;
-  /** Folder of the one before; null: there was none, or it is the same. */
+  /** The previous version's directory, or null if there was none or the version is unchanged. */
   readonly before: string | null;
   readonly units: InstalledUnits;
   readonly removed: readonly string[];
-  /** Files that are not ours, and stand where a link to a command or a manual page belongs. */
+  /** Foreign files that occupy the path of a command, manual page or completion script. */
   readonly inTheWay: readonly string[];
 }
 
 export interface InstallOptions {
   readonly places: Places;
-  /** What happens, for people: it takes a while. */
+  /** Prints a progress message. */
   readonly say: (text: string) => void;
 }
 
-/** `source`: folder of the npm package, with the packages it needs. */
+/** `source` is the npm package's directory, including its dependencies. */
 export async function installVersion(source: string, options: InstallOptions): Promise<Installed> {
   const { places, say } = options;
   const { version } = JSON.parse(readFileSync(join(source, "package.json"), "utf8")) as {
@@ -59,7 +59,7 @@ export async function installVersion(source: string, options: InstallOptions): P
   if (!isComplete) {
     throw new CommandFailure(
       EXIT.usage,
-      `${source} is not the npm package with all it needs. Make it with "npm pack", ` +
+      `${source} is not the npm package with its dependencies. Build it with "npm pack", ` +
         `and unpack it with "npm install -g --prefix ${places.versions}/new FILE"`,
     );
   }
@@ -72,19 +72,22 @@ export async function installVersion(source: string, options: InstallOptions): P
   } else if (digestOf(folder) !== digest) {
     throw new CommandFailure(
       EXIT.badData,
-      `${folder} was changed after it had been installed. Remove it, and install it again`,
+      `${folder} was modified after installation. Remove it, and install again`,
     );
   }
-  say("Trying its programs");
+  say("Checking that its services can run");
   await checkVersion(folder);
   return useVersion(folder, options);
 }
 
-/** Goes back to the version before; the present one is then the one to go back to. */
+/** Rolls back to the previous version. The current version becomes the new rollback target. */
 export async function installPrevious(options: InstallOptions): Promise<Installed> {
   const { previous } = options.places;
   if (!existsSync(previous)) {
-    throw new CommandFailure(EXIT.notFound, `there is no version to go back to: no ${previous}`);
+    throw new CommandFailure(
+      EXIT.notFound,
+      `there is no version to go back to: ${previous} does not exist`,
+    );
   }
   return useVersion(realpathSync(previous), options);
 }
@@ -127,12 +130,12 @@ async function useVersion(folder: string, { places, say }: InstallOptions): Prom
   return { version: basename(folder), before, units, removed, inTheWay };
 }
 
-/** Relative, so that it fits the image of another machine too. */
+/** Returns a relative link target, which also works under `--root`. */
 function linkTo(folder: string, link: string): string {
   return relative(dirname(link), folder);
 }
 
-/** The commands and their manual pages, for everybody. Returns what is in the way. */
+/** Symlinks the commands and manual pages system-wide. Returns the paths taken by foreign files. */
 function linkCommands(folder: string, { commands, tools, manuals }: Places): string[] {
   const toolNames = [commands, ...tools].flatMap((place) =>
     listOf(place).flatMap((name) => {

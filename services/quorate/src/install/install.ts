@@ -1,4 +1,4 @@
-/** `quorate install`: puts a version in place on this machine, or the one before. */
+/** `quorate install`: installs a version on this machine, or rolls back to the previous one. */
 import { existsSync } from "node:fs";
 import { setPriority } from "node:os";
 import { fileURLToPath } from "node:url";
@@ -19,24 +19,25 @@ const PRIORITY = 10;
 export function addInstallCommand(program: Command, cli: Cli): void {
   const command = program
     .command("install")
-    .description("use the version that this command belongs to as /usr/lib/quorate")
-    .option("--back", "go back to the version that was used before")
-    .option("--root <dir>", "change the image of another machine in this folder", "/")
+    .description("install this command's version as /usr/lib/quorate")
+    .option("--back", "roll back to the previous version")
+    .option("--root <dir>", "install into the system image in this directory", "/")
     .addHelpText("after", HELP);
   addToldChange(cli, command, install);
 }
 
-const HELP = `
-What runs goes on with the old version until it is restarted; it never lacks a file. The version
-before is kept, and older ones are removed when no process uses them any more.`;
+const HELP =
+  "\nRunning services keep using the old version until they are restarted. The\n" +
+  "previous version is kept. Older ones are removed once no process uses them.";
 
 async function install(cli: Cli, { back = false, root }: Options): Promise<number> {
   if (root === "/" && process.getuid?.() !== 0) {
     throw new CommandFailure(EXIT.error, "only root can install a version");
   }
-  if (!existsSync(root)) throw new CommandFailure(EXIT.noInput, `${root}: there is no such folder`);
-  setPriority(PRIORITY); // the services of this node come first
-  // They need half a second that other commands need not wait
+  if (!existsSync(root))
+    throw new CommandFailure(EXIT.noInput, `${root}: there is no such directory`);
+  setPriority(PRIORITY); // yield the CPU to the node's services
+  // Import lazily: these modules take half a second to load
   const { installPrevious, installVersion } = await import("./install-version.ts");
   const { placesBelow } = await import("./places.ts");
   const options = {
@@ -53,12 +54,15 @@ async function install(cli: Cli, { back = false, root }: Options): Promise<numbe
   return EXIT.ok;
 }
 
-/** systemd reads the units that were changed. False: it could not. */
+/** Makes systemd reload its units. Returns false on failure. */
 function reload(): Promise<boolean> {
   return systemctl("daemon-reload");
 }
 
-/** Services that an earlier version started lack the unit that makes the node leave first. */
+/**
+ * Services started by an earlier version lack the guard unit that makes the node leave the cluster
+ * before they stop.
+ */
 async function startGuards(): Promise<void> {
   for (const name of GUARDED_SERVICES) {
     if (!(await systemctl("is-active", "--quiet", `quorate-${name}.service`))) continue;
@@ -80,16 +84,18 @@ function report(
 ): string {
   const { changed, edited } = units;
   return [
-    `/usr/lib/quorate is version ${version} now`,
-    ...(before === null ? [] : [`The version before is kept; to go back: quorate install --back`]),
+    `/usr/lib/quorate is now version ${version}`,
+    ...(before === null
+      ? []
+      : [`The previous version is kept; to roll back: quorate install --back`]),
     ...(changed.length === 0 ? [] : [`Units changed: ${changed.join(", ")}`]),
     ...edited.map(
       (name) =>
-        `${name} had been edited: what it was is in ${name}.old. Put changes into a drop-in: systemctl edit ${name}`,
+        `${name} had local edits, now saved in ${name}.old. Move them to a drop-in: systemctl edit ${name}`,
     ),
-    ...(isReloaded ? [] : ["systemd has not read them: run systemctl daemon-reload"]),
-    ...inTheWay.map((file) => `${file} is not ours, and was left as it is`),
+    ...(isReloaded ? [] : ["systemd did not reload the units: run systemctl daemon-reload"]),
+    ...inTheWay.map((file) => `${file} was not installed by Quorate, and was left unchanged`),
     ...(removed.length === 0 ? [] : [`Removed: ${removed.join(", ")}`]),
-    ...(before === null ? [] : ["Services that run use the old version until they are restarted"]),
+    ...(before === null ? [] : ["Running services use the old version until they are restarted"]),
   ].join("\n");
 }

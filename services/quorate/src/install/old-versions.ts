@@ -1,9 +1,9 @@
-/** Removes what no version that is kept, and no process, uses any more. */
+/** Removes old versions and their compile cache entries. */
 import { readdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { foldersInUse } from "./in-use.ts";
 
-/** Names in `versions` that were removed. `kept`: paths of folders. */
+/** Removes version directories that are neither in `kept` nor in use, and returns their names. */
 export function removeOldVersions(versions: string, kept: ReadonlySet<string>): string[] {
   const folders = readdirSync(versions, { withFileTypes: true })
     .filter((entry) => entry.isDirectory())
@@ -16,8 +16,8 @@ export function removeOldVersions(versions: string, kept: ReadonlySet<string>): 
 }
 
 /**
- * Compiled code is kept by the path of its source: what is older than the versions that are kept is
- * for none of them.
+ * Removes compile cache files that are older than every kept version. The cache is keyed by source
+ * path, so those files cannot belong to a kept version.
  */
 export function removeOldCache(cache: string, kept: ReadonlySet<string>): void {
   const oldestMs = Math.min(...[...kept].map((folder) => statSync(folder).ctimeMs));
@@ -33,6 +33,6 @@ function listFiles(folder: string): string[] {
       .filter((entry) => entry.isFile())
       .map((entry) => join(entry.parentPath, entry.name));
   } catch {
-    return []; // no service has run here
+    return []; // the cache does not exist until a service has run
   }
 }

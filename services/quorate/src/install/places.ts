@@ -1,27 +1,27 @@
-/** Where an installation is on a machine. */
+/** The file system paths of an installation. */
 import { join } from "node:path";
 import type { Shell } from "../completion/scripts.ts";
 
 export interface Places {
-  /** What the units and the configuration name: a link to the version that is used. */
+  /** The symlink to the current version. The units and the configuration use this path. */
   readonly current: string;
-  /** A folder for each version, and the link `previous`. */
+  /** Holds one directory per version, and the `previous` symlink. */
   readonly versions: string;
   readonly previous: string;
-  /** Where the configuration looks for Quorate's resource agents. */
+  /** The directory where the configuration expects Quorate's resource agents. */
   readonly agents: string;
   readonly units: string;
   readonly commands: string;
-  /** Folders where Pacemaker's tools may be, if somebody wanted them. */
+  /** Directories that may contain the optional symlinks for Pacemaker's tools. */
   readonly tools: readonly string[];
   readonly manuals: string;
-  /** Where the shells of Debian look for completions: each a file. */
+  /** The completion script's path for each shell on Debian. */
   readonly completions: Readonly<Record<Shell, string>>;
-  /** Services keep compiled code there. */
+  /** The services' compile cache directory. */
   readonly cache: string;
 }
 
-/** Below `root`, which is "/" but for the image of another machine. */
+/** `root` is "/" unless installing into another system's image. */
 export function placesBelow(root: string): Places {
   const versions = join(root, "usr/lib/quorate-versions");
   return {

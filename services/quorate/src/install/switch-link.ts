@@ -1,9 +1,9 @@
-/** Makes a name stand for something else in one step: at no moment is nothing there. */
+/** Switches symlinks atomically, so that the path always exists. */
 import { lstatSync, mkdirSync, readlinkSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { sync } from "./file-tree.ts";
 
-/** What a name is now. */
+/** The kind of file found at a path. */
 export type Present =
   | { readonly kind: "absent" }
   | { readonly kind: "link"; readonly target: string }
@@ -15,7 +15,7 @@ export function lookAt(path: string): Present {
   return stat.isSymbolicLink() ? { kind: "link", target: readlinkSync(path) } : { kind: "other" };
 }
 
-/** `path` must be a link, or absent. Returns whether anything had to be changed. */
+/** `path` must be a symlink or absent. Returns true if the link was changed. */
 export function switchLink(path: string, target: string): boolean {
   const present = lookAt(path);
   if (present.kind === "link" && present.target === target) return false;
@@ -27,9 +27,8 @@ export function switchLink(path: string, target: string): boolean {
 }
 
 /**
- * The folder at `path` moves to `aside`, and a link takes its place. Perl asks the kernel to
- * exchange the two, which Node.js cannot. Where the file system cannot either, two steps follow
- * each other.
+ * Moves the directory at `path` to `aside` and puts a symlink in its place. Uses Perl for an atomic
+ * exchange, which Node.js lacks. Falls back to two renames if the exchange fails.
  */
 export async function replaceFolder(path: string, target: string, aside: string): Promise<void> {
   const fresh = newLink(path, target);
@@ -49,7 +48,9 @@ function newLink(path: string, target: string): string {
   return fresh;
 }
 
-/** renameat2(2) with RENAME_EXCHANGE, by its number on each platform that we have packages for. */
+/**
+ * Calls renameat2(2) with RENAME_EXCHANGE, by its syscall number on each supported architecture.
+ */
 async function exchange(one: string, other: string): Promise<boolean> {
   const call = { x64: 316, arm64: 276 }[process.arch as string];
   if (call === undefined) return false;

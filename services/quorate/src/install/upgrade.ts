@@ -1,4 +1,4 @@
-/** `quorate upgrade ...`: what the cluster can do with the versions of its nodes. */
+/** `quorate upgrade`: shows and raises the cluster's feature level after a rolling upgrade. */
 import { type Cli, EXIT, addToldChange } from "@quorate/cli";
 import { FEATURE_LEVEL } from "@quorate/core";
 import type { Command } from "commander";
@@ -6,11 +6,11 @@ import type { Command } from "commander";
 export function addUpgradeCommands(program: Command, cli: Cli): void {
   const upgrade = program
     .command("upgrade")
-    .description("see whether an upgrade of the nodes is finished, and finish it")
+    .description("show or finish a rolling upgrade")
     .action(cli.action(() => showLevel(cli)));
   const end = upgrade
     .command("finish")
-    .description("use what the new version can do; no node can go back to the old one then");
+    .description("enable the new version's features; nodes can no longer be downgraded");
   addToldChange(cli, end, finish);
 }
 
@@ -21,18 +21,18 @@ async function showLevel(cli: Cli): Promise<number> {
 }
 
 function levelText(level: number): string {
-  const known = `The cluster has feature level ${level}, and this version knows ${FEATURE_LEVEL}`;
+  const known = `The cluster has feature level ${level}, and this version supports ${FEATURE_LEVEL}`;
   if (level === FEATURE_LEVEL) return `${known}: nothing is left to do`;
-  if (level > FEATURE_LEVEL) return `${known}: this program is older than the cluster. Upgrade it`;
+  if (level > FEATURE_LEVEL) return `${known}: this version is older than the cluster. Upgrade it`;
   return (
-    `${known}: an upgrade is not finished. Each node can still go back to the old version with ` +
-    "its data. When all run the new one, and none is to go back: quorate upgrade finish"
+    `${known}: an upgrade is not finished. Nodes can still be downgraded without losing data. ` +
+    "Once all nodes run the new version and you will not roll back, run: quorate upgrade finish"
   );
 }
 
 async function finish(cli: Cli): Promise<number> {
   const level = await (await cli.client()).finishUpgrade({ by: cli.environment.user });
-  cli.print(`The cluster has feature level ${level} now`);
+  cli.print(`The cluster now has feature level ${level}`);
   cli.note({ featureLevel: level });
   return EXIT.ok;
 }

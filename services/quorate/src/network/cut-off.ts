@@ -1,4 +1,4 @@
-/** Which nodes a change of the network would leave without a link that works. Pure. */
+/** Finds the nodes that a network change would leave without a working link. Pure. */
 import type { ClusterNetwork } from "@quorate/core";
 import type { ClusterStatus } from "@quorate/wire";
 
@@ -8,8 +8,8 @@ interface Change {
 }
 
 /**
- * Nodes that are heard now, and on no link that stays as it is. The status is that of one node,
- * which knows its links to the others.
+ * Returns the reachable nodes whose working links would all change. `status` comes from one node,
+ * so it covers only that node's links to the others.
  */
 export function cutOffNodes(
   { node: self, nodes }: Pick<ClusterStatus, "node" | "nodes">,
@@ -25,7 +25,7 @@ export function cutOffNodes(
     });
 }
 
-/** The bus has no entry of its own: it is where the node is. */
+/** The `nats` link has no entry in `links`: it uses the node's main address. */
 function isChanged(node: string, link: string, { before, after }: Change): boolean {
   const addressIn = ({ nodes, links }: ClusterNetwork): string | undefined =>
     link === "nats"

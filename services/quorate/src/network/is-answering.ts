@@ -1,4 +1,4 @@
-/** Whether a program listens there, asked once. */
+/** Checks once whether a TCP port accepts connections. */
 import { connect } from "node:net";
 
 const PATIENCE_MS = 1_000;

@@ -1,4 +1,4 @@
-/** `quorate network`, with a cluster that keeps one document. */
+/** Tests `quorate network` against a fake cluster that stores the network document. */
 import type { QuorateClient } from "@quorate/client";
 import type { CliEnvironment } from "@quorate/cli";
 import { type ClusterNetwork, QuorateError, networkText } from "@quorate/core";
@@ -17,7 +17,7 @@ const NETWORK: ClusterNetwork = {
 
 let document: { version: number; text: string } | null = null;
 let up: readonly string[] = [];
-/** Somebody else writes just before this command does. */
+/** If true, another client changes the document just before the next write. */
 let isOvertaken = false;
 let out = "";
 let errors = "";
@@ -66,7 +66,7 @@ async function run(line: string): Promise<number> {
 
 const text = (): string => document?.text ?? "";
 
-test("show: one row for each node", async () => {
+test("show prints one row per node", async () => {
   expect(await run("show")).toBe(0);
   expect(out).toBe(`Node  Address    lan
 n1    10.77.0.1  10.77.0.1
@@ -80,13 +80,13 @@ Ports: 1 (nats-server), 6222 (between nats-servers), 7421 (control)
   expect(JSON.parse(out)).toEqual({ version: 3, ...NETWORK });
 });
 
-test("a second link, an address on it, and no first one", async () => {
+test("adds a link, changes an address on it, and removes the first link", async () => {
   expect(await run("add-link san n1=10.78.0.1 n2=10.78.0.2")).toBe(0);
   expect(out).toBe("new link san, port 7694: n1=10.78.0.1 n2=10.78.0.2\n");
   isOvertaken = true;
   expect(await run("set n2 10.78.0.9 --link san")).toBe(0);
   expect(out).toContain("san: n2: 10.78.0.2 becomes 10.78.0.9\n");
-  expect(text()).toContain("6333"); // what somebody else has changed meanwhile stays
+  expect(text()).toContain("6333"); // the concurrent change is preserved
   expect(text()).toContain("10.78.0.9");
   up = ["lan", "san", "nats"];
   expect([await run("remove-link lan"), errors]).toEqual([0, ""]);
@@ -105,9 +105,9 @@ test("--dry-run says what would change, and changes nothing", async () => {
   expect(document?.version).toBe(3);
 });
 
-test("a node keeps a link that works, unless it is forced", async () => {
+test("refuses to change a node's only working link without --force", async () => {
   expect(await run("set n2 127.0.0.9")).toBe(107);
-  expect(errors).toContain("n2 is heard on no other link, and could be fenced. Give the machine");
+  expect(errors).toContain("n2 has no other working link, and could be fenced. First add");
   expect(document?.version).toBe(3);
   expect(await run("set n2 127.0.0.9 --force")).toBe(0);
   expect(out).toContain("Give n2 the address 127.0.0.9 within ten minutes");
@@ -115,7 +115,7 @@ test("a node keeps a link that works, unless it is forced", async () => {
   up = ["lan"];
   errors = "";
   expect(await run("remove-link lan")).toBe(107);
-  expect(errors).toMatch(/heard on no other link/);
+  expect(errors).toMatch(/has no other working link/);
 });
 
 test.each([
@@ -123,17 +123,17 @@ test.each([
   { line: "set n2 10.77.0.1", says: "10.77.0.1 is the address of n1" },
   { line: "set n2 node2.example.org", says: 'expected a numeric address, got "node2.example.org"' },
   { line: "add-link san n1", says: 'expected NODE=ADDRESS, got "n1"' },
-  { line: "add-link san n1=10.0.0.1 n1=10.0.0.2", says: "n1 is given two addresses" },
+  { line: "add-link san n1=10.0.0.1 n1=10.0.0.2", says: "n1 is listed twice" },
   { line: "add-link san n1=10.0.0.1 n2=10.0.0.2 --port x", says: "expected a port, 1 to 65535" },
   { line: "remove-link lan", says: "lan is the last link of n1, n2; add another one first" },
-])("$line is refused", async ({ line, says }) => {
+])("rejects $line", async ({ line, says }) => {
   expect(await run(line)).toBe(64);
   expect(errors).toContain(says);
   expect(document?.version).toBe(3);
 });
 
-test("a cluster whose addresses stand in quorate.yaml is told so", async () => {
+test("explains that a cluster configured in files cannot be changed this way", async () => {
   document = null;
   expect(await run("set n2 10.77.0.9")).toBe(105);
-  expect(errors).toContain("the addresses of this cluster stand in quorate.yaml on each node");
+  expect(errors).toContain("this cluster's addresses are in quorate.yaml on each node");
 });

@@ -1,6 +1,4 @@
-/**
- * `quorate network ...`: addresses of nodes and links between them, changed while everything runs.
- */
+/** `quorate network`: shows and changes node addresses and links without downtime. */
 import { isIP } from "node:net";
 import {
   type Cli,
@@ -39,14 +37,14 @@ interface ChangeOptions {
 export function addNetworkCommands(program: Command, cli: Cli): void {
   const network = program
     .command("network")
-    .description("addresses of the nodes and links between them, the same on all nodes");
-  withOutputAs(network.command("show").description("show them")).action(
+    .description("show and change node addresses and heartbeat links");
+  withOutputAs(network.command("show").description("show addresses, links and ports")).action(
     cli.action(({ outputAs }: { readonly outputAs: OutputAs }) => show(cli, outputAs)),
   );
   const set = network
     .command("set <node> <address>")
-    .description("give a node another address, while everything runs")
-    .option("--link <name>", "only on this link");
+    .description("change a node's address without downtime")
+    .option("--link <name>", "change it only on this link");
   addNetworkChange(
     cli,
     set,
@@ -55,19 +53,16 @@ export function addNetworkCommands(program: Command, cli: Cli): void {
   );
   const add = network
     .command("add-link <name> <node=address...>")
-    .description("add a network for beats; with two or more, a broken cable gets no node fenced")
+    .description("add a heartbeat network, so that one broken cable does not get a node fenced")
     .option("--port <port>", `UDP port (default: ${LINK_PORT}, with --multicast the next free one)`)
-    .option(
-      "--multicast <group>",
-      "send one packet to this IPv4 group, instead of one to each node",
-    );
+    .option("--multicast <group>", "send heartbeats to this IPv4 group instead of by unicast");
   addNetworkChange(
     cli,
     add,
     (on, name: string, places: readonly string[], options: ChangeOptions & LinkOptions) =>
       change(on, options, (present) => withLink(present, linkOf(present, name, places, options))),
   );
-  const remove = network.command("remove-link <name>").description("send no beats there any more");
+  const remove = network.command("remove-link <name>").description("remove a heartbeat network");
   addNetworkChange(cli, remove, (on, name: string, options: ChangeOptions) =>
     change(on, options, (present) => withoutLink(present, name)),
   );
@@ -84,8 +79,8 @@ function addNetworkChange<Args extends readonly unknown[]>(
   make: (cli: Cli, ...args: Args) => Promise<number>,
 ): void {
   withChangeFormat(cli, command)
-    .option("--dry-run", "only say what would change")
-    .option("--force", "also when a node is heard on no other link")
+    .option("--dry-run", "show what would change, but change nothing")
+    .option("--force", "proceed even if a node has no other working link")
     .action(
       cli.action((...args: Args) => {
         const { dryRun = false, outputAs = "text" } = command.opts<ChangeOptions>();
@@ -120,8 +115,8 @@ async function setAddress(
   if (options.dryRun === true) return exit;
   cli.printText(
     isThere
-      ? `${node} answers at ${address}. Its former address is not needed any more in ten minutes`
-      : `Give ${node} the address ${address} within ten minutes: so long both are used`,
+      ? `${node} is reachable at ${address}. You can remove its previous address in ten minutes`
+      : `Give ${node} the address ${address} within ten minutes. Until then, both addresses are used`,
   );
   return exit;
 }
@@ -135,17 +130,17 @@ async function present(cli: Cli): Promise<Present> {
   const document = await (await cli.client()).getDocument(DOCUMENT);
   if (document === null) {
     const message =
-      "the addresses of this cluster stand in quorate.yaml on each node: change them there, and " +
-      "reload the services, or run `quorate init --adopt` on all nodes first (see deploy/README.md)";
+      "this cluster's addresses are in quorate.yaml on each node: change them there and reload " +
+      "the services, or run `quorate init --adopt` on all nodes first (see deploy/README.md)";
     throw new CommandFailure(EXIT.notFound, message);
   }
   const network = parseNetwork(document.text);
   if (network.ok) return { network: network.value, version: document.version };
-  const message = `the network of this cluster cannot be read here: ${network.error.join("; ")}`;
+  const message = `cannot parse the cluster's network configuration: ${network.error.join("; ")}`;
   throw new CommandFailure(EXIT.badData, message);
 }
 
-/** Others may change it at the same time. */
+/** Applies `make` to the network document, and retries after a concurrent change. */
 function change(
   cli: Cli,
   options: ChangeOptions & { readonly isHarmless?: boolean },
@@ -187,9 +182,9 @@ async function refuseCutOff(
   const address = after.nodes.find(({ name }) => name === node)?.address ?? "";
   const isMoved = before.nodes.every((known) => known.address !== address);
   const advice = isMoved
-    ? `Give the machine ${address} beside its present address first, add another link, or use --force`
+    ? `First add ${address} to the machine alongside its current address, add another link, or use --force`
     : "Add another link first, or use --force";
-  const message = `${node} is heard on no other link, and could be fenced. ${advice}`;
+  const message = `${node} has no other working link, and could be fenced. ${advice}`;
   throw new CommandFailure(EXIT.unsafe, message);
 }
 
@@ -204,7 +199,7 @@ function linkOf(
     const [, node = "", address = ""] = /^([^=]+)=(.+)$/.exec(place) ?? [];
     if (node === "") throw new CommandFailure(EXIT.usage, `expected NODE=ADDRESS, got "${place}"`);
     if (addresses[node] !== undefined) {
-      throw new CommandFailure(EXIT.usage, `${node} is given two addresses`);
+      throw new CommandFailure(EXIT.usage, `${node} is listed twice`);
     }
     addresses[node] = numeric(address);
   }
@@ -219,7 +214,7 @@ function linkOf(
   };
 }
 
-/** A name would have to be looked up while the network is in trouble. */
+/** Rejects host names, because DNS may be unavailable during a network fault. */
 function numeric(address: string): string {
   if (isIP(address.split("%")[0] ?? "") !== 0) return address;
   throw new CommandFailure(EXIT.usage, `expected a numeric address, got "${address}"`);

@@ -1,7 +1,7 @@
-/** The network of a cluster as text, and what a change of it changes. Pure. */
+/** Formats the cluster network, and changes to it, as text. Pure. */
 import type { ClusterNetwork, NetworkLink } from "@quorate/core";
 
-/** A table of the nodes with a column for each link, then ports and times. */
+/** Renders a table with a row per node and a column per link, followed by ports and timers. */
 export function renderNetwork({ nodes, links, ports, times }: ClusterNetwork): string {
   const table = [
     ["Node", "Address", ...links.map(({ name }) => name)],
@@ -19,13 +19,11 @@ export function renderNetwork({ nodes, links, ports, times }: ClusterNetwork): s
     `Ports: ${nats} (nats-server), ${routes} (between nats-servers), ${control} (control)`,
     ...(times === undefined
       ? []
-      : [
-          `Lost after ${times.deadTimeMs} ms of silence, with a beat every ${times.beatIntervalMs} ms`,
-        ]),
+      : [`Dead time: ${times.deadTimeMs} ms, with a heartbeat every ${times.beatIntervalMs} ms`]),
   ].join("\n");
 }
 
-/** One line for each thing that is not as before. */
+/** Returns one line per difference between the two networks. */
 export function networkChanges(before: ClusterNetwork, after: ClusterNetwork): string[] {
   const changes: string[] = [];
   for (const { name, address } of after.nodes) {
@@ -52,7 +50,7 @@ export function networkChanges(before: ClusterNetwork, after: ClusterNetwork): s
     }
   }
   const gone = before.links.filter(({ name }) => after.links.every((link) => link.name !== name));
-  return [...changes, ...gone.map(({ name }) => `no link ${name} any more`)];
+  return [...changes, ...gone.map(({ name }) => `removed link ${name}`)];
 }
 
 function linkText({ name, port, multicast }: NetworkLink): string {

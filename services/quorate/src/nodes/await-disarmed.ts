@@ -7,8 +7,8 @@ import type { ClusterStatus, NodeStatus } from "@quorate/wire";
 const DISARM_SECONDS_MAX = 30;
 
 /**
- * Returns at once if `status` shows no armed watchdog on a node that has left, or `seconds` is 0.
- * @throws CommandFailure if the watchdog is still armed when the time is over.
+ * Returns at once if `seconds` is 0, or if the node is not waiting to disarm its watchdog.
+ * @throws CommandFailure if the watchdog is still armed after the timeout.
  */
 export async function awaitDisarmed(
   cli: Cli,
@@ -27,10 +27,10 @@ export async function awaitDisarmed(
   throw new CommandFailure(EXIT.timeout, message);
 }
 
-/** A sentence to append for a node that cannot disarm its watchdog; empty if it has none. */
+/** Returns a warning to append if the node's watchdog is still armed, or else an empty string. */
 export function armedWarning(node: NodeStatus): string {
   if (!isArmed(node)) return "";
-  return ". Its watchdog is still armed, and resets the machine once quorum or the services are gone";
+  return ". Its watchdog is still armed, and will reset the machine if quorum is lost or the services stop";
 }
 
 /** A node that is unreachable may be off already, and will never report that it has disarmed. */

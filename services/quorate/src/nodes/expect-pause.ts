@@ -7,20 +7,19 @@ interface Options {
   readonly cancel?: boolean;
 }
 
-const HELP = `
-Until the time is over, the node is not declared lost for being silent, unless its fence device
-reports it off. Its resources stay where they are, so they are unavailable while it is paused. The
-announcement expires by itself; repeating the command starts the time again.
-
-  quorate node expect-pause node2 --for 2min
-  quorate node expect-pause node2 --cancel`;
+const HELP =
+  "\nFor the given duration, the node is not declared lost for being silent, unless\n" +
+  "its fence device reports it off. Its resources stay where they are, so they are\n" +
+  "unavailable during the pause. Repeating the command restarts the timer.\n\n" +
+  "  quorate node expect-pause node2 --for 2min\n" +
+  "  quorate node expect-pause node2 --cancel";
 
 export function addExpectPauseCommand(node: Command, cli: Cli): void {
   const command = node
     .command("expect-pause <node>")
     .description("announce a snapshot or a live migration, so that the node is not fenced for it")
     .option("--for <duration>", "how long to tolerate its silence: 90s, 2min, at most 1h")
-    .option("--cancel", "end the announcement now")
+    .option("--cancel", "cancel the announcement")
     .addHelpText("after", HELP);
   addToldChange(cli, command, (on, name: string, { for: duration, cancel = false }: Options) => {
     if (cancel === (duration !== undefined)) {

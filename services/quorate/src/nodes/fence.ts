@@ -1,7 +1,4 @@
-/**
- * `quorate fence ...`: switch a node off, see what was fenced, vouch for a node that was switched
- * off by hand.
- */
+/** `quorate fence`: fences a node, shows the history, tests devices and confirms manual fencing. */
 import type { FencingProof } from "@quorate/client";
 import {
   type Cli,
@@ -23,19 +20,19 @@ const CONFIRM_OPTION = "--yes-i-have-checked-that-it-is-off";
 export function addFenceCommands(program: Command, cli: Cli): void {
   const fence = program
     .command("fence")
-    .description("fence a node, or see and confirm fencing")
+    .description("fence a node, or show, test and confirm fencing")
     .usage(
       "NODE [--off | --reboot]\n       quorate fence history [NODE]\n       quorate fence rehearse [--device ID]\n       quorate fence confirm NODE\n       quorate fence create ID AGENT [NAME=VALUE ...]",
     );
   fence
-    .argument("[node]", "node to fence; its resources are stopped by force and recovered elsewhere")
-    .option("--off", "leave it switched off")
-    .option("--reboot", "switch it off and on again (default)");
+    .argument("[node]", "node to fence; its resources are recovered on other nodes")
+    .option("--off", "power it off and leave it off")
+    .option("--reboot", "power it off and on again (default)");
   addChange(cli, fence, fenceNode);
   fence.hook("preSubcommand", passOptions);
   addFenceCreateCommand(fence, cli);
   withOutputAs(
-    fence.command("history [node]").description("fencing of the past and under way, newest first"),
+    fence.command("history [node]").description("show past and pending fencing, newest first"),
   ).action(
     cli.action((node: string | undefined, { outputAs }: { outputAs: OutputAs }) =>
       fenceHistory(cli, node, outputAs),
@@ -44,10 +41,8 @@ export function addFenceCommands(program: Command, cli: Cli): void {
   withOutputAs(
     fence
       .command("rehearse")
-      .description(
-        "prove the way to the fence devices: read the power of every node, switch nothing",
-      )
-      .option("--device <id>", "one device only"),
+      .description("test the fence devices by reading every node's power status; switches nothing")
+      .option("--device <id>", "test only this device"),
   ).action(
     cli.action(({ device, outputAs }: { device?: string; outputAs: OutputAs }) =>
       rehearse(cli, device ?? null, outputAs),
@@ -55,8 +50,8 @@ export function addFenceCommands(program: Command, cli: Cli): void {
   );
   const confirm = fence
     .command("confirm <node>")
-    .description("vouch that a node is off, when no device could confirm it")
-    .option(CONFIRM_OPTION, "you have seen with your own eyes that the node has no power");
+    .description("confirm manually that a node is off, when no device can")
+    .option(CONFIRM_OPTION, "you have checked in person that the node has no power");
   addToldChange(cli, confirm, (on, node: string, options: ConfirmOptions) =>
     confirmFence(on, node, options.yesIHaveCheckedThatItIsOff ?? false),
   );
@@ -67,8 +62,8 @@ interface ConfirmOptions {
 }
 
 /**
- * `fence` takes its own options out of `fence confirm NODE --dry-run` too, before that command sees
- * them: it would confirm in earnest, or confirm what `--off` was meant to switch.
+ * Passes `fence`'s options on to its subcommand, or rejects them. The parser gives options such as
+ * `--dry-run` and `--off` to `fence`, so `fence confirm NODE --dry-run` would really confirm.
  */
 function passOptions(fence: Command, command: Command): void {
   const given = fence.opts<Readonly<Record<string, unknown>>>();
@@ -90,8 +85,12 @@ async function fenceNode(
   { off = false, reboot = false }: { off?: boolean; reboot?: boolean },
 ): Promise<number> {
   if (node === undefined)
-    throw new CommandFailure(EXIT.usage, "which node? quorate fence NODE [--off | --reboot]");
-  if (off && reboot) throw new CommandFailure(EXIT.usage, "--off and --reboot exclude each other");
+    throw new CommandFailure(
+      EXIT.usage,
+      "no node given. Usage: quorate fence NODE [--off | --reboot]",
+    );
+  if (off && reboot)
+    throw new CommandFailure(EXIT.usage, "--off and --reboot are mutually exclusive");
   const action = off ? "off" : "reboot";
   const request = { node, action, by: cli.environment.user } as const;
   const { outcome, detail, action: done } = await (await cli.client()).fenceNode(request);
@@ -109,27 +108,28 @@ async function fenceNode(
     case "failed":
       throw new CommandFailure(
         EXIT.error,
-        `fencing of ${node} FAILED${addition}. Nothing of it is started elsewhere. ` +
+        `fencing of ${node} FAILED${addition}. Its resources will not be started elsewhere. ` +
           `Check the fence device; \`quorate fence history ${node}\` shows what was tried.`,
         "QUORATE_FENCING_FAILED",
       );
     case "unknown":
       throw new CommandFailure(
         EXIT.indeterminate,
-        `whether ${node} was fenced is NOT KNOWN${addition}. It counts as not fenced until a device confirms it; \`quorate fence history ${node}\` shows what was tried.`,
+        `the result of fencing ${node} is UNKNOWN${addition}. It counts as not fenced until a ` +
+          `device confirms it; \`quorate fence history ${node}\` shows what was tried.`,
       );
   }
 }
 
-/** Fenced, and still not what was asked for. */
+/** The error for `--off` when the node was fenced but may have been powered on again. */
 function notLeftOff(node: string, done: FenceAction | undefined): string {
   const cause =
     done === undefined
-      ? "the policy-engine that answered is of a version that does not know --off"
-      : "a fencing that was under way already was carried out";
+      ? "the policy-engine runs an older version that does not support --off"
+      : "another fencing was already in progress";
   return (
-    `${node} was fenced, but perhaps switched on again (${done ?? "reboot"}): ${cause}. ` +
-    `To have it off, repeat the command when it has joined again.`
+    `${node} was fenced, but may have been powered on again (${done ?? "reboot"}): ${cause}. ` +
+    `To keep it off, repeat the command once it has rejoined.`
   );
 }
 
@@ -141,7 +141,7 @@ async function fenceHistory(
   const records = await (await cli.client()).fenceHistory(node === undefined ? {} : { node });
   if (outputAs === "json") cli.printJson(records);
   else if (records.length === 0)
-    cli.print(`No fencing${node === undefined ? "" : ` of ${node}`} is remembered`);
+    cli.print(`No fencing${node === undefined ? "" : ` of ${node}`} is recorded`);
   else
     for (const line of renderFenceRecords(records, localTimeText))
       cli.printLine(line.replace(/^ {2}/, ""));
@@ -155,8 +155,8 @@ async function rehearse(cli: Cli, device: string | null, outputAs: OutputAs): Pr
   const open = proofs.filter(({ isProven }) => !isProven);
   if (open.length === 0) return EXIT.ok;
   const nodes = [...new Set(open.map(({ node }) => node))].join(", ");
-  const why = "what ran there may not be started elsewhere when it is lost";
-  throw new CommandFailure(EXIT.error, `the fencing of ${nodes} is not proven: ${why}`);
+  const why = "if such a node is lost, its resources may not be able to fail over";
+  throw new CommandFailure(EXIT.error, `the fence test failed for ${nodes}: ${why}`);
 }
 
 function proofLine({ node, device, gateway, isProven, detail }: FencingProof): string {
@@ -167,21 +167,20 @@ function proofLine({ node, device, gateway, isProven, detail }: FencingProof): s
 async function confirmFence(cli: Cli, node: string, checked: boolean): Promise<number> {
   if (!checked) throw new CommandFailure(EXIT.unsafe, dangerText(node));
   await (await cli.client()).confirmFence({ node, by: cli.environment.user });
-  cli.print(
-    `Confirmed on your word: ${node} counts as off, and its resources are started elsewhere`,
-  );
+  cli.print(`Confirmed manually: ${node} counts as off, and its resources will start elsewhere`);
   return EXIT.ok;
 }
 
 function dangerText(node: string): string {
-  return `nothing was confirmed. This takes the place of the proof that ${node} is off.
+  return `nothing was confirmed. First make sure that ${node} is really off.
 
-  With it the cluster starts the resources of ${node} on other nodes at once.
-  If ${node} still runs, and only its network is down, both nodes then write to
-  the same disks and use the same addresses. DATA WILL BE DESTROYED.
+  After this command, the cluster starts the resources of ${node} on other nodes
+  at once. If ${node} is still running and only its network is down, two nodes
+  will write to the same disks and use the same addresses.
+  DATA WILL BE DESTROYED.
 
-  Go there, or use a console that shows its power. Switch ${node} off (pull the
-  plug if you must), and see to it that nobody switches it on meanwhile. Then:
+  Check its power in person or on a management console. Power ${node} off (pull
+  the plug if necessary), and make sure that nobody powers it on. Then run:
 
     quorate fence confirm ${node} ${CONFIRM_OPTION}`;
 }

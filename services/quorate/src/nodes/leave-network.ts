@@ -1,10 +1,10 @@
-/** Takes the addresses of a node that was removed out of the cluster's network. */
+/** Removes a departed node's addresses from the cluster's network document. */
 import type { QuorateClient } from "@quorate/client";
 import { networkText, parseNetwork, retryStale, withoutNode } from "@quorate/core";
 
 const DOCUMENT = "network";
 
-/** False: this cluster has its addresses in quorate.yaml. */
+/** Returns false if there is no valid network document, as in a cluster configured in files. */
 export function leaveNetwork(
   client: Pick<QuorateClient, "getDocument" | "putDocument">,
   node: string,
@@ -15,7 +15,7 @@ export function leaveNetwork(
     const network = document === null ? null : parseNetwork(document.text);
     if (document === null || network?.ok !== true) return false;
     const rest = withoutNode(network.value, node);
-    if (!rest.ok) return true; // it is not there any more
+    if (!rest.ok) return true; // the node is already gone from the network
     const text = networkText(rest.value);
     await client.putDocument({ name: DOCUMENT, expected: document.version, text, by });
     return true;

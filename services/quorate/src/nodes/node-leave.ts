@@ -1,7 +1,4 @@
-/**
- * `quorate node stop` and `quorate node start`: a node leaves the cluster in good order, and takes
- * part again.
- */
+/** `quorate node stop` and `start`: make a node leave the cluster cleanly, and rejoin it. */
 import {
   type Cli,
   CommandFailure,
@@ -14,10 +11,13 @@ import { type ClusterStatus, type NodeStatus, isWitness } from "@quorate/wire";
 import { type Command, Option } from "commander";
 import { awaitDisarmed, armedWarning } from "./await-disarmed.ts";
 
-/** As Pacemaker calls it, with the time at which it was asked for. */
+/** The node attribute that requests a shutdown, as in Pacemaker. Its value is the request time. */
 const REQUEST = "shutdown";
 const WAIT_SECONDS = 600;
-/** In a row, of a node that was out before: for about as long as it takes a DC to let it in. */
+/**
+ * The consecutive polls for which an offline node must stay offline: about as long as the DC takes
+ * to admit a joining node.
+ */
 const LOOKS_OUT = 4;
 
 interface Waiting {
@@ -26,22 +26,20 @@ interface Waiting {
 
 export function addLeaveCommands(node: Command, cli: Cli): void {
   const wait = (): Option =>
-    new Option("--wait <seconds>", "how long to wait for it; 0: not at all")
+    new Option("--wait <seconds>", "how long to wait; 0 returns at once")
       .argParser(parseSeconds)
       .default(WAIT_SECONDS);
   const leave = node
     .command("stop [node]")
     .description(
-      "move all resources away and let the node leave the cluster, so that it can be switched off " +
-        "(default: the node that answers)",
+      "move all resources off a node and take it out of the cluster, so that it can be " +
+        "powered off (default: the connected node)",
     )
     .addOption(wait());
   addToldChange(cli, leave, stop);
   const comeBack = node
     .command("start [node]")
-    .description(
-      "let a node that was stopped take part again; a restart of the machine does so too",
-    )
+    .description("let a stopped node rejoin the cluster (a reboot also does this)")
     .addOption(wait());
   addToldChange(cli, comeBack, start);
 }
@@ -50,7 +48,7 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
   const client = await cli.client();
   const before = await client.status();
   if (isUnfounded(before, wanted)) {
-    cli.printText("there is no cluster yet: nothing runs here");
+    cli.printText("there is no cluster yet, so there is nothing to stop");
     return EXIT.ok;
   }
   const target = nodeOf(before, wanted);
@@ -59,7 +57,8 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
   let wasOut = !online && !pending;
   if (wasOut) {
     if (unclean) throw new CommandFailure(EXIT.error, lostText(name));
-    // A node that answers may be on its way in: only a wish that follows in the log keeps it out
+    // The connected node may be joining right now, and only a committed shutdown request keeps it
+    // out
     if (name !== before.node || !before.haveQuorum) {
       if (before.haveQuorum) await awaitDisarmed(cli, before, { name, seconds: wait });
       cli.printText(outText(name) + (before.haveQuorum ? "" : armedWarning(target)));
@@ -69,7 +68,7 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
   const value = String(Math.floor(cli.environment.wallMs() / 1000));
   await client.setAttribute({ node: name, name: REQUEST, value });
   if (wait === 0) {
-    cli.printText(`${name} leaves as soon as its resources have moved`);
+    cli.printText(`${name} will leave as soon as its resources have moved`);
     return EXIT.ok;
   }
   let told = -1;
@@ -84,7 +83,7 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
       looksOut += 1;
       return looksOut < LOOKS_OUT ? null : outText(name);
     }
-    // Fencing takes the wish away with all else that was known of the node
+    // Fencing clears all transient attributes, so an offline node without the request was fenced
     if (node.unclean || (isOut && !node.shutdown)) {
       throw new CommandFailure(EXIT.error, lostText(name));
     }
@@ -101,8 +100,8 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
   });
   if (said === null) {
     const message =
-      `${name} has not left within ${wait} s, and goes on trying: \`quorate status\` shows what ` +
-      `is still active there. If it is switched off now, it is fenced. To keep it in the cluster: quorate node start ${name}`;
+      `${name} has not left within ${wait} s, and is still trying: see \`quorate status\` for its ` +
+      `active resources. If you power it off now, it will be fenced. To cancel: quorate node start ${name}`;
     throw new CommandFailure(EXIT.timeout, message);
   }
   await awaitDisarmed(cli, latest, { name, seconds: wait });
@@ -122,14 +121,14 @@ async function start(cli: Cli, wanted: string | undefined, { wait }: Waiting): P
   }
   if (!shutdown) {
     cli.printText(
-      `${name} ${online ? "takes part" : "was not stopped: it takes part as soon as its services run"}`,
+      `${name} ${online ? "is online" : "was not stopped: it will join as soon as its services are running"}`,
     );
     return EXIT.ok;
   }
   if (wait > 0) {
     const isBack = await until(cli, wait, (status) => nodeOf(status, name).online || null);
     if (isBack === null) {
-      const message = `${name} may take part again, and has not joined within ${wait} s. Do its services run?`;
+      const message = `${name} is allowed to rejoin, but has not within ${wait} s. Are its services running?`;
       throw new CommandFailure(EXIT.timeout, message);
     }
   }
@@ -142,7 +141,9 @@ function reportWitness(cli: Cli, { name }: NodeStatus): number {
   return EXIT.ok;
 }
 
-/** The state of the cluster as soon as there is one, or the last one before the time was over. */
+/**
+ * Waits for the cluster to bootstrap and returns its status. On timeout, returns the first status.
+ */
 async function founded(
   cli: Cli,
   wanted: string | undefined,
@@ -151,19 +152,19 @@ async function founded(
   const client = await cli.client();
   const first = await client.status();
   if (!isUnfounded(first, wanted) || seconds === 0) return first;
-  cli.printText(`there is no cluster yet: ${first.warnings[0] ?? "the other nodes are awaited"}`);
+  cli.printText(`there is no cluster yet: ${first.warnings[0] ?? "waiting for the other nodes"}`);
   const later = await until(cli, seconds, (status) =>
     isUnfounded(status, wanted) ? null : status,
   );
   return later ?? first;
 }
 
-/** The node that answers waits for the others to make the cluster with it. */
+/** True if the target is the connected node, and it is still waiting to bootstrap the cluster. */
 function isUnfounded({ nodes, node: own, view }: ClusterStatus, wanted: string = own): boolean {
   return wanted === own && view === null && !nodes.some(({ name }) => name === own);
 }
 
-/** Null when the time is over. */
+/** Polls the status until the callback returns a value. Returns null on timeout. */
 async function until<T>(
   cli: Cli,
   seconds: number,
@@ -173,7 +174,7 @@ async function until<T>(
   return lookUntil(async () => look(await client.status()), { seconds });
 }
 
-/** Nobody is left who could let it go. */
+/** True if no other node remains online to commit this node's departure. */
 function isLast({ nodes }: ClusterStatus, name: string): boolean {
   return !nodes.some((node) => node.name !== name && node.online && !node.shutdown);
 }
@@ -181,25 +182,25 @@ function isLast({ nodes }: ClusterStatus, name: string): boolean {
 function nodeOf({ nodes, node: own }: ClusterStatus, wanted: string = own): NodeStatus {
   const found = nodes.find(({ name }) => name === wanted);
   if (found !== undefined) return found;
-  const message = `the cluster has no node ${wanted}. \`quorate node list\` shows the nodes.`;
+  const message = `the cluster has no node ${wanted}. See \`quorate node list\`.`;
   throw new CommandFailure(EXIT.notFound, message);
 }
 
 function outText(name: string): string {
-  return `${name} is not in the cluster: nothing of it runs`;
+  return `${name} is already offline and runs no resources`;
 }
 
 function leftText(name: string): string {
   return (
-    `${name} has left the cluster, and nothing of it runs: it can be switched off, or its services ` +
-    `stopped. It takes part again when the machine restarts, or with: quorate node start ${name}`
+    `${name} has left the cluster and runs no resources. You can power it off or stop its ` +
+    `services. It rejoins after a reboot, or with: quorate node start ${name}`
   );
 }
 
 function lastText(name: string): string {
-  return `${name} is the last node, and runs nothing any more: it can be switched off`;
+  return `${name} is the last node and has stopped all resources. You can power it off`;
 }
 
 function lostText(name: string): string {
-  return `${name} is lost, or could not stop its resources, and is fenced for it: see \`quorate status\``;
+  return `${name} was lost or could not stop its resources, so it is being fenced: see \`quorate status\``;
 }

@@ -1,4 +1,4 @@
-/** `quorate node ...`: standby, online, maintenance, and which nodes there are. */
+/** `quorate node`: lists nodes and manages their standby, maintenance and membership. */
 import {
   type Cli,
   EXIT,
@@ -16,29 +16,27 @@ import { leaveNetwork } from "./leave-network.ts";
 import { addLeaveCommands } from "./node-leave.ts";
 
 export function addNodeCommands(program: Command, cli: Cli): void {
-  const node = program.command("node").description("take nodes out of service and back");
+  const node = program.command("node").description("list and manage nodes");
   const standbyCommand = node
     .command("standby <node>")
     .description("move all resources away from a node; it stays a member and keeps its vote")
     .addOption(
-      new Option("--for-reboot <answer>", "only until the node leaves or restarts")
+      new Option("--for-reboot <answer>", "end the standby when the node leaves or reboots")
         .choices(["yes", "no"])
         .default("no"),
     );
   addChange(cli, standbyCommand, standby);
-  const onlineCommand = node.command("online <node>").description("end the standby of a node");
+  const onlineCommand = node.command("online <node>").description("take a node out of standby");
   addChange(cli, onlineCommand, online);
   const maintenanceCommand = node
     .command("maintenance <node>")
-    .description(
-      "leave the resources of a node as they are: nothing is started, stopped or monitored there",
-    )
-    .option("--off", "end the maintenance");
+    .description("put a node in maintenance: its resources are not started, stopped or monitored")
+    .option("--off", "end maintenance");
   addChange(cli, maintenanceCommand, maintenance);
   addExpectPauseCommand(node, cli);
   addLeaveCommands(node, cli);
   addMemberCommands(node, cli);
-  withOutputAs(node.command("list").description("the nodes and their states")).action(
+  withOutputAs(node.command("list").description("list nodes and their states")).action(
     cli.action(async ({ outputAs }: { outputAs: OutputAs }) => {
       const { nodes } = await (await cli.client()).status();
       if (outputAs === "json") cli.printJson(nodes);
@@ -57,7 +55,8 @@ async function standby(
     await (await cli.client()).setAttribute({ node: name, name: "standby", value: "on" });
   else await setNodeAttribute(cli, { node: name, name: "standby", value: "on" });
   cli.print(
-    `${name} goes to standby${forReboot === "yes" ? " until it restarts" : ""}: its resources move elsewhere. Back with: quorate node online ${name}`,
+    `${name} is going into standby${forReboot === "yes" ? " until it reboots" : ""}: ` +
+      `its resources will move to other nodes. To undo: quorate node online ${name}`,
   );
   return EXIT.ok;
 }
@@ -94,27 +93,28 @@ function addMemberCommands(node: Command, cli: Cli): void {
       const by = on.environment.user;
       await client.changeNode({ change, node: name, by });
       const hasNetwork = change === "remove" && (await leaveNetwork(client, name, by));
-      on.printText(hasNetwork ? `${name} does not belong to the cluster any more` : done(name));
+      on.printText(hasNetwork ? `${name} was removed from the cluster` : done(name));
       if (change === "remove") on.printText(rotationAdvice(name));
       return EXIT.ok;
     });
   };
   add(
     "add",
-    "take a new node into the cluster; its services must run",
+    "add a node to the cluster; its services must be running",
     (name) =>
-      `${name} belongs to the cluster, and votes as soon as it has all data. Write it into \`nodes\` of quorate.yaml on all nodes`,
+      `${name} was added to the cluster, and will vote once it has caught up. ` +
+      "Add it to `nodes` in quorate.yaml on all nodes",
   );
   add(
     "remove",
-    "take a node out of the cluster for good; it must be off",
+    "remove a node from the cluster permanently; it must be off",
     (name) =>
-      `${name} does not belong to the cluster any more. Take it out of \`nodes\` in quorate.yaml on all nodes`,
+      `${name} was removed from the cluster. Remove it from \`nodes\` in quorate.yaml on all nodes`,
   );
   add(
     "replace",
-    "take a node in again whose store is new or was lost",
-    (name) => `${name} gets the data from the others, and votes as soon as it has them`,
+    "readmit a node whose store is new or was lost",
+    (name) => `${name} is fetching the cluster's data, and will vote once it has caught up`,
   );
 }
 
@@ -122,7 +122,7 @@ function rotationAdvice(name: string): string {
   return `${name} still has the cluster key. Unless its disk was wiped, replace the key while it is off: quorate keys rotate`;
 }
 
-/** One line per node: name, state, number of resource instances. */
+/** Formats one line per node: name, state and number of resource instances. */
 function nodeTable(nodes: readonly NodeStatus[]): string {
   const width = Math.max(...nodes.map(({ name }) => name.length), 0);
   const stateWidth = Math.max(...nodes.map(({ state }) => state.length), 0);

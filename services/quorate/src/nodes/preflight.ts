@@ -1,12 +1,12 @@
-/** `quorate preflight`: what is well on the machines of the cluster, and what is not. */
+/** `quorate preflight`: checks every node's machine for problems. */
 import { type Cli, EXIT, type OutputAs, columnsOf, withOutputAs } from "@quorate/cli";
 import { hasColours } from "@quorate/status-view";
 import type { Command } from "commander";
 import { paintPreflight, renderPreflight } from "./render-preflight.ts";
 
-/** Whoever waits longer is told what for. */
+/** Print a progress message if the checks take longer than this. */
 const QUIET_MS = 1_000;
-const WAITING = "The nodes look at their machines, and ask the fence devices: up to a minute\n";
+const WAITING = "Checking all nodes and fence devices. This can take up to a minute\n";
 
 interface Options {
   readonly outputAs: OutputAs;
@@ -15,10 +15,10 @@ interface Options {
 
 export function addPreflightCommand(program: Command, cli: Cli): void {
   const description =
-    "look at the machines of all nodes: names, clocks, links, disks, addresses, programs, fence devices; changes nothing";
+    "check names, clocks, links, disks, addresses, programs and fence devices on all nodes; changes nothing";
   withOutputAs(program.command("preflight").description(description))
     .option("--json", "the same as --output-as json")
-    .addHelpText("after", "\nExit codes: 0 all is well, 1 something is not.")
+    .addHelpText("after", "\nExit codes: 0 no problems, 1 problems found.")
     .action(cli.action((options: Options) => preflight(cli, options)));
 }
 

@@ -24,7 +24,7 @@ const names: PreflightFinding = {
   remedy: null,
 };
 
-test("problems come first, what several nodes lack once, and all of it fits a terminal", () => {
+test("lists problems first, merges identical ones and fits the terminal width", () => {
   const rows = [lacks("node1"), lacks("node3"), taken, names];
   const text = renderPreflight({ cluster: "web", nodes: ["node1", "node2", "node3"], rows }, 80);
   expect(text).toBe(`Cluster web, 3 nodes: 2 problems
@@ -41,7 +41,7 @@ ok       names      host names are those of the cluster, and lead to the right
                     machines`);
 });
 
-test("what a machine calls itself gives no orders to the terminal", () => {
+test("escapes control characters in findings", () => {
   const rows = [
     { ...names, level: "warning" as const, node: "node1", text: "it is \u001B[2Jx\ny" },
   ];
@@ -49,7 +49,7 @@ test("what a machine calls itself gives no orders to the terminal", () => {
   expect(text).toContain(String.raw`it is \u001b[2Jx\ny`);
 });
 
-test("only the words that begin a row get a colour", () => {
+test("colors only the label at the start of a row", () => {
   const text = "ERROR    names      node1\n         ERROR and ok\n\nok       links      ok \n";
   expect(paintPreflight(text)).toBe(
     "\u001B[1;31mERROR\u001B[0m    names      node1\n         ERROR and ok\n\n" +

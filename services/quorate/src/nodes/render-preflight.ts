@@ -1,7 +1,4 @@
-/**
- * The table of `quorate preflight`: problems first, each with its remedy, then a line for what is
- * well.
- */
+/** Formats the `quorate preflight` table: problems and their remedies first, then passed checks. */
 import type { PreflightFinding, PreflightReport } from "@quorate/client";
 import { painted } from "@quorate/status-view";
 import { visibleLine, wrap } from "@quorate/terminal";
@@ -18,7 +15,7 @@ export function renderPreflight(
   const well = rows.filter(({ level, remedy }) => level === "ok" && remedy === null);
   const advice = merged(rows.filter(({ level, remedy }) => level === "ok" && remedy !== null));
   const count = problems.length === 1 ? "1 problem" : `${problems.length} problems`;
-  const title = problems.length === 0 ? "all is well" : count;
+  const title = problems.length === 0 ? "no problems" : count;
   const fold = (text: string, first: string): readonly string[] => {
     const lead = { first, rest: " ".repeat(first.length), columns };
     return wrap(visibleLine(text), lead);
@@ -50,7 +47,7 @@ interface Merged {
   readonly on: string[];
 }
 
-/** What several nodes lack is told once. */
+/** Merges identical findings from several nodes into one row. */
 function merged(rows: readonly PreflightFinding[]): readonly Merged[] {
   const found = new Map<string, Merged>();
   for (const row of rows) {
@@ -64,7 +61,7 @@ function merged(rows: readonly PreflightFinding[]): readonly Merged[] {
 
 const COLOURS = { ERROR: "red", WARNING: "yellow", ok: "green" } as const;
 
-/** Colours the words that begin a row. */
+/** Colors the ERROR, WARNING or ok label at the start of each row. */
 export function paintPreflight(text: string): string {
   return text.replaceAll(/^(?:ERROR|WARNING|ok)(?= )/gm, (label) =>
     painted(COLOURS[label as keyof typeof COLOURS], label),

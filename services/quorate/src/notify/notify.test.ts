@@ -1,4 +1,4 @@
-/** `quorate notify` in front of a policy-engine that only answers. */
+/** Tests `quorate notify` against a fake policy-engine with canned responses. */
 import type { DeadLetterStatus, QuorateClient, RecipientStatus } from "@quorate/client";
 import type { CliEnvironment } from "@quorate/cli";
 import { expect, test } from "vitest";
@@ -53,7 +53,7 @@ const letter = (id: number, recipient: string): DeadLetterStatus => ({
   },
 });
 
-/** Output, exit code, and what the policy-engine was asked. */
+/** Runs the command, and returns its output, its exit code and the requests it sent. */
 async function run(...args: string[]): Promise<{ text: string; exit: number; asked: unknown[] }> {
   let text = "";
   const asked: unknown[] = [];
@@ -91,11 +91,11 @@ async function run(...args: string[]): Promise<{ text: string; exit: number; ask
   return { text, exit, asked };
 }
 
-test("list: what each gets, and what is wrong", async () => {
+test("list shows each recipient's filter and delivery state", async () => {
   const { text } = await run("list");
   expect(text.split("\n").slice(0, 3)).toEqual([
-    "ops/ada@example.org  email      FAILING since 13:55, 12 waiting, 1 dead",
-    "  gets node.*, fencing.* from warning on about node1",
+    "ops/ada@example.org  email      FAILING since 13:55, 12 waiting, 1 undelivered",
+    "  gets node.*, fencing.* (warning or higher) about node1",
     "  452 Mailbox full",
   ]);
   expect(text).toContain("tickets              webhook    ok\n  gets all events\n");
@@ -103,7 +103,7 @@ test("list: what each gets, and what is wrong", async () => {
   expect(json[0]).toEqual(ada);
 });
 
-test("test: of one, of a sink, of all; exit code 0 only when all got it", async () => {
+test("test accepts a recipient, a sink or no name, and exits with 0 only if all succeed", async () => {
   const one = await run("test", "jetstream");
   expect([one.text, one.exit]).toEqual(["jetstream  delivered after 12 ms\n", 0]);
   expect((await run("test", "ops")).asked).toHaveLength(2);
@@ -112,7 +112,9 @@ test("test: of one, of a sink, of all; exit code 0 only when all got it", async 
   expect(every.text).toContain("tickets              NOT delivered: answered with 500\n");
   const unknown = await run("test", "opps");
   expect([unknown.exit, unknown.asked]).toEqual([105, []]);
-  expect(unknown.text).toContain("there is no recipient opps. There are: ops/ada@example.org, ");
+  expect(unknown.text).toContain(
+    "there is no recipient opps. Known recipients: ops/ada@example.org, ",
+  );
 });
 
 test.each([
@@ -120,28 +122,36 @@ test.each([
   { args: ["--all"], ids: [41, 52] },
   { args: ["--recipient", "ops"], ids: [41] },
   { args: ["52", "--drop"], ids: [52], forget: true },
-])("retry $args takes $ids", async ({ args, ids, forget = false }) => {
+])("retry $args selects $ids", async ({ args, ids, forget = false }) => {
   expect((await run("retry", ...args)).asked).toEqual([{ ids, forget, by: "root@n1" }]);
 });
 
 test.each([
-  { args: ["retry"], want: /which ones\? Give ids/, exit: 64 },
-  { args: ["retry", "41", "--all"], want: /which ones\?/, exit: 64 },
+  { args: ["retry"], want: /select dead letters by ids/, exit: 64 },
+  { args: ["retry", "41", "--all"], want: /only one of these/, exit: 64 },
   { args: ["retry", "41", "42"], want: /no dead letter 42\. Nothing was done/, exit: 105 },
-  { args: ["silence", "ops"], want: /how long, and why\? Add --for 2h --reason TEXT/, exit: 64 },
-  { args: ["silence", "--for", "2h", "--reason", "x"], want: /whom\?/, exit: 64 },
+  {
+    args: ["silence", "ops"],
+    want: /needs a duration and a reason: add --for 2h --reason TEXT/,
+    exit: 64,
+  },
+  {
+    args: ["silence", "--for", "2h", "--reason", "x"],
+    want: /give either recipient names or --all/,
+    exit: 64,
+  },
   {
     args: ["silence", "ops", "--for", "soon", "--reason", "x"],
     want: /such as 30min, 2h/,
     exit: 64,
   },
-])("$args is refused, and says what to type", async ({ args, want, exit }) => {
+])("rejects $args with usage advice", async ({ args, want, exit }) => {
   const refused = await run(...args);
   expect([refused.exit, refused.asked]).toEqual([exit, []]);
   expect(refused.text).toMatch(want);
 });
 
-test("silence: of some events, of all people, and its end", async () => {
+test("silence accepts event filters, --all and --end", async () => {
   const why = ["--for", "2h", "--reason", "new switch"];
   const some = await run("silence", "tickets", ...why, "--node", "node1", "--type", "node.*");
   expect(some.text).toMatch(/^tickets: silenced until 16:00\. .*silence --end tickets/);

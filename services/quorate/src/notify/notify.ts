@@ -1,7 +1,4 @@
-/**
- * `quorate notify`: who is notified of events, whether they get them, and when they want to be left
- * alone.
- */
+/** `quorate notify`: lists, tests and silences recipients, and retries failed deliveries. */
 import type { DeadLetterStatus, QuorateClient, RecipientStatus } from "@quorate/client";
 import {
   type Cli,
@@ -18,32 +15,28 @@ import type { Command } from "commander";
 import { letterLines, recipientLines } from "./render-recipients.ts";
 
 export function addNotifyCommands(program: Command, cli: Cli): void {
-  const notify = program
-    .command("notify")
-    .description("who is notified of events, and whether they get them");
+  const notify = program.command("notify").description("manage event notifications");
   withOutputAs(
-    notify.command("list").description("all recipients: what each gets, and how that goes"),
+    notify.command("list").description("list recipients with their filters and delivery state"),
   ).action(cli.action(({ outputAs }: Output) => list(cli, outputAs)));
   withOutputAs(
     notify
       .command("test [recipient...]")
-      .description("send a test to these recipients, or to all, and say whether it arrived"),
+      .description("send a test event to these recipients (default: all) and report the result"),
   ).action(
     cli.action((names: string[], { outputAs }: Output) =>
       tellFailure(cli, outputAs, () => test(cli, names, outputAs)),
     ),
   );
   withOutputAs(
-    notify
-      .command("deadletters")
-      .description("events that recipients did not take, and that were given up"),
+    notify.command("deadletters").description("list events whose delivery failed and was given up"),
   ).action(cli.action(({ outputAs }: Output) => letters(cli, outputAs)));
   const again = notify
     .command("retry [id...]")
-    .description("deliver such events again")
-    .option("--recipient <recipient...>", "those of these recipients")
-    .option("--all", "all of them")
-    .option("--drop", "forget them, and deliver nothing");
+    .description("retry the delivery of dead letters")
+    .option("--recipient <recipient...>", "select the dead letters of these recipients")
+    .option("--all", "select all dead letters")
+    .option("--drop", "discard them instead of retrying");
   addToldChange(cli, again, retry);
   addSilenceCommand(notify, cli);
 }
@@ -64,8 +57,8 @@ async function list(cli: Cli, outputAs: OutputAs): Promise<number> {
 }
 
 const NO_RECIPIENTS =
-  "No notifier has told of its recipients yet. It does so some seconds after the cluster has a DC, " +
-  "and in a cluster of an older version after `quorate upgrade finish`.";
+  "The notifier has not reported its recipients yet. Wait a few seconds after a DC is elected. " +
+  "After an upgrade from an older version, run `quorate upgrade finish`.";
 
 async function test(cli: Cli, names: readonly string[], outputAs: OutputAs): Promise<number> {
   const client = await cli.client();
@@ -73,7 +66,7 @@ async function test(cli: Cli, names: readonly string[], outputAs: OutputAs): Pro
   if (all.length === 0) throw new CommandFailure(EXIT.notFound, NO_RECIPIENTS);
   const meant = namesOf(all, names);
   if (meant.length === 0) {
-    throw new CommandFailure(EXIT.notFound, "nobody is told: notifier.sinks is empty");
+    throw new CommandFailure(EXIT.notFound, "there are no recipients: notifier.sinks is empty");
   }
   const { user: by } = cli.environment;
   const width = Math.max(...meant.map(({ length }) => length));
@@ -91,13 +84,14 @@ async function test(cli: Cli, names: readonly string[], outputAs: OutputAs): Pro
 }
 
 /**
- * Of recipients, and of sinks with all of theirs; without any: of all but the copy for programs.
+ * Expands recipient and sink names into recipient names. With no names, returns all recipients
+ * except the JetStream copy.
  */
 function namesOf(all: readonly RecipientStatus[], names: readonly string[]): readonly string[] {
   const unknown = names.filter((name) => !all.some((one) => [one.name, one.sink].includes(name)));
   if (unknown.length > 0) {
     const known = all.map(({ name }) => name).join(", ");
-    const message = `there is no recipient ${unknown.join(", ")}. There are: ${known}`;
+    const message = `there is no recipient ${unknown.join(", ")}. Known recipients: ${known}`;
     throw new CommandFailure(EXIT.notFound, message);
   }
   const isMeant = ({ name, sink, kind }: RecipientStatus): boolean =>
@@ -108,10 +102,10 @@ function namesOf(all: readonly RecipientStatus[], names: readonly string[]): rea
 async function letters(cli: Cli, outputAs: OutputAs): Promise<number> {
   const found = await (await cli.client()).listDeadLetters();
   if (outputAs === "json") cli.printJson(found);
-  else if (found.length === 0) cli.printText("There are none.");
+  else if (found.length === 0) cli.printText("There are no dead letters.");
   else {
     for (const line of letterLines(found, LOCAL_TIMES.time)) cli.printLine(line);
-    cli.printText("\n`quorate notify retry ID` delivers one again.");
+    cli.printText("\nTo retry a delivery, run `quorate notify retry ID`.");
   }
   return EXIT.ok;
 }
@@ -126,20 +120,23 @@ async function retry(cli: Cli, ids: readonly string[], options: RetryOptions): P
   const { recipient: recipients = [], all = false, drop: forget = false } = options;
   const ways = [ids.length > 0, recipients.length > 0, all].filter(Boolean).length;
   if (ways !== 1) {
-    throw new CommandFailure(EXIT.usage, "which ones? Give ids, or --recipient NAME, or --all");
+    throw new CommandFailure(
+      EXIT.usage,
+      "select dead letters by ids, --recipient NAME or --all (only one of these)",
+    );
   }
   const client = await cli.client();
   const present = await client.listDeadLetters();
   const taken = lettersMeant(present, { ids, recipients });
   if (taken.length === 0) {
-    cli.printText("There are none.");
+    cli.printText("There are no matching dead letters.");
     return EXIT.ok;
   }
   const { user: by } = cli.environment;
   await client.takeDeadLetters({ ids: taken.map(({ id }) => id), forget, by });
   const names = [...new Set(taken.map(({ recipient }) => recipient))].join(", ");
   const what = taken.length === 1 ? "1 event" : `${taken.length} events`;
-  cli.printText(forget ? `Forgotten: ${what} for ${names}.` : `${what} for ${names}: on the way.`);
+  cli.printText(forget ? `Discarded ${what} for ${names}.` : `Retrying ${what} for ${names}.`);
   return EXIT.ok;
 }
 
@@ -149,7 +146,7 @@ function lettersMeant(
 ): readonly DeadLetterStatus[] {
   const unknown = ids.filter((id) => !letters.some((letter) => String(letter.id) === id));
   if (unknown.length > 0) {
-    const message = `there is no dead letter ${unknown.join(", ")}. Nothing was done. \`quorate notify deadletters\` shows all`;
+    const message = `there is no dead letter ${unknown.join(", ")}. Nothing was done. See \`quorate notify deadletters\``;
     throw new CommandFailure(EXIT.notFound, message);
   }
   if (ids.length > 0) return letters.filter(({ id }) => ids.includes(String(id)));
@@ -172,17 +169,17 @@ interface SilenceOptions {
 function addSilenceCommand(notify: Command, cli: Cli): void {
   const command = notify
     .command("silence [recipient...]")
-    .description("do not tell these recipients of events for a while; a summary follows at the end")
+    .description("pause notifications for these recipients; they get a summary afterwards")
     .option("--for <duration>", "how long: 30min, 2h, 1d")
-    .option("--reason <text>", "why, for all who wonder")
-    .option("--type <types...>", "only of these events: resource.failed, 'fencing.*'")
-    .option("--node <node...>", "only of events about these nodes")
-    .option("--resource <resource...>", "only of events about these resources or groups")
+    .option("--reason <text>", "reason to show to other administrators")
+    .option("--type <types...>", "only these event types: resource.failed, 'fencing.*'")
+    .option("--node <node...>", "only events about these nodes")
+    .option("--resource <resource...>", "only events about these resources or groups")
     .option("--all", "all recipients")
-    .option("--end", "tell them again, from now on");
+    .option("--end", "end the silence now");
   addToldChange(cli, command, async (on, names: readonly string[], options: SilenceOptions) => {
     if (names.length > 0 === (options.all === true)) {
-      throw new CommandFailure(EXIT.usage, "whom? Give recipients, or --all");
+      throw new CommandFailure(EXIT.usage, "give either recipient names or --all");
     }
     const client = await on.client();
     return options.end === true
@@ -197,8 +194,8 @@ async function endSilences(
   recipients: readonly string[],
 ): Promise<number> {
   await client.endSilences({ recipients, by: cli.environment.user });
-  const who = recipients.length === 0 ? "All recipients are" : `${recipients.join(", ")}:`;
-  cli.printText(`${who} told of events again.`);
+  const who = recipients.length === 0 ? "all recipients" : recipients.join(", ");
+  cli.printText(`Resumed notifications for ${who}.`);
   return EXIT.ok;
 }
 
@@ -215,7 +212,10 @@ async function silence(
     resource: resources = [],
   } = options;
   if (span === undefined || reason === undefined) {
-    throw new CommandFailure(EXIT.usage, "how long, and why? Add --for 2h --reason TEXT");
+    throw new CommandFailure(
+      EXIT.usage,
+      "a silence needs a duration and a reason: add --for 2h --reason TEXT",
+    );
   }
   const nowMs = cli.environment.wallMs();
   const endMs = endOfSpan(span, nowMs);
@@ -223,7 +223,7 @@ async function silence(
     const message = `--for ${span}: expected a duration such as 30min, 2h, 1d or PT8H`;
     throw new CommandFailure(EXIT.usage, message);
   }
-  // The copy for programs is no person who wants to sleep
+  // --all excludes the JetStream copy, which is read by programs
   const people = async (): Promise<readonly string[]> => {
     const all = await client.listRecipients();
     return [...new Set(all.filter(({ kind }) => kind !== "jetstream").map(({ sink }) => sink))];
@@ -236,7 +236,7 @@ async function silence(
   const end = options.all === true ? "--all" : recipients.join(" ");
   const until = LOCAL_TIMES.moment(untilMs, nowMs);
   cli.printText(
-    `${recipients.join(", ")}: silenced until ${until}. \`quorate notify silence --end ${end}\` ends it sooner.`,
+    `${recipients.join(", ")}: silenced until ${until}. To end it early: quorate notify silence --end ${end}`,
   );
   return EXIT.ok;
 }

@@ -1,4 +1,4 @@
-/** Recipients of events, and events that they did not take, for people. Pure. */
+/** Formats notification recipients and dead letters as text. Pure. */
 import type {
   DeadLetterStatus,
   EventFilter,
@@ -9,7 +9,7 @@ import type { TimeText, Times } from "@quorate/terminal";
 
 const NAME_WIDTH_MAX = 30;
 
-/** A line for each, and below it what it gets, and what is wrong. */
+/** Renders a heading per recipient, followed by its filter, last error and silences. */
 export function recipientLines(
   recipients: readonly RecipientStatus[],
   times: Times,
@@ -24,7 +24,7 @@ export function recipientLines(
     const head = `${name.padEnd(names)}  ${kind.padEnd(kinds)}  ${stateText(recipient, times, nowMs)}`;
     const about = [
       `gets ${filterText(gets)}`,
-      ...(later.length === 0 ? [] : [`some of them later: ${later.join("; ")}`]),
+      ...(later.length === 0 ? [] : [`delayed: ${later.join("; ")}`]),
       ...(reason === "" ? [] : [reason]),
       ...silences.map((silence) => silenceText(silence, times, nowMs)),
     ];
@@ -43,7 +43,7 @@ function stateText(
   const words = { ok, failing: `FAILING${since}`, ended: `ENDED${since}` };
   const counts = [
     ...(waiting === 0 ? [] : [`${waiting} waiting`]),
-    ...(deadLetters === 0 ? [] : [`${deadLetters} dead`]),
+    ...(deadLetters === 0 ? [] : [`${deadLetters} undelivered`]),
   ];
   return [words[state], ...counts].join(", ");
 }
@@ -64,13 +64,13 @@ function silenceText(
 
 const ALL = "all events";
 
-/** `fencing.*, node.lost, from warning on, about node1`. */
+/** Describes a filter, such as `fencing.*, node.lost (warning or higher) about node1`. */
 function filterText({ match, severityMin, nodes, resources }: EventFilter): string {
   const isEvery = match.length === 0 || match.includes("*");
   const about = [...nodes, ...resources];
   const parts = [
     isEvery ? ALL : match.join(", "),
-    ...(severityMin === "info" ? [] : [`from ${severityMin} on`]),
+    ...(severityMin === "info" ? [] : [`(${severityMin} or higher)`]),
     ...(about.length === 0 ? [] : [`about ${about.join(", ")}`]),
   ];
   return parts.join(" ");

@@ -1,9 +1,11 @@
-/** Addresses by /etc/hosts: what every node must know when no name server answers. */
+/** Resolves names from /etc/hosts only, because nodes must know these addresses without DNS. */
 import type { CliEnvironment } from "@quorate/cli";
 
 const HOSTS_FILE = "/etc/hosts";
 
-/** Numeric addresses of a name; empty where the file does not have it, or cannot be read. */
+/**
+ * Returns a lookup function, which finds no addresses if the name is absent or the file unreadable.
+ */
 export async function readHosts(
   environment: Pick<CliEnvironment, "readFile">,
 ): Promise<(host: string) => readonly string[]> {

@@ -1,4 +1,4 @@
-/** Files that a command makes for the user to keep: all of them or none, and never over another. */
+/** Writes generated files, all or nothing, without overwriting any existing file. */
 import { mkdir, unlink, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { type CliEnvironment, CommandFailure, EXIT } from "@quorate/cli";
@@ -9,7 +9,8 @@ export interface NewFile {
 }
 
 /**
- * Only their owner can read them: they may hold passwords of fence devices. @throws CommandFailure
+ * The files are owner-only, because they may contain fence device passwords.
+ * @throws CommandFailure
  */
 export async function writeNewFiles(
   directory: string,
@@ -28,7 +29,8 @@ export async function writeNewFiles(
       written.push(path);
     }
   } catch (error) {
-    await Promise.all(written.map((path) => unlink(path).catch(() => {}))); // they are our own
+    // remove only the files that this call created
+    await Promise.all(written.map((path) => unlink(path).catch(() => {})));
     throw failureOf(error as NodeJS.ErrnoException, name);
   }
 }
@@ -37,6 +39,6 @@ function failureOf({ code, message }: NodeJS.ErrnoException, name: string): Comm
   if (code !== "EEXIST") {
     return new CommandFailure(EXIT.cannotCreate, `${name} cannot be written: ${code ?? message}`);
   }
-  const advice = "nothing was written. Move it away, or name another directory";
-  return new CommandFailure(EXIT.cannotCreate, `${name} is there already: ${advice}`);
+  const advice = "nothing was written. Move it away, or choose another --output-dir";
+  return new CommandFailure(EXIT.cannotCreate, `${name} already exists: ${advice}`);
 }

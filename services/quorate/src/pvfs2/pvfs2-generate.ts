@@ -1,6 +1,4 @@
-/**
- * `quorate pvfs2 generate`: from a few facts to the CIB and the configuration of the file system.
- */
+/** `quorate pvfs2 generate`: creates the CIB and the PVFS2 configuration from a short YAML file. */
 import { join } from "node:path";
 import {
   type Cli,
@@ -35,20 +33,20 @@ interface GenerateOptions {
 
 const CIB_NAME = "cib.xml";
 const CONF_NAME = "pvfs2-fs.conf";
-/** Sixty-four servers need a tenth of it. */
+/** The input size limit. A description of 64 servers needs a tenth of this. */
 const LENGTH_MAX = 262_144;
-/** What follows the first slip in the grammar mostly comes from it. */
+/** Later syntax errors are usually caused by the first, so print only a few. */
 const SYNTAX_PROBLEMS_MAX = 3;
 
 export function addPvfs2GenerateCommand(pvfs2: Command, cli: Cli): void {
   const command = pvfs2
     .command("generate [cluster-yaml]")
     .description(
-      `write ${CIB_NAME} and ${CONF_NAME} for a cluster that a short YAML file describes ` +
+      `generate ${CIB_NAME} and ${CONF_NAME} from a short YAML description ` +
         "(- for standard input)",
     )
-    .option("--output-dir <dir>", "where they are written; files that exist are left alone")
-    .option("--example", "print a YAML file to begin with");
+    .option("--output-dir <dir>", "output directory; existing files are never overwritten")
+    .option("--example", "print an example YAML file");
   addToldChange(cli, command, generate);
 }
 
@@ -63,7 +61,7 @@ async function generate(
   }
   if (example || file === undefined || outputDir === undefined) {
     const usage =
-      "give CLUSTER.yaml and --output-dir DIR, or --example alone for a file to begin with";
+      "give CLUSTER.yaml and --output-dir DIR, or only --example to print an example file";
     throw new CommandFailure(EXIT.usage, usage);
   }
   const description = await readClusterFile(cli, file);
@@ -78,7 +76,7 @@ async function generate(
   if (longest === null) {
     throw new CommandFailure(
       EXIT.badData,
-      "no server could fail over like this: nothing was written",
+      "no server could fail over with this configuration: nothing was written",
     );
   }
   const conf = generateConf(description, longest.maxMs);
@@ -106,12 +104,15 @@ async function chooseTolerance({ pauseTolerance }: ClusterDescription): Promise<
   };
 }
 
-/** What is wrong is told with line and field. @throws CommandFailure */
+/**
+ * Parses the YAML description, and prints each problem with its line and field.
+ * @throws CommandFailure
+ */
 async function readClusterFile(cli: Cli, file: string): Promise<ClusterDescription> {
   const name = file === "-" ? "standard input" : file;
   const text = await readInputFile(file, cli.environment);
   if (text.length > LENGTH_MAX) {
-    const message = `${name} has ${text.length} characters; at most ${LENGTH_MAX} are read`;
+    const message = `${name} has ${text.length} characters; the limit is ${LENGTH_MAX}`;
     throw new CommandFailure(EXIT.badData, message);
   }
   const { dottedPath, parseConfigText } = await import("@quorate/runtime"); // slow to load
@@ -152,12 +153,10 @@ function nextSteps(
     "  * Add these lines to /etc/hosts of every node and client:",
     ...servers.map(({ ip, name }) => `      ${ip} ${name}`),
     ...(nodes === 2
-      ? [
-          "  * Add a witness: of two nodes alone, neither goes on without the other (deploy/README.md)",
-        ]
+      ? ["  * Add a witness: two nodes lose quorum when either fails (deploy/README.md)"]
       : []),
     `  * Load the CIB: quorate cib replace ${cibFile}`,
-    "    (or name it in policyEngine.initialCib of quorate.yaml before the cluster's first start)",
+    "    (or set policyEngine.initialCib in quorate.yaml before the cluster's first start)",
     `  * Clients mount tcp://${servers[0]?.name}:${port}/${fileSystem}`,
     "",
   ].join("\n");

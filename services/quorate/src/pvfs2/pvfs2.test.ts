@@ -1,4 +1,4 @@
-/** From a short YAML file to a cluster that the other commands find nothing wrong with. */
+/** Tests `quorate pvfs2`, and validates the generated files with the other commands. */
 import { mkdtempSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -20,7 +20,7 @@ async function run(
   const said = { out: "", errors: "" };
   const ordinary = fakeCliEnvironment();
   const environment = fakeCliEnvironment({
-    // What is generated has the time-outs that our agents advise
+    // The generated CIB uses the timeouts that Quorate's own agents recommend
     agentDirectories: [join(import.meta.dirname, "../../../../deploy/ocf")],
     cwd: folder,
     readFile: async (path: string) => (path === "/etc/hosts" ? hosts : ordinary.readFile(path)),
@@ -43,7 +43,7 @@ async function generateExample(): Promise<void> {
     .join("\n");
 }
 
-test("the example: verified, checked, started at home, and moved to the spare", async () => {
+test("the example passes all checks, starts on its home nodes and fails over to the spare", async () => {
   await generateExample();
   const verified = await run("cib", "verify", "--live", "--strict", "new/ha/cib.xml");
   expect(verified).toMatchObject({
@@ -83,20 +83,20 @@ test("the example: verified, checked, started at home, and moved to the spare", 
   }
 });
 
-/** Of the daemons, at the end. */
+/** Returns the node of each server daemon at the end of the simulation. */
 function placesOf(simulation: string): readonly string[] {
   const after = simulation.slice(simulation.indexOf("Revised Cluster Status"));
   return [...after.matchAll(/server\d_daemon\t.*Started (\S+)/g)].map(([, node]) => node ?? "");
 }
 
-test("files that exist are left alone, and none is written beside them", async () => {
+test("writes nothing if one of the files exists", async () => {
   await generateExample();
   rmSync(join(folder, "new/ha/cib.xml"));
   const conf = read("new/ha/pvfs2-fs.conf");
   const again = await run("pvfs2", "generate", "cluster.yaml", "--output-dir", "new/ha");
   expect(again).toMatchObject({
     exit: 73,
-    errors: expect.stringMatching(/pvfs2-fs\.conf is there already/),
+    errors: expect.stringMatching(/pvfs2-fs\.conf already exists/),
   });
   expect([readdirSync(join(folder, "new/ha")), read("new/ha/pvfs2-fs.conf")]).toStrictEqual([
     ["pvfs2-fs.conf"],
@@ -104,7 +104,7 @@ test("files that exist are left alone, and none is written beside them", async (
   ]);
 });
 
-test("the CIB may have passwords: only its owner reads it; 007 stays 007", async () => {
+test("makes the CIB owner-only and keeps the value 007 as a string", async () => {
   const { out } = await run("pvfs2", "generate", "--example");
   write("cluster.yaml", out.replace('community: "secret:pdu"', "community: 007"));
   await run("pvfs2", "generate", "cluster.yaml", "--output-dir", ".");
@@ -112,7 +112,7 @@ test("the CIB may have passwords: only its owner reads it; 007 stays 007", async
   expect(statSync(join(folder, "cib.xml")).mode & 0o777).toBe(0o600);
 });
 
-test("a node with two supplies and a BMC: the BMC first, then both strips together", async () => {
+test("fences a node with two power supplies by its BMC first, then by both PDUs", async () => {
   const { out } = await run("pvfs2", "generate", "--example");
   const second = `  - name: pdu2
     agent: apc-pdu-snmp
@@ -151,7 +151,7 @@ test.each([
     change: ["spares: [node5]", "spares: [node5]\nspares: []"],
     want: /^cluster\.yaml:\d+: Map keys must be unique/,
   },
-] as const)("what is wrong in the YAML is told with its line: $name", async ({ change, want }) => {
+] as const)("reports a YAML error with its line: $name", async ({ change, want }) => {
   const { out } = await run("pvfs2", "generate", "--example");
   expect(out).toContain(change[0]);
   write("cluster.yaml", out.replace(change[0], change[1]));
@@ -194,7 +194,7 @@ TroveSyncData no
 </Filesystem>
 `;
 
-test("check: findings with their lines, what was not checked, and a last line that sums up", async () => {
+test("check prints findings with line numbers, skipped checks and a summary", async () => {
   write("fs.conf", CONF);
   const { exit, out } = await run("pvfs2", "check", "fs.conf");
   expect(exit).toBe(65);
@@ -226,7 +226,7 @@ test("check: findings with their lines, what was not checked, and a last line th
   });
 });
 
-test("check: what a CIB holds ends no line of the output", async () => {
+test("check escapes line breaks that come from the CIB", async () => {
   await generateExample();
   const verdict = "fs.conf: ready for failover";
   const name = 'name="fsname" value="';
@@ -236,7 +236,7 @@ test("check: what a CIB holds ends no line of the output", async () => {
   expect(out).not.toMatch(new RegExp(`^${verdict}`, "m"));
 });
 
-test("check: warnings alone end with 0, and with 78 for those who ask for it", async () => {
+test("check exits with 0 on warnings, or 78 with --strict", async () => {
   await generateExample();
   write(
     "fs.conf",
@@ -256,7 +256,7 @@ test.each([
   { args: ["check", "-", "--cib", "-"], exit: 64 },
   { args: ["generate"], exit: 64 },
   { args: ["generate", "x.yaml", "--example"], exit: 64 },
-])("$args ends with $exit", async ({ args, exit }) => {
+])("$args exits with $exit", async ({ args, exit }) => {
   expect(await run("pvfs2", ...args)).toMatchObject({ exit, out: "" });
 });
 

@@ -1,4 +1,4 @@
-/** `quorate pvfs2 ...`: configurations of PVFS2 (OrangeFS) file systems whose servers fail over. */
+/** `quorate pvfs2`: checks and generates failover configurations for PVFS2 (OrangeFS). */
 import {
   type Cli,
   CommandFailure,
@@ -24,16 +24,16 @@ interface CheckOptions {
 export function addPvfs2Commands(program: Command, cli: Cli): void {
   const pvfs2 = program
     .command("pvfs2")
-    .description("configurations of PVFS2 (OrangeFS) file systems whose servers fail over");
+    .description("check and generate failover configurations for PVFS2 (OrangeFS)");
   withOutputAs(
     pvfs2
       .command("check <fs-conf> [server-conf...]")
       .description(
-        "whether a file system survives the failover of its servers, by its configuration; " +
-          "exit 65 when it does not",
+        "check that a file system's configuration survives a server failover; " +
+          "exit 65 if it does not",
       )
       .option("--cib <file>", "CIB of the cluster that runs the servers (- for standard input)")
-      .option("--strict", "exit 78 when there are warnings"),
+      .option("--strict", "exit 78 if there are warnings"),
   ).action(
     cli.action((file: string, others: readonly string[], options: CheckOptions) =>
       check(cli, [file, ...others], options),

@@ -1,6 +1,4 @@
-/**
- * Findings about the configuration of a PVFS2 file system, in the form that editors can jump to.
- */
+/** Formats PVFS2 findings as `file:line:` messages, which editors can jump to. */
 import { textOfLines } from "@quorate/terminal";
 import type { Pvfs2Check } from "@quorate/pvfs2";
 
@@ -16,7 +14,7 @@ export function countFindings({ findings }: Pick<Pvfs2Check, "findings">): Findi
   return { errors: countOf("error"), warnings: countOf("warning"), advice: countOf("advice") };
 }
 
-/** The last line sums up. `name`: the configuration of the file system. */
+/** Ends with a summary line. `name` is the file system's configuration file. */
 export function renderPvfs2Check(
   check: Pvfs2Check,
   { name, cibName }: { readonly name: string; readonly cibName: string },
@@ -42,8 +40,8 @@ function sumUp(name: string, check: Pvfs2Check): string {
   return `${name}: ${verdict(errors, check.unchecked.length)} (${counts})`;
 }
 
-/** What was not looked at is not called good. */
+/** Reports "ready" only if no check was skipped. */
 function verdict(errors: number, unchecked: number): string {
   if (errors > 0) return "NOT ready for failover";
-  return unchecked > 0 ? "no error in what was checked" : "ready for failover";
+  return unchecked > 0 ? "no errors in the checks that ran" : "ready for failover";
 }

@@ -1,4 +1,4 @@
-/** One .tar.gz of some texts, that only its owner can read. */
+/** Packs text files into an owner-only .tar.gz archive. */
 import { mkdir, mkdtemp, open, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -9,18 +9,18 @@ const PATH = "/usr/bin:/bin";
 const TAR_MS = 120_000;
 
 export interface ArchiveOptions {
-  /** Absolute; must not be there. */
+  /** The archive's absolute path, which must not exist yet. */
   readonly path: string;
-  /** In which the texts are. */
+  /** The name of the top-level directory inside the archive. */
   readonly folder: string;
   readonly files: readonly ReportFile[];
 }
 
-/** @throws CommandFailure in words; nothing is left then. */
+/** @throws CommandFailure, in which case no partial archive remains. */
 export async function writeArchive({ path, folder, files }: ArchiveOptions): Promise<void> {
   const place = await open(path, "wx", 0o600).catch((error: NodeJS.ErrnoException) => {
     const { code } = error;
-    if (code === "EEXIST") throw new CommandFailure(EXIT.exists, `${path} is there already`);
+    if (code === "EEXIST") throw new CommandFailure(EXIT.exists, `${path} already exists`);
     throw new CommandFailure(EXIT.cannotCreate, `${path} cannot be written: ${code}`);
   });
   await place.close();

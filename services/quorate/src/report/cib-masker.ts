@@ -17,7 +17,7 @@ export interface CibMasker {
 
 const NONE: ReadonlySet<string> = new Set();
 
-/** Without `config` no agent can be asked, and all resource parameters are masked. */
+/** Without `config`, agents cannot be queried, so all resource parameters are masked. */
 export async function createCibMasker(config: QuorateConfig | null): Promise<CibMasker> {
   const ask = config === null ? null : await agentReader(config);
   const privateOf = (root: XmlElement): Promise<PrivateParameters> =>

@@ -1,4 +1,4 @@
-/** What any node of a cluster can tell for a report. */
+/** The cluster-wide parts of a report, which any node can supply. */
 import { serializeXml } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
 import { LOCAL_TIMES } from "@quorate/terminal";
@@ -9,7 +9,7 @@ import { eventLine } from "../status/events.ts";
 import type { CibMasker } from "./cib-masker.ts";
 import type { ReportPart } from "./collect.ts";
 
-/** Each has the whole configuration in it. */
+/** Limited, because each decision includes the whole CIB. */
 const DECISIONS_MAX = 20;
 
 export function clusterParts(
@@ -54,7 +54,9 @@ export function clusterParts(
   ];
 }
 
-/** One that a busy node does not give in time costs only itself. */
+/**
+ * Returns a placeholder if the decision cannot be fetched, so that the others are still included.
+ */
 async function decisionOf(client: QuorateClient, id: number, masker: CibMasker): Promise<object> {
   try {
     const { decision, cib, outline } = await fetchDecision(client, id);

@@ -1,9 +1,9 @@
-/** Makes the parts of a report, one after the other. One that cannot be had costs only itself. */
+/** Collects the parts of a report one by one. A part that fails does not affect the others. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { reasonOf } from "@quorate/core";
 
 export interface ReportPart {
-  /** Of its file. */
+  /** The file name in the archive. */
   readonly name: string;
   readonly make: () => Promise<string>;
 }
@@ -17,15 +17,15 @@ export interface CollectOptions {
   readonly parts: readonly ReportPart[];
   readonly hide: (text: string) => string;
   readonly onPart: (name: string) => void;
-  /** Characters of a part that are kept, the last ones. */
+  /** The maximum characters per part. Longer parts keep only their end. */
   readonly lengthMax: number;
-  /** For each part. */
+  /** The timeout per part. */
   readonly timeoutMs: number;
 }
 
 export interface Collected {
   readonly files: readonly ReportFile[];
-  /** What is missing or cut, in words. */
+  /** Notes on the parts that are missing or truncated. */
   readonly remarks: readonly string[];
 }
 
@@ -40,10 +40,11 @@ export async function collect(options: CollectOptions): Promise<Collected> {
       const late = sleep(timeoutMs, null, { signal: over.signal });
       late.catch(() => {});
       const text = await Promise.race([make(), late]);
-      if (text === null) throw new Error(`not ready within ${timeoutMs / 1_000} s`);
-      // Before it is cut: half of a secret would stay
+      if (text === null) throw new Error(`timed out after ${timeoutMs / 1_000} s`);
+      // Mask before truncating, or part of a secret could survive
       const clean = hide(text);
-      if (clean.length > lengthMax) remarks.push(`${name}: only its end, it was too long`);
+      if (clean.length > lengthMax)
+        remarks.push(`${name} was too long, so only its end is included`);
       files.push({ name, text: lastLines(clean, lengthMax) });
     } catch (error) {
       remarks.push(`${name} is missing: ${hide(reasonOf(error))}`);

@@ -1,17 +1,14 @@
-/**
- * Takes secrets out of texts that leave the machine: those that are known, and what looks like one.
- * Pure.
- */
+/** Masks known secrets, and text that looks like a secret, in reports. Pure. */
 import { SECRET_MASK, isSecretName } from "@quorate/core";
 
 const LENGTH_MIN = 4;
-/** Values that people give to parameters with such names, and that stand everywhere. */
+/** Values too common to mask everywhere, even if a secret parameter has them. */
 const PLAIN = /^(?:true|false|yes|no|on|off|none|null|public|private|default|\d{1,5}|\*+)$/i;
 
-/** `name=value`, `name: value` and `"name": "value"`. A path names a file, which is no secret. */
+/** Matches `name=value`, `name: value` and `"name": "value"`. File paths are not masked. */
 const NAME = /(?<![\w-])([\w-]{1,80})\\?["']?\s{0,3}[=:]\s{0,3}\\?["']?/g;
 const VALUE = /(?![/*[{]|null\b)[^\s"'\\,;&}]+/y;
-/** Each part has a limit: a long line takes no longer for its length. */
+/** The repetitions are bounded, so that long lines cannot cause slow backtracking. */
 const PATTERNS: readonly (readonly [RegExp, string])[] = [
   [/(:\/\/)[^/\s"'@]{1,300}@/g, `$1${SECRET_MASK}@`],
   [/\b(Bearer|Basic)\s{1,3}[\w+/=.~-]{8,}/gi, `$1 ${SECRET_MASK}`],
@@ -50,7 +47,7 @@ function withoutNamedValues(text: string): string {
   return clean + text.slice(copied);
 }
 
-/** As it stands in JSON, XML, addresses and logins. */
+/** Returns the secret as it would appear in plain text, JSON, XML, URLs and Base64. */
 function formsOf(secret: string): readonly string[] {
   const json = JSON.stringify(secret).slice(1, -1);
   const xml = secret.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll('"', "&quot;");

@@ -1,4 +1,4 @@
-/** What this machine tells for a report. Its configuration is read, whatever is wrong with it. */
+/** The machine-specific parts of a report. Includes quorate.yaml even if it is invalid. */
 import { readFile } from "node:fs/promises";
 import { arch, release, version as kernel } from "node:os";
 import type { ReportPart } from "./collect.ts";
@@ -7,11 +7,11 @@ const PATH = "/usr/sbin:/usr/bin:/sbin:/bin";
 const TOOL_MS = 30_000;
 
 export interface MachineOptions {
-  /** Of quorate.yaml. */
+  /** The path of quorate.yaml. */
   readonly configFile: string;
   readonly version: string;
   readonly sinceMs: number;
-  /** Characters of a part that are kept, the last ones. */
+  /** The maximum characters of output to capture per tool. */
   readonly lengthMax: number;
 }
 
@@ -53,7 +53,7 @@ export function machineParts(options: MachineOptions): readonly ReportPart[] {
   ];
 }
 
-/** An address of a webhook has its token in the path. */
+/** Masks URL paths, because a webhook URL often has its token there. */
 function withoutPaths(text: string): string {
   return text.replaceAll(/(\bhttps?:\/\/[^/\s"',}]+\/)[^\s"',}]+/gi, "$1********");
 }

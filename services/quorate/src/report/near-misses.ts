@@ -14,7 +14,7 @@ type Report = Pick<ReturnType<typeof membershipReportFromProto>, "node" | "nearM
 
 const TIMEOUT_MS = 10_000;
 
-/** `address` is the policy-engine's unix socket; that of membership is in the same directory. */
+/** `address` is the policy-engine's Unix socket. The membership socket is in the same directory. */
 export function nearMissPart(address: string, wallMs: () => number): ReportPart {
   const membership = address.replace(/[^/:]*$/, "membership.sock");
   return { name: "near-misses.txt", make: () => readNearMisses(membership, wallMs) };
@@ -24,7 +24,7 @@ async function readNearMisses(address: string, wallMs: () => number): Promise<st
   const { createRpcClient } = await import("@quorate/runtime");
   const client = createRpcClient(MembershipServiceClient, address);
   const stream = client.watch({ signIntervalMs: 0, part: 0 });
-  stream.on("error", () => {}); // cancelling raises one; `once` rejects on any before that
+  stream.on("error", () => {}); // cancel() emits an error; `once` rejects on earlier ones
   try {
     const signal = AbortSignal.timeout(TIMEOUT_MS);
     const [{ report }] = (await once(stream, "data", { signal })) as [WatchResponseProto];
@@ -35,7 +35,7 @@ async function readNearMisses(address: string, wallMs: () => number): Promise<st
   }
 }
 
-/** One line for each near miss, the longest first. */
+/** Formats one line per near miss, longest first. */
 function nearMissesText({ node: self, nearMisses = [] }: Report, wallMs: number): string {
   if (nearMisses.length === 0) return `${self} has recorded no near misses.\n`;
   return nearMisses

@@ -1,4 +1,4 @@
-/** The archive of a node whose every secret is known here: none of them is in it. */
+/** Plants secrets throughout a node's setup, and checks that none reaches the report archive. */
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -126,13 +126,13 @@ function report(client: object | null, ...args: readonly string[]): Promise<numb
   return runCli(["report", ...args], environment, "0.0.0");
 }
 
-/** All texts of an archive, one after the other. */
+/** Returns the concatenated contents of an archive. */
 function contentOf(file: string): string {
   const { stdout } = spawnSync("tar", ["-xzOf", join(dir, "out", file)], { encoding: "utf8" });
   return stdout;
 }
 
-test("no secret is in it, in no place and no form", async () => {
+test("contains no secret in any encoding", async () => {
   expect([await report(CLIENT), said]).toEqual([0, expect.stringContaining("Collecting cib.xml")]);
   const [file = ""] = readdirSync(join(dir, "out"));
   expect(file).toMatch(/^quorate-report-.*\.tar\.gz$/);
@@ -149,7 +149,7 @@ test("no secret is in it, in no place and no form", async () => {
   expect(text).toContain("status.txt is missing: no answer to ********");
 });
 
-test("a cluster that does not answer", async () => {
+test("still writes a report if the cluster does not answer", async () => {
   expect(await report(null, "mine.tar.gz")).toBe(0);
   expect(contentOf("mine.tar.gz")).toMatch(/cib.xml is missing: nobody listens[^]*cluster: c\n/);
   expect(await report(null, "mine.tar.gz")).toBe(108);

@@ -1,4 +1,4 @@
-/** `quorate report`: one archive for whoever helps, without secrets. */
+/** `quorate report`: collects diagnostics into one archive, with secrets masked. */
 import { hostname } from "node:os";
 import { resolve } from "node:path";
 import type { QuorateClient } from "@quorate/client";
@@ -15,16 +15,16 @@ import { machineParts } from "./machine-parts.ts";
 import { nearMissPart } from "./near-misses.ts";
 
 const DAY_MS = 86_400_000;
-/** Of each part; texts of this kind are packed to a tenth. */
+/** The size limit per part. Such text compresses to about a tenth. */
 const LENGTH_MAX = 16 * 1_048_576;
 const PART_MS = 60_000;
 
 export function addReportCommand(program: Command, cli: Cli): void {
-  const since = new Option("--since <time>", 'how far back: 2h, 14:05, "2026-12-21 14:05"');
+  const since = new Option("--since <time>", 'start of the period: 2h, 14:05, "2026-12-21 14:05"');
   const command = program
     .command("report [file]")
     .description(
-      "write one archive for whoever helps: log, events, decisions, configuration without its secrets",
+      "collect logs, events, decisions and configuration into an archive, with secrets masked",
     )
     .addOption(since.argParser((text) => parseSince(text, cli)).default(null, "a day"));
   addToldChange(
@@ -79,13 +79,13 @@ async function report(cli: Cli, { file, since, version }: Wanted): Promise<numbe
   for (const remark of collected.remarks) environment.writeError(`${remark}\n`);
   cli.note({ file: path });
   cli.printText(
-    `${name} has what this node knows, without passwords, keys and tokens; it does have names and addresses. ` +
-      "Only you can read it. The log is that of this node alone: run this on the others too.",
+    `Wrote ${name}, readable only by you. Passwords, keys and tokens are masked, but names and addresses are not. ` +
+      "It has only this node's log, so run this command on the other nodes too.",
   );
   return EXIT.ok;
 }
 
-/** A cluster that does not answer is a reason to make a report. */
+/** Ignores errors, because a report is needed most when the cluster does not answer. */
 async function clusterSecrets(
   client: () => Promise<QuorateClient>,
   masker: CibMasker,
@@ -116,7 +116,7 @@ async function nodeFacts(env: Readonly<Record<string, string | undefined>>): Pro
 function coverText({ files, remarks }: Collected): string {
   const names = files.map(({ name }) => `  ${name}`);
   return [
-    "Report of `quorate report`. Secrets are replaced by ********.",
+    "Created by `quorate report`. Secrets are replaced by ********.",
     ...names,
     ...remarks,
     "",
@@ -126,6 +126,6 @@ function coverText({ files, remarks }: Collected): string {
 function parseSince(text: string, cli: Cli): number {
   const sinceMs = readSince(text, cli.environment.wallMs());
   if (sinceMs === null)
-    throw new InvalidArgumentError('2h, 14:05 or "2026-12-21 14:05" is expected.');
+    throw new InvalidArgumentError('Expected a time such as 2h, 14:05 or "2026-12-21 14:05".');
   return sinceMs;
 }

@@ -1,5 +1,5 @@
 /**
- * Moves a resource: sets the constraint, waits until it has done its work, and removes it again.
+ * Performs a resource move: sets the constraint, waits for the move, and removes the constraint.
  */
 import {
   type Cib,
@@ -34,21 +34,21 @@ export interface Move {
   readonly wish: MoveWish;
 }
 
-/** Sets the constraint and leaves it. */
+/** Sets the constraint and returns without waiting (`--keep`). */
 export async function keepThere(move: Move, cib: Cib): Promise<number> {
   const { cli, wish } = move;
   const { resource, node, kind, endMs } = wish;
   await send(move, moveOperations(cib.root, wish, cli.environment.wallMs()));
   const now = kind === "ban" ? `avoids ${node}` : `prefers ${node}`;
   const until = endMs === null ? "" : ` until ${endText(move)}`;
-  const how = `Let it go where it wants again with: quorate resource clear ${resource}`;
+  const how = `To undo: quorate resource clear ${resource}`;
   cli.printText(`${resource} now ${now}${until}. ${how}`);
   return EXIT.ok;
 }
 
 /**
- * The constraint has its end from the start: whatever becomes of this command, nothing stays for
- * good. It is removed when the resource is where it was sent and stays there, or cannot come there.
+ * The constraint is created with an expiry, so an interrupted command leaves nothing permanent. It
+ * is removed early if the resource arrives and would stay without it, or cannot arrive.
  */
 export async function moveAndWait(move: Move, cib: Cib, seconds: number): Promise<number> {
   const { cli, client, wish } = move;
@@ -59,12 +59,12 @@ export async function moveAndWait(move: Move, cib: Cib, seconds: number): Promis
   if (kind === "refused") {
     const why = whyNot(wished, move);
     if (wish.kind === "ban") throw new CommandFailure(EXIT.error, `${why}\nNothing was changed`);
-    // Scripts move first, and end the standby of the node afterwards
+    // Set the constraint anyway: scripts often move first, then take the node out of standby
     await send(move, operations);
-    cli.printText(`Not yet: ${why}\n${leftText(move)}`);
+    cli.printText(`Cannot move yet: ${why}\n${leftText(move)}`);
     if (seconds === 0) return EXIT.ok;
     const [reason = ""] = why.split("\n");
-    throw new CommandFailure(EXIT.error, `${reason} With --no-wait this is no error`);
+    throw new CommandFailure(EXIT.error, `${reason} Use --no-wait to treat this as success`);
   }
   const stop = new AbortController();
   const forget = environment.onInterrupt(() => stop.abort());
@@ -79,12 +79,12 @@ export async function moveAndWait(move: Move, cib: Cib, seconds: number): Promis
     const found = await lookUntil(watchOf(move), patience);
     if (found !== null) return await finish(move, found);
     if (stop.signal.aborted) {
-      const still = `${wish.resource} may still be on its way ${directionOf(wish)}`;
+      const still = `${wish.resource} may still be moving ${directionOf(wish)}`;
       environment.writeError(`quorate: interrupted: ${still}.\n${leftText(move)}\n`);
       return EXIT.interrupted;
     }
     const why = whyNot(await fetchCib(client), move);
-    const late = `not done after ${seconds} s, and still being tried. ${why}`;
+    const late = `the move is still in progress after ${seconds} s. ${why}`;
     throw new CommandFailure(EXIT.timeout, `${late}\n${leftText(move)}`);
   } catch (error) {
     const isRefused = isQuorateError(error) && error.code === "QUORATE_FORBIDDEN" && !isSet;
@@ -107,14 +107,14 @@ function changed(cib: Cib, operation: CibOperation): Cib {
   throw new QuorateError(code, issues.map(({ message }) => message).join("; "));
 }
 
-/** The constraint does its work without this command. */
+/** Reports that the move will happen after this command exits. */
 function leave(move: Move, kind: MoveOutlook["kind"]): number {
   const { cli, wish } = move;
   const { resource } = wish;
-  const goes = `it goes ${directionOf(wish)}`;
-  const isOff = `${resource} is disabled. When it is enabled before ${endText(move)}, ${goes}:`;
+  const goes = `it will move ${directionOf(wish)}`;
+  const isOff = `${resource} is disabled. If you enable it before ${endText(move)}, ${goes}:`;
   if (kind === "disabled") cli.printText(`${isOff}\n  quorate resource enable ${resource}`);
-  else cli.printText(`${resource} was not waited for: ${goes}.\n${leftText(move)}`);
+  else cli.printText(`Not waiting for ${resource}: ${goes}.\n${leftText(move)}`);
   return EXIT.ok;
 }
 
@@ -123,7 +123,7 @@ interface Found {
   readonly outlook: MoveOutlook;
 }
 
-/** Looks once; null while it is on its way, which a terminal is told. */
+/** Returns a poll function that yields null during the move, and prints progress on a terminal. */
 function watchOf({ cli, client, wish }: Move): () => Promise<Found | null> {
   let told = "";
   return async () => {
@@ -145,8 +145,8 @@ async function finish(move: Move, { cib, outlook }: Found): Promise<number> {
   const places = outlook.places.join(", ");
   const runs = `${resource} ${role === "Promoted" ? "is promoted" : "runs"}`;
   if (!isOurs(findById(cib.root, moveId(wish)), wish)) {
-    const other = "somebody else has moved it or cleared the move meanwhile";
-    const now = places === "" ? "is to run nowhere" : `has its place on ${places}`;
+    const other = "another user changed or cleared the move";
+    const now = places === "" ? "is not assigned to any node" : `is assigned to ${places}`;
     const text = `${resource} ${now}: ${other}`;
     if (outlook.kind !== "there") throw new CommandFailure(EXIT.error, text);
     cli.printText(text);
@@ -155,7 +155,7 @@ async function finish(move: Move, { cib, outlook }: Found): Promise<number> {
   const removal = removeConstraints([moveId(wish)]);
   if (outlook.kind !== "there") {
     await remove(move, removal);
-    throw new CommandFailure(EXIT.error, `${whyNot(cib, move)}\nNothing is left of the move`);
+    throw new CommandFailure(EXIT.error, `${whyNot(cib, move)}\nThe move constraint was removed`);
   }
   const later = moveOutlook(changed(cib, removal), cli.environment.wallMs(), wish);
   if (later.kind === "there") {
@@ -165,38 +165,40 @@ async function finish(move: Move, { cib, outlook }: Found): Promise<number> {
   }
   const back = later.places.join(", ");
   if (back === "") {
-    // It would be stopped in the midst of its work when the time is over
+    // Make the constraint permanent, or the resource would be stopped when it expires
     const lasting = { ...move, wish: { ...wish, endMs: null } };
     await send(lasting, [putConstraint(cib.root, moveConstraint(lasting.wish))]);
-    const why = "Without the constraint of the move no node may run it";
-    cli.printText(`${runs} on ${places}. ${why}, so that stays.\n${leftText(lasting)}`);
+    const why = "No node may run it without the move constraint";
+    cli.printText(`${runs} on ${places}. ${why}, so the constraint is kept.\n${leftText(lasting)}`);
     return EXIT.ok;
   }
-  const why = `Its stickiness is too low: it would go back to ${back} at once`;
+  const why = `Its stickiness is too low, so it would move straight back to ${back}`;
   cli.printText(`${runs} on ${places}. ${why}.\n${leftText(move)}`);
   return EXIT.ok;
 }
 
-/** Somebody may have cleared it since it was looked at. */
+/**
+ * Ignores "not found", because another user may have cleared the constraint since the last poll.
+ */
 async function remove(move: Move, removal: CibOperation): Promise<void> {
   await send(move, [removal]).catch((error: unknown) => {
     if (!isQuorateError(error) || error.code !== "QUORATE_NOT_FOUND") throw error;
   });
 }
 
-/** Whoever moved the resource meanwhile wrote another one under the same id. */
+/** False if another move has since replaced the constraint, which has the same id. */
 function isOurs(constraint: XmlElement | null, { node, endMs }: MoveWish): boolean {
   return constraint !== null && nodeOfMove(constraint) === node && endOfMove(constraint) === endMs;
 }
 
-/** What `quorate why` says first, and how to hear the rest. */
+/** Returns the first line of `quorate why`, and the command that prints the rest. */
 function whyNot(cib: Cib, { cli, wish }: Move): string {
   const { resource, kind, node } = wish;
   const question = { resource, node: kind === "ban" ? null : node, trialsMax: 0 };
   const explained = explainResource(cib, cli.environment.wallMs(), question);
   const [why = ""] = explained.ok ? explanationLines(explained.value) : [explained.error];
   const more = `quorate why ${resource}${kind === "ban" ? "" : ` --node ${node}`}`;
-  return `${why}.\nMore about it: ${more}`;
+  return `${why}.\nFor details: ${more}`;
 }
 
 function directionOf({ kind, node }: MoveWish): string {
@@ -208,7 +210,7 @@ function endText({ cli, wish: { endMs } }: Move): string {
   return localMomentText(endMs, cli.environment.wallMs());
 }
 
-/** What stays in the CIB, until when, and how to end it sooner. */
+/** Describes the remaining constraint, its expiry and how to clear it. */
 function leftText(move: Move): string {
   const { resource, role, endMs } = move.wish;
   const place = placeOfMove({ ...move.wish, isPromotedOnly: role === "Promoted" });
@@ -216,9 +218,9 @@ function leftText(move: Move): string {
   return `It is kept ${place} until ${endText(move)}. ${how}:\n  quorate resource clear ${resource}`;
 }
 
-/** After an error nobody knows whether the constraint was written or removed. */
+/** After an error, it is unknown whether the constraint was written or removed. */
 function doubtText(move: Move): string {
   const { resource } = move.wish;
   const end = endText(move);
-  return `the constraint of the move may be left, until ${end}: quorate resource clear ${resource}`;
+  return `the move constraint may remain until ${end}. To remove it: quorate resource clear ${resource}`;
 }

@@ -13,17 +13,17 @@ interface Kind {
 const KINDS: Readonly<Record<"colocation" | "location" | "order", Kind>> = {
   location: {
     usage: "RESOURCE prefers|avoids NODE[=SCORE] ...",
-    description: "on which nodes a resource may run, or had better",
+    description: "make a resource prefer or avoid nodes",
     example: "constraint location web prefers node1=50",
   },
   order: {
     usage: "[ACTION] FIRST then [ACTION] SECOND [kind=Mandatory|Optional|Serialize]",
-    description: "start one resource after another, and stop it before",
+    description: "start one resource after another, and stop them in reverse order",
     example: "constraint order storage then web",
   },
   colocation: {
     usage: "RESOURCE with RESOURCE [SCORE]",
-    description: "run a resource where another one runs, or with -INFINITY elsewhere",
+    description: "keep two resources on the same node, or apart with -INFINITY",
     example: "constraint colocation web with storage",
   },
 };
@@ -31,14 +31,14 @@ const KINDS: Readonly<Record<"colocation" | "location" | "order", Kind>> = {
 export function addConstraintCommands(program: Command, cli: Cli): void {
   const constraint = program
     .command("constraint")
-    .description("where resources run, and in which order they start");
+    .description("manage location, order and colocation constraints");
   for (const kind of ["location", "order", "colocation"] as const) {
     const { usage, description, example } = KINDS[kind];
     const command = constraint
       .command(`${kind} [words...]`)
       .description(description)
       .usage(`${usage} [options]`)
-      .allowUnknownOption() // -INFINITY looks like one
+      .allowUnknownOption() // -INFINITY looks like an option
       .addHelpText("after", `\n  quorate ${example}`);
     addTypedChange(cli, command, async (_, given: readonly string[]): Promise<TypedWords> => {
       const isBare = kind === "colocation" && given[0] !== "add";
@@ -46,11 +46,11 @@ export function addConstraintCommands(program: Command, cli: Cli): void {
       return { words, usage: `constraint ${kind} ${usage}` };
     });
   }
-  const text = "remove constraints; `quorate configure show` has their ids";
+  const text = "remove constraints; `quorate configure show` lists their ids";
   addDeleteCommand(constraint, cli, "constraint", text);
 }
 
-/** Removes what has these ids. */
+/** Adds a `delete` subcommand that removes CIB objects by id. */
 export function addDeleteCommand(parent: Command, cli: Cli, argument: string, text: string): void {
   addTypedChange(
     cli,
@@ -63,10 +63,10 @@ export function addDeleteCommand(parent: Command, cli: Cli, argument: string, te
 }
 
 export function addPropertyCommands(program: Command, cli: Cli): void {
-  const property = program.command("property").description("options of the whole cluster");
+  const property = program.command("property").description("manage cluster properties");
   const set = property
     .command("set <words...>")
-    .description("for example stonith-timeout=90s; NAME= sets the default again")
+    .description("set properties, such as stonith-timeout=90s; NAME= restores the default")
     .usage("NAME=VALUE ... [options]");
   addTypedChange(cli, set, async (_, given: readonly string[]) => {
     const pairs = pairsOf(given);

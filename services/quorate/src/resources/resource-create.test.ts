@@ -1,4 +1,4 @@
-/** New services in the words of pcs, on a CIB in a file, with agents in a folder. */
+/** Tests creating resources in pcs syntax, using a CIB file and agents in a temporary directory. */
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -36,7 +36,7 @@ esac\n`;
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-/** `words`: as a shell splits them; a text is split at blanks. */
+/** `words` is an argument list, or a string to split at spaces. */
 function quorate(words: string | readonly string[], client?: QuorateClient): Promise<number> {
   [out, errors] = ["", ""];
   const environment = fakeCliEnvironment({
@@ -60,7 +60,7 @@ async function shown(...ids: readonly string[]): Promise<string> {
   return out;
 }
 
-test("a group, a clone, constraints and options, without XML", async () => {
+test("creates a group, clones, constraints and properties without XML", async () => {
   await done(
     "property set stonith-enabled=false",
     "resource create a Shelf board=oak --group wall",
@@ -111,7 +111,7 @@ property cib-bootstrap-options: \\
 `);
 });
 
-test("update, delete and regroup", async () => {
+test("updates, regroups and deletes resources", async () => {
   await done(
     "resource create a Shelf board=oak height=3 meta priority=2",
     "resource create b Shelf board=oak",
@@ -126,14 +126,14 @@ test("update, delete and regroup", async () => {
   expect(await quorate("resource update aa board=x")).toBe(105);
 });
 
-test("a value may hold anything", async () => {
+test("preserves special characters in values", async () => {
   const value = `a "b" 'c' \\ $d <e> & ü\nnext # = line`;
   await done(["resource", "create", "a", "Shelf", `board=${value}`]);
   const read = parseCib(readFileSync(file(), "utf8"));
   expect(JSON.stringify(read)).toContain(JSON.stringify(value));
 });
 
-describe("mistakes are refused, and stored with --force", () => {
+describe("rejects mistakes unless --force is given", () => {
   test.each([
     ["resource create a Shelf", "a: ocf:heartbeat:Shelf needs the parameter board"],
     ["resource create a Shelf bord=oak", "has no parameter bord; did you mean board?"],
@@ -156,18 +156,18 @@ describe("mistakes are refused, and stored with --force", () => {
     await done(`${words} --force`);
     expect(errors).toContain(message);
     expect(readFileSync(file(), "utf8")).not.toBe(before);
-    // The old way in goes on as it was
+    // `quorate pcs` still accepts the same mistake without --force
     if (words.startsWith("resource")) await done(`pcs ${words.replace(" a ", " b ")}`);
   });
 
-  test("an agent that is not here", async () => {
+  test("an agent that is not installed", async () => {
     expect(await quorate("resource create a Shelv board=oak")).toBe(105);
     expect(errors).toContain("has no agent Shelv; did you mean ocf:heartbeat:Shelf?");
     await done("resource create a ocf:heartbeat:Shelv board=oak --force");
   });
 });
 
-test("what is there is not made again, and can be removed", async () => {
+test("rejects a duplicate resource, and removes constraints and properties", async () => {
   await done(
     "resource create a Shelf board=oak",
     "constraint location a prefers node1 --force",
@@ -186,20 +186,20 @@ test("what is there is not made again, and can be removed", async () => {
 });
 
 test.each([
-  ["resource create a Shelf board=oak --before b", "--before goes with --group"],
-  ["resource create a Shelf board=oak clone --group wall", "a member of a group is no clone"],
+  ["resource create a Shelf board=oak --before b", "--before requires --group"],
+  ["resource create a Shelf board=oak clone --group wall", "a group member cannot be a clone"],
   ["resource create a Shelf board=oak board=pine", "board is given twice, with different values"],
   ["resource create a Shelf oak", `expected PARAMETER=VALUE, found "oak"; usage: quorate resource`],
   ["constraint order a b", "usage: quorate constraint order [ACTION] FIRST then"],
   ["property set x", "usage: quorate property set NAME=VALUE"],
-])("%s: says how it is written", async (words, message) => {
+])("%s prints a usage error", async (words, message) => {
   expect(await quorate(words)).toBe(64);
   expect(errors).toContain(message);
   expect(errors).not.toContain("pcs");
 });
 
 describe("a running cluster", () => {
-  /** Two nodes, and all that is configured runs. */
+  /** Returns a fake two-node cluster in which all configured resources are running. */
   function running(): QuorateClient {
     const loaded = parseCib(readFileSync(file(), "utf8"));
     if (!loaded.ok) throw new Error("invalid");
@@ -249,7 +249,7 @@ describe("a running cluster", () => {
     });
   });
 
-  test("what the agent itself would refuse is found before; what may do elsewhere is a warning", async () => {
+  test("rejects parameters that the agent refuses, and only warns about host-specific problems", async () => {
     const client = running();
     const create = (board: string): Promise<number> =>
       quorate(`resource create a Shelf board=${board} --dry-run`, client);
@@ -269,7 +269,7 @@ describe("a running cluster", () => {
     expect(errors).not.toContain("glass");
   });
 
-  test("an enabled unit of the daemon is named, and the resource is accepted", async () => {
+  test("warns if the daemon's systemd unit is enabled, but accepts the resource", async () => {
     copyFileSync(join(folder, "agents/heartbeat/Shelf"), join(folder, "agents/heartbeat/nginx"));
     const create = "resource create web nginx board=oak --dry-run";
     const client = running();
@@ -284,7 +284,7 @@ describe("a running cluster", () => {
     );
   });
 
-  test("a program that the agent needs and this machine lacks is found before", async () => {
+  test("rejects a resource whose agent needs a missing program", async () => {
     const client = running();
     expect(await quorate("resource create a Shelf board=teak --dry-run", client)).toBe(65);
     expect(errors).toContain("error: a: ocf:heartbeat:Shelf needs the program teak-saw");

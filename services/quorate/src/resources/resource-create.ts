@@ -1,5 +1,6 @@
 /**
- * `quorate resource create`, `clone` and `group`, and `fence create`: new services, without XML.
+ * `quorate resource create`, `update`, `clone`, `group` and `fence create`: configuration without
+ * XML.
  */
 import type { AgentClass } from "@quorate/agent-discovery";
 import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
@@ -11,12 +12,12 @@ import { addDeleteCommand } from "./constraint.ts";
 
 const CREATE = "ID AGENT [NAME=VALUE ...] [op ACTION NAME=VALUE ...] [meta NAME=VALUE ...]";
 const CREATE_HELP = `
-  quorate resource create web_ip IPaddr2 ip=10.0.0.10 cidr_netmask=24 --group site
+  quorate resource create vip IPaddr2 ip=10.0.0.10 cidr_netmask=24 --group site
   quorate resource create web nginx op monitor interval=20s --group site
   quorate resource create proxy haproxy clone interleave=true
 
-\`quorate agent list\` shows the agents, \`quorate agent describe AGENT\` their parameters. Time-outs
-and a monitor are as the agent advises them, where op does not say otherwise.`;
+\`quorate agent list\` shows the agents, and \`quorate agent describe AGENT\` their
+parameters. Timeouts and the monitor default to the agent's recommendations.`;
 
 interface CreateOptions {
   readonly group?: string;
@@ -28,9 +29,9 @@ interface CreateOptions {
 export function addCreateCommand(resource: Command, cli: Cli): void {
   const create = resource
     .command("create <id> <agent> [words...]")
-    .description("make a service: checked with its agent before it is stored")
+    .description("create a resource, after validating it with its agent")
     .usage(`${CREATE}\n         [clone|promotable [NAME=VALUE ...]] [options]`)
-    .option("--group <group>", "put it into this group, at its end; the group is made if need be")
+    .option("--group <group>", "append it to this group, creating the group if needed")
     .option("--before <resource>", "with --group: start it before this member")
     .option("--after <resource>", "with --group: start it right after this member")
     .option("--disabled", "do not start it yet")
@@ -45,10 +46,11 @@ export function addCreateCommand(resource: Command, cli: Cli): void {
         ...(after === undefined ? [] : ["--after", after]),
       ];
       if (group === undefined && place.length > 0) {
-        throw new CommandFailure(EXIT.usage, `${place[0]} goes with --group`);
+        throw new CommandFailure(EXIT.usage, `${place[0]} requires --group`);
       }
       if (group !== undefined && given.some((word) => /^(?:clone|promotable)$/.test(word))) {
-        const message = "a member of a group is no clone: make the group, then quorate clone GROUP";
+        const message =
+          "a group member cannot be a clone: create the group, then run quorate clone GROUP";
         throw new CommandFailure(EXIT.usage, message);
       }
       const options = [
@@ -66,7 +68,7 @@ export function addCreateCommand(resource: Command, cli: Cli): void {
 export function addFenceCreateCommand(fence: Command, cli: Cli): void {
   const create = fence
     .command("create <id> <agent> [words...]")
-    .description("make a fence device: quorate fence create ipmi1 fence_ipmilan ip=...")
+    .description("create a fence device: quorate fence create ipmi1 fence_ipmilan ip=...")
     .usage(`${CREATE} [options]`);
   addTypedChange(
     cli,
@@ -80,7 +82,7 @@ export function addFenceCreateCommand(fence: Command, cli: Cli): void {
 }
 
 interface Search {
-  /** An agent that is not here may be on the nodes. */
+  /** True to accept an agent that is not installed here, since the nodes may have it. */
   readonly isForced: boolean;
   readonly classes: readonly AgentClass[];
 }
@@ -99,7 +101,7 @@ const UPDATE = "ID [NAME=VALUE ...] [meta NAME=VALUE ...]";
 export function addUpdateCommands(resource: Command, cli: Cli): void {
   const update = resource
     .command("update <resource> <words...>")
-    .description("change parameters of a resource; NAME= removes one")
+    .description("change a resource's parameters; NAME= removes one")
     .usage(`${UPDATE} [options]`);
   addTypedChange(cli, update, async (_, id: string, given: readonly string[]) => {
     const at = given.indexOf("meta");
@@ -110,7 +112,7 @@ export function addUpdateCommands(resource: Command, cli: Cli): void {
     ];
     return { name: "resource update", statements };
   });
-  const text = "remove resources, groups or clones, and the constraints on them";
+  const text = "delete resources, groups or clones, and their constraints";
   addDeleteCommand(resource, cli, "resource", text);
 }
 
@@ -127,7 +129,7 @@ function setting(
   throw new CommandFailure(EXIT.usage, message);
 }
 
-/** `clone` and `promotable`, below `resource`; `clone` is a command of its own too. */
+/** Adds the `clone` or `promotable` subcommand. `clone` is also a top-level command. */
 export function addCloneCommand(parent: Command, cli: Cli, word: "clone" | "promotable"): void {
   const what = word === "clone" ? "on all nodes" : "on all nodes, and promote it on some";
   const usage = "RESOURCE [ID] [NAME=VALUE ...]";
@@ -148,10 +150,10 @@ export function addCloneCommand(parent: Command, cli: Cli, word: "clone" | "prom
 export function addGroupCommands(parent: Command, cli: Cli): void {
   const group = parent
     .command("group")
-    .description("resources that run on the same node, and start one after the other");
+    .description("manage groups, whose members run on one node and start in order");
   const texts = {
-    add: "put resources into a group, at its end; the group is made if need be",
-    remove: "take resources out of a group; they stay, by themselves",
+    add: "append resources to a group, creating the group if needed",
+    remove: "remove resources from a group without deleting them",
   };
   for (const verb of ["add", "remove"] as const) {
     addTypedChange(

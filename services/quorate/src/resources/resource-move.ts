@@ -1,6 +1,4 @@
-/**
- * `quorate resource move` and `clear`: a resource goes to another node, and stays there by itself.
- */
+/** `quorate resource move` and `clear`: move a resource, and remove leftover move constraints. */
 import { type Cli, CommandFailure, EXIT, endOfSpan, fetchCib, parseSeconds } from "@quorate/cli";
 import { addChange } from "@quorate/dry-run";
 import { moveSubject } from "@quorate/scheduler";
@@ -15,7 +13,7 @@ const LIFETIME = "1h";
 interface MoveOptions {
   readonly keep?: boolean;
   readonly lifetime?: string;
-  /** False: not at all. */
+  /** Seconds to wait, or false for `--no-wait`. */
   readonly wait: number | false;
 }
 
@@ -23,22 +21,24 @@ export function addMoveCommands(resource: Command, cli: Cli): void {
   const move = resource
     .command("move <resource> [node]")
     .description(
-      "let it run on that node, or on another one than now; wait until it does, and leave nothing " +
-        "behind where its stickiness keeps it there",
+      "move a resource to NODE, or off its current node, and wait; the constraint is then " +
+        "removed if stickiness keeps the resource there",
     )
     .option(
       "--lifetime <duration>",
-      `how long it is kept there where its stickiness does not: 8h, PT8H (default: ${LIFETIME})`,
+      `how long the constraint lasts if stickiness is too low: 8h, PT8H (default: ${LIFETIME})`,
     )
-    .option("--keep", "keep it there until `clear`, or for the --lifetime, and do not wait")
+    .option("--keep", "keep the constraint until `clear` or the end of --lifetime, and do not wait")
     .addOption(
-      new Option("--wait <seconds>", "how long to wait for it; 0: not at all")
+      new Option("--wait <seconds>", "how long to wait; 0 returns at once")
         .argParser(parseSeconds)
         .default(WAIT_SECONDS),
     )
-    .option("--no-wait", "do not wait; a node that cannot run it yet is no error then");
+    .option("--no-wait", "do not wait, and succeed even if the node cannot run the resource yet");
   addChange(cli, move, moveResource);
-  const clear = resource.command("clear <resource>").description("remove what moves of it left");
+  const clear = resource
+    .command("clear <resource>")
+    .description("remove a resource's move constraints");
   addChange(cli, clear, clearMoves);
 }
 
@@ -49,12 +49,12 @@ async function clearMoves(cli: Cli, id: string): Promise<number> {
   const moves = movesOf(root, id);
   const operation = clearOperation(root, id);
   if (operation !== null) await client.cibApply(operation, cli.environment.user);
-  cli.print(moves.length === 0 ? `No move of ${id} is in force` : `Removed ${moves.join(", ")}`);
+  cli.print(moves.length === 0 ? `${id} has no move constraints` : `Removed ${moves.join(", ")}`);
   return EXIT.ok;
 }
 
 export function noResource(id: string): CommandFailure {
-  const message = `the CIB has no resource ${id}. \`quorate resource list\` shows them.`;
+  const message = `the CIB has no resource ${id}. See \`quorate resource list\`.`;
   return new CommandFailure(EXIT.notFound, message);
 }
 
@@ -68,12 +68,12 @@ async function moveResource(
   const cib = await fetchCib(client);
   if (findResource(cib.root, id) === null) throw noResource(id);
   if (node !== undefined && nodePlace(cib.root, node) === null) {
-    const message = `the CIB has no node ${node}. \`quorate node list\` shows the nodes.`;
+    const message = `the CIB has no node ${node}. See \`quorate node list\`.`;
     throw new CommandFailure(EXIT.notFound, message);
   }
   const endMs = keep && lifetime === undefined ? null : endOf(cli, lifetime ?? LIFETIME);
   const kind = node === undefined ? "ban" : "prefer";
-  // Scripts that set a preference get the one that they always got
+  // For compatibility with scripts, `--keep` with a node always uses the Started role
   const isPlain = keep && node !== undefined;
   const subject = isPlain
     ? ({ role: "Started", nodes: [node] } as const)
@@ -91,11 +91,11 @@ function endOf({ environment }: Cli, lifetime: string): number {
   throw new CommandFailure(EXIT.usage, message);
 }
 
-/** That it is to leave. */
+/** Returns the node that the resource must leave. Throws unless it runs on exactly one node. */
 function onlyNode(id: string, nodes: readonly string[]): string {
   const [node] = nodes;
   if (node !== undefined && nodes.length === 1) return node;
   const where = node === undefined ? "nowhere" : `on ${nodes.join(", ")}`;
-  const message = `${id} runs ${where}: say where it is to run, quorate resource move ${id} NODE`;
+  const message = `${id} runs ${where}, so name the target node: quorate resource move ${id} NODE`;
   throw new CommandFailure(EXIT.usage, message);
 }

@@ -1,7 +1,4 @@
-/**
- * `quorate resource ...`: enable, disable, meta attributes, cleanup, move, and which resources
- * there are.
- */
+/** `quorate resource`: lists, enables, disables, cleans up and moves resources. */
 import { type XmlElement, metaOperation } from "@quorate/cib";
 import { type Cli, EXIT, type OutputAs, fetchCib, withOutputAs } from "@quorate/cli";
 import { addChange } from "@quorate/dry-run";
@@ -27,11 +24,11 @@ export function addResourceCommands(program: Command, cli: Cli): void {
   addCloneCommand(resource, cli, "promotable");
   const enable = resource
     .command("enable <resource>")
-    .description("let it run again (target-role=Started)");
+    .description("allow a resource to run (target-role=Started)");
   addChange(cli, enable, (on, id: string) => setMeta(on, id, "target-role", "Started"));
   const disable = resource
     .command("disable <resource>")
-    .description("stop it and keep it stopped (target-role=Stopped)");
+    .description("stop a resource and keep it stopped (target-role=Stopped)");
   addChange(cli, disable, (on, id: string) => setMeta(on, id, "target-role", "Stopped"));
   const set = resource
     .command("set-meta <resource> <name> <value>")
@@ -39,12 +36,12 @@ export function addResourceCommands(program: Command, cli: Cli): void {
   addChange(cli, set, setMeta);
   const cleanup = resource
     .command("cleanup <resource>")
-    .description("forget its failures and check it again")
+    .description("clear a resource's failures and probe it again")
     .option("--node <node>", "on this node only");
   addChange(cli, cleanup, cleanUp);
   addMoveCommands(resource, cli);
   withOutputAs(
-    resource.command("list").description("all resources, where they run and how"),
+    resource.command("list").description("list resources with their states and nodes"),
   ).action(
     cli.action(async ({ outputAs }: { outputAs: OutputAs }) => {
       const { resources, nodes } = await (await cli.client()).status();
@@ -64,7 +61,7 @@ async function cleanUp(
 ): Promise<number> {
   const where = node === undefined ? {} : { node };
   await (await cli.client()).cleanup({ resource: id, by: cli.environment.user, ...where });
-  cli.print(`Forgot the failures of ${id}${node === undefined ? "" : ` on ${node}`}`);
+  cli.print(`Cleared the failures of ${id}${node === undefined ? "" : ` on ${node}`}`);
   return EXIT.ok;
 }
 

@@ -1,5 +1,5 @@
 /**
- * `quorate check`: the verdict of `crm_mon -s`, with measured values for Nagios and Icinga. Pure.
+ * Computes the `quorate check` result: the `crm_mon -s` verdict plus Nagios performance data. Pure.
  */
 import { countResources } from "@quorate/status-view";
 import { type SimpleStatus, simpleStatus } from "@quorate/service-pacemaker-tools";
@@ -22,7 +22,8 @@ export function checkStatus(status: ClusterStatus): SimpleStatus {
 }
 
 /**
- * `name=value;warning;critical;min;max`: the verdict does not come from limits, so there are none.
+ * Formats `name=value;warning;critical;min;max`. The thresholds are empty, as the verdict uses
+ * none.
  */
 function measuredValues(status: ClusterStatus): readonly string[] {
   const { nodes, votes, problems = [], pendingFencing, failedOperations } = status;

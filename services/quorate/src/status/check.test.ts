@@ -1,4 +1,4 @@
-/** What Nagios reads: one line, and an exit code from 0 to 3, whatever happens. */
+/** Nagios must always get one line and an exit code from 0 to 3. */
 import type { QuorateClient } from "@quorate/client";
 import { QuorateError } from "@quorate/core";
 import type { ClusterStatus, NodeStatus, ResourceStatus } from "@quorate/wire";
@@ -45,7 +45,7 @@ const VALUES =
   "nodes_online=2;;;0;2 votes=2;;;0;2 resources_running=1;;;0;2 problems=0;;;0 " +
   "failed_operations=0;;;0 fencing_pending=0;;;0";
 
-test("all is well", async () => {
+test("reports OK for a healthy cluster", async () => {
   const line = `CLUSTER OK: 2 nodes online, 2 resource instances configured | ${VALUES}\n`;
   expect(await check({})).toEqual({ code: 0, out: line });
 });
@@ -54,19 +54,19 @@ const problem = { kind: "disk", node: null, resource: null, sinceMs: 0 };
 
 test.each<{ name: string; change: Partial<ClusterStatus>; code: number; out: RegExp }>([
   {
-    name: "a node is off",
+    name: "reports WARN for an offline node",
     change: { nodes: [node("n1"), node("n2", false)] },
     code: 1,
     out: /^CLUSTER WARN: offline node: n2 \| nodes_online=1;;;0;2 [^|\n]*\n$/,
   },
   {
-    name: "a text that would end the line or begin the values",
+    name: "escapes line breaks and | in problem text",
     change: { problems: [{ ...problem, severity: "critical", text: "disk|a=1\nfull\u001B[2J" }] },
     code: 2,
     out: /^CLUSTER CRIT: disk\/a=1 full\\u001b\[2J \| [^|\n]*problems=1[^|\n]*\n$/,
   },
   {
-    name: "no quorum",
+    name: "reports CRIT without quorum",
     change: { haveQuorum: false, dc: null },
     code: 2,
     out: /^CLUSTER CRIT: n1 has no quorum: it starts nothing, No DC \| /,
@@ -78,32 +78,32 @@ test.each<{ name: string; change: Partial<ClusterStatus>; code: number; out: Reg
 
 test.each<Given & { name: string; code: number; out: string }>([
   {
-    name: "no answer",
+    name: "reports CRIT if the connection fails",
     status: () => Promise.reject(new QuorateError("QUORATE_DISCONNECTED", "nobody\nlistens")),
     code: 2,
     out: "CLUSTER CRIT: Connection to cluster failed: nobody listens\n",
   },
   {
-    name: "an answer that does not come",
+    name: "reports CRIT on a timeout",
     args: ["-t", "0.05"],
     status: () => new Promise(() => {}),
     code: 2,
     out: "CLUSTER CRIT: Connection to cluster failed: no answer within 0.05 s\n",
   },
   {
-    name: "no right to ask",
+    name: "reports UNKNOWN without permission",
     status: () => Promise.reject(new QuorateError("QUORATE_FORBIDDEN", "nagios has no role")),
     code: 3,
     out: "CLUSTER UNKNOWN: nagios has no role. See quorate check --help\n",
   },
   {
-    name: "an unknown option",
+    name: "reports UNKNOWN for an unknown option",
     args: ["--warning", "3"],
     code: 3,
-    out: "CLUSTER UNKNOWN: --warning 3 is not understood. See quorate check --help\n",
+    out: "CLUSTER UNKNOWN: unknown arguments: --warning 3. See quorate check --help\n",
   },
   {
-    name: "a time that is none",
+    name: "reports UNKNOWN for an invalid timeout",
     args: ["-t", "soon"],
     code: 3,
     out: "CLUSTER UNKNOWN: --timeout: expected seconds up to 3600. See quorate check --help\n",

@@ -1,6 +1,4 @@
-/**
- * `quorate check`: a plug-in for Nagios and Icinga. One line on standard output, whatever happens.
- */
+/** `quorate check`: a Nagios and Icinga plugin that always prints one line on standard output. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Cli } from "@quorate/cli";
 import { isQuorateError, reasonOf } from "@quorate/core";
@@ -12,23 +10,26 @@ import { checkStatus } from "./check-status.ts";
 const TIMEOUT_SECONDS = 9;
 const SECONDS_MAX = 3_600;
 
-/** Who asks may not, or asks wrongly: that tells nothing of the cluster. */
+/**
+ * Permission, configuration and usage errors say nothing about cluster health, so they are UNKNOWN.
+ */
 const UNKNOWN: ReadonlySet<string> = new Set([
   "QUORATE_FORBIDDEN",
   "QUORATE_CONFIG_INVALID",
   "QUORATE_USAGE",
 ]);
 
-const HELP = `
-Exit codes: 0 OK, 1 WARN, 2 CRIT or no answer, 3 UNKNOWN: it could not be asked.
-CRIT and WARN are those of \`crm_mon -s\`; a node without quorum is CRIT here.`;
+const HELP =
+  "\nExit codes: 0 OK, 1 WARN, 2 CRIT or no answer, 3 UNKNOWN (usage, configuration\n" +
+  "or permission error). WARN and CRIT follow `crm_mon -s`, and a node without\n" +
+  "quorum is CRIT.";
 
 export function addCheckCommand(program: Command, cli: Cli): void {
   program
     .command("check")
-    .description("one line about the cluster for Nagios and Icinga, with measured values")
+    .description("print a one-line status with performance data for Nagios and Icinga")
     .option("-t, --timeout [seconds]", `how long to wait (default: ${TIMEOUT_SECONDS})`)
-    // Exit codes of other commands would mean something else to Nagios
+    // Handle usage errors here, because Nagios would misread the usual exit code 64
     .allowUnknownOption()
     .allowExcessArguments()
     .addHelpText("after", HELP)
@@ -45,7 +46,7 @@ async function check(
   others: readonly string[],
 ): Promise<number> {
   const seconds = timeout === undefined ? TIMEOUT_SECONDS : Number(timeout);
-  if (others.length > 0) return unknown(cli, `${others.join(" ")} is not understood`);
+  if (others.length > 0) return unknown(cli, `unknown arguments: ${others.join(" ")}`);
   if (timeout === true || !(seconds > 0 && seconds <= SECONDS_MAX)) {
     return unknown(cli, `--timeout: expected seconds up to ${SECONDS_MAX}`);
   }

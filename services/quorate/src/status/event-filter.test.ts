@@ -1,4 +1,4 @@
-/** Times and types as people write them. */
+/** Tests the parsing of `--since` and the matching of event filters. */
 import type { ClusterEvent } from "@quorate/core";
 import { expect, test } from "vitest";
 import { isWanted, readSince } from "./event-filter.ts";
@@ -28,12 +28,16 @@ const lost = { type: "node.lost", node: "Node2", atMs: 1_000 } as ClusterEvent;
 
 test.each([
   { name: "all", filter: {}, want: true },
-  { name: "a family", filter: { types: ["fencing.*", "NODE.*"] }, want: true },
+  { name: "a wildcard type", filter: { types: ["fencing.*", "NODE.*"] }, want: true },
   { name: "another type", filter: { types: ["node.l", "*.started"] }, want: false },
-  { name: "a point is a point", filter: { types: ["node*lost", "nodeXlost"] }, want: true },
+  {
+    name: "any one of several patterns",
+    filter: { types: ["node*lost", "nodeXlost"] },
+    want: true,
+  },
   { name: "the node", filter: { node: "node2" }, want: true },
   { name: "another node", filter: { node: "node1" }, want: false },
-  { name: "later ones", filter: { sinceMs: 1_001 }, want: false },
+  { name: "an event before --since", filter: { sinceMs: 1_001 }, want: false },
 ])("$name", ({ filter, want }) => {
   expect(isWanted(lost, { sinceMs: null, types: [], node: null, ...filter })).toBe(want);
 });

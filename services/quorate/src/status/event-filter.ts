@@ -1,14 +1,17 @@
-/** Which events `quorate events` prints. */
+/** Filters the events that `quorate events` prints. */
 import { parseDuration } from "@quorate/cli";
 import type { ClusterEvent } from "@quorate/core";
 import { matchesPattern } from "@quorate/notifier";
 
 export interface EventFilter {
-  /** Events from then on; null: all that are kept. */
+  /** The earliest event time to print, or null for no limit. */
   readonly sinceMs: number | null;
-  /** `*` stands for any text, as in `match` of a recipient. None: all types. */
+  /**
+   * Type patterns, where `*` matches any text, as in a recipient's `match`. Empty matches all
+   * types.
+   */
   readonly types: readonly string[];
-  /** Events that are about it; null: about anything. */
+  /** Print only events about this node. Null disables the filter. */
   readonly node: string | null;
 }
 
@@ -22,8 +25,8 @@ export function isWanted(event: ClusterEvent, { sinceMs, types, node }: EventFil
 }
 
 /**
- * `30m`, `2h`, `1d` before `nowMs`, or a time as `quorate events` and journalctl write it: `14:05`,
- * `2026-12-21`, `2026-12-21 14:05`. Null: none of these.
+ * Parses a duration before `nowMs` (`30m`, `2h`, `1d`) or a local time (`14:05`, `2026-12-21`,
+ * `2026-12-21 14:05`). Returns null for anything else.
  */
 export function readSince(text: string, nowMs: number): number | null {
   const agoMs = parseDuration(text);
@@ -35,7 +38,7 @@ export function readSince(text: string, nowMs: number): number | null {
     const today = new Date(nowMs).setHours(hours, minutes, seconds, 0);
     return today > nowMs ? new Date(today).setDate(new Date(today).getDate() - 1) : today;
   }
-  // A date alone would be taken for midnight in UTC
+  // Date.parse would read a bare date as midnight UTC instead of local time
   const isDate = /^\d{4}-\d{2}-\d{2}$/.test(text.trim());
   const atMs = Date.parse(isDate ? `${text.trim()}T00:00` : text.trim());
   return Number.isNaN(atMs) ? null : atMs;

@@ -1,4 +1,4 @@
-/** `quorate events` and `quorate alarm`: what happened, and telling the cluster about something. */
+/** `quorate events` prints cluster events, and `quorate alarm` raises a custom event. */
 import { type Cli, EXIT, type OutputAs, addToldChange, withOutputAs } from "@quorate/cli";
 import { localTimeText, visibleLine } from "@quorate/terminal";
 import {
@@ -14,44 +14,44 @@ import { type Command, InvalidArgumentError, Option } from "commander";
 import { isWanted, readSince } from "./event-filter.ts";
 
 const TYPE_HELP =
-  "FAMILY.WHAT-HAPPENED, for example storage.disk-full; " +
-  "not one that the cluster itself uses, such as fencing.succeeded";
+  "event type, such as storage.disk-full; " +
+  "the cluster's own types, such as fencing.succeeded, are not allowed";
 
 export function addEventCommands(program: Command, cli: Cli): void {
   withOutputAs(
     program
       .command("events")
-      .description("events of the cluster, oldest first (JSON: one CloudEvent per line)"),
+      .description("print cluster events, oldest first (JSON: one CloudEvent per line)"),
   )
-    .option("-f, --follow", "stay and print new ones until Ctrl-C")
+    .option("-f, --follow", "keep printing new events until Ctrl-C")
     .addOption(
-      new Option("--from <id>", "only those after the event with this id").argParser(parsePosition),
+      new Option("--from <id>", "only events after this event id").argParser(parsePosition),
     )
     .addOption(
       new Option(
         "--since <time>",
-        'only those since then: 2h, 14:05, "2026-12-21 14:05"',
+        'only events since this time: 2h, 14:05, "2026-12-21 14:05"',
       ).argParser(parseSince),
     )
-    .option("--type <types...>", "only of these types: node.lost, 'fencing.*'")
-    .option("--node <node>", "only those about this node")
+    .option("--type <types...>", "only these event types: node.lost, 'fencing.*'")
+    .option("--node <node>", "only events about this node")
     .action(cli.action((options: EventOptions) => printEvents(cli, options)));
   const alarm = program
     .command("alarm")
-    .description(
-      "put an event of your own on the bus: it is logged, mailed and delivered like the cluster's",
-    )
-    .requiredOption("--message <text>", "one sentence for people")
+    .description("raise a custom event, which is logged and delivered like any other")
+    .requiredOption("--message <text>", "one-sentence description")
     .addOption(new Option("--type <type>", TYPE_HELP).default("resource.alarm"))
     .addOption(
-      new Option("--severity <severity>", "how bad it is")
+      new Option("--severity <severity>", "event severity")
         .choices(EVENT_SEVERITIES)
         .default("error"),
     )
-    .option("--node <node>", "node that it is about")
-    .option("--resource <resource>", "resource that it is about")
+    .option("--node <node>", "affected node")
+    .option("--resource <resource>", "affected resource")
     .addOption(
-      new Option("--data <name=value...>", "facts for programs").argParser(addFact).default({}),
+      new Option("--data <name=value...>", "machine-readable details")
+        .argParser(addFact)
+        .default({}),
     );
   addToldChange(cli, alarm, raiseAlarm);
 }
@@ -87,8 +87,8 @@ interface AlarmOptions {
 }
 
 /**
- * Ends by itself without `--follow`; lost connections are told once each and survived when
- * following.
+ * Returns after the last stored event, unless following. While following, reports each lost
+ * connection and reconnects.
  */
 async function printEvents(
   cli: Cli,
@@ -107,7 +107,7 @@ async function printEvents(
     },
     onGap(next) {
       const since = `before ${eventPlace(next)}`;
-      cli.environment.writeError(`quorate: some events ${since} may not be kept any more\n`);
+      cli.environment.writeError(`quorate: some events ${since} may no longer be stored\n`);
     },
     onError(error, willRetry) {
       if (willRetry) cli.environment.writeError(`quorate: ${error.message}; trying again\n`);
@@ -127,7 +127,7 @@ async function cloudEventLine(client: QuorateClient): Promise<(event: ClusterEve
   return (event) => JSON.stringify(eventToCloudEvent(event, cluster));
 }
 
-/** `ID  time  SEVERITY type: message`. */
+/** Formats an event as `ID  time  SEVERITY type: message`. */
 export function eventLine(event: ClusterEvent): string {
   const severity = event.severity === "info" ? "" : `${event.severity.toUpperCase()} `;
   const head = `${eventPlace(event)}  ${localTimeText(event.atMs)}  ${severity}`;
@@ -135,7 +135,7 @@ export function eventLine(event: ClusterEvent): string {
 }
 
 /**
- * `INDEX.ORDINAL` as printed, the whole id, or INDEX alone: all of that entry and before are known.
+ * Accepts `INDEX.ORDINAL`, a full event id, or a bare INDEX, which means that entry's last event.
  */
 function parsePosition(text: string): EventPosition {
   const found = /^(\d{1,15})(?:\.(\d{1,9})(?:-[0-9a-z]{1,16})?)?$/.exec(text);
@@ -158,6 +158,6 @@ function addFact(
   facts: Readonly<Record<string, string>>,
 ): Readonly<Record<string, string>> {
   const at = text.indexOf("=");
-  if (at < 1) throw new InvalidArgumentError("A fact looks like name=value.");
+  if (at < 1) throw new InvalidArgumentError("Expected name=value.");
   return { ...facts, [text.slice(0, at)]: text.slice(at + 1) };
 }

@@ -1,7 +1,4 @@
-/**
- * `quorate history ...`: the decisions that the cluster has made, with their input; shown, decided
- * again and compared.
- */
+/** `quorate history`: lists, shows, replays and compares past scheduler decisions. */
 import { maskSecrets, serializeXml } from "@quorate/cib";
 import {
   type Cli,
@@ -28,38 +25,36 @@ const LISTED = 20;
 export function addHistoryCommand(program: Command, cli: Cli): void {
   const history = program
     .command("history")
-    .description("the decisions of the cluster: each node keeps those of its own time as DC");
+    .description("inspect past scheduler decisions (each node stores those it made as DC)");
   withOutputAs(
     history
       .command("list")
-      .description("the newest decisions, newest first")
-      .option("-n, --count <count>", "how many; 0: all", parseNumber, LISTED),
+      .description("list recent decisions, newest first")
+      .option("-n, --count <count>", "how many to list; 0 lists all", parseNumber, LISTED),
   ).action(cli.action((options: ListOptions) => list(cli, options)));
   withOutputAs(
     history
       .command("show")
-      .description("what was decided, and from what")
-      .argument("<id>", "number of the decision", parseNumber)
-      .option("--order", "also in which order the work was to be done")
-      .option("--cib", "print its input instead, with secrets masked"),
+      .description("show a decision or its input")
+      .argument("<id>", "decision id", parseNumber)
+      .option("--order", "also show the order of the actions")
+      .option("--cib", "print the input CIB instead, with secrets masked"),
   ).action(cli.action((id: number, options: ShowOptions) => show(cli, id, options)));
   withOutputAs(
     history
       .command("replay")
-      .argument("<id>", "number of the decision", parseNumber)
-      .description(
-        "decide again with this version, and say whether it comes out the same; exit 1 when it does not",
-      ),
+      .argument("<id>", "decision id", parseNumber)
+      .description("recompute a decision with this version; exit 1 if the result differs"),
   ).action(
     cli.action((id: number, options: { readonly outputAs: OutputAs }) => replay(cli, id, options)),
   );
   withOutputAs(
     history
       .command("diff")
-      .argument("<id>", "number of the decision", parseNumber)
-      .argument("[other]", "another decision, to compare the two", parseNumber)
+      .argument("<id>", "decision id", parseNumber)
+      .argument("[other]", "second decision to compare with", parseNumber)
       .description(
-        "decide again with this version, or take another decision, and show what differs; exit 1 when something does",
+        "compare a decision with its replay or with another decision; exit 1 if they differ",
       ),
   ).action(
     cli.action((id: number, other: number | undefined, options: { readonly outputAs: OutputAs }) =>
@@ -80,7 +75,7 @@ async function list(cli: Cli, { count, outputAs }: ListOptions): Promise<number>
     return EXIT.ok;
   }
   cli.print(
-    `Decisions kept by ${node}${dc === null || dc === node ? "" : ` (the DC is ${dc} now: its own are there)`}:`,
+    `Decisions stored on ${node}${dc === null || dc === node ? "" : ` (the current DC, ${dc}, stores its own)`}:`,
   );
   if (decisions.length === 0) cli.print("  none");
   for (const decision of decisions) cli.printLine(headLine(decision));
@@ -120,8 +115,8 @@ async function show(
 const TITLES: Readonly<Record<keyof DecisionOutline, string>> = {
   fencing: "Fencing",
   actions: "Actions",
-  places: "Places",
-  graph: "Order of work",
+  places: "Placement",
+  graph: "Action order",
   warnings: "Warnings",
 };
 const PARTS = ["fencing", "actions", "places", "graph", "warnings"] as const;
@@ -134,7 +129,7 @@ function printOutline(cli: Cli, outline: DecisionOutline): void {
   }
 }
 
-/** The same input at the same time, so that only the program can make a difference. */
+/** Reruns the scheduler with the same input and time, so only the version can change the result. */
 function decideAgain({ cib, decision, outline }: FetchedDecision): OutlineDifference[] {
   return compareOutlines(outline, outlineOf(schedule(cib, decision.atMs)));
 }
@@ -150,19 +145,20 @@ async function replay(
   else
     cli.print(
       same
-        ? `Decision ${id} comes out the same today.`
-        : `Decision ${id} comes out differently today: ${differences.map(countText).join("; ")}. See quorate history diff ${id}`,
+        ? `Decision ${id} is the same with this version.`
+        : `Decision ${id} differs with this version: ${differences.map(countText).join("; ")}. ` +
+            `See quorate history diff ${id}`,
     );
   return same ? EXIT.ok : EXIT.error;
 }
 
 function countText({ part, gone, come }: OutlineDifference): string {
-  return `${TITLES[part].toLowerCase()}: ${gone.length} gone, ${come.length} new`;
+  return `${TITLES[part].toLowerCase()}: ${gone.length} removed, ${come.length} added`;
 }
 
 interface Compared {
   readonly id: number;
-  /** Undefined: what this version decides from the same. */
+  /** The second decision's id, or undefined to compare with a replay of the first. */
   readonly other: number | undefined;
 }
 
@@ -181,15 +177,13 @@ async function diff(
   else if (differences.length === 0)
     cli.print(
       other === undefined
-        ? `Decision ${id} comes out the same today.`
+        ? `Decision ${id} is the same with this version.`
         : `Decisions ${id} and ${other} are the same.`,
     );
   else {
-    cli.print(`--- decision ${id}, as it was made`);
+    cli.print(`--- decision ${id}, as recorded`);
     cli.print(
-      other === undefined
-        ? "+++ as this version makes it"
-        : `+++ decision ${other}, as it was made`,
+      other === undefined ? "+++ replayed with this version" : `+++ decision ${other}, as recorded`,
     );
     for (const { part, gone, come } of differences) {
       cli.print(`@@ ${TITLES[part]}`);

@@ -1,4 +1,4 @@
-/** bin/quorate: the executor answers `quorate status`, or else a process of its own does. */
+/** Tests when bin/quorate lets the executor answer `quorate status` instead of starting Node.js. */
 import { execFile } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -7,7 +7,7 @@ import { type LineServer, serveLines, silentLogger } from "@quorate/runtime";
 import { afterEach, beforeEach, expect, test } from "vitest";
 
 const PROJECT = join(import.meta.dirname, "../../../..");
-/** In place of Node.js: tells what its program is given. */
+/** A fake Node.js that prints its script's arguments. */
 const COMMAND = `#!/bin/sh
 while [ "$1" != "\${1%.js}.js" ]; do shift; done
 shift
@@ -71,10 +71,10 @@ test("the executor answers", async () => {
 });
 
 test.each([
-  { name: "the executor leaves it to a process", said: "none" },
-  { name: "it failed", said: "102 0\n" },
-  { name: "no answer", said: "" },
-])("$name: the command does it itself", async ({ said }) => {
+  { name: "the executor declines", said: "none" },
+  { name: "the executor fails", said: "102 0\n" },
+  { name: "the executor does not answer", said: "" },
+])("falls back to Node.js if $name", async ({ said }) => {
   answer = said;
   const own = { code: 3, out: "a process of its own: status -1\n", errors: "" };
   expect(await run([command, "status", "-1"])).toEqual(own);
@@ -87,13 +87,13 @@ test.each([
   { name: "another machine", words: ["status"], own: { QUORATE_SOCKET: "a:1" } },
   { name: "a file as CIB", words: ["status"], own: { CIB_file: "/a" } },
   { name: "another time zone", words: ["status"], own: { TZ: "Asia/Tokyo" } },
-])("$name is not for the executor", async ({ words, own }) => {
+])("bypasses the executor for $name", async ({ words, own }) => {
   const env = { QUORATE_SOCKET: join(folder, "s"), ...own };
   expect(await run([command, ...words], env)).toMatchObject({ code: 3 });
   expect(asked).toEqual([]);
 });
 
-test("a cluster that the user has logged in to is not the executor's", async () => {
+test("bypasses the executor if the user has login contexts", async () => {
   const own = { QUORATE_ATTRIBUTES: join(folder, "attributes.sock") };
   expect(await run([command, "status"], own)).toMatchObject({ code: 0 });
   mkdirSync(join(folder, ".config/quorate"), { recursive: true });
@@ -101,7 +101,7 @@ test("a cluster that the user has logged in to is not the executor's", async () 
   expect(await run([command, "status"], own)).toMatchObject({ code: 3 });
 });
 
-test("a terminal's width is told; where the status would stay, the executor is not asked", async () => {
+test("passes the terminal width, and bypasses the executor for a live status screen", async () => {
   const typed = (line: string): Promise<Run> =>
     run(["script", "-qec", `stty cols 50; '${command}' ${line}`, "/dev/null"]);
   expect(await typed("status -1")).toMatchObject({ code: 0 });

@@ -1,4 +1,4 @@
-/** `quorate simulate` alone: the package that has it takes longer to load than the command. */
+/** Re-exports `quorate simulate`, so that it loads without the rest of its slow-loading package. */
 import { addSimulateCommand } from "@quorate/service-pacemaker-tools";
 
 export { addSimulateCommand };

@@ -1,4 +1,4 @@
-/** `quorate status`: once, or as a screen that follows the cluster. */
+/** `quorate status`: prints the cluster status once, or keeps it updated on the screen. */
 import { type Cli, EXIT, type OutputAs, parseDuration, withOutputAs } from "@quorate/cli";
 import { printStatus, watchStatus } from "@quorate/status-view";
 import { type Command, InvalidArgumentError, Option } from "commander";
@@ -16,10 +16,10 @@ export function addStatusCommand(program: Command, cli: Cli): void {
   withOutputAs(
     program
       .command("status")
-      .description("the state of the cluster; on a terminal it stays and follows it"),
+      .description("show the cluster status; on a terminal, keep it updated"),
   )
-    .option("-1, --one-shot", "print it once and end (default when the output is not a terminal)")
-    .option("-r, --inactive", "show resources that run nowhere too")
+    .option("-1, --one-shot", "print once and exit (default if the output is not a terminal)")
+    .option("-r, --inactive", "also show stopped resources")
     .addOption(
       new Option(
         "--watch [seconds]",
@@ -54,6 +54,6 @@ async function showStatus(
 function parseSeconds(text: string): number {
   const seconds = (parseDuration(text, { bareUnitMs: 1_000 }) ?? 0) / 1_000;
   if (!(seconds >= 0.2 && seconds <= 86_400))
-    throw new InvalidArgumentError("Seconds between 0.2 and 86400 are expected.");
+    throw new InvalidArgumentError("Expected 0.2 to 86400 seconds.");
   return seconds;
 }

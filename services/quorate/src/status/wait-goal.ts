@@ -1,4 +1,4 @@
-/** What a cluster still lacks of what `quorate wait` waits for. Pure. */
+/** Evaluates the conditions that `quorate wait` waits for. Pure. */
 import { type ClusterStatus, type ResourceStatus, isParticipating } from "@quorate/wire";
 
 export type WaitGoal =
@@ -6,7 +6,9 @@ export type WaitGoal =
   | { readonly kind: "node"; readonly name: string }
   | { readonly kind: "resource"; readonly name: string };
 
-/** In words; null: nothing. `unknown`: there is nothing of that name. */
+/**
+ * Returns why the goal is not met, or null if it is. `unknown` means that the name does not exist.
+ */
 export function lackOf(
   goal: WaitGoal,
   status: ClusterStatus,
@@ -47,10 +49,10 @@ function lackOfResource(resource: ResourceStatus): string | null {
   const parts = kind === "clone" ? children.filter((one) => one.nodes.length > 0) : children;
   const lack = parts.map(lackOfResource).find((text) => text !== null);
   if (lack !== undefined) return lack;
-  return nodes.length === 0 ? `${id} runs nowhere` : null;
+  return nodes.length === 0 ? `${id} is not running` : null;
 }
 
-/** Nobody wants it to run. */
+/** True if the resource, or all of its children, is disabled. */
 function isOff({ disabled, children }: ResourceStatus): boolean {
   return disabled || (children.length > 0 && children.every(isOff));
 }

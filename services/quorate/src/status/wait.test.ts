@@ -1,4 +1,4 @@
-/** `quorate wait`: what it waits for, and how it ends. */
+/** Tests the conditions and exit codes of `quorate wait`. */
 import type { QuorateClient } from "@quorate/client";
 import { QuorateError } from "@quorate/core";
 import type { ClusterStatus } from "@quorate/wire";
@@ -21,7 +21,7 @@ const status = (more: object = {}): ClusterStatus => {
   return { ...whole, ...rest, ...more } as object as ClusterStatus;
 };
 
-/** One after the other; the last one stays. */
+/** Successive responses to status calls. The last one repeats. */
 let answers: (ClusterStatus | Error)[];
 let errors: string;
 
@@ -54,7 +54,7 @@ test.each([
   { line: "wait healthy", first: status({ resources: [leaf("a", { nodes: [] })] }) },
   { line: "wait node n2", first: status({ nodes: [node("n1"), node("n2", false)] }) },
   { line: "wait resource ip", first: status({ resources: [leaf("ip", { nodes: [] })] }) },
-])("$line ends when it is so, and not before", async ({ line, first }) => {
+])("$line returns only once the condition holds", async ({ line, first }) => {
   answers = [first, status()];
   expect([await run(`${line} --timeout 30s`), errors]).toStrictEqual([0, ""]);
   expect(answers).toHaveLength(1);
@@ -75,19 +75,19 @@ test.each([
     now: status({ resources: [leaf("daemon", { failed: true })] }),
     says: "daemon has failed",
   },
-])("wait $line ends with 124 and the reason: $says", async ({ line, now, says }) => {
+])("wait $line exits with 124 and the reason: $says", async ({ line, now, says }) => {
   answers = [now];
   expect(await run(`wait ${line} --timeout 10ms`)).toBe(124);
   expect(errors).toContain(says);
   expect(errors).toMatch(/\n\(QUORATE_TIMEOUT\)\n$/);
 });
 
-test("a clone may have more instances than run", async () => {
+test("accepts a clone with some stopped instances", async () => {
   answers = [status({ resources: [TOO_MANY] })];
   expect(await run("wait healthy --timeout 1s")).toBe(0);
 });
 
-test.each(["resource nosuch", "node nosuch"])("%s: nobody waits for it", async (what) => {
+test.each(["resource nosuch", "node nosuch"])("%s exits with 105 without waiting", async (what) => {
   answers = [status()];
   expect(await run(`wait ${what}`)).toBe(105);
   expect(errors).toContain("nosuch");

@@ -1,4 +1,4 @@
-/** `quorate wait`: ends when the cluster, a resource or a node is as it should be, for scripts. */
+/** `quorate wait`: blocks until the cluster is healthy, a resource runs or a node is online. */
 import { type Cli, CommandFailure, EXIT, lookUntil, parseDuration } from "@quorate/cli";
 import { isQuorateError, reasonOf } from "@quorate/core";
 import { type Command, InvalidArgumentError, Option } from "commander";
@@ -9,33 +9,37 @@ const TIMEOUT_MS = 60_000;
 export function addWaitCommands(program: Command, cli: Cli): void {
   const wait = program
     .command("wait")
-    .description("wait until the cluster, a resource or a node is as it should be; for scripts");
+    .description("wait until the cluster, a resource or a node is ready (for scripts)");
   const add = (words: string, about: string, goalOf: (name: string) => WaitGoal): void => {
     const command = wait.command(words).description(about);
     command.addOption(
-      new Option("--timeout <duration>", "for how long: 90s, 5min (exit code 124 after that)")
+      new Option("--timeout <duration>", "how long to wait before exiting with 124: 90s, 5min")
         .argParser(parseTimeout)
         .default(TIMEOUT_MS, "60s"),
     );
-    // Without a name the options come first
+    // `wait healthy` has no name argument, so `name` is then the options object
     command.action(
       cli.action((name: unknown) =>
         waitFor(cli, goalOf(String(name)), command.opts<{ readonly timeout: number }>().timeout),
       ),
     );
   };
-  add("healthy", "quorum, all nodes online, and all that is enabled runs", () => ({
-    kind: "healthy",
-  }));
-  add("resource <resource>", "it runs, with all that is in it", (name) => ({
+  add(
+    "healthy",
+    "wait until there is quorum, all nodes are online and all enabled resources run",
+    () => ({
+      kind: "healthy",
+    }),
+  );
+  add("resource <resource>", "wait until a resource and all its members are running", (name) => ({
     kind: "resource",
     name,
   }));
-  add("node <node>", "it is online", (name) => ({ kind: "node", name }));
+  add("node <node>", "wait until a node is online", (name) => ({ kind: "node", name }));
 }
 
 async function waitFor(cli: Cli, goal: WaitGoal, timeoutMs: number): Promise<number> {
-  let lack = "there was no time to look";
+  let lack = "the cluster has not answered yet";
   const look = async (): Promise<true | null> => {
     try {
       const found = lackOf(goal, await (await cli.client()).status());
@@ -48,7 +52,7 @@ async function waitFor(cli: Cli, goal: WaitGoal, timeoutMs: number): Promise<num
         throw new CommandFailure(4, error.message, error.code);
       }
       lack = reasonOf(error);
-      throw error; // what a service says passes, such as that it has not started yet
+      throw error; // the poll loop retries service errors, such as "not started yet"
     }
   };
   const stop = new AbortController();
@@ -57,7 +61,7 @@ async function waitFor(cli: Cli, goal: WaitGoal, timeoutMs: number): Promise<num
   forget();
   if (found !== null) return EXIT.ok;
   if (stop.signal.aborted) return EXIT.interrupted;
-  throw new CommandFailure(EXIT.timeout, `not within ${timeoutMs / 1000} s: ${lack}`);
+  throw new CommandFailure(EXIT.timeout, `timed out after ${timeoutMs / 1000} s: ${lack}`);
 }
 
 function parseTimeout(text: string): number {

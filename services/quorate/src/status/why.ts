@@ -1,8 +1,7 @@
 /**
- * `quorate why RESOURCE`: why it is where it is, or is not where it was expected. The CIB is
- * fetched (or read from a file) and decided about in this process, as often as the search for a
- * change needs: no service of the cluster waits for it. What happened comes from the decision
- * history of the cluster.
+ * `quorate why RESOURCE`: explains a resource's placement. The scheduler runs in this process, once
+ * for each trial change, so the search never blocks a cluster service. Past events come from the
+ * cluster's decision history.
  */
 import type { Cib } from "@quorate/cib";
 import {
@@ -34,23 +33,24 @@ export function addWhyCommand(program: Command, cli: Cli): void {
   withOutputAs(
     program
       .command("why <resource>")
-      .description(
-        "why a resource runs where it runs, or why it does not, and what would change that",
-      ),
+      .description("explain where a resource runs or why it does not, and what would change that"),
   )
-    .option("--node <node>", "why it is, or is not, on this node")
+    .option("--node <node>", "explain why it does or does not run on this node")
     .option(
       "-x, --xml-file <file>",
-      "ask about this CIB (- for standard input) instead of the running one",
+      "use this CIB (- for standard input) instead of the running one",
     )
     .addOption(
       new Option(
         "--transition <number>",
-        "ask about the decision that began this transition, as the cluster was then",
+        "explain the past decision that started this transition",
       ).argParser(parseNumber),
     )
     .addOption(
-      new Option("--trials <count>", "most changes that are tried; 0: none").argParser(parseCount),
+      new Option(
+        "--trials <count>",
+        "maximum number of trial changes; 0 disables the search",
+      ).argParser(parseCount),
     )
     .action(cli.action((resource: string, options: Options) => why(cli, resource, options)));
 }
@@ -61,10 +61,7 @@ async function why(
   { node, xmlFile, transition, trials, outputAs }: Options,
 ): Promise<number> {
   if (xmlFile !== undefined && transition !== undefined)
-    throw new CommandFailure(
-      EXIT.usage,
-      "a file has no transitions: give --xml-file or --transition",
-    );
+    throw new CommandFailure(EXIT.usage, "--xml-file and --transition are mutually exclusive");
   const subject = { resource, ...(node === undefined ? {} : { node }) };
   const { cib, nowMs, history } = await readAnswer(cli, subject, { xmlFile, transition });
   const explained = explainResource(cib, nowMs, {
@@ -88,7 +85,7 @@ async function why(
 interface Answer {
   readonly cib: Cib;
   readonly nowMs: number;
-  /** What the decision history says; null when it does not know the resource. */
+  /** The resource's decision history, or null if there is none. */
   readonly history: { readonly lines: readonly string[]; readonly json: unknown } | null;
 }
 
@@ -119,7 +116,7 @@ async function askCluster(
   return { cib, nowMs: cli.environment.wallMs(), history: await readHistory(client, subject) };
 }
 
-/** The history goes by what is configured: of a resource that is left over it knows nothing. */
+/** Returns null for a resource that is not in the history, such as an orphan. */
 async function readHistory(
   client: Awaited<ReturnType<Cli["client"]>>,
   subject: { readonly resource: string; readonly node?: string },
@@ -136,7 +133,10 @@ async function readHistory(
   }
 }
 
-/** The nodes and scores of today stand above; those of then are told by `--transition`. */
+/**
+ * Drops the past candidate scores. Current ones are printed above, and `--transition` shows past
+ * ones.
+ */
 function withoutCandidates(lines: readonly string[]): string[] {
   const from = lines.findIndex((line) => line.startsWith("  Candidates"));
   return lines.filter(
