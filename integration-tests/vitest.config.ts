@@ -1,9 +1,9 @@
 import { defineConfig } from "vitest/config";
 
 /**
- * Real clusters, one after the other: started by src/run-tests.ts, which sees to it that nothing is
- * left behind. Workspace imports resolve to sources, as in the configuration of the root; the
- * services themselves run as built.
+ * Runs the tests on real clusters sequentially. Start it through src/run-tests.ts, which cleans up
+ * afterwards. Workspace imports resolve to sources, as in the root configuration; the services
+ * themselves run as built.
  */
 export default defineConfig({
   root: import.meta.dirname,

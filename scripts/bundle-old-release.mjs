@@ -1,5 +1,6 @@
-// `node scripts/bundle-old-release.mjs COMMIT`: bundles that commit's programs the way its own test
-// clusters run them, once, and prints their folder. Used by `npm run bench:failover -- --against`.
+// `node scripts/bundle-old-release.mjs COMMIT`: bundles that commit's executables once, the way its
+// own test clusters run them, and prints their directory. Used by `npm run bench:failover --
+// --against`.
 import { existsSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";

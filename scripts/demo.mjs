@@ -1,4 +1,4 @@
-// `npm run demo`: set-up, then the five-node demo (integration-tests/src/demo/start.ts).
+// `npm run demo`: installs and builds, then runs the demo (integration-tests/src/demo/start.ts).
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { build, installDependencies, nodeBinary, projectDir } from "./setup.mjs";
@@ -15,8 +15,8 @@ const demo = spawn(program[0], [...program.slice(1), ...process.argv.slice(2)], 
   cwd: projectDir,
   stdio: "inherit",
 });
-// The demo cleans up and ends, and its code is ours. Ctrl-C in a terminal reaches it twice, which
-// it bears; a signal to this process alone would not reach it otherwise.
+// Forward signals, so that the demo cleans up even if only this process is signalled. Ctrl-C in a
+// terminal then reaches it twice, which is harmless. We exit with its exit code.
 for (const signal of /** @type {const} */ (["SIGINT", "SIGTERM", "SIGHUP"])) {
   process.on(signal, () => demo.kill(signal));
 }

@@ -1,7 +1,10 @@
-// `npm run endurance [-- --rounds N]`: cold starts with a late node, and planned restarts, beside a
-// busy processor. `npm run endurance -- --year [--steps N] [--seed N] [--gap SECONDS]`: ordinary
-// administration and disturbances of machines under systemd. A restart of the resources may leave a
-// client without an answer for 10 s, or as long as `--gap` says.
+// `npm run endurance [-- --rounds N]`: cold starts with a late node, and planned restarts, under
+// CPU load.
+//
+// `npm run endurance -- --year [--steps N] [--seed N] [--gap SECONDS]`: routine administration and
+// disturbances of systemd machines. A restart of the resources may cause a client outage of up to
+// `--gap` seconds (default: 10).
+//
 // `npm run endurance -- --pauses [--rounds N] [--seed N]`: random pauses and network outages that
 // stay below the pause tolerance.
 import { spawnSync } from "node:child_process";
@@ -59,7 +62,10 @@ function whole(option, least) {
   return fail(`--${option} ${values[option]}: expected a whole number of ${least} or more`);
 }
 
-/** Gives its exit code. @param {string} file @param {number} limitMs @param {Record<string, string>} settings */
+/**
+ * Runs a test file and returns its exit code.
+ * @param {string} file @param {number} limitMs @param {Record<string, string>} settings
+ */
 function test(file, limitMs, settings) {
   const run = [
     "run",

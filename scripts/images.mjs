@@ -1,4 +1,4 @@
-// `npm run images`: builds the container images. Words after `--` are for
+// `npm run images`: builds the container images. Arguments after `--` are passed to
 // scripts/package/images.ts. Plain JavaScript for any Node >= 18.
 import { join } from "node:path";
 import { installDependencies, nodeBinary, projectDir, run } from "./setup.mjs";

@@ -1,5 +1,4 @@
-// An older release of the project, built from its commit into the cache: what clusters are upgraded
-// from.
+// Builds an older release from its commit into the cache, as the starting point of upgrade tests.
 import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -8,13 +7,16 @@ import { environment, npm, projectDir, run } from "./setup.mjs";
 const SERVICES = ["membership", "policy-engine", "executor", "fencing-gateway", "notifier"];
 const ARCHIVE_BYTES_MAX = 256 * 1_048_576;
 
-/** Whether this clone has the commit; a shallow one has only the newest. @param {string} commit */
+/** True if this clone has the commit. A shallow clone may not. @param {string} commit */
 export function hasCommit(commit) {
   const args = ["cat-file", "-e", `${commit}^{commit}`];
   return spawnSync("git", args, { cwd: projectDir, stdio: "ignore" }).status === 0;
 }
 
-/** The folder with its built tree. Made once; needs the npm registry then. @param {string} commit */
+/**
+ * Returns the directory of the built commit. The first call builds it, and needs the npm registry.
+ * @param {string} commit
+ */
 export function makeOldRelease(commit) {
   const dir = join(projectDir, ".cache", "releases", commit);
   const stamp = join(dir, ".built");
@@ -25,7 +27,7 @@ export function makeOldRelease(commit) {
   const options = { cwd: projectDir, maxBuffer: ARCHIVE_BYTES_MAX };
   const archive = execFileSync("git", ["archive", commit], options);
   execFileSync("tar", ["-x", "-C", dir], { input: archive });
-  // Its services need none of what the packages would do after they are unpacked
+  // The services do not need the packages' install scripts
   npm(["ci", "--ignore-scripts"], { cwd: dir });
   const own = environment();
   const env = { ...own, PATH: `${join(dir, "node_modules", ".bin")}:${own.PATH}` };

@@ -1,5 +1,5 @@
-// `npm run package`: makes the Debian package. Words after `--` are for scripts/package/debian.mjs.
-// Plain JavaScript for any Node >= 18.
+// `npm run package`: builds the Debian package. Arguments after `--` are passed to
+// scripts/package/debian.mjs. Plain JavaScript for any Node >= 18.
 import { join } from "node:path";
 import { installDependencies, nodeBinary, projectDir, run } from "./setup.mjs";
 

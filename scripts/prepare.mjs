@@ -1,7 +1,6 @@
-// npm runs this before it packs the project: for `npm pack`, and when the package is installed from
-// a git URL. Then dist/ is made, which the package consists of. npm also runs it at the end of `npm
-// ci` and `npm install` in a checkout, which needs no dist/, only its own Node.
-// Plain JavaScript for any Node >= 18.
+// npm's `prepare` script. Before packing (`npm pack`, or an installation from a git URL) it builds
+// dist/. npm also runs it after `npm ci` and `npm install` in a checkout, where it only links the
+// project's own Node. Plain JavaScript for any Node >= 18.
 import { join } from "node:path";
 import { installDependencies, linkNode, nodeBinary, projectDir, run } from "./setup.mjs";
 

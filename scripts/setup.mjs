@@ -1,20 +1,21 @@
-// Makes a fresh clone ready: locked dependencies when they are missing or older than the lock file,
-// and the build. Plain JavaScript for any Node >= 18, because it runs before anything is installed.
+// Prepares a fresh clone: installs the locked dependencies if they are missing or older than the
+// lock file, and builds. Plain JavaScript for any Node >= 18, because it runs before anything is
+// installed.
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync, symlinkSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 
 export const projectDir = dirname(dirname(fileURLToPath(import.meta.url)));
-/** npm writes it when all is installed. */
+/** npm writes this file when an installation is complete. */
 const installed = join(projectDir, "node_modules", ".package-lock.json");
 const bin = join(projectDir, "node_modules", ".bin");
-/** The project's own Node, whatever the machine has. */
+/** The project's own Node, independent of the machine's. */
 export const nodeBinary = join(bin, "node");
-/** Where the systemd units of 0.1.0 expect it in a copied tree. */
+/** The path at which the systemd units of 0.1.0 expect Node in a copied tree. */
 const nodeOfUnits = join(projectDir, "node_modules", "node", "bin", "node");
 
-/** The environment of the project's programs: its own tools first, no telemetry. */
+/** The environment for child processes: the project's tools first in PATH, and no telemetry. */
 export function environment() {
   const cache = process.env.NODE_COMPILE_CACHE ?? join(projectDir, ".cache", "compile");
   return {
@@ -27,10 +28,7 @@ export function environment() {
   };
 }
 
-/**
- * Runs a program in the foreground, in the project's folder or another; ends this process when it
- * fails.
- */
+/** Runs a command in the foreground, by default in the project's root. Exits if it fails. */
 export function run(command, args, options = {}) {
   const done = spawnSync(command, args, {
     cwd: options.cwd ?? projectDir,
@@ -49,7 +47,7 @@ export function fail(message) {
   process.exit(1);
 }
 
-/** Locked dependencies, once per lock file. */
+/** Installs the locked dependencies, unless they are up to date. */
 export function installDependencies() {
   const [major] = process.versions.node.split(".").map(Number);
   if (major < 18)
@@ -71,7 +69,7 @@ export function installDependencies() {
 }
 
 /**
- * The machine's npm, on the machine's Node: Debian's does not run on another.
+ * Runs the machine's npm on the machine's Node, because Debian's npm runs on no other.
  * @param {readonly string[]} args @param {{ cwd?: string }} options
  */
 export function npm(args, options = {}) {
@@ -83,8 +81,8 @@ export function npm(args, options = {}) {
 }
 
 /**
- * npm leaves out the native parts of tools that do not support the machine's Node, and takes them
- * only when they are named. Here they run on the project's own.
+ * Lists the native packages that npm skipped because they do not support the machine's Node. They
+ * run on the project's Node, and npm installs them if they are named explicitly.
  * @param {string} lock @returns {string[]}
  */
 function skippedPackages(lock) {
@@ -102,8 +100,8 @@ function skippedPackages(lock) {
 }
 
 /**
- * Makes `node` the project's own one for npm scripts. npm 9 removes that link together with the
- * package for the other processor.
+ * Links `node` to the project's own Node, for npm scripts. npm 9 deletes that link when it removes
+ * the package for the other architecture.
  */
 export function linkNode() {
   const links = [nodeBinary, nodeOfUnits].filter((link) => !existsSync(link));
@@ -114,12 +112,12 @@ export function linkNode() {
     );
   for (const link of links) {
     mkdirSync(dirname(link), { recursive: true });
-    rmSync(link, { force: true }); // its target has gone
+    rmSync(link, { force: true }); // a dangling link may exist
     symlinkSync(relative(dirname(link), target), link);
   }
 }
 
-/** Compiles what changed. */
+/** Compiles the project incrementally. */
 export function build({ quiet = true } = {}) {
   process.stderr.write("Building ...\n");
   run("turbo", ["run", "//#compile", "--output-logs=errors-only", "--ui=stream"], { quiet });

@@ -1,12 +1,12 @@
 /**
- * Options of the project's own tools (`npm run sim`, `npm run fuzz`, ...): what is wrong with them
- * is said in a line, with exit code 64, and nothing is begun. An option that was misread could
- * otherwise make a run of nothing look like one without a fault.
+ * Parses the options of the project's own tools (`npm run sim`, `npm run fuzz`, ...). An invalid
+ * option prints one line and exits with 64 before any work starts. Otherwise a misread option could
+ * make an empty run look like a successful one.
  */
 import { readdirSync } from "node:fs";
 import { type ParseArgsOptionsConfig, parseArgs } from "node:util";
 
-/** EX_USAGE of sysexits(3), as the command `quorate` has it. */
+/** EX_USAGE of sysexits(3), which the `quorate` command uses too. */
 const USAGE_EXIT_CODE = 64;
 
 export function readToolOptions<const T extends ParseArgsOptionsConfig>(
@@ -15,7 +15,7 @@ export function readToolOptions<const T extends ParseArgsOptionsConfig>(
   return orUsage(() => parseArgs({ options }).values);
 }
 
-/** What `read` returns; what it throws is the user's mistake. */
+/** Returns the result of `read`, and reports any exception as a usage error. */
 export function orUsage<T>(read: () => T): T {
   try {
     return read();
@@ -42,7 +42,9 @@ export function oneOf<T extends string>(
   return name ?? null;
 }
 
-/** Names of the files of a folder that end so, sorted. There is at least one. */
+/**
+ * Returns the sorted names of the files in `dir` with one of these endings. Exits if none exist.
+ */
 export function filesIn(
   option: string,
   dir: string,

@@ -1,8 +1,9 @@
 // `node scripts/try-package.mjs TARBALL_OR_GIT_URL [--demo]`: installs the npm package into an
-// empty folder and tries what it promises: the commands, a node that starts, the client library in
-// JavaScript and TypeScript, the files. With --demo also `quorate demo`, as this user, and when
-// this user is root as an ordinary one too. Exit code 0 only if all of it holds. Leaves nothing
-// behind. Plain JavaScript for any Node >= 18, and on its own: it may be copied to another machine.
+// empty directory and checks its files, its commands, starting a node, and the client library in
+// JavaScript and TypeScript. With --demo it also runs `quorate demo` as the current user and, if
+// that is root, as an unprivileged user too. Exits with 0 only if all checks pass, and leaves
+// nothing behind. Plain JavaScript for any Node >= 18, and self-contained so that it can be copied
+// to another machine.
 import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import {
@@ -59,9 +60,15 @@ const source = existsSync(given) ? resolve(given) : given;
 const home = mkdtempSync(join(tmpdir(), "quorate-package-"));
 const folder = join(home, "empty");
 const installed = join(folder, "node_modules", "quorate");
-/** Runs beside the steps; ended with them. @type {import("node:child_process").ChildProcess | null} */
+/**
+ * The quorate-node that runs in the background during the steps.
+ * @type {import("node:child_process").ChildProcess | null}
+ */
 let node = null;
-/** What a step waits for. @type {import("node:child_process").ChildProcess | null} */
+/**
+ * The command that the current step is waiting for.
+ * @type {import("node:child_process").ChildProcess | null}
+ */
 let running = null;
 let stopped = false;
 let failed = false;
@@ -111,7 +118,7 @@ async function install() {
 
 async function npmOptions() {
   const [major] = (await run("npm", ["--version"])).split(".").map(Number);
-  // npm 12 installs from git only when it is told to
+  // npm 12 installs from git only with these options
   return [
     "--no-audit",
     "--no-fund",
@@ -124,7 +131,7 @@ async function checkFiles() {
   for (const agent of AGENTS) accessSync(join(installed, "deploy", "ocf", agent), constants.X_OK);
   const files = filesBelow(installed);
   const foreign = files.filter((file) => /\.test\.|(?<!\.d)\.ts$|\.map$|\.tgz$/.test(file));
-  expect(foreign.length === 0, `these do not belong into the package: ${foreign.join(", ")}`);
+  expect(foreign.length === 0, `these files do not belong in the package: ${foreign.join(", ")}`);
 }
 
 async function checkVersion() {
@@ -133,7 +140,9 @@ async function checkVersion() {
   expect(said === version, `it says "${said}", but the package is ${version}`);
 }
 
-/** A cluster of one node, without a bus: enough to become the DC and to answer. */
+/**
+ * Starts a single-node cluster without a bus, which is enough to elect a DC and answer requests.
+ */
 async function startNode() {
   writeFileSync(join(home, "cluster.key"), randomBytes(32).toString("hex"), { mode: 0o600 });
   writeFileSync(
@@ -158,7 +167,7 @@ nats: { servers: [ "nats://127.0.0.1:1" ] }
   while (!log.includes("node1 is the DC")) {
     expect(
       child.exitCode === null && performance.now() < untilMs,
-      `quorate-node does not start:\n${log}`,
+      `quorate-node did not start:\n${log}`,
     );
     await new Promise((next) => setTimeout(next, 100));
   }
@@ -216,7 +225,7 @@ export const wrong: number = status.cluster;
   ]);
 }
 
-/** As deploy/README.md says, but into the image of a machine. */
+/** Installs as in deploy/README.md, but into a fake root directory. */
 async function installOnMachine() {
   const image = join(home, "image");
   const unpacked = join(image, "usr", "lib", "quorate-versions", "new");
@@ -228,8 +237,8 @@ async function installOnMachine() {
   });
   const { version } = JSON.parse(readFileSync(join(installed, "package.json"), "utf8"));
   const said = await run(join(image, "usr", "lib", "quorate", "bin", "quorate"), ["--version"]);
-  expect(said.trim() === version, `what was installed says: ${said}`);
-  expect(!existsSync(unpacked), "what npm unpacked is still there");
+  expect(said.trim() === version, `the installed command printed: ${said}`);
+  expect(!existsSync(unpacked), "the directory that npm unpacked was not removed");
 }
 
 /** @param {string[]} wrapper @param {NodeJS.ProcessEnv} env */
@@ -237,7 +246,7 @@ async function runDemo(wrapper, env) {
   const [command, ...rest] = [...wrapper, "npx", "--no", "--", "quorate", "demo"];
   const said = await run(command, rest, { env, limitMs: DEMO_MS });
   process.stdout.write(said.replaceAll(/^(?=.)/gm, "    "));
-  expect(/ {2}9\. +\d+ ms/.test(said), "the demo did not come to its ninth step");
+  expect(/ {2}9\. +\d+ ms/.test(said), "the demo did not reach its ninth step");
 }
 
 async function runDemoAsNobody() {
@@ -256,9 +265,10 @@ function socket() {
 }
 
 /**
- * What it writes to standard output. Rejects when it fails, or is not done in time.
- * @param {string} command @param {string[]} words @param {{ cwd?: string, env?: NodeJS.ProcessEnv,
- *  limitMs?: number }} [options] @returns {Promise<string>}
+ * Runs a command and resolves with its stdout. Rejects if it fails or times out.
+ * @param {string} command @param {string[]} words
+ * @param {{ cwd?: string, env?: NodeJS.ProcessEnv, limitMs?: number }} [options]
+ * @returns {Promise<string>}
  */
 function run(command, words, { cwd = folder, env = process.env, limitMs = COMMAND_MS } = {}) {
   return new Promise((done, reject) => {
@@ -297,7 +307,7 @@ function cleanUp() {
   try {
     if (node?.pid !== undefined) process.kill(-node.pid, "SIGKILL");
   } catch {
-    // it has ended
+    // the node has already exited
   }
   rmSync(home, { recursive: true, force: true, maxRetries: 5 });
 }

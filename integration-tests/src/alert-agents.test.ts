@@ -124,7 +124,7 @@ test.skipIf(samples === null)("all three agents report a lost node exactly once"
   }
   const pinged = /^[\d-]+: Attribute 'pingd' on node 'node2' was updated to '1000'$/;
   await cluster.until("the attribute in the file", async () => isLogged(pinged), PATIENCE_MS);
-  expect(isLogged(/'load'/), "nobody asked for it").toBe(false);
+  expect(isLogged(/'load'/), "the alert does not select this attribute").toBe(false);
 
   await cluster.crash("node3");
   const fenced = /^[\d-]+: Fencing Operation \w+ of node3 by node\d for quorate@node\d: OK \(ref=/;
@@ -152,7 +152,7 @@ test.skipIf(samples === null)("all three agents report a lost node exactly once"
   await cluster.settled();
   const back = /^[\d-]+: Node 'node3' is now 'member'$/;
   await cluster.until("its return in the file", async () => isLogged(back), PATIENCE_MS);
-  expect(new Set(logged()).size, "nothing is told twice").toBe(logged().length);
+  expect(new Set(logged()).size, "no alert is duplicated").toBe(logged().length);
 
   const tried = await cluster.cli("node2", "notify", "test", "alerts/file_alert/file_destination");
   expect(tried, tried.stderr).toMatchObject({ code: 0 });

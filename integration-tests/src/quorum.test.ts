@@ -139,7 +139,7 @@ test("three of five nodes lost at once: the survivors report it, stop their reso
   );
   expect(
     lost.filter((node) => joined.has(node)),
-    "in new lives",
+    "they rejoined after a reboot",
   ).toEqual(lost);
 });
 

@@ -234,7 +234,7 @@ test("a group goes back to the node it prefers when it is not sticky", async () 
 
 const withNetwork = test.runIf(KIND === "namespaces");
 
-withNetwork("clients are told at once where an address has moved to", async () => {
+withNetwork("clients learn the new MAC address as soon as an address moves", async () => {
   const address = cluster.layout.virtualAddresses[1]!;
   const from = (await cluster.nodeOf(1))!;
   const cardOf = (place: string): string => {

@@ -1,6 +1,6 @@
 /**
- * Every call of Pacemaker's tools that programs of Debian make, on a running cluster, in the way in
- * which an agent finds the tools. `npm run tool-calls` makes the list; docs/tool-calls.md shows it.
+ * Runs every call that Debian's programs make to Pacemaker's tools, on a running cluster and in an
+ * agent's environment. `npm run tool-calls` generates the list, and docs/tool-calls.md shows it.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -63,7 +63,7 @@ beforeAll(async () => {
 }, 8 * PATIENCE_MS);
 afterAll(() => cluster?.close());
 
-/** As the executor lets an agent on node1 call it. */
+/** Runs a tool in the environment that the executor gives an agent on node1. */
 async function run(words: readonly string[], stdin = "", own = {}): Promise<RunResult> {
   const [tool = "", ...args] = words;
   const place = join(cluster.machine("node1").place.dir, "run");
@@ -82,8 +82,8 @@ async function run(words: readonly string[], stdin = "", own = {}): Promise<RunR
   return runProcess({ command, args, cwd: folder, env, stdin, timeoutMs: PATIENCE_MS }).result;
 }
 
-describe("attributes: what is set is told, and gone when it is removed", () => {
-  // Without its score an instance of db is demoted, and its agent sets one again
+describe("attributes can be read after they are set, and are gone after they are deleted", () => {
+  // Not `db`: it would be demoted without its score, and its agent would set a new one
   const env = { OCF_RESOURCE_INSTANCE: "thing" };
   test.each(works.filter(isAttributeCall))("%s", async (call) => {
     for (const { words, code, output } of attributeSteps(call)) {
@@ -94,7 +94,7 @@ describe("attributes: what is set is told, and gone when it is removed", () => {
   });
 });
 
-/** A node to which the resource can be moved. */
+/** For a move, returns a target node that does not run the resource yet. */
 async function placeFor(call: string): Promise<Readonly<Record<string, string>>> {
   if (!call.includes("--move")) return {};
   const id = call.includes("--master") ? "db-clone" : "thing";
@@ -103,14 +103,14 @@ async function placeFor(call: string): Promise<Readonly<Record<string, string>>>
   return { NODE: active?.nodes.includes("node1") === true ? "node2" : "node1" };
 }
 
-/** A node that was fenced is not fenced again before it has joined. */
+/** Boots all nodes, because a fenced node is not fenced again until it has rejoined. */
 async function allAreOn(): Promise<void> {
   const off = [...cluster.machines].filter(([, machine]) => !machine.isOn());
   await cluster.powerOn(...off.map(([name]) => name));
   await cluster.settled();
 }
 
-/** What the tool reads, from the files or from standard input. */
+/** Writes the input files of a call, and returns its standard input. */
 async function prepareFiles(call: string): Promise<string> {
   if (!/ (?:FILE|-|-p|--xml-pipe)(?: |$)/.test(call)) return "";
   const cib = (await run(["cibadmin", "-Q"])).stdout;
@@ -145,14 +145,14 @@ describe("all other calls", () => {
   );
 });
 
-test("crm_mon reads a CIB that cibadmin gives it in a pipe, as galera and redis do", async () => {
+test("crm_mon reads a CIB piped from cibadmin, as the galera and redis agents do", async () => {
   const script = `CIB_file=<(cibadmin -Q | sed 's/validate-with="[^"]*"/validate-with="none"/') crm_mon -1X`;
   const done = await run(["bash", "-c", script]);
   expect(done, done.stderr).toMatchObject({ code: 0 });
   expect(done.stdout).toMatch(/<node name="node1" [^]*<resource id="thing"/);
 });
 
-test("the id that crm_node tells finds the state of a node, as drbd-attr asks for it", async () => {
+test("the id from crm_node selects the node's state, as drbd-attr expects", async () => {
   await run(["attrd_updater", "-n", "tried", "-U", "5"]);
   const id = (await run(["crm_node", "-i"])).stdout.trim();
   const pairs = "transient_attributes/instance_attributes/nvpair[starts-with(@name,'tri')]";
@@ -161,7 +161,7 @@ test("the id that crm_node tells finds the state of a node, as drbd-attr asks fo
   expect(found.stdout, found.stderr).toContain('name="tried" value="5"');
 });
 
-test("what is refused says what to do instead", async () => {
+test("each refused call names an alternative", async () => {
   const refused = calls.filter((call) => insteadOf(call) !== null);
   for (const call of refused) {
     const done = await run(["quorate-tool", ...typed(call)]);

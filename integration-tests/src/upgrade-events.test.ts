@@ -1,6 +1,6 @@
 /**
- * Recipients of events while an older version changes to this one, node by node: nobody misses any,
- * and nobody gets one twice. Only with `npm run test:upgrade`, which builds the old versions first.
+ * During a rolling upgrade from an older release, every recipient must get every event exactly
+ * once. Run it with `npm run test:upgrade`, which first builds the old releases.
  */
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -16,7 +16,7 @@ import { type Layout, NATS_PORT } from "./testbed/layout.ts";
 import type { ProgramName, Release } from "./testbed/machine.ts";
 import { PATIENCE_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 
-/** Folder of the old version, built; "": there is none. */
+/** The directory of the built old release, or "" if there is none. */
 const OLD = process.env["QUORATE_OLD_RELEASE"] ?? "";
 /** The name of that release, such as "0.3.0". */
 const OLD_VERSION = process.env["QUORATE_OLD_VERSION"] ?? "";
@@ -28,7 +28,9 @@ const ORDER: readonly ProgramName[] = [
   "fencing-gateway",
   "notifier",
 ];
-/** A busy machine may take longer than the defaults allow to start a program. */
+/**
+ * Longer timeouts, because a busy machine may start a process more slowly than the defaults allow.
+ */
 const PATIENT = {
   QUORATE_MEMBERSHIP_DEAD_TIME_MS: "15000",
   QUORATE_MEMBERSHIP_COMMAND_DEAD_TIME_MS: "30000",
@@ -44,7 +46,7 @@ let mail: MailSink;
 let bus: Bus;
 const old = new Set(NODES);
 
-describe.runIf(OLD !== "")("recipients of a cluster that is upgraded", () => {
+describe.runIf(OLD !== "")("event recipients during a rolling upgrade", () => {
   beforeAll(async () => {
     const released: Release = {
       program: (name) => join(OLD, "services", name, "dist", "main.js"),
@@ -72,7 +74,7 @@ describe.runIf(OLD !== "")("recipients of a cluster that is upgraded", () => {
   test("each gets every event once", { timeout: 20 * PATIENCE_MS }, async () => {
     const source = startSource();
     for (const node of NODES) {
-      old.delete(node); // what is started from now on is new
+      old.delete(node); // its processes now start with the new version
       await restart(node);
       if (old.size === NODES.length - 1) await expectMixedVersions();
     }
@@ -112,8 +114,8 @@ async function sinks({ hostAddress: address }: Layout): Promise<readonly object[
 }
 
 /**
- * As deploy/README.md says: a notifier that has lost its DC cannot commit what it is just
- * delivering.
+ * Restarts a node's services as in deploy/README.md. The notifier stops first, because without a DC
+ * it could not commit a delivery in progress.
  */
 async function restart(node: string): Promise<void> {
   const machine = cluster.machine(node);
@@ -122,7 +124,7 @@ async function restart(node: string): Promise<void> {
     if (machine.isRunning(program)) await machine.stopProgram(program);
     machine.startProgram(program);
     await cluster.until(
-      `${node} to be one of all after its ${program}`,
+      `${node} to rejoin after restarting its ${program}`,
       () => takesPart(node),
       PATIENCE_MS,
     );
@@ -148,7 +150,7 @@ async function takesPart(node: string): Promise<boolean> {
   return isHeard && own.haveQuorum && own.votes.present === NODES.length;
 }
 
-/** Raises events all the time, on one node after the other. */
+/** Raises events continuously, on each node in turn. */
 function startSource(): { stop(): Promise<number> } {
   let isOver = false;
   let raised = 0;

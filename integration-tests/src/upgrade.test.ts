@@ -1,6 +1,6 @@
 /**
- * A cluster of version 0.1.0 changes to this version while its resources run, as deploy/README.md
- * says. Only with `npm run test:upgrade`, which builds the old version first.
+ * Upgrades a running cluster from version 0.1.0 to this version, as in deploy/README.md. Run it
+ * with `npm run test:upgrade`, which first builds the old release.
  */
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -20,10 +20,10 @@ import {
   startTestCluster,
 } from "./testbed/test-cluster.ts";
 
-/** Folder of the old version, built; "": there is none. */
+/** The directory of the built old release, or "" if there is none. */
 const OLD = process.env["QUORATE_OLD_RELEASE"] ?? "";
 const NODES = ["node1", "node2", "node3"];
-/** One after the other: while membership is restarted, the policy-engine stands in for it. */
+/** Restart one at a time, because the policy-engine sends heartbeats while membership is down. */
 const ORDER: readonly ProgramName[] = [
   "policy-engine",
   "membership",
@@ -31,24 +31,24 @@ const ORDER: readonly ProgramName[] = [
   "fencing-gateway",
   "notifier",
 ];
-/** Longer than an executor may be silent. */
+/** Longer than the timeout for a silent executor. */
 const CALM_MS = 6_000;
 const WRITE_EVERY_MS = 200;
 /**
- * A busy machine may take longer than the defaults allow to start a program; services.test.ts tries
- * those.
+ * Longer timeouts, because a busy machine may start a process slowly. services.test.ts covers the
+ * defaults.
  */
 const PATIENT = {
   QUORATE_MEMBERSHIP_DEAD_TIME_MS: "15000",
   QUORATE_MEMBERSHIP_COMMAND_DEAD_TIME_MS: "30000",
 };
-/** Enough for a snapshot. */
+/** Enough events to trigger a snapshot. */
 const EVENTS = 10_000;
 const EVENTS_AT_ONCE = 200;
 
 let cluster: TestCluster;
 let writer: Writer;
-/** Those that run the old version. */
+/** The nodes that run the old version. */
 const old = new Set(NODES);
 
 describe.runIf(OLD !== "")("a cluster of version 0.1.0", { timeout: 20 * PATIENCE_MS }, () => {
@@ -78,7 +78,7 @@ describe.runIf(OLD !== "")("a cluster of version 0.1.0", { timeout: 20 * PATIENC
     expect([...cluster.owners.conflicts(), ...cluster.events.problems()]).toEqual([]);
   });
 
-  test("a node changes to this version, back with its data, and again", async () => {
+  test("a node is upgraded, downgraded with its data, and upgraded again", async () => {
     await change("node1", "new");
     await change("node1", "old");
     await change("node1", "new");
@@ -105,7 +105,7 @@ describe.runIf(OLD !== "")("a cluster of version 0.1.0", { timeout: 20 * PATIENC
     });
   });
 
-  test("the others follow, and until the upgrade is finished each can go back", async () => {
+  test("the other nodes are upgraded, and each can be downgraded until the upgrade is finished", async () => {
     for (const node of ["node2", "node3"]) await change(node, "new");
     for (const node of NODES) {
       await change(node, "old");
@@ -114,7 +114,7 @@ describe.runIf(OLD !== "")("a cluster of version 0.1.0", { timeout: 20 * PATIENC
     expect((await cluster.status()).featureLevel).toBe(1);
   });
 
-  test("no change of the CIB that was confirmed is lost", async () => {
+  test("no acknowledged CIB change is lost", async () => {
     const { confirmed, failed } = await writer.stop();
     process.stdout.write(`    ${confirmed.length} changes confirmed, ${failed.length} not\n`);
     expect(confirmed.length).toBeGreaterThan(100);
@@ -124,7 +124,7 @@ describe.runIf(OLD !== "")("a cluster of version 0.1.0", { timeout: 20 * PATIENC
     }
   });
 
-  test("the upgrade is finished: snapshots are made, and a lost node is recovered", async () => {
+  test("after the upgrade is finished, snapshots are taken and a lost node is recovered", async () => {
     expect(await cluster.cli("node2", "upgrade", "finish")).toMatchObject({ code: 0 });
     await cluster.until("all nodes to know the level", async () => {
       const levels = await Promise.all(NODES.map((node) => cluster.status(node)));
@@ -145,7 +145,7 @@ describe.runIf(OLD !== "")("a cluster of version 0.1.0", { timeout: 20 * PATIENC
   });
 });
 
-/** As an operator does it; nobody may notice. */
+/** Switches a node's version as an operator would, and checks that nothing is disrupted. */
 async function change(node: string, to: "old" | "new"): Promise<void> {
   const before = servers();
   const mark = cluster.events.mark();
@@ -156,7 +156,7 @@ async function change(node: string, to: "old" | "new"): Promise<void> {
     await cluster.machine(node).stopProgram(program);
     cluster.machine(node).startProgram(program);
     await cluster.until(
-      `${node} to be one of all after its ${program}`,
+      `${node} to rejoin after restarting its ${program}`,
       () => takesPart(node),
       PATIENCE_MS,
     );
@@ -167,7 +167,7 @@ async function change(node: string, to: "old" | "new"): Promise<void> {
   expectUntouched(mark, before);
 }
 
-/** It knows the cluster, and the others hear it on all links. */
+/** True if the node has quorum, sees all votes, and is reachable on all links. */
 async function takesPart(node: string): Promise<boolean> {
   const other = NODES.find((name) => name !== node);
   const own = await cluster.status(node);
@@ -188,7 +188,7 @@ function expectUntouched(mark: EventPosition, before: readonly Server[]): void {
 
 interface Written {
   readonly confirmed: readonly string[];
-  /** What became of these is not known. */
+  /** The writes whose outcome is unknown. */
   readonly failed: readonly string[];
 }
 
@@ -196,7 +196,7 @@ interface Writer {
   stop(): Promise<Written>;
 }
 
-/** Changes the CIB all the time, by one node after the other. */
+/** Changes the CIB continuously, through each node in turn. */
 function startWriter(): Writer {
   const confirmed: string[] = [];
   const failed: string[] = [];
@@ -238,10 +238,7 @@ async function writeEvents(node: string): Promise<void> {
   }
 }
 
-/**
- * The entry after which a node's snapshot was made; 0: it has none. Its policy-engine is restarted
- * for the look.
- */
+/** Returns the log index of a node's snapshot, or 0 if it has none. Restarts its policy-engine. */
 async function snapshotOf(node: string): Promise<number> {
   const machine = cluster.machine(node);
   await machine.stopProgram("policy-engine");

@@ -1,6 +1,6 @@
 /**
- * Whoever waits for an answer of a server when its node dies connects again as soon as the address
- * has moved.
+ * A client that is waiting for a reply when its server's node dies is reset as soon as the address
+ * has moved, so that it can reconnect.
  */
 import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
@@ -9,10 +9,10 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { KIND, type TestCluster, measured, startTestCluster } from "./testbed/test-cluster.ts";
 
-/** Ten for the figure in the manual. */
+/** The figure in the manual was measured with ten rounds. */
 const ROUNDS = Number(process.env["QUORATE_WAITING_ROUNDS"] ?? "1");
 const PORT = 5_005;
-/** Accepts connections and never answers. The command ends as soon as it listens. */
+/** A server that accepts connections and never answers. It daemonizes once it listens. */
 const SERVE = `
   use Socket;
   socket(my $s, AF_INET, SOCK_STREAM, 0); setsockopt($s, SOL_SOCKET, SO_REUSEADDR, 1);
@@ -39,7 +39,7 @@ async function connect(): Promise<Socket> {
   return client;
 }
 
-/** To all nodes: whichever gets the address will wake it. */
+/** True if all nodes know of the client, so that the address's next owner can reset it. */
 function isKnown({ localPort }: Socket): boolean {
   const bytes = cluster.layout.virtualAddresses[0]!.split(".").map(Number);
   const address = Buffer.from(bytes).toString("hex");
@@ -50,7 +50,7 @@ function isKnown({ localPort }: Socket): boolean {
 }
 
 withNetwork(
-  "a client goes on within 3 s of the address's move",
+  "a waiting client is reset within 3 s of the address's move",
   { timeout: ROUNDS * 180_000 },
   async () => {
     await Promise.all([...cluster.machines.keys()].map(serve));
@@ -59,12 +59,12 @@ withNetwork(
       const node = (await cluster.nodeOf(0))!;
       const client = await connect();
       await cluster.until("the others to know of it", () => Promise.resolve(isKnown(client)));
-      client.once("error", () => undefined); // it is reset
+      client.once("error", () => undefined); // the connection will be reset
       const ended = new Promise<number>((resolve) => {
         client.once("close", () => resolve(Date.now()));
       });
       const mark = cluster.events.mark();
-      await cluster.machine(node).disconnect(); // without power it could not tell its clients either
+      await cluster.machine(node).disconnect(); // like a power loss, this sends clients no FIN
       const endedMs = await ended;
       const started = { type: "resource.started", resource: "server0_address", after: mark };
       const [moved] = await cluster.until("the address to move", async () => {

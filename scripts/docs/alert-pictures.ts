@@ -1,7 +1,7 @@
 /**
- * The pictures in docs/notify.md: a failover as people are told of it. Mail and Slack message are
- * what the notifier makes; only the programs that show them are drawn here. Run by hand, with
- * Chromium on PATH: `node --conditions=@quorate/source scripts/docs/alert-pictures.ts [DIRECTORY]`.
+ * Generates the screenshots of failover alerts in docs/notify.md. The mail and the Slack message
+ * come from the real notifier; only the client windows are mocked up. Run it by hand, with Chromium
+ * on PATH: `node --conditions=@quorate/source scripts/docs/alert-pictures.ts [DIRECTORY]`.
  */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -15,7 +15,7 @@ import { PROJECT } from "./project-files.ts";
 
 const CLUSTER = "pvfs2-ha";
 const AT_MS = Date.UTC(2027, 0, 4, 2, 30, 26, 492);
-/** Of a telephone, and of a channel beside the list of channels. */
+/** The widths in pixels of a phone screen, and of a Slack channel next to the sidebar. */
 const WIDTH = { mail: 390, slack: 640 };
 
 function eventOf(type: "node.lost" | "group.failover-completed", index: number): ClusterEvent {
@@ -77,7 +77,7 @@ function slackPage(events: readonly ClusterEvent[]): string {
   );
 }
 
-/** As Slack reads a text; its entities are those of HTML. */
+/** Renders Slack's mrkdwn as HTML. Its entities are already HTML entities. */
 function mrkdwn(text: string): string {
   return text
     .replaceAll(/<!date\^[^|]*\|[^>]*>/g, "Today 02:30:26")
@@ -95,7 +95,7 @@ function escaped(text: string): string {
   return text.replaceAll("&", "&amp;").replaceAll('"', "&quot;").replaceAll("<", "&lt;");
 }
 
-/** Once for its height, and once for the picture. */
+/** Takes a screenshot. Chromium runs twice: to measure the page's height, then to capture it. */
 function picture(html: string, width: number, file: string): void {
   const directory = mkdtempSync(join(tmpdir(), "quorate-pictures-"));
   try {
@@ -107,14 +107,14 @@ function picture(html: string, width: number, file: string): void {
         stdio: ["ignore", "pipe", "ignore"],
       });
     const height = /<title>(\d+)<\/title>/.exec(chromium("--dump-dom"))?.[1];
-    if (height === undefined) throw new Error("Chromium does not say how high the page is");
+    if (height === undefined) throw new Error("Chromium did not report the height of the page");
     chromium(`--window-size=${width},${height}`, `--screenshot=${file}`);
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
 }
 
-/** It asks nobody anything. As root it starts only without its sandbox. */
+/** Flags that disable prompts and background traffic. As root, Chromium needs `--no-sandbox`. */
 function quiet(directory: string): readonly string[] {
   const flags = ["gpu", "quic", "background-networking", "component-update", "sync"];
   return [

@@ -1,16 +1,16 @@
 /**
- * Rules, decisions and invariants that sources, tests and pages cite stand in the documents, and
- * the simulation checks the invariants that are written down.
+ * Checks that every cited rule, decision and invariant is defined in the docs, and that the
+ * simulation checks the documented invariants.
  */
 import { expect, test } from "vitest";
 import { placeOf, readText, textFiles } from "./project-files.ts";
 
 interface Source {
-  /** As a pattern: what stands before the ids. */
+  /** A pattern for the word that precedes the ids in a citation. */
   readonly name: string;
   readonly page: string;
   readonly id: string;
-  /** Finds each id where it is defined. */
+  /** Matches the definition of an id in `page`. */
   readonly definition: RegExp;
 }
 
@@ -38,10 +38,10 @@ const SOURCES: readonly Source[] = [
   },
 ];
 
-/** A blank, or the end of a line of a comment. */
+/** Matches whitespace, including a line break inside a comment. */
 const GAP = String.raw`\s+(?:(?:\*|//|#)\s+)?`;
 
-/** `3-actions N18 to N20, I23`; each id may have a remark in brackets behind it. */
+/** Matches citations such as `3-actions N18 to N20, I23`. A remark in brackets may follow an id. */
 function citationsOf({ name, id }: Source): RegExp {
   const next = String.raw`(?:${GAP}\([^()]*\))?(?:,|${GAP}(?:and|or|to))${GAP}${id}\b`;
   return new RegExp(String.raw`\b${name}${GAP}(${id}\b(?:${next})*)`, "g");
@@ -51,7 +51,7 @@ function definedIn({ page, definition }: Source): ReadonlySet<string> {
   return new Set([...readText(page).matchAll(definition)].map((match) => match[1] ?? match[2]!));
 }
 
-test.each(SOURCES)("what cites $name finds it in $page", (source) => {
+test.each(SOURCES)("every citation of $name is defined in $page", (source) => {
   const defined = definedIn(source);
   const ids = new RegExp(String.raw`\b${source.id}\b`, "g");
   let count = 0;
@@ -80,7 +80,7 @@ test("a rule is cited with its page", () => {
   expect(places).toEqual([]);
 });
 
-test.each(RULE_PAGES)("rules that %s mentions by their id alone are its own", (name) => {
+test.each(RULE_PAGES)("every bare rule id in %s is defined on that page", (name) => {
   const source = SOURCES.find((one) => one.name === name)!;
   const defined = definedIn(source);
   const elsewhere = SOURCES.map((other) => citationsOf(other).source).join("|");

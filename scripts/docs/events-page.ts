@@ -1,6 +1,6 @@
 /**
- * docs/events.md, made from the catalogue of events. `npm run docs:events` writes it; a test
- * compares.
+ * Generates docs/events.md from the event catalogue. `npm run docs:events` writes the page, and a
+ * test checks that it is current.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -14,17 +14,17 @@ const AT_MS = Date.UTC(2027, 0, 4, 2, 30, 26, 492);
 
 const HEAD = `# Events
 
-Everything that happens in a cluster is an event, kept in its replicated log. \`quorate events\` prints them, \`quorate events
---follow\` waits for more, recipients of the notifier get those that they ask for, and each is on the bus as
-\`quorate.CLUSTER.events.TYPE\`, in CloudEvents 1.0 JSON:
+Everything that happens in a cluster is recorded as an event in its replicated log. \`quorate events\` prints the events,
+and \`quorate events --follow\` waits for new ones. The notifier delivers them to the recipients that subscribe to them, and
+publishes each one on the bus as \`quorate.CLUSTER.events.TYPE\`, in CloudEvents 1.0 JSON:
 
 `;
 const NAMES = `
-- \`id\` is unique for ever, and the same at every delivery: whoever has seen it drops what comes again.
-- The client library has the same event with the short names: its \`type\` is \`${EXAMPLE}\`, and its \`data\` are the
-  \`facts\` here.
+- \`id\` is never reused and is the same in every delivery, so a recipient can drop duplicates by it.
+- The client library uses short names for the same event: its \`type\` is \`${EXAMPLE}\`, and its \`data\` is the
+  \`facts\` object shown here.
 - \`quorate alarm\` raises \`resource.alarm\`, or a type of your own.
-- Facts are texts. Later versions may add some, and types.
+- All facts are strings. Later versions may add facts and event types.
 `;
 
 export function eventsPage(): string {

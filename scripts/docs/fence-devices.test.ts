@@ -1,7 +1,4 @@
-/**
- * The table of docs/fence-devices.md is what a fresh measurement gives: of some cells, as all take
- * minutes.
- */
+/** Re-measures a few cells of the table in docs/fence-devices.md. All cells would take minutes. */
 import { expect, test } from "vitest";
 import type { Setting } from "../fencing-matrix/conditions.ts";
 import { type Agent, measure } from "../fencing-matrix/measure.ts";

@@ -1,6 +1,6 @@
 /**
- * Links of the pages lead to a file, and to a heading that is in it; files that pages and comments
- * name exist. In the npm package, too, which has some of the files only.
+ * Checks that links in the docs point to existing files and headings, and that paths named in docs
+ * and comments exist. Also checks the npm package, which contains only some of the files.
  */
 import { existsSync } from "node:fs";
 import { dirname, join, normalize } from "node:path";
@@ -10,16 +10,16 @@ import { PROJECT, placeOf, readText, textFiles } from "./project-files.ts";
 interface Link {
   readonly place: string;
   readonly from: string;
-  /** Path from the project's folder. */
+  /** The link's target, relative to the project's root. */
   readonly path: string;
   readonly heading: string | null;
 }
 
 const PAGES = textFiles().filter((path) => path.endsWith(".md"));
-/** npm packs these in any case. */
+/** npm always packs these files. */
 const ALWAYS_PACKED = ["README.md", "LICENSE", "package.json"];
 
-/** As long as before, so that places stay right. */
+/** Replaces code with spaces, so that line numbers stay correct. */
 function withoutCode(text: string): string {
   const blank = (code: string): string => code.replaceAll(/[^\n]/g, " ");
   return text.replaceAll(/^ *```[^]*?^ *```|`[^`\n]*`/gm, blank);
@@ -35,7 +35,7 @@ function linksOf(from: string): readonly Link[] {
   });
 }
 
-/** Headings as they are linked to: in small letters, without punctuation. */
+/** Returns a page's heading anchors: lower case, without punctuation. */
 function headingsOf(path: string): ReadonlySet<string> {
   const text = readText(path).replaceAll(/^ *```[^]*?^ *```/gm, "");
   return new Set(
@@ -81,7 +81,7 @@ test("pages that the sources name exist", () => {
   expect(missing).toEqual([]);
 });
 
-test("pages in the npm package link to what is in it", () => {
+test("pages in the npm package link only to files in the package", () => {
   const { files } = JSON.parse(readText("package.json")) as { readonly files: readonly string[] };
   const isPacked = (path: string): boolean =>
     [...ALWAYS_PACKED, ...files].some((packed) => `${path}/`.startsWith(`${packed}/`));

@@ -1,10 +1,12 @@
-/** The build makes all packages, and the programs in bin/ find what it made for them. */
+/**
+ * Checks that the build compiles all packages, and that the launchers in bin/ find their modules.
+ */
 import { existsSync, globSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { PROJECT, readText } from "./project-files.ts";
 
-test("programs of a built checkout have a module", () => {
+test("every launcher in bin/ has a built module", () => {
   const modules = readdirSync(join(PROJECT, "bin")).flatMap((program) =>
     [...readText(join("bin", program)).matchAll(/^find_main \S+ (\S+)$/gm)].map(
       ([, path]) => path!,

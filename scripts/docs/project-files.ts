@@ -1,8 +1,8 @@
-/** The texts of the project, as its tests of itself read them. */
+/** Reads the project's text files, for the tests that check the docs. */
 import { readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 
-/** Made by tools, or not the project's. */
+/** Generated and third-party directories. */
 const LEFT_OUT: ReadonlySet<string> = new Set([
   ".cache",
   ".git",
@@ -15,7 +15,7 @@ const TEXT = /\.(?:conf|md|mjs|proto|service|sh|ts|ya?ml)$/;
 
 export const PROJECT: string = join(import.meta.dirname, "..", "..");
 
-/** Paths from the project's folder, sorted. */
+/** Returns sorted paths, relative to the project's root. */
 export function textFiles(folder = ""): readonly string[] {
   const entries = readdirSync(join(PROJECT, folder), { withFileTypes: true });
   return entries
@@ -32,7 +32,7 @@ export function readText(path: string): string {
   return readFileSync(join(PROJECT, path), "utf8");
 }
 
-/** `file:line`, for messages. */
+/** Formats an offset as `file:line`. */
 export function placeOf(path: string, text: string, index: number): string {
   return `${path}:${text.slice(0, index).split("\n").length}`;
 }

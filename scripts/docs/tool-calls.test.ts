@@ -1,4 +1,4 @@
-/** docs/tool-calls.md has every call of the list. `vitest -u` writes it again. */
+/** Checks that docs/tool-calls.md lists every call. `vitest -u` regenerates the page. */
 import { expect, test } from "vitest";
 import { readCallList } from "../tool-calls/call-list.ts";
 import { findCalls } from "../tool-calls/find-calls.ts";
@@ -31,7 +31,7 @@ test.each([
   { name: "Perl", text: "my $ans = qx{ crm_node -n };", want: "crm_node -n" },
   { name: "a comment", text: "# crm_node -n tells it", want: "" },
   { name: "prose", text: 'log "crm_node failed -n"', want: "" },
-])("calls are found: $name", ({ text, want }) => {
+])("finds calls: $name", ({ text, want }) => {
   const calls = findCalls(text, { tools: TOOLS, aliases: {} });
   expect(calls.map(({ tool, options }) => [tool, ...options].join(" ")).join("\n")).toBe(want);
 });

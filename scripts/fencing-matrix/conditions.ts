@@ -1,7 +1,7 @@
-/** What is measured: a question or an order to a device that has a fault. */
+/** The cases of the fencing matrix: an action on a device under a fault condition. */
 import type { FenceAction } from "@quorate/fencing-gateway";
 
-/** As the table heads its columns. */
+/** These strings are also the column headings of the table. */
 export const CONDITIONS = [
   "works",
   "wrong login",
@@ -20,14 +20,14 @@ export interface Setting {
 }
 
 export interface MeasuredDevice {
-  /** Its agent is in one of these. */
+  /** The directories to search for the device's agent. */
   readonly agentDirectories: readonly string[];
-  /** It feeds node2. */
+  /** The agent's parameters. The device powers node2. */
   readonly parameters: Readonly<Record<string, string>>;
-  /** What its list must name. */
+  /** The entry that the `list` action must return. */
   readonly plug: string;
   hasPower(): boolean;
-  /** It was without power at some time since the measurement began. */
+  /** True if the power was off at any time since the measurement began. */
   wasOff(): boolean;
   close(): Promise<void>;
 }
@@ -36,7 +36,7 @@ export function changesNothing({ action }: Setting): boolean {
   return action === "status" || action === "list" || action === "monitor";
 }
 
-/** What the device is given, if this is what it wants. */
+/** Returns the password to configure: `right`, unless the condition is a wrong login. */
 export function secretFor({ condition }: Setting, right: string): string {
   return condition === "wrong login" ? "wrong" : right;
 }

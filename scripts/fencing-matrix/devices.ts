@@ -1,4 +1,4 @@
-/** One outlet for each measurement, behind each of our own adapters. */
+/** Starts an emulated outlet for a measurement with one of our built-in adapters. */
 import { type MeasuredDevice, type Setting, secretFor } from "./conditions.ts";
 import { LOGIN, type MeasuredPdu, PLUG, type Way, bySsh, byUdp, startPdu } from "./ways.ts";
 
@@ -16,7 +16,7 @@ const ACCESS: Readonly<Record<OwnAgent, (pdu: MeasuredPdu, setting: Setting) => 
     "apc-pdu-ssh": (pdu, setting) => ssh(pdu, "apc", setting),
     "baytech-rpc": (pdu, setting) => ssh(pdu, "baytech", setting),
     async "apc-pdu-hybrid"(pdu, setting) {
-      // The fault is on its first way: the second is there for that
+      // Inject the fault only into SNMP, so that the SSH fallback is exercised
       const [first, second] = await Promise.all([
         snmp(pdu, setting),
         ssh(pdu, "apc", { ...setting, condition: "works" }),

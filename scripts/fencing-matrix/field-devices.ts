@@ -1,6 +1,4 @@
-/**
- * One machine for each measurement, behind agents and plug-ins of the field, as Debian has them.
- */
+/** Starts an emulated device for a measurement with a third-party agent or plug-in from Debian. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -22,18 +20,18 @@ export type FieldAgent = (typeof FIELD_AGENTS)[number];
 const NODE = "node2";
 const PLACE = { ip: "127.0.0.1" };
 
-/** Paths. */
+/** The paths of the external programs. */
 interface Programs {
   readonly ipmitool: string;
   readonly ipmiSim: string;
   readonly snmpget: string;
-  /** Where the agents are. */
+  /** The directories that contain the agents. */
   readonly agentDirectories: readonly string[];
 }
 
 let programs: Promise<Programs | null> | undefined;
 
-/** Null: one cannot be had, and stderr says which package it is in. */
+/** Returns null if a program is unavailable, and names its package on stderr. */
 export function findFieldPrograms(): Promise<Programs | null> {
   programs ??= findPrograms();
   return programs;
@@ -59,7 +57,7 @@ export async function startFieldDevice(
   setting: Setting,
 ): Promise<MeasuredDevice> {
   const found = await findFieldPrograms();
-  if (found === null) throw new Error("the programs for it cannot be had");
+  if (found === null) throw new Error("the Debian programs for this agent are unavailable");
   const dir = mkdtempSync(join(tmpdir(), "quorate-matrix-"));
   switch (agent) {
     case "fence_ipmilan":
@@ -169,7 +167,7 @@ function parametersOf(
         password: secretFor(setting, LOGIN.password),
         ssh: "1",
       };
-      // Its own default is for an ssh of long ago
+      // The agent's default options are for an obsolete ssh
       const ssh_options = "-o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null";
       return { ...PLACE, ...login, ...map, ipport: String(port), ssh_options };
     }

@@ -1,6 +1,6 @@
 /**
- * `npm run fencing-matrix [-- AGENT …]`: measures every cell of these agents, some side by side,
- * and writes the table. Without names all are measured, which takes a quarter of an hour.
+ * `npm run fencing-matrix [-- AGENT …]`: measures every cell of these agents, several in parallel,
+ * and writes the table. Without arguments it measures all agents, which takes 15 minutes.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -10,14 +10,15 @@ import { findFieldPrograms } from "./field-devices.ts";
 import { AGENTS, type Agent, measure } from "./measure.ts";
 import { ACTIONS, type Measurement, PAGE, readOutcome, withMeasurements } from "./page.ts";
 
-/** Most of the time a measurement waits; those of the field start a program for each question. */
+/** Parallelism. Measurements mostly wait, but third-party agents start a process per request. */
 const SIDE_BY_SIDE = { own: 24, field: 10 };
 
 const file = join(import.meta.dirname, "..", "..", PAGE);
 const page = readFileSync(file, "utf8");
 const wanted = process.argv.slice(2);
 const unknown = wanted.filter((name) => !AGENTS.some((agent) => agent === name));
-if (unknown.length > 0) fail(`no ${unknown.join(", ")}; there are ${AGENTS.join(", ")}`);
+if (unknown.length > 0)
+  fail(`unknown agent ${unknown.join(", ")}; choose from ${AGENTS.join(", ")}`);
 const isWanted = (agent: Agent): boolean => wanted.length === 0 || wanted.includes(agent);
 const own = OWN_AGENTS.filter(isWanted);
 const field = AGENTS.filter((agent) => isWanted(agent) && !own.some((one) => one === agent));
@@ -45,7 +46,7 @@ function cellsOf(agents: readonly Agent[]): readonly Cell[] {
   );
 }
 
-/** Null for each cell that could not be measured. */
+/** The result has null for each cell that could not be measured. */
 async function measureAll(
   agents: readonly Agent[],
   sideBySide: number,

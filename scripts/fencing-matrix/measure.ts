@@ -1,6 +1,6 @@
 /**
- * What the fencing-gateway answers about a device with a fault, measured at an outlet whose power
- * is known. An answer that says off of an outlet that is on ends the measurement.
+ * Measures the fencing-gateway's answer for a faulty device, using an outlet whose true power state
+ * is known. Throws if the gateway reports a success that did not happen.
  */
 import { type FenceReply, createFencingCore } from "@quorate/fencing-gateway";
 import { silentLogger, systemClock } from "@quorate/runtime";
@@ -16,7 +16,7 @@ export const OUTCOMES = ["done", "failed", "unknown"] as const;
 export type Outcome = (typeof OUTCOMES)[number];
 
 const ORDER_MS = 120_000;
-/** So long a menu may take where no answer comes; SNMP has limits of its own. */
+/** The action timeout when the device does not answer. SNMP has its own timeouts. */
 const SILENCE = "15s";
 const IS_SILENT: readonly Condition[] = [
   "hangs",
@@ -82,5 +82,5 @@ function check(reply: FenceReply, device: MeasuredDevice, { action, condition }:
     monitor: () => false,
   }[action]();
   if (isWrong)
-    throw new Error(`${action}, ${condition}: said to be done and is not: ${reply.detail}`);
+    throw new Error(`${action}, ${condition}: falsely reported as done: ${reply.detail}`);
 }

@@ -1,5 +1,5 @@
 /**
- * The table of measurements in docs/fence-devices.md: one row where several actions answer alike.
+ * Reads and writes the table in docs/fence-devices.md. Actions with the same outcomes share a row.
  */
 import type { FenceAction } from "@quorate/fencing-gateway";
 import { CONDITIONS, type Setting } from "./conditions.ts";
@@ -46,7 +46,7 @@ function outcomeOf(
   return found.outcome;
 }
 
-/** What the page says; null when it says nothing of it. */
+/** Returns the outcome that the page lists for a cell, or null if it lists none. */
 export function readOutcome(
   page: string,
   { agent, action, condition }: Setting & { readonly agent: Agent },

@@ -1,4 +1,4 @@
-/** What lies between the fencing-gateway and a device, with the fault that is measured. */
+/** The transports between the fencing-gateway and a device, with fault injection. */
 import { type MenuFault, startMenuServer } from "../../integration-tests/peers/menu-server.ts";
 import { type PduEmulator, startPduEmulator } from "../../integration-tests/peers/pdu-emulator.ts";
 import type { PowerMenu } from "../../integration-tests/peers/power-menu.ts";
@@ -7,7 +7,7 @@ import { type Condition, type Setting, changesNothing } from "./conditions.ts";
 
 export const PLUG = 2;
 export const LOGIN = { user: "apc", password: "topsecret" };
-/** Packets without an answer: more than one run of our own adapters sends. */
+/** The number of unanswered packets. It exceeds what our adapters send in one attempt. */
 const SILENT_PACKETS = 5;
 const GARBAGE = Buffer.alloc(40, 0x5a);
 
@@ -21,7 +21,7 @@ export interface MeasuredPdu extends PduEmulator {
   wasOff(): boolean;
 }
 
-/** Two outlets, of which the second is measured. */
+/** Starts a PDU with two outlets. The second is the one that is measured. */
 export async function startPdu({ action, condition }: Setting): Promise<MeasuredPdu> {
   let wasOff = false;
   const pdu = await startPduEmulator({
@@ -34,7 +34,7 @@ export async function startPdu({ action, condition }: Setting): Promise<Measured
   return { ...pdu, hasPower: () => pdu.state()[PLUG] === true, wasOff: () => wasOff };
 }
 
-/** To what speaks SNMP or IPMI. */
+/** Starts a UDP relay to an SNMP or IPMI device. */
 export async function byUdp(
   device: { readonly port: number; hasPower(): boolean },
   setting: Setting,

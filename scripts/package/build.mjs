@@ -1,7 +1,7 @@
-// Makes dist/ of the npm package: all programs, the demo and the client library, compiled from the
-// sources, with the packages they use. `node build.mjs DIR` puts them there instead, for tests and
-// the demo of a checkout: they start in half the time. One build for all of them, so that there is
-// one copy of each module, QuorateError among them.
+// Builds dist/ of the npm package: all executables, the demo and the client library, bundled with
+// their dependencies. `node build.mjs DIR` writes to DIR instead, for the tests and the demo of a
+// checkout, because bundles start twice as fast. A single build for all entries ensures one copy of
+// each module, including QuorateError.
 import { rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -14,10 +14,7 @@ import { writeManPages } from "./man-pages.mjs";
 const projectDir = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 const dist = process.argv[2] ?? join(projectDir, "dist");
 const CLIENT = "libs/client/src/index.ts";
-/**
- * Names of files in dist/. Threads are loaded by the names of their modules, from beside the
- * program.
- */
+/** The file names in dist/. Worker threads are loaded by these names, from the same directory. */
 const ENTRIES = {
   client: CLIENT,
   quorate: "services/quorate/src/main.ts",
@@ -43,16 +40,17 @@ const bundle = await rolldown({
   input: ENTRIES,
   platform: "node",
   resolve: { conditionNames: ["@quorate/source", "node", "import", "default"] },
-  // lmdb finds its native part from where it is installed; net-snmp does not work in strict mode,
-  // which every ES module is in. The last two are native parts of ssh2, which goes on without them
+  // lmdb locates its native addon relative to its installation. net-snmp fails in strict mode,
+  // which all ES modules use. The last two are optional native addons of ssh2
   external: ["lmdb", "net-snmp", "cpu-features", /sshcrypto\.node$/],
   plugins: [directImports({ projectDir })],
-  transform: { define: { "import.meta.main": "false" } }, // the demo's peers are programs only in a checkout
+  // the demo's fake peers run standalone only in a checkout
+  transform: { define: { "import.meta.main": "false" } },
 });
 rmSync(dist, { recursive: true, force: true });
 const { output } = await bundle.write({
   dir: dist,
-  // Each thread keeps the text of its modules, with two bytes for each character if one needs them
+  // Each thread keeps its modules' source in memory, and one non-ASCII character doubles the size
   charset: "ascii",
   comments: false,
   entryFileNames: "[name].js",
@@ -68,7 +66,11 @@ writeFileSync(
 );
 if (process.argv[2] === undefined) writeManPages({ projectDir, dist });
 
-/** The folder of a module's package: its shared file is found again by that name in a stack trace. @param {string} module */
+/**
+ * Returns the name of a module's package. Shared chunks are named after it, to make stack traces
+ * readable.
+ * @param {string} module
+ */
 function packageOf(module) {
   return (
     /\/(?:libs|services|node_modules\/@[^/]+|node_modules)\/([^/@]+)\/(?!.*node_modules)/.exec(

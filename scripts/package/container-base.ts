@@ -1,4 +1,4 @@
-/** A minimal Debian for container images, without what nobody reads in a container. */
+/** Builds a minimal Debian base for container images, without documentation or locales. */
 import { spawnSync } from "node:child_process";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,7 +9,7 @@ const SOURCES = `deb ${MIRROR} bookworm main
 deb ${MIRROR} bookworm-updates main
 deb ${MIRROR}-security bookworm-security main
 `;
-/** Folders whose content goes, and stays away when packages are installed. */
+/** Directories that are emptied, and excluded from later package installations. */
 const UNREAD = [
   "usr/share/doc",
   "usr/share/info",
@@ -18,14 +18,14 @@ const UNREAD = [
   "usr/share/lintian",
 ];
 const UNNEEDED = [...UNREAD, "var/cache/apt", "var/lib/apt/lists", "var/log"];
-/** debootstrap copies them from the machine that it runs on. */
+/** Files that debootstrap copies from the build host. */
 const FOREIGN = ["etc/hostname", "etc/resolv.conf"];
 const LIMIT_MS = 10 * 60_000;
 
 /**
- * Makes its files in a folder of `work`, from the archive of a minimal Debian or with debootstrap.
- * Needs root. Returns the folder.
- * @throws Error with the end of what a program said.
+ * Builds the root file system under `work`, from the archive `debian` or with debootstrap, and
+ * returns its directory. Needs root.
+ * @throws Error with the end of the failed command's output.
  */
 export async function makeBase(work: string, debian: string | undefined): Promise<string> {
   const archive = debian ?? join(work, "debian.tar");
@@ -35,7 +35,7 @@ export async function makeBase(work: string, debian: string | undefined): Promis
   run("tar", ["--extract", "--numeric-owner", "--file", archive, "--directory", root]);
   writeFileSync(join(root, "etc/apt/sources.list"), SOURCES);
   const paths = UNREAD.map((folder) => `path-exclude /${folder}/*\n`).join("");
-  // Licences must stay
+  // Keep the licence files
   const kept = "path-include /usr/share/doc/*/copyright\n";
   writeFileSync(join(root, "etc/dpkg/dpkg.cfg.d/container"), `${paths}${kept}force-unsafe-io\n`);
   for (const folder of UNNEEDED) empty(join(root, folder));
@@ -46,7 +46,7 @@ export async function makeBase(work: string, debian: string | undefined): Promis
   return root;
 }
 
-/** Copyrights stay: they must go with the programs. */
+/** Deletes all files except the copyright files, which must ship with the programs. */
 function empty(folder: string): void {
   run("find", [folder, "-type", "f", "!", "-name", "copyright", "-delete"]);
 }

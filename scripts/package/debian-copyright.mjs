@@ -1,15 +1,18 @@
-// /usr/share/doc/quorate/copyright: what Debian wants to know of every file in its packages.
+// Generates /usr/share/doc/quorate/copyright, which Debian requires in every package.
 import { readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { readPackage } from "./dependencies.mjs";
 
 const RULE = "-".repeat(80);
-/** Debian has this text on every machine, and wants no copies of it. */
+/** The Apache licence text. Debian ships it on every machine, and its policy forbids copies. */
 const APACHE =
   /^[ \t#*]*Apache License\s+Version 2\.0, January 2004[^]*?END OF TERMS AND CONDITIONS/gm;
 const REFERENCE = "The Apache License 2.0 is in /usr/share/common-licenses/Apache-2.0.";
 
-/** @param {{ projectDir: string, dependencies: readonly string[] }} options its folders */
+/**
+ * `dependencies` lists the directories of the runtime dependencies.
+ * @param {{ projectDir: string, dependencies: readonly string[] }} options
+ */
 export function debianCopyright({ projectDir, dependencies }) {
   const read = (/** @type {string} */ file) => readFileSync(join(projectDir, file), "utf8");
   const others = dependencies.map((folder) => licenceOf(join(projectDir, folder)));

@@ -1,6 +1,6 @@
-// `npm run package`: makes quorate_VERSION_ARCHITECTURE.deb from the files of the npm package, with
-// the packages and the Node.js that they need. The same sources make the same bytes.
-// `--version V` gives it another version, to try upgrades; `--to DIR` puts it elsewhere.
+// `npm run package`: builds quorate_VERSION_ARCHITECTURE.deb from the files of the npm package,
+// their dependencies and Node.js. The build is reproducible. `--version V` overrides the version,
+// to test upgrades; `--to DIR` sets the output directory.
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import {
@@ -29,12 +29,12 @@ const projectDir = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 const scripts = join(projectDir, "scripts", "package", "debian");
 const MAINTAINER = "The Quorate authors <maintainers@quorate.invalid>";
 const ARCHITECTURES = { x64: "amd64", arm64: "arm64" };
-/** Where dpkg puts the files. Each installed version is a folder of links to them: see postinst. */
+/** The directory that dpkg installs into. postinst hard-links it into a directory per version. */
 const PAYLOAD = "usr/lib/quorate-package";
 const DOCUMENTS = "usr/share/doc/quorate";
 /**
- * Native parts for other versions of Node.js or another C library, what only builds them, and
- * hidden files that authors packed by mistake. The licences of what was built stay.
+ * Files to omit: addons for other Node.js versions or C libraries, their build inputs, and hidden
+ * files that were packed by mistake. The licences of compiled code are kept.
  */
 const UNUSED = [
   /(?<!\.napi\.glibc|\/linux_\w+\/koffi)\.node$/,
@@ -51,7 +51,8 @@ const UNUSED = [
 const { values } = parseArgs({ options: { version: { type: "string" }, to: { type: "string" } } });
 const version = values.version ?? readPackage(projectDir).version;
 const architecture = ARCHITECTURES[/** @type {keyof typeof ARCHITECTURES} */ (process.arch)];
-if (architecture === undefined) throw new Error(`there is no Node.js for ${process.arch} in it`);
+if (architecture === undefined)
+  throw new Error(`no Node.js build is available for ${process.arch}`);
 const debianVersion = toDebianVersion(version);
 const epoch = process.env.SOURCE_DATE_EPOCH ?? output("git", ["log", "-1", "--format=%ct"]);
 const work = mkdtempSync(join(tmpdir(), "quorate-deb-"));
@@ -112,7 +113,7 @@ function makeDocuments(dependencies) {
   }
 }
 
-/** What other programs look for in places of their own. */
+/** Adds the files that belong at system paths: units, completions, overrides and launchers. */
 function makePlaces() {
   const units = join(projectDir, "deploy", "systemd");
   for (const unit of readdirSync(units)) {
@@ -151,7 +152,7 @@ function makeControl() {
   }
 }
 
-/** Whatever the mask of this process and the checkout's files are. */
+/** Normalizes file modes, so that they depend on neither the umask nor the checkout. */
 function setModes() {
   for (const entry of readdirSync(root, { recursive: true, withFileTypes: true })) {
     const path = join(entry.parentPath, entry.name);
@@ -181,7 +182,7 @@ function digestOf(file, kind) {
 }
 
 /**
- * What a program prints.
+ * Runs a command and returns its output.
  * @param {string} command @param {string[]} args @param {NodeJS.ProcessEnv} [more]
  */
 function output(command, args, more = {}) {

@@ -1,6 +1,6 @@
-// The types of the client library as one file without imports, so that a program needs no other
-// package to compile against it. Works on this project's kind of source: isolated declarations, and
-// index files that list names.
+// Bundles the client library's types into one file without imports, so that users need no other
+// package to compile against it. Relies on this project's conventions: isolated declarations, and
+// index files that list their exports.
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { isolatedDeclarationSync } from "rolldown/experimental";
@@ -14,7 +14,10 @@ import { parseSync } from "rolldown/utils";
  *  Map<string, Origin> }} Module
  */
 
-/** What `entry` exports, with all that it speaks of. @param {{ entry: string, projectDir: string }} options */
+/**
+ * Returns the declarations that `entry` exports, and all that they reference.
+ * @param {{ entry: string, projectDir: string }} options
+ */
 export function bundleDeclarations({ entry, projectDir }) {
   /** @type {Map<string, Module>} */
   const modules = new Map();
@@ -33,7 +36,7 @@ export function bundleDeclarations({ entry, projectDir }) {
     const { declarations, imports, exports } = read(file);
     if (declarations.has(name)) return { file, name };
     const next = exports.get(name) ?? imports.get(name);
-    if (next === undefined) return null; // a type of the language, a parameter, a property
+    if (next === undefined) return null; // a built-in type, a parameter or a property
     const found = findDeclaration(next.file, next.name);
     if (found === null) throw new Error(`${file}: ${next.name} is not declared in ${next.file}`);
     return found;
@@ -88,7 +91,7 @@ function readModule(file, projectDir) {
           typeOnly: node.exportKind === "type",
         });
     } else if (node.type === "ExportNamedDeclaration" && node.declaration === null) {
-      // `export {}` stands where a module has declarations of its own: it names nothing new
+      // The compiler emits `export {}` for modules with private declarations; it exports nothing
     } else if ("declaration" in node || "id" in node) {
       const declaration = node.declaration ?? node;
       const name = declaration.id?.name ?? declaration.declarations[0].id.name;
@@ -109,7 +112,10 @@ function readModule(file, projectDir) {
   return module;
 }
 
-/** The file that an import means; null when it is no part of this project. @param {string} from @param {string} source @param {string} projectDir */
+/**
+ * Resolves an import to a file, or to null if it is outside this project.
+ * @param {string} from @param {string} source @param {string} projectDir
+ */
 function resolve(from, source, projectDir) {
   if (source.startsWith(".")) return join(dirname(from), source);
   const name = /^@quorate\/([a-z-]+)$/.exec(source)?.[1];
@@ -124,7 +130,10 @@ function commentBefore(start, comments, code) {
   return comment === undefined ? "" : `${code.slice(comment.start, comment.end)}\n`;
 }
 
-/** Every identifier below a node: those that are no types find no declaration. @param {unknown} node @returns {Set<string>} */
+/**
+ * Collects every identifier below a node. Non-types are harmless: they match no declaration.
+ * @param {unknown} node @returns {Set<string>}
+ */
 function namesIn(node) {
   /** @type {Set<string>} */
   const names = new Set();

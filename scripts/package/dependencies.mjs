@@ -1,8 +1,11 @@
-// The packages that a package needs at run time, as npm has put them into node_modules.
+// Finds the runtime dependencies of a package in node_modules.
 import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 
-/** Packages for other platforms are not there, and none of them. @param {string} projectDir */
+/**
+ * Skips optional dependencies that are not installed, such as those for other platforms.
+ * @param {string} projectDir
+ */
 export function dependencyFolders(projectDir) {
   /** @type {Set<string>} */
   const found = new Set();
@@ -27,7 +30,10 @@ export function readPackage(folder) {
   return JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
 }
 
-/** As Node.js looks for it. @param {string} name @param {string} from @param {string} top */
+/**
+ * Resolves a package as Node.js does.
+ * @param {string} name @param {string} from @param {string} top
+ */
 function resolvePackage(name, from, top) {
   for (let at = from; at.startsWith(top); at = dirname(at)) {
     const place = join(at, "node_modules", name);

@@ -1,20 +1,24 @@
-// Imports from a package of the project become imports from the files that define the names. Else
-// whoever needs one name of a package loads all that any program needs of it, for the bundler puts
-// modules into files by what imports them, and an index.ts imports all. A plug-in for rolldown.
+// A rolldown plug-in that rewrites imports of our own packages into imports of the files that
+// define each name. The bundler groups modules by their importers, and an index.ts imports
+// everything. So without this, importing one name would load every module of that package that any
+// executable uses.
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
 const IMPORT = /^import \{([^}]*)\} from "(@quorate\/[^"]+)";/gm;
 const EXPORT = /^export \{([^}]*)\} from "(\.[^"]+)";/gm;
 
-/** @typedef {{ from: string, file: string }} Definition the name in the file that has it */
+/** @typedef {{ from: string, file: string }} Definition a name and the file that defines it */
 
 /** @param {{ projectDir: string }} options @returns {import("rolldown").Plugin} */
 export function directImports({ projectDir }) {
   /** @type {Map<string, Map<string, Definition>>} */
   const known = new Map();
 
-  /** By the names that a package exports. @param {string} name @returns {Map<string, Definition>} */
+  /**
+   * Maps each export of a package to its definition.
+   * @param {string} name @returns {Map<string, Definition>}
+   */
   function definitionsOf(name) {
     const definitions = known.get(name) ?? readDefinitions(name);
     known.set(name, definitions);
@@ -53,7 +57,7 @@ export function directImports({ projectDir }) {
   };
 }
 
-/** `a, type B, c as d`, without the types. @param {string} names */
+/** Parses a list such as `a, type B, c as d`, and omits the types. @param {string} names */
 function wordsOf(names) {
   return names
     .split(",")

@@ -1,7 +1,7 @@
 /**
  * `npm run images`: builds the images of deploy/containers/Containerfile from the files of the
- * Debian package, and prints their sizes. Without `--base` they stand on a minimal Debian made with
- * debootstrap, or that of the archive `--debian FILE`, so no registry is needed.
+ * Debian package, and prints their sizes. Without `--base`, the base is a minimal Debian from
+ * debootstrap or from the archive `--debian FILE`, so no registry is needed.
  */
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync } from "node:fs";
@@ -10,7 +10,7 @@ import { join } from "node:path";
 import { readToolOptions } from "../tool-options.ts";
 import { makeBase } from "./container-base.ts";
 
-/** Targets of the Containerfile that are images of their own. */
+/** The targets of the Containerfile that are published as images. */
 const TARGETS = [
   "quorate",
   "quorate-agents",
@@ -23,7 +23,7 @@ const TARGETS = [
 ] as const;
 const BASE = "quorate-base:bookworm";
 const MEGABYTE = 1_000_000;
-/** Downloads from a slow mirror are the longest part. */
+/** The timeout per step. Downloads from a slow mirror take longest. */
 const STEP_MS = 30 * 60_000;
 const ASK_MS = 20_000;
 
@@ -37,7 +37,8 @@ const options = readToolOptions({
   version: { type: "string" },
 });
 const unknown = (options.only ?? []).filter((name) => !TARGETS.some((target) => target === name));
-if (unknown.length > 0) fail(`no image ${unknown.join(", ")}; there are ${TARGETS.join(", ")}`);
+if (unknown.length > 0)
+  fail(`unknown image ${unknown.join(", ")}; choose from ${TARGETS.join(", ")}`);
 const wanted = TARGETS.filter((target) => options.only?.includes(target) ?? true);
 const manifest = readFileSync(join(projectDir, "package.json"), "utf8");
 const version = options.version ?? (JSON.parse(manifest) as { version: string }).version;
@@ -80,7 +81,7 @@ async function ownBase(): Promise<string> {
   const known = spawnSync(engine, ["image", "inspect", BASE], { timeout: STEP_MS });
   if (known.status === 0) return BASE;
   if (process.getuid?.() !== 0) {
-    throw new Error("only root can make a Debian with debootstrap: or give --base debian:12-slim");
+    throw new Error("debootstrap needs root: run as root, or pass --base debian:12-slim");
   }
   const root = await makeBase(work, options.debian);
   const archive = join(work, "base.tar");
@@ -89,7 +90,7 @@ async function ownBase(): Promise<string> {
   return BASE;
 }
 
-/** What the Containerfile copies. */
+/** Creates the build context, with the files that the Containerfile copies. */
 function makeContext(): void {
   const context = join(work, "context");
   mkdirSync(context);
@@ -106,11 +107,12 @@ function makeContext(): void {
 
 function build(target: string, base: string): void {
   process.stderr.write(`Building ${imageOf(target)} ...\n`);
-  const format = engine.endsWith("podman") ? ["--format", "docker"] : []; // or it drops health checks
+  // podman's default format drops health checks
+  const format = engine.endsWith("podman") ? ["--format", "docker"] : [];
   const args = ["--build-arg", `BASE=${base}`, "--build-arg", `VERSION=${version}`];
   const file = ["--file", join(sources, "Containerfile")];
   const names = ["--target", target, "--tag", imageOf(target)];
-  // The network of the machine, as an engine without a bridge has no other
+  // Use the host network, because the engine may have no bridge
   run([
     engine,
     "build",
@@ -124,7 +126,7 @@ function build(target: string, base: string): void {
   ]);
 }
 
-/** Its output is shown when it fails. */
+/** Runs a command, and throws with the end of its output if it fails. */
 function run([command = "", ...args]: readonly string[]): void {
   const done = spawnSync(command, args, {
     encoding: "utf8",

@@ -1,5 +1,5 @@
-// The licence texts of the packages whose code is part of the npm package: nearly every licence
-// asks for them.
+// Collects the licence texts of the packages that are bundled into the npm package, as almost every
+// licence requires.
 import { readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 
@@ -10,7 +10,7 @@ const RULE = "=".repeat(80);
 /** @param {readonly string[]} modules paths of all files of the bundle @returns {string} */
 export function licenceTexts(modules) {
   const packages = Map.groupBy(modules, (module) => PACKAGE_FOLDER.exec(module)?.[0] ?? "");
-  packages.delete(""); // our own
+  packages.delete(""); // our own modules
   const sections = [...packages]
     .map(([folder, files]) => licenceOf(folder, files))
     .toSorted((a, b) => (a.title < b.title ? -1 : 1));
@@ -32,7 +32,10 @@ function licenceOf(folder, modules) {
   return { title: `${name} ${version}, ${license}`, text: texts.join("\n\n") };
 }
 
-/** What stands at the head of source files, each text once. @param {readonly string[]} modules */
+/**
+ * Returns the distinct copyright headers of source files.
+ * @param {readonly string[]} modules
+ */
 function copyrightComments(modules) {
   const heads = modules.map(
     (module) => /^(\/\/.*\n)+/.exec(readFileSync(module, "utf8"))?.[0] ?? "",

@@ -1,5 +1,6 @@
-// Manual pages of the npm package: `man quorate`, and `man ocf_quorate_PVFS2` and the like, which
-// agents of Pacemaker have too. What they say is what the agents and the command say of themselves.
+// Generates the man pages of the npm package: `man quorate`, and one per agent such as `man
+// ocf_quorate_PVFS2`, as is usual for OCF agents. The text comes from the agents' metadata and the
+// command's help.
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -7,7 +8,7 @@ import { parseXml } from "@rgrove/parse-xml";
 
 /** @typedef {import("@rgrove/parse-xml").XmlElement} XmlElement */
 
-/** @param {{ projectDir: string, dist: string }} folders `dist` has the command already. */
+/** @param {{ projectDir: string, dist: string }} folders `dist` must contain the built command */
 export function writeManPages({ projectDir, dist }) {
   const { version } = JSON.parse(readFileSync(join(projectDir, "package.json"), "utf8"));
   const agents = join(projectDir, "deploy", "ocf", "quorate");
@@ -153,7 +154,7 @@ function isRequired({ attributes }) {
   return ["1", "true", "yes"].includes(attributes["required"] ?? "");
 }
 
-/** As text of troff: nothing in it is a request. @param {string} text */
+/** Escapes text for troff, so that none of it is read as a request. @param {string} text */
 function escaped(text) {
   return text
     .replaceAll("\\", "\\e")

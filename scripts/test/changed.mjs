@@ -1,4 +1,4 @@
-// Decides which tests a set of changed files can affect. In doubt it selects more.
+// Decides which tests a set of changed files can affect. It errs towards selecting more.
 
 /**
  * @typedef {object} Project

@@ -36,7 +36,7 @@ export function countSeeds(output) {
   return { ...NO_TESTS, passed: Number(seeds) - Number(failed), failed: Number(failed) };
 }
 
-/** The cases of the bare machine. @param {string} output @returns {Counts} */
+/** Counts the cases of the suite `bare-machine`. @param {string} output @returns {Counts} */
 export function countCases(output) {
   const [, passed = 0, failed = 0] = lastMatch(output, /^bare machine: (\d+) passed, (\d+) f/gm);
   return { ...NO_TESTS, passed: Number(passed), failed: Number(failed) };

@@ -1,11 +1,11 @@
-/** The test runner repeats at its end why a suite failed. */
+/** Tests the failure summary that the test runner prints at the end. */
 import { expect, test } from "vitest";
 import { whyItFailed } from "./failures.mjs";
 
 const RED = "\u001b[31m";
 const PLAIN = "\u001b[39m";
 
-test("failed tests are found in coloured output, and before a later run that passed", () => {
+test("finds failed tests in coloured output, even if a later run passed", () => {
   const lines = [
     " ✓ src/a.test.ts",
     `${RED}⎯⎯⎯⎯⎯⎯⎯${PLAIN}${RED} Failed Tests 1 ${PLAIN}${RED}⎯⎯⎯⎯⎯⎯⎯${PLAIN}`,

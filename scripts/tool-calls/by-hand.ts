@@ -1,6 +1,6 @@
 /**
- * What `find-calls.ts` cannot know by itself about the callers of Pacemaker's tools, with the
- * reason.
+ * Manually maintained facts, each with a reason, about callers of Pacemaker's tools that
+ * `find-calls.ts` cannot derive.
  */
 
 export const TOOLS = [
@@ -30,7 +30,7 @@ export const TOOLS = [
   "stonith_admin",
 ] as const;
 
-/** Debian's packages, with the folders in them that hold no program of theirs: texts and tests. */
+/** The Debian packages to scan. `NO_PROGRAMS` matches their docs and tests, which are skipped. */
 export const PACKAGES = [
   "cluster-glue",
   "crmsh",
@@ -45,15 +45,15 @@ export const PACKAGES = [
 export const NO_PROGRAMS: RegExp =
   /\/share\/(?:doc|man|lintian|crmsh\/tests|resource-agents)\/|\/reports\/messages\.py$|\/usage\.py$|\/crm\.conf$/;
 
-/** Functions and constants that stand for the beginning of a call, or for options. */
+/** Functions and constants that expand to the start of a call, or to options. */
 export const ALIASES: Readonly<Record<string, readonly string[]>> = {
-  // ocf-shellfuncs chooses by the feature set that the cluster tells
+  // ocf-shellfuncs picks one of these by the cluster's feature set
   ocf_promotion_score: ["crm_attribute -p", "crm_master -l reboot"],
   crm_mon_no_validation: ["crm_mon"],
   crm_master_reboot: ["crm_master -N node -l reboot"],
   "${OCF_RESKEY_delay}": ["-d 5s"],
   $XMLOPT: ["--output-as=xml", "--as-xml"],
-  // mysql-common.sh defines them for mysql and mariadb
+  // mysql-common.sh defines these for the mysql and mariadb agents
   $CRM_ATTR: ["crm_attribute -N node"],
   $CRM_ATTR_REPL_INFO: ["crm_attribute --type crm_config --name name -s id"],
   "${CRM_ATTR_REPL_INFO}": ["crm_attribute --type crm_config --name name -s id"],
@@ -77,11 +77,11 @@ export interface Told {
   readonly calls: readonly string[];
 }
 
-/** Calls that no line of a program has as a whole. */
+/** Calls that are assembled in several steps, so that no single source line contains them. */
 export const COMPOSED: readonly Told[] = [
   {
     caller: "prometheus-hacluster-exporter/ha_cluster_exporter",
-    why: "a binary; its sources have these",
+    why: "it is a binary; these calls are from its source",
     calls: ["crm_mon -X --inactive", "cibadmin --query --local"],
   },
   {
@@ -110,7 +110,7 @@ export const COMPOSED: readonly Told[] = [
   },
   {
     caller: "resource-agents/azure-events",
-    why: "a function gives the last option",
+    why: "a function supplies the last option",
     calls: [
       "crm_attribute --name NAME --update VALUE --type crm_config",
       "crm_attribute --name NAME --update VALUE --node NODE",
@@ -127,7 +127,7 @@ export const COMPOSED: readonly Told[] = [
   },
   {
     caller: "crmsh/cmd_status.py",
-    why: "a table has an option for each word of the user",
+    why: "a table maps each subcommand to an option",
     calls: [
       "crm_mon -1 -r",
       "crm_mon -1 -n",
@@ -218,7 +218,7 @@ export const COMPOSED: readonly Told[] = [
   },
   {
     caller: "crmsh/ui_site.py",
-    why: "a table has the options for each word of the user",
+    why: "a table maps each subcommand to options",
     calls: [
       "crm_ticket -t ID -g",
       "crm_ticket --force -t ID -g",
@@ -289,7 +289,7 @@ export const COMPOSED: readonly Told[] = [
   },
 ];
 
-/** What looks like a call. */
+/** Text that looks like a call but is not one. */
 export const NOT_CALLS: readonly Told[] = [
   {
     caller: "drbd-utils/drbd-attr",
@@ -301,7 +301,7 @@ export const NOT_CALLS: readonly Told[] = [
   { caller: "pcs/cluster.py", why: "a comment", calls: ["crm_node -R"] },
   {
     caller: "pcs/live.py",
-    why: "looked for in the help, or the beginning of a call that is told as a whole",
+    why: "searched for in the help text, or the start of a call that COMPOSED lists",
     calls: [
       "crm_resource --digests",
       "crm_resource --validate --output-as xml --class CLASS --agent AGENT",
@@ -326,7 +326,7 @@ export const NOT_CALLS: readonly Told[] = [
   },
   ...["azure-events", "azure-events-az"].map((file) => ({
     caller: `resource-agents/${file}`,
-    why: "a function gives the last option, which is told by hand",
+    why: "a function supplies the last option; COMPOSED lists the full calls",
     calls: [
       "crm_attribute --name NAME --delete",
       "crm_attribute --name NAME --query --quiet --default VALUE",
@@ -335,22 +335,22 @@ export const NOT_CALLS: readonly Told[] = [
   })),
   ...["crm-fence-peer.9.sh", "crm-unfence-peer.9.sh"].map((file) => ({
     caller: `drbd-utils/${file}`,
-    why: "the operation is in a variable, and told by hand",
+    why: "the operation is in a variable; COMPOSED lists the full calls",
     calls: ["cibadmin -o constraints -X XML"],
   })),
   {
     caller: "crmsh/cibconfig.py",
-    why: "the beginning of a call that is told as a whole",
+    why: "the start of a call that COMPOSED lists",
     calls: ["cibadmin -p", "crm_diff --no-version"],
   },
   {
     caller: "crmsh/ui_cib.py",
-    why: "the beginning of a call that is told as a whole",
+    why: "the start of a call that COMPOSED lists",
     calls: ["crm_shadow -b"],
   },
   {
     caller: "pcs/resource.py",
-    why: "the beginning of a call that is told as a whole",
+    why: "the start of a call that COMPOSED lists",
     calls: ["cibadmin -o resources -D --xpath", "crm_resource -r ID"],
   },
 ];

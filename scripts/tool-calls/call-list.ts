@@ -1,8 +1,8 @@
-/** The list of calls: `calls.json` beside this file. The key is a call as it is typed. */
+/** Reads and writes the list of tool calls in `calls.json`. Each key is a command line. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** For each call, the files that make it: `package/file`. */
+/** Maps each call to the files that make it, as `package/file`. */
 export type CallList = Readonly<Record<string, readonly string[]>>;
 
 const FILE = join(import.meta.dirname, "calls.json");

@@ -1,27 +1,27 @@
 /**
- * Finds calls of Pacemaker's tools in the text of a program: shell, Perl, Python or Ruby. Only
- * facts come out, the tool and its options. Pure. What is put together elsewhere in a program is
- * not seen here: `by-hand.ts` has it.
+ * Finds calls of Pacemaker's tools in shell, Perl, Python or Ruby source. Only the tool and its
+ * options are extracted. Pure. Calls that are assembled in several steps are not found;
+ * `known-callers.ts` lists them.
  */
 import { type Spelled, optionsOf } from "./options.ts";
 
 export interface FoundCall {
   readonly tool: string;
-  /** Each option as it is typed, with a word for its value: `-N NODE`, `--node=NODE`. */
+  /** Each option as written, with a placeholder for its value: `-N NODE`, `--node=NODE`. */
   readonly options: readonly string[];
 }
 
 export interface Reading {
   readonly tools: readonly string[];
-  /** Functions and constants that stand for a call, with what they stand for. */
+  /** Maps functions and constants to the calls that they expand to. */
   readonly aliases: Readonly<Record<string, readonly string[]>>;
 }
 
-/** Values that say what a call does. Others are the caller's own. */
+/** Values that change what a call does, and so are kept. Others become placeholders. */
 const TELLING =
   /^(?:reboot|forever|nodes|status|state|crm_config|configuration|resources|constraints|xml|text|-)$/;
 const OPTION = /^--?[\w!$?][\w-]*(?:=|$)/;
-/** Ends a command in a shell. */
+/** Matches the end of a shell command. */
 const END = /^(?:[|;&<>)`}\n]|\d>)/;
 
 export function findCalls(text: string, { tools, aliases }: Reading): readonly FoundCall[] {
@@ -29,7 +29,7 @@ export function findCalls(text: string, { tools, aliases }: Reading): readonly F
   const name = new RegExp(`(?<![\\w.-])(${tools.join("|")})(?![\\w.-])`, "g");
   return [...code.matchAll(name)].flatMap(({ 1: tool = "", index }) => {
     const words = wordsAfter(code, { start: index, end: index + tool.length });
-    // `$options -n NAME`: what stands first is not known here
+    // Skip a leading variable, as in `$options -n NAME`, because its value is unknown
     if (words[0]?.startsWith("$") === true) words.shift();
     const isCall = words[0] !== undefined && OPTION.test(words[0]);
     return isCall ? [{ tool, options: typedOptions(words, optionsOf(tool)) }] : [];
@@ -40,7 +40,7 @@ function withoutComments(text: string): string {
   return text.replaceAll(/\\+\n\s*/g, " ").replaceAll(/^\s*#.*$/gm, "");
 }
 
-/** Variables of shell and Perl that begin with a tool, and aliases, are replaced by what they are. */
+/** Expands aliases, and shell and Perl variables whose value starts with a tool. */
 function expanded(text: string, tools: readonly string[], aliases: Reading["aliases"]): string {
   const definition = new RegExp(
     `^\\s*(?:my\\s+\\$)?(\\w+)\\s*=\\s*"?([\\w$\{}/]*\\b(?:${tools.join("|")})\\b[^"\\n;]*)"?;?\\s*$`,
@@ -77,7 +77,7 @@ function wordsAfter(code: string, { start, end }: Place): string[] {
   return shellWords(code, isQuoted ? end + 1 : end, isQuoted ? "" : quoteAround(code, start));
 }
 
-/** The rest of a list of strings, as Python and Ruby start programs. */
+/** Parses the rest of an argument list, in the form that Python and Ruby use to start programs. */
 function listWords(code: string, from: number): string[] {
   const words: string[] = [];
   const element =
@@ -90,7 +90,7 @@ function listWords(code: string, from: number): string[] {
   return words;
 }
 
-/** The quote in which a place stands; empty: in none that matters to a shell. */
+/** Returns the quote character that encloses position `at`, or "" if none matters. */
 function quoteAround(code: string, at: number): string {
   const line = code.slice(code.lastIndexOf("\n", at) + 1, at);
   const isShell = /\$\(|`|^\s*(?:if|\$)/.test(line);

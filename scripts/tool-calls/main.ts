@@ -1,7 +1,7 @@
 /**
- * `npm run tool-calls`: finds in Debian's packages who calls Pacemaker's tools, and how, and
- * compares it with the list that the tests and docs/tool-calls.md go by. `--write` renews the list.
- * Nothing is installed: the packages are unpacked in `.cache`.
+ * `npm run tool-calls`: scans Debian's packages for calls of Pacemaker's tools, and compares them
+ * with the list behind the tests and docs/tool-calls.md. `--write` updates the list. Nothing is
+ * installed: the packages are unpacked in `.cache`.
  */
 import { existsSync, lstatSync, readFileSync, readdirSync } from "node:fs";
 import { basename, join } from "node:path";
@@ -18,7 +18,7 @@ const found = new Map<string, Set<string>>();
 for (const name of PACKAGES) {
   const home = join(CACHE, name);
   if (!existsSync(home)) {
-    process.stderr.write(`${name} is downloaded\n`);
+    process.stderr.write(`Downloading ${name}\n`);
     await unpackDebianPackage(name, home);
   }
   readPackage(name, home);
@@ -61,8 +61,7 @@ function compare(known: CallList, now: CallList): void {
     ...[...before].filter((line) => !after.has(line)).map((line) => `gone  ${line}`),
   ];
   const count = `${Object.keys(now).length} calls of ${PACKAGES.length} packages`;
-  const advice =
-    "Is each one right? Then run it with -- --write, and the tests that go by the list";
+  const advice = "If these are correct, run again with -- --write, then run the tool-calls tests";
   const result = differences.length === 0 ? "as in the list" : `${differences.length} differences`;
   process.stdout.write([...differences, `${count}: ${result}`, ""].join("\n"));
   if (differences.length === 0) return;

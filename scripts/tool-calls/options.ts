@@ -1,17 +1,17 @@
-/** The options of Pacemaker's tools: how else they are spelled, and which take a value. */
+/** The options of Pacemaker's tools: their alternative spellings, and whether they take a value. */
 import { spellingsOf } from "../../services/pacemaker-tools/src/parse-flags.ts";
 import { works } from "../../services/pacemaker-tools/src/tool.ts";
 import { toolNamed } from "../../services/pacemaker-tools/src/tools.ts";
 
 export interface Spelled {
-  /** The same for all spellings of an option. */
+  /** The canonical name, shared by all spellings of the option. */
   readonly name: string;
   readonly takes: "nothing" | "value" | "perhaps";
-  /** In capitals, what the value is. */
+  /** The upper-case placeholder for the option's value. */
   readonly value: string;
 }
 
-/** Of tools that are no command of `quorate crm`. */
+/** The options of the tools that are not subcommands of `quorate crm`. */
 const OTHERS: Readonly<Record<string, readonly string[]>> = {
   attrd_updater: [
     "-n, --name=NAME",

@@ -1,25 +1,26 @@
-/** Whether a call of the list works here, from the tables that the tools themselves go by. Pure. */
+/** Determines whether Quorate supports a call, from the tools' own option tables. Pure. */
 import { HELP_GROUP } from "../../services/pacemaker-tools/src/common-flags.ts";
 import { MISSING_TOOLS } from "../../services/pacemaker-tools/src/missing-tools.ts";
 import { parseFlags } from "../../services/pacemaker-tools/src/parse-flags.ts";
 import { toolNamed } from "../../services/pacemaker-tools/src/tools.ts";
 
-/** Null: it works. Else what to do instead. */
+/** The suggested alternative to a refused call, or null if the call works. */
 export type Instead = string | null;
 
-/** Of `stonith_admin --confirm`, which nobody answers in a script. */
+/** The advice for `stonith_admin --confirm`, whose prompt a script cannot answer. */
 const CHECKED = "add --yes-i-have-checked-that-it-is-off";
-/** Tools that only agents find, in `deploy/ocf/tools`. */
+/** Tools in `deploy/ocf/tools`, which are only on the PATH of agents. */
 const OF_AGENTS: ReadonlySet<string> = new Set(["attrd_updater", "crm_master"]);
 
-/** @throws when no table has the call: it is not known whether it works */
+/** @throws if no table covers the call, so that its support is unknown */
 export function insteadOf(call: string): Instead {
   const [name = "", ...words] = call.split(" ");
   if (OF_AGENTS.has(name)) return null;
   const tool = toolNamed(name);
   if (tool === null) {
     const instead = MISSING_TOOLS[name];
-    if (instead === undefined) throw new Error(`${name}: no such tool, and no word about it`);
+    if (instead === undefined)
+      throw new Error(`${name}: unknown tool, and not listed in MISSING_TOOLS`);
     return instead;
   }
   const flags = words.map((word) => (HELP_GROUP.test(word) ? "--help" : word));

@@ -1,17 +1,17 @@
-/** docs/tool-calls.md: each form of a call, who makes it, and whether it works here. Pure. */
+/** Generates docs/tool-calls.md: each form of a call, its callers, and whether it works. Pure. */
 import type { CallList } from "./call-list.ts";
 import { optionsOf } from "./options.ts";
 import { insteadOf } from "./outcome.ts";
 
 const HEAD = `# Calls of Pacemaker's tools
 
-Resource agents, DRBD's handlers, monitoring and shells call Pacemaker's tools, and find
-[Quorate's](crm-tools.md). These are all calls of Debian 12's packages \`resource-agents\`,
+Resource agents, DRBD's handlers, monitoring tools and shells call Pacemaker's tools, and get
+[Quorate's versions](crm-tools.md). This page lists every such call in Debian 12's packages \`resource-agents\`,
 \`resource-agents-paf\`, \`fence-agents\`, \`drbd-utils\`, \`cluster-glue\`, \`crmsh\`, \`pcs\` and
-\`prometheus-hacluster-exporter\`. Each works as with Pacemaker 2.1.5, or is refused, and says what to do
-instead. Options are in the shortest spelling that somebody uses; the others work too.
+\`prometheus-hacluster-exporter\`. Each call either works as with Pacemaker 2.1.5, or is refused with a
+suggested alternative. Options appear in the shortest spelling that a caller uses; other spellings work too.
 
-\`npm run tool-calls\` finds the calls in the packages, and \`integration-tests/src/tool-calls.test.ts\` makes each
+\`npm run tool-calls\` finds the calls in the packages, and \`integration-tests/src/tool-calls.test.ts\` runs each
 of them on a running cluster.
 `;
 
@@ -32,7 +32,7 @@ export function toolCallsPage(list: CallList): string {
   return HEAD + [...tools].map(([tool, own]) => section(tool, own)).join("");
 }
 
-/** The same for calls that differ only in the spelling and the order of their options. */
+/** Returns a key that ignores the spelling and the order of a call's options. */
 function formOf(call: string): string {
   const [tool = "", ...words] = call.split(" ");
   const options = optionsOf(tool);
@@ -55,7 +55,7 @@ function section(tool: string, rows: readonly Row[]): string {
   return `\n## ${tool}\n\n| call | by | here |\n| --- | --- | --- |\n${lines.join("")}`;
 }
 
-/** `galera, redis (resource-agents); drbd (drbd-utils)`. */
+/** Formats callers as `galera, redis (resource-agents); drbd (drbd-utils)`. */
 function callersText(callers: ReadonlySet<string>): string {
   const packages = Map.groupBy([...callers].toSorted(), (caller) => caller.split("/")[0] ?? "");
   return [...packages]

@@ -71,7 +71,7 @@ const STILL_THERE = "a stop must not succeed while the address is there";
 
 const STATES: readonly AgentCase[] = [
   {
-    name: "IPv4: starts, is seen, and stops; every action can be repeated",
+    name: "IPv4: starts, monitors and stops; every action can be repeated",
     always: true,
     parameters: { ip },
     steps: [
@@ -88,7 +88,7 @@ const STATES: readonly AgentCase[] = [
     ],
   },
   {
-    name: "IPv6: starts, is seen, and stops, in whatever form the address is written",
+    name: "IPv6: starts, monitors and stops, in whatever form the address is written",
     always: true,
     parameters: { ip: "2001:DB8:0::0007" },
     steps: ["stop 0", "monitor 7", "start 0", "start 0", "monitor 0", "stop 0", "stop 0"],
@@ -107,7 +107,7 @@ const STATES: readonly AgentCase[] = [
     steps: ["start 0", "monitor 0", "stop 0"],
   },
   {
-    name: "IPv4 with a dotted mask under its old name, and the longest label",
+    name: "IPv4 with a dotted mask in the legacy parameter, and the longest label",
     parameters: { ip, netmask: "255.255.255.128", broadcast: "-", iflabel: "0123456789" },
     steps: ["start 0", "monitor 0"],
   },
@@ -117,7 +117,7 @@ const STATES: readonly AgentCase[] = [
     steps: ["start 0"],
   },
   {
-    name: "IPv6 with everything that it can have",
+    name: "IPv6 with all optional parameters",
     parameters: {
       ip: ip6,
       cidr_netmask: "80",
@@ -139,33 +139,33 @@ const STATES: readonly AgentCase[] = [
     steps: ["start 0", "stop 0"],
   },
   {
-    name: "the card with the smallest network that has the address",
+    name: "picks the interface with the most specific matching network",
     parameters: { ip },
     steps: ["$ ip addr add 192.0.2.60/26 brd + dev eth1; ip link set eth1 up", "start 0", "stop 0"],
   },
   {
-    name: "the last of two cards on one network",
+    name: "picks the last of two interfaces on one network",
     parameters: { ip },
     steps: ["$ ip addr add 192.0.2.60/24 brd + dev eth1; ip link set eth1 up", "start 0"],
   },
   {
-    name: "an address that belongs to no network here",
+    name: "an address outside all local networks",
     parameters: { ip: "198.51.100.7" },
     steps: ["validate-all 1", "start 1", "stop 0"],
   },
   {
-    name: "a card that has no network yet",
+    name: "an interface without a network",
     parameters: { ip, nic: "eth1" },
     steps: ["start 1"],
   },
   {
-    name: "a card that is down is switched on, and one that went down is a failure",
+    name: "start brings an interface up, and monitor fails if it goes down",
     always: true,
     parameters: { ip: "198.51.100.7", nic: "eth1", cidr_netmask: "24" },
     steps: ["start 0", "$ ip link set eth1 down", "monitor 1", "start 0", "stop 0"],
     differences: [
       {
-        because: "nobody reaches an address on such a card; Debian's says so only without nic",
+        because: "the address is unreachable; Debian's agent notices only without nic",
         debian: `monitor 0
 start 0
 stop 0
@@ -182,7 +182,7 @@ stop 0
     says: /eth1 is down/,
   },
   {
-    name: "a card that went down keeps its address until a stop",
+    name: "an interface that went down keeps its address until a stop",
     parameters: { ip },
     steps: [
       "start 0",
@@ -223,12 +223,12 @@ stop 0
     ],
   },
   {
-    name: "the address is there with another prefix length",
+    name: "the address exists with another prefix length",
     parameters: { ip, cidr_netmask: "24" },
     steps: ["$ ip addr add 192.0.2.7/32 dev eth0", "monitor 1", "start 0", "stop 0"],
     differences: [
       {
-        because: "it is not stopped: it must not start elsewhere",
+        because: "the address is not stopped, so it must not start elsewhere",
         debian: "monitor 7",
         ours: "monitor 1",
       },
@@ -242,7 +242,7 @@ stop 0
     says: /192\.0\.2\.7 is on eth0 with another prefix length: 32/,
   },
   {
-    name: "another card has the address as well",
+    name: "another interface also has the address",
     parameters: { ip, nic: "eth0" },
     steps: ["$ ip addr add 192.0.2.7/24 dev eth1", "monitor 7", "start 0", "stop 0"],
   },
@@ -252,7 +252,7 @@ stop 0
     steps: ["start 0", "$ ip addr add 198.51.100.8/24 dev eth1", "stop 0"],
     differences: [
       {
-        because: "they may be those of other resources; the kernel removes them unless it is told",
+        because: "other resources may own them, and by default the kernel removes them too",
         debian: `stop 0
 - 198.51.100.0/24 dev eth1 proto kernel scope link src 198.51.100.7
 - eth1 inet 198.51.100.7/24 scope global eth1
@@ -267,12 +267,12 @@ stop 0
     ],
   },
   {
-    name: "a card that is missing here",
+    name: "an interface that this node lacks",
     parameters: { ip, nic: "0123456789abcde", cidr_netmask: "24" },
     steps: ["monitor 7", "start 2", "stop 0"],
     differences: [
       {
-        because: "other nodes may have the card; 6 keeps the address off all of them",
+        because: "other nodes may have the interface, and 6 would ban the address everywhere",
         debian: "start 6",
         ours: "start 2",
       },
@@ -280,7 +280,7 @@ stop 0
     says: /network card 0123456789abcde: No such device/,
   },
   {
-    name: "a card in another network namespace",
+    name: "an interface in another network namespace",
     parameters: { ip, nic: "eth0", cidr_netmask: "24", network_namespace: "client" },
     steps: [
       "start 0",
@@ -294,7 +294,7 @@ stop 0
     name: "a network namespace that is missing",
     parameters: { ip, network_namespace: "nowhere" },
     steps: ["start 1", "monitor 1", "stop 1"],
-    alone: "Debian's ends with the code of ip netns exec, which is none of OCF",
+    alone: "Debian's agent exits with the code of ip netns exec, which is not an OCF code",
   },
   {
     name: "each instance of a clone has an address of its own",
@@ -316,23 +316,23 @@ stop 0
 
 const NEIGHBOURS: readonly AgentCase[] = [
   {
-    name: "the client hears of an IPv4 address",
+    name: "announces an IPv4 address",
     always: true,
     parameters: { ip, arp_count: "3", arp_interval: "50" },
     steps: [LISTEN, "start 0", hear(6)],
   },
   {
-    name: "the client hears of an IPv6 address",
+    name: "announces an IPv6 address",
     parameters: { ip: ip6, arp_count: "3", arp_interval: "50" },
     steps: [LISTEN, "start 0", hear(3)],
   },
   {
-    name: "the client hears of it again with each monitor",
+    name: "repeats the announcement with each monitor",
     parameters: { ip, arp_count: "1", arp_count_refresh: "2", arp_interval: "50" },
     steps: [LISTEN, "start 0", "monitor 0", hear(6)],
   },
   {
-    name: "nobody announces after a stop",
+    name: "a stop ends the announcements",
     parameters: { ip, arp_count: "1000" },
     steps: [
       "start 0",
@@ -345,12 +345,12 @@ const NEIGHBOURS: readonly AgentCase[] = [
     ],
   },
   {
-    name: "a cable that is not plugged in fails no start",
+    name: "an unplugged cable does not fail the start",
     parameters: { ip },
     steps: ["$ ip -n client link set eth0 down", "start 0", "monitor 0"],
   },
   {
-    name: "IPv4: another machine has the address, and run_arping looks for it",
+    name: "IPv4: run_arping detects that another machine has the address",
     parameters: { ip, run_arping: "true" },
     steps: [
       // Fake arping, which may not be installed
@@ -423,7 +423,7 @@ const INPUT: readonly AgentCase[] = [
     steps: values.map(start),
   })),
   {
-    name: "refuses early what is wrong on every node",
+    name: "reports parameters that are invalid on every node as a configuration error",
     parameters: {},
     steps: FOUND_LATE.map(start),
     differences: FOUND_LATE.map(() => ({
@@ -437,16 +437,16 @@ const INPUT: readonly AgentCase[] = [
     parameters: { ip, arp_count: "0" },
     steps: ["stop 0"],
     differences: [
-      { because: "a failed stop costs the node its life", debian: "stop 6", ours: "stop 0" },
+      { because: "a failed stop gets the node fenced", debian: "stop 6", ours: "stop 0" },
     ],
   },
   {
-    name: "zeros in front of a number of the address",
+    name: "leading zeros in an octet",
     parameters: { ip: "192.0.2.07" },
     steps: ["start 6"],
     differences: [
       {
-        because: "Debian's does not find again what it started",
+        because: "Debian's agent cannot find the address after starting it",
         debian: `start 0\n+ ${IP_ON_ETH0}`,
         ours: "start 6",
       },
@@ -475,7 +475,7 @@ const INPUT: readonly AgentCase[] = [
     steps: ["start 0"],
     differences: [
       {
-        because: "an empty value is none given, so the default counts",
+        because: "an empty value counts as unset, so the default applies",
         debian: "start 6",
         ours: `start 0\n+ ${IP_ON_ETH0}`,
       },

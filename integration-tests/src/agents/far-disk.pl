@@ -1,10 +1,10 @@
 #!/usr/bin/perl
-# A disk in a network that can fail: far-disk.pl IMAGE PLACE PIDFILE
+# Fakes a network disk that can fail: far-disk.pl IMAGE PLACE PIDFILE
 #
-# Shows the file IMAGE at PLACE, an empty file; a loop device can use it there. The server is a
-# process in the background, whose number is in PIDFILE. While it is stopped (SIGSTOP), whoever
-# reads or writes at PLACE hangs in the kernel, as with a storage network that is away. When it is
-# killed, they get errors. With a directory as PLACE, that is an empty file system. Needs root.
+# Mounts the file IMAGE over the empty file PLACE with FUSE, so that a loop device can use it. The
+# server runs in the background and writes its pid to PIDFILE. While it is stopped (SIGSTOP), all
+# I/O on PLACE hangs in the kernel, as with an unreachable SAN. If it is killed, I/O fails. If PLACE
+# is a directory, an empty file system is mounted there. Needs root.
 # Source: include/uapi/linux/fuse.h of Linux, protocol 7.22.
 use strict;
 use warnings;
@@ -18,7 +18,7 @@ my %has_no_answer = map { $_ => 1 } $FORGET, $INTERRUPT, $BATCH_FORGET;
 my $mode = -d $place ? 040755 : 0100644;
 
 open(my $disk, '+<', $image) or die "$image: $!\n";
-local $^F = 255; # mount takes the open device by its number
+local $^F = 255; # keep the descriptor open across exec, for mount
 open(my $fuse, '+<', '/dev/fuse') or die "/dev/fuse: $!\n";
 my $pid = fork() // die "no process can be started: $!\n";
 serve() if $pid == 0;
@@ -31,13 +31,13 @@ sub write_pid {
     print $file "$pid\n";
 }
 
-# Ends when the file system is unmounted.
+# Exits when the file system is unmounted.
 sub serve {
     open($_, '+<', '/dev/null') for *STDIN, *STDOUT, *STDERR;
     while (1) {
         my $size = sysread($fuse, my $request, $WRITE_MAX + 4_096);
         if (!defined $size) {
-            exit 0 if $! != $EPERM; # which means that it is not mounted yet
+            exit 0 if $! != $EPERM; # EPERM means not mounted yet
             select(undef, undef, undef, 0.01);
             next;
         }
@@ -54,7 +54,7 @@ sub answer {
     my ($operation, $body) = @_;
     return pack('L L L L S S L', 7, 22, 0, 0, 0, 0, $WRITE_MAX) if $operation == $INIT;
     return pack('Q L L', 0, 0, 0) . attributes() if $operation == $GETATTR;
-    # Nothing is kept in memory: each read and write comes here.
+    # Direct I/O bypasses the page cache, so that every read and write reaches this server.
     return pack('Q L L', 0, $DIRECT_IO, 0) if $operation == $OPEN;
     return pack('Q L L', 0, 0, 0) if $operation == $OPENDIR;
     return "\0" x 80 if $operation == $STATFS;

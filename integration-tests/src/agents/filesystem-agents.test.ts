@@ -59,7 +59,7 @@ const CASES: readonly AgentCase[] = [
     ],
   },
   {
-    name: "makes the mount point, also with a blank and behind a link",
+    name: "creates the mount point, even with a space and behind a symlink",
     parameters: { ...DISK, directory: "/run/link/a b//" },
     steps: ["$ mkdir real; ln -s real link", "monitor 7", "start 0", "start 0", "stop 0"],
   },
@@ -162,7 +162,7 @@ const CASES: readonly AgentCase[] = [
     ],
   },
   {
-    name: "a file system that errors made read-only",
+    name: "a file system that was remounted read-only after errors",
     parameters: { ...DISK, options: "errors=remount-ro" },
     steps: [
       "start 0",
@@ -173,7 +173,7 @@ const CASES: readonly AgentCase[] = [
     ],
     differences: [
       {
-        because: "Debian's sees it at level 20 only; /proc tells it for nothing",
+        because: "Debian's agent notices only at level 20, although /proc shows it at no cost",
         debian: "monitor 0",
         ours: "monitor 1",
       },
@@ -181,7 +181,7 @@ const CASES: readonly AgentCase[] = [
     says: /errors made the file system on \/run\/mnt read-only/,
   },
   {
-    name: "fsck runs when it is wanted, and its failure is one of the start",
+    name: "fsck runs on request, and the start fails if it fails",
     parameters: { ...DISK, run_fsck: "force" },
     steps: [
       "start 0",
@@ -202,12 +202,12 @@ const CASES: readonly AgentCase[] = [
     ],
   },
   {
-    name: "a disk that is not there",
+    name: "a missing disk",
     parameters: { ...DISK, device: "/run/nowhere" },
     steps: ["validate-all 0", "monitor 7", "start 5", "stop 0"],
   },
   {
-    name: "a mount point that cannot be made",
+    name: "a mount point that cannot be created",
     parameters: { ...DISK, directory: "/run/file/mnt" },
     steps: ["$ touch file", "monitor 7", "start 5"],
   },
@@ -227,7 +227,7 @@ const CASES: readonly AgentCase[] = [
     steps: ["validate-all 6", "start 6", "monitor 7", "stop 0"],
     differences: [
       {
-        because: "a node is fenced when a stop fails, and what never started is no reason",
+        because: "a failed stop would fence the node, although the resource never started",
         debian: "monitor 6\nstop 6",
         ours: "monitor 7\nstop 0",
       },
@@ -239,7 +239,7 @@ const CASES: readonly AgentCase[] = [
     steps: ["start 6", "monitor 7", "stop 0"],
   },
   {
-    name: "clones of what only one node may mount are refused",
+    name: "refuses to clone a file system that only one node may mount",
     parameters: DISK,
     meta: { "clone-max": "2" },
     steps: ["ext4", "xfs", "ext2", ""].map((fstype) => ({
@@ -261,20 +261,20 @@ const CASES: readonly AgentCase[] = [
     steps: ["start 0"],
   },
   {
-    name: "a clone of what turns read-only after an error is refused",
+    name: "refuses to clone a file system with errors=remount-ro",
     parameters: { ...DISK, fstype: "ext2", options: "errors=remount-ro" },
     meta: { "clone-max": "2" },
     steps: ["$ mkfs.ext2 -q -F disk", "start 6"],
     differences: [
       {
-        because: "Debian's takes the ro in this option for the option ro",
+        because: "Debian's agent mistakes this option for the option ro",
         debian: "start 0\n+ /run/mnt ext2 rw",
         ours: "start 6",
       },
     ],
   },
   {
-    name: "a stop ends those who use the file system, and nobody else",
+    name: "a stop kills only the processes that use the file system",
     always: true,
     parameters: DISK,
     steps: [
@@ -302,14 +302,14 @@ const CASES: readonly AgentCase[] = [
     ],
     differences: [
       {
-        because: "Debian's ends them as well",
+        because: "Debian's agent kills them too",
         debian: "- sleep 2001\n",
         ours: "",
       },
     ],
   },
   {
-    name: "who does not end is killed",
+    name: "a process that ignores SIGTERM gets SIGKILL",
     parameters: { ...DISK, fast_stop: "yes", force_unmount: "safe" },
     steps: [
       "start 0",
@@ -318,7 +318,7 @@ const CASES: readonly AgentCase[] = [
     ],
   },
   {
-    name: "a stop fails where the users may not be ended",
+    name: "a stop fails if it may not kill the processes that use the mount",
     parameters: { ...DISK, fast_stop: "yes", force_unmount: "false" },
     steps: [
       "start 0",
@@ -350,7 +350,7 @@ const CASES: readonly AgentCase[] = [
     ],
   },
   {
-    name: "a stop leaves nothing: neither mounts below, nor a second one, nor copies elsewhere",
+    name: "a stop also removes nested, stacked and bind mounts",
     parameters: DISK,
     steps: [
       "start 0",
@@ -382,7 +382,7 @@ const CASES: readonly AgentCase[] = [
     says: /\/dev\/loop\d+ is unmounted here, but sleep \(process \d+\) still has it mounted/,
   },
   {
-    name: "a stop ends users in mount namespaces that get their mounts from here",
+    name: "a stop kills processes in slave mount namespaces",
     parameters: DISK,
     steps: [
       "$ mount --make-rshared /",
@@ -394,12 +394,12 @@ const CASES: readonly AgentCase[] = [
     ],
   },
   {
-    name: "a mount over a directory on the way hides the mount point",
+    name: "a mount over a parent directory hides the mount point",
     parameters: { ...DISK, directory: "/run/way/mnt", fast_stop: "yes" },
     steps: ["start 0", "$ mount -t tmpfs x way", "monitor 1", "stop 1", "$ umount way", "stop 0"],
     differences: [
       {
-        because: "nobody can use what is mounted there",
+        because: "the hidden file system is unusable",
         debian: "monitor 0",
         ours: "monitor 1",
       },
@@ -411,7 +411,7 @@ const CASES: readonly AgentCase[] = [
     steps: ["$ mkdir mnt/below; mount -t tmpfs x mnt/below", "start 1", "stop 0"],
     differences: [
       {
-        because: "6 would keep all other nodes from trying, and it is a matter of this one",
+        because: "6 would ban the resource everywhere, but the problem is local to this node",
         debian: "start 6",
         ours: "start 1",
       },
@@ -435,7 +435,7 @@ const fails = (action: string, level = "0"): AgentStep => ({
 
 const HANGING: readonly AgentCase[] = [
   {
-    name: "a disk that hangs is a failure within the time of the action, and goes on afterwards",
+    name: "a hung disk fails each action within its timeout, and works again afterwards",
     always: true,
     alone: HANGS,
     parameters: DISK,
@@ -479,7 +479,7 @@ const HANGING: readonly AgentCase[] = [
     says: /monitor .*: ocf-exit-reason:device \/dev\/loop\d+ does not answer: given up after \d+ ms/,
   },
   {
-    name: "an unmount that hangs is no stop, although nothing is mounted any more",
+    name: "a hung unmount fails the stop, although the mount is gone",
     alone: HANGS,
     parameters: DISK,
     steps: [

@@ -1,4 +1,4 @@
-# Prints each announcement of an address that reaches eth0: gratuitous ARP, and unsolicited neighbour
+# Prints each address announcement that reaches eth0: gratuitous ARP and unsolicited neighbour
 # advertisements. Prints "listening" first.
 use strict;
 use warnings;

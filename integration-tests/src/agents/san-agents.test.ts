@@ -71,13 +71,13 @@ const OFFLINE: PathOfDisk = { kernel: "A", device: "transport-offline" };
 
 const SAN_CHECK: readonly AgentCase[] = [
   {
-    name: "one path that works is enough, and nothing is read then",
+    name: "one working path is enough, and the disk is not read",
     always: true as const,
     paths: [FAILED, OFFLINE, RUNNING],
     code: 0,
   },
   {
-    name: "no path works: the kernel has given up one, the adapter the other",
+    name: "no path works: one has failed in the kernel, and the other is offline",
     always: true as const,
     paths: [FAILED, OFFLINE],
     code: 1,
@@ -90,7 +90,7 @@ const SAN_CHECK: readonly AgentCase[] = [
     says: /no path to \/dev\/loop\d+ works: there is none/,
   },
   {
-    name: "where dmsetup cannot tell, the disk is read",
+    name: "reads the disk if dmsetup fails",
     paths: [FAILED],
     dmsetup: "exit 1",
     code: 1,
@@ -144,7 +144,7 @@ const POWER_PATH: readonly AgentCase[] = [
     paths: [DEAD, ALIVE],
     code: 0,
   },
-  { name: "an adapter that goes by its maker's name", paths: [NAMED], code: 0 },
+  { name: "an adapter that is listed by its vendor's name", paths: [NAMED], code: 0 },
   {
     name: "all paths are dead",
     always: true as const,
@@ -153,7 +153,7 @@ const POWER_PATH: readonly AgentCase[] = [
     says: /no path to loop is alive: 2 dead/,
   },
   {
-    name: "a path by another adapter is none",
+    name: "a path through another kind of adapter does not count",
     paths: [OTHER],
     code: 1,
     says: /there is no path to loop/,

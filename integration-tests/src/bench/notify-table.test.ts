@@ -35,7 +35,7 @@ a webhook takes nothing; resident memory, MB     notifier  policy-e.
 
 test.each([
   { name: "a slow median", samples: trips(2, 31, 40) },
-  { name: "a slow exception", samples: trips(...Array<number>(97).fill(1), 251, 251, 251) },
+  { name: "a slow 99th percentile", samples: trips(...Array<number>(97).fill(1), 251, 251, 251) },
   {
     name: "a slow backlog",
     samples: [{ kind: "backlog", events: 499, ms: 1_000, processorMs: 1 } as const],

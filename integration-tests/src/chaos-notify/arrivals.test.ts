@@ -16,10 +16,10 @@ test.each([
   { name: "all in order", got: "1 2 3 4", want: {} },
   { name: "nothing", got: "", want: { missing: ["1", "2", "3", "4"] } },
   { name: "one is missing", got: "1 2 4", want: { missing: ["3"] } },
-  { name: "resources may overtake each other", got: "2 4 1 3", want: {} },
-  { name: "events of a resource may not", got: "3 1 2 4", want: { early: ["3"] } },
-  { name: "a repetition is no event out of order", got: "1 2 3 1 4 4", want: { duplicates: 2 } },
-  { name: "a repetition under another id", got: "1 2 3 4 4-x", want: { unknown: ["4-x"] } },
+  { name: "events of different resources may be reordered", got: "2 4 1 3", want: {} },
+  { name: "events of one resource must stay in order", got: "3 1 2 4", want: { early: ["3"] } },
+  { name: "a duplicate does not count as out of order", got: "1 2 3 1 4 4", want: { duplicates: 2 } },
+  { name: "a duplicate with another id is unknown", got: "1 2 3 4 4-x", want: { unknown: ["4-x"] } },
 ])("$name", ({ got, want }) => {
   expect(checkArrivals(sent("a1 b2 a3 b4"), arrived(got))).toMatchObject({ ...NOTHING, ...want });
 });

@@ -9,13 +9,13 @@ const cut = (from: string, to: string): Fault => ({ kind: "one-way", from, to })
 test.each<{ name: string; away?: string[]; faults: Fault[]; want: string[] }>([
   { name: "nothing is wrong", faults: [], want: [] },
   {
-    name: "a program hangs",
+    name: "a process hangs",
     faults: [{ kind: "hang", node: "node2", program: "executor" }],
     want: ["node2"],
   },
-  { name: "two nodes do not hear each other", faults: [cut("node1", "node2")], want: [] },
+  { name: "one node cannot reach another", faults: [cut("node1", "node2")], want: [] },
   {
-    name: "a node is heard by a minority only",
+    name: "a node is connected to only a minority",
     faults: [cut("node1", "node2"), cut("node1", "node3"), cut("node4", "node1")],
     want: ["node1"],
   },
@@ -47,7 +47,7 @@ test.each<{ name: string; away?: string[]; faults: Fault[]; want: string[] }>([
     want: [...NODES],
   },
   {
-    name: "the processors are busy: that is no excuse",
+    name: "CPU load does not make a node unhealthy",
     faults: [{ kind: "busy", programs: 8 }],
     want: [],
   },

@@ -1,9 +1,9 @@
 #!/bin/sh
-# Lock: a resource that is an exclusive lock on a file which all nodes share. It lives as long as its
-# process, like an address or a mount. Who starts it while somebody else holds it writes that down:
-# the resource was active twice.
+# Lock: a resource that holds an exclusive lock on a file that all nodes share. The lock lasts as
+# long as its process. A start that finds the lock taken records a conflict, because the resource
+# would have been active twice.
 #
-# It also has the faults of a chaos run: $faults/NODE/ACTION says "fail" or "hang".
+# Chaos runs inject faults by writing "fail" or "hang" to $faults/NODE/ACTION.
 #
 # Licence: Apache-2.0. Follows the OCF Resource Agent API 1.1.
 
@@ -30,7 +30,7 @@ meta_data() {
 <content type="string"/>
 </parameter>
 <parameter name="faults" unique="0" required="1">
-<longdesc lang="en">Folder with the faults of each node.</longdesc>
+<longdesc lang="en">Directory with the injected faults of each node.</longdesc>
 <shortdesc lang="en">faults</shortdesc>
 <content type="string"/>
 </parameter>
@@ -45,7 +45,7 @@ meta_data() {
 END
 }
 
-# Whether the process of the pid file holds the lock. It was "flock" until it had it, and is "tail" since.
+# True if the process in the pid file holds the lock. "flock" execs "tail" once it has the lock.
 is_held() {
 	pid= command=
 	{ read -r pid <"$pid_file"; } 2>/dev/null
@@ -83,14 +83,14 @@ stop() {
 	return $OCF_SUCCESS
 }
 
-# What is wrong with the agents of this node now.
-suffer() {
+# Applies the fault that is currently injected for this node and action, if any.
+apply_fault() {
 	fault=
 	{ read -r fault <"$faults/$node/$1"; } 2>/dev/null
 	case $fault in
 		hang) while [ -e "$faults/$node/$1" ]; do sleep 0.1; done ;;
 		fail)
-			reason "it was told to fail"
+			reason "injected failure"
 			exit $OCF_ERR_GENERIC
 			;;
 	esac
@@ -98,7 +98,7 @@ suffer() {
 
 case $1 in
 	start | stop | monitor)
-		suffer "$1"
+		apply_fault "$1"
 		"$1"
 		;;
 	meta-data) meta_data ;;

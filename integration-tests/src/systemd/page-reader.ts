@@ -1,4 +1,4 @@
-/** Types the commands of a page on Debian machines, and compares their output with the page. */
+/** Runs the commands of a docs page on Debian machines, and compares their output with the page. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -12,9 +12,9 @@ import {
 import { installation } from "../testbed/installation.ts";
 import type { SystemdMachine } from "./machines/machine.ts";
 
-/** Limit for one step. The slowest installs 200 packages on three machines at once. */
+/** The timeout for one step. The slowest installs 200 packages on three machines at once. */
 export const STEP_MS: number = 20 * 60_000;
-/** Limit for the cluster to reach the state that a page shows. */
+/** The timeout for the cluster to reach the state that a page shows. */
 export const WAIT_MS: number = 5 * 60_000;
 /** Commands that change nothing. They are repeated until the cluster is in the state shown. */
 const READ_ONLY = /^(quorate (status|why)|curl)\b/;
@@ -23,13 +23,15 @@ const RETRY_MS = 1_000;
 const TOKEN = /--token (\w{20,})/;
 
 export interface PageReader {
-  /** `on`: a node, or `each`. `want`: the output that the page shows; empty matches any output. */
+  /**
+   * Runs a command. `on` is a node or `each`. `want` is the page's output; "" matches any output.
+   */
   type(on: string, command: string, want: string): Promise<void>;
 }
 
 export function makePageReader(machines: ReadonlyMap<string, SystemdMachine>): PageReader {
   let token = "";
-  /** After a failed step the later ones do not wait: their state may never be reached. */
+  /** After a failed step, later steps do not wait, because their state may never be reached. */
   let hasFailed = false;
 
   async function typeOn(machine: SystemdMachine, command: string, want: string): Promise<void> {
@@ -59,12 +61,12 @@ export function makePageReader(machines: ReadonlyMap<string, SystemdMachine>): P
   };
 }
 
-/** `page`: a path relative to the root of the project. */
+/** `page` is a path relative to the root of the project. */
 export function sectionsOf(page: string): readonly GuideSection[] {
   return guideSections(readFileSync(join(installation.root, page), "utf8"));
 }
 
-/** Describes a step in the name of a test. */
+/** Describes a step, for use in a test name. */
 export function nameOf(step: GuideStep): string {
   switch (step.kind) {
     case "command":

@@ -1,4 +1,4 @@
-/** The everyday of three machines: one reboots, one loses its power, one gets a new disk. */
+/** Routine events on three machines: one loses power, and one gets a new disk. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { HAS_MACHINES } from "./machines/systemd-machines.ts";
 import { measured } from "../testbed/test-cluster.ts";
@@ -12,17 +12,17 @@ describe.runIf(HAS_MACHINES)("machines under systemd", { timeout: 15 * 60_000 },
   }, 15 * 60_000);
   afterAll(() => cluster?.close());
 
-  test("the machine that has the web server loses its power", async () => {
+  test("the web server fails over when its machine loses power", async () => {
     const node = await holder();
     cluster.visitor.forget();
     await cluster.machine(node).powerCut();
     await cluster.settled();
     expect(await holder()).not.toBe(node);
-    expect(cluster.fencings()).toEqual([]); // it was off already
+    expect(cluster.fencings()).toEqual([]); // the node was already off
     measured("without an answer for the client", cluster.visitor.longest()?.ms ?? 0);
   });
 
-  test("a machine with a new disk takes part again", async () => {
+  test("a machine with a new disk rejoins", async () => {
     const machine = cluster.machine("node1");
     await machine.shutDown();
     await machine.replaceDisk();
@@ -33,7 +33,7 @@ describe.runIf(HAS_MACHINES)("machines under systemd", { timeout: 15 * 60_000 },
   });
 });
 
-/** Node that has the clustered address. */
+/** Returns the node that has the clustered address. */
 async function holder(): Promise<string> {
   const { resources } = await cluster.status();
   const web = resources.find(({ id }) => id === "web");

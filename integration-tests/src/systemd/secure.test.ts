@@ -1,4 +1,4 @@
-/** The unit of nats-server with the configuration that Quorate writes for it. */
+/** Tests the nats-server unit with the configuration that Quorate generates for it. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { HAS_MACHINES } from "./machines/systemd-machines.ts";
 import { type SystemdCluster, startSystemdCluster } from "./machines/cluster.ts";
@@ -22,7 +22,7 @@ describe.runIf(HAS_MACHINES)("a secure cluster under systemd", { timeout: LIMIT_
   const onAll = (command: string): Promise<string[]> =>
     Promise.all(NODES.map((node) => ask(node, command)));
 
-  test("nats-server runs as a user of its own, who alone reads its files", async () => {
+  test("nats-server runs as its own user, and other users cannot read its files", async () => {
     expect(await onAll(`stat -c %U /proc/$(systemctl show -P MainPID ${UNIT})`)).not.toContain(
       "root",
     );
@@ -36,7 +36,7 @@ describe.runIf(HAS_MACHINES)("a secure cluster under systemd", { timeout: LIMIT_
     ]);
   });
 
-  test("`keys rotate` reaches it without a restart, and nothing else changes", async () => {
+  test("`keys rotate` reloads nats-server without a restart, and nothing else changes", async () => {
     const pids = (): Promise<string[]> => onAll(`systemctl show -P MainPID ${UNIT}`);
     const certificate = "sha256sum /run/quorate-bus/tls/ca.pem";
     const [before, old] = [await pids(), await onAll(certificate)];
@@ -56,7 +56,7 @@ describe.runIf(HAS_MACHINES)("a secure cluster under systemd", { timeout: LIMIT_
     ).toEqual([]);
   });
 
-  test("`http` restarts it once, and `keys rotate` still revokes the old passwords", async () => {
+  test("adding `http` restarts nats-server once, and `keys rotate` still revokes the old passwords", async () => {
     const pid = (): Promise<string> => ask("node3", `systemctl show -P MainPID ${UNIT}`);
     const [before, fenced] = [await pid(), cluster.fencings()];
     await ask("node3", `echo 'http: "127.0.0.1:8222"' > /etc/quorate/nats-server-more.conf`);

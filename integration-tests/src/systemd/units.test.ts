@@ -1,4 +1,4 @@
-/** However the units of a node are stopped and started, it leaves and joins in good order. */
+/** A node leaves and rejoins cleanly, in whatever order its units are stopped and started. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { HAS_MACHINES, makeSystemdMachines } from "./machines/systemd-machines.ts";
 import { type SystemdCluster, startSystemdCluster } from "./machines/cluster.ts";
@@ -11,7 +11,7 @@ const UNITS = [...BUS, ...SERVICES.map((name) => `quorate-${name}`)];
 const NODE = "node1";
 
 const stop = (units: readonly string[]): string => `systemctl stop ${units.join(" ")}`;
-/** The same units, this one first. */
+/** Returns all units, with the named one first. */
 const first = (name: string): readonly string[] => [
   `quorate-${name}`,
   ...UNITS.filter((unit) => unit !== `quorate-${name}`),
@@ -37,14 +37,14 @@ const NODE_STOPS: Readonly<Record<string, string>> = {
 describe.runIf(HAS_MACHINES).each([
   { programs: "services", stops: STOPS },
   { programs: "node", stops: NODE_STOPS },
-] as const)("a node of $programs", { timeout: LIMIT_MS }, ({ programs, stops }) => {
+] as const)("a node with the layout $programs", { timeout: LIMIT_MS }, ({ programs, stops }) => {
   let cluster: SystemdCluster;
   beforeAll(async () => {
     cluster = await startSystemdCluster({ machines: 3, programs });
   }, LIMIT_MS);
   afterAll(() => cluster?.close());
 
-  test.each(Object.entries(stops))("is stopped %s", async (_, command) => {
+  test.each(Object.entries(stops))("leaves cleanly when stopped: %s", async (_, command) => {
     await cluster.machine(NODE).must(command);
     const { nodes } = await cluster.status("node2");
     expect(nodes.find(({ name }) => name === NODE)?.state).toBe("OFFLINE (stopped)");
@@ -53,7 +53,7 @@ describe.runIf(HAS_MACHINES).each([
     expect(cluster.fencings()).toEqual([]);
   });
 
-  test("is started again before it has left", async () => {
+  test("can be started again while it is still leaving", async () => {
     const mark = cluster.events.mark();
     const stop = "systemctl stop --no-block quorate.target";
     await cluster.machine(NODE).must(`${stop}; sleep 0.5; systemctl start quorate.target`);
@@ -89,7 +89,7 @@ describe.runIf(HAS_MACHINES).each([
     },
   );
 
-  test("reboots", async () => {
+  test("reboots without being fenced", async () => {
     await cluster.machine(NODE).reboot();
     await cluster.settled();
     expect(cluster.fencings()).toEqual([]);

@@ -1,4 +1,4 @@
-/** The agents of the 2007 document's groups, for machines with and without privileges. */
+/** The resource agents for the groups of the 2007 document, with and without root. */
 import { execFile } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,7 +11,7 @@ const run = promisify(execFile);
 export const PVFS2_PORT = 3334;
 const DISK_SIZE = "16M";
 
-/** Whose IPaddr2 and Filesystem run where machines are namespaces: ours, or Debian's. */
+/** The provider of IPaddr2 and Filesystem on namespace machines: ours or Debian's. */
 export const AGENT_PROVIDERS = ["quorate", "heartbeat"] as const;
 export type AgentProvider = (typeof AGENT_PROVIDERS)[number];
 
@@ -20,7 +20,7 @@ export interface Disks {
   release(): Promise<void>;
 }
 
-/** Loop devices with ext4, one per group. Needs root. */
+/** Creates one ext4 loop device per group. Needs root. */
 export async function makeLoopDisks(layout: Layout): Promise<Disks> {
   mkdirSync(layout.sharedDir, { recursive: true });
   const devices: string[] = [];
@@ -38,12 +38,12 @@ export async function makeLoopDisks(layout: Layout): Promise<Disks> {
   };
 }
 
-/** Where the demo's address agent keeps who owns which address. */
+/** The directory in which the demo's address agent records the owner of each address. */
 export function addressBook(layout: Layout): string {
   return join(layout.sharedDir, "addresses");
 }
 
-/** A directory that stands for the disk of a group. */
+/** The directory that fakes the disk of a group. */
 export function directoryDisk(layout: Layout, group: number): string {
   return join(layout.sharedDir, `disk${group}`);
 }
@@ -52,14 +52,14 @@ export function mountPoint(layout: Layout, group: number): string {
   return join(layout.dir, "mnt", `server${group}`);
 }
 
-/** Directories that stand for disks. */
+/** Creates directories as fake disks, which needs no root. */
 export function makeDirectoryDisks(layout: Layout): Disks {
   const devices = layout.virtualAddresses.map((_, group) => directoryDisk(layout, group));
   for (const device of [...devices, addressBook(layout)]) mkdirSync(device, { recursive: true });
   return { devices, release: () => Promise.resolve() };
 }
 
-/** Writes the servers' configuration and names the agents. */
+/** Writes the PVFS2 configuration, and returns the resource definitions for the groups. */
 export function groupAgents(
   layout: Layout,
   options: { kind: "loopback" | "namespaces"; disks: Disks; provider?: AgentProvider },

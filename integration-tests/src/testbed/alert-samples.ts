@@ -1,4 +1,4 @@
-/** The alert agents that ClusterLabs ships as samples, and what they call, as Debian has them. */
+/** Finds Debian's copies of ClusterLabs' sample alert agents, and the programs that they call. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { unpackDebianPackage } from "../../peers/debian-package.ts";
@@ -6,18 +6,19 @@ import { findDebianProgram } from "../../peers/debian-programs.ts";
 import { installation } from "./installation.ts";
 
 export interface AlertSamples {
-  /** Holds `alert_file.sh.sample` and the others. */
+  /** The directory with `alert_file.sh.sample` and the other samples. */
   readonly agents: string;
-  /** Folders with the MIB of the traps, and with those that it rests on. */
+  /** The directories with the MIB of the traps and the MIBs that it imports. */
   readonly mibs: readonly string[];
   readonly snmptrap: string;
   readonly snmptrapd: string;
-  /** Sends mails. */
+  /** The path of the mail client. */
   readonly msmtp: string;
 }
 
 /**
- * Null: they cannot be had. Before the tests' private network is entered, as that leads nowhere.
+ * Returns null if they are unavailable. Call it before entering the private network, where nothing
+ * can be downloaded.
  */
 export async function findAlertSamples(): Promise<AlertSamples | null> {
   const home = join(installation.cacheDir, "debian", "pacemaker-common");

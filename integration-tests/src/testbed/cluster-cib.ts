@@ -1,6 +1,6 @@
 /**
- * The configuration of the 2007 document for a test cluster: groups of address, disk and daemon, a
- * spare, and a switched PDU.
+ * Builds the CIB of the 2007 document for a test cluster: groups of address, disk and daemon, a
+ * spare node, and a switched PDU.
  */
 import type { Layout } from "./layout.ts";
 
@@ -27,8 +27,8 @@ export interface ClusterCib {
 }
 
 /**
- * Same constraints as the 2007 document: `run_serverN` prefers node N+1, disk and address stand
- * before the daemon.
+ * Uses the constraints of the 2007 document: `run_serverN` prefers node N+1, and the disk and the
+ * address start before the daemon.
  */
 export function clusterCib({ layout, groups, agents, pdu, properties }: ClusterCib): string {
   const numbers = Array.from({ length: groups }, (_, group) => group);

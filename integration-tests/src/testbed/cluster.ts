@@ -18,18 +18,18 @@ export interface TestbedOptions {
   readonly kind: "loopback" | "namespaces";
   readonly programs: ProgramSettings;
   readonly settings: Omit<NodeSettings, "layout" | "clusterKey" | "initialCib">;
-  /** Makes the first CIB when the power switch's address is known. */
+  /** Returns the initial CIB, given the address of the power switch. */
   readonly initialCib: (pdu: { readonly address: string; readonly port: number }) => string | null;
-  /** Where the power switch answers. Default: 1161. */
+  /** The port of the power switch. Default: 1161. */
   readonly pduPort?: number;
-  /** With namespaces only. Default: all machines have the disk of this one. */
+  /** Private root file systems (namespaces only). Default: all machines share the host's. */
   readonly disks?: OwnDisks;
 }
 
 export interface Switching {
   readonly node: string;
   readonly powered: boolean;
-  /** Wall clock, when the outlet had switched. */
+  /** The wall-clock time at which the outlet finished switching. */
   readonly atMs: number;
 }
 
@@ -37,13 +37,13 @@ export interface Cluster {
   readonly layout: Layout;
   readonly machines: ReadonlyMap<string, Machine>;
   readonly pdu: PduEmulator;
-  /** What the power switch did, in order. */
+  /** All power changes so far, in order. */
   readonly switchings: readonly Switching[];
   machine(node: string): Machine;
-  /** Switches a machine off or on as its power supply does; what switches power calls it. */
+  /** Cuts or restores a machine's power. The emulated fence devices call this. */
   setPower(node: string, powered: boolean): Promise<void>;
   client(node: string): QuorateClient;
-  /** Polls until `condition` gives a value; the error says what was waited for. */
+  /** Polls until `condition` returns a value. `what` appears in the timeout error. */
   until<T>(
     what: string,
     condition: () => Promise<T | null | false>,
@@ -59,7 +59,7 @@ export async function makeNetwork(layout: Layout, kind: TestbedOptions["kind"]):
   if (kind === "namespaces") await makeBridge(`${layout.hostAddress}/${layout.networkBits}`);
 }
 
-/** Needed only if another cluster follows: the network ends with its namespace anyway. */
+/** Needed only if another cluster follows, because the network disappears with its namespace. */
 export async function removeNetwork(kind: TestbedOptions["kind"]): Promise<void> {
   if (kind === "namespaces") await removeBridge();
 }
@@ -70,7 +70,7 @@ export async function makeTestbed(options: TestbedOptions): Promise<Cluster> {
   mkdirSync(layout.sharedDir, { recursive: true });
   const machines = new Map<string, Machine>();
   const switchings: Switching[] = [];
-  /** Machines without power, from when their outlet begins to cut it. */
+  /** The machines without power, including those whose power is just being cut. */
   const cut = new Set<string>();
   const setPower = async (node: string, powered: boolean): Promise<void> => {
     const machine = machines.get(node)!;

@@ -1,4 +1,4 @@
-/** Data directories that are small disks of their own, so that one can be full. Needs root. */
+/** Mounts a small tmpfs as each node's data directory, so that a test can fill it. Needs root. */
 import { execFile } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -12,10 +12,7 @@ export function dataDir(place: Place): string {
   return join(place.dir, "data");
 }
 
-/**
- * Before the machines are switched on for the first time; they keep what is on them when the power
- * is cut.
- */
+/** Call this before the first boot. The contents survive a machine's power cut. */
 export async function mountDataDisks({ nodes }: Layout, megabytes: number): Promise<void> {
   for (const place of nodes) {
     mkdirSync(dataDir(place), { recursive: true });
@@ -24,7 +21,7 @@ export async function mountDataDisks({ nodes }: Layout, megabytes: number): Prom
   }
 }
 
-/** Only when every machine is off. With `keep`, what was on a disk is in its place afterwards. */
+/** Every machine must be off. With `keep`, the contents remain as ordinary directories. */
 export async function removeDataDisks({ nodes }: Layout, keep: boolean): Promise<void> {
   for (const place of nodes) {
     const saved = `${dataDir(place)}-saved`;
@@ -36,10 +33,10 @@ export async function removeDataDisks({ nodes }: Layout, keep: boolean): Promise
   }
 }
 
-/** Leaves not a byte. */
+/** Fills a node's data disk completely. */
 export async function fillDisk(place: Place): Promise<void> {
   const file = join(dataDir(place), BALLAST);
-  // It ends with an error, as there is no more space
+  // dd is expected to fail when the disk is full
   const fill = run("dd", ["if=/dev/zero", `of=${file}`, "bs=64k"]);
   await fill.catch((error: unknown) => {
     if (!String(error).includes("No space left")) throw error;

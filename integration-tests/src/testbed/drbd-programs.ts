@@ -1,18 +1,19 @@
-/** DRBD's handlers, as Debian has them. */
+/** Finds Debian's copies of DRBD's handlers. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { unpackDebianPackage } from "../../peers/debian-package.ts";
 import { installation } from "./installation.ts";
 
 export interface DrbdFiles {
-  /** `crm-fence-peer.9.sh` and the others. */
+  /** The directory with `crm-fence-peer.9.sh` and the other handlers. */
   readonly handlers: string;
-  /** The agent, and what the handlers share with it. */
+  /** The directory with the agent and the shell library that the handlers share with it. */
   readonly agent: string;
 }
 
 /**
- * Null: they cannot be had. Before the tests' private network is entered, as that leads nowhere.
+ * Returns null if they are unavailable. Call it before entering the private network, where nothing
+ * can be downloaded.
  */
 export async function findDrbdFiles(): Promise<DrbdFiles | null> {
   const home = join(installation.cacheDir, "debian", "drbd-utils");

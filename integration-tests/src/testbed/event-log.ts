@@ -1,31 +1,26 @@
-/**
- * What the cluster said of itself: the event streams of all nodes, joined into one, as every one of
- * them must tell the same story.
- */
+/** Merges the event streams of all nodes into one log, and checks that the nodes agree. */
 import { type ClusterEvent, compareEvents, eventId } from "@quorate/core";
 import type { EventPosition, QuorateClient } from "@quorate/client";
 
 export interface EventFilter {
   readonly type?: string;
   readonly node?: string;
-  /** The resource, or (with a `*` at its end) the beginning of its name. */
+  /** A resource name, or a prefix followed by `*`. */
   readonly resource?: string;
   readonly after?: EventPosition;
 }
 
 export interface EventLog {
-  /** Where the log is now, for `after`. */
+  /** Returns the current end of the log, for use as `after`. */
   mark(): EventPosition;
-  /** In outbox order. */
+  /** Returns the matching events, in outbox order. */
   find(filter: EventFilter): ClusterEvent[];
-  /**
-   * Events that two nodes tell differently, and streams that ended with an error. Must stay empty.
-   */
+  /** Lists events that differ between nodes, and streams that failed. Must stay empty. */
   problems(): readonly string[];
   close(): void;
 }
 
-/** A cluster, whatever its machines are. */
+/** A cluster with any kind of machine. */
 export interface EventSource {
   readonly machines: ReadonlyMap<string, unknown>;
   client(node: string): QuorateClient;

@@ -1,9 +1,9 @@
-/** What first-cluster.test.ts needs beside the checkout. */
+/** Finds the external files and programs that first-cluster.test.ts needs. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { findDebianProgram } from "../../peers/debian-programs.ts";
 
-/** The CIB of 2008; it is no part of this project. */
+/** The path of the CIB from 2008, which is not part of this project. */
 export const DOCUMENT: string = join(
   import.meta.dirname,
   "../../../../shared/reference/cib/cib-2008-fixed.xml",
@@ -11,12 +11,13 @@ export const DOCUMENT: string = join(
 
 export interface FirstClusterPrograms {
   readonly ipmiSim: string;
-  /** Where nodes have a program, and where it is here. */
+  /** Maps the path that nodes expect for each program to its actual path on the host. */
   readonly installed: Readonly<Record<string, string>>;
 }
 
 /**
- * Null: the test is skipped. Before the tests' private network is entered, as that leads nowhere.
+ * Returns null if the test must be skipped. Call it before entering the private network, where
+ * nothing can be downloaded.
  */
 export async function findFirstClusterPrograms(): Promise<FirstClusterPrograms | null> {
   if (!existsSync(DOCUMENT)) return null;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { guideSteps, isAsShown } from "./guide-steps.ts";
 
-test("files, commands with their output, and losses are found in their order", () => {
+test("finds files, commands with their output, crashes and boots, in order", () => {
   const page =
     "Write `/root/a.yaml`:\n\n```yaml\nx: 1\n```\n\n```console\neach# one --x\nsaid\nmore\nnode2# two\n```\n" +
     "It dies.<!-- test: crash node2 --> And boots.<!-- test: boot node2 -->\n";
@@ -14,7 +14,7 @@ test("files, commands with their output, and losses are found in their order", (
   ]);
 });
 
-test("blocks in a list, long commands, and files that are copied are found too", () => {
+test("finds blocks inside lists, continued commands and copied files", () => {
   const page =
     "1. Type:\n\n   ```console\n   each# one \\\n     two\n   said\n     more\n   ```\n\n" +
     "2. Copy it.<!-- test: copy node1 /root/key -->\n";
@@ -29,6 +29,6 @@ test.each([
   { printed: "a   b\n", want: "a b\n", is: true },
   { printed: "a\nx\n", want: "a\n", is: false },
   { printed: "anything\n", want: "", is: false },
-])("$printed is as shown by $want: $is", ({ printed, want, is }) => {
+])("$printed matches $want: $is", ({ printed, want, is }) => {
   expect(isAsShown(printed, want)).toBe(is);
 });

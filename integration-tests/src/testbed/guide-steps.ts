@@ -1,10 +1,8 @@
-/**
- * What a manual tells its reader to do, in order: files to write, commands, and what they print.
- */
+/** Parses a docs page into steps: files to write, commands to run, and their expected output. */
 
 export type GuideStep =
   | { readonly kind: "file"; readonly path: string; readonly text: string }
-  /** `on`: a node, or `each`. */
+  /** `on` is a node, or `each`. */
   | {
       readonly kind: "command";
       readonly on: string;
@@ -15,14 +13,14 @@ export type GuideStep =
   | { readonly kind: "crash"; readonly node: string }
   /** The node gets its power back. */
   | { readonly kind: "boot"; readonly node: string }
-  /** A file of one node goes to all others. */
+  /** A file is copied from one node to all others. */
   | { readonly kind: "copy"; readonly node: string; readonly path: string };
 
 const BLOCK = /^( *)```(yaml|ini|console)\n([^]*?)^ *```/;
 const NOTE = /<!-- test: (crash|boot|copy) (\w+)(?: (\S+))? -->/;
 const PARTS = new RegExp(`${BLOCK.source}|${NOTE.source}`, "gm");
 
-/** A file is named in the sentence before it. Blocks may stand in a list. */
+/** A file's path is the last absolute path quoted before its block. Blocks may be inside lists. */
 export function guideSteps(page: string): readonly GuideStep[] {
   return [...page.matchAll(PARTS)].flatMap((part): readonly GuideStep[] => {
     const [, indent = "", kind, block = "", note, node = "", file = ""] = part;
@@ -40,7 +38,7 @@ export interface GuideSection {
   readonly steps: readonly GuideStep[];
 }
 
-/** What stands below each heading of a page. */
+/** Splits a page at its headings, and returns the steps of each section. */
 export function guideSections(page: string): readonly GuideSection[] {
   return page.split(/^(?=##? )/m).map((text) => ({
     title: text.slice(0, text.indexOf("\n")).replace(/^#+ /, ""),
@@ -48,7 +46,7 @@ export function guideSections(page: string): readonly GuideSection[] {
   }));
 }
 
-/** A command goes on in the next line after a backslash. */
+/** Parses a console block. A trailing backslash continues a command on the next line. */
 function commandsOf(text: string): readonly GuideStep[] {
   return text
     .split(/^(?=\w+# )/m)
@@ -60,7 +58,7 @@ function commandsOf(text: string): readonly GuideStep[] {
     });
 }
 
-/** `...` stands for any text, and a run of spaces for any other. */
+/** Matches output against a page, where `...` matches any text and spaces match any whitespace. */
 export function isAsShown(printed: string, want: string): boolean {
   const literal = (text: string): string =>
     text.replaceAll(/[.*+?^${}()|[\]\\]/g, String.raw`\$&`).replaceAll(/ +/g, String.raw`\s+`);

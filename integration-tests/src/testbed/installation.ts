@@ -1,6 +1,6 @@
 /**
- * Where Quorate's programs and agents are: in a checkout, or in the npm package, of whose `dist`
- * this module is then a part.
+ * Locates Quorate's executables and agents, either in a checkout or in the npm package (where this
+ * module is bundled into `dist`).
  */
 import { spawnSync } from "node:child_process";
 import { copyFileSync, cpSync, rmSync, symlinkSync } from "node:fs";
@@ -17,13 +17,13 @@ export type OwnProgram =
   | "notifier";
 
 export interface Installation {
-  /** The folder that holds `deploy`. */
+  /** The directory that contains `deploy`. */
   readonly root: string;
-  /** For what is downloaded or compiled once. */
+  /** The directory for downloads and build results. */
   readonly cacheDir: string;
-  /** What the user types to run the command `quorate`. */
+  /** The shell command that runs `quorate`. */
   readonly command: string;
-  /** Main module of a program. */
+  /** Returns the path of an executable's main module. */
   program(name: OwnProgram): string;
 }
 
@@ -35,20 +35,20 @@ const CHECKOUT: Installation = {
 };
 
 /**
- * Programs of a checkout as the npm package has them: each in few files, so that it starts soon.
- * Beside them are the package.json that tells them their version, `bin`, and `deploy`.
+ * The directory of a checkout's executables. They are bundled as in the npm package, so that they
+ * start quickly. Next to it are `bin`, `deploy`, and a package.json with the version.
  */
 function programsDir(): string {
   return join(CHECKOUT.cacheDir, "programs", "dist");
 }
 
-/** Makes them from the sources. Before a cluster is started, never while one runs. */
+/** Bundles the executables from the sources. Never call this while a cluster is running. */
 export function bundlePrograms(): void {
   if (!isCheckout) return;
   const script = join(CHECKOUT.root, "scripts", "package", "build.mjs");
   const options = { stdio: "inherit", cwd: CHECKOUT.root } as const;
   const { status } = spawnSync(process.execPath, [script, programsDir()], options);
-  if (status !== 0) throw new Error("the programs cannot be made; is the project built?");
+  if (status !== 0) throw new Error("cannot bundle the executables; is the project built?");
   const home = dirname(programsDir());
   copyFileSync(join(CHECKOUT.root, "package.json"), join(home, "package.json"));
   cpSync(join(CHECKOUT.root, "bin"), join(home, "bin"), { recursive: true });
@@ -62,12 +62,12 @@ function fileOf(name: OwnProgram): string {
 
 const PACKAGE: Installation = {
   root: join(import.meta.dirname, ".."),
-  // The package may belong to root; what a user downloads is the user's
+  // Use the user's cache, because the package may belong to root
   cacheDir: join(process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "quorate"),
   command: "npx quorate",
   program: (name) => join(import.meta.dirname, fileOf(name)),
 };
 
-/** Modules of a checkout are TypeScript. */
+/** True in a checkout, where modules are TypeScript files. */
 export const isCheckout: boolean = import.meta.filename.endsWith(".ts");
 export const installation: Installation = isCheckout ? CHECKOUT : PACKAGE;

@@ -1,4 +1,4 @@
-/** Where everything of one test cluster lives: addresses, ports and folders. */
+/** The addresses, ports and directories of one test cluster. */
 import { join } from "node:path";
 
 export type NodeLayout = "node" | "services";
@@ -6,22 +6,20 @@ export type NodeLayout = "node" | "services";
 export interface Place {
   readonly name: string;
   readonly address: string;
-  /** Everything of the node, on a disk that survives its power cuts. */
+  /** The directory with all files of the node. It survives power cuts. */
   readonly dir: string;
 }
 
 export interface Layout {
   readonly cluster: string;
-  /** Work folder of the cluster. */
+  /** The working directory of the cluster. */
   readonly dir: string;
-  /**
-   * Shared by all nodes: the disks, and in the demo without root who owns which address and disk.
-   */
+  /** The directory that all nodes share: disks and, without root, the address and disk locks. */
   readonly sharedDir: string;
   readonly nodes: readonly Place[];
-  /** Address of what is no node: power switch, mail, webhook, clients. */
+  /** The address of everything outside the cluster: power switch, mail, webhook and clients. */
   readonly hostAddress: string;
-  /** Virtual address of group 0, 1, ... */
+  /** The virtual address of each group, by group number. */
   readonly virtualAddresses: readonly string[];
   readonly networkBits: number;
 }
@@ -31,7 +29,7 @@ export const ROUTE_PORT = 6222;
 export const BEAT_PORT = 7694;
 export const CONTROL_PORT = 7421;
 
-/** `network`: the first three octets, for example `127.80.3` or `10.77.0`. */
+/** `network` is the first three octets, for example `127.80.3` or `10.77.0`. */
 export function makeLayout(options: {
   cluster: string;
   dir: string;

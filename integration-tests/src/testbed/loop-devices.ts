@@ -1,4 +1,4 @@
-/** Loop devices are the kernel's: they outlive the namespace, and the processes, that made them. */
+/** Finds and detaches loop devices, which outlive the namespace and process that created them. */
 import { execFileSync, spawnSync } from "node:child_process";
 
 export interface LoopDevice {
@@ -6,7 +6,7 @@ export interface LoopDevice {
   readonly file: string;
 }
 
-/** Lists the loop devices whose file is in the folder. */
+/** Lists the loop devices whose backing file is in `dir`. */
 export function loopDevicesIn(dir: string): readonly LoopDevice[] {
   const list = ["--list", "--noheadings", "--output", "NAME,BACK-FILE"];
   return execFileSync("losetup", list, { encoding: "utf8" })
@@ -15,7 +15,7 @@ export function loopDevicesIn(dir: string): readonly LoopDevice[] {
     .map((line) => ({ device: line.split(" ")[0]!, file: line.slice(line.indexOf(" ")).trim() }));
 }
 
-/** Detaches those whose file is in the folder. */
+/** Detaches the loop devices whose backing file is in `dir`. */
 export function detachLoopDevices(dir: string): void {
   for (const { device } of loopDevicesIn(dir)) spawnSync("losetup", ["-d", device]);
 }

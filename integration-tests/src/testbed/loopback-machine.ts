@@ -1,6 +1,6 @@
 /**
- * A machine without privileges: processes on addresses of 127.0.0.0/8. A power cut is SIGKILL to
- * all that is its own.
+ * A test machine that needs no root: processes on an address in 127.0.0.0/8. A power cut sends
+ * SIGKILL to all its processes.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -34,7 +34,7 @@ export function loopbackMachine(place: Place, options: Socket): Machine {
     async powerOff() {
       if (!on) return;
       on = false;
-      await cutPower(place.dir); // the locks on addresses and disks go with it
+      await cutPower(place.dir); // also releases its address and disk locks
       await Promise.all([...daemons.values()].map(({ exited }) => exited));
       daemons.clear();
     },
@@ -78,8 +78,8 @@ export function loopbackMachine(place: Place, options: Socket): Machine {
 }
 
 /**
- * The node whose process keeps a lock of the demo's agents (deploy/ocf/lib/held-lock.sh); null when
- * nobody does.
+ * Returns the node that holds a lock of the demo's agents (deploy/ocf/lib/held-lock.sh), or null if
+ * the lock is free.
  */
 function lockOwner(file: string): string | null {
   try {

@@ -1,4 +1,4 @@
-/** A power cut ends all that a machine has started, and nothing of its user. */
+/** A power cut kills every process that the machine started, and none of the user's own. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -21,7 +21,7 @@ function start(script: string, env: Readonly<Record<string, string>>): ChildProc
   return child;
 }
 
-/** A zombie has ended: in a container nobody may collect it. */
+/** A zombie counts as dead, because a container may have no process that reaps it. */
 function isAlive(pid: string): boolean {
   try {
     return !/^State:\s+Z/m.test(readFileSync(`/proc/${pid}/status`, "latin1"));
@@ -30,7 +30,7 @@ function isAlive(pid: string): boolean {
   }
 }
 
-test("a program, its children and orphans of agents end; a user's program goes on", async () => {
+test("kills a service, its children and orphans of agents, but not a user's process", async () => {
   const service = start('env -i sleep 1000 & echo $! >"$1/child"; wait', { HOME: dir });
   const agent = start('setsid sleep 1000 & echo $! >"$1/orphan"', { HA_RSCTMP: `${dir}/run` });
   const user = start("sleep 1000; true", { QUORATE_SOCKET: `${dir}/run/policy-engine.sock` });

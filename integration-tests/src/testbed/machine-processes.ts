@@ -1,6 +1,6 @@
 /**
- * The processes of a machine without a namespace, and no others: a user may watch the machine with
- * programs that name its folder, too.
+ * Finds and kills exactly the processes of a machine that has no namespace. A user's own tools may
+ * also mention the machine's directory, and must not be killed.
  */
 import { readFileSync, readdirSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -15,8 +15,8 @@ interface Found {
 }
 
 /**
- * As a power cut. They are stopped before any is killed: a killed one would leave children whose
- * origin nobody can tell any more. Resolves when none is left. `dir`: folder of the machine.
+ * Simulates a power cut of the machine in `dir`, and resolves when no process is left. All
+ * processes are stopped before any is killed, because orphans could not be traced to the machine.
  */
 export async function cutPower(dir: string): Promise<void> {
   const stopped = new Set<number>();
@@ -44,11 +44,11 @@ function isRunning(pid: number): boolean {
   }
 }
 
-/** Those that carry the mark of the machine, and what they have started. */
+/** Returns the processes that carry the machine's marker, and all their descendants. */
 function processesOfMachine(dir: string): number[] {
   const all = readdirSync("/proc").flatMap((name) => (/^\d+$/.test(name) ? look(name, dir) : []));
   const own = new Set(all.filter(({ isMarked }) => isMarked).map(({ pid }) => pid));
-  // What is added meanwhile is looked at as well
+  // Iterating over a set also visits the elements that are added meanwhile
   for (const origin of own) for (const { pid, parent } of all) if (parent === origin) own.add(pid);
   own.delete(process.pid);
   return [...own];
@@ -60,11 +60,11 @@ function look(name: string, dir: string): Found[] {
     const environment = readFileSync(`/proc/${name}/environ`, "latin1").split("\0");
     return [{ pid: Number(name), parent: Number(parent), isMarked: environment.some(isMark(dir)) }];
   } catch {
-    return []; // it has ended, or belongs to another user
+    return []; // the process has exited, or belongs to another user
   }
 }
 
-/** Programs have the machine's folder as their home, agents keep their state in it. */
+/** The marker is the machine's directory in HOME (services) or in HA_RSCTMP (agents). */
 function isMark(dir: string): (variable: string) => boolean {
   return (variable) => variable === `HOME=${dir}` || variable.startsWith(`HA_RSCTMP=${dir}/`);
 }
@@ -73,6 +73,6 @@ function signal(pid: number, name: NodeJS.Signals): void {
   try {
     process.kill(pid, name);
   } catch {
-    // it ended by itself between the look and the signal
+    // the process exited before the signal
   }
 }

@@ -1,13 +1,10 @@
-/**
- * A machine that can be switched on, switched off in the middle of everything, and cut off from the
- * others.
- */
+/** The interface of a test machine, which can be powered on, crashed and disconnected. */
 import { existsSync } from "node:fs";
 import type { RunResult } from "@quorate/runtime";
 import { installation } from "./installation.ts";
 import type { Layout, Place } from "./layout.ts";
 
-/** A program of a node: one of our services, `node` (all in one), or its nats-server. */
+/** A process of a node: one of our services, `node` (all in one), or its nats-server. */
 export type ProgramName =
   | "node"
   | "membership"
@@ -20,59 +17,52 @@ export type ProgramName =
 export interface Machine {
   readonly place: Place;
   /**
-   * Nothing happens when it is on, or its outlet is off. Resolves when its programs are started, or
-   * the power was cut again.
+   * Resolves when the processes have started, or the power was cut again. Does nothing if the
+   * machine is on or its outlet is off.
    */
   powerOn(): Promise<void>;
-  /** As if the power were cut. Resolves when nothing of the machine runs or answers any more. */
+  /** Simulates a power cut. Resolves when the machine has no process and no network left. */
   powerOff(): Promise<void>;
   isOn(): boolean;
-  /** kill -9 of one program; it is not restarted by itself. */
+  /** Sends SIGKILL to one process, which is not restarted automatically. */
   killProgram(name: ProgramName): Promise<void>;
-  /** As systemd stops it. Resolves when it has ended. */
+  /** Sends SIGTERM, as systemd would. Resolves when the process has exited. */
   stopProgram(name: ProgramName): Promise<void>;
-  /** Whether the program runs, or hangs; false when it ended or the machine is off. */
+  /** True if the process exists, even if it hangs. False if it exited or the machine is off. */
   isRunning(name: ProgramName): boolean;
-  /** Starts a program that was killed or stopped. */
+  /** Restarts a process that was killed or stopped. */
   startProgram(name: ProgramName): void;
-  /** Signals a program, for example SIGSTOP. */
+  /** Sends a signal, such as SIGSTOP, to a process. */
   signalProgram(name: ProgramName, signal: NodeJS.Signals): void;
-  /** Takes the machine off the network, or puts it back. Not possible without namespaces. */
+  /** Takes the machine off the network, until `reconnect`. Needs namespaces. */
   disconnect(): Promise<void>;
   reconnect(): Promise<void>;
   /**
-   * Its cable loses packets from now on, in this life and the next; none: it is sound. Not possible
-   * without namespaces.
+   * Sets the packet loss, which persists across reboots. An empty list clears it. Needs namespaces.
    */
   setPacketLoss(losses: readonly PacketLoss[]): Promise<void>;
-  /** Runs a shell script on the machine. Not possible without namespaces. */
+  /** Runs a shell script on the machine. Needs namespaces. */
   run(script: string): Promise<RunResult>;
-  /**
-   * What it holds at this moment; nothing when it is off. Reads files only, so that it may be asked
-   * often.
-   */
+  /** Returns the current addresses and mounts, or none if off. Only reads files, so it is cheap. */
   holdings(): Holdings;
 }
 
-/** What a machine is plugged into. */
+/** The environment that a machine runs in. */
 export interface Socket {
   readonly layout: Layout;
   readonly programs: ProgramSettings;
-  /** Whether the outlet gives power. */
+  /** True if the machine's outlet is on. */
   hasPower(): boolean;
 }
 
-/** `peer`: address of the machine at the other end; null: whoever it is. */
+/** A packet loss rule. `peer` is the address of the other machine, or null for any. */
 export interface PacketLoss {
   readonly direction: "in" | "out";
   readonly peer: string | null;
   readonly percent: number;
 }
 
-/**
- * Addresses and mount points of a machine, as its kernel (or, without privileges, the locks of its
- * agents) says.
- */
+/** A machine's addresses and mount points, from its kernel or (without root) its agents' locks. */
 export interface Holdings {
   readonly addresses: readonly string[];
   readonly mounts: readonly string[];
@@ -80,23 +70,21 @@ export interface Holdings {
 
 export const NO_HOLDINGS: Holdings = { addresses: [], mounts: [] };
 
-/** Programs of one version. */
+/** The executables of one version of Quorate. */
 export interface Release {
-  /** Main module of a program. */
+  /** Returns the path of an executable's main module. */
   program(name: Exclude<ProgramName, "nats-server">): string;
-  /** Beside what all programs are given. */
+  /** Extra environment variables for all processes. */
   readonly env?: Readonly<Record<string, string>>;
 }
 
-/** How programs are started: the same for every kind of machine. */
+/** How processes are started. These settings apply to every kind of machine. */
 export interface ProgramSettings {
   readonly nodeBinary: string;
   readonly natsServer: string;
-  /**
-   * `none`: nothing is started by the machine's supply; what runs there is the test's own affair.
-   */
+  /** With `none`, nothing is started at boot, and the test starts its own processes. */
   readonly layout: "node" | "services" | "none";
-  /** What a node has installed, asked at each start of a program. Default: what is tested. */
+  /** Returns a node's installed version, at each process start. Default: the version under test. */
   readonly releaseOf?: (node: string) => Release;
 }
 
@@ -109,8 +97,8 @@ export interface ProgramCommand {
 }
 
 /**
- * As in deploy/systemd, where membership is real-time; without privileges they run at 0, and `nice`
- * says so in their log.
+ * The priorities of deploy/systemd (where membership is real-time). Without root, the processes run
+ * at 0 and `nice` logs a warning.
  */
 const NICE: Partial<Record<ProgramName, number>> = {
   membership: -20,
@@ -120,12 +108,13 @@ const NICE: Partial<Record<ProgramName, number>> = {
   node: -10,
 };
 /**
- * What our services do for themselves (`honourNice`), for a program that does not, or that has to
- * hurry from its first moment; then it takes the place of the shell.
+ * A shell wrapper that applies the nice value to the session's autogroup and then execs. Our
+ * services do this themselves (`honourNice`), but nats-server does not, and membership needs it
+ * from the very start.
  */
 const HONOUR_NICE = 'nice > /proc/self/autogroup; exec "$0" "$@"';
 
-/** One that is configured by Quorate itself has files beside its configuration. */
+/** A server that Quorate configures must run in the data directory, next to its other files. */
 function natsServer({ dir }: Place, { natsServer: program }: ProgramSettings): string[] {
   const own = `${dir}/data`;
   if (!existsSync(`${own}/nats-server.conf`)) return [program, "-c", `${dir}/nats.conf`];

@@ -1,7 +1,7 @@
 /** Runs a setup command on the host, synchronously. */
 import { spawnSync } from "node:child_process";
 
-/** Installing packages from a slow mirror onto a slow disk must fit. */
+/** Long enough to install packages from a slow mirror onto a slow disk. */
 const TIMEOUT_MS = 30 * 60_000;
 const OUTPUT_BYTES_MAX = 64 * 1024 * 1024;
 const ERROR_LINES_MAX = 20;

@@ -1,7 +1,7 @@
 /**
- * A machine of its own network, process and mount namespaces, joined to the others by a bridge.
- * Needs root. The caller already runs in a private network namespace, so everything made here goes
- * away with it.
+ * A test machine with its own network, PID and mount namespaces, connected to the others by a
+ * bridge. Needs root. The caller already runs in a private network namespace, so everything created
+ * here disappears with it.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync, openSync, readFileSync, readlinkSync, rmSync, writeFileSync } from "node:fs";
@@ -28,7 +28,7 @@ const RUN_MS = 60_000;
 
 export interface NamespaceOptions extends Socket {
   readonly index: number;
-  /** Default: all machines have the disk of this one. */
+  /** Private root file systems. Default: all machines share the host's. */
   readonly disks?: OwnDisks;
 }
 
@@ -39,7 +39,7 @@ export function namespaceMachine(place: Place, options: NamespaceOptions): Machi
   let holder: ChildProcess | null = null;
   let init = -1;
   let losses: readonly PacketLoss[] = [];
-  /** The power can be cut while it is being switched on: one after the other. */
+  /** Serializes power changes, because the power can be cut during a boot. */
   let last: Promise<void> = Promise.resolve();
   const inTurn = (action: () => Promise<void>): Promise<void> => {
     const done = last.then(action);
@@ -88,9 +88,8 @@ export function namespaceMachine(place: Place, options: NamespaceOptions): Machi
     if (dying === null) return;
     holder = null;
     const gone = new Promise<void>((resolve) => dying.once("exit", () => resolve()));
-    process.kill(init, "SIGKILL"); // the init of the process namespace: the kernel kills everything in it
-    // The kernel waits until all are reaped, which an nsenter that stopped with its program does
-    // not do
+    process.kill(init, "SIGKILL"); // killing the namespace's init kills all its processes
+    // The kernel waits until all processes are reaped, so wake any nsenter that is stopped
     const wake = setInterval(() => daemons.forEach((daemon) => daemon.signal("SIGCONT")), WAKE_MS);
     await Promise.all([gone, unplug(port)]);
     clearInterval(wake);
@@ -116,8 +115,7 @@ export function namespaceMachine(place: Place, options: NamespaceOptions): Machi
     signalProgram(name, signal) {
       const daemon = daemons.get(name)!;
       process.kill(innerPid(daemon.pid), signal);
-      // nsenter stops with what it started, and does not go on by itself: it would reap nothing
-      // more
+      // nsenter stops when its child does, and must be continued too, or it would never reap it
       if (signal === "SIGCONT") daemon.signal(signal);
     },
     disconnect: () => setPortForwarding(port, false),
@@ -150,10 +148,7 @@ function namespacesOf(pid: number): readonly string[] {
   return ["--target", String(pid), "--net", "--mount", "--pid", "--uts", "--"];
 }
 
-/**
- * The routing table of a network namespace names each address of its own as `/32 host LOCAL`,
- * twice.
- */
+/** Parses /proc/net/fib_trie, which lists each local address twice as `/32 host LOCAL`. */
 function localAddresses(fibTrie: string): string[] {
   return [
     ...new Set(
@@ -162,14 +157,14 @@ function localAddresses(fibTrie: string): string[] {
   ];
 }
 
-/** The fifth field of each line. */
+/** Parses /proc/PID/mountinfo, whose fifth field is the mount point. */
 function mountPoints(mountInfo: string): string[] {
   return mountInfo.split("\n").flatMap((line) => line.split(" ")[4] ?? []);
 }
 
 /**
- * First process of a machine: private mounts, a loopback and a network card with the node's
- * address. Reaps what is orphaned.
+ * Returns the machine's init script, which sets up private mounts, loopback and the node's address,
+ * and then reaps orphans.
  */
 function initScript(place: Place, { layout, disks }: NamespaceOptions): string {
   return `mount --make-rprivate /
@@ -200,7 +195,7 @@ function childOf(pid: number): Promise<number> {
   return until("a namespace", isolatedChild, BOOT_WAIT);
 }
 
-/** nsenter --pid forks: the program is its child. */
+/** Returns the pid of the actual program, which is the child that `nsenter --pid` forks. */
 function innerPid(pid: number): number {
   const child = firstChild(pid);
   if (child === null) throw new Error(`process ${pid} has no child`);

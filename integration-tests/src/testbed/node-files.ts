@@ -1,7 +1,4 @@
-/**
- * Writes what a machine needs before it is switched on: configuration, keys, an identity of this
- * life.
- */
+/** Writes the files that a machine needs before it boots: configuration, keys and boot id. */
 import { randomUUID } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -20,31 +17,28 @@ import {
 export interface NodeSettings {
   readonly layout: Layout;
   readonly clusterKey: string;
-  /** Path of the first CIB; null: an empty one. */
+  /** The path of the initial CIB, or null for an empty CIB. */
   readonly initialCib: string | null;
   readonly ocfRoot: string;
   readonly ocfAgents: readonly string[];
   readonly fenceAgents: readonly string[];
-  /** YAML of the sinks, indented below `sinks:`; "" for none. */
+  /** The entries of `notifier.sinks`. */
   readonly sinks: readonly object[];
   readonly initialDeadTimeMs: number;
-  /**
-   * This node's election time-out is the shortest, so that it is most likely the first DC; null:
-   * all alike.
-   */
+  /** A node that gets a shorter election timeout, so that it most likely becomes the first DC. */
   readonly firstLeader?: string | null;
   readonly logLevel: string;
-  /** So many nodes make the cluster, and know of no others. Default: all. */
+  /** The number of nodes that bootstrap the cluster and know only each other. Default: all. */
   readonly founders?: number;
-  /** Nodes that vote and run nothing. Default: none. */
+  /** Nodes that vote but run no resources. Default: none. */
   readonly witnesses?: readonly string[];
-  /** False: no nats-server reaches another one. Default: true. */
+  /** If false, the nats-servers cannot reach each other. Default: true. */
   readonly routes?: boolean;
-  /** `membership.deadTimeMs`; beats come six times as often. Default: that of the program. */
+  /** `membership.deadTimeMs`. The heartbeat interval is a sixth of it. Default: the product's. */
   readonly deadTimeMs?: number;
-  /** With everything encrypted, as in clusters made with `quorate init`. Default: false. */
+  /** If true, all traffic is encrypted, as after `quorate init`. Default: false. */
   readonly secure?: boolean;
-  /** Where each node gives its metrics. Default: nowhere. */
+  /** The port on which each node serves metrics. Default: none. */
   readonly metricsPort?: number;
 }
 
@@ -93,17 +87,14 @@ function networkOf(place: Place, settings: NodeSettings): ClusterNetwork {
   };
 }
 
-/**
- * A new life of the machine's kernel: test machines share the host's, so each has a file for its
- * own.
- */
+/** Writes a new boot id. Test machines share the host's kernel, so each keeps its own in a file. */
 export function writeBootId(place: Place): string {
   const bootId = randomUUID();
   writeFileSync(join(place.dir, "boot-id"), `${bootId}\n`);
   return bootId;
 }
 
-/** Those that come later know all. */
+/** Bootstrap nodes list only each other. Nodes that are added later list all nodes. */
 function knownNodes(
   place: Place,
   { layout: { nodes }, founders = nodes.length }: NodeSettings,
@@ -112,7 +103,7 @@ function knownNodes(
   return made.includes(place) ? made : nodes;
 }
 
-/** JSON is YAML. */
+/** Returns the contents of quorate.yaml. It is written as JSON, which is valid YAML. */
 function nodeConfig(place: Place, settings: NodeSettings): object {
   const { layout } = settings;
   const nodes = knownNodes(place, settings);
@@ -159,7 +150,7 @@ function nodeConfig(place: Place, settings: NodeSettings): object {
   };
 }
 
-/** Default of the program; it is never less than `deadTimeMs`. */
+/** The product's default, which is raised if `deadTimeMs` is longer. */
 const COMMAND_DEAD_TIME_MS = 5_000;
 
 function pace({ deadTimeMs }: NodeSettings): object {
@@ -170,9 +161,9 @@ function pace({ deadTimeMs }: NodeSettings): object {
 
 function natsConfig(place: Place, settings: NodeSettings): string {
   const { layout } = settings;
-  const isAlone = layout.nodes.length === 1; // then a server that expects others gives no JetStream
+  const isAlone = layout.nodes.length === 1; // JetStream would wait for peers forever
   const peers = knownNodes(place, settings).map(({ address }) => `${address}:${ROUTE_PORT}`);
-  // JetStream insists on a route; behind this one is nobody
+  // JetStream requires a route, so `routes: false` uses one to a closed port
   const routes = settings.routes === false ? [`${place.address}:1`] : peers;
   return natsServerConfig({
     name: `${layout.cluster}-${place.name}`,

@@ -1,6 +1,6 @@
 /**
- * Machines whose `/etc`, `/usr` and the rest are their own: what they write there stays theirs, and
- * files can be installed on them. Needs root.
+ * Gives each machine a private root file system (an overlay), so that its writes stay local and
+ * tests can install files on it. Needs root.
  */
 import { execFile } from "node:child_process";
 import { mkdirSync } from "node:fs";
@@ -11,15 +11,17 @@ import type { Layout, Place } from "./layout.ts";
 const run = promisify(execFile);
 
 export interface OwnDisks {
-  /** What is put here, each machine has: `etc/motd` is its `/etc/motd`. */
+  /** Files in this directory appear on every machine: `etc/motd` becomes `/etc/motd`. */
   readonly files: string;
-  /** Commands of a machine's first process: from then on its disk is `/`. */
+  /** Returns the init commands that make the machine's overlay its root. */
   bootScript(place: Place): string;
-  /** Only when every machine is off. */
+  /** Unmounts the disks. Every machine must be off. */
   release(): Promise<void>;
 }
 
-/** An overlay cannot keep its changes below its own lower folder, so they are in memory. */
+/**
+ * Changes are kept on a tmpfs, because an overlay's upper directory cannot be inside its lower one.
+ */
 export async function makeOwnDisks(layout: Layout): Promise<OwnDisks> {
   const home = join(layout.dir, "disks");
   const files = join(home, "files");
@@ -30,7 +32,7 @@ export async function makeOwnDisks(layout: Layout): Promise<OwnDisks> {
     files,
     bootScript: ({ name }) => script({ layout, files, own: join(home, name) }),
     async release() {
-      // With QUORATE_TEST_KEEP=1 what the machines wrote is looked at afterwards
+      // With QUORATE_TEST_KEEP=1, save the machines' files for inspection
       if (process.env["QUORATE_TEST_KEEP"] === "1") {
         await run("cp", ["-a", home, `${home}-saved`]);
       }
@@ -39,7 +41,7 @@ export async function makeOwnDisks(layout: Layout): Promise<OwnDisks> {
   };
 }
 
-/** Whatever else is mounted here is there too, and so is the work folder of the cluster. */
+/** The new root also gets all of the host's other mounts, and the cluster's working directory. */
 function script({ layout, files, own }: { layout: Layout; files: string; own: string }): string {
   return `mkdir -p ${own}/changes ${own}/work ${own}/root
 mount -t overlay -o lowerdir=${files}:/,upperdir=${own}/changes,workdir=${own}/work overlay ${own}/root || exit 1

@@ -1,14 +1,14 @@
 /**
- * Who really holds what: samples the addresses, mounts and servers of every group on every machine,
- * and keeps each moment at which two nodes held the same. That is what fencing is there to prevent,
- * so it is watched during every test.
+ * Samples the real addresses, mounts and servers of every group on every machine, and records each
+ * time that two nodes hold the same one. Fencing exists to prevent that, so every test watches for
+ * it.
  */
 import { readFileSync, readdirSync } from "node:fs";
 import type { Cluster } from "./cluster.ts";
 import { mountPoint } from "./agents.ts";
 import type { Holdings } from "./machine.ts";
 
-/** A stand-in for pvfs2-server. */
+/** A running fake pvfs2-server. */
 export interface Server {
   readonly pid: number;
   readonly group: number;
@@ -22,30 +22,30 @@ export interface Owners {
 }
 
 export interface OwnershipWatch {
-  /** Moments at which something had two owners, in words. Must stay empty. */
+  /** Describes each time that a resource had two owners. Must stay empty. */
   conflicts(): readonly string[];
-  /** How often was looked. */
+  /** The number of samples so far. */
   samples(): number;
-  /** Nodes that held anything of the group at any sample since `sinceMs` (wall clock). */
+  /** Returns the nodes that held any part of the group since `sinceMs` (wall clock). */
   heldSince(group: number, sinceMs: number): ReadonlySet<string>;
   /**
-   * Wall clock of the last sample at which the node held anything of the group; null: it never did.
+   * Returns the wall-clock time at which the node last held part of the group, or null if never.
    */
   lastHeldMs(group: number, node: string): number | null;
   stop(): void;
 }
 
 const ADDRESSES_EVERY_MS = 20;
-/** Servers are found by reading all of /proc. */
+/** Servers are sampled less often, because finding them reads all of /proc. */
 const SERVERS_EVERY_SAMPLES = 6;
 const CONFLICTS_MAX = 20;
 
-/** Nodes that hold something of the group now. Sorted, each once. */
+/** Returns the nodes that currently hold each part of the group, without duplicates. */
 export function ownersOf(cluster: Cluster, group: number): Owners {
   return ownersNow(cluster)(group);
 }
 
-/** The same for all groups: looking at every process costs time that the cluster needs. */
+/** Like `ownersOf`, but takes one sample for all groups, because scanning /proc is expensive. */
 export function ownersNow(cluster: Cluster): (group: number) => Owners {
   const holdings = holdingsOf(cluster);
   const servers = serversOf(cluster);
@@ -55,15 +55,12 @@ export function ownersNow(cluster: Cluster): (group: number) => Owners {
   };
 }
 
-/** Whether nobody holds anything of the group. */
+/** True if no node holds any part of the group. */
 export function isHeldByNobody({ address, disk, server }: Owners): boolean {
   return address.length + disk.length + server.length === 0;
 }
 
-/**
- * The servers that run anywhere: found by their command line, and their node by the folder in their
- * environment.
- */
+/** Finds all running servers by their command line, and the node of each by its environment. */
 export function serversOf(cluster: Cluster): Server[] {
   const servers: Server[] = [];
   for (const name of readdirSync("/proc")) {
@@ -84,7 +81,7 @@ export function serversOf(cluster: Cluster): Server[] {
 
 export function watchOwnership(cluster: Cluster): OwnershipWatch {
   const conflicts: string[] = [];
-  /** When each node last held something, by group. */
+  /** For each group, the time at which each node last held part of it. */
   const heldMs = cluster.layout.virtualAddresses.map(() => new Map<string, number>());
   let samples = 0;
   const note = (group: number, what: string, nodes: readonly string[]): void => {
@@ -152,6 +149,6 @@ function read(file: string): string {
   try {
     return readFileSync(file, "latin1");
   } catch {
-    return ""; // it ended meanwhile
+    return ""; // the process has exited
   }
 }

@@ -1,6 +1,4 @@
-/**
- * The programs run here as the kernel runs them; `tc` says whether it takes them (every chaos run).
- */
+/** Runs the BPF programs in a small interpreter. Every chaos run checks that `tc` accepts them. */
 import { expect, test } from "vitest";
 import type { PacketLoss } from "./machine.ts";
 import { packetFilter } from "./packet-filter.ts";
@@ -12,7 +10,7 @@ interface Packet {
   readonly type?: number;
   readonly from: string;
   readonly to: string;
-  /** Between 0 and 1. */
+  /** The kernel's random number for this packet, scaled to between 0 and 1. */
   readonly chance?: number;
 }
 
@@ -46,25 +44,25 @@ test.each<{ name: string; losses: PacketLoss[]; packet: Packet; lost: boolean }>
   { name: "no rule", losses: [], packet: { from: A, to: B }, lost: false },
   { name: "to the peer", losses: [toB], packet: { from: A, to: B }, lost: true },
   { name: "to another", losses: [toB], packet: { from: A, to: C }, lost: false },
-  { name: "who has it?", losses: [toB], packet: { type: ARP, from: A, to: B }, lost: false },
+  { name: "an ARP packet", losses: [toB], packet: { type: ARP, from: A, to: B }, lost: false },
   { name: "from the peer", losses: [fromB], packet: { from: B, to: A }, lost: true },
   { name: "from another", losses: [fromB], packet: { from: C, to: A }, lost: false },
-  { name: "30 %, lucky", losses: [some], packet: { from: A, to: B, chance: 0.31 }, lost: false },
-  { name: "30 %, not so", losses: [some], packet: { from: A, to: B, chance: 0.29 }, lost: true },
+  { name: "30 %, draw above", losses: [some], packet: { from: A, to: B, chance: 0.31 }, lost: false },
+  { name: "30 %, draw below", losses: [some], packet: { from: A, to: B, chance: 0.29 }, lost: true },
   {
-    name: "the second rule, lucky",
+    name: "the second rule, draw above",
     losses: [toB, someToC],
     packet: { from: A, to: C, chance: 0.31 },
     lost: false,
   },
   {
-    name: "the second rule, not so",
+    name: "the second rule, draw below",
     losses: [toB, someToC],
     packet: { from: A, to: C, chance: 0.29 },
     lost: true,
   },
   {
-    name: "after luck with the first rule",
+    name: "passed by the first rule, dropped by the second",
     losses: [someToC, toB],
     packet: { from: A, to: B, chance: 0.9 },
     lost: true,

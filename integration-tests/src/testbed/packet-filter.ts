@@ -1,11 +1,10 @@
 /**
- * A program for the kernel's packet filter (classic BPF, as `tc filter ... bpf da bytecode` takes
- * it) that loses packets. The kernel has no other means that every Debian machine has: netem is
- * often left out, and iptables is not installed.
+ * Generates a classic BPF program that drops packets, for `tc filter ... bpf da bytecode`. No other
+ * method works on every Debian machine: netem is often omitted, and iptables is not installed.
  */
 import type { PacketLoss } from "./machine.ts";
 
-/** Operation, jump if true, jump if false (both: so many instructions more), operand. */
+/** Opcode, jump if true, jump if false, operand. Jumps count the instructions to skip. */
 type Instruction = readonly [code: number, jt: number, jf: number, k: number];
 
 const LOAD_HALF = 0x28;
@@ -18,13 +17,13 @@ const ETHER_TYPE = 12;
 const SOURCE = 26;
 const DESTINATION = 30;
 const IPV4 = 0x0800;
-/** Loading from there gives a random word. */
+/** Loading from this offset yields a random word. */
 const RANDOM = 0xfffff038;
-/** Verdicts of tc. */
+/** tc's verdicts. */
 const LOSE = 2;
 const PASS = 0xffffffff;
 
-/** Only IPv4 is lost: who has which address stays known, as with a switch that is overloaded. */
+/** Drops only IPv4 packets. ARP keeps working, as with an overloaded switch. */
 export function packetFilter(losses: readonly PacketLoss[]): string {
   const rules = losses.flatMap(lose);
   const isIpv4: readonly Instruction[] = [

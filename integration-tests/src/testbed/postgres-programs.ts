@@ -1,7 +1,4 @@
-/**
- * PostgreSQL, as Debian has it: installed, or unpacked and put in its place on the machines of a
- * test.
- */
+/** Provides Debian's PostgreSQL to the test machines, installed or unpacked from its package. */
 import {
   existsSync,
   globSync,
@@ -16,9 +13,9 @@ import { unpackDebianPackage } from "../../peers/debian-package.ts";
 import { installation } from "./installation.ts";
 
 export interface Postgres {
-  /** Folder of its programs, on each machine. */
+  /** The directory of the PostgreSQL binaries on each machine. */
   readonly programs: string;
-  /** What the machines lack is put into `files`: see `OwnDisks`. */
+  /** Adds the files that the machines lack to the directory `files` (see `OwnDisks`). */
   install(files: string): void;
 }
 
@@ -26,7 +23,10 @@ const PROGRAMS = "usr/lib/postgresql/*/bin";
 const USER = "postgres:x:5432:5432::/var/lib/postgresql:/bin/sh\n";
 const GROUP = "postgres:x:5432:\n";
 
-/** Null: it cannot be had. Before the tests' private network is entered, as that leads nowhere. */
+/**
+ * Returns null if PostgreSQL is unavailable. Call it before entering the private network, where
+ * nothing can be downloaded.
+ */
 export async function findPostgres(): Promise<Postgres | null> {
   const [installed] = globSync(`/${PROGRAMS}/postgres`);
   if (installed !== undefined) return { programs: dirname(installed), install: addUser };

@@ -1,4 +1,4 @@
-/** Command prefixes that run a program in namespaces which end with it, however it ends. */
+/** Command prefixes that run a program in namespaces that disappear when it exits. */
 
 const MOUNTS_AND_PROCESSES = [
   "--mount",

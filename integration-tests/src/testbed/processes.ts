@@ -1,6 +1,5 @@
 /**
- * Processes of the test bed: started with a log file, found again by their work folder, killed
- * without mercy.
+ * Starts testbed processes with a log file, finds them by their working directory, and kills them.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync, readFileSync, readdirSync } from "node:fs";
@@ -8,7 +7,7 @@ import { closeSync, openSync, readFileSync, readdirSync } from "node:fs";
 export interface Daemon {
   readonly name: string;
   readonly pid: number;
-  /** Resolves with how it ended. */
+  /** Resolves with the reason why the process exited: a signal, an exit code or a spawn error. */
   readonly exited: Promise<string>;
   isRunning(): boolean;
   signal(name: NodeJS.Signals): void;
@@ -22,7 +21,7 @@ export interface DaemonOptions {
   readonly logFile: string;
 }
 
-/** Starts a program in a session of its own; its output is appended to `logFile`. */
+/** Starts a process in its own session, and appends its output to `logFile`. */
 export function startDaemon({ name, command, args, env, logFile }: DaemonOptions): Daemon {
   const log = openSync(logFile, "a");
   const child: ChildProcess = spawn(command, [...args], {
@@ -51,15 +50,15 @@ export function startDaemon({ name, command, args, env, logFile }: DaemonOptions
   };
 }
 
-/** Nobody ends a program so: a test that waits for it would only say that it waited. */
+/** Prints the end of the log after an unexpected exit, which a test would only see as a timeout. */
 function tellEnd({ name, code, logFile }: { name: string; code: number; logFile: string }): void {
   const said = readFileSync(logFile, "utf8").trim().split("\n").slice(-3).join("\n");
   process.stderr.write(`${name} ended with exit code ${code}. The end of ${logFile}:\n${said}\n`);
 }
 
 /**
- * Ids of all processes of this user that carry `marker` in their environment or command line, this
- * one excepted.
+ * Returns the pids of this user's other processes whose environment or command line contains
+ * `marker`.
  */
 export function processesOf(marker: string): number[] {
   const found: number[] = [];
@@ -71,7 +70,7 @@ export function processesOf(marker: string): number[] {
   return found;
 }
 
-/** SIGKILL to every process that carries the marker, until none is left. Bounded. */
+/** Sends SIGKILL to all processes with the marker. Throws if any survive 50 rounds. */
 export function killAllOf(marker: string): void {
   for (let round = 0; round < 50; round++) {
     const left = processesOf(marker).filter((pid) => !isZombie(pid));
@@ -91,7 +90,7 @@ function kill(pid: number): void {
   try {
     process.kill(pid, "SIGKILL");
   } catch {
-    // it ended by itself between the look and the signal
+    // the process exited before the signal
   }
 }
 

@@ -1,4 +1,4 @@
-/** Debian's gRPC for its Python: the machine's own, or else the package, unpacked into `.cache`. */
+/** Finds Debian's gRPC for Python, installed or unpacked from its package into `.cache`. */
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -7,7 +7,8 @@ import { unpackDebianPackage } from "../../peers/debian-package.ts";
 import { installation } from "./installation.ts";
 
 /**
- * What a program needs in its environment to find it; null: it cannot be had, and stderr says why.
+ * Returns the environment variables that Python needs to import gRPC. Returns null if it is
+ * unavailable, and prints the reason to stderr.
  */
 export async function findPythonGrpc(): Promise<Readonly<Record<string, string>> | null> {
   const test = ["-c", "import grpc, google.protobuf"];

@@ -1,9 +1,9 @@
-/** Debian's resource agents: those installed, or the package unpacked into the cache. */
+/** Finds Debian's resource agents, installed or unpacked from their package into the cache. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { unpackDebianPackage } from "../../peers/debian-package.ts";
 
-/** The OCF root that holds `resource.d/heartbeat/IPaddr2`; null when it cannot be had. */
+/** Returns the OCF root that contains `resource.d/heartbeat/IPaddr2`, or null if unavailable. */
 export async function findResourceAgents(cacheDir: string): Promise<string | null> {
   const home = join(cacheDir, "resource-agents");
   const roots = ["/usr/lib/ocf", join(home, "usr", "lib", "ocf")];

@@ -1,5 +1,5 @@
 #!/bin/sh
-# For machines without systemd: starts what the unit files say, also at boot (`systemctl boot`).
+# A fake systemctl for machines without systemd. `systemctl boot` starts the enabled units.
 units=/etc/systemd/system
 
 start() {
@@ -36,7 +36,7 @@ prepare() {
   cd "$(sed -n 's/^WorkingDirectory=-//p' "$1")" || exit
 }
 
-# As units of Type=notify are waited for
+# Emulates the wait for a unit of Type=notify
 wait_for_service() {
   tries=600
   until [ -S /run/quorate/policy-engine.sock ] || [ $((tries -= 1)) -le 0 ]; do sleep 0.1; done
@@ -52,7 +52,7 @@ enable)
   start "$@"
   ;;
 start) start "$@" ;;
-try-restart | try-reload-or-restart) ;; # nats-server has its files by its start
+try-restart | try-reload-or-restart) ;; # not needed: nats-server starts after its files exist
 boot) [ ! -e /etc/enabled ] || start $(cat /etc/enabled) ;;
-*) echo "systemctl $action is not there on this machine" >&2; exit 1 ;;
+*) echo "systemctl $action is not supported by this fake" >&2; exit 1 ;;
 esac

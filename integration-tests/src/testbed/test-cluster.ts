@@ -1,6 +1,4 @@
-/**
- * A running cluster for a file of tests, with everything that watches it, and the ways to ask it.
- */
+/** Starts a cluster for one test file, with its event log, ownership watch and query helpers. */
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -30,75 +28,69 @@ export interface TestClusterOptions {
   readonly nodes: number;
   readonly groups: number;
   /**
-   * So many of the nodes make the cluster; the others stay off, and are unknown to it. Default:
-   * all.
+   * The number of nodes that bootstrap the cluster. The rest stay off and unknown. Default: all.
    */
   readonly founders?: number;
-  /** Nodes that vote and run nothing. Default: none. */
+  /** Nodes that vote but run no resources. Default: none. */
   readonly witnesses?: readonly string[];
-  /** False: no nats-server reaches another one. Default: true. */
+  /** If false, the nats-servers cannot reach each other. Default: true. */
   readonly routes?: boolean;
-  /** See NodeSettings. Default: `QUORATE_TEST_DEAD_TIME_MS`, or else that of the program. */
+  /** See NodeSettings. Default: `QUORATE_TEST_DEAD_TIME_MS`, or else the product's default. */
   readonly deadTimeMs?: number;
   /** See NodeSettings. */
   readonly secure?: boolean;
   /** See NodeSettings. */
   readonly metricsPort?: number;
-  /** Time in which all groups must run. Default: twice PATIENCE_MS. */
+  /** The timeout for all groups to run. Default: twice STEP_TIMEOUT_MS. */
   readonly settledMs?: number;
   readonly programs?: NodeLayout;
   /** See ProgramSettings. */
   readonly releaseOf?: (node: string) => Release;
-  /** Default: ours. */
+  /** The provider of the resource agents. Default: `quorate`. */
   readonly agents?: AgentProvider;
   /** Default: debug. */
   readonly logLevel?: string;
-  /** Beside those of `clusterCib`. */
+  /** Cluster properties, in addition to the defaults of `clusterCib`. */
   readonly properties?: Readonly<Record<string, string>>;
-  /**
-   * Size of a disk of its own for the data directory of each node; with namespaces only. Default:
-   * none.
-   */
+  /** If set, each node's data directory is a separate disk of this size. Needs namespaces. */
   readonly dataDiskMb?: number;
-  /** Interval of the monitors of the servers. */
+  /** The monitor interval of the PVFS2 servers. */
   readonly serverMonitorSeconds?: number;
-  /** When the address of what is no node is up. */
+  /** Returns the notifier's sinks. Called once `layout.hostAddress` is up. */
   readonly sinks?: (layout: Layout) => Promise<readonly object[]>;
 }
 
 export interface TestCluster extends Cluster {
   readonly events: EventLog;
   readonly owners: OwnershipWatch;
-  /** What a node says; without a name, one that is on. */
+  /** Returns the status as `node` sees it. Default: any node that is on. */
   status(node?: string): Promise<ClusterStatus>;
-  /** Where all of the group runs; null while it does not run on one node as a whole. */
+  /** Returns the node that runs the whole group, or null if no node does. */
   nodeOf(group: number): Promise<string | null>;
   /**
-   * Waits until all groups run and the given nodes (default: those that are switched on) are
-   * online; they may be on any nodes.
+   * Waits until all groups run somewhere and the given nodes are online. Default: all full nodes
+   * that are on.
    */
   settled(nodes?: readonly string[]): Promise<ClusterStatus>;
-  /** Loses the node without warning. */
+  /** Kills the nodes without warning. Their outlets stay on. */
   crash(...nodes: string[]): Promise<void>;
-  /** Somebody switches the outlets on. */
+  /** Switches the nodes' outlets on and boots them. */
   powerOn(...nodes: string[]): Promise<void>;
-  /** The operator's tool, talking to a node. */
+  /** Runs the `quorate` command against a node. */
   cli(node: string, ...args: string[]): Promise<RunResult>;
   outletOf(node: string): number;
   close(): Promise<void>;
 }
 
-/**
- * Namespaces where the runner made a private one for us, else processes on the loopback network.
- */
+/** The kind of machine: namespaces if the runner set them up, otherwise processes on loopback. */
 export const KIND: "loopback" | "namespaces" =
   process.env["QUORATE_TEST_KIND"] === "namespaces" ? "namespaces" : "loopback";
-/** Time a step of a scenario may take on a busy machine. */
+/** The timeout for one step of a scenario, generous enough for a busy machine. */
 export const PATIENCE_MS = 60_000;
 const CLI_TIMEOUT_MS = 30_000;
 let clusters = 0;
 
-/** Agents that a test writes itself, as `<provider>/<type>`. */
+/** Returns the directory for agents that a test writes itself, as `<provider>/<type>`. */
 export function testAgents(dir: string): string {
   return join(dir, "agents");
 }
@@ -314,7 +306,7 @@ function placeOf({ resources }: ClusterStatus, group: number): string | null {
   return node !== undefined && nodes.size === 1 && members.every(isStarted) ? node : null;
 }
 
-/** A status can be old; it counts when the kernels say the same. */
+/** True if the kernels confirm that `node` alone holds the group. The status may be stale. */
 function isHeldBy(node: string | null, owners: Owners): boolean {
   return (
     node !== null &&
@@ -324,7 +316,7 @@ function isHeldBy(node: string | null, owners: Owners): boolean {
   );
 }
 
-/** An instance of each fence device runs wherever it may. */
+/** True if a fence device instance runs on every online node that is not in standby. */
 function devicesRun({ resources, nodes }: ClusterStatus): boolean {
   const instances = resources
     .filter(({ kind }) => kind === "clone")
@@ -339,7 +331,7 @@ function isStarted({ role, failed }: ResourceStatus): boolean {
   return role === "Started" && !failed;
 }
 
-/** Times are printed, never asserted: the machine may be busy. */
+/** Prints a measured time. Times are never asserted, because the machine may be busy. */
 export function measured(what: string, ms: number): void {
   process.stdout.write(`    ${String(Math.round(ms)).padStart(7)} ms  ${what}\n`);
 }

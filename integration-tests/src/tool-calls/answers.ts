@@ -1,10 +1,8 @@
-/**
- * What a call needs before it, and the exit code and the form of the output that its callers go by.
- */
+/** For each tool call: its setup commands, and the exit code and output that callers rely on. */
 
 export interface Answer {
   readonly before: readonly string[];
-  /** Null: it is an answer too: whether there are problems, or differences. */
+  /** Null accepts any exit code, for calls that use it to report problems or differences. */
   readonly code: number | null;
   readonly output: RegExp;
   readonly env: Readonly<Record<string, string>>;
@@ -14,12 +12,12 @@ const CREATE = "cibadmin -C -o constraints -X XML";
 const REMOVE = "cibadmin -D -X XML";
 const CLEAR = "crm_resource --clear --resource ID";
 const WAIT = "crm_resource --wait";
-/** Else no node has enough of it. */
+/** Removes the resource's utilization, for which no node would have enough capacity. */
 const NEEDS_NOTHING = "crm_resource --utilization --resource ID --delete-parameter NAME";
 const COPY = "crm_shadow -b -c NAME --force";
 const UNSAFE = 107;
 
-/** The first that fits. */
+/** The first matching pattern applies. */
 const ANSWERS: readonly (readonly [RegExp, Partial<Answer>])[] = [
   [/^cibadmin .*(?:--create|-C) /, { before: [REMOVE] }],
   [/^cibadmin .*(?:-D|--delete-all|--replace -o constraints) /, { before: [REMOVE, CREATE] }],
@@ -66,12 +64,12 @@ const ANSWERS: readonly (readonly [RegExp, Partial<Answer>])[] = [
   [/^crmadmin .*-S/, { output: /^Controller on node1 in state S_\w+: ok\n$/ }],
   [/^pacemakerd/, { output: /^Pacemaker 2\.1\.\d+\n/ }],
   [/^stonith_admin -L/, { output: /\d+ fence devices? found\n$/ }],
-  // These come last, when the node is off; then it is removed
+  // These run last, when the node is off, because they remove it
   [/^crm_node .*--remove/, {}],
   [/^crm_node .*-R/, { code: UNSAFE }],
 ];
 
-/** What is asked for is set before. */
+/** Returns the command that sets the parameter that a call reads. */
 function settingOf(call: string): readonly string[] {
   if (!/^crm_resource .*(?:-g|--get-parameter) /.test(call)) return [];
   return [`crm_resource --resource ID ${kindOf(call)}-p NAME -v VALUE`];

@@ -1,6 +1,6 @@
 /**
- * What a call about an attribute is tried with: the same attribute is set before it is asked for,
- * asked for when it was set, and missing when it was removed.
+ * Builds the steps that test an attribute call: a query needs the attribute set first, an update is
+ * read back, and a deletion is checked with a query.
  */
 import { typed } from "./typed.ts";
 

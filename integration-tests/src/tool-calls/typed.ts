@@ -1,4 +1,4 @@
-/** A call of the list with real words for those in capitals. */
+/** Expands a call from the list, replacing its upper-case placeholders with real values. */
 
 const WORDS: Readonly<Record<string, string>> = {
   DURATION: "PT1H",
@@ -16,7 +16,7 @@ const WORDS: Readonly<Record<string, string>> = {
   VALUE: "5",
 };
 const CONSTRAINT = '<rsc_location id="tried" rsc="thing" node="node3" score="-INFINITY"/>';
-/** Files that are written. */
+/** Options whose FILE argument is an output file. */
 const SAVED: ReadonlySet<string> = new Set(["-D", "-I", "--save-output", "--save-graph"]);
 
 export function typed(call: string, own: Readonly<Record<string, string>> = {}): readonly string[] {

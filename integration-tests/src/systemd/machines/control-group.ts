@@ -1,5 +1,6 @@
 /**
- * The control group of a run of tests: systemd needs one for each machine, and it is no namespace.
+ * Manages the cgroup of a test run. systemd needs a cgroup for each machine, and cgroups do not
+ * disappear with a namespace.
  */
 import {
   existsSync,
@@ -11,37 +12,37 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 
-/** Names the group of this run for the tests. */
+/** The environment variable that passes the run's cgroup path to the tests. */
 const GROUP = "QUORATE_CONTROL_GROUP";
 
 export interface ControlGroup {
   readonly path: string;
-  /** All its processes end at once. Resolves when there is none. */
+  /** Kills all processes in the cgroup, and resolves when it is empty. */
   kill(): Promise<void>;
   remove(): void;
 }
 
-/** Where groups of the second version are; null on a machine without. */
+/** Returns the mount point of cgroup v2, or null if there is none. */
 function hierarchy(): string | null {
   const mounts = readFileSync("/proc/self/mountinfo", "utf8").split("\n");
   const found = mounts.find((line) => / - cgroup2 /.test(line));
   return found?.split(" ")[4] ?? null;
 }
 
-/** Path of the group that belongs to a run; null when this machine can have none. */
+/** Returns the cgroup path for a run, or null if this machine has no cgroup v2. */
 export function groupOfRun(name: string): string | null {
   const home = hierarchy();
   return home === null ? null : join(home, name);
 }
 
-/** Processes that are started later find it. False where no group can be made. */
+/** Creates the run's cgroup and exports its path to child processes. Returns false on failure. */
 export function makeGroupOfRun(name: string): boolean {
   const path = groupOfRun(name);
   if (path === null) return false;
   try {
     mkdirSync(path);
   } catch {
-    return false; // it is read-only in most containers
+    return false; // cgroups are read-only in most containers
   }
   process.env[GROUP] = path;
   return true;
@@ -49,7 +50,7 @@ export function makeGroupOfRun(name: string): boolean {
 
 export function makeControlGroup(name: string): ControlGroup {
   const parent = process.env[GROUP];
-  if (parent === undefined) throw new Error("this run of tests has no control group");
+  if (parent === undefined) throw new Error("this test run has no control group");
   const path = join(parent, name);
   mkdirSync(path);
   return {
@@ -59,7 +60,7 @@ export function makeControlGroup(name: string): ControlGroup {
   };
 }
 
-/** Resolves when none of its processes is left. */
+/** Kills all processes in the cgroup, and resolves when it is empty. */
 export async function killGroup(path: string): Promise<void> {
   writeFileSync(join(path, "cgroup.kill"), "1");
   while (readFileSync(join(path, "cgroup.events"), "utf8").includes("populated 1")) {
@@ -67,7 +68,7 @@ export async function killGroup(path: string): Promise<void> {
   }
 }
 
-/** With those in it. They must be without processes. */
+/** Removes a cgroup and its children, none of which may contain a process. */
 export function removeGroup(path: string): void {
   if (!existsSync(path)) return;
   for (const entry of readdirSync(path, { withFileTypes: true })) {

@@ -1,4 +1,4 @@
-/** A disk for /var/lib/quorate on a loop device of its own, so that a test can stall its writes. */
+/** A separate loop device for /var/lib/quorate, so that a test can stall its writes. */
 import { execFile, spawnSync } from "node:child_process";
 import { chmodSync, mkdirSync, rmSync, rmdirSync } from "node:fs";
 import { join } from "node:path";
@@ -10,16 +10,16 @@ const SIZE = "512M";
 const IMAGE_SUFFIX = ".data.img";
 
 export interface DataDisk {
-  /** Where the test has it mounted. The machine bind-mounts this directory when it boots. */
+  /** The mount point on the host. The machine bind-mounts this directory when it boots. */
   readonly path: string;
-  /** Blocks every write until `thaw`. Reads go on. */
+  /** Blocks every write until `thaw`. Reads still work. */
   freeze(): Promise<void>;
   /** Does nothing if the disk is not frozen. */
   thaw(): Promise<void>;
   remove(): Promise<void>;
 }
 
-/** `base`: path without a suffix, for the image file and the mount point. */
+/** `base` is the path of the image file and of the mount point, without their suffixes. */
 export async function makeDataDisk(base: string): Promise<DataDisk> {
   const [image, path] = [`${base}${IMAGE_SUFFIX}`, `${base}.data`];
   await run("truncate", ["-s", SIZE, image]);
@@ -56,7 +56,7 @@ export async function makeDataDisk(base: string): Promise<DataDisk> {
 export function thawDataDisks(dir: string): void {
   const script = 'mount "$1" "$2" && fsfreeze --unfreeze "$2"';
   for (const { device, file } of loopDevicesIn(dir)) {
-    // fsfreeze fails for a disk that is not frozen, which is as good
+    // fsfreeze fails if the disk is not frozen, which is harmless
     if (file.includes(IMAGE_SUFFIX)) {
       spawnSync("unshare", ["--mount", "sh", "-c", script, "sh", device, dir]);
     }

@@ -1,6 +1,6 @@
 /**
- * The disk of one machine: what it changes of the layers that all share. It is in memory, outlives
- * power cuts, and can be full.
+ * The disk of one machine: its writable overlay on the shared image layers. It is a tmpfs, survives
+ * power cuts, and can fill up.
  */
 import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
@@ -21,9 +21,9 @@ export interface Disk {
   readonly path: string;
   /** The separate disk for /var/lib/quorate; null if the machine has none. */
   dataDisk(): DataDisk | null;
-  /** What is on it, from `/` on. Only while its machine is off. */
+  /** Writes a file, given its path on the machine. The machine must be off. */
   write(path: string, text: string): void;
-  /** Another one takes its place, as new as this one was. */
+  /** Replaces the disk with a fresh one. */
   replace(): Promise<void>;
   saveData(to: string): Promise<void>;
   restoreData(from: string): Promise<void>;
@@ -31,7 +31,7 @@ export interface Disk {
 }
 
 export interface DiskOptions {
-  /** Machine that it belongs to. Its address may change. */
+  /** The machine that owns the disk. Its address may change. */
   readonly host: Host;
   readonly path: string;
   readonly sizeMb: number;
@@ -82,7 +82,7 @@ export async function makeDisk(options: DiskOptions): Promise<Disk> {
   };
 }
 
-/** What Debian's installer asks for. */
+/** Returns the machine-specific files that Debian's installer would write. */
 function identity({ host, hosts }: DiskOptions): Readonly<Record<string, string>> {
   const { name, address } = host;
   const lines = hosts.map((one) => `${one.address} ${one.name}\n`).join("");

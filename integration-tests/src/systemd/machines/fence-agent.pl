@@ -1,6 +1,6 @@
 #!/usr/bin/perl
-# Fence agent of the power switch of the tests (power-switch.ts), after FenceAgentAPI.md. It is
-# /usr/sbin/fence_test_power on the machines.
+# The fence agent for the test power switch (power-switch.ts), following FenceAgentAPI.md. It is
+# installed as /usr/sbin/fence_test_power on the machines.
 use strict;
 use warnings;
 use IO::Socket::INET;
@@ -9,7 +9,7 @@ my $LIMIT = 10;
 my %NAMES = ("-o" => "action", "-a" => "ip", "-n" => "plug");
 my %options = (action => "reboot", plug => "");
 
-# Options come as words, or as lines on standard input
+# Options come as arguments, or as lines on standard input
 if (@ARGV) {
     while (defined(my $word = shift)) {
         if ($word =~ /^--(\w+)=(.*)/) { $options{$1} = $2 }

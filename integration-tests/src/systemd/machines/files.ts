@@ -1,4 +1,4 @@
-/** What an administrator writes on the nodes of a new cluster. */
+/** Writes the files that an administrator would write on the nodes of a new cluster. */
 import { randomBytes } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -8,11 +8,11 @@ import type { Host } from "./disk.ts";
 import type { SystemdMachine } from "./machine.ts";
 import { TEST_ADDRESS } from "./network.ts";
 
-/** Where the clustered web server answers. */
+/** The clustered address of the web server. */
 export const ADDRESS = "10.77.0.100";
 /**
- * In the syntax of crmsh. With a stickiness, as pcs gives new clusters one, nothing moves without
- * need.
+ * The default configuration, in crmsh syntax. Stickiness is set, as pcs does for new clusters, so
+ * that no resource moves needlessly.
  */
 export const SITE = `property stonith-enabled=true
 rsc_defaults resource-stickiness=1
@@ -27,7 +27,7 @@ const CIB = "/etc/quorate/cib.xml";
 
 export type WriteFiles = (machine: SystemdMachine, hosts: readonly Host[]) => Promise<void>;
 
-/** All nodes get the same secrets. `site`: their configuration. */
+/** Returns a writer that gives all nodes the same secrets. `site` is the CIB in crmsh syntax. */
 export function clusterFiles(site: string): WriteFiles {
   const secrets = new Map<SecretPurpose, string>();
   const secret = (purpose: SecretPurpose): string => {
@@ -43,7 +43,7 @@ export function clusterFiles(site: string): WriteFiles {
   };
 }
 
-/** The least that a node with `secure: true` needs: its policy-engine makes the rest. */
+/** Returns a writer of the minimal files for `secure: true`. The policy-engine creates the rest. */
 export function secureFiles(site: string): WriteFiles {
   const key = randomBytes(32).toString("hex");
   return async (machine, hosts) => {
@@ -82,7 +82,7 @@ function setupOf({ name }: Host, hosts: readonly Host[]): NodeSetup {
   };
 }
 
-/** Only root may read it. */
+/** Writes a file on the machine that only root may read. */
 function write({ root }: SystemdMachine, path: string, text: string): void {
   mkdirSync(dirname(join(root, path)), { recursive: true });
   writeFileSync(join(root, path), text, { mode: 0o600 });

@@ -1,9 +1,9 @@
 #!/bin/sh
-# First process of a machine, in namespaces of its own: becomes the systemd of the disk that it is
-# given. NAME, LOWER (layers that it only reads), DISK, GROUP (its control group) and SHARED_DISK are set.
-# DATA_DISK is the directory to mount on /var/lib/quorate, or empty.
+# The init process of a machine. It runs in new namespaces, mounts the machine's disk and execs its
+# systemd. Environment: NAME, LOWER (the read-only layers), DISK, GROUP (the cgroup), SHARED_DISK,
+# and DATA_DISK (the directory to mount on /var/lib/quorate, or empty).
 set -e
-# Everything that it starts is in its control group, and sees no other
+# Enter the machine's cgroup, and hide all other cgroups
 if [ -z "$IN_GROUP" ]; then
   echo 0 >"$GROUP/cgroup.procs"
   IN_GROUP=yes exec unshare --cgroup -- "$0"
@@ -20,7 +20,7 @@ mount -o remount,bind,ro "$root/proc/sys"
 mount --bind "$root/proc/sys/net" "$root/proc/sys/net"
 mount -o remount,bind,rw "$root/proc/sys/net"
 
-# Each start has a boot id of its own, and nobody reaches the kernel that all machines share
+# Give each boot its own boot id, and mask the files that would expose the shared kernel
 mount -t tmpfs -o mode=755,size=64k tmpfs "$root/mnt"
 cat /proc/sys/kernel/random/uuid >"$root/mnt/boot_id"
 : >"$root/mnt/empty"
@@ -53,7 +53,7 @@ cd "$root"
 mkdir -p mnt/old
 pivot_root . mnt/old
 umount -l /mnt/old
-mount --make-rshared / # as systemd does on a machine that is no container
+mount --make-rshared / # as systemd does outside containers
 exec /usr/bin/setpriv \
   --bounding-set -sys_time,-sys_module,-sys_rawio,-syslog,-mac_admin,-mac_override \
   /usr/bin/env -i container=test TERM=dumb \

@@ -1,10 +1,10 @@
-/** Runs what makes an image of a machine, in a folder. */
+/** Runs commands while building a machine image. */
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { shareNetwork } from "../../bare-machine/network.ts";
 import { mustRun } from "../../testbed/must-run.ts";
 
-/** Types a script into a shell there. No service is started. */
+/** Runs a shell script chrooted in `root`, and prevents packages from starting services. */
 export function typeInto(root: string, script: string): void {
   for (const name of ["dev", "proc"]) run("mount", ["--rbind", `/${name}`, join(root, name)]);
   const profile = shareNetwork(root);
@@ -15,7 +15,7 @@ export function typeInto(root: string, script: string): void {
   for (const name of ["dev", "proc"]) run("umount", ["--recursive", "--lazy", join(root, name)]);
 }
 
-/** `npm run` leaves its settings for programs. They would bend another npm. */
+/** Removes the variables that `npm run` sets, because they would affect a nested npm. */
 export function withoutNpm(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(environment).filter(([name]) => !/^npm_/i.test(name)));
 }

@@ -1,6 +1,6 @@
 /**
- * Disks for machines under systemd, made before the tests' private network exists, as packages are
- * downloaded for them. What is made once is kept.
+ * Builds and caches the disk images for systemd machines. This needs downloads, so it runs before
+ * the tests enter their private network.
  */
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -13,7 +13,7 @@ import { unshareArgs } from "../../testbed/private-namespaces.ts";
 import { withoutNpm } from "./image-shell.ts";
 import { LAYER } from "./overlay.ts";
 
-/** Names the folder of the images for the tests. */
+/** The environment variable that passes the image paths to the tests. */
 const IMAGES = "QUORATE_MACHINE_IMAGES";
 const PROGRAM = join(import.meta.dirname, "make-images.ts");
 const DEBIAN = join(import.meta.dirname, "debian-images.ts");
@@ -21,25 +21,25 @@ const SERVERS = join(import.meta.dirname, "server-packages.ts");
 const FAKETIME = join(import.meta.dirname, "faketime.ts");
 const LINTIAN = join(import.meta.dirname, "lintian.ts");
 
-/** All machines read them, none writes to them. What no test of this run needs is not made. */
+/** The paths of the read-only images. Only the images that this run needs are built. */
 export interface Images {
-  /** Folder with the files of a Debian under systemd, on which nothing was installed. */
+  /** The root directory of a fresh Debian with systemd. */
   readonly bare: string;
-  /** The same with the Debian packages that a cluster needs. */
+  /** Like `bare`, plus the Debian packages that a cluster needs. */
   readonly debian: string;
-  /** Folder with a layer for `debian`: databases and file servers. */
+  /** A layer on top of `debian`, with databases and file servers. */
   readonly servers: string;
-  /** Folder with a layer for `bare`: lintian. */
+  /** A layer on top of `bare`, with lintian. */
   readonly lintian: string;
-  /** Folder with a layer for `bare`: libfaketime. */
+  /** A layer on top of `bare`, with libfaketime. */
   readonly faketime: string;
-  /** Archive of what the installation of the npm package changed in `debian`. */
+  /** An archive of the changes that installing the npm package made to `debian`. */
   readonly installed: string;
-  /** The Debian package. */
+  /** The path of our Debian package. */
   readonly debianPackage: string;
 }
 
-/** Another recipe makes other images. */
+/** Image names contain a hash of the files that build them, so any edit forces a rebuild. */
 function imagesFor(tarball: string, debianPackage: string): Images {
   const cacheDir = join(process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "quorate");
   const release = selectedDebian();
@@ -63,23 +63,23 @@ function hashOf(...files: readonly string[]): string {
   return hash.digest("hex").slice(0, 12);
 }
 
-/** What `makeImages` has made for this run; null without it. */
+/** Returns the images of this run, or null if `makeImages` was not called. */
 export function images(): Images | null {
   const text = process.env[IMAGES];
   return text === undefined ? null : (JSON.parse(text) as Images);
 }
 
-/** A Debian with databases and file servers, for an overlay: the upper layer first. */
+/** Returns the overlay layers of a Debian with databases and file servers, topmost first. */
 export function serverLayers({ servers, debian }: Images): readonly string[] {
   return [join(servers, LAYER), debian];
 }
 
 export interface ImageOptions {
-  /** Work folder, which does not exist yet. */
+  /** A working directory, which must not exist yet. */
   readonly dir: string;
   /** Whether tests run on machines with the npm package. */
   readonly withNpmPackage: boolean;
-  /** Whether tests of servers run, too. */
+  /** Whether tests need databases and file servers. */
   readonly withServers: boolean;
   /** Whether the Debian package is tested. */
   readonly withDebianPackage: boolean;
@@ -87,7 +87,7 @@ export interface ImageOptions {
   readonly withFaketime: boolean;
 }
 
-/** Needs root and a network. Processes that are started later find the images. */
+/** Builds the images and exports their paths to child processes. Needs root and a network. */
 export function makeImages(options: ImageOptions): void {
   const { dir, withNpmPackage, withServers, withDebianPackage, withFaketime } = options;
   mkdirSync(dir);
@@ -102,14 +102,14 @@ export function makeImages(options: ImageOptions): void {
   };
   const node = [process.execPath, "--conditions=@quorate/source", PROGRAM, JSON.stringify(recipe)];
   const { status } = spawnSync("unshare", [...unshareArgs(), ...node], { stdio: "inherit" });
-  if (status !== 0) throw new Error("the disks of the machines cannot be made");
-  // Another run in this checkout may replace the kept one
+  if (status !== 0) throw new Error("cannot build the disk images for the test machines");
+  // Copy it, because another run in this checkout may replace the cached archive
   const installed = join(dir, "installed.tar");
   if (withNpmPackage) copyFileSync(made.installed, installed);
   process.env[IMAGES] = JSON.stringify({ ...made, installed });
 }
 
-/** What users get. */
+/** Runs `npm pack`, and returns the path of the tarball. */
 function packProject(dir: string): string {
   const pack = ["pack", "--silent", "--pack-destination", dir];
   const env = withoutNpm(process.env);
@@ -118,7 +118,7 @@ function packProject(dir: string): string {
   return join(dir, packed.stdout.trim().split("\n").at(-1) ?? "");
 }
 
-/** As `npm run package` does. */
+/** Builds the Debian package as `npm run package` does, and returns its path. */
 function makeDebianPackage(dir: string): string {
   const script = join(installation.root, "scripts", "package.mjs");
   const env = withoutNpm(process.env);

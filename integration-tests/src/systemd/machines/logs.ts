@@ -1,4 +1,4 @@
-/** Saves the journals of the machines where they outlive the test. */
+/** Saves the machines' journals in a directory that outlives the test. */
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -6,7 +6,9 @@ import type { ObservedCluster } from "./observe.ts";
 
 const LIMIT_MS = 30_000;
 
-/** Returns the new folder, whose name begins with `prefix`. It also has the cluster's events. */
+/**
+ * Returns the new directory, whose name starts with `prefix`. It also gets the cluster's events.
+ */
 export async function saveLogs(cluster: ObservedCluster, prefix: string): Promise<string> {
   const dir = mkdtempSync(join(tmpdir(), prefix));
   const events = cluster.events

@@ -1,7 +1,4 @@
-/**
- * A Debian machine of its own: systemd is its first process, and it has a power supply that can be
- * cut.
- */
+/** A Debian test machine, with systemd as its init process and a power supply that can be cut. */
 import { rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { until } from "../../testbed/until.ts";
@@ -10,54 +7,55 @@ import { type PowerSupplyOptions, makePowerSupply } from "./power-supply.ts";
 import { type Result, runInside } from "./shell.ts";
 
 const COMMAND_MS = 5 * 60_000;
-/** Services that stop in good order take their time. */
+/** Generous, because a clean shutdown of the services can be slow. */
 const BOOT_WAIT = { timeoutMs: 12 * 60_000 };
 
-/** Its address may change. */
+/** A host whose address may change. */
 export interface Movable {
   readonly name: string;
   address: string;
 }
 
 export interface SystemdMachine extends Host {
-  /** Its file system as seen from here, while it is on. */
+  /** The host path of the machine's root file system. Valid while the machine is on. */
   readonly root: string;
   isOn(): boolean;
-  /** How often it was started. */
+  /** The number of boots so far. */
   boots(): number;
-  /** Resolves when its systemd takes commands; services may still be starting. */
+  /** Resolves when systemd accepts commands. Services may still be starting. */
   powerOn(): Promise<void>;
-  /** Everything on it ends at once. */
+  /** Kills all processes of the machine at once. */
   powerCut(): Promise<void>;
-  /** Freezes all its processes during `work`. Its clocks go on. A power cut ends the pause. */
-  pauseDuring(work: () => Promise<void>): Promise<void>;
-  /** Its data disk completes no write during `work`. A power cut ends the stall. */
-  stallDiskDuring(work: () => Promise<void>): Promise<void>;
-  /** Types `reboot`. Resolves when it is back. */
-  reboot(): Promise<void>;
-  /** Types `poweroff`. Resolves when it is off. */
-  shutDown(): Promise<void>;
-  /** Types a command into a shell of root. */
-  run(command: string, limitMs?: number): Promise<Result>;
-  /** The same, for what must succeed. Gives what it prints. */
-  must(command: string, limitMs?: number): Promise<string>;
-  /** Tells the test, after an administrator has changed the address on the machine. */
-  hasMoved(address: string): void;
-  /** A new disk, as installed, without its keys and data. The machine must be off. */
-  replaceDisk(): Promise<void>;
   /**
-   * Copies /var/lib/quorate as a backup does, in a moment in which nothing is written. Gives its
-   * name.
+   * Freezes all processes during `work`, while the clocks keep running. A power cut ends the pause.
    */
+  pauseDuring(work: () => Promise<void>): Promise<void>;
+  /** Blocks all writes to the data disk during `work`. A power cut ends the stall. */
+  stallDiskDuring(work: () => Promise<void>): Promise<void>;
+  /** Reboots cleanly, and resolves when the machine is back. */
+  reboot(): Promise<void>;
+  /** Shuts down cleanly, and resolves when the machine is off. */
+  shutDown(): Promise<void>;
+  /** Runs a command in a root shell. */
+  run(command: string, limitMs?: number): Promise<Result>;
+  /** Like `run`, but returns stdout, and throws if the command fails. */
+  must(command: string, limitMs?: number): Promise<string>;
+  /** Records the new address, after the test has changed it on the machine. */
+  hasMoved(address: string): void;
+  /**
+   * Replaces the disk with a freshly installed one, without keys or data. The machine must be off.
+   */
+  replaceDisk(): Promise<void>;
+  /** Backs up /var/lib/quorate while the machine is frozen. Returns the path of the backup. */
   saveDataDir(): Promise<string>;
-  /** The machine must be off. */
+  /** Restores a backup from `saveDataDir`. The machine must be off. */
   restoreDataDir(backup: string): Promise<void>;
-  /** Takes it away for good. */
+  /** Powers the machine off and deletes it. */
   remove(): Promise<void>;
 }
 
 export interface MachineOptions extends PowerSupplyOptions {
-  /** One of `hosts`. */
+  /** This machine's entry in `hosts`. */
   readonly host: Movable;
   readonly diskMb: number;
   readonly hasDataDisk: boolean;

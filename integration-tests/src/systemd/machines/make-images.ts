@@ -1,6 +1,4 @@
-/**
- * Makes the images that `images.ts` names, where they are missing. Runs in namespaces of its own.
- */
+/** Builds the missing images from the list in `images.ts`. Runs in private namespaces. */
 import { copyFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { selectedDebian } from "../../../peers/debian-release.ts";
@@ -13,7 +11,7 @@ import { LAYER, mountWritableRoot } from "./overlay.ts";
 import { installServers } from "./server-packages.ts";
 
 interface Options {
-  /** Of the npm package; empty where no machine needs it. */
+  /** The path of the npm package, or "" if no machine needs it. */
   readonly tarball: string;
   readonly images: Images;
   readonly withServers: boolean;
@@ -34,7 +32,7 @@ if (withFaketime) {
   );
 }
 if (tarball !== "" || withServers) {
-  await once(images.debian, `a ${debian} with what a cluster needs`, (root) =>
+  await once(images.debian, `a ${debian} with the packages for a cluster`, (root) =>
     installPackages(images.bare, root),
   );
 }
@@ -47,14 +45,16 @@ if (tarball !== "") {
   await once(images.installed, "an installation of this package", installQuorate);
 }
 
-/** Several may do so at once: all make the same. */
+/**
+ * Builds an image unless it exists. Concurrent builds are safe, because they give the same result.
+ */
 async function once(
   place: string,
   what: string,
   make: (unfinished: string) => Promise<void> | void,
 ): Promise<void> {
   if (existsSync(place)) return;
-  process.stdout.write(`Making ${what} (${place}) ...\n`);
+  process.stdout.write(`Building ${what} (${place}) ...\n`);
   mkdirSync(dirname(place), { recursive: true });
   const unfinished = `${place}.${Date.now()}`;
   try {
@@ -65,7 +65,10 @@ async function once(
   }
 }
 
-/** As deploy/README.md says. Downloads that it takes are kept for machines without a network. */
+/**
+ * Installs the npm package as in deploy/README.md. npm's cache is kept, because the machines have
+ * no internet access.
+ */
 function installQuorate(archive: string): void {
   const disk = join(dirname(tarball), "disk");
   mkdirSync(disk);

@@ -25,7 +25,7 @@ export async function removeLan(): Promise<void> {
   await ip("link", "del", SECOND_BRIDGE).catch(() => undefined); // most tests never create it
 }
 
-/** Connects a booting machine. `pid` is its first process. */
+/** Connects a booting machine. `pid` is its init process. */
 export async function plugIntoLan(machine: string, pid: number): Promise<void> {
   const port = portOf(machine);
   await unplug(port); // may be left from the previous boot
@@ -42,12 +42,12 @@ export async function setForwarding(machine: string, isForwarding: boolean): Pro
   await ifPlugged(setPortForwarding(portOf(machine), isForwarding));
 }
 
-/** Drops that share of the IPv4 packets to the machine, at random; 0 ends the loss. */
+/** Randomly drops this percentage of the IPv4 packets to the machine. 0 ends the loss. */
 export async function setPacketLoss(machine: string, percent: number): Promise<void> {
   await ifPlugged(setPortLosses(portOf(machine), [{ direction: "in", peer: null, percent }]));
 }
 
-/** The port of a machine that was switched off is gone, and comes back in its normal state. */
+/** Ignores a missing port. A machine that is off has none, and gets a fresh one when it boots. */
 async function ifPlugged(change: Promise<unknown>): Promise<void> {
   await change.catch((error: unknown) => {
     if (!/Cannot find device|No such device/.test(String(error))) throw error;
@@ -56,7 +56,7 @@ async function ifPlugged(change: Promise<unknown>): Promise<void> {
 
 /**
  * Connects a machine to a second network until it is switched off. `root` is the machine's `root`,
- * a link into /proc that identifies its first process.
+ * a link into /proc that identifies its init process.
  */
 export async function plugIntoSecond(name: string, root: string, address: string): Promise<void> {
   const pid = /\/proc\/(\d+)\//.exec(readlinkSync(root))?.[1];

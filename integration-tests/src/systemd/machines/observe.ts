@@ -1,6 +1,5 @@
 /**
- * What somebody sees who looks at a cluster of Debian machines: its status, events, power and
- * client.
+ * Observes a cluster of systemd machines from outside: status, events, power and client outages.
  */
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -14,7 +13,7 @@ import { redundancyLack } from "./redundancy.ts";
 import { PAGE } from "./shared-disk.ts";
 import { type Visitor, startVisitor } from "./visitor.ts";
 
-/** A busy machine boots three others in two minutes. */
+/** Generous: a busy host needs two minutes to boot three machines. */
 const PATIENCE_MS = 5 * 60_000;
 const POLL_MS = 250;
 
@@ -22,14 +21,14 @@ export interface ObservedCluster extends SystemdMachines {
   readonly events: EventLog;
   readonly visitor: Visitor;
   client(node: string): QuorateClient;
-  /** What a node says; without a name, one that is on. */
+  /** Returns the status as `node` sees it. Default: any node that is on. */
   status(node?: string): Promise<ClusterStatus>;
   /**
-   * Waits until every machine is online and votes, and each resource runs exactly once. `among`:
-   * machines that belong to the cluster; default: all.
+   * Waits until every machine is online and votes, and each resource runs exactly once. `among`
+   * lists the cluster's members. Default: all machines.
    */
   settled(limitMs?: number, among?: readonly string[]): Promise<void>;
-  /** Who was switched off by the cluster while it ran, by whom and why: a line for each. */
+  /** Returns one line for each fencing of a running node, with the sender and the reason. */
   fencings(): readonly string[];
 }
 
@@ -81,7 +80,7 @@ export function observe(rack: SystemdMachines): ObservedCluster {
   };
 }
 
-/** What the cluster said of the node before it switched it off. */
+/** Returns the cluster's last messages about the node before it was switched off. */
 function reasons(events: EventLog, node: string, untilMs: number): string {
   const said = events
     .find({ node })

@@ -1,6 +1,6 @@
 /**
- * Starts the first process of a machine, again after each reboot, and ends it with all others at
- * once.
+ * The power supply of a machine: starts its init process, restarts it after a reboot, and kills all
+ * its processes at a power cut.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { openSync, writeFileSync } from "node:fs";
@@ -13,16 +13,16 @@ import { plugIntoLan } from "./network.ts";
 
 const FIRST_PROCESS = join(import.meta.dirname, "first-process.sh");
 const NAMESPACES = ["--mount", "--propagation", "private", "--pid", "--net", "--uts", "--ipc"];
-/** How the kernel ends the first process of a process namespace that asked for a reboot. */
+/** The signal with which the kernel ends a PID namespace's init after a reboot request. */
 const REBOOT = "SIGHUP";
 const FIRMWARE_MS = 1_000;
 const POLL_MS = 10;
 
 export interface PowerSupplyOptions {
   readonly host: Pick<Host, "name">;
-  /** Work folder of the machines. */
+  /** The working directory of the machines. */
   readonly dir: string;
-  /** Layers of the machine's disk, the upper one first. */
+  /** The layers of the machine's disk, topmost first. */
   readonly layers: readonly string[];
   readonly sharedDisk: string;
 }
@@ -30,11 +30,11 @@ export interface PowerSupplyOptions {
 export interface PowerSupply {
   isOn(): boolean;
   boots(): number;
-  /** Of the machine's first process; null while it has none. */
+  /** Returns the pid of the machine's init process, or null if there is none. */
   pid(): number | null;
   on(): void;
   cut(): Promise<void>;
-  /** Nothing on the machine runs meanwhile, unless its power is cut and it boots again. */
+  /** Freezes the machine during `work`. A power cut ends the freeze. */
   holdStill(work: () => Promise<void>): Promise<void>;
   remove(): void;
 }
@@ -71,7 +71,7 @@ export function makePowerSupply(options: PowerSupplyOptions, disk: Disk): PowerS
     });
     const first = await childOf(child);
     if (first !== null) {
-      await plugIntoLan(name, first).catch(() => undefined); // its power may be cut already
+      await plugIntoLan(name, first).catch(() => undefined); // the power may already be cut
       pid = first;
     }
     const signal = await ended;
@@ -94,8 +94,8 @@ export function makePowerSupply(options: PowerSupplyOptions, disk: Disk): PowerS
     },
     async cut() {
       powered = false;
-      parent?.kill("SIGKILL"); // in its first moments the machine is not in its group yet
-      // A process that waits for a frozen disk ends only after the thaw
+      parent?.kill("SIGKILL"); // early in the boot, the machine is not in its cgroup yet
+      // A process that waits for a frozen disk can only exit after the thaw
       await Promise.all([group.kill(), disk.dataDisk()?.thaw()]);
       writeFileSync(freeze, "0");
       await running;

@@ -1,7 +1,4 @@
-/**
- * The power switch that the cluster fences with: HTTP on the test's address. It notes who was
- * switched.
- */
+/** The fence device of the systemd machines: an HTTP power switch that records its commands. */
 import { createServer } from "node:http";
 import type { SystemdMachine } from "./machine.ts";
 import { TEST_ADDRESS } from "./network.ts";
@@ -11,17 +8,17 @@ const PORT = 80;
 export interface PowerCommand {
   readonly node: string;
   readonly command: "on" | "off";
-  /** Address of the node that sent it. */
+  /** The address of the node that sent the command. */
   readonly from: string;
-  /** Wall clock. */
+  /** The wall-clock time of the command. */
   readonly atMs: number;
-  /** False when it was in that state already. */
+  /** False if the machine was already in the requested state. */
   readonly changed: boolean;
 }
 
 export interface PowerSwitch {
   readonly address: string;
-  /** Without those that only ask. */
+  /** The `on` and `off` commands so far. Status queries are not recorded. */
   readonly commands: readonly PowerCommand[];
   /** Answers every request with an error during `work`. */
   failDuring(work: () => Promise<void>): Promise<void>;
@@ -43,7 +40,7 @@ export async function startPowerSwitch(
       const changed = machine.isOn() !== (what === "on");
       commands.push({ node, command: what, from, atMs: Date.now(), changed });
       if (what === "off") await machine.powerCut();
-      else void machine.powerOn().catch(() => undefined); // nobody waits for a machine to boot
+      else void machine.powerOn().catch(() => undefined); // do not wait for the boot
     }
     return machine.isOn() ? "on" : "off";
   };

@@ -1,10 +1,10 @@
-/** Whether a cluster is as it was on its first day. */
+/** Checks whether a cluster has its full redundancy. */
 import type { ClusterStatus, ResourceStatus } from "@quorate/wire";
 import type { SystemdMachine } from "./machine.ts";
 
 /**
- * What is missing, in words; null when every machine says that all vote, and each resource runs
- * once.
+ * Describes the first deficiency. Returns null if every machine reports that all nodes vote and
+ * that each resource runs once.
  */
 export async function redundancyLack(
   machines: readonly SystemdMachine[],

@@ -1,4 +1,4 @@
-/** A shell of root on a machine. */
+/** Runs commands in a root shell on a machine. */
 import { spawn } from "node:child_process";
 
 const ENVIRONMENT = [
@@ -11,19 +11,19 @@ const ENVIRONMENT = [
 const ALL_NAMESPACES = ["-m", "-p", "-u", "-i", "-n", "-C"];
 
 export interface Result {
-  /** As a shell gives it; 124 when the command took too long. */
+  /** The exit code as a shell reports it, or 124 if the command timed out. */
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-/** `pid`: first process of the machine. */
+/** `pid` is the machine's init process. */
 export function runInside(pid: number, command: string, limitMs: number): Promise<Result> {
   const limit = ["timeout", "--kill-after=5", String(Math.ceil(limitMs / 1000))];
   const shell = ["env", "-i", "-C", "/root", ...ENVIRONMENT, ...limit, "bash", "-c", command];
   const child = spawn("nsenter", ["-t", String(pid), ...ALL_NAMESPACES, "--", ...shell], {
     stdio: ["ignore", "pipe", "pipe"],
-    detached: true, // each login is a session, and gets its share of the processors
+    detached: true, // like a login, it gets its own session and CPU share
   });
   const said = { stdout: "", stderr: "" };
   for (const stream of ["stdout", "stderr"] as const) {
@@ -31,7 +31,7 @@ export function runInside(pid: number, command: string, limitMs: number): Promis
   }
   return new Promise((resolve) => {
     child.once("error", ({ message }) => resolve({ code: 127, stdout: "", stderr: message }));
-    // What it left running in the background may keep the pipes open
+    // Do not wait for `close`: background processes may keep the pipes open
     child.once("exit", (code) => setImmediate(() => resolve({ code: code ?? 137, ...said })));
   });
 }

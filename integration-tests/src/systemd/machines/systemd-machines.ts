@@ -1,7 +1,7 @@
 /**
- * Debian machines as users have them: systemd, a network card, a disk and a power supply each, a
- * power switch, and a disk that all see. They are gone with the process that made them, however it
- * ends.
+ * Creates realistic Debian machines, each with systemd, a network interface, a disk and a power
+ * supply, plus a power switch and a shared disk. They disappear when this process exits, however it
+ * exits.
  */
 import { execFileSync } from "node:child_process";
 import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
@@ -15,18 +15,21 @@ import { type PowerSwitch, startPowerSwitch } from "./power-switch.ts";
 import { makeSharedDisk } from "./shared-disk.ts";
 
 const DISK_MB = 1_500;
-/** Of the power switch, on all machines. */
+/** The path of the power switch's fence agent on every machine. */
 const FENCE_AGENT = "usr/sbin/fence_test_power";
 const FENCE_AGENT_SOURCE = join(import.meta.dirname, "fence-agent.pl");
 
-/** False where this machine cannot make others; then the runner has said why. */
+/** False if this host cannot run test machines. The runner has then printed the reason. */
 export const HAS_MACHINES: boolean = images() !== null;
 
 export interface SystemdMachinesOptions {
   readonly machines: number;
-  /** A Debian on which nothing was installed has that package in /root. Default: `installed`. */
+  /**
+   * How Quorate is provided: `installed` (the default), or as a package file in /root of a fresh
+   * Debian.
+   */
   readonly quorate?: "installed" | "npm package" | "Debian package";
-  /** With databases and file servers. Default: false. */
+  /** If true, databases and file servers are installed. Default: false. */
   readonly servers?: boolean;
   /** Default: 1500. */
   readonly diskMb?: number;
@@ -35,13 +38,13 @@ export interface SystemdMachinesOptions {
 }
 
 export interface SystemdMachines {
-  /** Work folder, for files of the test. */
+  /** A working directory for the test's files. */
   readonly dir: string;
-  /** node1, node2, ... with the addresses 10.77.0.1, 10.77.0.2, ... They are off. */
+  /** node1, node2, ... with the addresses 10.77.0.1, 10.77.0.2, ... All are off at first. */
   readonly machines: ReadonlyMap<string, SystemdMachine>;
   readonly power: PowerSwitch;
   machine(name: string): SystemdMachine;
-  /** Ends and removes everything. */
+  /** Powers off and removes all machines. */
   close(): Promise<void>;
 }
 
@@ -49,7 +52,7 @@ export async function makeSystemdMachines(
   options: SystemdMachinesOptions,
 ): Promise<SystemdMachines> {
   const made = images();
-  if (made === null) throw new Error("this machine cannot make others");
+  if (made === null) throw new Error("this host cannot run test machines");
   const dir = mkdtempSync(join(process.env["QUORATE_TEST_DIR"] ?? tmpdir(), "machines-"));
   const cleanups: Cleanups = [];
   const close = (): Promise<void> => runCleanups(cleanups);
@@ -98,7 +101,7 @@ function find(machines: ReadonlyMap<string, SystemdMachine>, name: string): Syst
   return found;
 }
 
-/** What all machines have beside Debian's files. */
+/** Mounts the layer that all machines share on top of Debian: Quorate and the fence agent. */
 function mountLayer(dir: string, made: Images, quorate: SystemdMachinesOptions["quorate"]): string {
   const layer = join(dir, "installed");
   const home = join(layer, "root");
@@ -108,7 +111,7 @@ function mountLayer(dir: string, made: Images, quorate: SystemdMachinesOptions["
     mkdirSync(home, { mode: 0o700 });
     copyFileSync(made.debianPackage, join(home, basename(made.debianPackage)));
   } else {
-    // With what npm downloaded, as machines have no way out
+    // /root includes npm's cache, because the machines have no internet access
     const part = quorate === "npm package" ? ["./root"] : [];
     const from = ["--extract", "--xattrs", "--xattrs-include=*", "--file", made.installed];
     execFileSync("tar", [...from, "--directory", layer, ...part]);

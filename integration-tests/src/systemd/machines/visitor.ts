@@ -1,30 +1,27 @@
-/**
- * A client of the clustered service: asks its address again and again, and notes for how long no
- * answer came.
- */
+/** A client that polls the clustered service and records the gaps between successful replies. */
 import { get } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 
 const INTERVAL_MS = 100;
-/** Whoever waits longer tries again. */
+/** The timeout of one request. */
 const ANSWER_MS = 1_000;
 
 export interface Gap {
-  /** Wall clock, when the last answer came before it. */
+  /** The wall-clock time of the last reply before the gap. */
   readonly fromMs: number;
   readonly ms: number;
 }
 
 export interface Visitor {
-  /** Gaps of `leastMs` or more, in order, with the one that has not ended. */
+  /** Returns the gaps of at least `leastMs` in order, including a gap that is still open. */
   gaps(leastMs?: number): readonly Gap[];
   longest(): Gap | null;
-  /** Forgets all gaps, to look at what comes next. */
+  /** Discards the gaps recorded so far. */
   forget(): void;
   stop(): Promise<void>;
 }
 
-/** `want`: what the page holds; another answer is none. */
+/** A reply counts as successful only if it contains `want`. */
 export function startVisitor(url: string, want: string): Visitor {
   let gaps: Gap[] = [];
   let lastMs: number | null = null;
@@ -56,7 +53,7 @@ export function startVisitor(url: string, want: string): Visitor {
   };
 }
 
-/** What it says; nothing when it does not answer. */
+/** Returns the response body, or "" if the request fails. */
 function ask(url: string): Promise<string> {
   return new Promise((resolve) => {
     const request = get(url, { agent: false, timeout: ANSWER_MS }, (response) => {

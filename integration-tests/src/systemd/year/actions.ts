@@ -1,4 +1,4 @@
-/** The administrative actions of a year. Each runs to completion, as an administrator would. */
+/** The administrative actions of the simulated year. Each runs to completion. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Prng } from "@quorate/core";
 import { until } from "../../testbed/until.ts";
@@ -75,7 +75,7 @@ export const ACTIONS: Readonly<Record<Action, (context: ActionContext) => Promis
     await machine.powerOn();
   },
 
-  /** As "A new address for a node" in deploy/README.md says. */
+  /** Follows "A new address for a node" in deploy/README.md. */
   async "new address"({ cluster, machine }) {
     const all = [...cluster.machines.values()];
     const others = all.filter((one) => one !== machine);
@@ -96,7 +96,7 @@ export const ACTIONS: Readonly<Record<Action, (context: ActionContext) => Promis
   },
 
   async "full disk"({ machine, prng }) {
-    // Both the system disk and the data disk. fallocate spares the host from writing all of it
+    // Fill both the system disk and the data disk. fallocate avoids writing most of the data
     await machine.must(`for dir in /var/tmp /var/lib/quorate; do
       fallocate --length $(($(df --output=avail -B1 $dir | tail -1) - 1048576)) $dir/full
       dd if=/dev/zero bs=4k >> $dir/full

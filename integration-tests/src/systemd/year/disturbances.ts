@@ -1,4 +1,4 @@
-/** The disturbances of a year: things that happen to a cluster without an administrator. */
+/** The disturbances of the simulated year: faults that occur without any administrator's action. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Prng } from "@quorate/core";
 import { blockPortsFor, hogCpuDuring, losePacketsDuring } from "../disturbances/disturb.ts";
@@ -23,11 +23,11 @@ const RETRANSMISSIONS_MS = 3_000;
 const HOUR_S = 3_600;
 
 export interface Impact {
-  /** For how long the disturbance itself keeps the client from an answer. */
+  /** The client outage that the disturbance itself causes. */
   readonly outageMs: number;
-  /** True if the group may have to start again afterwards. */
+  /** True if the group may have to restart afterwards. */
   readonly mayRestart: boolean;
-  /** Fencings, restarts and the like that should not have happened. */
+  /** Fencings, restarts and other reactions that should not have happened. */
   readonly harm: readonly string[];
 }
 
@@ -60,7 +60,7 @@ export const DISTURBANCES: Readonly<
     rideOut(cluster, 0, async () => {
       let change: Promise<unknown> = Promise.resolve();
       await machine.stallDiskDuring(async () => {
-        change = other.run(harmlessChange()); // makes it write; fails if the DC steps down
+        change = other.run(harmlessChange()); // forces a write; may fail if the DC steps down
         await sleep(draw(prng, LONG_MS));
       });
       await change;
@@ -89,7 +89,7 @@ export const DISTURBANCES: Readonly<
     return impact;
   },
 
-  /** The device is needed just then: a machine loses power. */
+  /** A machine loses power just while the fence device is failing. */
   async "failing fence device"({ cluster, machine, prng, isServing }) {
     const ms = draw(prng, LONG_MS);
     await cluster.power.failDuring(async () => {
@@ -101,7 +101,7 @@ export const DISTURBANCES: Readonly<
   },
 };
 
-/** Runs a disturbance after which every process must be the same as before. */
+/** Runs a disturbance that must not cause any process to restart. */
 async function rideOut(
   cluster: SystemdCluster,
   outageMs: number,

@@ -1,6 +1,4 @@
-/**
- * Does one step of the year, waits until the cluster has come to rest, and says what went wrong.
- */
+/** Runs one step of the year, waits for the cluster to settle, and reports any violations. */
 import { Prng, reasonOf } from "@quorate/core";
 import type { SystemdCluster } from "../machines/cluster.ts";
 import type { SystemdMachine } from "../machines/machine.ts";
@@ -9,7 +7,7 @@ import { ACTIONS } from "./actions.ts";
 import { DISTURBANCES, type DisturbanceContext, type Impact } from "./disturbances.ts";
 import { type Step, type StepKind, type Target, isDisturbance } from "./plan.ts";
 
-/** A client who waits for longer notices it. */
+/** A client outage of this length is noticeable. */
 const NOTICED_MS = 1_000;
 /** After an outage the client needs this long to time out, resolve the address and ask again. */
 const RECONNECT_MS = 3_000;
@@ -18,21 +16,21 @@ const ADMINISTRATION: Impact = { outageMs: 0, mayRestart: true, harm: [] };
 
 export interface Year {
   readonly cluster: SystemdCluster;
-  /** Of each machine, the oldest copy of its data that belongs to its disk. */
+  /** For each machine, the oldest backup that was taken from its current disk. */
   readonly backups: Map<string, string>;
-  /** For how long a restart of the group may keep the client waiting. */
+  /** The longest client outage that a restart of the group may cause. */
   readonly gapMsMax: number;
 }
 
 export interface Outcome {
   readonly node: string;
   readonly tookMs: number;
-  /** For how long the client had no answer at most. */
+  /** The client's longest outage during the step. */
   readonly gapMs: number;
-  /** What the cluster said while he waited; empty when that was short. */
+  /** The cluster's events during that outage. Empty if the outage was short. */
   readonly reasons: readonly string[];
   readonly faults: readonly string[];
-  /** False: nothing more can be done with this cluster. */
+  /** False if the cluster did not recover, so that no further step can run. */
   readonly isWhole: boolean;
 }
 

@@ -1,4 +1,4 @@
-/** What happens in a year, drawn by a seed. Pure. */
+/** Generates the steps of a simulated year of cluster operation from a seed. Pure. */
 import { Prng } from "@quorate/core";
 
 /** Administrative actions and their relative frequencies. */
@@ -27,20 +27,21 @@ const SHARES = { ...ACTION_SHARES, ...DISTURBANCE_SHARES };
 export type Action = keyof typeof ACTION_SHARES;
 export type Disturbance = keyof typeof DISTURBANCE_SHARES;
 export type StepKind = Action | Disturbance;
-/** The machine that serves the client at that time, or one of the others. */
+/** `server` is the machine that serves the client at the time. The others are the remaining two. */
 export type Target = "server" | "other" | "last";
 
 export interface Step {
   readonly kind: StepKind;
   readonly target: Target;
-  /** For what is drawn within the step. */
+  /** The seed for random choices within the step. */
   readonly seed: number;
 }
 
 const TARGETS: readonly Target[] = ["server", "other", "last"];
 
 /**
- * A longer year of the same seed begins like a shorter one. `only`: what may happen; default: all.
+ * A shorter plan is a prefix of a longer one with the same seed. `only` restricts the kinds of
+ * step.
  */
 export function planYear(options: {
   readonly seed: number;
@@ -67,7 +68,7 @@ export function isDisturbance(kind: StepKind): kind is Disturbance {
   return Object.hasOwn(DISTURBANCE_SHARES, kind);
 }
 
-/** In an order that the generator chooses. */
+/** Returns the items in a random order. */
 export function shuffled<T>(items: readonly T[], prng: Prng): readonly T[] {
   const left = [...items];
   return items.map(() => left.splice(prng.below(left.length), 1)[0]!);

@@ -1,7 +1,7 @@
 /**
- * A year of ordinary administration and disturbances on three machines, drawn by a seed: no healthy
- * machine is switched off, the client gets its page, and after each step nothing is missing. Only
- * with `npm run endurance -- --year`.
+ * Simulates a year of routine administration and disturbances on three machines, chosen by a seed.
+ * No healthy machine may be fenced, the client must get its page, and the cluster must fully
+ * recover after each step. Run it with `npm run endurance -- --year`.
  */
 import { expect, test } from "vitest";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
@@ -15,9 +15,9 @@ import { isStepKind, planYear } from "./plan.ts";
 const SEED = Number(process.env["QUORATE_YEAR_SEED"] ?? "1");
 const STEPS = Number(process.env["QUORATE_YEAR_STEPS"] ?? "0");
 const ONLY = process.env["QUORATE_YEAR_ONLY"]?.split(",").filter(isStepKind);
-/** On a busy machine only a client that waits in vain is a fault. */
+/** The longest allowed client outage. The default is generous, for busy machines. */
 const GAP_MS_MAX = Number(process.env["QUORATE_YEAR_GAP_MS"] ?? "120000");
-/** Why a client waited for longer is shown. */
+/** For longer client outages, the cluster's events are printed. */
 const GAP_MS_SHOWN = Number(process.env["QUORATE_YEAR_SHOWN_MS"] ?? "10000");
 const STEP_MS = 15 * 60_000;
 
@@ -47,7 +47,7 @@ test.runIf(HAS_MACHINES && STEPS > 0)(
       }
       if (faults.length > 0) {
         say(`Logs of the machines: ${await saveLogs(cluster, "quorate-year-")}`);
-        say(`Again: npm run endurance -- --year --seed ${SEED} --steps ${STEPS}`);
+        say(`To repeat: npm run endurance -- --year --seed ${SEED} --steps ${STEPS}`);
       }
     } finally {
       await cluster.close();
