@@ -47,7 +47,7 @@ describe.runIf(HAS_MACHINES)("a cluster created with commands", { timeout: 20 * 
     expect(cluster.fencings()).toEqual([]);
     const events = await type("node1", "quorate events --since 30min");
     expect.soft(events).toMatch(/quorum.view: View \d+: node1 node2 node3 /);
-    expect.soft(events).not.toMatch(/2 of 1 votes|3 of [12] votes|had lost events/);
+    expect.soft(events).not.toMatch(/2 of 1 votes|3 of [12] votes|lost events; resending/);
   });
 
   test("an enabled unit of the managed web server is reported, and so is its start", async () => {

@@ -630,7 +630,7 @@ export const EVENT_CATALOGUE = {
     },
     example: {
       message:
-        "deliveries to ops/ada@example.org fail: Recipient command failed: 452 4.2.2 Mailbox full",
+        "deliveries to ops/ada@example.org are failing: Recipient command failed: 452 4.2.2 Mailbox full",
       data: {
         sink: "ops",
         recipient: "ops/ada@example.org",
@@ -649,7 +649,7 @@ export const EVENT_CATALOGUE = {
       failures: "how often in a row deliveries had failed",
     },
     example: {
-      message: "deliveries to ops/ada@example.org work again after 41 failures",
+      message: "deliveries to ops/ada@example.org have recovered after 41 failures",
       data: { sink: "ops", recipient: "ops/ada@example.org", failures: "41" },
     },
   },
@@ -666,7 +666,7 @@ export const EVENT_CATALOGUE = {
     },
     example: {
       message:
-        "event 812.1 (node.lost) was given up for ops/ada@example.org: Message failed: 554 5.7.1 Rejected",
+        "gave up delivering event 812.1 (node.lost) to ops/ada@example.org: Message failed: 554 5.7.1 Rejected",
       data: {
         sink: "ops",
         recipient: "ops/ada@example.org",
@@ -721,7 +721,7 @@ export const EVENT_CATALOGUE = {
       reason: "why it failed",
     },
     example: {
-      message: "tickets took the test after 38 ms",
+      message: "the test was delivered to tickets in 38 ms",
       data: {
         sink: "tickets",
         recipient: "tickets",
@@ -749,7 +749,7 @@ export const EVENT_CATALOGUE = {
       reason: "what the recipient said",
     },
     example: {
-      message: "tickets wants no more events, and gets none: answered with 410",
+      message: "tickets has unsubscribed and gets no more events: answered with 410",
       data: {
         sink: "tickets",
         recipient: "tickets",
@@ -817,7 +817,7 @@ export const EVENT_CATALOGUE = {
       first: "id of the oldest",
     },
     example: {
-      message: "jetstream had lost events, and gets them again, from 812.1-mjf3k2a9 on",
+      message: "jetstream lost events; resending them, starting at 812.1-mjf3k2a9",
       data: { sink: "jetstream", recipient: "jetstream", first: "812.1-mjf3k2a9" },
     },
   },

@@ -1,7 +1,4 @@
-/**
- * What goes into the executor core and what comes out. The shell (or the simulator) feeds inputs
- * one at a time.
- */
+/** Inputs and effects of the executor core. The loop passes in one input at a time. */
 import type { Authority, NodeName, SessionId } from "@quorate/core";
 import type {
   ExecutorReply,
@@ -11,17 +8,18 @@ import type {
   OperationResult,
 } from "./types.ts";
 
-/** One record of the store; the text is the core's own JSON. Null removes it. */
+/** A write to the store. `value` is JSON produced by the core; null deletes the key. */
 export interface StoredRecord {
   readonly key: string;
   readonly value: string | null;
 }
 
-/** How a run ended, as the shell saw it. */
+/** How an agent run ended. */
 export interface RunOutcome {
   /**
-   * done: the agent exited by itself; timeout: killed at its time limit; error: it could not be
-   * run, or a signal ended it.
+   * - done: the agent exited on its own.
+   * - timeout: the agent was killed at its time limit.
+   * - error: the agent could not be run, or a signal terminated it.
    */
   readonly status: "done" | "timeout" | "error";
   readonly rc: number;
@@ -29,11 +27,11 @@ export interface RunOutcome {
 }
 
 export type ExecutorInput =
-  /** The first input: what the store held was given at construction. */
+  /** Always the first input. Triggers recovery from the records passed to the constructor. */
   | { readonly kind: "restored" }
   /**
-   * `from` "local": over the node's own socket, which only its policy-engine may open. The token
-   * comes back with the reply.
+   * `from` is "local" for requests on the node's unix socket, which only the local policy-engine
+   * may open. The reply carries the same token.
    */
   | {
       readonly kind: "request";
@@ -41,18 +39,18 @@ export type ExecutorInput =
       readonly from: "bus" | "local";
       readonly request: ExecutorRequest;
     }
-  /** `startTime` (with the pid) names the process for ever. */
+  /** The agent process has started. `pid` and `startTime` identify it even if the pid is reused. */
   | {
       readonly kind: "spawned";
       readonly callId: number;
       readonly pid: number;
       readonly startTime: string | null;
     }
-  /** The run was not begun: `mayBegin` said no. */
+  /** The agent was not started because `mayBegin` returned false. */
   | { readonly kind: "withheld"; readonly callId: number }
   /**
-   * `lingering`: processes of the run are still alive (a SIGKILL may wait for a disk); `gone`
-   * follows when they are not.
+   * `lingering` is true if processes of the run are still alive (SIGKILL can wait for disk I/O). A
+   * `gone` input follows when they have exited.
    */
   | {
       readonly kind: "ended";
@@ -60,27 +58,25 @@ export type ExecutorInput =
       readonly outcome: RunOutcome;
       readonly lingering: boolean;
     }
-  /**
-   * No process of this run (lingering, or left over by a former life of the executor) lives any
-   * more.
-   */
+  /** All processes of a lingering run, or of a run from before an executor restart, have exited. */
   | { readonly kind: "gone"; readonly callId: number }
   | { readonly kind: "tick" };
 
 /**
- * Performed in order, one list after the other. A `persist` is durable before any effect after it
- * is performed, in its own list or a later one: replies and reports rest on it, and so does every
- * spawn.
+ * Effects are performed in order. A `persist` is durable before any later effect is performed,
+ * including effects of later steps. Replies, reports and spawns depend on this.
  */
 export type ExecutorEffect =
   | { readonly kind: "persist"; readonly records: readonly StoredRecord[] }
   | { readonly kind: "reply"; readonly token: number; readonly reply: ExecutorReply }
   /**
-   * If `mayBegin` still allows it, run the agent, at most `operation.timeoutMs`, then kill its
-   * process group. Answered by `spawned` (when it ran) and `ended`. `session`: this life of the
-   * executor. `authority`: the one obeyed now, for agents that are services themselves. `active`:
-   * by its history the resource was started here and not stopped since, for agents without a state
-   * of their own.
+   * Runs the agent if `mayBegin` still allows it, and kills its process group after
+   * `operation.timeoutMs`. Answered by `spawned` (if a process started) and `ended`.
+   *
+   * - `session`: the current incarnation of the executor process.
+   * - `authority`: the current authority, for operations that call another service.
+   * - `active`: true if the history shows a start and no later stop. Used by agents that keep no
+   *   state.
    */
   | {
       readonly kind: "spawn";
@@ -90,12 +86,12 @@ export type ExecutorEffect =
       readonly operation: Operation;
       readonly active: boolean;
     }
-  /** Kill the process group of a run; `ended` follows as usual. */
+  /** Kills the process group of a run. An `ended` input follows as usual. */
   | { readonly kind: "kill"; readonly callId: number }
   /**
-   * A run of a former life (`session`) of the executor may still live: kill its group if so, and
-   * answer `gone` when nobody is left. The pid is null when that life ended before it could be
-   * written down; the marker in the environment of the processes finds them then.
+   * Kills any processes left by a run of a previous executor incarnation (`session`), and answers
+   * `gone` when none remain. `pid` is null if the executor exited before storing it. The processes
+   * are then found by a marker in their environment.
    */
   | {
       readonly kind: "reap";
@@ -106,5 +102,5 @@ export type ExecutorEffect =
       readonly startTime: string | null;
     }
   | { readonly kind: "report"; readonly to: NodeName; readonly report: ExecutorReport }
-  /** Every result as it happens, unchanged monitors included, for those who watch this node. */
+  /** Publishes every result to local watchers, including unchanged monitor results. */
   | { readonly kind: "result"; readonly result: OperationResult };

@@ -6,13 +6,16 @@ import { remainingDelayMs } from "./start-delay.ts";
 import type { ExecutorRequest, Operation } from "./types.ts";
 
 /**
- * A node in a line of words: what happens, and the effects as words.
- *   claim(T.V)  quorum+ quorum-  at(MS)  tick  close(T.V)  reboot crash
- *   SEQ:task:resource[:interval[:timeout[:start-delay]]]   a command of the session of the last claim, T.V too
- *   SEQ:cancel:resource:interval   SEQ:forget:resource   local:task:resource   ack(N)
- *   ID=RC (agent exits)  ID=timeout  ID=lingers  ID=gone  ID=withheld
- * Effects: `spawn`, `kill`, `reap` with the call id; `ok(SEQ)`, `no(reason)`; `report(N: results)`;
- * `*` marks a persist.
+ * Drives an executor core with a script of space-separated words, and returns the effects as text.
+ *
+ * Inputs (T.V is term.view; commands use the session and authority of the last claim):
+ * - claim(T.V), close(T.V), ack(N), quorum+, quorum-, at(MS), tick, reboot, crash
+ * - SEQ:task:resource[:interval[:timeout[:start-delay]]]
+ * - SEQ:cancel:resource:interval, SEQ:forget:resource, local:task:resource
+ * - ID=RC (the agent exits), ID=timeout, ID=lingers, ID=gone, ID=withheld
+ *
+ * Effects: `spawn`, `kill` and `reap` with the call id, `ok(SEQ)`, `no(reason)`, `report(N:
+ * results)`, and `*` for a persist.
  */
 class Node {
   readonly disk = new Map<string, string>();
@@ -86,7 +89,7 @@ class Node {
     return this.#command(word.split(":"));
   }
 
-  /** As the loop of the executor does it. */
+  /** Mirrors `ExecutorLoop.quorum`. */
   #quorum(isConnected: boolean): string {
     this.#core.noteQuorum(isConnected, this.#nowMs);
     return this.#step({ kind: "tick" });
@@ -182,51 +185,51 @@ class Node {
 
 const READY = "quorum+ claim(1.1)";
 
-describe("the gate", () => {
+describe("command admission", () => {
   test.each([
     {
-      name: "claims, then takes commands in order",
+      name: "accepts commands after a claim",
       script: `quorum+ claim(1.1) 1:start:a`,
       want: "* claimed() | ok(1) * spawn1",
     },
-    { name: "nothing before a claim", script: "quorum+ 1:start:a", want: "no(not-claimed,1)" },
+    { name: "refuses commands before a claim", script: "quorum+ 1:start:a", want: "no(not-claimed,1)" },
     {
       name: "an older authority is refused, by term and by view",
       script: "claim(2.5) claim(1.9) claim(2.4)",
       want: "* claimed() | no(stale-authority,1) | no(stale-authority,1)",
     },
     {
-      name: "a claim repeated before any command is answered alike, without a write",
+      name: "answers a repeated claim identically, without a write",
       script: "claim(1.1) claim(1.1)",
       want: "* claimed() | claimed()",
     },
     {
-      name: "a repeat of a command is answered alike and not run again",
+      name: "accepts a duplicate command without running it again",
       script: `${READY} 1:start:a 1:start:a`,
       want: "* claimed() | ok(1) * spawn1 | ok(1)",
     },
     {
-      name: "a gap is refused with the number expected",
+      name: "refuses a sequence gap and returns the expected number",
       script: `${READY} 1:start:a 3:stop:a 2:monitor:b`,
       want: "* claimed() | ok(1) * spawn1 | no(out-of-order,2) | ok(2) * spawn2",
     },
     {
-      name: "a new authority begins at 1 again",
+      name: "restarts sequence numbers at 1 for a new authority",
       script: `${READY} 1:start:a claim(1.2) 1:start:b`,
       want: "* claimed() | ok(1) * spawn1 | * claimed(start-a?) | ok(1) * spawn2",
     },
     {
-      name: "without connected quorum commands are refused and do not use up their number",
+      name: "refuses commands without quorum, and does not consume their sequence number",
       script: "claim(1.1) 1:start:a quorum+ 1:start:a quorum- 2:stop:a",
       want: "* claimed() | no(no-quorum,1) | ok(1) * spawn1 | no(no-quorum,2)",
     },
     {
-      name: "a membership that is silent is no quorum",
+      name: "treats missing membership updates as loss of quorum",
       script: `${READY} at(5000) 1:start:a at(5001) 2:start:b`,
       want: "* claimed() | ok(1) * spawn1 | no(no-quorum,2)",
     },
     {
-      name: "a task that no agent has, and a start that recurs, end as errors and keep nothing waiting",
+      name: "fails an unknown task and a recurring start without blocking later commands",
       script: `${READY} 1:explode:a 2:start:a:10 3:start:b`,
       want: "* claimed() | * ok(1) report(1: 1=error) | ok(2) report(2: 1=error 2=error) | ok(3) * spawn3",
     },
@@ -236,7 +239,7 @@ describe("the gate", () => {
       want: "* claimed() | no(stale-authority,1) | * | no(stale-authority,1) | claimed()",
     },
     {
-      name: "local: stop, demote and monitor only, and only without quorum",
+      name: "accepts local stop, demote and monitor only, and only without quorum",
       script: "local:stop:a local:start:b quorum+ local:stop:c",
       want: "ok(0) * spawn1 | no(no-quorum,1) | no(invalid,1)",
     },
@@ -245,7 +248,7 @@ describe("the gate", () => {
     expect(node.play(script)).toBe(want);
   });
 
-  test("after commands, a claim of the same authority begins a new session: copies of the old commands are refused", () => {
+  test("starts a new session when the same authority claims again after commands", () => {
     const node = new Node();
     node.play(`${READY} 1:start:a`);
     const request = {
@@ -261,7 +264,7 @@ describe("the gate", () => {
     expect(node.play("1:start:b")).toBe("ok(1) * spawn2");
   });
 
-  test("local operations are not taken from the bus", () => {
+  test("rejects local operations that arrive over the bus", () => {
     const core = createExecutorCore({
       node: "n1",
       bootId: "b",
@@ -290,40 +293,40 @@ describe("the gate", () => {
   });
 });
 
-describe("one at a time", () => {
+describe("operation queues", () => {
   test.each([
     {
-      name: "operations of a resource wait for each other, in order",
+      name: "runs the operations of one resource in order",
       script: `${READY} 1:start:a 2:monitor:a 3:stop:a 1=0 2=0 3=0`,
       want: "* claimed() | ok(1) * spawn1 | ok(2) | ok(3) | * * spawn2 report(1: 1=0) | * * spawn3 report(2: 1=0 2=0) | * report(3: 1=0 2=0 3=0)",
     },
     {
-      name: "resources do not wait for each other, up to the limit",
+      name: "runs different resources in parallel, up to the limit",
       script: `${READY} 1:start:a 2:start:b 3:start:c 4:start:d 5:start:e 2=0`,
       want: "* claimed() | ok(1) * spawn1 | ok(2) * spawn2 | ok(3) * spawn3 | ok(4) * spawn4 | ok(5) | * * spawn5 report(1: 2=0)",
     },
     {
-      name: "a run that lingers is reported, but nothing follows until its processes are gone",
+      name: "reports a lingering run, but blocks the resource until its processes exit",
       script: `${READY} 1:stop:a 2:monitor:a 1=lingers tick 1=gone`,
       want: "* claimed() | ok(1) * spawn1 | ok(2) | * report(1: 1=timeout) | * * spawn2",
     },
     {
-      name: "a command whose time is over is dropped unstarted",
+      name: "drops a queued command when its time budget expires",
       script: `${READY} 1:start:a 2:monitor:a at(10000)`,
       want: "* claimed() | ok(1) * spawn1 | ok(2) | report(1: 2=cancelled)",
     },
     {
-      name: "a stop that never began because a hung run did not end has failed; a look has not",
+      name: "fails a stop that a hung run blocked, but only cancels a blocked monitor",
       script: `${READY} 1:monitor:a 1=lingers 2:stop:a 3:monitor:a at(10000) claim(1.2)`,
       want: "* claimed() | ok(1) * spawn1 | * report(1: 1=timeout) | ok(2) | ok(3) | * report(3: 1=timeout 2=timeout 3=cancelled) | * claimed(monitor-a=timeout stop-a=timeout) report(3: 1=timeout 2=timeout 3=cancelled)",
     },
     {
-      name: "what was withheld counts as never begun",
+      name: "reports a withheld run as cancelled",
       script: `${READY} 1:start:a quorum- 1=withheld quorum+ 2:start:a`,
       want: "* claimed() | ok(1) * spawn1 | * report(1: 1=cancelled) | ok(2) * spawn2",
     },
     {
-      name: "what waits for its turn is not begun after the loss of quorum, a stop is",
+      name: "cancels a queued start after loss of quorum, but runs a queued stop",
       script: `${READY} 1:monitor:a 2:start:a 3:monitor:b 4:stop:b quorum- 1=0 2=0`,
       want: "* claimed() | ok(1) * spawn1 | ok(2) | ok(3) * spawn2 | ok(4) | * report(2: 1=0 3=cancelled) | * * spawn4 report(3: 1=0 3=cancelled 2=0)",
     },
@@ -334,7 +337,7 @@ describe("one at a time", () => {
     },
   ])("$name", ({ script, want }) => expect(new Node().play(script)).toBe(want));
 
-  test("a resource's queue is bounded", () => {
+  test("limits the queue length per resource", () => {
     const node = new Node();
     const script = Array.from({ length: 34 }, (_, i) => `${i + 1}:monitor:a`).join(" ");
     expect(node.play(`${READY} ${script}`).split(" | ").slice(-2)).toEqual([
@@ -350,47 +353,47 @@ describe("recurring monitors", () => {
     "* claimed() | ok(1) * spawn1 | * report(1: 1=0) | ok(1) | ok(2) * spawn2 | * report(2: 2=0) | ok(2)";
   test.each([
     {
-      name: "come again an interval after they ended; only news is reported",
+      name: "repeat one interval after they end, and report only changes",
       script: "at(999) at(1000) at(1300) 3=0 at(2299) at(2300) 4=7 ack(3) at(3300) 5=7",
       want: "* spawn3 | * spawn4 | * report(3: 4=7) | ok(2) | * spawn5",
     },
     {
-      name: "the first result is always reported, also when it is the same again under a new name",
+      name: "report an unchanged first result after being resubmitted",
       script: "3:monitor:a:1000 3=0",
       want: "ok(3) * spawn3 | * report(3: 3=0)",
     },
     {
-      name: "a stop ends them, and does not wait for one that runs",
+      name: "are ended by a stop, which kills a running monitor",
       script: "at(1000) 3:stop:a 3=timeout 4=0 at(9000)",
       want: "* spawn3 | kill3 ok(3) | * spawn4 | * report(3: 4=0) | report(3: 4=0)",
     },
     {
-      name: "cancel ends one, and forgets its result",
+      name: "are removed from the schedule and the history by cancel",
       script: "3:cancel:a:1000 at(2000) claim(1.2)",
       want: "* ok(3) | * claimed(start-a=0)",
     },
     {
-      name: "cancel of a running one kills it and says nothing more",
+      name: "are killed by cancel without a report",
       script: "at(1000) 3:cancel:a:1000 3=0 at(9000)",
       want: "* spawn3 | kill3 * ok(3)",
     },
     {
-      name: "cancel before the first run answers for it",
+      name: "are reported as cancelled if cancelled before the first run",
       script: "3:monitor:a 4:monitor:a:500 5:cancel:a:500",
       want: "ok(3) * spawn3 | ok(4) | ok(5) report(3: 4=cancelled)",
     },
     {
-      name: "forget ends them and forgets everything",
+      name: "are ended by forget, which also clears the resource's history",
       script: "3:forget:a at(2000) claim(1.2)",
       want: "* * ok(3) | * claimed()",
     },
     {
-      name: "they go on without quorum and without a DC",
+      name: "continue without quorum and without a DC",
       script: "quorum- at(1000) 3=0 at(2000)",
       want: "* spawn3 | * spawn4",
     },
     {
-      name: "they wait while a command of their resource runs",
+      name: "wait while a command for their resource is running",
       script: "3:monitor:a at(1000) 3=0",
       want: "ok(3) * spawn3 | * * spawn4 report(3: 3=0)",
     },
@@ -400,7 +403,7 @@ describe("recurring monitors", () => {
     expect(node.play(script)).toBe(want);
   });
 
-  test("hung ones leave half of the places to commands", () => {
+  test("use at most half of the slots, so hung monitors cannot block commands", () => {
     const node = new Node();
     node.play(`${READY} 1:monitor:a:1 2:monitor:b:1 3:monitor:c:1 1=0 2=0 3=0`);
     expect(node.play("at(1) 4:stop:d 5:stop:e")).toBe(
@@ -412,30 +415,30 @@ describe("recurring monitors", () => {
 describe("a recurring monitor with a start-delay", () => {
   const STARTED = `${READY} 1:start:a at(2000) 1=0 ack(1)`;
   const MONITOR = "monitor:a:1000:20000:5000";
-  // ack(1) answers at once, and so tells on which side of it something happened
+  // // ack(1) is answered at once, so it marks whether an effect came before or after that point.
   test.each([
     {
-      name: "comes first when the start is that long ago, then each interval",
+      name: "first runs once the delay since the start has passed, then at each interval",
       script: `2:${MONITOR} at(6999) ack(1) at(7000) 2=0 ack(2) at(7999) ack(2) at(8000)`,
       want: "ok(2) | ok(2) | * spawn2 | * report(2: 2=0) | ok(2) | ok(2) | * spawn3",
     },
     {
-      name: "keeps nobody waiting: a new DC finds nothing under way",
+      name: "is not reported as in flight to a new DC",
       script: `2:${MONITOR} claim(1.2)`,
       want: "ok(2) | * claimed(start-a=0)",
     },
     {
-      name: "that is ordered again begins no new wait",
+      name: "does not restart its delay when resubmitted",
       script: `2:${MONITOR} at(4000) claim(1.2) quorum+ 1:${MONITOR} at(6999) ack(0) at(7000)`,
       want: "ok(2) | * claimed(start-a=0) | ok(1) | ok(1) | * spawn2",
     },
     {
-      name: "that is ordered again after a restart of the executor begins no new wait",
+      name: "does not restart its delay when resubmitted after an executor restart",
       script: `2:${MONITOR} at(4000) crash claim(1.1) quorum+ 1:${MONITOR} at(6999) ack(0) at(7000)`,
       want: "ok(2) | claimed(start-a=0) | ok(1) | ok(1) | * spawn2",
     },
     {
-      name: "comes at once when the start is long ago",
+      name: "runs at once if the resource started long ago",
       script: `at(60000) quorum+ 2:${MONITOR} 2=7`,
       want: "ok(2) * spawn2 | * report(2: 2=7)",
     },
@@ -450,12 +453,12 @@ describe("a recurring monitor with a start-delay", () => {
       want: "ok(2) | ok(3)",
     },
     {
-      name: "in place of one that runs already reports its first result all the same",
+      name: "reports its first result even if it replaces an existing monitor",
       script: `2:monitor:a:1000 2=0 ack(2) 3:${MONITOR} at(6999) ack(2) at(7000) 3=0`,
       want: "ok(2) * spawn2 | * report(2: 2=0) | ok(2) | * ok(3) | ok(3) | * spawn3 | * report(3: 3=0)",
     },
     {
-      name: "has none when it is not given in milliseconds, as by a DC of version 0.1.0",
+      name: "ignores a delay that is not in milliseconds, as sent by a 0.1.0 DC",
       script: "2:monitor:a:1000:20000:30s",
       want: "ok(2) * spawn2",
     },
@@ -465,13 +468,13 @@ describe("a recurring monitor with a start-delay", () => {
     expect(node.play(script)).toBe(want);
   });
 
-  test("of a resource that nobody started here waits from the first order on", () => {
+  test("counts the delay from the first command if the resource was not started on this node", () => {
     const node = new Node();
     node.play(`${READY} 1:${MONITOR} at(3000) claim(1.2) quorum+ 1:${MONITOR}`);
     expect(node.play("at(4999) ack(0) at(5000)")).toBe("ok(1) | * spawn1");
   });
 
-  test("and an interval-origin waits for its due moment, however long ago the start is", () => {
+  test("waits the full delay with interval-origin, however long ago the resource started", () => {
     const due = { meta: { start_delay: "5000", interval_origin: "x" } };
     expect(remainingDelayMs(due, { changedAtMs: 0, wallMs: 1e9 })).toBe(5_000);
     expect(
@@ -481,7 +484,7 @@ describe("a recurring monitor with a start-delay", () => {
 });
 
 describe("reports", () => {
-  test("are repeated each 500 ms from the oldest that is not acknowledged", () => {
+  test("are resent every 500 ms, starting at the oldest unacknowledged result", () => {
     const node = new Node();
     node.play(`${READY} 1:start:a 2:start:b`);
     expect(node.play("1=0 2=0 at(499) at(500) ack(1) at(1000) ack(2) at(9000)")).toBe(
@@ -489,7 +492,7 @@ describe("reports", () => {
     );
   });
 
-  test("an acknowledgement of more than was ever sent is of another session, and nothing is taken for safe", () => {
+  test("ignore an acknowledgement of a sequence number that was never sent", () => {
     const node = new Node();
     node.play(`${READY} 1:start:a`);
     expect(node.play("ack(9) 1=0 ack(9) at(500) ack(1) at(1000)")).toBe(
@@ -497,7 +500,7 @@ describe("reports", () => {
     );
   });
 
-  test("carry no more than 32 results; the rest follows the acknowledgement", () => {
+  test("carry at most 32 results, and the rest follow after the acknowledgement", () => {
     const node = new Node();
     node.play(READY);
     for (let i = 1; i <= 40; i++) node.play(`${i}:start:r${i} ${i}=0`);
@@ -510,37 +513,37 @@ describe("a restart of the executor", () => {
   const BEFORE = `${READY} 1:start:a 1=0 2:monitor:a:1000 2=0 3:start:b`;
   test.each([
     {
-      name: "resources go on, their monitors resume, and what ran is lost once nobody is left of it",
+      name: "resumes monitors, and reports an interrupted run as lost once its processes exit",
       script: "crash claim(1.1) 3=gone",
       want: "reap3 * spawn4 | claimed(start-a=0 monitor-a-1000=0 start-b?) | * report(1: 3=lost)",
     },
     {
-      name: "nothing of the resource begins before",
+      name: "blocks a resource until its interrupted run has exited",
       script: "crash quorum+ claim(1.1) 1:stop:b 3=gone",
       want: "reap3 * spawn4 | claimed(start-a=0 monitor-a-1000=0 start-b?) | ok(1) | * * spawn5 report(1: 3=lost)",
     },
     {
-      name: "what ran and does not end is waited for no longer than its time-out; nothing of the resource begins all the same",
+      name: "reports a stuck run as lost after its timeout, but keeps the resource blocked",
       script: "crash claim(1.1) at(19999) at(20000) claim(1.2) quorum+ 1:stop:b 3=gone",
       want: "reap3 * spawn4 | claimed(start-a=0 monitor-a-1000=0 start-b?) | * report(1: 3=lost) | * claimed(start-a=0 monitor-a-1000=0 start-b=lost) report(1: 3=lost) | ok(1) | * * spawn5",
     },
     {
-      name: "after a reboot nothing is active, whatever was known",
+      name: "discards the history after a reboot",
       script: "reboot claim(1.1) at(5000)",
       want: "* | claimed()",
     },
     {
-      name: "a probe that was under way changed nothing, and is not a failure",
+      name: "reports an interrupted probe as cancelled",
       script: "4:monitor:c crash claim(1.1) 4=gone",
       want: "ok(4) * spawn4 | reap3 reap4 * spawn5 | claimed(start-a=0 monitor-a-1000=0 start-b? monitor-c?) | * report(1: 4=cancelled)",
     },
     {
-      name: "a repeated monitor that was under way is no news",
+      name: "does not report an interrupted recurring monitor",
       script: "at(1000) crash claim(1.1) 4=gone",
       want: "* spawn4 report(2: 1=0 2=0) | reap3 reap4 | claimed(start-a=0 monitor-a-1000=0 start-b?) | * * spawn5",
     },
     {
-      name: "a lingering run that was reported is not lost as well",
+      name: "does not report a lingering run a second time as lost",
       script: "3=lingers crash 3=gone claim(1.1)",
       want: "* report(3: 1=0 2=0 3=timeout) | reap3 * spawn4 | * | claimed(start-a=0 monitor-a-1000=0 start-b=timeout)",
     },
@@ -550,7 +553,7 @@ describe("a restart of the executor", () => {
     expect(node.play(script)).toBe(want);
   });
 
-  test("the process of a run is written down when it is known", () => {
+  test("stores the pid of a run once it is known", () => {
     const disk = new Map<string, string | null>();
     const core = createExecutorCore({
       node: "n1",
@@ -593,7 +596,7 @@ describe("a restart of the executor", () => {
   });
 });
 
-test("a spawn says whether the resource was started here and not stopped since", () => {
+test("tells the agent whether the resource was started on this node and not stopped since", () => {
   const node = new Node();
   const actives = [
     `${READY} 1:monitor:a 1=7`,
@@ -614,7 +617,7 @@ test("a spawn says whether the resource was started here and not stopped since",
 describe("a clean leave", () => {
   test.each([
     {
-      name: "is answered when nothing runs any more, and nothing starts",
+      name: "is acknowledged once the node is idle, and blocks new commands",
       script: `1:start:a 2:monitor:a close(1.1) 1=0 3:start:b close(1.1) claim(1.1)`,
       want:
         "ok(1) * spawn1 | ok(2) | * report(1: 2=cancelled) | * ok(2) report(2: 2=cancelled 1=0)".replace(
@@ -623,12 +626,12 @@ describe("a clean leave", () => {
         ) + " | no(closed,3) | ok(2) | no(closed,3)",
     },
     {
-      name: "stays after a restart, until a newer authority claims",
+      name: "survives a restart, until a newer authority claims the executor",
       script: "close(1.1) crash claim(1.1) claim(1.2) quorum+ 1:start:a",
       want: "* ok(0) | no(closed,1) | * claimed() | ok(1) * spawn1",
     },
     {
-      name: "that a newer claim overtakes is refused",
+      name: "is refused if a newer claim arrives first",
       script: "1:start:a close(1.1) claim(2.1)",
       want: "ok(1) * spawn1 | * | * no(stale-authority,1) claimed(start-a?)",
     },
@@ -639,7 +642,7 @@ describe("a clean leave", () => {
   });
 });
 
-test("that an agent was never run is told apart from its failures", () => {
+test("keeps rc 192 for an agent that could not be run", () => {
   const time = { nowMs: 0, wallMs: 0 };
   const core = createExecutorCore({
     node: "n",
@@ -671,7 +674,7 @@ test("that an agent was never run is told apart from its failures", () => {
   ).toMatchObject([{ status: "error", rc: 192 }]);
 });
 
-test("a recurring operation that was ordered again and fails again has a failure of now", () => {
+test("gives a new failure time to a recurring operation that is resubmitted and fails again", () => {
   const node = new Node();
   const changedAt = (authority: string): number | undefined => {
     node.play(`claim(${authority})`);
@@ -681,7 +684,7 @@ test("a recurring operation that was ordered again and fails again has a failure
   node.play(`${READY} 1:monitor:a:1000 1=7`);
   const first = changedAt("1.2")!;
   node.play("quorum+ at(1000) 2=7");
-  expect(changedAt("2.1"), "the same one goes on failing").toBe(first);
+  expect(changedAt("2.1"), "a continuing failure keeps its time").toBe(first);
   node.play("at(60000) 3=7 quorum+ 1:monitor:a:1000 4=7");
   expect(changedAt("2.2")).toBeGreaterThan(first);
 });

@@ -1,8 +1,10 @@
 /**
- * The executor of one node: takes commands through the gate, runs them one at a time per resource,
- * repeats monitors, and tells the DC what came of it. Pure: `step` takes one input and returns
- * effects to be performed in order (effect.ts). Read next: gate.ts (whom it obeys), lanes.ts (what
- * runs when), stored.ts (what outlives it). Source: decision D4.
+ * The executor's state machine. It admits commands, runs one operation per resource at a time,
+ * repeats monitors and reports results to the DC. Pure: `step` takes one input and returns effects
+ * to perform in order (effect.ts).
+ *
+ * See also gate.ts (command admission), resource-queues.ts (scheduling) and stored.ts (persistent
+ * state). Source: decision D4.
  */
 import type { BootId, MonotonicMs, NodeName, SessionId, Time } from "@quorate/core";
 import type { ExecutorEffect, ExecutorInput, RunOutcome, StoredRecord } from "./effect.ts";
@@ -25,27 +27,27 @@ import {
 import type { ExecutorReply, ExecutorRequest, Operation, OperationResult } from "./types.ts";
 
 export interface ExecutorConfig {
-  /** Runs at one time over all resources. Default 16. */
+  /** Maximum number of concurrent runs across all resources. Default 16. */
   readonly parallelMax: number;
-  /** Silence of membership after which there is no quorum. Default 5000. */
+  /** Quorum counts as lost when membership has sent no update for this long. Default 5000. */
   readonly membershipLossMs: number;
 }
 
 export interface ExecutorCoreOptions {
   readonly node: NodeName;
   readonly bootId: BootId;
-  /** Of this life of the executor, chosen by the shell. */
+  /** Identifies this incarnation of the executor process. Chosen by the caller. */
   readonly session: SessionId;
   readonly config: ExecutorConfig;
-  /** Everything the store holds. */
+  /** All records in the store. */
   readonly stored: Iterable<StoredRecord>;
 }
 
 export interface ExecutorCore {
   step(input: ExecutorInput, time: Time): ExecutorEffect[];
-  /** What membership says counts at once, also while effects wait for the disk. */
+  /** Updates the quorum state immediately, even while effects are waiting for the disk. */
   noteQuorum(connected: boolean, nowMs: MonotonicMs): void;
-  /** Asked just before a run begins: that it is written down may have taken seconds. */
+  /** Rechecks quorum just before a spawn, because persisting the run may have taken seconds. */
   mayBegin(operation: Operation, nowMs: MonotonicMs): boolean;
 }
 
@@ -57,7 +59,7 @@ type Sequenced = Extract<ExecutorRequest, { sequence: number }>;
 
 const ALONE: ReadonlySet<string> = new Set(["stop", "demote", "monitor"]);
 const CLOSERS_MAX = 8;
-const QUORUM_LOST = "connected quorum was lost before it could begin";
+const QUORUM_LOST = "quorum was lost before the operation could start";
 
 class Core implements ExecutorCore {
   readonly #node: NodeName;
@@ -69,9 +71,9 @@ class Core implements ExecutorCore {
   readonly #lanes: Lanes;
   readonly #recurring = new Recurring();
   readonly #reports = new ReportWindow();
-  /** Runs of a former life that are not known to have ended, by call id. */
+  /** Runs started before an executor restart that may still be alive, by call id. */
   readonly #leftovers = new Map<number, FlightRecord>();
-  /** Who waits for the node to be idle after `close`. */
+  /** Tokens of `close` requests that are waiting for the node to become idle. */
   #closers: number[] = [];
   #lastCallId: number;
   #restoredAtMs: MonotonicMs = 0;
@@ -134,8 +136,8 @@ class Core implements ExecutorCore {
   }
 
   /**
-   * After a reboot nothing runs, so what was known is void; the authority is not. Else what ran
-   * goes on, and is watched again.
+   * After a reboot, discards everything except the authority, since nothing is running. After an
+   * executor restart, reaps interrupted runs and resumes the recurring monitors.
    */
   #restore(time: Time): void {
     if (this.#stored.bootId !== this.#bootId) {
@@ -164,7 +166,7 @@ class Core implements ExecutorCore {
     if (reply !== null) this.#effects.push({ kind: "reply", token, reply });
   }
 
-  /** Null when the answer comes later. */
+  /** Returns null if the reply is deferred. */
   #answer(
     request: ExecutorRequest,
     { token, from }: { token: number; from: "bus" | "local" },
@@ -223,9 +225,9 @@ class Core implements ExecutorCore {
     if (place === "taken") return this.#accepted();
     if (place !== "next") return this.#refused(place);
     if (this.#gate.record.closed)
-      return this.#refused({ reason: "closed", message: "this node is leaving" });
+      return this.#refused({ reason: "closed", message: "this node is leaving the cluster" });
     if (!this.#gate.hasQuorum(time.nowMs))
-      return this.#refused({ reason: "no-quorum", message: "this node has no connected quorum" });
+      return this.#refused({ reason: "no-quorum", message: "this node has no quorum" });
     if (request.kind === "execute" && this.#lanes.isFull(request.operation.resource))
       return this.#refused(overload(request.operation));
     this.#gate.take();
@@ -241,19 +243,19 @@ class Core implements ExecutorCore {
     if (from !== "local")
       return this.#refused({
         reason: "invalid",
-        message: "local operations come over the node's own socket only",
+        message: "local operations are accepted only on the node's unix socket",
       });
     if (this.#gate.record.closed)
-      return this.#refused({ reason: "closed", message: "this node is leaving" });
+      return this.#refused({ reason: "closed", message: "this node is leaving the cluster" });
     if (this.#gate.hasQuorum(time.nowMs))
       return this.#refused({
         reason: "invalid",
-        message: "with connected quorum only the DC commands",
+        message: "local operations are not accepted while this node has quorum",
       });
     if (!ALONE.has(operation.task))
       return this.#refused({
         reason: "no-quorum",
-        message: `${operation.task} needs connected quorum`,
+        message: `${operation.task} requires quorum`,
       });
     if (this.#lanes.isFull(operation.resource)) return this.#refused(overload(operation));
     this.#submit(operation, null, time);
@@ -261,8 +263,8 @@ class Core implements ExecutorCore {
   }
 
   /**
-   * An operation that is known by its transition key is never run twice: a DC that starts over may
-   * send it again.
+   * Queues an operation. Deduplicates by transition key, because a DC that starts over may resend
+   * it.
    */
   #submit(operation: Operation, expiresAtMs: number | null, time: Time): void {
     const same = ({ transitionKey, resource, task }: Operation): boolean =>
@@ -292,8 +294,8 @@ class Core implements ExecutorCore {
   }
 
   /**
-   * When an operation may run for the first time. One that waits already, and is ordered again,
-   * begins no new wait.
+   * Returns when an operation may first run. Resubmitting an operation that is already waiting does
+   * not restart its delay.
    */
   #firstDueAtMs(operation: Operation, { nowMs, wallMs }: Time): MonotonicMs {
     if (!isPutOff(operation)) return nowMs;
@@ -307,8 +309,8 @@ class Core implements ExecutorCore {
   }
 
   /**
-   * The DC does not wait for it. What was known of it goes, so that its first result is news and is
-   * reported.
+   * Schedules a monitor's first run for later; the DC does not wait for it. Clears the monitor's
+   * history so that its first result counts as a change and is reported.
    */
   #putOff(operation: Operation, dueAtMs: MonotonicMs): void {
     this.#persist(this.#history.forget((other) => operationKey(other) === operationKey(operation)));
@@ -316,8 +318,8 @@ class Core implements ExecutorCore {
   }
 
   /**
-   * What can never be run ends as an error: its command was taken, for one that is refused for good
-   * would keep all later ones waiting.
+   * Ends an invalid operation with an error result. The command is still accepted, because a
+   * permanently refused sequence number would block all later commands.
    */
   #decline(operation: Operation, flaw: string, time: Time): void {
     const times = { startedAtMs: time.wallMs, rcChangedAtMs: time.wallMs, execMs: 0, queueMs: 0 };
@@ -329,7 +331,8 @@ class Core implements ExecutorCore {
       exitReason: flaw,
       ...times,
     };
-    if (operation.intervalMs === 0) this.#persist(this.#history.put(result)); // what recurs in the history is begun again after a restart
+    // // a recurring operation in the history would be resumed after a restart
+    if (operation.intervalMs === 0) this.#persist(this.#history.put(result));
     this.#reports.add(result);
     this.#effects.push({ kind: "result", result });
   }
@@ -340,12 +343,12 @@ class Core implements ExecutorCore {
     this.#effects.push({ kind: "result", result });
   }
 
-  /** Ends recurring operations: registered, waiting for their first run, or running now. */
+  /** Cancels matching recurring operations, whether scheduled, queued or running. */
   #cancel(which: (operation: Operation) => boolean, time: Time): void {
     const recurs = (operation: Operation): boolean => operation.intervalMs > 0 && which(operation);
     this.#recurring.remove(recurs);
     for (const job of this.#lanes.remove(({ operation }) => recurs(operation)))
-      this.#drop(job, "cancelled before it began", time);
+      this.#drop(job, "cancelled before it started", time);
     for (const run of this.#lanes.runs()) if (recurs(run.operation)) this.#kill(run);
     this.#persist(this.#history.forget(recurs));
   }
@@ -361,7 +364,8 @@ class Core implements ExecutorCore {
       this.#persist([gateRecord(this.#gate.record)]);
     }
     this.#cancel(() => true, time);
-    for (const job of this.#lanes.remove(() => true)) this.#drop(job, "this node is leaving", time);
+    for (const job of this.#lanes.remove(() => true))
+      this.#drop(job, "this node is leaving the cluster", time);
     this.#closers = [...this.#closers, token].slice(-CLOSERS_MAX);
     return null;
   }
@@ -376,7 +380,7 @@ class Core implements ExecutorCore {
   #dismissClosers(): void {
     const reply = this.#refused({
       reason: "stale-authority",
-      message: "a newer authority opened the gate again",
+      message: "a newer authority has claimed the executor",
     });
     for (const token of this.#closers) this.#effects.push({ kind: "reply", token, reply });
     this.#closers = [];
@@ -413,7 +417,7 @@ class Core implements ExecutorCore {
       this.#recurring.set(run.operation, time.nowMs + run.operation.intervalMs);
   }
 
-  /** A monitor that came again: only news is kept and reported. */
+  /** Handles a repeat run of a monitor. The result is stored and reported only if it changed. */
   #repeated(run: Run, result: OperationResult, time: Time): void {
     const wanted = this.#recurring.has(run.operation);
     this.#recurring.putOff(run.operation, time.nowMs + run.operation.intervalMs);
@@ -429,7 +433,7 @@ class Core implements ExecutorCore {
     const status = run.cancelled ? "cancelled" : outcome.status;
     const rc = status === "done" || status === "error" ? outcome.rc : 1;
     const last = run.operation.intervalMs > 0 ? this.#history.last(run.operation) : null;
-    // One that was ordered again begins again: its failure is a new one, and has not expired
+    // // A resubmitted operation starts afresh, so its failure gets a new time and has not expired.
     const isOld = last?.operation.transitionKey === run.operation.transitionKey;
     const unchanged = isOld && last !== null && last.rc === rc && last.status === status;
     return {
@@ -455,11 +459,13 @@ class Core implements ExecutorCore {
     this.#persist([...lost, landed]);
   }
 
-  /** Says what became of a run that nobody can tell of any more; the records to keep. */
+  /**
+   * Reports a run whose outcome was lost in an executor restart. Returns the records to persist.
+   */
   #lose({ callId, operation, startedAtMs, queueMs }: FlightRecord): readonly StoredRecord[] {
     if (operation.intervalMs > 0 || this.#history.last(operation)?.callId === callId) return [];
-    // What looked only, changed nothing, and can simply be asked again; what acted left the
-    // resource in an unknown state.
+    // // A read-only operation can simply be repeated. Any other leaves the resource in an unknown
+    // state.
     const status = changesState(operation.task) ? "lost" : "cancelled";
     const times = { startedAtMs, rcChangedAtMs: startedAtMs, execMs: 0, queueMs };
     const result: OperationResult = {
@@ -467,7 +473,7 @@ class Core implements ExecutorCore {
       callId,
       status,
       rc: 1,
-      exitReason: "the executor ended while it ran",
+      exitReason: "the executor exited while the operation was running",
       ...times,
     };
     this.#reports.add(result);
@@ -479,9 +485,10 @@ class Core implements ExecutorCore {
     const late = this.#lanes.remove(
       ({ expiresAtMs }) => expiresAtMs !== null && expiresAtMs <= time.nowMs,
     );
-    for (const job of late) this.#drop(job, "its time was over before it could begin", time);
-    // Nobody waits for ever for what hangs on a dead disk: its resource stays blocked, but the DC
-    // may go on, to the fencing of this node.
+    for (const job of late)
+      this.#drop(job, "the operation timed out in the queue before it could start", time);
+    // // A process stuck on a dead disk may never exit. Report the run after its timeout so that
+    // the DC can continue and fence this node if needed. The resource stays blocked.
     for (const flight of this.#leftovers.values()) {
       if (time.nowMs - this.#restoredAtMs < flight.operation.timeoutMs) continue;
       this.#leftovers.delete(flight.callId);
@@ -493,7 +500,7 @@ class Core implements ExecutorCore {
     for (let job = this.#lanes.takeNext(); job !== null; job = this.#lanes.takeNext()) {
       const { operation } = job;
       if (job.expiresAtMs !== null && job.expiresAtMs <= time.nowMs)
-        this.#drop(job, "its time was over before it could begin", time);
+        this.#drop(job, "the operation timed out in the queue before it could start", time);
       else if (!this.mayBegin(operation, time.nowMs)) this.#drop(job, QUORUM_LOST, time);
       else
         this.#begin(
@@ -509,7 +516,7 @@ class Core implements ExecutorCore {
     }
   }
 
-  /** Written down first, so that a run is never forgotten, then begun. */
+  /** Persists the run before spawning it, so that a crash cannot leave an untracked agent. */
   #begin(
     operation: Operation,
     { repeat, queueMs }: { repeat: boolean; queueMs: number },
@@ -544,9 +551,9 @@ class Core implements ExecutorCore {
   }
 
   /**
-   * A command that never began; whoever waits for it is told so. One that could not change its
-   * resource because processes of a former run do not end has failed: cancelled, it would be
-   * ordered again and again, and a node with a dead disk never be fenced.
+   * Reports a queued command that never started, normally as cancelled. A state-changing command
+   * that was blocked by processes of an earlier run is reported as a timeout instead. Otherwise the
+   * DC would resend it forever and never fence a node with a dead disk.
    */
   #drop({ operation, acceptedAtMs }: Job, why: string, time: Time): void {
     const queueMs = Math.max(0, Math.round(time.nowMs - acceptedAtMs));
@@ -555,7 +562,7 @@ class Core implements ExecutorCore {
     const outcome = hung
       ? ({
           status: "timeout",
-          exitReason: "processes of a former run of this resource do not end",
+          exitReason: "processes of an earlier operation on this resource have not exited",
         } as const)
       : ({ status: "cancelled", exitReason: why } as const);
     const result: OperationResult = {
@@ -570,7 +577,9 @@ class Core implements ExecutorCore {
     this.#effects.push({ kind: "result", result });
   }
 
-  /** A monitor in the way of a command is not waited for: it may hang with what it looks at. */
+  /**
+   * Kills a running monitor that would delay a command. The monitor may hang if its resource does.
+   */
   #killMonitor(resource: string, which: (operation: Operation) => boolean): void {
     const run = this.#lanes.running(resource);
     if (run !== null && run.operation.intervalMs > 0 && which(run.operation)) this.#kill(run);
@@ -639,11 +648,11 @@ class Core implements ExecutorCore {
 }
 
 function flawOf({ task, intervalMs, timeoutMs }: Operation): string | null {
-  if (!isTask(task)) return `no such task: ${task}`;
-  if (intervalMs > 0 && task !== "monitor") return `${task} cannot recur`;
-  return timeoutMs > 0 ? null : "an operation needs a time-out";
+  if (!isTask(task)) return `unknown task: ${task}`;
+  if (intervalMs > 0 && task !== "monitor") return `${task} cannot be a recurring operation`;
+  return timeoutMs > 0 ? null : "the operation has no timeout";
 }
 
 function overload({ resource }: Operation): Refusal {
-  return { reason: "overloaded", message: `too many operations wait for ${resource}` };
+  return { reason: "overloaded", message: `too many operations are queued for ${resource}` };
 }

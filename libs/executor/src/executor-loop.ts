@@ -1,6 +1,6 @@
 /**
- * The loop of the executor: requests and what becomes of agents go into the core, and its effects
- * to the store, the agents and the DC. It decides nothing. Read next: executor-core.ts.
+ * The executor's event loop. It feeds requests and agent events into the core, and performs the
+ * core's effects on the store, the agents and the DC. All decisions are made in executor-core.ts.
  */
 import {
   CoreLoop,
@@ -19,24 +19,24 @@ export type SpawnRequest = Extract<ExecutorEffect, { readonly kind: "spawn" }>;
 export type ReapRequest = Extract<ExecutorEffect, { readonly kind: "reap" }>;
 
 export interface RunningAgent {
-  /** Ends its process group; `onEnded` follows. */
+  /** Kills the agent's process group. `onEnded` is called afterwards. */
   kill(): void;
-  /** Nothing runs, and it is enough to begin again later. */
+  /** True if shutdown need not wait: no process is running, and the run can be retried later. */
   mayBeLeft(): boolean;
 }
 
-/** What becomes of an agent. Nothing of it is told before `run` has returned. */
+/** Callbacks for one agent run. None is called before `run` has returned. */
 export interface AgentListener {
-  /** It has a process. `startTime`: with the pid it names the process for ever. */
+  /** The agent process has started. `pid` and `startTime` identify it even if the pid is reused. */
   readonly onSpawned: (pid: number, startTime: string | null) => void;
-  /** Once. `isLingering`: processes of it are still alive, and `onGone` follows. */
+  /** Called once. If `isLingering` is true, some processes are still alive and `onGone` follows. */
   readonly onEnded: (outcome: RunOutcome, isLingering: boolean) => void;
   readonly onGone: () => void;
 }
 
 export interface AgentPort {
   run(request: SpawnRequest, listener: AgentListener): RunningAgent;
-  /** Ends what a former life of the executor may have left, then calls `onGone`. */
+  /** Kills any processes left by a previous executor incarnation, then calls `onGone`. */
   reap(request: ReapRequest, onGone: () => void): void;
 }
 
@@ -45,7 +45,7 @@ export interface ExecutorPorts {
   readonly log: Log;
   readonly store: { write(records: readonly StoredRecord[], written: Written): void };
   readonly agents: AgentPort;
-  /** To the DC. What is lost is repeated. */
+  /** Sends a report to the DC. Delivery may fail; the core resends until acknowledged. */
   readonly report: (to: string, report: ExecutorReport) => void;
   readonly result: (result: OperationResult) => void;
   /**
@@ -56,9 +56,12 @@ export interface ExecutorPorts {
   readonly onCrash: (error: unknown) => void;
 }
 
-/** Requests that may wait; a further one is to come again. Other inputs are bounded by the runs. */
+/**
+ * Maximum number of queued requests; callers must retry beyond it. Other inputs need no limit,
+ * because the number of runs bounds them.
+ */
 const REQUESTS_MAX = 500;
-/** Precision of intervals, budgets and repeated reports. */
+/** Timer resolution for monitor intervals, time budgets and report retries. */
 const TICK_MS = 100;
 
 type From = "bus" | "local";
@@ -93,41 +96,51 @@ export class ExecutorLoop {
     });
   }
 
-  /** What ran before is found, and time begins to count. */
+  /** Restores the stored state and starts the tick timer. */
   start(): void {
     this.#post({ kind: "restored" });
     this.#stopTicks = this.#ports.timers.every(TICK_MS, () => this.#tick());
   }
 
-  /** Known at once, and not when its turn comes: a start may be waiting for the disk. */
+  /**
+   * Applies a quorum change immediately, bypassing the input queue, because a start operation may
+   * be waiting for the disk.
+   */
   quorum(isConnected: boolean): void {
     if (this.#isStopped) return;
     this.#core.noteQuorum(isConnected, this.#ports.timers.nowMs());
     this.#loop.postLatest("tick", { kind: "tick" });
   }
 
-  /** `answer` is called when the core answers. @throws QuorateError QUORATE_OVERLOADED */
+  /**
+   * Queues a request and calls `answer` with the core's reply.
+   * @throws QuorateError QUORATE_OVERLOADED
+   */
   request(request: ExecutorRequest, from: From, answer: (reply: ExecutorReply) => void): void {
     if (this.#isStopped) return;
     const { size } = this.#loop;
-    if (size >= REQUESTS_MAX) throw new QuorateError("QUORATE_OVERLOADED", `${size} requests wait`);
+    if (size >= REQUESTS_MAX)
+      throw new QuorateError("QUORATE_OVERLOADED", `${size} requests are already queued`);
     this.#lastToken += 1;
     const token = this.#lastToken;
     this.#answers.set(token, answer);
     this.#post({ kind: "request", token, from, request });
   }
 
-  /** Something is to be done, or an agent runs whose result would be lost. */
+  /** True if inputs are pending, or if stopping now would lose the result of a running agent. */
   get isBusy(): boolean {
     return !this.#loop.isIdle || [...this.#runs.values()].some((run) => !run.mayBeLeft());
   }
 
-  /** Monitors are not repeated any more. */
+  /** Stops the tick timer, which drives the recurring monitors. */
   stopTicks(): void {
     this.#stopTicks();
   }
 
-  /** Takes nothing more. `onStopped`: the step under way is done, and the store may be closed. */
+  /**
+   * Stops accepting input. Calls `onStopped` when the current step is done and the store can be
+   * closed.
+   */
   stop(onStopped: () => void): void {
     this.#isStopped = true;
     this.#stopTicks();
@@ -135,7 +148,7 @@ export class ExecutorLoop {
     this.#loop.onceIdle(onStopped);
   }
 
-  /** The process is gone. */
+  /** Stops at once and drops pending work, as if the process had been killed. */
   abandon(): void {
     this.#isStopped = true;
     this.#loop.abandon();
@@ -145,7 +158,7 @@ export class ExecutorLoop {
     if (!this.#isStopped) this.#loop.post(input);
   }
 
-  /** Ticks do not queue up behind a slow disk. */
+  /** Skips the tick while the loop is busy, so that ticks do not pile up behind a slow disk. */
   #tick(): void {
     if (this.#loop.isIdle) return this.#post({ kind: "tick" });
     const { stalledMs } = this.#diskWait;
@@ -193,7 +206,7 @@ export class ExecutorLoop {
     this.#runs.set(callId, run);
   }
 
-  /** Parameters are never logged: some are secrets. */
+  /** Omits the parameters, because they may contain secrets. */
   #logResult(result: OperationResult): void {
     const { operation, callId, status, rc, exitReason, execMs, queueMs } = result;
     const { resource, task, intervalMs } = operation;
@@ -202,7 +215,10 @@ export class ExecutorLoop {
   }
 }
 
-/** What recurring monitors find as it should be comes again and again. */
+/**
+ * Returns the log level for a result. Successful recurring monitors are frequent, so they use
+ * debug.
+ */
 export function levelOf(result: Parameters<typeof isFailure>[0]): "warn" | "debug" | "info" {
   if (isFailure(result)) return "warn";
   return result.operation.intervalMs > 0 ? "debug" : "info";

@@ -15,9 +15,9 @@ interface Process {
 }
 
 /**
- * A DC (of ever newer authorities) that talks over a bus which repeats, reorders and delays, to an
- * executor that crashes at any moment, also between a write and what rests on it. Processes live on
- * when the executor dies.
+ * Models a DC with increasing authorities, a bus that duplicates, reorders and delays messages, and
+ * an executor that can crash at any point, even between a write and the effects that depend on it.
+ * Agent processes survive an executor crash.
  */
 class World {
   readonly prng: Prng;
@@ -30,10 +30,10 @@ class World {
   nextSequence = 1;
   readonly bus: ExecutorRequest[] = [];
   processes: Process[] = [];
-  /** What was taken, in order: for every session its sequences. */
+  /** Accepted sequence numbers per session, in order. */
   readonly taken = new Map<string, number[]>();
   newestObeyed: Authority = { term: 0, view: 0 };
-  /** What the disk says of the last claim. */
+  /** The authority of the last persisted claim. */
   durable: Authority = { term: 0, view: 0 };
   spawned = 0;
   readonly started = new Map<string, number>();
@@ -85,7 +85,7 @@ class World {
         callId: effect.callId,
         resource: effect.operation.resource,
         ended: true,
-      }); // died with the write of it, or soon after
+      }); // // the run was persisted, but its process never started or has exited
     }
     if (effect.kind === "spawn") {
       expect(effect.authority, "runs for an authority that a crash would forget").toEqual(
@@ -109,7 +109,8 @@ class World {
     const { resource, transitionKey } = operation;
     const alive = this.processes.filter((process) => process.resource === resource);
     expect(alive, `run ${callId} of ${resource} begins while others live`).toEqual([]);
-    expect(this.processes.filter(({ ended }) => !ended).length).toBeLessThan(2 + this.life); // leftovers do not count
+    // // allow for processes left by earlier incarnations
+    expect(this.processes.filter(({ ended }) => !ended).length).toBeLessThan(2 + this.life);
     this.spawned += 1;
     if (operation.intervalMs === 0) {
       const times = (this.started.get(`${transitionKey}/${resource}`) ?? 0) + 1;
@@ -139,7 +140,7 @@ class World {
     taken.push(request.sequence);
   }
 
-  /** Goes back where the executor says; claims again when it does not know this DC. */
+  /** Resends a command after a temporary refusal, and claims again if the session is unknown. */
   refused(request: ExecutorRequest, { reason }: Extract<ExecutorReply, { kind: "refused" }>): void {
     if (reason === "out-of-order" || reason === "no-quorum" || reason === "overloaded")
       this.bus.push(request);
@@ -193,7 +194,7 @@ class World {
     this.step({ kind: "request", token: 0, from: "bus", request });
   }
 
-  /** A process ends, is killed when it lingers, or a leftover goes. */
+  /** Ends a random process: a running agent, a lingering one, or one left by a crash. */
   finish(): void {
     if (this.processes.length === 0) return;
     const process = this.processes[this.prng.below(this.processes.length)]!;
@@ -232,9 +233,9 @@ class World {
   }
 }
 
-describe("whatever is repeated, reordered, lost or crashed", () => {
+describe("with duplicated, reordered and lost messages, and crashes", () => {
   test.each(Array.from({ length: 60 }, (_, seed) => seed))(
-    "one run per resource, no older authority, order in each session: seed %i",
+    "keeps one run per resource, rejects older authorities and preserves order: seed %i",
     (seed) => {
       const world = new World(seed);
       world.bus.push({ kind: "claim", authority: world.authority, dc: "dc" });

@@ -1,17 +1,20 @@
-/** Whether an operation did what it was to do. */
+/** Classifies operation results as success or failure. */
 import type { OperationResult } from "./types.ts";
 
-/** OCF exit codes that say in which state a resource is. */
+/** OCF exit codes that report a definite resource state. */
 const DEFINITE = new Set([0, 7, 8, 190, 191]);
 const NOT_INSTALLED = 5;
 const DEGRADED = 190;
 
-/** With such a code an operation counts as done, not as broken. */
+/** True if the exit code reports a resource state rather than an error. */
 export function isDefinite(rc: number): boolean {
   return DEFINITE.has(rc);
 }
 
-/** A probe that finds the resource running or not, or not installed, is never a failure. */
+/**
+ * True if the operation failed. A probe that finds the resource running, stopped or not installed
+ * has not failed.
+ */
 export function isFailure(result: Pick<OperationResult, "operation" | "status" | "rc">): boolean {
   const { operation, status, rc } = result;
   if (status === "cancelled") return false;

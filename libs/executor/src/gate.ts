@@ -1,7 +1,10 @@
 /**
- * Whom the executor obeys. Source: decision D4. Invariants: the authority never goes back, also
- * across restarts; commands of one session are taken in order, each once; nothing is taken before a
- * claim in this life of the executor.
+ * Decides which DC's commands the executor accepts. Source: decision D4.
+ *
+ * Invariants:
+ * - The authority (term, view) never decreases, even across restarts.
+ * - The commands of a session are accepted in order, each once.
+ * - After a restart, no command is accepted until a DC has claimed the executor.
  */
 import {
   type Authority,
@@ -45,17 +48,17 @@ export class Gate {
     return this.#session;
   }
 
-  /** Highest sequence taken in this session. */
+  /** The highest sequence number accepted in this session. */
   get taken(): number {
     return this.#taken;
   }
 
-  /** The DC that results go to; null before the first claim of this life. */
+  /** The DC that receives results, or null if none has claimed the executor since it started. */
   get dc(): NodeName | null {
     return this.#claimed ? this.#record.dc : null;
   }
 
-  /** Silence of membership counts as no quorum. */
+  /** False if quorum is lost, or if membership has sent no update for `membershipLossMs`. */
   hasQuorum(nowMs: MonotonicMs): boolean {
     return this.#connected && nowMs - this.#heardAtMs <= this.#membershipLossMs;
   }
@@ -66,21 +69,25 @@ export class Gate {
   }
 
   /**
-   * Takes an authority that is not older. Repeated by the same DC before any command, it changes
-   * nothing. After commands it may be a late copy or a DC that starts over, and numbers alone could
-   * not tell the old commands from new ones: a new session begins.
+   * Accepts a claim unless its authority is older than the current one. A repeated claim before any
+   * command changes nothing. A repeated claim after commands starts a new session: it may be a
+   * delayed duplicate or a DC that starts over, and sequence numbers alone cannot distinguish old
+   * commands from new ones.
    */
   claim(authority: Authority, dc: NodeName): Refusal | null {
     const order = compareAuthority(authority, this.#record.authority);
     if (order < 0)
       return {
         reason: "stale-authority",
-        message: `a newer authority was seen: term ${this.#record.authority.term}, view ${this.#record.authority.view}`,
+        message: `the executor follows a newer authority: term ${this.#record.authority.term}, view ${this.#record.authority.view}`,
       };
     if (order === 0 && this.#record.dc !== null && this.#record.dc !== dc)
-      return { reason: "invalid", message: `this authority is ${this.#record.dc}'s` };
+      return { reason: "invalid", message: `this authority belongs to ${this.#record.dc}` };
     if (order === 0 && this.#record.closed)
-      return { reason: "closed", message: "the gate is closed; only a newer authority opens it" };
+      return {
+        reason: "closed",
+        message: "this node has left; only a newer authority can claim its executor",
+      };
     if (order === 0 && this.#claimed && this.#taken > 0) {
       this.#claims += 1;
       this.#session = md5Hex(`${this.#life}/${this.#claims}`).slice(0, 16);
@@ -91,13 +98,13 @@ export class Gate {
     return null;
   }
 
-  /** Whether a request in this name is heard at all. */
+  /** Returns a refusal unless the request carries the current authority and session. */
   check(request: { readonly authority: Authority; readonly session: SessionId }): Refusal | null {
     const order = compareAuthority(request.authority, this.#record.authority);
     if (order < 0)
       return {
         reason: "stale-authority",
-        message: `a newer authority was seen: term ${this.#record.authority.term}, view ${this.#record.authority.view}`,
+        message: `the executor follows a newer authority: term ${this.#record.authority.term}, view ${this.#record.authority.view}`,
       };
     if (order > 0 || !this.#claimed)
       return { reason: "not-claimed", message: "this authority has not claimed the executor" };
@@ -107,15 +114,15 @@ export class Gate {
   }
 
   /**
-   * Where a sequence stands: "next" may be taken (see `take`), "taken" was before, or the refusal
-   * of a gap.
+   * Returns "next" for the expected sequence number (see `take`), "taken" for a duplicate, and a
+   * refusal for a gap.
    */
   order(sequence: number): "next" | "taken" | Refusal {
     if (sequence <= this.#taken) return "taken";
     if (sequence === this.#taken + 1) return "next";
     return {
       reason: "out-of-order",
-      message: `sequence ${sequence} came before ${this.#taken + 1}`,
+      message: `received sequence ${sequence}, expected ${this.#taken + 1}`,
     };
   }
 

@@ -1,14 +1,11 @@
-/** Last result of each operation of this node: what the node knows to be active or not. */
+/** The last result of each operation on this node, which shows which resources are active here. */
 import type { ResourceId, WallMs } from "@quorate/core";
 import { type StoredRecord } from "./effect.ts";
 import { isFailure } from "./failure.ts";
 import { forgottenRecord, historyRecord, operationKey } from "./stored.ts";
 import type { Operation, OperationResult } from "./types.ts";
 
-/**
- * Tasks after which monitors begin again, as in Pacemaker: they change what the monitors were
- * looking at.
- */
+/** Tasks that change a resource's state. As in Pacemaker, they end its recurring monitors. */
 const STATE_CHANGES: ReadonlySet<string> = new Set([
   "start",
   "stop",
@@ -44,14 +41,15 @@ export class History {
     return this.#results.get(operationKey(operation)) ?? null;
   }
 
-  /** By call id, oldest first. */
+  /** Returns all results in call id order, oldest first. */
   all(): OperationResult[] {
     return [...this.#results.values()].toSorted((a, b) => a.callId - b.callId);
   }
 
   /**
-   * What tells the state of this node's resources, by call id: without what a later result of the
-   * same resource has made void. Failures stand for themselves, and migrations go in pairs.
+   * Returns the results that determine resource state, in call id order. Keeps only the latest
+   * successful one-off result of each resource, plus all failures, recurring operations and
+   * migrations (which come in pairs).
    */
   relevant(): OperationResult[] {
     const passed = new Set<ResourceId>();
@@ -67,7 +65,7 @@ export class History {
     return kept.toReversed();
   }
 
-  /** The last start succeeded, and no stop came after it. */
+  /** True if the last start succeeded and no stop followed it. */
   isStarted(resource: ResourceId): boolean {
     const start = this.last({ resource, task: "start", intervalMs: 0 });
     const stop = this.last({ resource, task: "stop", intervalMs: 0 });
@@ -79,9 +77,7 @@ export class History {
     );
   }
 
-  /**
-   * When the last operation that changed the state of a resource ended; null when none is known.
-   */
+  /** Returns when the resource's last state-changing operation ended, or null if there is none. */
   lastChangeAtMs(resource: ResourceId): WallMs | null {
     const ends = this.all()
       .filter(({ operation }) => operation.resource === resource && changesState(operation.task))
@@ -90,8 +86,8 @@ export class History {
   }
 
   /**
-   * Keeps a result; nothing for one that says nothing of the state (cancelled, or a stateless
-   * task).
+   * Records a result and returns the records to persist. Ignores cancelled and stateless
+   * operations.
    */
   put(result: OperationResult): StoredRecord[] {
     if (result.status === "cancelled" || STATELESS.has(result.operation.task)) return [];
@@ -107,7 +103,9 @@ export class History {
     return keys.map(forgottenRecord);
   }
 
-  /** Recurring operations of a resource end with the state that they looked at. */
+  /**
+   * Removes the results of a resource's recurring operations, which a state change makes obsolete.
+   */
   forgetRecurring(resource: ResourceId): StoredRecord[] {
     return this.forget((operation) => operation.resource === resource && operation.intervalMs > 0);
   }

@@ -1,20 +1,26 @@
 /**
- * One lane per resource: commands wait in the order they came, one run at a time, and none begins
- * while processes of the former live. Invariants: `running` holds at most one run per resource;
- * runs begun are at most `parallelMax`.
+ * One FIFO queue of commands per resource.
+ *
+ * Invariants:
+ * - Each resource has at most one run at a time.
+ * - No run starts while processes of the resource's previous run are alive.
+ * - At most `parallelMax` runs are active in total.
  */
 import type { MonotonicMs, ResourceId, WallMs } from "@quorate/core";
 import type { Operation } from "./types.ts";
 
-/** A command that waits for its turn. */
+/** A queued command. */
 export interface Job {
   readonly operation: Operation;
   readonly acceptedAtMs: MonotonicMs;
-  /** Dropped unstarted after this; null: waits as long as it takes. */
+  /** The command is dropped if it has not started by this time. Null means no deadline. */
   readonly expiresAtMs: MonotonicMs | null;
 }
 
-/** What runs. `repeat`: a recurring monitor after its first run; nobody waits for its result. */
+/**
+ * A running operation. `repeat` is true for a recurring monitor after its first run; the DC does
+ * not wait for that result.
+ */
 export interface Run {
   readonly callId: number;
   readonly operation: Operation;
@@ -22,18 +28,18 @@ export interface Run {
   readonly startedAtMs: WallMs;
   readonly startedNowMs: MonotonicMs;
   readonly queueMs: number;
-  /** Was told to die: what it still answers does not count. */
+  /** True once the run has been cancelled. Its exit code is then ignored. */
   cancelled: boolean;
 }
 
 interface Lane {
   readonly waiting: { readonly ordinal: number; readonly job: Job }[];
   run: Run | null;
-  /** Run whose processes outlive it. */
+  /** Call id of a finished run whose processes are still alive. */
   blockedBy: number | null;
 }
 
-/** Commands that may wait for one resource; the DC walks a graph and seldom has more than two. */
+/** Maximum number of queued commands per resource. The DC rarely sends more than two at once. */
 const WAITING_MAX = 32;
 const WAITING_TOTAL_MAX = 1_024;
 
@@ -53,19 +59,19 @@ export class Lanes {
     );
   }
 
-  /** Nothing runs, waits or lingers, anywhere. */
+  /** True if no resource has a running, queued or lingering operation. */
   isEmpty(): boolean {
     return this.#lanes.size === 0;
   }
 
-  /** Nothing runs, waits or lingers for this resource. */
+  /** True if the resource has no running, queued or lingering operation. */
   isIdle(resource: ResourceId): boolean {
     return !this.#lanes.has(resource);
   }
 
   /**
-   * A run may begin; recurring monitors leave half of the places to commands, so that hung ones
-   * cannot keep a stop waiting.
+   * True if another run may start. Recurring monitors may use only half of the slots, so that hung
+   * monitors cannot delay a stop.
    */
   hasPlace(repeat: boolean): boolean {
     const runs = this.runs();
@@ -78,7 +84,10 @@ export class Lanes {
     this.#lane(job.operation.resource).waiting.push({ ordinal: this.#ordinal, job });
   }
 
-  /** Takes the longest waiting command whose lane is free; null when there is none, or no place. */
+  /**
+   * Removes and returns the oldest command whose resource is free. Returns null if there is no such
+   * command or no free slot.
+   */
   takeNext(): Job | null {
     if (!this.hasPlace(false)) return null;
     let first: Lane | null = null;
@@ -107,7 +116,7 @@ export class Lanes {
     return this.runs().find((run) => run.callId === callId) ?? null;
   }
 
-  /** The run is over; with `lingering` its lane stays blocked until `release`. */
+  /** Ends a run. If `lingering` is true, the resource stays blocked until `release`. */
   end(run: Run, lingering: boolean): void {
     const lane = this.#lane(run.operation.resource);
     lane.run = null;
@@ -115,7 +124,7 @@ export class Lanes {
     this.#tidy(run.operation.resource);
   }
 
-  /** Processes of a run that is over live on. */
+  /** True if processes of the resource's last run are still alive. */
   isBlocked(resource: ResourceId): boolean {
     return (this.#lanes.get(resource)?.blockedBy ?? null) !== null;
   }
@@ -124,7 +133,7 @@ export class Lanes {
     this.#lane(resource).blockedBy = callId;
   }
 
-  /** The resource whose lane is free again; null when no lane was blocked by this run. */
+  /** Unblocks the resource blocked by this run and returns it. Returns null if there is none. */
   release(callId: number): ResourceId | null {
     for (const [resource, lane] of this.#lanes) {
       if (lane.blockedBy !== callId) continue;
@@ -135,13 +144,13 @@ export class Lanes {
     return null;
   }
 
-  /** Commands that wait, oldest first. */
+  /** Returns the queued operations, oldest first. */
   waiting(): Operation[] {
     const all = [...this.#lanes.values()].flatMap((lane) => lane.waiting);
     return all.toSorted((a, b) => a.ordinal - b.ordinal).map(({ job }) => job.operation);
   }
 
-  /** Takes waiting commands out, oldest first. */
+  /** Removes the matching queued commands and returns them, oldest first. */
   remove(which: (job: Job) => boolean): Job[] {
     const removed: { ordinal: number; job: Job }[] = [];
     for (const [resource, lane] of this.#lanes) {

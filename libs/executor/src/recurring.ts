@@ -1,4 +1,4 @@
-/** Monitors that come again: each an interval after the former run of it ended. */
+/** The schedule of recurring monitors. Each is due one interval after its previous run ended. */
 import type { MonotonicMs } from "@quorate/core";
 import { operationKey } from "./stored.ts";
 import type { Operation } from "./types.ts";
@@ -15,17 +15,19 @@ export class Recurring {
     this.#entries.set(operationKey(operation), { operation, dueAtMs });
   }
 
-  /** When a monitor of this name comes next; null when there is none. */
+  /**
+   * Returns when the monitor with this operation key is next due, or null if it is not scheduled.
+   */
   dueAtMs(operation: Operation): MonotonicMs | null {
     return this.#entries.get(operationKey(operation))?.dueAtMs ?? null;
   }
 
-  /** Puts off a monitor that is still wanted; one that was removed meanwhile stays so. */
+  /** Reschedules a monitor, unless it has been removed or replaced in the meantime. */
   putOff(operation: Operation, dueAtMs: MonotonicMs): void {
     if (this.has(operation)) this.set(operation, dueAtMs);
   }
 
-  /** The same registration, not just one of the same name. */
+  /** True if this exact operation, with the same transition key, is scheduled. */
   has(operation: Operation): boolean {
     return (
       this.#entries.get(operationKey(operation))?.operation.transitionKey ===
@@ -38,7 +40,7 @@ export class Recurring {
       if (which(operation)) this.#entries.delete(key);
   }
 
-  /** Those due, longest due first. */
+  /** Returns the monitors that are due, most overdue first. */
   due(nowMs: MonotonicMs): Operation[] {
     const due = [...this.#entries.values()].filter((entry) => entry.dueAtMs <= nowMs);
     return due.toSorted((a, b) => a.dueAtMs - b.dueAtMs).map(({ operation }) => operation);

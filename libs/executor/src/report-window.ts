@@ -1,7 +1,7 @@
 /**
- * Results on their way to the DC: numbered from 1 in a session, sent oldest first, kept until
- * acknowledged. A report always begins at the oldest result that is not acknowledged, so that a
- * lost one is never skipped.
+ * The send window for results going to the DC. Results are numbered from 1 per session and kept
+ * until acknowledged. Every report starts at the oldest unacknowledged result, so a lost report
+ * leaves no gap.
  */
 import type { MonotonicMs } from "@quorate/core";
 import { operationKey } from "./stored.ts";
@@ -13,7 +13,7 @@ interface Pending {
 }
 
 export interface ReportBatch {
-  /** Of the last result. */
+  /** Sequence number of the last result in the batch. */
   readonly sequence: number;
   readonly results: readonly OperationResult[];
 }
@@ -21,11 +21,11 @@ export interface ReportBatch {
 const REPEAT_MS = 500;
 const BATCH_MAX = 32;
 /**
- * Characters of parameters in one report, which is one message of the bus and one log entry; one
- * result always fits.
+ * Maximum total length of the parameters in one report, in characters. A report is one bus message
+ * and one log entry. The first result is always included.
  */
 const BATCH_LENGTH_MAX = 192 * 1024;
-/** Above this many, the oldest result that a newer one of its operation supersedes is dropped. */
+/** When more results than this are pending, the oldest superseded result is dropped. */
 const PENDING_MAX = 512;
 
 export class ReportWindow {
@@ -49,19 +49,17 @@ export class ReportWindow {
   }
 
   /**
-   * Everything up to this sequence is safe in the log. What was never sent in this numbering cannot
-   * be: such a word is of another session.
+   * Drops the results up to `sequence`, which the DC has committed to the log. Ignores a number
+   * that was never sent, because it must belong to another session.
    */
   acknowledge(sequence: number): void {
     if (sequence > this.#sentSequence) return;
     this.#pending = this.#pending.filter((pending) => pending.sequence > sequence);
-    if (sequence >= this.#sentSequence) this.#sentAtMs = Number.NEGATIVE_INFINITY; // the rest was never sent
+    // // any remaining results are unsent, so send them now
+    if (sequence >= this.#sentSequence) this.#sentAtMs = Number.NEGATIVE_INFINITY;
   }
 
-  /**
-   * A new session, or a new DC: numbers begin again when `renumber`, and what waits is sent at
-   * once.
-   */
+  /** Resends pending results at once after a claim. Set `renumber` when a new session starts. */
   restart(renumber: boolean): void {
     this.#sentAtMs = Number.NEGATIVE_INFINITY;
     if (!renumber) return;
@@ -71,8 +69,8 @@ export class ReportWindow {
   }
 
   /**
-   * What is to be sent now: after news at once, else each 500 ms while something waits. Null:
-   * nothing.
+   * Returns the batch to send now, or null. New results are sent at once, and unacknowledged
+   * results are resent every 500 ms.
    */
   due(nowMs: MonotonicMs): ReportBatch | null {
     if (this.#pending.length === 0 || nowMs - this.#sentAtMs < REPEAT_MS) return null;

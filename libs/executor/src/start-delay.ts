@@ -1,30 +1,33 @@
 /**
- * `start-delay` of an operation: for agents that report a start before the service answers. The DC
- * waits before it orders a single operation. A recurring one is ordered at once and waits here, so
- * that no transition stays open for it. Source: Pacemaker Explained, "Operation Properties".
+ * An operation's `start-delay`, for agents that report success before the service responds. The DC
+ * delays one-off operations itself. Recurring operations are sent at once and delayed in the
+ * executor, so that they do not keep a transition open. Source: Pacemaker Explained, "Operation
+ * Properties".
  */
 import type { WallMs } from "@quorate/core";
 import type { Operation } from "./types.ts";
 
 /**
- * The graph carries whole milliseconds; a DC of version 0.1.0 the text of the CIB, which is no
- * delay here.
+ * Returns the delay, which the graph gives in whole milliseconds. A 0.1.0 DC sends the raw CIB text
+ * (such as "30s"), which counts as no delay.
  */
 export function startDelayMs({ meta }: Pick<Operation, "meta">): number {
   const text = meta["start_delay"] ?? "";
   return /^\d{1,15}$/.test(text) ? Number(text) : 0;
 }
 
-/** Whether the first run of an operation comes only some time after it was ordered. */
+/** True for a recurring operation whose first run is delayed. */
 export function isPutOff(operation: Pick<Operation, "meta" | "intervalMs">): boolean {
   return operation.intervalMs > 0 && startDelayMs(operation) > 0;
 }
 
 /**
- * How long the first run of a recurring operation has still to wait. The delay counts from the last
- * start of the resource (or what else changed its state): the same operation is ordered again by
- * each decision until it has run, and after a restart of the executor. With `interval-origin` it is
- * the time until the next due moment instead. Null for `changedAtMs`: not known.
+ * Returns the remaining delay before a recurring operation first runs.
+ *
+ * The delay counts from the resource's last state change (`changedAtMs`, null if unknown), because
+ * the DC resends the operation in every transition until it has run, and after an executor restart.
+ * With `interval-origin`, the delay is already the time until the next due run, and is returned
+ * unchanged.
  */
 export function remainingDelayMs(
   operation: Pick<Operation, "meta">,

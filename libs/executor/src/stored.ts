@@ -1,23 +1,23 @@
 /**
- * The executor's records: what must be known after a crash of the executor, and what of it survives
- * a reboot.
+ * The executor's persistent records. All survive an executor crash. The history and the in-flight
+ * runs are discarded after a reboot.
  */
 import type { Authority, BootId, NodeName, SessionId, WallMs } from "@quorate/core";
 import type { StoredRecord } from "./effect.ts";
 import type { Operation, OperationResult } from "./types.ts";
 
-/** The newest authority ever obeyed. Outlives reboots. */
+/** The newest authority that the executor has accepted. Survives reboots. */
 export interface GateRecord {
   readonly authority: Authority;
   readonly dc: NodeName | null;
-  /** A clean leave under this authority: nothing starts until a newer one claims. */
+  /** True after a clean leave. No operation starts until a newer authority claims the executor. */
   readonly closed: boolean;
 }
 
-/** A run that was begun; there is at most one per resource. */
+/** An in-flight run. There is at most one per resource. */
 export interface FlightRecord {
   readonly callId: number;
-  /** Life of the executor that began it. */
+  /** The executor incarnation that started the run. */
   readonly session: SessionId;
   readonly operation: Operation;
   readonly pid: number | null;
@@ -37,7 +37,7 @@ export interface Stored {
   readonly gate: GateRecord;
   readonly history: readonly OperationResult[];
   readonly flights: readonly FlightRecord[];
-  /** Keys of everything that is void after a reboot. */
+  /** Keys of the records to delete after a reboot. */
   readonly volatileKeys: readonly string[];
 }
 
@@ -48,7 +48,9 @@ const GATE_KEY = "gate";
 const HISTORY_PREFIX = "history/";
 const FLIGHT_PREFIX = "flight/";
 
-/** Names the kind of an operation: results with the same key follow each other. */
+/**
+ * Identifies an operation across runs. A new result replaces the previous one with the same key.
+ */
 export function operationKey({
   resource,
   task,
@@ -66,10 +68,7 @@ export function gateRecord(gate: GateRecord): StoredRecord {
   return { key: GATE_KEY, value: JSON.stringify(gate) };
 }
 
-/**
- * The authority that is durably obeyed once this record is on the disk; null for every other
- * record.
- */
+/** Returns the authority stored in a gate record, or null for any other record. */
 export function recordedAuthority({ key, value }: StoredRecord): Authority | null {
   return key === GATE_KEY && value !== null ? (JSON.parse(value) as GateRecord).authority : null;
 }
@@ -90,7 +89,9 @@ export function landedRecord(resource: string): StoredRecord {
   return { key: FLIGHT_PREFIX + resource, value: null };
 }
 
-/** Reads a whole store. Records are trusted: they carry checksums below this layer. */
+/**
+ * Parses all records of a store. They are not validated, because the storage layer has checksums.
+ */
 export function readStored(records: Iterable<StoredRecord>): Stored {
   let bootId: BootId | null = null;
   let gate = EMPTY_GATE;

@@ -6,68 +6,66 @@
 import type { Authority, BootId, NodeName, ResourceId, SessionId, WallMs } from "@quorate/core";
 
 export interface AgentName {
-  /** ocf, systemd, lsb, service, stonith. */
+  /** One of ocf, systemd, lsb, service or stonith. */
   readonly class: string;
   readonly provider: string | null;
   readonly type: string;
 }
 
-/** One thing an agent is to do. */
+/** One action for a resource agent to perform. */
 export interface Operation {
-  /** `<transition>:<action>:<target rc>:<dc session>`; names the result. */
+  /** `<transition>:<action>:<target rc>:<dc session>`. Links the result to its action. */
   readonly transitionKey: string;
   readonly resource: ResourceId;
   readonly agent: AgentName;
   /**
-   * start stop monitor promote demote notify migrate_to migrate_from reload reload-agent meta-data
-   * validate-all.
+   * One of start, stop, monitor, promote, demote, notify, migrate_to, migrate_from, reload,
+   * reload-agent, meta-data or validate-all.
    */
   readonly task: string;
   /**
-   * Recurring when > 0 (monitor only); 0 for a single run (a monitor with 0 is a probe or a
-   * re-check).
+   * Greater than 0 for a recurring monitor, 0 for a single run. A monitor with 0 is a probe or a
+   * recheck.
    */
   readonly intervalMs: number;
   readonly timeoutMs: number;
   readonly targetRc: number;
-  /** Instance parameters; become OCF_RESKEY_<name>. */
+  /** Instance parameters, passed to the agent as OCF_RESKEY_<name>. */
   readonly parameters: Readonly<Record<string, string>>;
-  /** Become OCF_RESKEY_CRM_meta_<name>, with `-` written `_`. */
+  /** Meta attributes, passed as OCF_RESKEY_CRM_meta_<name> with `-` replaced by `_`. */
   readonly meta: Readonly<Record<string, string>>;
 }
 
 /**
- * Outcome of one run. `status`: done (rc is the agent's), timeout (killed), error (could not be
- * run), cancelled, lost (the executor died meanwhile).
+ * The outcome of one run. `status` is done (rc is the agent's exit code), timeout (the agent was
+ * killed), error (it could not be run), cancelled, or lost (the executor died during the run).
  */
 export interface OperationResult {
   readonly operation: Operation;
-  /** Counts runs of this executor's node store, from 1; later is newer. */
+  /** Numbers the runs on this node, starting at 1. A higher id is a newer run. */
   readonly callId: number;
   readonly status: "done" | "timeout" | "error" | "cancelled" | "lost";
-  /** OCF exit code; for a status other than done: 1, or 192 when the agent was never run. */
+  /** The OCF exit code. If the status is not done, it is 1, or 192 if the agent was never run. */
   readonly rc: number;
-  /**
-   * From `ocf-exit-reason:`, or what the executor says about a time-out; at most 512 characters.
-   */
+  /** The agent's `ocf-exit-reason:` text, or the executor's explanation. At most 512 characters. */
   readonly exitReason: string;
   readonly startedAtMs: WallMs;
-  /** Time of the last change of rc of this operation. */
+  /** When this operation's exit code last changed. */
   readonly rcChangedAtMs: WallMs;
   readonly execMs: number;
   readonly queueMs: number;
 }
 
 export type ExecutorRequest =
-  /** Take this authority; refuse all older ones for ever (durably). */
+  /** Makes the executor persist this authority and refuse all older ones from now on. */
   | { readonly kind: "claim"; readonly authority: Authority; readonly dc: NodeName }
-  /** Commands of one session are numbered from 1 after each claim, without a gap. */
+  /** Runs an operation. Commands are numbered consecutively from 1 after each claim. */
   | {
       readonly kind: "execute";
       readonly authority: Authority;
       readonly session: SessionId;
       readonly sequence: number;
-      /** from receipt; over that the command is dropped unstarted and its result is `cancelled` */ readonly budgetMs: number;
+      /** Time from receipt within which the command must start, or be `cancelled`. */ readonly budgetMs: number;
       readonly operation: Operation;
     }
   /** Stop a recurring operation. */
@@ -88,7 +86,7 @@ export type ExecutorRequest =
       readonly sequence: number;
       readonly resource: ResourceId;
     }
-  /** Reports up to this sequence are safe in the log. */
+  /** Confirms that the results up to this sequence number are committed to the log. */
   | {
       readonly kind: "acknowledge";
       readonly authority: Authority;
@@ -96,11 +94,14 @@ export type ExecutorRequest =
       readonly reportSequence: number;
     }
   /**
-   * From this node's own policy-engine only, while there is no connected quorum: stop, demote and
-   * monitor of local resources.
+   * Stops, demotes or monitors a local resource while the node has no quorum. Only the local
+   * policy-engine may send this.
    */
   | { readonly kind: "executeLocal"; readonly operation: Operation }
-  /** Close the gate for a clean leave: nothing starts any more; answered once it is durable. */
+  /**
+   * Prepares a clean leave: no further operation starts. Answered once this is persisted and the
+   * node is idle.
+   */
   | { readonly kind: "close"; readonly authority: Authority; readonly session: SessionId };
 
 export type RefusalReason =
@@ -121,17 +122,14 @@ export type ExecutorReply =
       readonly bootId: BootId;
       readonly session: SessionId;
       readonly authority: Authority;
-      /**
-       * Last result per resource, task and interval; this is what the node knows to be active or
-       * not.
-       */
+      /** The last result per resource, task and interval, showing what is active on the node. */
       readonly history: readonly OperationResult[];
       /** Operations running or queued now; their results follow as reports. */
       readonly inFlight: readonly Operation[];
     }
-  /** Taken (or taken before: a repeat is answered alike). `sequence`: the highest one taken. */
+  /** The command was accepted, now or earlier. `sequence` is the highest one accepted so far. */
   | { readonly kind: "accepted"; readonly sequence: number }
-  /** `authority`: the newest the executor obeys; `expected`: the sequence it wants next. */
+  /** `authority` is the executor's current authority, and `expected` its next sequence number. */
   | {
       readonly kind: "refused";
       readonly reason: RefusalReason;
@@ -141,16 +139,13 @@ export type ExecutorReply =
       readonly message: string;
     };
 
-/** Results on their way to the DC on `policy.<dc>`; repeated every 500 ms until acknowledged. */
+/** Results sent to the DC on `policy.<dc>`. Resent every 500 ms until acknowledged. */
 export interface ExecutorReport {
   readonly node: NodeName;
   readonly bootId: BootId;
   readonly session: SessionId;
   readonly authority: Authority;
-  /**
-   * Sequence of the last result in `results`; results are numbered from 1 in one session, oldest
-   * first.
-   */
+  /** Sequence number of the last entry in `results`. Results are numbered from 1 per session. */
   readonly sequence: number;
   readonly results: readonly OperationResult[];
 }

@@ -1,4 +1,4 @@
-/** Finds out whether this notifier is the active one: the one beside the DC. */
+/** Tracks whether this notifier is active. Only the notifier on the DC's node delivers events. */
 import {
   type Log,
   type MonotonicMs,
@@ -11,18 +11,20 @@ import {
 export interface ActivePorts {
   readonly timers: Timers;
   readonly log: Log;
-  /** The DC as this node's policy-engine knows it; null: none. */
+  /** Queries the local policy-engine for the current DC, which is null if none is known. */
   readonly dc: (onAnswer: (failure: unknown, dc: NodeName | null) => void) => void;
-  /** Whether the cluster has that node. False also when nobody answers. */
+  /** Queries whether a node is online. Answers false if the query fails. */
   readonly isOnline: (node: NodeName, onAnswer: (isOnline: boolean) => void) => void;
-  /** Begins to deliver, or ends. What fails is tried again at the next look. */
+  /** Starts or stops delivery. A failed change is retried at the next poll. */
   readonly onChange: (isActive: boolean, onDone: (failure: unknown) => void) => void;
 }
 
 const POLL_MS = 1_000;
-/** In which the notifier beside the former DC commits what it is just delivering. */
+/** Time allowed for the previous DC's notifier to commit its in-flight deliveries. */
 const HAND_OVER_MS = 500;
-/** A policy-engine that is silent so long counts as gone: another instance will deliver. */
+/**
+ * Delivery stops if the policy-engine is unresponsive this long. Another notifier will take over.
+ */
 const SILENCE_MS = 5_000;
 
 export class ActiveWatch {
@@ -33,7 +35,7 @@ export class ActiveWatch {
   #isClosed = false;
   #isAsking = false;
   #cancelNext = (): void => {};
-  /** The last DC that was known. */
+  /** The last known DC. */
   #former: NodeName | null = null;
 
   constructor(node: NodeName, ports: ActivePorts) {
@@ -42,7 +44,7 @@ export class ActiveWatch {
     this.#heardAtMs = ports.timers.nowMs();
   }
 
-  /** The DC may have moved. Asks now, and from then on every second. */
+  /** Queries the DC now, and then every second. Call it when the DC may have changed. */
   check(): void {
     if (this.#isAsking || this.#isClosed) return;
     this.#cancelNext();
@@ -53,11 +55,11 @@ export class ActiveWatch {
         this.#heardAtMs = timers.nowMs();
         return this.#take(found);
       }
-      log.debug({ reason: reasonOf(failure) }, "policy-engine does not answer");
-      // Without one beside it this node has no DC any more
+      log.debug({ reason: reasonOf(failure) }, "the policy-engine is not responding");
+      // // This node cannot be the DC if its policy-engine is not running.
       const isGone = isQuorateError(failure) && failure.code === "QUORATE_DISCONNECTED";
       const isSilent = timers.nowMs() - this.#heardAtMs > SILENCE_MS;
-      if (isGone || isSilent) return this.#set(false, "the policy-engine does not answer");
+      if (isGone || isSilent) return this.#set(false, "the policy-engine is not responding");
       this.#rest();
     });
   }
@@ -84,7 +86,7 @@ export class ActiveWatch {
       if (failure === null) {
         this.#isActive = isActive;
         log.info({ active: isActive, reason }, isActive ? "delivering" : "not delivering");
-      } else log.debug({ reason: reasonOf(failure) }, "it is tried again");
+      } else log.debug({ reason: reasonOf(failure) }, "could not start or stop delivery; retrying");
       this.#rest();
     });
   }

@@ -1,6 +1,6 @@
 /**
- * What the cluster tells of a recipient that has trouble: events as all others, which go to
- * everybody else too.
+ * Events that the notifier raises about delivery problems. They are routed to recipients like any
+ * other event.
  */
 import { type ClusterEvent, type EventSeverity, type EventType, eventId } from "@quorate/core";
 import { type Route, toldTo } from "./routing.ts";
@@ -13,9 +13,9 @@ export interface Alarm {
 }
 
 export interface Trouble {
-  /** That was not delivered. */
+  /** The event that could not be delivered. */
   readonly event: ClusterEvent;
-  /** In a row. */
+  /** Number of consecutive failures. */
   readonly failures: number;
   readonly reason: string;
 }
@@ -23,9 +23,9 @@ export interface Trouble {
 const TYPE_MAX = 100;
 
 export function failingAlarm(route: Route, trouble: Trouble): Alarm {
-  const message = `deliveries to ${route.name} fail: ${trouble.reason}`;
+  const message = `deliveries to ${route.name} are failing: ${trouble.reason}`;
   const alarm = errorOf(route, trouble, { type: "notifier.delivery-failing", message });
-  // Nobody is left uninformed by a copy that is late
+  // // A delayed archive copy does not keep anyone from being notified.
   return route.isCopy === true ? { ...alarm, severity: "warning" } : alarm;
 }
 
@@ -33,26 +33,26 @@ export function deadLetterAlarm(route: Route, trouble: Trouble): Alarm {
   const event = toldTo(route, trouble.event);
   const type = event.type.slice(0, TYPE_MAX);
   const what = `event ${eventId(event)} (${type})`;
-  const message = `${what} was given up for ${route.name}: ${trouble.reason}`;
+  const message = `gave up delivering ${what} to ${route.name}: ${trouble.reason}`;
   const alarm = errorOf(route, trouble, { type: "notifier.dead-letter", message });
   return { ...alarm, data: { ...alarm.data, type } };
 }
 
 export function endedAlarm(route: Route, trouble: Trouble): Alarm {
-  const message = `${route.name} wants no more events, and gets none: ${trouble.reason}`;
+  const message = `${route.name} has unsubscribed and gets no more events: ${trouble.reason}`;
   return errorOf(route, trouble, { type: "notifier.recipient-ended", message });
 }
 
 export function recoveredAlarm(route: Route, failures: number): Alarm {
   const after = failures === 0 ? "" : ` after ${failures} failures`;
-  const message = `deliveries to ${route.name} work again${after}`;
+  const message = `deliveries to ${route.name} have recovered${after}`;
   const data = { ...who(route), failures: String(failures) };
   return { type: "notifier.delivery-recovered", severity: "info", message, data };
 }
 
 export function repeatedAlarm(route: Route, first: ClusterEvent): Alarm {
   const id = eventId(first);
-  const message = `${route.name} had lost events, and gets them again, from ${id} on`;
+  const message = `${route.name} lost events; resending them, starting at ${id}`;
   return {
     type: "notifier.events-repeated",
     severity: "info",

@@ -1,24 +1,25 @@
 /**
- * What a copy of all events lacks, by where it ends. Pure. JetStream acknowledges events that are
- * not on its disks yet: after a power cut of all nodes some are missing that the cursor has passed.
+ * Detects events missing from an archive copy by looking at its last event. JetStream acknowledges
+ * events before they reach disk, so a power cut on all nodes can lose events that the cursor has
+ * already passed.
  */
 import type { ClusterEvent } from "@quorate/core";
 import { BEGINNING, type Position, comparePositions, positionOf } from "./position.ts";
 import type { Delivery } from "./sink.ts";
 
 export interface CopyEnd {
-  /** Of the last message that it ever got; 0: it never got one. */
+  /** Sequence number of the last message ever stored, or 0 if there has been none. */
   readonly sequence: number;
-  /** Id of its last event; null: it has none now. */
+  /** Id of the last stored event, or null if the copy is empty. */
   readonly eventId: string | null;
 }
 
 export type CopyLacks =
-  /** This event is next. */
+  /** No earlier event is missing, so this event is next. */
   | "nothingBefore"
-  /** It is there already, and was acknowledged to nobody. */
+  /** The event is already stored, but its acknowledgement was lost. */
   | "notThis"
-  /** All that follows this place. */
+  /** All events after this position are missing. */
   | Position;
 
 const EVENT_ID = /^(\d+)\.(\d+)(?:-(\w+))?$/;
@@ -28,17 +29,20 @@ export function copyLacks(end: CopyEnd, { event, after = BEGINNING }: Delivery):
   if (place === null) return "nothingBefore";
   if (comparePositions(place, after) < 0) return place;
   const isThere = comparePositions(positionOf(event), place) <= 0;
-  // What is behind the others on purpose is delivered again
+  // // An event at or before the cursor is a deliberate redelivery, and is stored again.
   const isInOrder = comparePositions(positionOf(event), after) > 0;
   return isThere && isInOrder ? "notThis" : "nothingBefore";
 }
 
-/** Null: it does not say. It was emptied, its events were too old, or others write into it. */
+/**
+ * Returns the position where the copy ends. Returns null if that is unknown because the copy was
+ * purged, its events expired, or another program wrote to it.
+ */
 function placeOf({ sequence, eventId }: CopyEnd, { founding }: ClusterEvent): Position | null {
   if (eventId === null) return sequence === 0 ? BEGINNING : null;
   const [, index, ordinal, ofCluster] = EVENT_ID.exec(eventId) ?? [];
   if (index === undefined || ordinal === undefined) return null;
-  // A cluster of the same name was there before
+  // // The last event belongs to an earlier cluster with the same name.
   if (ofCluster !== founding) return BEGINNING;
   return { index: Number(index), ordinal: Number(ordinal) };
 }

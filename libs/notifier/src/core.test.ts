@@ -72,8 +72,8 @@ type Word =
   | "saved";
 
 /**
- * A core with one mail recipient; `say` answers in the notation above and remembers the last
- * delivery.
+ * Creates a core with one mail recipient. `say` feeds it an input, filling in the latest ids, and
+ * returns the effects as text.
  */
 function desk(limits = LIMITS): {
   core: DeliveryCore;
@@ -110,7 +110,7 @@ function desk(limits = LIMITS): {
   };
 }
 
-/** Follow id 0 stands for the newest. */
+/** Builds an event input. Follow id 0 is replaced with the latest one. */
 const news = (one: ClusterEvent, followId = 0): DeliveryInput => ({
   kind: "event",
   recipient: "mail",
@@ -122,12 +122,12 @@ const activate = (position = BEGINNING): DeliveryInput => ({
   cursors: [{ recipient: "mail", position }],
 });
 
-/** To the newest delivery: for outcomes that the notation has no word for. */
+/** Answers the latest delivery with an outcome that has no shorthand in `ANSWERS`. */
 const answer = (outcome: DeliveryOutcome): DeliveryInput => {
   return { kind: "answered", recipient: "mail", deliveryId: 0, outcome };
 };
 
-test("one at a time, in order; the cursor follows what is delivered, at most every commit interval", () => {
+test("delivers in order, one at a time, and commits the cursor at most once per interval", () => {
   const { say, core } = desk();
   expect(say(activate(), 0)).toBe("follow");
   expect(say(news(event(1)), 1)).toBe("deliver:1.0");
@@ -141,7 +141,7 @@ test("one at a time, in order; the cursor follows what is delivered, at most eve
   expect(core.nextWakeMs()).toBeNull();
 });
 
-test("a copy may take along what waits, and goes on behind that", () => {
+test("lets a copy accept a batch of queued events and continues after the batch", () => {
   const route = { ...MAIL, name: "copy", isCopy: true } as const;
   const core = createDeliveryCore({ routes: [route], limits: { ...LIMITS, queueMax: 9 } });
   const delivered: string[] = [];
@@ -169,7 +169,7 @@ test("a copy may take along what waits, and goes on behind that", () => {
   expect(core.status()).toMatchObject([{ waiting: 0, done: { index: 5 } }]);
 });
 
-test("an event that is not wanted moves the cursor, but never past one that waits", () => {
+test("advances the cursor over unwanted events, but never past a queued event", () => {
   const { say } = desk();
   say(activate(), 0);
   expect(say(news(event(1, "cib.changed")), 1)).toBe("commit:1.0");
@@ -179,7 +179,7 @@ test("an event that is not wanted moves the cursor, but never past one that wait
   expect(say("ok", 102)).toBe("commit:3.0");
 });
 
-test("a failed delivery is tried again with growing pauses, and nothing overtakes it", () => {
+test("retries a failed delivery with backoff and holds back later events", () => {
   const { say, core } = desk();
   say(activate(), 0);
   say(news(event(1)), 0);
@@ -197,7 +197,7 @@ test("a failed delivery is tried again with growing pauses, and nothing overtake
   expect(pauses).toEqual([100, 200, 400, 800, 800, 800]);
 });
 
-test("failing is said once, when an event has waited for long, and so is recovery", () => {
+test("raises delivery-failing once after a long delay, and delivery-recovered once", () => {
   const { say } = desk();
   say(activate(), 0);
   say(news(event(1)), 0);
@@ -214,7 +214,7 @@ test("failing is said once, when an event has waited for long, and so is recover
   ]);
 });
 
-test("others are told of a recipient that does not answer for long, while it is still waited for", () => {
+test("raises delivery-failing while a slow delivery is still in progress", () => {
   const { say, core } = desk();
   say(activate(), 0);
   say(news(event(1)), 0);
@@ -227,7 +227,7 @@ test("others are told of a recipient that does not answer for long, while it is 
   expect(say("ok", 9_000)).toBe("notifier.delivery-recovered commit:1.0");
 });
 
-test("an event that is refused is given up at once, and the next one goes out", () => {
+test("dead-letters a refused event at once and delivers the next", () => {
   const { say, core } = desk();
   say(activate(), 0);
   say(news(event(1, `node.${"x".repeat(700_000)}`)), 0);
@@ -243,7 +243,7 @@ test("an event that is refused is given up at once, and the next one goes out", 
   expect(core.status()[0]).toMatchObject({ deadLetters: 1, waiting: 1 });
 });
 
-test("the cursor passes an event that is given up when the log keeps it, and others go on meanwhile", () => {
+test("keeps delivering, but moves the cursor past a dead letter only once it is committed", () => {
   const { say, core } = desk();
   say(activate(), 0);
   for (const index of [1, 2, 3]) say(news(event(index)), 0);
@@ -256,7 +256,7 @@ test("the cursor passes an event that is given up when the log keeps it, and oth
   expect(say("kept", 5_001)).toBe("commit:3.0");
 });
 
-test("who refuses everything loses two events; the others wait until it takes one", () => {
+test("dead-letters only two events if a recipient refuses everything, and queues the rest", () => {
   const { say, core } = desk({ ...LIMITS, queueMax: 99, commitIntervalMs: 1e6 });
   say(activate(), 0);
   for (let index = 1; index <= 7; index += 1) say(news(event(index)), 0);
@@ -272,7 +272,7 @@ test("who refuses everything loses two events; the others wait until it takes on
   expect(core.status()[0]).toMatchObject({ deadLetters: 2, waiting: 4 });
 });
 
-test("an event that is busy for ever is overtaken after a while, and then given up", () => {
+test("skips ahead of an event that keeps failing, and eventually dead-letters it", () => {
   const { say, core } = desk({ ...LIMITS, queueMax: 99, commitIntervalMs: 0, failingAfterMs: 1e9 });
   say(activate(), 0);
   say(news(event(1)), 0);
@@ -288,7 +288,7 @@ test("an event that is busy for ever is overtaken after a while, and then given 
   expect(say({ kind: "tick" }, nowMs + 100)).toBe("deliver:1.0");
   expect(say("busy", nowMs + 100)).toBe("");
   for (const index of [3, 4]) {
-    // News does not wait for the next try
+    // // A new event triggers an immediate retry.
     expect(say(news(event(index)), nowMs + 200)).toBe("deliver:1.0");
     expect(say("busy", nowMs + 200)).toBe(`deliver:${index}.0`);
     expect(say("ok", nowMs + 200)).toBe("");
@@ -298,7 +298,7 @@ test("an event that is busy for ever is overtaken after a while, and then given 
   expect(core.status()[0]).toMatchObject({ deadLetters: 1, waiting: 1 });
 });
 
-test("an event that comes again goes to its recipient only, and is given up by its own id", () => {
+test("sends a redelivery only to its recipient, and dead-letters it under the original id", () => {
   const original = event(7, "cib.changed");
   const again = { ...event(50, "notifier.redelivery"), data: { recipient: "mail" }, original };
   expect([MAIL, HOOK].map((route) => wants(route, again))).toEqual([true, false]);
@@ -317,7 +317,7 @@ test("an event that comes again goes to its recipient only, and is given up by i
   expect(alarm).toMatchObject({ alarm: { data: { event: "7.0", type: "cib.changed" } } });
 });
 
-test("a recipient that wants no more events gets none, and holds nothing up", () => {
+test("stops delivering to an unsubscribed recipient and keeps its cursor moving", () => {
   const { say, core } = desk();
   say(activate(), 0);
   say(news(event(1)), 0);
@@ -328,7 +328,7 @@ test("a recipient that wants no more events gets none, and holds nothing up", ()
   expect(core.status()[0]).toMatchObject({ deadLetters: 0, waiting: 0, lastError: "410" });
 });
 
-test("a recipient that takes a test gets at once what waits, also one that wanted no more events", () => {
+test("resumes delivery at once after a successful test, even to an unsubscribed recipient", () => {
   const { say } = desk();
   say(activate(), 0);
   say(news(event(1)), 0);
@@ -340,7 +340,7 @@ test("a recipient that takes a test gets at once what waits, also one that wante
   expect(say(news(event(2)), 80)).toBe("deliver:2.0");
 });
 
-test("others are told that a recipient gets events again, though another notifier told that it did not", () => {
+test("raises delivery-recovered even if another notifier raised delivery-failing", () => {
   const { say } = desk();
   say(activate(), 0);
   say({ kind: "troubled", recipients: ["mail", "unknown"] }, 0);
@@ -348,7 +348,7 @@ test("others are told that a recipient gets events again, though another notifie
   expect(say("ok", 1)).toBe("notifier.delivery-recovered commit:1.0");
 });
 
-test("a wrong setting is told at once; the event waits, and is tried again when there is news", () => {
+test("reports a misconfiguration at once, keeps the event, and retries when a new event arrives", () => {
   const { say, core } = desk();
   say(activate(), 0);
   say(news(event(1)), 0);
@@ -366,7 +366,7 @@ test("a wrong setting is told at once; the event waits, and is tried again when 
   expect(say({ kind: "tick" }, nowMs + 800)).toBe("deliver:1.0");
 });
 
-test("dead letters only when asked for: given up, said, and the next one goes", () => {
+test("dead-letters an event after deadLetterAfter attempts and delivers the next", () => {
   const { say, core } = desk({ ...LIMITS, deadLetterAfter: 2, failingAfterMs: 1e9 });
   say(activate(), 0);
   say(news(event(1)), 0);
@@ -377,7 +377,7 @@ test("dead letters only when asked for: given up, said, and the next one goes", 
   expect(core.status()[0]).toMatchObject({ deadLetters: 1, waiting: 1 });
 });
 
-test("memory is bounded: reading stops when the queue is full and goes on from the last event taken", () => {
+test("pauses reading when the queue is full and resumes after the last event read", () => {
   const { say, core } = desk();
   say(activate(), 0);
   for (const index of [1, 2, 3]) say(news(event(index)), 0);
@@ -390,7 +390,7 @@ test("memory is bounded: reading stops when the queue is full and goes on from t
   expect(core.status()[0]?.waiting).toBe(2);
 });
 
-test("what the ended reading still brings is not taken, or what was left out before it would be lost", () => {
+test("ignores late events from a closed subscription, so that none is skipped", () => {
   const { say, core } = desk();
   say(activate(), 0);
   for (const index of [1, 2, 3, 4]) say(news(event(index)), 0);
@@ -403,7 +403,7 @@ test("what the ended reading still brings is not taken, or what was left out bef
   expect(core.position("mail")).toEqual(at(5));
 });
 
-test("draining: nothing new is begun, what was under way still counts and is committed", () => {
+test("starts no delivery while draining, but commits the one in progress", () => {
   const { say, core } = desk();
   say(activate(), 0);
   say(news(event(1)), 0);
@@ -414,7 +414,7 @@ test("draining: nothing new is begun, what was under way still counts and is com
   expect(core.nextWakeMs()).toBeNull();
 });
 
-test("a recipient that hangs holds up no other", () => {
+test("does not let a hung recipient delay the others", () => {
   const core = createDeliveryCore({ routes: [MAIL, HOOK], limits: LIMITS });
   const follows = core
     .step({ kind: "activate", cursors: [] }, 0)
@@ -436,7 +436,7 @@ test("a recipient that hangs holds up no other", () => {
   expect(second.map(describe)).toEqual(["commit:1.0"]);
 });
 
-test("addresses of one sink are each told by themselves; their common cursor is where the last one is", () => {
+test("delivers to each address of a sink separately; the sink's cursor follows the slowest", () => {
   const [ada, bob] = ["ops/ada@x", "ops/bob@x"].map((name): Route => ({
     ...MAIL,
     name,
@@ -483,7 +483,7 @@ test("addresses of one sink are each told by themselves; their common cursor is 
   expect(seen.slice(3)).toEqual(["ops 2"]);
 });
 
-test("the cursor of a recipient that was removed goes along after ten minutes, that of another name with its own", () => {
+test("advances the cursors of removed recipients and aliases after ten minutes", () => {
   const routes: Route[] = [
     { ...MAIL, name: "ops", alias: "ops/ada@x" },
     { ...MAIL, name: "hook" },
@@ -514,7 +514,7 @@ test("the cursor of a recipient that was removed goes along after ten minutes, t
   ).toEqual(["removed 2"]);
 });
 
-test("deactivation forgets everything; results of before change nothing afterwards", () => {
+test("drops all state on deactivation and ignores late results", () => {
   const { say, core } = desk();
   say(activate(), 0);
   say(news(event(1)), 0);
@@ -530,7 +530,7 @@ test("deactivation forgets everything; results of before change nothing afterwar
   expect(core.status()[0]?.waiting).toBe(1);
 });
 
-test("a commit that fails is tried again; the other events go on meanwhile", () => {
+test("retries a failed cursor commit with backoff", () => {
   const { say, core } = desk();
   say(activate(), 0);
   say(news(event(1)), 0);
@@ -546,7 +546,7 @@ test("a commit that fails is tried again; the other events go on meanwhile", () 
   expect(pauses).toEqual([100, 200, 400, 800, 1_600, 1_600, 1_600, 1_600]);
 });
 
-test("who yields begins nothing more, and commits what still arrives", () => {
+test("starts no delivery after yielding, but commits results that still arrive", () => {
   const { say, core } = desk();
   say(activate(), 0);
   say(news(event(1)), 1);
@@ -560,14 +560,14 @@ test("who yields begins nothing more, and commits what still arrives", () => {
   expect(say(news(event(2)), 5)).toBe("deliver:2.0");
 });
 
-// Goal: whatever fails and wherever the instance dies, every wanted event reaches its recipient at
-// least once or is given up, and the committed cursor never passes another one. Where recipients
-// only are away, all arrive, and for the first time in order.
+// // Under any failures and crashes, every wanted event must be delivered at least once or
+// dead-lettered, and the committed cursor must not pass any other event. If recipients are only
+// temporarily unavailable, all events must arrive, with first deliveries in order.
 test.each(Array.from({ length: 300 }, (_, seed) => seed))(
   "random failures, crashes and takeovers, seed %i",
   (seed) => {
     const prng = new Prng(seed);
-    /** They answer, and do not like some of the events. */
+    /** True if the recipients are reachable but reject certain events. */
     const arePicky = seed % 3 === 0;
     const givenUp = new Set<string>();
     const sinks = [MAIL, HOOK];
@@ -582,14 +582,14 @@ test.each(Array.from({ length: 300 }, (_, seed) => seed))(
     const got = new Map<string, string[]>(sinks.map((sink) => [sink.name, []]));
     let published = prng.below(10);
     let nowMs = 0;
-    // With nothing else at hand, nobody can tell whether it is the event that is not liked
+    // // The queue needs room for other events to show whether the event or the recipient is at
+    // fault.
     const limits = { ...LIMITS, queueMax: (arePicky ? 6 : 1) + prng.below(5) };
 
     for (let life = 0; life < 200; life += 1) {
       const core = createDeliveryCore({ routes: sinks, limits });
       /**
-       * Readings of the outbox, and what they have sent that has not arrived; that also arrives
-       * after the reading was ended.
+       * Open outbox subscriptions. Their in-flight events (`sent`) arrive even after they close.
        */
       const readings = new Map<string, { followId: number; after: Position }>();
       const sent: Extract<DeliveryInput, { kind: "event" }>[] = [];
@@ -605,7 +605,7 @@ test.each(Array.from({ length: 300 }, (_, seed) => seed))(
           const { recipient, letterId, alarm } = effect;
           const isKept = prng.below(3) > 0;
           if (isKept) givenUp.add(`${recipient} ${alarm.data["event"]}`);
-          // What is kept may still be answered by a failure, too
+          // // A successful write may still be reported as failed.
           const ok = isKept && prng.below(4) > 0;
           due.push({
             atMs: nowMs + prng.below(100),
@@ -617,7 +617,7 @@ test.each(Array.from({ length: 300 }, (_, seed) => seed))(
           const isDisliked = arePicky && effect.event.index === 4;
           const arrives = !isDisliked && prng.below(3) > 0;
           if (arrives) got.get(recipient)?.push(eventId(effect.event));
-          // What arrived may still be answered by a failure: the acknowledgement got lost.
+          // // A successful delivery may be reported as failed if the acknowledgement is lost.
           const ok = arrives && prng.below(4) > 0;
           const answers = [ANSWERS["busy"]!, ANSWERS["never"]!, ANSWERS["refused"]!];
           const failure = isDisliked ? answers[(seed / 3) % 3]! : ANSWERS["no"]!;
@@ -652,7 +652,7 @@ test.each(Array.from({ length: 300 }, (_, seed) => seed))(
       for (let steps = 0; steps < lifetime; steps += 1) {
         published = Math.min(outbox.length, published + prng.below(3));
         for (const [recipient, reading] of readings) {
-          // A stream that broke is opened again from where the core is now, and so repeats some.
+          // // A broken stream reopens at the core's current position, which repeats some events.
           if (prng.below(20) === 0) reading.after = core.position(recipient);
           for (const next of outbox
             .slice(0, published)
@@ -703,10 +703,13 @@ test.each(Array.from({ length: 300 }, (_, seed) => seed))(
   },
 );
 
-test("recipients come and go while others go on, and nobody gets anything twice", () => {
+test("adds and removes recipients without duplicate deliveries", () => {
   const core = createDeliveryCore({ routes: [MAIL], limits: LIMITS });
   const delivered: string[] = [];
-  /** Everybody takes everything at once; the outbox has the events 1 to 9. */
+  /**
+   * Performs all effects as if every delivery succeeded at once. The outbox holds events 1 to
+   * `last`.
+   */
   const settle = (input: DeliveryInput, last: number): void => {
     for (const effect of core.step(input, 0)) {
       const { kind } = effect;
@@ -735,7 +738,7 @@ test("recipients come and go while others go on, and nobody gets anything twice"
   expect(core.status().map(({ name, done }) => [name, done.index])).toEqual([["alerts/file", 3]]);
 });
 
-test("what is under way counts when its recipient stays, and new filters count for what comes", () => {
+test("keeps an in-flight delivery across a route change, and applies new filters to later events", () => {
   const { say, core } = desk();
   say(activate(), 0);
   expect(say(news(event(1)), 1)).toBe("deliver:1.0");
@@ -747,7 +750,7 @@ test("what is under way counts when its recipient stays, and new filters count f
   expect(core.position("mail")).toEqual(at(3));
 });
 
-test("a notifier that ends takes no new recipients", () => {
+test("accepts no new recipients while draining", () => {
   const { say } = desk();
   say(activate(), 0);
   say({ kind: "drain" }, 1);
@@ -755,7 +758,7 @@ test("a notifier that ends takes no new recipients", () => {
   expect(say({ kind: "routes", routes, cursors: [] }, 2)).toBe("");
 });
 
-test("a recipient that has lost events gets them again from there, then what follows", () => {
+test("resends the events that a recipient lost, then continues", () => {
   const { say, core } = desk();
   say(activate(at(3)), 0);
   expect(say(news(event(4)), 1)).toBe("deliver:4.0");
@@ -768,7 +771,7 @@ test("a recipient that has lost events gets them again from there, then what fol
   expect([say(news(event(4)), 7), say("ok", 8)]).toEqual(["deliver:4.0", "commit:4.0"]);
 });
 
-test("one that says so again and again, and takes nothing, counts as failing", () => {
+test("counts a recipient as failing if it reports a loss twice without accepting an event", () => {
   const { say, core } = desk();
   say(activate(at(3)), 0);
   say(news(event(4)), 1);
@@ -782,7 +785,7 @@ test("one that says so again and again, and takes nothing, counts as failing", (
   expect(core.nextWakeMs()).toBe(104);
 });
 
-test("events pass a recipient that is switched off, and nobody is told", () => {
+test("skips events for a disabled recipient without raising an alarm", () => {
   const { say, core } = desk();
   say(activate(), 0);
   say(news(event(1)), 1);
@@ -791,9 +794,9 @@ test("events pass a recipient that is switched off, and nobody is told", () => {
 });
 
 test.each([
-  { name: "people that get no events are an error", route: HOOK, severity: "error" },
+  { name: "a failing recipient is an error", route: HOOK, severity: "error" },
   {
-    name: "a late copy is a warning",
+    name: "a failing archive copy is a warning",
     route: { ...HOOK, isCopy: true } as const,
     severity: "warning",
   },
@@ -811,7 +814,7 @@ test.each([
   expect(severities).toEqual([severity]);
 });
 
-test("a copy gets what follows together, and what is serious at once", () => {
+test("batches info events for a copy, and sends more severe events at once", () => {
   const route = { name: "copy", match: ["*"], severityMin: "info", isCopy: true } as const;
   const core = createDeliveryCore({ routes: [route], limits: { ...LIMITS, queueMax: 256 } });
   let deliveryId = 0;

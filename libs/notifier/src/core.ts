@@ -1,8 +1,7 @@
 /**
- * Delivery of the outbox to all recipients while this instance is the active one (it stands beside
- * the DC). Every event that a recipient wants is delivered at least once and in order; what was not
- * yet committed when another instance takes over is delivered again, with the same event id.
- * Source: decision D9 and invariant 6.
+ * Delivers the outbox to all recipients while this notifier is active, that is, on the DC's node.
+ * Every wanted event is delivered at least once and in order. After a takeover, events beyond the
+ * committed cursor are delivered again with the same id. Source: decision D9 and invariant 6.
  */
 import type { ClusterEvent, MonotonicMs, WallMs } from "@quorate/core";
 import type { KeptCursor } from "./first-place.ts";
@@ -19,16 +18,13 @@ import type { Silence } from "./silence.ts";
 import type { DeliveryOutcome } from "./sink.ts";
 
 export type DeliveryInput =
-  /**
-   * This instance is to deliver, from these cursors on; a recipient without one begins with the
-   * oldest event kept.
-   */
+  /** Starts delivery at these cursors. A recipient without one starts at the oldest event. */
   | { readonly kind: "activate"; readonly cursors: readonly KeptCursor[] }
-  /** Others were told that these get nothing: when they do again, they are told of that too. */
+  /** These recipients were already reported as failing, so their recovery must be reported too. */
   | { readonly kind: "troubled"; readonly recipients: readonly string[] }
   /**
-   * Recipients have come, gone or changed what they want; the cursors are for those that are new.
-   * The others go on where they are, and what is under way to them counts.
+   * Recipients were added, removed or changed. `cursors` applies only to new recipients. Existing
+   * recipients keep their position and their in-flight deliveries.
    */
   | {
       readonly kind: "routes";
@@ -36,27 +32,27 @@ export type DeliveryInput =
       readonly cursors: readonly KeptCursor[];
     }
   /**
-   * Another instance delivers from now on: nothing new is begun. What still arrives is committed,
-   * so that it need not come twice.
+   * Another notifier is taking over. No new delivery starts, but late results are still committed
+   * to avoid duplicates.
    */
   | { readonly kind: "yield" }
-  /** Everything under way is forgotten, results that still come are ignored. */
+  /** Drops all delivery state. Late results are ignored. */
   | { readonly kind: "deactivate" }
-  /** All that there are now. Known before `activate`. */
+  /** The complete current list of silences. Must be sent before `activate`. */
   | { readonly kind: "silences"; readonly silences: readonly Silence[] }
   /**
-   * This instance is about to stop: nothing new is begun, results still count and are committed. It
-   * is replaced when another follows in its place, with another configuration.
+   * This notifier is shutting down. No new delivery starts, but results are still committed.
+   * `isReplaced` is true if a notifier with a new configuration will replace it.
    */
   | { readonly kind: "drain"; readonly isReplaced?: boolean }
-  /** Read for the `follow` with that id. */
+  /** An event read by the subscription `followId`. */
   | {
       readonly kind: "event";
       readonly recipient: string;
       readonly followId: number;
       readonly event: ClusterEvent;
     }
-  /** How the delivery with that id ended. */
+  /** The outcome of the delivery `deliveryId`. */
   | {
       readonly kind: "answered";
       readonly recipient: string;
@@ -69,9 +65,9 @@ export type DeliveryInput =
       readonly position: Position;
       readonly ok: boolean;
     }
-  /** The recipient took something beside its events: what waits for it can go. */
+  /** A delivery outside the queue (a test) succeeded, so queued events can be retried now. */
   | { readonly kind: "worked"; readonly recipient: string }
-  /** Whether the log keeps the dead letter with that id. */
+  /** Reports whether the dead letter `letterId` was committed to the log. */
   | {
       readonly kind: "recorded";
       readonly recipient: string;
@@ -81,21 +77,20 @@ export type DeliveryInput =
   /** Time has passed; see `nextWakeMs`. */
   | { readonly kind: "tick" };
 
-/** Effects of one step; they may be performed at the same time. */
+/** The effects of one step may be performed concurrently. */
 export type DeliveryEffect = RecipientEffect;
 
 export interface DeliveryCore {
-  /** `wallMs`: the time of day; absent: `nowMs`, as in tests. */
+  /** `wallMs` is the wall-clock time. It defaults to `nowMs`, for tests. */
   step(input: DeliveryInput, nowMs: MonotonicMs, wallMs?: WallMs): readonly DeliveryEffect[];
-  /** When a `tick` is next of use; null when only inputs can change anything. */
+  /** Returns when the next `tick` is due, or null if no timer is pending. */
   nextWakeMs(): MonotonicMs | null;
   active(): boolean;
   /**
-   * From where a recipient's reading of the outbox goes on; the beginning for one that is not
-   * known.
+   * Returns a recipient's read position in the outbox, or the beginning for an unknown recipient.
    */
   position(recipient: string): Position;
-  /** In the order of the routes; empty while not active. */
+  /** Returns each recipient's status in route order. Empty while inactive. */
   status(): readonly RecipientStatus[];
 }
 
@@ -104,7 +99,7 @@ export const DELIVERY_DEFAULTS: DeliveryLimits = {
   failingAfterMs: 60_000,
   deadLetterAfter: null,
   queueMax: 256,
-  // What was delivered since the last one comes again when the notifier is killed
+  // // If the notifier is killed, events delivered since the last commit are delivered again.
   commitIntervalMs: 50,
 };
 
@@ -122,13 +117,13 @@ export function createDeliveryCore(options: {
   let silences: readonly Silence[] = [];
   let isDraining = false;
   let isYielding = false;
-  /** How far the time of day is ahead of the monotonic one. */
+  /** Wall-clock time minus monotonic time. */
   let aheadMs = 0;
   let active: Active | null = null;
   let lastId = 0;
   const nextId = (): number => (lastId += 1);
 
-  /** `present`: recipients that go on. */
+  /** Builds the state for the current routes, reusing the existing recipients in `present`. */
   function begin(
     cursors: readonly KeptCursor[],
     nowMs: MonotonicMs,

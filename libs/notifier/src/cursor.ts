@@ -1,4 +1,4 @@
-/** How much of a recipient's way is committed to the log: at most once in each interval. */
+/** Commits a recipient's outbox position to the log, at most once per interval. */
 import type { MonotonicMs } from "@quorate/core";
 import { type Position, comparePositions } from "./position.ts";
 
@@ -9,7 +9,9 @@ export interface CommitEffect {
   readonly position: Position;
 }
 
-/** Without a majority nothing is kept, and there is no use in asking all the time. */
+/**
+ * Caps the backoff for failed commits. Commits cannot succeed without quorum, so retries slow down.
+ */
 const DOUBLED_MAX = 6;
 
 export class Cursor {
@@ -19,14 +21,14 @@ export class Cursor {
   #committing: Position | null = null;
   #nextAtMs: MonotonicMs;
   #isHurried = false;
-  /** In a row. */
+  /** Number of consecutive failed commits. */
   #failures = 0;
 
   constructor(options: {
     readonly name: string;
     readonly position: Position;
     readonly intervalMs: number;
-    /** The first commit is not before. */
+    /** Earliest time of the first commit. */
     readonly fromMs?: MonotonicMs;
   }) {
     this.#name = options.name;
@@ -35,7 +37,7 @@ export class Cursor {
     this.#intervalMs = options.intervalMs;
   }
 
-  /** `done`: how far it is now. */
+  /** Returns a commit for the recipient's current position `done`, if one is due. */
   advance(done: Position, nowMs: MonotonicMs): readonly CommitEffect[] {
     if (!this.#owes(done) || nowMs < this.#nextAtMs) return [];
     this.#committing = done;
@@ -51,7 +53,7 @@ export class Cursor {
     this.#nextAtMs = this.#isHurried && ok ? 0 : nowMs + pauseMs;
   }
 
-  /** The end is near: no interval any more. */
+  /** Commits without waiting for the interval from now on. Used at shutdown and handover. */
   hurry(): void {
     this.#isHurried = true;
     this.#nextAtMs = 0;

@@ -1,7 +1,7 @@
 /**
- * The loop of the notifier: events and what recipients answer go into the core, and its effects to
- * the recipients and to the policy-engine of the node, side by side. It decides nothing. Read next:
- * core.ts.
+ * The notifier's event loop. It feeds events and delivery outcomes into the core, and performs the
+ * core's effects concurrently on the recipients and the local policy-engine. All decisions are made
+ * in core.ts.
  */
 import {
   type ClusterEvent,
@@ -18,14 +18,14 @@ import type { DeliveryCore, DeliveryEffect, DeliveryInput } from "./core.ts";
 import type { Position } from "./position.ts";
 import type { Delivery, DeliveryOutcome } from "./sink.ts";
 
-/** The policy-engine of this node. Each call is answered once, within a time limit. */
+/** Calls to the local policy-engine. Each `onDone` is called once, within a time limit. */
 export interface OutboxPort {
   /**
-   * Events after `from()`, which is asked each time that the stream has to be opened again. Returns
-   * its end.
+   * Streams the events after `from()`, which is evaluated on every reconnect. Returns a function
+   * that closes the stream.
    */
   follow(from: () => Position, onEvent: (event: ClusterEvent) => void): () => void;
-  /** `isElsewhere`: the DC is on another node. */
+  /** Commits a cursor. `isElsewhere` is true if the DC is on another node. */
   commit(
     recipient: string,
     position: Position,
@@ -38,24 +38,27 @@ export interface DeliveryPorts {
   readonly timers: Timers;
   readonly log: Log;
   readonly outbox: OutboxPort;
-  /** Answers once, within a time limit. */
+  /** Must call `onOutcome` once, within a time limit. */
   readonly deliver: (
     recipient: string,
     delivery: Delivery,
     onOutcome: (outcome: DeliveryOutcome) => void,
   ) => void;
-  /** Another instance may be the active one by now. */
+  /** Called when another notifier may have become the active one. */
   readonly onDoubt: () => void;
-  /** Told of every try. */
+  /** Called after every delivery attempt. */
   readonly onTried: (recipient: string, event: ClusterEvent, outcome: DeliveryOutcome) => void;
   readonly onCrash: (error: unknown) => void;
 }
 
 type Of<K extends DeliveryEffect["kind"]> = Extract<DeliveryEffect, { readonly kind: K }>;
 
-/** Far above what recipients hold: handling is quicker than reading, so more means a fault. */
+/**
+ * Far more than the recipients' queues hold. Inputs are handled faster than they are read, so
+ * reaching this limit indicates a bug.
+ */
 const INPUTS_MAX = 100_000;
-/** Of an event's type, in a line of the log. */
+/** Maximum length of an event type in a log line. */
 const TYPE_SHOWN_MAX = 200;
 
 export class DeliveryLoop {
@@ -63,7 +66,7 @@ export class DeliveryLoop {
   readonly #ports: DeliveryPorts;
   readonly #loop: CoreLoop<DeliveryInput, DeliveryEffect>;
   readonly #timer: WakeTimer;
-  /** Ends the reading for a recipient. */
+  /** The function that closes each recipient's outbox subscription. */
   readonly #following = new Map<string, () => void>();
   readonly #deliveredAtMs = new Map<string, WallMs>();
   #underWay = 0;
@@ -89,12 +92,12 @@ export class DeliveryLoop {
     this.#loop.post(input);
   }
 
-  /** When a recipient last got something, by this instance. */
+  /** Returns when this notifier last delivered to the recipient, or null if it never has. */
   deliveredAtMs(recipient: string): WallMs | null {
     return this.#deliveredAtMs.get(recipient) ?? null;
   }
 
-  /** A delivery or a commit is under way. */
+  /** True while a delivery or a commit is in progress. */
   get isBusy(): boolean {
     return this.#underWay > 0;
   }
@@ -122,7 +125,7 @@ export class DeliveryLoop {
       case "raiseAlarm":
         return this.#raise(effect.alarm, (ok) => {
           const { type } = effect.alarm;
-          if (!ok) this.#ports.log.error({ type }, "an alarm could not be raised");
+          if (!ok) this.#ports.log.error({ type }, "could not publish a notifier event");
         });
     }
   }
@@ -161,11 +164,11 @@ export class DeliveryLoop {
       return log.info(more === 0 ? { ...fields } : { ...fields, more }, "delivered");
     }
     if (outcome.kind === "behind" && outcome.isExpected === true)
-      return log.info({ ...fields }, "the recipient is new, and gets the earlier events");
+      return log.info({ ...fields }, "sending earlier events to a new recipient");
     if (outcome.kind === "behind")
       return log.warn(
         { ...fields, from: outcome.after },
-        "it has lost events, and gets them again",
+        "the recipient lost events; resending them",
       );
     const { reason } = outcome;
     if (outcome.kind === "off") return log.debug({ ...fields, reason }, "passed");
@@ -177,13 +180,17 @@ export class DeliveryLoop {
     this.#underWay += 1;
     outbox.commit(recipient, position, (failure, isElsewhere) => {
       const ok = failure === null;
-      if (!ok) log.debug({ sink: recipient, reason: reasonOf(failure) }, "cursor not committed");
+      if (!ok)
+        log.debug(
+          { sink: recipient, reason: reasonOf(failure) },
+          "could not commit the delivery cursor",
+        );
       if (!ok || isElsewhere) onDoubt();
       this.#end({ kind: "committed", recipient, position, ok });
     });
   }
 
-  /** Until the log has it the event counts as not delivered. */
+  /** Commits a dead letter. The cursor does not pass the event until this succeeds. */
   #keepLetter({ recipient, letterId, alarm }: Of<"keepLetter">): void {
     this.#raise(alarm, (ok) => this.post({ kind: "recorded", recipient, letterId, ok }));
   }
@@ -194,13 +201,20 @@ export class DeliveryLoop {
     log.warn({ ...data, type }, message);
     this.#underWay += 1;
     outbox.raise(alarm, (failure) => {
-      if (failure !== null) log.debug({ type, reason: reasonOf(failure) }, "not recorded");
+      if (failure !== null)
+        log.debug(
+          { type, reason: reasonOf(failure) },
+          "could not write the notifier event to the log",
+        );
       onRaised(failure === null);
       this.#underWay -= 1;
     });
   }
 
-  /** What comes of it may begin more, such as the commit after a delivery. */
+  /**
+   * Posts the result before decrementing the counter, because the result may start more work, such
+   * as a cursor commit.
+   */
   #end(input: DeliveryInput): void {
     this.post(input);
     this.#underWay -= 1;

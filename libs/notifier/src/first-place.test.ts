@@ -17,14 +17,14 @@ test.each([
     want: 3,
   },
   {
-    name: "a new address beside it",
+    name: "a new address in an existing sink",
     who: BOB,
     kept: { ops: 3, "ops/a@x": 8, "ops/c@x": 3 },
     want: 8,
   },
-  { name: "an older version has gone on", who: ADA, kept: { ops: 9, "ops/a@x": 8 }, want: 9 },
+  { name: "an older version advanced the sink's cursor", who: ADA, kept: { ops: 9, "ops/a@x": 8 }, want: 9 },
   { name: "the other address was removed", who: OPS, kept: { ops: 3, "ops/a@x": 8 }, want: 8 },
-  { name: "another sink begins alike", who: ADA, kept: { "ops2/a@x": 2, jetstream: 9 }, want: 9 },
+  { name: "another sink has the same name prefix", who: ADA, kept: { "ops2/a@x": 2, jetstream: 9 }, want: 9 },
 ])("$name: $want", ({ who, kept, want }) => {
   const cursors = Object.entries(kept).map(([recipient, index]) => ({
     recipient,

@@ -1,4 +1,4 @@
-/** Where recipients go on in the outbox, by the cursors that are kept. Pure. */
+/** Chooses a recipient's starting position in the outbox from the stored cursors. */
 import { BEGINNING, type Position, comparePositions } from "./position.ts";
 import type { Route } from "./routing.ts";
 
@@ -8,9 +8,10 @@ export interface KeptCursor {
 }
 
 /**
- * One that has no cursor was just added to the configuration, and begins where the furthest of the
- * others is: the outbox holds thousands of events that are long over. An address goes by its sink,
- * which has a single cursor before 0.3.0. In a new cluster all begin with the oldest event.
+ * Returns where delivery to a recipient starts. A recipient without a cursor is new, and starts at
+ * the most advanced cursor so that it is not sent thousands of old events. An address uses the
+ * cursors of its sink, which had a single cursor before 0.3.0. In a new cluster, all recipients
+ * start at the oldest event.
  */
 export function firstPlace(
   { name, alias, sink }: Pick<Route, "name" | "alias" | "sink">,

@@ -1,6 +1,7 @@
 /**
- * Cursors that go along with recipients of other names: that of a sink with several addresses,
- * which is where the last of them is, and those of recipients that are not configured any more.
+ * Cursors that are derived from other recipients' positions. The cursor of a sink with several
+ * addresses follows its slowest address. The cursors of removed recipients follow the fastest
+ * remaining recipient.
  */
 import type { MonotonicMs } from "@quorate/core";
 import { type CommitEffect, Cursor } from "./cursor.ts";
@@ -15,13 +16,14 @@ interface Follower {
 }
 
 /**
- * A recipient that was removed would hold old events in the log, and get them all when it comes
- * back. Configurations are changed node by node, which takes a while.
+ * Delay before a removed recipient's cursor is advanced. A stuck cursor would pin old events in the
+ * log, and the recipient would get them all if it were added again. The delay allows for
+ * configuration changes, which roll out node by node.
  */
 const REMOVED_AFTER_MS = 600_000;
 
 export class Followers {
-  /** By the name of a sink. */
+  /** Keyed by sink name. */
   readonly #sinks = new Map<string, Follower>();
   readonly #removed = new Map<string, Follower>();
 
@@ -57,7 +59,7 @@ export class Followers {
     follower?.cursor.committed(position, ok, nowMs);
   }
 
-  /** The end is near. */
+  /** Commits the sink cursors without delay from now on. Used at shutdown and handover. */
   hurry(): void {
     for (const { cursor } of this.#sinks.values()) cursor.hurry();
   }
@@ -75,7 +77,7 @@ export class Followers {
   }
 }
 
-/** The one that is furthest behind first. */
+/** Returns the recipients' positions, oldest first. */
 function placesOf(recipients: readonly Recipient[]): readonly Position[] {
   return recipients.map(({ done }) => done).toSorted(comparePositions);
 }

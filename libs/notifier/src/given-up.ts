@@ -1,6 +1,6 @@
 /**
- * Events that a recipient will not take, until the log keeps them as dead letters. Others go on
- * meanwhile, but the cursor does not pass them: whoever delivers next tries them again.
+ * Dead letters that are not yet committed to the log. Delivery of other events continues, but the
+ * cursor stays before these events, so that the next active notifier would retry them.
  */
 import type { MonotonicMs } from "@quorate/core";
 import type { Alarm } from "./alarm.ts";
@@ -16,22 +16,22 @@ export interface LetterEffect {
 
 interface Letter {
   readonly effect: LetterEffect;
-  /** Everything up to here was settled before it. */
+  /** The recipient's settled position just before this event. */
   readonly after: Position;
-  /** Infinite while it is under way. */
+  /** Time of the next write attempt. Infinite while a write is in progress. */
   dueAtMs: MonotonicMs;
 }
 
-/** Without a quorum nothing is kept. */
+/** Retry delay for a failed write, for example while there is no quorum. */
 const AGAIN_MS = 2_000;
-/** More of them at once, and nothing is delivered until some are kept. */
+/** Delivery pauses while this many dead letters are uncommitted. */
 const LETTERS_MAX = 100;
 
 export class GivenUp {
-  /** In the order of the outbox. */
+  /** In outbox order. */
   #letters: readonly Letter[] = [];
 
-  /** `after`: everything up to there is settled. */
+  /** `after` is the recipient's settled position just before the event. */
   add(effect: LetterEffect, after: Position): LetterEffect {
     this.#letters = [...this.#letters, { effect, after, dueAtMs: Number.POSITIVE_INFINITY }];
     return effect;
@@ -44,7 +44,7 @@ export class GivenUp {
     else letter.dueAtMs = nowMs + AGAIN_MS;
   }
 
-  /** Those that are to be asked for again. */
+  /** Returns the writes that are due for a retry. */
   advance(nowMs: MonotonicMs): readonly LetterEffect[] {
     const due = this.#letters.filter(({ dueAtMs }) => dueAtMs <= nowMs);
     for (const letter of due) letter.dueAtMs = Number.POSITIVE_INFINITY;
@@ -60,7 +60,7 @@ export class GivenUp {
     return this.#letters.length >= LETTERS_MAX;
   }
 
-  /** How far the cursor may go, of what is settled otherwise. */
+  /** Limits `done` to the position before the first uncommitted dead letter. */
   settled(done: Position): Position {
     const [first] = this.#letters;
     if (first === undefined || comparePositions(first.after, done) > 0) return done;

@@ -1,16 +1,16 @@
-/** What a recipient wants to be told of later, as one. */
+/** Rules for holding back a recipient's events and sending a summary later. */
 import type { EventSeverity } from "@quorate/core";
 import type { LocalClock, QuietHours } from "./quiet-hours.ts";
 
 export interface HoldRules {
   readonly quiet?: readonly QuietHours[] | undefined;
-  /** For them. */
+  /** The clock that quiet hours refer to. */
   readonly localTime?: LocalClock | undefined;
-  /** From this severity on, events come at once in quiet hours too. */
+  /** Events of this severity or higher are delivered at once, even in quiet hours. */
   readonly quietBelow?: EventSeverity | undefined;
-  /** Events of a period that come at once; critical ones always do. */
+  /** How many events per period are delivered at once. Critical events are exempt. */
   readonly limit?: Limit | undefined;
-  /** The same for events of one type about the same node and resource, critical ones too. */
+  /** Like `limit`, but counted per event type, node and resource, and including critical events. */
   readonly repeats?: Limit | undefined;
 }
 

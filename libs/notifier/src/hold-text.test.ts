@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { holdTexts } from "./hold-text.ts";
 
-test("rules in words", () => {
+test("describes hold rules as text", () => {
   const night = { from: 22 * 60, to: 7 * 60 + 5, days: ["sat", "sun"] } as const;
   const limit = { events: 20, periodMs: 600_000 };
   expect(holdTexts({ quiet: [night, { from: 0, to: 0 }], limit, repeats: limit })).toEqual([

@@ -1,10 +1,10 @@
-/** What a recipient is told of later, for people. Pure. */
+/** Formats a recipient's hold rules for display. */
 import type { HoldRules, Limit } from "./hold-rules.ts";
 import type { QuietHours } from "./quiet-hours.ts";
 
 const MINUTE_MS = 60_000;
 
-/** `quiet hours 22:00-07:00`, `at most 20 events in 10 min`. */
+/** Returns texts such as `quiet hours 22:00-07:00` or `at most 20 events in 10 min`. */
 export function holdTexts({ quiet = [], limit, repeats }: HoldRules): readonly string[] {
   return [
     ...(quiet.length === 0 ? [] : [`quiet hours ${quiet.map(hoursText).join(", ")}`]),

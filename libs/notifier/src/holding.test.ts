@@ -1,7 +1,4 @@
-/**
- * What comes later as one summary, as the core does it: virtual time, and a log that keeps the
- * summaries.
- */
+/** Tests held events and summaries through the delivery core, with virtual time and a fake log. */
 import type { ClusterEvent } from "@quorate/core";
 import { expect, test } from "vitest";
 import {
@@ -23,13 +20,16 @@ const NIGHT: HoldRules = {
 /** 21:00 on a Monday. */
 const EVENING = Date.parse("2027-01-04T21:00:00Z");
 
-/** One recipient; what is told is `MINUTE TYPE`, or the sentence of a summary. */
+/**
+ * Simulates one recipient. Each delivery is recorded as `MINUTE TYPE`, or `MINUTE MESSAGE` for a
+ * summary.
+ */
 class Night {
   readonly #hold: HoldRules | undefined;
   readonly #wantsEnds: boolean;
   readonly log: ClusterEvent[] = [];
   readonly told: string[] = [];
-  /** No new entries in the log. */
+  /** While true, summaries cannot be written to the log, as after a loss of quorum. */
   isCut = false;
   #core: DeliveryCore;
   #cursor: Position = { index: 0, ordinal: 0 };
@@ -54,7 +54,7 @@ class Night {
     this.#write({ type, ...about, data: {}, ...more });
   }
 
-  /** Ticks as often as the core asks for it. */
+  /** Advances time, ticking whenever the core requests it. */
   passes(toMinute: number): void {
     const endMs = toMinute * MINUTE;
     for (let wakeMs = this.#core.nextWakeMs(); wakeMs !== null && wakeMs <= endMs;) {
@@ -65,7 +65,7 @@ class Night {
     this.#nowMs = endMs;
   }
 
-  /** Another notifier delivers from here on. */
+  /** Simulates a takeover by another notifier. */
   moves(): void {
     this.#core = this.#begin();
   }
@@ -127,7 +127,7 @@ class Night {
   }
 }
 
-test("in quiet hours only critical events come; the others are told in the morning, once", () => {
+test("delivers only critical events in quiet hours, and one summary in the morning", () => {
   const night = new Night(NIGHT);
   night.happens(30, "node.lost");
   night.happens(90, "node.lost");
@@ -144,7 +144,7 @@ test("in quiet hours only critical events come; the others are told in the morni
   ]);
 });
 
-test("who keeps a list of alerts hears at once that one is over", () => {
+test("sends a resolving event at once to a recipient that tracks open alerts", () => {
   const night = new Night(NIGHT, true);
   night.happens(30, "node.lost");
   night.happens(90, "cluster.problem");
@@ -152,7 +152,7 @@ test("who keeps a list of alerts hears at once that one is over", () => {
   expect(night.told).toEqual(["30 node.lost", "100 node.joined"]);
 });
 
-test("whoever delivers in the morning knows what was held in the night", () => {
+test("keeps held events across takeovers", () => {
   const night = new Night(NIGHT);
   night.happens(90, "node.lost");
   night.moves();
@@ -165,7 +165,7 @@ test("whoever delivers in the morning knows what was held in the night", () => {
   expect(night.told).toEqual(["600 2 events in quiet hours: 1 x node.lost (a), 1 x node.up (a)"]);
 });
 
-test("without a quorum no summary can be written: it is asked for again until it is", () => {
+test("retries writing a summary until quorum returns", () => {
   const night = new Night(NIGHT);
   night.happens(90, "node.lost");
   night.isCut = true;
@@ -176,7 +176,7 @@ test("without a quorum no summary can be written: it is asked for again until it
   expect(night.told).toEqual(["700 1 event in quiet hours: 1 x node.lost (a)"]);
 });
 
-test("what happened before the end and came after the summary is told in another one", () => {
+test("sends a second summary for a held event that arrives after the first summary", () => {
   const night = new Night(NIGHT);
   night.happens(90, "node.lost");
   night.happens(601, "node.up", { atMs: EVENING + 599 * MINUTE });
@@ -187,7 +187,7 @@ test("what happened before the end and came after the summary is told in another
   ]);
 });
 
-test("other rules from here on: what is held is told at once", () => {
+test("sends pending summaries at once when the configuration changes", () => {
   const night = new Night(NIGHT);
   night.happens(90, "node.lost");
   night.passes(100);
@@ -196,7 +196,7 @@ test("other rules from here on: what is held is told at once", () => {
   expect(night.told).toEqual(["100 1 event in quiet hours: 1 x node.lost (a)"]);
 });
 
-test("in a storm the first ones come, critical ones, and one summary for each period", () => {
+test("in an event storm, delivers the first events, critical events and one summary per period", () => {
   const night = new Night({ limit: { events: 2, periodMs: 10 * MINUTE } });
   for (let minute = 0; minute < 9; minute += 1) night.happens(minute, "resource.failed");
   night.happens(9, "fencing.failed", { severity: "critical" });
@@ -206,12 +206,12 @@ test("in a storm the first ones come, critical ones, and one summary for each pe
     "0 resource.failed",
     "1 resource.failed",
     "9 fencing.failed",
-    "10 7 events in a short time: 7 x resource.failed (a)",
+    "10 7 events over the rate limit: 7 x resource.failed (a)",
     "12 node.up",
   ]);
 });
 
-test("what happens again and again comes as one; all else as usual", () => {
+test("summarises repeated events and delivers others as usual", () => {
   const night = new Night({ repeats: { events: 1, periodMs: 10 * MINUTE } });
   for (const minute of [1, 2, 3, 4]) night.happens(minute, "resource.failed", { resource: "web" });
   night.happens(5, "resource.failed", { resource: "db" });
@@ -220,12 +220,12 @@ test("what happens again and again comes as one; all else as usual", () => {
   expect(night.told).toEqual([
     "1 resource.failed",
     "5 resource.failed",
-    "10 3 events again and again: 3 x resource.failed (a web)",
+    "10 3 events held as repeats: 3 x resource.failed (a web)",
     "11 resource.failed",
   ]);
 });
 
-test("a silence holds what it names, until it ends, also earlier than it was to", () => {
+test("holds matching events until a silence ends, even if it ends early", () => {
   const night = new Night();
   const silence = {
     id: "s1",

@@ -1,12 +1,11 @@
 /**
- * Which events a recipient gets at once, and which together with others as one summary: those of
- * quiet hours, of a silence, and of a storm. Pure.
+ * Holds back a recipient's events during quiet hours, silences and event storms, and reports them
+ * later in a summary.
  *
- * A summary is an event as all others, which the log keeps and which is delivered as they are. So
- * what is held follows from the events of the log, read in order: whoever delivers next reads them
- * again, and knows what is still to be told.
+ * A summary is an ordinary event in the log. The set of held events can therefore be rebuilt by
+ * reading the log in order, which a notifier does when it takes over.
  *
- * Invariant: an event that a recipient asks for is delivered, or stands in a summary that is.
+ * Invariant: every wanted event is either delivered or counted in a delivered summary.
  */
 import {
   type ClusterEvent,
@@ -26,22 +25,27 @@ interface Held {
   readonly why: HoldReason;
   readonly untilMs: WallMs;
   readonly gathered: Gathered;
-  /** When this instance read the first of them. */
+  /** When this notifier read the first of the held events. */
   readonly readAtMs: WallMs;
-  /** When a summary was last asked for. */
+  /** When this notifier last tried to publish the summary. */
   askedAtMs: WallMs;
 }
 
-/** By name, which a summary repeats: all events of a period come together. */
+/**
+ * A period in which events are held for one summary. The summary event carries the period's name.
+ */
 type Period = Pick<Held, "why" | "untilMs"> & { readonly name: string };
 
-/** What happened just before the end is committed after it. */
+/** Extra wait after a period ends, because its last events may be committed slightly later. */
 const GRACE_MS = 2_000;
-/** Whoever begins to deliver reads events first, and then that they were told. */
+/**
+ * Minimum wait after reading the first held event. After a takeover, an existing summary may follow
+ * later in the log.
+ */
 const READING_MS = 5_000;
-/** Without quorum no summary can be written. */
+/** Retry interval for publishing a summary, which fails while there is no quorum. */
 const ASK_AGAIN_MS = 30_000;
-/** Numbers of events that are remembered. */
+/** Maximum number of rate-limit counters kept. */
 const COUNTS_MAX = 10_000;
 
 export class Holding {
@@ -59,12 +63,12 @@ export class Holding {
     this.#route = route;
   }
 
-  /** Some of them may have ended early. */
+  /** Replaces the list of silences. Some may have ended early. */
   useSilences(silences: readonly Silence[]): void {
     this.#silences = silences;
   }
 
-  /** Takes the next event that the recipient asks for. True: it is held, and needs no delivery. */
+  /** Processes the next wanted event. Returns true if it is held back and must not be delivered. */
   holds(event: ClusterEvent, nowMs: WallMs): boolean {
     const found = this.#periodOf(event);
     if (found === null) return false;
@@ -76,14 +80,14 @@ export class Holding {
     return true;
   }
 
-  /** A summary for this recipient stands in the log. */
+  /** Drops the held events that a summary in the log already covers. */
   told({ data }: ClusterEvent): void {
     const name = data["period"] ?? "";
     const isTold = this.#held.get(name)?.gathered.isWithin(positionFrom(data["last"] ?? ""));
     if (isTold === true) this.#held.delete(name);
   }
 
-  /** Summaries that are due. */
+  /** Returns the summaries that are due. */
   due(nowMs: WallMs): readonly Alarm[] {
     return [...this.#held].flatMap(([name, held]) => {
       if (nowMs < this.#dueAtMs(name, held)) return [];
@@ -91,7 +95,7 @@ export class Holding {
     });
   }
 
-  /** All summaries, due or not: whoever delivers next may have other rules. */
+  /** Returns all summaries, due or not, because the next notifier may have different rules. */
   flush(nowMs: WallMs): readonly Alarm[] {
     return [...this.#held].map(([name, held]) => this.#summary(name, held, nowMs));
   }
@@ -135,14 +139,17 @@ export class Holding {
     return quietUntil(quiet, localTime, atMs);
   }
 
-  /** Periods begin at fixed times, so that everybody who reads the same events counts the same. */
+  /**
+   * Counts an event. Returns the end of the current period if the limit is exceeded, otherwise
+   * null. Periods start at fixed times, so that every notifier gets the same counts.
+   */
   #overUntil(limit: Limit | undefined, subject: string, atMs: WallMs): WallMs | null {
     if (limit === undefined) return null;
     const { events, periodMs } = limit;
     const endMs = (Math.floor(atMs / periodMs) + 1) * periodMs;
     const key = `${endMs} ${subject}`;
     const count = (this.#counts.get(key) ?? 0) + 1;
-    this.#counts.delete(key); // the newest stand last
+    this.#counts.delete(key); // // re-insert, to keep the map in least-recently-used order
     this.#counts.set(key, count);
     const [oldest] = this.#counts.keys();
     if (this.#counts.size > COUNTS_MAX && oldest !== undefined) this.#counts.delete(oldest);

@@ -1,24 +1,30 @@
 /**
- * The document `recipients` of a cluster: whom its notifiers tell of events. The one that delivers
- * writes it, so that every node can say who gets what. Pure.
+ * The replicated `recipients` document. The active notifier writes it, so that every node can list
+ * the recipients and their filters.
  */
 import type { Route } from "./routing.ts";
 
 export interface ListedRecipient {
-  /** `email`, `webhook`, ... */
+  /** The sink kind, such as `email` or `webhook`. */
   readonly kind: string;
   readonly route: Route;
 }
 
 export const RECIPIENTS_DOCUMENT = "recipients";
 
-/** The same for the same recipients: it is written again only when it changes. */
+/**
+ * Serialises the list deterministically, because the document is rewritten whenever its text
+ * changes.
+ */
 export function recipientsText(recipients: readonly ListedRecipient[]): string {
   const plain = recipients.map(({ kind, route }) => ({ kind, route }));
   return `${JSON.stringify(plain, null, 2)}\n`;
 }
 
-/** `text` null: no notifier has written it yet. What later versions write is passed over. */
+/**
+ * Parses the document; `text` is null if it has not been written yet. Skips entries in an unknown
+ * format, which a later version may write.
+ */
 export function parseRecipients(text: string | null): readonly ListedRecipient[] {
   if (text === null) return [];
   try {

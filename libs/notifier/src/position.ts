@@ -1,7 +1,4 @@
-/**
- * A place in the outbox: an event and all before it. `{ index: 0, ordinal: 0 }` stands before the
- * first event.
- */
+/** A position in the outbox, covering one event and all events before it. */
 import type { ClusterEvent, LogIndex } from "@quorate/core";
 
 export interface Position {
@@ -9,7 +6,7 @@ export interface Position {
   readonly ordinal: number;
 }
 
-/** Before every event: log indexes begin at 1. */
+/** The position before the first event. Log indexes start at 1. */
 export const BEGINNING: Position = { index: 0, ordinal: 0 };
 
 /** Negative when `a` comes before `b`. */
@@ -17,7 +14,7 @@ export function comparePositions(a: Position, b: Position): number {
   return a.index - b.index || a.ordinal - b.ordinal;
 }
 
-/** As `eventPlace` writes it; the beginning for any other text. */
+/** Parses `INDEX.ORDINAL`. Returns `BEGINNING` for any other text. */
 export function positionFrom(place: string): Position {
   const [, index, ordinal] = /^(\d{1,15})\.(\d{1,9})$/.exec(place) ?? [];
   if (index === undefined || ordinal === undefined) return BEGINNING;

@@ -1,24 +1,27 @@
 /**
- * Times of day at which somebody wants to be left alone, in the time of a place, also when clocks
- * change.
+ * Quiet hours: local times of day at which a recipient's events are held back. Handles daylight
+ * saving changes.
  */
 import type { WallMs } from "@quorate/core";
 
 export interface QuietHours {
-  /** Minutes since midnight. `to` before `from`: until the next day; both equal: the whole day. */
+  /**
+   * Minutes since midnight. If `to` is before `from`, the period ends the next day. If they are
+   * equal, it lasts 24 hours.
+   */
   readonly from: number;
   readonly to: number;
-  /** On which they begin; absent: every day. */
+  /** The days on which the period starts. Default: every day. */
   readonly days?: readonly Weekday[] | undefined;
 }
 
 export const WEEKDAYS = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"] as const;
 export type Weekday = (typeof WEEKDAYS)[number];
 
-/** Of the place where the recipient is. */
+/** A time in the recipient's time zone. */
 export interface LocalTime {
   readonly day: Weekday;
-  /** Since midnight. */
+  /** Minutes since midnight. */
   readonly minute: number;
 }
 
@@ -26,10 +29,10 @@ export type LocalClock = (atMs: WallMs) => LocalTime;
 
 const MINUTE_MS = 60_000;
 const DAY_MINUTES = 1_440;
-/** Quiet times that follow each other are one, up to a week of them. */
+/** Maximum number of consecutive quiet periods that are merged (about a week). */
 const JOINED_MAX = 14;
 
-/** Says when the quiet time ends that a moment lies in; null: it lies in none. */
+/** Returns the end of the quiet period that contains `atMs`, or null if there is none. */
 export function quietUntil(
   all: readonly QuietHours[],
   localTime: LocalClock,
@@ -50,7 +53,7 @@ function endOf(hours: QuietHours, localTime: LocalClock, atMs: WallMs): WallMs |
   const begin = Math.floor(atMs / MINUTE_MS) * MINUTE_MS;
   const left = (hours.to - minute + DAY_MINUTES) % DAY_MINUTES || DAY_MINUTES;
   const endMs = begin + left * MINUTE_MS;
-  // Clocks may have changed on the way
+  // // Correct for a daylight saving change during the period.
   const off = (hours.to - localTime(endMs).minute + DAY_MINUTES) % DAY_MINUTES;
   return endMs + (off > DAY_MINUTES / 2 ? off - DAY_MINUTES : off) * MINUTE_MS;
 }

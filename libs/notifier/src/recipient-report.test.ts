@@ -36,7 +36,7 @@ const outbox = [
   event(7, "node.up"),
 ];
 
-test("the last news of each counts, and what it wants after its cursor waits", () => {
+test("takes the state from the latest notifier event and counts wanted events after the cursor", () => {
   const reports = reportRecipients({
     recipients,
     outbox,
@@ -63,10 +63,10 @@ test("the last news of each counts, and what it wants after its cursor waits", (
 });
 
 test.each([
-  { name: "that was taken", outcome: "delivered", place: 1, want: "ok" },
+  { name: "that succeeded", outcome: "delivered", place: 1, want: "ok" },
   { name: "that failed", outcome: "failed", place: 3, want: "failing" },
-  { name: "that failed, and an event was taken since", outcome: "failed", place: 4, want: "ok" },
-])("a test $name: $want", ({ outcome, place, want }) => {
+  { name: "that failed, followed by a successful delivery", outcome: "failed", place: 4, want: "ok" },
+])("after a test $name, the state is $want", ({ outcome, place, want }) => {
   const ended = { recipient: "tickets", outcome, reason: "401" };
   const [report] = reportRecipients({
     recipients,
@@ -79,7 +79,7 @@ test.each([
   expect(report?.state).toBe(want);
 });
 
-test("the list of recipients is read as it was written, without what is none", () => {
+test("round-trips the recipient list and skips invalid entries", () => {
   expect(parseRecipients(recipientsText(recipients))).toEqual(recipients);
   for (const text of [null, "", "[]", "{}", '[{"kind": "email"}]']) {
     expect(parseRecipients(text)).toEqual([]);

@@ -1,6 +1,4 @@
-/**
- * How it goes with each recipient, from what every node has: events, cursors, dead letters. Pure.
- */
+/** Derives each recipient's status from replicated state: events, cursors and dead letters. */
 import type { ClusterEvent, WallMs } from "@quorate/core";
 import type { KeptCursor } from "./first-place.ts";
 import type { ListedRecipient } from "./listed-recipients.ts";
@@ -13,18 +11,18 @@ export interface Known {
   readonly recipients: readonly ListedRecipient[];
   readonly cursors: readonly KeptCursor[];
   readonly outbox: readonly ClusterEvent[];
-  /** Names of those for whom an event was given up, once for each. */
+  /** The recipient name of each dead letter. */
   readonly givenUpFor: readonly string[];
   readonly silences: readonly Silence[];
   readonly nowMs: WallMs;
 }
 
-/** `failing`: it gets nothing now. `ended`: it wants no more events. */
+/** `failing` means that deliveries currently fail, and `ended` that the recipient unsubscribed. */
 export type RecipientState = "ok" | "failing" | "ended";
 
 export interface RecipientReport extends ListedRecipient {
   readonly state: RecipientState;
-  /** Since when, and why; null: it is well. */
+  /** When and why deliveries stopped working, or null if the state is "ok". */
   readonly trouble: { readonly sinceMs: WallMs; readonly reason: string } | null;
   readonly waiting: number;
   readonly deadLetters: number;
@@ -63,7 +61,7 @@ function isTest({ type }: ClusterEvent): boolean {
   return type === "notifier.test-ended";
 }
 
-/** It took the test, or an event after it. */
+/** True if the recipient accepted the test or a later event. */
 function hasPassed(route: Route, test: ClusterEvent, { cursors, outbox }: Known): boolean {
   if (test.data["outcome"] === "delivered") return true;
   const place = placeOf(route, cursors);
@@ -78,7 +76,7 @@ function hasPassed(route: Route, test: ClusterEvent, { cursors, outbox }: Known)
 
 function waitingFor(route: Route, { cursors, outbox }: Known): number {
   const place = placeOf(route, cursors);
-  if (place === null) return 0; // the notifier has not begun with it
+  if (place === null) return 0; // // no cursor yet: delivery has not started
   const later = outbox.filter((event) => comparePositions(positionOf(event), place) > 0);
   return later.filter((event) => wants(route, event)).length;
 }

@@ -1,13 +1,14 @@
 /**
- * One recipient's way through the outbox: reads on while there is room, delivers one event at a
- * time in order, does what retry-policy.ts says about one that was not taken, and commits how far
- * it came. Recipients know nothing of each other, so that one that hangs holds up none.
+ * Delivery state for one recipient. It reads the outbox into a bounded queue, delivers one event at
+ * a time, handles failures according to retry-policy.ts, and commits its cursor. Recipients are
+ * independent, so a hung recipient delays no other. Events held for a summary skip the queue (see
+ * held-events.ts).
  *
- * What comes later, as a summary, passes here: see holding.ts.
- *
- * Invariants: events are delivered in order, but for one that the recipient refuses while it takes
- * the next, and those that it has lost again; the cursor never passes an event that is wanted and
- * neither delivered nor given up; at most `queueMax` events are held.
+ * Invariants:
+ * - Events are delivered in order, except when a rejected event is overtaken or lost events are
+ *   resent.
+ * - The cursor never passes a wanted event that is neither delivered nor dead-lettered.
+ * - At most `queueMax` events are queued.
  */
 import type { ClusterEvent, MonotonicMs, WallMs } from "@quorate/core";
 import {
@@ -35,20 +36,19 @@ import type { DeliveryOutcome } from "./sink.ts";
 
 export interface DeliveryLimits extends RetryLimits {
   /**
-   * When an event waits for so long `notifier.delivery-failing` is raised; a wrong setting raises
-   * it at once.
+   * `notifier.delivery-failing` is raised when an event has waited this long, or at once for a
+   * misconfiguration.
    */
   readonly failingAfterMs: number;
-  /** Events held in memory per recipient. */
+  /** Maximum number of queued events per recipient. */
   readonly queueMax: number;
-  /** Least time between two commits of a cursor. */
+  /** Minimum time between two commits of a cursor. */
   readonly commitIntervalMs: number;
 }
 
 export type RecipientEffect =
   /**
-   * Read the outbox on from the recipient's `position()`, live, until told otherwise; what is read
-   * carries the id.
+   * Subscribes to the outbox from the recipient's `position()`. Each event read carries `followId`.
    */
   | { readonly kind: "follow"; readonly recipient: string; readonly followId: number }
   | { readonly kind: "unfollow"; readonly recipient: string }
@@ -58,9 +58,9 @@ export type RecipientEffect =
       readonly recipient: string;
       readonly deliveryId: number;
       readonly event: ClusterEvent;
-      /** Everything up to here is settled. */
+      /** The position up to which all events are settled. */
       readonly after: Position;
-      /** See Delivery. */
+      /** See `Delivery.next`. */
       readonly next?: readonly ClusterEvent[];
     }
   | CommitEffect
@@ -69,28 +69,28 @@ export type RecipientEffect =
 
 export interface RecipientStatus {
   readonly name: string;
-  /** Everything up to here is settled or was not wanted. */
+  /** All events up to this position are delivered, dead-lettered or unwanted. */
   readonly done: Position;
   readonly waiting: number;
   readonly deadLetters: number;
   readonly failures: number;
-  /** Null when the last delivery worked. */
+  /** Null if the last delivery succeeded. */
   readonly lastError: string | null;
 }
 
 /**
- * Of a copy, which knows itself where it ends: nothing comes twice, and each commit is work for all
- * nodes.
+ * Commit interval for an archive copy. It can be long because a copy detects duplicates itself, and
+ * every commit costs work on all nodes.
  */
 const COPY_COMMIT_MS = 1_000;
-/** Events that a copy may take at once. */
+/** Maximum batch size for an archive copy. */
 const TOGETHER_MAX = 64;
 /**
- * A copy that has just got something gets what follows together: each time is work for all servers
- * that keep it. Nobody waits for news that are worth a warning.
+ * After a delivery to an archive copy, info events are batched for this long, because every write
+ * costs work on all its servers. More severe events are sent at once.
  */
 const COPY_PAUSE_MS = 250;
-/** Alarms repeat it, and must be delivered themselves. */
+/** Limits failure reasons, because alarms quote them and must be deliverable themselves. */
 const REASON_LENGTH_MAX = 512;
 
 export class Recipient {
@@ -100,37 +100,44 @@ export class Recipient {
   readonly #cursor: Cursor;
   readonly #holding: Holding;
   readonly #givenUp = new GivenUp();
-  /** It begins here. Events before are read only where some of them may still have to be told. */
+  /**
+   * Delivery starts after this position. Earlier events are read only to rebuild the held events.
+   */
   #first: Position;
   /** Last event seen in the outbox. */
   #read: Position;
   #done: Position;
   #queue: ClusterEvent[] = [];
-  /** The reading of the outbox that counts; null while the queue is full. */
+  /** Id of the current outbox subscription, or null while reading is paused. */
   #followId: number | null = null;
   #draining = false;
-  /** It wants no more events: they pass. */
+  /** True if the recipient has unsubscribed. Its events are then skipped. */
   #ended = false;
   #deliveryId: number | null = null;
-  /** It has lost events up to here, and has taken none since it said so. */
+  /** The recipient reported losing events up to this position. Reset by the next delivery. */
   #lostUntil: Position | null = null;
   #isLossExpected = false;
-  /** Another event is tried, to see whether it is only the head that is not taken. */
+  /**
+   * True while a later event is tried, to find out whether only the head of the queue is rejected.
+   */
   #isOvertaking = false;
-  /** Which one: its place in the queue. */
+  /** Queue index of the event to try ahead of the head. */
   #overtaker = 1;
-  /** Of the event at the head. */
+  /** Delivery attempts for the event at the head of the queue. */
   #tries = 0;
   #overtaken = 0;
-  /** Failures, and events refused and given up, since the last delivery that worked. */
+  /**
+   * Failed attempts, and refused events that were dead-lettered, since the last successful
+   * delivery.
+   */
   #failures = 0;
   #refused = 0;
-  /** Begin of the first try after that. */
+  /** When the first attempt after the last successful delivery started. */
   #sinceMs: MonotonicMs = 0;
   #retryAtMs: MonotonicMs = 0;
-  /** From then on a new event makes it try again at once. */
+  /** From this time on, a new event triggers an immediate retry. */
   #newsAtMs: MonotonicMs = 0;
-  /** What waits is gathered until then. */
+  /** Queued events are batched until this time. */
   #gathersUntilMs: MonotonicMs = 0;
   #alarmed = false;
   #lastError: string | null = null;
@@ -160,7 +167,7 @@ export class Recipient {
     return this.#read;
   }
 
-  /** Of the same name. What was read already is not asked for again. */
+  /** Replaces the route with one of the same name. Events already read are not filtered again. */
   useRoute(route: Route): void {
     this.#route = route;
     this.#holding.useRoute(route);
@@ -170,14 +177,15 @@ export class Recipient {
     this.#holding.useSilences(silences);
   }
 
-  /** Everything up to here is settled or was not wanted. */
+  /** All events up to this position are delivered, dead-lettered or unwanted. */
   get done(): Position {
     return this.#givenUp.settled(this.#done);
   }
 
   /**
-   * Events of one reading come in outbox order without a gap, and may come again. What a reading
-   * still brings after it was ended is ignored: taking it would leave out what was ignored between.
+   * Processes an event from the outbox. A subscription yields events in order without gaps, but may
+   * repeat them. Late events from a closed subscription are ignored, because accepting them could
+   * skip earlier events that were dropped.
    */
   take(followId: number, event: ClusterEvent, wallMs: WallMs): void {
     if (followId !== this.#followId || comparePositions(positionOf(event), this.#read) <= 0) return;
@@ -191,7 +199,7 @@ export class Recipient {
     } else if (this.#queue.length === 0) this.#done = this.#read;
   }
 
-  /** It asks for the event, and gets it now. */
+  /** True if the recipient wants the event and it is not held for a summary. */
   #isForNow(event: ClusterEvent, wallMs: WallMs): boolean {
     if (!wants(this.#route, event)) return false;
     if (event.type === "notifier.summary") this.#holding.told(event);
@@ -232,17 +240,19 @@ export class Recipient {
     return [...repeated, ...this.#recovered()];
   }
 
-  /** Whether the log keeps an event that was given up. */
+  /** Handles the result of writing a dead letter to the log. */
   recorded(letterId: number, ok: boolean, nowMs: MonotonicMs): void {
     this.#givenUp.recorded(letterId, ok, nowMs);
   }
 
-  /** Others know that it gets nothing, from another instance. */
+  /** Records that another notifier has already reported this recipient as failing. */
   noteAlarm(): void {
     this.#alarmed = true;
   }
 
-  /** It took something else: it is tried again at once, also one that wanted no more events. */
+  /**
+   * Handles a successful test delivery. Retries at once, even if the recipient had unsubscribed.
+   */
   worked(): readonly RecipientEffect[] {
     this.#ended = false;
     this.#retryAtMs = 0;
@@ -254,7 +264,7 @@ export class Recipient {
   }
 
   /**
-   * From now on nothing is begun; what is under way may end, and how far it came is committed at
+   * Stops starting deliveries. A delivery in progress may finish, and the cursor is committed at
    * once.
    */
   drain(): void {
@@ -262,7 +272,7 @@ export class Recipient {
     this.#cursor.hurry();
   }
 
-  /** What can be done now. */
+  /** Returns the effects that are due now. */
   advance(nowMs: MonotonicMs, wallMs: WallMs): readonly RecipientEffect[] {
     const recipient = this.#route.name;
     const { queueMax } = this.#limits;
@@ -296,12 +306,14 @@ export class Recipient {
     return [...effects, ...summaries, ...this.#missAnswer(nowMs), ...commits];
   }
 
-  /** Others deliver from now on, maybe by other rules: what is held is told at once. */
+  /**
+   * Publishes all pending summaries at once, because the next notifier may have different rules.
+   */
   flush(wallMs: WallMs): readonly RecipientEffect[] {
     return this.#holding.flush(wallMs).map(raise);
   }
 
-  /** `aheadMs`: of the wall clock. */
+  /** `aheadMs` is wall-clock time minus monotonic time. */
   nextWakeMs(aheadMs: number): MonotonicMs | null {
     const wakes = [this.#cursor.wakeMs(this.done), this.#givenUp.nextWakeMs()];
     const dueMs = this.#draining ? null : this.#holding.nextDueMs();
@@ -327,7 +339,7 @@ export class Recipient {
     const isOne = this.#route.isCopy !== true || this.#isOvertaking || this.#lostUntil !== null;
     if (isOne) return [];
     const waiting = this.#queue.slice(1, TOGETHER_MAX);
-    // What is brought again has another place
+    // // A redelivered event has a different position, so it ends the batch.
     const end = waiting.findIndex((event) => toldTo(this.#route, event) !== event);
     return end < 0 ? waiting : waiting.slice(0, end);
   }
@@ -340,34 +352,39 @@ export class Recipient {
     return this.#isOvertaking ? 0 : Math.max(this.#retryAtMs, this.#gathersUntilMs);
   }
 
-  /** What waits is too much, or too important, to wait longer. */
+  /** True if the queue holds a full batch or an event above info severity. */
   #isPressing(): boolean {
     const isSerious = this.#queue.some(({ severity }) => severity !== "info");
     return isSerious || this.#queue.length >= TOGETHER_MAX;
   }
 
-  /** Others need not wait until a try is over, which may take minutes. */
+  /**
+   * Raises the failing alarm during a slow delivery attempt, which may take minutes to time out.
+   */
   #missAnswer(nowMs: MonotonicMs): readonly RecipientEffect[] {
     const [event] = this.#queue;
     const isLate = nowMs - this.#sinceMs >= this.#limits.failingAfterMs;
     if (event === undefined || !this.#isUnanswered() || !isLate) return [];
     this.#alarmed = true;
-    const trouble = { event, failures: this.#failures, reason: "it has not answered yet" };
+    const trouble = { event, failures: this.#failures, reason: "no response yet" };
     return [{ kind: "raiseAlarm", alarm: failingAlarm(this.#route, trouble) }];
   }
 
-  /** The first try since the last delivery that worked is under way, and nobody was told of it. */
+  /**
+   * True if a delivery is in progress, none has failed since the last success, and no alarm is
+   * raised.
+   */
   #isUnanswered(): boolean {
     return this.#deliveryId !== null && this.#failures === 0 && !this.#alarmed;
   }
 
   /**
-   * The outbox is read again from there. One that says so twice, and takes nothing between, would
-   * have it read for ever.
+   * Rewinds to resend the events that the recipient lost. A second loss report with no delivery in
+   * between counts as a failure, to avoid an endless loop.
    */
   #goBack(event: ClusterEvent, place: Position, nowMs: MonotonicMs): readonly RecipientEffect[] {
     if (this.#lostUntil !== null || comparePositions(place, this.#done) >= 0) {
-      const reason = "it lacks earlier events, and does not take them";
+      const reason = "the recipient is missing earlier events and does not accept them";
       return this.#failed(event, { kind: "failed", reason }, nowMs);
     }
     this.#lostUntil = this.#done;
@@ -380,7 +397,7 @@ export class Recipient {
     return [];
   }
 
-  /** Nothing is told where only events followed that are not for it. */
+  /** Reports that lost events are being resent, unless the recipient wanted none of them. */
   #tellRepeated(event: ClusterEvent): readonly RecipientEffect[] {
     const lostUntil = this.#lostUntil;
     this.#lostUntil = null;
@@ -388,7 +405,7 @@ export class Recipient {
     return this.#isLossExpected ? [] : [raise(repeatedAlarm(this.#route, event))];
   }
 
-  /** It took an event. */
+  /** Resets the failure state after a successful delivery. */
   #recovered(): readonly RecipientEffect[] {
     const failures = this.#failures;
     const wasAlarmed = this.#alarmed;
@@ -454,7 +471,10 @@ export class Recipient {
     }
   }
 
-  /** Others than the event at the head are not delivered either, as far as it is known. */
+  /**
+   * True if the recipient as a whole appears to be failing, rather than rejecting only the head
+   * event.
+   */
   #isFailing({ kind }: Failure, nextTryAtMs: MonotonicMs): boolean {
     if (this.#overtaken > 0) return false;
     if (kind === "refused") return this.#refused >= REFUSED_MAX;
@@ -468,7 +488,7 @@ export class Recipient {
     this.#beginHead();
   }
 
-  /** Nothing is known of the event at the head. */
+  /** Resets the retry state for a new event at the head of the queue. */
   #beginHead(): void {
     this.#tries = 0;
     this.#overtaken = 0;
@@ -477,7 +497,9 @@ export class Recipient {
     this.#newsAtMs = 0;
   }
 
-  /** The head is tried again soon, which shows whether it is to blame. */
+  /**
+   * Removes the event that overtook the head, and retries the head soon to see if it still fails.
+   */
   #passOvertaker(nowMs: MonotonicMs): void {
     this.#queue.splice(this.#overtaker, 1);
     this.#overtaken += 1;

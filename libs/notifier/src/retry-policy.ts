@@ -1,11 +1,11 @@
 /**
- * What follows when an event was not delivered. Pure.
+ * Decides what happens after a failed delivery.
  *
- * One event that a recipient does not take must not keep others from it, and a recipient that takes
- * nothing must not use up all events. Whether it is the event or the recipient shows when another
- * event is tried right after it.
+ * One rejected event must not block the others, and a recipient that rejects everything must not
+ * turn all events into dead letters. Trying the next event shows whether the event or the recipient
+ * is at fault.
  *
- * Source: RFC 5321, 4.2.1 (what is refused for good is not sent again); Standard Webhooks 1.0,
+ * Source: RFC 5321, 4.2.1 (do not retry after a permanent failure); Standard Webhooks 1.0,
  * "Delivery success and failure" (Retry-After, 410).
  */
 import type { DeliveryOutcome } from "./sink.ts";
@@ -16,18 +16,18 @@ export type Failure = Extract<
 >;
 
 export interface RetryLimits {
-  /** Pause after the first failure of an event; doubled after each further one, up to `max`. */
+  /** Delay after an event's first failure. It doubles after each further failure, up to `max`. */
   readonly retryMs: { readonly first: number; readonly max: number };
-  /** Tries after which an event is given up that was not refused; null: never. */
+  /** Number of failed attempts after which an event is dead-lettered. Null means no limit. */
   readonly deadLetterAfter: number | null;
 }
 
 export interface SoFar {
-  /** Tries of this event, with the one that is judged. */
+  /** Attempts for this event, including the one that just failed. */
   readonly tries: number;
-  /** Later events that the recipient took since it was first tried. */
+  /** Number of later events that the recipient accepted since this event was first tried. */
   readonly overtaken: number;
-  /** Events that were refused and given up since the recipient last took one. */
+  /** Number of events refused and dead-lettered since the last successful delivery. */
   readonly refused: number;
 }
 
@@ -35,24 +35,26 @@ export type Verdict =
   | {
       readonly kind: "again";
       readonly waitMs: number;
-      /** With a new event it is tried again so soon. */
+      /** The wait that applies instead if a new event arrives. */
       readonly newsWaitMs: number;
-      /** The next event is tried right now. */
+      /** True if the next queued event should be tried immediately. */
       readonly mayOvertake: boolean;
     }
   | { readonly kind: "deadLetter" }
-  /** No more events for this recipient. */
+  /** Stop delivering to this recipient. */
   | { readonly kind: "end" };
 
-/** Events that may be refused in a row before it looks as if everything were. */
+/** After this many consecutive refusals, the recipient is assumed to refuse everything. */
 export const REFUSED_MAX = 2;
 
-/** About a minute of tries. */
+/** Attempts before a later event may overtake, which takes about a minute. */
 const OVERTAKEN_AFTER = 8;
 const OVERTAKEN_MAX = 3;
-/** Thousands of wrong logins a day would lock an account. */
+/**
+ * Maximum backoff for misconfigurations and refusals. Frequent failed logins could lock an account.
+ */
 const SLOW_MS_MAX = 3_600_000;
-/** A date far ahead must not silence a recipient for ever. */
+/** Caps Retry-After, so that a date far in the future cannot suspend delivery indefinitely. */
 const RETRY_AFTER_MS_MAX = 86_400_000;
 
 export function verdictOn(failure: Failure, soFar: SoFar, limits: RetryLimits): Verdict {

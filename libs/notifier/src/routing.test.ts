@@ -26,7 +26,7 @@ test.each([
   { severityMin: "warning", severity: "info", want: false },
   { severityMin: "error", severity: "critical", want: true },
 ] as const)(
-  "a sink from $severityMin on and an event of $severity: $want",
+  "with severityMin $severityMin, an event of severity $severity is wanted: $want",
   ({ severityMin, severity, want }) => {
     expect(wants({ name: "s", match: ["cib.*", "node.*"], severityMin }, event(severity))).toBe(
       want,
@@ -38,7 +38,7 @@ test.each([
   { recipient: "ops", types: "cib.changed node.lost", want: true },
   { recipient: "ops", types: "cib.changed", want: false },
   { recipient: "hook", types: "node.lost", want: false },
-])("ops asks for node.*, and $recipient will not get $types: $want", ({ want, ...data }) => {
+])("ops (node.*) is notified that $recipient missed $types: $want", ({ want, ...data }) => {
   const dropped = { ...event("error"), type: "notifier.events-dropped", data };
   expect(wants({ name: "ops", match: ["node.*"], severityMin: "critical" }, dropped)).toBe(want);
 });
@@ -51,13 +51,13 @@ test.each([
   { resources: ["web"], about: { resource: "ip", group: "web" }, want: true },
   { resources: ["web"], about: { resource: "db" }, want: false },
   { nodes: ["node1"], resources: ["web"], about: { node: "node1", resource: "db" }, want: false },
-])("one that asks for $nodes $resources and an event about $about: $want", (row) => {
+])("the filter $nodes $resources matches an event about $about: $want", (row) => {
   const { about, want, ...filter } = row;
   const route = { name: "ops", match: ["*"], severityMin: "info", ...filter } as const;
   expect(wants(route, { ...event("error"), ...about })).toBe(want);
 });
 
-test("what is meant for one recipient goes to it alone, whatever it asks for, and to the copy", () => {
+test("sends an addressed event only to its recipient, regardless of filters, and to the copy", () => {
   const summary = { ...event("info"), type: "notifier.summary", data: { recipient: "ops" } };
   const route = { match: ["fencing.*"], severityMin: "critical" } as const;
   expect(wants({ ...route, name: "ops" }, summary)).toBe(true);

@@ -1,41 +1,49 @@
-/** Which recipient is notified of which event. */
+/** Decides which events each recipient gets. */
 import { type ClusterEvent, EVENT_SEVERITIES, type EventSeverity } from "@quorate/core";
 import type { HoldRules } from "./hold-rules.ts";
 import { endedBy } from "./trouble.ts";
 
 export interface Route {
-  /** Also the name of its cursor. */
+  /** The recipient's name, which is also the name of its cursor. */
   readonly name: string;
   /**
-   * The sink that it belongs to with others. They share a cursor of that name, which is where the
-   * last of them is.
+   * The sink's name, if it has several recipients. A cursor of that name follows the slowest one.
    */
   readonly sink?: string;
-  /** Its name while it had company in its sink. */
+  /** The name that this recipient would have if its sink had several recipients. */
   readonly alias?: string;
-  /** Event types; `*` stands for any text, also an empty one: `node.*`, `*.failed`, `*`. */
+  /**
+   * Event type patterns, such as `node.*`, `*.failed` or `*`. A `*` matches any text, even empty.
+   */
   readonly match: readonly string[];
   readonly severityMin: EventSeverity;
-  /** Only events about such nodes, with the same `*`. If absent, whatever they are about. */
+  /** Node name patterns. If set, only events about a matching node are delivered. */
   readonly nodes?: readonly string[];
-  /** Only events about such resources, and those that belong to such a group or clone. */
+  /**
+   * Resource patterns. If set, only events about a matching resource, group or clone are delivered.
+   */
   readonly resources?: readonly string[];
-  /** Which of them come later, as one. */
+  /** Rules for holding events back for a summary. */
   readonly hold?: HoldRules;
-  /** It keeps all events, also those that are meant for one recipient. */
+  /** True for an archive copy, which gets all events, even those addressed to one recipient. */
   readonly isCopy?: true;
-  /** Also events which end a trouble that it was told of. */
+  /** If true, the recipient also gets the events that resolve the alerts it subscribes to. */
   readonly wantsEnds?: boolean;
 }
 
-/** Meant for the recipient in their fact `recipient`, whatever it asks for. */
+/**
+ * Event types that go only to the recipient named in `data.recipient`, regardless of its filters.
+ */
 const ADDRESSED: ReadonlySet<string> = new Set([
   "notifier.summary",
   "notifier.test",
   "notifier.redelivery",
 ]);
 
-/** Tests are tried at once, beside all that waits. The others are for who asks. */
+/**
+ * Event types that bypass the delivery queues. Tests are delivered directly, and the other types
+ * are only for clients that follow the event stream.
+ */
 const OUTSIDE: ReadonlySet<string> = new Set([
   "notifier.test",
   "notifier.test-ended",
@@ -50,7 +58,10 @@ export function wants(route: Route, event: ClusterEvent): boolean {
   return route.wantsEnds === true && endedBy(event).some((begun) => isAsked(route, begun));
 }
 
-/** An alert would stay open for ever if its end came as part of a summary. */
+/**
+ * True if the event resolves an alert that the recipient tracks. Such events are never held,
+ * because a summary would leave the alert open forever.
+ */
 export function isEndFor({ wantsEnds }: Route, event: ClusterEvent): boolean {
   return wantsEnds === true && endedBy(event).length > 0;
 }
@@ -69,7 +80,10 @@ function isAsked(route: Route, { type, severity, node, resource, group }: Cluste
   );
 }
 
-/** What the recipient is told: the event, or the one of before that it brings again. */
+/**
+ * Returns the event to deliver: the original for a redelivery to this recipient, else `event`
+ * itself.
+ */
 export function toldTo(route: Route, event: ClusterEvent): ClusterEvent {
   return isMeant(route, event) ? (event.original ?? event) : event;
 }
@@ -78,12 +92,15 @@ function isMeant(route: Route, { data }: ClusterEvent): boolean {
   return isNamed(route, data["recipient"] ?? "");
 }
 
-/** By its name, by the one that it had, or by that of its sink. */
+/** True if `text` is the recipient's name, its alias or the name of its sink. */
 export function isNamed({ name, alias, sink }: Route, text: string): boolean {
   return [name, alias, sink].includes(text);
 }
 
-/** That it will not get events which it wants is news for it, whatever else it asks for. */
+/**
+ * True if the event reports that events wanted by this recipient were dropped. It is delivered
+ * regardless of the recipient's other filters.
+ */
 function hasMissed({ name, match }: Route, { type, data }: ClusterEvent): boolean {
   if (type !== "notifier.events-dropped" || data["recipient"] !== name) return false;
   const types = (data["types"] ?? "").split(" ");

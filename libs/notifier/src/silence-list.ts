@@ -1,6 +1,6 @@
 /**
- * The document `silences` of a cluster. Those that are over stay in it for a while: whoever
- * delivers next must know what they held back, until it was told. Pure.
+ * The replicated `silences` document. Expired silences stay in it for a day, because a notifier
+ * that takes over needs them to summarise the events they held back.
  */
 import type { WallMs } from "@quorate/core";
 import type { Silence } from "./silence.ts";
@@ -9,7 +9,7 @@ export const SILENCES_DOCUMENT = "silences";
 export const SILENCES_MAX = 200;
 const KEPT_MS = 86_400_000;
 
-/** `text` null: there are none. What cannot be read silences nobody. */
+/** Returns an empty list if the document is missing (`text` is null) or unreadable. */
 export function parseSilences(text: string | null): readonly Silence[] {
   if (text === null) return [];
   try {
@@ -28,7 +28,9 @@ export function inForce({ fromMs, untilMs }: Silence, nowMs: WallMs): boolean {
   return fromMs <= nowMs && nowMs < untilMs;
 }
 
-/** One of the same recipients about the same events goes on, with the new end. */
+/**
+ * Adds a silence. If an active one has the same recipients and filters, updates that one instead.
+ */
 export function withSilence(
   silences: readonly Silence[],
   added: Silence,
@@ -43,7 +45,7 @@ export function withSilence(
   return kept.map((one) => (one === present ? { ...added, id, fromMs } : one));
 }
 
-/** Those that are meant end now. */
+/** Ends the active silences that match `isMeant` at `nowMs`. */
 export function endSilences(
   silences: readonly Silence[],
   isMeant: (silence: Silence) => boolean,

@@ -1,14 +1,17 @@
-/** Somebody works on something, and does not want to hear of it until then. */
+/** Suppresses notifications for a period, for example during maintenance. */
 import type { ClusterEvent, WallMs } from "@quorate/core";
 import { type Route, matchesAny } from "./routing.ts";
 
 export interface Silence {
   readonly id: string;
-  /** Recipients, or whole sinks, with `*` for any text. */
+  /** Patterns for recipient or sink names. A `*` matches any text. */
   readonly recipients: readonly string[];
   readonly fromMs: WallMs;
   readonly untilMs: WallMs;
-  /** Only events of such types, about such nodes, and such resources or groups. If absent, all. */
+  /**
+   * Optional filters by event type, node, and resource or group. An absent filter matches all
+   * events.
+   */
   readonly types?: readonly string[];
   readonly nodes?: readonly string[];
   readonly resources?: readonly string[];
@@ -16,7 +19,7 @@ export interface Silence {
   readonly by: string;
 }
 
-/** Of several that hold an event, the one that lasts longest; null: it is to be told. */
+/** Returns the matching silence that ends last, or null if the event is not silenced. */
 export function silenceOf(
   silences: readonly Silence[],
   route: Pick<Route, "name" | "sink" | "isCopy">,
@@ -37,7 +40,7 @@ export function silenceOf(
   return matching.toSorted((a, b) => b.untilMs - a.untilMs)[0] ?? null;
 }
 
-/** It is for this recipient, whatever events it names. */
+/** True if the silence applies to this recipient, ignoring its event filters. */
 export function isSilencing(
   { recipients }: Silence,
   { name, sink, isCopy }: Pick<Route, "name" | "sink" | "isCopy">,

@@ -1,14 +1,14 @@
 /**
- * How one recipient is notified of events. The kinds that come with Quorate and modules of users
- * look the same to the notifier. When and how often something is tried again: retry-policy.ts.
+ * Delivers events to one recipient. Built-in sinks and user modules both implement this interface.
+ * See retry-policy.ts for retries.
  */
 import type { ClusterEvent } from "@quorate/core";
 import type { Position } from "./position.ts";
 
 export interface EventSink {
   /**
-   * Called for one event at a time, and again with the same one until that is settled. What it
-   * throws counts as `failed`.
+   * Called with one event at a time, and again with the same event until it is delivered or given
+   * up. An exception counts as `failed`.
    */
   deliver(delivery: Delivery): Promise<DeliveryOutcome>;
   close?(): void | Promise<void>;
@@ -16,37 +16,40 @@ export interface EventSink {
 
 export interface Delivery {
   readonly event: ClusterEvent;
-  /** The same at every try, so that the recipient can tell a repetition. */
+  /** The same on every attempt, so that the recipient can detect duplicates. */
   readonly id: string;
-  /** Everything up to here is settled for this recipient. Default: nothing is. */
+  /** The position up to which this recipient's events are settled. Default: the beginning. */
   readonly after?: Position;
-  /** Those that wait behind it. Only a copy is told, which may take some of them along, in order. */
+  /**
+   * The events queued behind this one. Set only for an archive copy, which may accept a prefix of
+   * them in the same delivery.
+   */
   readonly next?: readonly ClusterEvent[];
 }
 
-/** Reasons are for people, and hold no secret. */
+/** A `reason` is shown to users and must not contain secrets. */
 export type DeliveryOutcome =
-  /** `more`: so many of `next` too. Default: none. */
+  /** `more` is the number of events from `next` that were also delivered. Default 0. */
   | { readonly kind: "delivered"; readonly more?: number }
   /**
-   * It has lost what it once took: delivery goes on from the event that follows this place.
-   * `isExpected`: a planned change emptied it, so no alarm is raised.
+   * The recipient lost events that it had accepted, so delivery resumes after position `after`.
+   * `isExpected` means that a planned change emptied it, so no alarm is raised.
    */
   | { readonly kind: "behind"; readonly after: Position; readonly isExpected?: true }
-  /** It is switched off on purpose: events pass, and nobody is told. */
+  /** The recipient is deliberately disabled. The event is skipped without an alarm. */
   | { readonly kind: "off"; readonly reason: string }
-  /** Not now. */
+  /** A temporary failure. */
   | {
       readonly kind: "failed";
       readonly reason: string;
-      /** The recipient said when. */
+      /** The retry delay requested by the recipient. */
       readonly retryAfterMs?: number;
-      /** The recipient looked at this event: another one may fare better. */
+      /** True if the failure may be specific to this event, so that another event could succeed. */
       readonly isOfEvent?: true;
     }
-  /** Nothing gets through until somebody changes a setting, here or there. */
+  /** No delivery can succeed until a setting is fixed, in Quorate or at the recipient. */
   | { readonly kind: "misconfigured"; readonly reason: string }
-  /** The recipient will never take this event, but may take others. */
+  /** The recipient permanently rejects this event, but may accept others. */
   | { readonly kind: "refused"; readonly reason: string }
-  /** The recipient wants no more events. */
+  /** The recipient has unsubscribed. */
   | { readonly kind: "gone"; readonly reason: string };

@@ -1,5 +1,5 @@
 /**
- * Several events told as one: how many there were of what, since when, and how bad the worst was.
+ * Builds a summary event from held events: counts per kind, the time span and the highest severity.
  */
 import {
   type ClusterEvent,
@@ -16,17 +16,17 @@ export type HoldReason = "quiet hours" | "silence" | "limit" | "repeats";
 
 interface Line {
   count: number;
-  /** Of the last one. */
+  /** The message of the latest event of this kind. */
   message: string;
 }
 
 const SEEN: Readonly<Record<HoldReason, string>> = {
   "quiet hours": "in quiet hours",
   silence: "during a silence",
-  limit: "in a short time",
-  repeats: "again and again",
+  limit: "over the rate limit",
+  repeats: "held as repeats",
 };
-/** Kinds that are named, each with one message; the others are counted. */
+/** Maximum number of event kinds listed with a message. Further kinds are only counted. */
 const LINES_MAX = 20;
 const MESSAGE_MAX = 200;
 const NAMED_MAX = 3;
@@ -56,7 +56,7 @@ export class Gathered {
     else this.#others += 1;
   }
 
-  /** None of them comes after that place in the log. */
+  /** True if no collected event comes after the given log position. */
   isWithin(place: Position): boolean {
     return this.#last === null || comparePositions(this.#last, place) <= 0;
   }

@@ -20,7 +20,7 @@ function told(given: Given): string {
   return [...new Set(texts)].join(", ") || "-";
 }
 
-test("a failover is one trouble, from the loss of the node until it is back", () => {
+test("treats a failover as one alert, from the loss of the node until it rejoins", () => {
   const node = "node2";
   const story = [
     { type: "node.lost", node },
@@ -47,37 +47,37 @@ test.each<{ name: string; given: Given; want: string }>([
     want: "web/resource.failed//db on",
   },
   {
-    name: "its start elsewhere",
+    name: "a recovery on another node",
     given: { type: "resource.started", node: "b", resource: "db", incident: "7.0" },
     want: "web/resource.failed//db over",
   },
   {
-    name: "a start like any other",
+    name: "a routine start",
     given: { type: "resource.started", node: "b", resource: "db" },
     want: "-",
   },
   { name: "a change", given: { type: "cib.changed" }, want: "-" },
   {
-    name: "a problem of a kind",
+    name: "a cluster problem",
     given: { type: "cluster.problem", node: "a", data: { problem: "disk" } },
     want: "web/cluster.problem/a//disk on",
   },
   {
-    name: "an alarm of a script",
+    name: "a custom alert",
     given: { type: "storage.disk-full", node: "a" },
     want: "web/storage.disk-full/a on",
   },
   {
-    name: "its end",
+    name: "the end of a custom alert",
     given: { type: "storage.disk-full", node: "a", severity: "info" },
     want: "web/storage.disk-full/a over",
   },
   {
-    name: "a test, which is to be seen each time",
+    name: "a test, which is always a new alert",
     given: { type: "notifier.test", data: { recipient: "ops" } },
     want: "web/notifier.test///7.0 on",
   },
-  { name: "a name that objects have", given: { type: "constructor" }, want: "web/constructor on" },
+  { name: "a type named like an Object property", given: { type: "constructor" }, want: "web/constructor on" },
 ])("$name: $want", ({ given, want }) => expect(told(given)).toBe(want));
 
 test.each<{ given: Given; want: string[] }>([
@@ -90,12 +90,12 @@ test.each<{ given: Given; want: string[] }>([
   { given: { type: "a.b", severity: "critical" }, want: ["critical"] },
   { given: { type: "a.b", severity: "info" }, want: ["warning", "error", "critical"] },
   { given: { type: "fencing.succeeded", data: { action: "on" } }, want: [] },
-])("an end resolves every severity that the alert can have: $given.type", ({ given, want }) => {
+])("resolves every severity that the alert can have: $given.type", ({ given, want }) => {
   expect(troublesOf(event(given), "web").map(({ severity }) => severity)).toEqual(want);
 });
 
 test.each(["cluster.problem-ended", "fencing.succeeded", "node.joined"])(
-  "a recipient of critical alerts gets %s, which may end one",
+  "a recipient of critical alerts gets %s, which may resolve one",
   (type) => {
     const route = {
       name: "pager",
@@ -107,7 +107,7 @@ test.each(["cluster.problem-ended", "fencing.succeeded", "node.joined"])(
   },
 );
 
-test("an end is news for whoever asked for the beginning, or for what came between", () => {
+test("sends a resolving event to recipients of the events that opened or updated the alert", () => {
   const types = endedBy(event({ type: "node.joined", node: "a" })).map(({ type }) => type);
   expect(types).toEqual(expect.arrayContaining(["node.lost", "fencing.failed"]));
   expect(endedBy(event({ type: "node.lost" }))).toEqual([]);

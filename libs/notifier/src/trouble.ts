@@ -1,6 +1,6 @@
 /**
- * Which events tell of something that lasts, and which tell that it is over: for services that keep
- * a list of alerts, such as PagerDuty and Alertmanager. Pure.
+ * Maps events to the alerts that they open or resolve, for services that track open alerts, such as
+ * PagerDuty and Alertmanager.
  */
 import {
   type ClusterEvent,
@@ -11,9 +11,9 @@ import {
 } from "@quorate/core";
 
 export interface Trouble {
-  /** The same in every event about it, and short. */
+  /** A short deduplication key, the same for every event about this alert. */
   readonly key: string;
-  /** Type of the event with which it begins. */
+  /** The type of the event that opens the alert. */
   readonly name: string;
   /** Alertmanager identifies an alert by its labels, so each severity is an alert of its own. */
   readonly severity: EventSeverity;
@@ -46,41 +46,45 @@ const ENDS: ReadonlyMap<string, readonly string[]> = new Map([
   ["notifier.delivery-recovered", ["notifier.delivery-failing"]],
 ]);
 
-/** The severities of an alarm that a script raises. */
+/** The severities that a custom alert, raised by a script, can have. */
 const ALARM_SEVERITIES: readonly EventSeverity[] = ["warning", "error", "critical"];
 
-/** Most of them are no answer to a failure: those that are belong to its incident. */
+/** These events resolve an alert only if they belong to an incident. Most are routine. */
 const ENDS_INCIDENT: ReadonlySet<string> = new Set([
   "resource.started",
   "resource.promoted",
   "resource.migrated",
 ]);
 
-/** A resource that fails here may start there. */
+/**
+ * Alerts whose key omits the node, because a resource that fails on one node may recover on
+ * another.
+ */
 const ANYWHERE: ReadonlySet<string> = new Set(["resource.failed", "transition.failed"]);
 
-/** What tells several troubles of one kind from each other. */
+/** The data field that distinguishes several alerts of the same type. */
 const FACTS: ReadonlyMap<string, string> = new Map([
   ["cluster.problem", "problem"],
   ["notifier.delivery-failing", "recipient"],
 ]);
 
-/** Each is news of its own. */
+/** Event types for which every event is a separate alert. */
 const ONCE: ReadonlySet<string> = new Set(["notifier.summary", "notifier.test"]);
 
-/** PagerDuty takes 255 characters. */
+/** PagerDuty allows at most 255 characters. */
 const KEY_LENGTH_MAX = 250;
 
 /**
- * The alerts that an event opens, updates or resolves. An alarm of a script is resolved by one of
- * the same type with the severity `info`.
+ * Returns the alerts that an event opens, updates or resolves. A custom alert is resolved by an
+ * event of the same type with severity `info`.
  */
 export function troublesOf(event: ClusterEvent, cluster: string): readonly Trouble[] {
   const { type, severity, data } = event;
   if (isNoAlert(event)) return [];
   const isOver = ENDS.has(type) || (usualSeverity(type) === null && severity === "info");
   return (ENDS.get(type) ?? [GOES_ON.get(type) ?? type]).flatMap((name) => {
-    // A test of the notifier is to be seen
+    // // Info events open no alert, except for notifier events such as tests, which must be
+    // visible.
     if (usualSeverity(name) === "info" && !type.startsWith("notifier.")) return [];
     const node = ANYWHERE.has(name) ? null : event.node;
     const resource = name === "node.lost" ? null : event.resource;
@@ -88,7 +92,7 @@ export function troublesOf(event: ClusterEvent, cluster: string): readonly Troub
     const path = [cluster, name, node ?? "", resource ?? "", fact].join("/").replace(/\/+$/, "");
     const key = path.slice(0, KEY_LENGTH_MAX);
     const possible = severitiesOf(name);
-    // An end does not say how severe the trouble has been
+    // // A resolving event does not know the alert's severity, so it resolves every possible one.
     const severities = !isOver && possible.includes(severity) ? [severity] : possible;
     return severities.map((one) => ({ key, name, severity: one, node, resource, isOver }));
   });
@@ -96,14 +100,14 @@ export function troublesOf(event: ClusterEvent, cluster: string): readonly Troub
 
 function isNoAlert({ type, incident, data }: ClusterEvent): boolean {
   if (ENDS_INCIDENT.has(type)) return incident === undefined;
-  // Switching a node on neither loses it nor fences it
+  // // Powering a node on neither opens nor resolves an alert.
   if (type === "fencing.started" || type === "fencing.succeeded") return data["action"] === "on";
   return type === "group.failover-completed";
 }
 
 /**
- * With these events began, or went on, what this one ends: whoever asked for one of them wants to
- * know that it is over. Empty: it ends nothing.
+ * Returns sample events of every type and severity that can open or update the alerts that `event`
+ * resolves. A recipient that wants any of them also wants `event`.
  */
 export function endedBy(event: ClusterEvent): readonly ClusterEvent[] {
   const names = ENDS.get(event.type) ?? [];
@@ -120,7 +124,7 @@ function severitiesOf(name: string): readonly EventSeverity[] {
   return usual === null ? ALARM_SEVERITIES : [usual];
 }
 
-/** Null: others raise it. */
+/** Returns the catalogue's severity for an event type, or null for a custom type. */
 function usualSeverity(type: string): EventSeverity | null {
   const known: Readonly<Record<string, { readonly severity: EventSeverity }>> = EVENT_CATALOGUE;
   return Object.hasOwn(known, type) ? (known[type]?.severity ?? null) : null;

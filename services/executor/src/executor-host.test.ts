@@ -14,7 +14,7 @@ import { settled } from "./agents/agent-run.ts";
 import { hostExecutor } from "./executor-host.ts";
 import { reap } from "./agents/leftover.ts";
 
-test("a burst of commands is no hang, however long each takes to start: progress is told after each", async () => {
+test("reports progress after each command, so that a burst is not mistaken for a hang", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-loop-"));
   const store = openStore(join(folder, "store"));
   const trace: string[] = [];
@@ -84,7 +84,7 @@ test("a burst of commands is no hang, however long each takes to start: progress
   rmSync(folder, { recursive: true });
 });
 
-test("a start that waited for the disk is not begun when quorum was lost meanwhile, a stop is", async () => {
+test("cancels a start, but not a stop, if quorum is lost during the disk write", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-loop-"));
   const store = openStore(join(folder, "store"));
   const begun: string[] = [];
@@ -150,7 +150,7 @@ test("a start that waited for the disk is not begun when quorum was lost meanwhi
   rmSync(folder, { recursive: true });
 });
 
-/** Milliseconds of the processor, which a busy machine does not change. */
+/** Measures CPU time in milliseconds, which does not depend on the machine's load. */
 async function cost(work: () => Promise<void>): Promise<number> {
   const before = process.cpuUsage();
   await work();
@@ -158,7 +158,7 @@ async function cost(work: () => Promise<void>): Promise<number> {
   return (user + system) / 1_000;
 }
 
-test("after a restart one look at the processes tells for all resources whether an agent is left", async () => {
+test("scans the process list only once for all leftover agents after a restart", async () => {
   const agent = { class: "ocf", provider: "p", type: "t" };
   const leftovers = Array.from(
     { length: 200 },

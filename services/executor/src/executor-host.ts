@@ -1,4 +1,4 @@
-/** The loop of the executor (@quorate/executor) on real processes and a real disk. */
+/** Runs the executor loop (@quorate/executor) with real processes and a real disk. */
 import {
   type ExecutorCore,
   ExecutorLoop,
@@ -28,11 +28,11 @@ export interface HostParts extends Pick<ExecutorPorts, "report" | "result" | "pr
 export interface ExecutorHost {
   readonly loop: ExecutorLoop;
   /**
-   * Waits for the agents that run, so that their results are written down; not longer than
-   * `withinMs`. What goes on is found again after the next start.
+   * Waits up to `withinMs` for running agents, so that their results are stored. Agents that take
+   * longer are reaped after the next start.
    */
   settle(withinMs: number): Promise<void>;
-  /** The store may be closed then. */
+  /** Stops the loop. The store may be closed afterwards. */
   stop(): Promise<void>;
 }
 
@@ -66,7 +66,7 @@ function storeChange({ key, value }: StoredRecord): StoreChange {
   return value === null ? { remove: key } : { put: key, value: Buffer.from(value, "utf8") };
 }
 
-/** Everything the store holds, as the core reads it. */
+/** Returns all records in the store, in the form that the core expects. */
 export function storedRecords(store: Store): StoredRecord[] {
   return Array.from(store.range(""), ([key, value]) => ({
     key,

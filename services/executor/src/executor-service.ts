@@ -1,5 +1,5 @@
 /**
- * gRPC for this node's own services: submit a request, watch results. Source:
+ * The executor's gRPC API for local services: submit a request and watch results. Source:
  * proto/quorate/executor/v1/executor_service.proto.
  */
 import type { ExecutorReply, ExecutorRequest, OperationResult } from "@quorate/executor";
@@ -22,9 +22,11 @@ import {
 
 export interface ExecutorRpc {
   readonly implementation: RpcService["implementation"];
-  /** Tells everybody who watches. */
+  /** Sends a result to all watchers. */
   publish(result: OperationResult): void;
-  /** Sends away everybody who watches: nobody goes by himself, and a stop would wait for them. */
+  /**
+   * Closes all watch streams. Clients never close them, so shutdown would otherwise wait for them.
+   */
   end(): void;
 }
 

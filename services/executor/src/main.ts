@@ -1,5 +1,6 @@
 /**
- * Executor: runs the resource agents of this node. Read next: service.ts, then @quorate/executor.
+ * Entry point of the executor, which runs this node's resource agents. See service.ts, then
+ * @quorate/executor.
  */
 import { runUntilSignal, startService, systemClock } from "@quorate/runtime";
 import { createExecutor } from "./service.ts";
@@ -16,7 +17,7 @@ await runUntilSignal({
   take: (plan) => executor.useNetwork(plan.config),
   stop: [
     ["stop intake", () => executor.stopIntake()], // no new commands, no more monitors
-    ["settle agents", () => executor.settle()], // an agent that was started gets its result written down
-    ["close", () => executor.close()], // bus and store last; resources go on running
+    ["settle agents", () => executor.settle()], // // store the results of running agents
+    ["close", () => executor.close()], // // close the bus and the store; resources keep running
   ],
 });

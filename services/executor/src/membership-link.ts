@@ -1,7 +1,4 @@
-/**
- * This node's membership service: says whether there is connected quorum, and hears that the
- * executor makes progress.
- */
+/** Client of the local membership service. Receives quorum updates and sends progress reports. */
 import { reasonOf } from "@quorate/core";
 import {
   type LifeSigns,
@@ -20,8 +17,8 @@ import {
 
 export interface MembershipLink {
   /**
-   * Called by the loop for each thing it has done; passed on each 500 ms. A loop that hangs is so
-   * seen by the whole cluster.
+   * Called after each loop step, and forwarded at most every 500 ms. This lets the cluster detect a
+   * hung executor.
    */
   progress(diskWaitMs: number): void;
   close(): void;
@@ -40,7 +37,7 @@ export function followMembership({
 }: {
   run: string;
   log: Logger;
-  /** Of a membership in the same process; null: it is told by gRPC. */
+  /** Shared counters if membership runs in the same process, or null to report over gRPC. */
   signs: LifeSigns | null;
   onQuorum: (connected: boolean) => void;
   onState: (open: boolean) => void;
@@ -68,7 +65,7 @@ export function followMembership({
       if (signs !== null) return signs.give("executor", diskWaitMs);
       const request = { part: partToProto("executor"), diskWaitMs };
       unaryCall(client, "reportProgress", request, CALL_TIMEOUT_MS).catch((error: unknown) => {
-        log.debug({ why: reasonOf(error) }, "membership did not take the progress report");
+        log.debug({ why: reasonOf(error) }, "could not report progress to membership");
       });
     },
     close() {

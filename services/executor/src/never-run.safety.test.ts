@@ -1,6 +1,5 @@
 /**
- * An agent that cannot be run says nothing of its resource, and its node is not to be fenced for
- * it.
+ * An agent that cannot be run says nothing about its resource, and must not get its node fenced.
  */
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -64,57 +63,57 @@ async function outcome(given: Case): Promise<RunOutcome> {
   ).outcome;
 }
 
-/** A name, a `=` and a final NUL go with the value: 131072 bytes in all, and no more. */
+/** The kernel allows 131072 bytes per variable, including the name, the `=` and the final NUL. */
 test.each<Case & { name: string; want: Partial<RunOutcome> }>([
   {
-    name: "the longest parameter that a CIB may have",
+    name: "a stop with the longest allowed parameter",
     task: "stop",
     length: 131_072 - 18,
     want: { status: "done", rc: 0 },
   },
   {
-    name: "a stop with a longer one",
+    name: "a stop with an oversized parameter",
     task: "stop",
     length: 131_072 - 16,
     want: {
       status: "error",
       rc: NEVER_RUN,
-      exitReason: expect.stringMatching(/E2BIG; the resource may still run/),
+      exitReason: expect.stringMatching(/E2BIG; the resource may still be running/),
     },
   },
   {
-    name: "a probe with a longer one",
+    name: "a probe with an oversized parameter",
     task: "monitor",
     length: 140_000,
     want: { status: "error", rc: NEVER_RUN, exitReason: "the agent could not be run: spawn E2BIG" },
   },
   {
-    name: "a stop of what runs, by an agent that went",
+    name: "a stop of an active resource whose agent is missing",
     task: "stop",
     type: "gone",
     want: { status: "error", rc: NEVER_RUN },
   },
   {
-    name: "a stop of what runs, by an agent without its interpreter",
+    name: "a stop of an active resource whose agent has no interpreter",
     task: "stop",
     type: "no-interpreter",
     want: { status: "error", rc: NEVER_RUN },
   },
   {
-    name: "a stop of what runs, by an agent that may not be executed",
+    name: "a stop of an active resource whose agent is not executable",
     task: "stop",
     type: "no-program",
     want: { status: "error", rc: NEVER_RUN },
   },
   {
-    name: "a stop of what was never started here, without an agent",
+    name: "a stop of an inactive resource whose agent is missing",
     task: "stop",
     type: "gone",
     active: false,
     want: { status: "done", rc: 0 },
   },
   {
-    name: "the same without its interpreter",
+    name: "a stop of an inactive resource whose agent has no interpreter",
     task: "stop",
     type: "no-interpreter",
     active: false,
@@ -130,7 +129,7 @@ test.each<Case & { name: string; want: Partial<RunOutcome> }>([
   expect(await outcome(given)).toMatchObject(want);
 });
 
-/** A system that has no room for a process the first `times`. */
+/** Returns a process starter that fails with `error` for the first `times` calls. */
 function crowded(times: number, error: string): (options: RunOptions) => RunningProcess {
   let left = times;
   return (options) => {
@@ -157,25 +156,25 @@ function crowded(times: number, error: string): (options: RunOptions) => Running
 
 test.each([
   {
-    name: "no room at first",
+    name: "retries a spawn after a transient error",
     times: 3,
     error: "spawn EAGAIN",
     timeoutMs: 20_000,
     want: { status: "done", rc: 0 },
   },
   {
-    name: "no room until the time is over",
+    name: "times out if transient errors persist",
     times: 999,
     error: "spawn EMFILE",
     timeoutMs: 300,
     want: {
       status: "timeout",
       rc: 1,
-      exitReason: "no agent could be run here for 300 ms: spawn EMFILE",
+      exitReason: "could not start the agent within 300 ms: spawn EMFILE",
     },
   },
   {
-    name: "an error that does not pass",
+    name: "does not retry a permanent error",
     times: 1,
     error: "spawn E2BIG",
     timeoutMs: 20_000,

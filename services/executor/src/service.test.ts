@@ -53,8 +53,8 @@ import {
 } from "../../../integration-tests/peers/nats-server.ts";
 
 /**
- * Starts a daemon in a session of its own; `slow_action` takes `slow` seconds. Keeps a log of its
- * calls.
+ * A test agent that starts a daemon in its own session and logs its calls. The action named by
+ * `slow_action` takes `slow` seconds.
  */
 const AGENT = `#!/bin/sh
 alive() { [ -f "$OCF_RESKEY_pidfile" ] && kill -0 "$(cat "$OCF_RESKEY_pidfile")" 2>/dev/null; }
@@ -73,7 +73,7 @@ exit 3
 const AWAIT_RELEASE = 'until [ -e "$OCF_RESKEY_pidfile.go" ]; do sleep 0.05; done';
 
 const AUTHORITY = { term: 1, view: 1 };
-/** Limit for what must come, on a busy machine. */
+/** A generous timeout for expected events, to allow for a busy machine. */
 const WITHIN_MS = 60_000;
 
 let root: string;
@@ -106,7 +106,7 @@ afterAll(async () => {
   rmSync(root, { recursive: true, force: true });
 });
 
-/** A node: an executor process, and this test in the parts of its membership and of the DC. */
+/** A real executor process, with the test acting as its membership service and as the DC. */
 class Node {
   readonly dir: string = mkdtempSync(join(root, "node-"));
   readonly reports: ExecutorReport[] = [];
@@ -118,7 +118,7 @@ class Node {
   #sequence = 0;
   #quorum = true;
   readonly #unread: OperationResult[] = [];
-  /** Of the last result in each session. One that was acknowledged late comes again. */
+  /** The last sequence number per session, to skip results that are resent after a late ack. */
   readonly #sequences = new Map<string, number>();
   #subscription = bus.subscribe("quorate.t.policy.dc", (payload) =>
     this.#onReport(decodeExecutorReport(payload)),
@@ -150,7 +150,8 @@ class Node {
       implementation: {
         watch: rpcStreamHandler<unknown, WatchResponseProto>((_request, stream) => {
           this.#watchers.add(stream);
-          // As the real one: silence counts as the loss of quorum
+          // // Send periodic updates like the real service, because silence counts as loss of
+          // quorum.
           const signs = setInterval(() => stream.send(this.#view()), 1_000);
           stream.onClose(() => {
             clearInterval(signs);
@@ -179,7 +180,7 @@ class Node {
     this.#child = this.#spawn();
   }
 
-  /** Starts another process beside the one that runs; resolves with its exit code. */
+  /** Starts a second executor process and resolves with its exit code. */
   async launchSecond(): Promise<number | null> {
     const second = this.#spawn();
     return new Promise((resolve) => second.once("close", (code) => resolve(code)));
@@ -226,7 +227,7 @@ class Node {
     for (const watcher of this.#watchers) watcher.send(this.#view());
   }
 
-  /** Sends until there is an answer: a process that starts is not on the bus yet. */
+  /** Retries until there is a reply, because a starting process is not on the bus yet. */
   async send(request: ExecutorRequest): Promise<ExecutorReply> {
     const deadline = performance.now() + WITHIN_MS;
     for (;;) {
@@ -264,7 +265,7 @@ class Node {
     } as const;
     for (const deadline = performance.now() + WITHIN_MS; ;) {
       const reply = await this.send(request);
-      // On a busy machine the signs of this test's membership may come too late
+      // // On a busy machine, the fake membership's updates may arrive late.
       const isLate = this.#quorum && reply.kind === "refused" && reply.reason === "no-quorum";
       if (!isLate || performance.now() > deadline) return reply;
       await sleep(50);
@@ -291,7 +292,7 @@ class Node {
     };
   }
 
-  /** The next result that was reported and not seen yet; acknowledges it. */
+  /** Waits for the next unread result. */
   async result(): Promise<OperationResult> {
     await until(() => this.#unread.length > 0, "a result");
     return this.#unread.shift()!;
@@ -344,7 +345,7 @@ class Node {
 async function until(holds: () => boolean, what: string): Promise<void> {
   const deadline = performance.now() + WITHIN_MS;
   while (!holds()) {
-    if (performance.now() > deadline) throw new Error(`waited in vain for ${what}`);
+    if (performance.now() > deadline) throw new Error(`timed out waiting for ${what}`);
     await sleep(5);
   }
 }
@@ -361,7 +362,7 @@ describe("an executor process with real agents", () => {
     if (existsSync(join(node.dir, "pid"))) process.kill(node.pid());
   });
 
-  test("starts, watches and stops a resource; tells what the agent said, but no secrets", async () => {
+  test("starts, monitors and stops a resource, and reports exit reasons without secrets", async () => {
     expect(await node.claim()).toMatchObject({ bootId: "boot-1", history: [], inFlight: [] });
     await node.execute("monitor");
     expect(await node.result()).toMatchObject({
@@ -403,7 +404,7 @@ describe("an executor process with real agents", () => {
     expect(addresses[0]).toBe("00000000");
   });
 
-  test("what an agent says is in the log, and its last line is the reason when it gives none", async () => {
+  test("logs an agent's stderr, and uses its last line if the agent gives no exit reason", async () => {
     const logged = (text: string): Record<string, unknown> | undefined => {
       const lines = node.log
         .join("")
@@ -444,7 +445,7 @@ describe("an executor process with real agents", () => {
     expect(logged("all is well")).toBeUndefined();
   });
 
-  test("a stop ends what was started, whatever is configured since", async () => {
+  test("stops a resource with the parameters it was started with", async () => {
     await node.claim();
     await node.execute("start");
     await node.result();
@@ -458,7 +459,7 @@ describe("an executor process with real agents", () => {
     await until(() => processStartTime(pid) === null, "the end of the daemon");
   });
 
-  test("an agent over its time is killed with all that it started", async () => {
+  test("kills an agent's process group at its timeout", async () => {
     await node.claim();
     await node.execute("stop", {
       timeoutMs: 150,
@@ -467,7 +468,7 @@ describe("an executor process with real agents", () => {
     expect(await node.result()).toMatchObject({
       status: "timeout",
       rc: 1,
-      exitReason: "stop did not end within 150 ms",
+      exitReason: "stop timed out after 150 ms",
     });
     expect(
       await node.execute("monitor", { agent: { class: "ocf", provider: "test", type: "Absent" } }),
@@ -479,7 +480,7 @@ describe("an executor process with real agents", () => {
     });
   });
 
-  test("kill -9: the resource goes on, is adopted and watched again; what was under way is lost, and its process killed", async () => {
+  test("after kill -9, resumes monitoring, and kills an interrupted run and reports it as lost", async () => {
     await node.claim();
     await node.execute("start");
     await node.result();
@@ -513,7 +514,7 @@ describe("an executor process with real agents", () => {
     });
   });
 
-  test("a second executor ends at once and says why; the agent under way is not taken for a leftover", async () => {
+  test("a second executor exits with an error and does not kill the running agent", async () => {
     await node.claim();
     await node.execute("start", { parameters: { instead: AWAIT_RELEASE } });
     await until(() => node.calls().length > 0, "the slow agent");
@@ -535,7 +536,7 @@ describe("an executor process with real agents", () => {
     });
   });
 
-  test("SIGTERM ends the process in good order and no resource; another boot id makes all history void", async () => {
+  test("exits cleanly on SIGTERM without stopping resources, and drops the history after a reboot", async () => {
     await node.claim();
     await node.execute("start");
     await node.result();
@@ -549,7 +550,7 @@ describe("an executor process with real agents", () => {
     ).toMatchObject({ kind: "refused", reason: "stale-authority" });
   });
 
-  test("a stop sends away who watches results, and does not wait for them", async () => {
+  test("closes result streams at shutdown without waiting for the clients", async () => {
     await node.claim();
     const client = createRpcClient(ExecutorServiceClient, `unix:${node.dir}/run/executor.sock`);
     const stream = client.watchResults({});
@@ -566,7 +567,7 @@ describe("an executor process with real agents", () => {
     client.close();
   });
 
-  test("without connected quorum the DC is refused, and this node's own policy-engine may stop", async () => {
+  test("without quorum, refuses the DC but accepts a stop from the local policy-engine", async () => {
     await node.claim();
     await node.execute("start");
     await node.result();

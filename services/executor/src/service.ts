@@ -1,7 +1,6 @@
 /**
- * Executor: runs resource agents for the DC, repeats monitors, remembers what runs here. Wires the
- * pure core of `@quorate/executor` to disk, bus, gRPC and processes. Read next: executor-host.ts,
- * agent-run.ts.
+ * The executor service. Connects the pure core in `@quorate/executor` to the disk, the bus, gRPC
+ * and agent processes. See also executor-host.ts and agents/agent-run.ts.
  */
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync } from "node:fs";
@@ -46,13 +45,15 @@ import { UnitOverrides, knownUnits } from "./agents/unit-overrides.ts";
 
 export interface Executor {
   start(): Promise<void>;
-  /** Other servers of the bus; nothing that runs notices. */
+  /** Switches to new NATS servers without affecting running operations. */
   useNetwork(config: QuorateConfig): Promise<void>;
-  /** No new requests. Monitors are not repeated any more. */
+  /** Stops accepting requests and stops repeating monitors. */
   stopIntake(): Promise<void>;
-  /** Agents under way get their results written down, within half of the shutdown deadline. */
+  /**
+   * Waits up to half the shutdown deadline for running agents, so that their results are stored.
+   */
   settle(): Promise<void>;
-  /** Ends at once what the steps before have not; resources go on running. */
+  /** Closes everything that is still open. Resources keep running. */
   close(): Promise<void>;
 }
 
@@ -64,7 +65,7 @@ interface Started {
 }
 
 const CLOSE_DEADLINE_MS = 1_000;
-/** For claims, runs and results on a full disk. */
+/** Disk space reserved so that claims, runs and results can be written when the disk is full. */
 const RESERVE_BYTES = 4 * 1_048_576;
 
 export function createExecutor(options: ServiceOptions): Executor {
@@ -90,8 +91,8 @@ export function createExecutor(options: ServiceOptions): Executor {
 }
 
 /**
- * The lock first: a second executor must find out before it kills what it takes for leftovers of a
- * former life.
+ * Takes the lock first, so that a second executor exits before it kills running agents as
+ * leftovers.
  */
 async function startExecutor({
   config,
@@ -114,7 +115,7 @@ async function startExecutor({
   const bus = await connectServiceBus({ service: "executor", config, log });
   closers.push(() => bus.close());
   const noteBus = (connected: boolean): void =>
-    readiness.set("bus", connected, "no nats-server answers");
+    readiness.set("bus", connected, "no nats-server is reachable");
   bus.onStatus(({ connected }) => noteBus(connected));
   noteBus(bus.connected());
 
@@ -172,7 +173,7 @@ async function startExecutor({
       host.loop.quorum(connected);
       if (!connected) clients.markStale();
     },
-    onState: (open) => readiness.set("membership", open, "membership is not heard"),
+    onState: (open) => readiness.set("membership", open, "the membership service is not reachable"),
   });
   intake.push(() => membership.close());
   host.loop.start();
@@ -200,8 +201,8 @@ async function startExecutor({
 }
 
 /**
- * A payload that does not decode is dropped and said (by the bus); it is never half obeyed. One too
- * many is not answered: the DC repeats it.
+ * Handles requests from the bus. The bus logs and drops payloads that do not decode. If the loop is
+ * overloaded, the request gets no reply and the DC resends it.
  */
 function listen(
   bus: Bus,
@@ -219,7 +220,7 @@ function listen(
       } catch (error) {
         log.error(
           { error, kind: request.kind },
-          "an answer cannot be sent: shorten the parameters of the resources",
+          "could not send the reply; shorten the resources' parameters",
         );
       }
     });
@@ -272,14 +273,14 @@ function agentHelpers({ paths }: QuorateConfig, shipped: string | null, log: Log
   }
   log.warn(
     {},
-    "the files of deploy/ocf are not here: addresses are announced only where the distribution's send_arp runs",
+    "deploy/ocf was not found: moved addresses are announced only if the distribution's send_arp works",
   );
   return NO_HELPERS;
 }
 
 /**
- * Per node, and cleared by a reboot like everything below the run directory: nodes of a test share
- * one file system.
+ * The agents' state directory. A reboot clears it with the rest of the run directory. It is per
+ * node because the nodes in a test share one file system.
  */
 function agentState(config: QuorateConfig): string {
   return join(config.paths.run, "agents");

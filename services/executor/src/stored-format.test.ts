@@ -1,7 +1,6 @@
 /**
- * What version 0.1.0 stored opens whole. testdata/stored-0.1.0.tar.gz holds the store of an
- * executor that was killed while it ran a monitor; a group and another resource were active on its
- * node.
+ * Checks that a store written by version 0.1.0 can be read. testdata/stored-0.1.0.tar.gz is from an
+ * executor that was killed during a monitor, with a group and one other resource active.
  */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -52,7 +51,7 @@ function start(bootId: string): {
   return { core, effects: core.step({ kind: "restored" }, TIME) };
 }
 
-/** What the executor answers to a DC with this authority. */
+/** Returns the executor's reply to a claim with this authority. */
 function claim(
   core: ExecutorCore,
   authority: { readonly term: number; readonly view: number },
@@ -62,7 +61,7 @@ function claim(
   return effects.find((effect) => effect.kind === "reply")?.reply ?? null;
 }
 
-test("the history and the runs under way are known in the same life of the node", () => {
+test("restores the history and the in-flight runs within the same boot", () => {
   const { core, effects } = start(BOOT_ID);
   const reaped = effects.flatMap((effect) =>
     effect.kind === "reap"
@@ -75,7 +74,7 @@ test("the history and the runs under way are known in the same life of the node"
   expect(history.map(nameOf)).toEqual(HISTORY);
 });
 
-test("no older authority is obeyed, also after a boot", () => {
+test("rejects an older authority, even after a reboot", () => {
   for (const bootId of [BOOT_ID, "another"]) {
     const { core } = start(bootId);
     expect(claim(core, { term: 1, view: 160 })).toMatchObject({ reason: "stale-authority" });
@@ -87,7 +86,7 @@ function nameOf({ operation: { resource, task, intervalMs }, rc }: OperationResu
   return `${resource} ${task} ${intervalMs}: ${rc}`;
 }
 
-/** In the order of their calls; what a later one has made void is not told. */
+/** In call order, without superseded results. */
 const HISTORY: readonly string[] = [
   "busy start 0: 0",
   "pdu start 0: 0",

@@ -1,7 +1,6 @@
 /**
- * Our board for Grafana, checked without a Grafana: against the types with which Grafana's own code
- * reads boards, and by the documented rules of Grafana's dashboard-linter. metrics.test.ts has the
- * queries answered.
+ * Checks the Grafana dashboard without running Grafana, against Grafana's schema types and the
+ * documented rules of its dashboard-linter. metrics.test.ts runs the queries.
  */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -30,7 +29,7 @@ const targets = board.panels.flatMap(({ title = "", targets: own }) =>
 
 const SCHEMA = "@grafana/schema";
 const OPTIONS = `${SCHEMA}/dist/esm/raw/composable`;
-/** Where the schema has the options of each type of panel that we use. */
+/** The schema module with the options of each panel type that the dashboard uses. */
 const PANELS: Readonly<Record<string, string>> = {
   stat: `${OPTIONS}/stat/panelcfg/x/StatPanelCfg_types.gen`,
   bargauge: `${OPTIONS}/bargauge/panelcfg/x/BarGaugePanelCfg_types.gen`,
@@ -79,22 +78,22 @@ describe("Grafana's types", () => {
     return stdout;
   }
 
-  test("the board fits", { timeout: 120_000 }, () => expect(problemsOf(text)).toBe(""));
+  test("accept the dashboard", { timeout: 120_000 }, () => expect(problemsOf(text)).toBe(""));
 
   test.each([
     ["colorMode", '"background"', '"backdrop"'],
     ["schemaVersion", "37", '"37"'],
     ["gridPos", '"gridPos"', '"position"'],
-  ])("a wrong %s would be found", { timeout: 120_000 }, (name, right, wrong) => {
+  ])("reject a wrong %s", { timeout: 120_000 }, (name, right, wrong) => {
     expect(text).toContain(right);
     expect(problemsOf(text.replace(right, wrong)), name).toMatch(/error TS/);
   });
 });
 
 /**
- * Not followed: `uneditable-dashboard`, as users import the board and make it theirs; and the rules
- * for the variables `job` and `instance`, as the board shows one cluster, which is one job, as a
- * whole.
+ * Skips `uneditable-dashboard`, because users import and customise the dashboard. Also skips the
+ * rules for the `job` and `instance` variables, because the dashboard shows one whole cluster,
+ * which is one job.
  */
 describe("rules of dashboard-linter", () => {
   test("template-datasource-rule", () => {

@@ -1,6 +1,6 @@
 /**
- * Real programs, restarted and asked to read a configuration that they cannot use: they go on with
- * what they had, and say so.
+ * Restarts and reloads real services with an invalid configuration. They must continue with the
+ * last good one and report the problem.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -76,7 +76,7 @@ function start(service: Service, text: string): Started {
 
 const saysOf = ({ log }: Started, text: string) => expect.poll(log, PATIENCE).toContain(text);
 
-/** It has started, and what it read counts as good. */
+/** Starts a service and waits until it has saved its configuration as the last good one. */
 async function startWell(service: Service): Promise<Started> {
   const started = start(service, good());
   const kept = join(dir, "q.yaml.last-good", service, "context.json");
@@ -85,7 +85,7 @@ async function startWell(service: Service): Promise<Started> {
 }
 
 test.each(["membership", "node"] as const)(
-  "%s: a restart with a misspelt key changes nothing",
+  "%s: uses the last good configuration after a restart with a misspelt key",
   async (service) => {
     await (await startWell(service)).stop();
     const next = start(service, `${good()}membership: { deadtme: 900 }\n`);
@@ -103,21 +103,24 @@ test.each(["membership", "node"] as const)(
   },
 );
 
-test.each(SERVICES)("%s: SIGHUP takes what can change, or nothing", async (service) => {
-  const started = await startWell(service);
-  const ask = async (text: string, answer: string): Promise<void> => {
-    writeFileSync(join(dir, "q.yaml"), text);
-    started.hangUp();
-    await saysOf(started, answer);
-  };
-  await ask(`${good()}qourum: 2\n`, "q.yaml was not taken: the service goes on as it was");
-  const changed = `${good().replace("data,", "dota,")}log: { level: warn }\n`;
-  await ask(changed, "q.yaml was read again; taken: log.level");
-  await saysOf(started, `restart quorate-${service} to take paths.data`);
-  expect(await started.stop()).toBe(0);
-});
+test.each(SERVICES)(
+  "%s: SIGHUP applies reloadable settings and rejects an invalid file",
+  async (service) => {
+    const started = await startWell(service);
+    const ask = async (text: string, answer: string): Promise<void> => {
+      writeFileSync(join(dir, "q.yaml"), text);
+      started.hangUp();
+      await saysOf(started, answer);
+    };
+    await ask(`${good()}qourum: 2\n`, "q.yaml was not taken: the service goes on as it was");
+    const changed = `${good().replace("data,", "dota,")}log: { level: warn }\n`;
+    await ask(changed, "q.yaml was read again; taken: log.level");
+    await saysOf(started, `restart quorate-${service} to take paths.data`);
+    expect(await started.stop()).toBe(0);
+  },
+);
 
-test("membership and the notifier begin again within their process", async () => {
+test("restarts membership and the notifier in-process on a reload", async () => {
   const node = await startWell("node");
   const sink = "{ name: a, kind: webhook, url: 'http://127.0.0.1:1/' }";
   const text = `${good()}membership: { deadTimeMs: 900 }\nnotifier: { sinks: [ ${sink} ] }\n`;
@@ -130,7 +133,7 @@ test("membership and the notifier begin again within their process", async () =>
   expect(await node.stop()).toBe(0);
 });
 
-test("policy-engine: an address that it cannot use costs one start", async () => {
+test("policy-engine: falls back to the last good configuration after failing to bind an address", async () => {
   await (await startWell("policy-engine")).stop();
   const other = createServer();
   await new Promise<void>((resolve) => other.listen(0, "127.0.0.1", resolve));

@@ -1,6 +1,5 @@
 /**
- * quorate-node: all services of a node in one process. Read next: service.ts, then each service's
- * own.
+ * Entry point of quorate-node, which runs all of a node's services in one process. See service.ts.
  */
 import {
   type Notify,
@@ -16,7 +15,7 @@ const STOP_DEADLINE_MS = 30_000;
 
 const { config, log, settings } = startService("node");
 const reboot = (): Promise<void> => rebootThisMachine(config);
-// The policy-engine speaks for all: it starts last, and knows what this node waits for
+// // Only the policy-engine notifies systemd, because it knows what the node is waiting for.
 const { NOTIFY_SOCKET: socket } = process.env;
 delete process.env["NOTIFY_SOCKET"];
 const notify: Notify = (states) => notifySystemd(states, socket);

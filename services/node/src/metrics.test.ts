@@ -1,6 +1,7 @@
 /**
- * A real Prometheus asks a real node: its text is well-formed, and the dashboard of ClusterLabs'
- * ha_cluster_exporter (dashboards/grafana-ha-cluster-details.json) finds data for its panels.
+ * Scrapes a real node with a real Prometheus. Checks that the metrics are well-formed, and that the
+ * ClusterLabs ha_cluster_exporter dashboard (dashboards/grafana-ha-cluster-details.json) finds data
+ * for its panels.
  */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import {
@@ -34,7 +35,7 @@ const promtool = await findDebianProgram({ package: "prometheus", name: "promtoo
 const machine = "prometheus-node-exporter";
 const exporter = await findDebianProgram({ package: machine, name: machine });
 
-/** The dashboard knows nodes by what their machines are called. */
+/** The dashboard identifies nodes by host name. */
 const NODE = hostname();
 const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config>
   <cluster_property_set id="p"><nvpair id="p1" name="stonith-enabled" value="false"/>
@@ -156,7 +157,7 @@ describe.skipIf(prometheus === null || promtool === null || exporter === null)("
     for (const cleanup of cleanups.splice(0).toReversed()) await cleanup();
   }, PATIENCE.timeout);
 
-  test("promtool finds nothing to say, and nobody finds a secret", PATIENCE, async () => {
+  test("pass promtool's checks and contain no secret", PATIENCE, async () => {
     const text = await metrics();
     const check = { input: text, encoding: "utf8", timeout: 30_000 } as const;
     const { status, stdout, stderr } = spawnSync(promtool ?? "", ["check", "metrics"], check);
@@ -168,7 +169,7 @@ describe.skipIf(prometheus === null || promtool === null || exporter === null)("
     expect(text).toMatch(/quorate_commit_seconds_count [1-9]/);
   });
 
-  test("the dashboard of ha_cluster_exporter has data", PATIENCE, async () => {
+  test("provide data for the ha_cluster_exporter dashboard", PATIENCE, async () => {
     const named = "label_replace(label_replace(0 * node_uname_info{job='web'}, 'node', '$1', ";
     const instance =
       "label_replace((ha_cluster_pacemaker_nodes{job='web',status='dc'} == 1), 'ip', '$1', " +
@@ -210,7 +211,7 @@ describe.skipIf(prometheus === null || promtool === null || exporter === null)("
     expect(Math.abs(Date.now() - Number(change?.value[1]))).toBeLessThan(PATIENCE.timeout);
   });
 
-  test("our board and alerts", PATIENCE, async () => {
+  test("work with Quorate's dashboard and alert rules", PATIENCE, async () => {
     const folder = join(project, "deploy", "monitoring");
     for (const words of [
       ["check", "rules", "alerts.yml"],
@@ -234,7 +235,7 @@ describe.skipIf(prometheus === null || promtool === null || exporter === null)("
       const answers = await Promise.all(queries.map(({ query }) => ask(query)));
       return queries.filter((_, at) => answers[at]?.length === 0).map(({ title }) => title);
     };
-    // A node alone has no peers, no fence devices, and nobody to take over from
+    // // A single node has no peers, fence devices or failovers.
     const needPeers = ["Last failover of each group", "Way to fence each node: last proven"];
     await expect
       .poll(empty, PATIENCE)

@@ -1,4 +1,7 @@
-/** A program whose place is taken ends before it opens a store, is heard or touches anything. */
+/**
+ * A second instance of a service must exit before it opens a store, sends anything or changes a
+ * file.
+ */
 import { spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -38,7 +41,7 @@ test.each([
   { program: "node", taken: "membership" },
   { program: "node", taken: "policy-engine" },
   { program: "node", taken: "notifier" },
-])("$program, while the $taken of the node runs", async ({ program, taken }) => {
+])("$program refuses to start while the $taken lock is held", async ({ program, taken }) => {
   mkdirSync(join(dir, "run"));
   writeFileSync(join(dir, "key"), "k".repeat(32), { mode: 0o600 });
   const file = join(dir, "quorate.yaml");

@@ -1,6 +1,6 @@
 /**
- * A service on a thread of its own in quorate-node, so that what it does never delays a decision, a
- * vote or a beat.
+ * Runs a service in its own thread of quorate-node, so that it cannot delay decisions, votes or
+ * heartbeats.
  */
 import { QuorateError } from "@quorate/core";
 import { type LifeSigns, type LogLevel, type QuorateConfig, startWorker } from "@quorate/runtime";
@@ -15,22 +15,20 @@ import type {
 
 export interface ServiceThread {
   /**
-   * Runs a step of the service's life in the thread. @throws QuorateError with the code and the
-   * words of the service, QUORATE_SPAWN_FAILED without a code.
+   * Runs a lifecycle step in the thread.
+   * @throws QuorateError with the service's code and message, or QUORATE_SPAWN_FAILED if the error
+   *   had no code.
    */
   run(step: ServiceStep): Promise<void>;
   setLogLevel(level: LogLevel): void;
-  /** Other addresses and servers. */
+  /** Applies changed node addresses and NATS servers. */
   useNetwork(config: QuorateConfig): Promise<void>;
 }
 
-/** It does little at a time. What V8 would take for it by itself, it keeps for ever. */
+/** A small young generation suffices for these services. V8 never releases its larger default. */
 const YOUNG_MB = 6;
 
-/**
- * A thread that ends by itself ends the process, as a crash of the service in the main thread
- * would.
- */
+/** An unexpected thread exit crashes the process, as a crash in the main thread would. */
 export function serviceThread(
   service: HostedService,
   config: QuorateConfig,
@@ -50,7 +48,7 @@ export function serviceThread(
     onExit: ({ code, error }) => {
       throw new QuorateError(
         "QUORATE_SPAWN_FAILED",
-        `the thread of the ${service} ended with code ${code}`,
+        `the ${service} thread exited with code ${code}`,
         { cause: error },
       );
     },

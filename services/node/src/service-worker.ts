@@ -1,6 +1,6 @@
 /**
- * One service in a thread of quorate-node. Entry module of the worker; see service-thread.ts for
- * the other end.
+ * Worker entry point that runs one service in a thread of quorate-node. See service-thread.ts for
+ * the parent side.
  */
 import { getPriority, setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
@@ -15,10 +15,13 @@ import {
 
 export type HostedService = "executor" | "notifier";
 
-/** `retire`: all of the end, in a process that goes on. The executor only ends with its process. */
+/**
+ * `retire` shuts the service down completely while the process keeps running. The executor does not
+ * support it.
+ */
 export type ServiceStep = "start" | "stopIntake" | "settle" | "close" | "retire";
 
-/** What the thread is told: a step, how much it is to log, or other addresses. */
+/** A message to the thread: a lifecycle step, a new log level, or new network settings. */
 export type ServiceRequest =
   | ServiceStep
   | { readonly logLevel: LogLevel }
@@ -26,13 +29,13 @@ export type ServiceRequest =
 
 export interface StepError {
   readonly message: string;
-  /** Null when the program is wrong. */
+  /** Null if the error is not a QuorateError, which indicates a bug. */
   readonly code: QuorateErrorCode | null;
 }
 
 export interface ServiceReply {
   readonly step: ServiceStep;
-  /** Null when the step was done. */
+  /** Null if the step succeeded. */
   readonly error: StepError | null;
 }
 
@@ -55,14 +58,14 @@ const context = {
   locked: true,
   signs: new LifeSigns(signs),
 };
-/** Loaded only where it runs: a thread has modules of its own. */
+/** Imported dynamically, so that each thread loads only its own service. */
 const service: Hosted =
   name === "executor"
     ? (await import("@quorate/service-executor")).createExecutor(context)
     : (await import("@quorate/service-notifier")).createNotifier(context);
 
-// What decides may be more urgent than the rest of the machine; agents, and the daemons they start,
-// inherit from this thread and must not be
+// // The process may run at raised priority. Reset it here, because agents and their daemons
+// inherit this thread's priority.
 if (getPriority() < 0) setPriority(0);
 
 parentPort?.on("message", (request: ServiceRequest) => {

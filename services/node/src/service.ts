@@ -1,6 +1,6 @@
 /**
- * All five services of a node in one process (of a witness: the two that vote), from the same
- * modules as the separate programs.
+ * Runs all five services of a node in one process, using the same modules as the separate daemons.
+ * A witness runs only membership and the policy-engine.
  */
 import {
   type Clock,
@@ -23,7 +23,7 @@ import { serviceThread } from "./service-thread.ts";
 
 export interface HostedNode {
   start(): Promise<void>;
-  /** Uses what has changed in the configuration. */
+  /** Applies a configuration reload. */
   take(plan: ReloadPlan): Promise<void>;
   readonly stop: ReadonlyArray<readonly [name: string, step: () => Promise<void>]>;
 }
@@ -31,9 +31,9 @@ export interface HostedNode {
 export interface NodeOptions {
   readonly config: QuorateConfig;
   readonly clock: Clock;
-  /** Ends this node; see the policy-engine. */
+  /** Reboots this machine, for self-fencing by the policy-engine. */
   readonly reboot?: () => Promise<void>;
-  /** Tells the service manager. */
+  /** Sends status updates to the service manager. */
   readonly notify?: Notify;
 }
 
@@ -46,11 +46,13 @@ const SERVICES = [
 ] as const;
 
 /**
- * Membership has a thread of its own so that nothing delays a beat; the notifier and the executor
- * so that they delay nothing: to start an agent blocks a thread of a process of this size for 5 to
- * 100 ms, and a DC that starts many in a row would lose its term over it. Order of start: who is
- * heard, then who acts, then who decides. Stop in the opposite order. The locks of all come first:
- * a second process, or one beside the separate services, ends before anything of it is heard.
+ * Membership has its own thread so that nothing delays heartbeats. The notifier and the executor
+ * have their own threads so that they delay nothing else: spawning an agent blocks a thread for 5
+ * to 100 ms in a process of this size, and a DC that started many agents could lose leadership.
+ *
+ * All locks are taken first, so that a duplicate process exits before sending anything. Services
+ * then start in this order: membership, executor and fencing-gateway, policy-engine, notifier. They
+ * stop in reverse order.
  */
 export function createNode({ config, clock, ...rest }: NodeOptions): HostedNode {
   const logs = new Map<string, ServiceLogger>();
@@ -116,8 +118,8 @@ export function createNode({ config, clock, ...rest }: NodeOptions): HostedNode 
       ["notifier intake", () => notifier.current.run("stopIntake")],
       ["policy-engine intake", () => policyEngine.stopIntake()], // no new decisions
       ["executor intake", () => executor.run("stopIntake")],
-      // An off that was begun gets its outcome recorded. Side by side: one after the other they
-      // could take all the time there is
+      // // Record the outcome of any power-off in progress. Settle in parallel, because in sequence
+      // the services could use up the whole shutdown deadline.
       [
         "settle",
         async () =>

@@ -1,5 +1,6 @@
 /**
- * Every service that cannot start says why in one message, without a stack, and ends with its code.
+ * A service that cannot start must print one message without a stack trace, and exit with the
+ * matching code.
  */
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -25,7 +26,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-/** A configuration in which every value stands on a line of its own. */
+/** A valid configuration with each value on its own line. */
 const good = (): string => `cluster: c
 node: n1
 nodes:
@@ -41,7 +42,7 @@ nats:
 
 interface Ended {
   readonly code: number | null;
-  /** On standard error. */
+  /** Standard error output. */
   readonly said: string;
   readonly log: string;
 }
@@ -65,7 +66,7 @@ function start(service: Service, text: string | null): Ended {
   return { code: status, said: clean(stderr), log: clean(stdout) };
 }
 
-/** The one line of the log that tells why a service with a configuration does not start. */
+/** Returns the single fatal log line, which explains why the service did not start. */
 function reasonIn(log: string): { readonly code: string; readonly message: string } {
   const fatal = log.split("\n").filter((line) => line.includes('"level":"fatal"'));
   expect([fatal.length, log]).toEqual([1, expect.not.stringContaining('"stack"')]);
@@ -117,7 +118,7 @@ test.each<{ name: string; service: Service; text: () => string; line: string }>(
   expect([problem, more]).toEqual([expect.stringContaining(line), []]);
 });
 
-test("without its data directory a service exits with a code that no unit restarts after", () => {
+test("exits with a code that prevents a systemd restart if the data directory is missing", () => {
   const text = `cluster: c\nnode: n1\nsecure: true\npaths:\n  data: ${dir}/data\n  run: ${dir}/run\n  keyFile: ${dir}/key\n`;
   const { code, said } = start("membership", text);
   expect([code, said]).toEqual([72, expect.stringContaining("mount")]);

@@ -5,8 +5,8 @@ import { expect, test } from "vitest";
 
 const LIMIT_MS = 120_000;
 
-// Goal: asking for the version starts nothing. The configuration file does not exist, so a program
-// that tried to start would fail. The other services share this code (`startService`).
+// // The configuration file does not exist, so the command would fail if it tried to start. The
+// other services share this code (`startService`).
 test("quorate-node --version prints the version and exits", { timeout: LIMIT_MS }, () => {
   const args = ["--conditions=@quorate/source", join(import.meta.dirname, "main.ts"), "--version"];
   const { status, stdout } = spawnSync(process.execPath, args, {

@@ -1,4 +1,4 @@
-/** The loop of the notifier (@quorate/notifier) with real recipients. */
+/** Runs the delivery loop (@quorate/notifier) with real sinks and a real outbox. */
 import { type ClusterEvent, type WallMs, reasonOf } from "@quorate/core";
 import {
   type Delivery,
@@ -20,7 +20,7 @@ export interface DeliveryDeskParts {
   readonly node: string;
   readonly log: Logger;
   readonly clock: Clock;
-  /** Another instance may be the active one by now. */
+  /** Called when another notifier may have become the active one. */
   readonly onDoubt: () => void;
 }
 
@@ -53,22 +53,22 @@ export class DeliveryDesk {
     this.#loop.post(input);
   }
 
-  /** Of all recipients that there are now. */
+  /** Replaces the sinks with those of the given recipients. */
   useSinks(recipients: readonly Recipient[]): void {
     this.#sinks = new Map(recipients.map(({ route, sink }) => [route.name, sink]));
   }
 
-  /** Told of every try. */
+  /** Sets the listener that is called after every delivery attempt. */
   onTried(listener: TriedListener): void {
     this.#onTried = listener;
   }
 
-  /** When a recipient last got something, by this instance. */
+  /** Returns when this notifier last delivered to the recipient, or null if it never has. */
   deliveredAtMs(recipient: string): WallMs | null {
     return this.#loop.deliveredAtMs(recipient);
   }
 
-  /** No more events are read or delivered; results still count. */
+  /** Stops reading and delivering events. Results of deliveries in progress are still committed. */
   drain({ isReplaced }: { readonly isReplaced: boolean }): void {
     this.post({ kind: "drain", isReplaced });
   }
@@ -77,7 +77,7 @@ export class DeliveryDesk {
     this.#loop.stop();
   }
 
-  /** Resolves when no delivery or commit is under way, at the latest after `withinMs`. */
+  /** Resolves when no delivery or commit is in progress, or after `withinMs`. */
   settle(withinMs: number): Promise<void> {
     return settle(() => this.#loop.isBusy, withinMs);
   }

@@ -1,6 +1,6 @@
 /**
- * Notifier: tells people and programs what happened in the cluster. Read next: service.ts, then
- * @quorate/notifier.
+ * Entry point of the notifier, which delivers cluster events to people and programs. See
+ * service.ts, then `@quorate/notifier`.
  */
 import { Renewable, runUntilSignal, startService, systemClock } from "@quorate/runtime";
 import { createNotifier } from "./service.ts";
@@ -23,8 +23,10 @@ await runUntilSignal({
   start: () => notifier.current.start(),
   take: (plan) => notifier.take(plan, "notifier"),
   stop: [
-    ["stop intake", () => notifier.current.stopIntake()], // the outbox keeps what is not delivered
-    ["settle deliveries", () => notifier.current.settle()], // what is on its way need not be sent twice
+    // // undelivered events stay in the outbox
+    ["stop intake", () => notifier.current.stopIntake()],
+    // // finish deliveries in progress, to avoid duplicates
+    ["settle deliveries", () => notifier.current.settle()],
     ["close", () => notifier.current.close()],
   ],
 });

@@ -1,6 +1,6 @@
 /**
- * The whole notifier: real gRPC, SMTP, HTTP, NATS and JetStream; the outbox is kept by a
- * policy-engine of the test's own.
+ * Tests the whole notifier with real gRPC, SMTP, HTTP, NATS and JetStream, and a fake
+ * policy-engine.
  */
 import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { cp, mkdtemp, rename, rm, writeFile } from "node:fs/promises";
@@ -51,15 +51,15 @@ import {
 } from "../../../integration-tests/peers/webhook-sink.ts";
 import { type Notifier, createNotifier } from "./service.ts";
 
-/** Outbox, cursors and the name of the DC, served as a policy-engine does. */
+/** A fake policy-engine that serves the outbox, the cursors and the name of the DC. */
 class OutboxPeer {
   dc: string | null = "node1";
   readonly events: ClusterEvent[] = [];
   readonly cursors = new Map<string, { recipient: string; index: number; ordinal: number }>();
   readonly alarms: string[] = [];
-  /** How often the status was asked for. */
+  /** Number of status calls. */
   asked = 0;
-  /** Positions that were asked for, in order. */
+  /** The start position of each `follow` call, in order. */
   readonly followed: string[] = [];
   commitFails = false;
   readonly #readers = new Set<RpcStream<FollowResponseProto>>();
@@ -185,7 +185,7 @@ afterEach(async () => {
   await removeStream();
 });
 
-/** The server has room for four of them. */
+/** Frees the stream's storage, because the server has room for only four streams. */
 async function removeStream(): Promise<void> {
   const connection = await connect({ servers: nats.url });
   const { streams } = await jetstreamManager(connection);
@@ -219,7 +219,7 @@ const mailed = (): readonly (string | undefined)[] =>
   mail.mails().map(({ headers }) => headers["x-quorate-id"]);
 const hooked = (): readonly unknown[] => hook.events().map((got) => got.event?.["id"]);
 
-test("events of the outbox reach mail, webhook and JetStream in order, and the cursors follow", async () => {
+test("delivers events in order to mail, webhook and JetStream, and commits the cursors", async () => {
   peer.publish(event(1));
   peer.publish(event(2, "cib.changed"));
   peer.publish(event(3));
@@ -257,7 +257,7 @@ async function stored(): Promise<readonly string[]> {
 
 const copied = (index: number) => (): boolean => peer.cursors.get("jetstream")?.index === index;
 
-test("what JetStream loses in a power cut it gets again, each event once and in order", async () => {
+test("resends events that JetStream lost in a power cut, once each and in order", async () => {
   for (const index of [1, 2]) peer.publish(event(index));
   await until(copied(2), "two are copied");
   await nats.stop();
@@ -271,7 +271,7 @@ test("what JetStream loses in a power cut it gets again, each event once and in 
   await rm(storeDir(), { recursive: true });
   await rename(synced, storeDir());
   nats = await startBus();
-  expect(await stored(), "the disk never had the others").toEqual(["1.0", "2.0"]);
+  expect(await stored(), "the other events never reached the disk").toEqual(["1.0", "2.0"]);
   peer.publish(event(6));
   await until(copied(6), "six are copied");
   expect(await stored()).toEqual(["1.0", "2.0", "3.0", "4.0", "5.0", "6.0"]);
@@ -279,14 +279,14 @@ test("what JetStream loses in a power cut it gets again, each event once and in 
   expect(peer.alarms).toEqual(["notifier.events-repeated jetstream"]);
 });
 
-test("a stream that takes events and cannot read them is made again", async () => {
+test("recreates a stream that accepts events but cannot read them back", async () => {
   for (const index of [1, 2, 3, 4]) peer.publish(event(index));
   await until(copied(4), "four are copied");
   await nats.kill();
   const blocks = globSync(join(storeDir(), "**", eventStreamName(config.cluster), "msgs/*.blk"));
   for (const block of blocks) {
     const bytes = readFileSync(block);
-    writeFileSync(block, bytes.fill(0, bytes.length / 2)); // what a file system gives for lost pages
+    writeFileSync(block, bytes.fill(0, bytes.length / 2)); // // lost pages read back as zeros
   }
   nats = await startBus();
   peer.publish(event(5));
@@ -294,7 +294,7 @@ test("a stream that takes events and cannot read them is made again", async () =
   expect(await stored()).toEqual(["1.0", "2.0", "3.0", "4.0", "5.0"]);
 });
 
-test("without JetStream all others get their events, nobody is warned, and it catches up", async () => {
+test("delivers to other sinks without an alarm while JetStream is disabled, then catches up", async () => {
   await nats.stop();
   nats = await startBus(false);
   for (const index of [1, 2, 3]) peer.publish(event(index));
@@ -308,19 +308,19 @@ test("without JetStream all others get their events, nobody is warned, and it ca
   expect(peer.alarms).toEqual(["notifier.events-repeated jetstream"]);
 });
 
-test("an old event that the bus can never take is set aside, and told", async () => {
+test("dead-letters events that can never be published to the bus", async () => {
   peer.publish(event(1, "a b"));
   peer.publish(event(2, "x".repeat(700_000)));
   peer.publish(event(3));
   await until(() => peer.cursors.get("jetstream")?.index === 3, "the stream has the third");
-  // One whose answer comes too late is told again
-  await until(() => peer.alarms.length >= 2, "both are told");
+  // // An alarm is raised again if its reply comes too late, so there may be duplicates.
+  await until(() => peer.alarms.length >= 2, "both dead letters are reported");
   expect(new Set(peer.alarms)).toEqual(new Set(["notifier.dead-letter jetstream"]));
   const stream = (await status()).sinks.find(({ name }) => name === "jetstream");
   expect(stream).toMatchObject({ deadLetters: 2, waiting: 0 });
 });
 
-test("delivery goes on from the committed cursor, and only beside the DC", async () => {
+test("delivers only on the DC's node, starting at the committed cursor", async () => {
   peer.dc = "node3";
   const { asked } = peer;
   await until(
@@ -337,7 +337,8 @@ test("delivery goes on from the committed cursor, and only beside the DC", async
   peer.dc = "node1";
   await until(() => peer.cursors.get("ops")?.index === 2, "mail cursor at 2");
   expect(mailed()).toEqual(["2.0"]);
-  expect(peer.followed.slice(-4).toSorted()).toEqual(["0.0", "0.0", "1.0", "1.0"]); // and who looks for new recipients
+  // // includes the watch for new recipients
+  expect(peer.followed.slice(-4).toSorted()).toEqual(["0.0", "0.0", "1.0", "1.0"]);
   expect(await status()).toMatchObject({
     active: true,
     sinks: [
@@ -348,7 +349,7 @@ test("delivery goes on from the committed cursor, and only beside the DC", async
   });
 });
 
-test("a recipient that was added later is told what comes, not all of the past", async () => {
+test("sends only new events to a recipient that was added later", async () => {
   await notifier.stopIntake();
   await notifier.close();
   peer.events.push(event(1), event(2));
@@ -359,14 +360,14 @@ test("a recipient that was added later is told what comes, not all of the past",
   await notifier.start();
   await until(
     () => peer.cursors.get("ops")?.index === 2,
-    "its place is known before it took anything",
+    "the cursor is committed before the first delivery",
   );
   peer.publish(event(3));
   await until(() => peer.cursors.get("ops")?.index === 3, "third mail");
   expect(mailed()).toEqual(["3.0"]);
 });
 
-test("an event that a server refuses is sent once, and all others arrive", async () => {
+test("does not retry a refused event, and delivers all others", async () => {
   mail.setFault({ kind: "filter", text: "event 1" });
   hook.setFault({ kind: "status", status: 422, text: "event 1" });
   for (const index of [1, 2, 3]) peer.publish(event(index));
@@ -376,12 +377,12 @@ test("an event that a server refuses is sent once, and all others arrive", async
     ["2.0", "3.0"],
   ]);
   expect([mail.refused().length, hook.requests()]).toEqual([1, 3]);
-  await until(() => peer.alarms.length === 2, "both refusals are told");
+  await until(() => peer.alarms.length === 2, "both refusals are reported");
   expect(peer.alarms.toSorted()).toEqual(["notifier.dead-letter hook", "notifier.dead-letter ops"]);
   await until(() => peer.cursors.get("ops")?.index === 3, "the cursor passes the refused event");
 });
 
-test("a webhook that says when to come again is left alone until then, and somebody is told", async () => {
+test("honours a webhook's Retry-After and raises an alarm", async () => {
   hook.setFault({ kind: "status", status: 503, retryAfter: "3600" });
   peer.publish(event(1));
   await until(() => peer.alarms.length === 1, "alarm");
@@ -394,7 +395,7 @@ test("a webhook that says when to come again is left alone until then, and someb
   expect(hook.requests()).toBe(1);
 });
 
-test("a webhook that is gone gets no more events, and holds none up", async () => {
+test("stops delivering to a webhook that returns 410, and keeps its cursor moving", async () => {
   hook.setFault({ kind: "status", status: 410 });
   peer.publish(event(1));
   await until(() => peer.alarms.length === 1, "alarm");
@@ -410,7 +411,7 @@ test("a webhook that is gone gets no more events, and holds none up", async () =
   });
 });
 
-test("a full mailbox holds up nobody else's mail, and gets all of its own later, in order", async () => {
+test("does not let a full mailbox delay other addresses, and delivers its backlog in order later", async () => {
   peer.publish(event(1));
   await until(() => peer.cursors.get("ops")?.index === 1, "the only address has the first");
   await notifier.stopIntake();
@@ -448,7 +449,7 @@ test("a full mailbox holds up nobody else's mail, and gets all of its own later,
   await until(() => peer.cursors.get("ops")?.index === 4, "both are at the end");
 });
 
-test("what fails is tried until it works, in order; other recipients do not wait; somebody is told", async () => {
+test("retries a failing recipient in order and raises an alarm, without delaying the others", async () => {
   mail.setFault({ kind: "reject" });
   peer.publish(event(1));
   peer.publish(event(2));
@@ -464,7 +465,7 @@ test("what fails is tried until it works, in order; other recipients do not wait
   expect(peer.alarms[1]).toBe("notifier.delivery-recovered ops");
 });
 
-test("a policy-engine that restarts loses nothing", async () => {
+test("loses no event when the policy-engine restarts", async () => {
   peer.publish(event(1));
   await until(() => mailed().length === 1, "first mail");
   await peer.close();
@@ -474,7 +475,7 @@ test("a policy-engine that restarts loses nothing", async () => {
   expect([...new Set(mailed())]).toEqual(["1.0", "2.0"]);
 });
 
-test("a cursor that cannot be committed is committed later, and a new life repeats what was not", async () => {
+test("redelivers an event after a restart if its cursor was not committed", async () => {
   peer.commitFails = true;
   peer.publish(event(1));
   await until(() => mailed().length === 1, "first mail");
@@ -499,7 +500,7 @@ async function status(): Promise<NotifierStatusResponseProto> {
   }
 }
 
-test("a test reaches its recipient at once, though other events wait for it, and its outcome is told", async () => {
+test("delivers a test ahead of queued events and reports its outcome", async () => {
   await until(() => peer.cursors.size >= 3, "delivering");
   hook.setFault({ kind: "status", status: 503, text: "node.lost" });
   peer.publish(event(1));
@@ -511,9 +512,9 @@ test("a test reaches its recipient at once, though other events wait for it, and
     "org.quorate.notifier.test",
   ]);
   peer.publish({ ...about, index: 4, data: { recipient: "jetstream", by: "root" } });
-  await until(() => peer.alarms.includes("notifier.test-ended jetstream"), "that of the copy");
+  await until(() => peer.alarms.includes("notifier.test-ended jetstream"), "the outcome for the archive");
   peer.publish({ ...about, index: 5, data: { recipient: "nobody", by: "root" } });
-  await until(() => peer.alarms.includes("notifier.test-ended nobody"), "that there is none");
+  await until(() => peer.alarms.includes("notifier.test-ended nobody"), "the outcome for an unknown recipient");
   const mails = mail.mails().map(({ headers }) => headers["x-quorate-event"]);
   expect(mails).not.toContain("notifier.test");
 });

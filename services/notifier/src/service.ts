@@ -1,7 +1,6 @@
 /**
- * Notifier: tells people and programs what happened in the cluster. Wires the core of
- * @quorate/notifier to the outbox of the policy-engine and to the sinks; decides nothing itself.
- * Every node runs one; the one beside the DC delivers.
+ * The notifier service. Connects the core in `@quorate/notifier` to the policy-engine's outbox and
+ * to the sinks. Every node runs a notifier, but only the one on the DC's node delivers.
  */
 import { mkdir } from "node:fs/promises";
 import { DELIVERY_DEFAULTS, type EventSink, createDeliveryCore } from "@quorate/notifier";
@@ -39,19 +38,16 @@ import { sinkStatuses } from "./recipients/sink-status.ts";
 
 export interface Notifier {
   start(): Promise<void>;
-  /** Other servers of the bus, more or fewer of them. */
+  /** Applies a changed list of NATS servers and nodes. */
   useNetwork(config: QuorateConfig): Promise<void>;
-  /** Nothing more is read or delivered. */
+  /** Stops reading and delivering events. */
   stopIntake(): Promise<void>;
   /**
-   * Waits, within a bound, for deliveries under way, so that few are repeated by the next active
-   * instance.
+   * Waits a limited time for deliveries in progress, so that the next active notifier repeats few.
    */
   settle(): Promise<void>;
   close(): Promise<void>;
-  /**
-   * All of that in a process that goes on, with another notifier: systemd is not told of a stop.
-   */
+  /** Shuts down so that a new notifier can start in the same process. Does not notify systemd. */
   retire(): Promise<void>;
   ready(): ReadinessState;
 }
@@ -102,7 +98,7 @@ export function createNotifier(options: ServiceOptions): Notifier {
   };
 }
 
-/** The lock first: two notifiers of a node would deliver everything twice. */
+/** Takes the lock first, because two notifiers on one node would deliver everything twice. */
 async function startNotifier({
   config,
   log,
@@ -170,7 +166,7 @@ async function startNotifier({
   return { desk, useNetwork };
 }
 
-/** JetStream has a copy of everything, whatever is configured. */
+/** The built-in JetStream recipient, which archives every event regardless of the configuration. */
 function everyEvent(sink: EventSink): Recipient {
   const route = { name: JETSTREAM_SINK, match: ["*"], severityMin: "info", isCopy: true } as const;
   return { kind: "jetstream", route, sink };

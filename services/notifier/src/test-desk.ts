@@ -1,6 +1,6 @@
 /**
- * Tests of recipients: each is tried once and at once, beside all that waits for the recipient, and
- * the cluster is told what came of it.
+ * Handles test notifications. Each test is attempted once, ahead of the recipient's queue, and its
+ * outcome is published as an event.
  */
 import { type ClusterEvent, eventId, reasonOf } from "@quorate/core";
 import type { Alarm, DeliveryOutcome } from "@quorate/notifier";
@@ -9,9 +9,9 @@ import type { OutboxClient } from "./cluster/outbox-client.ts";
 import type { Recipient } from "./recipients/recipient.ts";
 
 export interface TestDeskParts {
-  /** Those to whom this notifier delivers now. */
+  /** Returns the current recipients. */
   readonly recipients: () => readonly Recipient[];
-  /** It has taken a test: what waits for it can go. */
+  /** Called when a recipient accepts a test, so that its queued events can be retried. */
   readonly onDelivered: (recipient: string) => void;
   readonly outbox: Pick<OutboxClient, "raise">;
   readonly node: string;
@@ -19,14 +19,14 @@ export interface TestDeskParts {
   readonly log: Logger;
 }
 
-/** Whoever asked waits for a minute. */
+/** Shorter than the minute that the requester waits. */
 const ANSWER_MS = 50_000;
 const REASON_LENGTH_MAX = 512;
 const OUTCOMES_MAX = 100;
 
 export class TestDesk {
   readonly #parts: TestDeskParts;
-  /** Of tests that were delivered in their place, by the ids of the tests. */
+  /** Outcomes of tests that went through the normal queue, by event id. */
   readonly #outcomes = new Map<string, DeliveryOutcome>();
   #waiting: Waiting[] = [];
 
@@ -49,12 +49,16 @@ export class TestDesk {
     try {
       await outbox.raise(alarm, node);
     } catch (error) {
-      log.error({ reason: reasonOf(error) }, "what came of a test could not be told");
+      log.error(
+        { reason: reasonOf(error) },
+        "could not publish the outcome of a test notification",
+      );
     }
   }
 
   /**
-   * A recipient's next event was tried. When that fails the test after it need not be waited for.
+   * Observes a normal delivery attempt. If an event ahead of a queued test fails, the test fails
+   * too.
    */
   tried(recipient: string, event: ClusterEvent, outcome: DeliveryOutcome): void {
     const isTest = event.type === "notifier.test" && event.data["recipient"] === recipient;
@@ -71,7 +75,9 @@ export class TestDesk {
   async #outcomeOf(recipient: Recipient | undefined, test: ClusterEvent): Promise<DeliveryOutcome> {
     const { node } = this.#parts;
     if (recipient === undefined) {
-      const reason = `${node}, which delivers, has no such recipient: compare notifier.sinks of the nodes`;
+      const reason =
+        `the active notifier on ${node} has no such recipient; ` +
+        "check that notifier.sinks is the same on all nodes";
       return { kind: "misconfigured", reason };
     }
     let timer: NodeJS.Timeout | undefined;
@@ -90,11 +96,15 @@ export class TestDesk {
       return { kind: "failed", reason: reasonOf(error) };
     } finally {
       clearTimeout(timer);
-      this.#waiting = this.#waiting.filter(({ id }) => id !== eventId(test)); // nobody asks any more
+      // // the test has ended
+      this.#waiting = this.#waiting.filter(({ id }) => id !== eventId(test));
     }
   }
 
-  /** A copy of all events gets the test too, after those before it. */
+  /**
+   * Waits for the test to pass through the normal queue, because an archive copy must stay in
+   * order.
+   */
   #inOrder(recipient: string, id: string): Promise<DeliveryOutcome> {
     const known = this.#outcomes.get(id);
     if (known !== undefined) return Promise.resolve(known);
@@ -129,8 +139,8 @@ function endedAlarm(test: ClusterEvent, { sink, outcome, elapsedMs }: Tried): Al
   const isDelivered = outcome.kind === "delivered";
   const reason = reasonFor(outcome).slice(0, REASON_LENGTH_MAX);
   const message = isDelivered
-    ? `${recipient} took the test after ${elapsedMs} ms`
-    : `${recipient} did not take the test: ${reason}`;
+    ? `the test was delivered to ${recipient} in ${elapsedMs} ms`
+    : `the test could not be delivered to ${recipient}: ${reason}`;
   const data = {
     sink,
     recipient,
@@ -144,5 +154,5 @@ function endedAlarm(test: ClusterEvent, { sink, outcome, elapsedMs }: Tried): Al
 
 function reasonFor(outcome: DeliveryOutcome): string {
   if (outcome.kind === "delivered") return "";
-  return outcome.kind === "behind" ? "it gets earlier events first" : outcome.reason;
+  return outcome.kind === "behind" ? "earlier events must be resent first" : outcome.reason;
 }

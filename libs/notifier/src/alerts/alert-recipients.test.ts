@@ -15,7 +15,7 @@ const pairs = (kind: string, id: string, values: Readonly<Record<string, string>
   return `<${kind}_attributes id="${id}">${inner.join("")}</${kind}_attributes>`;
 };
 
-test("an alert without recipients is one itself, with what Pacemaker takes by default", () => {
+test("treats an alert without recipients as one recipient with Pacemaker's defaults", () => {
   expect(read(`<alert id="log" path="/usr/local/bin/log.sh"/>`)).toEqual([
     {
       name: "alerts/log",
@@ -30,7 +30,7 @@ test("an alert without recipients is one itself, with what Pacemaker takes by de
   ]);
 });
 
-test("settings of a recipient come before those of its alert", () => {
+test("lets a recipient's settings override those of its alert", () => {
   const alert = `<alert id="mail" path="/x">
     ${pairs("meta", "m", { timeout: "15s", "timestamp-format": "%s" })}
     ${pairs("instance", "i", { email_sender: "ha@example.org", debug: "no" })}
@@ -69,7 +69,7 @@ test.each([
   expect([one?.kinds, one?.attributes]).toEqual([want, names]);
 });
 
-test("a disabled alert is told of nothing, nor are its recipients; a disabled recipient is alone", () => {
+test("disabling an alert disables all its recipients; disabling a recipient affects only that one", () => {
   const off = pairs("meta", "off", { enabled: "false" });
   const on = pairs("meta", "on", { enabled: "true" });
   const kinds = (alerts: string): readonly number[] => read(alerts).map((one) => one.kinds.length);
@@ -79,7 +79,7 @@ test("a disabled alert is told of nothing, nor are its recipients; a disabled re
   expect(kinds(`<alert id="a" path="/x">${one}</alert>`)).toEqual([0, 3]);
 });
 
-test("sets may stand elsewhere; those with rules are passed over; the higher score wins", () => {
+test("resolves id-ref, skips sets with rules, and prefers the higher score", () => {
   const alerts = `<alert id="a" path="/x">
       <meta_attributes id="night" score="9"><rule id="r" score="1"/>
         <nvpair id="n" name="timeout" value="1s"/></meta_attributes>
@@ -90,7 +90,7 @@ test("sets may stand elsewhere; those with rules are passed over; the higher sco
   expect(read(alerts).map(({ timeoutMs }) => timeoutMs)).toEqual([3_000, 2_000]);
 });
 
-test("the notifier hands on what is selected", () => {
+test("routes the event types that the alert selects", () => {
   const [one] = read(`<alert id="a" path="/x"><select><select_nodes/></select></alert>`);
   expect(alertRoute(one!)).toEqual({
     name: "alerts/a",

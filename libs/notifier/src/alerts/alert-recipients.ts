@@ -1,6 +1,6 @@
 /**
- * The section `alerts` of the CIB as recipients of the notifier: one for each `recipient`, or for
- * an alert that has none. Source: Pacemaker Explained, "Alerts".
+ * Converts the CIB's `alerts` section into notifier recipients: one per `recipient` element, or one
+ * for an alert that has none. Source: Pacemaker Explained, "Alerts".
  */
 import {
   type XmlElement,
@@ -21,22 +21,22 @@ export type AlertKind = (typeof ALERT_KINDS)[number];
 export interface AlertRecipient {
   /** `alerts/ALERT`, or `alerts/ALERT/RECIPIENT`. */
   readonly name: string;
-  /** Of the agent. */
+  /** Path of the alert agent. */
   readonly path: string;
-  /** What the agent is to tell: an address, a file; empty: nobody is named. */
+  /** The destination passed to the agent, such as an address or a file. Empty if there is none. */
   readonly value: string;
   readonly timeoutMs: number;
-  /** In the words of date(1). */
+  /** A date(1) format string. */
   readonly timestampFormat: string;
-  /** The agent finds them in its environment, under the same names. */
+  /** Passed to the agent as environment variables with the same names. */
   readonly parameters: Readonly<Record<string, string>>;
-  /** None: it is disabled, and is told of nothing. */
+  /** The selected alert kinds. Empty if the alert or the recipient is disabled. */
   readonly kinds: readonly AlertKind[];
-  /** Attributes of nodes that it is told of; null: all. */
+  /** The node attributes to report changes of, or null for all. */
   readonly attributes: readonly string[] | null;
 }
 
-/** Types of events by what Pacemaker calls them. */
+/** The event types that belong to each of Pacemaker's alert kinds. */
 export const EVENTS_OF_ALERTS: Readonly<Record<AlertKind, readonly string[]>> = {
   node: ["node.up", "node.left", "node.lost"],
   fencing: ["fencing.succeeded", "fencing.failed", "fencing.confirmed"],
@@ -54,10 +54,10 @@ export const EVENTS_OF_ALERTS: Readonly<Record<AlertKind, readonly string[]>> = 
 const PREFIX = "alerts";
 const TIMEOUT_MS = 30_000;
 const TIMESTAMP_FORMAT = "%H:%M:%S.%06N";
-/** Attributes of nodes are told only to those that ask for them. */
+/** The default selection. Attribute alerts must be selected explicitly. */
 const USUAL_KINDS: readonly AlertKind[] = ["node", "fencing", "resource"];
 
-/** In the order of the document. `configuration`: of a CIB. */
+/** Returns the recipients defined in a CIB's `configuration` element, in document order. */
 export function alertRecipients(configuration: XmlElement): readonly AlertRecipient[] {
   const section = child(configuration, "alerts");
   if (section === null) return [];
@@ -71,12 +71,12 @@ export function alertRecipients(configuration: XmlElement): readonly AlertRecipi
   });
 }
 
-/** What the notifier is to hand on. */
+/** Returns the route that selects the events for an alert recipient. */
 export function alertRoute({ name, kinds }: AlertRecipient): Route {
   return { name, match: kinds.flatMap((kind) => EVENTS_OF_ALERTS[kind]), severityMin: "info" };
 }
 
-/** `elements`: the alert, and the recipient, whose settings come first. */
+/** `elements` is the alert and, optionally, a recipient whose settings override the alert's. */
 function recipientOf(
   configuration: XmlElement,
   name: string,
@@ -103,7 +103,9 @@ function recipientOf(
   };
 }
 
-/** Sets with rules are passed over: what holds at some times only is for the scheduler. */
+/**
+ * Merges an element's attribute sets. Skips sets with rules, which only the scheduler evaluates.
+ */
 function pairsOf(
   configuration: XmlElement,
   element: XmlElement,
@@ -117,7 +119,7 @@ function pairsOf(
   return new Map(plain.toReversed().flatMap((set) => [...readNvpairs(set)]));
 }
 
-/** Null: it selects nothing, and gets what is usual. */
+/** Returns null if the element selects nothing, in which case the default selection applies. */
 function selectionOf(element: XmlElement): Pick<AlertRecipient, "kinds" | "attributes"> | null {
   const select = child(element, "select");
   if (select === null) return null;

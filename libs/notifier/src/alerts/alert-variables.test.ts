@@ -19,7 +19,7 @@ const PLACE = {
   nodeId: (name: string): string => (name === "node2" ? "2" : ""),
 };
 
-/** As the catalogue has it. */
+/** Builds an event from the catalogue's example for its type. */
 const example = (type: EventType, data: Readonly<Record<string, string>> = {}): ClusterEvent => {
   const { severity, example: one } = EVENT_CATALOGUE[type];
   const { node, resource, message } = { node: null, resource: null, ...one };
@@ -30,7 +30,7 @@ const example = (type: EventType, data: Readonly<Record<string, string>> = {}): 
 const variables = (event: ClusterEvent, recipient = RECIPIENT): Readonly<Record<string, string>> =>
   alertVariables(event, recipient, PLACE) ?? {};
 
-/** Without those that all alerts have. */
+/** Returns the event's variables, except for those common to all alerts. */
 const own = (event: ClusterEvent): Readonly<Record<string, string>> => {
   const common = /^CRM_alert_(?:recipient|version|timestamp.*|node_sequence)$/;
   const some = Object.entries(variables(event)).filter(
@@ -39,7 +39,7 @@ const own = (event: ClusterEvent): Readonly<Record<string, string>> => {
   return Object.fromEntries(some.map(([name, value]) => [name.replace("CRM_alert_", ""), value]));
 };
 
-test("every alert says who is to be told, and when it was, in both sets of names", () => {
+test("sets the recipient and the timestamp under both variable prefixes", () => {
   const common = {
     recipient: "/var/log/alerts",
     version: "2.1.5",
@@ -112,16 +112,16 @@ test.each([
   },
 ])("$event.type gives $want", ({ event, want }) => expect(own(event)).toMatchObject(want));
 
-test("a test of the alerts is about the node that makes it", () => {
+test("reports a test event as a membership alert for the local node", () => {
   const want = { kind: "node", node: "node1", desc: "member" };
   expect(own(example("notifier.test"))).toMatchObject(want);
 });
 
-test("what does not apply is not set", () => {
+test("omits variables that do not apply", () => {
   expect(Object.keys(own(example("node.lost")))).toEqual(["kind", "node", "nodeid", "desc"]);
 });
 
-test("each kind of alert has events that say something, and all others say nothing", () => {
+test("produces variables for exactly the event types that belong to an alert kind", () => {
   const told = Object.values(EVENTS_OF_ALERTS).flat();
   const types = Object.keys(EVENT_CATALOGUE) as EventType[];
   const speaking: readonly string[] = types.filter(
@@ -130,14 +130,14 @@ test("each kind of alert has events that say something, and all others say nothi
   expect(speaking.filter((type) => type !== "notifier.test").toSorted()).toEqual(told.toSorted());
 });
 
-test("only the attributes that were asked for are told", () => {
+test("reports only the selected attributes", () => {
   const event = example("node.attribute-changed", { name: "pingd", value: "0" });
   expect(own(event)).toMatchObject({ attribute_name: "pingd", attribute_value: "0" });
   expect(variables(event, { ...RECIPIENT, attributes: ["standby"] })).toEqual({});
   expect(variables(event, { ...RECIPIENT, attributes: ["pingd"] })).not.toEqual({});
 });
 
-test("parameters of the agent have their own names, and win", () => {
+test("passes agent parameters without a prefix and lets them override other variables", () => {
   const parameters = { trap_community: "ha", CRM_alert_version: "9" };
   expect(variables(example("node.lost"), { ...RECIPIENT, parameters })).toMatchObject(parameters);
 });

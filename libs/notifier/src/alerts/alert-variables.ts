@@ -1,7 +1,7 @@
 /**
- * An event in the variables that Pacemaker gives its alert agents. An event gives the same at each
- * try and on each node. Source: Pacemaker Explained, "Writing an Alert Agent", and what version
- * 2.1.5 does.
+ * Converts an event into the environment variables that Pacemaker passes to alert agents. The
+ * result is the same on every retry and on every node. Source: Pacemaker Explained, "Writing an
+ * Alert Agent", and the behaviour of version 2.1.5.
  */
 import { type ClusterEvent, eventPlace } from "@quorate/core";
 import { PACEMAKER_VERSION, nodeNumber, ocfExitName } from "@quorate/ocf";
@@ -9,24 +9,28 @@ import type { AlertKind, AlertRecipient } from "./alert-recipients.ts";
 import { formatTime } from "./format-time.ts";
 
 export interface AlertPlace {
-  /** This one: a test is about no node, and agents expect one. */
+  /** The local node. Used for test events, which have no node although agents expect one. */
   readonly node: string;
-  /** Of the clocks of this machine at the time of the event. */
+  /** This machine's UTC offset at the time of the event. */
   readonly offsetMinutes: number;
-  /** Of a node in the CIB, which may differ from its name. */
+  /** Returns a node's id in the CIB, which may differ from its name. */
   readonly nodeId: (name: string) => string;
 }
 
-/** Without the prefix. What does not apply is not set: agents ask for that. */
+/**
+ * Variables by unprefixed name. Inapplicable ones are omitted, because agents test for presence.
+ */
 type Values = Readonly<Record<string, string>>;
 
-/** Since version 1.1.15, and as the agents of ocf:pacemaker:ClusterMon know them. */
+/**
+ * The prefix used since Pacemaker 1.1.15, and the one that ocf:pacemaker:ClusterMon agents expect.
+ */
 const PREFIXES = ["CRM_alert_", "CRM_notify_"];
-/** Events of one entry of the log are numbered from 0. */
+/** Multiplier that combines an event's log index and ordinal into one sequence number. */
 const EVENTS_OF_ENTRY_MAX = 10_000;
-/** Pacemaker has this for every fencing, whatever was done. */
+/** Pacemaker reports this task for every fencing action. */
 const FENCING_TASK = "st_notify_fence";
-/** "An error", and "Timer expired", as negative numbers of errors. */
+/** Pacemaker's negative error codes for a generic failure and for a timeout. */
 const FENCING_FAILED = "-201";
 const FENCING_TIMED_OUT = "-62";
 
@@ -63,7 +67,7 @@ function valuesOf(event: ClusterEvent, place: AlertPlace): Values | null {
   switch (type) {
     case "node.up":
       return nodeValues(event, "member", place);
-    case "notifier.test": // the agent is to do something that shows, and this is true
+    case "notifier.test": // // a truthful alert that makes the agent do something visible
       return nodeValues({ ...event, node: place.node }, "member", place);
     case "node.left":
     case "node.lost":
@@ -127,7 +131,9 @@ function successValues(event: ClusterEvent): Values | null {
   return { ...resourceValues(event), ...result, desc: ocfExitName(0) };
 }
 
-/** Numbers and words of Pacemaker for how an operation went; `done` goes by the exit code. */
+/**
+ * Pacemaker's code and description for each operation status. `done` is described by its exit code.
+ */
 const STATUSES: Readonly<Record<string, { readonly number: string; readonly desc: string }>> = {
   timeout: { number: "2", desc: "Timed Out" },
   error: { number: "4", desc: "Error" },

@@ -1,17 +1,17 @@
 /**
- * Times in the words of date(1), as `timestamp-format` of an alert has them. Names are English, as
- * in the locale C. Source: POSIX, `strftime`; GNU coreutils, "date: Conversion specifiers" (`%N`,
+ * Formats times like date(1), for an alert's `timestamp-format`. Day and month names are English,
+ * as in the C locale. Source: POSIX `strftime`; GNU coreutils, "date: Conversion specifiers" (`%N`,
  * flags).
  */
 import type { WallMs } from "@quorate/core";
 
 export interface LocalTime {
   readonly atMs: WallMs;
-  /** What clocks on the wall are ahead of UTC. */
+  /** How far local time is ahead of UTC. */
   readonly offsetMinutes: number;
 }
 
-/** One conversion: flags, width, letter. */
+/** Matches one conversion specifier: flag, width and letter. */
 const CONVERSION = /%([-_0^#]?)(\d*)([A-Za-z%])/g;
 const FRACTION_DIGITS = 9;
 const WEEKDAYS = ["Sunday", "Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday"];
@@ -32,7 +32,7 @@ const MONTHS = [
 const DAY_MS = 86_400_000;
 const SHORT = 3;
 
-/** What is no conversion stays as it is. */
+/** Unknown specifiers and other text are copied unchanged. */
 export function formatTime(format: string, time: LocalTime): string {
   const date = new Date(time.atMs + time.offsetMinutes * 60_000);
   return format.replaceAll(
@@ -49,7 +49,7 @@ export function formatTime(format: string, time: LocalTime): string {
   );
 }
 
-/** Conversions that stand for several. */
+/** Specifiers that are shorthand for other formats. */
 const LONG: Readonly<Record<string, string>> = {
   c: "%a %b %e %H:%M:%S %Y",
   D: "%m/%d/%y",
@@ -163,7 +163,7 @@ function numbered({ value, width, fill }: NumberField, flag: string, asked: numb
   return String(value).padStart(Math.max(width, asked), flag === "0" ? "0" : filler);
 }
 
-/** The first digits of the fraction of the second; all nine when none are asked for. */
+/** Returns the first `digits` digits of the fractional second, or all nine if `digits` is 0. */
 function fraction(atMs: WallMs, digits: number): string {
   const all = String(Math.floor(atMs) % 1_000)
     .padStart(3, "0")
@@ -177,7 +177,7 @@ function zoneText(offsetMinutes: number): string {
   return `${offsetMinutes < 0 ? "-" : "+"}${hours}${String(minutes % 60).padStart(2, "0")}`;
 }
 
-/** From 0. */
+/** Zero-based. */
 function dayOfYear(date: Date): number {
   return Math.floor((date.getTime() - Date.UTC(date.getUTCFullYear(), 0, 1)) / DAY_MS);
 }

@@ -86,7 +86,7 @@ describe("class ocf", () => {
   const host = { node: "n", ocfRoot: "/usr/lib/ocf", stateDirectory: "/tmp" };
   const ocf = { class: "ocf", provider: "p", type: "t" };
 
-  test("agents get the variables of the administrator's file, as it is at each run", async () => {
+  test("rereads the administrator's environment file for every run", async () => {
     script(join(dir, "env/p/t"), `[ "$https_proxy" = "$OCF_RESKEY_want" ] || exit 1`);
     const environment = join(dir, "default");
     const runner = createOcfRunner({ directories: [join(dir, "env")], host, environment });
@@ -98,7 +98,7 @@ describe("class ocf", () => {
     expect(codes).toEqual([0, 0]);
   });
 
-  test("the first directory that has the agent wins; a name never leads out of them", async () => {
+  test("uses the first directory that has the agent, and rejects names that escape the directories", async () => {
     script(join(dir, "one/p/t"), "exit 8");
     script(join(dir, "two/p/t"), "exit 0");
     script(join(dir, "two/p/u"), "exit 9");
@@ -123,23 +123,23 @@ describe("class ocf", () => {
 
   test.each([
     {
-      name: "a signal is an error",
+      name: "reports death by signal as an error",
       text: "kill -SEGV $$",
-      want: { status: "error", rc: 1, exitReason: "the agent was ended by SIGSEGV" },
+      want: { status: "error", rc: 1, exitReason: "the agent was killed by SIGSEGV" },
     },
     {
-      name: "time over is a timeout",
+      name: "reports a timeout",
       text: "sleep 60",
       timeoutMs: 100,
-      want: { status: "timeout", rc: 1, exitReason: "monitor did not end within 100 ms" },
+      want: { status: "timeout", rc: 1, exitReason: "monitor timed out after 100 ms" },
     },
     {
-      name: "a last line is no reason when all is well",
+      name: "ignores stderr if the operation did not fail",
       text: "echo chatter >&2; exit 7",
       want: { status: "done", rc: 7, exitReason: "" },
     },
     {
-      name: "a command that is missing is named",
+      name: "names a missing command",
       text: "no-such-command; exit 127",
       want: {
         status: "done",
@@ -148,13 +148,13 @@ describe("class ocf", () => {
       },
     },
     {
-      name: "a missing interpreter is not installed",
+      name: "reports a missing interpreter as not installed",
       text: "",
       first: "#!/nowhere/sh",
       want: { status: "done", rc: 5 },
     },
     {
-      name: "a file that is no program may not be executed",
+      name: "reports a non-executable file as a permission error",
       text: "",
       mode: 0o644,
       want: { status: "done", rc: 4 },
@@ -169,7 +169,7 @@ describe("class ocf", () => {
     ).toMatchObject(want);
   });
 
-  test("what it said last tells where it hung", async () => {
+  test("includes the agent's last output in a timeout message", async () => {
     vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
     onTestFinished(() => void vi.useRealTimers());
     const said = join(dir, "said");
@@ -180,7 +180,7 @@ describe("class ocf", () => {
     vi.advanceTimersByTime(400);
     expect(await outcome).toMatchObject({
       status: "timeout",
-      exitReason: "monitor did not end within 400 ms; it last said: waiting for the lock",
+      exitReason: "monitor timed out after 400 ms; last output: waiting for the lock",
     });
   });
 });
@@ -192,7 +192,7 @@ describe("classes lsb and service", () => {
     type,
   });
 
-  test("an init script's status is mapped; what it does not know is unimplemented; an absent one is not installed", async () => {
+  test("maps init script exit codes, and reports unknown actions and missing scripts", async () => {
     const { lsb } = createInitRunners({ scripts: join(dir, "init.d") });
     script(
       join(dir, "init.d/web"),
@@ -206,7 +206,7 @@ describe("classes lsb and service", () => {
     expect(await run(lsb, operation("monitor", agent("absent")))).toMatchObject({ rc: 5 });
   });
 
-  test("an init script that left a pid or lock file behind does not run; one that does not know is an error", async () => {
+  test("treats a stale pid or lock file as stopped, and an unknown status as an error", async () => {
     const { lsb } = createInitRunners({ scripts: join(dir, "init.d") });
     for (const [code, rc] of [
       [0, 0],
@@ -247,7 +247,7 @@ describe("class stonith", () => {
     });
   const agent = { class: "stonith", provider: null, type: "apc-pdu-snmp" };
 
-  test("start and monitor ask the gateway for the device; a probe of what was not started does not", async () => {
+  test("checks the device on start and monitor, but not on a probe of a stopped resource", async () => {
     const asked: ReturnType<typeof fenceRequestFromProto>[] = [];
     let outcome: "succeeded" | "failed" = "succeeded";
     const fence = rpcHandler<FenceRequestProto, FenceResponseProto>((message) => {
@@ -294,7 +294,7 @@ describe("class stonith", () => {
     devices.close();
   });
 
-  test("pcmk_monitor_timeout takes the place of the operation's time-out", async () => {
+  test("pcmk_monitor_timeout overrides the operation's timeout", async () => {
     const asked: number[] = [];
     const fence = rpcHandler<FenceRequestProto, FenceResponseProto>((message) => {
       const { fenceId, timeoutMs } = fenceRequestFromProto(message);
@@ -319,7 +319,7 @@ describe("class stonith", () => {
     await gateway.close(0);
   });
 
-  test("a device that hangs is named, not the gateway, which answers when the time is over", async () => {
+  test("blames the device, not the gateway, when the device hangs", async () => {
     const fence = rpcHandler<FenceRequestProto, FenceResponseProto>(async (message) => {
       const { fenceId, timeoutMs } = fenceRequestFromProto(message);
       await sleep(timeoutMs);
@@ -342,7 +342,7 @@ describe("class stonith", () => {
     await gateway.close(0);
   });
 
-  test("a monitor of a device may be left when the executor stops; a start may not", async () => {
+  test("lets the executor stop during a device monitor, but not during a start", async () => {
     const devices = createFenceDeviceRunner({ run: dir, node: "n1" });
     const runner = awaitAgents(devices.runner, {
       log: silentLogger,
@@ -365,7 +365,7 @@ describe("class stonith", () => {
     devices.close();
   });
 
-  test("a monitor that is not wanted any more waits for no device", async () => {
+  test("ends a cancelled monitor without waiting for the device", async () => {
     const asked = deferred<void>();
     const gateway = await serveGateway(() => asked.resolve());
     const devices = createFenceDeviceRunner({ run: dir, node: "n1" });
@@ -387,7 +387,7 @@ describe("class stonith", () => {
     await gateway.close(0);
   });
 
-  test("a gateway that restarts, or is stopping, is no failure of the device", async () => {
+  test("does not count a restarting or stopping gateway as a device failure", async () => {
     let refusals = 2;
     const fence = rpcHandler<FenceRequestProto, FenceResponseProto>((message) => {
       const outcome = refusals > 0 ? "refused" : "succeeded";
@@ -413,7 +413,7 @@ describe("class stonith", () => {
   });
 });
 
-describe("what is left of a former life", () => {
+describe("processes left by a previous executor", () => {
   const slow = operation("start", { class: "ocf", provider: "p", type: "slow" });
   const effect = {
     kind: "reap",
@@ -434,7 +434,7 @@ describe("what is left of a former life", () => {
     });
   }
 
-  test("a run without a known pid is found by its marker, and killed with all that it started", async () => {
+  test("finds a run without a stored pid by its marker, and kills its process group", async () => {
     const process = leftover(11);
     await expect.poll(() => readFileSync(`/proc/${process.pid}/cmdline`, "utf8")).toContain("slow");
     await reap({ ...effect, callId: 12 }, signal);
@@ -444,7 +444,7 @@ describe("what is left of a former life", () => {
     await process.result;
   });
 
-  test("a pid that was given to another process since is left alone", async () => {
+  test("does not kill a process that reuses the stored pid", async () => {
     const process = leftover(13);
     await reap({ ...effect, callId: 13, pid: process.pid, startTime: "1" }, signal);
     expect(groupAlive(process.pid)).toBe(true);
@@ -456,7 +456,7 @@ describe("what is left of a former life", () => {
     await process.result;
   });
 
-  test("a daemon that a finished agent left behind is not the agent", async () => {
+  test("does not kill a daemon started by an agent that has exited", async () => {
     const daemon = runProcess({
       command: "sleep",
       args: ["734"],
@@ -470,7 +470,7 @@ describe("what is left of a former life", () => {
   });
 });
 
-test("values of parameters that look secret are not repeated", () => {
+test("redacts the values of parameters with secret-looking names", () => {
   expect(
     redact("login admin with hunter22 failed: hunter22", {
       passwd: "hunter22",

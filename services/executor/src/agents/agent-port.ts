@@ -1,6 +1,6 @@
 /**
- * Agents as the loop of the executor (@quorate/executor) sees them: what they say is logged here,
- * and what is left of them is ended.
+ * Implements the executor loop's `AgentPort`: runs agents, logs their stderr and kills their
+ * leftover processes.
  */
 import {
   type AgentPort,
@@ -17,7 +17,7 @@ import { type MarkedProcesses, findMarked, killUntilGone, reap } from "./leftove
 export interface AgentPortOptions {
   readonly run: AgentRunner;
   readonly log: Logger;
-  /** Aborted: the executor ends, and the next one finds what is left. */
+  /** Aborted when the executor stops. The next executor process reaps any remaining agents. */
   readonly end: AbortSignal;
 }
 
@@ -26,13 +26,16 @@ interface Said {
   readonly stderr: string;
 }
 
-/** Characters of what an agent said that are logged, the last ones. */
+/** Only this many characters from the end of an agent's stderr are logged. */
 const STDERR_LENGTH_MAX = 4_096;
-/** How the shell functions of the field's agents mark it. */
+/** The error prefixes printed by the shell functions of the resource-agents package. */
 const REPORTS_ERROR = /\b(ERROR|CRIT): /;
 
 export function createAgentPort({ run: runAgent, log, end }: AgentPortOptions): AgentPort {
-  /** Read when the first run of a former life is looked for: there is one for each monitor. */
+  /**
+   * Cached process scan. After a restart there is one reap per monitor, and one scan serves them
+   * all.
+   */
   let marked: MarkedProcesses | null = null;
   const whenGone = (gone: Promise<void>, tell: () => void): void => {
     void gone.then(() => void (end.aborted || tell()));
@@ -43,9 +46,9 @@ export function createAgentPort({ run: runAgent, log, end }: AgentPortOptions): 
       const run = runAgent(request);
       void run.pid.then((pid) => void (pid !== null && onSpawned(pid, processStartTime(pid))));
       void run.ended.then(({ outcome, lingeringGroup, stderr = "" }) => {
-        logStderr(log, request, { outcome, stderr }, "the agent said");
+        logStderr(log, request, { outcome, stderr }, "agent stderr");
         void run.lateStderr?.then((late) => {
-          logStderr(log, request, { outcome, stderr: late }, "the agent said when it had ended");
+          logStderr(log, request, { outcome, stderr: late }, "agent stderr after exit");
         });
         onEnded(outcome, lingeringGroup !== null);
         if (lingeringGroup !== null) whenGone(killUntilGone(lingeringGroup, end), onGone);
@@ -62,14 +65,17 @@ export function createAgentPort({ run: runAgent, log, end }: AgentPortOptions): 
   };
 }
 
-/** A monitor that recurs is looked for although it had ended, as a rule. */
+/** Skips recurring monitors: they are always reaped, but have usually exited already. */
 function logLeftover(log: Logger, { operation, callId, pid }: ReapRequest): void {
   const { resource, task, intervalMs } = operation;
   if (intervalMs > 0) return;
-  log.warn({ resource, task, callId, pid }, "an agent was running when the executor ended");
+  log.warn(
+    { resource, task, callId, pid },
+    "an agent was still running when the previous executor exited",
+  );
 }
 
-/** Agents say most in what nobody needs to know: how a good monitor went. */
+/** Logs stderr at the level of the result, so that successful recurring monitors stay at debug. */
 function logStderr(log: Logger, request: SpawnRequest, said: Said, message: string): void {
   const { callId, operation } = request;
   const text = said.stderr.trim();

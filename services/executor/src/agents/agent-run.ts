@@ -1,4 +1,4 @@
-/** One run of an agent of whatever class, as the executor's loop sees it. */
+/** The interface to one agent run, shared by all resource classes. */
 import {
   type ExecutorEffect,
   type Operation,
@@ -15,22 +15,25 @@ export type SpawnRequest = Extract<ExecutorEffect, { kind: "spawn" }>;
 
 export interface Ended {
   readonly outcome: RunOutcome;
-  /** Group that is still alive although it was killed; null as a rule. */
+  /** A process group that is still alive after being killed. Normally null. */
   readonly lingeringGroup: number | null;
   /** What the agent wrote to stderr, without secrets. */
   readonly stderr?: string;
-  /** Why the outcome tells nothing of the resource: see missing-agent.ts. Default: it does. */
+  /** Set if the outcome is caused by a missing agent or dependency (see missing-agent.ts). */
   readonly missing?: Missing | null;
 }
 
 export interface AgentRun {
-  /** Process, and process group, of the agent; null when it is none. Never rejects. */
+  /**
+   * The agent's pid, which is also its process group, or null if there is no process. Never
+   * rejects.
+   */
   readonly pid: Promise<number | null>;
   /** Never rejects. */
   readonly ended: Promise<Ended>;
-  /** The same of what went on in the background when the agent had ended. Never rejects. */
+  /** Stderr written by the agent's background processes after it exited. Never rejects. */
   readonly lateStderr?: Promise<string>;
-  /** Nothing runs, and it is enough to begin again later. Default: false. */
+  /** True if shutdown need not wait, because the run can be retried later. Default: false. */
   readonly mayBeLeft?: () => boolean;
   kill(): void;
 }
@@ -46,7 +49,8 @@ export function settled(outcome: RunOutcome, missing: Missing | null = null): Ag
 type Asked = Pick<SpawnRequest, "operation" | "active">;
 
 /**
- * An agent that is not there: the code tells the scheduler that it cannot be active here either.
+ * Returns the result for a missing agent. The code tells the scheduler that the resource cannot be
+ * active on this node.
  */
 export function notInstalled(what: string, request: Asked): AgentRun {
   const outcome: RunOutcome = {
@@ -58,24 +62,24 @@ export function notInstalled(what: string, request: Asked): AgentRun {
   return settled(stopWithoutAgent(request, outcome.exitReason), request.active ? "agent" : null);
 }
 
-/** Either way it is no failed stop: for that the node would be fenced. */
+/** Never reports a failed stop, because that would get the node fenced. */
 function stopWithoutAgent({ operation, active }: Asked, why: string): RunOutcome {
   return active ? neverRun(operation, why) : { status: "done", rc: OCF_EXIT.ok, exitReason: "" };
 }
 
 /**
- * Its resource is as it was. After a stop that never began it may run: it is left alone, and its
- * node too.
+ * The outcome when the agent never ran, so the resource is unchanged. After such a stop the
+ * resource may still be running. The cluster leaves it alone and does not fence the node.
  */
 function neverRun({ task }: Operation, why: string): RunOutcome {
   const rest =
     task === "stop"
-      ? "; the resource may still run, and is left as it is until that is mended and it is cleaned up"
+      ? "; the resource may still be running and is blocked until you fix this and clean it up"
       : "";
   return { status: "error", rc: OCF_EXIT.neverRun, exitReason: `${why}${rest}` };
 }
 
-/** A run that is one process. `code` turns its exit code into an OCF one. */
+/** Wraps a single process as an agent run. `code` maps its exit code to an OCF code. */
 export function processRun(
   process: RunningProcess,
   request: Asked,
@@ -108,21 +112,21 @@ export function outcomeOf(
   if (result.spawnError !== null) return unspawned(result, operation);
   const stderr = readableStderr(result.stderr, operation.parameters);
   const said = lastWords(stderr);
-  const last = said === "" ? "" : `; it last said: ${said}`;
+  const last = said === "" ? "" : `; last output: ${said}`;
   if (result.timedOut)
     return {
       status: "timeout",
       rc: OCF_EXIT.error,
-      exitReason: `${operation.task} did not end within ${operation.timeoutMs} ms${last}`,
+      exitReason: `${operation.task} timed out after ${operation.timeoutMs} ms${last}`,
     };
   if (result.code === null)
     return {
       status: "error",
       rc: OCF_EXIT.error,
-      exitReason: `the agent was ended by ${result.signal ?? "a signal"}${last}`,
+      exitReason: `the agent was killed by ${result.signal ?? "a signal"}${last}`,
     };
   const rc = code(result.code);
-  // What an agent says beside a good result explains nothing.
+  // // Only for a failure is the last line of stderr used when the agent gives no exit reason.
   const failed = !isDefinite(rc) || isFailure({ operation, status: "done", rc });
   return { status: "done", rc, exitReason: failed ? said : exitReason(stderr) };
 }
@@ -133,7 +137,7 @@ function unspawned({ spawnError, timedOut }: RunResult, operation: Operation): R
     return {
       status: "timeout",
       rc: OCF_EXIT.error,
-      exitReason: `no agent could be run here for ${operation.timeoutMs} ms: ${error}`,
+      exitReason: `could not start the agent within ${operation.timeoutMs} ms: ${error}`,
     };
   if (error.includes("ENOENT"))
     return {
@@ -145,7 +149,7 @@ function unspawned({ spawnError, timedOut }: RunResult, operation: Operation): R
     return {
       status: "done",
       rc: OCF_EXIT.insufficientPrivileges,
-      exitReason: "the agent may not be executed",
+      exitReason: "the agent is not executable",
     };
   return neverRun(operation, `the agent could not be run: ${error}`);
 }

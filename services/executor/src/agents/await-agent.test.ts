@@ -1,4 +1,4 @@
-/** An agent that goes for a moment, as when its package is replaced, and comes back. */
+/** Tests an agent that disappears briefly, as during a package upgrade. */
 import {
   chmodSync,
   existsSync,
@@ -96,32 +96,35 @@ test.each([
   { name: "a start", operation: { task: "start" } },
   { name: "a probe of another resource", operation: { ...PROBE, resource: "other" } },
   { name: "a monitor of an init script", operation: { ...MONITOR, ...lsb } },
-])("$name waits for an agent that worked, and then has its full time", async ({ operation }) => {
-  expect(await rcOf(begin({ ...MONITOR, ...operation, ...PROBE, resource: "r" }))).toBe(0);
-  away();
-  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
-  onTestFinished(() => void vi.useRealTimers());
-  const run = begin({ ...operation, timeoutMs: 300 });
-  expect(await soon(run)).toBe("it waits");
-  vi.advanceTimersByTime(600);
-  back();
-  expect(await run.ended).toMatchObject({ outcome: { status: "done", rc: 0 } });
-  expect(await run.pid).toBeGreaterThan(0);
-});
+])(
+  "$name waits for a previously working agent to return, then gets its full timeout",
+  async ({ operation }) => {
+    expect(await rcOf(begin({ ...MONITOR, ...operation, ...PROBE, resource: "r" }))).toBe(0);
+    away();
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const run = begin({ ...operation, timeoutMs: 300 });
+    expect(await soon(run)).toBe("it waits");
+    vi.advanceTimersByTime(600);
+    back();
+    expect(await run.ended).toMatchObject({ outcome: { status: "done", rc: 0 } });
+    expect(await run.pid).toBeGreaterThan(0);
+  },
+);
 
 test.each([
-  { name: "its interpreter is missing", text: "exit 0", first: "#!/nowhere/sh" },
-  { name: "it may not be executed yet", text: "exit 0", mode: 0o644 },
-  { name: "it is empty", text: null },
+  { name: "the agent's interpreter is missing", text: "exit 0", first: "#!/nowhere/sh" },
+  { name: "the agent is not executable yet", text: "exit 0", mode: 0o644 },
+  { name: "the agent file is empty", text: null },
   { name: "dash finds no library", text: ". /nowhere/functions" },
   { name: "Perl finds no library", text: "require '/nowhere/agent.pl';", first: "#!/usr/bin/perl" },
   {
     name: "the loader finds no library",
     text: "echo 'ip: error while loading shared libraries: x.so' >&2; exit 1",
   },
-  { name: "it finds no program", text: "no-such-program" },
-  { name: "it says that its software is not installed", text: "exit 5" },
-])("while $name, a monitor and a stop wait", async ({ text, first, mode }) => {
+  { name: "the agent cannot find a program", text: "no-such-program" },
+  { name: "the agent reports that its software is not installed", text: "exit 5" },
+])("a monitor and a stop wait while $name", async ({ text, first, mode }) => {
   expect(await rcOf(begin(PROBE))).toBe(0);
   if (text === null) writeFileSync(join(dir, "p/t"), "");
   else writeAgent(text, first);
@@ -132,7 +135,7 @@ test.each([
   for (const run of runs) expect(await rcOf(run)).toBe(0);
 });
 
-test("an agent that never worked here is not waited for; nor is one whose start lacks a program", async () => {
+test("does not wait for an agent that never worked here, or for a dependency of a start", async () => {
   away();
   expect(await soon(begin(PROBE))).toMatchObject({ outcome: { status: "done", rc: 5 } });
   back();
@@ -141,7 +144,7 @@ test("an agent that never worked here is not waited for; nor is one whose start 
   expect(await soon(begin({ task: "start" }))).toMatchObject({ outcome: { rc: 5 } });
 });
 
-test("a former life of the executor knew it", async () => {
+test("waits for an agent that worked before the executor restarted", async () => {
   const result = (rc: number): [string, Uint8Array] => {
     const known: Partial<OperationResult> = { operation: operationOf(PROBE), status: "done", rc };
     return ["history/r/monitor/0", Buffer.from(JSON.stringify(known))];
@@ -156,7 +159,7 @@ test("a former life of the executor knew it", async () => {
   expect(await rcOf(run)).toBe(5);
 });
 
-test("a start that waited begins nothing when the quorum was lost meanwhile", async () => {
+test("abandons a waiting start if quorum is lost in the meantime", async () => {
   expect(await rcOf(begin(PROBE))).toBe(0);
   away();
   const run = begin({ task: "start" });
@@ -168,7 +171,7 @@ test("a start that waited begins nothing when the quorum was lost meanwhile", as
   expect(existsSync(join(dir, "started"))).toBe(false);
 });
 
-test("a monitor that waits may be left when the executor stops; a stop may not", async () => {
+test("lets the executor stop while a monitor is waiting, but not while a stop is", async () => {
   expect(await rcOf(begin(PROBE))).toBe(0);
   expect(begin(MONITOR).mayBeLeft?.()).toBe(false);
   away();

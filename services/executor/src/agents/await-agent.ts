@@ -1,9 +1,11 @@
 /**
- * An agent that is missing for a moment, as while its package is replaced, is no failure of its
- * resource: it is waited for, and then run with its full time. See `ProgramAbsences` for how long,
- * and for which agents. One that runs but lacks a part of itself is run again only where its
- * failure would hurt what runs here: a start that finds a program missing had better fail at once,
- * and be done on another node.
+ * Waits for an agent that is briefly missing, for example during a package upgrade, instead of
+ * failing its resource. The agent then runs with its full timeout. `ProgramAbsences` decides which
+ * agents are waited for, and for how long.
+ *
+ * If the agent runs but lacks a dependency, only stops and recurring monitors are retried, because
+ * their failure would disrupt a running resource. A start fails at once, so that the resource can
+ * start on another node.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Operation, OperationResult } from "@quorate/executor";
@@ -12,13 +14,13 @@ import { type Logger, ProgramAbsences, type Store, deferred } from "@quorate/run
 import type { AgentRun, AgentRunner, Ended, SpawnRequest } from "./agent-run.ts";
 
 const LOOK_AGAIN_MS = 250;
-/** What nobody but an absent agent "answers". */
+/** Exit codes which indicate that the agent is missing. */
 const NO_ANSWER: ReadonlySet<number> = new Set([OCF_EXIT.notInstalled, OCF_EXIT.neverRun]);
 
 export interface AwaitOptions {
   readonly log: Logger;
   readonly absences: ProgramAbsences;
-  /** Asked before each further attempt: much may have changed while it was waited for. */
+  /** Checked before each retry, because quorum may have been lost during the wait. */
   readonly mayBegin: (operation: Operation) => boolean;
 }
 
@@ -26,7 +28,7 @@ export function awaitAgents(run: AgentRunner, options: AwaitOptions): AgentRunne
   return (request) => new Attempts(run, request, options).begin();
 }
 
-/** Those agents that worked in this boot, by the history of a former life of the executor. */
+/** Reads the stored history to find the agents that worked before the executor restarted. */
 export function knownAgents(store: Pick<Store, "range">): ProgramAbsences {
   const results = Array.from(
     store.range("history/"),
@@ -38,7 +40,10 @@ export function knownAgents(store: Pick<Store, "range">): ProgramAbsences {
   );
 }
 
-/** An agent may be there, and lack what one of its resources needs. */
+/**
+ * Returns separate keys for the agent and the resource, because an installed agent may lack a
+ * dependency that only one of its resources needs.
+ */
 function namesOf({ agent, resource }: Operation): {
   readonly agent: string;
   readonly part: string;
@@ -49,7 +54,7 @@ function namesOf({ agent, resource }: Operation): {
   };
 }
 
-/** One operation, until its agent was there for it. */
+/** Retries one operation until its agent is available. */
 class Attempts {
   readonly #run: AgentRunner;
   readonly #request: SpawnRequest;
@@ -128,11 +133,14 @@ class Attempts {
     this.#hasWaited = true;
     const { resource, task } = this.#request.operation;
     const why = outcome.exitReason;
-    this.#options.log.warn({ resource, task, why }, "the agent is missing, and is waited for");
+    this.#options.log.warn(
+      { resource, task, why },
+      "the agent is missing; waiting for it to return",
+    );
   }
 }
 
 function withheld(ended: Ended): Ended {
-  const exitReason = "connected quorum was lost while its agent was waited for";
+  const exitReason = "quorum was lost while waiting for the missing agent";
   return { ...ended, outcome: { status: "error", rc: OCF_EXIT.error, exitReason } };
 }

@@ -1,6 +1,6 @@
 /**
- * Class `stonith`: a fence device as a resource. Nothing runs for it on this node; "started" means
- * that this node watches that the device answers. The local fencing-gateway asks the device.
+ * Class `stonith`: a fence device as a resource. No process runs for it. "Started" means that this
+ * node monitors the device through the local fencing-gateway.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { isQuorateError } from "@quorate/core";
@@ -18,14 +18,12 @@ import { type AgentRunner, type SpawnRequest, settled } from "./agent-run.ts";
 const UP: RunOutcome = { status: "done", rc: OCF_EXIT.ok, exitReason: "" };
 const DOWN: RunOutcome = { status: "done", rc: OCF_EXIT.notRunning, exitReason: "" };
 const RETRY_MS = 100;
-/** The gateway tells what became of a device that hangs when the time of the device is over. */
+/** Extra time for the gateway to reply after the device's timeout has expired. */
 const ANSWER_MS = 2_000;
 
 interface Answer {
   readonly outcome: RunOutcome;
-  /**
-   * It says nothing of the device: the gateway is not there, is stopping, or has too much to do.
-   */
+  /** True if the gateway was unavailable, stopping or overloaded, so the device was not checked. */
   readonly askAgain: boolean;
 }
 
@@ -39,8 +37,8 @@ export function createFenceDeviceRunner({ run, node }: { run: string; node: stri
   );
 
   /**
-   * A gateway that restarts is no failure of the device: it is asked again while there is time. The
-   * same goes for a failure during a pause of the machine, which the gateway's limits do count.
+   * Checks the device. Retries within the timeout if the gateway is restarting, or if the check
+   * failed while the machine was paused (the gateway's timeouts do not exclude pauses).
    */
   async function ask(request: SpawnRequest, wanted: () => boolean): Promise<RunOutcome> {
     const own = readActionOptions(deviceOf(request), "monitor").timeoutMs;
@@ -103,7 +101,7 @@ export function createFenceDeviceRunner({ run, node }: { run: string; node: stri
     if (task !== "start" && task !== "monitor")
       return settled({ status: "done", rc: OCF_EXIT.unimplemented, exitReason: "" });
     let wanted = true;
-    // What was asked changes nothing: its answer need not be awaited
+    // // The check is read-only, so a cancelled run need not wait for the reply.
     const { promise: unwanted, resolve: giveUp } = deferred<RunOutcome>();
     const kill = (): void => {
       wanted = false;
@@ -111,8 +109,8 @@ export function createFenceDeviceRunner({ run, node }: { run: string; node: stri
     };
     const outcome = Promise.race([ask(request, () => wanted), unwanted]);
     const ended = outcome.then((known) => ({ outcome: known, lingeringGroup: null }));
-    // The gateway may be stopping with this service: a monitor would wait for it until its time is
-    // over
+    // // Shutdown need not wait for a monitor, which would block until its timeout if the gateway
+    // is stopping too.
     return { pid: Promise.resolve(null), ended, mayBeLeft: () => task === "monitor", kill };
   };
   return { runner, close: () => client.close() };

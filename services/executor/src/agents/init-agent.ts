@@ -1,6 +1,6 @@
 /**
- * What the system's own service manager runs: classes `lsb` (init scripts), `systemd` (units) and
- * `service` (whichever there is).
+ * Runners for system services: the classes `lsb` (init scripts), `systemd` (units) and `service`
+ * (the init script if there is one, else the unit).
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -12,7 +12,10 @@ import { runPatiently } from "./patient-run.ts";
 import { createSystemdRunner } from "./systemd-agent.ts";
 import type { UnitOverrides } from "./unit-overrides.ts";
 
-/** Where systemd is the service manager; it also reads units there. */
+/**
+ * This directory exists if systemd is the service manager. systemd also reads runtime units from
+ * it.
+ */
 export const BOOTED_MARK = "/run/systemd/system";
 
 const NAME = /^[A-Za-z0-9_][A-Za-z0-9_.@:\\+-]*$/;

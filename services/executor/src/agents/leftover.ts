@@ -1,8 +1,7 @@
 /**
- * Agents that outlive the executor. Each run carries a marker in its environment, so that it is
- * found even when the executor died before it could write down the pid. Daemons that an agent
- * leaves behind inherit the marker, but they are no longer the agent: only the process of the agent
- * itself counts.
+ * Finds and kills agents that outlived the executor. Each run has a marker in its environment, so
+ * it can be found even if the executor died before storing the pid. Daemons started by an agent
+ * inherit the marker, but only the agent process itself is matched.
  */
 import { readFileSync, readdirSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -21,12 +20,11 @@ export function runMarker({ session, callId }: RunId): Record<string, string> {
   return { [MARKER]: `${session}.${callId}` };
 }
 
-/** Ids of the processes that carry a marker, by it. */
+/** Maps each marker to the pids that carry it. */
 export type MarkedProcesses = ReadonlyMap<string, readonly string[]>;
 
 /**
- * One look at all processes takes tens of milliseconds on a large machine, in which nobody gets an
- * answer.
+ * Scans /proc for markers. This blocks the executor for tens of milliseconds on a large machine.
  */
 export function findMarked(): MarkedProcesses {
   const marked = new Map<string, string[]>();
@@ -41,8 +39,8 @@ export function findMarked(): MarkedProcesses {
 }
 
 /**
- * Kills what is left of a run and resolves when nobody of it lives. When the agent itself is gone
- * its group is left alone: what remains of it is the daemon that it started.
+ * Kills a leftover run and resolves when all its processes have exited. If the agent itself has
+ * already exited, its process group is spared, because it may contain the daemon that it started.
  */
 export async function reap(
   effect: Extract<ExecutorEffect, { kind: "reap" }>,
@@ -51,15 +49,14 @@ export async function reap(
 ): Promise<void> {
   const startTime = effect.pid === null ? null : processStartTime(effect.pid);
   if (startTime !== null && effect.startTime !== null && startTime !== effect.startTime) return;
-  // An agent that lacked a part of itself was run again, as another process than the one written
-  // down
+  // // An agent that was retried for a missing dependency has a different pid from the stored one.
   const pid = startTime === null ? findRun(effect, marked()) : effect.pid;
   if (pid !== null) await killUntilGone(pid, signal);
 }
 
 /**
- * Kills a group until nobody of it lives. A process in an uninterruptible wait can take as long as
- * its disk.
+ * Kills a process group repeatedly until it is gone. A process in uninterruptible sleep survives
+ * until its I/O completes.
  */
 export async function killUntilGone(group: number, signal: AbortSignal): Promise<void> {
   for (
@@ -73,8 +70,8 @@ export async function killUntilGone(group: number, signal: AbortSignal): Promise
 }
 
 /**
- * The process that was started for a run: it carries the marker, leads its group, and is still the
- * agent with its action.
+ * Returns the pid of a run's agent: the process group leader that carries the marker and has the
+ * agent and the action on its command line.
  */
 function findRun(
   effect: Extract<ExecutorEffect, { kind: "reap" }>,
@@ -84,7 +81,8 @@ function findRun(
   const { agent, task } = effect.operation;
   for (const name of marked.get(marker) ?? []) {
     const words = readProc(name, "cmdline").split("\0");
-    const action = words.includes(task) || (task === "monitor" && words.includes("status")); // init scripts call it so
+    // // the init script name for monitor
+    const action = words.includes(task) || (task === "monitor" && words.includes("status"));
     const isAgent = action && words.some((word) => word.split("/").at(-1) === agent.type);
     if (isAgent && groupAlive(Number(name))) return Number(name);
   }
@@ -95,6 +93,6 @@ function readProc(pid: string, file: string): string {
   try {
     return readFileSync(`/proc/${pid}/${file}`, "latin1");
   } catch {
-    return ""; // gone, or somebody else's
+    return ""; // // the process has exited or belongs to another user
   }
 }

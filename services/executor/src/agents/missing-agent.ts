@@ -1,27 +1,27 @@
 /**
- * Recognises a run that tells nothing of the resource, because the agent or a part of it was not
- * there.
+ * Detects runs that failed because the agent or one of its dependencies is missing. Such a result
+ * says nothing about the resource.
  */
 import { OCF_EXIT } from "@quorate/ocf";
 import type { RunResult } from "@quorate/runtime";
 
 /**
- * `agent`: it, or its interpreter, could not be run. `part`: it ran, and lacked a file or a
- * program.
+ * `agent`: the agent or its interpreter could not be run. `part`: the agent ran, but a file or
+ * program that it needs is missing.
  */
 export type Missing = "agent" | "part";
 
 const CANNOT_RUN = /\b(?:ENOENT|ENOTDIR|EACCES|ENOEXEC|ETXTBSY|ESTALE|ELIBACC|ELIBBAD)\b/;
 /**
- * What a shell ends with when a program cannot be run (126) or found (127); no code of OCF or LSB.
+ * Shell exit codes for a command that is not executable (126) or not found (127). Neither OCF nor
+ * LSB uses them.
  */
 const NO_PROGRAM: ReadonlySet<number> = new Set([126, 127]);
-/** How dash, the loader, Perl and Python name a file of the agent that they do not find. */
+/** Error messages of dash, the dynamic loader, Perl and Python for a missing file. */
 const NO_FILE =
   /: cannot open \S+: No such file|error while loading shared libraries|Can't locate \S+ |can't open (?:file|perl script) |ModuleNotFoundError/i;
 /**
- * The file may be there again before the rest of its package is: exit codes of an agent that found
- * no library.
+ * Exit codes that report a resource state. They are trusted even if stderr mentions a missing file.
  */
 const DEFINITE: ReadonlySet<number> = new Set([
   OCF_EXIT.ok,

@@ -1,4 +1,4 @@
-/** `ocf:quorate:PVFS2-notify` as the executor runs it. */
+/** Tests the `ocf:quorate:PVFS2-notify` agent through the executor's OCF runner. */
 import {
   cpSync,
   existsSync,
@@ -20,7 +20,7 @@ const TOLD =
 
 let dir: string;
 
-/** An installation whose alarm command writes down what it is called with. */
+/** Sets up an installation whose alarm command records its arguments. */
 beforeEach(() => {
   dir = mkdtempSync(join(tmpdir(), "quorate-notify-"));
   for (const folder of ["deploy/ocf/quorate", "deploy/power", "conf", "run/agents"]) {
@@ -50,7 +50,7 @@ interface Options {
 
 interface Ran {
   readonly rc: number;
-  /** All that it wrote to stderr, once what it left in the background has ended. */
+  /** The complete stderr. Resolves when the agent's background processes have exited. */
   readonly log: Promise<string>;
 }
 
@@ -84,14 +84,14 @@ async function run(task: string, options: Options = {}): Promise<Ran> {
   return { rc: outcome.rc, log };
 }
 
-/** A start that succeeds; gives what it and its alarm say. */
+/** Runs a start, expects success, and returns the stderr of the agent and its alarm command. */
 async function start(options: Options = {}): Promise<string> {
   const { rc, log } = await run("start", options);
   expect(rc).toBe(0);
   return log;
 }
 
-test("a start elsewhere tells people once, by the socket of this node's services", async () => {
+test("raises one alarm through the local socket when started on a failover node", async () => {
   const log = await start();
   expect(log).toMatch(/: server0 from node1 is starting on node2, a failover compute element$/);
   expect(told()).toBe(TOLD);
@@ -100,7 +100,7 @@ test("a start elsewhere tells people once, by the socket of this node's services
   expect(told()).toBe(TOLD);
 });
 
-test("a start on the group's own node is normal", async () => {
+test("raises no alarm when started on the group's primary node", async () => {
   const log = await start({ node: "node1" });
   expect(log).toMatch(/: server0 is starting on node1, its normal compute element$/);
   expect(told()).toBe("");
@@ -116,7 +116,7 @@ test("the quiet flag silences one start", async () => {
   expect(told()).toBe(TOLD);
 });
 
-test("a quiet flag that cannot be removed silences nobody", async () => {
+test("still raises the alarm if the quiet flag cannot be removed", async () => {
   mkdirSync(`${dir}/conf/pvfs2-notify-quiet.flag`);
   expect(await start()).toContain("ERROR: ");
   expect(told()).toBe(TOLD);
@@ -124,8 +124,8 @@ test("a quiet flag that cannot be removed silences nobody", async () => {
 
 test.each([
   { name: "fails", script: "echo no mail server >&2; exit 3", says: /no mail server\n+.* with 3$/ },
-  { name: "is not there", script: null, says: /fs-instance-alarm\.pl ended with 127$/ },
-])("an alarm that $name is an error in the log of a good start", async ({ script, says }) => {
+  { name: "is missing", script: null, says: /fs-instance-alarm\.pl ended with 127$/ },
+])("starts successfully and logs an error if the alarm command $name", async ({ script, says }) => {
   if (script === null) rmSync(join(dir, ALARM));
   else alarmDoes(script);
   const log = await start();
@@ -133,7 +133,7 @@ test.each([
   expect(log).toContain("ERROR: nobody was told that server0 from node1 is starting on failover");
 });
 
-test("an alarm that hangs holds up nothing", async () => {
+test("does not block on a hung alarm command", async () => {
   alarmDoes(`echo $$ >${dir}/pid; exec sleep 1000`);
   const { rc } = await run("start");
   expect(rc).toBe(0);
@@ -141,7 +141,7 @@ test("an alarm that hangs holds up nothing", async () => {
   expect([(await run("monitor")).rc, (await run("stop")).rc]).toEqual([0, 0]);
 });
 
-test("each resource has a state of its own, and every action can be repeated", async () => {
+test("keeps separate state per resource, and all actions are idempotent", async () => {
   const other = { resource: "server1_notify" };
   const rcs = [];
   for (const [task, options] of [
@@ -161,7 +161,7 @@ test("each resource has a state of its own, and every action can be repeated", a
   expect(rcs).toEqual([0, 7, 0, 0, 0, 7, 0, 0, 0, 7]);
 });
 
-test("a start without firsthost, or without a place for its state, fails", async () => {
+test("fails to start without firsthost or without a state directory", async () => {
   expect((await run("start", { parameters: { firsthost: "" } })).rc).toBe(6);
   rmSync(`${dir}/run/agents`, { recursive: true });
   writeFileSync(`${dir}/run/agents`, "");

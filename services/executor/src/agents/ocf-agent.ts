@@ -1,4 +1,6 @@
-/** Agents of class `ocf`: `<directory>/<provider>/<type> ACTION`, parameters in the environment. */
+/**
+ * Runs `ocf` agents as `<directory>/<provider>/<type> ACTION`, with parameters in the environment.
+ */
 import { existsSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { type AgentHost, agentCandidates, operationEnvironment } from "@quorate/ocf";
@@ -16,11 +18,15 @@ import { runPatiently } from "./patient-run.ts";
 import { createPrivateValueHider } from "./private-output.ts";
 
 /**
- * No separators and no leading dot: a name from the CIB never leads out of the agents' directories.
+ * Allows no separators or leading dot, so that a name from the CIB cannot escape the agent
+ * directories.
  */
 const NAME = /^[A-Za-z0-9_][A-Za-z0-9_.+-]*$/;
 
-/** Agents leave some of their work to the background, such as announcing an address. */
+/**
+ * How long to keep reading stderr after the agent exits. Agents do some work in the background,
+ * such as announcing an address.
+ */
 const LATE_MS = 60_000;
 const META_DATA_LIMITS = { timeoutMs: 2_000, outputLimit: 1_048_576 };
 
@@ -28,9 +34,9 @@ export interface OcfRunnerOptions {
   readonly directories: readonly string[];
   readonly host: AgentHost;
   readonly helpers?: AgentHelpers;
-  /** See agent-tools.ts. Default: agents find what is installed. */
+  /** Returns extra variables (see agent-tools.ts). Default: agents use the installed tools. */
   readonly tools?: () => Readonly<Record<string, string>>;
-  /** File with variables for all agents. Default: none. */
+  /** Path of a file with environment variables for all agents. Default: none. */
   readonly environment?: string;
   /** Default: `runProcess`. */
   readonly start?: ProcessStarter["run"];
@@ -79,27 +85,27 @@ export function createOcfRunner(options: OcfRunnerOptions): AgentRunner {
   };
 }
 
-/** A shell takes an empty file, which a power cut can leave, for a program that succeeds. */
+/** Rejects empty files. A power cut can leave one behind, and a shell would run it successfully. */
 function isAgent(file: string): boolean {
   return existsSync(file) && statSync(file, { throwIfNoEntry: false })?.size !== 0;
 }
 
 /**
- * Its path without links to folders: an agent that runs while a link is switched to another version
- * goes on finding its own libraries. Its own name stays, which may be a link that tells it what to
- * do.
+ * Resolves symlinks in the directory part, so that a running agent still finds its own libraries if
+ * a symlink is switched to another version. Keeps the file name, because some agents behave
+ * differently depending on the name they are called by.
  */
 function inItsFolder(file: string): string {
   try {
     return join(realpathSync(dirname(file)), basename(file));
   } catch {
-    return file; // it has gone just now
+    return file; // // the directory was just removed
   }
 }
 
 /**
- * Looked up at each run: agents come and go with packages. The first name that is there wins, in
- * the first directory that has it.
+ * Returns the path of the first candidate that exists, in the first directory that has it. Not
+ * cached, because packages add and remove agents.
  */
 function findAgent(
   directories: readonly string[],

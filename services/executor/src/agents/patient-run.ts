@@ -1,6 +1,6 @@
 /**
- * Starts agents also while the system has no room for one more process, or somebody writes the
- * agent: that passes.
+ * Retries spawning an agent after transient errors: the system is out of processes, file
+ * descriptors or memory, or the agent file is being written.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import {
@@ -16,8 +16,8 @@ const PASSING = /\b(?:EAGAIN|EMFILE|ENFILE|ENOMEM|ETXTBSY)\b/;
 const PAUSE_MS = { first: 50, max: 1_000 };
 
 /**
- * Like `runProcess`, within the same time, not counting pauses of the machine. When no process
- * could be started until it was over, the result has both `timedOut` and `spawnError`.
+ * Like `runProcess`, but retries within the timeout, which excludes pauses of the machine. If no
+ * process could be started in time, the result has both `timedOut` and `spawnError` set.
  */
 export function runPatiently(
   options: Omit<RunOptions, "stdin">,

@@ -1,6 +1,6 @@
 /**
- * Operations while the whole machine is paused. Each agent stops this process with SIGSTOP for
- * longer than the operation's timeout, and finishes its work only after it has resumed it.
+ * Tests operations during a pause of the whole machine. Each agent stops the test process with
+ * SIGSTOP for longer than the operation's timeout, then resumes it and finishes.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -79,14 +79,14 @@ test.each([
   expect(await monitor(runner, agent)).toMatchObject(want);
 });
 
-test("a systemd unit that was changing during the pause is asked again", async () => {
+test("queries a systemd unit again if it was changing state during the pause", async () => {
   const answer = `[ -e $0.asked ] && exec echo active; touch $0.asked; ${PAUSE}; echo activating`;
   const { systemd } = createInitRunners({ systemctl: install("systemctl", answer) });
   const outcome = await monitor(systemd, { class: "systemd", provider: null, type: "web" });
   expect(outcome).toMatchObject({ status: "done", rc: 0 });
 });
 
-test("a fence device whose check timed out during the pause is asked again", async () => {
+test("checks a fence device again if the check timed out during the pause", async () => {
   const ids: string[] = [];
   const fence = rpcHandler<FenceRequestProto, FenceResponseProto>(async (message) => {
     const { fenceId } = fenceRequestFromProto(message);

@@ -14,7 +14,7 @@ afterEach(() => rmSync(dir, { recursive: true }));
 const metadata = (flag) =>
   `<resource-agent name="A"><parameters><parameter name="licence" ${flag}/></parameters></resource-agent>`;
 
-/** Returns a function that runs `start` of an agent which repeats its parameters. */
+/** Returns a function that runs `start` of an agent that prints its parameters. */
 function agent(onMetaData, code) {
   const script = `#!/bin/sh
 echo "$1" >>${dir}/calls

@@ -1,6 +1,6 @@
 /**
- * Removes the values of private parameters from what an OCF agent wrote. Asking an agent for its
- * metadata delays the result, so that happens only if the output contains a parameter's value.
+ * Removes the values of private parameters from an OCF agent's output. Querying the agent's
+ * metadata delays the result, so it is done only if the output contains a parameter value.
  */
 import { readFileSync, statSync } from "node:fs";
 import { privateParameterNames } from "@quorate/ocf";
@@ -8,7 +8,7 @@ import type { RunResult, RunningProcess } from "@quorate/runtime";
 import { LENGTH_MIN, withoutSecrets } from "./redact.ts";
 
 export interface AgentOutput {
-  /** The agent's file. */
+  /** Path of the agent. */
   readonly command: string;
   readonly parameters: Readonly<Record<string, string>>;
   /** Runs the agent's `meta-data` action. */
@@ -21,7 +21,7 @@ export type HidePrivateValues = (process: RunningProcess, agent: AgentOutput) =>
 interface KnownAgent {
   readonly modifiedMs: number;
   readonly mentionsPrivate: boolean;
-  /** Null if the agent has not been asked yet. */
+  /** Names of the private parameters, or null if the metadata has not been read yet. */
   names: ReadonlySet<string> | null;
 }
 
@@ -51,10 +51,10 @@ export function createPrivateValueHider(): HidePrivateValues {
   ): Promise<ReadonlySet<string>> {
     const agent = knownAgent(command);
     if (agent.names !== null) return agent.names;
-    // A successful start is on the path of a failover, and most agents have no private parameter
+    // // Avoid delaying a failover: most agents have no private parameters.
     if (succeeded && !agent.mentionsPrivate) return NONE;
     const { stdout, code, timedOut } = await askMetaData();
-    // Only an agent that ran to its end can show that it has no metadata
+    // // An agent counts as having no metadata only if the meta-data action ran to completion.
     const isUnknown = timedOut || code === null || agent.mentionsPrivate;
     agent.names = privateParameterNames(stdout) ?? (isUnknown ? null : NONE);
     return agent.names ?? new Set(Object.keys(parameters));

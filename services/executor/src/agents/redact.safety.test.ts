@@ -10,16 +10,16 @@ test.each<{ name: string; parameters: Record<string, string>; want: string }>([
     want: "login as root with [redacted] failed",
   },
   {
-    name: "a password by its short name",
+    name: "a password with an abbreviated name",
     parameters: { admin_pwd: "tiger-in-the-tank" },
     want: "login as root with [redacted] failed",
   },
   {
-    name: "what is no secret",
+    name: "a parameter that is not secret",
     parameters: { user: "root" },
     want: "login as root with tiger-in-the-tank failed",
   },
-])("what an agent says: $name", ({ parameters, want }) =>
+])("redacts agent output correctly for $name", ({ parameters, want }) =>
   expect(redact("login as root with tiger-in-the-tank failed", parameters)).toBe(want),
 );
 
@@ -30,7 +30,7 @@ test.each([
     before: "",
     after: "x".repeat(OUTPUT_LENGTH_MAX - 8),
   },
-])("nothing of a secret is left at $name", ({ before, after }) => {
+])("leaves no part of a secret at $name", ({ before, after }) => {
   const parameters = { password: "tiger-in-the-tank" };
   const kept = `${before}tiger-in-the-tank${after}`.slice(-OUTPUT_LENGTH_MAX); // as runProcess does
   expect(lastWords(readableStderr(kept, parameters))).not.toMatch(/tiger|tank/);

@@ -3,7 +3,7 @@ import { parameterSecrets } from "@quorate/core";
 import { printable } from "@quorate/ocf";
 import { OUTPUT_LENGTH_MAX } from "@quorate/runtime";
 
-/** Shorter values occur in too many words. */
+/** Shorter values are not redacted, because they occur in too many ordinary words. */
 export const LENGTH_MIN = 3;
 
 type Parameters = Readonly<Record<string, string>>;
@@ -22,12 +22,17 @@ export function redact(
   );
 }
 
-/** An agent's stderr in a form that is fit for logs, events and the CIB. */
+/**
+ * Returns an agent's stderr without secrets or control characters, for logs, events and the CIB.
+ */
 export function readableStderr(stderr: string, parameters: Parameters): string {
   return printable(withoutSecrets(stderr, parameters, NONE));
 }
 
-/** Output that was cut at its start may begin inside a secret, so that part is dropped too. */
+/**
+ * Redacts stderr. Truncated output may begin in the middle of a secret, so its start is dropped
+ * too.
+ */
 export function withoutSecrets(
   stderr: string,
   parameters: Parameters,

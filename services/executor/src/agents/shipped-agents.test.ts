@@ -21,7 +21,7 @@ import { createOcfRunner } from "./ocf-agent.ts";
 const OCF = join(import.meta.dirname, "../../../../deploy/ocf");
 const STANDIN = join(OCF, "standin");
 
-/** Longer than a test may take: an action that ends at all did not wait for its timeout. */
+/** Longer than the test timeout, so a passing test shows that the action did not time out. */
 const HOUR_MS = 3_600_000;
 
 let dir: string;
@@ -31,7 +31,7 @@ afterAll(() => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-/** Processes that were started below our directory: those that carry it in their environment. */
+/** Returns the pids of processes whose environment refers to the test directory. */
 function ours(node = ""): number[] {
   return readdirSync("/proc")
     .filter((name) => /^\d+$/.test(name))
@@ -50,7 +50,7 @@ function ours(node = ""): number[] {
     });
 }
 
-/** What the executor of `node` does with an agent of ours. */
+/** Runs one of Quorate's own agents the way a node's executor would. */
 class Agent {
   readonly #type: string;
   readonly #parameters: Record<string, string>;
@@ -131,7 +131,7 @@ describe("PVFS2", () => {
     existsSync(`/proc/${process_}/cmdline`) &&
     readFileSync(`/proc/${process_}/cmdline`, "utf8") !== "";
 
-  test("creates the storage space when it is missing, serves, and stops; every action can be repeated", async () => {
+  test("creates missing storage, starts and stops; all actions are idempotent", async () => {
     await newServer();
     expect(await agent.rc("monitor")).toBe(7);
     expect(await agent.rc("stop")).toBe(0);
@@ -151,7 +151,7 @@ describe("PVFS2", () => {
     await agent.rc("stop");
   });
 
-  test("a server that hangs is a failure within the check's time, by whatever it hangs, and can be stopped", async () => {
+  test("reports a hung server within check_timeout and can stop it", async () => {
     await newServer();
     await agent.rc("start");
     const impatient = { parameters: { check_timeout: "1" } };
@@ -173,7 +173,7 @@ describe("PVFS2", () => {
     expect(alive(stopped)).toBe(false);
   });
 
-  test("a dead server is not running, and neither is a zombie, or another process that has its number", async () => {
+  test("reports not running for a dead server, a zombie or a reused pid", async () => {
     await newServer();
     await agent.rc("start");
     process.kill(pid(), "SIGKILL");
@@ -186,7 +186,7 @@ describe("PVFS2", () => {
     await agent.rc("stop");
   });
 
-  test("a lost pid file does not hide a server that runs", async () => {
+  test("finds a running server whose pid file is missing", async () => {
     await newServer();
     await agent.rc("start");
     const running = pid();
@@ -196,7 +196,7 @@ describe("PVFS2", () => {
     expect(alive(running)).toBe(false);
   });
 
-  test("a launch that fails is a failed start, at once", async () => {
+  test("fails the start at once if the server cannot be launched", async () => {
     await newServer();
     expect(await agent.run("start", { parameters: { daemon: "/bin/false" } })).toMatchObject({
       status: "done",
@@ -209,7 +209,7 @@ describe("PVFS2", () => {
     await agent.rc("stop");
   });
 
-  test("a program that cannot be run is named, and says nothing about the server", async () => {
+  test("reports a program that cannot be run as not installed, and names it", async () => {
     await newServer();
     const noLibrary = join(home, "no-library");
     writeFileSync(noLibrary, "#!/bin/sh\necho libpvfs2.so.2: cannot open >&2\nexit 127\n", {
@@ -272,7 +272,7 @@ describe("PVFS2", () => {
     ]).toEqual([rc, rc]);
   });
 
-  test("takes the two files of old releases", async () => {
+  test("accepts the two configuration files of old PVFS2 releases", async () => {
     await newServer();
     writeFileSync(join(home, "old.conf"), "<Filesystem>\n Name pvfs2-fs\n</Filesystem>\n");
     writeFileSync(
@@ -298,7 +298,7 @@ test.each([
   { type: "DemoAddress", task: "start", program: "flock" },
   { type: "DemoFilesystem", task: "start", program: "flock" },
 ])(
-  "$task of $type without $program knows nothing of the resource",
+  "$task of $type returns not installed if $program is missing",
   async ({ type, task, program }) => {
     const home = mkdtempSync(join(dir, "bare-"));
     const env = {
@@ -321,11 +321,7 @@ test.each([
   },
 );
 
-/** As a power switch does: everything that runs for the node is gone at once. */
-/**
- * The kernel takes its time to end a process that was killed; a machine without power has none
- * left.
- */
+/** Simulates a power-off: kills all of the node's processes and waits until they are gone. */
 async function switchOff(node: string): Promise<void> {
   const pids = ours(node);
   for (const pid of pids) process.kill(pid, "SIGKILL");
@@ -348,7 +344,7 @@ describe.each(["DemoAddress", "DemoFilesystem"])("%s", (type) => {
     });
   }
 
-  test("starts, is seen, and stops; every action can be repeated", async () => {
+  test("starts, monitors and stops; all actions are idempotent", async () => {
     const agent = make();
     const tasks = [
       "validate-all",
@@ -366,7 +362,7 @@ describe.each(["DemoAddress", "DemoFilesystem"])("%s", (type) => {
     expect(codes).toEqual([0, 0, 7, 0, 0, 0, 0, 0, 7]);
   });
 
-  test("a second owner is refused, loudly, until the first stops or is switched off", async () => {
+  test("refuses a second owner until the first stops or is powered off", async () => {
     const agent = make();
     expect(await agent.rc("start", { node: "node2" })).toBe(0);
     const refused = await agent.run("start", { node: "node5" });
@@ -396,7 +392,7 @@ describe.each(["DemoAddress", "DemoFilesystem"])("%s", (type) => {
   });
 });
 
-test("DemoFilesystem: shows the disk's files at the mount point, and a lost link is a failure", async () => {
+test("DemoFilesystem shows the disk's files at the mount point, and fails if the link is lost", async () => {
   const home = mkdtempSync(join(dir, "fs-"));
   mkdirSync(join(home, "disk"));
   writeFileSync(join(home, "disk/file"), "content");
@@ -424,7 +420,7 @@ describe.each([
   "Filesystem",
   "Filesystem-qla-monitor",
 ])("meta-data of %s", (type) => {
-  test("can be read, and names the mandatory actions with their times", () => {
+  test("parses, and lists the mandatory actions with timeouts", () => {
     const metaData = parseMetaData(
       execFileSync(join(OCF, "quorate", type), ["meta-data"], { encoding: "utf8" }),
     );

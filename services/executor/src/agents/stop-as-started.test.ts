@@ -1,12 +1,12 @@
 /**
- * As what a resource is stopped, and whether it may run, by what the executor's store tells of it.
+ * Tests which parameters a stop uses and whether the resource counts as active, given its history.
  */
 import type { ExecutorEffect, Operation, OperationResult } from "@quorate/executor";
 import { expect, test } from "vitest";
 import { settled } from "./agent-run.ts";
 import { stopAsStarted } from "./stop-as-started.ts";
 
-/** `start=a` is a start with parameter a that succeeded; `start=a!1` ended with 1. */
+/** Parses `start=a` (a successful start with parameter a) or `start=a!1` (exit code 1). */
 function resultOf(text: string, callId: number): OperationResult {
   const [, task = "", value = "", rc = "0"] = /^([\w-]+)=(\w+)(?:!(\d+))?$/.exec(text) ?? [];
   const times = { startedAtMs: 1, rcChangedAtMs: 1, execMs: 1, queueMs: 0 };
@@ -39,17 +39,17 @@ test.each([
     active: true,
   },
   {
-    name: "a probe that found it",
+    name: "a probe that found the resource running",
     history: "start=older stop=older monitor=old",
     want: "old",
     active: true,
   },
-  { name: "a probe that did not find it", history: "monitor=old!7", want: "now", active: false },
+  { name: "a probe that found the resource stopped", history: "monitor=old!7", want: "now", active: false },
   { name: "a probe that failed", history: "monitor=old!1", want: "now", active: true },
   { name: "a stop that failed", history: "start=old stop=older!1", want: "old", active: true },
-  { name: "a stop that ended it", history: "start=old stop=old", want: "now", active: false },
-  { name: "nothing", history: "", want: "now", active: true },
-])("the last that is known is $name: it is stopped as $want", ({ history, want, active }) => {
+  { name: "a successful stop", history: "start=old stop=old", want: "now", active: false },
+  { name: "no operation", history: "", want: "now", active: true },
+])("after $name, a stop uses the parameter value '$want'", ({ history, want, active }) => {
   const results = history
     .split(" ")
     .filter(Boolean)

@@ -1,26 +1,26 @@
 /**
- * A stop is meant for what runs, not for what is configured by now. Parameters may have changed
- * since the start, and those of a deleted resource are gone: with them an agent finds nothing to
- * stop, reports success, and the resource runs on. So a stop gets the agent and the parameters by
- * which the resource came to run. Source: Pacemaker's controller does the same (`stop_params`).
+ * Stops a resource with the agent and parameters that it was started with. The configuration may
+ * have changed or been deleted since. With different parameters, the agent would find nothing to
+ * stop and report success while the resource keeps running. Source: Pacemaker's controller does the
+ * same (`stop_params`).
  *
- * It also learns whether the resource may run at all, which counts where its agent cannot be run.
+ * Also determines whether the resource may be active, which matters if its agent cannot be run.
  */
 import type { OperationResult } from "@quorate/executor";
 import { OCF_EXIT, meansActive } from "@quorate/ocf";
 import type { Store } from "@quorate/runtime";
 import type { AgentRunner } from "./agent-run.ts";
 
-/** Whatever came of them: one that failed may have done half of it. */
+/** Tasks that may leave the resource running, even if they fail. */
 const BRING_UP: ReadonlySet<string> = new Set(["start", "migrate_from", "reload", "reload-agent"]);
-/** A start that ended so has begun nothing. */
+/** A start that returned one of these codes has started nothing. */
 const BEGAN_NOTHING: ReadonlySet<number> = new Set([
   OCF_EXIT.insufficientPrivileges,
   OCF_EXIT.notInstalled,
   OCF_EXIT.neverRun,
 ]);
 
-/** `store`: that of the executor, which holds the last result of each operation. */
+/** `store` is the executor's store, which holds the last result of each operation. */
 export function stopAsStarted(run: AgentRunner, store: Pick<Store, "range">): AgentRunner {
   return (request) => {
     const { operation } = request;
@@ -34,7 +34,7 @@ export function stopAsStarted(run: AgentRunner, store: Pick<Store, "range">): Ag
   };
 }
 
-/** In the order in which they were done. */
+/** Returns the results that affect the resource's state, oldest first. */
 function readResults(resource: string, store: Pick<Store, "range">): OperationResult[] {
   const records = Array.from(store.range(`history/${resource}/`), ([, value]) => value);
   const results = records.map(

@@ -16,12 +16,12 @@ import { createSystemdRunner } from "./systemd-agent.ts";
 const root = mkdtempSync(join(tmpdir(), "quorate-systemd-"));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
-/** Each test has its own directory: most of them wait for a unit to settle, and do so together. */
+/** Each test has its own directory, because the tests run concurrently while units settle. */
 const newDirectory = (): string => mkdtempSync(join(root, "test-"));
 
 /**
- * A `systemctl` for one unit. `states`: what `is-active` prints, one word a call, the last one for
- * ever; "-" prints nothing.
+ * Installs a fake `systemctl` for one unit. `states` lists the output of successive `is-active`
+ * calls. The last word repeats, and "-" simulates a bus error.
  */
 function fakeSystemctl(
   dir: string,
@@ -87,8 +87,9 @@ async function run(dir: string, task: string, more: Partial<Operation> = {}): Pr
 
 const done = (rc: number): object => ({ status: "done", rc });
 
-describe.concurrent("a monitor, whether it recurs or is a probe", () => {
-  // systemctl(1) gives 0, 3 and 4 for is-active; 1 is any error. The word alone counts.
+describe.concurrent("recurring monitors and probes", () => {
+  // // is-active exits with 0, 3 or 4, or 1 on error (systemctl(1)). Only the printed state is
+  // used.
   test.each([
     { states: "active", rc: 0 },
     { states: "reloading", rc: 0 },
@@ -101,7 +102,7 @@ describe.concurrent("a monitor, whether it recurs or is a probe", () => {
     { states: "deactivating inactive", rc: 7 },
     { states: "- active", rc: 0 },
     { states: "unknown inactive", rc: 7 },
-  ])("$states is $rc", async ({ states, rc }) => {
+  ])("maps $states to rc $rc", async ({ states, rc }) => {
     const dir = newDirectory();
     for (const [code, intervalMs] of [
       [0, 0],
@@ -118,27 +119,27 @@ describe.concurrent("a monitor, whether it recurs or is a probe", () => {
 
   test.each([
     {
-      name: "no answer without a bus",
+      name: "a bus error",
       states: "-",
       code: 1,
       said: "Failed to connect to bus: Host is down",
     },
     {
-      name: "no answer that ends well",
+      name: "no output with exit code 0",
       states: "-",
       code: 0,
       said: "Failed to connect to bus: Host is down",
     },
-    { name: "a state that systemd does not know", states: "unknown", code: 4, said: "unknown" },
-    { name: "a word that nobody knows", states: "constructor", code: 3, said: "constructor" },
+    { name: "the state 'unknown'", states: "unknown", code: 4, said: "unknown" },
+    { name: "an unrecognised state", states: "constructor", code: 3, said: "constructor" },
   ])("$name is an error: neither running nor stopped", async ({ states, code, said }) => {
     const dir = newDirectory();
     fakeSystemctl(dir, { states, code });
-    const exitReason = `it is not known whether web.service runs: systemctl said ${said}`;
+    const exitReason = `cannot determine the state of web.service: systemctl printed ${said}`;
     expect(await run(dir, "monitor")).toEqual({ ...done(1), exitReason });
   });
 
-  test("a unit that never settles, and a systemctl that hangs, are time-outs", async () => {
+  test("times out if the unit never settles or systemctl hangs", async () => {
     const dir = newDirectory();
     fakeSystemctl(dir, { states: "deactivating" });
     const outcome = await run(dir, "monitor", { timeoutMs: 3_000 });
@@ -155,7 +156,7 @@ describe.concurrent("a monitor, whether it recurs or is a probe", () => {
   });
 });
 
-describe.concurrent("start and stop count only when the state says so", () => {
+describe.concurrent("start and stop succeed only if the unit state confirms it", () => {
   test.each([
     { task: "start", states: "active", exit: 0, want: done(0) },
     { task: "start", states: "activating active", exit: 0, want: done(0) },
@@ -192,7 +193,7 @@ describe.concurrent("start and stop count only when the state says so", () => {
     { task: "stop", states: "inactive", exit: 5, want: done(0) },
     { task: "stop", states: "-", exit: 5, want: done(1) },
   ])(
-    "$task of a unit that is $states then (exit code $exit)",
+    "$task followed by state $states (exit code $exit)",
     async ({ task, states, exit, timeoutMs = 60_000, want }) => {
       const dir = newDirectory();
       fakeSystemctl(dir, { states, start: exit, stop: exit });
@@ -203,19 +204,19 @@ describe.concurrent("start and stop count only when the state says so", () => {
     },
   );
 
-  test("what a unit cannot do is unimplemented", async () => {
+  test("reports unsupported actions as unimplemented", async () => {
     const dir = newDirectory();
     expect(await run(dir, "promote")).toMatchObject(done(3));
   });
 });
 
-test("without systemctl no unit runs here, unless systemd does; a stop never counts", async () => {
+test("without systemctl, reports not installed unless systemd is running, and always fails a stop", async () => {
   const dir = newDirectory();
   for (const task of ["monitor", "start"]) expect(await run(dir, task)).toMatchObject(done(5));
   expect(await run(dir, "stop")).toMatchObject(done(1));
   mkdirSync(join(dir, "booted"));
   for (const task of ["monitor", "start", "stop"]) {
-    const exitReason = "it is not known whether web.service runs: systemctl is not installed";
+    const exitReason = "cannot determine the state of web.service: systemctl is not installed";
     expect(await run(dir, task)).toEqual({ ...done(1), exitReason });
   }
 });
@@ -223,7 +224,7 @@ test("without systemctl no unit runs here, unless systemd does; a stop never cou
 test
   .skipIf(!existsSync("/usr/bin/systemctl"))
   .concurrent(
-    "the real systemctl in a chroot ends well and does nothing: that is no success",
+    "reports an error when the real systemctl exits with 0 but does nothing, as in a chroot",
     async () => {
       const dir = newDirectory();
       writeFileSync(
@@ -235,7 +236,7 @@ test
       for (const outcome of await Promise.all(tasks.map((task) => run(dir, task)))) {
         expect(outcome).toEqual({
           ...done(1),
-          exitReason: expect.stringContaining("it is not known whether web.service runs"),
+          exitReason: expect.stringContaining("cannot determine the state of web.service"),
         });
       }
     },

@@ -1,9 +1,10 @@
 /**
- * Class `systemd`: units, through `systemctl`. Only a state that systemd names counts. No answer,
- * or one that is not known, is an error: taken for "stopped", it would let the unit be started a
- * second time on another node. Exit codes of `is-active` are not read: without a bus it ends with
- * the code of a unit that does not run. Source: systemctl(1); org.freedesktop.systemd1(5),
- * "ActiveState".
+ * Class `systemd`: controls units through `systemctl`. Only a known state printed by systemd is
+ * trusted. A missing or unknown state is an error, because treating it as stopped could start the
+ * unit a second time on another node. The exit code of `is-active` is ignored, because a bus
+ * failure gives the same code as a stopped unit.
+ *
+ * Source: systemctl(1); org.freedesktop.systemd1(5), "ActiveState".
  */
 import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -25,11 +26,10 @@ import { unitOf } from "./unit-name.ts";
 import type { UnitOverrides } from "./unit-overrides.ts";
 
 const NAME = /^[A-Za-z0-9_][A-Za-z0-9_.@:\\+-]*$/;
-/** How often a unit that is on its way up or down is asked again. */
+/** Poll interval while a unit is activating or deactivating. */
 const SETTLE_MS = 250;
 /**
- * systemd answers nobody for a moment while it loads itself again (`daemon-reexec`): as long as
- * this, no state is no news.
+ * How long a missing state is tolerated. systemd is briefly unresponsive during `daemon-reexec`.
  */
 const SILENCE_MS_MAX = 2_000;
 const REASON_LENGTH_MAX = 200;
@@ -49,16 +49,16 @@ const ACTIVITY: ReadonlyMap<string, Activity> = new Map([
 
 interface Settled {
   readonly activity: "running" | "stopped";
-  /** The word of systemd. */
+  /** The ActiveState reported by systemd. */
   readonly state: string;
 }
 
 export interface SystemdOptions {
   /** Command to run. */
   readonly systemctl: string;
-  /** It is there where systemd is the service manager. Source: sd_booted(3). */
+  /** A path that exists if systemd is the service manager. Source: sd_booted(3). */
   readonly bootedMark: string;
-  /** Told what the cluster runs. Default: nobody is. */
+  /** Manages the drop-ins of cluster-controlled units. Default: no drop-ins are written. */
   readonly overrides?: Pick<UnitOverrides, "hold" | "release">;
 }
 
@@ -82,8 +82,8 @@ export function createSystemdRunner(options: SystemdOptions): AgentRunner {
 }
 
 /**
- * One operation: the change, if it is one, and then the state until the unit has settled, all
- * within the operation's time.
+ * One operation on a unit. Requests the state change, if any, then polls until the unit has
+ * settled, all within the operation's timeout.
  */
 class UnitRun {
   readonly #unit: string;
@@ -128,7 +128,9 @@ class UnitRun {
     return this.#systemctl(["--no-ask-password", change, this.#unit]);
   }
 
-  /** Nobody waits for it: the next resource can start meanwhile. */
+  /**
+   * Installs or removes the unit's drop-in in the background, so that the next resource can start.
+   */
   #tellSystemd({ status, rc }: RunOutcome): void {
     const { task, intervalMs, targetRc } = this.#request.operation;
     const { overrides } = this.#options;
@@ -146,13 +148,14 @@ class UnitRun {
   }
 
   /**
-   * `systemctl` can end well without having done anything (in a chroot, say), and a service can end
-   * right after its start.
+   * Verifies the unit's state after the change. `systemctl` can succeed without doing anything (for
+   * example in a chroot), and a service can exit right after starting.
    */
   async #change(first: RunningProcess, change: "start" | "stop" | "reload"): Promise<RunOutcome> {
     const result = await first.result;
     this.#timedOut = result.timedOut;
-    // A stop of a unit that is not there fails, and may be done all the same: the state will tell.
+    // // Stopping a unit that does not exist fails, although it may well be stopped. Check its
+    // state.
     if (change !== "stop" || result.code !== OCF_EXIT.notInstalled) {
       const outcome = this.#outcomeOf(result, (code) => ocfCodeOfLsb(change, code));
       if (outcome.status !== "done" || outcome.rc !== OCF_EXIT.ok) return outcome;
@@ -163,7 +166,9 @@ class UnitRun {
     return done(OCF_EXIT.error, `${this.#unit} is ${seen.state} after its ${change}`);
   }
 
-  /** Asks until the unit is up or down; an outcome when that cannot be told. */
+  /**
+   * Polls until the unit is running or stopped. Returns a failure outcome if neither is confirmed.
+   */
   async #settle(first: RunningProcess): Promise<Settled | RunOutcome> {
     let silentSinceMs: number | null = null;
     let state = "";
@@ -176,7 +181,7 @@ class UnitRun {
       state = result.stdout.trim();
       const activity = ACTIVITY.get(state);
       if (activity === "running" || activity === "stopped") return { activity, state };
-      const nowMs = performance.now() - this.#limit.extensionMs(); // without pauses
+      const nowMs = performance.now() - this.#limit.extensionMs(); // // excludes machine pauses
       silentSinceMs = activity === undefined ? (silentSinceMs ?? nowMs) : null;
       this.#missing = activity === undefined ? whatIsMissing(result) : null;
       const over = this.#killed || this.#limit.leftMs() <= SETTLE_MS;
@@ -204,7 +209,7 @@ class UnitRun {
       .filter((line) => line !== "")
       .join(" ");
     const answer = said === "" ? `nothing, exit code ${code}` : said.slice(0, REASON_LENGTH_MAX);
-    return `it is not known whether ${this.#unit} runs: systemctl said ${answer}`;
+    return `cannot determine the state of ${this.#unit}: systemctl printed ${answer}`;
   }
 
   #ask(): RunningProcess {
@@ -225,8 +230,8 @@ class UnitRun {
   }
 
   /**
-   * Without `systemctl` nothing can run here as a unit, unless systemd itself is there: then it is
-   * only out of reach.
+   * If `systemctl` is missing, reports "not installed", unless the task is a stop or systemd is
+   * running. In those cases the unit may be active, so the result is an error.
    */
   #outcomeOf(result: RunResult, code: (exitCode: number) => number): RunOutcome {
     const { operation } = this.#request;
@@ -237,7 +242,7 @@ class UnitRun {
       return { ...outcome, exitReason: "systemctl is not installed" };
     return done(
       OCF_EXIT.error,
-      `it is not known whether ${this.#unit} runs: systemctl is not installed`,
+      `cannot determine the state of ${this.#unit}: systemctl is not installed`,
     );
   }
 

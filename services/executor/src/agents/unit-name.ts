@@ -1,4 +1,4 @@
-/** Agents of class `systemd` are units, whose type may be left out when it is `service`. */
+/** Maps a `systemd` agent name to a unit name. The `.service` suffix is optional. */
 const TYPE = /\.(?:service|socket|mount|automount|swap|target|timer|path|slice|scope|device)$/;
 
 export function unitOf(agent: string): string {

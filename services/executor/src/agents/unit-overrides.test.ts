@@ -1,4 +1,4 @@
-/** Against a `systemctl` that reads the drop-ins as systemd does: at a reload. */
+/** Uses a fake `systemctl` that, like systemd, reads drop-ins only at a reload. */
 import {
   chmodSync,
   existsSync,
@@ -46,7 +46,7 @@ esac`;
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-/** That of the next life of the executor. */
+/** Creates a new instance, as after an executor restart. */
 function another(): UnitOverrides {
   const systemctl = join(dir, "systemctl");
   return new UnitOverrides({ systemctl, folder: join(dir, "system"), log: silentLogger });
@@ -78,7 +78,7 @@ async function run(task: string, intervalMs = 0): Promise<number> {
   return outcome.rc;
 }
 
-test("it comes after the start, stays while monitors look, and goes before the stop", async () => {
+test("installs the drop-in after the start, keeps it during monitors, and removes it before the stop", async () => {
   expect(await run("start")).toBe(0);
   await expect.poll(loaded).toEqual(["web.service.d"]);
   expect(textOf("web.service")).toMatch(/^Before=quorate-leave.service$/m);
@@ -89,7 +89,7 @@ test("it comes after the start, stays while monitors look, and goes before the s
   expect(readdirSync(join(dir, "system"))).toEqual([]);
 });
 
-test("what runs without one gets it from the next monitor, but not from a probe", async () => {
+test("installs a missing drop-in on a recurring monitor, but not on a probe", async () => {
   writeFileSync(join(dir, "state"), "active");
   expect(await run("monitor")).toBe(0);
   await overrides.release("other.service");
@@ -98,14 +98,14 @@ test("what runs without one gets it from the next monitor, but not from a probe"
   await expect.poll(loaded).toEqual(["web.service.d"]);
 });
 
-test("units that change together need one reload, and one more for those that come during it", async () => {
+test("combines the reloads for units that change together", async () => {
   const units = Array.from({ length: 10 }, (_, at) => `u${at}.service`);
   await Promise.all(units.map((unit) => overrides.hold(unit)));
   expect(loaded()).toHaveLength(10);
   expect(calls().length).toBeLessThanOrEqual(3);
 });
 
-test("an executor that ended before the reload is made up for by the next", async () => {
+test("completes a reload that an executor crash interrupted", async () => {
   writeFileSync(join(dir, "state"), "active");
   await overrides.hold("web.service");
   rmSync(join(dir, "loaded", "web.service.d"), { recursive: true });
@@ -122,7 +122,7 @@ test("an executor that ended before the reload is made up for by the next", asyn
   expect(calls()).toHaveLength(before);
 });
 
-test("names with a backslash are understood", async () => {
+test("handles unit names with a backslash", async () => {
   const unit = "srv-my\\x2ddata.mount";
   await overrides.hold(unit);
   const before = calls().length;
@@ -131,7 +131,7 @@ test("names with a backslash are understood", async () => {
   expect(calls()).toHaveLength(before);
 });
 
-test("a probe that finds nothing, and the next start of the executor, remove what was left", async () => {
+test("removes stale drop-ins at executor startup and when a probe finds the unit stopped", async () => {
   for (const unit of ["web.service", "db@main.service", "gone.mount"]) await overrides.hold(unit);
   overrides = another();
   const operation = { agent: { class: "systemd", provider: null, type: "web" } };
@@ -141,10 +141,10 @@ test("a probe that finds nothing, and the next start of the executor, remove wha
   expect(loaded()).toEqual(["web.service.d"]);
   expect(await run("monitor")).toBe(7);
   await expect.poll(loaded).toEqual([]);
-  await overrides.release("web.service"); // returns after the reload that is still under way
+  await overrides.release("web.service"); // // waits for the reload in progress
 });
 
-test("what a socket starts is stopped as late as the socket; only services have a Restart", async () => {
+test("orders a socket's service like the socket, but sets no Restart for either", async () => {
   await overrides.hold("web.socket");
   expect(loaded()).toEqual(["web.service.d", "web.socket.d"]);
   for (const unit of loaded()) expect(textOf(unit.slice(0, -2))).not.toContain("Restart");
@@ -152,7 +152,7 @@ test("what a socket starts is stopped as late as the socket; only services have 
   expect(loaded()).toEqual([]);
 });
 
-test("files of others in the same folder stay, and a systemctl that fails stops nobody", async () => {
+test("keeps unrelated drop-ins, and does not reject if systemctl fails", async () => {
   await overrides.hold("web.service");
   writeFileSync(join(dir, "system/web.service.d/mine.conf"), "");
   await overrides.release("web.service");

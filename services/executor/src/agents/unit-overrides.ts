@@ -1,11 +1,12 @@
 /**
- * While the cluster runs a systemd unit, a drop-in tells systemd so, as with Pacemaker: it gets
- * stopped after the node has left the cluster, and is not restarted behind the cluster's back. The
- * drop-in comes after the start and goes before the stop, because systemd would keep both waiting
- * for a `quorate-leave.service` that stops, and that waits for them.
+ * Installs a systemd drop-in for each unit that the cluster runs, as Pacemaker does. At shutdown
+ * the unit then stops only after the node has left the cluster, and systemd never restarts it.
  *
- * What systemd has loaded is asked and not remembered, for the executor may have ended between a
- * change of the file and the reload. Source: systemd.unit(5); org.freedesktop.systemd1(5).
+ * The drop-in is added after the start and removed before the stop. Otherwise systemd would make
+ * those jobs wait for a stopping `quorate-leave.service`, which in turn waits for them.
+ *
+ * The loaded state is queried rather than cached, because the executor may have exited between
+ * changing the file and the reload. Source: systemd.unit(5); org.freedesktop.systemd1(5).
  */
 import {
   existsSync,
@@ -26,24 +27,24 @@ import { unitOf } from "./unit-name.ts";
 
 const FILE = "50-quorate.conf";
 const ASK_MS = 10_000;
-/** systemd reads all its units: on a large machine that takes seconds. */
+/** A reload rereads all units, which takes seconds on a large machine. */
 const RELOAD_MS = 60_000;
 
 const ORDER = `# Written by Quorate while the cluster runs this unit, and removed before the cluster stops it
 [Unit]
-# At a shutdown the node first leaves the cluster, which moves its resources away in order
+# At shutdown, leave the cluster first, so that it can move resources away in order
 Before=quorate-leave.service
 `;
 const NO_RESTART = `
 [Service]
-# A crash is for the cluster to see, and to answer
+# The cluster, not systemd, detects and recovers from a crash
 Restart=no
 `;
 
 export interface UnitOverridesOptions {
   /** Command to run. */
   readonly systemctl: string;
-  /** Where systemd looks for units that are gone after a reboot: /run/systemd/system. */
+  /** The directory for runtime units, which a reboot clears: /run/systemd/system. */
   readonly folder: string;
   readonly log: Logger;
 }
@@ -53,7 +54,7 @@ function unquoted(word: string): string {
   return /^".*"$/.test(word) ? word.slice(1, -1).replaceAll("\\\\", "\\") : word;
 }
 
-/** Units of which the history of this node tells. */
+/** Returns the systemd units that appear in this node's operation history. */
 export function knownUnits(store: Pick<Store, "range">): ReadonlySet<string> {
   const operations = Array.from(
     store.range("history/"),
@@ -63,17 +64,19 @@ export function knownUnits(store: Pick<Store, "range">): ReadonlySet<string> {
 }
 
 interface Loaded {
-  /** Systemd obeys our file. */
+  /** True if systemd has loaded the drop-in. */
   readonly isHeld: boolean;
-  /** What a socket, timer or path starts. */
+  /** The units that this socket, timer or path unit activates. */
   readonly triggers: readonly string[];
 }
 
 export class UnitOverrides {
   readonly #options: UnitOverridesOptions;
-  /** The last change of each unit; the next one waits for it. */
+  /** The latest change per unit. Each change waits for the previous one. */
   readonly #changes = new Map<string, Promise<void>>();
-  /** Those that need no second look: monitors come again and again. */
+  /**
+   * Units whose drop-in is known to be loaded, so that recurring monitors need not query systemd.
+   */
   readonly #held = new Set<string>();
   #reload: Promise<void> = Promise.resolve();
   #nextReload: Promise<void> | null = null;
@@ -82,7 +85,10 @@ export class UnitOverrides {
     this.#options = options;
   }
 
-  /** The cluster runs this unit. Never rejects: the unit runs all the same. */
+  /**
+   * Installs the drop-in for a unit that the cluster runs. Never rejects, because the unit works
+   * without it.
+   */
   hold(unit: string): Promise<void> {
     if (this.#held.has(unit) && existsSync(this.#fileOf(unit))) return Promise.resolve();
     return this.#afterOthers(unit, async () => {
@@ -97,7 +103,7 @@ export class UnitOverrides {
     });
   }
 
-  /** The cluster does not run this unit, or is about to stop it. Never rejects. */
+  /** Removes the drop-in of a unit that is stopped or about to be stopped. Never rejects. */
   release(unit: string): Promise<void> {
     return this.#afterOthers(unit, async () => {
       this.#held.delete(unit);
@@ -107,7 +113,7 @@ export class UnitOverrides {
     });
   }
 
-  /** Removes what a former life of the executor left. `known`: see `knownUnits`. */
+  /** Removes drop-ins that a previous executor left for units not in `known` (see `knownUnits`). */
   async releaseUnknown(known: ReadonlySet<string>): Promise<void> {
     const { folder } = this.#options;
     const names = existsSync(folder) ? readdirSync(folder) : [];
@@ -119,7 +125,7 @@ export class UnitOverrides {
   #afterOthers(unit: string, change: () => Promise<void>): Promise<void> {
     const before = this.#changes.get(unit) ?? Promise.resolve();
     const done = before.then(change).catch((error: unknown) => {
-      this.#options.log.warn({ unit, error }, "systemd does not know what the cluster runs");
+      this.#options.log.warn({ unit, error }, "could not update the unit's systemd drop-in");
     });
     this.#changes.set(unit, done);
     return done;
@@ -129,7 +135,7 @@ export class UnitOverrides {
     return join(this.#options.folder, `${unit}.d`, FILE);
   }
 
-  /** Returns whether it was otherwise. */
+  /** Returns true if the file changed. */
   #write(unit: string, text: string): boolean {
     const file = this.#fileOf(unit);
     if (existsSync(file) && readFileSync(file, "utf8") === text) return false;
@@ -139,7 +145,7 @@ export class UnitOverrides {
     return true;
   }
 
-  /** Returns whether it was there. */
+  /** Returns true if the file existed. */
   #remove(unit: string): boolean {
     const file = this.#fileOf(unit);
     if (!existsSync(file)) return false;
@@ -164,7 +170,10 @@ export class UnitOverrides {
     return { isHeld, triggers: valuesOf("Triggers") };
   }
 
-  /** One reload does for all who wait; one that is under way may have read the files too early. */
+  /**
+   * Shares one reload among all waiting callers. A reload already in progress does not count,
+   * because it may have read the files before they changed.
+   */
   #reloadOnce(): Promise<void> {
     this.#nextReload ??= this.#reload.then(() => {
       this.#nextReload = null;
@@ -180,7 +189,7 @@ export class UnitOverrides {
     const env = { PATH: AGENT_PATH, LC_ALL: "C" };
     const result = await runProcess({ command, args, env, timeoutMs, excludesPauses: true }).result;
     if (result.code === 0) return result.stdout;
-    const why = result.timedOut ? `no end within ${timeoutMs} ms` : result.stderr.trim();
+    const why = result.timedOut ? `timed out after ${timeoutMs} ms` : result.stderr.trim();
     throw new QuorateError(
       "QUORATE_SPAWN_FAILED",
       `systemctl ${args.join(" ")}: ${result.spawnError ?? why}`,

@@ -13,7 +13,7 @@ const connected = (port: string): string =>
   `   0: 0500000A:0D06 0900000A:${port} 01 00000000:00000000\n`;
 
 let dir: string;
-/** What the kernels of two nodes have. */
+/** The fake kernel TCP table of each node. */
 let tables: Record<string, string>;
 let nodes: SharedClients[];
 let reads = 0;
@@ -21,7 +21,7 @@ const handlers: BusHandler[] = [];
 let messages = 0;
 let isBusUp = true;
 
-/** Each message reaches all nodes. */
+/** A fake bus that delivers each message to all nodes. */
 const bus = {
   publish(subject: string, payload: Uint8Array) {
     messages += 1;
@@ -68,10 +68,10 @@ function start(node: string): SharedClients {
   return shared;
 }
 
-/** A turn of the loop in which files are read and written. */
+/** Waits one event loop turn, so that file I/O can progress. */
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-/** Looks follow each other by a second. */
+/** Advances time by `count` polls of one second each. */
 async function seconds(count: number): Promise<void> {
   for (let second = 0; second < count; second += 1) {
     await vi.advanceTimersByTimeAsync(1_001);
@@ -88,7 +88,7 @@ async function expectKnown(text: string | null, node = "b"): Promise<void> {
   expect(known()).toBe(text);
 }
 
-test("a connection is published at the first poll that finds it, and its end too", async () => {
+test("publishes a new or closed connection at the next poll", async () => {
   tables.a = connected("C350");
   await seconds(1);
   expect(messages).toBe(1);
@@ -141,7 +141,7 @@ test("a request that is lost is repeated, a limited number of times", async () =
   expect(messages).toBe(0);
 });
 
-test("a node asks again only after it was cut off", () => {
+test("requests the lists again only after being disconnected", () => {
   const node = start("c");
   node.requestLists();
   node.requestLists();
@@ -162,7 +162,7 @@ test("many requests get one answer at once and one at the next poll", async () =
   expect(messages).toBe(16 + 2);
 });
 
-test("a node that has given the address up answers no request", async () => {
+test("ignores requests after releasing the address", async () => {
   tables.a = connected("C350");
   await seconds(1);
   rmSync(join(dir, "a", `here-${ADDRESS}`));
@@ -171,7 +171,7 @@ test("a node that has given the address up answers no request", async () => {
   expect(messages).toBe(1);
 });
 
-test("a node that had the address in a former life takes nobody off the list", async () => {
+test("does not clear the list from a node that has a stale address marker", async () => {
   writeFileSync(join(dir, "b", `here-${ADDRESS}`), "");
   tables.a = connected("C350");
   await seconds(15);

@@ -1,8 +1,10 @@
 /**
- * A TCP client whose server lost its power waits for its whole timeout, because nothing resets the
- * connection. So each node publishes the clients of its clustered addresses, and the node that gets
- * an address next wakes them. ocf:quorate:IPaddr2 marks the local addresses with files `here-DIGITS`
- * in the folder, and reads the clients from files `DIGITS`.
+ * A TCP client whose server loses power waits for its full timeout, because nothing resets the
+ * connection. Each node therefore publishes the clients of its cluster addresses, so that the node
+ * that takes over an address can reset their connections.
+ *
+ * ocf:quorate:IPaddr2 marks each local address with a file `here-HEX` in the shared directory, and
+ * reads the address's clients from the file `HEX`.
  */
 import { mkdirSync, readdirSync } from "node:fs";
 import { rename, rm, writeFile } from "node:fs/promises";
@@ -19,11 +21,18 @@ import { kernelTables } from "./kernel-tables.ts";
 import { clientsOf } from "./tcp-table.ts";
 
 const POLL_MS = 1_000;
-/** A table of many thousand connections is read less often: at most 5 % of the time. */
+/**
+ * Pauses this many times the duration of a poll, so that a large table takes at most 5 % of the
+ * time.
+ */
 const PAUSE_PER_POLL = 20;
-/** In case a message was lost, and for nodes of older releases, which send no request. */
+/**
+ * Lists are republished in case a message was lost, and for older releases, which send no request.
+ */
 const REPEAT_MS = 10_000;
-/** A request is repeated at so many polls: the bus may not have routes to all nodes yet. */
+/**
+ * A request is repeated at this many polls, because the bus may not have routes to all nodes yet.
+ */
 const REQUEST_REPEATS = 2;
 /** Asks for all lists. Older releases read it as an empty list for 0.0.0.0, which does no harm. */
 const REQUEST: AddressClients = { address: "00000000", clients: [] };
@@ -31,7 +40,9 @@ const CLIENTS_MAX = 2_000;
 const HERE = /^here-([0-9a-f]{8}|[0-9a-f]{32})$/;
 
 export interface SharedClients {
-  /** This node was cut off, and may have missed lists. That is also its state at the start. */
+  /**
+   * Records that this node was disconnected and may have missed lists. This is the initial state.
+   */
   markStale(): void;
   /** Asks the other nodes for their lists, if this node may have missed any. */
   requestLists(): void;
@@ -56,7 +67,7 @@ export function shareClients(options: {
   const published = new Map<string, Published>();
   let isStale = true;
   let requestsLeft = 0;
-  /** Since the last poll. The first is answered at once, all others together at the next poll. */
+  /** Requests since the last poll. The first is answered at once, and the rest at the next poll. */
   let requestsReceived = 0;
   mkdirSync(folder, { recursive: true });
 
@@ -102,7 +113,8 @@ export function shareClients(options: {
   const subscription = bus.subscribe(subjects.clients(ANY_NAME), (payload) => {
     const message = decodeAddressClients(payload);
     if (message.address === REQUEST.address) return answerRequest();
-    const failed = (error: unknown): void => log.warn({ error }, "clients are not noted");
+    const failed = (error: unknown): void =>
+      log.warn({ error }, "could not store the TCP client list");
     writing = writing.then(() => store(folder, message)).catch(failed);
   });
   let timer: NodeJS.Timeout;
@@ -110,7 +122,7 @@ export function shareClients(options: {
   const pollAgain = (): void => {
     const startedMs = performance.now();
     poll()
-      .catch((error: unknown) => log.debug({ error }, "connections cannot be read"))
+      .catch((error: unknown) => log.debug({ error }, "could not read the TCP connections"))
       .finally(() => {
         const tookMs = performance.now() - startedMs;
         if (isClosed) return;
@@ -148,7 +160,10 @@ function oldestFirst(
   return [...lasting, ...added.values()];
 }
 
-/** For the agent: a line for each client, with its address, its port, and the server's port. */
+/**
+ * Writes the file that the agent reads: one line per client, with its address, its port and the
+ * server port.
+ */
 async function store(folder: string, { address, clients }: AddressClients): Promise<void> {
   const file = join(folder, address);
   if (clients.length === 0) return rm(file, { force: true });

@@ -20,10 +20,10 @@ function kernel() {
 
 test.each([
   { name: "only data was sent", counts: "3 4 0 2 900", want: "old" },
-  { name: "a client came, and another went", counts: "3 5 0 2 900", want: "new" },
+  { name: "one client connected and another disconnected", counts: "3 5 0 2 900", want: "new" },
   { name: "this machine connected", counts: "4 4 0 2 900", want: "new" },
   { name: "a connection ended", counts: "3 4 0 1 900", want: "new" },
-])("$name: the $want table", async ({ counts, want }) => {
+])("returns the $want table if $name", async ({ counts, want }) => {
   const { read, count, table } = kernel();
   count("3 4 0 2 100");
   table("old");
@@ -33,7 +33,7 @@ test.each([
   expect(await read()).toBe(want);
 });
 
-test("it is read each time without counters, and now and then with the same ones", async () => {
+test("rereads the table on every call without counters, and periodically if they are unchanged", async () => {
   const { read, count, table } = kernel();
   for (const text of ["a", "b"]) {
     table(text);
@@ -46,7 +46,7 @@ test("it is read each time without counters, and now and then with the same ones
   expect(await read()).toBe("c");
 });
 
-test("a new connection of this machine is in the next table", async () => {
+test("includes a new local connection in the next table", async () => {
   const server = createServer().listen(0, "127.0.0.1");
   await once(server, "listening");
   const { port } = server.address() as AddressInfo;

@@ -1,14 +1,16 @@
 /**
- * Reads the kernel's tables of TCP connections. The kernel walks all buckets of its hash table for
- * that, which takes some 10 ms on a machine with 24 GB however few connections there are. So they
- * are read again only when its counters say that a connection has begun or ended.
+ * Reads the kernel's TCP connection tables. Each read walks the whole hash table, which takes about
+ * 10 ms on a 24 GB machine even with few connections. The result is therefore cached until the
+ * kernel's counters show that a connection has opened or closed.
  */
 import { readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { connectionCounts } from "./tcp-table.ts";
 
-/** One connection may get established while another ends, which leaves the counters as they are. */
+/**
+ * Limits cache reuse, because the counters can miss one connection opening while another closes.
+ */
 const REUSES_MAX = 30;
 
 export function kernelTables(folder = "/proc/net"): () => Promise<string> {
@@ -27,7 +29,7 @@ export function kernelTables(folder = "/proc/net"): () => Promise<string> {
   };
 }
 
-/** The kernel has them at hand: asking another thread would cost more. */
+/** Reads synchronously: the counters are cheap, so using the thread pool would cost more. */
 function countsIn(folder: string): string | null {
   try {
     return connectionCounts(readFileSync(join(folder, "snmp"), "latin1"));

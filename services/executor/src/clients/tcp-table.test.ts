@@ -13,7 +13,7 @@ const TCP6 = `   0: 0000000000000000FFFF00000500000A:01BB 0000000000000000FFFF00
    1: B80D0120000000000000000005000000:01BB B80D0120000000000000000009000000:C354 01 00000000:00000000
 `;
 
-test("only connections of that address, in both tables", () => {
+test("returns only the connections to the given address, from both tables", () => {
   expect(clientsOf("0a000005", TCP + TCP6)).toEqual([
     { address: "0a000009", port: 50_000, serverPort: 3_334 },
     { address: "0a000009", port: 50_003, serverPort: 443 },
@@ -24,7 +24,7 @@ test("only connections of that address, in both tables", () => {
   expect(clientsOf("0a000007", TCP + TCP6)).toEqual([]);
 });
 
-test("the kernel's own table is read", async () => {
+test("parses the real kernel table", async () => {
   const server = createServer().listen(0, "127.0.0.1");
   await new Promise((resolve) => server.once("listening", resolve));
   const { port: serverPort } = server.address() as AddressInfo;

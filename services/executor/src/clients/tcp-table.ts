@@ -1,12 +1,12 @@
-/** Connections in the kernel's table: /proc/net/tcp and tcp6 (proc(5)). Pure. */
+/** Parses /proc/net/tcp and /proc/net/tcp6 (see proc(5)). */
 import type { TcpClient } from "@quorate/wire";
 
 const ESTABLISHED = "01";
 const COUNTERS = ["ActiveOpens", "PassiveOpens", "CurrEstab"];
-/** How an IPv4 client of a server for IPv6 stands there. */
+/** The prefix of an IPv4-mapped IPv6 address. */
 const MAPPED = "00000000000000000000ffff";
 
-/** Those that are connected to this address of 4 or 16 bytes in hexadecimal digits. */
+/** Returns the clients connected to `address`, which is 4 or 16 bytes in hexadecimal. */
 export function clientsOf(address: string, table: string): readonly TcpClient[] {
   const local = (digits: string): string => swapped(digits).toUpperCase();
   const isShort = address.length === 8;
@@ -22,8 +22,8 @@ export function clientsOf(address: string, table: string): readonly TcpClient[] 
 }
 
 /**
- * Of /proc/net/snmp: another text when a connection has begun or ended, of IPv4 or IPv6. Null: it
- * has no such counters.
+ * Returns a string from /proc/net/snmp that changes when an IPv4 or IPv6 connection opens or
+ * closes. Returns null if the counters are missing.
  */
 export function connectionCounts(snmp: string): string | null {
   const lines = snmp.split("\n").filter((line) => line.startsWith("Tcp: "));
@@ -32,10 +32,7 @@ export function connectionCounts(snmp: string): string | null {
   return counts.includes(undefined) ? null : counts.join(" ");
 }
 
-/**
- * The kernel prints words of four bytes in the order of the processor, which is a little-endian
- * one.
- */
+/** The kernel prints each 32-bit word in host byte order, which is assumed to be little-endian. */
 function swapped(digits: string): string {
   return digits.replaceAll(/(..)(..)(..)(..)/g, "$4$3$2$1");
 }

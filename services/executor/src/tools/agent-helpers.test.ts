@@ -69,14 +69,17 @@ test.each([
   { name: "works", text: "#!/bin/sh\necho theirs $*", want: /^theirs -h$/ },
   { name: "lacks a shared library", text: "#!/bin/sh\nexit 127", want: OURS },
   { name: "lacks its interpreter", text: "#!/nowhere/sh\n", want: OURS },
-  { name: "may not be executed", text: "", mode: 0o644, want: OURS },
+  { name: "is not executable", text: "", mode: 0o644, want: OURS },
   { name: "is missing", text: null, want: OURS },
-])("who announces when the distribution's send_arp $name", async ({ text, mode, want }) => {
-  if (text !== null) program(join(distribution, "send_arp"), text, mode);
-  expect((await start(SAY_WHO_HELPS)).exitReason).toMatch(want);
-});
+])(
+  "picks a working send_arp when the distribution's send_arp $name",
+  async ({ text, mode, want }) => {
+    if (text !== null) program(join(distribution, "send_arp"), text, mode);
+    expect((await start(SAY_WHO_HELPS)).exitReason).toMatch(want);
+  },
+);
 
-test("the distribution's other programs stay where agents look for them", async () => {
+test("keeps the distribution's other programs available in HA_BIN", async () => {
   program(join(distribution, "findif"), "#!/bin/sh\necho eth0");
   const find = `${SAY_WHO_HELPS}; echo "ocf-exit-reason:$($HA_BIN/findif)" >&2`;
   expect(await start(find)).toMatchObject({ exitReason: "eth0" });
@@ -85,7 +88,7 @@ test("the distribution's other programs stay where agents look for them", async 
   expect(readdirSync(join(dir, "links"))).toEqual(["send_arp", "send_ua"]);
 });
 
-test("an agent that announces nothing keeps its HA_BIN", async () => {
+test("does not change HA_BIN for an agent that announces no address", async () => {
   expect(await start('echo "ocf-exit-reason:[$HA_BIN]" >&2')).toMatchObject({ exitReason: "[]" });
 });
 
@@ -102,7 +105,7 @@ describe.runIf(canMakeNetworks)("on a network of two nodes and a client", () => 
   const cardOf = (node: string): string => {
     return /ether ([0-9a-f:]+)/.exec(within(node, "ip link show eth0"))?.[1] ?? "";
   };
-  /** Which card the client would send to; nobody is asked. */
+  /** Returns the MAC address in the client's neighbour cache, without sending a query. */
   const knownCard = (address: string): string => {
     const entry = within("client", `ip neigh show ${address}`);
     return /lladdr ([0-9a-f:]+)/.exec(entry)?.[1] ?? "";
@@ -140,26 +143,29 @@ describe.runIf(canMakeNetworks)("on a network of two nodes and a client", () => 
       more: "/64 dev eth0 nodad",
       call: "send_ua -i 200 -c 5 fd00::50 64 eth0",
     },
-  ])("the client is told where $address has moved to", async ({ address, more, call }) => {
-    const add = `ip addr add ${address}${more}`;
-    within("old", add);
-    within("client", `bash -c "echo >/dev/udp/${address}/9"`);
-    await expect.poll(() => knownCard(address)).toBe(cardOf("old"));
-    within("old", "ip link set eth0 down"); // the node is lost
-    const agent = `nsenter --target $OCF_RESKEY_pid --net sh -c "${add}; $HA_BIN/${call}"`;
-    const startedMs = performance.now();
-    const running = start(agent, { pid: pidOf("new") });
-    await expect.poll(() => knownCard(address), { interval: 10 }).toBe(cardOf("new"));
-    process.stdout.write(`    ${Math.round(performance.now() - startedMs)} ms until it knew\n`);
-    expect(await running).toMatchObject({ rc: 0 });
-    within("old", "ip addr flush dev eth0; ip link set eth0 up");
-  });
+  ])(
+    "updates the client's neighbour cache when $address moves",
+    async ({ address, more, call }) => {
+      const add = `ip addr add ${address}${more}`;
+      within("old", add);
+      within("client", `bash -c "echo >/dev/udp/${address}/9"`);
+      await expect.poll(() => knownCard(address)).toBe(cardOf("old"));
+      within("old", "ip link set eth0 down"); // the node is lost
+      const agent = `nsenter --target $OCF_RESKEY_pid --net sh -c "${add}; $HA_BIN/${call}"`;
+      const startedMs = performance.now();
+      const running = start(agent, { pid: pidOf("new") });
+      await expect.poll(() => knownCard(address), { interval: 10 }).toBe(cardOf("new"));
+      process.stdout.write(`    ${Math.round(performance.now() - startedMs)} ms until it knew\n`);
+      expect(await running).toMatchObject({ rc: 0 });
+      within("old", "ip addr flush dev eth0; ip link set eth0 up");
+    },
+  );
 
   test.each([
-    { name: "a card that does not exist", card: "eth7", want: "send_arp: eth7: No such device" },
-    { name: "a card that is down", card: "down0", want: "send_arp: down0 is down" },
-    { name: "a card without carrier", card: "loose0", want: "send_arp: loose0 has no carrier" },
-  ])("$name is an error that says so", async ({ card, want }) => {
+    { name: "an interface that does not exist", card: "eth7", want: "send_arp: eth7: No such device" },
+    { name: "an interface that is down", card: "down0", want: "send_arp: down0 is down" },
+    { name: "an interface without carrier", card: "loose0", want: "send_arp: loose0 has no carrier" },
+  ])("reports an error for $name", async ({ card, want }) => {
     within("new", "ip link add down0 type veth peer name loose0; ip link set loose0 up");
     const call = `$HA_BIN/send_arp ${card} 10.9.0.50 auto`;
     const agent = `said=$(nsenter --target $OCF_RESKEY_pid --net ${call} 2>&1) && exit 0

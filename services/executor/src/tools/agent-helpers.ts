@@ -1,10 +1,12 @@
 /**
- * Agents announce an address that has moved with a program of the distribution, `$HA_BIN/send_arp`
- * or `send_ua`. When it is missing or cannot run they go on without it: the address moves, and
- * clients go on talking to the dead node. For agents that call one of the two, HA_BIN is therefore
- * a directory of ours. It has links to all programs of the distribution, but these two names lead
- * to `working-helper`: it takes the distribution's program where that runs, else the one that comes
- * with Quorate. Other agents keep the HA_BIN they had: some look for their daemon by that path.
+ * Ensures that agents can announce a moved address. They call the distribution's `$HA_BIN/send_arp`
+ * or `send_ua`, and carry on if it is missing or broken, which leaves clients talking to the dead
+ * node.
+ *
+ * For agents that call these programs, HA_BIN points to a directory of symlinks to the
+ * distribution's programs. The two announcers link to `working-helper`, which runs the
+ * distribution's program if it works and Quorate's otherwise. Other agents keep the usual HA_BIN,
+ * because some identify their daemon by that path.
  */
 import { closeSync, existsSync, openSync, readFileSync, readSync, readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -12,26 +14,26 @@ import type { Logger } from "@quorate/runtime";
 import { linkAll } from "./link-folder.ts";
 
 export interface AgentHelpers {
-  /** What the program `file` needs in its environment beside what the standard says. */
+  /** Returns the extra environment variables for the agent at `file`. */
   environment(file: string): Readonly<Record<string, string>>;
 }
 
 export interface AgentHelpersOptions {
-  /** The directory to keep the links in; it is made when it is missing. */
+  /** The directory for the symlinks. Created if missing. */
   readonly directory: string;
-  /** OCF_ROOT: its `ocf-directories` say where the distribution has the programs. */
+  /** OCF_ROOT. Its `ocf-directories` file gives the location of the distribution's programs. */
   readonly ocfRoot: string;
-  /** What Quorate ships for agents, see `findShippedFiles`. */
+  /** The directory of Quorate's own agent files (see `findShippedFiles`). */
   readonly shipped: string;
   readonly log: Logger;
 }
 
 const ANNOUNCERS = ["send_arp", "send_ua"];
-/** The programs themselves, or the agents that call them: some agents are wrappers of these. */
+/** Matches the announcer programs, and also IPaddr and IPaddr2, which other agents wrap. */
 const CALLS_ANNOUNCER = /\b(send_(arp|ua)|IPaddr2?)\b/;
 const STARTER = join("lib", "working-helper");
 const DISTRIBUTION_DEFAULT = "/usr/libexec/heartbeat";
-/** Scripts are shorter; of a compiled agent the start will do. */
+/** How much of an agent is searched. This covers any script, and enough of a compiled agent. */
 const READ_BYTES_MAX = 262_144;
 
 export const NO_HELPERS: AgentHelpers = { environment: () => ({}) };
@@ -40,14 +42,18 @@ export function createAgentHelpers(options: AgentHelpersOptions): AgentHelpers {
   const { directory, ocfRoot, shipped, log } = options;
   return {
     environment(file) {
-      if (file.startsWith(`${shipped}/`)) return {}; // ours announce addresses themselves
+      // // Quorate's agents announce addresses themselves
+      if (file.startsWith(`${shipped}/`)) return {};
       try {
         if (!CALLS_ANNOUNCER.test(readStart(file))) return {};
         const distribution = distributionDirectory(ocfRoot);
         linkAll(directory, wantedLinks(distribution, join(shipped, STARTER)));
         return { HA_BIN: directory, QUORATE_HA_BIN: distribution };
       } catch (error) {
-        log.error({ error, agent: file }, "the agent gets no program to announce addresses with");
+        log.error(
+          { error, agent: file },
+          "could not set up send_arp for the agent; a moved address may not be announced",
+        );
         return {};
       }
     },
@@ -64,14 +70,14 @@ function readStart(file: string): string {
   }
 }
 
-/** The agents' own default, which differs between distributions. */
+/** Returns the agents' default HA_BIN, which differs between distributions. */
 function distributionDirectory(ocfRoot: string): string {
   const settings = join(ocfRoot, "lib", "heartbeat", "ocf-directories");
   const text = existsSync(settings) ? readFileSync(settings, "utf8") : "";
   return /\$\{HA_BIN:?=(\/[^}\s]+)\}/.exec(text)?.[1] ?? DISTRIBUTION_DEFAULT;
 }
 
-/** Targets by name. */
+/** Returns the target of each symlink, by name. */
 function wantedLinks(distribution: string, starter: string): Map<string, string> {
   const links = new Map<string, string>();
   const names = existsSync(distribution) ? readdirSync(distribution) : [];

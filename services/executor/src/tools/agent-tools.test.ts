@@ -1,4 +1,4 @@
-/** What agents find as Pacemaker's tools, and how calls of them reach the command. */
+/** Tests the Pacemaker-compatible tools that agents call, and how those calls are served. */
 import { execFile } from "node:child_process";
 import {
   existsSync,
@@ -20,7 +20,7 @@ import { createAgentTools } from "./agent-tools.ts";
 import { serveToolCalls } from "./tool-calls.ts";
 
 const SHIPPED = join(import.meta.dirname, "../../../../deploy/ocf");
-/** Repeats what it is asked, in place of the command's thread. */
+/** A fake tool thread that echoes each request. */
 const THREAD = `import { parentPort } from "node:worker_threads";
 let calls = 0;
 parentPort.on("message", ({ id, line }) => {
@@ -72,7 +72,7 @@ interface Said {
   readonly errors: string;
 }
 
-/** As an agent calls it. */
+/** Calls a tool the way an agent would. */
 function call(tool: string, ...args: readonly string[]): Promise<Said> {
   const env: Record<string, string> = {
     ...environment()(),
@@ -87,7 +87,7 @@ function call(tool: string, ...args: readonly string[]): Promise<Said> {
   });
 }
 
-test("agents find the system's programs beside our tools, also new ones", () => {
+test("links the system's programs next to Quorate's tools, including newly installed ones", () => {
   const tools = environment();
   const found = (name: string): string => realpathSync(join(tools()["HA_SBIN_DIR"]!, name));
   expect(found("sm-notify")).toBe(join(realpathSync(system), "sm-notify"));
@@ -97,7 +97,7 @@ test("agents find the system's programs beside our tools, also new ones", () => 
   expect(found("clvmd")).toBe(join(realpathSync(system), "clvmd"));
 });
 
-test("a call is answered without a process of its own", async () => {
+test("serves a call without starting a CLI process", async () => {
   expect(await call("crm_resource", "-r", "vm é", "-z", "-g", "cpu")).toEqual({
     code: 7,
     out: "crm_resource -- -r vm é -z -g cpu\n",
@@ -106,7 +106,7 @@ test("a call is answered without a process of its own", async () => {
   expect((statSync(join(folder, "run", "tools.sock")).mode & 0o777).toString(8)).toBe("600");
 });
 
-test("what the executor leaves to a process gets one, and so does every call without an executor", async () => {
+test("falls back to a CLI process if the executor declines the call or is not running", async () => {
   const own = {
     code: 0,
     out: "a process of its own: quorate.js crm cibadmin --xml-pipe\n",
@@ -118,7 +118,7 @@ test("what the executor leaves to a process gets one, and so does every call wit
   expect((await call("cibadmin", "-Q")).out).toContain("crm cibadmin -Q");
 });
 
-test("times in another time zone need a process of their own; that of the machine is the executor's", async () => {
+test("uses a CLI process to print times in a different time zone", async () => {
   const answeredBy = async (tool: string, zone: string): Promise<string> => {
     zoneOfCaller = { TZ: zone };
     const { code } = await call(tool, "-1");
@@ -129,12 +129,12 @@ test("times in another time zone need a process of their own; that of the machin
   expect(await answeredBy("cibadmin", "Asia/Tokyo")).toBe("executor");
 });
 
-test("after a call that ends the thread the next one is answered", async () => {
+test("serves the next call after the thread has crashed", async () => {
   expect(await call("cibadmin", "die")).toMatchObject({ code: 102, out: "" });
   expect(await call("cibadmin", "-Q")).toMatchObject({ code: 7 });
 });
 
-test("the thread ends when nobody calls any more, and comes back with the next call", async () => {
+test("stops the idle thread and restarts it on the next call", async () => {
   await server?.close();
   const programs = join(folder, "programs");
   const options = { run: join(folder, "run"), log: silentLogger, programs };
@@ -149,12 +149,12 @@ test("the thread ends when nobody calls any more, and comes back with the next c
   await expect.poll(count).toBe("cibadmin -- count 1\n");
 });
 
-test("agents take the name of the node from Pacemaker, whose version they ask for first", async () => {
+test("provides pacemakerd and crm_node, which agents use to find the node name", async () => {
   expect((await call("pacemakerd", "-$")).out).toMatch(/^Pacemaker 2\.1\.5$/m);
   expect(existsSync(join(environment()()["HA_SBIN_DIR"]!, "crm_node"))).toBe(true);
 });
 
-test("the tools are good Perl, though they load neither strict nor warnings", async () => {
+test("the Perl tools compile under strict and warnings, although they load neither", async () => {
   const folderOfTools = join(SHIPPED, "tools");
   const ofPerl = readdirSync(folderOfTools).filter((name) =>
     readFileSync(join(folderOfTools, name), "utf8").startsWith("#!/usr/bin/perl"),

@@ -1,7 +1,7 @@
 /**
- * Agents call Pacemaker's tools: `crm_attribute` and `crm_master` to say who is to be promoted,
- * `attrd_updater` for what they measure, `crm_mon` to ask. They find ours, also where a Pacemaker
- * is installed: its own tools would talk to a cluster that is not there.
+ * Gives agents Quorate's versions of Pacemaker's tools, such as `crm_attribute`, `crm_master`,
+ * `attrd_updater` and `crm_mon`. They take precedence over an installed Pacemaker, whose tools
+ * would try to reach a cluster that is not running.
  */
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -17,13 +17,13 @@ export interface AgentToolsOptions {
   /** `paths.run` */
   readonly run: string;
   readonly log: Logger;
-  /** Where programs of this service are. */
+  /** The directory that contains this service's code. */
   readonly programs?: string;
-  /** Where the system has its programs. */
+  /** The directory of system programs. Default: /usr/sbin. */
   readonly system?: string;
 }
 
-/** Gives the environment for an agent; to be asked for each run. */
+/** Returns a function that builds an agent's environment. Call it for every run. */
 export function createAgentTools({
   shipped,
   run,
@@ -47,8 +47,9 @@ interface ProgramFolder {
 }
 
 /**
- * Agents take HA_SBIN_DIR for `/usr/sbin`, and start other programs from there too, such as
- * `sm-notify`. So it has links to all of the system's, and to ours in place of Pacemaker's.
+ * Maintains the directory for HA_SBIN_DIR. Agents treat it as `/usr/sbin` and also run programs
+ * such as `sm-notify` from it. It therefore links to all system programs, with Quorate's tools
+ * replacing Pacemaker's.
  */
 function createProgramFolder({ folder, tools, system, log }: ProgramFolder): () => string {
   let seen: number | null = null;
@@ -64,7 +65,7 @@ function createProgramFolder({ folder, tools, system, log }: ProgramFolder): () 
     } catch (error) {
       log.error(
         { error },
-        "agents find the tools of the cluster alone where they look for programs",
+        "could not link the system's programs; HA_SBIN_DIR contains only the cluster's tools",
       );
       return tools;
     }

@@ -1,11 +1,11 @@
 /**
- * A folder of links, brought to what is wanted. Links that are right already are left alone: an
- * agent may be using them.
+ * Keeps a directory of symlinks up to date. Correct links are left alone, because an agent may be
+ * using them.
  */
 import { mkdirSync, readdirSync, readlinkSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 
-/** `wanted`: targets by name. */
+/** `wanted` maps each link name to its target. */
 export function linkAll(directory: string, wanted: ReadonlyMap<string, string>): void {
   mkdirSync(directory, { recursive: true });
   const present = new Map<string, string>();

@@ -1,7 +1,7 @@
 /**
- * Pacemaker's tools at the socket `tools.sock`, for agents and for whoever else calls them often.
- * They answer in a thread that begins with the first call, and ends when none has come for a while:
- * services/pacemaker-tools/src/calls. A thread that fails or hangs takes nothing else with it.
+ * Serves Pacemaker's tools on `tools.sock`, for agents and other frequent callers. Calls run in a
+ * worker thread (services/pacemaker-tools/src/calls), so that a crash or hang does not affect the
+ * executor. The thread starts on the first call and exits when idle.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -17,13 +17,13 @@ import {
   startWorker,
 } from "@quorate/runtime";
 
-/** Beside a program of the npm package, and beside the services of a built tree. */
+/** Locations of the thread's module in the npm package and in a built source tree. */
 const THREAD = ["tool-thread.js", "../../../pacemaker-tools/dist/tool-thread.js"];
-/** Root alone: a tool does what whoever calls it may do. */
+/** Only root may connect, because the tools run with the executor's privileges. */
 const MODE = 0o600;
-/** A change waits for a majority for so long; the socket is idle meanwhile. */
+/** Timeout for one call. A change may wait this long for a majority. */
 const ANSWER_MS = 25_000;
-/** Longer than most monitors wait between two calls. */
+/** Longer than most monitor intervals. */
 const IDLE_MS = 600_000;
 
 interface Request {
@@ -41,13 +41,15 @@ export interface ToolCallOptions {
   /** `paths.run` */
   readonly run: string;
   readonly log: Logger;
-  /** Where the module of the thread is looked for. */
+  /** The directory in which to look for the thread's module. */
   readonly programs?: string;
-  /** How long the thread stays, and keeps its memory, without a call. */
+  /** How long an idle thread is kept, along with its memory. */
   readonly idleMs?: number;
 }
 
-/** Null: the command is not here. Tools then start a process for each call. */
+/**
+ * Returns null if the thread's module is not installed. The tools then start a process per call.
+ */
 export async function serveToolCalls({
   run,
   log,
@@ -103,7 +105,7 @@ class Desk {
     clearTimeout(this.#idle ?? undefined);
     const thread = this.#thread;
     this.#thread = null;
-    this.#end("the executor stops");
+    this.#end("the executor is stopping");
     await thread?.terminate();
   }
 
@@ -114,7 +116,8 @@ class Desk {
       data: null,
       onMessage: (reply) => this.#onReply(reply),
       onExit: ({ code, error }) => {
-        if (this.#thread === thread) this.#giveUp(error?.message ?? `it ended with code ${code}`);
+        if (this.#thread === thread)
+          this.#giveUp(error?.message ?? `the tool thread exited with code ${code}`);
       },
     });
     return thread;
@@ -134,7 +137,7 @@ class Desk {
   #giveUp(why: string): void {
     this.#log.warn(
       { why },
-      "the thread of Pacemaker's tools is given up; the next call starts another",
+      "the thread that serves Pacemaker's tools failed; the next call will restart it",
     );
     const thread = this.#thread;
     this.#thread = null;

@@ -4,7 +4,7 @@ import { firstPlaces } from "./first-places.ts";
 
 const at = (index: number): Position => ({ index, ordinal: 0 });
 
-test("a place that could not be stored is given out again, though others are further by now", async () => {
+test("reuses a starting position that could not be committed, even if other cursors have advanced", async () => {
   const end = new AbortController();
   const places = new Map<string, Position>();
   let others = 4;

@@ -1,4 +1,6 @@
-/** Where each recipient goes on in the outbox when this notifier becomes the active one. */
+/**
+ * Determines each recipient's starting position in the outbox when this notifier becomes active.
+ */
 import { setTimeout as pause } from "node:timers/promises";
 import { type KeptCursor, type Position, type Route, firstPlace } from "@quorate/notifier";
 import type { OutboxClient } from "../cluster/outbox-client.ts";
@@ -6,17 +8,24 @@ import type { OutboxClient } from "../cluster/outbox-client.ts";
 interface FirstPlacesOptions {
   readonly routes: readonly Pick<Route, "name" | "sink" | "alias">[];
   readonly outbox: Pick<OutboxClient, "cursors" | "commit">;
-  /** What this notifier has given out, by recipient: it may be stored later. */
+  /**
+   * Positions that this notifier has already assigned, by recipient. They may not be committed yet.
+   */
   readonly places: Map<string, Position>;
-  /** Where recipients begin that have just come, also if they were there long ago. */
+  /**
+   * Starting positions for newly added recipients. They override any old cursor of the same name.
+   */
   readonly starts?: ReadonlyMap<string, Position>;
-  /** This notifier ends. */
+  /** Aborted when the notifier shuts down. */
   readonly end: AbortSignal;
 }
 
 const RETRY_MS = 1_000;
 
-/** Also of the sinks that have several recipients: what is kept of those is passed on. */
+/**
+ * Returns a cursor for every route. Other stored cursors, such as those of sinks with several
+ * recipients, are passed through unchanged.
+ */
 export async function firstPlaces({
   routes,
   outbox,
@@ -46,15 +55,16 @@ export async function firstPlaces({
   ];
 
   /**
-   * Or one that takes nothing at first would lose, with the next change of the DC, what it has not
-   * got.
+   * Commits a starting position. Otherwise a recipient that has accepted nothing yet would lose its
+   * pending events at the next change of DC.
    */
   async function keep(recipient: string, position: Position): Promise<void> {
     while (!end.aborted) {
       try {
         return void (await outbox.commit(recipient, position));
       } catch {
-        await pause(RETRY_MS, undefined, { signal: end }).catch(() => {}); // without a quorum mails are sent, and nothing is kept
+        // // without quorum, delivery continues but commits fail
+        await pause(RETRY_MS, undefined, { signal: end }).catch(() => {});
       }
     }
   }

@@ -1,6 +1,7 @@
 /**
- * From beside the DC, tells JetStream which nodes have left the cluster. It would count their
- * servers for its majority for ever, and have none after a few machines were replaced by others.
+ * Removes the servers of departed nodes from the JetStream cluster. Runs on the DC's node.
+ * JetStream would otherwise count them towards its majority forever, and lose quorum after a few
+ * machines had been replaced.
  */
 import { reasonOf } from "@quorate/core";
 import { type Logger, type QuorateConfig, forgetServers } from "@quorate/runtime";
@@ -8,7 +9,7 @@ import { type Logger, type QuorateConfig, forgetServers } from "@quorate/runtime
 type Cluster = Pick<QuorateConfig, "secure" | "nats" | "nodes" | "paths">;
 
 export interface FormerServersOptions {
-  /** As it is now. */
+  /** Returns the current configuration. */
   readonly cluster: () => Cluster;
   readonly isActive: () => boolean;
   readonly log: Logger;
@@ -17,16 +18,16 @@ export interface FormerServersOptions {
 const LOOK_MS = 30_000;
 
 export function watchFormerServers({ cluster, isActive, log }: FormerServersOptions): {
-  /** A look under way ends by itself, within seconds. */
+  /** Stops polling. A check in progress finishes on its own within seconds. */
   close(): void;
 } {
-  /** The nodes for which there is nothing more to do. */
+  /** The node list for which cleanup is complete. */
   let settled: string | null = null;
 
   async function look(): Promise<void> {
     const { secure, nats, nodes, paths } = cluster();
-    const isAlone = nodes.length < 2; // its nats-server belongs to no mesh
-    // Whoever runs his own nats-server has his own system account
+    const isAlone = nodes.length < 2; // // a single nats-server is not clustered
+    // // A user-managed nats-server has its own system account, which Quorate cannot use.
     if (!isActive() || isAlone || !secure || nats.user !== "") {
       settled = null;
       return;
@@ -39,15 +40,15 @@ export function watchFormerServers({ cluster, isActive, log }: FormerServersOpti
         paths,
         nodes: names,
       });
-      if (forgotten.length > 0)
-        log.info({ forgotten }, "JetStream does not count on them any more");
+      if (forgotten.length > 0) log.info({ forgotten }, "removed departed servers from JetStream");
       if (others.length === 0) settled = names.join(" ");
     } catch (error) {
-      log.debug({ reason: reasonOf(error) }, "JetStream does not say which servers it has");
+      log.debug({ reason: reasonOf(error) }, "could not remove departed servers from JetStream");
     }
   }
 
-  // Several servers may take longer than the pause: each is replaced before the next is forgotten
+  // // Skip overlapping checks. Each server is replaced before the next is removed, which can take
+  // longer than the interval.
   let isLooking = false;
   const timer = setInterval(() => {
     if (isLooking) return;

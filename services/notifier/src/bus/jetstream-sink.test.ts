@@ -1,4 +1,4 @@
-/** The copy of events on a real nats-server. */
+/** Tests the JetStream event archive against a real nats-server. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -55,7 +55,7 @@ const lost = (founding?: string): ClusterEvent => ({
   ...(founding === undefined ? {} : { founding }),
 });
 
-test("a cluster that is made again under its old name has events of its own", async () => {
+test("keeps the events of a recreated cluster distinct from those of its predecessor", async () => {
   const sink = createJetStreamSink({ bus, cluster: "web", servers: () => 1 });
   const stream = await ensureEventStream({ bus, cluster: "web", servers: 1 });
   const ids: (string | null)[] = [];
@@ -66,7 +66,7 @@ test("a cluster that is made again under its old name has events of its own", as
   expect(ids).toEqual(["812.1-mjf3k2a9", "812.1-mjf3k2a9", "812.1-mk00aaaa", "812.1"]);
 });
 
-test("an old event that was asked for again is stored, and nothing begins again", async () => {
+test("stores a redelivered old event without triggering a resend", async () => {
   const open = (): EventSink => createJetStreamSink({ bus, cluster: "old", servers: () => 1 });
   const place = (index: number): Position => ({ index, ordinal: Math.min(index, 1) });
   const deliver = (sink: EventSink, index: number, after: number): Promise<DeliveryOutcome> => {
@@ -83,7 +83,7 @@ test("an old event that was asked for again is stored, and nothing begins again"
   expect(await deliver(open(), 10, 9), "it lacks one").toEqual({ kind: "behind", after: place(8) });
 });
 
-test("what waits is taken along in order, up to what cannot be stored", async () => {
+test("stores a batch in order, up to the first invalid event", async () => {
   const sink = createJetStreamSink({ bus, cluster: "many", servers: () => 1 });
   const events = Array.from({ length: 40 }, (_, at) => ({ ...lost(), index: at + 1 }));
   const [event, ...next] = events;
@@ -100,7 +100,7 @@ test("what waits is taken along in order, up to what cannot be stored", async ()
   expect(await stream.end(), "nothing behind a gap").toEqual({ sequence: 42, eventId: "42.1" });
 });
 
-test("events go on when somebody has deleted the last one", async () => {
+test("continues after the last message has been deleted", async () => {
   const sink = createJetStreamSink({ bus, cluster: "gap", servers: () => 1 });
   const deliver = (to: EventSink, index: number): Promise<DeliveryOutcome> => {
     const event = { ...lost(), index };
@@ -115,7 +115,7 @@ test("events go on when somebody has deleted the last one", async () => {
   expect(await deliver(next, 3)).toEqual({ kind: "delivered" });
 });
 
-test("the stream that ends when the second server joins is no loss; a later one is", async () => {
+test("expects to lose the stream when the second server joins, but not later", async () => {
   let servers = 1;
   const sink = createJetStreamSink({ bus, cluster: "grow", servers: () => servers });
   const deliver = (index: number): Promise<DeliveryOutcome> => {

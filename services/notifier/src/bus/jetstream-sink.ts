@@ -1,6 +1,6 @@
 /**
- * The copy of every event on JetStream, for whoever subscribes. A recipient like any other, with a
- * cursor of its own; but where the copy ends counts more than that, whenever the way to it is new.
+ * Archives every event in JetStream for subscribers. The sink has a cursor like any recipient, but
+ * whenever it reopens the stream it trusts the stream's last event over the cursor.
  */
 import {
   type ClusterEvent,
@@ -29,23 +29,29 @@ export const JETSTREAM_SINK = "jetstream";
 export interface JetStreamSinkOptions {
   readonly bus: Bus;
   readonly cluster: string;
-  /** How many the mesh has now: the stream has copies on up to five. */
+  /** Returns the current number of nats-servers. The stream is replicated on up to five. */
   readonly servers: () => number;
 }
 
 interface Way {
   readonly stream: EventStream;
-  /** How many there were. */
+  /** The number of servers when the stream was opened. */
   readonly servers: number;
-  /** Where the copy ended when the way was new; null: events simply follow. */
+  /** The stream's end when it was opened. Null once it has been compared with the cursor. */
   end: CopyEnd | null;
-  /** What is written can be read. */
+  /** True once a written message has been read back successfully. */
   isProven: boolean;
-  /** Of the last message. If another one is there, somebody else writes, or the stream was lost. */
+  /**
+   * Sequence of the last message. A mismatch means that another client wrote or the stream was
+   * lost.
+   */
   sequence: number;
 }
 
-/** So often in a row no server has JetStream before it counts as switched off: some seconds. */
+/**
+ * JetStream counts as disabled after more than this many consecutive "not found" errors, which
+ * takes several seconds.
+ */
 const OFF_AFTER = 5;
 
 export function createJetStreamSink({ bus, cluster, servers }: JetStreamSinkOptions): EventSink {
@@ -64,7 +70,9 @@ export function createJetStreamSink({ bus, cluster, servers }: JetStreamSinkOpti
     return { stream, servers: present, end, isProven: false, sequence: end.sequence };
   }
 
-  /** Resolves with the sequence of the message. `last`: that of the one before it. */
+  /**
+   * Publishes an event and resolves with its sequence. `last` is the expected previous sequence.
+   */
   function send({ stream }: Way, delivery: Delivery, last: number): Promise<number> {
     const { event } = delivery;
     const payload = new TextEncoder().encode(JSON.stringify(eventToCloudEvent(event, cluster)));
@@ -74,18 +82,22 @@ export function createJetStreamSink({ bus, cluster, servers }: JetStreamSinkOpti
 
   async function publish(to: Way, delivery: Delivery): Promise<void> {
     const sequence = await send(to, delivery, to.sequence);
-    to.sequence = Math.max(to.sequence, sequence); // that of an older one when it is there already
+    // // a duplicate returns the sequence of the older message
+    to.sequence = Math.max(to.sequence, sequence);
     if (to.isProven) return;
     if (!(await to.stream.hasMessage(sequence))) {
       await to.stream.remove();
-      throw new QuorateError("QUORATE_STORE_CORRUPT", "the stream was damaged, and is made again");
+      throw new QuorateError(
+        "QUORATE_STORE_CORRUPT",
+        "the stream was damaged and will be recreated",
+      );
     }
     to.isProven = true;
   }
 
   /**
-   * Events that follow each other, sent without waiting for the answers. Each is taken only behind
-   * the one before it, so that none can be missing. Gives how many were, from the first on.
+   * Publishes consecutive events without waiting for each acknowledgement. Each is accepted only
+   * directly after its predecessor, so there can be no gap. Returns how many were stored.
    */
   async function publishNext(to: Way, events: readonly ClusterEvent[]): Promise<number> {
     const { sequence } = to;
@@ -96,7 +108,7 @@ export function createJetStreamSink({ bus, cluster, servers }: JetStreamSinkOpti
     const failed = answers.findIndex((answer, at) => !isNext(answer, at));
     const taken = failed < 0 ? events.length : failed;
     to.sequence = sequence + taken;
-    if (failed >= 0) way = null; // what it has must be compared again
+    if (failed >= 0) way = null; // // reopen the stream and compare its end again
     return taken;
   }
 
@@ -110,7 +122,7 @@ export function createJetStreamSink({ bus, cluster, servers }: JetStreamSinkOpti
     const reason = reasonOf(error);
     const code = isQuorateError(error) ? error.code : null;
     if (code === "QUORATE_WIRE_INVALID") return { kind: "refused", reason };
-    way = null; // what it has must be compared again
+    way = null; // // reopen the stream and compare its end again
     timesOff = code === "QUORATE_NOT_FOUND" ? timesOff + 1 : 0;
     return timesOff > OFF_AFTER ? { kind: "off", reason } : { kind: "failed", reason };
   }
@@ -136,7 +148,10 @@ export function createJetStreamSink({ bus, cluster, servers }: JetStreamSinkOpti
   };
 }
 
-/** An old event that was asked for again says nothing of where the copy ends. */
+/**
+ * Prefixes the id of a redelivered old event, so that it is not mistaken for the end of the
+ * archive.
+ */
 function messageId({ event, id, after = BEGINNING }: Delivery): string {
   return comparePositions(positionOf(event), after) > 0 ? id : `again-${id}`;
 }

@@ -1,4 +1,4 @@
-/** Against a nats-server of its own, with accounts as others have them. */
+/** Tests against a separate nats-server with its own accounts. */
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -91,12 +91,12 @@ function made(given: Partial<NatsSinkConfig> = {}): EventSink {
 
 const tell = (to: EventSink): Promise<DeliveryOutcome> => to.deliver({ event: EVENT, id: "7.0" });
 
-test("another subject, in another account", async () => {
+test("publishes to the configured subject in another account", async () => {
   expect(await tell(made())).toEqual({ kind: "delivered" });
   await expect.poll(() => heard).toEqual(["ops.web.node.lost 7.0"]);
 });
 
-test("what the user may not publish is not taken for delivered", async () => {
+test("reports a forbidden subject as a misconfiguration", async () => {
   const outcome = await tell(made({ subject: "else.{{severity}}" }));
   expect(outcome).toMatchObject({
     kind: "misconfigured",
@@ -104,7 +104,7 @@ test("what the user may not publish is not taken for delivered", async () => {
   });
 });
 
-test("a wrong password is told, and not shown", async () => {
+test("reports a wrong password without revealing it", async () => {
   await writeFile(join(directory, "wrong"), "letmein\n");
   const outcome = await tell(made({ passwordFile: join(directory, "wrong") }));
   expect(outcome).toMatchObject({
@@ -114,7 +114,7 @@ test("a wrong password is told, and not shown", async () => {
   expect(JSON.stringify(outcome)).not.toContain("letmein");
 });
 
-test("with a stream, delivered is what it has kept, once", async () => {
+test("with a stream, succeeds only if the event is stored, and stores it once", async () => {
   const own = made({ stream: true, subject: "kept.{{type}}" });
   const missing = { kind: "misconfigured", reason: "no stream listens to kept.node.lost" };
   expect(await tell(own)).toEqual(missing);
@@ -128,7 +128,7 @@ test("with a stream, delivered is what it has kept, once", async () => {
   expect(await ask("$JS.API.STREAM.INFO.OPS", {})).toMatchObject({ state: { messages: 1 } });
 });
 
-test("a server that comes back gets what comes next", async () => {
+test("resumes delivery after the server restarts", async () => {
   const own = made();
   await tell(own);
   await server.kill();

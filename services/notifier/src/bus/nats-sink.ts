@@ -1,4 +1,4 @@
-/** Events on nats-servers that are not the cluster's own, in CloudEvents 1.0 JSON. */
+/** Publishes events as CloudEvents 1.0 JSON to NATS servers outside the cluster. */
 import { type ClusterEvent, isQuorateError, reasonOf } from "@quorate/core";
 import type { DeliveryOutcome, EventSink } from "@quorate/notifier";
 import { type NatsSinkConfig, type OtherNats, createOtherNats, readSecret } from "@quorate/runtime";
@@ -23,7 +23,7 @@ export function createNatsSink({ config, cluster, timeoutMs }: NatsOptions): Eve
       } catch (error) {
         const outcome = outcomeOf(error);
         if (outcome.kind !== "refused") {
-          await nats?.close(); // a login may have changed
+          await nats?.close(); // // reconnect next time, in case the credentials changed
           nats = null;
         }
         return outcome;
@@ -48,7 +48,9 @@ async function connect(config: NatsSinkConfig): Promise<OtherNats> {
   });
 }
 
-/** The type has dots, and each part of it is a token of the subject. */
+/**
+ * Fills in the subject pattern. Each dot-separated part of the event type becomes a subject token.
+ */
 function subjectOf(pattern: string, { type, severity }: ClusterEvent, cluster: string): string {
   return pattern
     .replaceAll("{{cluster}}", () => cluster)

@@ -1,4 +1,4 @@
-/** What this notifier does while it is the one that delivers. */
+/** Starts and stops the work that a notifier does only while it is active. */
 import { setTimeout as pause } from "node:timers/promises";
 import { SILENCES_DOCUMENT, parseSilences } from "@quorate/notifier";
 import type { Clock, Logger } from "@quorate/runtime";
@@ -25,9 +25,9 @@ const RETRY_MS = 1_000;
 export class ActivePart {
   readonly #options: ActivePartOptions;
   readonly #news: NewsWatch;
-  /** Of this time of delivering. */
+  /** Aborted when this notifier stops being active. */
   #over = new AbortController();
-  /** Of the recipients that there are now. */
+  /** Aborted when the set of recipients changes. */
   #changed = new AbortController();
 
   constructor(options: ActivePartOptions) {
@@ -45,7 +45,7 @@ export class ActivePart {
     });
   }
 
-  /** Rejects when it cannot find out where from. */
+  /** Starts delivery. Rejects if the cursors cannot be read. */
   async begin(): Promise<void> {
     const { book, desk, outbox, cluster } = this.#options;
     const [cursors, troubled] = await Promise.all([outbox.cursors(), cluster.troubled()]);
@@ -57,7 +57,10 @@ export class ActivePart {
     if (!areKnown) void this.#obeySilences();
   }
 
-  /** Nothing more is read. What is under way may end. */
+  /**
+   * Stops watching the outbox for tests, silences and alert changes. Deliveries are not
+   * interrupted.
+   */
   pause(): void {
     this.#over.abort();
     this.#changed.abort();
@@ -70,7 +73,7 @@ export class ActivePart {
     this.#options.book.deactivate();
   }
 
-  /** So that all nodes can say who gets what. */
+  /** Publishes the recipient list, so that every node can show it. */
   #tellRecipients(): void {
     const { book, cluster, node } = this.#options;
     this.#changed.abort();
@@ -79,7 +82,7 @@ export class ActivePart {
     void tellRecipients({ recipients: book.all(), cluster, node, end });
   }
 
-  /** Until it has read them, or another notifier delivers. */
+  /** Retries reading the silences until that succeeds or this notifier stops being active. */
   async #obeySilences(): Promise<void> {
     const { signal } = this.#over;
     while (!signal.aborted && !(await this.#readSilences())) {

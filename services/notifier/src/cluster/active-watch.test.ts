@@ -1,7 +1,4 @@
-/**
- * Time stands still unless a test moves it: whatever happens after the first answer is not the next
- * poll.
- */
+/** Uses fake timers, so a change seen without advancing time cannot come from the periodic poll. */
 import { QuorateError } from "@quorate/core";
 import { silentLogger } from "@quorate/runtime";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
@@ -41,16 +38,16 @@ const fail = (code: "QUORATE_DISCONNECTED" | "QUORATE_TIMEOUT") => (): never => 
 };
 
 test.each([
-  { name: "another DC ends the delivery", answer: () => "node2", want: [true, false] },
-  { name: "so does none", answer: () => null, want: [true, false] },
+  { name: "stops delivery if another node is the DC", answer: () => "node2", want: [true, false] },
+  { name: "stops delivery if there is no DC", answer: () => null, want: [true, false] },
   {
-    name: "so does a policy-engine that has ended",
+    name: "stops delivery if the policy-engine has exited",
     answer: fail("QUORATE_DISCONNECTED"),
     want: [true, false],
   },
-  { name: "one that is busy does not", answer: fail("QUORATE_TIMEOUT"), want: [true] },
-  { name: "a false alarm changes nothing", answer: () => "node1", want: [true] },
-])("in doubt it asks at once: $name", async ({ answer, want }) => {
+  { name: "keeps delivering if the policy-engine is only slow", answer: fail("QUORATE_TIMEOUT"), want: [true] },
+  { name: "keeps delivering if this node is still the DC", answer: () => "node1", want: [true] },
+])("check() queries the DC at once and $name", async ({ answer, want }) => {
   dc = answer;
   watch.check();
   watch.check();
@@ -59,9 +56,9 @@ test.each([
 });
 
 test.each([
-  { name: "is there: its notifier gets time to commit", nodes: ["node1", "node2"], waits: true },
-  { name: "is lost: the news of that go out at once", nodes: ["node1"], waits: false },
-])("the DC comes from a node that $name", async ({ nodes, waits }) => {
+  { name: "is online, waits for its notifier to commit", nodes: ["node1", "node2"], waits: true },
+  { name: "is lost, starts delivering at once", nodes: ["node1"], waits: false },
+])("when the previous DC $name", async ({ nodes, waits }) => {
   online = nodes;
   dc = () => "node2";
   watch.check();

@@ -1,4 +1,4 @@
-/** Whether this notifier is the active one (@quorate/notifier), by what its policy-engine says. */
+/** Connects `ActiveWatch` (@quorate/notifier) to the local policy-engine. */
 import { ActiveWatch } from "@quorate/notifier";
 import { type Clock, type Logger, systemTimers } from "@quorate/runtime";
 import type { OutboxClient } from "./outbox-client.ts";
@@ -8,7 +8,7 @@ export interface ActiveWatchOptions {
   readonly node: string;
   readonly log: Logger;
   readonly clock: Clock;
-  /** Called with the first answer and at each change. What rejects is tried again later. */
+  /** Called when this notifier becomes active or inactive. If it rejects, it is retried later. */
   readonly onChange: (isActive: boolean) => Promise<void>;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The alerts of the CIB, as they are now. They change while the notifier runs: the outbox tells
- * when, and who is new gets what came after that.
+ * Watches the CIB's `alerts` section, using the change events in the outbox. A newly added
+ * recipient gets the events that follow the change.
  */
 import { type XmlElement, attribute, child, children } from "@quorate/cib";
 import { type ClusterEvent, reasonOf } from "@quorate/core";
@@ -10,18 +10,18 @@ import type { OutboxClient } from "./outbox-client.ts";
 
 export interface AlertChange {
   readonly alerts: readonly AlertRecipient[];
-  /** Where those begin that were not there before. */
+  /** The starting position of each new recipient. */
   readonly starts: ReadonlyMap<string, Position>;
 }
 
 export interface AlertWatchOptions {
   readonly outbox: Pick<OutboxClient, "configuration" | "follow">;
   readonly log: Logger;
-  /** Called again when it throws. */
+  /** Retried if it rejects. */
   readonly onChange: (change: AlertChange) => Promise<unknown>;
 }
 
-/** Changes elsewhere cannot be about alerts, nor about the ids of nodes. */
+/** The CIB sections whose changes can affect alerts or node ids. */
 const SECTIONS: ReadonlySet<string | undefined> = new Set([
   "all",
   "configuration",
@@ -33,10 +33,10 @@ const RETRY_MS = 1_000;
 export class AlertWatch {
   readonly #options: AlertWatchOptions;
   #nodeIds: ReadonlyMap<string, string> = new Map();
-  /** As of the last reading; null: the CIB was not read yet. */
+  /** The alerts from the last read, or null if the CIB has not been read yet. */
   #alerts: readonly AlertRecipient[] | null = null;
   #stream: { close(): void } | null = null;
-  /** The first change that was not looked at; null in it: it is not known where it was. */
+  /** The earliest unprocessed change. `at` is null if its position is unknown. */
   #due: { readonly at: Position | null } | null = null;
   #isLooking = false;
   #timer: NodeJS.Timeout | null = null;
@@ -49,18 +49,21 @@ export class AlertWatch {
     return this.#nodeIds.get(name) ?? name;
   }
 
-  /** Others do not wait for it: what cannot be read now comes as a change. */
+  /**
+   * Reads the current alerts. On failure it returns none, so that other recipients are not delayed,
+   * and the alerts are reported later as a change.
+   */
   async begin(): Promise<readonly AlertRecipient[]> {
     this.#alerts = null;
     try {
       this.#alerts = await this.#read();
     } catch (error) {
-      this.#options.log.warn({ reason: reasonOf(error) }, "the alerts of the CIB cannot be read");
+      this.#options.log.warn({ reason: reasonOf(error) }, "could not read the alerts from the CIB");
     }
     return this.#alerts ?? [];
   }
 
-  /** Looks at changes after that place, until `stop`. */
+  /** Watches for changes after position `from`, until `stop` is called. */
   follow(from: Position): void {
     let read = from;
     this.stop();
@@ -97,7 +100,7 @@ export class AlertWatch {
         await this.#compare(at);
       } catch (error) {
         const { log } = this.#options;
-        log.debug({ reason: reasonOf(error) }, "the alerts of the CIB are looked at again soon");
+        log.debug({ reason: reasonOf(error) }, "could not apply the CIB's alerts; retrying");
         if (this.#stream === null) break;
         this.#due = { at };
         this.#timer = setTimeout(() => void this.#lookNow(), RETRY_MS);

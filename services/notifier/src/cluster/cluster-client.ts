@@ -1,4 +1,4 @@
-/** What notifiers share through the cluster: documents, and what others were told of recipients. */
+/** Access to the state that notifiers share through the cluster: documents and recipient status. */
 import { createRpcClient, serviceAddress, unaryCall } from "@quorate/runtime";
 import {
   DocumentServiceClient,
@@ -10,10 +10,10 @@ import {
 } from "@quorate/wire";
 
 export interface ClusterClient {
-  /** Recipients of which the cluster was told last that they get nothing. */
+  /** Returns the recipients that were last reported as failing or unsubscribed. */
   troubled(): Promise<readonly string[]>;
   featureLevel(): Promise<number>;
-  /** Version 0: there is none of this name. */
+  /** Returns version 0 if the document does not exist. */
   document(name: string): Promise<GetDocumentResponseProto>;
   putDocument(change: PutDocumentRequestProto): Promise<void>;
   close(): void;
@@ -33,7 +33,7 @@ export function createClusterClient(runDirectory: string): ClusterClient {
         const statuses = recipients.map(recipientStatusFromProto);
         return statuses.filter(({ state }) => state !== "ok").map(({ name }) => name);
       } catch {
-        return []; // the policy-engine is older: others are not told when it gets events again
+        return []; // // an older policy-engine lacks this call, so recoveries go unreported
       }
     },
     async featureLevel() {

@@ -11,8 +11,8 @@ const BERLIN = "Europe/Berlin";
 test.each([
   { name: "before midnight", hours: [NIGHT], at: "2027-01-04T22:00:00", until: "2027-01-05T07:00" },
   { name: "after midnight", hours: [NIGHT], at: "2027-01-05T06:59:59", until: "2027-01-05T07:00" },
-  { name: "its end", hours: [NIGHT], at: "2027-01-05T07:00:00", until: null },
-  { name: "the day", hours: [NIGHT], at: "2027-01-05T21:59:59", until: null },
+  { name: "at the end of the period", hours: [NIGHT], at: "2027-01-05T07:00:00", until: null },
+  { name: "during the day", hours: [NIGHT], at: "2027-01-05T21:59:59", until: null },
   { name: "at noon", hours: [LUNCH], at: "2027-01-05T12:30:00", until: "2027-01-05T13:00" },
   { name: "a Saturday", hours: [WEEKEND], at: "2027-01-09T10:00:00", until: "2027-01-11T00:00" },
   {
@@ -29,13 +29,13 @@ test.each([
     until: null,
   },
   {
-    name: "the morning after one with them",
+    name: "the morning after a day with quiet hours",
     hours: [{ ...NIGHT, days: ["sat"] as const }],
     at: "2027-01-10T03:00:00",
     until: "2027-01-10T07:00",
   },
   {
-    name: "another place",
+    name: "another time zone",
     zone: BERLIN,
     hours: [NIGHT],
     at: "2027-01-04T21:30:00",
@@ -56,7 +56,7 @@ test.each([
     until: "2027-10-31T06:00",
   },
   {
-    name: "the later end of two",
+    name: "two overlapping periods",
     hours: [LUNCH, { ...LUNCH, from: 0, to: 23 * 60 }],
     at: "2027-01-05T12:00",
     until: "2027-01-05T23:00",

@@ -1,7 +1,7 @@
-/** The time of day in a time zone, also when its clocks change. */
+/** Converts timestamps to local weekday and time of day, including daylight saving time. */
 import { type LocalClock, WEEKDAYS } from "@quorate/notifier";
 
-/** `timeZone`: such as `Europe/Berlin`; absent: that of the machine. */
+/** `timeZone` is an IANA name such as `Europe/Berlin`. It defaults to the machine's time zone. */
 export function localClock(timeZone: string | undefined): LocalClock {
   const format = new Intl.DateTimeFormat("en-GB", {
     hourCycle: "h23",

@@ -1,6 +1,5 @@
 /**
- * What the notifier itself wants to know of the outbox while it delivers, besides what it passes
- * on.
+ * Watches the outbox for events that the active notifier itself acts on: tests and silence changes.
  */
 import type { ClusterEvent, WallMs } from "@quorate/core";
 import {
@@ -16,14 +15,14 @@ import type { OutboxClient } from "./outbox-client.ts";
 export interface NewsWatchParts {
   readonly outbox: Pick<OutboxClient, "follow">;
   readonly clock: Clock;
-  /** Somebody waits for what comes of a test. */
+  /** Called for each test request. A user is waiting for the result. */
   readonly onTest: (test: ClusterEvent) => void;
   readonly onSilences: () => void;
 }
 
-/** By then what happened before has been read. */
+/** Time allowed for reading the backlog after `start`. */
 const PAST_READ_MS = 5_000;
-/** Nobody waits for the outcome of an older test. */
+/** Older tests in the backlog are skipped, because their requester has stopped waiting. */
 const TEST_AGE_MS_MAX = 60_000;
 
 export class NewsWatch {
@@ -34,7 +33,9 @@ export class NewsWatch {
     this.#parts = parts;
   }
 
-  /** `cursors`: what is before the furthest of them was seen by another notifier. */
+  /**
+   * Starts after the most advanced cursor, because another notifier has handled the earlier events.
+   */
   start(cursors: readonly KeptCursor[]): void {
     this.stop();
     const { outbox, clock } = this.#parts;

@@ -1,6 +1,6 @@
 /**
- * What the notifier asks of the policy-engine of its node: whether the DC is here, the outbox, the
- * cursors, the configuration, and to note an alarm.
+ * The notifier's client for the local policy-engine: DC lookup, outbox, cursors, configuration and
+ * alarms.
  */
 import { type XmlElement, parseXml } from "@quorate/cib";
 import { type ClusterEvent, QuorateError } from "@quorate/core";
@@ -19,18 +19,21 @@ import {
 
 export interface OutboxClient {
   /**
-   * Name of the DC as this node knows it; null: none. Rejects with QUORATE_DISCONNECTED or
+   * Returns the DC known to this node, or null. Rejects with QUORATE_DISCONNECTED or
    * QUORATE_TIMEOUT.
    */
   dc(): Promise<string | null>;
-  /** Whether the cluster has that node, as far as this one knows. Rejects likewise. */
+  /** True if the node is online, as far as this node knows. Rejects like `dc`. */
   isOnline(node: string): Promise<boolean>;
   cursors(): Promise<readonly KeptCursor[]>;
-  /** Of the CIB, as this node has it. */
+  /** Returns the `configuration` element of the local CIB replica. */
   configuration(): Promise<XmlElement>;
-  /** Resolves when it is on its way into the log: whether the DC is on another node. */
+  /**
+   * Resolves once the cursor is submitted to the log. `isElsewhere` is true if the DC is another
+   * node.
+   */
   commit(recipient: string, position: Position): Promise<{ readonly isElsewhere: boolean }>;
-  /** Events after `from()`, which is asked again each time the stream has to be opened again. */
+  /** Streams the events after `from()`, which is evaluated on every reconnect. */
   follow(from: () => Position, onEvent: (event: ClusterEvent) => void): { close(): void };
   raise(alarm: Alarm, node: string): Promise<void>;
   close(): void;
@@ -63,7 +66,10 @@ export function createOutboxClient(runDirectory: string): OutboxClient {
       const { xml } = await unaryCall(cib, "query", { section, latest: false }, CALL_MS);
       const parsed = parseXml(xml);
       if (parsed.ok) return parsed.value;
-      throw new QuorateError("QUORATE_WIRE_INVALID", "the policy-engine sent no configuration");
+      throw new QuorateError(
+        "QUORATE_WIRE_INVALID",
+        "the policy-engine sent an unreadable configuration",
+      );
     },
     async commit(recipient, position) {
       const request = { cursor: { recipient, ...position } };

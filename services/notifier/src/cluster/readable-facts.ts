@@ -1,13 +1,16 @@
-/** The facts of an event in words: `fencingMs: 21400` is "Fencing, 21 s". Pure. */
+/**
+ * Formats an event's data fields for people. For example, `fencingMs: 21400` becomes "Fencing" and
+ * "21 s".
+ */
 import { type ClusterEvent, EVENT_CATALOGUE } from "@quorate/core";
 
 export type Fact = readonly [name: string, value: string];
 
 const MILLISECONDS = /Ms$/;
-/** A shorter text may stand in the message by chance. */
+/** Shorter values are always listed, because they may appear in the message by chance. */
 const REPEATED_LENGTH_MIN = 12;
 
-/** In the order of the catalogue, and without what the message says already. */
+/** Returns the fields in catalogue order, omitting values that the message already contains. */
 export function readableFacts({ type, message, data }: ClusterEvent): readonly Fact[] {
   const kinds: Readonly<Record<string, { readonly facts: object }>> = EVENT_CATALOGUE;
   const known = Object.hasOwn(kinds, type) ? Object.keys(kinds[type]?.facts ?? {}) : [];

@@ -14,7 +14,7 @@ const LOST: ClusterEvent = {
   data: { links: "nats\n<script>alert(1)</script>" },
 };
 
-test("what happened, its facts, and nothing of them as an element", () => {
+test("escapes HTML in the message and the data fields", () => {
   const html = composeHtml(LOST, "a<i>b", "Come again");
   expect(html).toContain("CRITICAL in a&lt;i&gt;b</div>");
   expect(html).toContain("node2 is &lt;b&gt;lost&lt;/b&gt; &amp; &quot;silent&quot;</p>");
@@ -23,7 +23,7 @@ test("what happened, its facts, and nothing of them as an element", () => {
   expect(Math.max(...html.split("\n").map((line) => line.length))).toBeLessThan(900);
 });
 
-test("facts are told in words, in the order of the catalogue, and once", () => {
+test("lists data fields readably, in catalogue order and without repeating the message", () => {
   const message = "web runs on node1 again, 21 s after node2 was declared lost";
   const data = { to: "node1", startMs: "377", again: message, elapsedMs: "21400", from: "node2" };
   const place = { node: "node1", resource: "web", type: "group.failover-completed" };

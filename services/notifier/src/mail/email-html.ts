@@ -1,7 +1,7 @@
 /**
- * The mail as a telephone shows it: what happened first, in the colour of its severity, then the
- * facts in words. The text beside it has each as it is. Styles stand in the elements, as mail
- * programs drop all others.
+ * The HTML part of an alert mail, laid out for phones: the message first, in its severity's colour,
+ * then the formatted data fields. The plain text part has the raw values. Styles are inline,
+ * because mail clients drop style sheets.
  */
 import { type ClusterEvent, type EventSeverity, eventId } from "@quorate/core";
 import { type Fact, readableFacts, timeInWords } from "../cluster/readable-facts.ts";
@@ -14,7 +14,7 @@ const COLOURS: Readonly<Record<EventSeverity, string>> = {
 };
 const GREY = "#6b7280";
 
-/** Everything from the event is text: nothing in it becomes an element. */
+/** Escapes everything from the event, so that it cannot inject markup. */
 export function composeHtml(event: ClusterEvent, cluster: string, note: string): string {
   const { severity, message, node, resource, type } = event;
   const colour = COLOURS[severity];

@@ -14,7 +14,7 @@ const LOST: ClusterEvent = {
   data: { view: "812", silentMs: "612", links: "nats\nudp:lan" },
 };
 
-test("subject, identity and text", () => {
+test("composes the subject, headers and text", () => {
   const mail = composeEmail(LOST, { cluster: "pvfs2-ha", from: "Quorate <quorate@example.org>" });
   expect(mail.subject).toBe("[quorate pvfs2-ha] critical node2 is lost: silent for 612 ms");
   expect(mail.messageId).toBe("<quorate.pvfs2-ha.812.1@example.org>");
@@ -38,11 +38,11 @@ silentMs: 612
 view:     812
 Event id: 812.1
 
-This mail may come more than once; its event id tells.
+This mail may arrive more than once. Duplicates have the same event id.
 `);
 });
 
-test("the mails of one failover are a conversation", () => {
+test("threads the mails of one failover", () => {
   const options = { cluster: "web", from: "quorate@example.org" };
   const founding = "mjf3k2a9";
   const first = composeEmail({ ...LOST, incident: "812.1", founding }, options);
@@ -55,7 +55,7 @@ test("the mails of one failover are a conversation", () => {
   });
 });
 
-test("a long message is cut in the subject only", () => {
+test("truncates a long message in the subject only", () => {
   const mail = composeEmail(
     { ...LOST, severity: "info", message: "x".repeat(500) },
     { cluster: "c", from: "nobody" },
@@ -66,7 +66,7 @@ test("a long message is cut in the subject only", () => {
   expect(mail.priority).toBe("normal");
 });
 
-test("the name of a fact begins no line of its own", () => {
+test("does not let a field name inject a line", () => {
   const mail = composeEmail(
     { ...LOST, data: { "x\nNode: node9": "1" } },
     { cluster: "c", from: "nobody" },

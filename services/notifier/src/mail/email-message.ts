@@ -1,7 +1,4 @@
-/**
- * The mail that tells an operator of an event: what happened, in words, with every fact that the
- * event has.
- */
+/** Composes the alert mail for an event, with its message and all its data fields. */
 import { type ClusterEvent, eventId, incidentId } from "@quorate/core";
 import { composeHtml } from "./email-html.ts";
 import type { Fact } from "../cluster/readable-facts.ts";
@@ -10,15 +7,9 @@ export interface EmailMessage {
   readonly subject: string;
   readonly text: string;
   readonly html: string;
-  /**
-   * The same for every delivery of the same event, so that mail programs and people recognise a
-   * repetition.
-   */
+  /** The same for every delivery of an event, so that mail clients can detect duplicates. */
   readonly messageId: string;
-  /**
-   * Mail programs show all mails of one failover as a conversation. If absent, it is the first, or
-   * alone.
-   */
+  /** Threads the mails of one incident. Absent for the first mail, and outside an incident. */
   readonly inReplyTo?: string;
   readonly references?: string;
   readonly priority: "high" | "normal";
@@ -27,7 +18,7 @@ export interface EmailMessage {
 
 const SUBJECT_MAX = 180;
 
-/** `from` gives the domain of the message id. */
+/** The domain of `from` is used for the message id. */
 export function composeEmail(
   event: ClusterEvent,
   options: { readonly cluster: string; readonly from: string },
@@ -59,7 +50,7 @@ export function composeEmail(
   };
 }
 
-const REPEATED = "This mail may come more than once; its event id tells.";
+const REPEATED = "This mail may arrive more than once. Duplicates have the same event id.";
 
 function factsOf(event: ClusterEvent, cluster: string): readonly Fact[] {
   const facts: readonly (readonly [string, string | null])[] = [

@@ -1,4 +1,4 @@
-/** E-mail: each address is a recipient of its own. */
+/** The e-mail sink. Each address is a separate recipient. */
 import type { EmailSinkConfig } from "@quorate/runtime";
 import { composeEmail } from "./email-message.ts";
 import type { Recipient, SinkContext } from "../recipients/recipient.ts";

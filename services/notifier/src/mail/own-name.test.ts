@@ -18,12 +18,12 @@ test.each([
   { hostname: "node2", want: null },
   { hostname: "node3", want: null },
   { hostname: "mail.example.net", want: "mail.example.net" },
-])("a machine called $hostname: $want", async ({ hostname, want }) => {
+])("resolves the host name $hostname to $want", async ({ hostname, want }) => {
   const addressOf = (name: string): Promise<string> => found(ADDRESSES, name);
   const nameOf = (address: string): Promise<string> => found(NAMES, address);
   expect(await fullName({ hostname: () => hostname, addressOf, nameOf })).toBe(want);
 });
 
-test("without a name its address is given", () => {
+test("formats IPv4 and IPv6 address literals", () => {
   expect(["10.0.0.2", "fd00::2"].map(addressLiteral)).toEqual(["[10.0.0.2]", "[IPv6:fd00::2]"]);
 });

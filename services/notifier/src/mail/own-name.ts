@@ -1,6 +1,6 @@
 /**
- * How this machine introduces itself to a mail server: by its full name, which many relays ask for,
- * or by its address. Source: RFC 5321, 4.1.1.1 and 4.1.3.
+ * The name that this machine sends in EHLO: its fully qualified name, which many relays require, or
+ * else its address. Source: RFC 5321, 4.1.1.1 and 4.1.3.
  */
 import { lookup, lookupService } from "node:dns/promises";
 import { isIPv6 } from "node:net";
@@ -9,9 +9,9 @@ import { setTimeout as pause } from "node:timers/promises";
 
 export interface Names {
   readonly hostname: () => string;
-  /** Rejects when it has none. */
+  /** Rejects if the name does not resolve. */
   readonly addressOf: (name: string) => Promise<string>;
-  /** Rejects when it has none. */
+  /** Rejects if the address has no name. */
   readonly nameOf: (address: string) => Promise<string>;
 }
 
@@ -20,10 +20,10 @@ const SYSTEM: Names = {
   addressOf: async (name) => (await lookup(name)).address,
   nameOf: async (address) => (await lookupService(address, 0)).hostname,
 };
-/** A name server that is away must not keep back a mail. */
+/** Limits the DNS lookup, so that an unreachable name server cannot delay a mail. */
 const LOOKUP_MS = 2_000;
 
-/** As `hostname --fqdn` says it; null: it has no such name. */
+/** Returns the name that `hostname --fqdn` prints, or null if there is none. */
 export async function fullName(names: Names = SYSTEM): Promise<string | null> {
   const short = names.hostname();
   if (short.includes(".")) return short;

@@ -1,6 +1,6 @@
 /**
- * Each address of a sink has a queue of its own, so that a full mailbox holds up nobody else. Those
- * that are at the same event get it in one mail all the same.
+ * Combines concurrent deliveries of one event to a sink's addresses into a single mail. Each
+ * address still has its own queue, so a full mailbox does not delay the others.
  */
 import type { Delivery, DeliveryOutcome } from "@quorate/notifier";
 
@@ -9,11 +9,13 @@ export type OutcomeByMailbox = ReadonlyMap<string, DeliveryOutcome>;
 interface Letter {
   readonly mailboxes: string[];
   readonly outcomes: Promise<OutcomeByMailbox>;
-  /** Not later than now. */
+  /** Sends the mail now, without waiting for more addresses. */
   readonly send: () => void;
 }
 
-/** All hear of an event at nearly the same time. */
+/**
+ * How long to wait for the other addresses, which normally get an event at almost the same time.
+ */
 const GATHER_MS = 50;
 
 export class SharedMail {
@@ -21,7 +23,7 @@ export class SharedMail {
   readonly #send: (delivery: Delivery, mailboxes: readonly string[]) => Promise<OutcomeByMailbox>;
   readonly #letters = new Map<string, Letter>();
 
-  /** `size`: how many mailboxes there are. */
+  /** `size` is the number of addresses in the sink. */
   constructor(options: {
     readonly size: number;
     readonly send: (delivery: Delivery, mailboxes: readonly string[]) => Promise<OutcomeByMailbox>;
@@ -35,7 +37,7 @@ export class SharedMail {
     letter.mailboxes.push(mailbox);
     if (letter.mailboxes.length === this.#size) letter.send();
     const outcomes = await letter.outcomes;
-    return outcomes.get(mailbox) ?? { kind: "failed", reason: `nothing was said of ${mailbox}` };
+    return outcomes.get(mailbox) ?? { kind: "failed", reason: `no delivery result for ${mailbox}` };
   }
 
   #begin(delivery: Delivery): Letter {

@@ -1,5 +1,6 @@
 /**
- * Sends a mail by SMTP, and says what came of it for each mailbox. The only importer of nodemailer.
+ * Sends a mail by SMTP and returns the outcome for each mailbox. This is the only module that
+ * imports nodemailer.
  */
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";
@@ -19,18 +20,18 @@ import { smtpOutcome } from "./smtp-outcome.ts";
 
 export interface Mail extends EmailMessage {
   readonly from: string;
-  /** Who is named in the mail. */
+  /** The addresses in the To header. */
   readonly to: readonly string[];
 }
 
 export interface SmtpOptions {
   readonly smtp: EmailSinkConfig["smtp"];
-  /** For connecting: a machine that is off is no slow server. */
+  /** Timeout for the TCP connection only. `limits` covers the server's replies. */
   readonly timeoutMs: number;
   readonly limits?: SmtpLimits;
 }
 
-/** As a server is told them, each once. */
+/** Returns the distinct envelope addresses. */
 export function mailboxesOf(to: readonly string[]): readonly string[] {
   const mailboxes = new MimeNode("text/plain").setEnvelope({ to: [...to] }).getEnvelope().to;
   return mailboxes.length > 0 ? mailboxes : to;
@@ -77,8 +78,8 @@ async function converse(
 ): Promise<Sent> {
   const { host, port, secure, user, caFile } = smtp;
   const requireTLS = mustEncrypt(smtp, password);
-  // What may go out in clear is not kept back by a certificate that nobody can check, as many
-  // servers have
+  // // If plain text is allowed anyway, accept an unverifiable certificate, which many servers
+  // have.
   const tls = {
     rejectUnauthorized: secure || requireTLS,
     ...(caFile === undefined ? {} : { ca: await readFile(caFile) }),
@@ -96,11 +97,11 @@ async function converse(
     ...(password === null ? {} : { auth: { user, pass: password } }),
     requireTLS,
     ignoreTLS: smtp.tls === "none",
-    // A server that offers it may not be able to do it
+    // // Fall back to plain text if a server advertises STARTTLS but fails it.
     opportunisticTLS: !requireTLS,
     tls,
     getSocket: (_, done) => callbackify(connecting)(done),
-    // The watch is there for all of these, and comes first
+    // // These are only backstops. The shorter timeouts of `watch` expire first.
     connectionTimeout: 4 * limits.answerMs + SPARE_MS,
     greetingTimeout: 2 * limits.answerMs + SPARE_MS,
     socketTimeout: 2 * limits.acceptMs + SPARE_MS,
@@ -125,7 +126,7 @@ async function converse(
   }
 }
 
-/** A password goes out in clear only where nobody but this machine can read it. */
+/** True if TLS is required by the configuration, or because a password would leave this machine. */
 function mustEncrypt({ host, tls }: EmailSinkConfig["smtp"], password: string | null): boolean {
   return tls === "required" || (password !== null && !isLoopback(host));
 }
@@ -142,24 +143,24 @@ async function connectTo(
   } catch (cause) {
     socket.on("error", () => {}).destroy();
     const { code = reasonOf(cause) } = cause as NodeJS.ErrnoException;
-    const why = signal.aborted ? `no connection within ${withinMs} ms` : code;
+    const why = signal.aborted ? `the connection timed out after ${withinMs} ms` : code;
     throw new Error(`${host}:${port} cannot be reached: ${why}`, { cause });
   }
 }
 
-/** Answers of the server are passed on, but for what is secret in them. */
+/** Converts an SMTP error into an outcome that quotes the server's reply without secrets. */
 function outcomeOf(error: unknown, { smtp, password }: Login): DeliveryOutcome {
   const { host, port, secure, user } = smtp;
   const { code, command, responseCode } = error as NodemailerError;
   const secrets = password === null ? [] : formsOfLogin(user, password);
-  // What a refused login repeats is the login; elsewhere the name may be an address that matters
+  // // Redact the user name only in login errors. Elsewhere it may be a relevant mail address.
   const said = hideSecrets(reasonOf(error), code === "EAUTH" ? [...secrets, user] : secrets);
   if (code !== "ETLS" || secure || !mustEncrypt(smtp, password)) {
     return smtpOutcome({ code, command, responseCode }, said);
   }
-  const what = password === null ? "TLS is required" : "a password is not sent without it";
+  const what = password === null ? "TLS is required" : "the password is sent only over TLS";
   const reason =
     `${host}:${port} offers no working TLS, and ${what} (${said}). ` +
-    "Let it offer STARTTLS, or use its TLS port with secure: true";
+    "Enable STARTTLS on the server, or use its TLS port with secure: true";
   return { kind: "misconfigured", reason };
 }

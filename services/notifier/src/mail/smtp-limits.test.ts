@@ -7,7 +7,7 @@ afterEach(() => void vi.useRealTimers());
 const minutes = (count: number): number => count * 60_000;
 
 // RFC 5321, 4.5.3.2: greeting, MAIL and RCPT 5 minutes, DATA 2, final dot 10
-test("each answer may take as long as the standard wants", () => {
+test("allows each reply the time that RFC 5321 requires", () => {
   const watch = new AnswerWatch(SMTP_LIMITS);
   for (const tnx of ["server", "client", "server", "client"]) {
     vi.advanceTimersByTime(minutes(5) - 1);
@@ -20,7 +20,7 @@ test("each answer may take as long as the standard wants", () => {
   expect(watch.signal.reason).toMatchObject({ message: "no answer within 600 s" });
 });
 
-test("a server that says nothing is given up, and other things that are logged are no answer", () => {
+test("aborts if the server is silent, and does not count other log entries as replies", () => {
   const watch = new AnswerWatch(SMTP_LIMITS);
   vi.advanceTimersByTime(minutes(5) - 1);
   watch.heard({ tnx: "network" });
@@ -28,7 +28,7 @@ test("a server that says nothing is given up, and other things that are logged a
   expect(watch.signal.aborted).toBe(true);
 });
 
-test("when it is over, nothing is aborted", () => {
+test("does not abort after end()", () => {
   const watch = new AnswerWatch(SMTP_LIMITS);
   watch.end();
   vi.advanceTimersByTime(minutes(60));

@@ -1,23 +1,25 @@
 /**
- * How long a mail server may take. One that is given up while it has the mail gets it again with
- * the next try, so these are the times of RFC 5321, 4.5.3.2, which are the least.
+ * Timeouts for SMTP replies. They are the minimums from RFC 5321, 4.5.3.2, because giving up on a
+ * server that already has the mail causes a duplicate on retry.
  */
 export interface SmtpLimits {
-  /** For the greeting, and for the answer to each command. */
+  /** Timeout for the greeting and for the reply to each command. */
   readonly answerMs: number;
-  /** Once it has the whole mail. */
+  /** Timeout for the reply after the whole mail has been sent. */
   readonly acceptMs: number;
 }
 
 export const SMTP_LIMITS: SmtpLimits = { answerMs: 300_000, acceptMs: 600_000 };
 
-/** What nodemailer tells a logger. */
+/** The part of a nodemailer log entry that shows progress. */
 interface LogEntry {
-  /** "client" and "server": a line was sent or came. "message": the whole mail was sent. */
+  /**
+   * "client" or "server" for a line sent or received, and "message" once the whole mail is sent.
+   */
   readonly tnx?: string;
 }
 
-/** Aborts a conversation when the next answer takes too long. */
+/** Aborts an SMTP session when the next reply takes too long. */
 export class AnswerWatch {
   readonly #limits: SmtpLimits;
   readonly #late = new AbortController();

@@ -1,16 +1,18 @@
 /**
- * What it means for an event that a mail server did not take a mail. Pure. Source: RFC 5321, 4.2.1:
- * 4yz is for now, 5yz for good. What is refused for good is the event, if it is refused because of
- * the mail itself; else no event gets through.
+ * Classifies SMTP errors. 4yz replies are temporary and 5yz replies are permanent (RFC 5321,
+ * 4.2.1). A permanent error about the mail itself refuses only this event. Any other permanent
+ * error is a misconfiguration that affects all events.
  */
 import type { DeliveryOutcome } from "@quorate/notifier";
 
 export interface SmtpError {
-  /** Of nodemailer: EMESSAGE, ECONNECTION ... */
+  /** The nodemailer error code, such as EMESSAGE or ECONNECTION. */
   readonly code?: string | undefined;
-  /** What the server answered to: "MAIL FROM", "RCPT TO", "DATA" (also for the mail itself) ... */
+  /**
+   * The command that failed, such as "MAIL FROM", "RCPT TO" or "DATA" (which includes the body).
+   */
   readonly command?: string | undefined;
-  /** Of the answer; absent when there was none. */
+  /** The SMTP reply code. Absent if there was no reply. */
   readonly responseCode?: number | undefined;
 }
 
@@ -19,7 +21,7 @@ const TOO_MUCH = 552;
 
 export function smtpOutcome(error: SmtpError, reason: string): DeliveryOutcome {
   const { code, command, responseCode = 0 } = error;
-  // EMESSAGE without an answer: larger than the server says it takes
+  // // EMESSAGE without a reply means that the mail exceeds the server's advertised size limit.
   const isTooLarge = command === "MAIL FROM" && (code === "EMESSAGE" || responseCode === TOO_MUCH);
   if (isTooLarge) return { kind: "refused", reason };
   if (command === "DATA" && responseCode >= 400) {

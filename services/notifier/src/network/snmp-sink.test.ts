@@ -1,4 +1,4 @@
-/** Against net-snmp's own receiver, with the MIB that comes with Quorate. */
+/** Tests against snmptrapd, using Quorate's MIB. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { createSocket } from "node:dgram";
 import { cp, mkdtemp, rm, writeFile } from "node:fs/promises";
@@ -58,7 +58,7 @@ async function freePort(): Promise<number> {
   return free;
 }
 
-/** Its MIBs: those that the library has, and ours. */
+/** Starts snmptrapd with the net-snmp library's MIBs and Quorate's. */
 async function startReceiver(path: string): Promise<void> {
   const mibs = join(directory, "mibs");
   const library = dirname(createRequire(import.meta.url).resolve("net-snmp"));
@@ -101,11 +101,11 @@ const secured = (passwordFile: string): Partial<SnmpSinkConfig> => ({
 });
 
 test.skipIf(program === null).each([
-  { name: "an inform of v2c", given: () => ({}) },
-  { name: "a trap of v2c", given: () => ({ inform: false }) },
-  { name: "a trap of v3", given: () => ({ ...secured("auth"), inform: false, engineId: ENGINE }) },
-  { name: "an inform of v3, encrypted", given: () => secured("auth") },
-])("$name has what the MIB says", async ({ given }) => {
+  { name: "a v2c inform", given: () => ({}) },
+  { name: "a v2c trap", given: () => ({ inform: false }) },
+  { name: "a v3 trap", given: () => ({ ...secured("auth"), inform: false, engineId: ENGINE }) },
+  { name: "an encrypted v3 inform", given: () => secured("auth") },
+])("$name matches the MIB", async ({ given }) => {
   await startReceiver(program ?? "");
   expect(await deliver(given())).toEqual({ kind: "delivered" });
   await expect.poll(() => said).toContain("quorateEventFacts");
@@ -117,7 +117,7 @@ test.skipIf(program === null).each([
 });
 
 test.skipIf(program === null)(
-  "traps of v3 tell the time, so that only a recorded one is a replay",
+  "v3 traps carry the engine time, so that only a replayed trap is rejected",
   async () => {
     await startReceiver(program ?? "");
     const trap = { ...secured("auth"), inform: false, engineId: ENGINE };
@@ -132,14 +132,14 @@ test.skipIf(program === null)(
   },
 );
 
-test.skipIf(program === null)("a wrong password is told, and not shown", async () => {
+test.skipIf(program === null)("reports a wrong password without revealing it", async () => {
   await startReceiver(program ?? "");
   const outcome = await deliver(secured("privacy"));
   expect(outcome).toMatchObject({ kind: "misconfigured" });
   expect(JSON.stringify(outcome)).not.toContain(USER.privacy);
 });
 
-test("nobody acknowledges an inform: it is tried again later", async () => {
+test("reports an unacknowledged inform as a temporary failure", async () => {
   const reason = expect.stringMatching(/no answer|cannot be reached/);
   expect(await deliver({}, { timeoutMs: 300 })).toEqual({ kind: "failed", reason });
 });

@@ -1,8 +1,9 @@
 // oxlint-disable-next-line typescript/triple-slash-reference -- types of an untyped library, for whoever compiles this file from source
 /// <reference path="../../../fencing-gateway/src/net-snmp.d.ts" />
 /**
- * Events as SNMP notifications, as deploy/notify/QUORATE-MIB.txt has them. An inform is delivered
- * when the receiver acknowledges it, a trap when it is sent. Source: RFC 3416, 4.2.6 and 4.2.7.
+ * Sends events as SNMP notifications, as defined in deploy/notify/QUORATE-MIB.txt. An inform counts
+ * as delivered when it is acknowledged, and a trap when it is sent. Source: RFC 3416, 4.2.6 and
+ * 4.2.7.
  */
 import { lookup } from "node:dns/promises";
 import { type ClusterEvent, EVENT_SEVERITIES } from "@quorate/core";
@@ -15,12 +16,15 @@ export interface SnmpOptions extends Pick<SinkContext, "cluster" | "timeoutMs" |
   readonly config: SnmpSinkConfig;
 }
 
-/** `quorate` in the MIB. */
+/** The OID of `quorate` in the MIB. */
 const ROOT = "1.3.6.1.4.1.32473.7421";
-/** As the MIB allows. */
+/** The maximum string length in the MIB. */
 const TEXT_BYTES_MAX = 1_024;
 const PACKETS = 3;
-/** The same for every notifier; the seconds since then fit until 2088. */
+/**
+ * A fixed engine start time shared by all notifiers. The seconds since then fit in 31 bits until
+ * 2088.
+ */
 const ENGINE_STARTED_MS = Date.UTC(2020);
 
 export function createSnmpSink({ config, cluster, timeoutMs, wallMs }: SnmpOptions): EventSink {
@@ -49,9 +53,9 @@ export function createSnmpSink({ config, cluster, timeoutMs, wallMs }: SnmpOptio
 }
 
 /**
- * Whoever sends a trap of v3 says how long it has run. The library always says that it has just
- * started, which a receiver takes for a replay after 150 s. Time runs on when another node
- * delivers. Source: RFC 3414, 3.2, step 7b.
+ * Sets the engine time of a v3 trap from the wall clock, so that it keeps increasing when another
+ * node takes over. The library always claims that it has just started, which receivers reject as a
+ * replay after 150 s. Source: RFC 3414, 3.2, step 7b.
  */
 function withEngineTime(session: Session, wallMs: number): void {
   const send = session.send.bind(session);
@@ -63,7 +67,7 @@ function withEngineTime(session: Session, wallMs: number): void {
   };
 }
 
-/** In the order of the MIB. */
+/** Returns the variable bindings in MIB order. */
 function varbindsOf(
   event: ClusterEvent,
   {
@@ -95,7 +99,7 @@ function varbindsOf(
   });
 }
 
-/** No half character at the end. */
+/** Truncates to `TEXT_BYTES_MAX` bytes without splitting a UTF-8 character. */
 function cut(text: string): Buffer {
   const bytes = Buffer.from(text);
   if (bytes.length <= TEXT_BYTES_MAX) return bytes;
@@ -104,7 +108,7 @@ function cut(text: string): Buffer {
   return bytes.subarray(0, end);
 }
 
-/** In UTC. Source: RFC 2579, DateAndTime. */
+/** Encodes a UTC time as DateAndTime (RFC 2579). */
 function dateAndTime(atMs: number): Buffer {
   const at = new Date(atMs);
   const year = at.getUTCFullYear();
@@ -114,7 +118,10 @@ function dateAndTime(atMs: number): Buffer {
   return Buffer.from([year >> 8, year & 0xff, ...day, ...time, "+".charCodeAt(0), 0, 0]);
 }
 
-/** For each event again: a receiver that restarted is met afresh, and may have another address. */
+/**
+ * Opens a new session for every event, because the receiver may have restarted or changed its
+ * address.
+ */
 async function openSession(config: SnmpSinkConfig, timeoutMs: number): Promise<Session> {
   const { host, port, version, communityFile, engineId } = config;
   const { address, family } = await lookup(host);
@@ -147,7 +154,9 @@ async function userOf({ user: name, auth, privacy }: SnmpSinkConfig): Promise<Us
   return { ...known, level: authPriv, privProtocol, privKey };
 }
 
-/** Texts of net-snmp's errors can hold a community or a digest, so none of them is passed on. */
+/**
+ * Never quotes net-snmp's error messages, because they can contain a community string or a digest.
+ */
 function outcomeOf(error: unknown, timeoutMs: number): DeliveryOutcome {
   if (error instanceof snmp.RequestTimedOutError) {
     return { kind: "failed", reason: `no answer to ${PACKETS} informs within ${timeoutMs} ms` };
@@ -158,11 +167,11 @@ function outcomeOf(error: unknown, timeoutMs: number): DeliveryOutcome {
   }
   if (error instanceof snmp.ResponseInvalidError) {
     const why = snmp.ResponseInvalidCode[error.code] ?? "invalid";
-    return { kind: "misconfigured", reason: `the receiver does not know the user: ${why}` };
+    return { kind: "misconfigured", reason: `the receiver rejected the SNMP credentials: ${why}` };
   }
   const isOfSystem = error instanceof Error && "code" in error;
   return {
     kind: "failed",
-    reason: isOfSystem ? `cannot be reached: ${String(error.code)}` : "no session",
+    reason: isOfSystem ? `cannot be reached: ${String(error.code)}` : "the SNMP session failed",
   };
 }

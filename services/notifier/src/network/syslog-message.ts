@@ -1,6 +1,6 @@
 /**
- * An event as a message of syslog. Source: RFC 5424, "Syslog Message Format"; RFC 5426, 3.2, for
- * the length. Pure.
+ * Formats an event as a syslog message. Source: RFC 5424, "Syslog Message Format", and RFC 5426,
+ * 3.2 for the length.
  */
 import { type EventSeverity, eventId, incidentId } from "@quorate/core";
 import type { ClusterEvent } from "@quorate/core";
@@ -20,14 +20,14 @@ const SYSLOG_SEVERITIES: Readonly<Record<EventSeverity, number>> = {
   info: 6,
 };
 
-/** The number of RFC 5612, for those who have none of their own. */
+/** The structured data id. 32473 is the example enterprise number from RFC 5612. */
 const ELEMENT = "quorate@32473";
 const HOST_LENGTH_MAX = 255;
 const TYPE_LENGTH_MAX = 32;
-/** What the usual servers take as one message. */
+/** The maximum message size that common servers accept. */
 const BYTES_MAX = 8_192;
 
-/** Without the frame that a stream needs. */
+/** Returns the message without TCP framing. */
 export function syslogMessage(
   event: ClusterEvent,
   { cluster, host, facility }: SyslogOrigin,
@@ -45,17 +45,22 @@ export function syslogMessage(
   return cut(Buffer.from(text));
 }
 
-/** RFC 5424, 6.4. ASCII is valid without a BOM, which would defeat filters on its first word. */
+/**
+ * Adds a BOM to non-ASCII text (RFC 5424, 6.4). ASCII needs none, and a BOM would break filters on
+ * the first word.
+ */
 function withBom(text: string): string {
   return /^\p{ASCII}*$/u.test(text) ? text : `\ufeff${text}`;
 }
 
-/** One line: some servers take what follows for another message. */
+/**
+ * Joins the text into one line, because some servers treat a newline as the start of a new message.
+ */
 export function plain(text: string): string {
   return text.replaceAll(/\p{Cc}+/gu, " ").trim();
 }
 
-/** Printable ASCII without blanks; "-" stands for nothing. */
+/** Makes a header field of printable ASCII without spaces. An empty field becomes "-". */
 function word(text: string, lengthMax: number): string {
   return text.replaceAll(/[^!-~]/g, "_").slice(0, lengthMax) || "-";
 }
@@ -64,7 +69,7 @@ function escaped(value: string): string {
   return plain(value).replaceAll(/["\\\]]/g, "\\$&");
 }
 
-/** Not within a character. */
+/** Truncates to `BYTES_MAX` bytes without splitting a UTF-8 character. */
 function cut(text: Buffer): Buffer {
   let end = Math.min(text.length, BYTES_MAX);
   while (end < text.length && (text[end]! & 0xc0) === 0x80) end -= 1;

@@ -1,4 +1,4 @@
-/** Against rsyslog, and against servers that misbehave. */
+/** Tests against rsyslog and against misbehaving servers. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, type Server, type Socket, createServer } from "node:net";
@@ -77,20 +77,23 @@ function deliver(address: string, event = EVENT, timeoutMs = 60_000): Promise<De
 
 const received = (): readonly string[] => readFileSync(join(dir, "all"), "utf8").trim().split("\n");
 
-test.skipIf(rsyslogd === null).each(["udp", "tcp"])("rsyslog reads all by %s", async (way) => {
-  const message = `${way}: node2 is lost:\nsilent on l'été`;
-  const address = `${way}://127.0.0.1:${port}`;
-  expect(await deliver(address, { ...EVENT, message })).toEqual({ kind: "delivered" });
-  const text = `${way}: node2 is lost: silent on l'été`;
-  await vi.waitFor(() => expect(received().at(-1)).toContain(text), 60_000);
-  const about = `[quorate@32473 id="812.1" cluster="web" node="node2"]`;
-  const [, time = "", ...rest] = received().at(-1)!.split("|");
-  expect(received().at(-1)).toMatch(/^local3\.err/);
-  expect(Date.parse(time)).toBe(EVENT.atMs);
-  expect(rest).toEqual([hostname(), "quorate", "node.lost", about, `\ufeff${text}`]);
-});
+test.skipIf(rsyslogd === null).each(["udp", "tcp"])(
+  "rsyslog parses all fields over %s",
+  async (way) => {
+    const message = `${way}: node2 is lost:\nsilent on l'été`;
+    const address = `${way}://127.0.0.1:${port}`;
+    expect(await deliver(address, { ...EVENT, message })).toEqual({ kind: "delivered" });
+    const text = `${way}: node2 is lost: silent on l'été`;
+    await vi.waitFor(() => expect(received().at(-1)).toContain(text), 60_000);
+    const about = `[quorate@32473 id="812.1" cluster="web" node="node2"]`;
+    const [, time = "", ...rest] = received().at(-1)!.split("|");
+    expect(received().at(-1)).toMatch(/^local3\.err/);
+    expect(Date.parse(time)).toBe(EVENT.atMs);
+    expect(rest).toEqual([hostname(), "quorate", "node.lost", about, `\ufeff${text}`]);
+  },
+);
 
-test.skipIf(rsyslogd === null)("the daemon of this machine gets it by its socket", async () => {
+test.skipIf(rsyslogd === null)("delivers to the local daemon through its socket", async () => {
   expect(await deliver(join(dir, "log"))).toEqual({ kind: "delivered" });
   const text = "node.lost: node2 is lost: silent on l'été";
   await vi.waitFor(() => expect(received().at(-1)).toContain(text), 60_000);
@@ -113,25 +116,25 @@ const serve = async (take: (socket: Socket) => void): Promise<string> => {
   return `tcp://127.0.0.1:${(server.address() as AddressInfo).port}`;
 };
 
-test("a server that goes away before it has read the event gets it again", async () => {
+test("fails if the server resets the connection before reading the event", async () => {
   const address = await serve((socket) => socket.resetAndDestroy());
   expect(await deliver(address)).toMatchObject({ kind: "failed" });
 });
 
-test("a server that takes nothing is left after a while", async () => {
+test("times out if the server never closes the connection", async () => {
   const address = await serve(() => {});
-  const reason = `${address}: it did not take the event within 300 ms`;
+  const reason = `${address}: timed out after 300 ms`;
   expect(await deliver(address, EVENT, 300)).toEqual({ kind: "failed", reason });
 });
 
-test("nobody there", async () => {
+test("fails if no server is listening", async () => {
   const [free = 0] = await freePorts(1);
   expect(await deliver(`tcp://127.0.0.1:${free}`)).toMatchObject({ kind: "failed" });
   const outcome = await deliver(join(dir, "no-socket"));
-  expect(outcome).toMatchObject({ kind: "failed", reason: expect.stringContaining("exit code 1") });
+  expect(outcome).toMatchObject({ kind: "failed", reason: expect.stringContaining("with code 1") });
 });
 
-test("what a message cannot hold is written otherwise, or cut between two characters", () => {
+test("escapes invalid characters and truncates at a character boundary", () => {
   const origin = { cluster: 'a"b]c\\d', host: "", facility: "daemon" } as const;
   const odd = { ...EVENT, type: "resource.über-all", message: "é".repeat(8_000), node: null };
   const message = syslogMessage(odd, origin);

@@ -1,4 +1,4 @@
-/** Writes events into the log of this machine, or of a server that collects logs. */
+/** Sends events to the local syslog daemon or to a remote log server. */
 import { createSocket } from "node:dgram";
 import { lookup } from "node:dns/promises";
 import { connect } from "node:net";
@@ -21,9 +21,11 @@ interface Server {
   readonly port: number;
 }
 
-/** RFC 5426 and RFC 6587. */
+/** Default ports, from RFC 5426 and RFC 6587. */
 const PORTS: Readonly<Record<string, number>> = { udp: 514, tcp: 601 };
-/** Node.js has no datagrams on sockets of the file system; this program is on every Debian. */
+/**
+ * Node.js does not support unix datagram sockets, so use logger(1), which every Debian system has.
+ */
 const LOGGER = "/usr/bin/logger";
 const PRIORITIES = { critical: "crit", error: "err", warning: "warning", info: "info" } as const;
 
@@ -47,7 +49,10 @@ export function createSyslogSink(options: SyslogSinkOptions): EventSink {
   };
 }
 
-/** The daemon adds time and host, and knows no other form there. */
+/**
+ * Logs through the local socket. The daemon adds the time and the host, and accepts only the
+ * traditional format there.
+ */
 function logLocally(
   event: ClusterEvent,
   { config: { address, facility }, timeoutMs, programs }: SyslogSinkOptions,
@@ -61,7 +66,7 @@ function logLocally(
   return programs.runs.run(call);
 }
 
-/** Nobody says whether it arrives. */
+/** UDP gives no confirmation of delivery. */
 async function sendDatagram(message: Buffer, { host, port }: Server): Promise<void> {
   const { address, family } = await lookup(host);
   const socket = createSocket(family === 6 ? "udp6" : "udp4");
@@ -76,13 +81,13 @@ async function sendDatagram(message: Buffer, { host, port }: Server): Promise<vo
 }
 
 /**
- * A connection for each event: a server ends it when it has read all, which is the only sign of
- * that. Source: RFC 6587, 3.4.1, "Octet Counting".
+ * Opens one connection per event, because the server closing it is the only confirmation that it
+ * has read the message. Source: RFC 6587, 3.4.1, "Octet Counting".
  */
 async function sendByStream(message: Buffer, server: Server, timeoutMs: number): Promise<void> {
   const socket = connect(server);
   const timer = setTimeout(
-    () => socket.destroy(new Error(`it did not take the event within ${timeoutMs} ms`)),
+    () => socket.destroy(new Error(`timed out after ${timeoutMs} ms`)),
     timeoutMs,
   );
   try {

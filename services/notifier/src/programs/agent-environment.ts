@@ -1,4 +1,4 @@
-/** What alert agents find in their environment, whatever they are told. */
+/** The base environment of alert agents, independent of the event. */
 import { AGENT_PATH } from "@quorate/ocf";
 import {
   type QuorateConfig,
@@ -8,7 +8,7 @@ import {
   withAgentEnvironment,
 } from "@quorate/runtime";
 
-/** To be asked for each run: the file with variables for all agents may change. */
+/** Call the returned function for every run, because the agents' environment file may change. */
 export function agentEnvironment({ paths }: QuorateConfig): () => Readonly<Record<string, string>> {
   const shipped = findShippedFiles(paths.ocfAgents);
   const places = { run: paths.run, programs: import.meta.dirname, path: AGENT_PATH };

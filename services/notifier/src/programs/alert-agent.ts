@@ -1,6 +1,4 @@
-/**
- * A recipient of the CIB's section `alerts`: Pacemaker's alert agents, called as Pacemaker does.
- */
+/** Runs a Pacemaker alert agent from the CIB's `alerts` section, the way Pacemaker does. */
 import { parameterSecrets } from "@quorate/core";
 import { type AlertRecipient, type EventSink, alertRoute, alertVariables } from "@quorate/notifier";
 import { patientSink } from "../recipients/patient-sink.ts";
@@ -9,11 +7,11 @@ import type { Recipient } from "../recipients/recipient.ts";
 import { findSystemUser } from "./system-user.ts";
 
 export interface AlertAgentHost extends ProgramHost {
-  /** Of a node, in the CIB. */
+  /** Returns a node's id in the CIB. */
   readonly nodeId: (name: string) => string;
 }
 
-/** Agents run as this user where there is one: files that they write to are made for it. */
+/** Agents run as this user if it exists, because their output files are usually owned by it. */
 const USER = "hacluster";
 
 export function alertAgent(alert: AlertRecipient, host: AlertAgentHost): Recipient {
@@ -27,10 +25,12 @@ function sinkOf(alert: AlertRecipient, host: AlertAgentHost): EventSink {
   const secrets = parameterSecrets(given, () => ({ isWebhook: true }));
   return {
     async deliver({ event }) {
-      if (alert.kinds.length === 0) return { kind: "off", reason: "it is disabled in the CIB" };
+      if (alert.kinds.length === 0)
+        return { kind: "off", reason: "the alert is disabled in the CIB" };
       const offsetMinutes = -new Date(event.atMs).getTimezoneOffset();
       const variables = alertVariables(event, alert, { node, offsetMinutes, nodeId });
-      if (variables === null) return { kind: "off", reason: "agents are not told of such events" };
+      if (variables === null)
+        return { kind: "off", reason: "alert agents do not receive this type of event" };
       const user = await findSystemUser(USER);
       const env = { ...environment(), ...variables };
       return runs.run({ command: path, args: [], env, timeoutMs, user, secrets });

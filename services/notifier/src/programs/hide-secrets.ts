@@ -1,13 +1,15 @@
-/** What servers answer may repeat what they were told, whole or cut somewhere, plain or encoded. */
+/** Redacts secrets from server replies, which may echo them whole, truncated or encoded. */
 
 const HIDDEN = "[redacted]";
-/** Answers are cut before they are searched: pieces of a secret are found too. */
+/**
+ * Replies are truncated before the search. That is safe, because partial secrets are matched too.
+ */
 const TEXT_LENGTH_MAX = 2_000;
-/** A shorter piece of a secret tells next to nothing, and stands in many words. */
+/** Shorter fragments of a secret reveal almost nothing and occur in many ordinary words. */
 const PIECE_LENGTH_MIN = 6;
 const SECRET_LENGTH_MIN = 3;
 
-/** The text without the secrets, and without pieces of them. */
+/** Replaces secrets, and fragments of them, with `[redacted]`. */
 export function hideSecrets(text: string, secrets: readonly string[]): string {
   const known = secrets.filter(({ length }) => length >= SECRET_LENGTH_MIN);
   const answer = text.slice(0, TEXT_LENGTH_MAX);
@@ -20,7 +22,10 @@ export function hideSecrets(text: string, secrets: readonly string[]): string {
   return clean.replaceAll(/(?:\[redacted\]){2,}/g, HIDDEN);
 }
 
-/** Length of the longest piece of the secret that begins there; 0: none that matters. */
+/**
+ * Returns the length of the longest fragment of `secret` that starts at `at`, or 0 if it is too
+ * short.
+ */
 function pieceAt(text: string, at: number, secret: string): number {
   let found = 0;
   for (
@@ -35,8 +40,7 @@ function pieceAt(text: string, at: number, secret: string): number {
 }
 
 /**
- * A login as SMTP and HTTP send it: by itself, and in the encodings of AUTH PLAIN, AUTH LOGIN and
- * Basic.
+ * Returns the password in plain text and as encoded for SMTP AUTH PLAIN, AUTH LOGIN and HTTP Basic.
  */
 export function formsOfLogin(user: string, password: string): readonly string[] {
   const encoded = [

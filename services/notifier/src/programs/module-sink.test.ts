@@ -1,4 +1,4 @@
-/** Modules of users in their threads; the first is the one in docs/notify.md. */
+/** Tests user modules in their worker threads, starting with the example from docs/notify.md. */
 import { existsSync } from "node:fs";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { type Server, createServer } from "node:http";
@@ -69,7 +69,7 @@ async function startGateway(calls: Call[], status: () => number): Promise<Server
   return server;
 }
 
-test("the module in docs/notify.md sends, is tried again, and gives up what is refused", async () => {
+test("the example in docs/notify.md reports delivered, failed and refused events", async () => {
   const page = await readFile(join(import.meta.dirname, "../../../../docs/notify.md"), "utf8");
   const text = /```js\n(.*?)```/s.exec(page)?.[1] ?? "";
   const calls: Call[] = [];
@@ -101,7 +101,7 @@ export default async ({ settings }) => {
   ${fault}
 };`;
 
-test("an endless loop ends only its thread, and the next try has a new one", async () => {
+test("an endless loop ends only the module's thread, which the next attempt restarts", async () => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   onTestFinished(() => void vi.useRealTimers());
   const settings = { mark: join(directory, "mark") };
@@ -109,31 +109,34 @@ test("an endless loop ends only its thread, and the next try has a new one", asy
   const first = tell(own);
   while (!existsSync(settings.mark)) await sleep(10);
   vi.advanceTimersByTime(1_500);
-  const reason = expect.stringMatching(/was not done within 1500 ms/);
+  const reason = expect.stringMatching(/timed out after 1500 ms/);
   expect(await first).toEqual({ kind: "failed", reason });
   expect(await tell(own)).toEqual({ kind: "delivered" });
 });
 
 test.each([
   {
-    name: "a fault outside of the call",
+    name: "an uncaught exception",
     fault: 'setImmediate(() => { throw new Error("oh") }); await new Promise(() => {});',
     says: /oh/,
   },
-  { name: "an end of the process", fault: "process.exit(3);", says: /ended itself with code 3/ },
+  { name: "process.exit()", fault: "process.exit(3);", says: /exited with code 3/ },
   {
-    name: "a lack of memory",
+    name: "running out of memory",
     fault: "const all = []; for (;;) all.push(new Array(1e5).fill(0.5));",
     says: /memory/,
   },
-])("$name ends only its thread, and the next try has a new one", async ({ fault, says }) => {
-  const settings = { mark: join(directory, "mark") };
-  const own = await made(FIRST_FAILS(fault), { settings });
-  expect(await tell(own)).toMatchObject({ kind: "failed", reason: expect.stringMatching(says) });
-  expect(await tell(own)).toEqual({ kind: "delivered" });
-});
+])(
+  "$name ends only the module's thread, which the next attempt restarts",
+  async ({ fault, says }) => {
+    const settings = { mark: join(directory, "mark") };
+    const own = await made(FIRST_FAILS(fault), { settings });
+    expect(await tell(own)).toMatchObject({ kind: "failed", reason: expect.stringMatching(says) });
+    expect(await tell(own)).toEqual({ kind: "delivered" });
+  },
+);
 
-test("a file that is wrong says so, and counts as soon as it is mended", async () => {
+test("reports an invalid module, and loads it as soon as it is fixed", async () => {
   const own = await made("export const x = 1;");
   const wrong = { kind: "misconfigured", reason: expect.stringMatching(/default export/) };
   expect(await tell(own)).toEqual(wrong);

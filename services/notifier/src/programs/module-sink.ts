@@ -1,6 +1,6 @@
 /**
- * A module of the user as recipient. It has a thread of its own: a fault, an endless loop or a lack
- * of memory there ends only that, and the next try begins with a new one.
+ * Delivers events to a user's JavaScript module. The module runs in its own thread, so a crash, an
+ * endless loop or running out of memory ends only that thread. The next attempt starts a new one.
  */
 import { statSync } from "node:fs";
 import type { DeliveryOutcome, EventSink } from "@quorate/notifier";
@@ -19,7 +19,7 @@ const SUFFIX = import.meta.url.endsWith(".ts") ? ".ts" : ".js";
 
 interface Thread {
   readonly handle: WorkerHandle<ModuleRequest>;
-  /** Of the module: a changed one is loaded again. */
+  /** The module file's mtime. The module is reloaded when it changes. */
   readonly changedMs: number;
 }
 
@@ -40,7 +40,7 @@ export function createModuleSink({ config, cluster, timeoutMs, log }: ModuleOpti
       onMessage: (reply) => settle(reply),
       onExit({ code, error }) {
         thread = null;
-        const reason = error?.message ?? `it ended itself with code ${code}`;
+        const reason = error?.message ?? `exited with code ${code}`;
         settle({ kind: "failed", reason: `${file}: ${reason}` });
       },
       onOutput(text) {
@@ -68,7 +68,7 @@ export function createModuleSink({ config, cluster, timeoutMs, log }: ModuleOpti
       lines = 0;
       const outcome = await new Promise<DeliveryOutcome>((resolve) => {
         const timer = setTimeout(() => {
-          resolve({ kind: "failed", reason: `${file} was not done within ${limitMs} ms` });
+          resolve({ kind: "failed", reason: `${file} timed out after ${limitMs} ms` });
           void stop();
         }, limitMs);
         settle = (settled) => {

@@ -1,4 +1,4 @@
-/** The thread in which a module of the user runs. Entry module of the worker. */
+/** Worker entry point that runs a user's sink module. */
 import { pathToFileURL } from "node:url";
 import { parentPort, workerData } from "node:worker_threads";
 import { type SinkCall, type SinkModule, reasonOf } from "@quorate/core";
@@ -34,7 +34,7 @@ async function answer(request: ModuleRequest): Promise<ModuleReply> {
   }
 }
 
-/** Or what is wrong with it. */
+/** Returns the module's default export, or an error message. */
 async function load(): Promise<SinkModule | string> {
   try {
     const { default: module } = (await import(pathToFileURL(file).href)) as { default?: unknown };

@@ -40,7 +40,7 @@ const call = (command: string, more: Partial<ProgramCall> = {}): ProgramCall => 
 });
 const out = (): string => readFileSync(join(dir, "out"), "utf8");
 
-test("a program gets its arguments, its environment and its input, and nothing of ours", async () => {
+test("passes the arguments, environment and input, and none of the notifier's environment", async () => {
   const text = `{ echo "$@"; cat; echo; env | grep -v '^\\(_\\|PWD\\)=' | sort; } > "$OUT"`;
   const stdin = `{"a":"%s \\n 'x' $(id)"}`;
   const args = ["--msg", "a b"];
@@ -52,47 +52,47 @@ test("a program gets its arguments, its environment and its input, and nothing o
 
 test.each([
   {
-    name: "an exit code",
+    name: "a non-zero exit code",
     text: "exit 3",
-    want: { kind: "failed", reason: /ended with exit code 3$/ },
+    want: { kind: "failed", reason: /exited with code 3$/ },
   },
   {
     name: "a signal",
     text: "kill -TERM $$",
-    want: { kind: "failed", reason: /ended by SIGTERM$/ },
+    want: { kind: "failed", reason: /was killed by SIGTERM$/ },
   },
   {
-    name: "no rights",
+    name: "a non-executable file",
     text: "",
     mode: 0o644,
     want: { kind: "misconfigured", reason: /is not executable$/ },
   },
-])("$name is no success", async ({ text, mode, want }) => {
+])("reports $name as an error", async ({ text, mode, want }) => {
   const outcome = await runs.run(call(program(text, mode)));
   expect(outcome).toEqual({ ...want, reason: expect.stringMatching(want.reason) });
 });
 
-test("what is not there is told as such", async () => {
+test("reports a missing file, a directory and a relative path as misconfigurations", async () => {
   const reasons = [join(dir, "none"), dir, "mail.sh"].map((one) => runs.run(call(one)));
   expect(await Promise.all(reasons)).toEqual([
-    { kind: "misconfigured", reason: `there is no ${dir}/none on this node` },
-    { kind: "misconfigured", reason: `${dir} is no program` },
-    { kind: "misconfigured", reason: "mail.sh is no absolute path" },
+    { kind: "misconfigured", reason: `${dir}/none does not exist on this node` },
+    { kind: "misconfigured", reason: `${dir} is not a regular file` },
+    { kind: "misconfigured", reason: "mail.sh is not an absolute path" },
   ]);
 });
 
-test("the end of its time is the end of all that it started", async () => {
+test("kills the program's whole process group at its timeout", async () => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
   onTestFinished(() => void vi.useRealTimers());
   const one = call(program(`sleep 60 & echo $! > "$OUT"; wait`), { timeoutMs: 1_500 });
   const outcome = runs.run(one);
   while (!existsSync(join(dir, "out")) || out() === "") await sleep(10);
   vi.advanceTimersByTime(1_500);
-  expect(await outcome).toEqual({ kind: "failed", reason: "it had not ended after 1500 ms" });
+  expect(await outcome).toEqual({ kind: "failed", reason: "the program timed out after 1500 ms" });
   expect(processStartTime(Number(out()))).toBeNull();
 });
 
-test("sixteen run at once, and the others wait for their turn", async () => {
+test("runs at most 16 programs at once and queues the rest", async () => {
   const text = `echo + >> "$OUT"; while [ ! -e "$OUT.go" ]; do sleep 0.05; done; echo - >> "$OUT"`;
   const one = call(program(text));
   const all = Array.from({ length: 20 }, () => runs.run(one));
@@ -112,14 +112,14 @@ test("sixteen run at once, and the others wait for their turn", async () => {
   expect(most).toEqual({ now: 0, max: 16 });
 });
 
-test("what it prints is in the log at level debug, without secrets", async () => {
+test("logs the program's output at debug level, without secrets", async () => {
   await runs.run(call(program("echo sent to ada with s3cret-word"), { secrets: ["s3cret-word"] }));
   const line = logged.find((one) => one.includes("sent to ada"));
   expect(line).toContain('"output":"sent to ada with [redacted]"');
   expect(line).toContain('"level":"debug"');
 });
 
-test.skipIf(process.getuid?.() !== 0)("a program may run as somebody else", async () => {
+test.skipIf(process.getuid?.() !== 0)("runs a program as another user", async () => {
   const user = await findSystemUser("nobody");
   chmodSync(dir, 0o777);
   expect(await runs.run(call(program(`id -un > "$OUT"`), { user }))).toEqual({ kind: "delivered" });
@@ -127,7 +127,7 @@ test.skipIf(process.getuid?.() !== 0)("a program may run as somebody else", asyn
   chmodSync(dir, 0o700);
   rmSync(join(dir, "out"));
   const outcome = await runs.run(call(program("exit 0"), { user }));
-  const reason = expect.stringMatching(/ended with exit code \d+, run by the user nobody$/);
+  const reason = expect.stringMatching(/exited with code \d+ \(run as user nobody\)$/);
   expect(outcome).toEqual({ kind: "failed", reason });
   expect(existsSync(join(dir, "out"))).toBe(false);
   expect(await findSystemUser("nobody-of-that-name")).toBeNull();

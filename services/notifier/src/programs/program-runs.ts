@@ -1,6 +1,6 @@
 /**
- * Runs the programs that are told of events: not too many at once, each in a process group of its
- * own that ends with its time, and with nothing of this service's environment or files.
+ * Runs notification programs with limited concurrency. Each gets its own process group, which is
+ * killed at the timeout, and inherits neither the notifier's environment nor its open files.
  */
 import { constants } from "node:fs";
 import { access, stat } from "node:fs/promises";
@@ -15,23 +15,26 @@ export interface ProgramCall {
   /** An absolute path. */
   readonly command: string;
   readonly args: readonly string[];
-  /** All of it. */
+  /** The complete environment. */
   readonly env: Readonly<Record<string, string>>;
   readonly stdin?: string;
   readonly timeoutMs: number;
-  /** Null: as this service. */
+  /** The user to run as, or null for the notifier's own user. */
   readonly user: SystemUser | null;
-  /** What must not stand in the log. */
+  /** Values to redact from the logged output. */
   readonly secrets: readonly string[];
 }
 
-/** Each recipient has one at a time, and some may hang: others are not to wait for them. */
+/**
+ * Each recipient runs one program at a time. The limit leaves room for others if some programs
+ * hang.
+ */
 const AT_ONCE_MAX = 16;
 const OUTPUT_LENGTH_MAX = 2_000;
-/** The kernel takes no longer string (MAX_ARG_STRLEN). */
+/** The input is passed in an environment variable, which the kernel limits to MAX_ARG_STRLEN. */
 const STDIN_BYTES_MAX = 131_000;
 const SET_USER = "/usr/bin/setpriv";
-/** The helper that starts processes gives them no input: a shell hands it over. */
+/** The process starter does not support stdin, so a shell pipes the input to the program. */
 const WITH_INPUT = 'input=$QUORATE_INPUT; unset QUORATE_INPUT; printf "%s" "$input" | "$0" "$@"';
 
 export class ProgramRuns {
@@ -44,7 +47,7 @@ export class ProgramRuns {
     this.#log = log;
   }
 
-  /** Exit code 0 means that the event was taken. */
+  /** Runs a program. Exit code 0 means that the event was delivered. */
   async run(call: ProgramCall): Promise<DeliveryOutcome> {
     const flaw = await flawOf(call);
     if (flaw !== null) return { kind: "misconfigured", reason: flaw };
@@ -56,7 +59,7 @@ export class ProgramRuns {
     } finally {
       const next = this.#waiting.shift();
       if (next === undefined) this.#running -= 1;
-      else next(); // it takes this place
+      else next(); // // hand the slot to the next caller
     }
   }
 
@@ -72,27 +75,28 @@ export class ProgramRuns {
     const { code, signal, timedOut, stdout, stderr, spawnError, elapsedMs } = await result;
     const output = hideSecrets([stdout, stderr].join("\n").trim(), secrets);
     const fields = { program: call.command, code, signal, tookMs: Math.round(elapsedMs) };
-    this.#log.debug({ ...fields, output }, "a program was told of an event");
+    this.#log.debug({ ...fields, output }, "ran a notification program");
     if (code === 0 && !timedOut) return { kind: "delivered" };
     if (spawnError !== null) return { kind: "failed", reason: spawnError };
-    if (timedOut) return { kind: "failed", reason: `it had not ended after ${timeoutMs} ms` };
-    const how = signal === null ? `with exit code ${code}` : `by ${signal}`;
-    const who = call.user === null ? "" : `, run by the user ${call.user.name}`;
-    return { kind: "failed", reason: `${call.command} ended ${how}${who}` };
+    if (timedOut) return { kind: "failed", reason: `the program timed out after ${timeoutMs} ms` };
+    const how = signal === null ? `exited with code ${code}` : `was killed by ${signal}`;
+    const who = call.user === null ? "" : ` (run as user ${call.user.name})`;
+    return { kind: "failed", reason: `${call.command} ${how}${who}` };
   }
 }
 
-/** Why it cannot be run on this node. */
+/** Returns the reason why the program cannot be run on this node, or null if it can. */
 async function flawOf({ command, stdin = "" }: ProgramCall): Promise<string | null> {
-  if (!isAbsolute(command)) return `${command} is no absolute path`;
-  if (Buffer.byteLength(stdin) > STDIN_BYTES_MAX) return "the event is too long for a program";
+  if (!isAbsolute(command)) return `${command} is not an absolute path`;
+  if (Buffer.byteLength(stdin) > STDIN_BYTES_MAX)
+    return "the event is too large to pass to a program";
   try {
-    if (!(await stat(command)).isFile()) return `${command} is no program`;
+    if (!(await stat(command)).isFile()) return `${command} is not a regular file`;
     await access(command, constants.X_OK);
     return null;
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    if (code === "ENOENT") return `there is no ${command} on this node`;
+    if (code === "ENOENT") return `${command} does not exist on this node`;
     return code === "EACCES" ? `${command} is not executable` : reasonOf(error);
   }
 }

@@ -31,7 +31,7 @@ const LOST: ClusterEvent = {
   data: { reason: "silent" },
 };
 
-/** What the shell script `text` wrote to the file `$1` when it was told of the event. */
+/** Delivers the event to the shell script `text` and returns what it wrote to the file `$1`. */
 async function told(
   text: string,
   more: Partial<ProgramSinkConfig>,
@@ -51,7 +51,7 @@ async function told(
   return outcome.kind === "delivered" ? readFileSync(out, "utf8") : outcome;
 }
 
-test("json: the CloudEvent is its input", async () => {
+test("the json style passes the CloudEvent on stdin", async () => {
   const text = await told(`cat > "$out"`, {});
   expect(JSON.parse(text as string)).toMatchObject({
     specversion: "1.0",
@@ -61,7 +61,7 @@ test("json: the CloudEvent is its input", async () => {
   });
 });
 
-test("pacemaker: it is an alert agent", async () => {
+test("the pacemaker style passes alert agent variables", async () => {
   const style = "pacemaker";
   const text = `echo "$CRM_alert_kind $CRM_alert_node $CRM_alert_desc $CRM_alert_recipient" > "$out"`;
   expect(await told(text, { style, recipient: "ada" })).toBe("node node2 lost ada\n");
@@ -69,7 +69,7 @@ test("pacemaker: it is an alert agent", async () => {
   expect(await told(text, { style }, elected)).toMatchObject({ kind: "off" });
 });
 
-test("fs-instance-alarm: the options of the alarm command of 2007", async () => {
+test("the fs-instance-alarm style passes the options of the 2007 alarm command", async () => {
   const style = "fs-instance-alarm";
   const text = `for word; do echo "$word"; done > "$out"`;
   const lines = (fs: string, ce: string, type: string, { message }: ClusterEvent): string =>
@@ -84,8 +84,8 @@ test("fs-instance-alarm: the options of the alarm command of 2007", async () => 
   expect(await told(text, { style }, alarm)).toBe(lines("pvfs2-fs", "node1", "PVFS2_HA", alarm));
 });
 
-test("the command that raises an alarm is not to be told of it", async () => {
+test("Quorate's own fs-instance-alarm.pl refuses to run as a sink, which would loop", async () => {
   const own = join(import.meta.dirname, "../../../../deploy/power/fs-instance-alarm.pl");
   const outcome = await told(`exec ${own} "$@"`, { style: "fs-instance-alarm" });
-  expect(outcome).toMatchObject({ kind: "failed", reason: expect.stringMatching(/exit code 64$/) });
+  expect(outcome).toMatchObject({ kind: "failed", reason: expect.stringMatching(/exited with code 64$/) });
 });

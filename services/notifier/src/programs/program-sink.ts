@@ -1,4 +1,4 @@
-/** Tells a program of the user of events, in the way that it knows. */
+/** Delivers events to a user's program, in the configured calling style. */
 import type { ClusterEvent } from "@quorate/core";
 import {
   type AlertRecipient,
@@ -15,7 +15,7 @@ export interface ProgramHost {
   /** Name of this node. */
   readonly node: string;
   readonly runs: ProgramRuns;
-  /** What all programs find in their environment. */
+  /** Returns the base environment for all programs. */
   readonly environment: () => Readonly<Record<string, string>>;
 }
 
@@ -28,7 +28,7 @@ export interface ProgramSinkOptions {
 
 type Told = Pick<ProgramCall, "stdin"> & Partial<Pick<ProgramCall, "args" | "env">>;
 
-/** Seconds and date: an agent that was written for one format finds it in the CIB's alerts. */
+/** A fixed timestamp format. An agent that needs another one can be configured as a CIB alert. */
 const TIMESTAMP_FORMAT = "%Y-%m-%d %H:%M:%S";
 
 export function createProgramSink({
@@ -42,17 +42,18 @@ export function createProgramSink({
   return patientSink({
     async deliver(delivery) {
       const told = tellOf(delivery, config, { cluster, node });
-      if (told === null) return { kind: "off", reason: "agents are not told of such events" };
+      if (told === null)
+        return { kind: "off", reason: "alert agents do not receive this type of event" };
       const { args = [], env = {}, ...more } = told;
       const call = { command, args: [...first, ...args], timeoutMs, user: null, secrets: [] };
-      // A program that raises an alarm for each event can tell that it was told of one
+      // // QUORATE_EVENT lets a program that raises alarms detect that it would cause a loop.
       const whole = { ...environment(), QUORATE_EVENT: delivery.id, ...env };
       return runs.run({ ...call, ...more, env: whole });
     },
   });
 }
 
-/** Null: in this way nothing can be said of it. */
+/** Returns the program's input for an event, or null if the style cannot express the event. */
 function tellOf(
   { event }: Delivery,
   { style, ...config }: ProgramSinkConfig,
@@ -73,8 +74,8 @@ function tellOf(
 }
 
 /**
- * What the alarm command of the PVFS2 document of 2007 takes. An alarm that was raised by such a
- * command has the same words again.
+ * Returns the arguments for the alarm command from the 2007 PVFS2 document. An alarm raised by such
+ * a command is passed on with its original values.
  */
 function alarmArguments(event: ClusterEvent, cluster: string): readonly string[] {
   const { data, node, resource, group, type, message } = event;

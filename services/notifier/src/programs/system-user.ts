@@ -1,4 +1,4 @@
-/** Users of this machine, as `/etc/passwd` has them: those of packages always stand there. */
+/** Looks up users in `/etc/passwd`, which always lists the users created by packages. */
 import { readFile } from "node:fs/promises";
 
 export interface SystemUser {
@@ -7,7 +7,10 @@ export interface SystemUser {
   readonly gid: number;
 }
 
-/** Null: there is none, or this service may not act for another user anyway. */
+/**
+ * Returns null if the user does not exist, or if the notifier is not root and so cannot switch
+ * users.
+ */
 export async function findSystemUser(
   name: string,
   file = "/etc/passwd",

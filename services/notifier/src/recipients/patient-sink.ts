@@ -1,10 +1,10 @@
 /**
- * For recipients that say no more than that something went wrong, as programs do: whether it was
- * this event or the moment shows when it is tried again, a few times.
+ * Limits retries for sinks, such as programs, that cannot distinguish temporary from permanent
+ * failures. An event that fails several times in a row counts as refused.
  */
 import type { DeliveryOutcome, EventSink } from "@quorate/notifier";
 
-/** With the usual pauses about a quarter of a minute. */
+/** About 15 seconds with the default backoff. */
 const TRIES_MAX = 5;
 
 export function patientSink(sink: EventSink): EventSink {

@@ -1,5 +1,5 @@
 /**
- * Alerts that change while a notifier delivers: the real core and real agents, an outbox in memory.
+ * Tests CIB alerts that change during delivery, with the real core, real agents and a fake outbox.
  */
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -29,7 +29,7 @@ class Outbox implements OutboxClient {
   readonly #events: ClusterEvent[] = [];
   readonly #readers = new Set<(event: ClusterEvent) => void>();
 
-  /** An event of a node, or a change of the alerts. */
+  /** Publishes an event about the node `about`, or for `cib.changed` sets the alerts to `about`. */
   publish(type: string, about: string): void {
     const index = this.#events.length + 1;
     if (type === "cib.changed") this.alerts = about;
@@ -128,7 +128,7 @@ const told = (name: string): string =>
   existsSync(join(dir, name)) ? readFileSync(join(dir, name), "utf8").trim() : "";
 const until = (check: () => void): Promise<void> => vi.waitFor(check, { timeout: 60_000 });
 
-test("recipients come and go, and each has what happened in its time, once", async () => {
+test("delivers each event once to the recipients that were configured when it happened", async () => {
   outbox.alerts = alert("ada");
   outbox.publish("node.lost", "before");
   outbox.cursors_.set("jetstream", { index: 1, ordinal: 0 });
@@ -138,7 +138,7 @@ test("recipients come and go, and each has what happened in its time, once", asy
   outbox.publish("node.lost", "two");
   await until(() => expect(told("bob")).toBe("two lost"));
   outbox.publish("cib.changed", alert("ada"));
-  // What is there when the change is seen was before it, or after it
+  // // Wait until the change is processed, so that the next event clearly comes after it.
   await until(() => expect(outbox.cursors_.get("alerts/x/ada")?.index).toBe(5));
   outbox.publish("node.lost", "three");
   await until(() => expect(told("ada")).toBe("one lost\ntwo lost\nthree lost"));
@@ -148,7 +148,7 @@ test("recipients come and go, and each has what happened in its time, once", asy
   await until(() => expect(told("ada")).toBe("one lost\ntwo lost\nthree lost\nfour member"));
 });
 
-test("another notifier goes on where the last one was", async () => {
+test("resumes from the previous notifier's cursor", async () => {
   outbox.alerts = alert("ada");
   const first = createBook();
   await first.activate();
@@ -160,7 +160,7 @@ test("another notifier goes on where the last one was", async () => {
   await until(() => expect(told("ada")).toBe("one lost\ntwo lost"));
 });
 
-test("alerts that cannot be read at first come later, and miss nothing", async () => {
+test("misses no event if the alerts cannot be read at first", async () => {
   outbox.alerts = alert("ada");
   outbox.cursors_.set("alerts/x/ada", { index: 0, ordinal: 0 });
   outbox.publish("node.lost", "one");
@@ -170,7 +170,7 @@ test("alerts that cannot be read at first come later, and miss nothing", async (
   await until(() => expect(told("ada")).toBe("one lost"));
 });
 
-test("an agent that fails is called again, and then the event is a dead letter", async () => {
+test("retries a failing agent, then dead-letters the event", async () => {
   writeFileSync(join(dir, "ada.broken"), "");
   outbox.alerts = alert("ada");
   await createBook().activate();

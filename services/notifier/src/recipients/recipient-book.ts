@@ -1,6 +1,7 @@
 /**
- * Everybody who is notified of events: the recipients of quorate.yaml, which stay as long as this
- * notifier, and those of the CIB, which come and go. Gives the desk its places in the outbox.
+ * Tracks all recipients: those from quorate.yaml, which are fixed for this notifier's lifetime, and
+ * those from the CIB's alerts, which can change. Passes them and their cursors to the delivery
+ * loop.
  */
 import { type AlertRecipient, BEGINNING, type Position, comparePositions } from "@quorate/notifier";
 import type { Logger } from "@quorate/runtime";
@@ -39,15 +40,12 @@ export class RecipientBook {
     return this.#all;
   }
 
-  /**
-   * Told of all that there are, each time that this instance begins to deliver, and when they
-   * change.
-   */
+  /** Sets the listener that is called on activation and whenever the recipients change. */
   onChange(listener: () => void): void {
     this.#onChange = listener;
   }
 
-  /** This instance is to deliver from now on. Rejects when it cannot find out where from. */
+  /** Starts delivery. Rejects if the cursors cannot be read. */
   async activate(): Promise<void> {
     const { desk } = this.#options;
     const cursors = await this.#change({ alerts: await this.#watch.begin(), starts: new Map() });
@@ -61,7 +59,7 @@ export class RecipientBook {
     this.#options.desk.post({ kind: "yield" });
   }
 
-  /** What is delivered goes on. */
+  /** Stops watching the CIB's alerts. Delivery continues. */
   stop(): void {
     this.#watch.stop();
   }

@@ -6,7 +6,7 @@ const recipients = [
   { kind: "webhook", route: { name: "hook", match: ["*"], severityMin: "info" } },
 ] as const;
 
-test("the list is written once, and again when it differs", async () => {
+test("writes the list only when it has changed", async () => {
   const written: string[] = [];
   let present = { version: 0, text: "" };
   const cluster = {
@@ -32,7 +32,7 @@ test("the list is written once, and again when it differs", async () => {
   expect(written).toEqual(["0 true", "7 true"]);
 });
 
-test("what the cluster refuses for good is not written again and again", async () => {
+test("does not retry after a permanent error", async () => {
   let tries = 0;
   const cluster = {
     featureLevel: async () => DOCUMENTS_LEVEL,
@@ -46,7 +46,7 @@ test("what the cluster refuses for good is not written again and again", async (
   expect(tries).toBe(1);
 });
 
-test("beside releases before 0.3.0 nothing is written, and the end is obeyed", async () => {
+test("writes nothing while nodes older than 0.3.0 are present, and stops when aborted", async () => {
   const end = new AbortController();
   const cluster = {
     async featureLevel() {

@@ -1,4 +1,7 @@
-/** Tells the cluster to whom this notifier delivers, so that every node can say how that goes. */
+/**
+ * Publishes this notifier's recipient list to the cluster, so that every node can report their
+ * status.
+ */
 import { setTimeout as pause } from "node:timers/promises";
 import { DOCUMENTS_LEVEL, QUORATE_ERRORS, isQuorateError } from "@quorate/core";
 import { type ListedRecipient, RECIPIENTS_DOCUMENT, recipientsText } from "@quorate/notifier";
@@ -7,17 +10,17 @@ import type { ClusterClient } from "../cluster/cluster-client.ts";
 export interface RecipientListParts {
   readonly recipients: readonly ListedRecipient[];
   readonly cluster: Pick<ClusterClient, "featureLevel" | "document" | "putDocument">;
-  /** Who writes it. */
+  /** The local node, recorded as the author. */
   readonly node: string;
-  /** Another notifier delivers, or there are other recipients. */
+  /** Aborted when another notifier takes over or the recipients change. */
   readonly end: AbortSignal;
 }
 
 const RETRY_MS = 5_000;
 
 /**
- * Tries until it is written: without a majority, and beside releases before 0.3.0, it cannot be.
- * Never rejects.
+ * Retries until the list is written, which needs quorum and no node older than 0.3.0. Never
+ * rejects.
  */
 export async function tellRecipients(parts: RecipientListParts): Promise<void> {
   const { end } = parts;
@@ -26,7 +29,7 @@ export async function tellRecipients(parts: RecipientListParts): Promise<void> {
   }
 }
 
-/** Each try would be an entry of the log. */
+/** True if the error is permanent. Retrying would only add log entries. */
 function isFinal(error: unknown): boolean {
   return isQuorateError(error) && !QUORATE_ERRORS[error.code].retryable;
 }

@@ -1,4 +1,4 @@
-/** A recipient of events, and what its sink is made with. */
+/** A recipient of events, and the context needed to create its sink. */
 import type { EventSink, Route } from "@quorate/notifier";
 import type { Logger } from "@quorate/runtime";
 import type { ProgramHost } from "../programs/program-sink.ts";
@@ -11,7 +11,7 @@ export interface Recipient {
 
 export interface SinkContext {
   readonly cluster: string;
-  /** Of one try. */
+  /** Timeout for one delivery attempt. */
   readonly timeoutMs: number;
   readonly wallMs: () => number;
   readonly log?: Logger;

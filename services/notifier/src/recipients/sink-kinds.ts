@@ -1,4 +1,4 @@
-/** The kinds of recipients. A new one is a file beside this, and its lines here. */
+/** Creates the recipients for each kind of sink. Register new kinds here. */
 import type { EventSink, Route } from "@quorate/notifier";
 import type { SinkConfig } from "@quorate/runtime";
 import { emailRecipients } from "../mail/email-sink.ts";
@@ -11,7 +11,7 @@ import { createSnmpSink } from "../network/snmp-sink.ts";
 import { createSyslogSink } from "../network/syslog-sink.ts";
 import { createWebhookSink, wantsEnds } from "../web/webhook-sink.ts";
 
-/** Some sinks have several: each gets every event, whatever becomes of the others. */
+/** An e-mail sink has one independent recipient per address. Other sinks have exactly one. */
 export function recipientsOf(config: SinkConfig, context: SinkContext): readonly Recipient[] {
   switch (config.kind) {
     case "email":

@@ -9,12 +9,12 @@ test.each([
   { text: "mon-tue,thu 12:00-13:00", from: 720, to: 780, days: ["mon", "tue", "thu"] },
 ])("$text", ({ text, ...want }) => expect(quietHours(text)).toEqual(want));
 
-test("a recipient without such keys gets all that it matches, at once", () => {
+test("routes all matching events at once by default", () => {
   const route = { name: "ops", match: ["*"], severityMin: "info" };
   expect(routeOf({ name: "ops", match: ["*"] })).toEqual(route);
 });
 
-test("with them, it gets less, or later", () => {
+test("converts filters, quiet hours and limits into a route", () => {
   const quiet = { hours: ["22:00-07:00"], timeZone: "Europe/Berlin", unless: "error" } as const;
   const limit = { events: 20, minutes: 10 };
   const config = { name: "ops", match: ["*"], severity: "warning", nodes: ["a*"], quiet, limit };

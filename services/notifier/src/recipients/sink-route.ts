@@ -1,4 +1,4 @@
-/** Which events a recipient of quorate.yaml gets, and when: from the keys that all kinds have. */
+/** Builds a recipient's route from the filter and hold settings that all sink kinds share. */
 import {
   type HoldRules,
   type Limit,
@@ -13,7 +13,7 @@ import { localClock } from "../cluster/local-clock.ts";
 const MINUTE_MS = 60_000;
 const DAY_MINUTES = 1_440;
 
-/** `names`: of one of several recipients of the same sink. */
+/** Pass `names` for a sink that can have several recipients. */
 export function routeOf(
   config: CommonSinkConfig,
   names: Pick<Route, "name" | "sink" | "alias"> = { name: config.name },
@@ -45,7 +45,7 @@ function limitOf(limit: CommonSinkConfig["limit"]): Limit | undefined {
   return limit && { events: limit.events, periodMs: limit.minutes * MINUTE_MS };
 }
 
-/** `mon-fri 12:00-13:00`. */
+/** Parses text such as `mon-fri 12:00-13:00`. */
 export function quietHours(text: string): QuietHours {
   const [, days, from = "", to = ""] = QUIET_HOURS.exec(text) ?? [];
   const hours = { from: minutesOf(from), to: minutesOf(to) };

@@ -1,16 +1,16 @@
-/** How delivery goes, by the names of the configuration. Pure. */
+/** Aggregates the recipients' delivery status by configured sink name. */
 import { type RecipientStatus, comparePositions } from "@quorate/notifier";
 import type { SinkStatusProto } from "@quorate/wire";
 import type { Recipient } from "./recipient.ts";
 
 export interface RecipientState {
   readonly recipient: Pick<Recipient, "kind" | "route">;
-  /** Null while another node delivers. */
+  /** Null while another node's notifier is active. */
   readonly status: RecipientStatus | null;
   readonly deliveredAtMs: number | null;
 }
 
-/** Of several recipients of one sink: where the last of them is, and the first error. */
+/** For a sink with several recipients, reports the slowest cursor and the first error. */
 export function sinkStatuses(states: readonly RecipientState[]): SinkStatusProto[] {
   const sinkOf = ({ recipient: { route } }: RecipientState): string => route.sink ?? route.name;
   const names = [...new Set(states.map(sinkOf))];

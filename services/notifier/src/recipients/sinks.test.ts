@@ -1,4 +1,4 @@
-/** Against an SMTP server and an HTTP server that are really asked. */
+/** Tests the mail and webhook sinks against real SMTP and HTTP servers. */
 import { execFileSync } from "node:child_process";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -57,7 +57,7 @@ interface GivenEmail {
   more?: Partial<EmailSinkConfig["smtp"]>;
 }
 
-/** One for each address. */
+/** Creates one sink per address. */
 function emails(given: GivenEmail = {}): EventSink[] {
   const smtp = {
     host: given.host ?? "127.0.0.1",
@@ -104,7 +104,7 @@ function tell(sink: EventSink, event: ClusterEvent = EVENT): Promise<DeliveryOut
   return sink.deliver({ event, id: eventId(event) });
 }
 
-test("mail arrives with subject, identity and every fact, also beyond ASCII", async () => {
+test("mail: delivers the subject, headers and all data fields, including non-ASCII text", async () => {
   expect(await tell(email())).toEqual(DELIVERED);
   const [got] = mail.mails();
   expect(got).toMatchObject({ from: "quorate@example.org", to: ["ops@example.org"] });
@@ -118,7 +118,7 @@ test("mail arrives with subject, identity and every fact, also beyond ASCII", as
   expect(got?.text).toMatch(/device: +pdu/);
 });
 
-test("mail with authentication; a wrong password does not show in the reason", async () => {
+test("mail: authenticates, and does not reveal a wrong password", async () => {
   await mail.close();
   mail = await startMailSink({ password: "letmein" });
   expect(await tell(email({ passwordFile: join(directory, "password") }))).toEqual(DELIVERED);
@@ -127,7 +127,7 @@ test("mail with authentication; a wrong password does not show in the reason", a
   expect(JSON.stringify(wrong)).not.toContain(SECRET);
 });
 
-test("mail: a server that repeats the login tells nobody", async () => {
+test("mail: redacts credentials that the server echoes", async () => {
   await mail.close();
   mail = await startMailSink({ password: "letmein" });
   mail.setFault({ kind: "repeats" });
@@ -140,10 +140,10 @@ test("mail: a server that repeats the login tells nobody", async () => {
   });
 });
 
-test("mail: no password goes over a network without TLS; mail without a login does", async () => {
+test("mail: refuses to send a password without TLS, but sends mail that needs no login", async () => {
   await mail.close();
   mail = await startMailSink({ password: "letmein" });
-  const host = "::ffff:127.0.0.1"; // a way to this machine that is not taken for one
+  const host = "::ffff:127.0.0.1"; // // a loopback address that the sink treats as remote
   const refused = await tell(email({ host, passwordFile: join(directory, "password") }));
   expect(refused).toMatchObject({
     kind: "misconfigured",
@@ -155,7 +155,7 @@ test("mail: no password goes over a network without TLS; mail without a login do
   expect(await tell(email({ host }))).toEqual(DELIVERED);
 });
 
-test("mail: a certificate that nobody has signed keeps back a password, and no mail", async () => {
+test("mail: accepts a self-signed certificate only if no password is sent", async () => {
   const [key, cert] = [join(directory, "key.pem"), join(directory, "cert.pem")];
   const made = [
     "-newkey",
@@ -172,7 +172,7 @@ test("mail: a certificate that nobody has signed keeps back a password, and no m
   const certificate = { key: await readFile(key, "utf8"), cert: await readFile(cert, "utf8") };
   await mail.close();
   mail = await startMailSink({ certificate });
-  const host = "::ffff:127.0.0.1"; // a way to this machine that is not taken for one
+  const host = "::ffff:127.0.0.1"; // // a loopback address that the sink treats as remote
   expect(await tell(email({ host }))).toEqual(DELIVERED);
   await mail.close();
   mail = await startMailSink({ certificate, password: "letmein" });
@@ -181,7 +181,7 @@ test("mail: a certificate that nobody has signed keeps back a password, and no m
   expect(mail.passwords()).toEqual([]);
 });
 
-test("mail: a server that offers TLS and cannot do it gets the mail in clear, if that is allowed", async () => {
+test("mail: falls back to plain text after a failed STARTTLS only if TLS is optional", async () => {
   await mail.close();
   mail = await startMailSink({ certificate: { key: "", cert: "" } });
   mail.setFault({ kind: "noTls" });
@@ -201,7 +201,7 @@ test("mail: a server that offers TLS and cannot do it gets the mail in clear, if
   expect([mail.mails().length, mail.passwords().length]).toEqual([1, 0]);
 });
 
-test("mail: this machine introduces itself by the name that it is given, or by one that is valid", async () => {
+test("mail: sends the configured EHLO name, or else a valid default", async () => {
   await tell(email({ more: { name: "node1.example.org" } }));
   await tell(email());
   const [given, own] = mail.greetings();
@@ -212,7 +212,7 @@ test("mail: this machine introduces itself by the name that it is given, or by o
 test.each([
   { name: "a server that is busy", fault: { kind: "busy" }, want: { kind: "failed" } },
   {
-    name: "a mailbox that is not there",
+    name: "a mailbox that does not exist",
     fault: { kind: "reject" },
     want: { kind: "misconfigured" },
   },
@@ -230,20 +230,20 @@ test.each([
 
 test.each([
   { name: "greets late", fault: { kind: "late", afterMs: 600 } },
-  { name: "has the whole mail and looks at it for long", fault: { kind: "slow", afterMs: 600 } },
-] as const)("mail: a server that $name gets it once", async ({ fault }) => {
+  { name: "is slow to confirm", fault: { kind: "slow", afterMs: 600 } },
+] as const)("mail: a server that $name gets the mail once", async ({ fault }) => {
   mail.setFault(fault);
   expect(await tell(email({ timeoutMs: 300 }))).toEqual(DELIVERED);
   expect(mail.mails()).toHaveLength(1);
 });
 
-test("mail: a server that keeps the whole mail to itself is not waited for any longer than allowed", async () => {
+test("mail: times out if the server never confirms the mail", async () => {
   mail.setFault({ kind: "slow", afterMs: 600_000 });
   const outcome = await tell(email({ limits: { answerMs: 60_000, acceptMs: 200 } }));
   expect(outcome).toEqual({ kind: "failed", reason: "no answer within 0.2 s" });
 });
 
-test("mail: nobody listens, or the password cannot be read", async () => {
+test("mail: fails if no server is listening or the password file is unreadable", async () => {
   expect(await tell(email({ port: 1 }))).toMatchObject({ kind: "failed" });
   expect(await tell(email({ passwordFile: join(directory, "none") }))).toMatchObject({
     kind: "failed",
@@ -251,7 +251,7 @@ test("mail: nobody listens, or the password cannot be read", async () => {
   });
 });
 
-test("mail: several people get one mail, and what becomes of it is known for each", async () => {
+test("mail: sends one mail to several addresses and reports an outcome for each", async () => {
   const to = ["a@example.org", "Ops <Ops@Example.org>, devops@example.org", "dev.Ops@example.org"];
   const sinks = emails({ to });
   mail.setFault({ kind: "reject", recipients: ["Ops@example.org"], code: 452 });
@@ -272,7 +272,7 @@ test("mail: several people get one mail, and what becomes of it is known for eac
   expect([...named], "both are the same mail").toHaveLength(1);
 });
 
-test("mail: whoever is at another event gets a mail of his own", async () => {
+test("mail: sends separate mails to addresses that are at different events", async () => {
   const [ada, bob] = emails({ to: ["ada@example.org", "bob@example.org"] }) as [
     EventSink,
     EventSink,
@@ -289,7 +289,7 @@ test("mail: whoever is at another event gets a mail of his own", async () => {
   );
 });
 
-test("webhook: a wrong URL or header is not repeated", async () => {
+test("webhook: does not reveal the secrets of a failing URL", async () => {
   const wrong = [
     "http://127.0.0.1:99999/hooks/t0ken-of-many-letters",
     "http://ops:t0ken-of-many-letters@127.0.0.1:1/",
@@ -322,7 +322,7 @@ test("a webhook gets a signed CloudEvent", async () => {
 
 test.each([
   {
-    name: "no signature: refused for good",
+    name: "a missing signature is a misconfiguration",
     given: { secretFile: null },
     want: { kind: "misconfigured", reason: "answered with 401" },
   },
@@ -357,7 +357,7 @@ test.each([
   expect(hook.events()).toEqual([]);
 });
 
-test("webhook: a redirection is not followed, or a signed event would go where nobody configured", async () => {
+test("webhook: does not follow redirects, which would send a signed event to an unconfigured URL", async () => {
   const elsewhere = await startWebhookSink();
   hook.setFault({ kind: "status", status: 307, location: elsewhere.url });
   expect(await tell(webhook())).toMatchObject({ kind: "misconfigured" });
@@ -365,7 +365,7 @@ test("webhook: a redirection is not followed, or a signed event would go where n
   await elsewhere.close();
 });
 
-test("a login in the URL of a webhook is sent as a header, and never told", async () => {
+test("webhook: sends URL credentials as a header and never reveals them", async () => {
   const url = hook.url.replace("//", "//ops:p%40ss@");
   expect(await tell(webhook({ url }))).toEqual(DELIVERED);
   const login = Buffer.from("ops:p@ss").toString("base64");

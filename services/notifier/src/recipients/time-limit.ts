@@ -1,17 +1,17 @@
 /**
- * As `AbortSignal.timeout`, for what mostly ends sooner. Those of a backlog that is delivered would
- * else all go on until their time is over, which costs as much as the delivery.
+ * A cancellable `AbortSignal.timeout`. Without cancellation, delivering a backlog would leave one
+ * pending timer per event, which costs as much as the deliveries.
  */
 export interface TimeLimit {
   readonly signal: AbortSignal;
-  /** It is not needed any more. */
+  /** Cancels the timer. */
   end(): void;
 }
 
 export function timeLimit(ms: number): TimeLimit {
   const late = new AbortController();
   const timer = setTimeout(() => {
-    late.abort(new DOMException(`no end within ${ms} ms`, "TimeoutError"));
+    late.abort(new DOMException(`timed out after ${ms} ms`, "TimeoutError"));
   }, ms);
   return { signal: late.signal, end: () => clearTimeout(timer) };
 }

@@ -1,4 +1,4 @@
-/** What a collector of OpenTelemetry gets of a failover. */
+/** Tests the trace that an OpenTelemetry collector receives for a failover. */
 import type { ClusterEvent } from "@quorate/core";
 import type { WebhookSinkConfig } from "@quorate/runtime";
 import { afterEach, beforeEach, expect, test } from "vitest";
@@ -73,7 +73,7 @@ async function deliver(events: readonly ClusterEvent[]) {
   });
 }
 
-test("from the last beat to the last start", async () => {
+test("covers the time from the last heartbeat to the last start", async () => {
   const before = [event("node.lost"), started(7, "ip", "web"), started(8, "db", "other")];
   const traces = await deliver([...before, COMPLETED]);
   expect(traces).toHaveLength(1);
@@ -98,7 +98,7 @@ test("from the last beat to the last start", async () => {
   }
 });
 
-test("one loss is one trace, whoever delivers it and how often", async () => {
+test("uses one trace id per incident, on every delivery", async () => {
   const other = { ...COMPLETED, index: 11, resource: "db" };
   const [first, again, second] = await deliver([COMPLETED, COMPLETED, other]);
   expect(again).toEqual(first);
@@ -108,7 +108,7 @@ test("one loss is one trace, whoever delivers it and how often", async () => {
   expect(later.at(-1)?.[0]?.traceId).not.toBe(first?.[0]?.traceId);
 });
 
-test("a test of the recipient reaches the collector", async () => {
+test("sends a test notification as a span", async () => {
   const [spans] = await deliver([event("notifier.test")]);
   expect(spans?.map(({ name }) => name)).toEqual(["test"]);
 });

@@ -1,19 +1,19 @@
 /**
- * Each failover as an OpenTelemetry trace: from the last beat of the lost node to the last start
- * elsewhere. Groups that failed over because of one loss are in one trace. Source: OTLP 1.x, JSON.
+ * Builds an OpenTelemetry trace for each failover, from the lost node's last heartbeat to the last
+ * resource start. All groups affected by one node loss share a trace. Source: OTLP 1.x, JSON.
  */
 import { createHash } from "node:crypto";
 import { type ClusterEvent, eventId, incidentId } from "@quorate/core";
 import type { Content } from "./webhook-content.ts";
 
 export interface FailoverTraces {
-  /** Null: no failover ends with this event. */
+  /** Returns the request to send, or null unless the event completes a failover or is a test. */
   contentOf(event: ClusterEvent): Content | null;
 }
 
 interface Span {
   readonly name: string;
-  /** Names of the spans above it, outermost first. */
+  /** Names of the parent spans, outermost first. */
   readonly within: readonly string[];
   readonly startMs: number;
   readonly endMs: number;
@@ -21,8 +21,8 @@ interface Span {
 }
 
 /**
- * Starts that are remembered until their group runs. Who restarts in between tells less of one
- * failover.
+ * Maximum number of start events remembered for their failover's trace. They are lost on a restart,
+ * which only makes that trace less detailed.
  */
 const STARTS_MAX = 1_000;
 const STARTS: ReadonlySet<string> = new Set(["resource.started", "resource.promoted"]);
@@ -84,7 +84,7 @@ function testSpan({ atMs, message }: ClusterEvent): Span {
 }
 
 function traceOf(cluster: string, event: ClusterEvent, spans: readonly Span[]): Content {
-  // The same at each delivery: a collector that gets it twice has it once
+  // // Ids are deterministic, so that a collector can deduplicate repeated deliveries.
   const trace = `${cluster}\n${incidentId(event) ?? eventId(event)}`;
   const traceId = idOf(trace, 32);
   const spanId = (path: readonly string[]): string => idOf([trace, ...path].join("\n"), 16);
@@ -115,7 +115,7 @@ function idOf(text: string, digits: number): string {
   return createHash("sha256").update(text).digest("hex").slice(0, digits);
 }
 
-/** As text: such numbers are too large for JSON. */
+/** Returns a string, because nanosecond timestamps are too large for JSON numbers. */
 function nanoseconds(atMs: number): string {
   return `${BigInt(Math.round(atMs)) * 1_000_000n}`;
 }

@@ -1,6 +1,6 @@
 /**
- * An event in the form that a service wants. Values go into the texts of the parsed JSON, so that
- * they can change nothing else in it. Pure.
+ * Fills a webhook form (a JSON template) with an event's values. Values are inserted into the
+ * strings of the parsed JSON, so they cannot change its structure.
  */
 import { type ClusterEvent, eventId, incidentId } from "@quorate/core";
 import type { Trouble } from "@quorate/notifier";
@@ -15,19 +15,19 @@ import { inMarkup } from "./form-markup.ts";
 
 export interface FormContext {
   readonly cluster: string;
-  /** For services that want it in the text. */
+  /** The value of `{{token}}`, for services that expect it in the body. */
   readonly token: string | null;
-  /** For forms about troubles: the alert to describe. */
+  /** The alert to describe, for forms that track open alerts. */
   readonly trouble?: Trouble;
-  /** The recipient's clock, if it is known: times of troubles are never later. */
+  /** The recipient's current time, if known. Alert timestamps are capped at it. */
   readonly recipientMs?: number;
 }
 
-/** Alertmanager takes an alert for over after 5 minutes unless it is told when. */
+/** The end time given to an open alert. Without one, Alertmanager resolves it after 5 minutes. */
 const TROUBLE_LASTS_MS = 30 * 86_400_000;
 const LAST_MOMENT_MS = 8.64e15;
 
-/** Null: nothing is left of the form. */
+/** Returns the request body, or null if the filled form is empty. */
 export function fillForm(form: WebhookForm, event: ClusterEvent, context: FormContext): Json {
   const valueOf = valuesOf(form, event, context);
   const { markup, longestValue } = form;
@@ -49,9 +49,9 @@ export function fillForm(form: WebhookForm, event: ClusterEvent, context: FormCo
 }
 
 interface Filling {
-  /** Undefined: nothing is left of it. */
+  /** Fills in a string. Returns undefined if the result is empty. */
   readonly write: (text: string) => Json | undefined;
-  /** It names what the event does not have. */
+  /** True if the string refers to a value that the event lacks. */
   readonly isMissing: (text: Json) => boolean;
 }
 
@@ -73,7 +73,10 @@ function filled(part: Json, filling: Filling): Json | undefined {
   return Object.fromEntries(entries);
 }
 
-/** A line of a table is of no use without its value. */
+/**
+ * True if a list entry refers to a missing value. Such an entry, like a table row, is dropped
+ * whole.
+ */
 function lacks(entry: Json, { isMissing }: Filling): boolean {
   if (typeof entry !== "object" || entry === null) return isMissing(entry);
   return !isList(entry) && Object.values(entry).some(isMissing);
@@ -85,7 +88,7 @@ function isList(part: readonly Json[] | JsonObject): part is readonly Json[] {
 
 type Values = Readonly<Record<FormValue, string | null>>;
 
-/** Null: the event has no such value. */
+/** Returns a lookup function for placeholders, which gives null if the event has no such value. */
 function valuesOf(
   { words }: WebhookForm,
   event: ClusterEvent,

@@ -1,19 +1,19 @@
 /**
- * Values of events as the markup of a service shows them: every sign stays what it is, and nobody
- * is called by an `@` in them. Pure.
+ * Escapes event values for a service's markup, so that they display literally and an `@` mentions
+ * no one.
  *
- * Source: Slack, "Formatting message text" (these three are escaped; it has no way to escape
- * others); CommonMark 0.31, 2.4; Mattermost, "Mention teammates".
+ * Source: Slack, "Formatting message text" (only `&`, `<` and `>` can be escaped); CommonMark 0.31,
+ * 2.4; Mattermost, "Mention teammates".
  */
 import type { Markup } from "@quorate/runtime";
 
 const OF_SLACK: Readonly<Record<string, string>> = { "&": "&amp;", "<": "&lt;", ">": "&gt;" };
 const OF_MARKDOWN = /[\\`*_[\]#~|<>]/;
-/** Is not seen, and keeps a name from being one that is called. */
+/** Inserted after `@` to prevent a mention. */
 const ZERO_WIDTH_SPACE = "\u200B";
 const CUT = "…";
 
-/** At most `max` characters long, and without half an escape at the end. */
+/** Escapes `text` and truncates it to `max` characters without splitting an escape sequence. */
 export function inMarkup(text: string, markup: Markup, max: number): string {
   const signs = Array.from(text).map((sign, at, all) => escaped(sign, markup, all[at - 1] ?? ""));
   if (signs.reduce((sum, { length }) => sum + length, 0) <= max) return signs.join("");

@@ -1,20 +1,20 @@
-/** What the answer of a web server means for an event. Pure. Source: RFC 9110, 15; RFC 6585. */
+/** Maps an HTTP response to a delivery outcome. Source: RFC 9110, 15; RFC 6585. */
 import type { DeliveryOutcome } from "@quorate/notifier";
 
-/** Of the 4xx, those that are about what was sent. */
+/** The 4xx statuses that reject the request's content. */
 const OF_CONTENT: readonly number[] = [400, 409, 413, 414, 415, 422, 431];
-/** Of the 4xx, those that time may mend: time-out, too early, too many. */
+/** The temporary 4xx statuses: Request Timeout, Too Early and Too Many Requests. */
 const FOR_NOW: readonly number[] = [408, 425, 429];
 
 const GONE = 410;
 
 export interface Answer {
   readonly status: number;
-  /** As the header has it: seconds or a date. */
+  /** The raw Retry-After header, in seconds or as a date. */
   readonly retryAfter: string | null;
-  /** The header `Date`: the server's clock, rounded down to a second. */
+  /** The `Date` header, which gives the server's time rounded down to a second. */
   readonly date?: string | undefined;
-  /** First words of the body; empty: none that help. */
+  /** The start of the response body, or empty if it is not useful. */
   readonly said?: string;
 }
 
@@ -22,7 +22,7 @@ export function isAccepted({ status }: Pick<Answer, "status">): boolean {
   return status >= 200 && status < 300;
 }
 
-/** `wallMs`: when it came. */
+/** `wallMs` is when the response arrived. */
 export function httpOutcome(
   { status, retryAfter, said = "" }: Answer,
   wallMs: number,
@@ -37,7 +37,7 @@ export function httpOutcome(
   return status < 500 ? { kind: "failed", reason } : { kind: "failed", reason, isOfEvent: true };
 }
 
-/** 0: nothing that could be understood. */
+/** Returns the Retry-After delay, or 0 if the header is missing or invalid. */
 function waitMs(retryAfter: string | null, wallMs: number): number {
   if (retryAfter === null) return 0;
   if (/^\d+$/.test(retryAfter)) return Number(retryAfter) * 1_000;

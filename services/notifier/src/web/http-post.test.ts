@@ -1,4 +1,4 @@
-/** Connections that are kept, and closed by the server just as they are used again. */
+/** Tests keep-alive connections that the server closes just as they are reused. */
 import { type Server, createServer } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
 import { afterEach, beforeEach, expect, test } from "vitest";
@@ -32,14 +32,14 @@ function post(): Promise<unknown> {
   return poster.post({ url, headers: {}, body: "{}", signal: AbortSignal.timeout(60_000) });
 }
 
-test("a kept connection that is closed when it is used again costs nothing", async () => {
+test("retries transparently if a reused connection is closed", async () => {
   mayAnswer = (ofConnection) => ofConnection === 1;
-  await Promise.all([post(), post()]); // both connections are kept
+  await Promise.all([post(), post()]); // // opens two keep-alive connections
   for (let count = 0; count < 5; count += 1) expect(await post()).toMatchObject({ status: 204 });
   expect([...requests.values()].filter((count) => count > 1).length).toBeGreaterThan(1);
 });
 
-test("a server that closes every connection is asked once", async () => {
+test("does not retry if a new connection is closed", async () => {
   mayAnswer = () => false;
   await expect(post()).rejects.toMatchObject({ code: "ECONNRESET" });
   expect([...requests.values()]).toEqual([1]);

@@ -1,6 +1,6 @@
 /**
- * POST to a web server, through a proxy where the environment (`HTTPS_PROXY`, `HTTP_PROXY`,
- * `NO_PROXY`) or the recipient names one. Redirections are not followed.
+ * Sends HTTP POST requests, through a proxy if the recipient's configuration or the environment
+ * (`HTTPS_PROXY`, `HTTP_PROXY`, `NO_PROXY`) names one. Redirects are not followed.
  */
 import { lookup } from "node:dns";
 import {
@@ -15,7 +15,7 @@ import { RefusedAddressError, guardedLookup, isLinkLocal } from "@quorate/runtim
 import type { Answer } from "./http-outcome.ts";
 
 export interface HttpPoster {
-  /** Rejects with the error of the connection, or the signal's reason. */
+  /** Rejects with the connection error or the signal's abort reason. */
   post(call: HttpCall): Promise<Answer>;
   close(): void;
 }
@@ -29,14 +29,20 @@ export interface HttpCall {
 
 export interface PosterOptions {
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** Instead of what the environment says; "none": no proxy. */
+  /** Overrides the environment's proxy. "none" disables proxying. */
   readonly proxy?: string | undefined;
   readonly allowLinkLocal?: boolean | undefined;
-  /** Default: link-local addresses, unless they are allowed. */
+  /**
+   * True for addresses that must not be contacted. Default: link-local ones, unless
+   * `allowLinkLocal`.
+   */
   readonly isRefused?: ((address: string) => boolean) | undefined;
 }
 
-/** An answer says in a word what is wrong, or has a page for browsers. */
+/**
+ * How much of an error response is quoted. Useful bodies are short; long ones are usually HTML
+ * pages.
+ */
 const SAID_LENGTH_MAX = 200;
 const SAID_WITHIN_MS = 1_000;
 
@@ -74,7 +80,7 @@ export function createHttpPoster(given: PosterOptions): HttpPoster {
       const retryAfter = answered["retry-after"] ?? null;
       const answer = { status: statusCode, retryAfter, date: answered.date };
       if (statusCode >= 300) return { ...answer, said: await firstWords(response) };
-      response.on("error", () => undefined); // what it says beside the status is of no use
+      response.on("error", () => undefined); // // the body of a successful response is ignored
       response.resume();
       return answer;
     },
@@ -86,21 +92,26 @@ export function createHttpPoster(given: PosterOptions): HttpPoster {
 }
 
 /**
- * A server may close a connection that was kept just as it is used again. Each of those is tried
- * but once, so that a new one is made in the end. Source: RFC 9112, 9.3.1.
+ * True if the server closed the connection, which can happen just as a keep-alive connection is
+ * reused. Each retry discards one such connection, so eventually a new one is opened. Source: RFC
+ * 9112, 9.3.1.
  */
 function isClosed({ code }: NodeJS.ErrnoException): boolean {
   return code === "ECONNRESET" || code === "EPIPE";
 }
 
-/** Nothing looks up an address that stands in the URL itself. */
+/** Checks a literal IP address in the URL, which bypasses the guarded DNS lookup. */
 function refuseAddress(url: string, isRefused: (address: string) => boolean): void {
   if (!URL.canParse(url)) return;
   const host = new URL(url).hostname.replace(/^\[(.*)\]$/, "$1");
-  if (isIP(host) !== 0 && isRefused(host)) throw new RefusedAddressError(`the URL has ${host}`);
+  if (isIP(host) !== 0 && isRefused(host))
+    throw new RefusedAddressError(`the URL points to ${host}`);
 }
 
-/** The status is known: what comes with it is taken if it comes at once. */
+/**
+ * Returns the start of the response body, waiting only briefly because the status is already known.
+ * Returns "" for an HTML page.
+ */
 function firstWords(response: IncomingMessage): Promise<string> {
   return new Promise((resolve) => {
     let text = "";

@@ -1,4 +1,4 @@
-/** Webhooks behind a proxy, as HTTPS_PROXY and its like name it. */
+/** Tests webhooks behind a proxy set by HTTPS_PROXY and related variables. */
 import { type Server, createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { ClusterEvent } from "@quorate/core";
@@ -19,7 +19,7 @@ beforeEach(async () => {
     proxied.push(request.url ?? "");
     response.writeHead(204).end();
   });
-  // Of a tunnel to an https server only the request matters here
+  // // For an HTTPS tunnel, only the CONNECT request is checked.
   proxy.on("connect", (request, socket) => {
     proxied.push(request.url ?? "");
     socket.end("HTTP/1.1 502 Bad Gateway\r\n\r\n");
@@ -46,7 +46,7 @@ test.each([
     env: (url: string) => ({ http_proxy: url, no_proxy: "example.org,127.0.0.1" }),
     by: "hook",
   },
-  { name: "one of its own", env: () => ({}), own: true, by: "proxy" },
+  { name: "a per-sink proxy", env: () => ({}), own: true, by: "proxy" },
   { name: '"none"', env: (url: string) => ({ HTTP_PROXY: url }), own: false, by: "hook" },
   { name: "https", env: (url: string) => ({ HTTPS_PROXY: url }), secure: true, by: "tunnel" },
 ])("$name: the event goes to the $by", async ({ env, by, own, secure = false }) => {

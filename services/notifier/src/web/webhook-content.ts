@@ -1,4 +1,4 @@
-/** What a webhook sends of an event: headers and body, in the form that its service takes. */
+/** Builds a webhook's headers and body for an event, in the form that the service expects. */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { ClusterEvent } from "@quorate/core";
@@ -20,23 +20,25 @@ export interface Content {
 export interface ContentContext {
   readonly cluster: string;
   readonly token: string | null;
-  /** The recipient's clock, if it is known. */
+  /** The recipient's current time, if known. */
   readonly recipientMs?: number;
 }
 
-/** Whether its service keeps a list of alerts, and wants to know when they are over. */
+/**
+ * True if the form's service tracks open alerts and needs to be notified when they are resolved.
+ */
 export function isOfTroubles(form: string): boolean {
   if (form.startsWith("cloudevents") || form === "otlp") return false;
   try {
     return readForm(form).isOfTroubles;
   } catch {
-    return false; // each delivery says what is wrong with it
+    return false; // // each delivery reports the error in the form
   }
 }
 
 /**
- * The requests for an event, in order: none or several if the form is about troubles.
- * @throws Error that says what is wrong with the form
+ * Returns the requests for an event, in order. A form that tracks alerts may need none or several.
+ * @throws Error if the form is invalid
  */
 export function contentsOf(
   event: ClusterEvent,
@@ -48,7 +50,7 @@ export function contentsOf(
   if (form === "cloudevents-binary") return [binary(cloudEvent)];
   const read = readForm(form);
   if (context.token === null && namesIn(read.body).includes("token")) {
-    throw new Error(`${fileOf(form)} has {{token}}: name the file of the token, as tokenFile`);
+    throw new Error(`${fileOf(form)} uses {{token}}, but the sink has no tokenFile; set one`);
   }
   const contexts = read.isOfTroubles
     ? troublesOf(event, context.cluster).map((trouble) => ({ ...context, trouble }))
@@ -79,7 +81,7 @@ function binary({ data, datacontenttype, ...attributes }: CloudEvent): Content {
   return { headers, body: JSON.stringify(data) };
 }
 
-/** All but the printable ASCII signs, and space, `"` and `%`. */
+/** Percent-encodes spaces, `"`, `%` and everything outside printable ASCII. */
 function inHeader(value: string): string {
   return value.replaceAll(/[^!#$&-~]+/g, (part) =>
     [...Buffer.from(part)]
@@ -88,7 +90,7 @@ function inHeader(value: string): string {
   );
 }
 
-/** Each time again: people change their forms, and want to see what comes of it. */
+/** Reads the form on every delivery, so that edits take effect at once. */
 function readForm(form: string): WebhookForm {
   const file = fileOf(form);
   const text = readFileSync(file, "utf8");
@@ -99,12 +101,14 @@ function readForm(form: string): WebhookForm {
   }
 }
 
-/** Those that come with Quorate are in a directory above this program. */
+/**
+ * Returns the path of a form. Built-in forms are searched for in this module's parent directories.
+ */
 function fileOf(form: string): string {
   if (form.startsWith("/")) return form;
   const name = join("deploy", "notify", "forms", `${form}.json`);
   for (let at = import.meta.dirname; dirname(at) !== at; at = dirname(at)) {
     if (existsSync(join(at, name))) return join(at, name);
   }
-  throw new Error(`${name} of Quorate is missing on this node`);
+  throw new Error(`Quorate's ${name} is missing on this node`);
 }

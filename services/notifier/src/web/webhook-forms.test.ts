@@ -1,4 +1,4 @@
-/** The forms that come with Quorate and those of users, as a server on this machine gets them. */
+/** Tests built-in and custom webhook forms against a local server. */
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -93,22 +93,25 @@ test("cloudevents-binary: attributes are headers, and the data is the body", asy
   });
 });
 
-test.each(["slack", "teams", "mattermost"])("%s: as its file in testdata", async (form) => {
-  const body = `${JSON.stringify(await sent({ form }), null, 2)}\n`;
-  await expect(body).toMatchFileSnapshot(`testdata/${form}.json`);
-  expect(hook.events()[0]?.headers["content-type"]).toBe("application/json; charset=utf-8");
-  const everywhere = { ...JOINED, node: null };
-  const joined = JSON.stringify(await sent({ form, event: everywhere }));
-  expect(joined, "nothing is said of a cause that it does not have").not.toContain("Cause");
-});
+test.each(["slack", "teams", "mattermost"])(
+  "%s: matches its snapshot in testdata",
+  async (form) => {
+    const body = `${JSON.stringify(await sent({ form }), null, 2)}\n`;
+    await expect(body).toMatchFileSnapshot(`testdata/${form}.json`);
+    expect(hook.events()[0]?.headers["content-type"]).toBe("application/json; charset=utf-8");
+    const everywhere = { ...JOINED, node: null };
+    const joined = JSON.stringify(await sent({ form, event: everywhere }));
+    expect(joined, "omits the cause if the event has none").not.toContain("Cause");
+  },
+);
 
-test("slack: what an event says calls nobody and links nowhere", async () => {
+test("slack: escapes mentions and links", async () => {
   const event = { ...FAILOVER, message: "<!channel> & <https://example.org|here>" };
   const body = JSON.stringify(await sent({ form: "slack", event }));
   expect(body).toContain("&lt;!channel&gt; &amp; &lt;https://example.org|here&gt;");
 });
 
-test("mattermost: its markup and names that are called stay what they are", async () => {
+test("mattermost: escapes markup and mentions", async () => {
   const event = { ...FAILOVER, message: "@all *.log of ops@example.org" };
   expect(await sent({ form: "mattermost", event })).toMatchObject({
     attachments: [{ text: "@\u200Ball \\*.log of ops@example.org" }],
@@ -161,7 +164,7 @@ test("pagerduty: one alert from the loss of a node until it is back", async () =
 
 type Alerts = readonly { readonly labels: object; readonly endsAt: string }[];
 
-test("alertmanager: the alert that ends has the labels of the one that began", async () => {
+test("alertmanager: resolves an alert with the labels that opened it", async () => {
   const [began] = (await allSent<Alerts>({ form: "alertmanager", event: LOST })).flat();
   const event = { ...JOINED, atMs: Date.UTC(2020, 0, 1) };
   const [ended] = (await allSent<Alerts>({ form: "alertmanager", event })).flat();
@@ -185,18 +188,18 @@ test("alertmanager: the alert that ends has the labels of the one that began", a
   expect(ended?.endsAt).toBe("2020-01-01T00:00:00.000Z");
 });
 
-test("alertmanager: no end lies in its future, however far the DC's clock is ahead", async () => {
+test("alertmanager: never sends an end time in the future, even if the DC's clock is ahead", async () => {
   const event = { ...JOINED, atMs: Date.now() + 3_600_000 };
   const alerts = (await allSent<Alerts>({ form: "alertmanager", event })).flat();
   expect(alerts.map(({ endsAt }) => Date.parse(endsAt) <= Date.now())).toEqual([true, true]);
 });
 
-test("an event that ends alerts is not delivered if a request fails", async () => {
+test("fails the delivery of a resolving event if a request fails", async () => {
   hook.setFault({ kind: "status", status: 503, says: "" });
   expect(await deliver({ form: "alertmanager", event: JOINED })).toMatchObject({ kind: "failed" });
 });
 
-test("a form of one's own: values change nothing but the text that they stand in", async () => {
+test("a custom form: values cannot change the JSON structure or expand placeholders", async () => {
   const form = join(directory, "own.json");
   const body = { says: "{{message}} ({{facts.from}})", at: "{{unixTime}}", empty: "{{incident}}" };
   await writeFile(form, JSON.stringify({ body }));
@@ -209,16 +212,16 @@ test("a form of one's own: values change nothing but the text that they stand in
 });
 
 test.each([
-  { name: "no JSON", text: "{", says: /own\.json: is no JSON: .*line 1/ },
+  { name: "invalid JSON", text: "{", says: /own\.json: is no JSON: .*line 1/ },
   {
-    name: "a value that is not there",
+    name: "an unknown placeholder",
     text: '{"body": "{{mesage}}"}',
     says: /\{\{mesage\}\} is no/,
   },
-  { name: "a key that is not there", text: '{"body": 1, "marcup": 2}', says: /marcup/ },
-  { name: "a token that nobody gave", text: '{"body": "{{token}}"}', says: /tokenFile/ },
-  { name: "troubles that it did not ask for", text: '{"body": "{{trouble.key}}"}', says: /only/ },
-])("a form with $name: nothing is sent, and the reason says why", async ({ text, says }) => {
+  { name: "an unknown key", text: '{"body": 1, "marcup": 2}', says: /marcup/ },
+  { name: "a token but no tokenFile", text: '{"body": "{{token}}"}', says: /tokenFile/ },
+  { name: "alert placeholders but no alert tracking", text: '{"body": "{{trouble.key}}"}', says: /only/ },
+])("a form with $name sends nothing and reports the error", async ({ text, says }) => {
   const form = join(directory, "own.json");
   await writeFile(form, text);
   const reason = expect.stringMatching(says);
@@ -226,7 +229,7 @@ test.each([
   expect(hook.requests()).toBe(0);
 });
 
-test("headers of one's own come from files", async () => {
+test("reads custom headers from files", async () => {
   await sent({ headers: { Authorization: join(directory, "token") } });
   expect(hook.events()[0]?.headers["authorization"]).toBe(TOKEN);
 });
@@ -244,7 +247,7 @@ test.each([
   expect(await deliver({ form: "slack" })).toMatchObject({ kind: want, reason });
 });
 
-test("a page for browsers and a repeated token are not told", async () => {
+test("omits an HTML error page and redacts an echoed token", async () => {
   const given = { event: LOST, form: "pagerduty", tokenFile: join(directory, "token") };
   hook.setFault({ kind: "status", status: 400, says: `invalid key ${TOKEN}` });
   expect(await deliver(given)).toMatchObject({
@@ -255,9 +258,9 @@ test("a page for browsers and a repeated token are not told", async () => {
 });
 
 test.each([
-  { name: "its address", host: "127.0.0.1" },
-  { name: "where its name leads", host: "localhost" },
-])("nothing is sent to an address that is refused: $name", async ({ host }) => {
+  { name: "an IP address", host: "127.0.0.1" },
+  { name: "a host name", host: "localhost" },
+])("sends nothing to a forbidden address given as $name", async ({ host }) => {
   const url = hook.url.replace("127.0.0.1", host);
   const isRefused = (address: string): boolean => ["127.0.0.1", "::1"].includes(address);
   const reason = expect.stringContaining("allowLinkLocal");
@@ -266,7 +269,7 @@ test.each([
   expect(await deliver({ url, isRefused: () => false })).toEqual({ kind: "delivered" });
 });
 
-test("whoever keeps a list of alerts is told when they end", () => {
+test("subscribes services that track alerts to resolving events", () => {
   const programs = { node: "a", runs: new ProgramRuns(silentLogger), environment: () => ({}) };
   const context = { cluster: "web", timeoutMs: 1_000, wallMs: () => 0, programs };
   const given = { name: "hook", kind: "webhook", match: ["*"], url: hook.url, secretFile: null };

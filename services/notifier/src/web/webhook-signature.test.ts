@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { signedHeaders } from "./webhook-signature.ts";
 
-test("the example of the Standard Webhooks libraries", () => {
+test("matches the example from the Standard Webhooks libraries", () => {
   const call = {
     id: "msg_p5jXN8AQM9LWM0D4loKWxJek",
     atMs: 1_614_265_330_999,
@@ -15,7 +15,7 @@ test("the example of the Standard Webhooks libraries", () => {
   expect(signedHeaders(call, null)).not.toHaveProperty("webhook-signature");
 });
 
-test("a call that was recorded does not fit another time", () => {
+test("includes the timestamp in the standard signature, but not in Quorate-Signature", () => {
   const of = (atMs: number): Readonly<Record<string, string>> =>
     signedHeaders({ id: "7.0", atMs, body: "{}" }, "a secret of any text");
   expect(of(5_000)["webhook-signature"]).not.toBe(of(6_000)["webhook-signature"]);

@@ -1,7 +1,7 @@
 /**
- * Signatures of webhooks, as Standard Webhooks 1.0 has them: over the id, the time and the body, so
- * that a recorded call cannot be played again. `Quorate-Signature`, over the body alone, stays for
- * those who check it.
+ * Signs webhooks according to Standard Webhooks 1.0. The signature covers the id, the time and the
+ * body, which prevents replays. `Quorate-Signature` covers only the body, and is kept for existing
+ * receivers.
  */
 import { createHmac } from "node:crypto";
 
@@ -13,7 +13,9 @@ export interface SignedCall {
 
 const PREFIX = "whsec_";
 
-/** `secret`: `whsec_` and base64, as other senders give it, or any text. Null: not signed. */
+/**
+ * `secret` is either `whsec_` followed by base64, or any text. If it is null, nothing is signed.
+ */
 export function signedHeaders(
   { id, atMs, body }: SignedCall,
   secret: string | null,

@@ -1,6 +1,6 @@
 /**
- * Webhooks: one POST for each event, or for each alert that it concerns, in the form that the
- * service takes. Any 2xx is delivered.
+ * The webhook sink. Sends one POST per event, or per affected alert, in the service's form. Any 2xx
+ * status counts as delivered.
  */
 import { reasonOf } from "@quorate/core";
 import type { DeliveryOutcome, EventSink } from "@quorate/notifier";
@@ -16,18 +16,18 @@ import { signedHeaders } from "./webhook-signature.ts";
 
 export interface WebhookOptions extends Omit<SinkContext, "programs"> {
   readonly config: WebhookSinkConfig;
-  /** Default: that of this process. It may name a proxy. */
+  /** The environment, which may name a proxy. Default: `process.env`. */
   readonly env?: Readonly<Record<string, string | undefined>>;
   /**
-   * Addresses to which nothing is sent. Default: link-local ones, unless the recipient may be
-   * there.
+   * True for addresses that must not be contacted. Default: link-local ones, unless
+   * `allowLinkLocal`.
    */
   readonly isRefused?: (address: string) => boolean;
 }
 
 const DEFAULT_FORM = "cloudevents";
 
-/** Whether the service keeps a list of alerts, and is to know when each is over. */
+/** True if the service tracks open alerts and needs the events that resolve them. */
 export function wantsEnds({ form = DEFAULT_FORM }: WebhookSinkConfig): boolean {
   return isOfTroubles(form);
 }
@@ -72,7 +72,8 @@ export function createWebhookSink(options: WebhookOptions): EventSink {
           });
         const timed = contents.find(({ needsClock }) => needsClock === true);
         if (timed !== undefined) {
-          // An empty list changes no alert, and its answer has the recipient's time
+          // // Post an empty list, which changes no alert, to read the recipient's time from the
+          // response.
           const { date = "" } = await post({ ...timed, body: "[]" }, `${id}_clock`);
           const recipientMs = Date.parse(date);
           if (recipientMs < event.atMs) {
@@ -80,7 +81,7 @@ export function createWebhookSink(options: WebhookOptions): EventSink {
           }
         }
         for (const [index, content] of contents.entries()) {
-          // Receivers drop a request whose id they have seen
+          // // Each request needs its own id, because receivers drop duplicates.
           const answer = await post(content, index === 0 ? id : `${id}_${index}`);
           if (!isAccepted(answer)) return withoutSecrets(httpOutcome(answer, wallMs()), secrets);
         }
@@ -126,13 +127,13 @@ function withoutSecrets(outcome: DeliveryOutcome, secrets: readonly string[]): D
 }
 
 interface Target {
-  /** What an error could repeat: paths and queries of webhooks hold tokens. */
+  /** Values to redact from errors. Webhook paths and queries often contain tokens. */
   readonly secrets: readonly string[];
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
 }
 
-/** A login in the URL becomes a header, so that no error repeats it. */
+/** Moves credentials from the URL into a header, so that no error message reveals them. */
 function targetOf(text: string): Target {
   if (!URL.canParse(text)) return { url: text, headers: {}, secrets: [text] };
   const url = new URL(text);
@@ -150,7 +151,7 @@ function targetOf(text: string): Target {
   };
 }
 
-/** A `%` that begins no escape stands for itself. */
+/** Percent-decodes `text`, or returns it unchanged if it is not validly encoded. */
 function decoded(text: string): string {
   try {
     return decodeURIComponent(text);
@@ -164,7 +165,7 @@ function reasonFor(error: unknown, timeoutMs: number): string {
     return `no answer within ${timeoutMs} ms`;
   }
   if (error instanceof RefusedAddressError) {
-    return `${error.message}: nothing is sent there unless the webhook has allowLinkLocal: true`;
+    return `${error.message}; set allowLinkLocal: true on the webhook to allow this address`;
   }
   if (error instanceof Error && "code" in error) return `cannot be reached: ${String(error.code)}`;
   return reasonOf(error);

@@ -87,12 +87,12 @@ test.each<{ name: string; first: Partial<Action>; want: string }>([
   {
     name: "a task that no agent has",
     first: { task: "custom", intervalMs: 7_000 },
-    want: "error of custom r (20000 ms): no such task: custom",
+    want: "error of custom r (20000 ms): unknown task: custom",
   },
   {
     name: "a start that recurs",
     first: { task: "start", intervalMs: 7_000 },
-    want: "error of start r (20000 ms): start cannot recur",
+    want: "error of start r (20000 ms): start cannot be a recurring operation",
   },
   {
     name: "a time-out of 0, which is the default instead",
