@@ -4,16 +4,16 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { processEnvironment } from "@quorate/cli";
 import type { AgentPlaces } from "@quorate/machine/agents";
-import { agentPlaces } from "./agent-directories.ts";
+import { agentDirectoriesOf } from "./agent-directories.ts";
 
 test("uses the default directories if the configuration has no paths", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "quorate-places-"));
-  const file = join(folder, "quorate.yaml");
+  const directory = mkdtempSync(join(tmpdir(), "quorate-places-"));
+  const file = join(directory, "quorate.yaml");
   const read = (more: string, env = {}): Promise<AgentPlaces> => {
     const nodes = "nodes: [{ name: n1, address: 127.0.0.1 }]";
     const nats = "nats: { servers: [nats://127.0.0.1:4222] }";
     writeFileSync(file, `cluster: c\nnode: n1\n${nodes}\n${nats}\n${more}`);
-    return agentPlaces({ ...processEnvironment(), env: { ...env, QUORATE_CONFIG: file } });
+    return agentDirectoriesOf({ ...processEnvironment(), env: { ...env, QUORATE_CONFIG: file } });
   };
   try {
     const usual = await read("");
@@ -24,6 +24,6 @@ test("uses the default directories if the configuration has no paths", async () 
     const other = await read("paths: {}\n", { QUORATE_PATHS_OCF_AGENTS: "/opt/agents" });
     expect(other).toEqual(own);
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 });

@@ -9,7 +9,7 @@ import type { CliEnvironment } from "@quorate/cli";
 
 const OCF_ROOT = "/usr/lib/ocf";
 
-const USUAL: AgentPlaces = {
+const DEFAULTS: AgentPlaces = {
   host: { node: hostname(), ocfRoot: OCF_ROOT, stateDirectory: "/run/quorate/agents" },
   resourceAgents: [join(OCF_ROOT, "resource.d")],
   fenceAgents: ["/usr/sbin"],
@@ -19,7 +19,7 @@ const USUAL: AgentPlaces = {
 /** Cache, so that the configuration is read once per command. */
 const read = new WeakMap<CliEnvironment, Promise<AgentPlaces>>();
 
-export function agentPlaces(environment: CliEnvironment): Promise<AgentPlaces> {
+export function agentDirectoriesOf(environment: CliEnvironment): Promise<AgentPlaces> {
   const known = read.get(environment) ?? readPlaces(environment);
   read.set(environment, known);
   return known;
@@ -46,7 +46,7 @@ async function readPlaces({ env, agentDirectories }: CliEnvironment): Promise<Ag
  */
 function usualPlaces(text: string): AgentPlaces {
   const [, node] = /^node: *["']?([\w.-]+)["']? *$/m.exec(text) ?? [];
-  return node === undefined ? USUAL : { ...USUAL, host: { ...USUAL.host, node } };
+  return node === undefined ? DEFAULTS : { ...DEFAULTS, host: { ...DEFAULTS.host, node } };
 }
 
 async function configuredPlaces(file: string, env: CliEnvironment["env"]): Promise<AgentPlaces> {
@@ -63,6 +63,6 @@ async function configuredPlaces(file: string, env: CliEnvironment["env"]): Promi
       environmentFile: paths.agentEnvironment,
     };
   } catch {
-    return USUAL; // commands that need the file report the error
+    return DEFAULTS; // commands that need the file report the error
   }
 }

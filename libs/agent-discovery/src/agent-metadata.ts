@@ -77,8 +77,8 @@ async function factsAbout(
     case "stonith": {
       const own = ownDeviceParameters(type);
       if (own !== null) return { kind: "known", parameters: [...own, ...managerParameters()] };
-      const said = parametersOf((await askFenceAgents(environment, [type])).get(type) ?? null);
-      if (said !== null) return ofDevice(said);
+      const metaData = parametersOf((await askFenceAgents(environment, [type])).get(type) ?? null);
+      if (metaData !== null) return ofDevice(metaData);
       const similar = isAsking ? await similarFenceAgent(environment, type) : null;
       return similar === null ? null : absent(`stonith:${similar}`);
     }

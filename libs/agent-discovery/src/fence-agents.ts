@@ -8,7 +8,7 @@ import { type AgentPlaces, fenceEnvironment, findExecutable } from "@quorate/mac
 import { type AgentMetaData, parseMetaData } from "@quorate/ocf";
 import { runProcess } from "@quorate/runtime/agents";
 import type { CliEnvironment } from "@quorate/cli";
-import { agentPlaces } from "./agent-directories.ts";
+import { agentDirectoriesOf } from "./agent-directories.ts";
 
 const PREFIX = "fence_";
 export const FENCE_AGENT_NAME: RegExp = /^fence_[A-Za-z0-9_-]{1,64}$/;
@@ -17,7 +17,7 @@ const TIMEOUT_MS = 10_000;
 const AGENTS_MAX = 16;
 
 /** Metadata cache for the current command, keyed by agent name. */
-const told = new WeakMap<CliEnvironment, Map<string, Promise<AgentMetaData | null>>>();
+const cache = new WeakMap<CliEnvironment, Map<string, Promise<AgentMetaData | null>>>();
 
 /**
  * Returns metadata by agent name, omitting agents that are not installed or return invalid
@@ -31,9 +31,9 @@ export async function askFenceAgents(
     .filter((name) => FENCE_AGENT_NAME.test(name))
     .slice(0, AGENTS_MAX);
   if (agents.length === 0) return new Map();
-  const known = told.get(environment) ?? new Map<string, Promise<AgentMetaData | null>>();
-  told.set(environment, known);
-  const places = await agentPlaces(environment);
+  const known = cache.get(environment) ?? new Map<string, Promise<AgentMetaData | null>>();
+  cache.set(environment, known);
+  const places = await agentDirectoriesOf(environment);
   const answers = await Promise.all(
     agents.map(async (agent) => {
       const answer = known.get(agent) ?? ask(agent, places);
@@ -41,7 +41,9 @@ export async function askFenceAgents(
       return [agent, await answer] as const;
     }),
   );
-  return new Map(answers.flatMap(([agent, said]) => (said === null ? [] : [[agent, said]])));
+  return new Map(
+    answers.flatMap(([agent, metaData]) => (metaData === null ? [] : [[agent, metaData]])),
+  );
 }
 
 async function ask(agent: string, places: AgentPlaces): Promise<AgentMetaData | null> {
@@ -67,7 +69,7 @@ export async function similarFenceAgent(
   agent: string,
 ): Promise<string | null> {
   if (!FENCE_AGENT_NAME.test(agent)) return null;
-  const { fenceAgents } = await agentPlaces(environment);
+  const { fenceAgents } = await agentDirectoriesOf(environment);
   if ((await findExecutable(agent, fenceAgents)) !== null) return null;
   const files = await Promise.all(fenceAgents.map((one) => readdir(one).catch(() => [])));
   const others = files.flat().filter((name) => FENCE_AGENT_NAME.test(name));

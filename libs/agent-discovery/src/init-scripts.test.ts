@@ -4,20 +4,20 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { similarService } from "./init-scripts.ts";
 
-let folder = "";
+let directory = "";
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "quorate-units-"));
+  directory = mkdtempSync(join(tmpdir(), "quorate-units-"));
   for (const name of [
     "units/bakery.service",
     "units/oven@.service",
     "units/bread.mount",
     "init/mill",
   ]) {
-    mkdirSync(join(folder, name, ".."), { recursive: true });
-    writeFileSync(join(folder, name), "");
+    mkdirSync(join(directory, name, ".."), { recursive: true });
+    writeFileSync(join(directory, name), "");
   }
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 test.each([
   ["systemd", "bakery", null],
@@ -30,6 +30,9 @@ test.each([
   ["service", "mill", null],
   ["service", "bakry", "bakery"],
 ])("for %s:%s suggests %s", async (standard, type, similar) => {
-  const places = { units: [join(folder, "units"), "/nowhere"], scripts: join(folder, "init") };
+  const places = {
+    units: [join(directory, "units"), "/nowhere"],
+    scripts: join(directory, "init"),
+  };
   expect(await similarService(standard, type, places)).toBe(similar);
 });

@@ -4,13 +4,13 @@
 import { readdir } from "node:fs/promises";
 import { similarName } from "@quorate/cib";
 
-export interface InitPlaces {
+export interface InitDirectories {
   readonly units: readonly string[];
   readonly scripts: string;
 }
 
 /** Source: systemd.unit(5), "Unit File Load Path". */
-export const INIT_PLACES: InitPlaces = {
+export const INIT_DIRECTORIES: InitDirectories = {
   units: [
     "/etc/systemd/system",
     "/run/systemd/system",
@@ -35,7 +35,7 @@ export interface FoundService {
 export async function findService(
   standard: string,
   type: string,
-  { units, scripts }: InitPlaces = INIT_PLACES,
+  { units, scripts }: InitDirectories = INIT_DIRECTORIES,
 ): Promise<FoundService> {
   const found = [
     ...(standard === "lsb" ? [] : await unitNames(units)),
@@ -54,7 +54,7 @@ export async function findService(
 export async function similarService(
   standard: string,
   type: string,
-  places: InitPlaces = INIT_PLACES,
+  places: InitDirectories = INIT_DIRECTORIES,
 ): Promise<string | null> {
   return (await findService(standard, type, places)).similar;
 }

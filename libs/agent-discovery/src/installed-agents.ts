@@ -10,9 +10,9 @@ import { OWN_DEVICES } from "@quorate/fencing-gateway";
 import type { AgentMetaData } from "@quorate/ocf";
 import type { CliEnvironment } from "@quorate/cli";
 import { FENCE_AGENT_NAME, askFenceAgents } from "./fence-agents.ts";
-import { INIT_PLACES, filesIn, findService, serviceNames } from "./init-scripts.ts";
+import { INIT_DIRECTORIES, filesIn, findService, serviceNames } from "./init-scripts.ts";
 import { askOcfAgents, namesIn } from "./ocf-agents.ts";
-import { agentPlaces } from "./agent-directories.ts";
+import { agentDirectoriesOf } from "./agent-directories.ts";
 
 export const AGENT_CLASSES = ["ocf", "stonith", "systemd", "lsb"] as const;
 export type AgentClass = (typeof AGENT_CLASSES)[number];
@@ -22,7 +22,7 @@ const PLUGINS = "/usr/lib/stonith/plugins/external";
 /** The classes searched, in order, for an agent name without a class. */
 const SHORT_CLASSES: readonly AgentClass[] = ["ocf", "stonith"];
 /** Classes managed by the init system. Their agents take no parameters. */
-const OF_SYSTEM: readonly string[] = ["systemd", "lsb", "service"];
+const SYSTEM_CLASSES: readonly string[] = ["systemd", "lsb", "service"];
 /** The providers preferred, as in Pacemaker, if several offer the same agent type. */
 const USUAL_PROVIDERS: readonly string[] = ["heartbeat", "pacemaker"];
 
@@ -31,7 +31,7 @@ export async function installedAgents(
   environment: CliEnvironment,
   standard: AgentClass,
 ): Promise<readonly string[]> {
-  const { resourceAgents, fenceAgents } = await agentPlaces(environment);
+  const { resourceAgents, fenceAgents } = await agentDirectoriesOf(environment);
   const types = async (): Promise<readonly string[]> => {
     switch (standard) {
       case "ocf":
@@ -42,9 +42,9 @@ export async function installedAgents(
         return [...OWN_DEVICES, ...agents, ...plugins];
       }
       case "systemd":
-        return serviceNames(INIT_PLACES.units);
+        return serviceNames(INIT_DIRECTORIES.units);
       case "lsb":
-        return (await filesIn(INIT_PLACES.scripts)).toSorted();
+        return (await filesIn(INIT_DIRECTORIES.scripts)).toSorted();
     }
   };
   return (await types()).map((type) => `${standard}:${type}`);
@@ -99,7 +99,7 @@ export async function findAgent(
 ): Promise<FoundAgent> {
   const parts = given.split(":").filter((part) => part !== "");
   const [first = "", second] = parts;
-  const ofSystem = OF_SYSTEM.find((standard) => standard === first.toLowerCase());
+  const ofSystem = SYSTEM_CLASSES.find((standard) => standard === first.toLowerCase());
   if (ofSystem !== undefined && second !== undefined) return foundService(ofSystem, second);
   const named = AGENT_CLASSES.find((standard) => standard === first.toLowerCase());
   const searched = parts.length > 1 && named !== undefined ? [named] : classes;

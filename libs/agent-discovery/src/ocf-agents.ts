@@ -14,7 +14,7 @@ import {
 import { type AgentMetaData, type CandidateName, parseMetaData } from "@quorate/ocf";
 import { type RunResult, runProcess } from "@quorate/runtime/agents";
 import type { CliEnvironment } from "@quorate/cli";
-import { agentPlaces } from "./agent-directories.ts";
+import { agentDirectoriesOf } from "./agent-directories.ts";
 
 /**
  * Timeout for `meta-data`, which normally takes milliseconds but can take seconds on a busy
@@ -32,7 +32,7 @@ export interface OcfAnswer {
 }
 
 /** Metadata cache for the current command, keyed by agent name. */
-const told = new WeakMap<CliEnvironment, Map<string, Promise<OcfAnswer>>>();
+const cache = new WeakMap<CliEnvironment, Map<string, Promise<OcfAnswer>>>();
 
 /** Queries the OCF agents used by `definitions`. Returns the answers by agent name. */
 export async function askOcfAgents(
@@ -43,9 +43,9 @@ export async function askOcfAgents(
   const asked = definitions.filter((one) => isAsking && attribute(one, "class") === "ocf");
   if (asked.length === 0) return new Map();
   const byName = new Map(asked.map((one) => [agentName(one), one]));
-  const known = told.get(environment) ?? new Map<string, Promise<OcfAnswer>>();
-  told.set(environment, known);
-  const places = await agentPlaces(environment);
+  const known = cache.get(environment) ?? new Map<string, Promise<OcfAnswer>>();
+  cache.set(environment, known);
+  const places = await agentDirectoriesOf(environment);
   return new Map(
     await Promise.all(
       [...byName].slice(0, AGENTS_MAX).map(async ([name, definition]) => {
@@ -87,7 +87,7 @@ export async function runOcfAgent(
   definition: XmlElement,
   task: AgentTask,
 ): Promise<RunResult | null> {
-  return runAgent(definition, await agentPlaces(environment), task);
+  return runAgent(definition, await agentDirectoriesOf(environment), task);
 }
 
 async function runAgent(

@@ -15,7 +15,7 @@ import {
 import type { Issue } from "@quorate/core";
 import { type MissingProgram, OCF_EXIT, lastWords, missingProgram } from "@quorate/ocf";
 import type { CliEnvironment } from "@quorate/cli";
-import { agentPlaces } from "./agent-directories.ts";
+import { agentDirectoriesOf } from "./agent-directories.ts";
 import { validate } from "./validate-parameters.ts";
 
 /** The maximum number of distinct agents to query. Normal configurations use far fewer. */
@@ -32,10 +32,12 @@ export async function programWarnings(
 ): Promise<readonly Issue[]> {
   const primitives = resources.filter(({ name }) => name === "primitive");
   const here = await missingHere(environment, root, primitives);
-  const { host } = await agentPlaces(environment);
-  const told = new Set(here.map(({ resource, program }) => keyOf(resource, program, host.node)));
+  const { host } = await agentDirectoriesOf(environment);
+  const reported = new Set(
+    here.map(({ resource, program }) => keyOf(resource, program, host.node)),
+  );
   const elsewhere = foundByCluster(root, primitives).filter(
-    ({ resource, program, node }) => !told.has(keyOf(resource, program, node)),
+    ({ resource, program, node }) => !reported.has(keyOf(resource, program, node)),
   );
   return [
     ...here.map(({ resource, agent, program }) => {

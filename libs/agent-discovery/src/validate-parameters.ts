@@ -26,7 +26,7 @@ export interface Validation {
 }
 
 /** Result cache for the current command, keyed by agent and parameters. */
-const told = new WeakMap<CliEnvironment, Map<string, Promise<RunResult | null>>>();
+const cache = new WeakMap<CliEnvironment, Map<string, Promise<RunResult | null>>>();
 
 /**
  * Runs `validate-all`. Returns null if the agent is not installed or does not support that action.
@@ -45,8 +45,8 @@ export async function validate(
   const all = Object.entries(plainParameters(root, owners));
   const open = all.filter(([name]) => !isSecretName(name));
   const parameters = Object.fromEntries(open);
-  const known = told.get(environment) ?? new Map<string, Promise<RunResult | null>>();
-  told.set(environment, known);
+  const known = cache.get(environment) ?? new Map<string, Promise<RunResult | null>>();
+  cache.set(environment, known);
   const key = JSON.stringify([agent, open]);
   const asked =
     known.get(key) ??

@@ -4,7 +4,7 @@ import type { QuorateClient } from "@quorate/client";
 import { type Command, Option } from "commander";
 import type { Cli, Facts, OutputAs } from "./cli.ts";
 import { EXIT, codeOfExit } from "./failure/exit-code.ts";
-import { type ToldFailure, failureOf } from "./failure/failure-json.ts";
+import { type FailureJson, failureOf } from "./failure/failure-json.ts";
 
 type Change<Args extends readonly unknown[]> = (cli: Cli, ...args: Args) => Promise<number>;
 
@@ -15,7 +15,7 @@ const UNATTENDED = { isTerminal: false, isTyped: false, askLine: async () => nul
  * Sets `change` as the command's action. `change` must use only the `cli` passed to it, so that its
  * output can be captured.
  */
-export function addToldChange<Args extends readonly unknown[]>(
+export function addChangeAction<Args extends readonly unknown[]>(
   cli: Cli,
   command: Command,
   change: Change<Args>,
@@ -23,7 +23,7 @@ export function addToldChange<Args extends readonly unknown[]>(
   withChangeFormat(cli, command).action(
     cli.action((...args: Args) => {
       const { outputAs = "text" } = command.opts<{ readonly outputAs?: OutputAs }>();
-      return tellChange(cli, outputAs, (on) => change(on, ...args));
+      return reportChange(cli, outputAs, (on) => change(on, ...args));
     }),
   );
 }
@@ -44,7 +44,7 @@ export function withChangeFormat(cli: Cli, command: Command): Command {
  * `cli.note`. `cib` is the new CIB version, or null if the configuration did not change. `said`
  * holds the text output. A failure adds `error` and is still printed to standard error.
  */
-export async function tellChange(
+export async function reportChange(
   cli: Cli,
   outputAs: OutputAs,
   change: (cli: Cli) => Promise<number>,
@@ -62,9 +62,9 @@ export async function tellChange(
     printText: print,
     printLine: print,
     note: (more) => void (facts = { ...facts, ...more }),
-    client: async () => watched(await cli.client(), (version) => (cib = version)),
+    client: async () => trackingVersion(await cli.client(), (version) => (cib = version)),
   };
-  const tell = (error?: ToldFailure): void => {
+  const printResult = (error?: FailureJson): void => {
     const said = text.split("\n").filter((line) => line !== "");
     cli.printJson({ cib, said, ...facts, ...(error === undefined ? {} : { error }) });
   };
@@ -72,11 +72,11 @@ export async function tellChange(
   try {
     exit = await change(quiet);
   } catch (error) {
-    tell(failureOf(error));
+    printResult(failureOf(error));
     throw error;
   }
   const isDone = exit === EXIT.ok;
-  tell(isDone ? undefined : { code: codeOfExit(exit), message: `exit code ${exit}` });
+  printResult(isDone ? undefined : { code: codeOfExit(exit), message: `exit code ${exit}` });
   return exit;
 }
 
@@ -84,7 +84,7 @@ export async function tellChange(
  * Runs `work` and, in JSON mode, prints a thrown error as JSON. On success `work` prints its own
  * JSON.
  */
-export async function tellFailure<T>(
+export async function withJsonFailure<T>(
   cli: Cli,
   outputAs: OutputAs,
   work: () => Promise<T>,
@@ -97,7 +97,10 @@ export async function tellFailure<T>(
   }
 }
 
-function watched(client: QuorateClient, onVersion: (version: string) => void): QuorateClient {
+function trackingVersion(
+  client: QuorateClient,
+  onVersion: (version: string) => void,
+): QuorateClient {
   return {
     ...client,
     async cibApply(operation, by) {

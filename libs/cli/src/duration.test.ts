@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { endOfSpan } from "./cib/lifetime.ts";
+import { endOfSpan } from "./cib/move-lifetime.ts";
 import { parseDuration } from "./duration.ts";
 import { parseSeconds } from "./option-values.ts";
 

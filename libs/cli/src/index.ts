@@ -1,9 +1,14 @@
-export { addToldChange, tellChange, tellFailure, withChangeFormat } from "./change-output.ts";
-export { changesBetween } from "./cib/changes.ts";
-export { checkText } from "./cib/check-text.ts";
-export type { Checked } from "./cib/check-text.ts";
-export { documentTimeMs, readCibFile, tellTime } from "./cib/cib-file.ts";
-export { endOfLifetime, endOfSpan } from "./cib/lifetime.ts";
+export {
+  addChangeAction,
+  reportChange,
+  withJsonFailure,
+  withChangeFormat,
+} from "./change-output.ts";
+export { changesBetween } from "./cib/describe-changes.ts";
+export { checkText } from "./cib/validate-cib.ts";
+export type { Checked } from "./cib/validate-cib.ts";
+export { documentTimeMs, readCibFile, printEvaluationTime } from "./cib/cib-file.ts";
+export { endOfLifetime, endOfSpan } from "./cib/move-lifetime.ts";
 export { fetchCib } from "./cib/live-cib.ts";
 export { setNodeAttribute } from "./cib/node-attribute.ts";
 export { fetchDecision, fetchTransition } from "./cib/stored-decision.ts";
@@ -14,7 +19,7 @@ export { connectTo } from "./connection/connect.ts";
 export { readContexts, writeContexts } from "./connection/context-file.ts";
 export type { ContextList } from "./connection/context-file.ts";
 export { findContext, withPort } from "./connection/find-context.ts";
-export { newKeysText } from "./connection/lost-contact.ts";
+export { newKeysText } from "./connection/changed-keys.ts";
 export { parseDuration } from "./duration.ts";
 export { columnsOf, processEnvironment } from "./environment/environment.ts";
 export type { CliEnvironment } from "./environment/environment.ts";
@@ -25,10 +30,10 @@ export {
   writeOutputFile,
 } from "./environment/output-file.ts";
 export { replaceFile } from "./environment/replace-file.ts";
-export type { TypedLines } from "./environment/typed-lines.ts";
+export type { TypedLines } from "./environment/line-reader.ts";
 export { defectLine, keepDetails } from "./failure/defect-report.ts";
 export { CommandFailure, EXIT, exitOfCode } from "./failure/exit-code.ts";
 export { explainError } from "./failure/explain-error.ts";
 export type { Failed } from "./failure/explain-error.ts";
 export { parseNumber, parseSeconds } from "./option-values.ts";
-export { lookUntil } from "./poll-until.ts";
+export { pollUntil } from "./poll-until.ts";

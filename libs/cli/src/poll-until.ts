@@ -4,7 +4,7 @@ import { isQuorateError } from "@quorate/core";
 
 const PAUSE_MS = 300;
 
-export interface Patience {
+export interface PollOptions {
   readonly seconds: number;
   /** Aborts the wait. */
   readonly signal?: AbortSignal;
@@ -14,13 +14,13 @@ export interface Patience {
  * Polls until the callback returns a non-null value, and returns that value. Returns null on
  * timeout or abort. Service errors are retried, because the cluster may be electing a DC.
  */
-export async function lookUntil<T>(
-  look: () => Promise<T | null>,
-  { seconds, signal }: Patience,
+export async function pollUntil<T>(
+  poll: () => Promise<T | null>,
+  { seconds, signal }: PollOptions,
 ): Promise<T | null> {
   const endMs = performance.now() + seconds * 1000;
   while (performance.now() < endMs && signal?.aborted !== true) {
-    const found = await look().catch((error: unknown) => {
+    const found = await poll().catch((error: unknown) => {
       if (isQuorateError(error)) return null;
       throw error;
     });

@@ -5,7 +5,7 @@ import { type Cib, movesInForce } from "@quorate/cib";
 import { type Decision, schedule } from "@quorate/scheduler";
 import { placeOfMove } from "@quorate/status-view";
 import { localMomentText } from "@quorate/terminal";
-import type { PretendedCluster } from "./in-memory-cluster.ts";
+import type { InMemoryCluster } from "./in-memory-cluster.ts";
 import {
   type FencingStep,
   type Step,
@@ -21,7 +21,7 @@ export interface Effect {
   readonly dropped: readonly Step[];
 }
 
-export interface ToldEffect {
+export interface DescribedEffect {
   readonly effect: Effect;
   /** The effect as text. Empty if no resource would be affected. */
   readonly lines: readonly string[];
@@ -31,7 +31,11 @@ export interface ToldEffect {
  * Describes the effect of a change. `tried` is an in-memory cluster that started from `before` and
  * applied the change.
  */
-export function tellEffect(before: Cib, tried: PretendedCluster, nowMs: number): ToldEffect {
+export function describeEffect(
+  before: Cib,
+  tried: InMemoryCluster,
+  nowMs: number,
+): DescribedEffect {
   const { decisions, cib } = tried.finish();
   const effect = effectOf(schedule(before, nowMs, "acted"), decisions);
   return { effect, lines: [...linesOf(effect), ...keptLines(before, cib, nowMs)] };
@@ -41,12 +45,12 @@ export function tellEffect(before: Cib, tried: PretendedCluster, nowMs: number):
  * Compares the decisions made after the change with the decision that the cluster would make
  * without it.
  */
-function effectOf(anyhow: Decision, decisions: readonly Decision[]): Effect {
+function effectOf(baseline: Decision, decisions: readonly Decision[]): Effect {
   const keyOf = ({ cause: _cause, ...step }: Step): string => JSON.stringify(step);
-  const planned = stepsOf(anyhow);
+  const planned = stepsOf(baseline);
   const steps = decisions.flatMap(stepsOf);
   const [old, now] = [new Set(planned.map(keyOf)), new Set(steps.map(keyOf))];
-  const fenced = new Set(anyhow.fencing.map(({ node }) => node));
+  const fenced = new Set(baseline.fencing.map(({ node }) => node));
   return {
     fencing: decisions
       .flatMap(({ fencing }) => fencing)

@@ -5,12 +5,12 @@ import {
   EXIT,
   type OutputAs,
   fetchCib,
-  tellChange,
-  tellFailure,
+  reportChange,
+  withJsonFailure,
   withChangeFormat,
 } from "@quorate/cli";
-import { tellEffect } from "./change-effect.ts";
-import { pretendedCluster } from "./in-memory-cluster.ts";
+import { describeEffect } from "./change-effect.ts";
+import { inMemoryCluster } from "./in-memory-cluster.ts";
 
 interface DryRunOptions {
   readonly dryRun?: boolean;
@@ -32,8 +32,8 @@ export function addChange<Args extends readonly unknown[]>(
       cli.action((...args: Args) => {
         const { dryRun = false, outputAs = "text" } = command.opts<DryRunOptions>();
         const work = (on: Cli): Promise<number> => change(on, ...args);
-        if (!dryRun) return tellChange(cli, outputAs, work);
-        return tellFailure(cli, outputAs, () => tryChange(cli, outputAs, work));
+        if (!dryRun) return reportChange(cli, outputAs, work);
+        return withJsonFailure(cli, outputAs, () => tryChange(cli, outputAs, work));
       }),
     );
 }
@@ -46,12 +46,12 @@ async function tryChange(
   const real = await cli.client();
   const before = await fetchCib(real);
   const nowMs = cli.environment.wallMs();
-  const tried = pretendedCluster(real, before, nowMs);
+  const tried = inMemoryCluster(real, before, nowMs);
   const say = (): void => {};
   const silent = { print: say, printText: say, printLine: say, printJson: say };
   const exit = await change({ ...cli, ...silent, client: async () => tried.client });
   if (exit !== EXIT.ok) return exit;
-  const { effect, lines: changes } = tellEffect(before, tried, nowMs);
+  const { effect, lines: changes } = describeEffect(before, tried, nowMs);
   if (outputAs === "json") cli.printJson({ changes, ...effect });
   else if (changes.length === 0)
     cli.printText("nothing would change: all resources stay where they are");

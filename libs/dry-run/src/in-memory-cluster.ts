@@ -26,7 +26,7 @@ import {
 } from "@quorate/scheduler";
 import { CommandFailure, EXIT } from "@quorate/cli";
 
-export interface PretendedCluster {
+export interface InMemoryCluster {
   readonly client: QuorateClient;
   /**
    * Simulates the last pending transition, then returns all scheduler decisions and the final CIB.
@@ -37,16 +37,16 @@ export interface PretendedCluster {
 /**
  * The fields common to all commands. The request id prevents a command from being applied twice.
  */
-interface About {
+interface CommandHeader {
   readonly atMs: number;
   readonly requestId: string;
 }
 
-export function pretendedCluster(real: QuorateClient, start: Cib, nowMs: number): PretendedCluster {
+export function inMemoryCluster(real: QuorateClient, start: Cib, nowMs: number): InMemoryCluster {
   const replica = replicaOf(start, nowMs);
   const decisions: Decision[] = [];
   let index = 0;
-  const apply = (commandOf: (about: About) => Command): void => {
+  const apply = (commandOf: (about: CommandHeader) => Command): void => {
     index += 1;
     const command = commandOf({ atMs: nowMs, requestId: `dry-run/${index}` });
     const { error } = applyCommand(replica, index, command);
@@ -84,7 +84,7 @@ export function pretendedCluster(real: QuorateClient, start: Cib, nowMs: number)
     async cleanup({ resource, node = null, by }) {
       const known = readState(replica.cib, nowMs).resources;
       apply((about) => ({ kind: "cleanup", ...about, resource, node, by }));
-      replica.cib = lookedAtAnew(replica.cib, known, nowMs);
+      replica.cib = afterReprobe(replica.cib, known, nowMs);
     },
     async fenceNode({ node, action, by }) {
       if (action !== "off" && action !== "reboot") {
@@ -131,13 +131,13 @@ function refuseUnsupported(cib: Cib, operation: Parameters<typeof applyOperation
     [...liveErrors(root), ...pauseToleranceErrors(root)].map(
       ({ path, message }) => `${path}: ${message}`,
     );
-  const standing = new Set(linesOf(cib));
-  const problems = linesOf(changed.value).filter((line) => !standing.has(line));
+  const existing = new Set(linesOf(cib));
+  const problems = linesOf(changed.value).filter((line) => !existing.has(line));
   if (problems.length > 0) throw new QuorateError("QUORATE_CIB_INVALID", problems.join("\n"));
 }
 
 /** Simulates the probes that follow a cleanup: each node finds the resources that it ran before. */
-function lookedAtAnew(cib: Cib, known: readonly ResourceState[], nowMs: number): Cib {
+function afterReprobe(cib: Cib, known: readonly ResourceState[], nowMs: number): Cib {
   const now = new Map(readState(cib, nowMs).resources.map((one) => [one.id, one.runningOn]));
   const forgotten = known.flatMap(({ id, role, runningOn }) =>
     runningOn

@@ -1,4 +1,4 @@
-export { tellEffect } from "./change-effect.ts";
-export type { ToldEffect } from "./change-effect.ts";
+export { describeEffect } from "./change-effect.ts";
+export type { DescribedEffect } from "./change-effect.ts";
 export { addChange } from "./dry-run-option.ts";
-export { pretendedCluster } from "./in-memory-cluster.ts";
+export { inMemoryCluster } from "./in-memory-cluster.ts";

@@ -1,5 +1,5 @@
 /**
- * What this machine finds when it looks at itself, for `judgePreflight` of @quorate/preflight.
+ * What this machine finds when it looks at itself, for `evaluatePreflight` of @quorate/preflight.
  * Nothing is changed. It works without a running cluster, and ends within `GATHER_MS` and some
  * seconds.
  */

@@ -1,4 +1,4 @@
-export { readFacts } from "./facts.ts";
+export { readFacts } from "./node-facts.ts";
 export type {
   AddressFacts,
   AgentFacts,
@@ -15,12 +15,12 @@ export type {
   ProblemFacts,
   ProgramFacts,
   SpaceFacts,
-} from "./facts.ts";
-export { judgePreflight } from "./judge.ts";
-export { pauseAdvice, recommendedPauseTolerance } from "./judge-pauses.ts";
+} from "./node-facts.ts";
+export { evaluatePreflight } from "./evaluate-preflight.ts";
+export { pauseAdvice, recommendedPauseTolerance } from "./check-pause-tolerance.ts";
 export { DMI_FIELDS, classifyPlatform, platformText } from "./platform.ts";
 export type { DmiData, Platform } from "./platform.ts";
-export { preflightNeeds } from "./needs.ts";
+export { preflightNeeds } from "./resource-needs.ts";
 export type {
   AddressNeed,
   AgentNeed,
@@ -28,8 +28,14 @@ export type {
   NodeNeed,
   PreflightNeeds,
   ResourceNeed,
-} from "./needs.ts";
+} from "./resource-needs.ts";
 export { isInNetwork, isSameAddress } from "./network.ts";
 export type { Network } from "./network.ts";
-export type { ClockReading, FencingWord, LinkNeed, NodeReport, PreflightInput } from "./report.ts";
-export type { PreflightCheck, PreflightLevel, PreflightRow } from "./row.ts";
+export type {
+  ClockReading,
+  FenceCheckResult,
+  LinkNeed,
+  NodeReport,
+  PreflightInput,
+} from "./preflight-input.ts";
+export type { PreflightCheck, PreflightLevel, PreflightRow } from "./report-row.ts";

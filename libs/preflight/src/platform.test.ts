@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { recommendedPauseTolerance } from "./judge-pauses.ts";
+import { recommendedPauseTolerance } from "./check-pause-tolerance.ts";
 import { type PlatformEvidence, classifyPlatform } from "./platform.ts";
 
 const DELL = { sys_vendor: "Dell Inc.", product_name: "PowerEdge R650" };

@@ -2,7 +2,7 @@ export { fetchView } from "./fetch-status.ts";
 export { placeOfMove } from "./move-line.ts";
 export { printStatus } from "./print-status.ts";
 export type { StatusOptions } from "./print-status.ts";
-export { renderProofs, withProofs } from "./render-device-checks.ts";
+export { renderDeviceChecks, withDeviceChecks } from "./render-device-checks.ts";
 export { renderFailCounts, renderFailedOperations, renderFenceRecords } from "./render-history.ts";
 export { renderMoves } from "./render-moves.ts";
 export { renderNodes } from "./render-nodes.ts";

@@ -2,7 +2,7 @@
 import { type Cli, type OutputAs, columnsOf } from "@quorate/cli";
 import { LOCAL_TIMES, foldText } from "@quorate/terminal";
 import { hasColours, paintStatus } from "./status-colours.ts";
-import { withProofs } from "./render-device-checks.ts";
+import { withDeviceChecks } from "./render-device-checks.ts";
 import { renderStatus } from "./render-status.ts";
 import { fetchView } from "./fetch-status.ts";
 
@@ -18,7 +18,7 @@ export async function printStatus(cli: Cli, { inactive, outputAs }: StatusOption
   if (outputAs === "json") {
     // The version of the node that answered, not of this CLI. Nodes before 0.3.0 report none.
     const version = status.nodes.find(({ name }) => name === status.node)?.version ?? null;
-    cli.printJson({ ...withProofs(status), version, moves });
+    cli.printJson({ ...withDeviceChecks(status), version, moves });
     return;
   }
   const fold = hasColours(environment.env, environment.isTerminal) ? paintStatus : foldText;

@@ -1,6 +1,6 @@
 import type { ClusterStatus, NodeStatus } from "@quorate/wire";
 import { expect, test } from "vitest";
-import { renderProofs, withProofs } from "./render-device-checks.ts";
+import { renderDeviceChecks, withDeviceChecks } from "./render-device-checks.ts";
 
 const NOW = 1_766_205_000_000;
 
@@ -22,15 +22,15 @@ const status = {
 } as Partial<ClusterStatus> as ClusterStatus;
 
 test("lists each online node with the age of its last device check", () => {
-  expect(renderProofs(status)).toEqual([
+  expect(renderDeviceChecks(status)).toEqual([
     "  * Fence check passed: [ n1 (12m ago) n3 (3h ago) ]",
     "  * Fence check failed: [ n2 (FAILS) ]",
   ]);
-  expect(renderProofs({ ...status, nodes: [node("n4", null)] })).toEqual([]);
+  expect(renderDeviceChecks({ ...status, nodes: [node("n4", null)] })).toEqual([]);
 });
 
 test("adds the device checks to the JSON status", () => {
-  const proofs = withProofs(status).nodes.map(({ fencingProof }) => fencingProof);
+  const proofs = withDeviceChecks(status).nodes.map(({ fencingProof }) => fencingProof);
   expect(proofs.slice(1, 4)).toEqual([
     {
       provenAtMs: NOW - 9_000_000,
@@ -44,5 +44,5 @@ test("adds the device checks to the JSON status", () => {
 
 test("hides device checks while fencing is disabled", () => {
   const options = { ...status.options, stonithEnabled: false };
-  expect(renderProofs({ ...status, options })).toEqual([]);
+  expect(renderDeviceChecks({ ...status, options })).toEqual([]);
 });

@@ -3,14 +3,14 @@ import { type FenceProof, PROOF_ATTRIBUTE, readProof } from "@quorate/fencing-ga
 import type { ClusterStatus, NodeStatus } from "@quorate/wire";
 import { bulletList } from "@quorate/terminal";
 
-export type StatusWithProofs = Omit<ClusterStatus, "nodes"> & {
+export type StatusWithDeviceChecks = Omit<ClusterStatus, "nodes"> & {
   /** `fencingProof` is the node's device check result, or null if there is none. */
   readonly nodes: readonly (NodeStatus & { readonly fencingProof: FenceProof | null })[];
 };
 
 /** Adds each node's device check result, parsed from its node attribute, to the status. */
-export function withProofs(status: ClusterStatus): StatusWithProofs {
-  const nodes = status.nodes.map((node) => ({ ...node, fencingProof: proofOf(node) }));
+export function withDeviceChecks(status: ClusterStatus): StatusWithDeviceChecks {
+  const nodes = status.nodes.map((node) => ({ ...node, fencingProof: deviceCheckOf(node) }));
   return { ...status, nodes };
 }
 
@@ -18,11 +18,11 @@ export function withProofs(status: ClusterStatus): StatusWithProofs {
  * Returns the lines `Fence check passed: [ node1 (12m ago) ]` and `Fence check failed: [ node2
  * (FAILS) ]`.
  */
-export function renderProofs({ nodes, atMs, options }: ClusterStatus): string[] {
+export function renderDeviceChecks({ nodes, atMs, options }: ClusterStatus): string[] {
   if (!options.stonithEnabled) return [];
   const [proven, failed]: [string[], string[]] = [[], []];
   for (const node of nodes) {
-    const proof = node.online ? proofOf(node) : null;
+    const proof = node.online ? deviceCheckOf(node) : null;
     if (proof === null) continue;
     const { provenAtMs, failedSinceMs } = proof;
     if (failedSinceMs !== null || provenAtMs === null) failed.push(`${node.name} (FAILS)`);
@@ -33,7 +33,7 @@ export function renderProofs({ nodes, atMs, options }: ClusterStatus): string[] 
   return [...line("Fence check passed", proven), ...line("Fence check failed", failed)];
 }
 
-function proofOf({ attributes }: NodeStatus): FenceProof | null {
+function deviceCheckOf({ attributes }: NodeStatus): FenceProof | null {
   return readProof(attributes[PROOF_ATTRIBUTE]);
 }
 

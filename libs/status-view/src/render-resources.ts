@@ -103,13 +103,13 @@ function stateText(resource: ResourceView, options: ResourceOptions): string {
   const words: string[] = [];
   if (resource.orphan) words.push("ORPHANED");
   if (resource.failed) words.push("FAILED");
-  const looks = resource.pendingTask === MONITORING;
-  if (resource.pendingTask !== null && !looks) words.push(resource.pendingTask);
+  const isMonitoring = resource.pendingTask === MONITORING;
+  if (resource.pendingTask !== null && !isMonitoring) words.push(resource.pendingTask);
   else if (!resource.failed || resource.role === "Promoted" || resource.role === "Unpromoted")
     words.push(resource.role);
   const notes = [
     ...(onUnclean(resource, options) ? ["UNCLEAN"] : []),
-    ...(looks ? [MONITORING] : []),
+    ...(isMonitoring ? [MONITORING] : []),
     ...(resource.disabled ? ["disabled"] : []),
     ...holds(resource),
   ];

@@ -12,7 +12,7 @@ import {
 } from "@quorate/terminal";
 import { renderFailCounts, renderFailedOperations, renderFenceRecords } from "./render-history.ts";
 import { renderNodes } from "./render-nodes.ts";
-import { renderProofs } from "./render-device-checks.ts";
+import { renderDeviceChecks } from "./render-device-checks.ts";
 import { countResources, renderResources } from "./render-resources.ts";
 import { renderMoves } from "./render-moves.ts";
 import { renderVersions } from "./render-versions.ts";
@@ -43,7 +43,7 @@ export function renderStatus(
     ...warningLines(status),
     ...section(0, "Node List", [
       ...renderNodes(status.nodes, { depth: 1, pendingNodes: status.pendingNodes }),
-      ...renderProofs(status),
+      ...renderDeviceChecks(status),
     ]),
     ...section(
       0,

@@ -76,11 +76,13 @@ function paintLine(line: string, parts: readonly string[]): string {
   return parts.join("\n").replaceAll("(FAILS)", painted("red", "(FAILS)"));
 }
 
-const WELL = /^(?:Online|Started|Promoted|Unpromoted)\b/;
-const WRONG = /^(?:OFFLINE|UNCLEAN|ORPHANED|FAILED)\b|[(, ](?:UNCLEAN|blocked)[,)]/;
+const HEALTHY = /^(?:Online|Started|Promoted|Unpromoted)\b/;
+const UNHEALTHY = /^(?:OFFLINE|UNCLEAN|ORPHANED|FAILED)\b|[(, ](?:UNCLEAN|blocked)[,)]/;
 
 function stateColour(text: string): Colour {
-  if (WRONG.test(text)) return "red";
+  if (UNHEALTHY.test(text)) return "red";
   if (/^Stopped$/.test(text)) return "red";
-  return WELL.test(text) && !/\((?:.*, )?(?:disabled|unmanaged)\b/.test(text) ? "green" : "yellow";
+  return HEALTHY.test(text) && !/\((?:.*, )?(?:disabled|unmanaged)\b/.test(text)
+    ? "green"
+    : "yellow";
 }

@@ -11,7 +11,7 @@ import { LOCAL_TIMES, alarmLine, foldText, localTimeText } from "@quorate/termin
 import { hasColours, paintStatus } from "./status-colours.ts";
 import { renderStatus } from "./render-status.ts";
 
-interface WatchPlace {
+interface WatchTarget {
   readonly client: QuorateClient;
   readonly environment: CliEnvironment;
   /** Shown in the message about a lost connection. */
@@ -19,18 +19,18 @@ interface WatchPlace {
   readonly intervalMs: number;
 }
 
-export interface WatchOptions extends WatchPlace {
+export interface WatchOptions extends WatchTarget {
   readonly inactive: boolean;
 }
 
 /** The result of one poll: the rendered text and its timestamp. */
-export interface Seen {
+export interface Snapshot {
   readonly text: string;
   readonly atMs: number;
 }
 
-export interface ScreenOptions extends WatchPlace {
-  readonly look: () => Promise<Seen>;
+export interface ScreenOptions extends WatchTarget {
+  readonly poll: () => Promise<Snapshot>;
   /** The command that prints the full text once, suggested when the screen is too small. */
   readonly printer: string;
   /** Wraps the text to the given width. Default: `foldText`, without colours. */
@@ -44,14 +44,14 @@ const RETRY_MS = 1_000;
 
 /** Shows the live status. Resolves after an interrupt, once the terminal is restored. */
 export async function watchStatus({ inactive, ...place }: WatchOptions): Promise<void> {
-  const look = async (): Promise<Seen> => {
+  const poll = async (): Promise<Snapshot> => {
     const { status, moves } = await fetchView(place.client);
     const text = renderStatus(status, { inactive, moves, ...LOCAL_TIMES });
     return { text, atMs: status.atMs };
   };
   const { env, isTerminal } = place.environment;
   const colours = hasColours(env, isTerminal) ? { fold: paintStatus } : {};
-  await watchScreen({ ...place, ...colours, look, printer: "quorate status -1" });
+  await watchScreen({ ...place, ...colours, poll, printer: "quorate status -1" });
 }
 
 /** Like `watchStatus`, but for any text derived from the cluster. */
@@ -65,11 +65,15 @@ export async function watchScreen(options: ScreenOptions): Promise<void> {
 }
 
 async function drawUntilInterrupt(options: ScreenOptions, screen: Screen): Promise<void> {
-  const bell = createBell();
-  const stream = options.client.followEvents({ live: true, onEvent: bell.ring, onError: () => {} });
-  const forget = options.environment.onInterrupt(bell.stop);
+  const waker = createWakeTimer();
+  const stream = options.client.followEvents({
+    live: true,
+    onEvent: waker.ring,
+    onError: () => {},
+  });
+  const forget = options.environment.onInterrupt(waker.stop);
   try {
-    await drawAgain(options, screen, bell);
+    await drawAgain(options, screen, waker);
   } finally {
     forget();
     stream.close();
@@ -77,15 +81,15 @@ async function drawUntilInterrupt(options: ScreenOptions, screen: Screen): Promi
 }
 
 async function drawAgain(
-  { environment, address, intervalMs, look }: ScreenOptions,
+  { environment, address, intervalMs, poll }: ScreenOptions,
   screen: Screen,
-  bell: Bell,
+  waker: WakeTimer,
 ): Promise<void> {
-  let last: Seen | null = null;
+  let last: Snapshot | null = null;
   let wasLost = false;
-  while (!bell.isStopped()) {
-    bell.reset();
-    const read = await Promise.race([tryToLook(look), bell.stopped]);
+  while (!waker.isStopped()) {
+    waker.reset();
+    const read = await Promise.race([tryPoll(poll), waker.stopped]);
     if (read === null) break;
     last = read.seen ?? last;
     const isLost = read.error !== null;
@@ -105,14 +109,14 @@ async function drawAgain(
         }),
       );
     wasLost = isLost;
-    if (isLost) await bell.wait(Math.min(intervalMs, RETRY_MS), { wakes: false });
-    else if (await bell.wait(intervalMs, { wakes: true }))
-      await bell.wait(SETTLE_MS, { wakes: false });
+    if (isLost) await waker.wait(Math.min(intervalMs, RETRY_MS), { wakes: false });
+    else if (await waker.wait(intervalMs, { wakes: true }))
+      await waker.wait(SETTLE_MS, { wakes: false });
   }
 }
 
 /** A timer that an event can optionally cut short, and that an interrupt always ends. */
-interface Bell {
+interface WakeTimer {
   ring(this: void): void;
   stop(this: void): void;
   reset(): void;
@@ -123,7 +127,7 @@ interface Bell {
   wait(ms: number, options: { readonly wakes: boolean }): Promise<boolean>;
 }
 
-function createBell(): Bell {
+function createWakeTimer(): WakeTimer {
   let rung = false;
   let over = false;
   let wake = (): void => {};
@@ -172,7 +176,7 @@ async function isFinal(
     isNew,
     address,
     environment,
-  }: Pick<WatchPlace, "address" | "environment"> & { readonly isNew: boolean },
+  }: Pick<WatchTarget, "address" | "environment"> & { readonly isNew: boolean },
 ): Promise<boolean> {
   if (code === "QUORATE_FORBIDDEN") return true;
   return (
@@ -185,11 +189,11 @@ async function isFinal(
 /**
  * Polls once. Returns service errors instead of throwing them, because the cluster may come back.
  */
-async function tryToLook(
-  look: ScreenOptions["look"],
-): Promise<{ seen: Seen | null; error: QuorateError | null }> {
+async function tryPoll(
+  poll: ScreenOptions["poll"],
+): Promise<{ seen: Snapshot | null; error: QuorateError | null }> {
   try {
-    return { seen: await look(), error: null };
+    return { seen: await poll(), error: null };
   } catch (error) {
     if (isQuorateError(error)) return { seen: null, error };
     throw error;
@@ -197,7 +201,7 @@ async function tryToLook(
 }
 
 interface ScreenContent {
-  readonly last: Seen | null;
+  readonly last: Snapshot | null;
   readonly error: QuorateError | null;
   readonly address: string;
 }

@@ -17,16 +17,16 @@ import { TOOLS } from "./tools.ts";
 const PROJECT = join(import.meta.dirname, "../../..");
 const SCRIPT = join(PROJECT, "deploy/crm-tools/install.sh");
 
-let folder: string;
+let directory: string;
 let links: string;
 let peers: string;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "quorate-links-"));
-  [links, peers] = [join(folder, "links"), join(folder, "peers")];
+  directory = mkdtempSync(join(tmpdir(), "quorate-links-"));
+  [links, peers] = [join(directory, "links"), join(directory, "peers")];
   for (const path of [links, peers]) mkdirSync(path);
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 interface Run {
   readonly code: number;
@@ -74,7 +74,7 @@ test("tools of an installed Pacemaker are neither overwritten nor hidden", async
 });
 
 test("reports a missing directory", async () => {
-  const { code, errors } = await install(join(folder, "none"));
+  const { code, errors } = await install(join(directory, "none"));
   expect(code).toBe(66);
   expect(errors).toContain("there is no such directory");
 });

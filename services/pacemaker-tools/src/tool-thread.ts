@@ -3,7 +3,7 @@ import { parentPort } from "node:worker_threads";
 import { type QuorateClient, connectClient } from "@quorate/client";
 import { processEnvironment } from "@quorate/cli";
 import { programVersion } from "@quorate/runtime/version";
-import { knowingCib } from "./calls/known-cib.ts";
+import { withCibCache } from "./calls/cib-cache.ts";
 import { answerToolCall } from "./calls/tool-calls.ts";
 
 export interface ToolRequest {
@@ -27,7 +27,7 @@ const clients = new Map<string, QuorateClient>();
 
 async function connect(address: string): Promise<QuorateClient> {
   const known =
-    clients.get(address) ?? knowingCib(connectClient({ address }), () => performance.now());
+    clients.get(address) ?? withCibCache(connectClient({ address }), () => performance.now());
   clients.set(address, known);
   return { ...known, close: () => {} };
 }
@@ -44,8 +44,8 @@ function forgetClients(): void {
 async function answer({ id, line }: ToolRequest): Promise<ToolReply> {
   try {
     const environment = { connect, user: own.user, wallMs: () => own.wallMs() };
-    const said = await answerToolCall(line, { environment, version });
-    return { id, answer: said, why: "" };
+    const reply = await answerToolCall(line, { environment, version });
+    return { id, answer: reply, why: "" };
   } catch (error) {
     return { id, answer: null, why: error instanceof Error ? error.message : String(error) };
   }

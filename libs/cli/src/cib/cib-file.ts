@@ -50,7 +50,7 @@ export function documentTimeMs({ root }: Cib): number | null {
  * Prints the time at which rules and failure timeouts are evaluated, since the result depends on
  * it.
  */
-export function tellTime(cli: Cli, atMs: number): void {
+export function printEvaluationTime(cli: Cli, atMs: number): void {
   cli.environment.writeError(
     `quorate: evaluated as of ${new Date(atMs).toISOString().slice(0, 19).replace("T", " ")} UTC, the time recorded in the file\n`,
   );

@@ -10,7 +10,7 @@ import { NODE_NAME } from "@quorate/core";
 import { CommandFailure, EXIT } from "../failure/exit-code.ts";
 import { type ClusterContext, readContexts } from "./context-file.ts";
 import type { EnvironmentVariables } from "../environment/variables.ts";
-import { findContext, hostAndPort, isHostAlone, withPort } from "./find-context.ts";
+import { findContext, hostAndPort, isBareHost, withPort } from "./find-context.ts";
 import { addressOfNode } from "./node-address.ts";
 
 export async function connectTo(
@@ -23,7 +23,7 @@ export async function connectTo(
   const context = findContext(known, address);
   if (context !== null)
     return connectClient({ address: await targetOf(context, address), tls: tlsOf(context) });
-  if (!isHostAlone(address)) return connectClient({ address });
+  if (!isBareHost(address)) return connectClient({ address });
   const present = known.present === null ? null : findContext(known, known.present);
   if (present !== null && isIP(address) === 0 && NODE_NAME.test(address)) {
     const connect = async (target: string | null): Promise<QuorateClient> =>
@@ -54,7 +54,7 @@ const LOOKUP_MS = 2_000;
 async function targetOf({ addresses }: ClusterContext, address: string): Promise<string> {
   const named = withPort(address).toLowerCase();
   if (addresses.some((one) => one.toLowerCase() === named)) return named;
-  const numbers = (await Promise.all(addresses.map(numberOf))).filter((one) => one !== null);
+  const numbers = (await Promise.all(addresses.map(resolveAddress))).filter((one) => one !== null);
   const [first] = numbers;
   if (first === undefined) return addresses[0] ?? "";
   // A gRPC address list must use a single address family.
@@ -62,7 +62,7 @@ async function targetOf({ addresses }: ClusterContext, address: string): Promise
   return `ipv${first.family}:${[...new Set(alike)].join(",")}`;
 }
 
-interface NumberedAddress {
+interface ResolvedAddress {
   readonly family: number;
   /** The IP address and port. */
   readonly text: string;
@@ -71,7 +71,7 @@ interface NumberedAddress {
 /**
  * Resolves `host:port` to an IP address. Returns null if the host name does not resolve in time.
  */
-async function numberOf(address: string): Promise<NumberedAddress | null> {
+async function resolveAddress(address: string): Promise<ResolvedAddress | null> {
   const { host, port } = hostAndPort(address);
   const found =
     isIP(host) === 0

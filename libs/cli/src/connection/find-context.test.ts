@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { ClusterContext } from "./context-file.ts";
-import { findContext, isHostAlone, withPort } from "./find-context.ts";
+import { findContext, isBareHost, withPort } from "./find-context.ts";
 
 const shop: ClusterContext = {
   cluster: "shop",
@@ -13,20 +13,20 @@ const shop: ClusterContext = {
 const list = { present: null, contexts: { shop } };
 
 test.each([
-  { place: "shop", found: true, alone: true },
-  { place: "10.0.0.1", found: true, alone: true },
-  { place: "10.0.0.1:7421", found: true, alone: false },
-  { place: "10.0.0.1:9000", found: false, alone: false },
-  { place: "fe80::1", found: true, alone: true },
-  { place: "[fe80::1]", found: true, alone: true },
-  { place: "[fe80::1]:7421", found: true, alone: false },
-  { place: "node3:9000", found: true, alone: false },
-  { place: "10.0.0.2", found: false, alone: true },
-  { place: "ipv4:10.0.0.2:1,10.0.0.3:1", found: false, alone: false },
-  { place: "dns:///node2:7421", found: false, alone: false },
-  { place: "toString", found: false, alone: true },
-])("$place: found $found, bare host $alone", ({ place, found, alone }) => {
-  expect([findContext(list, place) !== null, isHostAlone(place)]).toEqual([found, alone]);
+  { place: "shop", found: true, bare: true },
+  { place: "10.0.0.1", found: true, bare: true },
+  { place: "10.0.0.1:7421", found: true, bare: false },
+  { place: "10.0.0.1:9000", found: false, bare: false },
+  { place: "fe80::1", found: true, bare: true },
+  { place: "[fe80::1]", found: true, bare: true },
+  { place: "[fe80::1]:7421", found: true, bare: false },
+  { place: "node3:9000", found: true, bare: false },
+  { place: "10.0.0.2", found: false, bare: true },
+  { place: "ipv4:10.0.0.2:1,10.0.0.3:1", found: false, bare: false },
+  { place: "dns:///node2:7421", found: false, bare: false },
+  { place: "toString", found: false, bare: true },
+])("$place: found $found, bare host $bare", ({ place, found, bare }) => {
+  expect([findContext(list, place) !== null, isBareHost(place)]).toEqual([found, bare]);
 });
 
 test("adds the default control port to an address without a port", () => {

@@ -32,6 +32,6 @@ export function hostAndPort(address: string): { readonly host: string; readonly 
 const SCHEME = /^(?:dns|ipv4|ipv6|unix|unix-abstract):/;
 
 /** True for a host without a scheme or port. Such an address only works after a login. */
-export function isHostAlone(place: string): boolean {
+export function isBareHost(place: string): boolean {
   return !place.includes("/") && !SCHEME.test(place) && withPort(place) !== place;
 }

@@ -11,7 +11,7 @@ import { keepDetails } from "../failure/defect-report.ts";
 import { askLine } from "./ask-line.ts";
 import { readAsciiFile } from "./read-ascii-file.ts";
 import { BYTES_MAX, chunkLength, readText } from "./read-text.ts";
-import { type TypedLines, openTypedLines } from "./typed-lines.ts";
+import { type TypedLines, openTypedLines } from "./line-reader.ts";
 import { type ReplaceOptions, replaceFile } from "./replace-file.ts";
 import type { EnvironmentVariables } from "./variables.ts";
 

@@ -41,12 +41,16 @@ export async function replacePublicFile(
   await write(file, content, { environment: { ...environment, replaceFile }, how: "replaceFile" });
 }
 
-interface Way {
+interface WriteMethod {
   readonly environment: CliEnvironment;
   readonly how: "writeFile" | "replaceFile";
 }
 
-async function write(file: string, content: string, { environment, how }: Way): Promise<void> {
+async function write(
+  file: string,
+  content: string,
+  { environment, how }: WriteMethod,
+): Promise<void> {
   if (file === "-") return environment.write(content);
   const path = resolve(environment.env["INIT_CWD"] ?? environment.cwd, file);
   try {

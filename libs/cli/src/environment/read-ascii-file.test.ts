@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { readAsciiFile } from "./read-ascii-file.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "quorate-read-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), "quorate-read-"));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const LONG = `<cib>${"<a/>\n".repeat(300_000)}</cib>`;
 
@@ -21,13 +21,13 @@ test.each([
     want: null,
   },
 ])("$name", ({ bytes, want }) => {
-  const file = join(folder, "file");
+  const file = join(directory, "file");
   writeFileSync(file, bytes);
   expect(readAsciiFile(file, 2_000_000) === want).toBe(true);
 });
 
 test("returns null for a directory or a missing file", () => {
-  expect([readAsciiFile(folder, 99), readAsciiFile(join(folder, "none"), 99)]).toEqual([
+  expect([readAsciiFile(directory, 99), readAsciiFile(join(directory, "none"), 99)]).toEqual([
     null,
     null,
   ]);

@@ -69,7 +69,7 @@ export function adviceFor(code: QuorateErrorCode, attempt: Attempt): string {
     case "QUORATE_TIMEOUT":
       return READING.has(attempt.command)
         ? `The policy-engine at ${attempt.address} is reachable, but slow or stuck. Try again, or query another node with --connect ADDRESS. Check that policy-engine's log for the cause.`
-        : `The outcome is unknown: check ${proofOf(attempt.command)} before you try again.`;
+        : `The outcome is unknown: check ${verifyCommand(attempt.command)} before you try again.`;
     case "QUORATE_DISCONNECTED":
       return `Is quorate-policy-engine running and reachable at ${attempt.address}? Name another one with --connect ADDRESS or QUORATE_SOCKET.${brokenAdvice(attempt.command)}`;
     case "QUORATE_STORE_CORRUPT":
@@ -110,7 +110,7 @@ function notFoundAdvice(command: string): string {
 }
 
 /** Returns the command that shows whether the given command took effect. */
-function proofOf(command: string): string {
+function verifyCommand(command: string): string {
   if (command.startsWith("cib ") || command === "restore") return "`quorate cib query`";
   if (command === "configure") return "`quorate configure show`";
   if (command.startsWith("fence")) return "`quorate fence history`";
@@ -122,5 +122,5 @@ function proofOf(command: string): string {
 function brokenAdvice(command: string): string {
   return READING.has(command)
     ? ""
-    : ` If the connection broke during the change, check ${proofOf(command)} before you try again.`;
+    : ` If the connection broke during the change, check ${verifyCommand(command)} before you try again.`;
 }

@@ -3,12 +3,12 @@ import { isQuorateError, reasonOf } from "@quorate/core";
 import { CommanderError } from "commander";
 import { CommandFailure } from "./exit-code.ts";
 
-export interface ToldFailure {
+export interface FailureJson {
   readonly code: string;
   readonly message: string;
 }
 
-export function failureOf(error: unknown): ToldFailure {
+export function failureOf(error: unknown): FailureJson {
   if (error instanceof CommanderError) {
     return { code: "QUORATE_USAGE", message: error.message.replace(/^error: /, "") };
   }

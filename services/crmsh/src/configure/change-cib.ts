@@ -27,7 +27,7 @@ import {
   changesBetween,
   fetchCib,
 } from "@quorate/cli";
-import { type ToldEffect, pretendedCluster, tellEffect } from "@quorate/dry-run";
+import { type DescribedEffect, inMemoryCluster, describeEffect } from "@quorate/dry-run";
 import {
   askAgents,
   enabledUnitWarnings,
@@ -126,13 +126,13 @@ async function whatFollows(
   cli: Cli,
   target: Target,
   { present, plan }: Pick<Planned, "plan" | "present">,
-): Promise<ToldEffect | null> {
+): Promise<DescribedEffect | null> {
   const nowMs = cli.environment.wallMs();
   if (!readState(present, nowMs).nodes.some(({ online }) => online)) return null;
-  const tried = pretendedCluster(target.client, present, nowMs);
+  const tried = inMemoryCluster(target.client, present, nowMs);
   const root = withSection(present.root, plan.after);
   await replaceCib(cli, { ...target, client: tried.client }, root);
-  return tellEffect(present, tried, nowMs);
+  return describeEffect(present, tried, nowMs);
 }
 
 /**

@@ -8,8 +8,8 @@ import {
   EXIT,
   type OutputAs,
   fetchCib,
-  tellChange,
-  tellFailure,
+  reportChange,
+  withJsonFailure,
   withChangeFormat,
 } from "@quorate/cli";
 import { type ReadStatements, type Statement, readWords } from "@quorate/crmsh";
@@ -55,8 +55,8 @@ export function addTypedChange<Args extends readonly unknown[]>(
         const { dryRun = false, force = false, outputAs = "text" } = options;
         const work = async (on: Cli): Promise<number> =>
           change(on, await wordsOf(force, ...args), options);
-        if (dryRun) return tellFailure(cli, outputAs, () => work(cli));
-        return tellChange(cli, outputAs, work);
+        if (dryRun) return withJsonFailure(cli, outputAs, () => work(cli));
+        return reportChange(cli, outputAs, work);
       }),
     );
 }

@@ -7,7 +7,7 @@ import { fakeClusterStatus } from "../../../../integration-tests/peers/cluster-s
 import { cibFileClient } from "../cib-file/cib-file-client.ts";
 import { answerToolCall } from "./tool-calls.ts";
 
-const TROUBLE = join(import.meta.dirname, "../../testdata/trouble.xml");
+const SAMPLE_CIB = join(import.meta.dirname, "../../testdata/cib-with-failures.xml");
 const addresses: string[] = [];
 const STATUS = fakeClusterStatus();
 const NODE: NodeStatus = {
@@ -28,7 +28,7 @@ const NODE: NodeStatus = {
 const environment = {
   connect: async (address: string) => {
     addresses.push(address);
-    return { ...cibFileClient(TROUBLE, processEnvironment()), status: async () => STATUS };
+    return { ...cibFileClient(SAMPLE_CIB, processEnvironment()), status: async () => STATUS };
   },
   user: "root@n1",
   wallMs: () => Date.now(),

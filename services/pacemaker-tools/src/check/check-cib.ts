@@ -64,11 +64,11 @@ async function checkWithAgents(
   const checked = checkText(source, live);
   const devices = checked.cib === null ? [] : allFenceDevices(checked.cib.root);
   const agents = devices.map(({ agent }) => agent);
-  const told = await askFenceAgents(cli.environment, agents);
-  const actions = [...told].flatMap(([agent, said]) =>
-    said.actions.length === 0
+  const reported = await askFenceAgents(cli.environment, agents);
+  const actions = [...reported].flatMap(([agent, metaData]) =>
+    metaData.actions.length === 0
       ? []
-      : ([[agent, new Set(said.actions.map(({ name }) => name))]] as const),
+      : ([[agent, new Set(metaData.actions.map(({ name }) => name))]] as const),
   );
   return actions.length === 0 ? checked : checkText(source, live, new Map(actions));
 }

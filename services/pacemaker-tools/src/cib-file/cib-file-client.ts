@@ -130,8 +130,8 @@ function parseRoot(file: string, text: string): XmlElement {
 
 function invalid(file: string, issues: readonly Issue[]): QuorateError {
   const lines = issues.filter(({ severity }) => severity === "error");
-  const told = lines.map((issue) => issueLine(file, issue)).join("\n");
-  return new QuorateError("QUORATE_CIB_INVALID", `the CIB in ${file} is not valid:\n${told}`);
+  const reported = lines.map((issue) => issueLine(file, issue)).join("\n");
+  return new QuorateError("QUORATE_CIB_INVALID", `the CIB in ${file} is not valid:\n${reported}`);
 }
 
 function wordsOf(issues: readonly Issue[]): string {

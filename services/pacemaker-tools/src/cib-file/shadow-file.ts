@@ -18,8 +18,8 @@ export function shadowFile(name: string, env: Variables): string {
     const message = `${name} cannot be the name of a shadow CIB: expected letters, digits, . - _`;
     throw new CommandFailure(EXIT.usage, message);
   }
-  const folder = env["CIB_shadow_dir"] || join(env["HOME"] || "/root", ".cib");
-  return join(folder, `shadow.${name}`);
+  const directory = env["CIB_shadow_dir"] || join(env["HOME"] || "/root", ".cib");
+  return join(directory, `shadow.${name}`);
 }
 
 /** Returns the CIB file selected by `CIB_shadow` or `CIB_file`, or null to use the live cluster. */

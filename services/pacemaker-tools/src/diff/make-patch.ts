@@ -22,8 +22,10 @@ export function makePatch(
     ...changesOf(before, after, stepOf(after), versions),
   ];
   if (changes.length === 0) return null;
-  const told = versions ? [makeElement("version", {}, [sourceOf(before), targetOf(after)])] : [];
-  return makeElement("diff", { format: "2" }, [...told, ...changes]);
+  const reported = versions
+    ? [makeElement("version", {}, [sourceOf(before), targetOf(after)])]
+    : [];
+  return makeElement("diff", { format: "2" }, [...reported, ...changes]);
 }
 
 const VERSION_NAMES: ReadonlySet<string> = new Set(["admin_epoch", "epoch", "num_updates"]);
@@ -113,13 +115,13 @@ function attributeChanges(
   after: XmlElement,
   { path, versions }: AttributeOptions,
 ): XmlElement[] {
-  const isTold = (name: string): boolean =>
+  const isIncluded = (name: string): boolean =>
     versions || after.name !== "cib" || !VERSION_NAMES.has(name);
   const set = Object.entries(after.attributes)
-    .filter(([name, value]) => isTold(name) && attribute(before, name) !== value)
+    .filter(([name, value]) => isIncluded(name) && attribute(before, name) !== value)
     .map(([name, value]) => makeElement("change-attr", { name, operation: "set", value }));
   const unset = Object.keys(before.attributes)
-    .filter((name) => isTold(name) && attribute(after, name) === null)
+    .filter((name) => isIncluded(name) && attribute(after, name) === null)
     .map((name) => makeElement("change-attr", { name, operation: "unset" }));
   if (set.length + unset.length === 0) return [];
   return [

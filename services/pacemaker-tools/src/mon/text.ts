@@ -20,7 +20,7 @@ import {
   renderFenceRecords,
   renderMoves,
   renderNodes,
-  renderProofs,
+  renderDeviceChecks,
   renderResources,
 } from "@quorate/status-view";
 import { bansOf } from "./bans.ts";
@@ -180,7 +180,7 @@ function nodeLines(view: MonView, options: MonOptions): string[] {
     state: words,
     ...(reason === null ? {} : { reason }),
   }));
-  const proofs = view.live === null ? [] : renderProofs(view.live);
+  const proofs = view.live === null ? [] : renderDeviceChecks(view.live);
   return [...renderNodes(nodes, { depth: 1, pendingNodes }), ...proofs];
 }
 

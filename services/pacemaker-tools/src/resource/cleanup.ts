@@ -3,7 +3,7 @@
  * it again.
  */
 import { EXIT } from "@quorate/cli";
-import type { ResourceGiven } from "./given-flags.ts";
+import type { ResourceGiven } from "./parsed-flags.ts";
 import type { ToolContext } from "../tool.ts";
 
 /** Cleans up the given resource or, by default, all failed resources. */

@@ -7,7 +7,7 @@ import { EXIT } from "@quorate/cli";
 import { type ResourceView, renderResources } from "@quorate/status-view";
 import { localTimeText } from "@quorate/terminal";
 import { resourceElement } from "../simulate/render-xml.ts";
-import type { ResourceGiven } from "./given-flags.ts";
+import type { ResourceGiven } from "./parsed-flags.ts";
 import { type HistoryOperation, historyOf } from "../mon/history.ts";
 import { runningOn, runningText } from "../mon/node-lines.ts";
 import { readMonView } from "../mon/read-view.ts";

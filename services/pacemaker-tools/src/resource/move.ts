@@ -19,7 +19,7 @@ import {
 import { CommandFailure, EXIT, endOfLifetime } from "@quorate/cli";
 import type { ResourceView } from "@quorate/status-view";
 import type { CibOperation } from "@quorate/wire";
-import type { ResourceGiven } from "./given-flags.ts";
+import type { ResourceGiven } from "./parsed-flags.ts";
 import { readMonView } from "../mon/read-view.ts";
 import type { ToolContext } from "../tool.ts";
 import { knownNode, resourceId, resourcePath } from "./target.ts";
@@ -154,8 +154,8 @@ export async function clear(given: ResourceGiven, context: ToolContext): Promise
     return isThere && isRole && (!given.has("expired") || hasExpired(constraint, nowMs));
   });
   if (ids.length > 0) await send(context, removeConstraints(ids));
-  const told = given.has("quiet") ? [] : ids;
-  for (const one of told) context.cli.printLine(`Removing constraint: ${one}`);
+  const reported = given.has("quiet") ? [] : ids;
+  for (const one of reported) context.cli.printLine(`Removing constraint: ${one}`);
   return EXIT.ok;
 }
 

@@ -15,8 +15,8 @@ import {
 import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import { changeWarnings } from "@quorate/agent-discovery";
 import { issueLine } from "@quorate/terminal";
-import { type PairPlace, pairsIn, removalOf } from "../tools/attribute-store.ts";
-import type { ResourceGiven } from "./given-flags.ts";
+import { type PairLocation, pairsIn, removalOf } from "../tools/attribute-store.ts";
+import type { ResourceGiven } from "./parsed-flags.ts";
 import { wantsXml, writeResult } from "../output.ts";
 import { pacemakerResult, pacemakerTexts } from "../pacemaker-result.ts";
 import type { ToolContext } from "../tool.ts";
@@ -42,7 +42,7 @@ function namedBy(given: ResourceGiven, name: string): Named {
   return isMeta ? { kind: "meta_attributes", name: today } : { kind: "instance_attributes", name };
 }
 
-function placeOf(owner: XmlElement, kind: Kind): PairPlace {
+function placeOf(owner: XmlElement, kind: Kind): PairLocation {
   const id = attribute(owner, "id") ?? "";
   return { section: "resources", owner, kind, newSetId: `${id}-${kind}` };
 }
@@ -86,13 +86,13 @@ export async function setParameter(given: ResourceGiven, context: ToolContext): 
   const { root } = await fetchCib(client);
   const path = resourcePath(root, id);
   const owner = ownerOf(path, named, given.has("force"));
-  const told: string[] = [];
+  const reported: string[] = [];
   if (named.kind === "meta_attributes" && !given.has("meta")) {
-    told.push(`${asked} is the meta attribute ${named.name}`);
+    reported.push(`${asked} is the meta attribute ${named.name}`);
   }
   if (owner !== path.at(-1)) {
     const [outer, inner] = [attribute(owner, "id"), attribute(path.at(-1)!, "id")];
-    told.push(`Performing update of '${named.name}' on '${outer}', the parent of '${inner}'`);
+    reported.push(`Performing update of '${named.name}' on '${outer}', the parent of '${inner}'`);
   }
   const written = roleOf(named, value);
   const { xml, lines } = changedOwner(root, owner, { ...named, value: written });
@@ -111,7 +111,7 @@ export async function setParameter(given: ResourceGiven, context: ToolContext): 
   await client.cibApply(operation, cli.environment.user);
   const output = wantsXml(given)
     ? pacemakerResult(context.request, [])
-    : [...told, ...lines].map((line) => `${line}\n`).join("");
+    : [...reported, ...lines].map((line) => `${line}\n`).join("");
   await writeResult(given, context, output);
   return EXIT.ok;
 }

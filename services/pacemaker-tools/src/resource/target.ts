@@ -2,7 +2,7 @@
 import { type XmlElement, child, pathTo } from "@quorate/cib";
 import { CommandFailure, EXIT } from "@quorate/cli";
 import { nodePlace } from "../tools/attribute-store.ts";
-import type { ResourceGiven } from "./given-flags.ts";
+import type { ResourceGiven } from "./parsed-flags.ts";
 
 export function resourceId(given: ResourceGiven): string {
   const id = given.value("resource");

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parseTimeMs } from "@quorate/cib";
 import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import { schedule } from "@quorate/scheduler";
-import type { ResourceGiven } from "./given-flags.ts";
+import type { ResourceGiven } from "./parsed-flags.ts";
 import type { ToolContext } from "../tool.ts";
 
 const TIMEOUT_MS = 60 * 60_000;
@@ -24,14 +24,14 @@ export async function waitUntilSettled(
     if (left.length === 0) return EXIT.ok;
     const restMs = endMs - performance.now();
     if (context.cibFile !== null || restMs <= 0) {
-      const message = `actions are still pending: ${left.slice(0, TOLD_MAX).join(", ")}`;
+      const message = `actions are still pending: ${left.slice(0, LISTED_MAX).join(", ")}`;
       throw new CommandFailure(EXIT.timeout, message);
     }
     await sleep(Math.min(PAUSE_MS, restMs));
   }
 }
 
-const TOLD_MAX = 5;
+const LISTED_MAX = 5;
 
 /** Lists the actions that are in progress or that the scheduler would run next. */
 async function tasksLeft({ cli, cibFile }: ToolContext): Promise<string[]> {

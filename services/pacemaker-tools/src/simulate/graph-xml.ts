@@ -76,11 +76,11 @@ function identity(action: Action): Record<string, string> {
 }
 
 /** Meta attributes omitted from pseudo actions, which run on no node. */
-const OF_A_PLACE: ReadonlySet<string> = new Set(["on_node", "on_node_uuid", "name"]);
+const NODE_META: ReadonlySet<string> = new Set(["on_node", "on_node_uuid", "name"]);
 
 function contents(action: Action, featureSet: string): XmlElement[] {
   const meta = Object.entries(action.meta)
-    .filter(([name]) => action.kind !== "pseudo" || !OF_A_PLACE.has(name))
+    .filter(([name]) => action.kind !== "pseudo" || !NODE_META.has(name))
     .map(([name, value]): [string, string] => [`CRM_meta_${name}`, value]);
   const all = [
     ...meta,

@@ -9,7 +9,7 @@ import type {
   FencingDecision,
   SummaryAction,
 } from "@quorate/scheduler";
-import { readExecutedLine } from "./executed-line.ts";
+import { readExecutedLine } from "./parse-executed-action.ts";
 import { type Modification, modificationText } from "./inject.ts";
 import { type StateOptions, stateLines } from "./state-lines.ts";
 
@@ -159,10 +159,10 @@ export function actionLines(actions: readonly SummaryAction[], reasons: boolean)
         ...action.causes.flatMap((cause) => bullet(3, `because ${cause}`)),
       ];
     const [cause] = action.causes;
-    const told = action.blocked || action.task === "Stop";
+    const reported = action.blocked || action.task === "Stop";
     const notes = [
       ...(action.blocked ? ["blocked"] : []),
-      ...(told && cause !== undefined ? [`due to: ${cause}`] : []),
+      ...(reported && cause !== undefined ? [`due to: ${cause}`] : []),
     ].join(" ");
     return [notes === "" ? head : `${head}  ${notes}`];
   });

@@ -4,7 +4,7 @@ import type { ResourceView } from "@quorate/status-view";
 import type { Amounts, ClusterState, Decision, NodeState, SummaryAction } from "@quorate/scheduler";
 import { ocfExitName } from "@quorate/ocf";
 import { API_VERSION } from "../pacemaker-result.ts";
-import { readExecutedLine } from "./executed-line.ts";
+import { readExecutedLine } from "./parse-executed-action.ts";
 import type { Modification } from "./inject.ts";
 import type { SimulationOptions, SimulationReport } from "./render-simulation.ts";
 import { shownAttributes } from "./state-lines.ts";
@@ -51,7 +51,7 @@ export function simulationXml(report: SimulationReport, options: XmlOptions): st
 
 function statusElement(name: string, state: ClusterState, options: XmlOptions): XmlElement {
   const { nodeIds, attributes, failCounts } = options;
-  const told = state.nodes
+  const reported = state.nodes
     .map((node) => ({ name: node.name, own: shownAttributes(node) }))
     .filter(({ own }) => own.length > 0);
   return makeElement(name, {}, [
@@ -65,12 +65,12 @@ function statusElement(name: string, state: ClusterState, options: XmlOptions): 
       {},
       resourceViews(state).map((view) => resourceElement(view, nodeIds)),
     ),
-    ...(attributes && told.length > 0
+    ...(attributes && reported.length > 0
       ? [
           makeElement(
             "node_attributes",
             {},
-            told.map(({ name: node, own }) =>
+            reported.map(({ name: node, own }) =>
               makeElement(
                 "node",
                 { name: node },

@@ -19,7 +19,7 @@ import {
   fetchTransition,
   parseNumber,
   readCibFile,
-  tellTime,
+  printEvaluationTime,
   writeOutputFile,
 } from "@quorate/cli";
 import { localTimeText } from "@quorate/terminal";
@@ -34,7 +34,7 @@ import { type Injection, inject } from "./inject.ts";
 import { type OperationSpec, parseOperationSpec } from "./op-spec.ts";
 import { type SimulationReport, renderSimulation } from "./render-simulation.ts";
 import { simulationXml } from "./render-xml.ts";
-import { addReplacedOptions } from "./replaced-options.ts";
+import { addReplacedOptions } from "./unsupported-options.ts";
 
 interface Options extends Omit<Injection, "quorum"> {
   readonly xmlFile?: string;
@@ -165,7 +165,7 @@ async function simulate(cli: Cli, given: Options): Promise<number> {
     cli.environment.writeError(
       `quorate: the CIB has no node ${injected.value.added.join(", ")}: added for this simulation\n`,
     );
-  if (options.setOption.length > 0) tellIssues(cli, cib, injected.value.cib);
+  if (options.setOption.length > 0) reportOptionIssues(cli, cib, injected.value.cib);
   // Warn about features that a live cluster ignores, or the simulation would be misleading.
   for (const { message } of runtimeWarnings(injected.value.cib.root))
     cli.environment.writeError(`quorate: ${message}\n`);
@@ -194,7 +194,7 @@ async function simulate(cli: Cli, given: Options): Promise<number> {
  * Reports invalid `--set-option` names and values. They have no effect, so a typo would otherwise
  * give a misleading result.
  */
-function tellIssues(cli: Cli, before: Cib, after: Cib): void {
+function reportOptionIssues(cli: Cli, before: Cib, after: Cib): void {
   const known = new Set(checkCib(before.root, { status: false }).map(({ message }) => message));
   for (const { message } of checkCib(after.root, { status: false }))
     if (!known.has(message)) cli.environment.writeError(`quorate: --set-option: ${message}\n`);
@@ -244,7 +244,7 @@ async function readInput(
 ): Promise<{ readonly cib: Cib; readonly atMs: number | null }> {
   if (xmlFile !== undefined || xmlPipe) {
     const read = await readCibFile(cli, xmlFile ?? "-");
-    if (read.atMs !== null && setDatetime === undefined) tellTime(cli, read.atMs);
+    if (read.atMs !== null && setDatetime === undefined) printEvaluationTime(cli, read.atMs);
     return read;
   }
   const client = await cli.client();

@@ -23,7 +23,7 @@ export interface StoredPair {
 }
 
 /** The location of attribute sets: their parent element and their element type. */
-export interface PairPlace {
+export interface PairLocation {
   readonly section: CibSection;
   readonly owner: XmlElement;
   readonly kind: PairSetting["kind"];
@@ -35,7 +35,7 @@ export interface PairPlace {
  * Restricts `place` to the set `setId`, which need not exist yet. Returns null if another element
  * has that id or the set has a rule.
  */
-export function inSet(root: XmlElement, place: PairPlace, setId: string): PairPlace | null {
+export function inSet(root: XmlElement, place: PairLocation, setId: string): PairLocation | null {
   const { owner, kind } = place;
   const set = children(owner, kind).find((one) => attribute(one, "id") === setId);
   const isUsable = set === undefined ? findById(root, setId) === null : child(set, "rule") === null;
@@ -45,7 +45,7 @@ export function inSet(root: XmlElement, place: PairPlace, setId: string): PairPl
 }
 
 /** Returns the pairs of all unconditional sets. Sets with a rule are skipped. */
-export function pairsIn({ owner, kind }: PairPlace): readonly StoredPair[] {
+export function pairsIn({ owner, kind }: PairLocation): readonly StoredPair[] {
   return children(owner, kind)
     .filter((set) => child(set, "rule") === null)
     .flatMap((set) => children(set, "nvpair"))
@@ -66,7 +66,7 @@ export interface PairChange {
 
 export function pairChange(
   root: XmlElement,
-  place: PairPlace,
+  place: PairLocation,
   { name, value }: { readonly name: string; readonly value: string },
 ): PairChange {
   const { owner, kind, newSetId, section } = place;
@@ -92,7 +92,7 @@ export function nodePlace(
   root: XmlElement,
   node: string,
   kind: "instance_attributes" | "utilization" = "instance_attributes",
-): PairPlace | null {
+): PairLocation | null {
   const nodes = child(child(root, "configuration") ?? root, "nodes");
   const owner = (nodes === null ? [] : children(nodes, "node")).find(
     (one) => (attribute(one, "uname") ?? attribute(one, "id")) === node,
@@ -107,7 +107,7 @@ export function nodePlace(
  * Returns the location of the cluster options, with cib-bootstrap-options first because it takes
  * precedence.
  */
-export function optionPlace(root: XmlElement): PairPlace {
+export function optionPlace(root: XmlElement): PairLocation {
   const config = child(child(root, "configuration") ?? root, "crm_config");
   const owner = config ?? makeElement("crm_config");
   const first = owner.children.filter((set) => attribute(set, "id") === BOOTSTRAP);
@@ -128,7 +128,7 @@ function others(owner: XmlElement): readonly XmlElement[] {
 export function defaultsPlace(
   root: XmlElement,
   section: "op_defaults" | "rsc_defaults",
-): PairPlace {
+): PairLocation {
   const owner = child(child(root, "configuration") ?? root, section) ?? makeElement(section);
   return { section, owner, kind: "meta_attributes", newSetId: `${section}-meta_attributes` };
 }

@@ -284,8 +284,8 @@ function nothing(message: string): CommandFailure {
 function parseText(text: string, name: string): XmlElement {
   const parsed = parseXml(text);
   if (parsed.ok) return parsed.value;
-  const told = parsed.error.map((issue) => issueLine(name, issue)).join("\n");
-  throw new CommandFailure(EXIT.configuration, `the XML cannot be read:\n${told}`);
+  const reported = parsed.error.map((issue) => issueLine(name, issue)).join("\n");
+  throw new CommandFailure(EXIT.configuration, `the XML cannot be read:\n${reported}`);
 }
 
 async function printEmpty(schema: string | null, { cli }: ToolContext): Promise<number> {

@@ -3,7 +3,7 @@ import { makeElement } from "@quorate/cib";
 import type { XmlElement } from "@quorate/cib";
 import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import {
-  type PairPlace,
+  type PairLocation,
   type StoredPair,
   defaultsPlace,
   inSet,
@@ -15,7 +15,7 @@ import {
   transientPairs,
 } from "./attribute-store.ts";
 import { OUTPUT_FLAGS, generalFlags } from "../common-flags.ts";
-import { optionOfToday } from "./option-names.ts";
+import { currentOption } from "./option-names.ts";
 import { wantsXml, writeResult } from "../output.ts";
 import { pacemakerResult } from "../pacemaker-result.ts";
 import {
@@ -83,17 +83,17 @@ export const CRM_ATTRIBUTE: CrmTool = {
     const command = given.all.findLast(({ name }) => COMMANDS.has(name))?.name ?? "query";
     const value = command === "update" ? given.value("update") : null;
     const asked = { scope: scopeOf(given), name: nameOf(given, context) };
-    const wanted = ofToday(context, { ...asked, value });
+    const wanted = withCurrentName(context, { ...asked, value });
     const { scope, name } = wanted;
     const { root } = await fetchCib(await context.cli.client());
     const isOfNode = scope === "nodes" || scope === "status";
     const node = isOfNode ? (given.value("node") ?? (await context.localNode())) : "";
-    const looked = { root, scope, node };
-    if (command === "query") return query(given, context, { ...looked, name });
+    const target = { root, scope, node };
+    if (command === "query") return query(given, context, { ...target, name });
     context.actsAs("cib modify");
-    if (name !== null) return change(given, context, { ...looked, name, value: wanted.value });
-    for (const one of matchingNames(given, looked)) {
-      await change(given, context, { ...looked, name: one, value });
+    if (name !== null) return change(given, context, { ...target, name, value: wanted.value });
+    for (const one of matchingNames(given, target)) {
+      await change(given, context, { ...target, name: one, value });
     }
     return EXIT.ok;
   },
@@ -103,17 +103,17 @@ export const CRM_ATTRIBUTE: CrmTool = {
  * Returns the attribute names that match --pattern. As in Pacemaker, it is not an error if none
  * match.
  */
-function matchingNames(given: Given, looked: Looked): readonly string[] {
+function matchingNames(given: Given, target: AttributeTarget): readonly string[] {
   const pattern = given.value("pattern");
   if (pattern === null) {
     throw new CommandFailure(EXIT.usage, "no attribute given. Name it with -n");
   }
   const isMeant = matcherOf(pattern);
-  const names = pairsOf(given, looked).map(({ name }) => name);
+  const names = pairsOf(given, target).map(({ name }) => name);
   return [...new Set(names)].filter((name) => isMeant.test(name));
 }
 
-interface Change extends Looked {
+interface Change extends AttributeTarget {
   readonly name: string;
   /** Null deletes the attribute. */
   readonly value: string | null;
@@ -145,9 +145,9 @@ interface Wanted {
   readonly value: string | null;
 }
 
-function ofToday({ cli }: ToolContext, { name, ...wanted }: Wanted): Wanted {
+function withCurrentName({ cli }: ToolContext, { name, ...wanted }: Wanted): Wanted {
   if (name === null) return { ...wanted, name };
-  const today = optionOfToday({ ...wanted, name });
+  const today = currentOption({ ...wanted, name });
   if (today.name !== name)
     cli.environment.writeError(`${name} has been renamed to ${today.name}\n`);
   return today;
@@ -181,7 +181,7 @@ function scopeOf(given: Given): Scope {
   }
 }
 
-interface Looked {
+interface AttributeTarget {
   readonly root: XmlElement;
   readonly scope: Scope;
   /** The node name, or "" for a cluster-wide scope. */
@@ -190,8 +190,8 @@ interface Looked {
 
 function placeOf(
   given: Given,
-  { root, scope, node }: Looked & { readonly scope: Exclude<Scope, "status"> },
-): PairPlace {
+  { root, scope, node }: AttributeTarget & { readonly scope: Exclude<Scope, "status"> },
+): PairLocation {
   const place = wholePlaceOf(given, { root, scope, node });
   const setId = given.value("setName") ?? "";
   if (setId === "") return place;
@@ -203,8 +203,8 @@ function placeOf(
 
 function wholePlaceOf(
   given: Given,
-  { root, scope, node }: Looked & { readonly scope: Exclude<Scope, "status"> },
-): PairPlace {
+  { root, scope, node }: AttributeTarget & { readonly scope: Exclude<Scope, "status"> },
+): PairLocation {
   if (scope === "crm_config") return optionPlace(root);
   if (scope !== "nodes") return defaultsPlace(root, scope);
   const kind = given.has("utilization") ? "utilization" : "instance_attributes";
@@ -223,10 +223,10 @@ export function noNode(node: string): CommandFailure {
 async function query(
   given: Given,
   context: ToolContext,
-  { name, ...looked }: Looked & { readonly name: string | null },
+  { name, ...target }: AttributeTarget & { readonly name: string | null },
 ): Promise<number> {
-  const { scope } = looked;
-  const pairs = pairsOf(given, looked);
+  const { scope } = target;
+  const pairs = pairsOf(given, target);
   const pattern = given.value("pattern");
   const isMeant = pattern === null ? null : matcherOf(pattern);
   const found = pairs.filter((pair) =>
@@ -245,7 +245,7 @@ async function query(
   return EXIT.ok;
 }
 
-function pairsOf(given: Given, { root, scope, node }: Looked): readonly StoredPair[] {
+function pairsOf(given: Given, { root, scope, node }: AttributeTarget): readonly StoredPair[] {
   if (scope === "status") return transient(root, node);
   return pairsIn(placeOf(given, { root, scope, node }));
 }
@@ -285,7 +285,7 @@ export function pairLine(pair: { scope: string; name: string; value: string }): 
 
 interface Update {
   readonly root: XmlElement;
-  readonly place: PairPlace;
+  readonly place: PairLocation;
   readonly name: string;
   readonly value: string;
 }
@@ -303,7 +303,7 @@ interface Removal {
 
 export async function remove(
   { cli }: ToolContext,
-  place: PairPlace,
+  place: PairLocation,
   { name, scope }: Removal,
 ): Promise<number> {
   const found = pairsIn(place).filter((pair) => pair.name === name);

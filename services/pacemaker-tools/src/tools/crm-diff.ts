@@ -73,6 +73,6 @@ async function documentOf({ cli }: ToolContext, { text, file, what }: Source): P
   const xml = text ?? (await readInputFile(file ?? "-", cli.environment));
   const parsed = parseXml(xml);
   if (parsed.ok) return parsed.value;
-  const told = parsed.error.map((issue) => issueLine(file ?? what, issue)).join("\n");
-  throw new CommandFailure(EXIT.badData, `the ${what} cannot be read:\n${told}`);
+  const reported = parsed.error.map((issue) => issueLine(file ?? what, issue)).join("\n");
+  throw new CommandFailure(EXIT.badData, `the ${what} cannot be read:\n${reported}`);
 }

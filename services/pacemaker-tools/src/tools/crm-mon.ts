@@ -2,7 +2,7 @@
 import { movesInForce, parseTimeMs } from "@quorate/cib";
 import { CommandFailure, EXIT, replacePublicFile } from "@quorate/cli";
 import { LOCAL_TIMES } from "@quorate/terminal";
-import { watchScreen, withProofs } from "@quorate/status-view";
+import { watchScreen, withDeviceChecks } from "@quorate/status-view";
 import type { ClusterStatus } from "@quorate/wire";
 import { generalFlags } from "../common-flags.ts";
 import { htmlPage } from "../mon/html.ts";
@@ -120,7 +120,7 @@ export const CRM_MON: CrmTool = {
         address: await context.cli.address(),
         intervalMs,
         printer: `${context.request} -1`,
-        look: async () => {
+        poll: async () => {
           const view = await readView(given, context);
           return { text: monText(view, options), atMs: view.atMs };
         },
@@ -249,7 +249,7 @@ function outputOf(view: MonView, { format, options, given, context }: Output): s
       return pacemakerResult(context.request, monElements(view, options));
     case "json": {
       const moves = movesInForce(view.cib.root);
-      const status = view.live === null ? dataOf(view) : withProofs(view.live);
+      const status = view.live === null ? dataOf(view) : withDeviceChecks(view.live);
       return `${JSON.stringify({ ...status, moves }, null, 2)}\n`;
     }
     case "html": {

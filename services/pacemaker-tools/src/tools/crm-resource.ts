@@ -2,11 +2,11 @@
 import { CommandFailure, EXIT } from "@quorate/cli";
 import { OUTPUT_FLAGS, generalFlags } from "../common-flags.ts";
 import { cleanUp, refresh } from "../resource/cleanup.ts";
-import type { ResourceGiven } from "../resource/given-flags.ts";
+import type { ResourceGiven } from "../resource/parsed-flags.ts";
 import { listIds, listOperations, listResources, locate } from "../resource/list.ts";
 import { ban, clear, move } from "../resource/move.ts";
 import { deleteParameter, getParameter, setParameter } from "../resource/parameter.ts";
-import { explain, printXml, removeResource } from "../resource/whole.ts";
+import { explain, printXml, removeResource } from "../resource/query-delete-why.ts";
 import { waitUntilSettled } from "../resource/wait.ts";
 import {
   type CrmTool,

@@ -57,7 +57,7 @@ const FLAGS = {
 
 type Given = GivenFlags<keyof typeof FLAGS>;
 
-const OF_NAMED = ["create", "createEmpty", "reset", "switch", "commit", "delete"] as const;
+const NAMED_COMMANDS = ["create", "createEmpty", "reset", "switch", "commit", "delete"] as const;
 
 export const CRM_SHADOW: CrmTool = {
   name: "crm_shadow",
@@ -65,7 +65,7 @@ export const CRM_SHADOW: CrmTool = {
   flags: FLAGS,
   meansCluster: true,
   async run(given: Given, context) {
-    const command = OF_NAMED.find((name) => given.has(name));
+    const command = NAMED_COMMANDS.find((name) => given.has(name));
     if (command === undefined) return showActive(given, context);
     const { env } = context.cli.environment;
     const name = given.value(command) ?? "";
@@ -73,7 +73,7 @@ export const CRM_SHADOW: CrmTool = {
     switch (command) {
       case "switch":
         await readShadow(context, shadow);
-        return tell(context, shadow);
+        return printUsageHint(context, shadow);
       case "delete":
         demandForce(given);
         await remove(context, shadow);
@@ -129,7 +129,7 @@ async function create(
   if (!isThere && given.has("reset")) await readShadow(context, shadow);
   const { root } = isEmpty ? emptyCib() : await fetchCib(await cli.client());
   await write(context, shadow, root);
-  return tell(context, shadow);
+  return printUsageHint(context, shadow);
 }
 
 async function commit(context: ToolContext, shadow: Shadow): Promise<number> {
@@ -196,7 +196,7 @@ function demandForce(given: Given): void {
   throw new CommandFailure(EXIT.usage, "this is dangerous, and needs --force");
 }
 
-function tell({ cli }: ToolContext, { name }: Shadow): number {
+function printUsageHint({ cli }: ToolContext, { name }: Shadow): number {
   cli.print(`To use the shadow CIB ${name}, type:\n  export CIB_shadow=${name}`);
   return EXIT.ok;
 }

@@ -39,9 +39,9 @@ export const CRM_VERIFY: CrmTool = {
     const { text, name, isLive } = await sourceOf(given, context);
     const { issues } = await (isLive ? checkRunningCib(cli, text) : checkCib(cli, text, false));
     const errors = issues.filter(({ severity }) => severity === "error");
-    const told = given.has("verbose") ? issues : errors;
-    for (const issue of told) cli.environment.writeError(`${issueLine(name, issue)}\n`);
-    cli.environment.writeError(summaryOf(issues, { errors, told }));
+    const reported = given.has("verbose") ? issues : errors;
+    for (const issue of reported) cli.environment.writeError(`${issueLine(name, issue)}\n`);
+    cli.environment.writeError(summaryOf(issues, { errors, reported }));
     const file = given.value("save");
     if (file !== null) await replaceOutputFile(file, text, cli.environment);
     const exit = errors.length > 0 ? EXIT.configuration : EXIT.ok;
@@ -53,9 +53,9 @@ export const CRM_VERIFY: CrmTool = {
 
 function summaryOf(
   issues: readonly Issue[],
-  { errors, told }: { readonly errors: readonly Issue[]; readonly told: readonly Issue[] },
+  { errors, reported }: { readonly errors: readonly Issue[]; readonly reported: readonly Issue[] },
 ): string {
-  const more = told.length < issues.length ? " Use -V to show all issues." : "";
+  const more = reported.length < issues.length ? " Use -V to show all issues." : "";
   if (errors.length > 0) return `crm_verify: Errors found during check: config not valid.${more}\n`;
   const text = "Warnings found during check: the config is valid, but may not work as intended";
   return issues.length === 0 ? "" : `crm_verify: ${text}.${more}\n`;

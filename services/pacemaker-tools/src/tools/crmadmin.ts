@@ -54,22 +54,22 @@ export const CRMADMIN: CrmTool = {
     }
     if (command.name === "nodes") return printNodes(command.value ?? "all", given, context);
     const status = await (await context.cli.client()).status();
-    const said = command.name === "dc" ? dcOf(status) : stateOf(command.value ?? "", status);
-    const xml = pacemakerResult(context.request, said.element === null ? [] : [said.element]);
-    const text = given.has("quiet") ? said.short : said.text;
+    const reply = command.name === "dc" ? dcOf(status) : stateOf(command.value ?? "", status);
+    const xml = pacemakerResult(context.request, reply.element === null ? [] : [reply.element]);
+    const text = given.has("quiet") ? reply.short : reply.text;
     await writeResult(given, context, wantsXml(given) ? xml : text === "" ? "" : `${text}\n`);
     return EXIT.ok;
   },
 };
 
-interface Said {
+interface Reply {
   readonly text: string;
   /** The output for --quiet. */
   readonly short: string;
   readonly element: XmlElement | null;
 }
 
-function dcOf({ dc }: ClusterStatus): Said {
+function dcOf({ dc }: ClusterStatus): Reply {
   if (dc === null) return { text: "No DC", short: "", element: null };
   const element = makeElement("dc", { node_name: dc });
   return { text: `Designated Controller is: ${dc}`, short: dc, element };
@@ -78,11 +78,11 @@ function dcOf({ dc }: ClusterStatus): Said {
 /**
  * Returns the controller's state in Pacemaker's wording: scripts match "S_IDLE" and the final "ok".
  */
-function stateOf(name: string, status: ClusterStatus): Said {
+function stateOf(name: string, status: ClusterStatus): Reply {
   const node = status.nodes.find((one) => one.name === name);
   if (node === undefined)
     throw new CommandFailure(EXIT.notFound, `the cluster has no node ${name}`);
-  const why = whyUnheard(node, status);
+  const why = whyUnreachable(node, status);
   if (why !== null) throw new CommandFailure(EXIT.timeout, `no answer from ${name}: ${why}`);
   const state = name !== status.dc ? "S_NOT_DC" : isBusy(status) ? "S_TRANSITION_ENGINE" : "S_IDLE";
   const element = makeElement("crmd", { node_name: name, state, result: "ok" });
@@ -93,7 +93,7 @@ function stateOf(name: string, status: ClusterStatus): Said {
  * Returns why a node is unreachable, or null if it is reachable. Checks the links too, because a
  * node that just died is still a member.
  */
-function whyUnheard(node: NodeStatus, status: ClusterStatus): string | null {
+function whyUnreachable(node: NodeStatus, status: ClusterStatus): string | null {
   if (node.name === status.node) return null;
   if (!node.online) return `it is ${node.state}`;
   const isHeard = node.links.length === 0 || node.links.some(({ up }) => up);

@@ -10,7 +10,7 @@ export interface NamedOption {
 }
 
 /** @throws CommandFailure if the option has no current equivalent */
-export function optionOfToday<Option extends NamedOption>(
+export function currentOption<Option extends NamedOption>(
   option: Option,
 ): Omit<Option, "scope"> & { readonly scope: Option["scope"] | "op_defaults" | "rsc_defaults" } {
   const { scope, name, value } = option;

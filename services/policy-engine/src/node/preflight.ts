@@ -12,7 +12,7 @@ import {
   type NodeReport,
   type PeerFacts,
   type PreflightNeeds,
-  judgePreflight,
+  evaluatePreflight,
   preflightNeeds,
   readFacts,
 } from "@quorate/preflight";
@@ -170,7 +170,7 @@ export function createPreflight(parts: PreflightParts): Preflight {
       ]);
       const added: NodeReport[] =
         newcomer === undefined ? [] : [{ node: newcomer.facts.node, ...newcomer, silence: "" }];
-      const rows = judgePreflight({
+      const rows = evaluatePreflight({
         needs: needs(),
         nodes: [...reports, ...added],
         hasPauseTolerance: clusterOption(engine.replica.cib, "pause-tolerance") !== null,

@@ -5,7 +5,7 @@ import {
   CommandFailure,
   type ContextList,
   EXIT,
-  addToldChange,
+  addChangeAction,
   readContexts,
   withPort,
   writeContexts,
@@ -21,7 +21,7 @@ export function addContextCommands(program: Command, cli: Cli): void {
     .description("log in to a remote cluster (`quorate user add` prints the full command)")
     .requiredOption("--token <token>", "single-use login token")
     .option("--name <name>", "context name (default: the cluster name)");
-  addToldChange(cli, entering, login);
+  addChangeAction(cli, entering, login);
   const context = program
     .command("context")
     .description("manage the clusters you are logged in to");
@@ -32,11 +32,11 @@ export function addContextCommands(program: Command, cli: Cli): void {
   const choice = context
     .command("use <name>")
     .description(`select the cluster that commands go to ("${LOCAL}" for this machine)`);
-  addToldChange(cli, choice, use);
+  addChangeAction(cli, choice, use);
   const removal = context
     .command("remove <name>")
     .description("remove a context and its key from this machine");
-  addToldChange(cli, removal, remove);
+  addChangeAction(cli, removal, remove);
 }
 
 interface LoginOptions {

@@ -24,7 +24,7 @@ import {
   CommandFailure,
   EXIT,
   type OutputAs,
-  addToldChange,
+  addChangeAction,
   fetchCib,
   findContext,
   readContexts,
@@ -52,14 +52,14 @@ export function addUserCommands(program: Command, cli: Cli): void {
       parseMinutes,
       VALID_MINUTES,
     );
-  addToldChange(cli, addition, add);
+  addChangeAction(cli, addition, add);
   withOutputAs(user.command("list").description("list users with their roles and keys")).action(
     cli.action(({ outputAs }: { outputAs: OutputAs }) => list(cli, outputAs)),
   );
   const removal = user
     .command("remove <name>")
     .description("revoke all of a user's access immediately");
-  addToldChange(cli, removal, remove);
+  addChangeAction(cli, removal, remove);
 }
 
 interface AddOptions {

@@ -15,14 +15,14 @@ import {
   CommandFailure,
   EXIT,
   type OutputAs,
-  addToldChange,
+  addChangeAction,
   changesBetween,
   checkText,
   fetchCib,
   readInputFile,
   replaceOutputFile,
-  tellChange,
-  tellFailure,
+  reportChange,
+  withJsonFailure,
   withChangeFormat,
 } from "@quorate/cli";
 import { countText, issueLine } from "@quorate/terminal";
@@ -44,13 +44,17 @@ export function addBackupCommands(program: Command, cli: Cli): void {
     .description(
       "save the cluster configuration to a file (- for standard output); only administrators get the passwords",
     );
-  addToldChange(cli, saving, (on, file: string, { outputAs }: { readonly outputAs?: OutputAs }) => {
-    if (file === "-" && outputAs === "json") {
-      const message = "cannot write both the backup and JSON to standard output: give a FILE";
-      throw new CommandFailure(EXIT.usage, message);
-    }
-    return backup(on, file, program.version() ?? "");
-  });
+  addChangeAction(
+    cli,
+    saving,
+    (on, file: string, { outputAs }: { readonly outputAs?: OutputAs }) => {
+      if (file === "-" && outputAs === "json") {
+        const message = "cannot write both the backup and JSON to standard output: give a FILE";
+        throw new CommandFailure(EXIT.usage, message);
+      }
+      return backup(on, file, program.version() ?? "");
+    },
+  );
   withChangeFormat(cli, program.command("restore <file>"))
     .description("restore the cluster configuration from a backup (- for standard input)")
     .option("--dry-run", "show what would change, but change nothing")
@@ -59,8 +63,8 @@ export function addBackupCommands(program: Command, cli: Cli): void {
       cli.action((file: string, options: RestoreOptions) => {
         const { dryRun = false, outputAs = "text" } = options;
         const work = (on: Cli): Promise<number> => restore(on, file, options);
-        if (dryRun) return tellFailure(cli, outputAs, () => work(cli));
-        return tellChange(cli, outputAs, work);
+        if (dryRun) return withJsonFailure(cli, outputAs, () => work(cli));
+        return reportChange(cli, outputAs, work);
       }),
     );
 }

@@ -3,7 +3,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { QuorateClient, RecoveryPlan } from "@quorate/client";
-import { type Cli, CommandFailure, EXIT, addToldChange } from "@quorate/cli";
+import { type Cli, CommandFailure, EXIT, addChangeAction } from "@quorate/cli";
 import { localTimeText } from "@quorate/terminal";
 import { QuorateError, isQuorateError } from "@quorate/core";
 import type { Command } from "commander";
@@ -27,7 +27,7 @@ export function addRecoverCommand(program: Command, cli: Cli): void {
     )
     .option("--force-new-cluster", "form a new cluster in which only this node votes")
     .option("--cluster <name>", "confirm with the cluster name instead of at a prompt");
-  addToldChange(cli, command, recover);
+  addChangeAction(cli, command, recover);
 }
 
 async function recover(cli: Cli, { forceNewCluster = false, cluster }: Options): Promise<number> {

@@ -3,7 +3,7 @@
  * nats-server unit runs it. Afterwards the policy-engine keeps the files up to date.
  */
 import { mkdir } from "node:fs/promises";
-import { type Cli, EXIT, addToldChange } from "@quorate/cli";
+import { type Cli, EXIT, addChangeAction } from "@quorate/cli";
 import { DEFAULT_PORTS } from "@quorate/core";
 import type { Command } from "commander";
 import { environmentBeside } from "./environment-file.ts";
@@ -12,7 +12,7 @@ export function addConfigPrepareCommand(config: Command, cli: Cli): void {
   const command = config
     .command("prepare")
     .description("write nats-server's configuration and certificates before the first start");
-  addToldChange(cli, command, prepare);
+  addChangeAction(cli, command, prepare);
 }
 
 async function prepare(cli: Cli): Promise<number> {

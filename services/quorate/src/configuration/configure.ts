@@ -7,8 +7,8 @@ import {
   type OutputAs,
   fetchCib,
   readInputFile,
-  tellChange,
-  tellFailure,
+  reportChange,
+  withJsonFailure,
   withChangeFormat,
 } from "@quorate/cli";
 import { visibleText } from "@quorate/terminal";
@@ -65,8 +65,8 @@ export function addConfigureCommand(program: Command, cli: Cli): void {
         const { dryRun = false, outputAs = "text" } = options;
         const work = (on: Cli): Promise<number> => configure(on, words, options);
         const isPlan = dryRun && !READING.has(words[0] ?? "");
-        if (isPlan) return tellFailure(cli, outputAs, () => work(cli));
-        return tellChange(cli, outputAs, work);
+        if (isPlan) return withJsonFailure(cli, outputAs, () => work(cli));
+        return reportChange(cli, outputAs, work);
       }),
     );
 }

@@ -4,7 +4,7 @@
  * NATS configuration until the last node is ready.
  */
 import type { QuorateClient } from "@quorate/client";
-import { type Cli, CommandFailure, EXIT, lookUntil } from "@quorate/cli";
+import { type Cli, CommandFailure, EXIT, pollUntil } from "@quorate/cli";
 import {
   type ClusterNetwork,
   DEFAULT_PORTS,
@@ -187,7 +187,7 @@ async function readNetwork(
  * just restarted and may have no leader yet.
  */
 async function leaveFormer(client: QuorateClient, node: string): Promise<readonly string[]> {
-  const left = await lookUntil(
+  const left = await pollUntil(
     () =>
       retryStale(async () => {
         const kept = await readNetwork(client);
@@ -206,7 +206,7 @@ async function leaveFormer(client: QuorateClient, node: string): Promise<readonl
 
 async function waitForBus(client: QuorateClient, { node, paths }: QuorateConfig): Promise<void> {
   const { readFormerBus } = await import("@quorate/runtime");
-  const isReady = await lookUntil(
+  const isReady = await pollUntil(
     async () => {
       if ((await readFormerBus(paths)) !== null) return null;
       const { haveQuorum, nodes } = await client.status();

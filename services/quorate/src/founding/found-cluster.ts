@@ -1,7 +1,7 @@
 /** `quorate init`: bootstraps a single-node cluster that other machines can join. */
 import { randomBytes } from "node:crypto";
 import type { QuorateClient } from "@quorate/client";
-import { type Cli, CommandFailure, EXIT, lookUntil } from "@quorate/cli";
+import { type Cli, CommandFailure, EXIT, pollUntil } from "@quorate/cli";
 import { type ClusterNetwork, DEFAULT_PORTS } from "@quorate/core";
 import {
   type ToleranceChoice,
@@ -100,7 +100,7 @@ function continued(present: FoundNode, options: InitOptions): Founded {
 }
 
 async function isFounded(client: QuorateClient): Promise<void> {
-  const isThere = await lookUntil(
+  const isThere = await pollUntil(
     async () => {
       const { nodes, node, haveQuorum } = await client.status();
       const isOnline = haveQuorum && nodes.some(({ name, online }) => name === node && online);

@@ -1,6 +1,13 @@
 /** `quorate init` and `quorate join`: create a cluster and add nodes to it. */
 import type { JoinClient } from "@quorate/client";
-import { type Cli, CommandFailure, EXIT, addToldChange, exitOfCode, lookUntil } from "@quorate/cli";
+import {
+  type Cli,
+  CommandFailure,
+  EXIT,
+  addChangeAction,
+  exitOfCode,
+  pollUntil,
+} from "@quorate/cli";
 import { type QuorateError, isQuorateError } from "@quorate/core";
 import type { Command } from "commander";
 import { adoptCluster } from "./adopt-cluster.ts";
@@ -47,7 +54,7 @@ export function addInitCommands(
     .option("--pause-tolerance <time>", "how long a node may pause (default: by platform)")
     .option("--adopt", "convert this node's cluster, which is configured in files")
     .addHelpText("after", INIT_HELP);
-  addToldChange(cli, making, (on, options: GivenInitOptions) =>
+  addChangeAction(cli, making, (on, options: GivenInitOptions) =>
     options.adopt === true ? adoption(on, options, machine()) : init(on, options, machine()),
   );
   const joining = program
@@ -61,7 +68,7 @@ export function addInitCommands(
     .option("--witness", "join as a witness, which votes but runs no resources")
     .option("--force", "join even if the preflight checks find errors")
     .addHelpText("after", JOIN_HELP);
-  addToldChange(cli, joining, (on, host: string, options: JoinOptions) =>
+  addChangeAction(cli, joining, (on, host: string, options: JoinOptions) =>
     join(on, host, { options, machine: machine(), version: program.version() ?? "" }),
   );
 }
@@ -104,7 +111,7 @@ async function adoption(
   }
   cli.printText(`The cluster ${cluster} now manages its own addresses and keys, and is encrypted.`);
   // The bus has just restarted, so the cluster may still be electing a leader
-  const invitation = await lookUntil(() => joinCommand(cli), { seconds: ELECTION_SECONDS });
+  const invitation = await pollUntil(() => joinCommand(cli), { seconds: ELECTION_SECONDS });
   if (invitation === null) {
     cli.printText("To add a machine, run `quorate token` for a join command.");
     return EXIT.ok;

@@ -1,6 +1,6 @@
 /** `quorate join`: adds this machine to a running cluster. */
 import type { JoinClient } from "@quorate/client";
-import { type Cli, CommandFailure, EXIT, lookUntil } from "@quorate/cli";
+import { type Cli, CommandFailure, EXIT, pollUntil } from "@quorate/cli";
 import { type ClusterNetwork, parseNetwork } from "@quorate/core";
 import { isParticipating } from "@quorate/wire";
 import { accept } from "./found-cluster.ts";
@@ -129,7 +129,7 @@ async function becomeMember(cli: Cli, admit: () => Promise<void>): Promise<reado
   const client = await cli.client();
   let isAdmitted = false;
   let why = "";
-  const online = await lookUntil(
+  const online = await pollUntil(
     async () => {
       const { nodes, node } = await client.status();
       const names = nodes.filter(isParticipating).map(({ name }) => name);

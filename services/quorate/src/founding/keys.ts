@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { USERS_DOCUMENT, parseUsers } from "@quorate/access";
 import type { KeyProgress, QuorateClient } from "@quorate/client";
-import { type Cli, CommandFailure, EXIT, addToldChange } from "@quorate/cli";
+import { type Cli, CommandFailure, EXIT, addChangeAction } from "@quorate/cli";
 import type { Command } from "commander";
 import { clearTokenList } from "./token-document.ts";
 
@@ -19,7 +19,7 @@ export function addKeysCommand(program: Command, cli: Cli): void {
     .description(
       "replace the cluster key without downtime; run it again to resume after an interruption",
     );
-  addToldChange(cli, command, rotate);
+  addChangeAction(cli, command, rotate);
 }
 
 async function rotate(cli: Cli): Promise<number> {

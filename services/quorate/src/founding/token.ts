@@ -5,7 +5,7 @@ import {
   CommandFailure,
   EXIT,
   type OutputAs,
-  addToldChange,
+  addChangeAction,
   withOutputAs,
 } from "@quorate/cli";
 import { JOIN_TOKENS_LEVEL } from "@quorate/core";
@@ -35,7 +35,7 @@ export function addTokenCommands(program: Command, cli: Cli): void {
     .description("create a token and print the join command for a new machine")
     .option("--hours <number>", "how long the token is valid", "24")
     .option("--once", "make the token single-use");
-  addToldChange(cli, creation, create);
+  addChangeAction(cli, creation, create);
   withOutputAs(token.command("list").description("list unexpired join tokens")).action(
     cli.action(({ outputAs }: { outputAs: OutputAs }) => list(cli, outputAs)),
   );
@@ -43,7 +43,7 @@ export function addTokenCommands(program: Command, cli: Cli): void {
     .command("revoke [id-or-token]")
     .description("revoke a join token")
     .option("--all", "revoke all tokens, including unlisted ones from release 0.3.0");
-  addToldChange(cli, revocation, revoke);
+  addChangeAction(cli, revocation, revoke);
 }
 
 async function create(cli: Cli, { hours, once = false }: CreateOptions): Promise<number> {

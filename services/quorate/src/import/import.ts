@@ -1,5 +1,5 @@
 /** `quorate import`: generates a node's configuration from Heartbeat 2 or Corosync files. */
-import { type Cli, EXIT, type OutputAs, tellFailure, withOutputAs } from "@quorate/cli";
+import { type Cli, EXIT, type OutputAs, withJsonFailure, withOutputAs } from "@quorate/cli";
 import type { Command } from "commander";
 import { importCluster } from "./import-cluster.ts";
 import type { ImportOptions } from "./import-options.ts";
@@ -57,7 +57,7 @@ export function addImportCommand(
   ).action(
     cli.action(async (options: ImportOptions & { readonly outputAs: OutputAs }) => {
       const work = (): Promise<ImportReport> => importCluster(cli, options, machine());
-      const report = await tellFailure(cli, options.outputAs, work);
+      const report = await withJsonFailure(cli, options.outputAs, work);
       if (options.outputAs === "json") cli.printJson(reportJson(report));
       else cli.printText(reportText(report));
       return EXIT.ok;

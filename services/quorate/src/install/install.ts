@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { setPriority } from "node:os";
 import { fileURLToPath } from "node:url";
-import { type Cli, CommandFailure, EXIT, addToldChange } from "@quorate/cli";
+import { type Cli, CommandFailure, EXIT, addChangeAction } from "@quorate/cli";
 import type { Command } from "commander";
 import type { Installed } from "./install-version.ts";
 
@@ -23,7 +23,7 @@ export function addInstallCommand(program: Command, cli: Cli): void {
     .option("--back", "roll back to the previous version")
     .option("--root <dir>", "install into the system image in this directory", "/")
     .addHelpText("after", HELP);
-  addToldChange(cli, command, install);
+  addChangeAction(cli, command, install);
 }
 
 const HELP =

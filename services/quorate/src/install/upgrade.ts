@@ -1,5 +1,5 @@
 /** `quorate upgrade`: shows and raises the cluster's feature level after a rolling upgrade. */
-import { type Cli, EXIT, addToldChange } from "@quorate/cli";
+import { type Cli, EXIT, addChangeAction } from "@quorate/cli";
 import { FEATURE_LEVEL } from "@quorate/core";
 import type { Command } from "commander";
 
@@ -11,7 +11,7 @@ export function addUpgradeCommands(program: Command, cli: Cli): void {
   const end = upgrade
     .command("finish")
     .description("enable the new version's features; nodes can no longer be downgraded");
-  addToldChange(cli, end, finish);
+  addChangeAction(cli, end, finish);
 }
 
 async function showLevel(cli: Cli): Promise<number> {

@@ -5,8 +5,8 @@ import {
   CommandFailure,
   EXIT,
   type OutputAs,
-  tellChange,
-  tellFailure,
+  reportChange,
+  withJsonFailure,
   withChangeFormat,
   withOutputAs,
 } from "@quorate/cli";
@@ -85,8 +85,8 @@ function addNetworkChange<Args extends readonly unknown[]>(
       cli.action((...args: Args) => {
         const { dryRun = false, outputAs = "text" } = command.opts<ChangeOptions>();
         const work = (on: Cli): Promise<number> => make(on, ...args);
-        if (dryRun) return tellFailure(cli, outputAs, () => work(cli));
-        return tellChange(cli, outputAs, work);
+        if (dryRun) return withJsonFailure(cli, outputAs, () => work(cli));
+        return reportChange(cli, outputAs, work);
       }),
     );
 }

@@ -1,6 +1,6 @@
 /** The last step of `quorate node stop`: a node is safe to stop once its watchdog is disarmed. */
 import { WATCHDOG_ATTRIBUTE, isWatchdogArmed } from "@quorate/cib";
-import { type Cli, CommandFailure, EXIT, lookUntil } from "@quorate/cli";
+import { type Cli, CommandFailure, EXIT, pollUntil } from "@quorate/cli";
 import type { ClusterStatus, NodeStatus } from "@quorate/wire";
 
 /** Disarming takes four polls of one second each; the rest covers an election. */
@@ -20,7 +20,7 @@ export async function awaitDisarmed(
   const client = await cli.client();
   const limit = Math.min(seconds, DISARM_SECONDS_MAX);
   const poll = async (): Promise<true | null> => !isDisarming(await client.status(), name) || null;
-  if ((await lookUntil(poll, { seconds: limit })) !== null) return;
+  if ((await pollUntil(poll, { seconds: limit })) !== null) return;
   const message =
     `${name} has left the cluster, but its watchdog is still armed after ${limit} s and may reset ` +
     "the machine. Disarming needs quorum: see `journalctl -u quorate-watchdog` there";

@@ -1,5 +1,5 @@
 /** `quorate node expect-pause`: announces a snapshot or a live migration of a node. */
-import { type Cli, CommandFailure, EXIT, addToldChange, parseDuration } from "@quorate/cli";
+import { type Cli, CommandFailure, EXIT, addChangeAction, parseDuration } from "@quorate/cli";
 import type { Command } from "commander";
 
 interface Options {
@@ -21,7 +21,7 @@ export function addExpectPauseCommand(node: Command, cli: Cli): void {
     .option("--for <duration>", "how long to tolerate its silence: 90s, 2min, at most 1h")
     .option("--cancel", "cancel the announcement")
     .addHelpText("after", HELP);
-  addToldChange(cli, command, (on, name: string, { for: duration, cancel = false }: Options) => {
+  addChangeAction(cli, command, (on, name: string, { for: duration, cancel = false }: Options) => {
     if (cancel === (duration !== undefined)) {
       throw new CommandFailure(EXIT.usage, "give either --for DURATION, such as 2min, or --cancel");
     }

@@ -5,7 +5,7 @@ import {
   CommandFailure,
   EXIT,
   type OutputAs,
-  addToldChange,
+  addChangeAction,
   withOutputAs,
 } from "@quorate/cli";
 import { addChange } from "@quorate/dry-run";
@@ -52,7 +52,7 @@ export function addFenceCommands(program: Command, cli: Cli): void {
     .command("confirm <node>")
     .description("confirm manually that a node is off, when no device can")
     .option(CONFIRM_OPTION, "you have checked in person that the node has no power");
-  addToldChange(cli, confirm, (on, node: string, options: ConfirmOptions) =>
+  addChangeAction(cli, confirm, (on, node: string, options: ConfirmOptions) =>
     confirmFence(on, node, options.yesIHaveCheckedThatItIsOff ?? false),
   );
 }

@@ -3,8 +3,8 @@ import {
   type Cli,
   CommandFailure,
   EXIT,
-  addToldChange,
-  lookUntil,
+  addChangeAction,
+  pollUntil,
   parseSeconds,
 } from "@quorate/cli";
 import { type ClusterStatus, type NodeStatus, isWitness } from "@quorate/wire";
@@ -36,12 +36,12 @@ export function addLeaveCommands(node: Command, cli: Cli): void {
         "powered off (default: the connected node)",
     )
     .addOption(wait());
-  addToldChange(cli, leave, stop);
+  addChangeAction(cli, leave, stop);
   const comeBack = node
     .command("start [node]")
     .description("let a stopped node rejoin the cluster (a reboot also does this)")
     .addOption(wait());
-  addToldChange(cli, comeBack, start);
+  addChangeAction(cli, comeBack, start);
 }
 
 async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Promise<number> {
@@ -171,7 +171,7 @@ async function until<T>(
   look: (status: ClusterStatus) => T | null,
 ): Promise<T | null> {
   const client = await cli.client();
-  return lookUntil(async () => look(await client.status()), { seconds });
+  return pollUntil(async () => look(await client.status()), { seconds });
 }
 
 /** True if no other node remains online to commit this node's departure. */

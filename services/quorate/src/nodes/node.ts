@@ -3,7 +3,7 @@ import {
   type Cli,
   EXIT,
   type OutputAs,
-  addToldChange,
+  addChangeAction,
   setNodeAttribute,
   withOutputAs,
 } from "@quorate/cli";
@@ -88,7 +88,7 @@ function addMemberCommands(node: Command, cli: Cli): void {
     done: (name: string) => string,
   ): void => {
     const command = node.command(`${change} <node>`).description(about);
-    addToldChange(cli, command, async (on, name: string) => {
+    addChangeAction(cli, command, async (on, name: string) => {
       const client = await on.client();
       const by = on.environment.user;
       await client.changeNode({ change, node: name, by });

@@ -5,9 +5,9 @@ import {
   CommandFailure,
   EXIT,
   type OutputAs,
-  addToldChange,
+  addChangeAction,
   endOfSpan,
-  tellFailure,
+  withJsonFailure,
   withOutputAs,
 } from "@quorate/cli";
 import { LOCAL_TIMES } from "@quorate/terminal";
@@ -25,7 +25,7 @@ export function addNotifyCommands(program: Command, cli: Cli): void {
       .description("send a test event to these recipients (default: all) and report the result"),
   ).action(
     cli.action((names: string[], { outputAs }: Output) =>
-      tellFailure(cli, outputAs, () => test(cli, names, outputAs)),
+      withJsonFailure(cli, outputAs, () => test(cli, names, outputAs)),
     ),
   );
   withOutputAs(
@@ -37,7 +37,7 @@ export function addNotifyCommands(program: Command, cli: Cli): void {
     .option("--recipient <recipient...>", "select the dead letters of these recipients")
     .option("--all", "select all dead letters")
     .option("--drop", "discard them instead of retrying");
-  addToldChange(cli, again, retry);
+  addChangeAction(cli, again, retry);
   addSilenceCommand(notify, cli);
 }
 
@@ -177,7 +177,7 @@ function addSilenceCommand(notify: Command, cli: Cli): void {
     .option("--resource <resource...>", "only events about these resources or groups")
     .option("--all", "all recipients")
     .option("--end", "end the silence now");
-  addToldChange(cli, command, async (on, names: readonly string[], options: SilenceOptions) => {
+  addChangeAction(cli, command, async (on, names: readonly string[], options: SilenceOptions) => {
     if (names.length > 0 === (options.all === true)) {
       throw new CommandFailure(EXIT.usage, "give either recipient names or --all");
     }

@@ -4,7 +4,7 @@ import {
   type Cli,
   CommandFailure,
   EXIT,
-  addToldChange,
+  addChangeAction,
   checkText,
   readInputFile,
 } from "@quorate/cli";
@@ -47,7 +47,7 @@ export function addPvfs2GenerateCommand(pvfs2: Command, cli: Cli): void {
     )
     .option("--output-dir <dir>", "output directory; existing files are never overwritten")
     .option("--example", "print an example YAML file");
-  addToldChange(cli, command, generate);
+  addChangeAction(cli, command, generate);
 }
 
 async function generate(

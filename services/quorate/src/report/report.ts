@@ -2,7 +2,7 @@
 import { hostname } from "node:os";
 import { resolve } from "node:path";
 import type { QuorateClient } from "@quorate/client";
-import { type Cli, CommandFailure, EXIT, addToldChange, fetchCib } from "@quorate/cli";
+import { type Cli, CommandFailure, EXIT, addChangeAction, fetchCib } from "@quorate/cli";
 import type { QuorateConfig } from "@quorate/runtime";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { readSince } from "../status/event-filter.ts";
@@ -27,7 +27,7 @@ export function addReportCommand(program: Command, cli: Cli): void {
       "collect logs, events, decisions and configuration into an archive, with secrets masked",
     )
     .addOption(since.argParser((text) => parseSince(text, cli)).default(null, "a day"));
-  addToldChange(
+  addChangeAction(
     cli,
     command,
     (on, file: string | undefined, options: { readonly since: number | null }) =>

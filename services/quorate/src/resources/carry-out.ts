@@ -17,7 +17,7 @@ import {
   removeConstraints,
 } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
-import { type Cli, CommandFailure, EXIT, fetchCib, lookUntil } from "@quorate/cli";
+import { type Cli, CommandFailure, EXIT, fetchCib, pollUntil } from "@quorate/cli";
 import { localMomentText } from "@quorate/terminal";
 import { placeOfMove } from "@quorate/status-view";
 import { QuorateError, isQuorateError } from "@quorate/core";
@@ -76,7 +76,7 @@ export async function moveAndWait(move: Move, cib: Cib, seconds: number): Promis
     const isAwaited = seconds > 0 && kind !== "disabled";
     if (!isAwaited) return leave(move, kind);
     const patience = { seconds, signal: stop.signal };
-    const found = await lookUntil(watchOf(move), patience);
+    const found = await pollUntil(watchOf(move), patience);
     if (found !== null) return await finish(move, found);
     if (stop.signal.aborted) {
       const still = `${wish.resource} may still be moving ${directionOf(wish)}`;

@@ -1,5 +1,5 @@
 /** `quorate events` prints cluster events, and `quorate alarm` raises a custom event. */
-import { type Cli, EXIT, type OutputAs, addToldChange, withOutputAs } from "@quorate/cli";
+import { type Cli, EXIT, type OutputAs, addChangeAction, withOutputAs } from "@quorate/cli";
 import { localTimeText, visibleLine } from "@quorate/terminal";
 import {
   EVENT_SEVERITIES,
@@ -53,7 +53,7 @@ export function addEventCommands(program: Command, cli: Cli): void {
         .argParser(addFact)
         .default({}),
     );
-  addToldChange(cli, alarm, raiseAlarm);
+  addChangeAction(cli, alarm, raiseAlarm);
 }
 
 async function raiseAlarm(cli: Cli, options: AlarmOptions): Promise<number> {

@@ -1,5 +1,5 @@
 /** `quorate wait`: blocks until the cluster is healthy, a resource runs or a node is online. */
-import { type Cli, CommandFailure, EXIT, lookUntil, parseDuration } from "@quorate/cli";
+import { type Cli, CommandFailure, EXIT, pollUntil, parseDuration } from "@quorate/cli";
 import { isQuorateError, reasonOf } from "@quorate/core";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { type WaitGoal, lackOf } from "./wait-goal.ts";
@@ -57,7 +57,7 @@ async function waitFor(cli: Cli, goal: WaitGoal, timeoutMs: number): Promise<num
   };
   const stop = new AbortController();
   const forget = cli.environment.onInterrupt(() => stop.abort());
-  const found = await lookUntil(look, { seconds: timeoutMs / 1000, signal: stop.signal });
+  const found = await pollUntil(look, { seconds: timeoutMs / 1000, signal: stop.signal });
   forget();
   if (found !== null) return EXIT.ok;
   if (stop.signal.aborted) return EXIT.interrupted;

@@ -13,7 +13,7 @@ import {
   fetchTransition,
   parseNumber,
   readCibFile,
-  tellTime,
+  printEvaluationTime,
   withOutputAs,
 } from "@quorate/cli";
 import { localTimeText } from "@quorate/terminal";
@@ -96,7 +96,7 @@ async function readAnswer(
 ): Promise<Answer> {
   if (xmlFile !== undefined) {
     const { cib, atMs } = await readCibFile(cli, xmlFile);
-    if (atMs !== null) tellTime(cli, atMs);
+    if (atMs !== null) printEvaluationTime(cli, atMs);
     return { cib, nowMs: atMs ?? cli.environment.wallMs(), history: null };
   }
   if (transition === undefined) return askCluster(cli, subject);

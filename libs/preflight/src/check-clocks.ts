@@ -3,8 +3,8 @@
  * logs, date rules and credentials do. The reported skew excludes the measurement error of half a
  * round trip.
  */
-import type { PreflightInput } from "./report.ts";
-import type { PreflightRow } from "./row.ts";
+import type { PreflightInput } from "./preflight-input.ts";
+import type { PreflightRow } from "./report-row.ts";
 
 /** Above this skew, the order of events in the logs of two nodes is ambiguous. */
 const LOGS_MS = 1_000;
@@ -15,7 +15,7 @@ const CERTIFICATES_MS = 86_400_000;
 
 const REMEDY = "synchronise the clocks on all nodes: apt install chrony, then chronyc makestep";
 
-export function judgeClocks({ nodes, newcomer }: PreflightInput): readonly PreflightRow[] {
+export function checkClocks({ nodes, newcomer }: PreflightInput): readonly PreflightRow[] {
   const known = nodes.flatMap(({ node, clock }) => (clock === null ? [] : [{ node, ...clock }]));
   const members = known.filter(({ node }) => node !== newcomer);
   // Compare with the median clock, so that one wrong clock does not implicate the others.

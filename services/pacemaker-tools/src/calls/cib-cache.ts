@@ -7,13 +7,13 @@ import type { QuorateClient } from "@quorate/client";
 
 type Answer = Awaited<ReturnType<QuorateClient["cibQuery"]>>;
 
-const KNOWN_MS = 60_000;
+const CACHE_TTL_MS = 60_000;
 
-export function knowingCib(client: QuorateClient, nowMs: () => number): QuorateClient {
+export function withCibCache(client: QuorateClient, nowMs: () => number): QuorateClient {
   let known: { readonly answer: Answer; readonly sinceMs: number } | null = null;
 
   async function isStill({ answer, sinceMs }: NonNullable<typeof known>): Promise<boolean> {
-    if (nowMs() - sinceMs > KNOWN_MS) return false;
+    if (nowMs() - sinceMs > CACHE_TTL_MS) return false;
     return isSame(await client.cibQuery("crm_config"), answer);
   }
 

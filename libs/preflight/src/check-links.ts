@@ -1,22 +1,22 @@
 /** Checks that each node receives heartbeats from every other node on each link that they share. */
-import type { NodeFacts } from "./facts.ts";
-import { type LinkNeed, type PreflightInput, listed, toldFacts } from "./report.ts";
-import type { PreflightRow } from "./row.ts";
+import type { NodeFacts } from "./node-facts.ts";
+import { type LinkNeed, type PreflightInput, listed, reportedFacts } from "./preflight-input.ts";
+import type { PreflightRow } from "./report-row.ts";
 
 interface Gap {
-  readonly listener: string;
-  readonly speaker: string;
+  readonly receiver: string;
+  readonly sender: string;
 }
 
-export function judgeLinks(input: PreflightInput): readonly PreflightRow[] {
-  const told = toldFacts(input).filter(({ facts }) => facts.peers !== null);
-  const names = new Set(told.flatMap(({ facts }) => linksOf(facts)));
+export function checkLinks(input: PreflightInput): readonly PreflightRow[] {
+  const reported = reportedFacts(input).filter(({ facts }) => facts.peers !== null);
+  const names = new Set(reported.flatMap(({ facts }) => linksOf(facts)));
   return [...names].toSorted().flatMap((link) => {
-    const on = told.filter(({ facts }) => linksOf(facts).includes(link));
-    const gaps = on.flatMap(({ node: listener, facts }) =>
+    const on = reported.filter(({ facts }) => linksOf(facts).includes(link));
+    const gaps = on.flatMap(({ node: receiver, facts }) =>
       on
-        .filter(({ node }) => node !== listener && !hears(facts, node, link))
-        .map(({ node: speaker }): Gap => ({ listener, speaker })),
+        .filter(({ node }) => node !== receiver && !receivesFrom(facts, node, link))
+        .map(({ node: sender }): Gap => ({ receiver, sender })),
     );
     return rowsOf(
       link,
@@ -31,7 +31,9 @@ export function judgeLinks(input: PreflightInput): readonly PreflightRow[] {
 
 /** Returns the summary for healthy links, or null if no node reports any link. */
 export function linksText(input: PreflightInput): string | null {
-  const names = [...new Set(toldFacts(input).flatMap(({ facts }) => linksOf(facts)))].toSorted();
+  const names = [
+    ...new Set(reportedFacts(input).flatMap(({ facts }) => linksOf(facts))),
+  ].toSorted();
   return names.length === 0 ? null : `all nodes exchange heartbeats on ${listed(names)}`;
 }
 
@@ -39,8 +41,8 @@ function linksOf({ peers }: NodeFacts): readonly string[] {
   return [...new Set((peers ?? []).flatMap(({ links }) => links.map(({ link }) => link)))];
 }
 
-function hears({ peers }: NodeFacts, speaker: string, name: string): boolean {
-  const links = peers?.find(({ node }) => node === speaker)?.links ?? [];
+function receivesFrom({ peers }: NodeFacts, sender: string, name: string): boolean {
+  const links = peers?.find(({ node }) => node === sender)?.links ?? [];
   return links.some(({ link, isHeard }) => link === name && isHeard);
 }
 
@@ -54,18 +56,18 @@ function rowsOf(
   nodes: readonly string[],
 ): readonly { readonly node: string; readonly text: string }[] {
   const isMute = (node: string): boolean =>
-    nodes.length > 2 && gaps.filter(({ speaker }) => speaker === node).length === nodes.length - 1;
+    nodes.length > 2 && gaps.filter(({ sender }) => sender === node).length === nodes.length - 1;
   const mute = nodes.filter(isMute);
   if (mute.length === nodes.length && nodes.length > 0) {
     return nodes.map((node) => ({ node, text: `receives no heartbeats on link ${link}` }));
   }
   const rest = gaps.filter(
-    ({ speaker, listener }) => !mute.includes(speaker) && !mute.includes(listener),
+    ({ sender, receiver }) => !mute.includes(sender) && !mute.includes(receiver),
   );
   return nodes.flatMap((node) => {
     if (mute.includes(node))
       return [{ node, text: `its heartbeats reach no other node on link ${link}` }];
-    const silent = rest.filter(({ listener }) => listener === node).map(({ speaker }) => speaker);
+    const silent = rest.filter(({ receiver }) => receiver === node).map(({ sender }) => sender);
     return silent.length === 0
       ? []
       : [{ node, text: `receives no heartbeats from ${listed(silent)} on link ${link}` }];

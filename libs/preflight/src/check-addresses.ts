@@ -2,14 +2,14 @@
  * Checks that each clustered IP address is unused, and that every eligible node has an interface
  * for it.
  */
-import type { InterfaceFacts } from "./facts.ts";
-import type { AddressNeed } from "./needs.ts";
+import type { InterfaceFacts } from "./node-facts.ts";
+import type { AddressNeed } from "./resource-needs.ts";
 import { isInNetwork, isSameAddress } from "./network.ts";
-import { mayRunOn } from "./places.ts";
-import { type PreflightInput, listed, toldFacts, workers } from "./report.ts";
-import type { PreflightRow } from "./row.ts";
+import { mayRunOn } from "./allowed-nodes.ts";
+import { type PreflightInput, listed, reportedFacts, workers } from "./preflight-input.ts";
+import type { PreflightRow } from "./report-row.ts";
 
-export function judgeAddresses(input: PreflightInput): readonly PreflightRow[] {
+export function checkAddresses(input: PreflightInput): readonly PreflightRow[] {
   return input.needs.addresses.flatMap((need) => [
     ...networkRows(input, need),
     ...takenRows(input, need),
@@ -19,7 +19,7 @@ export function judgeAddresses(input: PreflightInput): readonly PreflightRow[] {
 function networkRows(input: PreflightInput, need: AddressNeed): readonly PreflightRow[] {
   const { name, nic, resource } = need;
   return workers(input)
-    .filter(({ node, facts }) => mayRunOn(need, node) && !hasPlaceFor(facts.interfaces, need))
+    .filter(({ node, facts }) => mayRunOn(need, node) && !hasInterfaceFor(facts.interfaces, need))
     .map(({ node }) => {
       const why =
         nic === null ? `no interface is in the network of ${name}` : `there is no interface ${nic}`;
@@ -31,7 +31,10 @@ function networkRows(input: PreflightInput, need: AddressNeed): readonly Preflig
     });
 }
 
-function hasPlaceFor(interfaces: readonly InterfaceFacts[], { name, nic }: AddressNeed): boolean {
+function hasInterfaceFor(
+  interfaces: readonly InterfaceFacts[],
+  { name, nic }: AddressNeed,
+): boolean {
   if (nic !== null) return interfaces.some((one) => one.name === nic);
   return interfaces.some(({ addresses }) =>
     addresses.some((one) => {
@@ -46,8 +49,8 @@ function takenRows(
   input: PreflightInput,
   { name, resource }: AddressNeed,
 ): readonly PreflightRow[] {
-  const told = toldFacts(input);
-  const holders = told.filter(({ facts }) =>
+  const reported = reportedFacts(input);
+  const holders = reported.filter(({ facts }) =>
     // Ignore `lo`, where the address only receives packets forwarded by a load balancer.
     facts.interfaces.some(({ name: nic, addresses }) => {
       return nic !== "lo" && addresses.some(({ address }) => isSameAddress(address, name));
@@ -72,8 +75,8 @@ function takenRows(
       row(early.node, "error", text, "remove the address from this node's network configuration"),
     ];
   }
-  const own = new Set(told.flatMap(({ facts }) => facts.interfaces.map(({ mac }) => mac)));
-  const answers = told.flatMap(({ facts }) =>
+  const own = new Set(reported.flatMap(({ facts }) => facts.interfaces.map(({ mac }) => mac)));
+  const answers = reported.flatMap(({ facts }) =>
     facts.addresses.filter((one) => one.address === name),
   );
   const foreign = answers.find(({ answeredBy }) => answeredBy !== null && !own.has(answeredBy));
@@ -86,7 +89,7 @@ function takenRows(
   }
   const machine = foreign.answeredBy;
   // The MAC address could belong to a node that did not report its interfaces.
-  const isCertain = told.length === input.nodes.length;
+  const isCertain = reported.length === input.nodes.length;
   const who = isCertain ? "a machine outside the cluster" : "an unidentified machine";
   const text = `${name} (${resource}) is used by ${who} with the hardware address ${machine}`;
   const remedy = "remove the address from that machine, or give the resource another address";

@@ -1,7 +1,7 @@
 import { emptyCib, serializeXml } from "@quorate/cib";
 import { changeConfiguration, readStatements } from "@quorate/crmsh";
 import { expect, test } from "vitest";
-import { changesBetween } from "./changes.ts";
+import { changesBetween } from "./describe-changes.ts";
 
 function after(root = emptyCib().root, text = ""): typeof root {
   const changed = changeConfiguration(root, readStatements(text).statements, "update");

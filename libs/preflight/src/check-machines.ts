@@ -1,6 +1,6 @@
 /** Checks that nodes respond, can be fenced, run the same version and have enough disk space. */
-import { type PreflightInput, listed, toldFacts } from "./report.ts";
-import { PREFLIGHT_CHECKS, type PreflightRow } from "./row.ts";
+import { type PreflightInput, listed, reportedFacts } from "./preflight-input.ts";
+import { PREFLIGHT_CHECKS, type PreflightRow } from "./report-row.ts";
 
 const GIB = 1_073_741_824;
 /** Warning threshold. The log, the history and an upgrade need a few hundred MiB. */
@@ -8,7 +8,7 @@ const LOW_BYTES = GIB / 2;
 /** Error threshold. Below it, services start using their reserved space. */
 const FULL_BYTES = GIB / 8;
 
-export function judgeAnswers(input: PreflightInput): readonly PreflightRow[] {
+export function checkResponses(input: PreflightInput): readonly PreflightRow[] {
   const silent = input.nodes.flatMap(({ node, facts, silence }): readonly PreflightRow[] => {
     if (facts !== null) return [];
     const text = `could not be checked: ${silence}`;
@@ -16,7 +16,7 @@ export function judgeAnswers(input: PreflightInput): readonly PreflightRow[] {
       "start the node with the same version as the others, then run: quorate preflight";
     return [{ check: "answers", node, level: "error", text, remedy }];
   });
-  const unclear = toldFacts(input).flatMap(({ node, facts }) =>
+  const unclear = reportedFacts(input).flatMap(({ node, facts }) =>
     facts.problems.map(({ check: name, text }): PreflightRow => {
       const check = PREFLIGHT_CHECKS.find((one) => one === name) ?? "answers";
       return { check, node, level: "warning", text, remedy: "fix this, then check again" };
@@ -25,7 +25,7 @@ export function judgeAnswers(input: PreflightInput): readonly PreflightRow[] {
   return [...silent, ...unclear];
 }
 
-export function judgeFencing({ fencing = [] }: PreflightInput): readonly PreflightRow[] {
+export function checkFencing({ fencing = [] }: PreflightInput): readonly PreflightRow[] {
   return fencing
     .filter(({ isProven }) => !isProven)
     .map(({ node, device, detail }) => {
@@ -39,14 +39,14 @@ export function judgeFencing({ fencing = [] }: PreflightInput): readonly Preflig
     });
 }
 
-export function judgeVersions(input: PreflightInput): readonly PreflightRow[] {
-  const told = toldFacts(input);
-  const [newest] = told
+export function checkVersions(input: PreflightInput): readonly PreflightRow[] {
+  const reported = reportedFacts(input);
+  const [newest] = reported
     .filter(({ node }) => node !== input.newcomer)
     .toSorted((a, b) => b.facts.featureLevel - a.facts.featureLevel);
   if (newest === undefined) return [];
   const wanted = versionText(newest.facts);
-  return told
+  return reported
     .filter(({ facts }) => versionText(facts) !== wanted)
     .map(({ node, facts }) => {
       const text = `runs Quorate ${versionText(facts)}, but ${newest.node} runs ${wanted}`;
@@ -63,8 +63,8 @@ function versionText(facts: { readonly version: string; readonly featureLevel: n
   return `${facts.version || "of unknown version"} (feature level ${facts.featureLevel})`;
 }
 
-export function judgeSpace(input: PreflightInput): readonly PreflightRow[] {
-  return toldFacts(input).flatMap(({ node, facts: { space } }): readonly PreflightRow[] => {
+export function checkSpace(input: PreflightInput): readonly PreflightRow[] {
+  return reportedFacts(input).flatMap(({ node, facts: { space } }): readonly PreflightRow[] => {
     const { path, freeBytes } = space;
     if (freeBytes === null || freeBytes >= LOW_BYTES) return [];
     const level = freeBytes < FULL_BYTES ? "error" : "warning";
@@ -74,20 +74,20 @@ export function judgeSpace(input: PreflightInput): readonly PreflightRow[] {
 }
 
 export function spaceText(input: PreflightInput): string {
-  const told = toldFacts(input);
-  const free = told.flatMap(({ facts }) => facts.space.freeBytes ?? []);
-  const [youngest] = told.toSorted((a, b) => a.facts.upMs - b.facts.upMs);
+  const reported = reportedFacts(input);
+  const free = reported.flatMap(({ facts }) => facts.space.freeBytes ?? []);
+  const [youngest] = reported.toSorted((a, b) => a.facts.upMs - b.facts.upMs);
   if (free.length === 0 || youngest === undefined) return "unknown";
   const least = `${sizeText(Math.min(...free))} free or more`;
   return `${least}; last boot: ${youngest.node}, ${ageText(youngest.facts.upMs)} ago`;
 }
 
 export function versionsText(input: PreflightInput): string {
-  const told = toldFacts(input);
-  const [first] = told;
+  const reported = reportedFacts(input);
+  const [first] = reported;
   return first === undefined
     ? "unknown"
-    : `Quorate ${versionText(first.facts)} on ${listed(told.map(({ node }) => node))}`;
+    : `Quorate ${versionText(first.facts)} on ${listed(reported.map(({ node }) => node))}`;
 }
 
 function sizeText(bytes: number): string {

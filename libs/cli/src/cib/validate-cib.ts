@@ -27,13 +27,13 @@ export interface Checked {
 export function checkText(
   source: string | XmlElement,
   live: boolean,
-  told?: AgentActions,
+  agentActions?: AgentActions,
 ): Checked {
   const parsed = typeof source === "string" ? parseCib(source) : loadCib(source);
   if (!parsed.ok) return { cib: null, issues: parsed.error.issues };
   const { cib, issues } = parsed.value;
   const errors = live ? [...liveErrors(cib.root), ...watchdogErrors(cib.root)] : [];
   const ofLive = live ? [...errors, ...liveWarnings(cib.root)] : [];
-  const warnings = [...runtimeWarnings(cib.root), ...fencingWarnings(cib.root, told)];
+  const warnings = [...runtimeWarnings(cib.root), ...fencingWarnings(cib.root, agentActions)];
   return { cib, issues: [...issues, ...pauseToleranceErrors(cib.root), ...warnings, ...ofLive] };
 }

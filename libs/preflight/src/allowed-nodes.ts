@@ -14,13 +14,13 @@ import {
   parseScore,
 } from "@quorate/cib";
 
-export interface Places {
+export interface AllowedNodes {
   /** The allowed nodes, or null for all nodes except those in `notOn`. */
   readonly onlyOn: readonly string[] | null;
   readonly notOn: readonly string[];
 }
 
-export function mayRunOn({ onlyOn, notOn }: Places, node: string): boolean {
+export function mayRunOn({ onlyOn, notOn }: AllowedNodes, node: string): boolean {
   return (onlyOn === null || onlyOn.includes(node)) && !notOn.includes(node);
 }
 
@@ -28,23 +28,23 @@ export function mayRunOn({ onlyOn, notOn }: Places, node: string): boolean {
  * Returns the allowed nodes for a resource. `ids` holds its id and the ids of its enclosing groups
  * and clones.
  */
-export function placesOf(cib: Cib, ids: readonly string[]): Places {
+export function allowedNodesOf(cib: Cib, ids: readonly string[]): AllowedNodes {
   const configuration = child(cib.root, "configuration");
   const constraints = configuration === null ? null : child(configuration, "constraints");
   const all = constraints === null ? [] : children(constraints, "rsc_location");
   const own = all.filter((one) => isAbout(one, ids));
-  const words = own.flatMap(wordsOf);
-  const notOn = words.flatMap(({ node, isOther, score }) => {
+  const scores = own.flatMap(nodeScoresOf);
+  const notOn = scores.flatMap(({ node, isOther, score }) => {
     return score <= -INFINITY_SCORE && !isOther ? [node] : [];
   });
-  const onlyOn = words.flatMap(({ node, isOther, score }) => {
+  const onlyOn = scores.flatMap(({ node, isOther, score }) => {
     return score <= -INFINITY_SCORE && isOther ? [node] : [];
   });
   if (onlyOn.length > 0) return { onlyOn, notOn };
   const isSymmetric = clusterValue(cib, "symmetric-cluster");
-  const isPlain = own.every((one) => wordsOf(one).length >= Math.max(1, rulesOf(one).length));
+  const isPlain = own.every((one) => nodeScoresOf(one).length >= Math.max(1, rulesOf(one).length));
   if (isSymmetric || !isPlain) return { onlyOn: null, notOn };
-  const wanted = words.filter(({ isOther, score }) => !isOther && score >= 0);
+  const wanted = scores.filter(({ isOther, score }) => !isOther && score >= 0);
   return { onlyOn: wanted.map(({ node }) => node), notOn };
 }
 
@@ -57,14 +57,14 @@ function isAbout(constraint: XmlElement, ids: readonly string[]): boolean {
   return named.some((id) => id !== null && ids.includes(id));
 }
 
-interface Word {
+interface NodeScore {
   readonly node: string;
   /** True if the score applies to every node except `node`. */
   readonly isOther: boolean;
   readonly score: number;
 }
 
-function wordsOf(constraint: XmlElement): readonly Word[] {
+function nodeScoresOf(constraint: XmlElement): readonly NodeScore[] {
   const node = attribute(constraint, "node");
   const scoreOf = (element: XmlElement): number => parseScore(attribute(element, "score") ?? "0");
   if (node !== null) return [{ node, isOther: false, score: scoreOf(constraint) }];

@@ -14,7 +14,7 @@ import {
   plainParameters,
 } from "@quorate/cib";
 import { allFenceDevices, ownDeviceParameters } from "@quorate/fencing-gateway";
-import { type Places, placesOf } from "./places.ts";
+import { type AllowedNodes, allowedNodesOf } from "./allowed-nodes.ts";
 
 export interface PreflightNeeds {
   readonly nodes: readonly NodeNeed[];
@@ -42,7 +42,7 @@ export interface NodeNeed {
  * One requirement of a resource. `name` is the required agent, device or address, as written in the
  * CIB.
  */
-export interface ResourceNeed extends Places {
+export interface ResourceNeed extends AllowedNodes {
   readonly resource: string;
   readonly name: string;
 }
@@ -159,7 +159,7 @@ function agentOf(cib: Cib, { element, ids, isCloned }: Primitive): readonly Agen
       type,
       parameters: Object.fromEntries(parameters.filter(([name]) => !isSecretName(name))),
       isCloned,
-      ...placesOf(cib, ids),
+      ...allowedNodesOf(cib, ids),
     },
   ];
 }

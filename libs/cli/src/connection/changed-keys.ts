@@ -9,7 +9,7 @@ import { findContext, hostAndPort } from "./find-context.ts";
 
 const ANSWER_MS = 3_000;
 /** TLS errors that suggest a wrong clock on either side rather than new keys. */
-const OF_TIME: ReadonlySet<string> = new Set(["CERT_HAS_EXPIRED", "CERT_NOT_YET_VALID"]);
+const CLOCK_ERRORS: ReadonlySet<string> = new Set(["CERT_HAS_EXPIRED", "CERT_NOT_YET_VALID"]);
 
 /**
  * Returns an error message if the cluster at `address` no longer matches the saved CA, otherwise
@@ -52,7 +52,7 @@ function isForeign(address: string, { ca }: Pick<ClusterContext, "ca">): Promise
     socket.on("secureConnect", () => {
       // `authorizationError` is typed as an Error but holds the error code at run time.
       const why = String(socket.authorizationError);
-      end(!socket.authorized && !OF_TIME.has(why));
+      end(!socket.authorized && !CLOCK_ERRORS.has(why));
     });
     for (const event of ["timeout", "error", "close"]) socket.on(event, () => end(false));
   });

@@ -1,19 +1,24 @@
 /** Checks host names and the resolution of node names. */
 import { isSameNode } from "@quorate/core";
-import type { NameFacts } from "./facts.ts";
+import type { NameFacts } from "./node-facts.ts";
 import { isSameAddress } from "./network.ts";
-import { type PreflightInput, type ToldFacts, listed, toldFacts } from "./report.ts";
-import type { PreflightRow } from "./row.ts";
+import {
+  type PreflightInput,
+  type ReportedFacts,
+  listed,
+  reportedFacts,
+} from "./preflight-input.ts";
+import type { PreflightRow } from "./report-row.ts";
 
-export function judgeNames(input: PreflightInput): readonly PreflightRow[] {
-  const told = toldFacts(input);
-  return told.flatMap((one) => [
+export function checkNames(input: PreflightInput): readonly PreflightRow[] {
+  const reported = reportedFacts(input);
+  return reported.flatMap((one) => [
     ...hostNameRows(one),
     ...one.facts.names.flatMap((name) => nameRows(input, one, name)),
   ]);
 }
 
-function hostNameRows({ node, facts: { hostname } }: ToldFacts): readonly PreflightRow[] {
+function hostNameRows({ node, facts: { hostname } }: ReportedFacts): readonly PreflightRow[] {
   const isOwn = [hostname, hostname.replace(/\..*$/, "")].some((name) => isSameNode(name, node));
   if (isOwn) return [];
   const text = `its host name is ${hostname}, which logs and some agents use instead of the node name`;
@@ -22,7 +27,7 @@ function hostNameRows({ node, facts: { hostname } }: ToldFacts): readonly Prefli
 
 function nameRows(
   input: PreflightInput,
-  { node }: ToldFacts,
+  { node }: ReportedFacts,
   { name, addresses }: NameFacts,
 ): readonly PreflightRow[] {
   if (addresses === null) {
@@ -37,12 +42,12 @@ function nameRows(
   const isUnknown = addresses.length === 0 || own.length === 0;
   if (isRight || (isUnknown && !isUsed)) return [];
   const [address] = own;
-  const mend = address === undefined ? "" : `add "${address} ${name}" to /etc/hosts, or `;
+  const hostsFix = address === undefined ? "" : `add "${address} ${name}" to /etc/hosts, or `;
   const text =
     addresses.length === 0
       ? `the name ${name} does not resolve`
       : `the name ${name} resolves to ${listed(addresses)}, which ${name} does not have`;
-  return [row(node, isUsed ? "error" : "warning", text, `${mend}fix the DNS`)];
+  return [row(node, isUsed ? "error" : "warning", text, `${hostsFix}fix the DNS`)];
 }
 
 const LOOPBACK = /^(?:127\.|::1$)/;

@@ -12,7 +12,7 @@ import {
 } from "@quorate/cib";
 import { CommandFailure, EXIT } from "@quorate/cli";
 import { renderResources } from "@quorate/status-view";
-import type { ResourceGiven } from "./given-flags.ts";
+import type { ResourceGiven } from "./parsed-flags.ts";
 import { readMonView } from "../mon/read-view.ts";
 import { wantsXml } from "../output.ts";
 import type { ToolContext } from "../tool.ts";

@@ -14,7 +14,10 @@ import { fakeCliEnvironment } from "../../../integration-tests/peers/cli-environ
 import { fakeClusterStatus } from "../../../integration-tests/peers/cluster-status.ts";
 import { runCrm } from "./run-crm.ts";
 
-const TROUBLE = readFileSync(join(import.meta.dirname, "../testdata/trouble.xml"), "utf8");
+const SAMPLE_CIB = readFileSync(
+  join(import.meta.dirname, "../testdata/cib-with-failures.xml"),
+  "utf8",
+);
 const NOW = Date.UTC(2025, 11, 20, 4);
 
 const fenced: FenceRecord = {
@@ -103,11 +106,11 @@ const client = {
     return { version: cib.version };
   },
   fenceNode: async ({ node, action, by, unlessFenced }) => {
-    const told = [
+    const reported = [
       by === "root@n1" ? "" : ` by ${by}`,
       unlessFenced === true ? " unless fenced" : "",
     ];
-    return said(`${action} ${node}${told.join("")}`, {
+    return said(`${action} ${node}${reported.join("")}`, {
       outcome: "succeeded",
       detail: "",
       action: done ?? action,
@@ -131,7 +134,7 @@ const client = {
 } as Partial<QuorateClient> as QuorateClient;
 
 beforeEach(() => {
-  const loaded = parseCib(TROUBLE);
+  const loaded = parseCib(SAMPLE_CIB);
   if (!loaded.ok) throw new Error(JSON.stringify(loaded.error));
   cib = loaded.value.cib;
   [calls, out, errors, broken, answer, done] = [[], "", "", null, null, null];

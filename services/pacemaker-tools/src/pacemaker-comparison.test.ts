@@ -14,7 +14,7 @@ import { spellingsOf } from "./parse-flags.ts";
 import { runCrm } from "./run-crm.ts";
 import { TOOLS } from "./tools.ts";
 
-const TROUBLE = join(import.meta.dirname, "../testdata/trouble.xml");
+const SAMPLE_CIB = join(import.meta.dirname, "../testdata/cib-with-failures.xml");
 /**
  * A generous timeout, since each call starts a process or runs the scheduler and the machine may be
  * busy.
@@ -26,21 +26,21 @@ const xmllint = await findDebianProgram({ package: "libxml2-utils", name: "xmlli
 const programs = dirname(crmMon ?? "");
 const schemas = join(programs, "../usr/share/pacemaker");
 
-let folder: string;
+let directory: string;
 let file: string;
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "quorate-crm-peer-"));
-  file = join(folder, "cib.xml");
-  copyFileSync(TROUBLE, join(folder, "old.xml"));
-  const text = readFileSync(TROUBLE, "utf8");
+  directory = mkdtempSync(join(tmpdir(), "quorate-crm-peer-"));
+  file = join(directory, "cib.xml");
+  copyFileSync(SAMPLE_CIB, join(directory, "old.xml"));
+  const text = readFileSync(SAMPLE_CIB, "utf8");
   const changed = text
     .replace('value="freeze"', 'value="stop"')
     .replace('rsc="web" node="n2"', 'rsc="disk" node="n2"')
     .replace(/<nvpair id="nodes-1-rack".*/, "")
     .replace('epoch="42"', 'epoch="43"');
-  writeFileSync(join(folder, "new.xml"), changed);
+  writeFileSync(join(directory, "new.xml"), changed);
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 interface Outcome {
   readonly exit: number | null;
@@ -62,7 +62,7 @@ function theirs(args: readonly string[]): Outcome {
     PATH: `${programs}:${process.env["PATH"]}`,
   };
   const ran: SpawnSyncReturns<string> = spawnSync(join(programs, tool), rest, {
-    cwd: folder,
+    cwd: directory,
     env,
     encoding: "utf8",
     timeout: PEER_MS,
@@ -74,7 +74,7 @@ async function ours(args: readonly string[]): Promise<Outcome> {
   let out = "";
   const environment = fakeCliEnvironment({
     env: { CIB_file: file },
-    cwd: folder,
+    cwd: directory,
     write: (text) => void (out += text),
   });
   const exit = await runCrm(args, environment, { version: "1" });
@@ -197,9 +197,9 @@ crm_diff -u -o old.xml -n new.xml
 describe.runIf(crmMon !== null)("output, exit code and resulting file match Pacemaker's", () => {
   test.each(SAME)("%s", { timeout: 3 * PEER_MS }, async (line) => {
     const args = wordsOf(line);
-    copyFileSync(TROUBLE, file);
+    copyFileSync(SAMPLE_CIB, file);
     const want = theirs(args);
-    copyFileSync(TROUBLE, file);
+    copyFileSync(SAMPLE_CIB, file);
     expect(await ours(args)).toStrictEqual(want);
   });
 
@@ -207,9 +207,9 @@ describe.runIf(crmMon !== null)("output, exit code and resulting file match Pace
     "Pacemaker's cibadmin applies a patch from our crm_diff",
     { timeout: 3 * PEER_MS },
     async () => {
-      copyFileSync(TROUBLE, file);
+      copyFileSync(SAMPLE_CIB, file);
       const { out } = await ours(["crm_diff", "-o", "old.xml", "-n", "new.xml"]);
-      writeFileSync(join(folder, "patch.xml"), out);
+      writeFileSync(join(directory, "patch.xml"), out);
       expect(theirs(["cibadmin", "-P", "-x", "patch.xml"]).exit).toBe(0);
       expect(content()).toContain('<rsc_location id="web-avoids-n2" rsc="disk"');
     },
@@ -226,7 +226,7 @@ function flagsIn(help: string): string[] {
 
 describe.runIf(crmMon !== null)("every flag in Pacemaker's help is recognised", () => {
   test.each(TOOLS.map((tool) => ({ name: tool.name, tool })))("$name", ({ name, tool }) => {
-    copyFileSync(TROUBLE, file);
+    copyFileSync(SAMPLE_CIB, file);
     const all = theirs([name, "--help-all"]);
     const help = all.exit === 0 ? all.out : theirs([name, "--help"]).out;
     const flags = flagsIn(help).filter((flag) => !flag.startsWith("--help-"));
@@ -250,8 +250,8 @@ describe.runIf(crmMon !== null && xmllint !== null)("XML follows Pacemaker's sch
     "stonith_admin -L --output-as=xml",
     "crm_verify -x old.xml --output-as=xml",
   ])("%s", { timeout: 3 * PEER_MS }, async (line) => {
-    copyFileSync(TROUBLE, file);
-    const result = join(folder, "result.xml");
+    copyFileSync(SAMPLE_CIB, file);
+    const result = join(directory, "result.xml");
     const { out } = await ours(wordsOf(line));
     writeFileSync(
       result,

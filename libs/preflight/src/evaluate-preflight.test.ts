@@ -1,9 +1,9 @@
 import { parseCib } from "@quorate/cib";
 import { expect, test } from "vitest";
-import type { DeviceFacts, NodeFacts } from "./facts.ts";
-import { judgePreflight } from "./judge.ts";
-import { preflightNeeds } from "./needs.ts";
-import type { PreflightInput } from "./report.ts";
+import type { DeviceFacts, NodeFacts } from "./node-facts.ts";
+import { evaluatePreflight } from "./evaluate-preflight.ts";
+import { preflightNeeds } from "./resource-needs.ts";
+import type { PreflightInput } from "./preflight-input.ts";
 
 const DISK = "/dev/disk/by-label/data";
 
@@ -87,7 +87,7 @@ type Change = Partial<NodeFacts> | null;
  * Evaluates three healthy nodes with `changes` applied. A null change means that the node does not
  * respond.
  */
-function judged(
+function evaluate(
   changes: Readonly<Record<string, Change>>,
   more: Partial<PreflightInput> = {},
 ): readonly string[] {
@@ -101,7 +101,7 @@ function judged(
     { name: "lan", port: 7694, multicast: null },
     { name: "nats", port: null, multicast: null },
   ];
-  return judgePreflight({ needs: needsOf(), nodes, links, fencing: [], ...more })
+  return evaluatePreflight({ needs: needsOf(), nodes, links, fencing: [], ...more })
     .filter(({ level }) => level !== "ok")
     .map(({ level, check, node, text }) => `${level} ${check} ${node ?? "-"}: ${text}`);
 }
@@ -110,7 +110,7 @@ test("reports one ok row per check for a healthy cluster", () => {
   const nodes = ["a", "b", "c"].map((node) => {
     return { node, facts: factsOf(node), silence: "", clock: { aheadMs: 3, uncertaintyMs: 2 } };
   });
-  const rows = judgePreflight({ needs: needsOf(), nodes, fencing: [] });
+  const rows = evaluatePreflight({ needs: needsOf(), nodes, fencing: [] });
   expect(rows.map(({ check, level, text }) => `${level} ${check}: ${text}`)).toEqual([
     "ok answers: a, b and c",
     "ok names: host names match the node names and resolve correctly",
@@ -308,7 +308,7 @@ test.each<{ name: string; changes: Readonly<Record<string, Change>>; want: reado
     ],
   },
 ])("$name", ({ changes, want }) => {
-  expect(judged(changes)).toEqual(want);
+  expect(evaluate(changes)).toEqual(want);
 });
 
 test.each([
@@ -331,7 +331,7 @@ test.each([
     const clock = { aheadMs: node === "c" ? aheadMs : 0, uncertaintyMs: 50 };
     return { node, facts: factsOf(node), silence: "", clock };
   });
-  expect(judged({}, { nodes })).toEqual(want);
+  expect(evaluate({}, { nodes })).toEqual(want);
 });
 
 test("requires a node's name to resolve everywhere if the cluster reaches it by name", () => {
@@ -341,7 +341,7 @@ test("requires a node's name to resolve everywhere if the cluster reaches it by 
     b: { names: [{ name: "a", addresses: [] }] },
     c: { names: [{ name: "a", addresses: ["10.9.9.9"] }] },
   };
-  expect(judged(changes, { needs: { ...needs, nodes: byName } })).toEqual([
+  expect(evaluate(changes, { needs: { ...needs, nodes: byName } })).toEqual([
     "error names b: the name a does not resolve",
     "error names c: the name a resolves to 10.9.9.9, which a does not have",
   ]);
@@ -362,11 +362,11 @@ test("checks a resource's requirements only on nodes that may run it", () => {
     `error devices c: web_fs needs ${DISK}, which does not exist`,
     "error programs c: web_fs needs ocf:heartbeat:Filesystem, which is not installed",
   ];
-  expect(judged(changes)).toEqual(missing);
-  expect(judged(changes, { needs: needsOf(GROUP, never) })).toEqual([]);
-  expect(judged(changes, { needs: needsOf(GROUP, only) })).toEqual([]);
-  expect(judged(changes, { needs: needsOf(GROUP, some, optIn) })).toEqual([]);
-  expect(judged(changes, { needs: needsOf(GROUP, byTime) })).toEqual(missing);
+  expect(evaluate(changes)).toEqual(missing);
+  expect(evaluate(changes, { needs: needsOf(GROUP, never) })).toEqual([]);
+  expect(evaluate(changes, { needs: needsOf(GROUP, only) })).toEqual([]);
+  expect(evaluate(changes, { needs: needsOf(GROUP, some, optIn) })).toEqual([]);
+  expect(evaluate(changes, { needs: needsOf(GROUP, byTime) })).toEqual(missing);
 });
 
 test("reports an address that is active on two nodes, unless it is cloned", () => {
@@ -378,10 +378,10 @@ test("reports an address that is active on two nodes, unless it is cloned", () =
     b: { interfaces: [held], names: [] },
     c: { interfaces: [...factsOf("c").interfaces, { ...held, name: "lo" }] },
   };
-  expect(judged(changes, { needs: needsOf(ip) })).toEqual([
+  expect(evaluate(changes, { needs: needsOf(ip) })).toEqual([
     "error addresses -: 10.0.0.50 (ip) is on a and b at the same time",
   ]);
-  expect(judged(changes, { needs: needsOf(`<clone id="all">${ip}</clone>`) })).toEqual([]);
+  expect(evaluate(changes, { needs: needsOf(`<clone id="all">${ip}</clone>`) })).toEqual([]);
 });
 
 test("allows a missing volume that another resource activates, but compares its volume group", () => {
@@ -393,7 +393,7 @@ test("allows a missing volume that another resource activates, but compares its 
   const groupOf = (id: string | null): Change => {
     return { devices: [volume], volumeGroups: [{ name: "shared", id }] };
   };
-  expect(judged({ a: groupOf("1"), b: groupOf("2"), c: groupOf(null) }, { needs })).toEqual([
+  expect(evaluate({ a: groupOf("1"), b: groupOf("2"), c: groupOf(null) }, { needs })).toEqual([
     "error devices b: the volume group shared (vg) is not the same as on a",
     "error devices c: the volume group shared (vg) does not exist",
   ]);
@@ -406,7 +406,7 @@ test("warns about a kernel device name and suggests a persistent name", () => {
     const facts = { ...factsOf(node), devices: [{ ...data, name: device }] };
     return { node, facts, silence: "", clock: null };
   });
-  const [row] = judgePreflight({ needs, nodes });
+  const [row] = evaluatePreflight({ needs, nodes });
   expect(row).toMatchObject({
     level: "warning",
     text: "fs uses /dev/sdb1, which may refer to a different disk after a reboot",
@@ -421,7 +421,7 @@ test("reports only the problems of a joining node, compared with the members", (
   };
   const newcomer = { devices: [other], peers: null, agents: [] };
   const nodes = [report("a", { hostname: "x" }), report("d", newcomer)];
-  expect(judged({}, { nodes, newcomer: "d" })).toEqual([
+  expect(evaluate({}, { nodes, newcomer: "d" })).toEqual([
     `error devices d: ${DISK} (web_fs) is not the same as on a: it holds ext4 "data" 99 instead of ext4 "data" 7f3a`,
   ]);
 });
@@ -438,7 +438,7 @@ test("requires the alert agents on every node", () => {
     b: { alertAgents: [{ ...missing, isThere: true }] },
   };
   expect(
-    judged({ ...changes, c: { alertAgents: [{ path, isThere: true, isExecutable: true }] } }),
+    evaluate({ ...changes, c: { alertAgents: [{ path, isThere: true, isExecutable: true }] } }),
   ).toEqual([
     `error programs a: there is no alert agent ${path}`,
     `error programs b: the alert agent ${path} is not executable`,
@@ -449,7 +449,7 @@ test("reports an enabled unit of a managed daemon, even where the resource may n
   const never = `<rsc_location id="l" rsc="proxy" node="b" score="-INFINITY"/>`;
   const needs = needsOf(GROUP + primitive("proxy", "ocf:heartbeat:nginx", {}), never);
   const enabledUnits = [{ agent: "ocf:heartbeat:nginx", unit: "nginx.service" }];
-  expect(judged({ b: { enabledUnits } }, { needs })).toEqual([
+  expect(evaluate({ b: { enabledUnits } }, { needs })).toEqual([
     "warning programs b: nginx.service is enabled: systemd starts it at boot, outside the control of the resource proxy",
   ]);
 });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { readFacts } from "./facts.ts";
-import { judgePreflight } from "./judge.ts";
+import { readFacts } from "./node-facts.ts";
+import { evaluatePreflight } from "./evaluate-preflight.ts";
 
 const EMPTY = { agents: [], fenceAgents: [], devices: [], volumeGroups: [], drbd: [] };
 const NEEDS = { ...EMPTY, nodes: [], addresses: [] };
@@ -14,7 +14,7 @@ function rows(kinds: readonly (string | null)[], hasPauseTolerance = false): rea
     const facts = { node, version: "1", featureLevel: 1, hostname: node, upMs: 1, space, platform };
     return { node, facts: readFacts(JSON.stringify(facts)), silence: "", clock: null };
   });
-  return judgePreflight({ needs: NEEDS, nodes, hasPauseTolerance })
+  return evaluatePreflight({ needs: NEEDS, nodes, hasPauseTolerance })
     .filter(({ check }) => check === "pauses")
     .map(({ level, text, remedy }) => `${level}: ${text} -> ${remedy}`);
 }

@@ -2,8 +2,8 @@
  * Recommends a `pause-tolerance` for a platform. The recommendation does not count as a warning.
  */
 import { PLATFORM_KINDS, type Platform, type PlatformKind, platformText } from "./platform.ts";
-import { type PreflightInput, toldFacts } from "./report.ts";
-import type { PreflightRow } from "./row.ts";
+import { type PreflightInput, reportedFacts } from "./preflight-input.ts";
+import type { PreflightRow } from "./report-row.ts";
 
 const TOLERANCES: Readonly<Record<PlatformKind, string>> = {
   hardware: "3s",
@@ -40,10 +40,10 @@ export function pauseAdvice(node: string, platform: Platform): PauseAdvice | nul
  * Returns one finding, for the node that needs the longest tolerance. Its level is `ok`, so the
  * exit code stays 0.
  */
-export function judgePauses(input: PreflightInput): readonly PreflightRow[] {
+export function checkPauses(input: PreflightInput): readonly PreflightRow[] {
   if (input.hasPauseTolerance !== false) return [];
   const rank = ({ kind }: Platform): number => PLATFORM_KINDS.indexOf(kind);
-  const [worst] = toldFacts(input)
+  const [worst] = reportedFacts(input)
     .flatMap(({ node, facts: { platform = null } }) => (platform ? [{ node, platform }] : []))
     .toSorted((a, b) => rank(b.platform) - rank(a.platform));
   const advice = worst === undefined ? null : pauseAdvice(worst.node, worst.platform);

@@ -2,13 +2,13 @@
  * Checks that each device in the CIB exists, and is the same device, on every node that may need
  * it.
  */
-import type { DefinitionFacts, DeviceFacts, NodeFacts } from "./facts.ts";
-import type { DeviceNeed, ResourceNeed } from "./needs.ts";
-import { mayRunOn } from "./places.ts";
-import { type PreflightInput, type ToldFacts, workers } from "./report.ts";
-import type { PreflightRow } from "./row.ts";
+import type { DefinitionFacts, DeviceFacts, NodeFacts } from "./node-facts.ts";
+import type { DeviceNeed, ResourceNeed } from "./resource-needs.ts";
+import { mayRunOn } from "./allowed-nodes.ts";
+import { type PreflightInput, type ReportedFacts, workers } from "./preflight-input.ts";
+import type { PreflightRow } from "./report-row.ts";
 
-export function judgeDevices(input: PreflightInput): readonly PreflightRow[] {
+export function checkDevices(input: PreflightInput): readonly PreflightRow[] {
   const { devices, volumeGroups, drbd } = input.needs;
   return [
     ...devices.flatMap((need) => deviceRows(input, need)),
@@ -29,7 +29,7 @@ export function judgeDevices(input: PreflightInput): readonly PreflightRow[] {
   ];
 }
 
-interface Found extends ToldFacts {
+interface Found extends ReportedFacts {
   readonly device: DeviceFacts;
 }
 
@@ -59,18 +59,18 @@ function deviceRows(input: PreflightInput, need: DeviceNeed): readonly Preflight
         : `configure the resource with ${better}, and attach that disk to the node`;
     return [row(node, "error", text, remedy)];
   });
-  const doubts: PreflightRow[] = [];
+  const warnings: PreflightRow[] = [];
   const isClear = different.length > 0 || there.every(({ device }) => isKnown(device));
   if (there.length > 1 && !isMade && !isClear) {
     const text = `cannot verify that ${name} (${resource}) is the same disk on all nodes`;
-    doubts.push(row(null, "warning", text, "create its file system, then check again"));
+    warnings.push(row(null, "warning", text, "create its file system, then check again"));
   }
   if (there.length > 0 && KERNEL_NAME.test(name)) {
     const text = `${resource} uses ${name}, which may refer to a different disk after a reboot`;
     const remedy = `configure the resource with ${better ?? "a name from /dev/disk/by-id"}`;
-    doubts.push(row(null, "warning", text, remedy));
+    warnings.push(row(null, "warning", text, remedy));
   }
-  return [...missing, ...different, ...doubts];
+  return [...missing, ...different, ...warnings];
 }
 
 function isKnown({ disk, content }: DeviceFacts): boolean {

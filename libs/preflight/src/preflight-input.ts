@@ -1,6 +1,6 @@
 /** The input to the preflight checks: the facts and clock reading of each node. */
-import type { NodeFacts } from "./facts.ts";
-import type { PreflightNeeds } from "./needs.ts";
+import type { NodeFacts } from "./node-facts.ts";
+import type { PreflightNeeds } from "./resource-needs.ts";
 
 export interface NodeReport {
   readonly node: string;
@@ -19,7 +19,7 @@ export interface ClockReading {
 }
 
 /** The result of querying a fence device for a node's power status. */
-export interface FencingWord {
+export interface FenceCheckResult {
   readonly node: string;
   readonly device: string | null;
   readonly isProven: boolean;
@@ -42,24 +42,24 @@ export interface PreflightInput {
   readonly newcomer?: string;
   readonly links?: readonly LinkNeed[];
   /** Absent if the fence devices were not queried. */
-  readonly fencing?: readonly FencingWord[];
+  readonly fencing?: readonly FenceCheckResult[];
   /** Whether the CIB sets `pause-tolerance`, even to 0. If absent, none is recommended. */
   readonly hasPauseTolerance?: boolean;
 }
 
-export interface ToldFacts {
+export interface ReportedFacts {
   readonly node: string;
   readonly facts: NodeFacts;
 }
 
-export function toldFacts({ nodes }: PreflightInput): readonly ToldFacts[] {
+export function reportedFacts({ nodes }: PreflightInput): readonly ReportedFacts[] {
   return nodes.flatMap(({ node, facts }) => (facts === null ? [] : [{ node, facts }]));
 }
 
 /** Returns the facts of the nodes that run resources, which excludes witnesses. */
-export function workers(input: PreflightInput): readonly ToldFacts[] {
+export function workers(input: PreflightInput): readonly ReportedFacts[] {
   const witnesses = input.needs.nodes.filter(({ isWitness }) => isWitness).map(({ name }) => name);
-  return toldFacts(input).filter(({ node }) => !witnesses.includes(node));
+  return reportedFacts(input).filter(({ node }) => !witnesses.includes(node));
 }
 
 /** Joins names as in `node1, node2 and node3`. */

@@ -1,12 +1,12 @@
 /**
  * Checks that agents, and the programs they call, are installed on every node that may run them.
  */
-import type { FenceAgentFacts } from "./facts.ts";
-import { mayRunOn } from "./places.ts";
-import { type PreflightInput, toldFacts, workers } from "./report.ts";
-import type { PreflightRow } from "./row.ts";
+import type { FenceAgentFacts } from "./node-facts.ts";
+import { mayRunOn } from "./allowed-nodes.ts";
+import { type PreflightInput, reportedFacts, workers } from "./preflight-input.ts";
+import type { PreflightRow } from "./report-row.ts";
 
-export function judgePrograms(input: PreflightInput): readonly PreflightRow[] {
+export function checkPrograms(input: PreflightInput): readonly PreflightRow[] {
   return [
     ...agentRows(input),
     ...enabledUnitRows(input),
@@ -58,7 +58,7 @@ function packageOf(standard: string, provider: string | null, type: string): str
 
 /** Checks all nodes, because any node, even a witness, may have to fence another. */
 function fenceAgentRows(input: PreflightInput): readonly PreflightRow[] {
-  return toldFacts(input).flatMap(({ node, facts }) =>
+  return reportedFacts(input).flatMap(({ node, facts }) =>
     facts.fenceAgents.flatMap((one) => fenceAgentRow(node, one)),
   );
 }
@@ -86,7 +86,7 @@ function fenceAgentRow(
 
 /** Checks all nodes, because alert agents run on whichever node is the DC. */
 function alertAgentRows(input: PreflightInput): readonly PreflightRow[] {
-  return toldFacts(input).flatMap(({ node, facts }) =>
+  return reportedFacts(input).flatMap(({ node, facts }) =>
     facts.alertAgents
       .filter(({ isExecutable }) => !isExecutable)
       .map(({ path, isThere }) =>

@@ -2,48 +2,53 @@
  * Evaluates the facts that the nodes collected. Returns the problems, worst first, then one row for
  * each passed check. Pure; the facts come from `gatherFacts` in @quorate/machine.
  */
-import { judgeAddresses } from "./judge-addresses.ts";
-import { clocksText, judgeClocks } from "./judge-clocks.ts";
-import { judgeDevices } from "./judge-devices.ts";
-import { judgeLinks, linksText } from "./judge-links.ts";
+import { checkAddresses } from "./check-addresses.ts";
+import { clocksText, checkClocks } from "./check-clocks.ts";
+import { checkDevices } from "./check-devices.ts";
+import { checkLinks, linksText } from "./check-links.ts";
 import {
-  judgeAnswers,
-  judgeFencing,
-  judgeSpace,
-  judgeVersions,
+  checkResponses,
+  checkFencing,
+  checkSpace,
+  checkVersions,
   spaceText,
   versionsText,
-} from "./judge-machines.ts";
-import { judgeNames } from "./judge-names.ts";
-import { judgePauses } from "./judge-pauses.ts";
-import { judgePrograms } from "./judge-programs.ts";
-import { type PreflightInput, listed, toldFacts } from "./report.ts";
-import { PREFLIGHT_CHECKS, type PreflightCheck, type PreflightRow, compareRows } from "./row.ts";
+} from "./check-machines.ts";
+import { checkNames } from "./check-host-names.ts";
+import { checkPauses } from "./check-pause-tolerance.ts";
+import { checkPrograms } from "./check-programs.ts";
+import { type PreflightInput, listed, reportedFacts } from "./preflight-input.ts";
+import {
+  PREFLIGHT_CHECKS,
+  type PreflightCheck,
+  type PreflightRow,
+  compareRows,
+} from "./report-row.ts";
 
-export function judgePreflight(input: PreflightInput): readonly PreflightRow[] {
+export function evaluatePreflight(input: PreflightInput): readonly PreflightRow[] {
   const { newcomer } = input;
   const found = [
-    ...judgeAnswers(input),
-    ...judgeNames(input),
-    ...judgeClocks(input),
-    ...judgeLinks(input),
-    ...judgeDevices(input),
-    ...judgeAddresses(input),
-    ...judgePrograms(input),
-    ...judgeFencing(input),
-    ...judgeVersions(input),
-    ...judgeSpace(input),
-    ...judgePauses(input),
+    ...checkResponses(input),
+    ...checkNames(input),
+    ...checkClocks(input),
+    ...checkLinks(input),
+    ...checkDevices(input),
+    ...checkAddresses(input),
+    ...checkPrograms(input),
+    ...checkFencing(input),
+    ...checkVersions(input),
+    ...checkSpace(input),
+    ...checkPauses(input),
   ];
   const bad = new Set(found.map(({ check }) => check));
-  const told = found.filter(({ node }) => newcomer === undefined || node === newcomer);
+  const reported = found.filter(({ node }) => newcomer === undefined || node === newcomer);
   const well = PREFLIGHT_CHECKS.filter((check) => !bad.has(check)).flatMap(
     (check): readonly PreflightRow[] => {
       const text = goodText(check, input);
       return text === null ? [] : [{ check, node: null, level: "ok", text, remedy: null }];
     },
   );
-  return [...distinct(told), ...well].toSorted(compareRows);
+  return [...distinct(reported), ...well].toSorted(compareRows);
 }
 
 /** Removes duplicate findings, so that each problem is reported once. */
@@ -54,12 +59,12 @@ function distinct(rows: readonly PreflightRow[]): readonly PreflightRow[] {
 
 /** Returns the summary of a passed check, or null if the check did not apply. */
 function goodText(check: PreflightCheck, input: PreflightInput): string | null {
-  const told = toldFacts(input);
-  if (told.length === 0) return null;
+  const reported = reportedFacts(input);
+  if (reported.length === 0) return null;
   const { devices, volumeGroups, drbd, addresses, agents } = input.needs;
   switch (check) {
     case "answers":
-      return listed(told.map(({ node }) => node));
+      return listed(reported.map(({ node }) => node));
     case "names":
       return "host names match the node names and resolve correctly";
     case "clocks":

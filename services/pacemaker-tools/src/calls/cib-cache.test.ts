@@ -1,6 +1,6 @@
 import type { QuorateClient } from "@quorate/client";
 import { beforeEach, expect, test } from "vitest";
-import { knowingCib } from "./known-cib.ts";
+import { withCibCache } from "./cib-cache.ts";
 
 let nowMs: number;
 let numUpdates: number;
@@ -14,7 +14,7 @@ beforeEach(() => {
     const version = { adminEpoch: 0, epoch: 1, numUpdates };
     return { xml: `${section} ${numUpdates} ${dc}`, version, dc, haveQuorum: true };
   };
-  client = knowingCib({ cibQuery } as QuorateClient, () => nowMs);
+  client = withCibCache({ cibQuery } as QuorateClient, () => nowMs);
 });
 
 const read = async (): Promise<string> => (await client.cibQuery()).xml;
