@@ -16,6 +16,7 @@ const LAYERS = [
   "consensus",
   "requests",
   "local",
+  "background",
   "dc/fencing",
   "dc/transition",
   "dc/view",

@@ -14,6 +14,7 @@ import {
   QuorateError,
   type Timers,
   type Written,
+  isQuorateError,
 } from "@quorate/core";
 import type { ExecutorReply, Operation } from "@quorate/executor";
 import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
@@ -27,6 +28,7 @@ import { Outbox } from "./event-subscriptions.ts";
 import { maskedEvent } from "./masked-event.ts";
 import { type Packet, isLeasePacket } from "./io/packet.ts";
 import type { RosterKeeper } from "./roster-publisher.ts";
+import type { RequestCommand } from "./io/request-command.ts";
 
 type Of<K extends EngineEffect["kind"]> = Extract<EngineEffect, { readonly kind: K }>;
 
@@ -177,6 +179,20 @@ export class PolicyLoop {
     if (this.#loop.offer(input)) return;
     this.#asking.delete(input.requestId);
     throw new QuorateError("QUORATE_OVERLOADED", `${INPUTS_MAX} inputs wait`);
+  }
+
+  /** Like `ask` for a command, but reports overload to `onDone` instead of throwing. */
+  submit(
+    command: RequestCommand & { readonly requestId: string },
+    onDone: (error: CommandOutcome["error"]) => void,
+  ): void {
+    try {
+      const { requestId } = command;
+      this.ask({ kind: "request", requestId, command }, ({ error }) => onDone(error));
+    } catch (error) {
+      if (!isQuorateError(error)) throw error;
+      onDone({ code: error.code, message: error.message });
+    }
   }
 
   /** Asks the voters to confirm the watchdog's lease. It does not wait for the disk. */

@@ -27,7 +27,9 @@ export interface Machine {
   readonly isHampered: boolean;
   /** The machine is paused, or its services stand still: it sends no heartbeats. */
   readonly isHeld: boolean;
-  /** Of membership, the executor and the gateway. */
+  /** One of its daemons is down or hangs, while others run. */
+  readonly hasDaemonFault: boolean;
+  /** Identifies the membership process. Null while it is down. */
   readonly session: SessionId | null;
   /** Null while the policy-engine is down. */
   readonly engineSession: SessionId | null;

@@ -19,6 +19,7 @@ import { World } from "./world.ts";
 import { withUnfencing } from "./world/cluster-cib.ts";
 import { drawPlan } from "./world/device-plan.ts";
 import type { FencingWish } from "./world/power.ts";
+import { injectDaemonFaults, injectToleratedFaults } from "./trouble/daemon-faults.ts";
 
 export interface ScenarioResult {
   readonly seed: number;
@@ -44,6 +45,11 @@ export interface ScenarioOptions {
   readonly fencing?: FencingWish;
   /** `pause-tolerance` at the start; 0: absent. Null: the seed draws it. */
   readonly pauseToleranceMs?: number | null;
+  /**
+   * Runs the background tasks, and adds faults of single daemons. Default: always in the profile
+   * `daemons`, and in a third of the runs that draw their profile.
+   */
+  readonly backgroundTasks?: boolean;
 }
 
 const FAULTS_MS = 30_000;
@@ -67,6 +73,7 @@ function play({
   unfencing = false,
   fencing = {},
   pauseToleranceMs = null,
+  backgroundTasks: tasksWanted,
 }: ScenarioOptions): ScenarioResult {
   const shape = new Prng(seed ^ 0x5eed);
   const drawn = PROFILES[shape.below(PROFILES.length)]!;
@@ -75,8 +82,13 @@ function play({
   const devicePrng = new Prng(seed ^ 0xde_71ce);
   const isFrail = (): boolean => FRAIL_DEVICES.has(profile) && devicePrng.below(3) === 0;
   const toleranceMs = pauseToleranceMs ?? drawTolerance(new Prng(seed ^ 0x70_1e7));
+  const daemonPrng = new Prng(seed ^ 0xdae_303);
+  const draw = daemonPrng.below(6);
+  const backgroundTasks = tasksWanted ?? (profile === "daemons" || (wanted === null && draw < 2));
+  const isCalm = profile === "daemons" && draw < 3;
   const world = new World({
     seed,
+    backgroundTasks,
     nodes,
     groups: 1 + shape.below(3),
     mutation,
@@ -112,12 +124,18 @@ function play({
       world.queue.after(shape.below(1_500), () => node.powerOn());
     world.run(4_000 + shape.below(4_000));
     const clients = new Clients(world, new Prng(seed ^ 0xc11e));
-    editOneList(world, seed);
-    spoilOneConfig(world, seed);
-    const administrator = employed(world, { seed, profile });
-    disturb(world, { seed, profile, lastsMs: FAULTS_MS });
-    suffer(world, { profile, prng: shape, lastsMs: FAULTS_MS });
-    administrator?.goHome();
+    let administrator: Administrator | null = null;
+    if (isCalm) injectToleratedFaults(world, daemonPrng);
+    else {
+      editOneList(world, seed);
+      spoilOneConfig(world, seed);
+      administrator = employed(world, { seed, profile });
+      disturb(world, { seed, profile, lastsMs: FAULTS_MS });
+      const count = profile === "daemons" ? 3 + daemonPrng.below(6) : daemonPrng.below(3);
+      if (backgroundTasks) injectDaemonFaults(world, daemonPrng, { count, lastsMs: FAULTS_MS });
+      suffer(world, { profile, prng: shape, lastsMs: FAULTS_MS });
+      administrator?.goHome();
+    }
     clients.stop();
     const { violation, afterMs } = converge({ world, history: clients.history, administrator });
     return result(violation, afterMs);

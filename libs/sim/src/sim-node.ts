@@ -3,14 +3,7 @@
  * network. A process crash keeps what runs (agents' resources) and what was synced; a power cut
  * keeps only what was synced.
  */
-import {
-  type Engine,
-  type EngineInput,
-  type EngineLife,
-  Lives,
-  type Packet,
-  type RequestCommand,
-} from "@quorate/policy-engine";
+import type { Engine, EngineInput, Packet, RequestCommand } from "@quorate/policy-engine";
 import type { Authority, BootId, Log, NodeName, SessionId, Time } from "@quorate/core";
 import {
   type ExecutorReply,
@@ -19,38 +12,17 @@ import {
   recordedAuthority,
 } from "@quorate/executor";
 import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
-import type { Beat, MembershipLoop, MembershipReport } from "@quorate/membership";
+import type { Beat } from "@quorate/membership";
 import { Agents } from "./daemons/agents.ts";
-import { type SimExecutor, startExecutor } from "./daemons/executor.ts";
-import { type SimGateway, startGateway } from "./daemons/gateway.ts";
-import { minorityReport, startMembership, withoutFenced } from "./daemons/membership.ts";
-import { Notifier } from "./daemons/notifier.ts";
-import { PolicyEngine } from "./daemons/policy-engine.ts";
-import { Process } from "./daemons/process.ts";
-import { Watchdog } from "./daemons/watchdog.ts";
+import type { PolicyEngine } from "./daemons/policy-engine.ts";
 import type { Machine } from "./machine.ts";
 import type { Surroundings } from "./surroundings.ts";
 import { NodeDisk } from "./world/disk.ts";
 import { type ClockPause, MachineClock } from "./world/machine-clock.ts";
 import { RecordDisk } from "./world/record-disk.ts";
+import { NodeServices } from "./node-services.ts";
 
-const PROGRESS_MS = 500;
-/** From the end of a process that could not start to the next one. */
-const RESTART_MS = 500;
 const REBOOT_MS = 2_000;
-
-/** One of the policy-engine, which can end alone. */
-interface SimLife extends EngineLife {
-  readonly engine: PolicyEngine;
-}
-
-/** All services but the policy-engine. */
-interface Daemons {
-  readonly process: Process;
-  readonly membership: MembershipLoop;
-  readonly executor: SimExecutor;
-  readonly gateway: SimGateway;
-}
 
 export interface Pause extends ClockPause {
   /** Messages that the machine's buffers keep meanwhile. */
@@ -64,20 +36,14 @@ export class SimNode implements Machine {
   readonly #world: Surroundings;
   #disk: NodeDisk;
   #bootId: BootId = "";
-  #session: SessionId | null = null;
-  #daemons: Daemons | null = null;
-  #engine: PolicyEngine | null = null;
-  #lives: Lives<SimLife> | null = null;
+  readonly services: NodeServices;
   readonly clock: MachineClock;
   readonly agents: Agents;
   /** The current pause. */
   #pause: Pause | null = null;
   #bufferedSinceMs: number | null = null;
-  readonly #watchdog: Watchdog | null;
   /** What its services write there is in the notes of a failing seed. */
   readonly log: Log;
-  #quorumAtMs = 0;
-  #connected = false;
   powered = false;
   /** The fence device has let it in, in this life of the machine. */
   isLetIn = false;
@@ -97,7 +63,7 @@ export class SimNode implements Machine {
     this.#disk = new NodeDisk(this.#emptyStore());
     this.clock = new MachineClock(world.queue);
     this.agents = new Agents(this.clock, world.prng);
-    this.#watchdog = world.watchdogs ? new Watchdog(this, world) : null;
+    this.services = new NodeServices(this, world);
     const note: Log["info"] = (fields, message) => world.noteLog(name, fields, message);
     this.log = { debug: () => {}, info: note, warn: note, error: note };
   }
@@ -123,7 +89,7 @@ export class SimNode implements Machine {
 
   /** Time since this node last had connected quorum, as its executor was told; 0 while it has. */
   get quorumLostForMs(): number {
-    return this.#connected ? 0 : this.#world.queue.nowMs - this.#quorumAtMs;
+    return this.services.quorumLostForMs;
   }
 
   get bootId(): BootId {
@@ -135,12 +101,19 @@ export class SimNode implements Machine {
   }
 
   get up(): boolean {
-    return this.#daemons !== null;
+    return this.services.isStarted;
   }
 
-  /** Of membership, the executor and the gateway. */
   get session(): SessionId | null {
-    return this.#session;
+    return this.services.membership?.session ?? null;
+  }
+
+  get hasDaemonFault(): boolean {
+    return this.services.hasDaemonFault;
+  }
+
+  get #engine(): PolicyEngine | null {
+    return this.services.engine;
   }
 
   /** Null while the policy-engine is down. */
@@ -161,21 +134,17 @@ export class SimNode implements Machine {
   /** Its services run, and cannot do what they should. */
   get isHampered(): boolean {
     const { slowMs, isFull, isStalled } = this.#disk;
-    return this.#processes.some((one) => one.standsStill) || slowMs > 0 || isFull || isStalled;
+    const isStuck = this.hasDaemonFault || this.services.processes.some((one) => one.standsStill);
+    return isStuck || slowMs > 0 || isFull || isStalled;
   }
 
   get isHeld(): boolean {
-    return this.clock.isPaused || this.#daemons?.process.standsStill === true;
+    return this.clock.isPaused || this.services.membership?.process.standsStill === true;
   }
 
   /** While messages that waited during a pause are delivered: when that pause began. */
   get bufferedSinceMs(): number | null {
     return this.#bufferedSinceMs;
-  }
-
-  get #processes(): readonly Process[] {
-    const all = [this.#daemons?.process, this.#engine?.process, this.#watchdog?.process];
-    return all.flatMap((process) => process ?? []);
   }
 
   time(): Time {
@@ -209,7 +178,7 @@ export class SimNode implements Machine {
     this.powered = false;
     this.isLetIn = false;
     this.crash();
-    this.#watchdog?.losePower();
+    this.services.watchdog?.losePower();
     this.#disk.log.losePower();
     this.agents.clear();
     this.#pause = null;
@@ -219,56 +188,20 @@ export class SimNode implements Machine {
 
   /** kill -9 of all daemons. */
   crash(): void {
-    const daemons = this.#daemons;
-    if (daemons === null) return;
-    daemons.process.end();
-    this.#watchdog?.crash();
-    this.#daemons = null;
-    this.#session = null;
-    this.#setQuorum(false);
-    this.#endEngine();
-    daemons.executor.end();
-    daemons.gateway.end();
+    this.services.killAll();
   }
 
   /** Starts the daemons again. */
   start(): void {
-    if (!this.powered || this.#daemons !== null) return;
+    if (!this.powered || this.up) return;
     if (this.clock.isPaused) return this.clock.whenRunning(() => this.start());
-    const world = this.#world;
-    if (this.hasBadConfig && world.mutated("bad-config-ends-service")) return;
-    const process = new Process(this.clock);
-    this.#session = `session-${this.name}-${world.nextNumber()}`;
-    const node = { node: this, world, process };
-    const onReport = (report: MembershipReport): void => this.#tellReport(report);
-    const membership = startMembership({ ...node, onReport });
-    let hasMoved = true;
-    let executorDiskWaitMs = 0;
-    const executor = startExecutor({
-      ...node,
-      result: (result) => this.#tellEngine({ kind: "localResult", result }),
-      progress: (diskWaitMs) => {
-        hasMoved = true;
-        executorDiskWaitMs = diskWaitMs;
-      },
-    });
-    this.#daemons = { process, membership, executor, gateway: startGateway(this, world, process) };
-    process
-      .timers(() => this.time(), world.prng)
-      .every(PROGRESS_MS, () => {
-        const engine = this.reachableEngine;
-        if (engine !== null) membership.progress("policyEngine", engine.loop?.diskWaitMs);
-        if (hasMoved) membership.progress("executor", executorDiskWaitMs);
-        hasMoved = false;
-      });
-    this.#startEngine(process);
-    this.#watchdog?.start();
-    new Notifier(this, world, process);
+    if (this.hasBadConfig && this.#world.mutated("bad-config-ends-service")) return;
+    this.services.startAll();
   }
 
   /** All services stand still, and go on after `lastsMs`; what agents do goes on. */
   standStill(lastsMs: number): void {
-    const processes = this.#processes;
+    const { processes } = this.services;
     for (const process of processes) process.standStill();
     this.#world.queue.after(lastsMs, () => {
       for (const process of processes) process.goOn();
@@ -319,11 +252,9 @@ export class SimNode implements Machine {
    * on.
    */
   emptyStore(): void {
-    this.#endEngine();
+    this.services.kill("policy-engine");
     this.#disk.log = this.#emptyStore();
-    this.clock.whenRunning(() => {
-      if (this.#daemons !== null && this.#lives === null) this.#startEngine(this.#daemons.process);
-    });
+    this.services.start("policy-engine");
   }
 
   /** A resource dies by itself, and no daemon is told. */
@@ -333,7 +264,7 @@ export class SimNode implements Machine {
 
   /** A fault of the program: the gate is passed by. */
   forceRun(operation: Operation, authority: Authority): void {
-    if (this.#daemons === null) return;
+    if (this.services.executor === null) return;
     this.#world.checker.spawned(this, { operation, authority });
     const key = `forced-${this.#world.nextNumber()}`;
     this.agents.run(
@@ -355,8 +286,8 @@ export class SimNode implements Machine {
   // What arrives over the network.
 
   onBeat(link: string, beat: Beat): void {
-    const daemons = this.#daemons;
-    daemons?.process.receive(() => daemons.membership.onBeat(link, beat));
+    const { membership } = this.services;
+    membership?.process.receive(() => membership.loop.onBeat(link, beat));
   }
 
   onPacket(packet: Packet): void {
@@ -381,9 +312,9 @@ export class SimNode implements Machine {
   }
 
   onExecutorRequest(request: ExecutorRequest, reply: (reply: ExecutorReply) => void): void {
-    const daemons = this.#daemons;
-    daemons?.process.receive(() =>
-      daemons.executor.loop.request(request, "bus", (answer) => {
+    const { executor } = this.services;
+    executor?.process.receive(() =>
+      executor.loop.request(request, "bus", (answer) => {
         if (answer.kind === "claimed")
           this.#world.checker.claimAnswered(this.name, answer.authority);
         reply(answer);
@@ -392,104 +323,13 @@ export class SimNode implements Machine {
   }
 
   onFenceRequest(request: FenceRequest, reply: (reply: FenceReply) => void): void {
-    const daemons = this.#daemons;
+    const { gateway } = this.services;
     const trusts = (answer: FenceReply): boolean =>
       this.#world.mutated("fence-timeout-is-success") && answer.outcome === "unknown";
-    daemons?.process.receive(() =>
-      daemons.gateway.ask(request, (answer) =>
+    gateway?.process.receive(() =>
+      gateway.ask(request, (answer) =>
         reply(trusts(answer) ? { ...answer, outcome: "succeeded" } : answer),
       ),
     );
-  }
-
-  // What the services of this node tell each other.
-
-  #tellReport(told: MembershipReport): void {
-    this.#world.checker.suspicions(this.name, told);
-    this.#world.heard.reported(told);
-    if (this.#bufferedSinceMs !== null) this.#world.tolerance.suspicions.reported(told);
-    this.#world.promises.reported(this, told);
-    const report = this.#asRead(told, this.engine?.replica.fencedBootIds);
-    this.#tellEngine({ kind: "membership", report });
-    this.#setQuorum(report.connectedQuorum);
-    this.#daemons?.executor.loop.quorum(report.connectedQuorum);
-  }
-
-  #tellEngine(input: EngineInput): void {
-    const engine = this.#engine;
-    engine?.process.do(() => engine.post(input));
-  }
-
-  /** With what is wrong with the program. */
-  #asRead(report: MembershipReport, fenced?: ReadonlySet<string>): MembershipReport {
-    if (this.#world.mutated("view-by-minority")) return minorityReport(report);
-    const isDeaf = this.#world.mutated("fenced-is-off") && fenced !== undefined;
-    return isDeaf ? withoutFenced(report, fenced) : report;
-  }
-
-  #setQuorum(connected: boolean): void {
-    if (this.#connected || connected) this.#quorumAtMs = this.#world.queue.nowMs;
-    this.#connected = connected;
-  }
-
-  // The policy-engine.
-
-  /** It does not start on a damaged store; the other services go on without it. */
-  #startEngine(process: Process): void {
-    const lives = new Lives<SimLife>({
-      timers: process.timers(() => this.time(), this.#world.prng),
-      log: this.log,
-      crash: (error) => this.#world.fail(error),
-      begin: (ends) => {
-        const engine = new PolicyEngine({
-          ...ends,
-          node: this,
-          world: this.#world,
-          seed: (members) => process.do(() => this.#daemons?.membership.seed(members)),
-          executeLocal: (operation) => process.do(() => this.#executeLocal(operation)),
-        });
-        return {
-          engine,
-          start: (onStarted) => {
-            this.#engine = engine;
-            this.#startOn(engine, onStarted);
-          },
-          end: (onEnded) => {
-            engine.end();
-            if (this.#engine === engine) this.#engine = null;
-            onEnded();
-          },
-        };
-      },
-    });
-    this.#lives = lives;
-    lives.start((failure) => {
-      if (failure === null) return;
-      // The first life ends the process with it, and systemd starts another
-      process.after(RESTART_MS, () => {
-        this.#endEngine();
-        this.#startEngine(process);
-      });
-    });
-  }
-
-  #startOn(engine: PolicyEngine, onStarted: (failure: unknown) => void): void {
-    const { damage } = this.#disk.log;
-    if (damage === null) return engine.start(onStarted);
-    this.#world.note(`${this.name}: the policy-engine does not start: ${damage}`);
-    engine.end();
-    this.#engine = null;
-  }
-
-  #endEngine(): void {
-    this.#lives?.stop(() => {});
-    this.#lives = null;
-    this.#engine?.end();
-    this.#engine = null;
-  }
-
-  #executeLocal(operation: Operation): void {
-    const request = { kind: "executeLocal", operation } as const;
-    this.#daemons?.executor.loop.request(request, "local", () => {});
   }
 }

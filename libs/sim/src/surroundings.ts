@@ -1,5 +1,5 @@
 /** What a machine and its services find around them: the simulated world as they see it. */
-import type { LogFields, NodeName, Prng, Time } from "@quorate/core";
+import type { Finding, LogFields, NodeName, Prng, Time } from "@quorate/core";
 import type { ExecutorReply, ExecutorReport, Operation } from "@quorate/executor";
 import type { FenceRequest } from "@quorate/fencing-gateway";
 import type { MembershipEffect } from "@quorate/membership";
@@ -31,6 +31,8 @@ export interface Surroundings {
   // What every node is configured with
   /** Nodes with which the cluster was made. */
   readonly founders: readonly NodeName[];
+  /** The machines in service. */
+  readonly names: readonly NodeName[];
   readonly witnesses: readonly NodeName[];
   readonly cibText: string;
   readonly snapshots: SnapshotLimits;
@@ -39,6 +41,10 @@ export interface Surroundings {
   readonly watchdogs: boolean;
   /** The fence devices have monitors, and a failed start bans a resource from its node. */
   readonly monitoredDevices: boolean;
+  /** The policy engines run their background tasks and send proxy heartbeats. */
+  readonly backgroundTasks: boolean;
+  /** The problems that nodes find on their own machines. */
+  readonly ownProblems: ReadonlyMap<NodeName, readonly Finding[]>;
 
   // Who looks on
   readonly checker: Checker;

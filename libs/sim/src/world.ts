@@ -5,7 +5,14 @@ import type {
   Packet,
   SnapshotLimits,
 } from "@quorate/policy-engine";
-import { type BootId, type LogFields, type NodeName, Prng, type Time } from "@quorate/core";
+import {
+  type BootId,
+  type Finding,
+  type LogFields,
+  type NodeName,
+  Prng,
+  type Time,
+} from "@quorate/core";
 import type { ExecutorReply, ExecutorReport, ExecutorRequest, Operation } from "@quorate/executor";
 import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
 import type { Beat, MembershipEffect } from "@quorate/membership";
@@ -56,6 +63,8 @@ export interface WorldOptions {
   readonly pauseToleranceMs?: number;
   /** The primitives of the fence devices fail while their device does. Default: no. */
   readonly monitoredDevices?: boolean;
+  /** The policy engines run their background tasks and send proxy heartbeats. Default: no. */
+  readonly backgroundTasks?: boolean;
 }
 
 export class World implements Surroundings {
@@ -85,6 +94,8 @@ export class World implements Surroundings {
   readonly groups: number;
   readonly watchdogs: boolean;
   readonly monitoredDevices: boolean;
+  readonly backgroundTasks: boolean;
+  readonly ownProblems: Map<NodeName, readonly Finding[]> = new Map();
   /** Each is written when somebody reads it: most runs do not fail. */
   #notes: (() => string)[] = [];
   /** In thousandths: an agent's start or stop fails. */
@@ -112,6 +123,7 @@ export class World implements Surroundings {
   constructor(options: WorldOptions) {
     const { seed, nodes, groups, mutation, witnesses = [], watchdogs = false, plan } = options;
     this.watchdogs = watchdogs;
+    this.backgroundTasks = options.backgroundTasks ?? false;
     this.witnesses = witnesses;
     this.prng = new Prng(seed);
     this.#mutation = mutation;
@@ -405,8 +417,9 @@ export class World implements Surroundings {
     { authority }: Extract<ExecutorRequest, { kind: "claim" }>,
     onReply: (reply: ExecutorReply) => void,
   ): void {
-    const { session, bootId } = this.nodes.get(node)!;
-    if (session === null) return;
+    const { services, bootId } = this.nodes.get(node)!;
+    if (services.executor === null) return;
+    const { session } = services.executor;
     this.queue.after(0.2, () =>
       onReply({ kind: "claimed", node, bootId, session, authority, history: [], inFlight: [] }),
     );

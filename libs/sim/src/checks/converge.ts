@@ -9,6 +9,7 @@ import { valuesOf } from "../trouble/clients.ts";
 import type { World } from "../world.ts";
 import type { CibHistory } from "./cib-history.ts";
 import { outOfReach } from "./out-of-reach.ts";
+import { unfinishedTasks } from "./background-tasks.ts";
 
 /**
  * Four times what the slowest of many seeds needed. A policy-engine whose disk was full may pause
@@ -159,6 +160,8 @@ function unrest({ world, history }: Healed): string {
   if (short !== null) return `the watchdog of ${short} would reset it within pause-tolerance`;
   const stopped = stoppedDevice(world);
   if (stopped !== null) return `fence device ${stopped} runs nowhere`;
+  const faulty = world.names.find((name) => world.nodes.get(name)!.hasDaemonFault);
+  if (faulty !== undefined) return `a daemon of ${faulty} is down or hangs`;
   const engines = world.names.map((name) => world.nodes.get(name)!.engine);
   const [first = null] = engines;
   if (first === null) return `the policy-engine of ${world.names[0]} is down`;
@@ -172,6 +175,8 @@ function unrest({ world, history }: Healed): string {
   const members = replica.view.members.map(({ node }) => node);
   if (members.toSorted().join(" ") !== world.names.toSorted().join(" "))
     return `the view holds ${members.join(" ")}`;
+  const unfinished = unfinishedTasks(world, replica);
+  if (unfinished !== "") return unfinished;
   history.looked("at rest", { applied: replica.applied, values: valuesOf(replica.cib) });
   return world.audience.missing;
 }

@@ -162,7 +162,7 @@ export class Silences {
     const before = history.life;
     history.life = engineSession === null ? null : `${session}/${engineSession}`;
     if (history.life === null || history.life !== before) return true;
-    if (!network.isCalm || disk.slowMs > 0 || disk.isFull) return true;
+    if (node.hasDaemonFault || !network.isCalm || disk.slowMs > 0 || disk.isFull) return true;
     const record = this.newest?.nodes.get(name);
     if (record?.condition !== "member" || record.bootId !== bootId) return true;
     return power.shownOffAtMs(name) >= this.#sampledAtMs;

@@ -16,6 +16,7 @@ export interface ExecutorParts extends Pick<ExecutorPorts, "result" | "progress"
   readonly node: Machine;
   readonly world: Surroundings;
   readonly process: Process;
+  readonly session: string;
 }
 
 export interface SimExecutor {
@@ -31,6 +32,7 @@ export function startExecutor({
   node,
   world,
   process,
+  session,
   result,
   progress,
 }: ExecutorParts): SimExecutor {
@@ -51,7 +53,7 @@ export function startExecutor({
   const core = createExecutorCore({
     node: name,
     bootId,
-    session: node.session ?? "",
+    session,
     config: { parallelMax: 8, membershipLossMs: 5_000 },
     stored: [...disk.executor].map(([key, value]) => ({ key, value })),
   });

@@ -11,8 +11,8 @@ import type { Machine } from "../machine.ts";
 import type { Surroundings } from "../surroundings.ts";
 import type { Process } from "./process.ts";
 
-const BEAT_MS = 100;
-const DEAD_MS = 600;
+export const BEAT_MS = 100;
+export const DEAD_MS = 600;
 /** Coarser than in the service: most of a run is ticks. */
 const TICK_MS = 50;
 const LINKS = ["udp:lan", "nats"] as const;
@@ -21,6 +21,7 @@ export interface MembershipParts {
   readonly node: Machine;
   readonly world: Surroundings;
   readonly process: Process;
+  readonly session: string;
   /** The other services of the node are told. */
   readonly onReport: (report: MembershipReport) => void;
 }
@@ -31,6 +32,7 @@ export function startMembership({
   node,
   world,
   process,
+  session,
   onReport,
 }: MembershipParts): MembershipLoop {
   const { name, bootId, disk, listed } = node;
@@ -39,7 +41,7 @@ export function startMembership({
   const voters = world.mutated("voters-from-list") ? listed : (names ?? listed);
   const config = { node: name, voters, learners: known?.learners ?? [], founded: names !== null };
   const times = { beatIntervalMs: BEAT_MS, deadTimeMs: DEAD_MS, tickMs: TICK_MS };
-  const self = { bootId, session: node.session ?? "" };
+  const self = { bootId, session };
   const core = createMembership(
     { ...config, ...times, clusterId: "sim", links: [...LINKS], spareLinks: ["nats"] },
     self,

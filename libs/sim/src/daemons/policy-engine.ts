@@ -1,6 +1,7 @@
 /** One life of the policy-engine: its loop on the simulated disk and network. */
 import {
   type Answer,
+  type BackgroundTasks,
   type CommandCodec,
   Engine,
   type EngineConfig,
@@ -11,6 +12,7 @@ import {
   type PersistEffect,
   PolicyLoop,
   type PolicyPorts,
+  type ProxyHeartbeats,
   type RecordChange,
   type RequestCommand,
   RosterKeeper,
@@ -35,6 +37,7 @@ import { codec, decode } from "../world/codec.ts";
 import { Process } from "./process.ts";
 import { restoreNodes, withRosterOf } from "./voters-from-list.ts";
 import { Writer, afterSync } from "./writer.ts";
+import { startBackgroundTasks, startProxyHeartbeats } from "./background-tasks.ts";
 
 const TICK_MS = 50;
 /** What arrives within one turn of a real event loop goes into one step. */
@@ -44,6 +47,7 @@ const TURN_MS = 0.2;
 export interface EngineNeighbours {
   readonly seed: (members: readonly NodeName[]) => void;
   readonly executeLocal: (operation: Operation) => void;
+  readonly isMembershipResponsive: () => boolean;
 }
 
 export interface EngineHost extends LifeEnds, EngineNeighbours {
@@ -60,6 +64,8 @@ export class PolicyEngine {
   readonly #writer: Writer;
   readonly #store: LogStore;
   #loop: PolicyLoop | null = null;
+  #tasks: BackgroundTasks | null = null;
+  #proxy: ProxyHeartbeats | null = null;
 
   constructor(host: EngineHost) {
     const { node, world } = host;
@@ -93,7 +99,12 @@ export class PolicyEngine {
     });
   }
 
+  onMembershipExit(): void {
+    this.process.do(() => this.#proxy?.onStreamClosed());
+  }
+
   post(input: EngineInput): void {
+    if (input.kind === "membership") this.#proxy?.onReport(input.report);
     const isLost = this.#writer.isBusy && this.#host.world.mutated("engine-loses-input");
     if (!isLost) this.#loop?.post(input);
   }
@@ -169,6 +180,11 @@ export class PolicyEngine {
       for (const event of events) world.note(`event ${event.type}: ${event.message}`);
     });
     loop.start();
+    if (!world.backgroundTasks) return;
+    const { process, session } = this;
+    const parts = { node, world, process, session, timers };
+    this.#tasks = startBackgroundTasks(parts, loop);
+    this.#proxy = startProxyHeartbeats(parts, this.#host.isMembershipResponsive);
   }
 
   /** The engine, with somebody who looks at each of its steps. */
@@ -290,11 +306,13 @@ export class PolicyEngine {
     return command;
   }
 
-  #schedule({ cib, token, wallMs }: Parameters<PolicyPorts["schedule"]>[0]): void {
+  #schedule({ cib, token, wallMs, about }: Parameters<PolicyPorts["schedule"]>[0]): void {
     const { world } = this.#host;
     const decide = (): void => {
-      if (world.mutated("transition-first") && world.busy) this.process.after(50, decide);
-      else this.post({ kind: "scheduled", token, decision: schedule(cib, wallMs) });
+      if (world.mutated("transition-first") && world.busy) return this.process.after(50, decide);
+      const decision = schedule(cib, wallMs);
+      if (about !== undefined) this.#tasks?.problems.onDecision(decision.findings ?? []);
+      this.post({ kind: "scheduled", token, decision });
     };
     this.process.after(2 + world.prng.below(10), decide);
   }

@@ -69,7 +69,15 @@ export type Mutation =
   | "ticks-pile-up"
   | "isolated-node-accuses"
   | "own-pause-is-hang"
-  | "plan-skips-suspect";
+  | "plan-skips-suspect"
+  | "no-proxy-heartbeats"
+  | "hang-not-detected"
+  | "restart-not-announced"
+  | "problem-never-ends"
+  | "problem-not-announced"
+  | "devices-not-checked"
+  | "network-file-stale"
+  | "cib-change-not-admitted";
 
 const FAULTS: Readonly<Record<Mutation, Fault>> = {
   "vote-not-synced": {
@@ -312,6 +320,32 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
     fault: "a plan goes on without the stops and probes that it needs on a suspect",
     profile: "pauses",
   },
+  "no-proxy-heartbeats": {
+    fault: "the policy engine sends no heartbeats while membership is down",
+    profile: "daemons",
+  },
+  "hang-not-detected": {
+    fault: "proxy heartbeats start only when membership exits, not when it hangs",
+    profile: "daemons",
+  },
+  "restart-not-announced": {
+    fault: "membership restarts without announcing a pause",
+    profile: "daemons",
+  },
+  "problem-never-ends": {
+    fault: "a node keeps reporting a problem that is over",
+    profile: "daemons",
+  },
+  "problem-not-announced": {
+    fault: "the DC raises no event for a node's problem",
+    profile: "daemons",
+  },
+  "devices-not-checked": { fault: "the DC never checks the fence devices", profile: "daemons" },
+  "network-file-stale": {
+    fault: "the cluster's addresses are not written to a node's file",
+    profile: "daemons",
+  },
+  "cib-change-not-admitted": { fault: "a CIB change skips admission", profile: "daemons" },
 };
 
 export const MUTATIONS: readonly Mutation[] = Object.keys(FAULTS) as Mutation[];

@@ -4,12 +4,14 @@ import type { NodeName, Prng } from "@quorate/core";
 import {
   EXPECTED_PAUSE_ATTRIBUTE,
   type RequestCommand,
+  admitCibOperation,
   expectedPauseText,
 } from "@quorate/policy-engine";
 import type { SimNode } from "../sim-node.ts";
 import type { World } from "../world.ts";
 import { OPTIONS_SET, homeXml, toleranceXml } from "../world/cluster-cib.ts";
 
+export const INVALID_PAIR = "invalid-tolerance";
 const POLL_MS = 100;
 const POLLS_MAX = 50;
 
@@ -67,7 +69,18 @@ export class Operator {
     poll(POLLS_MAX);
   }
 
+  /** A value that admission must reject. */
+  setInvalidTolerance(): void {
+    this.#world.note("an operator sets an invalid pause-tolerance");
+    const pair = `<nvpair id="${INVALID_PAIR}" name="pause-tolerance" value="never"/>`;
+    const xml = `<cluster_property_set id="invalid" score="-1">${pair}</cluster_property_set>`;
+    this.#change({ kind: "create", section: "crm_config", xml, parentId: null });
+  }
+
   #change(operation: CibOperation): void {
+    const replica = this.#world.tolerance.silences.newest;
+    const isChecked = replica !== null && !this.#world.mutated("cib-change-not-admitted");
+    if (isChecked && !admitCibOperation(replica, operation).ok) return;
     const requestId = `operator-${this.#world.nextNumber()}`;
     const by = "an operator";
     this.#send(requestId, (atMs) => ({ kind: "cib", atMs, requestId, by, operation }));

@@ -3,14 +3,19 @@
  * the length of one run, so the product needs no switch for it.
  */
 import { CoreLoop } from "@quorate/core";
-import { Isolation, LocalProgress } from "@quorate/membership";
+import { Isolation, LocalProgress, MembershipLoop } from "@quorate/membership";
 import {
   Allowances,
+  AttributeWriter,
+  DeviceChecker,
   DeviceRetries,
   ExpectedPauses,
   GatewayProbes,
   LeaseQuorum,
+  NetworkSync,
   PowerChecks,
+  ProblemReporter,
+  ProxyHeartbeats,
   UnresponsiveNodes,
 } from "@quorate/policy-engine";
 import type { Mutation } from "./mutation.ts";
@@ -71,6 +76,21 @@ const PATCHES: Partial<Record<Mutation, () => Undo>> = {
     ),
   "isolated-node-accuses": () => replace(Isolation, "excuses", () => () => false),
   "own-pause-is-hang": () => replace(LocalProgress, "excludePause", () => () => {}),
+  "no-proxy-heartbeats": () => replace(ProxyHeartbeats, "tick", () => () => {}),
+  "hang-not-detected": () => replace(ProxyHeartbeats, "onLivenessSignal", () => () => {}),
+  "restart-not-announced": () => replace(MembershipLoop, "pause", () => () => {}),
+  "problem-not-announced": () => replace(ProblemReporter, "onDecision", () => () => {}),
+  "devices-not-checked": () => replace(DeviceChecker, "tick", () => () => {}),
+  "network-file-stale": () => replace(NetworkSync, "tick", () => () => {}),
+  "problem-never-ends": () =>
+    replace(
+      AttributeWriter,
+      "set",
+      (original) =>
+        function (this: AttributeWriter, setting) {
+          return setting.value === null ? null : original.call(this, setting);
+        },
+    ),
   "plan-skips-suspect": () =>
     replace(
       UnresponsiveNodes,

@@ -13,7 +13,8 @@
  * longer than anybody waits for them, and their wall clocks jump. `mail`: nobody can be told of
  * events, and who is to tell them changes. `pauses`: whole machines pause. `stalls`: no write
  * completes for many seconds. `outage`: the whole network is down. `suspects`: machines freeze or
- * lose power, and the status that their fence devices report may be slow or wrong.
+ * lose power, and the status that their fence devices report may be slow or wrong. `daemons`:
+ * single daemons are killed, hang or restart (daemon-faults.ts).
  */
 export const PROFILES = [
   "mixed",
@@ -36,6 +37,8 @@ export const PROFILES = [
   "stalls",
   "outage",
   "suspects",
+  "daemons",
+  "daemons",
 ] as const;
 
 export type Profile = (typeof PROFILES)[number];

@@ -96,6 +96,10 @@ function begin(
     case "suspects":
       // Their own faults are in disturbances.ts
       return times(prng.below(4) === 0 ? 1 : 0, () => strike(trouble));
+    case "daemons":
+      // Its own faults are in daemon-faults.ts
+      times(prng.below(3), () => loseAgents(trouble));
+      return times(prng.below(3), () => strike(trouble));
     case "path":
       times(1, () => breakPath(trouble));
       return times(prng.below(3), () => loseAgents(trouble));

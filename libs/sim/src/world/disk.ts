@@ -11,6 +11,8 @@ export class NodeDisk {
   /** The directory of the policy-engine; another one when somebody moved it away. */
   log: RecordDisk;
   readonly executor: Map<string, string> = new Map();
+  /** The cluster's addresses, as the policy engine last wrote them. */
+  networkFile: string | null = null;
   fencing: StoredFencing = { authority: null, ledger: [] };
   /** Most that a write takes while the disk is slow; 0: it is not. */
   slowMs = 0;

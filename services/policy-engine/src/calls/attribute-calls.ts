@@ -16,8 +16,8 @@
 import { isMasked } from "@quorate/cib";
 import { privateName } from "@quorate/policy-engine";
 import type { NodeName } from "@quorate/core";
-import type { AttributeDesk } from "./attribute-desk.ts";
 import type { PermanentAttributes } from "./permanent-attributes.ts";
+import type { AttributeWriter } from "@quorate/policy-engine";
 
 /** Pacemaker's INFINITY. */
 const SCORE_MAX = 1_000_000;
@@ -30,7 +30,7 @@ export interface AttributeCallParts {
   readonly node: NodeName;
   readonly nodes: () => ReadonlySet<NodeName>;
   /** Lost when the node restarts. */
-  readonly desk: AttributeDesk;
+  readonly desk: Pick<AttributeWriter, "get" | "set">;
   /** In the configuration. */
   readonly permanent: PermanentAttributes;
 }

@@ -7,10 +7,16 @@ import { promisify } from "node:util";
 import { emptyCib } from "@quorate/cib";
 import { type Command, applyCommand, createReplica } from "@quorate/replica";
 import { QuorateError } from "@quorate/core";
-import { type LineServer, serveLines, silentLogger, systemClock } from "@quorate/runtime";
+import {
+  type LineServer,
+  serveLines,
+  silentLogger,
+  systemClock,
+  systemTimers,
+} from "@quorate/runtime";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { answerAttributeCall } from "./attribute-calls.ts";
-import { type AttributeDesk, createAttributeDesk } from "./attribute-desk.ts";
+import { AttributeWriter } from "@quorate/policy-engine";
 import { createPermanentAttributes } from "./permanent-attributes.ts";
 
 const TOOLS = join(import.meta.dirname, "../../../../deploy", "ocf", "tools");
@@ -18,7 +24,7 @@ const run = promisify(execFile);
 
 let directory: string;
 let server: LineServer;
-let desk: AttributeDesk;
+let desk: AttributeWriter;
 /** Entries that were asked for. */
 let asked: Command[];
 /** Set: no majority takes them. */
@@ -58,7 +64,14 @@ beforeEach(async () => {
     clock: systemClock,
     log: silentLogger,
   };
-  desk = createAttributeDesk(parts);
+  desk = new AttributeWriter({
+    node: "node1",
+    engine: { replica } as never,
+    timers: systemTimers(systemClock),
+    log: silentLogger,
+    submit: (draft, onDone) =>
+      void submit((requestId) => ({ ...draft, requestId })).then(() => onDone(null), onDone),
+  });
   const permanent = createPermanentAttributes(parts);
   const nodes = (): ReadonlySet<string> => new Set(["node1", "node2"]);
   directory = await mkdtemp(join(tmpdir(), "quorate-attributes-"));
@@ -69,7 +82,7 @@ beforeEach(async () => {
   });
 });
 afterEach(async () => {
-  desk.close();
+  desk.stop();
   await server.close();
   await rm(directory, { recursive: true });
 });

@@ -1,23 +1,12 @@
 /** Changes of the CIB that clients ask for: judged by who asks, prepared, and handed to the log. */
 import { type Caller, admitChange, isRestricted, mayHaveMask } from "@quorate/access";
-import {
-  type Cib,
-  type CibOperation,
-  applyOperation,
-  earlyErrors,
-  liveErrors,
-  parseXml,
-  pauseToleranceErrors,
-} from "@quorate/cib";
-import type { Engine } from "@quorate/policy-engine";
-import { type Issue, QuorateError, UNFENCING_LEVEL, isQuorateError } from "@quorate/core";
-import { watchdogErrors } from "@quorate/watchdog";
+import type { CibOperation } from "@quorate/cib";
+import { type Engine, admitCibOperation, asReadNow } from "@quorate/policy-engine";
+import { QuorateError, isQuorateError } from "@quorate/core";
 import type { Clock } from "@quorate/runtime";
 import { type AgentSecrets, UNKNOWN_AGENTS } from "../node/agent-secrets.ts";
 import type { DiskWatch } from "../store/disk-watch.ts";
-import { configurationText } from "../store/initial-cib.ts";
 import type { Requests } from "./requests.ts";
-import { asReadNow } from "./whole-document.ts";
 
 /** The status may change again while a change is on its way into the log. */
 const TRIES_MAX = 4;
@@ -41,32 +30,10 @@ export function createCibChanger(parts: CibChangerParts): ChangeCib {
   const { engine, requests, disk, clock, agentSecrets = UNKNOWN_AGENTS } = parts;
   const { replica } = engine;
 
-  function refusedIn({ root }: Cib): string[] {
-    const early = replica.featureLevel < UNFENCING_LEVEL ? earlyErrors(root) : [];
-    const ofWatchdogs = watchdogErrors(root, replica.cib.root);
-    return [...liveErrors(root), ...early, ...ofWatchdogs, ...pauseToleranceErrors(root)].map(
-      lineOf,
-    );
-  }
-
-  /**
-   * What this release cannot run is refused before it becomes an entry, unless it stands in the CIB
-   * already; whether the change itself is good, the log decides. The status section of a whole
-   * document would be ignored: it is not sent.
-   */
-  function prepare(asked: CibOperation): CibOperation {
-    const operation = asReadNow(asked, replica.cib);
-    const changed = applyOperation(replica.cib, operation);
-    if (!changed.ok) return operation;
-    const refused = refusedIn(changed.value);
-    const standing = new Set(refused.length === 0 ? [] : refusedIn(replica.cib));
-    const problems = refused.filter((line) => !standing.has(line));
-    if (problems.length > 0) throw new QuorateError("QUORATE_CIB_INVALID", problems.join("\n"));
-    if (operation.kind !== "replace" || operation.section !== "all") return operation;
-    const document = parseXml(operation.xml);
-    return document.ok
-      ? { ...operation, xml: configurationText({ root: document.value }) }
-      : operation;
+  function prepare(operation: CibOperation): CibOperation {
+    const admitted = admitCibOperation(replica, operation);
+    if (!admitted.ok) throw new QuorateError("QUORATE_CIB_INVALID", admitted.error.join("\n"));
+    return admitted.value;
   }
 
   /** Returns the operation to submit, or null if it would change nothing. */
@@ -105,8 +72,4 @@ export function createCibChanger(parts: CibChangerParts): ChangeCib {
       }
     }
   };
-}
-
-function lineOf({ path, message }: Issue): string {
-  return `${path}: ${message}`;
 }

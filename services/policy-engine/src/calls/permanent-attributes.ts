@@ -12,8 +12,8 @@ import {
 import type { Engine } from "@quorate/policy-engine";
 import { type NodeName, reasonOf } from "@quorate/core";
 import type { Clock } from "@quorate/runtime";
-import type { AttributeSetting } from "./attribute-desk.ts";
 import type { Requests } from "./requests.ts";
+import type { AttributeSetting } from "@quorate/policy-engine";
 
 export interface PermanentAttributes {
   get(node: NodeName, name: string): string | null;

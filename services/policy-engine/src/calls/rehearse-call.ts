@@ -3,9 +3,10 @@ import {
   type Engine,
   type FencingProof,
   type RehearsalStep,
-  judgeRehearsal,
+  judgeStatusReply,
   planRehearsal,
   rehearsalChanges,
+  statusRequest,
 } from "@quorate/policy-engine";
 import { type NodeName, QuorateError, reasonOf } from "@quorate/core";
 import {
@@ -13,7 +14,6 @@ import {
   type FenceRequest,
   allFenceDevices,
   fenceDevices,
-  requestTimes,
 } from "@quorate/fencing-gateway";
 import type { Clock, Logger } from "@quorate/runtime";
 import type { RehearseFencingRequestProto, RehearseFencingResponseProto } from "@quorate/wire";
@@ -32,31 +32,15 @@ export interface RecordingParts extends RehearseCallParts {
   readonly log: Logger;
 }
 
-/**
- * A device that does not answer so soon would hold up a failover, too, unless `pcmk_status_timeout`
- * allows it.
- */
-const TIMEOUT_MS = 30_000;
 const AT_ONCE = 4;
-/** Questions are answered whoever asks. */
-const ANYBODY = { term: 1, view: 0 };
 
 /** Asks one device for the power of one node, through the gateway that would fence it. */
-export async function prove(
+async function prove(
   { engine, askGateway, newId }: RehearseCallParts,
   step: RehearsalStep,
 ): Promise<FencingProof> {
-  const { target, device, gateway } = step;
-  const reply = await askGateway(gateway, {
-    authority: ANYBODY,
-    fenceId: newId(),
-    action: "status",
-    target,
-    targetBootId: null,
-    devices: [device],
-    ...requestTimes([device], { action: "status", target, deviceTimeoutMs: TIMEOUT_MS }),
-  });
-  return judgeRehearsal(step, reply, isHeard(engine, target));
+  const reply = await askGateway(step.gateway, statusRequest(step, newId()));
+  return judgeStatusReply(step, reply, engine.report);
 }
 
 export function rehearseCall(
@@ -105,12 +89,6 @@ export async function proveAll(
   };
   await Promise.all(Array.from({ length: AT_ONCE }, worker));
   return proofs.toSorted(byNodeAndDevice);
-}
-
-function isHeard({ report }: RehearseCallParts["engine"], node: NodeName): boolean {
-  if (report === null) return false;
-  const peer = report.peers.find((one) => one.node === node);
-  return report.node === node || peer?.state === "alive";
 }
 
 function byNodeAndDevice(a: FencingProof, b: FencingProof): number {

@@ -2,7 +2,7 @@
  * This node's other services: membership tells who is heard, the executor is told what to do when
  * the node is alone.
  */
-import type { EngineInput } from "@quorate/policy-engine";
+import type { EngineInput, ProxyHeartbeats } from "@quorate/policy-engine";
 import { type NodeName, reasonOf } from "@quorate/core";
 import type { Operation } from "@quorate/executor";
 import type { MembershipReport } from "@quorate/membership";
@@ -26,7 +26,6 @@ import {
   operationResultFromProto,
   partToProto,
 } from "@quorate/wire";
-import type { StandIn } from "./stand-in.ts";
 
 export interface Neighbours {
   start(): void;
@@ -42,7 +41,7 @@ const PROGRESS_MS = 500;
 export interface NeighboursOptions {
   readonly config: QuorateConfig;
   readonly log: Logger;
-  readonly standIn: StandIn;
+  readonly proxy: ProxyHeartbeats;
   /** Of the services in the same process; null: they are told by gRPC. */
   readonly signs: LifeSigns | null;
   /** Called before the engine hears of it. */
@@ -55,7 +54,7 @@ export interface NeighboursOptions {
 export function createNeighbours({
   config,
   log,
-  standIn,
+  proxy,
   signs,
   onReport: tellReport,
   post,
@@ -83,7 +82,7 @@ export function createNeighbours({
   };
 
   function onReport(report: MembershipReport): void {
-    standIn.heard(report);
+    proxy.onReport(report);
     tellReport(report);
     post({ kind: "membership", report });
   }
@@ -96,12 +95,12 @@ export function createNeighbours({
           part: partToProto("policyEngine"),
         }),
       onMessage: ({ report }) => {
-        if (report === undefined || report === null) standIn.onSign();
+        if (report === undefined || report === null) proxy.onLivenessSignal();
         else onReport(membershipReportFromProto(report));
       },
       onState: (state) => {
         log.info({ state }, "membership stream");
-        standIn.onStream(state);
+        if (state === "closed") proxy.onStreamClosed();
         if (state === "open") sendSeed(); // a membership process that restarted must know whom it should hear
       },
       retryMs: RETRY_MS,
@@ -145,7 +144,7 @@ export function createNeighbours({
         ),
       ),
     close() {
-      standIn.close();
+      proxy.stop();
       for (const close of closers) close();
       membership.close();
       executor.close();

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
-import { createStandIn } from "./stand-in.ts";
+import { startProxyHeartbeats } from "./stand-in.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "quorate-signs-"));
 afterEach(() => {
@@ -20,7 +20,7 @@ test("beats leave while a thread hangs, and no longer", () => {
   vi.useFakeTimers();
   const signs = new LifeSigns();
   let sent = 0;
-  const standIn = createStandIn({
+  const standIn = startProxyHeartbeats({
     config: loadConfig({ file, env: {} }),
     bus: { publish: () => void (sent += 1) },
     seal: createRingSeal({ key: "only-for-this-test", former: null }),
@@ -29,7 +29,7 @@ test("beats leave while a thread hangs, and no longer", () => {
     signs,
   });
   const session = "s";
-  standIn.heard({
+  standIn.onReport({
     node: "n1",
     bootId: "b",
     session,
@@ -49,5 +49,5 @@ test("beats leave while a thread hangs, and no longer", () => {
   const made = pass(1_000, false);
   expect([8, 9]).toContain(made); // one each 100 ms, after a third of the dead time
   expect(pass(1_000, true)).toBe(0);
-  standIn.close();
+  standIn.stop();
 });

@@ -32,7 +32,7 @@ import {
   startNatsServer,
 } from "../../../../integration-tests/peers/nats-server.ts";
 import { createNeighbours } from "./neighbours.ts";
-import { createStandIn } from "./stand-in.ts";
+import { startProxyHeartbeats } from "./stand-in.ts";
 
 const KEY = "0123456789abcdef0123456789abcdef";
 const NAMES = ["n1", "n2", "n3"];
@@ -167,7 +167,7 @@ beforeAll(async () => {
   bus = await connectBus({ servers: [nats.url], name: "policy-engine.n1", log: silentLogger });
   const config = loadConfig({ file: nodes[0]!.configFile, env: {} });
   const seal = createRingSeal({ key: KEY, former: null });
-  const standIn = createStandIn({
+  const standIn = startProxyHeartbeats({
     config,
     bus,
     seal,
@@ -183,7 +183,7 @@ beforeAll(async () => {
   const neighbours = createNeighbours({
     config,
     log: silentLogger,
-    standIn,
+    proxy: standIn,
     signs: null,
     onReport: () => {},
     diskWaitMs: () => 0,

@@ -1,14 +1,7 @@
 /** The document that a new cluster begins with, from its file to what the first leader proposes. */
 import { readFile } from "node:fs/promises";
-import {
-  type Cib,
-  liveErrors,
-  maskedValueErrors,
-  parseCib,
-  serializeXml,
-  withoutChild,
-} from "@quorate/cib";
-import { INITIAL_CIB_BYTES_MAX } from "@quorate/policy-engine";
+import { liveErrors, maskedValueErrors, parseCib } from "@quorate/cib";
+import { INITIAL_CIB_BYTES_MAX, configurationText } from "@quorate/policy-engine";
 import { QuorateError, reasonOf } from "@quorate/core";
 import { decodeText } from "@quorate/runtime";
 
@@ -46,11 +39,6 @@ async function readBytes(file: string): Promise<Buffer> {
   } catch (cause) {
     throw invalid(`cannot be read: ${reasonOf(cause)}`);
   }
-}
-
-/** The document without its status section. */
-export function configurationText({ root }: Pick<Cib, "root">): string {
-  return serializeXml(withoutChild(root, "status", null));
 }
 
 function tooLarge(file: string, bytes: number): string {

@@ -1,11 +1,11 @@
 /** Three nodes with one log: what is wrong with one of them, all know, and the DC tells it once. */
 import { parseCib } from "@quorate/cib";
-import { type Command, applyCommand, createReplica } from "@quorate/replica";
+import { type Command, type CommandOutcome, applyCommand, createReplica } from "@quorate/replica";
 import type { Finding } from "@quorate/core";
-import { silentLogger } from "@quorate/runtime";
 import { expect, test } from "vitest";
-import { createAttributeDesk } from "../calls/attribute-desk.ts";
-import { createProblemKeeper } from "./problem-keeper.ts";
+import { fakeTaskContext } from "../testbed/fake-task-context.ts";
+import { AttributeWriter } from "./attribute-writer.ts";
+import { ProblemReporter } from "./problem-reporter.ts";
 
 const NAMES = ["a", "b", "c"];
 const FULL: Finding = {
@@ -31,46 +31,26 @@ function cluster() {
   if (!parsed.ok) throw new Error("the document is valid");
   const replica = createReplica(NAMES, parsed.value.cib);
   const events: string[] = [];
-  let nowMs = 0;
-  const clock = { nowMs: () => nowMs, wallMs: () => 1_000_000 + nowMs };
-  const apply = (command: Command): void => {
-    const outcome = applyCommand(replica, replica.applied + 1, command);
-    const told = outcome.events.filter(({ type }) => type.startsWith("cluster."));
-    events.push(...told.map(({ type, message }) => `${type}: ${message}`));
+  const clock = { nowMs: 0 };
+  const onApplied = (_command: Command, outcome: CommandOutcome): void => {
+    const raised = outcome.events.filter(({ type }) => type.startsWith("cluster."));
+    events.push(...raised.map(({ type, message }) => `${type}: ${message}`));
   };
+  const apply = (command: Command): void =>
+    onApplied(command, applyCommand(replica, replica.applied + 1, command));
   const lead = (dc: string): void => {
     const members = NAMES.map((node) => ({ node, bootId: `${node}1` }));
-    apply({ kind: "view", atMs: nowMs, dc, members, gone: [] });
+    apply({ kind: "view", atMs: clock.nowMs, dc, members, gone: [] });
     for (const member of members)
-      apply({ kind: "joined", atMs: nowMs, ...member, session: "s", history: [] });
+      apply({ kind: "joined", atMs: clock.nowMs, ...member, session: "s", history: [] });
   };
   lead("a");
-  let requests = 0;
   const found = new Map<string, readonly Finding[]>();
-  const keepers = new Map(
+  const reporters = new Map(
     NAMES.map((node) => {
-      const parts = {
-        engine: {
-          replica,
-          connectedQuorum: true,
-          get raftStatus() {
-            const { dc } = replica.view;
-            return { role: dc === node ? "leader" : "follower", leader: dc } as never;
-          },
-        },
-        node,
-        clock,
-        log: silentLogger,
-        requests: {
-          async submit(make: (requestId: string) => Command) {
-            requests += 1;
-            apply(make(`r${requests}`));
-            return { index: replica.applied, error: null, events: [] };
-          },
-        },
-      };
+      const context = fakeTaskContext({ node, replica, clock, onApplied });
       const own = (): readonly Finding[] => found.get(node) ?? [];
-      return [node, createProblemKeeper({ ...parts, own, desk: createAttributeDesk(parts) })];
+      return [node, new ProblemReporter(context, new AttributeWriter(context), own)];
     }),
   );
   return {
@@ -79,42 +59,42 @@ function cluster() {
     apply,
     find: (node: string, findings: readonly Finding[]): void => void found.set(node, findings),
     decide: (node: string, findings: readonly Finding[]): void =>
-      keepers.get(node)!.onDecision(findings),
+      reporters.get(node)!.onDecision(findings),
     /** What each node knows afterwards. */
-    pass: async (seconds: number) => {
+    pass: (seconds: number) => {
       for (let second = 0; second < seconds; second += 1) {
-        nowMs += 1_000;
-        for (const keeper of keepers.values()) await keeper.tick();
+        clock.nowMs += 1_000;
+        for (const reporter of reporters.values()) reporter.tick();
       }
-      return [...keepers.values()].map((keeper) => keeper.problems().map(({ text }) => text));
+      return [...reporters.values()].map((reporter) => reporter.problems.map(({ text }) => text));
     },
   };
 }
 
-test("a full disk of one node: all know it, one event when it begins and one when it ends", async () => {
+test("a full disk of one node: all know it, one event when it begins and one when it ends", () => {
   const { events, find, decide, pass } = cluster();
   decide("a", []);
-  expect(await pass(5)).toEqual([[], [], []]);
+  expect(pass(5)).toEqual([[], [], []]);
   find("b", [FULL]);
-  expect(await pass(8)).toEqual([[FULL.text], [FULL.text], [FULL.text]]);
+  expect(pass(8)).toEqual([[FULL.text], [FULL.text], [FULL.text]]);
   expect(events).toEqual([`cluster.problem: ${FULL.text}`]);
   find("b", []);
-  expect(await pass(30)).toEqual([[], [], []]);
+  expect(pass(30)).toEqual([[], [], []]);
   expect(events.slice(1)).toEqual([expect.stringMatching(/^cluster.problem-ended: Over after /)]);
 });
 
-test("a new DC goes on: nothing is told twice, and the end is told", async () => {
+test("a new DC goes on: nothing is told twice, and the end is told", () => {
   const { events, lead, find, decide, pass } = cluster();
   find("b", [FULL]);
   decide("a", [STOPPED]);
-  await pass(8);
+  pass(8);
   expect(events).toHaveLength(2);
   lead("c");
   decide("c", [STOPPED]);
-  expect(await pass(60)).toEqual(NAMES.map(() => [FULL.text, STOPPED.text]));
+  expect(pass(60)).toEqual(NAMES.map(() => [FULL.text, STOPPED.text]));
   expect(events).toHaveLength(2);
   decide("c", []);
-  expect(await pass(30)).toEqual(NAMES.map(() => [FULL.text]));
+  expect(pass(30)).toEqual(NAMES.map(() => [FULL.text]));
   expect(events.slice(2)).toEqual([expect.stringContaining("Over after 77 s: web is stopped")]);
 });
 
@@ -156,54 +136,54 @@ test.each([
     first: stopped("site"),
     worse: stopped("db"),
   },
-])("no all-clear until the worse problem is over: $name", async ({ first, worse }) => {
+])("no all-clear until the worse problem is over: $name", ({ first, worse }) => {
   const { events, lead, decide, pass } = cluster();
   decide("a", [first]);
-  await pass(5);
+  pass(5);
   decide("a", [worse]);
-  const shown = await pass(60);
+  const shown = pass(60);
   lead("c");
   decide("c", [worse]);
-  await pass(60);
+  pass(60);
   expect(events).toEqual([`cluster.problem: ${first.text}`, `cluster.problem: ${worse.text}`]);
   expect(shown).toEqual(NAMES.map(() => [worse.text]));
   decide("c", []);
-  await pass(30);
+  pass(30);
   expect(ended(events).toSorted()).toEqual([first.text, worse.text].toSorted());
 });
 
-test("a ban that outlasts the outage is one problem, and is shown again", async () => {
+test("a ban that outlasts the outage is one problem, and is shown again", () => {
   const { events, decide, pass } = cluster();
   for (const finding of [banned("db"), stopped("db")]) {
     decide("a", [finding]);
-    await pass(30);
+    pass(30);
   }
   decide("a", [banned("db")]);
-  expect(await pass(30)).toEqual(NAMES.map(() => [banned("db").text]));
+  expect(pass(30)).toEqual(NAMES.map(() => [banned("db").text]));
   expect([events.length, ended(events)]).toEqual([3, ["db is stopped"]]);
 });
 
-test("the problem of a node is not over because the node is lost", async () => {
+test("the problem of a node is not over because the node is lost", () => {
   const { events, apply, lead, decide, pass } = cluster();
   const health = { ...FULL, kind: "node-health", text: "The health of b is red" };
   decide("a", [health]);
-  await pass(5);
+  pass(5);
   const members = ["a", "c"].map((node) => ({ node, bootId: `${node}1` }));
   const gone = [{ node: "b", reason: "silent", how: "lost" } as const];
   apply({ kind: "view", atMs: 1, dc: "a", members, gone });
   decide("a", []);
-  await pass(60);
+  pass(60);
   expect(ended(events)).toEqual([]);
   lead("a");
-  await pass(30);
+  pass(30);
   expect(ended(events)).toEqual([health.text]);
 });
 
-test("a resource that was active on several nodes is reported, however soon it is recovered", async () => {
+test("a resource that was active on several nodes is reported, however soon it is recovered", () => {
   const { events, decide, pass } = cluster();
   const text = "db is active on several nodes";
   decide("a", [{ ...stopped("db"), kind: "resource-multiple-active", text }]);
   decide("a", []);
-  await pass(30);
+  pass(30);
   expect([events[0], ended(events)]).toEqual([`cluster.problem: ${text}`, [text]]);
 });

@@ -9,6 +9,7 @@ import {
   parseXml,
   serializeXml,
   withAttribute,
+  withoutChild,
 } from "@quorate/cib";
 
 /** The operation, with its document counted as read now if only the status has changed since. */
@@ -26,4 +27,9 @@ export function asReadNow(
   if (!isSame || numberOf("num_updates") >= version.numUpdates) return operation;
   const renewed = withAttribute(root, "num_updates", String(version.numUpdates));
   return { ...operation, xml: serializeXml(renewed) };
+}
+
+/** The document without its status section. */
+export function configurationText({ root }: Pick<Cib, "root">): string {
+  return serializeXml(withoutChild(root, "status", null));
 }

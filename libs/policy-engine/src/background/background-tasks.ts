@@ -1,0 +1,48 @@
+/** The periodic tasks that run beside the policy loop and write to the log as its clients. */
+import type { Finding } from "@quorate/core";
+import { AttributeWriter } from "./attribute-writer.ts";
+import { type DeviceCheckPorts, DeviceChecker } from "./device-checker.ts";
+import { NearMissReporter } from "./near-miss-reporter.ts";
+import { type NetworkFilePorts, NetworkSync } from "./network-sync.ts";
+import { ProblemReporter } from "./problem-reporter.ts";
+import type { TaskContext } from "./task-context.ts";
+
+export interface BackgroundPorts {
+  /** Returns what is wrong with this node now. */
+  readonly findOwnProblems: () => readonly Finding[];
+  readonly deviceChecks: DeviceCheckPorts;
+  readonly networkFile: NetworkFilePorts;
+}
+
+const TICK_MS = 1_000;
+const NETWORK_TICK_MS = 250;
+
+export class BackgroundTasks {
+  readonly attributes: AttributeWriter;
+  readonly problems: ProblemReporter;
+  readonly #cancelTimers: readonly (() => void)[];
+
+  /** Starts the tasks. */
+  constructor(context: TaskContext, ports: BackgroundPorts) {
+    const { timers } = context;
+    this.attributes = new AttributeWriter(context);
+    this.problems = new ProblemReporter(context, this.attributes, ports.findOwnProblems);
+    const tasks = [
+      this.problems,
+      new NearMissReporter(context),
+      new DeviceChecker(context, ports.deviceChecks),
+    ];
+    const network = new NetworkSync(context, ports.networkFile);
+    this.#cancelTimers = [
+      timers.every(TICK_MS, () => {
+        for (const task of tasks) task.tick();
+      }),
+      timers.every(NETWORK_TICK_MS, () => network.tick()),
+    ];
+  }
+
+  stop(): void {
+    for (const cancel of this.#cancelTimers) cancel();
+    this.attributes.stop();
+  }
+}

@@ -1,0 +1,56 @@
+/**
+ * Checks the fence devices periodically while this node is the DC, one at a time.
+ * check-schedule.ts decides which is due, and what an answer changes.
+ */
+import type { NodeName } from "@quorate/core";
+import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
+import { ProofWatch } from "../device-checks/check-schedule.ts";
+import { judgeStatusReply, statusRequest } from "../device-checks/status-request.ts";
+import { type TaskContext, isDc, submitInOrder, timeOf } from "./task-context.ts";
+
+export interface DeviceCheckPorts {
+  /** 0 disables the checks. */
+  readonly intervalMs: number;
+  readonly newId: () => string;
+  /** Calls `onReply` once. A timeout is a reply with the outcome `unknown`. */
+  readonly askGateway: (
+    gateway: NodeName,
+    request: FenceRequest,
+    onReply: (reply: FenceReply) => void,
+  ) => void;
+}
+
+export class DeviceChecker {
+  readonly #context: TaskContext;
+  readonly #ports: DeviceCheckPorts;
+  readonly #schedule: ProofWatch;
+  #isChecking = false;
+
+  constructor(context: TaskContext, ports: DeviceCheckPorts) {
+    this.#context = context;
+    this.#ports = ports;
+    this.#schedule = new ProofWatch({ intervalMs: ports.intervalMs });
+  }
+
+  tick(): void {
+    const context = this.#context;
+    const { engine, log } = context;
+    const { intervalMs, newId, askGateway } = this.#ports;
+    if (this.#isChecking || intervalMs === 0) return;
+    if (!isDc(context)) return this.#schedule.rest();
+    const step = this.#schedule.next(engine.replica, timeOf(context));
+    if (step === null) return;
+    this.#isChecking = true;
+    askGateway(step.gateway, statusRequest(step, newId()), (reply) => {
+      if (!isDc(context)) this.#schedule.rest();
+      const result = judgeStatusReply(step, reply, engine.report);
+      const changes = this.#schedule.onProof(engine.replica, result, timeOf(context));
+      submitInOrder(context, changes, (error) => {
+        this.#isChecking = false;
+        // The next check records the result, if it still holds
+        if (error !== null)
+          log.warn({ why: error.message }, "cannot record the result of a fence device check");
+      });
+    });
+  }
+}

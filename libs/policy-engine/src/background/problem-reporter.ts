@@ -1,0 +1,127 @@
+/**
+ * Maintains the list of problems (problem-attributes.ts). Each node records its own problems, and
+ * the DC raises an event when any problem of the cluster begins or ends.
+ */
+import { type Finding, type MonotonicMs, type Problem, problemKey } from "@quorate/core";
+import { transientAttribute } from "@quorate/replica";
+import { clusterFindings } from "../problems/cluster-findings.ts";
+import { maskedProblems } from "../problems/masked-problems.ts";
+import {
+  OWN_PROBLEMS,
+  TOLD_PROBLEMS,
+  knownProblems,
+  mergeProblems,
+  ownProblems,
+  problemsNote,
+  toldProblems,
+} from "../problems/problem-attributes.ts";
+import { ProblemHold, isMomentary } from "../problems/problem-debounce.ts";
+import { problemNews } from "../problems/problem-events.ts";
+import type { AttributeWriter } from "./attribute-writer.ts";
+import { type TaskContext, isDc, submitInOrder, timeOf } from "./task-context.ts";
+
+const OWN_TIMES = { beginMs: 2_000, endMs: 5_000 };
+/** Long enough that an ordinary failover raises no problem. */
+const CLUSTER_TIMES = { beginMs: 3_000, endMs: 10_000 };
+/** A previous DC keeps its list of announced problems this long, for its successor to read. */
+const HANDOVER_MS = 30_000;
+
+/** Exists while this node is the DC. */
+interface DcState {
+  readonly debounce: ProblemHold;
+  announced: readonly Problem[];
+}
+
+export class ProblemReporter {
+  readonly #context: TaskContext;
+  readonly #attributes: AttributeWriter;
+  readonly #findOwn: () => readonly Finding[];
+  readonly #ownDebounce: ProblemHold;
+  #own: readonly Problem[] = [];
+  /** From this DC's last decision. Null before the first: the resources' state is unknown. */
+  #schedulerFindings: readonly Finding[] | null = null;
+  /** By problem key: findings since the last tick that the next decision may no longer have. */
+  readonly #momentary = new Map<string, Finding>();
+  #dc: DcState | null = null;
+  #wasDcAtMs: MonotonicMs;
+  #isSubmitting = false;
+
+  constructor(
+    context: TaskContext,
+    attributes: AttributeWriter,
+    findOwn: () => readonly Finding[],
+  ) {
+    this.#context = context;
+    this.#attributes = attributes;
+    this.#findOwn = findOwn;
+    this.#wasDcAtMs = context.timers.nowMs();
+    this.#ownDebounce = new ProblemHold(OWN_TIMES, [], this.#wasDcAtMs);
+  }
+
+  /** All problems that this node knows of, worst first. */
+  get problems(): readonly Problem[] {
+    return mergeProblems([knownProblems(this.#context.engine.replica), this.#own]);
+  }
+
+  onDecision(findings: readonly Finding[]): void {
+    this.#schedulerFindings = findings;
+    for (const one of findings.filter(isMomentary)) this.#momentary.set(problemKey(one), one);
+  }
+
+  tick(): void {
+    if (this.#isSubmitting) return;
+    const { engine, node } = this.#context;
+    const time = timeOf(this.#context);
+    this.#own = this.#ownDebounce.update(this.#findOwn(), time);
+    this.#record(OWN_PROBLEMS, this.#own);
+    if (isDc(this.#context)) {
+      this.#wasDcAtMs = time.nowMs;
+      if (this.#schedulerFindings !== null) this.#announce(this.#schedulerFindings);
+      return;
+    }
+    this.#schedulerFindings = null;
+    this.#momentary.clear();
+    this.#dc = null;
+    if (time.nowMs - this.#wasDcAtMs <= HANDOVER_MS || engine.raftStatus.leader === null) return;
+    if (transientAttribute(engine.replica.cib, node, TOLD_PROBLEMS) !== null)
+      this.#record(TOLD_PROBLEMS, []);
+  }
+
+  #announce(schedulerFindings: readonly Finding[]): void {
+    const { engine, log } = this.#context;
+    const { replica } = engine;
+    const time = timeOf(this.#context);
+    const dc = (this.#dc ??= this.#takeOver(time.nowMs));
+    const found = [
+      ...ownProblems(replica),
+      ...this.#own,
+      ...this.#momentary.values(),
+      ...schedulerFindings,
+      ...clusterFindings(replica),
+    ];
+    this.#momentary.clear();
+    const problems = dc.debounce.update(found, time, maskedProblems(replica, found, time.wallMs));
+    this.#isSubmitting = true;
+    submitInOrder(this.#context, problemNews(dc.announced, problems, time.wallMs), (error) => {
+      this.#isSubmitting = false;
+      if (error !== null)
+        return log.warn({ why: error.message }, "cannot announce a problem; retrying");
+      dc.announced = problems;
+      this.#record(TOLD_PROBLEMS, problems);
+    });
+  }
+
+  #takeOver(nowMs: MonotonicMs): DcState {
+    const announced = toldProblems(this.#context.engine.replica);
+    return { debounce: new ProblemHold(CLUSTER_TIMES, announced, nowMs), announced };
+  }
+
+  /** Only members have transient attributes. */
+  #record(name: string, problems: readonly Problem[]): void {
+    const { engine, node } = this.#context;
+    if (engine.replica.nodes.get(node)?.condition !== "member") return;
+    const value = problemsNote(problems);
+    if (this.#attributes.get(node, name) !== value)
+      this.#attributes.set({ node, name, value, dampenMs: 0 });
+  }
+}

@@ -1,0 +1,47 @@
+/** What a background task reads from the engine, and how it writes to the log. */
+import type { Log, NodeName, Time, Timers } from "@quorate/core";
+import type { MembershipReport } from "@quorate/membership";
+import type { RaftStatus } from "@quorate/raft";
+import type { CommandOutcome, Replica } from "@quorate/replica";
+import type { RequestCommand } from "../io/request-command.ts";
+
+/** Null if the command was applied. */
+export type SubmitError = CommandOutcome["error"];
+
+type WithoutId<C> = C extends { readonly requestId: string } ? Omit<C, "requestId"> : never;
+export type CommandDraft = WithoutId<RequestCommand>;
+
+export interface TaskContext {
+  readonly node: NodeName;
+  readonly engine: {
+    readonly replica: Replica;
+    readonly raftStatus: Pick<RaftStatus, "role" | "leader">;
+    readonly connectedQuorum: boolean;
+    readonly report: MembershipReport | null;
+  };
+  readonly timers: Timers;
+  readonly log: Log;
+  /** Adds a request id. `onDone` is called once, unless the process exits first. */
+  readonly submit: (command: CommandDraft, onDone: (error: SubmitError) => void) => void;
+}
+
+export function isDc({ node, engine }: TaskContext): boolean {
+  const { connectedQuorum, raftStatus, replica } = engine;
+  return connectedQuorum && raftStatus.role === "leader" && replica.view.dc === node;
+}
+
+export function timeOf({ timers }: TaskContext): Time {
+  return { nowMs: timers.nowMs(), wallMs: timers.wallMs() };
+}
+
+/** Submits each command after the previous one was applied, and stops at the first error. */
+export function submitInOrder(
+  context: TaskContext,
+  [first, ...rest]: readonly CommandDraft[],
+  onDone: (error: SubmitError) => void,
+): void {
+  if (first === undefined) return onDone(null);
+  context.submit(first, (error) =>
+    error === null ? submitInOrder(context, rest, onDone) : onDone(error),
+  );
+}

@@ -1,0 +1,56 @@
+/**
+ * Rejects a CIB change that this release cannot run, before it becomes a log entry. These rules may
+ * differ between versions, because replicas do not apply them. Whether the change is otherwise
+ * valid is decided when the entry is applied.
+ */
+import {
+  type Cib,
+  type CibOperation,
+  applyOperation,
+  earlyErrors,
+  liveErrors,
+  parseXml,
+  pauseToleranceErrors,
+} from "@quorate/cib";
+import { type Result, UNFENCING_LEVEL } from "@quorate/core";
+import type { Replica } from "@quorate/replica";
+import { watchdogErrors } from "@quorate/watchdog";
+import { asReadNow, configurationText } from "./whole-document.ts";
+
+type State = Pick<Replica, "cib" | "featureLevel">;
+
+/**
+ * Returns the operation to submit, or one line for each problem that it would add. Problems that
+ * the CIB already has do not block other changes.
+ */
+export function admitCibOperation(
+  state: State,
+  requested: CibOperation,
+): Result<CibOperation, readonly string[]> {
+  const operation = asReadNow(requested, state.cib);
+  const changed = applyOperation(state.cib, operation);
+  if (!changed.ok) return { ok: true, value: operation };
+  const problems = problemsOf(changed.value, state);
+  const existing = new Set(problems.length === 0 ? [] : problemsOf(state.cib, state));
+  const added = problems.filter((line) => !existing.has(line));
+  return added.length > 0
+    ? { ok: false, error: added }
+    : { ok: true, value: withoutStatus(operation) };
+}
+
+function problemsOf({ root }: Cib, { cib, featureLevel }: State): readonly string[] {
+  return [
+    ...liveErrors(root),
+    ...(featureLevel < UNFENCING_LEVEL ? earlyErrors(root) : []),
+    ...watchdogErrors(root, cib.root),
+    ...pauseToleranceErrors(root),
+  ].map(({ path, message }) => `${path}: ${message}`);
+}
+
+/** Replicas ignore the status section of a whole document, so it is not sent. */
+function withoutStatus(operation: CibOperation): CibOperation {
+  if (operation.kind !== "replace" || operation.section !== "all") return operation;
+  const document = parseXml(operation.xml);
+  if (!document.ok) return operation;
+  return { ...operation, xml: configurationText({ root: document.value }) };
+}

@@ -1,0 +1,17 @@
+/** What the background tasks must have achieved before the cluster counts as at rest. */
+import { findById } from "@quorate/cib";
+import { NETWORK_DOCUMENT, ownProblems } from "@quorate/policy-engine";
+import type { Replica } from "@quorate/replica";
+import { INVALID_PAIR } from "../trouble/operator.ts";
+import type { World } from "../world.ts";
+
+/** Returns the first unfinished task, or "" if there is none. */
+export function unfinishedTasks(world: World, replica: Replica): string {
+  if (!world.backgroundTasks) return "";
+  if (findById(replica.cib.root, INVALID_PAIR) !== null) return "the CIB holds an invalid value";
+  const network = replica.documents.get(NETWORK_DOCUMENT)?.text;
+  const stale = world.names.find((name) => world.nodes.get(name)!.disk.networkFile !== network);
+  if (stale !== undefined) return `the network file of ${stale} differs from the cluster's`;
+  const [problem] = ownProblems(replica);
+  return problem === undefined ? "" : `a problem that is over is still reported: ${problem.text}`;
+}

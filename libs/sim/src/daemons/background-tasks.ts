@@ -1,0 +1,92 @@
+/** Connects a policy engine's background tasks and proxy heartbeats to the simulated world. */
+import { DEFAULT_PORTS, type SessionId, type Timers, networkText } from "@quorate/core";
+import {
+  BackgroundTasks,
+  type NetworkFilePorts,
+  type PolicyLoop,
+  ProxyHeartbeats,
+  unanswered,
+} from "@quorate/policy-engine";
+import type { Machine } from "../machine.ts";
+import type { Surroundings } from "../surroundings.ts";
+import { BEAT_MS, DEAD_MS } from "./membership.ts";
+import type { Process } from "./process.ts";
+import { afterSync } from "./writer.ts";
+
+export interface EngineProcess {
+  readonly node: Machine;
+  readonly world: Surroundings;
+  readonly process: Process;
+  readonly session: SessionId;
+  readonly timers: Timers;
+}
+
+const DEVICE_CHECK_INTERVAL_MS = 60_000;
+/** More than any run adds, so that the network lists every machine. */
+const MACHINES_MAX = 16;
+
+export function startBackgroundTasks(parts: EngineProcess, loop: PolicyLoop): BackgroundTasks {
+  const { node, world, process, timers } = parts;
+  const newId = (): string => `task-${node.name}-${world.nextNumber()}`;
+  return new BackgroundTasks(
+    {
+      node: node.name,
+      engine: loop.engine,
+      timers,
+      log: node.log,
+      submit: (command, onDone) => loop.submit({ ...command, requestId: newId() }, onDone),
+    },
+    {
+      findOwnProblems: () => world.ownProblems.get(node.name) ?? [],
+      deviceChecks: {
+        intervalMs: DEVICE_CHECK_INTERVAL_MS,
+        newId,
+        askGateway: (gateway, request, onReply) =>
+          world.sendFenceRequest(node.name, gateway, request, {
+            onReply: (reply) => process.receive(() => onReply(reply)),
+            onSilence: (why) => process.do(() => onReply(unanswered(gateway, request, why))),
+          }),
+      },
+      networkFile: networkFile(parts),
+    },
+  );
+}
+
+function networkFile({
+  node: { disk },
+  world: { prng },
+  process,
+}: EngineProcess): NetworkFilePorts {
+  const nodes = Array.from({ length: MACHINES_MAX }, (_, index) => ({
+    name: `n${index + 1}`,
+    address: `10.0.0.${index + 1}`,
+    witness: false,
+  }));
+  return {
+    readInitial: (onRead) => onRead(null, { nodes, links: [], ports: DEFAULT_PORTS }),
+    write: (network, written) =>
+      afterSync({ process, disk, prng }, () => {
+        if (!disk.isFull) disk.networkFile = networkText(network);
+        written(disk.isFull ? new Error("the disk is full") : null);
+      }),
+  };
+}
+
+export function startProxyHeartbeats(
+  { node, world, session, timers }: EngineProcess,
+  pollLiveness: () => boolean,
+): ProxyHeartbeats {
+  const times = { beatIntervalMs: BEAT_MS, deadTimeMs: DEAD_MS };
+  return new ProxyHeartbeats(
+    { clusterId: "sim", session, natsLink: true, ...times },
+    {
+      timers,
+      log: node.log,
+      pollLiveness,
+      send(beat) {
+        for (const to of world.names.filter((name) => name !== node.name))
+          world.sendBeat(node.name, { kind: "sendBeat", to, link: beat.link, beat });
+      },
+    },
+  );
+}

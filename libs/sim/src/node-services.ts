@@ -1,0 +1,327 @@
+/**
+ * The daemons of one simulated node, and the local connections between them. Each has a process of
+ * its own, so it can be killed, hang or restart alone.
+ */
+import type { SessionId } from "@quorate/core";
+import type { Operation } from "@quorate/executor";
+import type { MembershipLoop, MembershipReport } from "@quorate/membership";
+import { type EngineInput, type EngineLife, Lives } from "@quorate/policy-engine";
+import { type SimExecutor, startExecutor } from "./daemons/executor.ts";
+import { type SimGateway, startGateway } from "./daemons/gateway.ts";
+import { minorityReport, startMembership, withoutFenced } from "./daemons/membership.ts";
+import { Notifier } from "./daemons/notifier.ts";
+import { PolicyEngine } from "./daemons/policy-engine.ts";
+import { Process } from "./daemons/process.ts";
+import { Watchdog } from "./daemons/watchdog.ts";
+import type { Machine } from "./machine.ts";
+import type { Surroundings } from "./surroundings.ts";
+
+export const DAEMONS = ["membership", "policy-engine", "executor", "gateway", "notifier"] as const;
+export type Daemon = (typeof DAEMONS)[number];
+
+const PROGRESS_MS = 500;
+/** How soon systemd starts a policy engine again that failed to start. */
+const RESTART_MS = 500;
+
+interface EngineRun extends EngineLife {
+  readonly engine: PolicyEngine;
+}
+
+interface Running {
+  readonly process: Process;
+  readonly session: SessionId;
+}
+
+type Host = Machine & { readonly bufferedSinceMs: number | null };
+
+export class NodeServices {
+  readonly watchdog: Watchdog | null;
+  membership: (Running & { readonly loop: MembershipLoop }) | null = null;
+  executor: (Running & SimExecutor) | null = null;
+  gateway: (SimGateway & { readonly process: Process }) | null = null;
+  engine: PolicyEngine | null = null;
+  readonly #node: Host;
+  readonly #world: Surroundings;
+  #notifier: Process | null = null;
+  /** Runs the timers that belong to no single daemon. Null while all are down. */
+  #supervisor: Process | null = null;
+  #engineRuns: Lives<EngineRun> | null = null;
+  readonly #killed = new Set<Daemon>();
+  /** The executor's disk wait at its last progress; null if it made none since the last report. */
+  #executorProgress: number | null = null;
+  /** The members that the policy engine last told membership to expect. */
+  #expected: readonly string[] = [];
+  #hasQuorum = false;
+  #quorumAtMs = 0;
+
+  constructor(node: Host, world: Surroundings) {
+    this.#node = node;
+    this.#world = world;
+    this.watchdog = world.watchdogs ? new Watchdog(node, world) : null;
+  }
+
+  get isStarted(): boolean {
+    return this.#supervisor !== null;
+  }
+
+  /** Changes when all daemons are started together. */
+  get generation(): object | null {
+    return this.#supervisor;
+  }
+
+  get hasDaemonFault(): boolean {
+    if (this.#supervisor === null || this.#supervisor.standsStill) return false;
+    return this.#killed.size > 0 || this.processes.some((process) => process.standsStill);
+  }
+
+  get processes(): readonly Process[] {
+    const { membership, executor, gateway, engine, watchdog } = this;
+    const own = [membership?.process, executor?.process, gateway?.process, this.#notifier];
+    const all = [...own, this.#supervisor, engine?.process, watchdog?.process];
+    return all.flatMap((process) => process ?? []);
+  }
+
+  /** How long the executor has known of no connected quorum; 0 while there is one. */
+  get quorumLostForMs(): number {
+    return this.#hasQuorum ? 0 : this.#world.queue.nowMs - this.#quorumAtMs;
+  }
+
+  processOf(daemon: Daemon): Process | null {
+    if (daemon === "notifier") return this.#notifier;
+    return this[daemon === "policy-engine" ? "engine" : daemon]?.process ?? null;
+  }
+
+  startAll(): void {
+    const supervisor = this.#newProcess();
+    this.#supervisor = supervisor;
+    const session = this.#newSession();
+    this.#startMembership(session);
+    this.#startExecutor(session);
+    this.#startGateway();
+    const timers = supervisor.timers(() => this.#node.time(), this.#world.prng);
+    timers.every(PROGRESS_MS, () => this.#reportProgress());
+    this.#startEngine(supervisor);
+    this.watchdog?.start();
+    this.#startNotifier();
+  }
+
+  killAll(): void {
+    if (this.#supervisor === null) return;
+    this.#supervisor.end();
+    this.#supervisor = null;
+    this.watchdog?.crash();
+    for (const daemon of DAEMONS) this.kill(daemon);
+    this.#killed.clear();
+  }
+
+  /** SIGKILL. The other daemons see their connections to it close. */
+  kill(daemon: Daemon): void {
+    if (this.#supervisor !== null) this.#killed.add(daemon);
+    this.processOf(daemon)?.end();
+    switch (daemon) {
+      case "membership":
+        this.membership = null;
+        if (this.#supervisor !== null) this.engine?.onMembershipExit();
+        return;
+      case "policy-engine":
+        this.#stopEngine();
+        return this.#toMembership((loop) => loop.partEnded("policyEngine"));
+      case "executor":
+        this.#setQuorum(false);
+        this.executor?.end();
+        this.executor = null;
+        this.#executorProgress = null;
+        return this.#toMembership((loop) => loop.partEnded("executor"));
+      case "gateway":
+        this.gateway?.end();
+        this.gateway = null;
+        return;
+      case "notifier":
+        this.#notifier = null;
+    }
+  }
+
+  /** Starts a daemon that was killed alone. Does nothing if it is running. */
+  start(daemon: Daemon): void {
+    const { clock } = this.#node;
+    if (clock.isPaused) return clock.whenRunning(() => this.start(daemon));
+    if (this.#supervisor === null || !this.#killed.delete(daemon)) return;
+    switch (daemon) {
+      case "membership":
+        this.#startMembership(this.#newSession());
+        if (this.#expected.length > 0) this.#toMembership((loop) => loop.seed(this.#expected));
+        return;
+      case "policy-engine":
+        return this.#startEngine(this.#supervisor);
+      case "executor":
+        this.#startExecutor(this.#newSession());
+        return this.#resendReport();
+      case "gateway":
+        return this.#startGateway();
+      case "notifier":
+        return this.#startNotifier();
+    }
+  }
+
+  #newProcess(): Process {
+    return new Process(this.#node.clock);
+  }
+
+  #newSession(): SessionId {
+    return `session-${this.#node.name}-${this.#world.nextNumber()}`;
+  }
+
+  #startMembership(session: SessionId): void {
+    const running = { process: this.#newProcess(), session };
+    const onReport = (report: MembershipReport): void => this.#publishReport(report);
+    const loop = startMembership({ node: this.#node, world: this.#world, ...running, onReport });
+    this.membership = { ...running, loop };
+  }
+
+  #startExecutor(session: SessionId): void {
+    const running = { process: this.#newProcess(), session };
+    this.#executorProgress = 0;
+    const executor = startExecutor({
+      node: this.#node,
+      world: this.#world,
+      ...running,
+      result: (result) => this.#toEngine({ kind: "localResult", result }),
+      progress: (diskWaitMs) => void (this.#executorProgress = diskWaitMs),
+    });
+    this.executor = { ...running, ...executor };
+  }
+
+  #startGateway(): void {
+    const process = this.#newProcess();
+    this.gateway = { process, ...startGateway(this.#node, this.#world, process) };
+  }
+
+  #startNotifier(): void {
+    this.#notifier = this.#newProcess();
+    new Notifier(this.#node, this.#world, this.#notifier);
+  }
+
+  /** It does not start on a damaged store; the other daemons continue without it. */
+  #startEngine(supervisor: Process): void {
+    const node = this.#node;
+    const world = this.#world;
+    const runs = new Lives<EngineRun>({
+      timers: supervisor.timers(() => node.time(), world.prng),
+      log: node.log,
+      crash: (error) => world.fail(error),
+      begin: (ends) => {
+        const engine = new PolicyEngine({
+          ...ends,
+          node,
+          world,
+          seed: (members) => {
+            this.#expected = members;
+            this.#toMembership((loop) => loop.seed(members));
+          },
+          executeLocal: (operation) => this.#executeLocal(operation),
+          isMembershipResponsive: () => this.membership?.process.standsStill === false,
+        });
+        return {
+          engine,
+          start: (onStarted) => {
+            this.engine = engine;
+            this.#openStore(engine, onStarted);
+          },
+          end: (onEnded) => {
+            engine.end();
+            if (this.engine === engine) this.engine = null;
+            onEnded();
+          },
+        };
+      },
+    });
+    this.#engineRuns = runs;
+    runs.start((failure) => {
+      if (failure === null) return;
+      supervisor.after(RESTART_MS, () => {
+        if (this.#killed.has("policy-engine")) return;
+        this.#stopEngine();
+        this.#startEngine(supervisor);
+      });
+    });
+  }
+
+  #openStore(engine: PolicyEngine, onStarted: (failure: unknown) => void): void {
+    const { damage } = this.#node.disk.log;
+    if (damage === null) return engine.start(onStarted);
+    this.#world.note(`${this.#node.name}: the policy-engine does not start: ${damage}`);
+    engine.end();
+    this.engine = null;
+  }
+
+  #stopEngine(): void {
+    this.#engineRuns?.stop(() => {});
+    this.#engineRuns = null;
+    this.engine?.end();
+    this.engine = null;
+    this.#expected = [];
+  }
+
+  // Local connections.
+
+  #toMembership(call: (loop: MembershipLoop) => void): void {
+    const { membership } = this;
+    membership?.process.do(() => call(membership.loop));
+  }
+
+  #toEngine(input: EngineInput): void {
+    const { engine } = this;
+    engine?.process.do(() => engine.post(input));
+  }
+
+  #executeLocal(operation: Operation): void {
+    const { executor } = this;
+    const request = { kind: "executeLocal", operation } as const;
+    executor?.process.do(() => executor.loop.request(request, "local", () => {}));
+  }
+
+  #reportProgress(): void {
+    const engine = this.#node.reachableEngine;
+    const diskWaitMs = this.#executorProgress;
+    this.#executorProgress = null;
+    if (engine !== null)
+      this.#toMembership((loop) => loop.progress("policyEngine", engine.loop?.diskWaitMs));
+    if (diskWaitMs !== null) this.#toMembership((loop) => loop.progress("executor", diskWaitMs));
+  }
+
+  /** A daemon that opens the report stream gets the current report at once. */
+  #resendReport(): void {
+    this.#toMembership((loop) => {
+      const report = loop.report();
+      if (report !== null) this.#publishReport(report);
+    });
+  }
+
+  #publishReport(original: MembershipReport): void {
+    const node = this.#node;
+    const world = this.#world;
+    world.checker.suspicions(node.name, original);
+    world.heard.reported(original);
+    if (node.bufferedSinceMs !== null) world.tolerance.suspicions.reported(original);
+    world.promises.reported(node, original);
+    const report = this.#mutate(original);
+    this.#toEngine({ kind: "membership", report });
+    const { executor } = this;
+    executor?.process.do(() => {
+      this.#setQuorum(report.connectedQuorum);
+      executor.loop.quorum(report.connectedQuorum);
+    });
+  }
+
+  #mutate(report: MembershipReport): MembershipReport {
+    if (this.#world.mutated("view-by-minority")) return minorityReport(report);
+    const fenced = this.engine?.engine?.replica.fencedBootIds;
+    const hidesFenced = this.#world.mutated("fenced-is-off") && fenced !== undefined;
+    return hidesFenced ? withoutFenced(report, fenced) : report;
+  }
+
+  #setQuorum(hasQuorum: boolean): void {
+    if (this.#hasQuorum || hasQuorum) this.#quorumAtMs = this.#world.queue.nowMs;
+    this.#hasQuorum = hasQuorum;
+  }
+}

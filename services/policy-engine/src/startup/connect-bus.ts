@@ -1,0 +1,63 @@
+/** Startup, step 2: loads the cluster key, configures the local nats-server and connects to it. */
+import {
+  type Bus,
+  configFileOf,
+  connectServiceBus,
+  openKeyRing,
+  probeBusServer,
+} from "@quorate/runtime";
+import { type BusKeeper, createBusKeeper } from "../bus/bus-keeper.ts";
+import { createBusServer } from "../bus/bus-server.ts";
+import type { BusState } from "../status/status-warnings.ts";
+import type { StartOptions } from "./start-options.ts";
+import type { Readiness } from "@quorate/runtime";
+
+export interface BusConnection {
+  readonly bus: Bus;
+  readonly ring: Awaited<ReturnType<typeof openKeyRing>>;
+  /** Null unless the cluster is configured with `secure: true`. */
+  readonly busKeeper: BusKeeper | null;
+  readonly busState: () => BusState;
+}
+
+export async function connectBus(
+  options: StartOptions,
+  readiness: Readiness,
+): Promise<BusConnection> {
+  const { config, live, clock, log, shutdown } = options;
+  const ring = await openKeyRing({ paths: config.paths, log });
+  shutdown.on("key ring", () => ring.close());
+  const ownServer = (): string => live.present.nats.servers[0] ?? "";
+  let busKeeper: BusKeeper | null = null;
+  if (config.secure) {
+    const { paths } = config;
+    const keeper = createBusKeeper({
+      config,
+      configFile: configFileOf(process.env),
+      ring,
+      server: createBusServer({ paths, log }),
+      probe:
+        config.nats.user === ""
+          ? (revoked) => probeBusServer({ server: ownServer(), paths, revoked })
+          : null,
+      clock,
+      log,
+    });
+    shutdown.on("bus configuration", () => keeper.close());
+    await keeper.look();
+    busKeeper = keeper;
+  }
+  const bus = await connectServiceBus({ service: "policy-engine", config, log });
+  shutdown.on("bus connection", () => bus.close());
+  let usesOwn = true;
+  bus.onStatus(({ connected, server, isOwn }) => {
+    readiness.set("bus", connected, server === null ? "no nats-server answers" : "");
+    usesOwn = isOwn;
+  });
+  const busState = (): BusState => ({
+    connected: bus.connected(),
+    usesOwn,
+    ownServer: ownServer(),
+  });
+  return { bus, ring, busKeeper, busState };
+}

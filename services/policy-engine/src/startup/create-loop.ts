@@ -1,0 +1,89 @@
+/** Startup, step 3: connects the policy loop to the disk, the bus and the other local services. */
+import { type EngineInput, type PersistEffect, PolicyLoop } from "@quorate/policy-engine";
+import type { Written } from "@quorate/core";
+import { systemTimers } from "@quorate/runtime";
+import type { NodeMetrics, NodeMetricsOptions } from "../metrics/node-metrics.ts";
+import { createNeighbours } from "../node/neighbours.ts";
+import { createNodePort } from "../bus/node-port.ts";
+import { rebootMachine } from "../node/reboot-machine.ts";
+import { createSchedulerDesk } from "../scheduler/scheduler-desk.ts";
+import { startProxyHeartbeats } from "../node/stand-in.ts";
+import type { StartOptions } from "./start-options.ts";
+import type { Storage } from "./open-storage.ts";
+import type { BusConnection } from "./connect-bus.ts";
+
+export interface LoopParts extends Storage, BusConnection {
+  readonly nodePort: Parameters<typeof createNodePort>[0];
+  readonly scheduler: ReturnType<typeof createSchedulerDesk>;
+  readonly onReport: Parameters<typeof createNeighbours>[0]["onReport"];
+  /** Called when the Raft status changes. */
+  readonly onStatus: () => void;
+}
+
+export interface ConnectedLoop {
+  readonly loop: PolicyLoop;
+  readonly neighbours: ReturnType<typeof createNeighbours>;
+  readonly metrics: NodeMetrics | null;
+}
+
+export async function createLoop(options: StartOptions, parts: LoopParts): Promise<ConnectedLoop> {
+  const { config, clock, log, reboot, signs, onFailure, onRenewal, shutdown } = options;
+  const { engine, logStore, roster, restoredIndex, bus, ring } = parts;
+  const { nodePort, scheduler, onReport, onStatus } = parts;
+  const post = (input: EngineInput): void => loop.post(input);
+  const neighbours = createNeighbours({
+    config,
+    log,
+    proxy: startProxyHeartbeats({ config, bus, seal: ring, clock, log, signs: signs ?? null }),
+    signs: signs ?? null,
+    onReport,
+    post,
+    diskWaitMs: () => loop.diskWaitMs,
+  });
+  shutdown.on("local services", () => neighbours.close());
+  const save = (effect: PersistEffect, written: Written): void =>
+    logStore.log.save(effect, written);
+  const metrics = await loadMetrics({ config, engine, save, clock, log });
+  const loop: PolicyLoop = new PolicyLoop(
+    {
+      engine,
+      tickMs: config.policyEngine.tickMs,
+      restoredIndex,
+      ...(metrics === null ? {} : { stepper: metrics.measured.stepper }),
+    },
+    {
+      timers: systemTimers(clock),
+      soon: (begin) => void setImmediate(begin),
+      log,
+      store: {
+        save: metrics?.measured.save ?? save,
+        keep: (snapshot, onKept) =>
+          void logStore.keep(snapshot).then(
+            (isStored) => onKept(null, isStored),
+            (error: unknown) => onKept(error, false),
+          ),
+      },
+      roster,
+      nodes: createNodePort(nodePort),
+      seed: (members) => neighbours.seed(members),
+      executeLocal: (operation) => neighbours.executeLocal(operation),
+      schedule: ({ token, cib, wallMs, about = null }) => scheduler.ask(token, cib, wallMs, about),
+      reboot: (why) => void rebootMachine({ reboot, why, log }),
+      onStatus,
+      beginAgain: onRenewal,
+      onCrash: onFailure,
+    },
+  );
+  shutdown.on("policy loop", () => new Promise<void>((resolve) => loop.stop(resolve)));
+  return { loop, neighbours, metrics };
+}
+
+/** The library is loaded only where somebody wants metrics. */
+async function loadMetrics(
+  parts: Omit<NodeMetricsOptions, "address">,
+): Promise<NodeMetrics | null> {
+  const { listen: address } = parts.config.metrics;
+  if (address === null) return null;
+  const { createNodeMetrics } = await import("../metrics/node-metrics.ts");
+  return createNodeMetrics({ ...parts, address });
+}

@@ -1,0 +1,54 @@
+/** Startup, step 1: opens the store and restores the engine from it. */
+import { join } from "node:path";
+import { type EngineStored, type Engine, RosterKeeper } from "@quorate/policy-engine";
+import { openStore, storePlace, systemTimers, writeRoster } from "@quorate/runtime";
+import { createEngine } from "../create-engine.ts";
+import { readInitialCib } from "../store/initial-cib.ts";
+import { createLogStore } from "../store/log-store.ts";
+import type { StartOptions } from "./start-options.ts";
+
+/** For votes and entries on a full disk. */
+const RESERVE_BYTES = 8 * 1_048_576;
+
+export interface Storage {
+  readonly engine: Engine;
+  readonly logStore: ReturnType<typeof createLogStore>;
+  readonly roster: RosterKeeper;
+  /** The last log entry that was on disk at the start. */
+  readonly restoredIndex: number;
+}
+
+export async function openStorage(options: StartOptions): Promise<Storage> {
+  const { config, clock, log, shutdown } = options;
+  const directory = join(config.paths.data, "policy-engine");
+  const store = openStore(directory, {
+    reserveBytes: RESERVE_BYTES,
+    lockDirectory: join(config.paths.run, "policy-engine.store"),
+  });
+  shutdown.on("database", () => store.close());
+  const logStore = createLogStore(store, () => storePlace(directory));
+  shutdown.on("log store", () => logStore.close());
+  // Before anything is stored; only a store without history needs it
+  const initialCib = logStore.hasHistory()
+    ? null
+    : await readInitialCib(config.policyEngine.initialCib);
+  const stored = await logStore.load();
+  const engine = createEngine({ config, initialCib, stored, clock });
+  const { electorate } = engine;
+  const timers = systemTimers(clock);
+  const roster = new RosterKeeper(
+    {
+      timers,
+      log,
+      writeRoster: (names, written) =>
+        void writeRoster(config.paths, names).then(() => written(null), written),
+    },
+    { names: electorate.roster, learners: electorate.learners },
+  );
+  shutdown.on("member list file", () => roster.close());
+  return { engine, logStore, roster, restoredIndex: lastIndexOf(stored) };
+}
+
+function lastIndexOf({ entries, snapshot }: EngineStored): number {
+  return entries.at(-1)?.index ?? snapshot?.index ?? 0;
+}

@@ -1,0 +1,127 @@
+/** Startup, step 5: opens the gRPC listeners and the socket for attribute changes. */
+import { join } from "node:path";
+import { PolicyLoop } from "@quorate/policy-engine";
+import {
+  type RpcServer,
+  type RpcService,
+  rpcListen,
+  serveLines,
+  serveRpc,
+  serviceAddress,
+  runProcess,
+} from "@quorate/runtime";
+import { CibServiceService, EventServiceService, PolicyServiceService } from "@quorate/wire";
+import type { CallerOf } from "../doors/access-guard.ts";
+import { answerAttributeCall } from "../calls/attribute-calls.ts";
+import { createCibService } from "../calls/cib-service.ts";
+import { controlAddresses, openControlDoors } from "../doors/control-doors.ts";
+import { openDecisionStore } from "../store/decision-store.ts";
+import { createDocumentService } from "../calls/document-service.ts";
+import { createEventService } from "../calls/event-service.ts";
+import { createNotifyService } from "../calls/notify-service.ts";
+import { createOperateService } from "../calls/operate-service.ts";
+import type { KeyExchange } from "../bus/key-exchange.ts";
+import { createJoinService } from "../calls/join-service.ts";
+import { createKeyService } from "../calls/key-service.ts";
+import { createLoginService } from "../calls/login-service.ts";
+import { createPermanentAttributes } from "../calls/permanent-attributes.ts";
+import { createPolicyService } from "../calls/policy-service.ts";
+import type { Preflight } from "../node/preflight.ts";
+import { createPreflightService } from "../calls/preflight-service.ts";
+import { createAgentSecrets } from "../node/agent-secrets.ts";
+import { createRecoveryService } from "../calls/recovery-service.ts";
+import type { RehearseCallParts } from "../calls/rehearse-call.ts";
+import { closedAddressText } from "../status/status-warnings.ts";
+import { createWatchdogService } from "../calls/watchdog-service.ts";
+import type { StartOptions } from "./start-options.ts";
+import type { BusConnection } from "./connect-bus.ts";
+import type { StartedTasks } from "./start-tasks.ts";
+import type { Requests } from "../calls/requests.ts";
+
+const CLOSE_DEADLINE_MS = 2_000;
+
+export interface ApiParts extends StartedTasks, Pick<BusConnection, "bus" | "ring"> {
+  readonly loop: PolicyLoop;
+  readonly requests: Requests;
+  readonly decisions: Awaited<ReturnType<typeof openDecisionStore>>;
+  readonly preflight: Preflight;
+  readonly keys: KeyExchange;
+  readonly askGateway: RehearseCallParts["askGateway"];
+}
+
+export async function serveApi(options: StartOptions, given: ApiParts): Promise<void> {
+  const { config, clock, log, shutdown } = options;
+  const { loop, requests, decisions, preflight, keys, askGateway: ask } = given;
+  const { tasks, disk, status, bus, ring } = given;
+  const { node } = config;
+  const { engine, outbox } = loop;
+  const parts = { config, engine, requests, outbox, decisions, clock, log };
+  const agentSecrets = createAgentSecrets(config, runProcess);
+  const servicesFor = (callerOf?: CallerOf): RpcService[] => {
+    const who = callerOf === undefined ? {} : { callerOf };
+    const changing = { engine, requests, disk, clock, agentSecrets, log, ...who };
+    const policyService = createPolicyService({ ...parts, ...who, status, askGateway: ask });
+    const events = createEventService({ engine, requests, outbox, log });
+    return [
+      { definition: PolicyServiceService, implementation: policyService },
+      { definition: CibServiceService, implementation: createCibService(changing) },
+      createOperateService(changing),
+      { definition: EventServiceService, implementation: events },
+    ];
+  };
+  const services = servicesFor();
+  const recovery = createRecoveryService({ engine, requests, bus, clock, log });
+  const watchdog = createWatchdogService({ node, loop, clock, log });
+  const permanent = createPermanentAttributes(parts);
+  const attributes = {
+    node,
+    nodes: () => new Set(engine.replica.nodes.keys()),
+    desk: tasks.attributes,
+    permanent,
+  };
+  const lines = await serveLines({
+    path: join(config.paths.run, "attributes.sock"),
+    answer: (line) => answerAttributeCall(line, attributes),
+    log,
+  });
+  shutdown.on("attribute listener", () => lines.close());
+  const { open, refused, control } = rpcListen(config);
+  if (refused !== null) log.error({ address: refused }, closedAddressText(refused));
+  const serve = (address: string, offered: readonly unknown[]): Promise<RpcServer> =>
+    serveRpc({
+      addresses: [address],
+      services: offered as Parameters<typeof serveRpc>[0]["services"],
+      log,
+      ...(config.rpc.tls === undefined ? {} : { tls: config.rpc.tls }),
+    });
+  const documents = createDocumentService(parts);
+  const alerts = createNotifyService(parts);
+  const machines = createPreflightService({ preflight, log });
+  const addresses = (): readonly string[] => controlAddresses({ config, engine });
+  const login = { cluster: config.cluster, engine, requests, ring, addresses, clock, log };
+  const doors = await openControlDoors({
+    config,
+    engine,
+    control,
+    services: (callerOf) => [...servicesFor(callerOf), documents, alerts, machines],
+    strangers: [createJoinService({ config, engine, requests, ring, preflight, clock, log })],
+    login,
+    clock,
+    log,
+  });
+  shutdown.on("control listeners", () => doors.close(CLOSE_DEADLINE_MS));
+  const local = await serve(serviceAddress(config.paths.run, "policy-engine"), [
+    ...services,
+    recovery,
+    watchdog,
+    createKeyService({ keys, log }),
+    documents,
+    alerts,
+    createLoginService(login, {}),
+    machines,
+  ]);
+  shutdown.on("local listener", () => local.close(CLOSE_DEADLINE_MS));
+  if (open === null) return;
+  const unprotected = await serve(open, [...services, machines]);
+  shutdown.on("open listener", () => unprotected.close(CLOSE_DEADLINE_MS));
+}

@@ -1,0 +1,135 @@
+/** Starts the parts of a policy engine in order. shutdown.ts has the order in which they stop. */
+import { randomUUID } from "node:crypto";
+import { join } from "node:path";
+import type { EngineInput, Engine } from "@quorate/policy-engine";
+import { busSubjects } from "@quorate/core";
+import { type Bus, createReadiness, every } from "@quorate/runtime";
+import { openDecisionStore } from "../store/decision-store.ts";
+import { createDetours } from "../bus/detours.ts";
+import { createKeyExchange } from "../bus/key-exchange.ts";
+import { listedNodes } from "../node/live-config.ts";
+import { askGateway } from "../bus/node-port.ts";
+import { type Preflight, createPreflight } from "../node/preflight.ts";
+import { type RehearseCallParts, proveAll } from "../calls/rehearse-call.ts";
+import { resign } from "../leader/resign.ts";
+import { createRequests } from "../calls/requests.ts";
+import { createSchedulerDesk } from "../scheduler/scheduler-desk.ts";
+import { CLUSTER, tellStanding } from "../status/standing.ts";
+import type { StartOptions } from "./start-options.ts";
+import { connectBus } from "./connect-bus.ts";
+import { createLoop } from "./create-loop.ts";
+import { openStorage } from "./open-storage.ts";
+import { serveApi } from "./serve-api.ts";
+import { startTasks } from "./start-tasks.ts";
+import { listen } from "./subscriptions.ts";
+
+/** Not while something happens in the cluster: whoever starts or recovers needs the processor. */
+const REHEARSE_MS = 250;
+
+/** How often it is looked what this node waits for. */
+const STANDING_MS = 250;
+
+/** Of one decision. The largest clusters take a second. */
+const SCHEDULE_TIMEOUT_MS = 60_000;
+
+export async function startPolicyEngine(options: StartOptions): Promise<void> {
+  const { config, live, clock, log, notify, shutdown } = options;
+  const readiness = createReadiness(["rpc"], {
+    others: ["bus", CLUSTER],
+    ...(notify === undefined ? {} : { notify }),
+  });
+  const storage = await openStorage(options);
+  const connection = await connectBus(options, readiness);
+  const { engine } = storage;
+  const { bus, ring, busKeeper } = connection;
+  const subjects = busSubjects(config.cluster);
+
+  const post = (input: EngineInput): void => loop.post(input);
+  const decisions = await openDecisionStore({ folder: join(config.paths.data, "decisions"), log });
+  shutdown.on("decision store", () => decisions.close());
+  const scheduler = createSchedulerDesk({
+    post,
+    log,
+    keep: (record) => decisions.keep(record),
+    onFindings: (findings) => started.tasks.problems.onDecision(findings),
+    timeoutMs: SCHEDULE_TIMEOUT_MS,
+  });
+  shutdown.on("scheduler", () => scheduler.close());
+  const hear = (way: Bus): void =>
+    listen({
+      config,
+      bus: way,
+      post,
+      answerKeys: (payload) => keys.answer(payload),
+      answerPreflight: (payload) => preflight.answer(payload),
+      log,
+    });
+  const detours = createDetours({ config, log, clock, bus, listen: hear });
+  shutdown.on("fallback routes", () => detours.close());
+  live.follow((present) => {
+    bus.useServers(present.nats.servers);
+    detours.useNetwork(present);
+    engine.list(listedNodes(present));
+  });
+  const keys = createKeyExchange({
+    config,
+    engine,
+    ring,
+    busKeeper,
+    detours,
+    subjects,
+    log,
+  });
+
+  const nodePort = { bus, detours, subjects, log };
+  const onStatus = (): void => tellStanding(engine, config.node, readiness);
+  const { loop, neighbours, metrics } = await createLoop(options, {
+    ...storage,
+    ...connection,
+    nodePort,
+    scheduler,
+    onReport: (report) => detours.onReport(report),
+    onStatus,
+  });
+  hear(bus);
+  loop.start();
+  const timers = [every(STANDING_MS, onStatus), warmUpWhenIdle(engine, scheduler, clock)];
+  shutdown.on("timers", () => timers.forEach((cancel) => cancel()));
+
+  const requests = createRequests(loop);
+  const ask: RehearseCallParts["askGateway"] = (gateway, request) =>
+    askGateway(nodePort, gateway, request);
+  const preflight: Preflight = createPreflight({
+    config,
+    engine,
+    live,
+    detours,
+    subjects,
+    clock,
+    log,
+    askFenceDevices: () => proveAll({ engine, askGateway: ask, newId: randomUUID }, null),
+  });
+  const shared = { ...connection, loop, askGateway: ask };
+  const started = startTasks(options, shared);
+  await serveApi(options, { ...shared, ...started, requests, decisions, preflight, keys });
+  const metricsListener = await metrics?.open(started.status);
+  shutdown.on("metrics listener", () => metricsListener?.close());
+  shutdown.on("leadership", () => resign({ engine, post }));
+  readiness.set("rpc", true, "");
+  neighbours.start();
+}
+
+/** Returns the function that stops the timer. */
+function warmUpWhenIdle(
+  engine: Engine,
+  scheduler: ReturnType<typeof createSchedulerDesk>,
+  clock: StartOptions["clock"],
+): () => void {
+  let lastApplied = 0;
+  return every(REHEARSE_MS, () => {
+    const { applied, cib } = engine.replica;
+    const isIdle = applied === lastApplied && engine.raftStatus.leader !== null;
+    lastApplied = applied;
+    if (isIdle) scheduler.rehearse(cib, clock.wallMs());
+  });
+}

@@ -1,0 +1,96 @@
+/** Startup, step 4: starts the background tasks, and builds the status from their results. */
+import { randomUUID } from "node:crypto";
+import { type DiskStall, BackgroundTasks, PolicyLoop, diskStalls } from "@quorate/policy-engine";
+import { readConfigTrouble, systemTimers, witnessesOf, runProcess } from "@quorate/runtime";
+import { detectPlatform } from "@quorate/machine";
+import { createDiskWatch } from "../store/disk-watch.ts";
+import { configNotes } from "../node/config-notes.ts";
+import { createPauseNotes } from "../node/pause-notes.ts";
+import { ownFindings } from "../node/own-findings.ts";
+import type { RehearseCallParts } from "../calls/rehearse-call.ts";
+import { createStatusReader } from "../status/status-reader.ts";
+import type { StartOptions } from "./start-options.ts";
+import type { BusConnection } from "./connect-bus.ts";
+import { readNetwork, writeNetwork } from "@quorate/runtime";
+import type { NetworkFilePorts } from "@quorate/policy-engine";
+
+export interface TaskParts extends Pick<BusConnection, "busKeeper" | "busState"> {
+  readonly loop: PolicyLoop;
+  readonly askGateway: RehearseCallParts["askGateway"];
+}
+
+export interface StartedTasks {
+  readonly tasks: BackgroundTasks;
+  readonly disk: ReturnType<typeof createDiskWatch>;
+  readonly status: ReturnType<typeof createStatusReader>;
+}
+
+export function startTasks(options: StartOptions, parts: TaskParts): StartedTasks {
+  const { config, live, clock, log, shutdown } = options;
+  const { loop, busKeeper, busState, askGateway: ask } = parts;
+  const { node } = config;
+  const { engine } = loop;
+  const disk = createDiskWatch({ path: config.paths.data, node, log });
+  shutdown.on("disk monitor", () => disk.close());
+  const stalls = (): readonly DiskStall[] => diskStalls(loop.latestReport, loop.diskWaitMs);
+  const tasks = new BackgroundTasks(
+    {
+      node,
+      engine,
+      timers: systemTimers(clock),
+      log,
+      submit: (command, onDone) => loop.submit({ ...command, requestId: randomUUID() }, onDone),
+    },
+    {
+      findOwnProblems: () =>
+        ownFindings({
+          node,
+          engine,
+          disk,
+          stalls,
+          bus: busState,
+          busProblems: () => busKeeper?.problems() ?? [],
+          configTrouble: () => readConfigTrouble(config.paths),
+        }),
+      deviceChecks: {
+        intervalMs: config.fencing.rehearsalMinutes * 60_000,
+        newId: randomUUID,
+        askGateway: (gateway, request, onReply) => void ask(gateway, request).then(onReply),
+      },
+      networkFile: networkFile(options),
+    },
+  );
+  shutdown.on("background tasks", () => tasks.stop());
+  const pauseNotes = createPauseNotes(node, detectPlatform(runProcess));
+  const status = createStatusReader({
+    config,
+    engine,
+    clock,
+    bus: busState,
+    disk,
+    stalls: { path: config.paths.data, now: stalls },
+    diskWaitMs: () => loop.diskWaitMs,
+    problems: () => tasks.problems.problems,
+    witnesses: () => witnessesOf(live.present),
+    notes: () => [
+      ...configNotes(live.present, engine.replica.documents.get("network")?.text ?? null),
+      ...pauseNotes(engine.replica.cib),
+    ],
+  });
+  return { tasks, disk, status };
+}
+
+function networkFile({ config, shutdown }: StartOptions): NetworkFilePorts {
+  let writing: Promise<void> = Promise.resolve();
+  shutdown.on("network file", () => writing);
+  return {
+    readInitial: (onRead) =>
+      void readNetwork(config.paths).then(
+        ({ network }) => onRead(null, network ?? config.initialNetwork ?? null),
+        (error: unknown) => onRead(error, null),
+      ),
+    write(network, written) {
+      writing = writeNetwork(config.paths, network).then(() => written(null), written);
+    },
+  };
+}
