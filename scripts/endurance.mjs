@@ -28,7 +28,7 @@ const { values } = parseArgs({
 });
 if (values.year && values.pauses) fail("--year and --pauses are separate runs: give one of them");
 values.rounds ??= values.pauses ? "50" : "20";
-if (values.year) process.exit(liveYear());
+if (values.year) process.exit(runYear());
 process.exit(values.pauses ? pauseAtRandom() : restartAgain());
 
 function pauseAtRandom() {
@@ -39,7 +39,7 @@ function pauseAtRandom() {
   });
 }
 
-function liveYear() {
+function runYear() {
   const steps = whole("steps", 1);
   return test("src/systemd/year/year.test.ts", steps * STEP_MS_MAX, {
     QUORATE_YEAR_STEPS: String(steps),

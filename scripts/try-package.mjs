@@ -136,8 +136,8 @@ async function checkFiles() {
 
 async function checkVersion() {
   const { version } = JSON.parse(readFileSync(join(installed, "package.json"), "utf8"));
-  const said = (await run("npx", ["--no", "--", "quorate", "--version"])).trim();
-  expect(said === version, `it says "${said}", but the package is ${version}`);
+  const output = (await run("npx", ["--no", "--", "quorate", "--version"])).trim();
+  expect(output === version, `it says "${output}", but the package is ${version}`);
 }
 
 /**
@@ -186,8 +186,8 @@ client.close();
 console.log(dc, haveQuorum, isQuorateError(error) && error.code);
 `,
   );
-  const said = await run(process.execPath, ["client.mjs"]);
-  expect(said === "node1 true QUORATE_NOT_FOUND\n", `the client says: ${said}`);
+  const output = await run(process.execPath, ["client.mjs"]);
+  expect(output === "node1 true QUORATE_NOT_FOUND\n", `the client says: ${output}`);
 }
 
 /** The compiler is installed elsewhere, so that no types but the package's own are found. */
@@ -236,17 +236,17 @@ async function installOnMachine() {
     limitMs: INSTALL_MS,
   });
   const { version } = JSON.parse(readFileSync(join(installed, "package.json"), "utf8"));
-  const said = await run(join(image, "usr", "lib", "quorate", "bin", "quorate"), ["--version"]);
-  expect(said.trim() === version, `the installed command printed: ${said}`);
+  const output = await run(join(image, "usr", "lib", "quorate", "bin", "quorate"), ["--version"]);
+  expect(output.trim() === version, `the installed command printed: ${output}`);
   expect(!existsSync(unpacked), "the directory that npm unpacked was not removed");
 }
 
 /** @param {string[]} wrapper @param {NodeJS.ProcessEnv} env */
 async function runDemo(wrapper, env) {
   const [command, ...rest] = [...wrapper, "npx", "--no", "--", "quorate", "demo"];
-  const said = await run(command, rest, { env, limitMs: DEMO_MS });
-  process.stdout.write(said.replaceAll(/^(?=.)/gm, "    "));
-  expect(/ {2}9\. +\d+ ms/.test(said), "the demo did not reach its ninth step");
+  const output = await run(command, rest, { env, limitMs: DEMO_MS });
+  process.stdout.write(output.replaceAll(/^(?=.)/gm, "    "));
+  expect(/ {2}9\. +\d+ ms/.test(output), "the demo did not reach its ninth step");
 }
 
 async function runDemoAsNobody() {

@@ -134,11 +134,11 @@ async function isReady(
   child: ChildProcess,
   { address, port }: { address: string; port: number },
 ): Promise<void> {
-  let said = "";
+  let output = "";
   for (const stream of [child.stdout!, child.stderr!]) {
-    stream.on("data", (part: Buffer) => (said += part.toString()));
+    stream.on("data", (part: Buffer) => (output += part.toString()));
   }
-  child.once("error", (error) => (said += error.message));
+  child.once("error", (error) => (output += error.message));
   const socket = createSocket("udp4");
   socket.on("error", () => {}); // the simulator may not be listening yet
   let isThere = false;
@@ -148,7 +148,7 @@ async function isReady(
     while (!isThere) {
       if (child.pid === undefined || child.exitCode !== null || performance.now() > limit) {
         child.kill("SIGKILL");
-        throw new Error(`ipmi_sim did not start: ${said.trim()}`);
+        throw new Error(`ipmi_sim did not start: ${output.trim()}`);
       }
       socket.send(PING, port, address);
       await sleep(ASK_PAUSE_MS);

@@ -29,7 +29,7 @@ export function debianCache(): string {
  * Returns the path of the shared archive, and builds it on first use.
  * @throws Error with the end of debootstrap's output if the build fails.
  */
-export async function keptMinimalDebian(release: DebianRelease = DEBIAN_12): Promise<string> {
+export async function cachedMinimalDebian(release: DebianRelease = DEBIAN_12): Promise<string> {
   const archive = join(debianCache(), `debian-${release.suite}.tar`);
   if (!existsSync(archive)) await makeMinimalDebian(archive, release);
   return archive;
@@ -48,13 +48,17 @@ export async function makeMinimalDebian(
     const root = join(work, "root");
     mkdirSync(root);
     const unfinished = `${archive}.${process.pid}`;
-    const alone = ["--mount", "--propagation", "private", "sh", "-c", MAKE, "sh"];
-    const done = spawnSync("unshare", [...alone, root, program, unfinished, release.suite], {
-      encoding: "utf8",
-      env: { ...process.env, ...env },
-      maxBuffer: 64 * 1024 * 1024,
-      timeout: LIMIT_MS,
-    });
+    const unshareOptions = ["--mount", "--propagation", "private", "sh", "-c", MAKE, "sh"];
+    const done = spawnSync(
+      "unshare",
+      [...unshareOptions, root, program, unfinished, release.suite],
+      {
+        encoding: "utf8",
+        env: { ...process.env, ...env },
+        maxBuffer: 64 * 1024 * 1024,
+        timeout: LIMIT_MS,
+      },
+    );
     if (done.status !== 0) {
       rmSync(unfinished, { force: true });
       const lines = `${done.stdout ?? ""}${done.stderr ?? ""}`.trim().split("\n").slice(-5);

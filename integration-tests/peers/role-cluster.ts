@@ -11,7 +11,7 @@ import { type QuorateClient, connectClient } from "@quorate/client";
 import { createLogger, makeUserCertificate, pinOf } from "@quorate/runtime";
 import { runCli } from "../../services/quorate/src/run-cli.ts";
 import { fakeCliEnvironment } from "./cli-environment.ts";
-import { startLoneNode } from "./lone-node.ts";
+import { startSingleNodeCluster } from "./single-node-cluster.ts";
 
 /** Every planted secret contains this text. */
 export const PLANTED = "Zq7planted";
@@ -102,7 +102,7 @@ export async function startRoleCluster(): Promise<RoleCluster> {
   let logged = "";
   const destination = { write: (line: string): void => void (logged += line) };
   const log = createLogger({ service: "policy-engine", node: "n1", level: "trace", destination });
-  const node = await startLoneNode({ cluster: "roles", cib: ROLE_CIB, log, agents });
+  const node = await startSingleNodeCluster({ cluster: "roles", cib: ROLE_CIB, log, agents });
 
   const ca = readFileSync(join(node.folder, "data", "tls", "ca.pem"));
   const clients = new Map<RoleName, QuorateClient>([["root", node.client]]);

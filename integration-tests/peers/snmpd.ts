@@ -66,15 +66,15 @@ export async function startSnmpd(options: SnmpdOptions): Promise<Snmpd> {
 }
 
 async function isReady(child: ChildProcess): Promise<void> {
-  let said = "";
+  let output = "";
   for (const stream of [child.stdout!, child.stderr!]) {
-    stream.on("data", (part: Buffer) => (said += part.toString()));
+    stream.on("data", (part: Buffer) => (output += part.toString()));
   }
   const limit = performance.now() + READY_MS;
-  while (!said.includes("NET-SNMP version")) {
+  while (!output.includes("NET-SNMP version")) {
     if (child.exitCode !== null || performance.now() > limit) {
       child.kill("SIGKILL");
-      throw new Error(`snmpd did not start: ${said.trim().split("\n").at(-1)}`);
+      throw new Error(`snmpd did not start: ${output.trim().split("\n").at(-1)}`);
     }
     await sleep(20);
   }
@@ -102,7 +102,7 @@ async function answer(file: string): Promise<void> {
   };
   const say = (...words: readonly string[]): void =>
     void process.stdout.write(`${words.join("\n")}\n`);
-  const tell = (oid: string | undefined): void => {
+  const reply = (oid: string | undefined): void => {
     const value = oid === undefined ? undefined : readRows(file).get(oid);
     if (value === undefined) say("NONE");
     else say(`${APC}.${oid}`, /^\d+$/.test(value) ? "integer" : "string", value);
@@ -111,9 +111,9 @@ async function answer(file: string): Promise<void> {
     if (word === "PING") say("PONG");
     if (word === "PING" || word === "") continue; // an empty line follows each value
     const oid = ((await next()) ?? "").slice(APC.length + 1);
-    if (word === "get") tell(oid);
+    if (word === "get") reply(oid);
     else if (word === "getnext")
-      tell([...readRows(file).keys()].sort(byOid).find((one) => byOid(one, oid) > 0));
+      reply([...readRows(file).keys()].sort(byOid).find((one) => byOid(one, oid) > 0));
     else {
       const [, value = ""] = ((await next()) ?? "").split(" ");
       const rows = readRows(file);

@@ -126,13 +126,13 @@ function withTtyGroup(server: readonly string[]): readonly string[] {
 }
 
 async function isReady(child: ChildProcess, port: number): Promise<void> {
-  let said = "";
-  child.stderr!.on("data", (part: Buffer) => (said += part.toString()));
+  let output = "";
+  child.stderr!.on("data", (part: Buffer) => (output += part.toString()));
   const limit = performance.now() + READY_MS;
   while (!(await answers(port))) {
     if (child.exitCode !== null || performance.now() > limit) {
       child.kill("SIGKILL");
-      throw new Error(`sshd did not start: ${said.trim()}`);
+      throw new Error(`sshd did not start: ${output.trim()}`);
     }
     await sleep(20);
   }

@@ -77,7 +77,7 @@ export async function startWebhookSink(options: WebhookSinkOptions = {}): Promis
     );
     const verified =
       options.secret !== undefined &&
-      signatureFits(body, headers["quorate-signature"] ?? "", options.secret);
+      isSignatureValid(body, headers["quorate-signature"] ?? "", options.secret);
     if (options.secret !== undefined && !verified) return void response.writeHead(401).end();
     const event = { verified, headers, event: parseObject(body), atMs: Date.now() };
     kept.push(event);
@@ -116,7 +116,7 @@ function headersOf({
 }
 
 /** Verifies the signature header in constant time. */
-export function signatureFits(body: Buffer, header: string, secret: string): boolean {
+export function isSignatureValid(body: Buffer, header: string, secret: string): boolean {
   const wanted = Buffer.from(`sha256=${createHmac("sha256", secret).update(body).digest("hex")}`);
   const given = Buffer.from(header);
   return given.length === wanted.length && timingSafeEqual(given, wanted);

@@ -10,7 +10,12 @@ import { freePorts } from "../peers/free-ports.ts";
 import { type MailSink, startMailSink } from "../peers/mail-sink.ts";
 import { findAlertSamples } from "./testbed/alert-samples.ts";
 import { installation } from "./testbed/installation.ts";
-import { KIND, PATIENCE_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
+import {
+  KIND,
+  STEP_TIMEOUT_MS,
+  type TestCluster,
+  startTestCluster,
+} from "./testbed/test-cluster.ts";
 
 const samples = await findAlertSamples();
 
@@ -115,7 +120,7 @@ test.skipIf(samples === null)("all three agents report a lost node exactly once"
   expect(await cluster.cli("node1", "cib", "create", ...args)).toMatchObject({ code: 0 });
   const started = /^[\d-]+: Resource operation 'start' for 'seen' on 'node\d': ok$/;
   const isLogged = (line: RegExp): boolean => logged().some((one) => line.test(one));
-  await cluster.until("the start in the file", async () => isLogged(started), PATIENCE_MS);
+  await cluster.until("the start in the file", async () => isLogged(started), STEP_TIMEOUT_MS);
 
   for (const name of ["load", "pingd"]) {
     const set = ["-N", "node2", "-n", name, "-v", "1000", "-l", "reboot"];
@@ -123,18 +128,18 @@ test.skipIf(samples === null)("all three agents report a lost node exactly once"
     expect(done, done.stderr).toMatchObject({ code: 0 });
   }
   const pinged = /^[\d-]+: Attribute 'pingd' on node 'node2' was updated to '1000'$/;
-  await cluster.until("the attribute in the file", async () => isLogged(pinged), PATIENCE_MS);
+  await cluster.until("the attribute in the file", async () => isLogged(pinged), STEP_TIMEOUT_MS);
   expect(isLogged(/'load'/), "the alert does not select this attribute").toBe(false);
 
   await cluster.crash("node3");
   const fenced = /^[\d-]+: Fencing Operation \w+ of node3 by node\d for quorate@node\d: OK \(ref=/;
-  await cluster.until("the fencing in the file", async () => isLogged(fenced), PATIENCE_MS);
+  await cluster.until("the fencing in the file", async () => isLogged(fenced), STEP_TIMEOUT_MS);
   const lost = logged().filter((line) => line.endsWith(": Node 'node3' is now 'lost'"));
   expect(lost).toHaveLength(1);
 
   const subjects = (): readonly string[] =>
     mail.mails().map(({ headers }) => headers["subject"] ?? "");
-  await cluster.until("both mails", async () => subjects().length >= 2, PATIENCE_MS);
+  await cluster.until("both mails", async () => subjects().length >= 2, STEP_TIMEOUT_MS);
   expect(subjects()[0]).toMatch(/^\d\d:\d\d:\d\d\.\d{6} shop: Node 'node3' is now 'lost'$/);
   expect(subjects()[1]).toMatch(/ shop: Fencing Operation \w+ of node3 /);
   const [first] = mail.mails();
@@ -145,13 +150,13 @@ test.skipIf(samples === null)("all three agents report a lost node exactly once"
   const isTrapped = (...texts: readonly string[]): boolean =>
     trapped.split("\n").some((line) => texts.every((text) => line.includes(text)));
   const loss = [`.32723.1.1 = STRING: "node3"`, `.32723.1.4 = STRING: "lost"`];
-  await cluster.until("the trap of the loss", async () => isTrapped(...loss), PATIENCE_MS);
+  await cluster.until("the trap of the loss", async () => isTrapped(...loss), STEP_TIMEOUT_MS);
   expect(isTrapped(`.32723.1.2 = STRING: "seen"`, `.32723.1.3 = STRING: "start"`)).toBe(true);
 
   await cluster.powerOn("node3");
   await cluster.settled();
   const back = /^[\d-]+: Node 'node3' is now 'member'$/;
-  await cluster.until("its return in the file", async () => isLogged(back), PATIENCE_MS);
+  await cluster.until("its return in the file", async () => isLogged(back), STEP_TIMEOUT_MS);
   expect(new Set(logged()).size, "no alert is duplicated").toBe(logged().length);
 
   const tried = await cluster.cli("node2", "notify", "test", "alerts/file_alert/file_destination");

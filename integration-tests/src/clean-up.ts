@@ -5,7 +5,7 @@
 import { spawn } from "node:child_process";
 import { existsSync, rmSync } from "node:fs";
 import { basename } from "node:path";
-import { removeGroups } from "./containers/engine-groups.ts";
+import { removeGroups } from "./containers/container-cgroups.ts";
 import { groupOfRun, killGroup, removeGroup } from "./systemd/machines/control-group.ts";
 import { thawDataDisks } from "./systemd/machines/data-disk.ts";
 import { detachLoopDevices } from "./testbed/loop-devices.ts";

@@ -3,7 +3,7 @@
  * heartbeats over UDP and must still form a working cluster.
  */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { PATIENCE_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
+import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 
 let cluster: TestCluster;
 beforeAll(async () => {
@@ -44,6 +44,6 @@ test("a lost node is fenced, and its group runs elsewhere", async () => {
   await cluster.until(
     "the group elsewhere",
     async () => ![null, lost].includes(await cluster.nodeOf(0)),
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
 });

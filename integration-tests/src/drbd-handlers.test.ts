@@ -11,7 +11,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { findDrbdFiles } from "./testbed/drbd-programs.ts";
 import { installation } from "./testbed/installation.ts";
 import {
-  PATIENCE_MS,
+  STEP_TIMEOUT_MS,
   type TestCluster,
   measured,
   startTestCluster,
@@ -60,7 +60,7 @@ exec /usr/bin/cat "$@"\n`;
 
 const drbd = await findDrbdFiles();
 
-describe.runIf(drbd !== null)("DRBD's handlers", { timeout: 3 * PATIENCE_MS }, () => {
+describe.runIf(drbd !== null)("DRBD's handlers", { timeout: 3 * STEP_TIMEOUT_MS }, () => {
   let cluster: TestCluster;
   let programs: string;
   let tools: string;
@@ -71,8 +71,8 @@ describe.runIf(drbd !== null)("DRBD's handlers", { timeout: 3 * PATIENCE_MS }, (
     [programs, tools] = [join(cluster.layout.dir, "drbd"), join(cluster.layout.dir, "sbin")];
     for (const folder of [provider, programs, tools]) mkdirSync(folder, { recursive: true });
     writeFileSync(join(provider, "drbd"), AGENT, { mode: 0o755 });
-    const standIns = { drbdsetup: DRBDSETUP, uname: UNAME, cat: CAT };
-    for (const [name, text] of Object.entries(standIns)) {
+    const fakes = { drbdsetup: DRBDSETUP, uname: UNAME, cat: CAT };
+    for (const [name, text] of Object.entries(fakes)) {
       writeFileSync(join(programs, name), text, { mode: 0o755 });
     }
     const { handlers, agent } = drbd!;
@@ -86,7 +86,7 @@ describe.runIf(drbd !== null)("DRBD's handlers", { timeout: 3 * PATIENCE_MS }, (
     );
     const install = join(installation.root, "deploy/crm-tools/install.sh");
     const args = { command: install, args: [tools], env: { PATH: "/usr/bin:/bin" } };
-    expect((await runProcess({ ...args, timeoutMs: PATIENCE_MS }).result).code).toBe(0);
+    expect((await runProcess({ ...args, timeoutMs: STEP_TIMEOUT_MS }).result).code).toBe(0);
     const create = ["cib", "create", "--section", "resources", "--xml-text", DISK];
     expect(await cluster.cli("node1", ...create)).toMatchObject({ code: 0 });
     await cluster.until("the disks to run", async () => {
@@ -94,7 +94,7 @@ describe.runIf(drbd !== null)("DRBD's handlers", { timeout: 3 * PATIENCE_MS }, (
       const instances = resources.find(({ id }) => id === "ms_r0")?.children ?? [];
       return instances.some(({ role }) => role === "Promoted");
     });
-  }, 5 * PATIENCE_MS);
+  }, 5 * STEP_TIMEOUT_MS);
   afterAll(() => cluster?.close());
 
   /** Runs a handler and prints how long it took. */
@@ -116,7 +116,7 @@ describe.runIf(drbd !== null)("DRBD's handlers", { timeout: 3 * PATIENCE_MS }, (
     };
     const args = name.startsWith("crm-") ? ["--lock-file=NONE"] : [];
     const sinceMs = performance.now();
-    const run = { command: join(programs, name), args, env, timeoutMs: 2 * PATIENCE_MS };
+    const run = { command: join(programs, name), args, env, timeoutMs: 2 * STEP_TIMEOUT_MS };
     const result = await runProcess(run).result;
     measured(`${name}: exit ${result.code}`, performance.now() - sinceMs);
     return result;

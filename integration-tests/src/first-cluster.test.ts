@@ -16,14 +16,14 @@ import { type EventLog, followCluster } from "./testbed/event-log.ts";
 import { DOCUMENT, findFirstClusterPrograms } from "./testbed/first-cluster-programs.ts";
 import { installation } from "./testbed/installation.ts";
 import { type Layout, makeLayout } from "./testbed/layout.ts";
-import { makeOwnDisks } from "./testbed/own-disks.ts";
+import { makeOwnDisks } from "./testbed/private-root-disks.ts";
 import { findResourceAgents } from "./testbed/resource-agents.ts";
-import { KIND, PATIENCE_MS, measured } from "./testbed/test-cluster.ts";
+import { KIND, STEP_TIMEOUT_MS, measured } from "./testbed/test-cluster.ts";
 
 const IPMI_PORT = 623;
 const LOGIN = { user: "Administrator", password: "password" };
 const GROUPS = [0, 1, 2, 3];
-const LOOK_EVERY_MS = 20;
+const POLL_MS = 20;
 
 const programs = KIND === "namespaces" ? await findFirstClusterPrograms() : null;
 
@@ -33,8 +33,8 @@ let events: EventLog;
 const doubles: string[] = [];
 const cleanups: (() => Promise<void> | void)[] = [];
 
-describe.runIf(programs !== null)("the cluster of 2008", { timeout: 5 * PATIENCE_MS }, () => {
-  beforeAll(start, 5 * PATIENCE_MS);
+describe.runIf(programs !== null)("the cluster of 2008", { timeout: 5 * STEP_TIMEOUT_MS }, () => {
+  beforeAll(start, 5 * STEP_TIMEOUT_MS);
   afterAll(async () => {
     for (const cleanup of cleanups.toReversed()) await cleanup();
   });
@@ -48,7 +48,7 @@ describe.runIf(programs !== null)("the cluster of 2008", { timeout: 5 * PATIENCE
     const lostMs = Date.now();
     await cluster.machine("node2").powerOff();
     const places = ["node1", "node5", "node3", "node4"];
-    await cluster.until("the server on node5", serversRunOn(places), PATIENCE_MS);
+    await cluster.until("the server on node5", serversRunOn(places), STEP_TIMEOUT_MS);
     measured("from the death of node2 to its server on node5", Date.now() - lostMs);
     const [fenced] = events.find({ type: "fencing.succeeded", node: "node2", after: mark });
     const started = events.find({ type: "resource.started", resource: "server1_*", after: mark });
@@ -65,7 +65,7 @@ describe.runIf(programs !== null)("the cluster of 2008", { timeout: 5 * PATIENCE
         const { nodes } = await cluster.client("node1").status();
         return nodes.every(({ online, pending, unclean }) => online && !pending && !unclean);
       },
-      PATIENCE_MS,
+      STEP_TIMEOUT_MS,
     );
     expect(await serversRunOn(["node1", "node5", "node3", "node4"])()).toBe(true);
     expect([...doubles, ...events.problems()]).toEqual([]);
@@ -107,7 +107,7 @@ async function start(): Promise<void> {
   }
   await Promise.all([...cluster.machines.values()].map((machine) => machine.powerOn()));
   events = followCluster(cluster);
-  const watch = setInterval(noteDoubles, LOOK_EVERY_MS);
+  const watch = setInterval(noteDoubles, POLL_MS);
   cleanups.push(
     () => events.close(),
     () => clearInterval(watch),

@@ -6,7 +6,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { serversOf } from "./testbed/ownership.ts";
 import {
   KIND,
-  PATIENCE_MS,
+  STEP_TIMEOUT_MS,
   type TestCluster,
   measured,
   startTestCluster,
@@ -76,14 +76,14 @@ describe.runIf(KIND === "namespaces")("a SAN disk", () => {
       const found = (await cluster.status()).resources.find(({ id }) => id === "san");
       return found?.role === "Started" ? (found.nodes[0] ?? null) : null;
     };
-    const node = await cluster.until("the disk to be mounted", holder, PATIENCE_MS);
+    const node = await cluster.until("the disk to be mounted", holder, STEP_TIMEOUT_MS);
     const mark = cluster.events.mark();
     const lostMs = Date.now();
     paths(node, "dead");
     await cluster.until(
       "the disk on another node",
       async () => ![node, null].includes(await holder()),
-      PATIENCE_MS,
+      STEP_TIMEOUT_MS,
     );
     measured("from the death of the last path to the disk on another node", Date.now() - lostMs);
     const [fenced] = cluster.events.find({ type: "fencing.succeeded", after: mark });

@@ -12,7 +12,7 @@ import {
 const RESOURCES = 50;
 const PARAMETER_LENGTH = 30_000;
 const PER_CHANGE = 20;
-const PATIENCE_MS = 300_000;
+const STEP_TIMEOUT_MS = 300_000;
 
 /** An agent that keeps its state in a file, which a reboot removes. */
 const AGENT = `#!/bin/sh
@@ -66,7 +66,7 @@ test(
       );
     }
     const startedMs = Date.now();
-    expect((await cluster.until("all resources to run", places, PATIENCE_MS)).size).toBe(3);
+    expect((await cluster.until("all resources to run", places, STEP_TIMEOUT_MS)).size).toBe(3);
     measured(`until ${RESOURCES} resources run`, Date.now() - startedMs);
 
     const mark = cluster.events.mark();
@@ -80,7 +80,7 @@ test(
         const now = await places();
         return now !== null && !now.has(dc) ? now : null;
       },
-      PATIENCE_MS,
+      STEP_TIMEOUT_MS,
     );
     measured("since the loss of the DC: all resources run", Date.now() - lostMs);
     expect([...recovered].toSorted()).toEqual(left);
@@ -90,5 +90,5 @@ test(
       .map(({ node }) => node);
     expect({ lost, fenced }).toEqual({ lost: [dc], fenced: [dc] });
   },
-  3 * PATIENCE_MS,
+  3 * STEP_TIMEOUT_MS,
 );

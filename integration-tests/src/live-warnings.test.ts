@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import {
-  PATIENCE_MS,
+  STEP_TIMEOUT_MS,
   type TestCluster,
   startTestCluster,
   testAgents,
@@ -65,7 +65,7 @@ async function stopsWith(id: string, why: RegExp): Promise<void> {
     `${id} to be told as stopped`,
     async () =>
       (await cluster.status()).warnings.some((text) => text.includes(id) && why.test(text)),
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   expect(await roleOf(id)).toEqual(["Stopped"]);
 }
@@ -75,7 +75,7 @@ test("a promotable clone is promoted by its agent's score, and there is no warni
   const database = `<primitive id="db" class="ocf" provider="test" type="Database"/>`;
   await create("resources", `<clone id="db-clone">${meta}${database}</clone>`);
   const isPromoted = async (): Promise<boolean> => (await roleOf("db-clone")).includes("Promoted");
-  await cluster.until("an instance to be promoted", isPromoted, PATIENCE_MS);
+  await cluster.until("an instance to be promoted", isPromoted, STEP_TIMEOUT_MS);
   expect(await warnings()).toBe("");
   await remove("resources", `<clone id="db-clone"/>`);
 });
@@ -91,22 +91,22 @@ case $1 in start) touch $state;; stop) rm -f $state;; monitor) [ -e $state ] || 
 `;
   writeFileSync(join(testAgents(cluster.layout.dir), "test/Mount"), agent, { mode: 0o755 });
   await create("resources", `<primitive id="cellar" class="ocf" provider="test" type="Mount"/>`);
-  const told = "cellar: node2 lacks the program fuser; on Debian: apt install psmisc";
-  const isTold = async (): Promise<boolean> => (await warnings()).includes(told);
-  await cluster.until("the warning", isTold, PATIENCE_MS);
+  const reported = "cellar: node2 lacks the program fuser; on Debian: apt install psmisc";
+  const isReported = async (): Promise<boolean> => (await warnings()).includes(reported);
+  await cluster.until("the warning", isReported, STEP_TIMEOUT_MS);
   writeFileSync(installed, "");
-  expect(await isTold()).toBe(true);
+  expect(await isReported()).toBe(true);
   expect(await cluster.cli("node1", "resource", "cleanup", "cellar")).toMatchObject({ code: 0 });
-  await cluster.until("no warning", async () => !(await isTold()), PATIENCE_MS);
+  await cluster.until("no warning", async () => !(await isReported()), STEP_TIMEOUT_MS);
   await remove("resources", `<primitive id="cellar"/>`);
 });
 
 test("resources of an unsupported class, and Heartbeat 2 fencing libraries, stay stopped", async () => {
   await create("resources", `<primitive id="job" class="upstart" type="cron"/>`);
   await create("resources", `<primitive id="library" class="stonith" type="apcmastersnmp"/>`);
-  const told = await warnings();
-  expect(told).toContain("resources of class upstart cannot be run");
-  expect(told).toContain("apcmastersnmp is a library of Heartbeat, which is not loaded");
+  const reported = await warnings();
+  expect(reported).toContain("resources of class upstart cannot be run");
+  expect(reported).toContain("apcmastersnmp is a library of Heartbeat, which is not loaded");
   await stopsWith("job", /./);
   await stopsWith("library", /./);
   await remove("resources", `<primitive id="job"/>`);
@@ -176,12 +176,12 @@ test("options of Pacemaker's daemons have no effect: a lost node is fenced and r
   // The first attempt fails: with stonith-max-attempts=1 Pacemaker would not try again
   cluster.pdu.setFault(cluster.outletOf(node), "refuse");
   const mark = cluster.events.mark();
-  const told = (type: string): boolean =>
+  const reported = (type: string): boolean =>
     cluster.events.find({ type, node, after: mark }).length > 0;
   await cluster.crash(node);
-  await cluster.until("a failed fencing", async () => told("fencing.failed"), PATIENCE_MS);
+  await cluster.until("a failed fencing", async () => reported("fencing.failed"), STEP_TIMEOUT_MS);
   cluster.pdu.setFault(cluster.outletOf(node), "none");
-  await cluster.until("the fencing", async () => told("fencing.succeeded"), PATIENCE_MS);
+  await cluster.until("the fencing", async () => reported("fencing.succeeded"), STEP_TIMEOUT_MS);
   await cluster.settled();
   await cluster.powerOn(node);
   await cluster.settled();
@@ -199,7 +199,11 @@ test("have-watchdog fences nobody: without a device a lost node's group starts n
   const mark = cluster.events.mark();
   await cluster.crash(node);
   const lost = { type: "node.lost", node, after: mark };
-  await cluster.until("its loss", async () => cluster.events.find(lost).length > 0, PATIENCE_MS);
+  await cluster.until(
+    "its loss",
+    async () => cluster.events.find(lost).length > 0,
+    STEP_TIMEOUT_MS,
+  );
   await sleep(SILENCE_MS);
   expect(cluster.events.find({ type: "fencing.succeeded", after: mark })).toEqual([]);
   expect(cluster.events.find({ type: "resource.started", after: mark })).toEqual([]);

@@ -5,7 +5,7 @@
  */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import {
-  PATIENCE_MS,
+  STEP_TIMEOUT_MS,
   type TestCluster,
   measured,
   startTestCluster,
@@ -61,7 +61,7 @@ test.runIf(NODES > 0)(
         const status = await cluster.status(last);
         return status.haveQuorum && status.dc !== null && !lost.includes(status.dc) && status.dc;
       },
-      PATIENCE_MS,
+      STEP_TIMEOUT_MS,
     );
     measured(
       `from the loss of ${LOST} of ${NODES} nodes to ${next} as DC`,
@@ -71,7 +71,7 @@ test.runIf(NODES > 0)(
     await cluster.until(
       "the group to run",
       async () => ![null, dc].includes(await cluster.nodeOf(0)),
-      PATIENCE_MS,
+      STEP_TIMEOUT_MS,
     );
     measured("... and until the group runs", performance.now() - startedMs);
     await cluster.powerOn(...lost);

@@ -11,7 +11,7 @@ import { findDebianProgram } from "../peers/debian-programs.ts";
 import { freePorts } from "../peers/free-ports.ts";
 import { type Prometheus, startPrometheus } from "../peers/prometheus.ts";
 import { installation } from "./testbed/installation.ts";
-import { PATIENCE_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
+import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 
 const METRICS_PORT = 9664;
 const JOB = "shop";
@@ -134,7 +134,7 @@ async function valueOf(title: string): Promise<number> {
 }
 
 describe.skipIf(binary === null || exporter === null)("panels have data", () => {
-  const patience = { timeout: PATIENCE_MS, interval: 200 };
+  const pollOptions = { timeout: STEP_TIMEOUT_MS, interval: 200 };
 
   beforeAll(async () => {
     cluster = await startTestCluster({ nodes: 3, groups: 1, metricsPort: METRICS_PORT });
@@ -162,7 +162,7 @@ describe.skipIf(binary === null || exporter === null)("panels have data", () => 
       const made = await cluster.cli("node1", ...args);
       expect(made, made.stderr).toMatchObject({ code: 0 });
     }
-  }, 4 * PATIENCE_MS);
+  }, 4 * STEP_TIMEOUT_MS);
 
   afterAll(async () => {
     machines?.kill();
@@ -170,22 +170,26 @@ describe.skipIf(binary === null || exporter === null)("panels have data", () => 
     await cluster?.close();
   });
 
-  test("before, during and after the loss of a node", { timeout: 4 * PATIENCE_MS }, async () => {
-    const lost = (await cluster.nodeOf(0))!;
-    // There has been no failover yet
-    await expect.poll(emptyPanels, patience).toEqual(["Last failover of each group"]);
-    expect(await valueOf("Nodes online")).toBe(3);
+  test(
+    "before, during and after the loss of a node",
+    { timeout: 4 * STEP_TIMEOUT_MS },
+    async () => {
+      const lost = (await cluster.nodeOf(0))!;
+      // There has been no failover yet
+      await expect.poll(emptyPanels, pollOptions).toEqual(["Last failover of each group"]);
+      expect(await valueOf("Nodes online")).toBe(3);
 
-    cluster.pdu.setFault(cluster.outletOf(lost), "refuse");
-    await cluster.crash(lost);
-    await expect.poll(() => valueOf("Nodes unclean"), patience).toBe(1);
-    await expect.poll(emptyPanels, patience).toEqual(["Last failover of each group"]);
-    expect(await cluster.nodeOf(0), "it starts nowhere else yet").toBe(lost);
+      cluster.pdu.setFault(cluster.outletOf(lost), "refuse");
+      await cluster.crash(lost);
+      await expect.poll(() => valueOf("Nodes unclean"), pollOptions).toBe(1);
+      await expect.poll(emptyPanels, pollOptions).toEqual(["Last failover of each group"]);
+      expect(await cluster.nodeOf(0), "it starts nowhere else yet").toBe(lost);
 
-    cluster.pdu.setFault(cluster.outletOf(lost), "none");
-    await expect.poll(emptyPanels, patience).toEqual([]);
-    await expect.poll(() => valueOf("Nodes unclean"), patience).toBe(0);
-    expect(await valueOf("Nodes online")).toBe(2);
-    expect([lost, null]).not.toContain(await cluster.nodeOf(0));
-  });
+      cluster.pdu.setFault(cluster.outletOf(lost), "none");
+      await expect.poll(emptyPanels, pollOptions).toEqual([]);
+      await expect.poll(() => valueOf("Nodes unclean"), pollOptions).toBe(0);
+      expect(await valueOf("Nodes online")).toBe(2);
+      expect([lost, null]).not.toContain(await cluster.nodeOf(0));
+    },
+  );
 });

@@ -1,7 +1,12 @@
 /** Changes the node addresses of a running cluster with `quorate network`. Nothing may restart. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import { KIND, PATIENCE_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
+import {
+  KIND,
+  STEP_TIMEOUT_MS,
+  type TestCluster,
+  startTestCluster,
+} from "./testbed/test-cluster.ts";
 
 let cluster: TestCluster;
 beforeAll(async () => {
@@ -11,10 +16,10 @@ afterAll(() => cluster?.close());
 
 const nodes = (): string[] => [...cluster.machines.keys()];
 
-let since: Awaited<ReturnType<typeof lives>>;
+let since: Awaited<ReturnType<typeof processIds>>;
 let mark: ReturnType<TestCluster["events"]["mark"]>;
 beforeAll(async () => {
-  since = await lives();
+  since = await processIds();
   for (const ids of since) expect(ids.split("\n").length).toBeGreaterThanOrEqual(6);
   mark = cluster.events.mark();
 });
@@ -26,11 +31,11 @@ afterEach(async () => {
     .map(({ type, message }) => `${type} ${message}`);
   expect(events.filter((text) => /^(?:node|fencing|resource|dc|quorum)\./.test(text))).toEqual([]);
   expect([cluster.switchings, cluster.owners.conflicts()]).toEqual([[], []]);
-  expect(await lives()).toEqual(since);
+  expect(await processIds()).toEqual(since);
 });
 
 /** Process ids of the services and the nats-server of each node. */
-async function lives(): Promise<readonly string[]> {
+async function processIds(): Promise<readonly string[]> {
   const found = nodes().map((node) =>
     cluster.machine(node).run("pgrep -x 'node|MainThread|nats-server'"),
   );
@@ -44,7 +49,7 @@ async function network(...words: readonly string[]): Promise<string> {
 }
 
 /** Waits until every node reaches every other node on exactly these links. */
-async function allHeardOn(...links: readonly string[]): Promise<void> {
+async function waitForLinks(...links: readonly string[]): Promise<void> {
   await cluster.until(
     `all to be heard on ${links.join(", ")}`,
     async () => {
@@ -58,7 +63,7 @@ async function allHeardOn(...links: readonly string[]): Promise<void> {
           }),
       );
     },
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
 }
 
@@ -81,16 +86,16 @@ test.skipIf(KIND !== "namespaces")(
       "node3 is reachable at 10.77.0.53",
     );
     await onMachine("node3", "ip addr del 10.77.0.3/24 dev eth0");
-    await allHeardOn("udp:lan", "nats");
+    await waitForLinks("udp:lan", "nats");
     await cluster.settled();
   },
-  2 * PATIENCE_MS,
+  2 * STEP_TIMEOUT_MS,
 );
 
 test.skipIf(KIND !== "namespaces")(
   "adds a second link, changes a node's address and removes the first link",
   async () => {
-    await allHeardOn("udp:lan", "nats");
+    await waitForLinks("udp:lan", "nats");
     const second = ["10.78.0.1", "10.78.0.2", "10.78.0.3"];
     const places = nodes().map((node, at) => `${node}=${second[at]}`);
     // Add the link before the machines have its addresses
@@ -98,24 +103,24 @@ test.skipIf(KIND !== "namespaces")(
     for (const [at, node] of nodes().entries()) {
       await onMachine(node, `ip addr add ${second[at]}/24 dev eth0`);
     }
-    await allHeardOn("udp:lan", "udp:san", "nats");
+    await waitForLinks("udp:lan", "udp:san", "nats");
 
-    const former = cluster.machine("node2").place.address;
+    const previous = cluster.machine("node2").place.address;
     const next = "10.77.0.52";
-    expect(await network("set", "node2", next)).toContain(`node2: ${former} becomes ${next}`);
+    expect(await network("set", "node2", next)).toContain(`node2: ${previous} becomes ${next}`);
     await onMachine(
       "node2",
-      `ip addr add ${next}/24 dev eth0 && ip addr del ${former}/24 dev eth0`,
+      `ip addr add ${next}/24 dev eth0 && ip addr del ${previous}/24 dev eth0`,
     );
-    await allHeardOn("udp:lan", "udp:san", "nats");
+    await waitForLinks("udp:lan", "udp:san", "nats");
     expect(await network("show")).toContain(next);
 
     await network("remove-link", "udp:lan");
-    await allHeardOn("udp:san", "nats");
+    await waitForLinks("udp:san", "nats");
     await sleep(2_000); // long enough to detect any breakage
     await cluster.settled();
   },
-  4 * PATIENCE_MS,
+  4 * STEP_TIMEOUT_MS,
 );
 
 test.skipIf(KIND !== "namespaces")("refuses to remove a node's only link", async () => {

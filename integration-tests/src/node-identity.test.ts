@@ -9,7 +9,7 @@ import type { QuorateConfig } from "@quorate/runtime";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { ProgramName } from "./testbed/machine.ts";
 import { type Server, serversOf } from "./testbed/ownership.ts";
-import { PATIENCE_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
+import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 
 const SERVICES: readonly ProgramName[] = [
   "membership",
@@ -80,7 +80,7 @@ test("a node that lists only itself does not become a second DC, warns, and keep
   // Restart them one at a time, so that each sends heartbeats while the other is down
   const before = majorities();
   await restart("membership");
-  await cluster.until("its membership", async () => majorities() > before, PATIENCE_MS);
+  await cluster.until("its membership", async () => majorities() > before, STEP_TIMEOUT_MS);
   await restart("policy-engine");
   const dcs = new Set<string>();
   const status = await cluster.until(
@@ -90,7 +90,7 @@ test("a node that lists only itself does not become a second DC, warns, and keep
       if (dc !== null) dcs.add(dc);
       return haveQuorum && votes.present === 3 && cluster.status("node3");
     },
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   expect(status.votes).toEqual({ present: 3, expected: 3, needed: 2 });
   expect(status.warnings.join("\n")).toContain("of node3 lacks node1, node2. This changes no vote");
@@ -101,7 +101,7 @@ test("a node that lists only itself does not become a second DC, warns, and keep
   await cluster.until(
     "a change by node2 and node3",
     () => change("node2", "stonith-timeout").then(() => true),
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   cluster.machine("node1").startProgram("policy-engine");
   await cluster.settled();
@@ -121,7 +121,7 @@ test("even with an empty store, that node bootstraps no cluster, and prints the 
         const found = (await cluster.status("node3")).warnings.join("\n");
         return found.includes("knows another store of node3") && found;
       },
-      PATIENCE_MS,
+      STEP_TIMEOUT_MS,
     );
   expect(await refusal()).toContain("quorate node replace node3");
   expect(await cluster.status("node3")).toMatchObject({ dc: null, haveQuorum: false });
@@ -139,7 +139,7 @@ test("even with an empty store, that node bootstraps no cluster, and prints the 
       const status = await cluster.status("node1");
       return status.haveQuorum && isDeepStrictEqual(status.votes, votes);
     },
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   expect(running()).toEqual(servers);
   expect(cluster.switchings).toEqual([]);
@@ -153,7 +153,7 @@ test("that node is readmitted with its new store, and its vote counts", async ()
       const status = await cluster.status("node3");
       return status.haveQuorum && status.votes.expected === 3 && status.warnings.length === 0;
     },
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   expect(running()).toEqual(servers);
   await cluster.crash("node2");
@@ -181,20 +181,20 @@ test("a node whose store is restored from a backup catches up, and then its vote
   rmSync(store, { recursive: true });
   cpSync(backup, store, copy);
   node3.startProgram("policy-engine");
-  const told = (type: string): Promise<unknown> =>
+  const waitForEvent = (type: string): Promise<unknown> =>
     cluster.until(
       type,
       async () => cluster.events.find({ type, after: mark }).length > 0,
-      PATIENCE_MS,
+      STEP_TIMEOUT_MS,
     );
-  await told("node.store-old");
-  await told("node.store-current");
+  await waitForEvent("node.store-old");
+  await waitForEvent("node.store-current");
 
   await cluster.machine("node1").killProgram("policy-engine");
   await cluster.until(
     "a change by node2 and node3",
     () => change("node2", "stonith-timeout").then(() => true),
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   cluster.machine("node1").startProgram("policy-engine");
   await cluster.settled();
@@ -234,7 +234,7 @@ test("the cluster is rebuilt from its saved CIB while its resources keep running
         haveQuorum && votes.present === 3 && options.stonithEnabled && !options.maintenanceMode
       );
     },
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   await cluster.settled();
   expect(running()).toEqual(servers);

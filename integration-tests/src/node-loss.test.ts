@@ -12,7 +12,7 @@ import { type WebhookSink, startWebhookSink } from "../peers/webhook-sink.ts";
 import { isHeldByNobody, ownersOf } from "./testbed/ownership.ts";
 import {
   KIND,
-  PATIENCE_MS,
+  STEP_TIMEOUT_MS,
   type TestCluster,
   measured,
   startTestCluster,
@@ -20,7 +20,7 @@ import {
 } from "./testbed/test-cluster.ts";
 
 const SECRET = "webhook-secret-of-the-tests";
-const TOLD = ["node.lost", "fencing.*", "group.*"];
+const NOTIFIED_TYPES = ["node.lost", "fencing.*", "group.*"];
 
 let cluster: TestCluster;
 let mail: MailSink;
@@ -42,12 +42,12 @@ beforeAll(async () => {
         {
           name: "mail",
           kind: "email",
-          match: TOLD,
+          match: NOTIFIED_TYPES,
           smtp: { host: hostAddress, port: mail.port },
           from: "quorate@test.example",
           to: ["admin@test.example"],
         },
-        { name: "hook", kind: "webhook", match: TOLD, url: webhook.url, secretFile },
+        { name: "hook", kind: "webhook", match: NOTIFIED_TYPES, url: webhook.url, secretFile },
       ];
     },
   });
@@ -81,7 +81,7 @@ async function expectFailover({
     `${resource} to run again`,
     async () =>
       cluster.events.find({ type: "group.failover-completed", resource, after: mark }).length > 0,
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   const story = [
     first("node.lost", { node }),
@@ -99,7 +99,7 @@ async function expectFailover({
   const target = await cluster.until(
     `the status to say where ${resource} runs`,
     () => cluster.nodeOf(group),
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   expect(ownersOf(cluster, group), "and the kernels agree").toEqual({
     address: [target],
@@ -127,16 +127,23 @@ test("a crashed node is fenced, and the fencing confirmed, before its group star
 });
 
 test("the mails and webhooks of a failover arrive at least once and in order, although the recipients were down during it", async () => {
-  const told = ["node.lost", "fencing.started", "fencing.succeeded", "group.failover-completed"]
+  const expectedIds = [
+    "node.lost",
+    "fencing.started",
+    "fencing.succeeded",
+    "group.failover-completed",
+  ]
     .flatMap((type) => cluster.events.find({ type, after: beforeLoss }))
     .sort(compareEvents)
     .map(eventId);
-  expect(told).toHaveLength(4);
-  const isTold = (id: string): boolean => told.includes(id);
+  expect(expectedIds).toHaveLength(4);
+  const isExpected = (id: string): boolean => expectedIds.includes(id);
   const byMail = (): string[] =>
-    [...new Set(mail.mails().map(({ headers }) => headers["x-quorate-id"] ?? ""))].filter(isTold);
+    [...new Set(mail.mails().map(({ headers }) => headers["x-quorate-id"] ?? ""))].filter(
+      isExpected,
+    );
   const byWebhook = (): string[] =>
-    [...new Set(webhook.events().map(({ event }) => String(event?.["id"])))].filter(isTold);
+    [...new Set(webhook.events().map(({ event }) => String(event?.["id"])))].filter(isExpected);
   await sleep(3_000); // long enough for attempts to fail
   expect([byMail(), byWebhook()]).toEqual([[], []]);
   mail.setFault({ kind: "none" });
@@ -144,12 +151,12 @@ test("the mails and webhooks of a failover arrive at least once and in order, al
   const healedMs = Date.now();
   await cluster.until(
     "all mails and calls",
-    async () => byMail().length >= told.length && byWebhook().length >= told.length,
-    PATIENCE_MS,
+    async () => byMail().length >= expectedIds.length && byWebhook().length >= expectedIds.length,
+    STEP_TIMEOUT_MS,
   );
   measured("since the sinks are back: everything delivered", Date.now() - healedMs);
-  expect(byMail()).toEqual(told);
-  expect(byWebhook()).toEqual(told);
+  expect(byMail()).toEqual(expectedIds);
+  expect(byWebhook()).toEqual(expectedIds);
   expect(
     webhook.events().every(({ verified }) => verified),
     "signed",
@@ -163,7 +170,7 @@ test("a fenced node that is switched on again rejoins; its group stays where it 
   await cluster.until(
     "node2 to join",
     async () => cluster.events.find({ type: "node.joined", node: "node2", after: mark }).length > 0,
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   measured("from power on to joined", Date.now() - startedMs);
   await cluster.settled();
@@ -196,7 +203,7 @@ test("while the fence device refuses, nothing of a lost node starts elsewhere; w
   await cluster.until(
     "two failed attempts",
     async () => cluster.events.find({ type: "fencing.failed", node, after: mark }).length >= 2,
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   await sleep(2_000);
   expect(
@@ -214,7 +221,7 @@ test("while the fence device refuses, nothing of a lost node starts elsewhere; w
     await cluster.until(
       "the node that is cut off to stop its group",
       async () => isHeldByNobody(ownersOf(cluster, 3)),
-      PATIENCE_MS,
+      STEP_TIMEOUT_MS,
     );
     measured(
       "since it was cut off: it has stopped its group by itself",
@@ -244,7 +251,7 @@ test("a slow start on another node does not delay a failover", async () => {
   await change("create", "resources", slow);
   await change("create", "constraints", home);
   expect(await cluster.cli("node1", "resource", "enable", "slow")).toMatchObject({ code: 0 });
-  await cluster.until("its start to begin", async () => isRunning("/Slow\0start"), PATIENCE_MS);
+  await cluster.until("its start to begin", async () => isRunning("/Slow\0start"), STEP_TIMEOUT_MS);
   const node = (await cluster.nodeOf(2))!;
   const mark = cluster.events.mark();
   const lostMs = Date.now();
@@ -256,7 +263,7 @@ test("a slow start on another node does not delay a failover", async () => {
     "it to have started, once",
     async () =>
       cluster.events.find({ type: "resource.started", resource: "slow", after: mark }).length === 1,
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   await change("delete", "constraints", home);
   await change("delete", "resources", slow);
@@ -277,7 +284,7 @@ test("when the DC crashes, another is elected and recovers the old DC's resource
     await cluster.until(
       "server0 to run beside the DC",
       async () => (await cluster.nodeOf(0)) === dc,
-      PATIENCE_MS,
+      STEP_TIMEOUT_MS,
     );
     expect(await cluster.cli(dc, "resource", "clear", "server0")).toMatchObject({ code: 0 });
   }
@@ -287,7 +294,7 @@ test("when the DC crashes, another is elected and recovers the old DC's resource
   const [elected] = await cluster.until(
     "another DC",
     async () => nonEmpty(cluster.events.find({ type: "dc.elected", after: mark })),
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   measured("since the crash of the DC: another is elected", elected!.atMs - lostMs);
   expect(elected!.node).not.toBe(dc);
@@ -298,7 +305,7 @@ test("when the DC crashes, another is elected and recovers the old DC's resource
   await cluster.until(
     "the status to name the DC that was elected last",
     async () => (await cluster.status()).dc === lastElected(),
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   await cluster.powerOn(dc);
   await cluster.settled();

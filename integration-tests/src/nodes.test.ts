@@ -2,11 +2,16 @@
 import { setTimeout } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Server, serversOf } from "./testbed/ownership.ts";
-import { PATIENCE_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
+import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 
 let cluster: TestCluster;
 beforeAll(async () => {
-  cluster = await startTestCluster({ nodes: 4, founders: 3, groups: 2, witnesses: ["node3"] });
+  cluster = await startTestCluster({
+    nodes: 4,
+    bootstrapNodes: 3,
+    groups: 2,
+    witnesses: ["node3"],
+  });
 });
 afterAll(() => cluster?.close());
 
@@ -30,7 +35,7 @@ test("when one of the two full nodes is lost, its group runs on the other", asyn
   await cluster.until(
     `both groups on ${other}`,
     async () => (await cluster.nodeOf(0)) === other && (await cluster.nodeOf(1)) === other,
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   await cluster.powerOn(lost);
   await cluster.settled();
@@ -49,7 +54,7 @@ test("a fourth node is added, after which quorum needs three of four votes", asy
       const { warnings } = await cluster.status("node4");
       return warnings.some((warning) => warning.includes("quorate node add node4"));
     },
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   expect(await cluster.cli("node2", "node", "add", "node4")).toMatchObject({ code: 0 });
   const votes = { present: 4, expected: 4, needed: 3 };
@@ -69,13 +74,13 @@ test("the new node runs resources, and the cluster survives its loss", async () 
   await cluster.until(
     "server0 on node4",
     async () => (await cluster.nodeOf(0)) === "node4",
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   await cluster.crash("node4");
   await cluster.until(
     "server0 elsewhere",
     async () => ![null, "node4"].includes(await cluster.nodeOf(0)),
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
 });
 
@@ -90,7 +95,7 @@ test("a node that reboots cleanly is not fenced, and its group moves once", asyn
   const place = await cluster.until(
     "the group elsewhere",
     () => cluster.nodeOf(group),
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   expect(place).not.toBe(node);
   await cluster.crash(node); // the machine powers off after its services have stopped

@@ -3,7 +3,7 @@ import type { DeadLetterStatus, RecipientStatus } from "@quorate/client";
 import type { RunResult } from "@quorate/runtime";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type WebhookSink, startWebhookSink } from "../peers/webhook-sink.ts";
-import { PATIENCE_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
+import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 
 let cluster: TestCluster;
 let tickets: WebhookSink;
@@ -46,7 +46,7 @@ const happens = (message: string): Promise<RunResult> =>
   quorate("alarm", "--type", "test.note", "--message", message);
 
 /** Returns the sink's events as `TYPE message`, in order of arrival and without duplicates. */
-function told(sink: WebhookSink): readonly string[] {
+function delivered(sink: WebhookSink): readonly string[] {
   const texts = sink.events().map(({ event }) => {
     const { type, data } = event as { type: string; data: { message: string } };
     return `${type.replace("org.quorate.", "")} ${data.message}`;
@@ -66,7 +66,7 @@ test("every node lists the recipients, and a test message reaches each of them a
     expect.stringMatching(/^tickets +delivered after \d+ ms$/),
   ]);
   for (const sink of [tickets, pager]) {
-    expect(told(sink)).toEqual([expect.stringMatching(/^notifier\.test This is a test/)]);
+    expect(delivered(sink)).toEqual([expect.stringMatching(/^notifier\.test This is a test/)]);
   }
   const copy = await quorate("notify", "test", "jetstream");
   expect(copy.stdout).toMatch(/^jetstream +delivered after \d+ ms$/m);
@@ -90,27 +90,27 @@ test("a dead letter survives the loss of the delivering node, and can be retried
       const now = await cluster.status();
       return now.dc !== null && now.dc !== dc && now.haveQuorum;
     },
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   await quorate("notify", "retry", String(letter!.id));
-  await cluster.until("the event", async () => told(tickets).includes("test.note poison"));
+  await cluster.until("the event", async () => delivered(tickets).includes("test.note poison"));
   expect(await letters()).toEqual([]);
-  expect(told(pager).filter((text) => text.includes("poison"))).toEqual(["test.note poison"]);
+  expect(delivered(pager).filter((text) => text.includes("poison"))).toEqual(["test.note poison"]);
 });
 
 test("a silenced recipient gets one summary when the silence ends, while others get every event", async () => {
   await quorate("notify", "silence", "tickets", "--for", "1h", "--reason", "new switch");
   await happens("first");
   await happens("second");
-  await cluster.until("the pager", async () => told(pager).includes("test.note second"));
-  expect(told(tickets).filter((text) => /first|second/.test(text))).toEqual([]);
+  await cluster.until("the pager", async () => delivered(pager).includes("test.note second"));
+  expect(delivered(tickets).filter((text) => /first|second/.test(text))).toEqual([]);
   expect((await quorate("notify", "list")).stdout).toMatch(/silenced until .*: new switch/);
   await quorate("notify", "silence", "--end", "tickets");
   const summary = await cluster.until(
     "the summary",
-    async () => told(tickets).find((text) => text.startsWith("notifier.summary")) ?? null,
+    async () => delivered(tickets).find((text) => text.startsWith("notifier.summary")) ?? null,
   );
   expect(summary).toMatch(/2 events during a silence: 2 x test\.note/);
   await happens("third");
-  await cluster.until("what follows", async () => told(tickets).includes("test.note third"));
+  await cluster.until("what follows", async () => delivered(tickets).includes("test.note third"));
 });

@@ -5,10 +5,10 @@ import { detectPlatform } from "@quorate/machine";
 import { type RunResult, runProcess } from "@quorate/runtime";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { installation } from "./testbed/installation.ts";
-import { PATIENCE_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
+import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 
 const EXIT = { forbidden: 4, usage: 64, notFound: 105 };
-const WAIT = { timeout: PATIENCE_MS, interval: 200 };
+const WAIT = { timeout: STEP_TIMEOUT_MS, interval: 200 };
 
 let cluster: TestCluster;
 
@@ -34,7 +34,7 @@ async function logIn(role: string): Promise<(line: string) => Promise<RunResult>
   mkdirSync(home);
   const run = (line: string): Promise<RunResult> => {
     const args = [installation.program("quorate"), ...line.split(" ")];
-    const options = { args, env: { HOME: home }, cwd: home, timeoutMs: PATIENCE_MS };
+    const options = { args, env: { HOME: home }, cwd: home, timeoutMs: STEP_TIMEOUT_MS };
     return runProcess({ command: process.execPath, ...options }).result;
   };
   const { stdout } = await quorate(`user add ${role}1 --role ${role}`);

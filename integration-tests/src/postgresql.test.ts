@@ -12,10 +12,10 @@ import { type Cluster, makeNetwork, removeNetwork, makeTestbed } from "./testbed
 import { type EventLog, followCluster } from "./testbed/event-log.ts";
 import { installation } from "./testbed/installation.ts";
 import { type Layout, makeLayout } from "./testbed/layout.ts";
-import { makeOwnDisks } from "./testbed/own-disks.ts";
+import { makeOwnDisks } from "./testbed/private-root-disks.ts";
 import { findPostgres } from "./testbed/postgres-programs.ts";
 import { findResourceAgents } from "./testbed/resource-agents.ts";
-import { KIND, PATIENCE_MS, measured } from "./testbed/test-cluster.ts";
+import { KIND, STEP_TIMEOUT_MS, measured } from "./testbed/test-cluster.ts";
 
 const DATA = "/srv/postgres";
 /** The client runs on the witness. */
@@ -38,8 +38,8 @@ let cluster: Cluster;
 let events: EventLog;
 const cleanups: (() => Promise<void> | void)[] = [];
 
-describe.runIf(postgres !== null)("PostgreSQL", { timeout: 5 * PATIENCE_MS }, () => {
-  beforeAll(start, 5 * PATIENCE_MS);
+describe.runIf(postgres !== null)("PostgreSQL", { timeout: 5 * STEP_TIMEOUT_MS }, () => {
+  beforeAll(start, 5 * STEP_TIMEOUT_MS);
   afterAll(async () => {
     for (const cleanup of cleanups.toReversed()) await cleanup();
   });
@@ -49,7 +49,7 @@ describe.runIf(postgres !== null)("PostgreSQL", { timeout: 5 * PATIENCE_MS }, ()
     const [primary] = await cluster.until(
       "a primary and its standby",
       synchronous,
-      3 * PATIENCE_MS,
+      3 * STEP_TIMEOUT_MS,
     );
     expect(PAIR).toContain(primary);
   });
@@ -65,7 +65,7 @@ describe.runIf(postgres !== null)("PostgreSQL", { timeout: 5 * PATIENCE_MS }, ()
     await cluster.until(
       "the client to write again",
       async () => acknowledged().length > before + 20,
-      PATIENCE_MS,
+      STEP_TIMEOUT_MS,
     );
     measured(`from the death of ${primary} to 20 rows written on ${standby}`, Date.now() - lostMs);
     const [fenced] = events.find({ type: "fencing.succeeded", node: primary, after: mark });
@@ -118,7 +118,7 @@ async function configure(text: string): Promise<void> {
     command: process.execPath,
     args: [installation.program("quorate"), ...words],
     env: { PATH: process.env["PATH"] ?? "" },
-    timeoutMs: PATIENCE_MS,
+    timeoutMs: STEP_TIMEOUT_MS,
   }).result;
   expect(`${code} ${stderr}`).toMatch(/^0 /);
 }

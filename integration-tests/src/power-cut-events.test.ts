@@ -7,7 +7,7 @@ import { compareEvents, eventId, eventStreamName } from "@quorate/core";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { type WebhookSink, startWebhookSink } from "../peers/webhook-sink.ts";
 import { NATS_PORT } from "./testbed/layout.ts";
-import { PATIENCE_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
+import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 
 const SECRET = "webhook-secret-of-the-tests";
 
@@ -40,7 +40,7 @@ async function raise(...messages: readonly string[]): Promise<void> {
   }
 }
 
-const told = (): readonly string[] => [
+const delivered = (): readonly string[] => [
   ...new Set(webhook.events().map(({ event }) => String(event?.["id"]))),
 ];
 const happened = (): readonly string[] =>
@@ -73,27 +73,27 @@ async function untilCopied(): Promise<void> {
     const recipients = await cluster.client("node1").listRecipients();
     return recipients.some(({ kind, waiting }) => kind === "jetstream" && waiting === 0);
   };
-  await cluster.until("the stream to have all events", isCopied, PATIENCE_MS);
+  await cluster.until("the stream to have all events", isCopied, STEP_TIMEOUT_MS);
 }
 
 test("events that are pending when all nodes lose power are delivered later, in order", async () => {
   await cluster.until(
     "the start to be told",
-    async () => told().length >= happened().length,
-    PATIENCE_MS,
+    async () => delivered().length >= happened().length,
+    STEP_TIMEOUT_MS,
   );
   webhook.setFault({ kind: "status", status: 503 });
-  const before = told().length;
+  const before = delivered().length;
   await raise("one", "two", "three");
   await cluster.crash(...everyNode());
-  expect(told()).toHaveLength(before);
+  expect(delivered()).toHaveLength(before);
   webhook.setFault({ kind: "none" });
   await cluster.powerOn(...everyNode());
   await cluster.settled();
   const alarms = cluster.events.find({ type: "resource.alarm" });
   expect(alarms.map(({ message }) => message)).toEqual(["one", "two", "three"]);
   // After a power cut, the test may receive an event later than the webhook does
-  await vi.waitFor(() => expect(told()).toEqual(happened()), { timeout: PATIENCE_MS });
+  await vi.waitFor(() => expect(delivered()).toEqual(happened()), { timeout: STEP_TIMEOUT_MS });
 });
 
 test("events that the stream lost on all disks are copied again, each exactly once", async () => {
@@ -113,8 +113,8 @@ test("events that the stream lost on all disks are copied again, each exactly on
   await cluster.powerOn(...everyNode());
   await cluster.settled();
   const repeated = { type: "notifier.events-repeated" };
-  const isTold = async (): Promise<boolean> => cluster.events.find(repeated).length > 0;
-  await cluster.until("the cluster to notice it", isTold, PATIENCE_MS);
+  const isReported = async (): Promise<boolean> => cluster.events.find(repeated).length > 0;
+  await cluster.until("the cluster to notice it", isReported, STEP_TIMEOUT_MS);
   await untilCopied();
   expect(await copied()).toEqual(happened());
 });

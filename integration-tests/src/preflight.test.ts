@@ -82,10 +82,10 @@ test.runIf(KIND === "namespaces")("reports each problem with a remedy", async ()
     "error programs node3",
     "warning names node3",
   ]);
-  const said = found.map(({ text }) => text).join("\n");
-  expect(said).toContain(`${disk} (server0_fs) is not the same as on node1: it holds ext4`);
-  expect(said).toContain(`${taken} (strange) is used by a machine outside the cluster`);
-  expect(said).toContain("ocf:test:Needy needs the program fuser");
+  const texts = found.map(({ text }) => text).join("\n");
+  expect(texts).toContain(`${disk} (server0_fs) is not the same as on node1: it holds ext4`);
+  expect(texts).toContain(`${taken} (strange) is used by a machine outside the cluster`);
+  expect(texts).toContain("ocf:test:Needy needs the program fuser");
   expect(found.every(({ remedy }) => remedy !== null)).toBe(true);
   const { stdout } = await cluster.cli("node3", "preflight");
   process.stdout.write(stdout);

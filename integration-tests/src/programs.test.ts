@@ -9,7 +9,7 @@ import { findDebianProgram } from "../peers/debian-programs.ts";
 import { findPythonGrpc } from "./testbed/python-grpc.ts";
 import { installation } from "./testbed/installation.ts";
 import { NATS_PORT } from "./testbed/layout.ts";
-import { PATIENCE_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
+import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 
 const PAGE = readFileSync(join(installation.root, "docs", "programs.md"), "utf8");
 const PYTHON = "/usr/bin/python3";
@@ -60,21 +60,22 @@ function environment(more: Readonly<Record<string, string>> = {}): Record<string
 
 /** Starts a long-running program, and returns a function that reads its output so far. */
 function follow(command: string, file: string, env: Record<string, string>): () => string {
-  let said = "";
+  let output = "";
   const child = spawn(command, [file], { cwd: folder, env, stdio: ["ignore", "pipe", "pipe"] });
   started.push(child);
   for (const stream of [child.stdout, child.stderr]) {
-    stream.setEncoding("utf8").on("data", (text: string) => (said += text));
+    stream.setEncoding("utf8").on("data", (text: string) => (output += text));
   }
-  return () => said;
+  return () => output;
 }
 
-const wait = { timeout: PATIENCE_MS, interval: 200 };
+const wait = { timeout: STEP_TIMEOUT_MS, interval: 200 };
 
 test("the shell script moves the resource, and recognizes an error by its code", async () => {
   const env = environment({ QUORATE_SOCKET: socketOf("node1") });
   const script = { command: "sh", args: [example("move.sh")], env, cwd: folder };
-  const { code, stdout, stderr } = await runProcess({ ...script, timeoutMs: PATIENCE_MS }).result;
+  const { code, stdout, stderr } = await runProcess({ ...script, timeoutMs: STEP_TIMEOUT_MS })
+    .result;
   expect([code, stderr]).toStrictEqual([0, ""]);
   expect(stdout).toMatch(/"said": \[\n +"server0 runs on node2[^]*there is no such resource\n$/);
   expect(await cluster.nodeOf(0)).toBe("node2");
@@ -117,7 +118,8 @@ test("Python puts a node in standby with Debian's grpcio", async ({ skip }) => {
   execFileSync("sh", ["-c", compile], { cwd: contracts, stdio: "pipe" });
   const env = environment(python);
   const script = { command: PYTHON, args: [example("standby.py")], env, cwd: folder };
-  const { code, stdout, stderr } = await runProcess({ ...script, timeoutMs: PATIENCE_MS }).result;
+  const { code, stdout, stderr } = await runProcess({ ...script, timeoutMs: STEP_TIMEOUT_MS })
+    .result;
   expect([code, stderr]).toStrictEqual([0, ""]);
   expect(stdout).toBe(`online: node1 node2 node3
 node1 goes to standby

@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { installation } from "./testbed/installation.ts";
 import {
-  PATIENCE_MS,
+  STEP_TIMEOUT_MS,
   type TestCluster,
   measured,
   startTestCluster,
@@ -72,7 +72,7 @@ const onePromoted = async (): Promise<string | null> => {
 
 test("the instance with the highest score is promoted, and every instance is notified", async () => {
   await create("resources", DATABASE);
-  const node = await cluster.until("an instance to be promoted", onePromoted, PATIENCE_MS);
+  const node = await cluster.until("an instance to be promoted", onePromoted, STEP_TIMEOUT_MS);
   await cluster.until("the instances to be told", async () =>
     [...cluster.machines.values()].every(({ place }) =>
       readFileSync(join(place.dir, "run", "agents", "told"), "utf8").includes(
@@ -91,7 +91,7 @@ test("when the promoted node dies, another instance is promoted after the fencin
     const now = await onePromoted();
     return now === node ? null : now;
   };
-  const next = await cluster.until("another one to be promoted", another, PATIENCE_MS);
+  const next = await cluster.until("another one to be promoted", another, STEP_TIMEOUT_MS);
   measured(`from the death of ${node} to the promotion on ${next}`, Date.now() - lostMs);
   const [fenced] = cluster.events.find({ type: "fencing.succeeded", node, after: mark });
   const [first] = cluster.events.find({ type: "resource.promoted", after: mark });

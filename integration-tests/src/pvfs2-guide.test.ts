@@ -24,8 +24,8 @@ import { type Cluster, makeNetwork, removeNetwork, makeTestbed } from "./testbed
 import { type GuideStep, guideSteps, isAsShown } from "./testbed/guide-steps.ts";
 import { installation } from "./testbed/installation.ts";
 import { type Layout, makeLayout } from "./testbed/layout.ts";
-import { makeOwnDisks } from "./testbed/own-disks.ts";
-import { KIND, PATIENCE_MS } from "./testbed/test-cluster.ts";
+import { makeOwnDisks } from "./testbed/private-root-disks.ts";
+import { KIND, STEP_TIMEOUT_MS } from "./testbed/test-cluster.ts";
 
 const GUIDE = join(installation.root, "docs", "pvfs2-guide.md");
 const LUNS = [1, 2, 3, 4];
@@ -40,8 +40,8 @@ const AGAIN_MS = 500;
 let cluster: Cluster;
 const cleanups: (() => Promise<void> | void)[] = [];
 
-describe.runIf(KIND === "namespaces")("the guide", { timeout: 5 * PATIENCE_MS }, () => {
-  beforeAll(start, 3 * PATIENCE_MS);
+describe.runIf(KIND === "namespaces")("the guide", { timeout: 5 * STEP_TIMEOUT_MS }, () => {
+  beforeAll(start, 3 * STEP_TIMEOUT_MS);
   afterAll(async () => {
     for (const cleanup of cleanups.toReversed()) await cleanup();
   });
@@ -68,18 +68,18 @@ async function follow(step: GuideStep): Promise<void> {
     await cluster.machine(step.node).powerOff();
   } else if (step.kind === "file") {
     const script = `cat > ${step.path} <<'QUORATE-END'\n${step.text}QUORATE-END`;
-    await Promise.all(nodes.map((node) => type(node, script, "")));
+    await Promise.all(nodes.map((node) => runAndMatch(node, script, "")));
   } else if (step.kind === "command") {
     const command = step.command.replaceAll(LUN_DIR.inGuide, LUN_DIR.here);
     const on = step.on === "each" ? nodes : [step.on];
-    await Promise.all(on.map((node) => type(node, command, step.want)));
+    await Promise.all(on.map((node) => runAndMatch(node, command, step.want)));
   } else {
     throw new Error(`this guide has no step of the kind ${step.kind}`);
   }
 }
 
-async function type(node: string, command: string, want: string): Promise<void> {
-  const limitMs = performance.now() + PATIENCE_MS;
+async function runAndMatch(node: string, command: string, want: string): Promise<void> {
+  const limitMs = performance.now() + STEP_TIMEOUT_MS;
   for (;;) {
     const { code, stdout, stderr } = await cluster.machine(node).run(command);
     const printed = `${stdout}${stderr}`;

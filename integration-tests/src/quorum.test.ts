@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
 import { isHeldByNobody, ownersOf } from "./testbed/ownership.ts";
 import {
-  PATIENCE_MS,
+  STEP_TIMEOUT_MS,
   type TestCluster,
   measured,
   startTestCluster,
@@ -14,7 +14,7 @@ import {
 
 const GROUPS = [0, 1, 2, 3];
 /** Long enough to show that nothing is fenced. With quorum, fencing takes under a second. */
-const CALM_MS = 3_000;
+const QUIET_PERIOD_MS = 3_000;
 const DEAD_TIME_MS = Number(process.env["QUORATE_TEST_DEAD_TIME_MS"] ?? 0);
 
 let cluster: TestCluster;
@@ -36,7 +36,7 @@ test("two of five nodes lost at once: the others continue, and both rejoin after
   await cluster.until(
     "both groups to run elsewhere",
     async () => cluster.events.find({ type: "group.failover-completed", after: mark }).length === 2,
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   measured("since the loss of two nodes: both groups run again", Date.now() - lostMs);
   for (const [node, group] of [
@@ -64,7 +64,7 @@ test("two of five nodes lost at once: the others continue, and both rejoin after
       ["node2", "node4"].every(
         (node) => cluster.events.find({ type: "node.joined", node, after: mark }).length > 0,
       ),
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
 });
 
@@ -84,7 +84,7 @@ test("three of five nodes lost at once: the survivors report it, stop their reso
         const { haveQuorum, votes } = await cluster.status(node);
         return !haveQuorum && votes.present === survivors.length;
       },
-      PATIENCE_MS,
+      STEP_TIMEOUT_MS,
     );
     const status = await cluster.status(node);
     expect(status).toMatchObject({ dc: null, votes: { present: 2, expected: 5, needed: 3 } });
@@ -95,7 +95,7 @@ test("three of five nodes lost at once: the survivors report it, stop their reso
   await cluster.until(
     "the survivors to stop what they run",
     async () => GROUPS.every((group) => isHeldByNobody(ownersOf(cluster, group))),
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   measured(
     "since the loss of three nodes: the survivors have stopped everything",
@@ -111,7 +111,7 @@ test("three of five nodes lost at once: the survivors report it, stop their reso
     "test",
   );
   await Promise.all([
-    sleep(CALM_MS),
+    sleep(QUIET_PERIOD_MS),
     expect(change, "a change needs a majority").rejects.toMatchObject({
       code: "QUORATE_NO_QUORUM",
     }),
@@ -163,7 +163,7 @@ test("a power cut of all nodes loses no configuration or history, and not even t
   await cluster.until(
     "a DC without node5",
     async () => (await cluster.status("node1")).dc !== null,
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   await sleep(3_000 + DEAD_TIME_MS); // until all of them suspect node5
   await cluster.powerOn("node5");

@@ -8,7 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { isHeldByNobody, ownersOf } from "./testbed/ownership.ts";
 import {
-  PATIENCE_MS,
+  STEP_TIMEOUT_MS,
   type TestCluster,
   measured,
   startTestCluster,
@@ -16,7 +16,7 @@ import {
 
 const GROUPS = [0, 1];
 /** Long enough to show that nothing starts. A permitted start happens within a second. */
-const CALM_MS = 3_000;
+const QUIET_PERIOD_MS = 3_000;
 const CONFIRMED = "--yes-i-have-checked-that-it-is-off";
 
 let cluster: TestCluster;
@@ -68,7 +68,7 @@ test("two of three nodes are lost for good: the third continues once both are co
       const { haveQuorum } = await cluster.status("node3");
       return !haveQuorum && nobodyRuns();
     },
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
 
   const beganMs = performance.now();
@@ -88,33 +88,37 @@ test("two of three nodes are lost for good: the third continues once both are co
   ]);
   expect(await delayOf("node3")).toBe("77s");
 
-  await sleep(CALM_MS); // the fence devices still refuse
+  await sleep(QUIET_PERIOD_MS); // the fence devices still refuse
   expect(nobodyRuns()).toBe(true);
   expect(await cluster.cli("node3", "fence", "confirm", "node1", CONFIRMED)).toMatchObject({
     code: 0,
   });
-  await sleep(CALM_MS);
+  await sleep(QUIET_PERIOD_MS);
   expect(nobodyRuns(), "node2 may still run them").toBe(true);
   expect(await cluster.cli("node3", "fence", "confirm", "node2", CONFIRMED)).toMatchObject({
     code: 0,
   });
   await cluster.settled(["node3"]);
-  const told = await cluster.cli("node3", "events");
-  expect(told.stdout).toContain("made a new cluster of what node3 has");
+  const reported = await cluster.cli("node3", "events");
+  expect(reported.stdout).toContain("made a new cluster of what node3 has");
 });
 
 test("a new machine replaces a lost one, and a node with the previous cluster's store is kept out", async () => {
   for (const node of ["node1", "node2"]) cluster.pdu.setFault(cluster.outletOf(node), "none");
   mkdirSync(join(cluster.machine("node1").place.dir, "data"), { recursive: true });
   await cluster.powerOn("node1", "node2");
-  const isTold = async (node: string, text: string): Promise<boolean> =>
+  const isReported = async (node: string, text: string): Promise<boolean> =>
     (await cluster.status(node)).warnings.some((warning) => warning.includes(text));
   await cluster.until(
     "node1 to wait",
-    () => isTold("node1", "quorate node replace node1"),
-    PATIENCE_MS,
+    () => isReported("node1", "quorate node replace node1"),
+    STEP_TIMEOUT_MS,
   );
-  await cluster.until("node2 to stand back", () => isTold("node2", "takes no part"), PATIENCE_MS);
+  await cluster.until(
+    "node2 to stand back",
+    () => isReported("node2", "takes no part"),
+    STEP_TIMEOUT_MS,
+  );
   expect(await cluster.cli("node3", "node", "replace", "node1")).toMatchObject({ code: 0 });
   await cluster.until(
     "node1 to vote",
@@ -122,7 +126,7 @@ test("a new machine replaces a lost one, and a node with the previous cluster's 
       const { votes } = await cluster.status("node1");
       return votes.expected === 2 && votes.present === 2;
     },
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   await cluster.settled(["node1", "node3"]);
 });

@@ -285,8 +285,8 @@ test("a resource that cannot run is reported by every node, by one event and to 
     );
   });
   const nagios = await Promise.all(nodes.map((node) => cluster.cli(node, "crm", "crm_mon", "-s")));
-  for (const told of nagios)
-    expect(told).toMatchObject({
+  for (const reported of nagios)
+    expect(reported).toMatchObject({
       code: 2,
       stdout: expect.stringMatching(/^CLUSTER CRIT: broken is stopped /),
     });
@@ -301,12 +301,12 @@ test("a resource that cannot run is reported by every node, by one event and to 
       `<primitive id="broken"/>`,
     ),
   ).toMatchObject({ code: 0 });
-  const told = (): string[] =>
+  const reported = (): string[] =>
     cluster.events
       .find({ resource: "broken", after: mark })
       .flatMap(({ type }) => (type.startsWith("cluster.") ? [type] : []));
-  await cluster.until("the end to be told", async () => told().length > 1);
-  expect(told()).toEqual(["cluster.problem", "cluster.problem-ended"]);
+  await cluster.until("the end to be told", async () => reported().length > 1);
+  expect(reported()).toEqual(["cluster.problem", "cluster.problem-ended"]);
 });
 
 test("the DC stores every decision with its input, and replaying it gives the same result", async () => {

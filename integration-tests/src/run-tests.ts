@@ -18,12 +18,12 @@ import { makeContainerImages } from "./containers/make-images.ts";
 import { fetchDebianServers } from "./debian-servers/packages.ts";
 import {
   hasClockJumps,
-  isOfDebianPackage,
-  isOfMachines,
-  isOfServers,
+  needsDebianPackage,
+  needsSystemdMachines,
+  needsServers,
   makeLanes,
   testFiles,
-} from "./lanes.ts";
+} from "./vitest-lanes.ts";
 import { makeGroupOfRun } from "./systemd/machines/control-group.ts";
 import { makeImages } from "./systemd/machines/images.ts";
 import { findAlertSamples } from "./testbed/alert-samples.ts";
@@ -89,7 +89,7 @@ async function runTests(): Promise<number> {
     process.stderr.write(`No test file has ${filters.join(" or ")} in its name.\n`);
     return 1;
   }
-  const ofMachines = files.filter(isOfMachines);
+  const ofMachines = files.filter(needsSystemdMachines);
   if (kind === "namespaces" && ofMachines.length > 0) makeMachineImages(ofMachines);
   if (files.some((file) => file.includes("debian-servers/"))) await fetchDebianServers();
   if (ofMachines.length < files.length) bundlePrograms();
@@ -117,9 +117,9 @@ function makeMachineImages(files: readonly string[]): void {
   }
   makeImages({
     dir: join(dir, "images"),
-    withNpmPackage: !files.every(isOfDebianPackage),
-    withServers: files.some(isOfServers),
-    withDebianPackage: files.some(isOfDebianPackage),
+    withNpmPackage: !files.every(needsDebianPackage),
+    withServers: files.some(needsServers),
+    withDebianPackage: files.some(needsDebianPackage),
     withFaketime: files.some(hasClockJumps),
   });
 }

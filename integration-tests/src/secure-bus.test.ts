@@ -9,7 +9,7 @@ import { type NatsConnection, connect } from "@nats-io/transport-node";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { PVFS2_PORT } from "./testbed/agents.ts";
 import { NATS_PORT } from "./testbed/layout.ts";
-import { PATIENCE_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
+import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 
 let cluster: TestCluster;
 beforeAll(async () => {
@@ -41,7 +41,7 @@ function logIn(node: string, key: string, role: string): Promise<NatsConnection>
 }
 
 /** Keeps connecting to the group's server. The returned function stops and lists the failures. */
-function startVisitor(): () => Promise<readonly string[]> {
+function startPollingClient(): () => Promise<readonly string[]> {
   const [host] = cluster.layout.virtualAddresses;
   const failures: string[] = [];
   let isStopped = false;
@@ -72,12 +72,12 @@ test(
     const mark = cluster.events.mark();
     const oldKey = read("node1", "cluster.key");
     const oldAuthorities = nodes().map((node) => read(node, "data/tls/ca.pem"));
-    const stopVisitor = startVisitor();
+    const stopVisitor = startPollingClient();
 
     // On a busy machine the command may time out and ask to be repeated
     const rotate = async (): Promise<boolean> =>
       (await cluster.cli("node1", "keys", "rotate")).code === 0;
-    await cluster.until("all nodes to have the new key", rotate, PATIENCE_MS);
+    await cluster.until("all nodes to have the new key", rotate, STEP_TIMEOUT_MS);
     const key = read("node1", "cluster.key");
     expect(key).not.toBe(oldKey);
     const outcome = (node: string): Promise<string> =>
@@ -103,7 +103,7 @@ test(
     expect(await stopVisitor()).toEqual([]);
     expect(await cluster.cli(home, "node", "standby", home)).toMatchObject({ code: 0 });
     const moved = async (): Promise<boolean> => ![home, null].includes(await cluster.nodeOf(0));
-    await cluster.until("the group to move", moved, PATIENCE_MS);
+    await cluster.until("the group to move", moved, STEP_TIMEOUT_MS);
     expect(await cluster.cli(home, "node", "online", home)).toMatchObject({ code: 0 });
     await cluster.settled();
     const losses = cluster.events
@@ -111,7 +111,7 @@ test(
       .filter(({ type }) => /^(?:node\.(?:lost|left)|fencing\.|resource\.failed)/.test(type));
     expect(losses.map(({ message }) => message)).toEqual([]);
   },
-  4 * PATIENCE_MS,
+  4 * STEP_TIMEOUT_MS,
 );
 
 test("an observer can read stored events", async () => {
@@ -140,8 +140,8 @@ test(
     expect(await cluster.cli("node1", "fence", "node3", "--off")).toMatchObject({ code: 0 });
     expect(await cluster.cli("node1", "node", "remove", "node3")).toMatchObject({ code: 0 });
     const isForgotten = async (): Promise<boolean> => (await size().catch(() => 3)) === 2;
-    await cluster.until("JetStream to forget node3", isForgotten, 2 * PATIENCE_MS);
+    await cluster.until("JetStream to forget node3", isForgotten, 2 * STEP_TIMEOUT_MS);
     await system.close();
   },
-  4 * PATIENCE_MS,
+  4 * STEP_TIMEOUT_MS,
 );

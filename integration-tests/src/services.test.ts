@@ -15,7 +15,7 @@ import { NATS_PORT } from "./testbed/layout.ts";
 import type { ProgramName } from "./testbed/machine.ts";
 import { type Server, serversOf } from "./testbed/ownership.ts";
 import {
-  PATIENCE_MS,
+  STEP_TIMEOUT_MS,
   type TestCluster,
   measured,
   startTestCluster,
@@ -28,7 +28,7 @@ const COMMAND_DEAD_MS = 5_000;
 
 let cluster: TestCluster;
 /** The event position before any process was killed. */
-let calm: EventPosition;
+let beforeKills: EventPosition;
 beforeAll(async () => {
   cluster = await startTestCluster({
     nodes: 3,
@@ -36,7 +36,7 @@ beforeAll(async () => {
     programs: "services",
     serverMonitorSeconds: 1,
   });
-  calm = cluster.events.mark();
+  beforeKills = cluster.events.mark();
 });
 afterAll(() => cluster?.close());
 beforeEach(async () => void (await cluster.settled()));
@@ -73,7 +73,7 @@ test.each<ProgramName>(["notifier", "fencing-gateway", "executor", "policy-engin
     await cluster.until(
       "node2 to know the cluster",
       async () => (await cluster.status("node2")).haveQuorum,
-      PATIENCE_MS,
+      STEP_TIMEOUT_MS,
     );
     await cluster.settled();
     expectUntouched(mark, before);
@@ -107,7 +107,7 @@ test("all services of a node restart at once, as for an upgrade, and no resource
   await cluster.until(
     "node2 to know the cluster",
     async () => (await cluster.status("node2")).haveQuorum,
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   await cluster.settled();
   expectUntouched(mark, before);
@@ -133,7 +133,7 @@ test("services that restart with a misspelt key keep the last good configuration
     await cluster.until(
       "node2 to know the cluster",
       async () => (await cluster.status("node2")).haveQuorum,
-      PATIENCE_MS,
+      STEP_TIMEOUT_MS,
     );
   };
   const warnings = async (): Promise<string> => (await cluster.status("node2")).warnings.join("\n");
@@ -143,14 +143,14 @@ test("services that restart with a misspelt key keep the last good configuration
   await cluster.until(
     "all services to name the key",
     async () => known.test(await warnings()),
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   await sleep(DEAD_MS);
   await restartWith(text);
   await cluster.until(
     "the warning to end",
     async () => !(await warnings()).includes("CONFIGURATION"),
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   await cluster.settled();
   expectUntouched(mark, before);
@@ -176,7 +176,7 @@ test("SIGHUP reloads the configuration without affecting any resource or node", 
   await cluster.until(
     "membership to take it",
     async () => readFileSync(log, "utf8").includes("taken: membership.deadTimeMs"),
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   await sleep(DEAD_MS);
   await cluster.settled();
@@ -197,7 +197,7 @@ test("kill -9 of the DC's policy-engine stops no resource and fences no node, an
       );
       return seen[0] !== null && seen.every((name) => name === seen[0]);
     },
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   measured("from the death of the DC's policy-engine to a DC that all know", Date.now() - killedMs);
   await cluster.settled();
@@ -208,14 +208,14 @@ test("the restarts have no delayed effect, and a restarted executor keeps monito
   const before = servers();
   const mark = cluster.events.mark();
   await sleep(COMMAND_DEAD_MS + 1_000);
-  expectUntouched(calm, before);
+  expectUntouched(beforeKills, before);
   const server = before.find(({ node }) => node === "node2")!;
   process.kill(server.pid, "SIGKILL");
   await cluster.until(
     "the failure to be noticed",
     async () =>
       cluster.events.find({ type: "resource.failed", node: "node2", after: mark }).length > 0,
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   await cluster.settled();
 });
@@ -249,11 +249,11 @@ test("a node that loses its nats-server is degraded, not dead", async () => {
   await cluster.until(
     "server1 to leave node2",
     async () => !["node2", null].includes(await cluster.nodeOf(1)),
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   expect(await cluster.cli("node2", "node", "online", "node2")).toMatchObject({ code: 0 });
   // The other nodes report the problem too
-  const told = (node: string): Promise<boolean> =>
+  const reported = (node: string): Promise<boolean> =>
     cluster
       .status(node)
       .then(({ warnings }) =>
@@ -261,8 +261,8 @@ test("a node that loses its nats-server is degraded, not dead", async () => {
       );
   await cluster.until(
     "the others to know",
-    async () => (await told("node1")) && (await told("node3")),
-    PATIENCE_MS,
+    async () => (await reported("node1")) && (await reported("node3")),
+    STEP_TIMEOUT_MS,
   );
   const nagios = await cluster.cli("node3", "crm", "crm_mon", "-s");
   expect(nagios).toMatchObject({
@@ -273,7 +273,7 @@ test("a node that loses its nats-server is degraded, not dead", async () => {
   await cluster.until(
     "both links to be up",
     async () => (await linksOf()) === "udp:lan up, nats up",
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   const changes = (): string[] =>
     cluster.events
@@ -284,7 +284,7 @@ test("a node that loses its nats-server is degraded, not dead", async () => {
   await cluster.until(
     "the end of the problem to be told",
     async () => changes().length === 2,
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   expect(changes()).toEqual(["cluster.problem", "cluster.problem-ended"]);
   expect(await cluster.cli("node3", "crm", "crm_mon", "-s")).toMatchObject({
@@ -314,7 +314,7 @@ test("changing the cluster key on one node is harmless, and `keys rotate` distri
   await cluster.until(
     "node2 to know the cluster",
     async () => (await cluster.status("node2")).haveQuorum,
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   await sleep(COMMAND_DEAD_MS);
   const rotated = await cluster.cli("node1", "keys", "rotate");
@@ -344,7 +344,7 @@ test("a node with the wrong cluster key is reported, and joins once it has the r
     "its fencing",
     async () =>
       cluster.events.find({ type: "fencing.succeeded", node: "node3", after: mark }).length > 0,
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   writeFileSync(keyFileOf("node3"), "a key that no other node has\n");
   rmSync(join(cluster.machine("node3").place.dir, "data", "cluster.key.common"));
@@ -355,7 +355,7 @@ test("a node with the wrong cluster key is reported, and joins once it has the r
       const { warnings } = await cluster.status("node1");
       return warnings.some((text) => text.startsWith("node3 uses another cluster key"));
     },
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   writeFileSync(keyFileOf("node3"), key);
   await cluster.settled(["node1", "node2", "node3"]);
@@ -375,7 +375,7 @@ test("a command that was delayed past a view change is refused and not run", asy
     await cluster.until(
       `server1 to leave ${node}`,
       async () => ![node, null].includes(await cluster.nodeOf(1)),
-      PATIENCE_MS,
+      STEP_TIMEOUT_MS,
     );
     expect(await cluster.cli(node, "node", "online", node)).toMatchObject({ code: 0 });
     const mark = cluster.events.mark();
@@ -385,7 +385,7 @@ test("a command that was delayed past a view change is refused and not run", asy
       `${victim} to be fenced`,
       async () =>
         cluster.events.find({ type: "fencing.succeeded", node: victim, after: mark }).length > 0,
-      PATIENCE_MS,
+      STEP_TIMEOUT_MS,
     );
     await cluster.powerOn(victim);
     await cluster.settled();
@@ -440,9 +440,12 @@ test("a command that was delayed past a view change is refused and not run", asy
 
 /** Moves server1, and captures from the bus the DC's command to start its address. */
 async function captureStart(bus: Bus): Promise<{ node: string; payload: Uint8Array }> {
-  const heard: { node: string; payload: Uint8Array }[] = [];
-  const ears = [...cluster.machines.keys()].map((node) =>
-    bus.subscribe(`quorate.test.executor.${node}`, (payload) => void heard.push({ node, payload })),
+  const captured: { node: string; payload: Uint8Array }[] = [];
+  const subscriptions = [...cluster.machines.keys()].map((node) =>
+    bus.subscribe(
+      `quorate.test.executor.${node}`,
+      (payload) => void captured.push({ node, payload }),
+    ),
   );
   await bus.flush();
   const from = (await cluster.nodeOf(1))!;
@@ -450,11 +453,11 @@ async function captureStart(bus: Bus): Promise<{ node: string; payload: Uint8Arr
   await cluster.until(
     `server1 to leave ${from}`,
     async () => ![from, null].includes(await cluster.nodeOf(1)),
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
-  for (const ear of ears) ear.unsubscribe();
+  for (const subscription of subscriptions) subscription.unsubscribe();
   expect(await cluster.cli(from, "node", "online", from)).toMatchObject({ code: 0 });
-  const start = heard.find(({ payload }) => {
+  const start = captured.find(({ payload }) => {
     const request = decodeExecutorRequest(payload);
     return (
       request.kind === "execute" &&
@@ -470,19 +473,19 @@ test("a live node cannot be confirmed as off, on any node or with an alarm", asy
   const { dc } = await cluster.status();
   const node = [...cluster.machines.keys()].find((name) => name !== dc)!;
   const mark = cluster.events.mark();
-  const told = (type: string) => cluster.events.find({ type, node, after: mark }).length > 0;
+  const reported = (type: string) => cluster.events.find({ type, node, after: mark }).length > 0;
   cluster.pdu.setFault(cluster.outletOf(node), "refuse");
   cluster.machine(node).signalProgram("executor", "SIGSTOP");
-  await cluster.until("a failed fencing", async () => told("fencing.failed"), PATIENCE_MS);
+  await cluster.until("a failed fencing", async () => reported("fencing.failed"), STEP_TIMEOUT_MS);
   for (const asked of cluster.machines.keys()) {
     const confirm = ["fence", "confirm", node, "--yes-i-have-checked-that-it-is-off"];
     expect(await cluster.cli(asked, ...confirm), `on ${asked}`).toMatchObject({ code: 107 });
   }
   const alarm = ["alarm", "--type", "fencing.succeeded", "--node", node, "--message", "off"];
   expect(await cluster.cli(dc!, ...alarm)).toMatchObject({ code: 64 });
-  expect([told("fencing.confirmed"), told("fencing.succeeded")]).toEqual([false, false]);
+  expect([reported("fencing.confirmed"), reported("fencing.succeeded")]).toEqual([false, false]);
   cluster.pdu.setFault(cluster.outletOf(node), "none");
-  await cluster.until("the fencing", async () => told("fencing.succeeded"), PATIENCE_MS);
+  await cluster.until("the fencing", async () => reported("fencing.succeeded"), STEP_TIMEOUT_MS);
   await cluster.powerOn(node);
   await cluster.settled();
 });

@@ -7,17 +7,17 @@ import { join } from "node:path";
 import { type RunResult, runProcess } from "@quorate/runtime";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { readCallList } from "../../scripts/tool-calls/call-list.ts";
-import { insteadOf } from "../../scripts/tool-calls/outcome.ts";
+import { insteadOf } from "../../scripts/tool-calls/call-support.ts";
 import { installation } from "./testbed/installation.ts";
 import {
-  PATIENCE_MS,
+  STEP_TIMEOUT_MS,
   type TestCluster,
   startTestCluster,
   testAgents,
 } from "./testbed/test-cluster.ts";
 import { attributeSteps, isAttributeCall } from "./tool-calls/attribute-steps.ts";
-import { answerTo } from "./tool-calls/answers.ts";
-import { typed } from "./tool-calls/typed.ts";
+import { answerTo } from "./tool-calls/expected-results.ts";
+import { expandCall } from "./tool-calls/expand-call.ts";
 
 const AGENT = `#!/bin/sh
 state=$HA_RSCTMP/$OCF_RESOURCE_INSTANCE
@@ -60,7 +60,7 @@ beforeAll(async () => {
     const instances = resources.find(({ id }) => id === "db-clone")?.children ?? [];
     return instances.some(({ role }) => role === "Promoted");
   });
-}, 8 * PATIENCE_MS);
+}, 8 * STEP_TIMEOUT_MS);
 afterAll(() => cluster?.close());
 
 /** Runs a tool in the environment that the executor gives an agent on node1. */
@@ -79,7 +79,7 @@ async function run(words: readonly string[], stdin = "", own = {}): Promise<RunR
     ...own,
   };
   const command = tool === "bash" ? "/bin/bash" : join(tools, tool);
-  return runProcess({ command, args, cwd: folder, env, stdin, timeoutMs: PATIENCE_MS }).result;
+  return runProcess({ command, args, cwd: folder, env, stdin, timeoutMs: STEP_TIMEOUT_MS }).result;
 }
 
 describe("attributes can be read after they are set, and are gone after they are deleted", () => {
@@ -132,12 +132,12 @@ describe("all other calls", () => {
     async (call) => {
       const { before, code, output, env } = answerTo(call);
       for (const line of before) {
-        const done = await run(typed(line));
+        const done = await run(expandCall(line));
         expect(done, `${line}: ${done.stderr}`).toMatchObject({ code: 0 });
       }
       if (call.includes("HOST")) await allAreOn();
       const stdin = await prepareFiles(call);
-      const words = typed(call, isRemoval(call) ? { NODE: "node3" } : await placeFor(call));
+      const words = expandCall(call, isRemoval(call) ? { NODE: "node3" } : await placeFor(call));
       const done = await run(words, stdin, env);
       if (code !== null) expect(done, done.stderr).toMatchObject({ code });
       expect(done.stdout).toMatch(output);
@@ -164,7 +164,7 @@ test("the id from crm_node selects the node's state, as drbd-attr expects", asyn
 test("each refused call names an alternative", async () => {
   const refused = calls.filter((call) => insteadOf(call) !== null);
   for (const call of refused) {
-    const done = await run(["quorate-tool", ...typed(call)]);
+    const done = await run(["quorate-tool", ...expandCall(call)]);
     expect(done, call).toMatchObject({
       code: /-C HOST|--confirm/.test(call) ? 107 : 64,
       stdout: "",

@@ -10,11 +10,11 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type MailSink, startMailSink } from "../peers/mail-sink.ts";
 import { type WebhookSink, startWebhookSink } from "../peers/webhook-sink.ts";
 import { type Arrival, checkArrivals } from "./chaos-notify/arrivals.ts";
-import { readEventCopy } from "./chaos-notify/event-copy.ts";
+import { readEventCopy } from "./chaos-notify/jetstream-events.ts";
 import { installation } from "./testbed/installation.ts";
 import { type Layout, NATS_PORT } from "./testbed/layout.ts";
 import type { ProgramName, Release } from "./testbed/machine.ts";
-import { PATIENCE_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
+import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 
 /** The directory of the built old release, or "" if there is none. */
 const OLD = process.env["QUORATE_OLD_RELEASE"] ?? "";
@@ -31,7 +31,7 @@ const ORDER: readonly ProgramName[] = [
 /**
  * Longer timeouts, because a busy machine may start a process more slowly than the defaults allow.
  */
-const PATIENT = {
+const LONG_TIMEOUTS = {
   QUORATE_MEMBERSHIP_DEAD_TIME_MS: "15000",
   QUORATE_MEMBERSHIP_COMMAND_DEAD_TIME_MS: "30000",
 };
@@ -50,9 +50,9 @@ describe.runIf(OLD !== "")("event recipients during a rolling upgrade", () => {
   beforeAll(async () => {
     const released: Release = {
       program: (name) => join(OLD, "services", name, "dist", "main.js"),
-      env: { ...PATIENT, QUORATE_PATHS_OCF_AGENTS: join(OLD, "deploy", "ocf") },
+      env: { ...LONG_TIMEOUTS, QUORATE_PATHS_OCF_AGENTS: join(OLD, "deploy", "ocf") },
     };
-    const present: Release = { program: (name) => installation.program(name), env: PATIENT };
+    const present: Release = { program: (name) => installation.program(name), env: LONG_TIMEOUTS };
     cluster = await startTestCluster({
       nodes: NODES.length,
       groups: 0,
@@ -63,7 +63,7 @@ describe.runIf(OLD !== "")("event recipients during a rolling upgrade", () => {
     });
     const servers = cluster.layout.nodes.map(({ address }) => `nats://${address}:${NATS_PORT}`);
     bus = await connectBus({ servers, name: "test", log: silentLogger });
-  }, 5 * PATIENCE_MS);
+  }, 5 * STEP_TIMEOUT_MS);
   afterAll(async () => {
     await bus?.close();
     await cluster?.close();
@@ -71,7 +71,7 @@ describe.runIf(OLD !== "")("event recipients during a rolling upgrade", () => {
     await mail?.close();
   });
 
-  test("each gets every event once", { timeout: 20 * PATIENCE_MS }, async () => {
+  test("each gets every event once", { timeout: 20 * STEP_TIMEOUT_MS }, async () => {
     const source = startSource();
     for (const node of NODES) {
       old.delete(node); // its processes now start with the new version
@@ -88,7 +88,7 @@ describe.runIf(OLD !== "")("event recipients during a rolling upgrade", () => {
     await cluster.until(
       "all recipients to have all events",
       async () => (await arrivals()).every(([, got]) => complete(got)),
-      PATIENCE_MS,
+      STEP_TIMEOUT_MS,
     );
     const flaws = (await arrivals()).map(([name, got]) => {
       const { duplicates, early, unknown } = checkArrivals(sent(), got);
@@ -125,8 +125,8 @@ async function restart(node: string): Promise<void> {
     machine.startProgram(program);
     await cluster.until(
       `${node} to rejoin after restarting its ${program}`,
-      () => takesPart(node),
-      PATIENCE_MS,
+      () => isHealthyMember(node),
+      STEP_TIMEOUT_MS,
     );
   }
 }
@@ -137,17 +137,17 @@ async function expectMixedVersions(): Promise<void> {
   const reported = OLD_VERSION === "0.3.0" ? "0.1.0" : "unknown";
   const line = `Versions: ${programVersion()} on node1; ${reported} on node2, node3\n`;
   const status = async (): Promise<string> => (await cluster.cli("node1", "status", "-1")).stdout;
-  await expect.poll(status, { timeout: PATIENCE_MS, interval: 500 }).toContain(line);
+  await expect.poll(status, { timeout: STEP_TIMEOUT_MS, interval: 500 }).toContain(line);
   const { stdout } = await cluster.cli("node1", "status", "--output-as", "json");
   expect(JSON.parse(stdout)).toMatchObject({ node: "node1", version: programVersion() });
 }
 
-async function takesPart(node: string): Promise<boolean> {
+async function isHealthyMember(node: string): Promise<boolean> {
   const other = NODES.find((name) => name !== node);
   const own = await cluster.status(node);
   const seen = (await cluster.status(other)).nodes.find(({ name }) => name === node);
-  const isHeard = seen !== undefined && seen.online && seen.links.every(({ up }) => up);
-  return isHeard && own.haveQuorum && own.votes.present === NODES.length;
+  const isReachable = seen !== undefined && seen.online && seen.links.every(({ up }) => up);
+  return isReachable && own.haveQuorum && own.votes.present === NODES.length;
 }
 
 /** Raises events continuously, on each node in turn. */

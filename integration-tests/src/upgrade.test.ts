@@ -14,7 +14,7 @@ import type { ProgramName, Release } from "./testbed/machine.ts";
 import { type Server, serversOf } from "./testbed/ownership.ts";
 import { findResourceAgents } from "./testbed/resource-agents.ts";
 import {
-  PATIENCE_MS,
+  STEP_TIMEOUT_MS,
   type TestCluster,
   measured,
   startTestCluster,
@@ -32,13 +32,13 @@ const ORDER: readonly ProgramName[] = [
   "notifier",
 ];
 /** Longer than the timeout for a silent executor. */
-const CALM_MS = 6_000;
+const QUIET_PERIOD_MS = 6_000;
 const WRITE_EVERY_MS = 200;
 /**
  * Longer timeouts, because a busy machine may start a process slowly. services.test.ts covers the
  * defaults.
  */
-const PATIENT = {
+const LONG_TIMEOUTS = {
   QUORATE_MEMBERSHIP_DEAD_TIME_MS: "15000",
   QUORATE_MEMBERSHIP_COMMAND_DEAD_TIME_MS: "30000",
 };
@@ -51,15 +51,15 @@ let writer: Writer;
 /** The nodes that run the old version. */
 const old = new Set(NODES);
 
-describe.runIf(OLD !== "")("a cluster of version 0.1.0", { timeout: 20 * PATIENCE_MS }, () => {
+describe.runIf(OLD !== "")("a cluster of version 0.1.0", { timeout: 20 * STEP_TIMEOUT_MS }, () => {
   beforeAll(async () => {
     const ocfRoot = (await findResourceAgents(installation.cacheDir)) ?? "/usr/lib/ocf";
     const agents = [join(OLD, "deploy", "ocf"), join(ocfRoot, "resource.d")];
     const released: Release = {
       program: (name) => join(OLD, "services", name, "dist", "main.js"),
-      env: { ...PATIENT, QUORATE_PATHS_OCF_AGENTS: agents.join(",") },
+      env: { ...LONG_TIMEOUTS, QUORATE_PATHS_OCF_AGENTS: agents.join(",") },
     };
-    const present: Release = { program: (name) => installation.program(name), env: PATIENT };
+    const present: Release = { program: (name) => installation.program(name), env: LONG_TIMEOUTS };
     cluster = await startTestCluster({
       nodes: NODES.length,
       groups: 2,
@@ -69,7 +69,7 @@ describe.runIf(OLD !== "")("a cluster of version 0.1.0", { timeout: 20 * PATIENC
       releaseOf: (node) => (old.has(node) ? released : present),
     });
     writer = startWriter();
-  }, 5 * PATIENCE_MS);
+  }, 5 * STEP_TIMEOUT_MS);
   afterAll(async () => {
     await writer?.stop();
     await cluster?.close();
@@ -157,23 +157,23 @@ async function change(node: string, to: "old" | "new"): Promise<void> {
     cluster.machine(node).startProgram(program);
     await cluster.until(
       `${node} to rejoin after restarting its ${program}`,
-      () => takesPart(node),
-      PATIENCE_MS,
+      () => isHealthyMember(node),
+      STEP_TIMEOUT_MS,
     );
   }
   measured(`${node} runs the ${to} version`, Date.now() - startedMs);
-  await sleep(CALM_MS);
+  await sleep(QUIET_PERIOD_MS);
   await cluster.settled();
   expectUntouched(mark, before);
 }
 
 /** True if the node has quorum, sees all votes, and is reachable on all links. */
-async function takesPart(node: string): Promise<boolean> {
+async function isHealthyMember(node: string): Promise<boolean> {
   const other = NODES.find((name) => name !== node);
   const own = await cluster.status(node);
   const seen = (await cluster.status(other)).nodes.find(({ name }) => name === node);
-  const isHeard = seen !== undefined && seen.online && seen.links.every(({ up }) => up);
-  return isHeard && own.haveQuorum && own.votes.present === NODES.length;
+  const isReachable = seen !== undefined && seen.online && seen.links.every(({ up }) => up);
+  return isReachable && own.haveQuorum && own.votes.present === NODES.length;
 }
 
 const servers = (): Server[] => serversOf(cluster).sort((a, b) => a.group - b.group);

@@ -42,8 +42,8 @@ function familyOf(type: string): string {
 }
 
 function rowOf([type, { severity, meaning, facts }]: readonly [string, EventKind]): string {
-  const told = Object.entries(facts).map(([name, what]) => `\`${name}\`: ${what}`);
-  return `| \`${type}\` | ${severity} | ${meaning} | ${told.join("; ")} |\n`;
+  const descriptions = Object.entries(facts).map(([name, what]) => `\`${name}\`: ${what}`);
+  return `| \`${type}\` | ${severity} | ${meaning} | ${descriptions.join("; ")} |\n`;
 }
 
 function exampleOf(wanted: string): string {

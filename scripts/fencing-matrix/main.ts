@@ -5,8 +5,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CONDITIONS } from "./conditions.ts";
-import { OWN_AGENTS } from "./devices.ts";
-import { findFieldPrograms } from "./field-devices.ts";
+import { OWN_AGENTS } from "./builtin-devices.ts";
+import { findThirdPartyPrograms } from "./third-party-devices.ts";
 import { AGENTS, type Agent, measure } from "./measure.ts";
 import { ACTIONS, type Measurement, PAGE, readOutcome, withMeasurements } from "./page.ts";
 
@@ -22,7 +22,7 @@ if (unknown.length > 0)
 const isWanted = (agent: Agent): boolean => wanted.length === 0 || wanted.includes(agent);
 const own = OWN_AGENTS.filter(isWanted);
 const field = AGENTS.filter((agent) => isWanted(agent) && !own.some((one) => one === agent));
-if (field.length > 0 && (await findFieldPrograms()) === null) {
+if (field.length > 0 && (await findThirdPartyPrograms()) === null) {
   fail("without these programs only our own adapters can be measured");
 }
 const results = [

@@ -7,11 +7,15 @@ import { silentLogger, systemClock } from "@quorate/runtime";
 import { createAdapters } from "../../services/fencing-gateway/src/adapters.ts";
 import { createGateway } from "../../services/fencing-gateway/src/gateway.ts";
 import type { Condition, MeasuredDevice, Setting } from "./conditions.ts";
-import { OWN_AGENTS, type OwnAgent, startOwnDevice } from "./devices.ts";
-import { FIELD_AGENTS, type FieldAgent, startFieldDevice } from "./field-devices.ts";
+import { OWN_AGENTS, type OwnAgent, startOwnDevice } from "./builtin-devices.ts";
+import {
+  THIRD_PARTY_AGENTS,
+  type ThirdPartyAgent,
+  startThirdPartyDevice,
+} from "./third-party-devices.ts";
 
-export const AGENTS = [...OWN_AGENTS, ...FIELD_AGENTS] as const;
-export type Agent = OwnAgent | FieldAgent;
+export const AGENTS = [...OWN_AGENTS, ...THIRD_PARTY_AGENTS] as const;
+export type Agent = OwnAgent | ThirdPartyAgent;
 export const OUTCOMES = ["done", "failed", "unknown"] as const;
 export type Outcome = (typeof OUTCOMES)[number];
 
@@ -29,7 +33,7 @@ export async function measure(agent: Agent, setting: Setting): Promise<Outcome> 
   const { action, condition } = setting;
   const device = await (isOwn(agent)
     ? startOwnDevice(agent, setting)
-    : startFieldDevice(agent, setting));
+    : startThirdPartyDevice(agent, setting));
   const adapters = createAdapters({ agentDirectories: device.agentDirectories });
   const gateway = createGateway({
     core: createFencingCore({ node: "node1", stored: { authority: null, ledger: [] } }),

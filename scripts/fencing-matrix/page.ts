@@ -58,6 +58,6 @@ export function readOutcome(
   const row = rows.find(([, type, actions]) => {
     return type === `\`${agent}\`` && actions?.split(", ").includes(action) === true;
   });
-  const said = row?.[3 + CONDITIONS.indexOf(condition)];
-  return OUTCOMES.find((outcome) => outcome === said) ?? null;
+  const listed = row?.[3 + CONDITIONS.indexOf(condition)];
+  return OUTCOMES.find((outcome) => outcome === listed) ?? null;
 }

@@ -18,7 +18,7 @@ export interface Reading {
 }
 
 /** Values that change what a call does, and so are kept. Others become placeholders. */
-const TELLING =
+const SIGNIFICANT_VALUE =
   /^(?:reboot|forever|nodes|status|state|crm_config|configuration|resources|constraints|xml|text|-)$/;
 const OPTION = /^--?[\w!$?][\w-]*(?:=|$)/;
 /** Matches the end of a shell command. */
@@ -164,5 +164,5 @@ function typedOptions(
 
 function shown(value: string, option: Spelled | undefined): string {
   const bare = value.replaceAll(/["']/g, "");
-  return TELLING.test(bare) ? bare : (option?.value ?? "VALUE");
+  return SIGNIFICANT_VALUE.test(bare) ? bare : (option?.value ?? "VALUE");
 }

@@ -7,7 +7,7 @@ import { existsSync, lstatSync, readFileSync, readdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import { unpackDebianPackage } from "../../integration-tests/peers/debian-package.ts";
 import { readToolOptions } from "../tool-options.ts";
-import { ALIASES, COMPOSED, NOT_CALLS, NO_PROGRAMS, PACKAGES, TOOLS } from "./by-hand.ts";
+import { ALIASES, COMPOSED, NOT_CALLS, NO_PROGRAMS, PACKAGES, TOOLS } from "./known-callers.ts";
 import { type CallList, readCallList, writeCallList } from "./call-list.ts";
 import { findCalls } from "./find-calls.ts";
 

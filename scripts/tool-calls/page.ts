@@ -1,7 +1,7 @@
 /** Generates docs/tool-calls.md: each form of a call, its callers, and whether it works. Pure. */
 import type { CallList } from "./call-list.ts";
 import { optionsOf } from "./options.ts";
-import { insteadOf } from "./outcome.ts";
+import { insteadOf } from "./call-support.ts";
 
 const HEAD = `# Calls of Pacemaker's tools
 

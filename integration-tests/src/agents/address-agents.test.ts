@@ -53,7 +53,7 @@ const compare = agentComparison({
 const LISTEN = `$ ip netns exec client perl ${join(import.meta.dirname, "listen.pl")} >all &
   until grep -q listening all; do sleep 0.05; done`;
 /** A step that waits for `count` packets, then briefly for any unexpected extra ones. */
-const hear = (count: number): string => `$
+const awaitPackets = (count: number): string => `$
   for try in $(seq 200); do
     [ "$(wc -l <all)" -le ${count} ] || break
     sleep 0.05
@@ -294,7 +294,7 @@ stop 0
     name: "a network namespace that is missing",
     parameters: { ip, network_namespace: "nowhere" },
     steps: ["start 1", "monitor 1", "stop 1"],
-    alone: "Debian's agent exits with the code of ip netns exec, which is not an OCF code",
+    oursOnly: "Debian's agent exits with the code of ip netns exec, which is not an OCF code",
   },
   {
     name: "each instance of a clone has an address of its own",
@@ -319,17 +319,17 @@ const NEIGHBOURS: readonly AgentCase[] = [
     name: "announces an IPv4 address",
     always: true,
     parameters: { ip, arp_count: "3", arp_interval: "50" },
-    steps: [LISTEN, "start 0", hear(6)],
+    steps: [LISTEN, "start 0", awaitPackets(6)],
   },
   {
     name: "announces an IPv6 address",
     parameters: { ip: ip6, arp_count: "3", arp_interval: "50" },
-    steps: [LISTEN, "start 0", hear(3)],
+    steps: [LISTEN, "start 0", awaitPackets(3)],
   },
   {
     name: "repeats the announcement with each monitor",
     parameters: { ip, arp_count: "1", arp_count_refresh: "2", arp_interval: "50" },
-    steps: [LISTEN, "start 0", "monitor 0", hear(6)],
+    steps: [LISTEN, "start 0", "monitor 0", awaitPackets(6)],
   },
   {
     name: "a stop ends the announcements",

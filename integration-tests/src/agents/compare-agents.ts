@@ -52,7 +52,7 @@ export interface AgentCase {
   readonly meta?: Readonly<Record<string, string>>;
   readonly differences?: readonly Difference[];
   /** If set, the reason why Debian's agent is not run. Only exit codes and scripts are checked. */
-  readonly alone?: string;
+  readonly oursOnly?: string;
   /** The expected stderr of our agent. */
   readonly says?: RegExp;
   /**
@@ -96,7 +96,7 @@ interface Side {
 interface Recording {
   readonly transcript: string;
   /** Everything that the agent wrote to stderr. */
-  readonly said: string;
+  readonly diagnostics: string;
 }
 
 const OURS = join(installation.root, "deploy", "ocf");
@@ -112,28 +112,28 @@ export function agentComparison(agent: ComparedAgent): (each: AgentCase) => Prom
     const ocfRoot = debianRoot ?? "";
     const record = (file: string): Promise<Recording> => perform(agent, each, { ocfRoot, file });
     const recordings = [record(join(OURS, "quorate", agent.type))];
-    if (each.alone === undefined) {
+    if (each.oursOnly === undefined) {
       recordings.push(record(join(ocfRoot, "resource.d/heartbeat", agent.type)));
     }
     await Promise.allSettled(recordings); // if one side fails, let the other remove its sandbox
     const [ours, debian = ours] = (await Promise.all(recordings)) as [Recording, Recording?];
-    const said = `stderr of Debian's agent:\n${debian.said}\nstderr of our agent:\n${ours.said}\n`;
+    const diagnostics = `stderr of Debian's agent:\n${debian.diagnostics}\nstderr of our agent:\n${ours.diagnostics}\n`;
     const steps = ours.transcript.split("\n").filter((line) => !/^[+-] /.test(line));
-    expect(steps, said).toEqual(each.steps.map((step) => headline(readStep(step))));
+    expect(steps, diagnostics).toEqual(each.steps.map((step) => headline(readStep(step))));
     let wanted = debian.transcript;
     for (const difference of each.differences ?? []) {
-      expect(wanted, `${difference.because}\n${said}`).toContain(difference.debian);
+      expect(wanted, `${difference.because}\n${diagnostics}`).toContain(difference.debian);
       wanted = wanted.replace(difference.debian, () => difference.ours);
     }
-    expect(ours.transcript, said).toBe(wanted);
-    if (each.says !== undefined) expect(ours.said).toMatch(each.says);
+    expect(ours.transcript, diagnostics).toBe(wanted);
+    if (each.says !== undefined) expect(ours.diagnostics).toMatch(each.says);
   };
 }
 
 async function perform(agent: ComparedAgent, each: AgentCase, side: Side): Promise<Recording> {
   const machine = await startAgentSandbox();
   const lines: string[] = [];
-  let said = "";
+  let diagnostics = "";
   try {
     let before = await factsAfter(agent.boot ?? "", machine, agent);
     for (const step of each.steps.map(readStep)) {
@@ -143,7 +143,7 @@ async function perform(agent: ComparedAgent, each: AgentCase, side: Side): Promi
         lines.push(headline(step));
       } else {
         const { code, stderr } = await act(machine, { agent, each, side, step });
-        said += `${step.action} ${JSON.stringify(step.parameters ?? {})}: ${stderr}\n`;
+        diagnostics += `${step.action} ${JSON.stringify(step.parameters ?? {})}: ${stderr}\n`;
         lines.push(headline({ ...step, code: code ?? -1 }));
       }
       const after = await factsAfter(script, machine, agent);
@@ -155,7 +155,7 @@ async function perform(agent: ComparedAgent, each: AgentCase, side: Side): Promi
     const end = agent.end === undefined ? Promise.resolve("") : machine.shell(agent.end);
     await end.finally(() => machine.remove());
   }
-  return { transcript: lines.join("\n"), said };
+  return { transcript: lines.join("\n"), diagnostics };
 }
 
 /**

@@ -367,7 +367,7 @@ const CASES: readonly AgentCase[] = [
   {
     name: "a disk that another mount namespace still has mounted is not free",
     always: true,
-    alone: "Debian's reports success, and another node mounts the disk as well",
+    oursOnly: "Debian's reports success, and another node mounts the disk as well",
     parameters: { ...DISK, CRM_meta_timeout: "10000" },
     steps: [
       "start 0",
@@ -437,7 +437,7 @@ const HANGING: readonly AgentCase[] = [
   {
     name: "a hung disk fails each action within its timeout, and works again afterwards",
     always: true,
-    alone: HANGS,
+    oursOnly: HANGS,
     parameters: DISK,
     steps: [
       FAR_DISK,
@@ -461,7 +461,7 @@ const HANGING: readonly AgentCase[] = [
   {
     name: "with san_check each monitor finds that the disk hangs, and a stop that cannot be done fails",
     always: true,
-    alone: HANGS,
+    oursOnly: HANGS,
     parameters: { ...DISK, san_check: "yes" },
     steps: [
       FAR_DISK,
@@ -480,7 +480,7 @@ const HANGING: readonly AgentCase[] = [
   },
   {
     name: "a hung unmount fails the stop, although the mount is gone",
-    alone: HANGS,
+    oursOnly: HANGS,
     parameters: DISK,
     steps: [
       FAR_DISK,
@@ -501,7 +501,7 @@ const HANGING: readonly AgentCase[] = [
   },
   {
     name: "a network file system that hangs is a failure, and can be stopped",
-    alone: HANGS,
+    oursOnly: HANGS,
     parameters: { device: "far", directory: "/run/mnt", fstype: "fuse" },
     steps: [
       `$

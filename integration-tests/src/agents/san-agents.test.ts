@@ -11,7 +11,7 @@ import {
 } from "./compare-agents.ts";
 
 const DISK = { device: "/run/disk", directory: "/run/mnt", fstype: "ext4" };
-const ALONE = "Debian has no such check";
+const NO_DEBIAN_CHECK = "Debian has no such check";
 
 const machine = {
   boot: `
@@ -98,7 +98,7 @@ const SAN_CHECK: readonly AgentCase[] = [
   },
 ].map(({ paths, dmsetup, code, ...rest }) => ({
   ...rest,
-  alone: ALONE,
+  oursOnly: NO_DEBIAN_CHECK,
   parameters: { ...DISK, san_check: "yes" },
   steps: [
     "monitor 7",
@@ -168,7 +168,7 @@ const POWER_PATH: readonly AgentCase[] = [
   },
 ].map(({ paths, end, code, ...rest }) => ({
   ...rest,
-  alone: ALONE,
+  oursOnly: NO_DEBIAN_CHECK,
   parameters: { ...DISK, fsname: "pvfs2-ha", conf_dir: "/etc/pvfs2", powermt: "/run/powermt" },
   steps: [
     powermt(paths, end),
@@ -182,7 +182,7 @@ const POWER_PATH: readonly AgentCase[] = [
 
 const WITHOUT_POWERMT: AgentCase = {
   name: "a node without powermt mounts nothing, and says so",
-  alone: ALONE,
+  oursOnly: NO_DEBIAN_CHECK,
   parameters: { ...DISK, powermt: "/run/powermt" },
   steps: ["validate-all 5", "start 5", "monitor 7", "stop 0"],
   says: /\/run\/powermt is not installed/,

@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { selectedDebian } from "../../peers/debian-release.ts";
-import { debianCache, keptMinimalDebian } from "../../peers/minimal-debian.ts";
+import { debianCache, cachedMinimalDebian } from "../../peers/minimal-debian.ts";
 import { mustRun } from "../testbed/must-run.ts";
 import { shareNetwork } from "./network.ts";
 
@@ -20,7 +20,7 @@ export async function debianRoot(): Promise<string> {
   const release = selectedDebian();
   const archive = join(debianCache(), `debian-${release.suite}-${PACKAGES.join("-")}.tar`);
   if (existsSync(archive)) return archive;
-  const minimal = await keptMinimalDebian(release);
+  const minimal = await cachedMinimalDebian(release);
   process.stdout.write(
     `Building Debian ${release.version} with ${PACKAGES.join(" and ")} (${archive}) ...\n`,
   );

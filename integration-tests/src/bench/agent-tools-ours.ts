@@ -12,7 +12,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { readToolOptions, whole } from "../../../scripts/tool-options.ts";
 import { installation } from "../testbed/installation.ts";
 import { startTestCluster } from "../testbed/test-cluster.ts";
-import { processorSeconds } from "./rest-cost.ts";
+import { processorSeconds } from "./process-cpu.ts";
 
 /** The CPU time per monitor in one round. */
 export interface MonitorCost {
@@ -23,7 +23,7 @@ export interface MonitorCost {
   readonly servicesMs: number;
 }
 
-const CALM_MS = 20_000;
+const WARM_UP_MS = 20_000;
 const WATCHED_MS = 5_000;
 const CPUS = 2;
 const MEMORY_MB = 2_048;
@@ -58,7 +58,7 @@ try {
     const { code, stderr } = await cluster.cli("node1", ...create, machineXml(at));
     if (code !== 0) throw new Error(stderr);
   }
-  await sleep(CALM_MS);
+  await sleep(WARM_UP_MS);
   for (let round = 0; round < rounds; round++) {
     for (const tools of ["ours", "none"] as const) {
       process.stdout.write(`${JSON.stringify(await measure(folder, tools))}\n`);

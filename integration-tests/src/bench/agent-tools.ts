@@ -10,7 +10,7 @@ import { bundlePrograms, installation } from "../testbed/installation.ts";
 import { findResourceAgents } from "../testbed/resource-agents.ts";
 import type { MonitorCost } from "./agent-tools-ours.ts";
 import { median } from "./median.ts";
-import { runBenchmarkProgram } from "./private-program.ts";
+import { runBenchmarkProgram } from "./run-in-namespaces.ts";
 
 const MACHINES = 20;
 /** The monitor interval that the agent recommends. */

@@ -11,7 +11,7 @@ import { readToolOptions, whole } from "../../../scripts/tool-options.ts";
 import { installation } from "../testbed/installation.ts";
 import { startTestCluster } from "../testbed/test-cluster.ts";
 import { nodeMemories } from "./node-memory.ts";
-import { isProgram, processorSecondsOf } from "./rest-cost.ts";
+import { isProgram, processorSecondsOf } from "./process-cpu.ts";
 
 export type ChangesSample =
   | {
@@ -38,7 +38,7 @@ export type ChangesSample =
 const NODES = 5;
 const GROUPS = 4;
 /** Long enough for the JIT warm-up that a policy-engine runs after it starts. */
-const CALM_MS = 20_000;
+const WARM_UP_MS = 20_000;
 /** The number of concurrent writers for `--many`. */
 const WRITERS_OF_MANY = 8;
 const QUARTERS = 4;
@@ -65,7 +65,7 @@ const clients: QuorateClient[] = [];
 try {
   cluster.owners.stop();
   cluster.events.close();
-  await sleep(CALM_MS);
+  await sleep(WARM_UP_MS);
   const { dc } = await cluster.status();
   const pids = await nodeProcesses();
   const [leader, ...followers] = [...pids].toSorted(

@@ -10,9 +10,9 @@ import { oneOf, readToolOptions, usage, whole } from "../../../scripts/tool-opti
 import { bundlePrograms, installation } from "../testbed/installation.ts";
 import { findResourceAgents } from "../testbed/resource-agents.ts";
 import { ROW_NAMES, type RowName, type Value } from "./cluster-figures.ts";
-import { SOURCES, type Turn } from "./cluster-sources.ts";
+import { SOURCES, type Turn } from "./cluster-measurements.ts";
 import { linesOf, renderLines } from "./cluster-table.ts";
-import { PEER_DIR, isPeerReady } from "./peer-cluster.ts";
+import { PEER_DIR, isPeerReady } from "./pacemaker-peer.ts";
 
 const TURNS = 2;
 

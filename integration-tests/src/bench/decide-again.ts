@@ -10,7 +10,7 @@ import { silentLogger } from "@quorate/runtime";
 import { createSchedulerDesk } from "@quorate/service-policy-engine";
 
 const TIMEOUT_MS = 60_000;
-const REHEARSALS = 60;
+const WARM_UP_RUNS = 60;
 
 const [file = "", nowText = "0", rounds = "0"] = process.argv.slice(2);
 const loaded = parseCib(readFileSync(file, "utf8"));
@@ -27,7 +27,7 @@ const desk = createSchedulerDesk({
   },
 });
 // Warm up the JIT, as every policy-engine does after it starts
-for (let run = 0; run < REHEARSALS; run++) desk.rehearse(cib, Number(nowText));
+for (let run = 0; run < WARM_UP_RUNS; run++) desk.rehearse(cib, Number(nowText));
 const cpuMs: number[] = [];
 let actions = 0;
 for (let round = 0; round < Number(rounds); round++) {

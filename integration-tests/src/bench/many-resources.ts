@@ -6,7 +6,7 @@
 import { readToolOptions, whole } from "../../../scripts/tool-options.ts";
 import { installation } from "../testbed/installation.ts";
 import { startTestCluster } from "../testbed/test-cluster.ts";
-import { processorSeconds } from "./rest-cost.ts";
+import { processorSeconds } from "./process-cpu.ts";
 
 /** Times are measured from the configuration change. */
 export interface ManyStarted {
@@ -18,9 +18,9 @@ export interface ManyStarted {
 }
 
 const NODES = 3;
-const PATIENCE_MS = 300_000;
+const STEP_TIMEOUT_MS = 300_000;
 /** Long enough for the JIT warm-up that a policy-engine runs after it starts. */
-const CALM_MS = 20_000;
+const WARM_UP_MS = 20_000;
 
 const values = readToolOptions({ resources: { type: "string", default: "500" } });
 const resources = whole("--resources", values.resources, 1);
@@ -29,7 +29,7 @@ const cluster = await startTestCluster({ nodes: NODES, groups: 1, logLevel: "inf
 try {
   // Watching who owns each resource uses more CPU than the cluster does
   cluster.owners.stop();
-  await new Promise((resolve) => setTimeout(resolve, CALM_MS));
+  await new Promise((resolve) => setTimeout(resolve, WARM_UP_MS));
   process.stdout.write(`${JSON.stringify(await startMany())}\n`);
 } finally {
   await cluster.close();
@@ -51,7 +51,7 @@ async function startMany(): Promise<ManyStarted> {
   await cluster.until(
     `${resources} resources to run`,
     () => Promise.resolve(started().length >= resources),
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   const servicesS = processorSeconds(word) - secondsBefore;
   const times = started().toSorted((a, b) => a - b);

@@ -1,6 +1,6 @@
 /** Measures the memory use of the nodes of a test cluster. */
 import { readFileSync, readdirSync, readlinkSync } from "node:fs";
-import { isProgram } from "./rest-cost.ts";
+import { isProgram } from "./process-cpu.ts";
 
 const KB_PER_MB = 1_024;
 

@@ -9,18 +9,18 @@ import { readToolOptions, whole } from "../../../scripts/tool-options.ts";
 import { type OwnProgram, installation } from "../testbed/installation.ts";
 import { processesOf } from "../testbed/processes.ts";
 import { startTestCluster } from "../testbed/test-cluster.ts";
-import { processorSeconds } from "./rest-cost.ts";
+import { processorSeconds } from "./process-cpu.ts";
 import type { NotifySample } from "./notify-table.ts";
 
 const TYPE = "test.note";
 /** Long enough for the JIT warm-up that a policy-engine runs after it starts. */
-const CALM_MS = 20_000;
+const WARM_UP_MS = 20_000;
 /** The pause between events. It varies, so that it does not synchronize with periodic timers. */
 const QUIET_MS = { least: 50, more: 100 };
 const AT_ONCE = 100;
 /** Must exceed the notifier's longest retry delay. */
-const PATIENCE_MS = 120_000;
-const MEMORY_LOOKS = 4;
+const STEP_TIMEOUT_MS = 120_000;
+const MEMORY_SAMPLES = 4;
 
 interface CloudEvent {
   readonly data: { readonly facts: Readonly<Record<string, string>> };
@@ -54,7 +54,7 @@ let last = 0;
 try {
   cluster.owners.stop();
   cluster.events.close();
-  await sleep(CALM_MS);
+  await sleep(WARM_UP_MS);
   await measureTrips(whole("--events", values.events, 0));
   await measureBacklog(whole("--backlog", values.backlog, 0));
   await measureMemory(whole("--waiting", values.waiting, 0));
@@ -85,7 +85,7 @@ async function measureBacklog(count: number): Promise<void> {
   await cluster.until(
     "the backlog to arrive",
     async () => received.size === count,
-    PATIENCE_MS + count * 10,
+    STEP_TIMEOUT_MS + count * 10,
   );
   const processorMs = 1_000 * (processorSeconds(installation.program("notifier")) - before);
   const times = [...received.values()];
@@ -96,11 +96,11 @@ async function measureBacklog(count: number): Promise<void> {
 async function measureMemory(count: number): Promise<void> {
   if (count === 0) return;
   webhook.setFault({ kind: "status", status: 503 });
-  for (let look = 1; look <= MEMORY_LOOKS; look += 1) {
-    await raiseMany(Math.ceil(count / MEMORY_LOOKS));
+  for (let step = 1; step <= MEMORY_SAMPLES; step += 1) {
+    await raiseMany(Math.ceil(count / MEMORY_SAMPLES));
     print({
       kind: "memory",
-      events: look * Math.ceil(count / MEMORY_LOOKS),
+      events: step * Math.ceil(count / MEMORY_SAMPLES),
       notifierBytes: residentBytes("notifier"),
       policyEngineBytes: residentBytes("policy-engine"),
     });
@@ -124,7 +124,11 @@ async function raiseMany(count: number): Promise<void> {
 }
 
 async function arrival(number: string): Promise<void> {
-  await cluster.until(`event ${number} to arrive`, async () => received.has(number), PATIENCE_MS);
+  await cluster.until(
+    `event ${number} to arrive`,
+    async () => received.has(number),
+    STEP_TIMEOUT_MS,
+  );
 }
 
 /** Returns the largest resident size of this service on any node. */

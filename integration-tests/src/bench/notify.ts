@@ -9,7 +9,7 @@ import { readToolOptions, usage, whole } from "../../../scripts/tool-options.ts"
 import { bundlePrograms, installation } from "../testbed/installation.ts";
 import { findResourceAgents } from "../testbed/resource-agents.ts";
 import { type NotifySample, notifyTable } from "./notify-table.ts";
-import { runBenchmarkProgram } from "./private-program.ts";
+import { runBenchmarkProgram } from "./run-in-namespaces.ts";
 
 const values = readToolOptions({
   events: { type: "string", default: "300" },

@@ -10,7 +10,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readToolOptions, usage, whole } from "../../../scripts/tool-options.ts";
 import { LARGE_CIB_NOW_MS, SCENARIOS, type Scenario, largeCib } from "./large-cib.ts";
-import { measure } from "./measure.ts";
+import { measure } from "./measure-process.ts";
 
 interface Case {
   readonly nodes: number;

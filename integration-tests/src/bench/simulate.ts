@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { installation } from "../testbed/installation.ts";
 import { largeCib } from "./large-cib.ts";
-import { measure } from "./measure.ts";
+import { measure } from "./measure-process.ts";
 
 const ROUNDS = 5;
 const TIMEOUT_MS = 200_000;

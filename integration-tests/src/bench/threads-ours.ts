@@ -8,7 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { readToolOptions, whole } from "../../../scripts/tool-options.ts";
 import { installation } from "../testbed/installation.ts";
 import { startTestCluster } from "../testbed/test-cluster.ts";
-import { isProgram } from "./rest-cost.ts";
+import { isProgram } from "./process-cpu.ts";
 
 export interface ThreadCost {
   /** The process id. Its threads with the same name, such as V8's, are summed. */
@@ -27,7 +27,7 @@ interface Count {
 
 const GROUPS = 4;
 /** Long enough for the JIT warm-up that a policy-engine runs after it starts. */
-const CALM_MS = 35_000;
+const WARM_UP_MS = 35_000;
 
 const values = readToolOptions({
   nodes: { type: "string", default: "5" },
@@ -39,7 +39,7 @@ const cluster = await startTestCluster({ nodes, groups: GROUPS, logLevel: "info"
 try {
   cluster.owners.stop();
   cluster.events.close();
-  await sleep(CALM_MS);
+  await sleep(WARM_UP_MS);
   const program = installation.program("node");
   const pids = readdirSync("/proc").filter(
     (name) => /^\d+$/.test(name) && isProgram(name, program),

@@ -7,7 +7,7 @@ import { findNatsServer } from "../../peers/nats-server.ts";
 import { readToolOptions, usage, whole } from "../../../scripts/tool-options.ts";
 import { bundlePrograms, installation } from "../testbed/installation.ts";
 import { median } from "./median.ts";
-import { runBenchmarkProgram } from "./private-program.ts";
+import { runBenchmarkProgram } from "./run-in-namespaces.ts";
 import type { ThreadCost } from "./threads-ours.ts";
 
 /** Threads that use less than this percentage of a core are not listed. */

@@ -7,7 +7,7 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { findNatsServer } from "../../peers/nats-server.ts";
 import { oneOf, readToolOptions, usage, whole } from "../../../scripts/tool-options.ts";
-import { runChaosProgram } from "../chaos/private-run.ts";
+import { runChaosProgram } from "../chaos/run-in-namespaces.ts";
 import { seconds } from "../chaos/result.ts";
 import { bundlePrograms, installation } from "../testbed/installation.ts";
 import { findResourceAgents } from "../testbed/resource-agents.ts";

@@ -4,7 +4,7 @@
  * The cluster, the web server and the mail server each have at most one fault at a time. So two of
  * the three nodes always work, and each recipient has healthy periods.
  */
-import { Chance } from "../chaos/chance.ts";
+import { SeededRandom } from "../chaos/seeded-random.ts";
 import { type NotifyFault, type PlannedFault, WEB_FAULTS } from "./fault.ts";
 
 interface Range {
@@ -31,39 +31,39 @@ const PROGRAMS = ["notifier", "notifier", "policy-engine", "nats-server"] as con
 const POWER_OFF_EVERY = 5;
 
 export function planFaults({ seed, ms }: { seed: number; ms: number }): readonly PlannedFault[] {
-  const chance = new Chance(seed);
+  const random = new SeededRandom(seed);
   const lanes = [drawOfCluster, drawOfWeb, drawOfMail].map((draw) => {
     const planned: PlannedFault[] = [];
-    let atMs = chance.between(PAUSE_MS);
+    let atMs = random.between(PAUSE_MS);
     while (atMs < ms) {
-      const { forMs, fault, recoveryMs } = draw(chance);
+      const { forMs, fault, recoveryMs } = draw(random);
       if (atMs + forMs <= ms) planned.push({ atMs, forMs, fault });
-      atMs += forMs + recoveryMs + chance.between(PAUSE_MS);
+      atMs += forMs + recoveryMs + random.between(PAUSE_MS);
     }
     return planned;
   });
   return lanes.flat().toSorted((a, b) => a.atMs - b.atMs);
 }
 
-function drawOfCluster(chance: Chance): Draw {
-  const victim = chance.pick(VICTIMS);
-  if (chance.below(POWER_OFF_EVERY) === 0) {
-    const forMs = chance.between({ least: 1_000, most: 4_000 });
+function drawOfCluster(random: SeededRandom): Draw {
+  const victim = random.pick(VICTIMS);
+  if (random.below(POWER_OFF_EVERY) === 0) {
+    const forMs = random.between({ least: 1_000, most: 4_000 });
     return { forMs, fault: { kind: "power-off", victim }, recoveryMs: POWER_RECOVERY_MS };
   }
-  const isAtOnce = chance.below(2) === 0;
-  const forMs = isAtOnce ? AT_ONCE_MS : chance.between({ least: 200, most: 5_000 });
-  const program = chance.pick(PROGRAMS);
+  const isAtOnce = random.below(2) === 0;
+  const forMs = isAtOnce ? AT_ONCE_MS : random.between({ least: 200, most: 5_000 });
+  const program = random.pick(PROGRAMS);
   return { forMs, fault: { kind: "kill", victim, program }, recoveryMs: PROGRAM_RECOVERY_MS };
 }
 
-function drawOfWeb(chance: Chance): Draw {
-  const forMs = chance.between({ least: 300, most: 6_000 });
-  return { forMs, fault: { kind: "web", how: chance.pick(WEB_FAULTS) }, recoveryMs: 0 };
+function drawOfWeb(random: SeededRandom): Draw {
+  const forMs = random.between({ least: 300, most: 6_000 });
+  return { forMs, fault: { kind: "web", how: random.pick(WEB_FAULTS) }, recoveryMs: 0 };
 }
 
-function drawOfMail(chance: Chance): Draw {
-  const forMs = chance.between({ least: 300, most: 6_000 });
-  const how = chance.pick(["killed", "hang"]);
+function drawOfMail(random: SeededRandom): Draw {
+  const forMs = random.between({ least: 300, most: 6_000 });
+  const how = random.pick(["killed", "hang"]);
   return { forMs, fault: { kind: "mail", how }, recoveryMs: 2_000 };
 }

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Finding } from "./arrivals.ts";
-import { type NotifyResult, flawsOf, renderResult } from "./result.ts";
+import { type NotifyResult, violationsOf, renderResult } from "./result.ts";
 
 const FINE: Finding = {
   events: 100,
@@ -26,7 +26,7 @@ seed 1: 100 events, 12 faults
 web                        100         0         0         0         1       1.2
 `.trim(),
   );
-  expect(flawsOf(resultOf({}))).toEqual([]);
+  expect(violationsOf(resultOf({}))).toEqual([]);
 });
 
 test.each([
@@ -35,10 +35,10 @@ test.each([
   { finding: { unknown: ["7-x"] }, flaw: "web got events that were never raised: 7-x" },
   { finding: { duplicates: 2 }, flaw: "2.0 % were duplicates; the limit is 1 %" },
 ])("$flaw", ({ finding, flaw }) => {
-  expect(flawsOf(resultOf(finding))).toEqual([flaw]);
+  expect(violationsOf(resultOf(finding))).toEqual([flaw]);
 });
 
 test("reports an acknowledged event that is missing from the log", () => {
   const result = { ...resultOf({}), lost: ["17"] };
-  expect(flawsOf(result)).toEqual(["acknowledged but not in the log: 17"]);
+  expect(violationsOf(result)).toEqual(["acknowledged but not in the log: 17"]);
 });

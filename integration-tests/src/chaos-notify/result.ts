@@ -42,7 +42,7 @@ export function renderResult({ seed, faults, events, recipients }: NotifyResult)
 }
 
 /** Describes each violation in the result. */
-export function flawsOf({ lost, recipients }: NotifyResult): readonly string[] {
+export function violationsOf({ lost, recipients }: NotifyResult): readonly string[] {
   const flaws = recipients.flatMap(({ name, finding }) => [
     ...listed(`${name} did not get`, finding.missing),
     ...listed(`${name} got out of order:`, finding.early),

@@ -16,13 +16,13 @@ import { type Layout, NATS_PORT } from "../testbed/layout.ts";
 import type { Release } from "../testbed/machine.ts";
 import { startTestCluster } from "../testbed/test-cluster.ts";
 import { type Arrival, type SentEvent, checkArrivals } from "./arrivals.ts";
-import { readEventCopy } from "./event-copy.ts";
+import { readEventCopy } from "./jetstream-events.ts";
 import { describeFault } from "./fault.ts";
 import { type MailServer, SMTP_PORT, startMailServer } from "./mail-server.ts";
 import type { NotifyChaosOptions } from "./options.ts";
-import { createPerformer } from "./performer.ts";
+import { createFaultInjector } from "./fault-injector.ts";
 import { planFaults } from "./plan.ts";
-import { type NotifyResult, flawsOf, renderResult } from "./result.ts";
+import { type NotifyResult, violationsOf, renderResult } from "./result.ts";
 import { type WebServer, makeCertificate, startWebServer } from "./web-server.ts";
 
 const COLUMNS = 80;
@@ -36,7 +36,7 @@ const RETRY_MS = 250;
  * the notifier's retry delay. A busy machine delivers slowly, but makes progress.
  */
 const STANDSTILL_MS_MAX = 90_000;
-const LOOK_MS = 1_000;
+const POLL_MS = 1_000;
 
 const options = JSON.parse(process.argv[2] ?? "") as NotifyChaosOptions;
 const startedMs = performance.now();
@@ -60,13 +60,13 @@ cluster.owners.stop();
 const confirmed = new Set<string>();
 let result: NotifyResult;
 try {
-  result = await suffer(servers!);
+  result = await runWithFaults(servers!);
 } finally {
   await cluster.close();
   await Promise.all([servers!.good.close(), servers!.bad.close(), servers!.mail.close()]);
 }
 process.stdout.write(`\n${renderResult(result)}\n`);
-const flaws = flawsOf(result);
+const flaws = violationsOf(result);
 for (const flaw of flaws) process.stdout.write(`WRONG: ${flaw}\n`);
 process.exit(flaws.length === 0 ? 0 : 1);
 
@@ -98,7 +98,7 @@ async function startServers({ dir, hostAddress: address }: Layout): Promise<Serv
   return { good, bad, mail, trusted: certificate.file, sinks };
 }
 
-async function suffer({ good, bad, mail }: Servers): Promise<NotifyResult> {
+async function runWithFaults({ good, bad, mail }: Servers): Promise<NotifyResult> {
   const { seed, ms, events } = options;
   const plan = planFaults({ seed, ms });
   const programs = PROGRAMS.services;
@@ -108,11 +108,11 @@ async function suffer({ good, bad, mail }: Servers): Promise<NotifyResult> {
     onEnded: (node, program) => say(`${program} on ${node} exited; restarting it`),
     onPowerOn: (node) => say(`${node}: switched on`),
   });
-  const performer = createPerformer({ cluster, supervisor, web: bad, mail });
+  const injector = createFaultInjector({ cluster, supervisor, web: bad, mail });
   const faults = plan.map(async ({ atMs, forMs, fault }) => {
     await sleep(atMs);
     say(`${describeFault(fault)}, for ${seconds(forMs)} s`);
-    const end = await performer.begin(fault);
+    const end = await injector.begin(fault);
     await sleep(forMs);
     await end();
   });
@@ -131,7 +131,7 @@ async function suffer({ good, bad, mail }: Servers): Promise<NotifyResult> {
     log: silentLogger,
   });
   await cluster.until("the bus", () => Promise.resolve(bus.connected()));
-  const look = async (): Promise<NotifyResult> => {
+  const check = async (): Promise<NotifyResult> => {
     const copy = await readCopy(bus);
     const sent = sentEvents();
     const recipients = [
@@ -151,12 +151,12 @@ async function suffer({ good, bad, mail }: Servers): Promise<NotifyResult> {
       })),
     };
   };
-  let seen = await look();
+  let seen = await check();
   let movedMs = performance.now();
   while (isIncomplete(seen) && performance.now() - movedMs < STANDSTILL_MS_MAX) {
-    await sleep(LOOK_MS);
+    await sleep(POLL_MS);
     const before = arrived(seen);
-    seen = await look();
+    seen = await check();
     if (arrived(seen) > before) movedMs = performance.now();
   }
   say(isIncomplete(seen) ? "delivery has stalled" : "all recipients have all events");

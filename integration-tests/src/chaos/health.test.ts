@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Fault } from "./fault.ts";
-import { AFTERMATH_MS, Health, troubledNodes } from "./health.ts";
+import { AFTERMATH_MS, Health, faultyNodes } from "./health.ts";
 import { NODES } from "./options.ts";
 
 const NOBODY: ReadonlySet<string> = new Set();
@@ -53,16 +53,16 @@ test.each<{ name: string; away?: string[]; faults: Fault[]; want: string[] }>([
   },
 ])("$name: $want", ({ away, faults, want }) => {
   const situation = { nodes: NODES, away: new Set(away), faults };
-  expect([...troubledNodes(situation)]).toEqual(want);
+  expect([...faultyNodes(situation)]).toEqual(want);
 });
 
 test("a node is healthy from AFTERMATH_MS after a fault until its next fault", () => {
   const health = new Health();
   const hang: Fault = { kind: "hang", node: "node1", program: "executor" };
-  health.look(1_000, { nodes: NODES, away: NOBODY, faults: [hang] });
-  health.look(2_000, { nodes: NODES, away: NOBODY, faults: [] });
+  health.sample(1_000, { nodes: NODES, away: NOBODY, faults: [hang] });
+  health.sample(2_000, { nodes: NODES, away: NOBODY, faults: [] });
   const laterMs = 2_000 + AFTERMATH_MS + 1;
-  health.look(laterMs + 100, { nodes: NODES, away: new Set(["node1"]), faults: [] });
+  health.sample(laterMs + 100, { nodes: NODES, away: new Set(["node1"]), faults: [] });
   expect(health.wasHealthy("node1", 1_500)).toBe(false);
   expect(health.wasHealthy("node1", laterMs - 1)).toBe(false);
   expect(health.wasHealthy("node1", laterMs)).toBe(true);

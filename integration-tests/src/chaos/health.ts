@@ -22,7 +22,7 @@ export interface Situation {
 }
 
 /** Returns the nodes that are faulty now, or cut off from a fault-free majority. */
-export function troubledNodes({ nodes, away, faults }: Situation): ReadonlySet<string> {
+export function faultyNodes({ nodes, away, faults }: Situation): ReadonlySet<string> {
   const touched = new Set([...away, ...faults.flatMap(touchedNodes)]);
   const sound = nodes.filter((node) => !touched.has(node));
   const isInMajority = (node: string): boolean => {
@@ -34,7 +34,7 @@ export function troubledNodes({ nodes, away, faults }: Situation): ReadonlySet<s
   return new Set(nodes.filter((node) => touched.has(node) || !isInMajority(node)));
 }
 
-interface Trouble {
+interface FaultPeriod {
   readonly fromMs: number;
   /** Null while the fault lasts. */
   untilMs: number | null;
@@ -42,29 +42,29 @@ interface Trouble {
 
 /** Keeps each node's fault history, because events are received later than they happen. */
 export class Health {
-  readonly #troubles = new Map<string, Trouble[]>();
+  readonly #periods = new Map<string, FaultPeriod[]>();
 
   /** Records the current situation. Call it whenever the situation may have changed. */
-  look(atMs: number, situation: Situation): void {
-    const troubled = troubledNodes(situation);
+  sample(atMs: number, situation: Situation): void {
+    const faulty = faultyNodes(situation);
     for (const node of situation.nodes) {
-      const troubles = this.#troubles.get(node) ?? [];
-      this.#troubles.set(node, troubles);
-      const last = troubles.at(-1);
+      const periods = this.#periods.get(node) ?? [];
+      this.#periods.set(node, periods);
+      const last = periods.at(-1);
       const isOpen = last !== undefined && last.untilMs === null;
-      if (troubled.has(node) && !isOpen) troubles.push({ fromMs: atMs, untilMs: null });
-      if (!troubled.has(node) && isOpen) last.untilMs = atMs;
+      if (faulty.has(node) && !isOpen) periods.push({ fromMs: atMs, untilMs: null });
+      if (!faulty.has(node) && isOpen) last.untilMs = atMs;
     }
   }
 
   /** Returns how long the node had been fault-free at `atMs`, or 0 if it had a fault then. */
-  soundMs(node: string, atMs: number): number {
-    const last = this.#troubles.get(node)?.findLast(({ fromMs }) => fromMs <= atMs);
+  faultFreeMs(node: string, atMs: number): number {
+    const last = this.#periods.get(node)?.findLast(({ fromMs }) => fromMs <= atMs);
     if (last === undefined) return Number.POSITIVE_INFINITY;
     return last.untilMs === null ? 0 : Math.max(0, atMs - last.untilMs);
   }
 
   wasHealthy(node: string, atMs: number): boolean {
-    return this.soundMs(node, atMs) > AFTERMATH_MS;
+    return this.faultFreeMs(node, atMs) > AFTERMATH_MS;
   }
 }

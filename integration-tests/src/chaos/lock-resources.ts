@@ -16,8 +16,8 @@ export interface LockResources {
   /** Describes each start of a resource that was already running elsewhere. Must stay empty. */
   conflicts(): readonly string[];
   /** Makes the agents on a node fail or hang from now on. */
-  spoil(fault: Extract<Fault, { kind: "agents" }>): void;
-  mend(fault: Extract<Fault, { kind: "agents" }>): void;
+  inject(fault: Extract<Fault, { kind: "agents" }>): void;
+  clear(fault: Extract<Fault, { kind: "agents" }>): void;
 }
 
 /** After this time, a node on which a resource failed may run it again. */
@@ -58,11 +58,11 @@ export async function addLockResources(
     names,
     running: () => lockedInodes().flatMap((inode) => inodes.get(inode) ?? []),
     conflicts: () => names.flatMap((name) => linesOf(`${fileOf(name)}.conflicts`)),
-    spoil(fault) {
+    inject(fault) {
       mkdirSync(join(faults, fault.node), { recursive: true });
       writeFileSync(orderOf(fault), `${fault.how}\n`);
     },
-    mend: (fault) => rmSync(orderOf(fault), { force: true }),
+    clear: (fault) => rmSync(orderOf(fault), { force: true }),
   };
 }
 

@@ -13,7 +13,7 @@ import { findResourceAgents } from "../testbed/resource-agents.ts";
 import { describeFault } from "./fault.ts";
 import { type ChaosOptions, NODES, PROGRAMS } from "./options.ts";
 import { planRounds } from "./plan.ts";
-import { runChaosProgram } from "./private-run.ts";
+import { runChaosProgram } from "./run-in-namespaces.ts";
 import { seconds } from "./result.ts";
 
 const NEEDED = ["unshare", "nsenter", "ip", "tc", "losetup", "mkfs.ext4", "mount", "flock"];
@@ -57,7 +57,7 @@ function printPlan(): void {
 }
 
 /** Returns the prerequisites that this machine lacks, or "" if it has them all. */
-function findLack(): string {
+function missingPrerequisites(): string {
   if (process.getuid?.() !== 0) return "root";
   const works = (command: string): boolean => spawnSync("sh", ["-c", command]).status === 0;
   const missing = NEEDED.filter((name) => !works(`command -v ${name}`));
@@ -68,7 +68,7 @@ function findLack(): string {
 }
 
 async function run(): Promise<number> {
-  const lack = findLack();
+  const lack = missingPrerequisites();
   if (lack !== "") {
     if (!values.optional) return usage(`this test runs its nodes in namespaces, and needs ${lack}`);
     process.stdout.write(`Skipped: it needs ${lack}.\n`);

@@ -1,5 +1,5 @@
 /** Translates the active faults into packet loss rules for each node. */
-import type { Place } from "../testbed/layout.ts";
+import type { TestNode } from "../testbed/layout.ts";
 import type { PacketLoss } from "../testbed/machine.ts";
 import { type Fault, isCut } from "./fault.ts";
 
@@ -7,10 +7,10 @@ import { type Fault, isCut } from "./fault.ts";
 export function lossesOf(
   node: string,
   faults: readonly Fault[],
-  places: readonly Place[],
+  places: readonly TestNode[],
 ): PacketLoss[] {
-  const unheard = places.filter(({ name }) => isCut(faults, node, name));
-  const cuts = unheard.map(({ address }): PacketLoss => ({
+  const unreachable = places.filter(({ name }) => isCut(faults, node, name));
+  const cuts = unreachable.map(({ address }): PacketLoss => ({
     direction: "out",
     peer: address,
     percent: 100,

@@ -33,8 +33,8 @@ export interface ObserverOptions {
   readonly onViolation: (violation: Violation) => void;
 }
 
-const LOOK_MS = 100;
-const DC_LOOK_MS = 500;
+const POLL_MS = 100;
+const DC_POLL_MS = 500;
 /** An outage is long if it exceeds a failover that includes a node's reboot. */
 const LONG_MS = 15_000;
 
@@ -44,16 +44,16 @@ export function startObserver(options: ObserverOptions): Observer {
   const dc = new LongestGap();
   const resources = new LongestGap();
   const fencings: Fencing[] = [];
-  const told = new Set<string>();
+  const reported = new Set<string>();
   /** For each node outside the cluster, the last time at which it was known to be out. */
   const awayMs = new Map<string, number>();
   let mark = cluster.events.mark();
   let stopped = false;
 
-  const tellOnce = (kind: ViolationKind, text: string): void => {
+  const reportOnce = (kind: ViolationKind, text: string): void => {
     const what = text.replace(/^[\d-]+T[\d:.]+Z:? /, ""); // ignore the timestamp, to report it once
-    if (told.has(what)) return;
-    told.add(what);
+    if (reported.has(what)) return;
+    reported.add(what);
     onViolation({ kind, text });
   };
   const judge = ({ type, node, atMs, message, data }: ClusterEvent): void => {
@@ -62,27 +62,27 @@ export function startObserver(options: ObserverOptions): Observer {
     if (type === "node.joined" && atMs > (awayMs.get(node) ?? 0)) awayMs.delete(node);
     if (type === "node.lost") {
       awayMs.set(node, Math.max(atMs, awayMs.get(node) ?? 0));
-      if (healthy) tellOnce("healthy node lost", message);
+      if (healthy) reportOnce("healthy node lost", message);
     }
     if (type !== "fencing.started") return;
     const reason = (data["reason"] ?? message).replace(`${node} is lost: `, "");
     const fencing = { node, reason };
     fencings.push(fencing);
     onFencing(fencing);
-    if (healthy) tellOnce("healthy node fenced", message);
+    if (healthy) reportOnce("healthy node fenced", message);
   };
-  const lookAtHealth = (): void => {
+  const recordHealth = (): void => {
     const nowMs = Date.now();
     const nodes = [...cluster.machines.keys()];
     for (const [node, machine] of cluster.machines) if (!machine.isOn()) awayMs.set(node, nowMs);
-    health.look(nowMs, { nodes, away: new Set(awayMs.keys()), faults: faults() });
+    health.sample(nowMs, { nodes, away: new Set(awayMs.keys()), faults: faults() });
   };
-  const look = (): void => {
+  const sample = (): void => {
     const nowMs = Date.now();
-    lookAtHealth();
+    recordHealth();
     const running = [...locks.running()];
     for (const group of cluster.layout.virtualAddresses.keys()) {
-      const isHeld = cluster.owners.heldSince(group, nowMs - 2 * LOOK_MS).size > 0;
+      const isHeld = cluster.owners.heldSince(group, nowMs - 2 * POLL_MS).size > 0;
       if (isHeld) running.push(`server${group}`);
     }
     for (const name of running) {
@@ -90,23 +90,23 @@ export function startObserver(options: ObserverOptions): Observer {
       if (missingMs > LONG_MS) onReturn(name, missingMs);
     }
     const conflicts = [...locks.conflicts(), ...cluster.owners.conflicts()];
-    for (const text of conflicts) tellOnce("double activity", text);
-    for (const text of cluster.events.problems()) tellOnce("events differ", text);
+    for (const text of conflicts) reportOnce("double activity", text);
+    for (const text of cluster.events.problems()) reportOnce("events differ", text);
     const events = cluster.events.find({ after: mark });
     mark = cluster.events.mark();
     for (const event of events) judge(event);
   };
   const watch = async (): Promise<void> => {
     while (!stopped) {
-      look();
-      await sleep(LOOK_MS);
+      sample();
+      await sleep(POLL_MS);
     }
   };
   const watchDc = async (node: string): Promise<void> => {
     while (!stopped) {
       const seen = await cluster.status(node).catch(() => null); // the node may be off or hung
       if (seen !== null && seen.haveQuorum && seen.dc !== null) dc.see("DC", Date.now());
-      await sleep(DC_LOOK_MS);
+      await sleep(DC_POLL_MS);
     }
   };
   const watches = [watch(), ...[...cluster.machines.keys()].map(watchDc)];
@@ -116,11 +116,11 @@ export function startObserver(options: ObserverOptions): Observer {
     longestWithoutDc: () => dc.at(Date.now()),
     longestOutage: () => resources.at(Date.now()),
     wasHealthy: (node, atMs) => health.wasHealthy(node, atMs),
-    noteFault: lookAtHealth,
+    noteFault: recordHealth,
     async stop() {
       stopped = true;
       await Promise.all(watches);
-      look();
+      sample();
     },
   };
 }

@@ -6,7 +6,7 @@
  * after the cluster has recovered from all others.
  */
 import type { ProgramName } from "../testbed/machine.ts";
-import { Chance } from "./chance.ts";
+import { SeededRandom } from "./seeded-random.ts";
 import {
   AGENT_TASKS,
   type Fault,
@@ -44,27 +44,27 @@ const TOTAL_EVERY = 50;
 const DRAWS_MAX = 20;
 
 export function planRounds({ seed, ms, nodes, programs }: PlanOptions): Round[] {
-  const chance = new Chance(seed);
+  const random = new SeededRandom(seed);
   const count = Math.ceil(ms / ROUND_MS_MAX);
   const roundMs = Math.floor(ms / count);
   return Array.from({ length: count }, () => ({
     ms: roundMs,
-    faults: planFaults({ chance, ms: roundMs, nodes, programs }),
+    faults: planFaults({ random, ms: roundMs, nodes, programs }),
   }));
 }
 
 function planFaults(
-  options: Pick<PlanOptions, "ms" | "nodes" | "programs"> & { readonly chance: Chance },
+  options: Pick<PlanOptions, "ms" | "nodes" | "programs"> & { readonly random: SeededRandom },
 ): PlannedFault[] {
-  const { chance, ms, nodes } = options;
+  const { random, ms, nodes } = options;
   const planned: PlannedFault[] = [];
-  for (let atMs = chance.between(PAUSE_MS); atMs < ms; atMs += chance.between(PAUSE_MS)) {
-    const isTotal = chance.below(TOTAL_EVERY) === 0;
+  for (let atMs = random.between(PAUSE_MS); atMs < ms; atMs += random.between(PAUSE_MS)) {
+    const isTotal = random.below(TOTAL_EVERY) === 0;
     if (isTotal) atMs = Math.max(atMs, ...planned.map(recoveredMs));
-    const draw = chance.pick(isTotal ? TOTAL : PARTIAL);
+    const draw = random.pick(isTotal ? TOTAL : PARTIAL);
     for (let tried = 0; tried < DRAWS_MAX; tried++) {
-      const next = { atMs, ...draw(chance, options) };
-      if (atMs + next.forMs > ms || !isBearable(nodes, planned, next)) continue;
+      const next = { atMs, ...draw(random, options) };
+      if (atMs + next.forMs > ms || !isTolerable(nodes, planned, next)) continue;
       planned.push(next);
       break;
     }
@@ -73,7 +73,7 @@ function planFaults(
 }
 
 /** True if the cluster can tolerate `next` in addition to the faults already planned. */
-function isBearable(
+function isTolerable(
   nodes: readonly string[],
   planned: readonly PlannedFault[],
   next: PlannedFault,
@@ -102,59 +102,59 @@ function endangeredNodes(nodes: readonly string[], fault: Fault): readonly strin
 }
 
 type DrawnFault = Omit<PlannedFault, "atMs">;
-type Draw = (chance: Chance, options: Pick<PlanOptions, "nodes" | "programs">) => DrawnFault;
+type Draw = (random: SeededRandom, options: Pick<PlanOptions, "nodes" | "programs">) => DrawnFault;
 
 /** Faults that may get a node fenced. */
 const GRAVE: readonly Draw[] = [
-  (chance, { nodes, programs }) => ({
+  (random, { nodes, programs }) => ({
     // Half of the killed processes restart at once, as under systemd
-    forMs: chance.below(2) === 0 ? 100 : chance.between({ least: 200, most: 5_000 }),
-    fault: { kind: "kill", node: chance.pick(nodes), program: chance.pick(programs) },
+    forMs: random.below(2) === 0 ? 100 : random.between({ least: 200, most: 5_000 }),
+    fault: { kind: "kill", node: random.pick(nodes), program: random.pick(programs) },
   }),
-  (chance, { nodes, programs }) => ({
-    forMs: chance.between({ least: 200, most: 8_000 }),
-    fault: { kind: "hang", node: chance.pick(nodes), program: chance.pick(programs) },
+  (random, { nodes, programs }) => ({
+    forMs: random.between({ least: 200, most: 8_000 }),
+    fault: { kind: "hang", node: random.pick(nodes), program: random.pick(programs) },
   }),
-  (chance, { nodes }) => ({
-    forMs: chance.between({ least: 200, most: 6_000 }),
-    fault: { kind: "freeze", node: chance.pick(nodes) },
+  (random, { nodes }) => ({
+    forMs: random.between({ least: 200, most: 6_000 }),
+    fault: { kind: "freeze", node: random.pick(nodes) },
   }),
-  (chance, { nodes }) => ({
-    forMs: chance.between({ least: 300, most: 12_000 }),
+  (random, { nodes }) => ({
+    forMs: random.between({ least: 300, most: 12_000 }),
     fault: {
       kind: "partition",
-      parts: cut(chance, nodes, chance.between({ least: 1, most: minorityOf(nodes) })),
+      parts: cut(random, nodes, random.between({ least: 1, most: minorityOf(nodes) })),
     },
   }),
-  (chance, { nodes }) => ({
-    forMs: chance.between({ least: 500, most: 12_000 }),
+  (random, { nodes }) => ({
+    forMs: random.between({ least: 500, most: 12_000 }),
     fault: {
       kind: "packet-loss",
-      node: chance.pick(nodes),
-      percent: chance.pick([10, 20, 30, 50, 100]),
+      node: random.pick(nodes),
+      percent: random.pick([10, 20, 30, 50, 100]),
     },
   }),
-  (chance, { nodes }) => ({
-    forMs: chance.between({ least: 1_000, most: 10_000 }),
+  (random, { nodes }) => ({
+    forMs: random.between({ least: 1_000, most: 10_000 }),
     fault: {
       kind: "power-off",
-      nodes: chance
+      nodes: random
         .shuffle(nodes)
-        .slice(0, chance.pick([1, 1, 2]))
+        .slice(0, random.pick([1, 1, 2]))
         .toSorted(),
     },
   }),
-  (chance, { nodes }) => ({
-    forMs: chance.between({ least: 2_000, most: 15_000 }),
-    fault: { kind: "full-disk", node: chance.pick(nodes) },
+  (random, { nodes }) => ({
+    forMs: random.between({ least: 2_000, most: 15_000 }),
+    fault: { kind: "full-disk", node: random.pick(nodes) },
   }),
-  (chance, { nodes }) => ({
-    forMs: chance.between({ least: 3_000, most: 12_000 }),
+  (random, { nodes }) => ({
+    forMs: random.between({ least: 3_000, most: 12_000 }),
     fault: {
       kind: "agents",
-      node: chance.pick(nodes),
-      task: chance.pick(AGENT_TASKS),
-      how: chance.pick(["hang", "fail"]),
+      node: random.pick(nodes),
+      task: random.pick(AGENT_TASKS),
+      how: random.pick(["hang", "fail"]),
     },
   }),
 ];
@@ -163,34 +163,34 @@ const GRAVE: readonly Draw[] = [
  * Faults that every node must survive. They fit with any other fault, so they are drawn less often.
  */
 const SLIGHT: readonly Draw[] = [
-  (chance, { nodes }) => {
-    const [from = "", to = ""] = chance.shuffle(nodes);
+  (random, { nodes }) => {
+    const [from = "", to = ""] = random.shuffle(nodes);
     return {
-      forMs: chance.between({ least: 1_000, most: 15_000 }),
+      forMs: random.between({ least: 1_000, most: 15_000 }),
       fault: { kind: "one-way", from, to },
     };
   },
-  (chance) => ({
-    forMs: chance.between({ least: 2_000, most: 10_000 }),
-    fault: { kind: "busy", programs: chance.between({ least: 1, most: 8 }) },
+  (random) => ({
+    forMs: random.between({ least: 2_000, most: 10_000 }),
+    fault: { kind: "busy", programs: random.between({ least: 1, most: 8 }) },
   }),
-  (chance) => ({
-    forMs: chance.between({ least: 2_000, most: 12_000 }),
-    fault: { kind: "power-switch", how: chance.pick(SWITCH_FAULTS) },
+  (random) => ({
+    forMs: random.between({ least: 2_000, most: 12_000 }),
+    fault: { kind: "power-switch", how: random.pick(SWITCH_FAULTS) },
   }),
 ];
 
 /** Faults that leave no majority. */
 const TOTAL: readonly Draw[] = [
-  (chance, { nodes }) => ({
-    forMs: chance.between({ least: 300, most: 12_000 }),
+  (random, { nodes }) => ({
+    forMs: random.between({ least: 300, most: 12_000 }),
     fault: {
       kind: "partition",
-      parts: cut(chance, nodes, minorityOf(nodes), 2 * minorityOf(nodes)),
+      parts: cut(random, nodes, minorityOf(nodes), 2 * minorityOf(nodes)),
     },
   }),
-  (chance, { nodes }) => ({
-    forMs: chance.between({ least: 300, most: 10_000 }),
+  (random, { nodes }) => ({
+    forMs: random.between({ least: 300, most: 10_000 }),
     fault: { kind: "power-off", nodes },
   }),
 ];
@@ -204,11 +204,11 @@ function minorityOf(nodes: readonly string[]): number {
 
 /** Shuffles the nodes and splits them into parts at the given positions. */
 function cut(
-  chance: Chance,
+  random: SeededRandom,
   nodes: readonly string[],
   ...places: readonly number[]
 ): readonly (readonly string[])[] {
-  const mixed = chance.shuffle(nodes);
+  const mixed = random.shuffle(nodes);
   const ends = [...places, nodes.length];
   return ends.map((end, index) => mixed.slice(ends[index - 1] ?? 0, end).toSorted());
 }

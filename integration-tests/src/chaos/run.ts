@@ -11,12 +11,12 @@ import { type FaultKind, describeFault } from "./fault.ts";
 import { addLockResources } from "./lock-resources.ts";
 import { startObserver } from "./observer.ts";
 import { type ChaosOptions, NODES, PROGRAMS } from "./options.ts";
-import { type Performer, createPerformer } from "./performer.ts";
+import { type FaultInjector, createFaultInjector } from "./fault-injector.ts";
 import { type Round, planRounds } from "./plan.ts";
-import { comeToRest } from "./rest.ts";
+import { waitUntilSettled } from "./wait-until-settled.ts";
 import { type ChaosResult, type Violation, fit, renderResult, seconds, wrap } from "./result.ts";
 import { startSupervisor } from "./supervisor.ts";
-import { startWriters } from "./writes.ts";
+import { startWriters } from "./cib-writers.ts";
 
 const GROUPS = 2;
 const LOCKS = 5;
@@ -35,7 +35,7 @@ const violate = (violation: Violation): void => {
   process.stdout.write(`${wrap(violation.text, COLUMNS)}\n`);
 };
 
-hurry();
+raisePriority();
 say(`seed ${options.seed}; seconds since ${new Date().toISOString()}`);
 const cluster = await startTestCluster({
   nodes: NODES.length,
@@ -46,7 +46,7 @@ const cluster = await startTestCluster({
 });
 let result: ChaosResult;
 try {
-  result = await suffer();
+  result = await runWithFaults();
 } finally {
   await cluster.close();
 }
@@ -54,10 +54,10 @@ process.stdout.write(`\n${renderResult(result)}\n`);
 if (options.json !== null) writeFileSync(options.json, `${JSON.stringify(result, null, 2)}\n`);
 process.exit(violations.length === 0 ? 0 : 1);
 
-async function suffer(): Promise<ChaosResult> {
+async function runWithFaults(): Promise<ChaosResult> {
   const { seed, minutes } = options;
   const locks = await addLockResources(cluster.layout, cluster.client("node1"), LOCKS);
-  const early = await comeToRest(cluster, locks, null, () => {});
+  const early = await waitUntilSettled(cluster, locks, null, () => {});
   if (early.length > 0) throw new Error(`the cluster did not start: ${early[0]!.text}`);
   const supervisor = startSupervisor({
     cluster,
@@ -69,7 +69,7 @@ async function suffer(): Promise<ChaosResult> {
     },
     onPowerOn: (node) => say(`${node}: switched on`),
   });
-  const performer = createPerformer({
+  const injector = createFaultInjector({
     cluster,
     programs,
     locks,
@@ -79,7 +79,7 @@ async function suffer(): Promise<ChaosResult> {
   const observer = startObserver({
     cluster,
     locks,
-    faults: () => performer.active(),
+    faults: () => injector.active(),
     onFencing: ({ node, reason }) => say(`${node} is fenced: ${reason}`),
     onReturn: (resource, ms) => say(`${resource} runs again after ${seconds(ms)} s`),
     onViolation: violate,
@@ -89,11 +89,13 @@ async function suffer(): Promise<ChaosResult> {
   let restMs = 0;
   for (const round of planRounds({ seed, ms: minutes * 60_000, nodes: NODES, programs })) {
     writers.resume();
-    await perform(round, performer);
+    await perform(round, injector);
     faults.push(...round.faults.map(({ fault }) => fault.kind));
     const healedMs = performance.now();
     await writers.pause();
-    const wrong = await comeToRest(cluster, locks, writers, (text) => say(`not yet: ${text}`));
+    const wrong = await waitUntilSettled(cluster, locks, writers, (text) =>
+      say(`not yet: ${text}`),
+    );
     const roundRestMs = performance.now() - healedMs;
     restMs = Math.max(restMs, roundRestMs);
     wrong.forEach(violate);
@@ -117,13 +119,13 @@ async function suffer(): Promise<ChaosResult> {
 }
 
 /** Resolves when the round is over and all its faults have ended. */
-async function perform({ ms, faults }: Round, performer: Performer): Promise<void> {
+async function perform({ ms, faults }: Round, injector: FaultInjector): Promise<void> {
   const happen = faults.map(async ({ atMs, forMs, fault }) => {
     await sleep(atMs);
     say(`${describeFault(fault)}, for ${seconds(forMs)} s`);
-    await performer.begin(fault);
+    await injector.begin(fault);
     await sleep(forMs);
-    await performer.end(fault);
+    await injector.end(fault);
   });
   await Promise.all([sleep(ms), ...happen]);
 }
@@ -132,7 +134,7 @@ async function perform({ ms, faults }: Round, performer: Performer): Promise<voi
  * Raises this session's CPU priority, because it emulates hardware (the power switch and the
  * cables) that would not wait for a CPU. Child processes run in other sessions.
  */
-function hurry(): void {
+function raisePriority(): void {
   try {
     writeFileSync("/proc/self/autogroup", "-15");
   } catch {

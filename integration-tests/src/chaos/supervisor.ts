@@ -22,7 +22,7 @@ export interface SupervisorOptions {
   readonly onPowerOn: (node: string) => void;
 }
 
-const LOOK_MS = 100;
+const POLL_MS = 100;
 /** How long a machine stays off, simulating an administrator's reaction time. */
 const OFF_MS = 4_000;
 
@@ -63,7 +63,7 @@ export function startSupervisor(options: SupervisorOptions): Supervisor {
       if (!cluster.machine(node).isOn()) await switchOn(node);
       else if (!offSinceMs.has(node)) restart(node);
       else offSinceMs.delete(node);
-      await sleep(LOOK_MS);
+      await sleep(POLL_MS);
     }
   };
   const watches = [...cluster.machines.keys()].map(watch);

@@ -19,9 +19,9 @@ import {
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type GuideStep, guideSteps, isAsShown } from "../testbed/guide-steps.ts";
 import { installation } from "../testbed/installation.ts";
-import { PATIENCE_MS } from "../testbed/test-cluster.ts";
-import { removeGroups } from "./engine-groups.ts";
-import { type Engine, findEngine, startEngine } from "./engine.ts";
+import { STEP_TIMEOUT_MS } from "../testbed/test-cluster.ts";
+import { removeGroups } from "./container-cgroups.ts";
+import { type Engine, findEngine, startEngine } from "./docker-daemon.ts";
 import { IMAGES_MADE } from "./make-images.ts";
 
 const PAGE = readFileSync(join(installation.root, "docs", "containers.md"), "utf8");
@@ -29,7 +29,7 @@ const TRIAL = /^## Try it on one machine$[^]*?(?=^## )/m;
 const PLACE = "deploy/containers/three";
 const START = "docker-compose up -d";
 const NODES = ["node1", "node2", "node3"];
-const LIMITS = { timeout: 4 * PATIENCE_MS, interval: 500 };
+const LIMITS = { timeout: 4 * STEP_TIMEOUT_MS, interval: 500 };
 
 const programs = process.env[IMAGES_MADE] === "1" ? await findEngine() : null;
 const group = `${basename(dirname(process.env["QUORATE_TEST_DIR"] ?? "/quorate/0"))}-engine`;
@@ -39,7 +39,7 @@ let engine: Engine;
 let nodes: StartedDockerComposeEnvironment | undefined;
 let client: QuorateClient | undefined;
 
-describe.runIf(programs !== null)("containers", { timeout: 5 * PATIENCE_MS }, () => {
+describe.runIf(programs !== null)("containers", { timeout: 5 * STEP_TIMEOUT_MS }, () => {
   beforeAll(async () => {
     dir = mkdtempSync(join(tmpdir(), "containers-"));
     const files = dirname(PLACE);
@@ -51,7 +51,7 @@ describe.runIf(programs !== null)("containers", { timeout: 5 * PATIENCE_MS }, ()
       TMPDIR: process.env["QUORATE_TEST_DIR"] ?? tmpdir(),
       PATH: `${engine.env["PATH"]}:${process.env["PATH"]}`,
     });
-  }, 3 * PATIENCE_MS);
+  }, 3 * STEP_TIMEOUT_MS);
 
   afterAll(async () => {
     client?.close();
@@ -59,7 +59,7 @@ describe.runIf(programs !== null)("containers", { timeout: 5 * PATIENCE_MS }, ()
     await engine?.stop();
     removeGroups(group);
     rmSync(dir, { recursive: true, force: true });
-  }, 3 * PATIENCE_MS);
+  }, 3 * STEP_TIMEOUT_MS);
 
   const steps = guideSteps(TRIAL.exec(PAGE)?.[0] ?? "");
   test.each(steps.map((step) => ({ name: step.kind === "command" ? step.command : "", step })))(
@@ -88,7 +88,7 @@ describe.runIf(programs !== null)("containers", { timeout: 5 * PATIENCE_MS }, ()
 
   test("a killed node's group fails over, and the node rejoins with a new boot id", async () => {
     const before = await placeOfGroup();
-    const lives = bootIds();
+    const bootIdsBefore = bootIds();
     const asked = NODES.find((name) => name !== before)!;
     const events = await listen(asked);
     const { container } = await getContainerRuntimeClient();
@@ -114,7 +114,7 @@ describe.runIf(programs !== null)("containers", { timeout: 5 * PATIENCE_MS }, ()
     // Fencing is a reboot: the engine starts the container again
     await expect.poll(online, LIMITS).toEqual(NODES);
     const now = bootIds();
-    const changed = NODES.filter((_, at) => now[at] !== lives[at]);
+    const changed = NODES.filter((_, at) => now[at] !== bootIdsBefore[at]);
     expect(changed).toEqual([before]);
     await events.close();
   });
@@ -143,7 +143,7 @@ async function follow(step: GuideStep): Promise<void> {
     nodes = await new DockerComposeEnvironment(join(dir, PLACE), "compose.yaml")
       .withClientOptions({ executable: { standalone: true } })
       .withDefaultWaitStrategy(Wait.forHealthCheck())
-      .withStartupTimeout(4 * PATIENCE_MS)
+      .withStartupTimeout(4 * STEP_TIMEOUT_MS)
       .up();
   } else {
     const { status, stdout, stderr } = run(command);
@@ -161,7 +161,7 @@ interface Ended {
 /** Runs a command in the compose file's directory, as a user with no other cluster contexts. */
 function run(command: string): Ended {
   const env = { ...process.env, HOME: dir, XDG_CONFIG_HOME: join(dir, ".config") };
-  const options = { cwd: join(dir, PLACE), env, timeout: 4 * PATIENCE_MS };
+  const options = { cwd: join(dir, PLACE), env, timeout: 4 * STEP_TIMEOUT_MS };
   return spawnSync("sh", ["-c", command], { ...options, encoding: "utf8" });
 }
 

@@ -5,10 +5,10 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { reasonOf } from "@quorate/core";
-import { keptMinimalDebian } from "../../peers/minimal-debian.ts";
+import { cachedMinimalDebian } from "../../peers/minimal-debian.ts";
 import { installation } from "../testbed/installation.ts";
-import { removeGroups } from "./engine-groups.ts";
-import { findEngine, startEngine } from "./engine.ts";
+import { removeGroups } from "./container-cgroups.ts";
+import { findEngine, startEngine } from "./docker-daemon.ts";
 
 /** The environment variable that enables the container tests. */
 export const IMAGES_MADE = "QUORATE_CONTAINER_IMAGES";
@@ -19,7 +19,7 @@ export async function makeContainerImages(dir: string, group: string): Promise<v
   const programs = await findEngine();
   if (programs === null) return;
   try {
-    const debian = await keptMinimalDebian();
+    const debian = await cachedMinimalDebian();
     const engine = await startEngine(programs, { dir, hasNetworks: false, group });
     try {
       const script = join(installation.root, "scripts", "images.mjs");

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { HAS_MACHINES } from "../systemd/machines/systemd-machines.ts";
 import { measured } from "../testbed/test-cluster.ts";
 import { followSection } from "./guide.ts";
-import { type Site, startSite } from "./site.ts";
+import { type Site, startSite } from "./database-cluster.ts";
 import type { Writer } from "./workstation.ts";
 
 export interface ReplicatedServer {

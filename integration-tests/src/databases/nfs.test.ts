@@ -10,7 +10,7 @@ import { HAS_MACHINES } from "../systemd/machines/systemd-machines.ts";
 import { measured } from "../testbed/test-cluster.ts";
 import { LIMIT_MS, ROWS, WAIT } from "./failover.ts";
 import { followSection } from "./guide.ts";
-import { type Site, startSite } from "./site.ts";
+import { type Site, startSite } from "./database-cluster.ts";
 import type { Writer } from "./workstation.ts";
 
 const SERVER = "/usr/local/sbin/user-space-nfs";

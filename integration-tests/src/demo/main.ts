@@ -38,7 +38,7 @@ const PAUSE_TOLERANCE = "10s";
 const OUTLET_OFF = 2;
 const SECRET = "demo-webhook-secret";
 /** A generous timeout for busy machines. It does not slow down the demo. */
-const PATIENCE_MS = 180_000;
+const STEP_TIMEOUT_MS = 180_000;
 const startedMs = performance.now();
 const cleanups: Cleanups = [];
 let ending = false;
@@ -166,12 +166,12 @@ async function bringUp({
       shown = line;
       return running === 3 * GROUPS;
     },
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   await cluster.until(
     "a quiet cluster",
     async () => (await fenceDevicesRun(cluster)) || null,
-    PATIENCE_MS,
+    STEP_TIMEOUT_MS,
   );
   await showStatus(cluster, "node1");
   return cluster;
@@ -218,7 +218,7 @@ async function failOver(cluster: Cluster): Promise<{ crashedMs: number; failover
         event.resource === GROUP,
     );
   const observer = "node1";
-  await cluster.until(`${GROUP} to run again`, () => Promise.resolve(done()), PATIENCE_MS);
+  await cluster.until(`${GROUP} to run again`, () => Promise.resolve(done()), STEP_TIMEOUT_MS);
   // The daemon's start completes when its server answers, so only later replies count
   const startedAtMs =
     events.findLast(

@@ -3,13 +3,13 @@ import { appendFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { HAS_MACHINES, makeSystemdMachines } from "./machines/systemd-machines.ts";
 import { TEST_ADDRESS } from "./machines/network.ts";
-import { type ObservedCluster, observe } from "./machines/observe.ts";
+import { type ObservedCluster, observe } from "./machines/observed-cluster.ts";
 import type { Result } from "./machines/shell.ts";
 
 const MINUTES = 60_000;
 const NODES = ["node1", "node2", "node3"];
 /** The users' workstation, which is not a cluster node. */
-const DESK = "node4";
+const WORKSTATION = "node4";
 const FORBIDDEN = 4;
 const DISCONNECTED = 102;
 /** A role that may read everything and change only one resource. */
@@ -25,14 +25,17 @@ let cluster: ObservedCluster;
 describe.runIf(HAS_MACHINES)("access control", { timeout: 20 * MINUTES }, () => {
   beforeAll(async () => {
     cluster = observe(await makeSystemdMachines({ machines: 4 }));
-    await Promise.all([...NODES, DESK].map((name) => cluster.machine(name).powerOn()));
-    const join = commandIn(await type("node1", "quorate init --cluster web"), "join");
-    await Promise.all(["node2", "node3"].map((name) => type(name, join)));
-    await type("node1", `quorate fence create power fence_test_power ip=${TEST_ADDRESS}`);
-    await type("node1", "quorate resource create web ocf:heartbeat:Dummy");
+    await Promise.all([...NODES, WORKSTATION].map((name) => cluster.machine(name).powerOn()));
+    const join = commandIn(await runAsRoot("node1", "quorate init --cluster web"), "join");
+    await Promise.all(["node2", "node3"].map((name) => runAsRoot(name, join)));
+    await runAsRoot("node1", `quorate fence create power fence_test_power ip=${TEST_ADDRESS}`);
+    await runAsRoot("node1", "quorate resource create web ocf:heartbeat:Dummy");
     await cluster.settled(2 * MINUTES, NODES);
-    await type(DESK, "for name in alice bob carol; do useradd --create-home $name; done");
-    await type("node2", "for name in alice erin; do useradd --create-home $name; done");
+    await runAsRoot(
+      WORKSTATION,
+      "for name in alice bob carol; do useradd --create-home $name; done",
+    );
+    await runAsRoot("node2", "for name in alice erin; do useradd --create-home $name; done");
   }, 20 * MINUTES);
   afterAll(() => cluster?.close());
 
@@ -65,8 +68,8 @@ describe.runIf(HAS_MACHINES)("access control", { timeout: 20 * MINUTES }, () => 
     await refused(on("node2", "erin", "quorate status"), /erin has no role in this cluster/);
     expect((await on("node2", "alice", "quorate node list")).stdout).toContain("node3  online");
     await refused(on("node2", "alice", "quorate fence node3"), ONLY_ADMINISTRATORS);
-    await type("node1", `quorate cib create --section acls --xml-text '${WEB_TEAM}'`);
-    await type("node1", `quorate cib create --section acls --xml-text '${ERIN}'`);
+    await runAsRoot("node1", `quorate cib create --section acls --xml-text '${WEB_TEAM}'`);
+    await runAsRoot("node1", `quorate cib create --section acls --xml-text '${ERIN}'`);
     for (const command of ["status", "resource disable web", "resource enable web"]) {
       expect(await on("node2", "erin", `quorate ${command}`)).toMatchObject({ code: 0 });
     }
@@ -78,7 +81,9 @@ describe.runIf(HAS_MACHINES)("access control", { timeout: 20 * MINUTES }, () => 
     await cluster.machine("node1").powerCut();
     const startMs = performance.now();
     expect((await as("alice", "quorate node list")).stdout).toContain("node2  online");
-    tell(`the answer of another node took ${((performance.now() - startMs) / 1_000).toFixed(1)} s`);
+    print(
+      `the answer of another node took ${((performance.now() - startMs) / 1_000).toFixed(1)} s`,
+    );
     const change = async (): Promise<number> =>
       (await as("alice", "quorate node standby node3")).code;
     await expect.poll(change, { timeout: MINUTES }).toBe(0); // as soon as there is a DC again
@@ -88,12 +93,12 @@ describe.runIf(HAS_MACHINES)("access control", { timeout: 20 * MINUTES }, () => 
   });
 
   test("a removed user gets a clear error", async () => {
-    await type("node1", "quorate user remove bob");
+    await runAsRoot("node1", "quorate user remove bob");
     await refused(as("bob", "quorate status"), /does not know you, or not any more/);
   });
 
   test("after a key rotation, the error explains how to log in again", async () => {
-    const rotated = await type("node2", "quorate keys rotate");
+    const rotated = await runAsRoot("node2", "quorate keys rotate");
     expect(rotated).toMatch(/users must log in again: alice, carol\./);
     const { code, stderr } = await as("alice", "quorate status");
     expect(code).toBe(DISCONNECTED);
@@ -107,8 +112,8 @@ describe.runIf(HAS_MACHINES)("access control", { timeout: 20 * MINUTES }, () => 
 });
 
 async function logIn(name: string, role = ""): Promise<void> {
-  const said = await type("node1", `quorate user add ${name} ${role}`);
-  expect(await as(name, commandIn(said, "login"))).toMatchObject({ code: 0, stderr: "" });
+  const output = await runAsRoot("node1", `quorate user add ${name} ${role}`);
+  expect(await as(name, commandIn(output, "login"))).toMatchObject({ code: 0, stderr: "" });
 }
 
 async function refused(result: Promise<Result>, why: RegExp): Promise<void> {
@@ -122,32 +127,32 @@ async function placeOfWeb(): Promise<string | undefined> {
   return resources.find(({ id }) => id === "web")?.nodes[0];
 }
 
-const as = (user: string, command: string): Promise<Result> => on(DESK, user, command);
+const as = (user: string, command: string): Promise<Result> => on(WORKSTATION, user, command);
 
 /** Runs a command as an unprivileged user. */
 async function on(machine: string, user: string, command: string): Promise<Result> {
   const result = await cluster.machine(machine).run(`runuser -l ${user} -c '${command}'`);
-  tell(`${user}@${machine}$ ${withoutTokens(command)}\n${result.stdout}${result.stderr}`);
+  print(`${user}@${machine}$ ${withoutTokens(command)}\n${result.stdout}${result.stderr}`);
   return result;
 }
 
 /** Runs a command as root, and throws if it fails. */
-async function type(machine: string, command: string): Promise<string> {
-  const said = await cluster.machine(machine).must(command);
-  tell(`root@${machine}# ${withoutTokens(command)}\n${withoutTokens(said)}`);
-  return said;
+async function runAsRoot(machine: string, command: string): Promise<string> {
+  const output = await cluster.machine(machine).must(command);
+  print(`root@${machine}# ${withoutTokens(command)}\n${withoutTokens(output)}`);
+  return output;
 }
 
-function commandIn(said: string, name: "join" | "login"): string {
-  const [command] = new RegExp(`quorate ${name} \\S+ --token \\S+`).exec(said) ?? [];
-  if (command === undefined) throw new Error(`no \`quorate ${name}\` in: ${said}`);
+function commandIn(output: string, name: "join" | "login"): string {
+  const [command] = new RegExp(`quorate ${name} \\S+ --token \\S+`).exec(output) ?? [];
+  if (command === undefined) throw new Error(`no \`quorate ${name}\` in: ${output}`);
   return command;
 }
 
 const withoutTokens = (text: string): string => text.replaceAll(/--token \S+/g, "--token ...");
 
 /** Prints text, and appends it to the file in QUORATE_FIGURES if that is set. */
-function tell(text: string): void {
+function print(text: string): void {
   process.stdout.write(`${text}\n`);
   const file = process.env["QUORATE_FIGURES"];
   if (file !== undefined) appendFileSync(file, `${text}\n`);

@@ -9,11 +9,11 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { guideSections } from "../testbed/guide-steps.ts";
 import { installation } from "../testbed/installation.ts";
 import { HAS_MACHINES, makeSystemdMachines } from "./machines/systemd-machines.ts";
-import { ADDRESS } from "./machines/files.ts";
+import { ADDRESS } from "./machines/node-config-files.ts";
 import { images } from "./machines/images.ts";
 import { lintian } from "./machines/lintian.ts";
 import { TEST_ADDRESS } from "./machines/network.ts";
-import { type ObservedCluster, observe } from "./machines/observe.ts";
+import { type ObservedCluster, observe } from "./machines/observed-cluster.ts";
 
 const MINUTES = 60_000;
 const NODES = ["node1", "node2", "node3"];
@@ -70,8 +70,8 @@ describe.runIf(HAS_MACHINES)("the Debian package", { timeout: 20 * MINUTES }, ()
   });
 
   test("is enough for a cluster that survives the loss of a node", async () => {
-    const said = await must("node1", "quorate init --cluster web");
-    const [join = ""] = /quorate join \S+ --token \S+/.exec(said) ?? [];
+    const output = await must("node1", "quorate init --cluster web");
+    const [join = ""] = /quorate join \S+ --token \S+/.exec(output) ?? [];
     await Promise.all(["node2", "node3"].map((name) => must(name, join)));
     await must("node1", `quorate fence create power fence_test_power ip=${TEST_ADDRESS}`);
     const address = `ocf:heartbeat:IPaddr2 ip=${ADDRESS} cidr_netmask=24`;

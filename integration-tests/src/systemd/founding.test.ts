@@ -3,9 +3,9 @@ import { appendFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { HAS_MACHINES, makeSystemdMachines } from "./machines/systemd-machines.ts";
-import { ADDRESS } from "./machines/files.ts";
+import { ADDRESS } from "./machines/node-config-files.ts";
 import { TEST_ADDRESS, plugIntoSecond } from "./machines/network.ts";
-import { type ObservedCluster, observe } from "./machines/observe.ts";
+import { type ObservedCluster, observe } from "./machines/observed-cluster.ts";
 
 const MINUTES = 60_000;
 /** A longer gap between the client's replies counts as an outage. */
@@ -35,17 +35,17 @@ describe.runIf(HAS_MACHINES)("a cluster created with commands", { timeout: 20 * 
   test("three nodes and a service need five commands on the first node and one on each other", async () => {
     const startMs = performance.now();
     const [init = "", ...services] = COMMANDS;
-    const join = joinCommand(await type("node1", init));
-    await Promise.all(["node2", "node3"].map((name) => type(name, join)));
+    const join = joinCommand(await runAsRoot("node1", init));
+    await Promise.all(["node2", "node3"].map((name) => runAsRoot(name, join)));
     const madeMs = performance.now();
-    for (const command of services) await type("node1", command);
+    for (const command of services) await runAsRoot("node1", command);
     await cluster.settled(2 * MINUTES, FIRST);
     const endMs = performance.now();
-    tell(
+    print(
       `three nodes after ${seconds(madeMs - startMs)} s, the service after ${seconds(endMs - startMs)} s`,
     );
     expect(cluster.fencings()).toEqual([]);
-    const events = await type("node1", "quorate events --since 30min");
+    const events = await runAsRoot("node1", "quorate events --since 30min");
     expect.soft(events).toMatch(/quorum.view: View \d+: node1 node2 node3 /);
     expect.soft(events).not.toMatch(/2 of 1 votes|3 of [12] votes|lost events; resending/);
   });
@@ -54,11 +54,11 @@ describe.runIf(HAS_MACHINES)("a cluster created with commands", { timeout: 20 * 
     const { resources } = await cluster.status("node1");
     const holder = resources.find(({ id }) => id === "web")?.nodes[0];
     const other = FIRST.find((name) => name !== holder) ?? "";
-    await type(other, "systemctl enable --now nginx");
+    await runAsRoot(other, "systemctl enable --now nginx");
     const { stdout } = await cluster.machine("node1").run("quorate preflight");
     expect(stdout).toContain("systemctl disable --now nginx.service");
-    await type(other, "systemctl disable nginx && quorate resource cleanup server");
-    const events = (): Promise<string> => type("node1", "quorate events");
+    await runAsRoot(other, "systemctl disable nginx && quorate resource cleanup server");
+    const events = (): Promise<string> => runAsRoot("node1", "quorate events");
     await expect
       .poll(events, { timeout: MINUTES, interval: 1_000 })
       .toContain("server is active on several nodes");
@@ -67,9 +67,9 @@ describe.runIf(HAS_MACHINES)("a cluster created with commands", { timeout: 20 * 
 
   test("common mistakes change nothing, and each error names its remedy", async () => {
     const machine = cluster.machine("node4");
-    const join = joinCommand(await type("node1", "quorate token"));
+    const join = joinCommand(await runAsRoot("node1", "quorate token"));
     const [host = "", token = ""] = /join (\S+) --token (\S+)/.exec(join)?.slice(1) ?? [];
-    const brief = joinCommand(await type("node1", "quorate token --hours 0.0003"));
+    const brief = joinCommand(await runAsRoot("node1", "quorate token --hours 0.0003"));
     const listener = `perl -MIO::Socket::INET -e '$s = IO::Socket::INET->new(LocalPort => 6222, Listen => 1); sleep 60' &`;
     const mistakes = [
       { command: "quorate join", want: /required option '--token/ },
@@ -102,7 +102,7 @@ describe.runIf(HAS_MACHINES)("a cluster created with commands", { timeout: 20 * 
     ];
     for (const { command, want } of mistakes) {
       const { code, stdout, stderr } = await machine.run(command);
-      tell(`$ ${command.replace(token, "TOKEN")}\n${stdout}${stderr}`);
+      print(`$ ${command.replace(token, "TOKEN")}\n${stdout}${stderr}`);
       expect.soft(code, command).not.toBe(0);
       expect.soft(stderr).toMatch(want);
       expect.soft(stderr).not.toContain("policy-engine.sock"); // nothing runs here yet
@@ -115,13 +115,13 @@ describe.runIf(HAS_MACHINES)("a cluster created with commands", { timeout: 20 * 
 
   test("a fourth machine joins, although its first try is interrupted", async () => {
     await change("a fourth node", ALL, async () => {
-      const join = joinCommand(await type("node2", "quorate token"));
+      const join = joinCommand(await runAsRoot("node2", "quorate token"));
       await cluster.machine("node4").run(`timeout --signal=KILL 4 ${join}`);
-      await type("node4", join);
+      await runAsRoot("node4", join);
       // Join again, now on a node that has custom settings
-      await type("node4", "echo 'log: { level: debug }' >> /etc/quorate/quorate.yaml");
-      await type("node4", join);
-      await type("node4", "grep -q debug /etc/quorate/quorate.yaml");
+      await runAsRoot("node4", "echo 'log: { level: debug }' >> /etc/quorate/quorate.yaml");
+      await runAsRoot("node4", join);
+      await runAsRoot("node4", "grep -q debug /etc/quorate/quorate.yaml");
     });
   });
 
@@ -130,11 +130,11 @@ describe.runIf(HAS_MACHINES)("a cluster created with commands", { timeout: 20 * 
     const machine = cluster.machine(node);
     const [before, after] = [machine.address, "10.77.0.77"];
     await change("a new address", ALL, async () => {
-      await type(node, "sysctl -w net.ipv4.conf.all.promote_secondaries=1");
-      await type(node, `ip addr add ${after}/24 dev eth0`);
-      await type("node1", `quorate network set ${node} ${after}`);
-      await type(node, `sed -i 's/${before}/${after}/' /etc/network/interfaces`);
-      await type(node, `ip addr del ${before}/24 dev eth0`);
+      await runAsRoot(node, "sysctl -w net.ipv4.conf.all.promote_secondaries=1");
+      await runAsRoot(node, `ip addr add ${after}/24 dev eth0`);
+      await runAsRoot("node1", `quorate network set ${node} ${after}`);
+      await runAsRoot(node, `sed -i 's/${before}/${after}/' /etc/network/interfaces`);
+      await runAsRoot(node, `ip addr del ${before}/24 dev eth0`);
       machine.hasMoved(after);
     });
   });
@@ -146,14 +146,14 @@ describe.runIf(HAS_MACHINES)("a cluster created with commands", { timeout: 20 * 
     }
     await change("a second network", ALL, async () => {
       const pairs = addresses.map(([name, address]) => `${name}=${address}`).join(" ");
-      await type("node1", `quorate network add-link udp:san ${pairs}`);
+      await runAsRoot("node1", `quorate network add-link udp:san ${pairs}`);
     });
-    const heard = async (): Promise<number> => {
+    const linksUp = async (): Promise<number> => {
       const { nodes } = await cluster.status("node1");
       const links = nodes.flatMap((one) => one.links.filter(({ name }) => name === "udp:san"));
       return links.filter(({ up }) => up).length;
     };
-    await expect.poll(heard, { timeout: 10_000 }).toBe(ALL.length - 1);
+    await expect.poll(linksUp, { timeout: 10_000 }).toBe(ALL.length - 1);
   });
 
   test("a machine is replaced by a new one with the same name", async () => {
@@ -164,16 +164,16 @@ describe.runIf(HAS_MACHINES)("a cluster created with commands", { timeout: 20 * 
       await machine.replaceDisk();
       await machine.powerOn();
       const asker = ALL.find((name) => name !== node)!;
-      const join = joinCommand(await type(asker, "quorate token --once"));
+      const join = joinCommand(await runAsRoot(asker, "quorate token --once"));
       const refused = await machine.run(join);
       expect(`${refused.code} ${refused.stderr}`).toMatch(/^108 .*--replace/s);
-      await type(node, `${join} --replace`);
+      await runAsRoot(node, `${join} --replace`);
     });
   });
 
   test("the CA, passwords and certificates are rotated", async () => {
     await change("new keys", ALL, async () => {
-      await type("node3", "quorate keys rotate");
+      await runAsRoot("node3", "quorate keys rotate");
     });
   });
 });
@@ -193,21 +193,21 @@ async function change(
   nodes: readonly string[],
   work: () => Promise<void>,
 ): Promise<void> {
-  cluster.visitor.forget();
+  cluster.pollingClient.forget();
   const startMs = performance.now();
   await work();
   await cluster.settled(2 * MINUTES, nodes);
   const tookMs = performance.now() - startMs;
   await sleep(LATE_MS);
   await cluster.settled(MINUTES, nodes);
-  const gapMs = cluster.visitor.longest()?.ms ?? 0;
-  tell(`${what}: ${seconds(tookMs)} s, the client waited ${seconds(gapMs)} s`);
+  const gapMs = cluster.pollingClient.longest()?.ms ?? 0;
+  print(`${what}: ${seconds(tookMs)} s, the client waited ${seconds(gapMs)} s`);
   expect(cluster.fencings()).toEqual([]);
   expect(gapMs).toBeLessThan(GAP_MS_MAX);
 }
 
 /** Runs a command and returns its output. On failure, throws with the services' logs. */
-async function type(name: string, command: string): Promise<string> {
+async function runAsRoot(name: string, command: string): Promise<string> {
   const machine = cluster.machine(name);
   const { code, stdout, stderr } = await machine.run(command);
   if (code === 0) return stdout;
@@ -216,9 +216,9 @@ async function type(name: string, command: string): Promise<string> {
 }
 
 /** Extracts the join command from the output of `quorate init` or `quorate token`. */
-function joinCommand(said: string): string {
-  const [command] = /quorate join \S+ --token \S+/.exec(said) ?? [];
-  if (command === undefined) throw new Error(`no command to join with in: ${said}`);
+function joinCommand(output: string): string {
+  const [command] = /quorate join \S+ --token \S+/.exec(output) ?? [];
+  if (command === undefined) throw new Error(`no command to join with in: ${output}`);
   return command;
 }
 
@@ -227,7 +227,7 @@ function seconds(ms: number): string {
 }
 
 /** Prints a line, and appends it to the file in QUORATE_FIGURES if that is set. */
-function tell(line: string): void {
+function print(line: string): void {
   process.stdout.write(`${line}\n`);
   const file = process.env["QUORATE_FIGURES"];
   if (file !== undefined) appendFileSync(file, `${line}\n`);

@@ -8,7 +8,7 @@ import { type PduEmulator, startPduEmulator } from "../../peers/pdu-emulator.ts"
 import type { GuideStep } from "../testbed/guide-steps.ts";
 import { HAS_MACHINES, makeSystemdMachines } from "./machines/systemd-machines.ts";
 import { TEST_ADDRESS } from "./machines/network.ts";
-import { type ObservedCluster, observe } from "./machines/observe.ts";
+import { type ObservedCluster, observe } from "./machines/observed-cluster.ts";
 import {
   type PageReader,
   STEP_MS,
@@ -16,7 +16,7 @@ import {
   makePageReader,
   nameOf,
   sectionsOf,
-} from "./page-reader.ts";
+} from "./docs-page-runner.ts";
 
 const NODES = ["node1", "node2", "node3"];
 const SNMP_PORT = 161;
@@ -81,7 +81,7 @@ describe.runIf(HAS_MACHINES)("the tutorial", { timeout: STEP_MS }, () => {
 async function follow(step: GuideStep): Promise<void> {
   switch (step.kind) {
     case "command":
-      return reader.type(step.on, step.command, step.want);
+      return reader.run(step.on, step.command, step.want);
     case "crash":
       await cluster.settled();
       // Events arrive asynchronously: the mark must follow the last start.

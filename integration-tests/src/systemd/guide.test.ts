@@ -6,10 +6,16 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { GuideSection, GuideStep } from "../testbed/guide-steps.ts";
-import { SITE } from "./machines/files.ts";
-import { type ObservedCluster, observe } from "./machines/observe.ts";
+import { SITE } from "./machines/node-config-files.ts";
+import { type ObservedCluster, observe } from "./machines/observed-cluster.ts";
 import { HAS_MACHINES, makeSystemdMachines } from "./machines/systemd-machines.ts";
-import { type PageReader, STEP_MS, makePageReader, nameOf, sectionsOf } from "./page-reader.ts";
+import {
+  type PageReader,
+  STEP_MS,
+  makePageReader,
+  nameOf,
+  sectionsOf,
+} from "./docs-page-runner.ts";
 
 const [, INSTALL, UPGRADE, REMOVE] = sectionsOf("docs/install-npm.md");
 const SECTIONS = [
@@ -34,11 +40,7 @@ describe.runIf(HAS_MACHINES)("the manual", { timeout: STEP_MS }, () => {
     typeSection(section);
     if (section.title === "Making a cluster") {
       test("an address, a disk and a web server are configured", async () => {
-        await reader.type(
-          "each",
-          "apt install -y nginx-light && systemctl disable --now nginx",
-          "",
-        );
+        await reader.run("each", "apt install -y nginx-light && systemctl disable --now nginx", "");
         const node1 = cluster.machine("node1");
         await node1.must(
           `cat > site.crm <<'END'\n${SITE}END\nquorate configure load update site.crm`,
@@ -69,7 +71,7 @@ function typeSection({ title, steps }: GuideSection): void {
 }
 
 async function follow(step: GuideStep): Promise<void> {
-  if (step.kind === "command") return reader.type(step.on, step.command, step.want);
+  if (step.kind === "command") return reader.run(step.on, step.command, step.want);
   if (step.kind !== "copy") throw new Error(`this page has no ${step.kind}`);
   const text = readFileSync(join(cluster.machine(step.node).root, step.path));
   for (const { root } of cluster.machines.values()) {

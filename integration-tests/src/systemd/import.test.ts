@@ -8,8 +8,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { installation } from "../testbed/installation.ts";
 import { HAS_MACHINES, makeSystemdMachines } from "./machines/systemd-machines.ts";
-import { SITE } from "./machines/files.ts";
-import { type ObservedCluster, observe } from "./machines/observe.ts";
+import { SITE } from "./machines/node-config-files.ts";
+import { type ObservedCluster, observe } from "./machines/observed-cluster.ts";
 
 const MINUTES = 60_000;
 const FIRST = ["node1", "node2", "node3"];
@@ -48,7 +48,7 @@ $client = $server->accept;
 print $client qq(INFO {"cluster":"linux-ha"}\\r\\n)' > /dev/null 2>&1 &
 sleep 1`;
 /** Long enough that a node would have bootstrapped on its own, if it wrongly could. */
-const ALONE_MS = 8_000;
+const BOOTSTRAP_WAIT_MS = 8_000;
 
 let cluster: ObservedCluster;
 
@@ -63,14 +63,14 @@ describe.runIf(HAS_MACHINES)("importing a Heartbeat 2 cluster", { timeout: 15 * 
   test("works with the commands of the manual", async () => {
     const line = command("quorate import --ha-cf");
     for (const name of ["node1", "node2"]) {
-      const said = await cluster.machine(name).must(line);
-      expect(said).toContain("Written to /etc/quorate: quorate.yaml, ");
+      const output = await cluster.machine(name).must(line);
+      expect(output).toContain("Written to /etc/quorate: quorate.yaml, ");
     }
     await cluster.machine("node3").must(line.replace("/etc/quorate", "/root/new") + FORMER_COPY);
     await onEach(command("systemctl disable"));
     const start = command("systemctl enable");
     await cluster.machine("node1").must(start);
-    await sleep(ALONE_MS);
+    await sleep(BOOTSTRAP_WAIT_MS);
     const { haveQuorum, votes, resources } = await cluster.status("node1");
     expect([haveQuorum, votes.expected, resources.flatMap(({ nodes }) => nodes)]).toEqual([
       false,
@@ -101,16 +101,16 @@ describe.runIf(HAS_MACHINES)("importing a Heartbeat 2 cluster", { timeout: 15 * 
 
   test("keys are rotated and another machine joins, without editing any file", async () => {
     await cluster.machine("node2").must("quorate keys rotate");
-    const said = await cluster.machine("node3").must("quorate token");
-    const [join = ""] = /quorate join \S+ --token \S+/.exec(said) ?? [];
+    const output = await cluster.machine("node3").must("quorate token");
+    const [join = ""] = /quorate join \S+ --token \S+/.exec(output) ?? [];
     await cluster.machine("node4").must(join, 5 * MINUTES);
     await cluster.settled(3 * MINUTES, ALL);
     expect(cluster.fencings()).toEqual([]);
   });
 
   test("a second import does not restore the previous key", async () => {
-    const said = await cluster.machine("node1").run(command("quorate import --ha-cf"));
-    expect(`${said.code} ${said.stderr}`).toMatch(
+    const output = await cluster.machine("node1").run(command("quorate import --ha-cf"));
+    expect(`${output.code} ${output.stderr}`).toMatch(
       /^73 .*cluster\.key exists with different content/,
     );
   });
@@ -128,8 +128,8 @@ describe.runIf(HAS_MACHINES)("nodes that version 0.2.0 imported", { timeout: 15 
     await onEach(command("systemctl disable"));
     await cluster.machine("node2").must(GREETING); // pretend that node2 was imported by 0.2.0
     for (const name of FIRST) {
-      const said = await cluster.machine(name).must(command("quorate import --ha-cf"));
-      expect(said).toContain(
+      const output = await cluster.machine(name).must(command("quorate import --ha-cf"));
+      expect(output).toContain(
         "NOT ENCRYPTED: these files match the setup that an earlier version wrote on",
       );
       await cluster.machine(name).must(command("systemctl enable"));

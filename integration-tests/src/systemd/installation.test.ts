@@ -4,7 +4,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { HAS_MACHINES } from "./machines/systemd-machines.ts";
 import { type SystemdCluster, startSystemdCluster } from "./machines/cluster.ts";
-import { SITE } from "./machines/files.ts";
+import { SITE } from "./machines/node-config-files.ts";
 
 /** The web server is a systemd unit, and the resource after it in the group is slow to stop. */
 const UNITS = `${SITE.slice(0, SITE.indexOf("primitive server"))}

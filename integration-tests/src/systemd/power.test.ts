@@ -14,12 +14,12 @@ describe.runIf(HAS_MACHINES)("machines under systemd", { timeout: 15 * 60_000 },
 
   test("the web server fails over when its machine loses power", async () => {
     const node = await holder();
-    cluster.visitor.forget();
+    cluster.pollingClient.forget();
     await cluster.machine(node).powerCut();
     await cluster.settled();
     expect(await holder()).not.toBe(node);
     expect(cluster.fencings()).toEqual([]); // the node was already off
-    measured("without an answer for the client", cluster.visitor.longest()?.ms ?? 0);
+    measured("without an answer for the client", cluster.pollingClient.longest()?.ms ?? 0);
   });
 
   test("a machine with a new disk rejoins", async () => {

@@ -50,9 +50,9 @@ describe.runIf(HAS_MACHINES)("a secure cluster under systemd", { timeout: LIMIT_
     await cluster.settled();
     expect(await pids()).toEqual(before);
     expect(cluster.fencings()).toEqual(fenced);
-    const told = cluster.events.find({ after: mark }).map(({ type }) => type);
+    const reported = cluster.events.find({ after: mark }).map(({ type }) => type);
     expect(
-      told.filter((type) => /^(?:node|dc)\.|^resource\.(?:failed|stopped)/.test(type)),
+      reported.filter((type) => /^(?:node|dc)\.|^resource\.(?:failed|stopped)/.test(type)),
     ).toEqual([]);
   });
 

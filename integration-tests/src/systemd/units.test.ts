@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { HAS_MACHINES, makeSystemdMachines } from "./machines/systemd-machines.ts";
 import { type SystemdCluster, startSystemdCluster } from "./machines/cluster.ts";
-import { SITE, clusterFiles } from "./machines/files.ts";
+import { SITE, clusterFiles } from "./machines/node-config-files.ts";
 
 const LIMIT_MS = 15 * 60_000;
 const BUS = ["quorate-nats-server", "quorate-leave"];

@@ -1,6 +1,6 @@
 /** Two nodes and a witness, set up with `quorate init` and `quorate join --witness`. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type ObservedCluster, observe } from "./machines/observe.ts";
+import { type ObservedCluster, observe } from "./machines/observed-cluster.ts";
 import { HAS_MACHINES, makeSystemdMachines } from "./machines/systemd-machines.ts";
 
 const LIMIT_MS = 15 * 60_000;

@@ -10,7 +10,7 @@ import { loopbackMachine } from "./loopback-machine.ts";
 import type { Machine, ProgramSettings } from "./machine.ts";
 import { namespaceMachine } from "./namespace-machine.ts";
 import { type NodeSettings, writeNodeFiles } from "./node-files.ts";
-import type { OwnDisks } from "./own-disks.ts";
+import type { OwnDisks } from "./private-root-disks.ts";
 import { until } from "./until.ts";
 
 export interface TestbedOptions {

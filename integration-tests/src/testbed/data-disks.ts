@@ -3,12 +3,12 @@ import { execFile } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import type { Layout, Place } from "./layout.ts";
+import type { Layout, TestNode } from "./layout.ts";
 
 const run = promisify(execFile);
 const BALLAST = "ballast";
 
-export function dataDir(place: Place): string {
+export function dataDir(place: TestNode): string {
   return join(place.dir, "data");
 }
 
@@ -34,7 +34,7 @@ export async function removeDataDisks({ nodes }: Layout, keep: boolean): Promise
 }
 
 /** Fills a node's data disk completely. */
-export async function fillDisk(place: Place): Promise<void> {
+export async function fillDisk(place: TestNode): Promise<void> {
   const file = join(dataDir(place), BALLAST);
   // dd is expected to fail when the disk is full
   const fill = run("dd", ["if=/dev/zero", `of=${file}`, "bs=64k"]);
@@ -43,6 +43,6 @@ export async function fillDisk(place: Place): Promise<void> {
   });
 }
 
-export function emptyDisk(place: Place): void {
+export function emptyDisk(place: TestNode): void {
   rmSync(join(dataDir(place), BALLAST), { force: true });
 }

@@ -3,7 +3,7 @@ import { join } from "node:path";
 
 export type NodeLayout = "node" | "services";
 
-export interface Place {
+export interface TestNode {
   readonly name: string;
   readonly address: string;
   /** The directory with all files of the node. It survives power cuts. */
@@ -16,7 +16,7 @@ export interface Layout {
   readonly dir: string;
   /** The directory that all nodes share: disks and, without root, the address and disk locks. */
   readonly sharedDir: string;
-  readonly nodes: readonly Place[];
+  readonly nodes: readonly TestNode[];
   /** The address of everything outside the cluster: power switch, mail, webhook and clients. */
   readonly hostAddress: string;
   /** The virtual address of each group, by group number. */
@@ -26,7 +26,7 @@ export interface Layout {
 
 export const NATS_PORT = 4222;
 export const ROUTE_PORT = 6222;
-export const BEAT_PORT = 7694;
+export const HEARTBEAT_PORT = 7694;
 export const CONTROL_PORT = 7421;
 
 /** `network` is the first three octets, for example `127.80.3` or `10.77.0`. */

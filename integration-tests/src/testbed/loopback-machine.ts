@@ -5,13 +5,13 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { addressBook, directoryDisk, mountPoint } from "./agents.ts";
-import type { Place } from "./layout.ts";
-import { type Machine, type ProgramName, type Socket, programsOf } from "./machine.ts";
+import type { TestNode } from "./layout.ts";
+import { type Machine, type ProgramName, type MachineEnvironment, programsOf } from "./machine.ts";
 import { writeBootId } from "./node-files.ts";
 import { cutPower } from "./machine-processes.ts";
 import { type Daemon, startDaemon } from "./processes.ts";
 
-export function loopbackMachine(place: Place, options: Socket): Machine {
+export function loopbackMachine(place: TestNode, options: MachineEnvironment): Machine {
   const daemons = new Map<ProgramName, Daemon>();
   let on = false;
   const start = (name: ProgramName): void => {

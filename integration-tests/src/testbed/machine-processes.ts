@@ -46,7 +46,9 @@ function isRunning(pid: number): boolean {
 
 /** Returns the processes that carry the machine's marker, and all their descendants. */
 function processesOfMachine(dir: string): number[] {
-  const all = readdirSync("/proc").flatMap((name) => (/^\d+$/.test(name) ? look(name, dir) : []));
+  const all = readdirSync("/proc").flatMap((name) =>
+    /^\d+$/.test(name) ? inspect(name, dir) : [],
+  );
   const own = new Set(all.filter(({ isMarked }) => isMarked).map(({ pid }) => pid));
   // Iterating over a set also visits the elements that are added meanwhile
   for (const origin of own) for (const { pid, parent } of all) if (parent === origin) own.add(pid);
@@ -54,7 +56,7 @@ function processesOfMachine(dir: string): number[] {
   return [...own];
 }
 
-function look(name: string, dir: string): Found[] {
+function inspect(name: string, dir: string): Found[] {
   try {
     const parent = /^PPid:\t(\d+)$/m.exec(readFileSync(`/proc/${name}/status`, "latin1"))?.[1];
     const environment = readFileSync(`/proc/${name}/environ`, "latin1").split("\0");

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import type { RunResult } from "@quorate/runtime";
 import { installation } from "./installation.ts";
-import type { Layout, Place } from "./layout.ts";
+import type { Layout, TestNode } from "./layout.ts";
 
 /** A process of a node: one of our services, `node` (all in one), or its nats-server. */
 export type ProgramName =
@@ -15,7 +15,7 @@ export type ProgramName =
   | "nats-server";
 
 export interface Machine {
-  readonly place: Place;
+  readonly place: TestNode;
   /**
    * Resolves when the processes have started, or the power was cut again. Does nothing if the
    * machine is on or its outlet is off.
@@ -48,7 +48,7 @@ export interface Machine {
 }
 
 /** The environment that a machine runs in. */
-export interface Socket {
+export interface MachineEnvironment {
   readonly layout: Layout;
   readonly programs: ProgramSettings;
   /** True if the machine's outlet is on. */
@@ -115,13 +115,13 @@ const NICE: Partial<Record<ProgramName, number>> = {
 const HONOUR_NICE = 'nice > /proc/self/autogroup; exec "$0" "$@"';
 
 /** A server that Quorate configures must run in the data directory, next to its other files. */
-function natsServer({ dir }: Place, { natsServer: program }: ProgramSettings): string[] {
+function natsServer({ dir }: TestNode, { natsServer: program }: ProgramSettings): string[] {
   const own = `${dir}/data`;
   if (!existsSync(`${own}/nats-server.conf`)) return [program, "-c", `${dir}/nats.conf`];
   return ["/usr/bin/env", `--chdir=${own}`, program, "-c", "nats-server.conf"];
 }
 
-export function programsOf(place: Place, settings: ProgramSettings): ProgramCommand[] {
+export function programsOf(place: TestNode, settings: ProgramSettings): ProgramCommand[] {
   if (settings.layout === "none") return [];
   const services: Exclude<ProgramName, "nats-server">[] =
     settings.layout === "node"

@@ -7,17 +7,17 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync, openSync, readFileSync, readlinkSync, rmSync, writeFileSync } from "node:fs";
 import { runProcess } from "@quorate/runtime";
 import { plugIn, setPortForwarding, setPortLosses, unplug } from "./bridge.ts";
-import type { Place } from "./layout.ts";
+import type { TestNode } from "./layout.ts";
 import {
   type Machine,
   NO_HOLDINGS,
   type PacketLoss,
   type ProgramName,
-  type Socket,
+  type MachineEnvironment,
   programsOf,
 } from "./machine.ts";
 import { writeBootId } from "./node-files.ts";
-import type { OwnDisks } from "./own-disks.ts";
+import type { OwnDisks } from "./private-root-disks.ts";
 import { unshareArgs } from "./private-namespaces.ts";
 import { type Daemon, firstChild, startDaemon } from "./processes.ts";
 import { until } from "./until.ts";
@@ -26,13 +26,13 @@ const BOOT_WAIT = { timeoutMs: 60_000, pollMs: 10 };
 const WAKE_MS = 10;
 const RUN_MS = 60_000;
 
-export interface NamespaceOptions extends Socket {
+export interface NamespaceOptions extends MachineEnvironment {
   readonly index: number;
   /** Private root file systems. Default: all machines share the host's. */
   readonly disks?: OwnDisks;
 }
 
-export function namespaceMachine(place: Place, options: NamespaceOptions): Machine {
+export function namespaceMachine(place: TestNode, options: NamespaceOptions): Machine {
   const { programs } = options;
   const port = `quorate-p${options.index}`;
   const daemons = new Map<ProgramName, Daemon>();
@@ -166,7 +166,7 @@ function mountPoints(mountInfo: string): string[] {
  * Returns the machine's init script, which sets up private mounts, loopback and the node's address,
  * and then reaps orphans.
  */
-function initScript(place: Place, { layout, disks }: NamespaceOptions): string {
+function initScript(place: TestNode, { layout, disks }: NamespaceOptions): string {
   return `mount --make-rprivate /
 ${disks?.bootScript(place) ?? ""}mount -t tmpfs -o mode=755 tmpfs /run
 mkdir -p /run/lock /run/resource-agents

@@ -6,11 +6,11 @@ import { type ClusterNetwork } from "@quorate/core";
 import { writeBusFiles, writeNetwork } from "@quorate/runtime";
 import { natsServerConfig } from "@quorate/setup";
 import {
-  BEAT_PORT,
+  HEARTBEAT_PORT,
   CONTROL_PORT,
   type Layout,
   NATS_PORT,
-  type Place,
+  type TestNode,
   ROUTE_PORT,
 } from "./layout.ts";
 
@@ -29,7 +29,7 @@ export interface NodeSettings {
   readonly firstLeader?: string | null;
   readonly logLevel: string;
   /** The number of nodes that bootstrap the cluster and know only each other. Default: all. */
-  readonly founders?: number;
+  readonly bootstrapNodes?: number;
   /** Nodes that vote but run no resources. Default: none. */
   readonly witnesses?: readonly string[];
   /** If false, the nats-servers cannot reach each other. Default: true. */
@@ -42,7 +42,7 @@ export interface NodeSettings {
   readonly metricsPort?: number;
 }
 
-export async function writeNodeFiles(place: Place, settings: NodeSettings): Promise<void> {
+export async function writeNodeFiles(place: TestNode, settings: NodeSettings): Promise<void> {
   for (const folder of ["data", "run", "nats", "log"])
     mkdirSync(join(place.dir, folder), { recursive: true });
   writeFileSync(join(place.dir, "cluster.key"), settings.clusterKey, { mode: 0o600 });
@@ -68,7 +68,7 @@ export async function writeNodeFiles(place: Place, settings: NodeSettings): Prom
   });
 }
 
-function networkOf(place: Place, settings: NodeSettings): ClusterNetwork {
+function networkOf(place: TestNode, settings: NodeSettings): ClusterNetwork {
   const nodes = knownNodes(place, settings);
   return {
     nodes: nodes.map(({ name, address }) => ({
@@ -79,7 +79,7 @@ function networkOf(place: Place, settings: NodeSettings): ClusterNetwork {
     links: [
       {
         name: "udp:lan",
-        port: BEAT_PORT,
+        port: HEARTBEAT_PORT,
         addresses: Object.fromEntries(nodes.map(({ name, address }) => [name, address])),
       },
     ],
@@ -88,7 +88,7 @@ function networkOf(place: Place, settings: NodeSettings): ClusterNetwork {
 }
 
 /** Writes a new boot id. Test machines share the host's kernel, so each keeps its own in a file. */
-export function writeBootId(place: Place): string {
+export function writeBootId(place: TestNode): string {
   const bootId = randomUUID();
   writeFileSync(join(place.dir, "boot-id"), `${bootId}\n`);
   return bootId;
@@ -96,15 +96,15 @@ export function writeBootId(place: Place): string {
 
 /** Bootstrap nodes list only each other. Nodes that are added later list all nodes. */
 function knownNodes(
-  place: Place,
-  { layout: { nodes }, founders = nodes.length }: NodeSettings,
-): readonly Place[] {
-  const made = nodes.slice(0, founders);
+  place: TestNode,
+  { layout: { nodes }, bootstrapNodes = nodes.length }: NodeSettings,
+): readonly TestNode[] {
+  const made = nodes.slice(0, bootstrapNodes);
   return made.includes(place) ? made : nodes;
 }
 
 /** Returns the contents of quorate.yaml. It is written as JSON, which is valid YAML. */
-function nodeConfig(place: Place, settings: NodeSettings): object {
+function nodeConfig(place: TestNode, settings: NodeSettings): object {
   const { layout } = settings;
   const nodes = knownNodes(place, settings);
   const others = nodes.filter(({ name }) => name !== place.name);
@@ -119,7 +119,7 @@ function nodeConfig(place: Place, settings: NodeSettings): object {
   const links = [
     {
       name: "udp:lan",
-      port: BEAT_PORT,
+      port: HEARTBEAT_PORT,
       addresses: Object.fromEntries(nodes.map(({ name, address }) => [name, address])),
     },
   ];
@@ -155,13 +155,13 @@ const COMMAND_DEAD_TIME_MS = 5_000;
 
 function pace({ deadTimeMs }: NodeSettings): object {
   if (deadTimeMs === undefined) return {};
-  const patient = deadTimeMs > COMMAND_DEAD_TIME_MS ? { commandDeadTimeMs: deadTimeMs } : {};
-  return { deadTimeMs, beatIntervalMs: Math.floor(deadTimeMs / 6), ...patient };
+  const commandTimeout = deadTimeMs > COMMAND_DEAD_TIME_MS ? { commandDeadTimeMs: deadTimeMs } : {};
+  return { deadTimeMs, beatIntervalMs: Math.floor(deadTimeMs / 6), ...commandTimeout };
 }
 
-function natsConfig(place: Place, settings: NodeSettings): string {
+function natsConfig(place: TestNode, settings: NodeSettings): string {
   const { layout } = settings;
-  const isAlone = layout.nodes.length === 1; // JetStream would wait for peers forever
+  const isSingleNode = layout.nodes.length === 1; // JetStream would wait for peers forever
   const peers = knownNodes(place, settings).map(({ address }) => `${address}:${ROUTE_PORT}`);
   // JetStream requires a route, so `routes: false` uses one to a closed port
   const routes = settings.routes === false ? [`${place.address}:1`] : peers;
@@ -169,8 +169,8 @@ function natsConfig(place: Place, settings: NodeSettings): string {
     name: `${layout.cluster}-${place.name}`,
     cluster: layout.cluster,
     listen: `${place.address}:${NATS_PORT}`,
-    clusterListen: isAlone ? null : `${place.address}:${ROUTE_PORT}`,
-    routes: isAlone ? [] : routes,
+    clusterListen: isSingleNode ? null : `${place.address}:${ROUTE_PORT}`,
+    routes: isSingleNode ? [] : routes,
     storeDir: join(place.dir, "nats"),
   });
 }

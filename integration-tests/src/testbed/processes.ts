@@ -33,7 +33,7 @@ export function startDaemon({ name, command, args, env, logFile }: DaemonOptions
   const exited = new Promise<string>((resolve) => {
     child.once("error", (error) => resolve(error.message));
     child.once("exit", (code, signal) => {
-      if (code !== null && code !== 0) tellEnd({ name, code, logFile });
+      if (code !== null && code !== 0) reportExit({ name, code, logFile });
       resolve(signal ?? `exit code ${code}`);
     });
   });
@@ -51,9 +51,19 @@ export function startDaemon({ name, command, args, env, logFile }: DaemonOptions
 }
 
 /** Prints the end of the log after an unexpected exit, which a test would only see as a timeout. */
-function tellEnd({ name, code, logFile }: { name: string; code: number; logFile: string }): void {
-  const said = readFileSync(logFile, "utf8").trim().split("\n").slice(-3).join("\n");
-  process.stderr.write(`${name} ended with exit code ${code}. The end of ${logFile}:\n${said}\n`);
+function reportExit({
+  name,
+  code,
+  logFile,
+}: {
+  name: string;
+  code: number;
+  logFile: string;
+}): void {
+  const logTail = readFileSync(logFile, "utf8").trim().split("\n").slice(-3).join("\n");
+  process.stderr.write(
+    `${name} ended with exit code ${code}. The end of ${logFile}:\n${logTail}\n`,
+  );
 }
 
 /**

@@ -30,7 +30,7 @@ export interface TestClusterOptions {
   /**
    * The number of nodes that bootstrap the cluster. The rest stay off and unknown. Default: all.
    */
-  readonly founders?: number;
+  readonly bootstrapNodes?: number;
   /** Nodes that vote but run no resources. Default: none. */
   readonly witnesses?: readonly string[];
   /** If false, the nats-servers cannot reach each other. Default: true. */
@@ -86,7 +86,7 @@ export interface TestCluster extends Cluster {
 export const KIND: "loopback" | "namespaces" =
   process.env["QUORATE_TEST_KIND"] === "namespaces" ? "namespaces" : "loopback";
 /** The timeout for one step of a scenario, generous enough for a busy machine. */
-export const PATIENCE_MS = 60_000;
+export const STEP_TIMEOUT_MS = 60_000;
 const CLI_TIMEOUT_MS = 30_000;
 let clusters = 0;
 
@@ -166,7 +166,7 @@ async function bringUp(
       logLevel: options.logLevel ?? "debug",
       firstLeader: "node1",
       sinks,
-      founders: options.founders ?? options.nodes,
+      bootstrapNodes: options.bootstrapNodes ?? options.nodes,
       witnesses: options.witnesses ?? [],
       routes: options.routes ?? true,
       secure: options.secure ?? false,
@@ -184,8 +184,8 @@ async function bringUp(
   });
   cleanups.push(() => cluster.stop());
   const startedMs = performance.now();
-  const founders = [...cluster.machines.values()].slice(0, options.founders);
-  await Promise.all(founders.map((machine) => machine.powerOn()));
+  const bootstrapNodes = [...cluster.machines.values()].slice(0, options.bootstrapNodes);
+  await Promise.all(bootstrapNodes.map((machine) => machine.powerOn()));
   const events = followCluster(cluster);
   const owners = watchOwnership(cluster);
   cleanups.push(
@@ -232,7 +232,7 @@ function agentsOf(
 
 function questions(
   cluster: Cluster,
-  { witnesses = [], settledMs = 2 * PATIENCE_MS }: TestClusterOptions,
+  { witnesses = [], settledMs = 2 * STEP_TIMEOUT_MS }: TestClusterOptions,
 ): Pick<TestCluster, "status" | "nodeOf" | "settled" | "cli" | "outletOf"> {
   const someNode = (): string => {
     const on = [...cluster.machines].find(([, machine]) => machine.isOn());

@@ -2,7 +2,7 @@
  * Builds the steps that test an attribute call: a query needs the attribute set first, an update is
  * read back, and a deletion is checked with a query.
  */
-import { typed } from "./typed.ts";
+import { expandCall } from "./expand-call.ts";
 
 export interface Step {
   readonly words: readonly string[];
@@ -22,7 +22,7 @@ export function isAttributeCall(call: string): boolean {
 }
 
 export function attributeSteps(call: string): readonly Step[] {
-  const words = typed(call);
+  const words = expandCall(call);
   const isUpdater = words[0] === "attrd_updater";
   const isSet = (word: string): boolean => SET.test(word) || (isUpdater && word === "-U");
   const isAsk = (word: string): boolean => ASK.test(word) || (isUpdater && word === "-Q");
@@ -38,9 +38,9 @@ export function attributeSteps(call: string): readonly Step[] {
     return [before === "-P" ? "tried" : word];
   });
   const ask = isUpdater ? ["-Q"] : ["-G", "-q"];
-  const told = isUpdater ? /value="5"\n$/ : /^5\n$/;
+  const expectedOutput = isUpdater ? /value="5"\n$/ : /^5\n$/;
   const setting = { words: [...attribute, "-v", "5"], code: 0, output: NOTHING };
-  const found = { words: [...attribute, ...ask], code: 0, output: told };
+  const found = { words: [...attribute, ...ask], code: 0, output: expectedOutput };
   const changes = { words, code: 0, output: /^/ };
   if (words.some(isSet)) return [changes, found];
   if (words.includes("--update-delay")) return [setting, changes, found];

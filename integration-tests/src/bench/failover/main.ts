@@ -12,7 +12,7 @@ import { oneOf, orUsage, readToolOptions, usage, whole } from "../../../../scrip
 import { AGENT_PROVIDERS } from "../../testbed/agents.ts";
 import { bundlePrograms, installation } from "../../testbed/installation.ts";
 import { findResourceAgents } from "../../testbed/resource-agents.ts";
-import { PEER_DIR, isPeerReady } from "../peer-cluster.ts";
+import { PEER_DIR, isPeerReady } from "../pacemaker-peer.ts";
 import { SCENARIOS, makeReport, systemName } from "./report.ts";
 import { DEVICES, FAULTS, type Sample, TOLERANCE_MS, VICTIMS, scenarioTitle } from "./samples.ts";
 import { type System, schedule } from "./schedule.ts";

@@ -5,7 +5,7 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { readToolOptions } from "../../../../scripts/tool-options.ts";
-import { numberOf, withPeerCluster } from "../peer-cluster.ts";
+import { numberOf, withPeerCluster } from "../pacemaker-peer.ts";
 import { pacemakerCluster } from "./pacemaker-cluster.ts";
 import { NODES, type Plan, print } from "./samples.ts";
 import { runTrials } from "./trials.ts";
@@ -39,7 +39,9 @@ await withPeerCluster(peer, async (measure, runDir) => {
   // Measure cold starts and idle cost first: they expect each group on its initial node
   for (const record of plan.colds > 0 ? measure("cold", "-k", String(plan.colds)) : [])
     print({ kind: "cold", runningMs: numberOf(record, "all_running") });
-  for (const record of plan.looks.length > 0 ? measure("idle", "--secs", WATCHED_SECONDS) : []) {
+  for (const record of plan.idleMeasurements.length > 0
+    ? measure("idle", "--secs", WATCHED_SECONDS)
+    : []) {
     print({ kind: "rest", daemonsPercent: numberOf(record, "cpu_daemons_pct") });
     print({ kind: "memory", megabytes: numberOf(record, "pss_mib") });
   }

@@ -14,14 +14,14 @@ import type { Release } from "../../testbed/machine.ts";
 import { startTestCluster } from "../../testbed/test-cluster.ts";
 import { until } from "../../testbed/until.ts";
 import { nodeMemories } from "../node-memory.ts";
-import { processorShares } from "../rest-cost.ts";
+import { processorShares } from "../process-cpu.ts";
 import { GROUPS, NODES, type Plan, print } from "./samples.ts";
 import { type ClusterUnderTest, WAIT, lastStart, runTrials } from "./trials.ts";
 
 /** Lets the monitors and placement changes after a recovery finish before the next fault. */
 const REST_MS = 3_000;
 /** Long enough for the JIT warm-up that a policy-engine runs after it starts. */
-const CALM_MS = 20_000;
+const WARM_UP_MS = 20_000;
 const WATCHED_MS = 20_000;
 const STATUS_CALLS = 10;
 const STATUS_MS_MAX = 120_000;
@@ -43,7 +43,7 @@ const release: Release = {
   program: (name) => join(values.programs, basename(installation.program(name))),
 };
 
-const lookAt = { rest: lookAtRest, memory: lookAtMemory, status: callStatus };
+const measurements = { rest: measureIdleCpu, memory: measureMemory, status: callStatus };
 const cluster = await startTestCluster({
   nodes: NODES + witnesses.length,
   witnesses,
@@ -56,8 +56,8 @@ const cluster = await startTestCluster({
 try {
   // Watching who owns each resource uses more CPU than the cluster does
   cluster.owners.stop();
-  if (plan.looks.length > 0) await sleep(CALM_MS);
-  for (const look of plan.looks) await lookAt[look]();
+  if (plan.idleMeasurements.length > 0) await sleep(WARM_UP_MS);
+  for (const kind of plan.idleMeasurements) await measurements[kind]();
   await runTrials(underTest(), plan);
   for (let cold = 0; cold < plan.colds; cold++) await coldStart();
 } finally {
@@ -108,12 +108,12 @@ function underTest(): ClusterUnderTest {
   };
 }
 
-async function lookAtRest(): Promise<void> {
+async function measureIdleCpu(): Promise<void> {
   const shares = await processorShares(release.program("node"), WATCHED_MS);
   for (const daemonsPercent of shares) print({ kind: "rest", daemonsPercent });
 }
 
-async function lookAtMemory(): Promise<void> {
+async function measureMemory(): Promise<void> {
   const memories = nodeMemories(release.program("node"));
   for (const megabytes of memories) print({ kind: "memory", megabytes });
 }

@@ -27,7 +27,7 @@ export interface Plan {
   readonly searchSteps: number | null;
   readonly colds: number;
   /** Measurements to take while the cluster is idle. */
-  readonly looks: readonly ("rest" | "memory" | "status")[];
+  readonly idleMeasurements: readonly ("rest" | "memory" | "status")[];
 }
 
 /** Milliseconds since the fault; null if the system did not report that step. */

@@ -30,8 +30,19 @@ export function schedule(selection: Selection): readonly Turn[] {
   const { systems, scenarios, toleranceMs, runs, longRuns, searchSteps, colds } = selection;
   const short = scenarios.filter(isShort);
   const long = scenarios.filter((scenario) => !isShort(scenario));
-  const nothing: Plan = { toleranceMs, failovers: [], searchSteps: null, colds: 0, looks: [] };
-  const others: Plan = { ...nothing, searchSteps, colds, looks: selection.rest ? ["rest"] : [] };
+  const nothing: Plan = {
+    toleranceMs,
+    failovers: [],
+    searchSteps: null,
+    colds: 0,
+    idleMeasurements: [],
+  };
+  const others: Plan = {
+    ...nothing,
+    searchSteps,
+    colds,
+    idleMeasurements: selection.rest ? ["rest"] : [],
+  };
   const early = repeat(short, Math.ceil(runs / 2));
   const late = repeat(short, Math.floor(runs / 2));
   // The runs that are compared with the other commit come first, so both have the same history
@@ -49,8 +60,8 @@ function isShort({ fault, device }: Scenario): boolean {
   return fault === "power-loss" && device === "quick";
 }
 
-function hasWork({ failovers, searchSteps, colds, looks }: Plan): boolean {
-  return failovers.length + colds + looks.length > 0 || searchSteps !== null;
+function hasWork({ failovers, searchSteps, colds, idleMeasurements }: Plan): boolean {
+  return failovers.length + colds + idleMeasurements.length > 0 || searchSteps !== null;
 }
 
 function repeat(scenarios: readonly Scenario[], times: number): Scenario[] {

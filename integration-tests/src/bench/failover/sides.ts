@@ -1,6 +1,6 @@
 /** Starts one cluster, runs a plan on it and removes it. */
 import { reasonOf } from "@quorate/core";
-import { runBenchmarkProgram } from "../private-program.ts";
+import { runBenchmarkProgram } from "../run-in-namespaces.ts";
 import type { Plan, Sample } from "./samples.ts";
 
 export type Side =

@@ -90,8 +90,8 @@ export class EmulatedEngines {
     this.#send({ ...headOf(node, head), kind: "hello", hello: own });
   }
 
-  #say(node: NodeName, heard: Packet, message: Message): void {
-    this.#send({ ...headOf(node, heard), kind: "raft", message });
+  #say(node: NodeName, received: Packet, message: Message): void {
+    this.#send({ ...headOf(node, received), kind: "raft", message });
   }
 
   #send(packet: Packet): void {

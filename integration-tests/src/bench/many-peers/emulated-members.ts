@@ -7,12 +7,12 @@ import type { NodeName, SessionId } from "@quorate/core";
 import type { Beat, LinkName } from "@quorate/membership";
 import { type Bus, type PacketSeal, type UdpSocket, openUdp } from "@quorate/runtime";
 import { decodeBeat, encodeBeat } from "@quorate/wire";
-import { BEAT_PORT, type Place } from "../../testbed/layout.ts";
+import { HEARTBEAT_PORT, type TestNode } from "../../testbed/layout.ts";
 
 export interface MembersOptions {
   readonly cluster: string;
-  readonly real: Place;
-  readonly peers: readonly Place[];
+  readonly real: TestNode;
+  readonly peers: readonly TestNode[];
   readonly seal: PacketSeal;
   readonly bus: Bus;
   /** The NATS subject for heartbeats. */
@@ -22,7 +22,7 @@ export interface MembersOptions {
 const UDP: LinkName = "udp:lan";
 const NATS: LinkName = "nats";
 /** The membership service's defaults. */
-const BEAT_MS = 100;
+const HEARTBEAT_MS = 100;
 const DEAD_MS = 600;
 /** Heartbeats are staggered over this many slots per interval. */
 const PHASES = 10;
@@ -36,7 +36,7 @@ export class EmulatedMembers {
   /** The real node's session, known after its first heartbeat. */
   #session: SessionId | null = null;
   #sequence = 0;
-  #beating: NodeJS.Timeout | undefined;
+  #heartbeatTimer: NodeJS.Timeout | undefined;
 
   constructor(options: MembersOptions) {
     this.#options = options;
@@ -45,17 +45,18 @@ export class EmulatedMembers {
   async start(): Promise<void> {
     const { peers } = this.#options;
     for (const { name, address } of peers) {
-      const socket = await openUdp({ bind: `${address}:${BEAT_PORT}` });
+      const socket = await openUdp({ bind: `${address}:${HEARTBEAT_PORT}` });
       // Every emulated node receives the same heartbeats, so reading one socket is enough
       socket.onMessage(name === peers[0]!.name ? (packet) => this.#receive(packet) : () => {});
       this.#sockets.set(name, socket);
     }
-    this.#beating = setInterval(() => {
+    this.#heartbeatTimer = setInterval(() => {
       this.#sequence += 1;
       for (const [at, { name }] of peers.entries()) {
-        if ((at + this.#sequence) % PHASES === 0 && !this.#offAtMs.has(name)) this.#beat(name);
+        if ((at + this.#sequence) % PHASES === 0 && !this.#offAtMs.has(name))
+          this.#sendHeartbeat(name);
       }
-    }, BEAT_MS / PHASES);
+    }, HEARTBEAT_MS / PHASES);
   }
 
   get #round(): number {
@@ -72,12 +73,12 @@ export class EmulatedMembers {
    * this node's nats-server.
    */
   switchOn(node: NodeName): void {
-    this.#beat(node, [NATS]);
-    setTimeout(() => this.#offAtMs.delete(node), BEAT_MS);
+    this.#sendHeartbeat(node, [NATS]);
+    setTimeout(() => this.#offAtMs.delete(node), HEARTBEAT_MS);
   }
 
   async stop(): Promise<void> {
-    clearInterval(this.#beating);
+    clearInterval(this.#heartbeatTimer);
     await Promise.all([...this.#sockets.values()].map((socket) => socket.close()));
   }
 
@@ -89,14 +90,17 @@ export class EmulatedMembers {
   }
 
   /** Sends a heartbeat of `node`. By default only every second one also goes over NATS. */
-  #beat(node: NodeName, links: readonly LinkName[] = this.#round % 2 === 0 ? [UDP, NATS] : [UDP]) {
+  #sendHeartbeat(
+    node: NodeName,
+    links: readonly LinkName[] = this.#round % 2 === 0 ? [UDP, NATS] : [UDP],
+  ) {
     const { real, seal, bus, subject } = this.#options;
     const content = this.#contentOf(node);
     for (const link of links) {
       const linkSequence = Math.ceil((this.#round + 1) / (link === NATS ? 2 : 1));
       const packet = seal.seal(encodeBeat({ ...content, link, linkSequence }));
       if (link === NATS) bus.publish(subject, packet);
-      else this.#sockets.get(node)!.send(packet, real.address, BEAT_PORT);
+      else this.#sockets.get(node)!.send(packet, real.address, HEARTBEAT_PORT);
     }
   }
 
@@ -106,7 +110,7 @@ export class EmulatedMembers {
     const suspects = others.filter((name) => this.#isSuspected(name)).toSorted();
     const sessions = others.map((name) => [name, sessionOf(name)] as const);
     const ofReal = this.#session === null ? [] : [[real.name, this.#session] as const];
-    const heard = [...sessions, ...ofReal].map(([name]) => name).toSorted();
+    const peerNames = [...sessions, ...ofReal].map(([name]) => name).toSorted();
     return {
       clusterId: cluster,
       from: node,
@@ -114,7 +118,7 @@ export class EmulatedMembers {
       session: sessionOf(node),
       sequence: this.#round,
       echoes: Object.fromEntries([...sessions, ...ofReal]),
-      hears: heard.filter((name) => !suspects.includes(name)),
+      hears: peerNames.filter((name) => !suspects.includes(name)),
       suspects,
       suspectedLives: Object.fromEntries(suspects.map((name) => [name, bootIdOf(name)])),
       progress: PROGRESS,

@@ -11,10 +11,10 @@ import { busSubjects } from "@quorate/core";
 import { connectBus, createLogger, createPacketSeal } from "@quorate/runtime";
 import { readToolOptions, whole } from "../../../../scripts/tool-options.ts";
 import { installation } from "../../testbed/installation.ts";
-import { processorShares } from "../rest-cost.ts";
+import { processorShares } from "../process-cpu.ts";
 import { EmulatedEngines } from "./emulated-engines.ts";
 import { EmulatedMembers } from "./emulated-members.ts";
-import { CLUSTER, startOneOf } from "./one-node.ts";
+import { CLUSTER, startOneOf } from "./start-real-node.ts";
 
 export type ManyPeersSample =
   | { readonly kind: "leads" | "follows"; readonly percent: number }
@@ -22,7 +22,7 @@ export type ManyPeersSample =
   | { readonly kind: "lost"; readonly noticedMs: number };
 
 /** Long enough for the first transitions and the JIT warm-up to finish. */
-const CALM_MS = 20_000;
+const WARM_UP_MS = 20_000;
 const START_MS = 120_000;
 /** The number of nodes that are lost, one at a time. */
 const LOST = 5;
@@ -71,24 +71,28 @@ await stop();
 process.exit(0);
 
 async function watch(kind: "leads" | "follows"): Promise<void> {
-  await sleep(CALM_MS);
+  await sleep(WARM_UP_MS);
   const [percent = Number.NaN] = await processorShares(installation.program("node"), watchedMs);
   print({ kind, percent });
 }
 
 async function lose(name: string): Promise<void> {
-  let toldMs: number | null = null;
+  let reportedMs: number | null = null;
   const events = client.followEvents({
     live: true,
     onEvent({ type, node }) {
-      if (type === "node.lost" && node === name) toldMs = performance.now();
+      if (type === "node.lost" && node === name) reportedMs = performance.now();
     },
     onError: (error, willRetry) => void (willRetry || process.stderr.write(`${error.message}\n`)),
   });
   await sleep(LOST_PAUSE_MS);
   const silentMs = performance.now();
   members.switchOff(name);
-  const atMs = await cluster.until(`${name} to be lost`, () => Promise.resolve(toldMs), START_MS);
+  const atMs = await cluster.until(
+    `${name} to be lost`,
+    () => Promise.resolve(reportedMs),
+    START_MS,
+  );
   print({ kind: "lost", noticedMs: atMs - silentMs });
   members.switchOn(name);
   events.close();

@@ -3,10 +3,10 @@
  * defaults: a fence device, and the group `web` of an address, a file system and nginx.
  */
 import { bootCluster } from "../machines/boot-cluster.ts";
-import { ADDRESS } from "../machines/files.ts";
+import { ADDRESS } from "../machines/node-config-files.ts";
 import type { SystemdMachine } from "../machines/machine.ts";
 import { TEST_ADDRESS } from "../machines/network.ts";
-import type { ObservedCluster } from "../machines/observe.ts";
+import type { ObservedCluster } from "../machines/observed-cluster.ts";
 
 const RESOURCES = [
   `quorate fence create power fence_test_power ip=${TEST_ADDRESS}`,

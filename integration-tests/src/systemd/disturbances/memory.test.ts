@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
 import type { SystemdMachine } from "../machines/machine.ts";
-import type { ObservedCluster } from "../machines/observe.ts";
+import type { ObservedCluster } from "../machines/observed-cluster.ts";
 import { startDefaultCluster } from "./default-cluster.ts";
 import { HAS_CONTROLLERS, type SmallMachine, makeSmallMachine } from "./memory-pressure.ts";
 import { moveGroup } from "./roles.ts";

@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
-import type { ObservedCluster } from "../machines/observe.ts";
+import type { ObservedCluster } from "../machines/observed-cluster.ts";
 import { blockPortsDuring } from "./disturb.ts";
 import { type Interruption, planInterruptions } from "./pause-plan.ts";
 import { activeNode, dcNode } from "./roles.ts";

@@ -1,6 +1,6 @@
 /** Finds the DC and the node that runs the group `web`, and moves the group. */
 import { expect } from "vitest";
-import type { ObservedCluster } from "../machines/observe.ts";
+import type { ObservedCluster } from "../machines/observed-cluster.ts";
 
 const MOVE_MS = 2 * 60_000;
 

@@ -1,7 +1,7 @@
 /** One cluster for all tests of a file. */
 import { afterAll, afterEach, beforeEach } from "vitest";
 import { saveLogs } from "../machines/logs.ts";
-import type { ObservedCluster } from "../machines/observe.ts";
+import type { ObservedCluster } from "../machines/observed-cluster.ts";
 import { type DefaultClusterOptions, startDefaultCluster } from "./default-cluster.ts";
 
 /** The timeout for one test, and for building the cluster, on a busy machine. */

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterEvent } from "@quorate/core";
 import { expect } from "vitest";
 import type { EventFilter } from "../../testbed/event-log.ts";
-import type { ObservedCluster } from "../machines/observe.ts";
+import type { ObservedCluster } from "../machines/observed-cluster.ts";
 
 /** Options for `expect.poll`, generous enough that only a stuck cluster fails. */
 export const EVENTUALLY = { timeout: 90_000, interval: 100 } as const;

@@ -1,5 +1,5 @@
 /** The startup steps that all clusters on systemd machines share. */
-import { type ObservedCluster, observe } from "./observe.ts";
+import { type ObservedCluster, observe } from "./observed-cluster.ts";
 import { type SystemdMachinesOptions, makeSystemdMachines } from "./systemd-machines.ts";
 
 /** Boots the machines, runs `configure` and waits for the cluster to settle. Cleans up on error. */

@@ -3,8 +3,8 @@
  * says.
  */
 import { bootCluster } from "./boot-cluster.ts";
-import { SITE, clusterFiles, secureFiles } from "./files.ts";
-import type { ObservedCluster } from "./observe.ts";
+import { SITE, clusterFiles, secureFiles } from "./node-config-files.ts";
+import type { ObservedCluster } from "./observed-cluster.ts";
 import type { SystemdMachinesOptions } from "./systemd-machines.ts";
 
 const SERVICES = ["membership", "policy-engine", "executor", "fencing-gateway", "notifier"];

@@ -2,7 +2,7 @@
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { ObservedCluster } from "./observe.ts";
+import type { ObservedCluster } from "./observed-cluster.ts";
 
 const LIMIT_MS = 30_000;
 

@@ -11,7 +11,7 @@ const COMMAND_MS = 5 * 60_000;
 const BOOT_WAIT = { timeoutMs: 12 * 60_000 };
 
 /** A host whose address may change. */
-export interface Movable {
+export interface MovableHost {
   readonly name: string;
   address: string;
 }
@@ -56,7 +56,7 @@ export interface SystemdMachine extends Host {
 
 export interface MachineOptions extends PowerSupplyOptions {
   /** This machine's entry in `hosts`. */
-  readonly host: Movable;
+  readonly host: MovableHost;
   readonly diskMb: number;
   readonly hasDataDisk: boolean;
   /** All machines, for /etc/hosts. */
@@ -99,7 +99,7 @@ export async function makeMachine(options: MachineOptions): Promise<SystemdMachi
       await up(boot);
     },
     powerCut: () => supply.cut(),
-    pauseDuring: (work) => supply.holdStill(work),
+    pauseDuring: (work) => supply.freezeDuring(work),
     async stallDiskDuring(work) {
       const dataDisk = disk.dataDisk();
       if (dataDisk === null) throw new Error(`${name} has no data disk: use the option dataDisks`);
@@ -135,7 +135,7 @@ export async function makeMachine(options: MachineOptions): Promise<SystemdMachi
     async saveDataDir() {
       backups += 1;
       const backup = join(dir, `${name}.backup${backups}`);
-      await supply.holdStill(() => disk.saveData(backup));
+      await supply.freezeDuring(() => disk.saveData(backup));
       return backup;
     },
     async restoreDataDir(backup) {

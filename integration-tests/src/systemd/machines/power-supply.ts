@@ -35,7 +35,7 @@ export interface PowerSupply {
   on(): void;
   cut(): Promise<void>;
   /** Freezes the machine during `work`. A power cut ends the freeze. */
-  holdStill(work: () => Promise<void>): Promise<void>;
+  freezeDuring(work: () => Promise<void>): Promise<void>;
   remove(): void;
 }
 
@@ -100,7 +100,7 @@ export function makePowerSupply(options: PowerSupplyOptions, disk: Disk): PowerS
       writeFileSync(freeze, "0");
       await running;
     },
-    async holdStill(work) {
+    async freezeDuring(work) {
       writeFileSync(freeze, "1");
       try {
         await work();

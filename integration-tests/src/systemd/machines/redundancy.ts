@@ -6,25 +6,25 @@ import type { SystemdMachine } from "./machine.ts";
  * Describes the first deficiency. Returns null if every machine reports that all nodes vote and
  * that each resource runs once.
  */
-export async function redundancyLack(
+export async function missingRedundancy(
   machines: readonly SystemdMachine[],
   status: (node: string) => Promise<ClusterStatus>,
 ): Promise<string | null> {
   const all = await Promise.all(
     machines.map(async (machine) => {
       const { name } = machine;
-      return machine.isOn() ? { name, said: await status(name) } : name;
+      return machine.isOn() ? { name, reported: await status(name) } : name;
     }),
   );
   for (const one of all) {
     if (typeof one === "string") return `${one} is off`;
-    const lack = lackOf(one.said, machines.length);
+    const lack = deficiencyOf(one.reported, machines.length);
     if (lack !== null) return `${one.name} says: ${lack}`;
   }
   return null;
 }
 
-function lackOf(status: ClusterStatus, count: number): string | null {
+function deficiencyOf(status: ClusterStatus, count: number): string | null {
   const { votes, nodes, resources, haveQuorum } = status;
   if (!haveQuorum) return "no quorum";
   if (votes.present !== count || votes.expected !== count) {

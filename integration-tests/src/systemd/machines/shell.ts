@@ -25,13 +25,13 @@ export function runInside(pid: number, command: string, limitMs: number): Promis
     stdio: ["ignore", "pipe", "pipe"],
     detached: true, // like a login, it gets its own session and CPU share
   });
-  const said = { stdout: "", stderr: "" };
+  const output = { stdout: "", stderr: "" };
   for (const stream of ["stdout", "stderr"] as const) {
-    child[stream].setEncoding("utf8").on("data", (text: string) => (said[stream] += text));
+    child[stream].setEncoding("utf8").on("data", (text: string) => (output[stream] += text));
   }
   return new Promise((resolve) => {
     child.once("error", ({ message }) => resolve({ code: 127, stdout: "", stderr: message }));
     // Do not wait for `close`: background processes may keep the pipes open
-    child.once("exit", (code) => setImmediate(() => resolve({ code: code ?? 137, ...said })));
+    child.once("exit", (code) => setImmediate(() => resolve({ code: code ?? 137, ...output })));
   });
 }

@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { type Cleanups, runCleanups } from "../../testbed/cleanups.ts";
 import { type Images, images, serverLayers } from "./images.ts";
-import { type SystemdMachine, type Movable, makeMachine } from "./machine.ts";
+import { type SystemdMachine, type MovableHost, makeMachine } from "./machine.ts";
 import { TEST_ADDRESS, makeLan, removeLan } from "./network.ts";
 import { type PowerSwitch, startPowerSwitch } from "./power-switch.ts";
 import { makeSharedDisk } from "./shared-disk.ts";
@@ -90,7 +90,7 @@ export async function makeSystemdMachines(
   }
 }
 
-function hostAt(number: number): Movable {
+function hostAt(number: number): MovableHost {
   const network = TEST_ADDRESS.replace(/\d+$/, "");
   return { name: `node${number}`, address: `${network}${number}` };
 }

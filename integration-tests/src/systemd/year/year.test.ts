@@ -6,10 +6,10 @@
 import { expect, test } from "vitest";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
 import { startSystemdCluster } from "../machines/cluster.ts";
-import { SITE } from "../machines/files.ts";
+import { SITE } from "../machines/node-config-files.ts";
 import { saveLogs } from "../machines/logs.ts";
 import { TOLERANCE_MS } from "./disturbances.ts";
-import { type Year, perform } from "./perform.ts";
+import { type Year, perform } from "./run-step.ts";
 import { isStepKind, planYear } from "./plan.ts";
 
 const SEED = Number(process.env["QUORATE_YEAR_SEED"] ?? "1");

@@ -3,7 +3,10 @@ import type { ClusterEvent, QuorateClient } from "@quorate/client";
 import { eventId } from "@quorate/core";
 import { RECIPIENTS_DOCUMENT, type Route, recipientsText } from "@quorate/notifier";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type LoneNode, startLoneNode } from "../../../../integration-tests/peers/lone-node.ts";
+import {
+  type SingleNodeCluster,
+  startSingleNodeCluster,
+} from "../../../../integration-tests/peers/single-node-cluster.ts";
 
 const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/>
   <nodes><node id="1" uname="n1"/></nodes><resources/><constraints/></configuration><status/></cib>`;
@@ -16,10 +19,10 @@ const ROUTES: readonly Route[] = [
 ];
 const by = "root";
 
-let node: LoneNode;
+let node: SingleNodeCluster;
 let client: QuorateClient;
 beforeAll(async () => {
-  node = await startLoneNode({ cluster: "mine", cib: CIB });
+  node = await startSingleNodeCluster({ cluster: "mine", cib: CIB });
   ({ client } = node);
   const text = recipientsText(ROUTES.map((route) => ({ kind: "webhook", route })));
   await client.putDocument({ name: RECIPIENTS_DOCUMENT, expected: 0, text, by });

@@ -14,7 +14,10 @@ import {
 } from "@quorate/runtime";
 import { LoginServiceClient } from "@quorate/wire";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type LoneNode, startLoneNode } from "../../../../integration-tests/peers/lone-node.ts";
+import {
+  type SingleNodeCluster,
+  startSingleNodeCluster,
+} from "../../../../integration-tests/peers/single-node-cluster.ts";
 
 const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>
   <crm_config><cluster_property_set id="o"><nvpair id="o-a" name="enable-acl" value="true"/></cluster_property_set></crm_config>
@@ -26,13 +29,13 @@ const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>
   <acls><acl_target id="nobody"><role id="operator"/></acl_target><acl_target id="daemon"><role id="observer"/></acl_target></acls>
 </configuration><status/></cib>`;
 
-let node: LoneNode;
+let node: SingleNodeCluster;
 let root: QuorateClient;
 const clients: { close(): void }[] = [];
 const kept = <C extends { close(): void }>(client: C): C => (clients.push(client), client);
 
 beforeAll(async () => {
-  node = await startLoneNode({ cluster: "c", cib: CIB });
+  node = await startSingleNodeCluster({ cluster: "c", cib: CIB });
   root = node.client;
 });
 afterAll(async () => {

@@ -9,7 +9,10 @@ import { listedCalls, rightOf } from "@quorate/access";
 import { makeUserCertificate, pinOf } from "@quorate/runtime";
 import { X509Certificate } from "node:crypto";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type LoneNode, startLoneNode } from "../../../../integration-tests/peers/lone-node.ts";
+import {
+  type SingleNodeCluster,
+  startSingleNodeCluster,
+} from "../../../../integration-tests/peers/single-node-cluster.ts";
 
 const ROLES = ["observer", "operator", "administrator", "revoked"] as const;
 const TARGETS = ROLES.map((name) => {
@@ -26,18 +29,18 @@ interface Certificate {
   readonly key: string;
 }
 
-let node: LoneNode;
-let other: LoneNode;
+let node: SingleNodeCluster;
+let other: SingleNodeCluster;
 const callers = new Map<string, Certificate | null>([["stranger", null]]);
 
-function nodeCertificate({ folder }: LoneNode): Certificate {
+function nodeCertificate({ folder }: SingleNodeCluster): Certificate {
   const pem = readFileSync(join(folder, "data", "tls", "node.pem"), "utf8");
   return { certificate: pem, key: pem };
 }
 
 beforeAll(async () => {
-  node = await startLoneNode({ cluster: "mine", cib: CIB });
-  other = await startLoneNode({ cluster: "others", cib: CIB });
+  node = await startSingleNodeCluster({ cluster: "mine", cib: CIB });
+  other = await startSingleNodeCluster({ cluster: "others", cib: CIB });
   const users: [string, unknown][] = [];
   for (const role of ROLES) {
     const own = await makeUserCertificate(role);

@@ -12,15 +12,18 @@ import {
   writeTlsFiles,
 } from "@quorate/runtime";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type LoneNode, startLoneNode } from "../../../../integration-tests/peers/lone-node.ts";
+import {
+  type SingleNodeCluster,
+  startSingleNodeCluster,
+} from "../../../../integration-tests/peers/single-node-cluster.ts";
 import { type ControlDoorsOptions, openControlDoors } from "./control-doors.ts";
 
 const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/>
   <nodes><node id="1" uname="n1"/></nodes><resources/><constraints/></configuration><status/></cib>`;
 
-let node: LoneNode;
+let node: SingleNodeCluster;
 beforeAll(async () => {
-  node = await startLoneNode({ cluster: "c", cib: CIB });
+  node = await startSingleNodeCluster({ cluster: "c", cib: CIB });
 }, 90_000);
 afterAll(() => node.stop());
 

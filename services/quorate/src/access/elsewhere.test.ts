@@ -8,7 +8,10 @@ import { join } from "node:path";
 import { connectTo, processEnvironment, readContexts, writeContexts } from "@quorate/cli";
 import { tlsFilesOf, writeTlsFiles } from "@quorate/runtime";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type LoneNode, startLoneNode } from "../../../../integration-tests/peers/lone-node.ts";
+import {
+  type SingleNodeCluster,
+  startSingleNodeCluster,
+} from "../../../../integration-tests/peers/single-node-cluster.ts";
 import { runCli } from "../run-cli.ts";
 
 const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/>
@@ -16,10 +19,10 @@ const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_
   <resources><primitive id="web" class="ocf" provider="heartbeat" type="Dummy"/></resources>
   <constraints/></configuration><status/></cib>`;
 
-let node: LoneNode;
+let node: SingleNodeCluster;
 let home: string;
 beforeAll(async () => {
-  node = await startLoneNode({ cluster: "shop", cib: CIB });
+  node = await startSingleNodeCluster({ cluster: "shop", cib: CIB });
   home = mkdtempSync(join(tmpdir(), "quorate-home-"));
 }, 90_000);
 afterAll(async () => {

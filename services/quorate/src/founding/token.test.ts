@@ -6,7 +6,10 @@ import { connectTo, processEnvironment } from "@quorate/cli";
 import { DEFAULT_PORTS, networkText } from "@quorate/core";
 import { makeToken, pinnedAuthority, readKeyRing, readToken, writeNetwork } from "@quorate/runtime";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type LoneNode, startLoneNode } from "../../../../integration-tests/peers/lone-node.ts";
+import {
+  type SingleNodeCluster,
+  startSingleNodeCluster,
+} from "../../../../integration-tests/peers/single-node-cluster.ts";
 import { runCli } from "../run-cli.ts";
 
 const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/>
@@ -17,14 +20,14 @@ const NETWORK = {
   ports: DEFAULT_PORTS,
 };
 
-let node: LoneNode;
+let node: SingleNodeCluster;
 let env: Record<string, string>;
 let calls: JoinClient;
 /** A token without an id, as created by release 0.3.0. */
 let unlisted: string;
 
 beforeAll(async () => {
-  node = await startLoneNode({ cluster: "shop", cib: CIB });
+  node = await startSingleNodeCluster({ cluster: "shop", cib: CIB });
   const { folder, client } = node;
   const paths = { data: join(folder, "data"), run: folder, keyFile: join(folder, "key") };
   const file = join(folder, "quorate.yaml");

@@ -8,18 +8,18 @@ import { reasonOf } from "@quorate/core";
 import type { ClusterStatus } from "@quorate/wire";
 import { type EventLog, followCluster } from "../../testbed/event-log.ts";
 import type { SystemdMachines } from "./systemd-machines.ts";
-import { ADDRESS } from "./files.ts";
-import { redundancyLack } from "./redundancy.ts";
+import { ADDRESS } from "./node-config-files.ts";
+import { missingRedundancy } from "./redundancy.ts";
 import { PAGE } from "./shared-disk.ts";
-import { type Visitor, startVisitor } from "./visitor.ts";
+import { type PollingClient, startPollingClient } from "./polling-client.ts";
 
 /** Generous: a busy host needs two minutes to boot three machines. */
-const PATIENCE_MS = 5 * 60_000;
+const STEP_TIMEOUT_MS = 5 * 60_000;
 const POLL_MS = 250;
 
 export interface ObservedCluster extends SystemdMachines {
   readonly events: EventLog;
-  readonly visitor: Visitor;
+  readonly pollingClient: PollingClient;
   client(node: string): QuorateClient;
   /** Returns the status as `node` sees it. Default: any node that is on. */
   status(node?: string): Promise<ClusterStatus>;
@@ -47,18 +47,18 @@ export function observe(rack: SystemdMachines): ObservedCluster {
     return client(node).status();
   };
   const events = followCluster({ machines, client });
-  const visitor = startVisitor(`http://${ADDRESS}/`, PAGE);
+  const pollingClient = startPollingClient(`http://${ADDRESS}/`, PAGE);
   return {
     ...rack,
     events,
-    visitor,
+    pollingClient,
     client,
     status,
-    async settled(limitMs = PATIENCE_MS, among = [...machines.keys()]) {
+    async settled(limitMs = STEP_TIMEOUT_MS, among = [...machines.keys()]) {
       const members = hosts.filter(({ name }) => among.includes(name));
       const limit = performance.now() + limitMs;
       for (;;) {
-        const lack = await redundancyLack(members, status).catch(reasonOf);
+        const lack = await missingRedundancy(members, status).catch(reasonOf);
         if (lack === null) return;
         if (performance.now() > limit) throw new Error(`after ${limitMs} ms ${lack}`);
         await sleep(POLL_MS);
@@ -73,7 +73,7 @@ export function observe(rack: SystemdMachines): ObservedCluster {
         }),
     async close() {
       events.close();
-      await visitor.stop();
+      await pollingClient.stop();
       for (const one of clients.values()) one.close();
       await rack.close();
     },
@@ -82,10 +82,10 @@ export function observe(rack: SystemdMachines): ObservedCluster {
 
 /** Returns the cluster's last messages about the node before it was switched off. */
 function reasons(events: EventLog, node: string, untilMs: number): string {
-  const said = events
+  const causes = events
     .find({ node })
     .filter(({ type, atMs }) => /^(node\.lost|fencing\.started)$/.test(type) && atMs <= untilMs);
-  return said
+  return causes
     .slice(-2)
     .map(({ message }) => message)
     .join("; ");

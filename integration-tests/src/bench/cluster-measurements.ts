@@ -5,8 +5,8 @@ import { POWER_LOSS, type Plan, type Sample, TOLERANCE_MS } from "./failover/sam
 import { type Side, measureSide } from "./failover/sides.ts";
 import type { ManyPeersSample } from "./many-peers/main.ts";
 import type { ManyStarted } from "./many-resources.ts";
-import { numberOf, withPeerCluster } from "./peer-cluster.ts";
-import { runBenchmarkProgram } from "./private-program.ts";
+import { numberOf, withPeerCluster } from "./pacemaker-peer.ts";
+import { runBenchmarkProgram } from "./run-in-namespaces.ts";
 import { simulateOurs, simulatePeer } from "./simulate.ts";
 
 /** The number of concurrent writers in the throughput measurement. */
@@ -39,13 +39,17 @@ export interface Source {
 const fiveNodes: Source = {
   rows: ["crash", "cold", "rest", "memory", "status"],
   async ours(turn) {
-    const looks = (["rest", "memory", "status"] as const).filter((row) => turn.rows.has(row));
-    return (await samplesOf({ system: "quorate" }, planOf(turn, looks))).flatMap(valuesOf);
+    const idleMeasurements = (["rest", "memory", "status"] as const).filter((row) =>
+      turn.rows.has(row),
+    );
+    return (await samplesOf({ system: "quorate" }, planOf(turn, idleMeasurements))).flatMap(
+      valuesOf,
+    );
   },
   async peer(turn, dir) {
-    const looks = (["rest", "memory"] as const).filter((row) => turn.rows.has(row));
-    const plan = planOf(turn, looks);
-    if (looks.length + plan.failovers.length + plan.colds === 0) return [];
+    const idleMeasurements = (["rest", "memory"] as const).filter((row) => turn.rows.has(row));
+    const plan = planOf(turn, idleMeasurements);
+    if (idleMeasurements.length + plan.failovers.length + plan.colds === 0) return [];
     return (await samplesOf({ system: "pacemaker", peer: dir }, plan)).flatMap(valuesOf);
   },
 };
@@ -166,13 +170,13 @@ export const SOURCES: readonly Source[] = [
 ];
 
 /** Crashes are power losses, in a cluster with the pause tolerance that `quorate init` writes. */
-function planOf({ rows, runs, colds }: Turn, looks: Plan["looks"]): Plan {
+function planOf({ rows, runs, colds }: Turn, idleMeasurements: Plan["idleMeasurements"]): Plan {
   return {
     toleranceMs: TOLERANCE_MS,
     failovers: Array.from({ length: rows.has("crash") ? runs : 0 }, () => POWER_LOSS),
     searchSteps: null,
     colds: rows.has("cold") ? colds : 0,
-    looks,
+    idleMeasurements,
   };
 }
 

@@ -6,16 +6,16 @@ import { findDebianProgram } from "../../integration-tests/peers/debian-programs
 import { freePorts } from "../../integration-tests/peers/free-ports.ts";
 import { startIpmiSim } from "../../integration-tests/peers/ipmi-sim.ts";
 import { type MeasuredDevice, type Setting, secretFor } from "./conditions.ts";
-import { LOGIN, PLUG, bySsh, byUdp, startPdu } from "./ways.ts";
+import { LOGIN, PLUG, bySsh, byUdp, startPdu } from "./transports.ts";
 
-export const FIELD_AGENTS = [
+export const THIRD_PARTY_AGENTS = [
   "fence_apc_snmp",
   "fence_apc",
   "fence_ipmilan",
   "external/ipmi",
   "external/pvfs2-stonith-plugin",
 ] as const;
-export type FieldAgent = (typeof FIELD_AGENTS)[number];
+export type ThirdPartyAgent = (typeof THIRD_PARTY_AGENTS)[number];
 
 const NODE = "node2";
 const PLACE = { ip: "127.0.0.1" };
@@ -32,7 +32,7 @@ interface Programs {
 let programs: Promise<Programs | null> | undefined;
 
 /** Returns null if a program is unavailable, and names its package on stderr. */
-export function findFieldPrograms(): Promise<Programs | null> {
+export function findThirdPartyPrograms(): Promise<Programs | null> {
   programs ??= findPrograms();
   return programs;
 }
@@ -52,11 +52,11 @@ async function findPrograms(): Promise<Programs | null> {
   return { ipmitool, ipmiSim, snmpget, agentDirectories };
 }
 
-export async function startFieldDevice(
-  agent: FieldAgent,
+export async function startThirdPartyDevice(
+  agent: ThirdPartyAgent,
   setting: Setting,
 ): Promise<MeasuredDevice> {
-  const found = await findFieldPrograms();
+  const found = await findThirdPartyPrograms();
   if (found === null) throw new Error("the Debian programs for this agent are unavailable");
   const dir = mkdtempSync(join(tmpdir(), "quorate-matrix-"));
   switch (agent) {
@@ -70,7 +70,7 @@ export async function startFieldDevice(
   }
 }
 
-interface Measured<Agent extends FieldAgent> {
+interface Measured<Agent extends ThirdPartyAgent> {
   readonly agent: Agent;
   readonly dir: string;
   readonly setting: Setting;
@@ -87,15 +87,15 @@ async function startBmc(measured: Measured<BmcAgent>): Promise<MeasuredDevice> {
   const hasPower = setting.action !== "on";
   const at = { program: ipmiSim, dir, port };
   const bmc = await startIpmiSim({ ...at, ...LOGIN, isStuck, hasPower });
-  const way = await byUdp({ port, hasPower: () => bmc.hasPower() }, setting);
+  const transport = await byUdp({ port, hasPower: () => bmc.hasPower() }, setting);
   const password = secretFor(setting, LOGIN.password);
   // The plug-in has no parameter for the port
   const tool = join(dir, "ipmitool");
-  writeFileSync(tool, `#!/bin/sh\nexec ${ipmitool} -p ${way.port} "$@"\n`, { mode: 0o755 });
+  writeFileSync(tool, `#!/bin/sh\nexec ${ipmitool} -p ${transport.port} "$@"\n`, { mode: 0o755 });
   const parameters: Readonly<Record<BmcAgent, Readonly<Record<string, string>>>> = {
     fence_ipmilan: {
       ...PLACE,
-      ipport: String(way.port),
+      ipport: String(transport.port),
       lanplus: "1",
       cipher: "3",
       power_wait: "0",
@@ -118,28 +118,29 @@ async function startBmc(measured: Measured<BmcAgent>): Promise<MeasuredDevice> {
     hasPower: () => bmc.hasPower(),
     wasOff: () => !isStuck && bmc.orders().some((order) => order !== "power 1"),
     async close() {
-      await way.close();
+      await transport.close();
       await bmc.close();
       rmSync(dir, { recursive: true });
     },
   };
 }
 
-type OutletAgent = Exclude<FieldAgent, BmcAgent>;
+type OutletAgent = Exclude<ThirdPartyAgent, BmcAgent>;
 
 async function startOutlet(measured: Measured<OutletAgent>): Promise<MeasuredDevice> {
   const { agent, dir, setting } = measured;
   const pdu = await startPdu(setting);
-  const way = agent === "fence_apc" ? await bySsh(pdu, "apc", setting) : await byUdp(pdu, setting);
+  const transport =
+    agent === "fence_apc" ? await bySsh(pdu, "apc", setting) : await byUdp(pdu, setting);
   const isPlugin = agent === "external/pvfs2-stonith-plugin";
   return {
     agentDirectories: measured.programs.agentDirectories,
-    parameters: parametersOf(measured, way.port),
+    parameters: parametersOf(measured, transport.port),
     plug: isPlugin ? NODE : String(PLUG),
     hasPower: () => pdu.hasPower(),
     wasOff: () => pdu.wasOff(),
     async close() {
-      await way.close();
+      await transport.close();
       await pdu.close();
       rmSync(dir, { recursive: true });
     },

@@ -1,7 +1,7 @@
 /** Seeded random choices for a fault plan. Pure. */
 import { Prng } from "@quorate/core";
 
-export class Chance {
+export class SeededRandom {
   readonly #prng: Prng;
 
   constructor(seed: number) {

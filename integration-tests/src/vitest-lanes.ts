@@ -37,12 +37,12 @@ const DEBIAN_PACKAGE = /^src\/systemd\/(debian-package|getting-started)\.test\.t
 const CLOCK_JUMPS = /^src\/systemd\/(year\/year|disturbances\/load-and-clock)\.test\.ts$/;
 
 /** True if the file tests Debian machines under systemd. */
-export function isOfMachines(file: string): boolean {
+export function needsSystemdMachines(file: string): boolean {
   return MACHINES.test(file);
 }
 
 /** True if the file tests databases or file servers. */
-export function isOfServers(file: string): boolean {
+export function needsServers(file: string): boolean {
   return SERVERS.test(file);
 }
 
@@ -52,7 +52,7 @@ export function hasClockJumps(file: string): boolean {
 }
 
 /** True if the file tests the Debian package. */
-export function isOfDebianPackage(file: string): boolean {
+export function needsDebianPackage(file: string): boolean {
   return DEBIAN_PACKAGE.test(file);
 }
 
@@ -64,14 +64,16 @@ export function testFiles(packageDir: string, filters: readonly string[]): strin
   const sizeOf = (file: string): number => statSync(join(packageDir, file)).size;
   return globSync("src/**/*.test.ts", { cwd: packageDir })
     .filter((file) =>
-      filters.length === 0 ? !isOfMachines(file) : filters.some((filter) => file.includes(filter)),
+      filters.length === 0
+        ? !needsSystemdMachines(file)
+        : filters.some((filter) => file.includes(filter)),
     )
     .toSorted((a, b) => sizeOf(b) - sizeOf(a));
 }
 
 export function makeLanes(files: readonly string[], options: LaneOptions): Lanes {
-  const isAlone = files.length === 1 || LANES <= 1;
-  const queue = isAlone ? [files] : files.map((file) => [file]);
+  const isSequential = files.length === 1 || LANES <= 1;
+  const queue = isSequential ? [files] : files.map((file) => [file]);
   const running = new Set<ChildProcess>();
   let isOver = false;
 
@@ -80,7 +82,7 @@ export function makeLanes(files: readonly string[], options: LaneOptions): Lanes
     const dir = join(options.dir, String(number));
     mkdirSync(dir);
     for (let some = queue.shift(); some !== undefined && !isOver; some = queue.shift()) {
-      const child = start(some, dir, { ...options, isAlone });
+      const child = start(some, dir, { ...options, isSequential });
       running.add(child);
       code = (await ended(child)) || code;
       running.delete(child);
@@ -102,9 +104,9 @@ export function makeLanes(files: readonly string[], options: LaneOptions): Lanes
 function start(
   files: readonly string[],
   dir: string,
-  options: LaneOptions & { isAlone: boolean },
+  options: LaneOptions & { isSequential: boolean },
 ): ChildProcess {
-  const { kind, packageDir, vitestOptions, isAlone } = options;
+  const { kind, packageDir, vitestOptions, isSequential } = options;
   const vitest = join(packageDir, "..", "node_modules", "vitest", "vitest.mjs");
   const config = join(packageDir, "vitest.config.ts");
   const words = [process.execPath, vitest, "run", "--config", config, ...files, ...vitestOptions];
@@ -112,13 +114,13 @@ function start(
   const env = { ...process.env, QUORATE_TEST_KIND: kind, QUORATE_TEST_DIR: dir };
   const child = spawn(command, args, {
     cwd: packageDir,
-    stdio: isAlone ? "inherit" : ["ignore", "pipe", "pipe"],
+    stdio: isSequential ? "inherit" : ["ignore", "pipe", "pipe"],
     env,
   });
-  const said: Buffer[] = [];
-  child.stdout?.on("data", (part: Buffer) => said.push(part));
-  child.stderr?.on("data", (part: Buffer) => said.push(part));
-  child.once("close", () => process.stdout.write(Buffer.concat(said)));
+  const output: Buffer[] = [];
+  child.stdout?.on("data", (part: Buffer) => output.push(part));
+  child.stderr?.on("data", (part: Buffer) => output.push(part));
+  child.once("close", () => process.stdout.write(Buffer.concat(output)));
   return child;
 }
 

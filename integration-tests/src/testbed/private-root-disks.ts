@@ -6,7 +6,7 @@ import { execFile } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import type { Layout, Place } from "./layout.ts";
+import type { Layout, TestNode } from "./layout.ts";
 
 const run = promisify(execFile);
 
@@ -14,7 +14,7 @@ export interface OwnDisks {
   /** Files in this directory appear on every machine: `etc/motd` becomes `/etc/motd`. */
   readonly files: string;
   /** Returns the init commands that make the machine's overlay its root. */
-  bootScript(place: Place): string;
+  bootScript(place: TestNode): string;
   /** Unmounts the disks. Every machine must be off. */
   release(): Promise<void>;
 }

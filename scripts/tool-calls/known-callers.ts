@@ -70,7 +70,7 @@ export const ALIASES: Readonly<Record<string, readonly string[]>> = {
   ),
 };
 
-export interface Told {
+export interface CallerNote {
   /** `package/file` */
   readonly caller: string;
   readonly why: string;
@@ -78,7 +78,7 @@ export interface Told {
 }
 
 /** Calls that are assembled in several steps, so that no single source line contains them. */
-export const COMPOSED: readonly Told[] = [
+export const COMPOSED: readonly CallerNote[] = [
   {
     caller: "prometheus-hacluster-exporter/ha_cluster_exporter",
     why: "it is a binary; these calls are from its source",
@@ -290,7 +290,7 @@ export const COMPOSED: readonly Told[] = [
 ];
 
 /** Text that looks like a call but is not one. */
-export const NOT_CALLS: readonly Told[] = [
+export const NOT_CALLS: readonly CallerNote[] = [
   {
     caller: "drbd-utils/drbd-attr",
     why: "a text for users",

@@ -19,7 +19,10 @@ const CONSTRAINT = '<rsc_location id="tried" rsc="thing" node="node3" score="-IN
 /** Options whose FILE argument is an output file. */
 const SAVED: ReadonlySet<string> = new Set(["-D", "-I", "--save-output", "--save-graph"]);
 
-export function typed(call: string, own: Readonly<Record<string, string>> = {}): readonly string[] {
+export function expandCall(
+  call: string,
+  own: Readonly<Record<string, string>> = {},
+): readonly string[] {
   const [tool = "", ...words] = call.split(" ");
   const known = { ...WORDS, ...wordsOf(tool, words), ...own };
   const filled = words.map((word, at) => {

@@ -8,27 +8,27 @@ import { ownersOf } from "../testbed/ownership.ts";
 import type { TestCluster } from "../testbed/test-cluster.ts";
 import type { LockResources } from "./lock-resources.ts";
 import type { Violation } from "./result.ts";
-import type { Writers } from "./writes.ts";
+import type { Writers } from "./cib-writers.ts";
 
 /** All resources must run again within this time after the last fault. */
 const REST_MS_MAX = 120_000;
-const LOOK_MS = 500;
+const POLL_MS = 500;
 /** The number of consecutive successful checks after which the cluster counts as settled. */
-const LOOKS = 4;
+const STABLE_POLLS = 4;
 
 /**
  * Returns the violations that remain at the timeout, or none. Without `writers`, the CIB contents
  * are not checked. The callback is called whenever the reason for waiting changes.
  */
-export async function comeToRest(
+export async function waitUntilSettled(
   cluster: TestCluster,
   locks: LockResources,
   writers: Writers | null,
-  tell: (text: string) => void,
+  onWaiting: (text: string) => void,
 ): Promise<readonly Violation[]> {
-  const look = async (): Promise<readonly Violation[]> => {
+  const check = async (): Promise<readonly Violation[]> => {
     try {
-      const text = await unrest(cluster, locks);
+      const text = await firstProblem(cluster, locks);
       if (text !== "") return [{ kind: "no rest after the faults", text }];
       return writers === null ? [] : await wrongInCibs(cluster, writers);
     } catch (error) {
@@ -36,21 +36,21 @@ export async function comeToRest(
     }
   };
   const untilMs = performance.now() + REST_MS_MAX;
-  let told = "";
-  for (let looks = 0; looks < LOOKS;) {
-    const wrong = await look();
-    looks = wrong.length === 0 ? looks + 1 : 0;
+  let reported = "";
+  for (let stablePolls = 0; stablePolls < STABLE_POLLS;) {
+    const wrong = await check();
+    stablePolls = wrong.length === 0 ? stablePolls + 1 : 0;
     const text = wrong[0]?.text ?? "";
-    if (text !== "" && text !== told) tell(text);
-    told = text;
+    if (text !== "" && text !== reported) onWaiting(text);
+    reported = text;
     if (wrong.length > 0 && performance.now() > untilMs) return wrong;
-    await sleep(LOOK_MS);
+    await sleep(POLL_MS);
   }
   return [];
 }
 
 /** Returns the first problem that the nodes or their kernels show, or "" if there is none. */
-async function unrest(cluster: TestCluster, locks: LockResources): Promise<string> {
+async function firstProblem(cluster: TestCluster, locks: LockResources): Promise<string> {
   const names = [...cluster.machines.keys()];
   const off = names.filter((name) => !cluster.machine(name).isOn());
   if (off.length > 0) return `${off.join(" ")} without power`;

@@ -26,7 +26,7 @@ export interface PageReader {
   /**
    * Runs a command. `on` is a node or `each`. `want` is the page's output; "" matches any output.
    */
-  type(on: string, command: string, want: string): Promise<void>;
+  run(on: string, command: string, want: string): Promise<void>;
 }
 
 export function makePageReader(machines: ReadonlyMap<string, SystemdMachine>): PageReader {
@@ -52,7 +52,7 @@ export function makePageReader(machines: ReadonlyMap<string, SystemdMachine>): P
   }
 
   return {
-    async type(on, shown, want) {
+    async run(on, shown, want) {
       const command = shown.replace("--token ...", `--token ${token}`);
       const chosen = [...machines.values()].filter(({ name }) => on === "each" || on === name);
       expect(chosen, `machines for the prompt ${on}#`).not.toEqual([]);

@@ -6,12 +6,12 @@ import type { NotifyFault, Victim } from "./fault.ts";
 import type { MailServer } from "./mail-server.ts";
 import type { WebServer } from "./web-server.ts";
 
-export interface Performer {
+export interface FaultInjector {
   /** Injects a fault, and returns a function that ends it. */
   begin(fault: NotifyFault): Promise<() => Promise<void> | void>;
 }
 
-export interface PerformerOptions {
+export interface FaultInjectorOptions {
   readonly cluster: TestCluster;
   readonly supervisor: Supervisor;
   readonly web: WebServer;
@@ -19,9 +19,14 @@ export interface PerformerOptions {
 }
 
 const DC_MS_MAX = 10_000;
-const LOOK_MS = 50;
+const POLL_MS = 50;
 
-export function createPerformer({ cluster, supervisor, web, mail }: PerformerOptions): Performer {
+export function createFaultInjector({
+  cluster,
+  supervisor,
+  web,
+  mail,
+}: FaultInjectorOptions): FaultInjector {
   /** Resolves a victim to a node. If there is no DC, `dc` means the first node that is on. */
   async function nodeOf(victim: Victim): Promise<string> {
     if (victim !== "dc") return victim;
@@ -32,7 +37,7 @@ export function createPerformer({ cluster, supervisor, web, mail }: PerformerOpt
         () => null,
       );
       if (dc !== null && cluster.machine(dc).isOn()) return dc;
-      await sleep(LOOK_MS);
+      await sleep(POLL_MS);
     }
     return [...cluster.machines].find(([, machine]) => machine.isOn())?.[0] ?? "node1";
   }

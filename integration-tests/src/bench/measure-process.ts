@@ -10,7 +10,7 @@ export interface Cost {
   readonly stdout: string;
 }
 
-const LOOK_MS = 10;
+const POLL_MS = 10;
 
 /** Returns null if the program is missing, fails or times out. */
 export async function measure(
@@ -33,16 +33,16 @@ export async function measure(
   child.stderr
     .setEncoding("utf8")
     .on("data", (part: string) => void (stderr = (stderr + part).slice(-10_000)));
-  const look = setInterval(
+  const sampler = setInterval(
     () => void (peakKb = Math.max(peakKb, ...childrenOf(child.pid ?? 0).map(residentPeakKb))),
-    LOOK_MS,
+    POLL_MS,
   );
   const limit = setTimeout(() => child.kill("SIGKILL"), timeoutMs);
   const code = await new Promise<number | null>((resolve) => {
     child.once("error", () => resolve(null));
     child.once("close", resolve);
   });
-  clearInterval(look);
+  clearInterval(sampler);
   clearTimeout(limit);
   const [, user, system] = /quorate-cpu ([\d.]+) ([\d.]+)/.exec(stderr) ?? [];
   if (code !== 0 || user === undefined) return null;

@@ -12,7 +12,7 @@ export interface Gap {
   readonly ms: number;
 }
 
-export interface Visitor {
+export interface PollingClient {
   /** Returns the gaps of at least `leastMs` in order, including a gap that is still open. */
   gaps(leastMs?: number): readonly Gap[];
   longest(): Gap | null;
@@ -22,7 +22,7 @@ export interface Visitor {
 }
 
 /** A reply counts as successful only if it contains `want`. */
-export function startVisitor(url: string, want: string): Visitor {
+export function startPollingClient(url: string, want: string): PollingClient {
   let gaps: Gap[] = [];
   let lastMs: number | null = null;
   let isOver = false;

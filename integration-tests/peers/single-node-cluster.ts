@@ -25,7 +25,7 @@ import {
 import { createPolicyEngine } from "../../services/policy-engine/src/service.ts";
 import { freePorts } from "./free-ports.ts";
 
-export interface LoneNode {
+export interface SingleNodeCluster {
   /** The directory with the node's sockets, key (`key`) and data (`data`). */
   readonly folder: string;
   /** `127.0.0.1:PORT`. */
@@ -40,13 +40,13 @@ const START_MS = 60_000;
 const REPORT_MS = 200;
 
 /** Starts a single-node cluster with `secure: true`. `cib` is its initial CIB. */
-export async function startLoneNode(options: {
+export async function startSingleNodeCluster(options: {
   readonly cluster: string;
   readonly cib: string;
   readonly log?: Logger;
   /** The directory that contains the OCF provider directories. */
   readonly agents?: string;
-}): Promise<LoneNode> {
+}): Promise<SingleNodeCluster> {
   const { cluster, cib, log = silentLogger, agents } = options;
   const folder = mkdtempSync(join(tmpdir(), "quorate-lone-"));
   const [port] = await freePorts(1);
@@ -74,7 +74,7 @@ export async function startLoneNode(options: {
     address: `unix:${join(folder, "policy-engine.sock")}`,
     limitsMs: { read: START_MS, change: START_MS },
   });
-  await founded(client);
+  await waitForBootstrap(client);
   return {
     folder,
     controlPort,
@@ -91,13 +91,13 @@ export async function startLoneNode(options: {
 
 /** Serves a fake membership service that reports quorum and no peers. */
 function serveMembership(folder: string): ReturnType<typeof serveRpc> {
-  const alone = { node: NODE, bootId: "b", session: "s", connectedQuorum: true };
+  const report = { node: NODE, bootId: "b", session: "s", connectedQuorum: true };
   const watch = rpcStreamHandler<unknown, WatchResponseProto>(
     (_request, stream) => {
       let sequence = 0;
       const send = (): void => {
         sequence += 1;
-        stream.send({ report: membershipReportToProto({ ...alone, sequence, peers: [] }) });
+        stream.send({ report: membershipReportToProto({ ...report, sequence, peers: [] }) });
       };
       send();
       // Report repeatedly: the DC ignores a report that predates its own last stall
@@ -115,7 +115,7 @@ function serveMembership(folder: string): ReturnType<typeof serveRpc> {
   });
 }
 
-async function founded(client: QuorateClient): Promise<void> {
+async function waitForBootstrap(client: QuorateClient): Promise<void> {
   const untilMs = performance.now() + START_MS;
   while (performance.now() < untilMs) {
     const { lastChange, view } = await client.status();

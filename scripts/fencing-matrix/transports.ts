@@ -1,5 +1,5 @@
 /** The transports between the fencing-gateway and a device, with fault injection. */
-import { type MenuFault, startMenuServer } from "../../integration-tests/peers/menu-server.ts";
+import { type MenuFault, startMenuServer } from "../../integration-tests/peers/pdu-ssh-server.ts";
 import { type PduEmulator, startPduEmulator } from "../../integration-tests/peers/pdu-emulator.ts";
 import type { PowerMenu } from "../../integration-tests/peers/power-menu.ts";
 import { startUdpRelay } from "../../integration-tests/peers/udp-relay.ts";
@@ -11,7 +11,7 @@ export const LOGIN = { user: "apc", password: "topsecret" };
 const SILENT_PACKETS = 5;
 const GARBAGE = Buffer.alloc(40, 0x5a);
 
-export interface Way {
+export interface Transport {
   readonly port: number;
   close(): Promise<void>;
 }
@@ -38,7 +38,7 @@ export async function startPdu({ action, condition }: Setting): Promise<Measured
 export async function byUdp(
   device: { readonly port: number; hasPower(): boolean },
   setting: Setting,
-): Promise<Way> {
+): Promise<Transport> {
   const { condition } = setting;
   const before = device.hasPower();
   const arrives = (packet: number): boolean => {
@@ -61,7 +61,7 @@ export async function bySsh(
   pdu: MeasuredPdu,
   kind: PowerMenu["kind"],
   setting: Setting,
-): Promise<Way> {
+): Promise<Transport> {
   const { condition } = setting;
   const faults: Partial<Record<Condition, MenuFault>> = {
     hangs: "mute",
@@ -81,8 +81,8 @@ export async function bySsh(
   return untilUnreachable(server, setting);
 }
 
-async function untilUnreachable(way: Way, { condition }: Setting): Promise<Way> {
-  if (condition !== "unreachable") return way;
-  await way.close();
-  return { port: way.port, close: () => Promise.resolve() };
+async function untilUnreachable(transport: Transport, { condition }: Setting): Promise<Transport> {
+  if (condition !== "unreachable") return transport;
+  await transport.close();
+  return { port: transport.port, close: () => Promise.resolve() };
 }

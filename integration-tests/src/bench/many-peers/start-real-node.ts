@@ -16,7 +16,7 @@ import { installation } from "../../testbed/installation.ts";
 import {
   type Layout,
   NATS_PORT,
-  type Place,
+  type TestNode,
   ROUTE_PORT,
   makeLayout,
 } from "../../testbed/layout.ts";
@@ -28,8 +28,8 @@ const SERVERS = 3;
 
 export interface OneNode {
   readonly cluster: Cluster;
-  readonly real: Place;
-  readonly peers: readonly Place[];
+  readonly real: TestNode;
+  readonly peers: readonly TestNode[];
   /** The NATS URL for the emulated nodes. */
   readonly busUrl: string;
   readonly stop: () => Promise<void>;
@@ -78,7 +78,7 @@ export async function startOneOf(nodes: number, dir: string): Promise<OneNode> {
 }
 
 /** Adds the addresses of the emulated nodes to the host's bridge. */
-async function addAddresses(peers: readonly Place[], { networkBits }: Layout): Promise<void> {
+async function addAddresses(peers: readonly TestNode[], { networkBits }: Layout): Promise<void> {
   const lines = peers.map(({ address }) => `addr add ${address}/${networkBits} dev ${BRIDGE}`);
   const args = ["-c", `echo '${lines.join("\n")}' | ip -batch -`];
   const env = { PATH: process.env["PATH"] ?? "" };

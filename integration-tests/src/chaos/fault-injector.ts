@@ -9,14 +9,14 @@ import type { LockResources } from "./lock-resources.ts";
 import { lossesOf } from "./network.ts";
 import type { Supervisor } from "./supervisor.ts";
 
-export interface Performer {
+export interface FaultInjector {
   /** Returns the faults that are in effect. */
   active(): readonly Fault[];
   begin(fault: Fault): Promise<void>;
   end(fault: Fault): Promise<void>;
 }
 
-export interface PerformerOptions {
+export interface FaultInjectorOptions {
   readonly cluster: TestCluster;
   readonly programs: readonly ProgramName[];
   readonly locks: LockResources;
@@ -28,7 +28,7 @@ export interface PerformerOptions {
 const RETRY_MS = 50;
 const TRIES_MAX = 40;
 
-export function createPerformer(options: PerformerOptions): Performer {
+export function createFaultInjector(options: FaultInjectorOptions): FaultInjector {
   const { cluster, programs, locks, supervisor, onBegin } = options;
   const active = new Set<Fault>();
   const busy = new Map<Fault, readonly ChildProcess[]>();
@@ -80,7 +80,7 @@ export function createPerformer(options: PerformerOptions): Performer {
         busy.set(fault, Array.from({ length: fault.programs }, startBusyProgram));
         return;
       case "agents":
-        return locks.spoil(fault);
+        return locks.inject(fault);
       case "power-switch":
         return cluster.pdu.setFault("all", fault.how);
     }
@@ -106,7 +106,7 @@ export function createPerformer(options: PerformerOptions): Performer {
         for (const program of busy.get(fault) ?? []) program.kill("SIGKILL");
         return;
       case "agents":
-        return locks.mend(fault);
+        return locks.clear(fault);
       case "power-switch":
         return cluster.pdu.setFault("all", "none");
     }

@@ -26,7 +26,7 @@ const STOPPED = 130;
 export async function runChaosProgram(run: PrivateRun): Promise<number> {
   const { name, isKept } = run;
   const dir = mkdtempSync(join(tmpdir(), "quorate-chaos-"));
-  const code = await suffer(run, dir);
+  const code = await spawnRun(run, dir);
   detachLoopDevices(dir);
   if (isKept) process.stdout.write(`Logs and data of all nodes: ${dir}\n`);
   else if (code === 0 || code === STOPPED) rmSync(dir, { recursive: true, force: true });
@@ -36,7 +36,7 @@ export async function runChaosProgram(run: PrivateRun): Promise<number> {
   return code;
 }
 
-async function suffer({ program, options, limitMs }: PrivateRun, dir: string): Promise<number> {
+async function spawnRun({ program, options, limitMs }: PrivateRun, dir: string): Promise<number> {
   const [command, ...words] = PRIVATE_NAMESPACES;
   const node = [process.execPath, ...process.execArgv, program, JSON.stringify(options)];
   const env = {

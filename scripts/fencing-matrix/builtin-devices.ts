@@ -1,12 +1,20 @@
 /** Starts an emulated outlet for a measurement with one of our built-in adapters. */
 import { type MeasuredDevice, type Setting, secretFor } from "./conditions.ts";
-import { LOGIN, type MeasuredPdu, PLUG, type Way, bySsh, byUdp, startPdu } from "./ways.ts";
+import {
+  LOGIN,
+  type MeasuredPdu,
+  PLUG,
+  type Transport,
+  bySsh,
+  byUdp,
+  startPdu,
+} from "./transports.ts";
 
 export const OWN_AGENTS = ["apc-pdu-snmp", "apc-pdu-ssh", "apc-pdu-hybrid", "baytech-rpc"] as const;
 export type OwnAgent = (typeof OWN_AGENTS)[number];
 
 interface Access {
-  readonly ways: readonly Way[];
+  readonly transports: readonly Transport[];
   readonly parameters: Readonly<Record<string, string>>;
 }
 
@@ -22,7 +30,7 @@ const ACCESS: Readonly<Record<OwnAgent, (pdu: MeasuredPdu, setting: Setting) => 
         ssh(pdu, "apc", { ...setting, condition: "works" }),
       ]);
       return {
-        ways: [...first.ways, ...second.ways],
+        transports: [...first.transports, ...second.transports],
         parameters: { ...first.parameters, ...second.parameters },
       };
     },
@@ -30,7 +38,7 @@ const ACCESS: Readonly<Record<OwnAgent, (pdu: MeasuredPdu, setting: Setting) => 
 
 export async function startOwnDevice(agent: OwnAgent, setting: Setting): Promise<MeasuredDevice> {
   const pdu = await startPdu(setting);
-  const { ways, parameters } = await ACCESS[agent](pdu, setting);
+  const { transports, parameters } = await ACCESS[agent](pdu, setting);
   return {
     agentDirectories: [],
     parameters: { ...parameters, ip: "127.0.0.1", pcmk_host_map: `node2:${PLUG}` },
@@ -38,20 +46,23 @@ export async function startOwnDevice(agent: OwnAgent, setting: Setting): Promise
     hasPower: () => pdu.hasPower(),
     wasOff: () => pdu.wasOff(),
     async close() {
-      await Promise.all(ways.map((way) => way.close()));
+      await Promise.all(transports.map((transport) => transport.close()));
       await pdu.close();
     },
   };
 }
 
 async function snmp(pdu: MeasuredPdu, setting: Setting): Promise<Access> {
-  const way = await byUdp(pdu, setting);
+  const transport = await byUdp(pdu, setting);
   const community = secretFor(setting, "private");
-  return { ways: [way], parameters: { udpport: String(way.port), community, snmp_version: "1" } };
+  return {
+    transports: [transport],
+    parameters: { udpport: String(transport.port), community, snmp_version: "1" },
+  };
 }
 
 async function ssh(pdu: MeasuredPdu, kind: "apc" | "baytech", setting: Setting): Promise<Access> {
-  const way = await bySsh(pdu, kind, setting);
+  const transport = await bySsh(pdu, kind, setting);
   const login = { ssh_user: LOGIN.user, ssh_pass: secretFor(setting, LOGIN.password) };
-  return { ways: [way], parameters: { ssh_port: String(way.port), ...login } };
+  return { transports: [transport], parameters: { ssh_port: String(transport.port), ...login } };
 }

@@ -8,7 +8,7 @@ import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { findDebianProgram } from "../../peers/debian-programs.ts";
 import { installation } from "../testbed/installation.ts";
-import { ownGroup } from "./engine-groups.ts";
+import { ownGroup } from "./container-cgroups.ts";
 
 export interface Engine {
   /** The environment variables that point `docker` and related tools to this daemon. */
@@ -37,7 +37,7 @@ const IMAGES = join(installation.cacheDir, "containers");
 const UNUSED_BRIDGE = ["--bip", "172.31.255.1/28"];
 const START_MS = 60_000;
 const STOP_MS = 30_000;
-const LOOK_MS = 100;
+const POLL_MS = 100;
 /** By default a cgroup has the CPU weight of one process, too little for three busy nodes. */
 const SHARES = "8192";
 
@@ -68,8 +68,8 @@ export async function startEngine(
   // Prefer the binaries next to dockerd over others of the same name
   const path = `${dirname(dockerd)}:${dirname(compose)}:/usr/sbin:/usr/bin:/sbin:/bin`;
   // Use a private mount namespace, so that the daemon's mounts disappear with it
-  const alone = ["--mount", "--propagation", "private", dockerd];
-  const child = spawn("unshare", [...alone, ...places, ...others, ...network, ...filter], {
+  const unshareOptions = ["--mount", "--propagation", "private", dockerd];
+  const child = spawn("unshare", [...unshareOptions, ...places, ...others, ...network, ...filter], {
     env: { PATH: path },
     stdio: ["ignore", "pipe", "pipe"],
   });
@@ -84,7 +84,7 @@ export async function startEngine(
   };
   const answers = (): boolean =>
     spawnSync("docker", ["version"], { env, timeout: START_MS }).status === 0;
-  for (const untilMs = Date.now() + START_MS; !answers(); await sleep(LOOK_MS)) {
+  for (const untilMs = Date.now() + START_MS; !answers(); await sleep(POLL_MS)) {
     if (child.exitCode === null && Date.now() < untilMs) continue;
     await end(child);
     throw new Error(readFileSync(log, "utf8").trim().split("\n").slice(-3).join("\n"));

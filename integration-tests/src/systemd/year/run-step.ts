@@ -2,7 +2,7 @@
 import { Prng, reasonOf } from "@quorate/core";
 import type { SystemdCluster } from "../machines/cluster.ts";
 import type { SystemdMachine } from "../machines/machine.ts";
-import type { Gap } from "../machines/visitor.ts";
+import type { Gap } from "../machines/polling-client.ts";
 import { ACTIONS } from "./actions.ts";
 import { DISTURBANCES, type DisturbanceContext, type Impact } from "./disturbances.ts";
 import { type Step, type StepKind, type Target, isDisturbance } from "./plan.ts";
@@ -41,18 +41,18 @@ export async function perform(year: Year, { kind, target, seed }: Step): Promise
   backups.set(machine.name, backup);
   const [fencings, problems] = [cluster.fencings().length, cluster.events.problems().length];
   const startedMs = performance.now();
-  cluster.visitor.forget();
+  cluster.pollingClient.forget();
   let impact = ADMINISTRATION;
-  let unrest: string | null = null;
+  let settleError: string | null = null;
   try {
     impact = await act(kind, { cluster, machine, other, isServing, backup, prng: new Prng(seed) });
     await cluster.settled();
   } catch (error) {
-    unrest = reasonOf(error);
+    settleError = reasonOf(error);
   }
   const allowedMs = impact.outageMs + (impact.mayRestart ? gapMsMax : RECONNECT_MS);
   if (kind === "new disk") backups.delete(machine.name);
-  const gap = cluster.visitor.longest();
+  const gap = cluster.pollingClient.longest();
   const gapMs = gap?.ms ?? 0;
   return {
     node: machine.name,
@@ -67,9 +67,9 @@ export async function perform(year: Year, { kind, target, seed }: Step): Promise
       ...cluster.events.problems().slice(problems),
       ...impact.harm,
       ...(gapMs > allowedMs ? [`no answer for the client for ${Math.round(gapMs / 1000)} s`] : []),
-      ...(unrest === null ? [] : [unrest]),
+      ...(settleError === null ? [] : [settleError]),
     ],
-    isWhole: unrest === null,
+    isWhole: settleError === null,
   };
 }
 
